@@ -6,6 +6,7 @@ import { seededRandom } from '../system/index.js';
 import * as portable from './chunks.js';
 import * as usual from './index.js';
 import { Blake3, blake3, combineCrcs, crc32c } from './index.js';
+import { nativeBlake } from './native.js';
 
 /** CRC32C bit by bit, written directly from the definition. */
 function naiveCrc32c(bytes: Uint8Array): number {
@@ -103,4 +104,23 @@ test('blake3 of pieces equals blake3 of the whole, and the published value', () 
   const hash = new Blake3().update(Buffer.from('a'));
   assert.deepEqual(hash.digest(), blake3(Buffer.from('a')));
   assert.equal(Buffer.from(hash.update(Buffer.from('bc')).digest()).toString('hex'), abc);
+});
+
+test('blake3 of long data does not depend on its pieces, or on digests in between', () => {
+  const data = Uint8Array.from({ length: 2_000_000 }, (_, at) => at % 251);
+  const length = fc.oneof(fc.constantFrom(0, 1, 64_512, 65_535, 65_536), fc.nat(200_000));
+  fc.assert(
+    fc.property(fc.array(fc.tuple(length, fc.boolean()), { maxLength: 10 }), (steps) => {
+      const [hash, plain] = [new Blake3(), nativeBlake()];
+      let at = 0;
+      for (const [bytes, looks] of [...steps, [0, true] as const]) {
+        const piece = data.slice(at, at + bytes);
+        at += bytes;
+        hash.update(piece);
+        plain.update(piece);
+        piece.fill(0);
+        if (looks) assert.deepEqual(Buffer.from(hash.digest()), plain.digestBuffer());
+      }
+    }),
+  );
 });
