@@ -17,7 +17,7 @@ const TIMEOUT_EXTENSION_MS = 5000;
  * A connection may hold a certain amount of data for a slow disk. For the next datanode the limit is this part of it,
  * because its kernel holds more.
  */
-const UNSENT_PART = 1 / 4;
+const UNSENT_PART = 2 / 3;
 /**
  * If nothing was sent for this part of the timeout, that may be why the next datanode has closed the connection
  * (BlockReceiver).

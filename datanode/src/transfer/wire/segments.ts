@@ -3,10 +3,13 @@ import { PacketMemory } from './packet-memory.js';
 
 /** Large enough for several packets of Hadoop's usual 64 KiB, and small enough for the processor's cache. */
 const SEGMENT_BYTES = 512 * 1024;
-/** The most free segments that all pools keep. All others are freed. */
+/** The most free segments that all pools keep while nobody receives data. */
 const KEPT_SEGMENTS = 64;
-/** How much data one connection may hold for a slow disk. */
-const ALLOWANCE_BYTES = 8 * 1024 * 1024;
+/**
+ * How much data one connection may hold for a slow disk. PERF: with more, the data has left the processor's cache before it
+ * is written.
+ */
+const ALLOWANCE_BYTES = 3 * 1024 * 1024;
 /**
  * When all connections hold more than this together, without the segments that they receive into, each may hold only
  * little.
@@ -43,6 +46,7 @@ export class SegmentPool {
 
   leave(): void {
     this.receivers--;
+    this.free.length = Math.min(this.free.length, this.mostFree);
   }
 
   /** Returns a segment that is retained once. If `bytes` is more than the usual size, a new segment is allocated. */
@@ -56,7 +60,13 @@ export class SegmentPool {
 
   giveBack(segment: Segment): void {
     this.lentBytes -= segment.memory.length;
-    if (segment.memory.length === SEGMENT_BYTES && this.free.length < this.keptSegments) this.free.push(segment);
+    if (segment.memory.length === SEGMENT_BYTES && this.free.length < this.mostFree) this.free.push(segment);
+  }
+
+  /** PERF: many writers need their segments again soon. New ones cost page faults and full garbage collections. */
+  private get mostFree(): number {
+    const neededBytes = Math.min(this.receivers * ALLOWANCE_BYTES, this.plentyBytes - this.lentBytes);
+    return this.keptSegments + Math.max(0, Math.floor(neededBytes / SEGMENT_BYTES));
   }
 }
 
