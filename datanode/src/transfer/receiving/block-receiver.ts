@@ -1,6 +1,8 @@
 import { assert } from '@rfs/base/assert';
+import { ByteWriter } from '@rfs/base/bytes';
 import type { PipelineAckProto } from '@rfs/protocol/messages';
 import { PipelineAckProto as PipelineAckCodec, Status } from '@rfs/protocol/messages';
+import { writeMessage } from '@rfs/protocol/transfer';
 import {
   type ChecksumFormat,
   ChecksumType,
@@ -41,6 +43,7 @@ export interface ReceiverOptions {
 export class BlockReceiver implements ReplicaOwner, WriteListener, AckUser, MirrorListener {
   private readonly options: ReceiverOptions;
   private readonly line: AckLine;
+  private readonly acks = new ByteWriter(512);
   private landing: Landing | null = null;
   private mirror: Mirror | null = null;
   private mirrorWorks = false;
@@ -103,18 +106,14 @@ export class BlockReceiver implements ReplicaOwner, WriteListener, AckUser, Mirr
   }
 
   written(lengthBytes: number): void {
-    const { source } = this.options;
-    source.hold();
     this.line.written(lengthBytes, this.taken.writer.syncsDone);
-    source.flush();
+    this.flushAcks();
     this.goOnIfRoom();
   }
 
   mirrorAcks(acks: readonly PipelineAckProto[]): void {
-    const { source } = this.options;
-    source.hold();
     this.line.mirrorTold(acks);
-    source.flush();
+    this.flushAcks();
   }
 
   mirrorTook(): void {
@@ -134,6 +133,7 @@ export class BlockReceiver implements ReplicaOwner, WriteListener, AckUser, Mirr
         return;
       }
       this.line.mirrorLost();
+      this.flushAcks();
       if (this.line.isBroken && this.options.source.isLost) this.fail(new Error('both neighbours have disconnected'));
     }
     // If we do not read from a connection, we do not notice that it was closed.
@@ -146,7 +146,7 @@ export class BlockReceiver implements ReplicaOwner, WriteListener, AckUser, Mirr
   }
 
   sendAck(ack: PipelineAckProto): void {
-    if (this.options.acks && !this.finished) this.options.source.sendMessage(PipelineAckCodec, ack);
+    if (this.options.acks && !this.finished) writeMessage(this.acks, PipelineAckCodec, ack);
   }
 
   acknowledged(endBytes: number): void {
@@ -165,6 +165,7 @@ export class BlockReceiver implements ReplicaOwner, WriteListener, AckUser, Mirr
   complete(): void {
     if (this.finished) return;
     this.finished = true;
+    this.flushAcks();
     this.options.source.pull(null);
     this.mirror?.end();
     this.line.drop();
@@ -173,6 +174,15 @@ export class BlockReceiver implements ReplicaOwner, WriteListener, AckUser, Mirr
 
   abandon(reason: string): void {
     this.fail(new Error(reason));
+  }
+
+  /** Sends the acks that were collected, with one write. */
+  private flushAcks(): void {
+    if (this.acks.offset === 0) return;
+    // PERF: a small copy comes from Node's pool, and costs much less than new memory.
+    const bytes = Buffer.from(this.acks.written());
+    this.acks.reset();
+    this.options.source.send(bytes);
   }
 
   private takePackets(): void {
@@ -316,6 +326,7 @@ export class BlockReceiver implements ReplicaOwner, WriteListener, AckUser, Mirr
     if (this.finished) return;
     this.finished = true;
     this.options.source.pull(null);
+    this.flushAcks();
     this.options.source.finish();
     this.dropMirror();
     const closing = this.closing;
