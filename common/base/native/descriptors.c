@@ -9,14 +9,27 @@
  * readCached(descriptor, into, position): fills `into` from a file if all of that is in memory, and returns its length.
  * It never waits for the disk. RWF_NOWAIT alone does not promise this, because the system may then begin to read from a
  * disk that does not answer. So cachestat (Linux 6.5) asks first. Systems without it give an error.
+ *
+ * sendFile(socket, head, file, position, length): sends the bytes of `head` and then a part of a file, as far as the
+ * socket takes them at once. Returns the number of bytes that it took. The system does not copy the file's pages.
+ *
+ * writeTwo(file, pieces, position, nextFile, nextPieces, nextPosition, done): writes to one file and then to another, in
+ * one turn of a thread of Node.js's pool. The second write begins only when the first is complete. `done` gets the
+ * number of complete writes. The caller must keep the pieces until then.
  */
 #define _GNU_SOURCE
+#define _FILE_OFFSET_BITS 64
 #include <errno.h>
 #include <fcntl.h>
 #include <node_api.h>
+#include <stdlib.h>
+#include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
 #include <unistd.h>
+#ifdef __linux__
+#include <sys/sendfile.h>
+#endif
 
 /* The headers of many systems are older than their kernels. */
 #define CACHESTAT 451
@@ -29,13 +42,23 @@ static napi_value number(napi_env env, int64_t value) {
   return result;
 }
 
+static int64_t integer_of(napi_env env, napi_value value) {
+  int64_t integer = -1;
+  napi_get_value_int64(env, value, &integer);
+  return integer;
+}
+
+static struct iovec bytes_of(napi_env env, napi_value value) {
+  struct iovec bytes = {NULL, 0};
+  napi_get_buffer_info(env, value, &bytes.iov_base, &bytes.iov_len);
+  return bytes;
+}
+
 static napi_value duplicate(napi_env env, napi_callback_info info) {
   size_t count = 1;
   napi_value argument;
-  int32_t descriptor = -1;
   napi_get_cb_info(env, info, &count, &argument, NULL, NULL);
-  napi_get_value_int32(env, argument, &descriptor);
-  int copy = fcntl(descriptor, F_DUPFD_CLOEXEC, 3);
+  int copy = fcntl(integer_of(env, argument), F_DUPFD_CLOEXEC, 3);
   return number(env, copy < 0 ? -errno : copy);
 }
 
@@ -55,16 +78,89 @@ static napi_value read_cached(napi_env env, napi_callback_info info) {
 #ifdef RWF_NOWAIT
   size_t count = 3;
   napi_value arguments[3];
-  int32_t descriptor = -1;
-  int64_t position = 0;
-  struct iovec into = {NULL, 0};
   napi_get_cb_info(env, info, &count, arguments, NULL, NULL);
-  napi_get_value_int32(env, arguments[0], &descriptor);
-  napi_get_buffer_info(env, arguments[1], &into.iov_base, &into.iov_len);
-  napi_get_value_int64(env, arguments[2], &position);
+  int descriptor = integer_of(env, arguments[0]);
+  struct iovec into = bytes_of(env, arguments[1]);
+  int64_t position = integer_of(env, arguments[2]);
   if (is_cached(descriptor, position, into.iov_len)) bytes = preadv2(descriptor, &into, 1, position, RWF_NOWAIT);
 #endif
   return number(env, bytes < 0 ? -errno : bytes);
+}
+
+#ifdef __linux__
+static napi_value send_file(napi_env env, napi_callback_info info) {
+  size_t count = 5;
+  napi_value arguments[5];
+  napi_get_cb_info(env, info, &count, arguments, NULL, NULL);
+  int socket = integer_of(env, arguments[0]);
+  struct iovec head = bytes_of(env, arguments[1]);
+  ssize_t sent = send(socket, head.iov_base, head.iov_len, MSG_MORE | MSG_NOSIGNAL);
+  if (sent != (ssize_t)head.iov_len) return number(env, sent < 0 ? -errno : sent);
+  off_t position = integer_of(env, arguments[3]);
+  ssize_t more = sendfile(socket, integer_of(env, arguments[2]), &position, integer_of(env, arguments[4]));
+  return number(env, more < 0 ? sent : sent + more);
+}
+#endif
+
+struct two_writes {
+  napi_async_work work;
+  napi_ref done;
+  int complete;
+  struct { int file; uint32_t count; off_t position; ssize_t bytes; } writes[2];
+  /* Those of the first write, then those of the second. */
+  struct iovec pieces[];
+};
+
+/* Runs on a thread of the pool. */
+static void do_writes(napi_env env, void *data) {
+  struct two_writes *all = data;
+  const struct iovec *pieces = all->pieces;
+  for (int i = 0; i < 2; pieces += all->writes[i++].count) {
+    if (pwritev(all->writes[i].file, pieces, all->writes[i].count, all->writes[i].position) != all->writes[i].bytes) return;
+    all->complete++;
+  }
+}
+
+static void end_writes(napi_env env, napi_status status, void *data) {
+  struct two_writes *all = data;
+  napi_value done, nobody, complete = number(env, all->complete);
+  napi_get_reference_value(env, all->done, &done);
+  napi_delete_reference(env, all->done);
+  napi_delete_async_work(env, all->work);
+  free(all);
+  napi_get_undefined(env, &nobody);
+  napi_call_function(env, nobody, done, 1, &complete, NULL);
+}
+
+static napi_value write_two(napi_env env, napi_callback_info info) {
+  size_t count = 7;
+  napi_value arguments[7], piece = NULL, name;
+  uint32_t counts[2] = {0, 0};
+  napi_get_cb_info(env, info, &count, arguments, NULL, NULL);
+  for (int i = 0; i < 2; i++) napi_get_array_length(env, arguments[3 * i + 1], &counts[i]);
+  struct two_writes *all = calloc(1, sizeof *all + ((size_t)counts[0] + counts[1]) * sizeof(struct iovec));
+  if (all == NULL) return number(env, -ENOMEM);
+  struct iovec *next = all->pieces;
+  for (int i = 0; i < 2; i++) {
+    all->writes[i].file = integer_of(env, arguments[3 * i]);
+    all->writes[i].count = counts[i];
+    all->writes[i].position = integer_of(env, arguments[3 * i + 2]);
+    for (uint32_t at = 0; at < counts[i]; at++, next++) {
+      piece = NULL;
+      napi_get_element(env, arguments[3 * i + 1], at, &piece);
+      *next = bytes_of(env, piece);
+      all->writes[i].bytes += next->iov_len;
+    }
+  }
+  napi_create_string_latin1(env, "writeTwo", NAPI_AUTO_LENGTH, &name);
+  /* This fails while the thread is being ended. Then some pieces may be missing too. */
+  if (piece == NULL || napi_create_async_work(env, NULL, name, do_writes, end_writes, all, &all->work) != napi_ok) {
+    free(all);
+    return number(env, -ECANCELED);
+  }
+  napi_create_reference(env, arguments[6], 1, &all->done);
+  napi_queue_async_work(env, all->work);
+  return number(env, 0);
 }
 
 static void add(napi_env env, napi_value exports, const char *name, napi_callback callback) {
@@ -76,5 +172,9 @@ static void add(napi_env env, napi_value exports, const char *name, napi_callbac
 NAPI_MODULE_INIT() {
   add(env, exports, "duplicate", duplicate);
   add(env, exports, "readCached", read_cached);
+  add(env, exports, "writeTwo", write_two);
+#ifdef __linux__
+  add(env, exports, "sendFile", send_file);
+#endif
   return exports;
 }

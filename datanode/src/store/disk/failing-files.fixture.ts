@@ -62,9 +62,11 @@ export class FailingFiles {
       descriptor: file.descriptor,
       read: (into, position, done) => file.read(into, position, done),
       readCached: (into, position) => file.readCached(into, position),
-      write: (pieces, position, done) => {
-        if (this.refuses()) done(refusal());
-        else file.write(pieces, position, done);
+      write: (pieces, position, done, next) => {
+        const failsAtOnce = this.refuses();
+        if (failsAtOnce) done(refusal());
+        else if (next !== undefined && this.refuses()) file.write(pieces, position, () => done(refusal()));
+        else file.write(pieces, position, done, next);
       },
       sync: (done) => file.sync(done),
       truncate: async (lengthBytes) => {

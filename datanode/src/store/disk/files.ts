@@ -4,6 +4,13 @@ import type { FolderLock } from '@rfs/base/disk';
 export type ReadDone = (error: Error | null, bytesRead: number) => void;
 export type WriteDone = (error: Error | null) => void;
 
+/** A write to a second file on the same disk. That file must stay open until the first one is closed. */
+export interface NextWrite {
+  readonly descriptor: number;
+  readonly pieces: readonly Uint8Array[];
+  readonly position: number;
+}
+
 /**
  * An open block or checksum file. Operations run on other threads. Operations on the same position keep their order if
  * each waits for the one before.
@@ -18,8 +25,11 @@ export interface BlockFile {
    * which is 0 when the system cannot tell.
    */
   readCached(into: Uint8Array, position: number): number;
-  /** Writes the pieces one after another, starting at `position`. Done when they are in the page cache. */
-  write(pieces: readonly Uint8Array[], position: number, done: WriteDone): void;
+  /**
+   * Writes the pieces one after another, starting at `position`. Done when they are in the page cache.
+   * @param next is written after that, and before `done`. It costs less than a call of its own
+   */
+  write(pieces: readonly Uint8Array[], position: number, done: WriteDone, next?: NextWrite): void;
   /** fdatasync. */
   sync(done: WriteDone): void;
   truncate(lengthBytes: number): Promise<void>;

@@ -1,8 +1,8 @@
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import { descriptorLimit, lockFolder, setPermissions, unlessAbsent } from '@rfs/base/disk';
-import { readCached } from './descriptors.js';
-import type { BlockFile, FileSystemSpace, Files, OpenMode, ReadDone, WriteDone } from './files.js';
+import { readCached, writeTwo } from './descriptors.js';
+import type { BlockFile, FileSystemSpace, Files, NextWrite, OpenMode, ReadDone, WriteDone } from './files.js';
 
 const OPEN_FLAGS: Record<OpenMode, number> = {
   read: fs.constants.O_RDONLY,
@@ -29,16 +29,21 @@ class NodeBlockFile implements BlockFile {
     return readCached(this.descriptor, into, position);
   }
 
-  write(pieces: readonly Uint8Array[], position: number, done: WriteDone): void {
-    const total = totalLength(pieces);
-    const written = (error: Error | null, count: number): void => {
-      if (error !== null || count === total) done(error);
-      else if (count === 0) done(new Error(`no bytes could be written at ${position}`));
-      else this.write(dropFirst(pieces, count), position + count, done);
-    };
-    const only = pieces.length === 1 ? pieces[0] : undefined;
-    if (only !== undefined) fs.write(this.descriptor, only, 0, only.length, position, written);
-    else fs.writev(this.descriptor, pieces, position, written);
+  write(pieces: readonly Uint8Array[], position: number, done: WriteDone, next?: NextWrite): void {
+    const { descriptor } = this;
+    if (next === undefined) {
+      writeAll(descriptor, pieces, position, done);
+      return;
+    }
+    // What is not complete is written again by Node.js, which continues short writes and describes errors.
+    writeTwo(descriptor, pieces, position, next, (complete) => {
+      const writeNext: WriteDone = (error) => {
+        if (error !== null || complete === 2) done(error);
+        else writeAll(next.descriptor, next.pieces, next.position, done);
+      };
+      if (complete === 0) writeAll(descriptor, pieces, position, writeNext);
+      else writeNext(null);
+    });
   }
 
   sync(done: WriteDone): void {
@@ -73,6 +78,18 @@ class BorrowedFile extends NodeBlockFile {
 
 function settled(run: (done: (error: Error | null | undefined) => void) => void): Promise<void> {
   return new Promise((resolve, reject) => run((error) => (error ? reject(error) : resolve())));
+}
+
+function writeAll(descriptor: number, pieces: readonly Uint8Array[], position: number, done: WriteDone): void {
+  const total = totalLength(pieces);
+  const written = (error: Error | null, count: number): void => {
+    if (error !== null || count === total) done(error);
+    else if (count === 0) done(new Error(`no bytes could be written at ${position}`));
+    else writeAll(descriptor, dropFirst(pieces, count), position + count, done);
+  };
+  const only = pieces.length === 1 ? pieces[0] : undefined;
+  if (only !== undefined) fs.write(descriptor, only, 0, only.length, position, written);
+  else fs.writev(descriptor, pieces, position, written);
 }
 
 function totalLength(pieces: readonly Uint8Array[]): number {

@@ -1,7 +1,7 @@
 import type { Clock } from '@rfs/base/seams';
 import { type Answer, DiskCall, type Patience } from './disk-call.js';
 import { type DiskPatience, DiskQueue } from './disk-queue.js';
-import type { BlockFile, Files, OpenMode } from './files.js';
+import type { BlockFile, Files, NextWrite, OpenMode, WriteDone } from './files.js';
 import { isOutOfFiles } from './shortage.js';
 
 export interface QueuedFilesOptions {
@@ -205,11 +205,11 @@ class QueuedFile implements BlockFile {
     return this.queue.isStuck ? 0 : this.file.readCached(into, position);
   }
 
-  write(pieces: readonly Uint8Array[], position: number, done: (error: Error | null) => void): void {
-    this.enter((answer: Answer<void>) => this.file.write(pieces, position, answer), done);
+  write(pieces: readonly Uint8Array[], position: number, done: WriteDone, next?: NextWrite): void {
+    this.enter((answer: Answer<void>) => this.file.write(pieces, position, answer, next), done);
   }
 
-  sync(done: (error: Error | null) => void): void {
+  sync(done: WriteDone): void {
     this.enter((answer: Answer<void>) => this.file.sync(answer), done);
   }
 

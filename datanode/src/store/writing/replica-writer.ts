@@ -224,39 +224,19 @@ export class ReplicaWriter {
   }
 
   private readonly writeBatch = (): void => {
-    const batch = {
-      data: this.pendingData,
-      sums: this.pendingSums,
-      sumsAt: this.pendingSumsAt,
-      endBytes: this.queuedBytes,
-      sync: this.syncsWanted,
-    };
+    const { pendingData: data, pendingSums: pieces, pendingSumsAt: position } = this;
+    const batch = { endBytes: this.queuedBytes, sync: this.syncsWanted };
     this.pendingData = [];
     this.pendingSums = [];
-    this.writeData(batch);
-  };
-
-  private writeData(batch: Batch): void {
-    if (batch.data.length === 0) {
-      this.writeSums(batch);
-      return;
-    }
-    this.data.write(batch.data, this.replica.onDiskBytes, (error) => {
-      if (error !== null) this.fail(error);
-      else this.writeSums(batch);
-    });
-  }
-
-  private writeSums(batch: Batch): void {
-    if (batch.sums.length === 0) {
-      this.syncFiles(batch);
-      return;
-    }
-    this.meta.write(batch.sums, batch.sumsAt, (error) => {
+    const written = (error: Error | null): void => {
       if (error !== null) this.fail(error);
       else this.syncFiles(batch);
-    });
-  }
+    };
+    const sums = pieces.length === 0 ? undefined : { descriptor: this.meta.descriptor, pieces, position };
+    if (data.length > 0) this.data.write(data, this.replica.onDiskBytes, written, sums);
+    else if (sums !== undefined) this.meta.write(pieces, position, written);
+    else written(null);
+  };
 
   private syncFiles(batch: Batch): void {
     if (batch.sync === this.synced) {
@@ -318,9 +298,6 @@ async function openBoth(
 }
 
 interface Batch {
-  readonly data: Uint8Array[];
-  readonly sums: Uint8Array[];
-  readonly sumsAt: number;
   readonly endBytes: number;
   readonly sync: number;
 }

@@ -66,6 +66,8 @@ export class BlockSender {
   private readonly range: SendRange;
   private readonly withSums: boolean;
   private readonly throttle: ((bytes: number) => Promise<void>) | null;
+  /** True when verified data may go from the file to the socket without a copy. */
+  private readonly mayUseFile: boolean;
   private readonly slotCount: number;
   /** The most data that a slot can hold. */
   private readonly slotBytes: number;
@@ -98,6 +100,9 @@ export class BlockSender {
     this.range = range;
     this.withSums = withSums;
     this.throttle = throttle;
+    // A truncation may change pages that wait in the socket, so the receiver must get checksums. A single reader is faster
+    // with copies (docs/decisions/datanodes/cost-of-a-byte.md).
+    this.mayUseFile = withSums && replica.meta !== null && throttle === null && transfers > 1;
     const many = transfers > MANY_TRANSFERS;
     this.slotCount = many ? SLOTS_AMONG_MANY : SLOTS;
     const largest = many ? LARGEST_AMONG_MANY_BYTES : LARGEST_PACKET_BYTES;
@@ -122,7 +127,8 @@ export class BlockSender {
     let turnBytes = 0;
     try {
       do {
-        const slot = ahead.shift() ?? this.begin(this.freeSlot() ?? (await this.nextFreeSlot()));
+        const early = ahead.shift();
+        const slot = early ?? this.begin(this.freeSlot() ?? (await this.nextFreeSlot()));
         if (slot.reading !== null) {
           while (this.position < endBytes) {
             const next = this.freeSlot();
@@ -132,7 +138,11 @@ export class BlockSender {
           await slot.reading;
         }
         if (this.throttle !== null) await this.throttle(slot.dataLength);
-        this.write(slot, before);
+        // Only pages that were verified just now are still in memory, so that the kernel needs no disk.
+        const fromFile = this.mayUseFile && early === undefined && slot.reading === null;
+        this.write(slot, before, fromFile);
+        // The kernel has enough to do. More packets would only wait here, and would have to be copied.
+        if (fromFile && !this.isFree(slot)) await this.until(this.writes);
         before = NOTHING;
         turnBytes += slot.dataLength;
         if (turnBytes >= this.turnBytes) {
@@ -177,12 +187,21 @@ export class BlockSender {
     return slot;
   }
 
-  private write(slot: Slot, opening: Uint8Array): void {
+  /** @param fromFile true to let the kernel take the data from the file. What it does not accept at once is copied */
+  private write(slot: Slot, opening: Uint8Array, fromFile: boolean): void {
     if (this.failure !== null) throw this.failure;
     const isEnd = slot.endBytes === this.range.endBytes;
     const bytes = slot.packet(this.seqno++, this.withSums, opening, isEnd);
+    const { position, dataLength } = slot;
+    const { descriptor } = this.replica.data;
+    const sent =
+      fromFile && !isEnd
+        ? this.connection.sendFile(bytes.subarray(0, -dataLength), descriptor, position, dataLength)
+        : 0;
+    slot.usedUntil = 0;
+    if (sent === bytes.length) return;
     this.writes++;
-    slot.usedUntil = this.connection.send(bytes, this.written) ? 0 : this.writes;
+    if (!this.connection.send(sent === 0 ? bytes : bytes.subarray(sent), this.written)) slot.usedUntil = this.writes;
   }
 
   private readonly written = (error: Error | null): void => {
@@ -217,11 +236,11 @@ class Slot {
   usedUntil = 0;
   /** Null when the data is there already. */
   reading: Promise<void> | null = null;
+  position = 0;
   dataLength = 0;
   private readonly format: ChecksumFormat;
   private readonly dataAt: number;
   private sumsBytes = 0;
-  private position = 0;
 
   /** @param dataAt where the data begins. The head and the checksums end there */
   constructor(memory: Buffer, dataAt: number, format: ChecksumFormat) {

@@ -223,6 +223,12 @@ export class Connection implements SocketUser {
     return this.socket.write(bytes, done);
   }
 
+  /** Sends like {@link TransferSocket.sendFile}. Returns 0 when the socket cannot do this. */
+  sendFile(head: Uint8Array, descriptor: number, position: number, length: number): number {
+    this.sent = true;
+    return this.socket?.sendFile?.(head, descriptor, position, length) ?? 0;
+  }
+
   /** The other side has accepted some of the sent data. */
   took(): void {
     this.sent = true;

@@ -1,5 +1,5 @@
 import net from 'node:net';
-import { canDuplicate, duplicate } from '@rfs/base/system';
+import { canDuplicate, duplicate, sendFile } from '@rfs/base/system';
 import type { SocketUser, TransferListener, TransferNetwork, TransferSocket } from './sockets.js';
 
 /**
@@ -88,6 +88,11 @@ class NodeTransferSocket implements TransferSocket {
     return socket.writableLength === 0;
   }
 
+  sendFile(head: Uint8Array, descriptor: number, position: number, length: number): number {
+    const own = this.idleDescriptor;
+    return own === null ? 0 : sendFile(own, head, descriptor, position, length);
+  }
+
   hold(): void {
     this.socket?.cork();
   }
@@ -118,10 +123,15 @@ class NodeTransferSocket implements TransferSocket {
   }
 
   lend(): number | null {
+    const descriptor = canDuplicate ? this.idleDescriptor : null;
+    if (descriptor !== null) this.pause();
+    return descriptor;
+  }
+
+  /** The descriptor, if one may write to it directly: the socket is open, and Node has nothing left to send. */
+  private get idleDescriptor(): number | null {
     const { socket } = this;
-    if (!canDuplicate || socket === null || socket.destroyed || socket.writableEnded) return null;
-    if (socket.writableLength > 0) return null;
-    socket.pause();
+    if (socket === null || socket.destroyed || socket.writableEnded || socket.writableLength > 0) return null;
     return (socket as unknown as WithHandle)._handle.fd;
   }
 }

@@ -35,6 +35,11 @@ export interface TransferSocket {
    * be sent. Returns true when the kernel has accepted everything already. Then the bytes may change at once.
    */
   write(bytes: Uint8Array, done?: (error: Error | null) => void): boolean;
+  /**
+   * Sends `head` and then `length` bytes of an open file, as far as the kernel accepts them at once. Returns how many bytes
+   * of both it has accepted. The file is not copied, so the other side may see later changes of it.
+   */
+  sendFile?(head: Uint8Array, descriptor: number, position: number, length: number): number;
   /** Data that is written between hold and flush is sent with one system call. */
   hold(): void;
   flush(): void;

@@ -1,0 +1,37 @@
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import type { OpenMode } from './files.js';
+import { nodeFiles } from './node-files.js';
+
+/** Writes `pieces` times "ab" to one file and then "xyz" to another. Returns the error's code and both contents. */
+async function writeBoth(firstMode: OpenMode, secondMode: OpenMode, pieces = 2): Promise<unknown[]> {
+  const folder = fs.mkdtempSync(join(tmpdir(), 'rfs-files-'));
+  const paths = [join(folder, 'first'), join(folder, 'second')] as const;
+  for (const path of paths) fs.writeFileSync(path, '..');
+  const first = await nodeFiles.open(paths[0], firstMode);
+  const second = await nodeFiles.open(paths[1], secondMode);
+  const next = { descriptor: second.descriptor, pieces: [Buffer.from('x'), Buffer.from('yz')], position: 1 };
+  const error = await new Promise<NodeJS.ErrnoException | null>((done) => {
+    first.write(new Array(pieces).fill(Buffer.from('ab')), 2, done, next);
+  });
+  await Promise.all([first.close(), second.close()]);
+  const contents = paths.map((path) => fs.readFileSync(path, 'utf8'));
+  fs.rmSync(folder, { recursive: true });
+  return [error?.code, ...contents];
+}
+
+test('one call writes to two files, also with more pieces than the system takes at once', async () => {
+  assert.deepEqual(await writeBoth('update', 'update'), [undefined, '..abab', '.xyz']);
+  assert.deepEqual(await writeBoth('update', 'update', 3000), [undefined, `..${'ab'.repeat(3000)}`, '.xyz']);
+});
+
+test('the second file stays as it is when the first write fails', async () => {
+  assert.deepEqual(await writeBoth('read', 'update'), ['EBADF', '..', '..']);
+});
+
+test('the caller hears when only the second write fails', async () => {
+  assert.deepEqual(await writeBoth('update', 'read'), ['EBADF', '..abab', '..']);
+});

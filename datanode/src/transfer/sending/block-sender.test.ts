@@ -1,0 +1,52 @@
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { type TestContext, test } from 'node:test';
+import { clientContext, dataPath, read, testBlock, testData, writeBlock } from '../client.fixture.js';
+import { TestNode } from '../node.fixture.js';
+import { Connection } from '../wire/connection.js';
+import { ConnectionLost } from '../wire/connection-lost.js';
+
+const client = clientContext();
+const data = testData(12_000_001);
+
+/** A datanode with one block. It seems to have another transfer, so it sends from the file where the system can. */
+async function busyNode(t: TestContext): Promise<TestNode> {
+  const node = await TestNode.start('node');
+  t.after(() => node.end());
+  await writeBlock(client, [node], 1, data);
+  node.counters.active++;
+  return node;
+}
+
+test('many readers at the same time get the right data', async (t) => {
+  const node = await busyNode(t);
+  await Promise.all(
+    [0, 1, 4096, 1_000_003].map(async (from) => {
+      const got = await read(client, node.port, testBlock(1), from, data.length - from);
+      assert.ok(got.data.equals(data.subarray(from)));
+    }),
+  );
+});
+
+test('the rest of a packet is sent from memory, wherever the kernel has stopped', async (t) => {
+  const node = await busyNode(t);
+  const { sendFile } = Connection.prototype;
+  const limits = [0, 1, 30, 2079, 2080, 100_000, 1_000_000];
+  let calls = 0;
+  const limited: typeof sendFile = function (this: Connection, head, descriptor, position, length) {
+    const most = limits[calls++ % limits.length]!;
+    const fromFile = Math.max(0, Math.min(length, most - head.length));
+    return sendFile.call(this, head.subarray(0, most), descriptor, position, fromFile);
+  };
+  t.mock.method(Connection.prototype, 'sendFile', limited);
+  assert.ok((await read(client, node.port, testBlock(1), 0, data.length)).data.equals(data));
+});
+
+test('damaged data is not sent from the file either', async (t) => {
+  const node = await busyNode(t);
+  const file = fs.openSync(dataPath(node, 1), 'r+');
+  fs.writeSync(file, Buffer.of(data[5_000_000]! ^ 1), 0, 1, 5_000_000);
+  fs.closeSync(file);
+  await assert.rejects(read(client, node.port, testBlock(1), 0, data.length), ConnectionLost);
+  assert.deepEqual(node.bad, ['BP-1-127.0.0.1-1:blk_1_1001']);
+});
