@@ -1,10 +1,13 @@
+import { existsSync } from 'node:fs';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
+import { FIRST_GENERATION_STAMP, LAST_RESERVED_BLOCK_ID } from '@rfs/base/ids';
 import { protocols } from '@rfs/protocol/rpc';
 import { type FakeDatanode, startFakeDatanodes } from './fake-datanodes/index.js';
 import { Load, LoadConnection, type ReplyCheck, type Work } from './load/index.js';
 import {
   addBlock,
+  BLOCK_BYTES,
   complete,
   create,
   fileStatusReply,
@@ -14,6 +17,8 @@ import {
   makeFilesWithBlocks,
   makeHome,
   mkdirs,
+  remove,
+  trueReply,
 } from './operations/index.js';
 import { LOAD_CORE, NamenodeProcess, processorMs, SERVER_CORE, sleep } from './peers/index.js';
 import { table } from './report/index.js';
@@ -24,47 +29,87 @@ import { table } from './report/index.js';
  * locations of a block, and to a finished write. The memory and the processor time that it uses are measured too. The
  * datanodes are fake and keep running. All processes may use both cores.
  */
-const { values } = parseArgs({ options: { files: { type: 'string', default: '1000000' } } });
+const { values } = parseArgs({
+  options: {
+    files: { type: 'string', default: '1000000' },
+    runs: { type: 'string', default: '3' },
+    /** Keeps the files in this folder for the next time. Making ten million takes a quarter of an hour. */
+    dir: { type: 'string' },
+  },
+});
 const files = Number(values.files);
 const REPLICAS = 3;
 const USER = 'bench';
 const LOAD_MS = 2000;
 const RETRY_MS = 2;
 
+const hasFiles = values.dir !== undefined && existsSync(values.dir);
 const namenode = await NamenodeProcess.start(
-  { 'dfs.replication': String(REPLICAS), 'dfs.namenode.safemode.extension': '0' },
+  {
+    'dfs.replication': String(REPLICAS),
+    'dfs.namenode.safemode.extension': '0',
+    // The report of ten million replicas on one disk is longer than a call may be by default.
+    'ipc.maximum.data.length': String(2 ** 28),
+  },
   [SERVER_CORE, LOAD_CORE],
+  values.dir,
 );
 try {
-  await makeHome(namenode.rpc, USER);
-  const load = await openLoad();
   const datanodes = await startFakeDatanodes(namenode.rpc, REPLICAS);
-  const path = (index: number): string => `/bench/files/d${Math.floor(index / 1000)}/f${index}`;
-  await makeFilesWithBlocks(load, datanodes, files, path);
+  await (hasFiles ? reportOldFiles(datanodes) : makeFiles(datanodes));
+  process.stdout.write(`${files} files, ${namenode.rssAnonMb().toFixed(0)} MB of anonymous memory\n`);
   const rows = [
-    ['measure', 'value', 'processor ms'],
-    ['files', String(files), ''],
+    ['run', 'status ms', 'cpu', 'locations ms', 'cpu', 'write ms', 'cpu', 'MB after 5 s', 'longest pause ms'],
   ];
-  rows.push(['RssAnon with the files, MB', namenode.rssAnonMb().toFixed(0), '']);
-  load.close();
-
-  const last = await loadUntilKilled();
-  const startMs = performance.now();
-  const since = (): string[] => [(performance.now() - startMs).toFixed(0), processorMs(namenode.pid).toFixed(0)];
-  namenode.exec();
-  await succeeds('getFileInfo', getFileInfo(last), fileStatusOfFolder);
-  rows.push(['exec to getFileInfo of the last acknowledged path, ms', ...since()]);
-  await succeeds('getBlockLocations', locations(path(files - 1)), locationsReply(REPLICAS));
-  rows.push(['exec to all locations of a block, ms', ...since()]);
-  await finishedWrite(datanodes);
-  rows.push(['exec to a finished write, ms', ...since()]);
-  await sleep(5000);
-  rows.push(['RssAnon 5 s after, MB', namenode.rssAnonMb().toFixed(0), '']);
-  rows.push(['longest pause of the event loop since exec, ms', (await namenode.longestPauseMs()).toFixed(1), '']);
+  for (let run = 1; run <= Number(values.runs); run++) rows.push([String(run), ...(await restart(datanodes))]);
   process.stdout.write(table(rows));
   for (const datanode of datanodes) datanode.stop();
 } finally {
   await namenode.stop();
+}
+
+function pathOf(index: number): string {
+  return `/bench/files/d${Math.floor(index / 1000)}/f${index}`;
+}
+
+async function makeFiles(datanodes: readonly FakeDatanode[]): Promise<void> {
+  await makeHome(namenode.rpc, USER);
+  const load = await openLoad();
+  await makeFilesWithBlocks(load, datanodes, files, pathOf);
+  load.close();
+}
+
+/** Gives the datanodes the blocks that were made the last time. These were the first blocks of the namespace. */
+async function reportOldFiles(datanodes: readonly FakeDatanode[]): Promise<void> {
+  for (const datanode of datanodes) {
+    for (let n = 1; n <= files; n++) {
+      datanode.hold([
+        { blockId: LAST_RESERVED_BLOCK_ID + n, genStamp: FIRST_GENERATION_STAMP + n, numBytes: BLOCK_BYTES },
+      ]);
+    }
+    await datanode.fullReport();
+  }
+  await succeeds('getBlockLocations', locations(pathOf(files - 1)), locationsReply(REPLICAS));
+  await finishedWrite(datanodes);
+}
+
+/** Kills and starts the namenode once. Returns the figures for a row of the table. */
+async function restart(datanodes: readonly FakeDatanode[]): Promise<string[]> {
+  const last = await loadUntilKilled();
+  const figures: number[] = [];
+  const startMs = performance.now();
+  const note = () => figures.push(performance.now() - startMs, processorMs(namenode.pid));
+  namenode.exec();
+  await succeeds('getFileInfo', getFileInfo(last), fileStatusOfFolder);
+  note();
+  await succeeds('getBlockLocations', locations(pathOf(files - 1)), locationsReply(REPLICAS));
+  note();
+  await finishedWrite(datanodes);
+  note();
+  await sleep(5000);
+  figures.push(namenode.rssAnonMb(), await namenode.longestPauseMs());
+  await succeeds('delete', remove('/bench/last', true), trueReply);
+  return figures.map((figure) => figure.toFixed(0));
 }
 
 function openLoad(): Promise<Load> {
@@ -128,7 +173,7 @@ async function finishedWrite(datanodes: readonly FakeDatanode[]): Promise<void> 
   const replica = { blockId, genStamp: generationStamp, numBytes: 1000 };
   await Promise.all(datanodes.map((datanode) => datanode.received([replica])));
   const end = complete('/bench/after', { ...block.b, numBytes: 1000, poolId: datanodes[0]?.pool ?? '' });
-  await connection.call(end.method, end.message);
+  for (const call of [end, remove('/bench/after')]) await connection.call(call.method, call.message);
   connection.close();
 }
 

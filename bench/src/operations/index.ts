@@ -1,6 +1,7 @@
 export { type Beside, besideAClient } from './beside.js';
 export {
   addBlock,
+  BLOCK_BYTES,
   complete,
   contentSummary,
   create,

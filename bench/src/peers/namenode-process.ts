@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { SERVER_CORE } from './peer.js';
 import { freePort, waitForPort } from './processes.js';
 import { nodeFlags, PROGRAM } from './rfs.js';
@@ -29,17 +29,22 @@ export class NamenodeProcess {
     this.cores = cores;
   }
 
-  /** Starts a namenode in a temporary folder and waits until it serves. */
+  /**
+   * Starts a namenode in a temporary folder and waits until it serves.
+   * @param nameFolder has its journal and store instead, and is not removed at the end
+   */
   static async start(
     properties: Readonly<Record<string, string>>,
     cores: readonly number[] = [SERVER_CORE],
+    nameFolder?: string,
   ): Promise<NamenodeProcess> {
     const folder = mkdtempSync(join(tmpdir(), 'rfs-bench-namenode-'));
     const rpc = await freePort();
     let http = await freePort();
     // The port after the one for RPC is for other members of the group.
     while (http === rpc + 1) http = await freePort();
-    const namenode = new NamenodeProcess(folder, `127.0.0.1:${rpc}`, `127.0.0.1:${http}`, properties, cores);
+    const all = { ...properties, 'dfs.namenode.name.dir': `file://${resolve(nameFolder ?? join(folder, 'name'))}` };
+    const namenode = new NamenodeProcess(folder, `127.0.0.1:${rpc}`, `127.0.0.1:${http}`, all, cores);
     namenode.exec();
     await waitForPort(namenode.rpc);
     await waitForPort(namenode.http);
@@ -55,7 +60,7 @@ export class NamenodeProcess {
       [
         ...['-c', this.cores.join(','), process.execPath, ...nodeFlags(), PROGRAM, 'namenode', '--bootstrap'],
         ...['--rpc-address', this.rpc, '--http-address', this.http],
-        ...['--name-dir', `file://${this.folder}/name`, ...settings],
+        ...settings,
       ],
       // The channel closes when this process ends for any reason, and then the namenode stops.
       { stdio: ['ignore', log, log, 'ipc'] },
