@@ -1,9 +1,9 @@
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Scanner;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -11,35 +11,37 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 
-/** Streams URI write|read STREAMS MEGABYTES: one file for each stream, all at the same time. Prints the time in ms. */
+/**
+ * For each line "FOLDER_URI write|read STREAMS MEGABYTES" of the input: moves one file for each stream, all at the same time,
+ * and prints an empty line. The process stays, like an executor of Spark, so Java compiles the client only once.
+ */
 public class Streams {
   private static final int MB = 1 << 20;
 
   public static void main(String[] args) throws Exception {
-    boolean writes = args[1].equals("write");
-    int streams = Integer.parseInt(args[2]);
-    int megabytes = Integer.parseInt(args[3]);
     Configuration conf = new Configuration();
     conf.setInt("dfs.replication", 1);
-    FileSystem fs = FileSystem.get(URI.create(args[0]), conf);
-    fs.exists(new Path("/")); // connects, and loads the classes
+    for (Scanner in = new Scanner(System.in); in.hasNext(); System.out.println()) {
+      Path folder = new Path(in.next());
+      move(folder.getFileSystem(conf), folder, in.next().equals("write"), in.nextInt(), in.nextInt());
+    }
+  }
+
+  private static void move(FileSystem fs, Path folder, boolean writes, int streams, int megabytes) throws Exception {
     byte[] piece = new byte[MB];
     new Random(1).nextBytes(piece);
     var threads = Executors.newFixedThreadPool(streams);
     List<Callable<Void>> work = new ArrayList<>();
     for (int i = 0; i < streams; i++) {
-      Path path = new Path("/stream-" + i);
+      Path path = new Path(folder, "stream-" + i);
       work.add(() -> {
         if (writes) write(fs, path, piece, megabytes);
         else read(fs, path, megabytes);
         return null;
       });
     }
-    long began = System.nanoTime();
     for (Future<Void> done : threads.invokeAll(work)) done.get();
-    System.out.println((System.nanoTime() - began) / 1e6);
     threads.shutdown();
-    fs.close();
   }
 
   private static void write(FileSystem fs, Path path, byte[] piece, int megabytes) throws Exception {

@@ -1,14 +1,19 @@
+import { spawn } from 'node:child_process';
 import { randomFillSync } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir, tmpdir, userInfo } from 'node:os';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import process from 'node:process';
+import { createInterface } from 'node:readline';
+import type { Writable } from 'node:stream';
 import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
 import { readFile, writeFile } from './blocks/index.js';
 import { LoadConnection } from './load/index.js';
+import { mkdirs, remove } from './operations/index.js';
 import {
   classPath,
+  keepMemoryReady,
   LOAD_CORE,
   onAllPeers,
   type Peer,
@@ -16,6 +21,7 @@ import {
   processorMs,
   runProgram,
   SERVER_CORE,
+  sleep,
 } from './peers/index.js';
 import { table } from './report/index.js';
 
@@ -38,13 +44,14 @@ const { values } = parseArgs({
 const JAVA = resolve(import.meta.dirname, '../java/Streams.java');
 /** tools/testing/clients/native/go_hdfs.sh installs it. */
 const GO = join(homedir(), '.cache/rfs-clients/go/hdfs');
+const FOLDER = '/streams';
 const MB = 1024 * 1024;
 /** The files of our own load have one block, and this is the usual size. */
 const MOST_MEGABYTES = 128;
 
 type Way = 'write' | 'read';
-/** Writes or reads one file in each of the streams, and returns how long this took (ms). */
-type Client = (peer: Peer, way: Way, streams: number, megabytes: number) => Promise<number>;
+/** Writes or reads one file in each of the streams. */
+type Client = (peer: Peer, way: Way, streams: number, megabytes: number) => Promise<void>;
 
 interface Measure {
   readonly perSecond: number;
@@ -54,22 +61,31 @@ interface Measure {
 const clients: Readonly<Record<string, Client>> = { own, hadoop, go };
 const scratch = mkdtempSync(join(tmpdir(), 'rfs-bench-streams-'));
 const properties = Object.fromEntries(values.properties.map((text) => text.split('=', 2) as [string, string]));
+let java: { readonly orders: Writable; readonly answers: AsyncIterator<string> } | undefined;
+keepMemoryReady(3 * Number(values.megabytes) + 1024);
 try {
   await onAllPeers(
     {
       peers: values.peers.split(','),
       datanodes: 1,
-      properties: { 'dfs.replication': '1', ...properties },
+      properties: {
+        'dfs.replication': '1',
+        'dfs.heartbeat.interval': '1',
+        'dfs.namenode.redundancy.interval.seconds': '1',
+        ...properties,
+      },
     },
     measureAll,
   );
 } finally {
+  java?.orders.end();
   rmSync(scratch, { recursive: true, force: true });
 }
 
 async function measureAll(peers: readonly Peer[]): Promise<void> {
   for (const peer of peers) {
     for (const pid of [peer.namenodePid, ...peer.datanodePids]) pin(pid, SERVER_CORE, LOAD_CORE);
+    await empty(peer);
   }
   const rows: string[][] = [['streams', ...peers.flatMap(({ name }) => [`${name} MB/s`, 'cpu s/GB']), 'by cpu']];
   for (const client of values.clients.split(',')) {
@@ -84,6 +100,7 @@ async function measureAll(peers: readonly Peer[]): Promise<void> {
             // The first round warms both sides up.
             if (round > 0) measures.set(key, [...(measures.get(key) ?? []), measure]);
           }
+          await empty(peer);
         }
       }
       for (const way of ['write', 'read'] as const) {
@@ -101,13 +118,25 @@ async function measureAll(peers: readonly Peer[]): Promise<void> {
 
 async function measureOnce(peer: Peer, client: Client, way: Way, streams: number, megabytes: number): Promise<Measure> {
   const [datanode] = peer.datanodePids as [number];
-  const beforeMs = processorMs(datanode);
-  const tookMs = await client(peer, way, streams, megabytes);
   const total = streams * megabytes;
+  const beforeMs = processorMs(datanode);
+  const startMs = performance.now();
+  await client(peer, way, streams, megabytes);
+  const tookMs = performance.now() - startMs;
   return {
     perSecond: total / (tookMs / 1000),
     secondsPerGb: (processorMs(datanode) - beforeMs) / 1000 / (total / 1024),
   };
+}
+
+/** Empties the folder, and waits until the datanode has removed the blocks. That work must not fall into a later run. */
+async function empty(peer: Peer): Promise<void> {
+  const namenode = await LoadConnection.open(peer.rpc, protocols.client, userInfo().username);
+  for (const { method, message } of [remove(FOLDER, true), mkdirs(FOLDER)]) await namenode.call(method, message);
+  namenode.close();
+  const files = () => readdirSync(dirname(peer.conf), { recursive: true, encoding: 'utf8' });
+  do await sleep(100);
+  while (files().some((name) => name.includes('/blk_')));
 }
 
 /** The median of each figure. */
@@ -121,13 +150,12 @@ function median(all: readonly Measure[]): Measure {
  * A cheap load in this process, which leaves most of the two cores to the datanode. Each stream moves one file of one
  * block after another.
  */
-async function own(peer: Peer, way: Way, streams: number, megabytes: number): Promise<number> {
-  const startMs = performance.now();
+async function own(peer: Peer, way: Way, streams: number, megabytes: number): Promise<void> {
   await Promise.all(
     Array.from({ length: streams }, async (_, stream) => {
       const namenode = await LoadConnection.open(peer.rpc, protocols.client, userInfo().username);
       for (let from = 0; from < megabytes; from += MOST_MEGABYTES) {
-        const path = `/own-${stream}-${from}`;
+        const path = `${FOLDER}/own-${stream}-${from}`;
         const lengthBytes = Math.min(MOST_MEGABYTES, megabytes - from) * MB;
         if (way === 'write') await writeFile(namenode, path, lengthBytes);
         else await readFile(namenode, path);
@@ -135,27 +163,29 @@ async function own(peer: Peer, way: Way, streams: number, megabytes: number): Pr
       namenode.close();
     }),
   );
-  return performance.now() - startMs;
 }
 
-/** Hadoop's own client: one process with a thread for each stream, which measures itself. */
-async function hadoop(peer: Peer, way: Way, streams: number, megabytes: number): Promise<number> {
-  const classes = await classPath(peer.conf);
-  const args = [`hdfs://${peer.rpc}`, way, String(streams), String(megabytes)];
-  return Number(await runProgram('java', ['-Xmx1g', '-cp', classes, JAVA, ...args]));
+/** Hadoop's own client: one process for all runs, with a thread for each stream. */
+async function hadoop(peer: Peer, way: Way, streams: number, megabytes: number): Promise<void> {
+  if (java === undefined) {
+    const args = ['-Xmx1g', '-cp', await classPath(peer.conf), JAVA];
+    const { stdin, stdout } = spawn('java', args, { stdio: ['pipe', 'pipe', 'inherit'] });
+    java = { orders: stdin, answers: createInterface(stdout)[Symbol.asyncIterator]() };
+  }
+  java.orders.write(`hdfs://${peer.rpc}${FOLDER} ${way} ${streams} ${megabytes}\n`);
+  if ((await java.answers.next()).done) throw new Error(`Hadoop's client could not ${way} at ${peer.name}`);
 }
 
 /** The Go client (colinmarc/hdfs): one process for each stream. */
-async function go(peer: Peer, way: Way, streams: number, megabytes: number): Promise<number> {
+async function go(peer: Peer, way: Way, streams: number, megabytes: number): Promise<void> {
   const source = join(scratch, `${megabytes}`);
-  if (way === 'write') writeFileSync(source, randomFillSync(Buffer.allocUnsafeSlow(megabytes * MB)));
-  const files = Array.from({ length: streams }, (_, stream) => `hdfs://${peer.rpc}/go-${stream}`);
-  if (way === 'write') await runProgram(GO, ['rm', '-f', ...files]);
-  const startMs = performance.now();
+  // This happens in the first round, which does not count.
+  if (!existsSync(source))
+    writeFileSync(source, randomFillSync(Buffer.allocUnsafeSlow(megabytes * MB)), { flush: true });
+  const command = way === 'write' ? '"$0" put "$1" "$2"' : '"$0" cat "$2" > /dev/null';
   await Promise.all(
-    files.map((file) =>
-      runProgram('sh', ['-c', way === 'write' ? '"$0" put "$1" "$2"' : '"$0" cat "$2" > /dev/null', GO, source, file]),
+    Array.from({ length: streams }, (_, stream) =>
+      runProgram('sh', ['-c', command, GO, source, `hdfs://${peer.rpc}${FOLDER}/go-${stream}`]),
     ),
   );
-  return performance.now() - startMs;
 }

@@ -9,6 +9,7 @@ import { startRfs } from './rfs.js';
 import { startRfsQuorum } from './rfs-quorum.js';
 
 export { classPath } from './apache.js';
+export { keepMemoryReady } from './memory.js';
 export { NamenodeProcess } from './namenode-process.js';
 export type { Peer } from './peer.js';
 export { LOAD_CORE, SERVER_CORE } from './peer.js';
