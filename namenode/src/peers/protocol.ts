@@ -15,7 +15,7 @@ export const peerProtocol: Protocol<typeof RaftPeerProtocolMethods> = {
   name: 'rfs.RaftPeerProtocol',
   version: 1,
   methods: RaftPeerProtocolMethods,
-  keepsBytes: true,
+  keepsBytes: ['deliver'],
 };
 
 /**

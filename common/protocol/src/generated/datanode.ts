@@ -1145,7 +1145,7 @@ export function decodeStorageBlockReportProto(r: ByteReader, end: number): Stora
         $numberOfBlocks = r.varint64Signed();
         break;
       case 34:
-        $blocksBuffers.push(r.bytesCopy(r.varint32()));
+        $blocksBuffers.push(r.bytes(r.varint32()));
         break;
       default:
         r.skipField(tag & 7);

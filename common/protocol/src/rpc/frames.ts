@@ -8,6 +8,11 @@ export interface FrameSink {
 }
 
 const FIRST_PIECE_BYTES = 65536;
+/**
+ * A frame that needs more memory than this gets all of it at once, because each further copy would hold up the event
+ * loop. The system provides its pages only when data arrives in them.
+ */
+const MOST_COPIED_BYTES = 2 << 20;
 
 /**
  * Splits a stream of chunks into frames. Each frame has its length in four bytes, followed by its content. A frame that
@@ -80,7 +85,8 @@ export class FrameReader {
     const taken = Math.min(end - at, this.length - this.have);
     let into = partial;
     if (this.have + taken > into.length) {
-      into = Buffer.allocUnsafeSlow(Math.min(this.length, Math.max(into.length * 2, this.have + taken)));
+      const grown = Math.max(into.length * 2, this.have + taken);
+      into = Buffer.allocUnsafeSlow(grown > MOST_COPIED_BYTES ? this.length : Math.min(this.length, grown));
       partial.copy(into, 0, 0, this.have);
       this.partial = into;
     }

@@ -31,9 +31,10 @@ export interface Protocol<Methods extends MethodSet> {
   readonly version: number;
   readonly methods: Methods;
   /**
-   * True when requests contain views of the bytes that they were decoded from (rfs_view), and are used after the call.
+   * The methods whose requests contain views of the bytes that they were decoded from (rfs_view), and are used after the
+   * call.
    */
-  readonly keepsBytes?: boolean;
+  readonly keepsBytes?: readonly string[];
 }
 
 /** Declares a protocol and its calls. */
@@ -44,7 +45,10 @@ function defineProtocol<Methods extends MethodSet>(name: string, methods: Method
 /** Hadoop's protocols by short names. The names on the wire are those of the @ProtocolInfo annotations. */
 export const protocols = {
   client: defineProtocol('org.apache.hadoop.hdfs.protocol.ClientProtocol', ClientNamenodeProtocolMethods),
-  datanode: defineProtocol('org.apache.hadoop.hdfs.server.protocol.DatanodeProtocol', DatanodeProtocolMethods),
+  datanode: {
+    ...defineProtocol('org.apache.hadoop.hdfs.server.protocol.DatanodeProtocol', DatanodeProtocolMethods),
+    keepsBytes: ['blockReport'],
+  },
   namenode: defineProtocol('org.apache.hadoop.hdfs.server.protocol.NamenodeProtocol', NamenodeProtocolMethods),
   clientDatanode: defineProtocol(
     'org.apache.hadoop.hdfs.protocol.ClientDatanodeProtocol',

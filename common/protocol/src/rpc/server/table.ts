@@ -38,9 +38,9 @@ export class ProtocolTable {
   /** Adds the methods of a protocol. They replace those of an earlier protocol with the same name. */
   add<Methods extends MethodSet>(protocol: Protocol<Methods>, handlers: Handlers<Methods>): this {
     const methods = new Map<string, MethodEntry>();
-    const { keepsBytes = false } = protocol;
     for (const [name, { request, response }] of Object.entries(protocol.methods)) {
       const handle = handlers[name] as MethodEntry['handle'] | undefined;
+      const keepsBytes = protocol.keepsBytes?.includes(name) === true;
       if (handle) methods.set(name, { protocol: protocol.name, name, request, response, keepsBytes, handle });
     }
     this.versions.set(protocol.name, protocol.version);
