@@ -43,6 +43,13 @@ test('finds and removes a hundred thousand blocks', () => {
   assert.equal(map.slotOf(1), -1);
 });
 
+test('finds and removes blocks whose ids all have the same place in their group of the index', () => {
+  const map = new BlockMap();
+  for (let i = 0; i < 100_000; i++) insert(map, i * 16);
+  for (let i = 0; i < 100_000; i += 3) map.remove(map.slotOf(i * 16));
+  for (let i = 0; i < 100_000; i++) assert.equal(map.slotOf(i * 16), i % 3 === 0 ? -1 : i);
+});
+
 test('adds an ordinary replica only where nothing else has to be checked', () => {
   const map = new BlockMap();
   for (const block of [5, 6]) insert(map, block);

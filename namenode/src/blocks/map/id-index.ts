@@ -54,7 +54,7 @@ export class IdIndex {
     let at = hash & mask;
     for (let cell = cells[at] as number; cell !== 0; cell = cells[at] as number) {
       if (this.ids.idOf(cell - 1) === id) return cell - 1;
-      at = (at + 1) & mask;
+      at = (at + STRIDE) & mask;
     }
     return -1;
   }
@@ -85,14 +85,14 @@ export class IdIndex {
       const cell = cells[at] as number;
       if (cell === 0) return false;
       if (this.ids.idOf(cell - 1) === id) break;
-      at = (at + 1) & mask;
+      at = (at + STRIDE) & mask;
     }
     let hole = at;
-    for (let next = (at + 1) & mask; ; next = (next + 1) & mask) {
+    for (let next = (at + STRIDE) & mask; ; next = (next + STRIDE) & mask) {
       const cell = cells[next] as number;
       if (cell === 0) break;
       const home = hashId(this.ids.idOf(cell - 1)) & mask;
-      if (((next - home) & mask) >= ((next - hole) & mask)) {
+      if (stepsBetween(home, next, mask) >= stepsBetween(hole, next, mask)) {
         cells[hole] = cell;
         hole = next;
       }
@@ -141,17 +141,29 @@ function fits(count: number, capacity: number): boolean {
 function put(cells: Int32Array, hash: number, slot: number): void {
   const mask = cells.length - 1;
   let at = hash & mask;
-  while (cells[at] !== 0) at = (at + 1) & mask;
+  while (cells[at] !== 0) at = (at + STRIDE) & mask;
   cells[at] = slot + 1;
 }
 
-/** Eight ids with consecutive numbers have neighbouring cells. */
-const GROUP_BITS = 3;
+/** Sixteen ids with consecutive numbers have neighbouring cells. */
+const GROUP_BITS = 4;
 const GROUP_MASK = (1 << GROUP_BITS) - 1;
+/**
+ * A search goes on this many cells further. PERF: so it passes a whole group with one step. The number is odd, so the search
+ * reaches every cell.
+ */
+const STRIDE = 17;
+/** STRIDE times this is 1, modulo 2^32. */
+const STRIDE_INVERSE = 0xf0f0f0f1;
+
+/** How many steps a search takes from one cell to another. */
+function stepsBetween(from: number, to: number, mask: number): number {
+  return Math.imul(to - from, STRIDE_INVERSE) & mask;
+}
 
 /**
  * A hash of 32 bits without sign, over both halves of the id. The high bits choose the shard, and the low bits the cell.
- * PERF: namespaces number their blocks one after the other, and they are mostly used in this order. So eight of them share
+ * PERF: namespaces number their blocks one after the other, and they are mostly used in this order. So sixteen of them share
  * a line of the processor's cache.
  */
 function hashId(id: number): number {
