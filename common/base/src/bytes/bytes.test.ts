@@ -240,3 +240,10 @@ describe('malformed bytes', () => {
     );
   });
 });
+
+test('varints are skipped whatever their length, but not beyond the end', () => {
+  const reader = new ByteReader(Uint8Array.of(1, 0x80, 0x80, 1, 7, 0x80, 0), 0, 6);
+  reader.skipVarints(2);
+  assert.equal(reader.uint8(), 7);
+  assert.throws(() => reader.skipVarints(1), MalformedBytes);
+});

@@ -58,7 +58,7 @@ export class ByteReader {
   private word(at: number): number {
     const { buffer } = this;
     const low = ((buffer[at + 1] as number) << 16) | ((buffer[at + 2] as number) << 8) | (buffer[at + 3] as number);
-    return (buffer[at] as number) * 16_777_216 + low;
+    return (((buffer[at] as number) << 24) | low) >>> 0;
   }
 
   get remaining(): number {
@@ -75,7 +75,7 @@ export class ByteReader {
   }
 
   int32(): number {
-    return this.view.getInt32(this.advance(4));
+    return this.word(this.advance(4)) | 0;
   }
 
   uint32(): number {
@@ -91,7 +91,7 @@ export class ByteReader {
   /** Reads a big-endian signed 64-bit number. It is exact below 2^53, and the nearest double above. */
   int64(): number {
     const at = this.advance(8);
-    return this.view.getInt32(at) * TWO_32 + this.view.getUint32(at + 4);
+    return (this.word(at) | 0) * TWO_32 + this.word(at + 4);
   }
 
   float64(): number {
@@ -117,6 +117,17 @@ export class ByteReader {
 
   skip(length: number): void {
     this.advance(length);
+  }
+
+  /** Skips this many varints without decoding them. */
+  skipVarints(count: number): void {
+    const { buffer, end } = this;
+    let at = this.offset;
+    for (let left = count; left > 0; at++) {
+      if (at >= end) throw new MalformedBytes(`varint runs past byte ${end}`);
+      if ((buffer[at] as number) < 0x80) left--;
+    }
+    this.offset = at;
   }
 
   /**

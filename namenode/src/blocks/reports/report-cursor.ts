@@ -62,7 +62,9 @@ export class ReportCursor {
   private decode(): void {
     const reader = this.reader;
     this.id = reader.zigzagId() as BlockId;
-    this.lengthBytes = reader.varint64() % LENGTH_LIMIT;
+    const length = reader.varint64();
+    // PERF: the remainder of such a large number takes as long as the rest of the entry.
+    this.lengthBytes = length < LENGTH_LIMIT ? length : length % LENGTH_LIMIT;
     this.stamp = reader.varint64() as GenerationStamp;
     this.state = stateOf(reader.varint32() & STATE_MASK);
   }

@@ -1,4 +1,4 @@
-/** The number of files in one page. Most ids of inodes follow one another. */
+/** The number of files in one page, a power of two. Most ids of inodes follow one another. */
 const PAGE = 256;
 
 /** The number of replicas by file, outside of the JavaScript heap: about two bytes for each file. */
@@ -16,7 +16,7 @@ export class FileReplications {
       this.pageNumber = number;
       this.page = page;
     }
-    return this.page[inode % PAGE] as number;
+    return this.page[inode & (PAGE - 1)] as number;
   }
 
   set(inode: number, replication: number): void {
@@ -26,7 +26,7 @@ export class FileReplications {
       this.page = this.pages.get(number) ?? new Uint16Array(PAGE);
       this.pages.set(number, this.page);
     }
-    this.page[inode % PAGE] = replication;
+    this.page[inode & (PAGE - 1)] = replication;
   }
 
   clear(): void {

@@ -200,7 +200,7 @@ export class RetryCache {
     this.groups.push(loaded);
     while (reader.remaining > 0) {
       const callId = reader.int32();
-      const client = hashOfClient(value, reader.offset);
+      const client = hashOfClient(reader.buffer, reader.offset);
       this.highest.add(client, callId);
       this.index.load(hashOfCall(client, callId), group);
       loaded.count++;

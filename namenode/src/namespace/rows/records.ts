@@ -239,10 +239,8 @@ export function decodeFile(reader: ByteReader, found: FoundFile): void {
   found.inode = reader.varint64();
   found.replication = 0;
   if (kind !== InodeKind.FILE) return;
-  reader.varint32();
-  reader.varint32();
-  reader.varint64();
-  reader.varint64();
+  // Owner, group and two times.
+  reader.skipVarints(4);
   reader.skip(1);
   found.replication = reader.varint32();
 }

@@ -1,5 +1,5 @@
 import { closeSync, openSync, readSync } from 'node:fs';
-import { assert } from '@rfs/base/assert';
+import { AssertionFailure, assert } from '@rfs/base/assert';
 import type { RowVisitor } from '@rfs/base/store';
 
 // The format of LMDB's file (lmdb, liblmdb/mdb.c), with little-endian numbers.
@@ -40,8 +40,11 @@ export class StoredPages {
   private isPresent = false;
   /** Somebody has visited rows since the last transaction began. */
   private isVisited = false;
-  /** The present page of each level of the tree. */
+  /** No transaction has begun since `root` was found. */
+  private isNewest = false;
+  /** The present page of each level of the tree, and its number. The next visit usually begins on these pages. */
   private readonly levels: Buffer[] = [];
+  private readonly numbers: number[] = [];
 
   constructor(path: string) {
     this.path = path;
@@ -52,6 +55,7 @@ export class StoredPages {
     this.isPresent = false;
     if (this.isVisited) this.findRoot();
     this.isVisited = false;
+    this.isNewest = false;
   }
 
   /**
@@ -60,7 +64,7 @@ export class StoredPages {
    */
   prepare(isBusy: boolean): boolean {
     this.isVisited = true;
-    if (!isBusy) this.findRoot();
+    if (!isBusy && !this.isNewest) this.findRoot();
     return this.isPresent;
   }
 
@@ -78,6 +82,8 @@ export class StoredPages {
     const isFirst = first.readBigUInt64LE(Head.TRANSACTION) > second.readBigUInt64LE(Head.TRANSACTION);
     this.root = Number((isFirst ? first : second).readBigUInt64LE(Head.ROOT));
     this.isPresent = true;
+    this.isNewest = true;
+    this.numbers.length = 0;
     if (pageBytes === this.pageBytes) return;
     this.pageBytes = pageBytes;
     this.levels.length = 0;
@@ -93,27 +99,31 @@ export class StoredPages {
     this.file = undefined;
   }
 
-  /** Without `from`, all rows of the page are after the start of the visit. Returns false when the visit is over. */
+  /** A bound is null when all rows of the page are within it. Returns false when the visit is over. */
   private visitPage(
     number: number,
     level: number,
     from: Uint8Array | null,
-    to: Uint8Array,
+    to: Uint8Array | null,
     visit: RowVisitor,
   ): boolean {
     if (level === this.levels.length) this.levels.push(Buffer.alloc(this.pageBytes));
     const page = this.levels[level] as Buffer;
-    this.read(page, number * this.pageBytes);
-    const isLeaf = (page.readUInt16LE(FLAGS) & LEAF) !== 0;
-    const count = page.readUInt16LE(TABLE_BYTES) >> 1;
+    if (this.numbers[level] !== number) this.read(page, number * this.pageBytes);
+    this.numbers[level] = number;
+    const isLeaf = (uint16(page, FLAGS) & LEAF) !== 0;
+    const count = uint16(page, TABLE_BYTES) >> 1;
     const first = from === null ? 0 : firstFrom(page, isLeaf, from, count);
-    const end = endBefore(page, isLeaf, to, count);
+    const end = to === null ? count : endBefore(page, isLeaf, to, count);
     for (let at = first; at < end; at++) {
       const node = nodeAt(page, at);
       if (isLeaf) {
         if (!this.visitNode(page, node, visit)) return false;
-      } else if (!this.visitPage(page.readUIntLE(node, 6), level + 1, at === first ? from : null, to, visit))
-        return false;
+      } else {
+        const below = page.readUIntLE(node, 6);
+        if (!this.visitPage(below, level + 1, at === first ? from : null, at === end - 1 ? to : null, visit))
+          return false;
+      }
     }
     return end === count;
   }
@@ -121,8 +131,8 @@ export class StoredPages {
   private visitNode(page: Buffer, node: number, visit: RowVisitor): boolean {
     const key = node + NODE_HEADER_BYTES;
     const value = key + keyBytes(page, node);
-    const length = page.readUInt32LE(node);
-    if ((page.readUInt16LE(node + 4) & ELSEWHERE) === 0) return visit(page, key, value, value + length);
+    const length = uint16(page, node) | (uint16(page, node + 2) << 16);
+    if ((uint16(page, node + 4) & ELSEWHERE) === 0) return visit(page, key, value, value + length);
     const bytes = Buffer.alloc(value - key + length);
     page.copy(bytes, 0, key, value);
     const first = Number(page.readBigUInt64LE(value)) * this.pageBytes;
@@ -132,17 +142,23 @@ export class StoredPages {
 
   private read(into: Buffer, position: number): void {
     const got = readSync(this.file as number, into, 0, into.length, position);
-    assert(got === into.length, `${this.path} ends at byte ${position + got}`);
+    // PERF: this does not use `assert`, because the message would be built on every call.
+    if (got < into.length) throw new AssertionFailure(`${this.path} ends at byte ${position + got}`);
   }
+}
+
+/** PERF: V8 looks up the methods of a Buffer at each call, even in optimized code. */
+function uint16(page: Buffer, at: number): number {
+  return page[at]! | (page[at + 1]! << 8);
 }
 
 /** The position of a node in its page. */
 function nodeAt(page: Buffer, index: number): number {
-  return page.readUInt16LE(PAGE_HEADER_BYTES + 2 * index) + PAGE_HEADER_BYTES;
+  return uint16(page, PAGE_HEADER_BYTES + 2 * index) + PAGE_HEADER_BYTES;
 }
 
 function keyBytes(page: Buffer, node: number): number {
-  return page.readUInt16LE(node + 6);
+  return uint16(page, node + 6);
 }
 
 function compareKey(page: Buffer, node: number, key: Uint8Array): number {

@@ -61,8 +61,8 @@ export const replicatorOptions = {
   segmentBytes: option({
     key: 'rfs.journal.segment.bytes',
     type: size(64 * 1024, 1024 ** 3),
-    default: '64m',
-    help: 'Size at which a journal segment is closed and a new one is started.',
+    default: '16m',
+    help: 'Size at which a journal segment is closed and a new one is started. A start reads the whole newest one.',
   }),
   retainedJournalBytes: option({
     key: 'rfs.journal.retained.bytes',
