@@ -23,6 +23,8 @@ import { refusalForHeir, refusalForQuorum } from './quorum-guard.js';
  */
 const FIRST_LOOK_MS = 10;
 const LOOK_MS = 100;
+/** The limit while there are no learners and no changes. */
+const IDLE_LOOK_MS = 800;
 /** A learner that is missing at most this many entries becomes a voter. */
 const CAUGHT_UP_ENTRIES = 1000;
 /** Raft gives up an unfinished transfer of leadership after an election timeout. No caller waits longer than this. */
@@ -50,6 +52,8 @@ export class Steward {
   private readonly votesOnly: boolean;
   private timer: Timer | null = null;
   private pauseMs = FIRST_LOOK_MS;
+  /** The end of the log at the last look. */
+  private lookedAtIndex = 0;
   private unwatch = (): void => undefined;
   private changing = false;
   /** The member that was asked to take over from a leader that should not lead. */
@@ -208,10 +212,24 @@ export class Steward {
     if (this.timer !== null || !this.leadsOthers()) return;
     this.timer = this.clock.setTimer(this.pauseMs, () => {
       this.timer = null;
-      this.pauseMs = Math.min(2 * this.pauseMs, LOOK_MS);
+      this.pauseMs = Math.min(2 * this.pauseMs, this.isIdle() ? IDLE_LOOK_MS : LOOK_MS);
       this.look();
       this.lookSoon();
     });
+  }
+
+  private isIdle(): boolean {
+    const { membership, appliedIndex, lastIndex } = this.replicator;
+    const isStill = lastIndex === this.lookedAtIndex && appliedIndex === lastIndex;
+    return isStill && membership?.learners.length === 0 && !this.shouldGiveWay();
+  }
+
+  /**
+   * A member that keeps no state should not lead. Nor should a member that cannot accept changes because its disk is full or
+   * hangs, while the disks of others work.
+   */
+  private shouldGiveWay(): boolean {
+    return this.votesOnly || this.replicator.room.isFull || this.replicator.disks.givesWay;
   }
 
   private leadsOthers(): boolean {
@@ -221,13 +239,12 @@ export class Steward {
   }
 
   private look(): void {
+    this.lookedAtIndex = this.replicator.lastIndex;
     if (!this.leadsOthers()) {
       this.heir = NOBODY;
       return;
     }
-    // A member that keeps no state should not lead. Nor should a member that cannot accept changes because its disk is
-    // full or hangs, while the disks of others work.
-    if (this.votesOnly || this.replicator.room.isFull || this.replicator.disks.givesWay) {
+    if (this.shouldGiveWay()) {
       this.giveWay();
       return;
     }

@@ -139,6 +139,7 @@ export class RaftCore {
   get quietTicks(): number {
     const { role, heartbeatTicks, heartbeatElapsed, electionTicks, electionElapsed, timeoutTicks } = this.member;
     if (role !== 'leader') return timeoutTicks - electionElapsed;
+    if (this.member.progress.size === 0) return electionTicks;
     return Math.min(heartbeatTicks - heartbeatElapsed, electionTicks - electionElapsed);
   }
 

@@ -46,6 +46,11 @@ export class DiskWatch {
     this.told = told;
   }
 
+  /** The longest time between two calls of {@link look}. */
+  get lookMs(): number {
+    return this.limitMs / 3;
+  }
+
   /** How long this member has waited for the disk of the journal or of the state; 0 while both respond. */
   get silentMs(): number {
     const nowMs = this.clock.monotonicMs();
@@ -68,7 +73,7 @@ export class DiskWatch {
     return this.hungDisk === undefined ? undefined : noAnswer(this.hungDisk);
   }
 
-  /** Checks the disks. Must be called often. Returns true when a disk now counts as hung. */
+  /** Checks the disks. Returns true when a disk now counts as hung. */
   look(core: RaftCore): boolean {
     const nowMs = this.clock.monotonicMs();
     // After a pause of the whole process the disk may have answered long ago, but the answer was not processed yet.

@@ -9,11 +9,6 @@ import type { PeerLink } from './options.js';
 const LEASE_MARGIN_TICKS = 2;
 /** The share by which a lease is shortened, because clocks do not run at exactly the same speed. */
 const CLOCK_MARGIN = 0.1;
-/**
- * Ticks also check the disks, so the clock wakes up at least this often. By default heartbeats are sent every 104 ms, so
- * a leader wakes up once for each.
- */
-const LONGEST_SLEEP_MS = 110;
 /** Timers sometimes fire a little early. A tick counts as over if at most this share of it is missing. */
 const EARLY_TICKS = 0.05;
 
@@ -24,6 +19,8 @@ const EARLY_TICKS = 0.05;
 export class ElectionClock {
   private readonly clock: Clock;
   private readonly tickMs: number;
+  /** The longest sleep. */
+  private readonly mostTicks: number;
   /** Called with the number of ticks that have passed. */
   private readonly onTicks: (count: number) => void;
   private core: Pick<RaftCore, 'quietTicks'> | undefined;
@@ -38,9 +35,12 @@ export class ElectionClock {
   /** How long a lease lasts, from the time when the confirmed heartbeats were sent. */
   readonly leaseMs: number;
 
-  constructor(clock: Clock, peers: PeerLink, onTicks: (count: number) => void) {
+  /** @param longestSleepMs ticks also check the disks, so they are counted at least this often */
+  constructor(clock: Clock, peers: PeerLink, longestSleepMs: number, onTicks: (count: number) => void) {
     this.clock = clock;
     this.tickMs = peers.tickMs;
+    // A pause of this process may count as a whole sleep. The leader must have time to be heard after it.
+    this.mostTicks = Math.floor(Math.min(longestSleepMs / peers.tickMs, peers.electionTicks / 2));
     this.onTicks = onTicks;
     this.times = new Float64Array(peers.electionTicks + 1).fill(Number.NEGATIVE_INFINITY);
     this.tickedMs = clock.monotonicMs();
@@ -78,9 +78,7 @@ export class ElectionClock {
 
   /** Work may be due earlier than expected, so the timer may have to be set again. */
   wakeEarlier(): void {
-    if (this.timer === undefined || this.ticks + this.quietTicks >= this.wakesAt) return;
-    this.timer.cancel();
-    this.sleep();
+    if (this.timer !== undefined && this.ticks + this.quietTicks < this.wakesAt) this.sleep();
   }
 
   /**
@@ -99,12 +97,12 @@ export class ElectionClock {
 
   /** The number of ticks that may pass before there is work to do. */
   private get quietTicks(): number {
-    return Math.max(1, this.core?.quietTicks ?? 1);
+    return Math.max(1, Math.min(this.mostTicks, this.core?.quietTicks ?? 1));
   }
 
   private sleep(): void {
-    const most = Math.max(1, Math.floor(LONGEST_SLEEP_MS / this.tickMs));
-    const count = Math.min(most, this.quietTicks);
+    this.timer?.cancel();
+    const count = this.quietTicks;
     this.wakesAt = this.ticks + count;
     const atMs = this.tickedMs + count * this.tickMs;
     this.timer = this.clock.setTimer(Math.max(0, atMs - this.clock.monotonicMs()), () => {

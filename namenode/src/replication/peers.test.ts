@@ -115,7 +115,7 @@ test('a read is refused when the leader does not answer, and at once when there 
 
 test("a leader's lease ends by the clock, also while its process stands still", () => {
   const clock = new VirtualClock();
-  const elections = new ElectionClock(clock, { send: () => {}, tickMs: 50, electionTicks: 10 }, () => {});
+  const elections = new ElectionClock(clock, { send: () => {}, tickMs: 50, electionTicks: 10 }, 110, () => {});
   clock.advance(300);
   assert.equal(elections.holdsLease(0), true);
   // The process was paused, so none of its timers has fired and no tick has passed.
@@ -184,4 +184,20 @@ test('an elected journal node serves no calls', () => {
   group.run(2000);
   assert.equal(group.benches.get(1)!.replicator.leader, 1);
   assert.equal(group.leader, undefined);
+});
+
+test('a member without work sleeps for half an election timeout, but wakes up for work that comes meanwhile', () => {
+  const clock = new VirtualClock();
+  const counts: number[] = [];
+  const core = { quietTicks: 40 };
+  const elections = new ElectionClock(clock, { send: () => {}, tickMs: 10, electionTicks: 40 }, 1000, (count) =>
+    counts.push(count),
+  );
+  elections.start(core);
+  clock.advance(410);
+  assert.deepEqual(counts, [20, 20]);
+  core.quietTicks = 5;
+  elections.wakeEarlier();
+  clock.advance(100);
+  assert.deepEqual(counts, [20, 20, 5, 5]);
 });

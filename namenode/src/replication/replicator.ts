@@ -73,7 +73,7 @@ export class Replicator implements JournalObserver, ApplySource, Restored, Keepe
     this.saves = new Saves(this.journal);
     this.proposals = new Proposals(this.limits);
     this.retention = new Retention(this, this.journal, this.limits, options);
-    this.elections = peers && new ElectionClock(clock, peers, (count) => this.tick(count));
+    this.elections = peers && new ElectionClock(clock, peers, this.disks.lookMs, (count) => this.tick(count));
     this.reads = new Reads(random.fork('reads').uint32() * READ_CONTEXTS);
   }
 
@@ -343,6 +343,7 @@ export class Replicator implements JournalObserver, ApplySource, Restored, Keepe
       this.noteLeadership(core);
     }
     this.reads.release(this.loop.appliedIndex);
+    this.elections?.wakeEarlier();
     this.moved?.();
     this.leadership.tell(this.leading, core);
   }
