@@ -1,4 +1,4 @@
-import type { Config } from '@rfs/base/config';
+import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { ProtocolTable, type RpcServerOptions, rpcLimitsFrom } from '@rfs/protocol/rpc';
 import { addMemberProtocols, addSnapshotProtocol } from '../peers/index.js';
@@ -28,21 +28,35 @@ export async function openMemberDoor(
   addSnapshotProtocol(table, parts.replicator, parts.source, parts.versions);
   add?.(table);
   const { bindHost, port } = memberAddress(config);
+  const open = (at: number) =>
+    listen(log, {
+      host: bindHost,
+      port: at,
+      table,
+      clock,
+      tracer,
+      secret: parts.secret,
+      limits: rpcLimitsFrom(config),
+      onMalformed: (client, message) => log.warn('closed a connection to the member port', { client, message }),
+      ...more,
+    });
   const server = await lifecycle.open(
     'port for members',
     () =>
-      listen(log, {
-        host: bindHost,
-        port,
-        table,
-        clock,
-        tracer,
-        secret: parts.secret,
-        limits: rpcLimitsFrom(config),
-        onMalformed: (client, message) => log.warn('closed a connection to the member port', { client, message }),
-        ...more,
+      open(port).catch((error: NodeJS.ErrnoException) => {
+        if (error.code !== 'EADDRINUSE' || !mayUseAnyPort(config, parts)) throw error;
+        log.warn('the port for members is in use, so this node takes a free one', {
+          port,
+          next: `before other namenodes join, free the port or set ${options.memberAddress.key}, and start this node again`,
+        });
+        return open(0);
       }),
     (opened) => settled((done) => opened.close(() => done(null))),
   );
   return server.port;
+}
+
+/** True when nobody has asked for a certain port, and no other member looks for this node. */
+function mayUseAnyPort(config: Config, { place, group }: GroupParts): boolean {
+  return config.get(options.memberAddress) === undefined && place.contacts.length === 0 && group.members.length === 1;
 }

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { rmSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import {
@@ -57,6 +59,32 @@ test('two of three namenodes are lost for good: the third continues alone, and a
       const members = await membersOf(cluster);
       return members.length === 2 && members.every(({ votes }) => votes);
     });
+  } finally {
+    for (const namenode of started) await namenode.end('SIGKILL');
+    await cluster.stop();
+  }
+});
+
+test('a single namenode starts although the port for members is in use, unless that port is configured', async (t) => {
+  const cluster = await ProcessCluster.start('--datanodes', '0', '--no-restart');
+  const started: NamenodeProcess[] = [];
+  try {
+    const { pid, dir, rpc } = cluster.description.namenodes[0]!;
+    killHard(pid);
+    await until('it has ended', () => !isAlive(pid));
+    const port = Number(rpc.split(':')[1]) + 1;
+    const other = createServer().listen(port, '127.0.0.1');
+    t.after(() => other.close());
+    await once(other, 'listening');
+    const conf = ['--conf', join(dir, 'conf')];
+    const refused = await runRfs(['namenode', ...conf, '-D', `rfs.namenode.member-address=127.0.0.1:${port}`]);
+    assert.equal(refused.code, 1);
+    assert.match(refused.err, new RegExp(`${port}`));
+
+    started.push(new NamenodeProcess(conf));
+    const caller = new NamenodeCaller(await started[0]!.rpc());
+    await until('it takes changes', () => caller.takesChanges());
+    caller.close();
   } finally {
     for (const namenode of started) await namenode.end('SIGKILL');
     await cluster.stop();

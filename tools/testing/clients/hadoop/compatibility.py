@@ -19,9 +19,7 @@ PAGE = os.path.join(PROJECT, 'docs/compatibility.md')
 COMPAT = os.environ.get('RFS_COMPAT', os.path.join(PROJECT, '../shared/compat'))
 # Some tests give the daemons a Java class that invents groups. Their configuration also lists these groups.
 GROUPS = '-D hadoop.security.group.mapping=org.apache.hadoop.security.ShellBasedUnixGroupsMapping'
-# By default, the port for members is the one after the port for clients. An outgoing connection may already use it.
-os.environ.setdefault('RFS_NAMENODE',
-                      f'{PROJECT}/node_modules/.bin/rfs namenode -D rfs.namenode.member-address=127.0.0.1:0 {GROUPS}')
+os.environ.setdefault('RFS_NAMENODE', f'{PROJECT}/node_modules/.bin/rfs namenode {GROUPS}')
 os.environ.setdefault('RFS_DATANODE', f'{PROJECT}/node_modules/.bin/rfs datanode {GROUPS}')
 HEAD = '| class | Apache | rfs | reason of a difference |\n|---|---|---|---|\n'
 ROW = re.compile(r'^\| `([\w.]+)` \| ([^|]*) \| ([^|]*) \| (.*?) ?\|$', re.M)
