@@ -73,7 +73,7 @@ async function measureAll(quorums: readonly Quorum[]): Promise<Map<string, Map<s
     await note(name, TURNS, (peer, turn) => (loads[peer] as Load).run(partOf(measured, turn)));
   }
   for (const load of loads) load.close();
-  await note(LIGHT, 1, (peer) => lightLoad((quorums[peer] as Quorum).active.rpc));
+  await note(LIGHT, TURNS, (peer, turn) => lightLoad((quorums[peer] as Quorum).active.rpc, turn));
   return results;
 }
 
@@ -119,14 +119,14 @@ function together(parts: readonly ServerMeasure[]): ServerMeasure {
 }
 
 /** Makes one change after another and measures each one separately. */
-async function lightLoad(rpc: string): Promise<Measure> {
+async function lightLoad(rpc: string, turn: number): Promise<Measure> {
   const connection = await LoadConnection.open(rpc, protocols.client, USER);
-  const count = Number(values.light);
+  const count = Math.ceil(Number(values.light) / TURNS);
   const takenMs = new Float64Array(count);
   const startMs = performance.now();
   for (let i = 0; i < count; i++) {
     await sleep(startMs + i * LIGHT_PERIOD_MS - performance.now());
-    const call = connection.encode(1, () => mkdirs(`/bench/made/light${i}`));
+    const call = connection.encode(1, () => mkdirs(`/bench/made/light${turn}-${i}`));
     await connection.send(call, 1, trueReply, takenMs.subarray(i, i + 1));
   }
   connection.close();

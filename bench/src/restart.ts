@@ -33,6 +33,8 @@ const { values } = parseArgs({
   options: {
     files: { type: 'string', default: '1000000' },
     runs: { type: 'string', default: '3' },
+    /** Kills a namenode that has nothing to do, so that no part of the log must be applied again. */
+    idle: { type: 'boolean', default: false },
     /** Keeps the files in this folder for the next time. Making ten million takes a quarter of an hour. */
     dir: { type: 'string' },
   },
@@ -63,6 +65,9 @@ try {
   ];
   for (let run = 1; run <= Number(values.runs); run++) rows.push([String(run), ...(await restart(datanodes))]);
   process.stdout.write(table(rows));
+  // By then, the garbage collector has found the reports.
+  await sleep(60_000);
+  process.stdout.write(`a minute later, ${namenode.rssAnonMb().toFixed(0)} MB\n`);
   for (const datanode of datanodes) datanode.stop();
 } finally {
   await namenode.stop();
@@ -122,7 +127,7 @@ async function loadUntilKilled(): Promise<string> {
   const path = (index: number): string => `/bench/last/d${index % 100}/n${index}`;
   let last = 0;
   const work: Work = {
-    count: 500_000,
+    count: values.idle ? 1 : 500_000,
     make: (index) => mkdirs(path(index)),
     check: (_reader, _end, index) => {
       last = index;
