@@ -7,6 +7,12 @@ export function isOutOfFiles(error: unknown): boolean {
   return code === 'EMFILE' || code === 'ENFILE';
 }
 
+/** True when the disk or the user's quota is full. */
+export function isOutOfSpace(error: unknown): boolean {
+  const { code } = error as NodeJS.ErrnoException;
+  return code === 'ENOSPC' || code === 'EDQUOT';
+}
+
 /**
  * True for an error that does not mean that the disk or its files are bad: a resource has run out and will be available
  * again.

@@ -1,12 +1,14 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { type Block, blockText } from '../block.js';
 import { cutReplica } from '../content/tail.js';
+import { isOutOfSpace } from '../disk/shortage.js';
 import { spaceOf } from '../disk/space.js';
 import { OpenReplica, type ReplicaState } from '../open-replica.js';
 import { refusal } from '../refusal.js';
 import type { ReplicaStore } from '../replica-store.js';
 import type { Volume } from '../volumes/volume.js';
 import { finalizeReplica } from './finalize.js';
+import { unshare } from './moving.js';
 import { bumpStamp, shorten } from './reopening.js';
 
 /** The state of a replica before its recovery began (ReplicaRecoveryInfo). */
@@ -98,12 +100,26 @@ export function updateReplicaUnderRecovery(
     if (newBlockId > 0 && newBlockId !== oldBlock.blockId) {
       if (newBytes < replica.onDiskBytes) await copyShortened(store, replica, newBlockId, recoveryId, newBytes);
     } else {
+      if (replica.recoveredFrom === 'FINALIZED' && newBytes < replica.onDiskBytes) await spareReaders(store, replica);
       await bumpStamp(store, replica, recoveryId);
       await shorten(store, replica, newBytes);
     }
     await finalizeReplica(store, replica, null);
     return replica.volume;
   });
+}
+
+/**
+ * Pages of the file may still wait in the sockets of readers, and a truncation would fill a part of them with zeros. So a
+ * copy is truncated instead.
+ */
+async function spareReaders({ files }: ReplicaStore, replica: OpenReplica): Promise<void> {
+  try {
+    await unshare(files, replica, (await replica.paths()).data);
+  } catch (error) {
+    // A full disk must not prevent a truncation. Such a reader then gets a checksum error, as with HDFS.
+    if (!isOutOfSpace(error)) throw error;
+  }
 }
 
 /** An object for a finalized replica, whose files stay in their folder. */

@@ -68,6 +68,19 @@ export async function takePlace(
   }
 }
 
+/** Replaces the data file of a replica at `path` by a copy. Whoever still has the old file does not see later changes. */
+export async function unshare(files: Files, { volume, blockId }: OpenReplica, path: string): Promise<void> {
+  const staged = `${volume.folders.tmp}/unshared_${blockId}`;
+  try {
+    await files.copy(path, staged);
+    await syncFile(files, staged);
+    await files.rename(staged, path);
+  } catch (error) {
+    await files.remove(staged);
+    throw error;
+  }
+}
+
 async function syncFile(files: Files, path: string): Promise<void> {
   const file = await files.open(path, 'update');
   try {

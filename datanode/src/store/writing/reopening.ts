@@ -3,13 +3,12 @@ import type { GenerationStamp } from '@rfs/base/ids';
 import { type Block, blockText } from '../block.js';
 import { cutToVerified } from '../content/integrity.js';
 import { cutReplica, type ReadyTail } from '../content/tail.js';
-import type { Files } from '../disk/files.js';
 import { subdirOf } from '../disk/layout.js';
 import { OpenReplica } from '../open-replica.js';
 import { refusal } from '../refusal.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
 import { announce, finalizeReplica } from './finalize.js';
-import { moveOut } from './moving.js';
+import { moveOut, unshare } from './moving.js';
 import { existing, handOver, type OpenForWrite, type ReplicaUser } from './replica-user.js';
 import { ReplicaWriter } from './replica-writer.js';
 
@@ -160,7 +159,8 @@ async function reopen(
   const replica = new OpenReplica(view.blockId, newStamp, view.volume, 'RBW');
   replica.setLength(view.lengthBytes);
   const from = store.pathsAt(view.volume, view.blockId, view.generationStamp);
-  await unshare(files, from.data, `${view.volume.folders.tmp}/unshared_${view.blockId}`);
+  // A file with a second hard link belongs to somebody's snapshot of the folder, which must not change.
+  if ((await files.linkCount(from.data)) > 1) await unshare(files, replica, from.data);
   const tail = await cutReplica(files, from, view.lengthBytes);
   const writer = await ReplicaWriter.resume(files, replica, from, tail, user);
   try {
@@ -173,21 +173,6 @@ async function reopen(
   store.keepOpen(replica);
   store.events.receiving(replica);
   return handOver(replica, writer, user, estimatedBytes);
-}
-
-/**
- * A file with a second hard link belongs to somebody's snapshot of the folder, which must not change. So the file is
- * copied first.
- */
-async function unshare(files: Files, path: string, staged: string): Promise<void> {
-  if ((await files.linkCount(path)) <= 1) return;
-  try {
-    await files.copy(path, staged);
-    await files.rename(staged, path);
-  } catch (error) {
-    await files.remove(staged);
-    throw error;
-  }
 }
 
 async function resume(

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { type TestContext, test } from 'node:test';
+import type { GenerationStamp } from '@rfs/base/ids';
+import { initReplicaRecovery, updateReplicaUnderRecovery } from '../../store/index.js';
 import { clientContext, dataPath, read, testBlock, testData, writeBlock } from '../client.fixture.js';
 import { TestNode } from '../node.fixture.js';
 import { Connection } from '../wire/connection.js';
@@ -49,4 +51,26 @@ test('damaged data is not sent from the file either', async (t) => {
   fs.closeSync(file);
   await assert.rejects(read(client, node.port, testBlock(1), 0, data.length), ConnectionLost);
   assert.deepEqual(node.bad, ['BP-1-127.0.0.1-1:blk_1_1001']);
+});
+
+async function truncate({ store }: TestNode, lengthBytes: number): Promise<void> {
+  const block = testBlock(1, 1001, data.length);
+  await initReplicaRecovery(store, block, 1002);
+  await updateReplicaUnderRecovery(store, block, 1002 as GenerationStamp, block.blockId, lengthBytes);
+}
+
+test('a truncation does not change the file whose pages may wait in sockets', async (t) => {
+  const node = await busyNode(t);
+  const sent = fs.openSync(dataPath(node, 1), 'r');
+  t.after(() => fs.closeSync(sent));
+  await truncate(node, 5000);
+  assert.ok(fs.readFileSync(sent).equals(data));
+  assert.deepEqual(fs.readFileSync(dataPath(node, 1)), data.subarray(0, 5000));
+});
+
+test('a truncation also works without space for a copy', async (t) => {
+  const node = await busyNode(t);
+  t.mock.method(node.store.files, 'copy', () => Promise.reject(Object.assign(new Error('full'), { code: 'ENOSPC' })));
+  await truncate(node, 5000);
+  assert.deepEqual((await read(client, node.port, testBlock(1, 1002), 0, 5000)).data, data.subarray(0, 5000));
 });

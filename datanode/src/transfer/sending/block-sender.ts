@@ -33,6 +33,8 @@ const NOTHING = new Uint8Array(0);
 export interface SendRange {
   readonly startBytes: number;
   readonly endBytes: number;
+  /** True when no recovery can cut off a part of it. */
+  readonly isSteady: boolean;
 }
 
 /**
@@ -44,10 +46,8 @@ export function rangeOf(replica: ReadableReplica, offset: number, length: number
   const wantedEnd = length < 0 ? endBytes : offset + length;
   if (offset < 0 || offset > wantedEnd || wantedEnd > endBytes) return null;
   const chunk = format.bytesPerChecksum;
-  return {
-    startBytes: offset - (offset % chunk),
-    endBytes: Math.min(Math.max(wantedEnd, steadyBytes), Math.ceil(wantedEnd / chunk) * chunk),
-  };
+  const rangeEnd = Math.min(Math.max(wantedEnd, steadyBytes), Math.ceil(wantedEnd / chunk) * chunk);
+  return { startBytes: offset - (offset % chunk), endBytes: rangeEnd, isSteady: rangeEnd <= steadyBytes };
 }
 
 /** The format of the checksums that are sent with the data. */
@@ -56,7 +56,7 @@ export function sentFormat(format: ChecksumFormat, withSums: boolean): ChecksumF
 }
 
 /**
- * Sends a part of a replica as packets (BlockSender). Data that does not match its checksums is never sent. As long as
+ * Sends a part of a replica as packets (BlockSender). All data is verified against its checksums first. As long as
  * the data is in memory, one packet after another is read, verified and sent. When it must come from the disk, the next
  * packets are read while one is sent.
  */
@@ -100,9 +100,8 @@ export class BlockSender {
     this.range = range;
     this.withSums = withSums;
     this.throttle = throttle;
-    // A truncation may change pages that wait in the socket, so the receiver must get checksums. A single reader is faster
-    // with copies (docs/decisions/datanodes/cost-of-a-byte.md).
-    this.mayUseFile = withSums && replica.meta !== null && throttle === null && transfers > 1;
+    // docs/decisions/datanodes/cost-of-a-byte.md has the reason for each condition.
+    this.mayUseFile = range.isSteady && withSums && replica.meta !== null && throttle === null && transfers > 1;
     const many = transfers > MANY_TRANSFERS;
     this.slotCount = many ? SLOTS_AMONG_MANY : SLOTS;
     const largest = many ? LARGEST_AMONG_MANY_BYTES : LARGEST_PACKET_BYTES;

@@ -1,5 +1,6 @@
 import type { ChecksumFormat, LastChunk, LentWriter, QueuedFilesOptions } from '../../store/index.js';
 import type { ForwardTimes } from '../receiving/peer-times.js';
+import type { SendRange } from '../sending/block-sender.js';
 import { CorruptReplica } from '../sending/verified-read.js';
 import { ConnectionLost } from '../wire/connection-lost.js';
 import type { LentConnection } from '../wire/sockets.js';
@@ -12,8 +13,7 @@ export interface ThreadStart extends Pick<QueuedFilesOptions, 'folders' | 'patie
 
 /** What to send of a replica, and how. */
 export interface Sending {
-  /** The part to send, in whole chunks. */
-  readonly range: { readonly startBytes: number; readonly endBytes: number };
+  readonly range: SendRange;
   readonly withSums: boolean;
   /** The number of transfers that are running on all threads. */
   readonly transfers: number;
