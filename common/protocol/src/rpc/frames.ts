@@ -8,11 +8,8 @@ export interface FrameSink {
 }
 
 const FIRST_PIECE_BYTES = 65536;
-/**
- * A frame that needs more memory than this gets all of it at once, because each further copy would hold up the event
- * loop. The system provides its pages only when data arrives in them.
- */
-const MOST_COPIED_BYTES = 2 << 20;
+/** When this share of a frame has arrived, it gets all its memory. Copying a larger part would hold up the event loop. */
+const COPIED_SHARE = 1 / 16;
 
 /**
  * Splits a stream of chunks into frames. Each frame has its length in four bytes, followed by its content. A frame that
@@ -86,7 +83,9 @@ export class FrameReader {
     let into = partial;
     if (this.have + taken > into.length) {
       const grown = Math.max(into.length * 2, this.have + taken);
-      into = Buffer.allocUnsafeSlow(grown > MOST_COPIED_BYTES ? this.length : Math.min(this.length, grown));
+      into = Buffer.allocUnsafeSlow(
+        this.have >= this.length * COPIED_SHARE ? this.length : Math.min(this.length, grown),
+      );
       partial.copy(into, 0, 0, this.have);
       this.partial = into;
     }
