@@ -109,8 +109,12 @@ export class StoredPages {
   ): boolean {
     if (level === this.levels.length) this.levels.push(Buffer.alloc(this.pageBytes));
     const page = this.levels[level] as Buffer;
-    if (this.numbers[level] !== number) this.read(page, number * this.pageBytes);
-    this.numbers[level] = number;
+    if (this.numbers[level] !== number) {
+      // A read that fails may leave a part of the page.
+      this.numbers[level] = NOWHERE;
+      this.read(page, number * this.pageBytes);
+      this.numbers[level] = number;
+    }
     const isLeaf = (uint16(page, FLAGS) & LEAF) !== 0;
     const count = uint16(page, TABLE_BYTES) >> 1;
     const first = from === null ? 0 : firstFrom(page, isLeaf, from, count);
