@@ -50,7 +50,7 @@ export class Peer {
   private takenBytes = 0;
   private asking = false;
   private askedBytes = 0;
-  private askedMs = 0;
+  private askedMs = Number.NEGATIVE_INFINITY;
   private pauseMs = 0;
   private timer: Timer | null = null;
   private connecting = false;
@@ -179,7 +179,7 @@ export class Peer {
     this.takenBytes = 0;
     this.asking = false;
     this.askedBytes = 0;
-    this.askedMs = 0;
+    this.askedMs = Number.NEGATIVE_INFINITY;
     const { context, id: to } = this;
     const request = { clusterId: context.clusterId(), from: context.self(), to, address: context.address() };
     const greeted = (result: object | Failure): void => {

@@ -24,7 +24,7 @@ import { refusalForHeir, refusalForQuorum } from './quorum-guard.js';
 const FIRST_LOOK_MS = 10;
 const LOOK_MS = 100;
 /** The limit while there are no learners and no changes. */
-const IDLE_LOOK_MS = 800;
+const IDLE_LOOK_MS = 400;
 /** A learner that is missing at most this many entries becomes a voter. */
 const CAUGHT_UP_ENTRIES = 1000;
 /** Raft gives up an unfinished transfer of leadership after an election timeout. No caller waits longer than this. */

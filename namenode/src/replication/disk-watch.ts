@@ -46,9 +46,9 @@ export class DiskWatch {
     this.told = told;
   }
 
-  /** The longest time between two calls of {@link look}. */
+  /** The longest time between two calls of {@link look}. It is short while a disk is hung, to notice its return. */
   get lookMs(): number {
-    return this.limitMs / 3;
+    return this.limitMs / (this.hungDisk === undefined ? 3 : 10);
   }
 
   /** How long this member has waited for the disk of the journal or of the state; 0 while both respond. */

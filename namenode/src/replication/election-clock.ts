@@ -1,5 +1,6 @@
 import type { Clock, Timer } from '@rfs/base/seams';
 import type { RaftCore } from '../raft/index.js';
+import type { DiskWatch } from './disk-watch.js';
 import type { PeerLink } from './options.js';
 
 /**
@@ -19,11 +20,11 @@ const EARLY_TICKS = 0.05;
 export class ElectionClock {
   private readonly clock: Clock;
   private readonly tickMs: number;
-  /** The longest sleep. */
-  private readonly mostTicks: number;
+  private readonly electionTicks: number;
+  private readonly disks: Pick<DiskWatch, 'lookMs'>;
   /** Called with the number of ticks that have passed. */
   private readonly onTicks: (count: number) => void;
-  private core: Pick<RaftCore, 'quietTicks'> | undefined;
+  private core: Pick<RaftCore, 'quietTicks' | 'isSoleVoter'> | undefined;
   /** The time of tick n is at index n modulo the array's length. */
   private readonly times: Float64Array;
   private ticks = 0;
@@ -35,12 +36,12 @@ export class ElectionClock {
   /** How long a lease lasts, from the time when the confirmed heartbeats were sent. */
   readonly leaseMs: number;
 
-  /** @param longestSleepMs ticks also check the disks, so they are counted at least this often */
-  constructor(clock: Clock, peers: PeerLink, longestSleepMs: number, onTicks: (count: number) => void) {
+  /** @param disks ticks also check the disks, so the clock wakes up as often as that needs */
+  constructor(clock: Clock, peers: PeerLink, disks: Pick<DiskWatch, 'lookMs'>, onTicks: (count: number) => void) {
     this.clock = clock;
     this.tickMs = peers.tickMs;
-    // A pause of this process may count as a whole sleep. The leader must have time to be heard after it.
-    this.mostTicks = Math.floor(Math.min(longestSleepMs / peers.tickMs, peers.electionTicks / 2));
+    this.electionTicks = peers.electionTicks;
+    this.disks = disks;
     this.onTicks = onTicks;
     this.times = new Float64Array(peers.electionTicks + 1).fill(Number.NEGATIVE_INFINITY);
     this.tickedMs = clock.monotonicMs();
@@ -48,7 +49,7 @@ export class ElectionClock {
     this.leaseMs = ((peers.leaseTicks ?? peers.electionTicks) - LEASE_MARGIN_TICKS) * peers.tickMs * (1 - CLOCK_MARGIN);
   }
 
-  start(core: Pick<RaftCore, 'quietTicks'>): void {
+  start(core: Pick<RaftCore, 'quietTicks' | 'isSoleVoter'>): void {
     this.core = core;
     this.tickedMs = this.clock.monotonicMs();
     this.sleep();
@@ -97,7 +98,10 @@ export class ElectionClock {
 
   /** The number of ticks that may pass before there is work to do. */
   private get quietTicks(): number {
-    return Math.max(1, Math.min(this.mostTicks, this.core?.quietTicks ?? 1));
+    const { quietTicks, isSoleVoter } = this.core!;
+    // A pause of this process counts as one sleep. Even two of them in a row must not look like a silent leader.
+    const most = isSoleVoter ? quietTicks : Math.min(quietTicks, this.electionTicks / 3);
+    return Math.max(1, Math.floor(Math.min(most, this.disks.lookMs / this.tickMs)));
   }
 
   private sleep(): void {

@@ -115,7 +115,12 @@ test('a read is refused when the leader does not answer, and at once when there 
 
 test("a leader's lease ends by the clock, also while its process stands still", () => {
   const clock = new VirtualClock();
-  const elections = new ElectionClock(clock, { send: () => {}, tickMs: 50, electionTicks: 10 }, 110, () => {});
+  const elections = new ElectionClock(
+    clock,
+    { send: () => {}, tickMs: 50, electionTicks: 10 },
+    { lookMs: 110 },
+    () => {},
+  );
   clock.advance(300);
   assert.equal(elections.holdsLease(0), true);
   // The process was paused, so none of its timers has fired and no tick has passed.
@@ -186,12 +191,15 @@ test('an elected journal node serves no calls', () => {
   assert.equal(group.leader, undefined);
 });
 
-test('a member without work sleeps for half an election timeout, but wakes up for work that comes meanwhile', () => {
+test('a member without work sleeps for a third of the election timeout, but wakes up for work that comes meanwhile', () => {
   const clock = new VirtualClock();
   const counts: number[] = [];
-  const core = { quietTicks: 40 };
-  const elections = new ElectionClock(clock, { send: () => {}, tickMs: 10, electionTicks: 40 }, 1000, (count) =>
-    counts.push(count),
+  const core = { quietTicks: 60, isSoleVoter: false };
+  const elections = new ElectionClock(
+    clock,
+    { send: () => {}, tickMs: 10, electionTicks: 60 },
+    { lookMs: 1000 },
+    (count) => counts.push(count),
   );
   elections.start(core);
   clock.advance(410);

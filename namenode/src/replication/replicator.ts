@@ -73,7 +73,7 @@ export class Replicator implements JournalObserver, ApplySource, Restored, Keepe
     this.saves = new Saves(this.journal);
     this.proposals = new Proposals(this.limits);
     this.retention = new Retention(this, this.journal, this.limits, options);
-    this.elections = peers && new ElectionClock(clock, peers, this.disks.lookMs, (count) => this.tick(count));
+    this.elections = peers && new ElectionClock(clock, peers, this.disks, (count) => this.tick(count));
     this.reads = new Reads(random.fork('reads').uint32() * READ_CONTEXTS);
   }
 
