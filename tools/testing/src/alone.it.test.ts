@@ -70,7 +70,7 @@ test('a single namenode starts although the port for members is in use, unless t
   const started: NamenodeProcess[] = [];
   try {
     const { pid, dir, rpc } = cluster.description.namenodes[0]!;
-    killHard(pid);
+    askToStop(pid);
     await until('it has ended', () => !isAlive(pid));
     const port = Number(rpc.split(':')[1]) + 1;
     const other = createServer().listen(port, '127.0.0.1');
