@@ -106,17 +106,34 @@ struct two_writes {
   napi_async_work work;
   napi_ref done;
   int complete;
-  struct { int file; uint32_t count; off_t position; ssize_t bytes; } writes[2];
+  struct { int file; uint32_t count; off_t position; } writes[2];
   /* Those of the first write, then those of the second. */
   struct iovec pieces[];
 };
+
+/*
+ * Linux gives a long write pages of up to 2 MB. It may clear each of them first, and a virtual machine often has to get them
+ * back from its host. So a system call gets no more pieces when it has this many bytes.
+ */
+#define CALL_BYTES (240 * 1024)
+
+/* True when everything was written. */
+static int write_all(int file, const struct iovec *pieces, uint32_t count, off_t position) {
+  for (uint32_t first = 0, end = 0; first < count; first = end) {
+    ssize_t bytes = 0;
+    while (end < count && bytes < CALL_BYTES) bytes += pieces[end++].iov_len;
+    if (pwritev(file, pieces + first, end - first, position) != bytes) return 0;
+    position += bytes;
+  }
+  return 1;
+}
 
 /* Runs on a thread of the pool. */
 static void do_writes(napi_env env, void *data) {
   struct two_writes *all = data;
   const struct iovec *pieces = all->pieces;
   for (int i = 0; i < 2; pieces += all->writes[i++].count) {
-    if (pwritev(all->writes[i].file, pieces, all->writes[i].count, all->writes[i].position) != all->writes[i].bytes) return;
+    if (!write_all(all->writes[i].file, pieces, all->writes[i].count, all->writes[i].position)) return;
     all->complete++;
   }
 }
@@ -149,7 +166,6 @@ static napi_value write_two(napi_env env, napi_callback_info info) {
       piece = NULL;
       napi_get_element(env, arguments[3 * i + 1], at, &piece);
       *next = bytes_of(env, piece);
-      all->writes[i].bytes += next->iov_len;
     }
   }
   napi_create_string_latin1(env, "writeTwo", NAPI_AUTO_LENGTH, &name);
