@@ -48,6 +48,8 @@ const FOLDER = '/streams';
 const MB = 1024 * 1024;
 /** The files of our own load have one block, and this is the usual size. */
 const MOST_MEGABYTES = 128;
+/** Free memory for the clients and the sockets. */
+const SPARE_MEGABYTES = 1024;
 
 type Way = 'write' | 'read';
 /** Writes or reads one file in each of the streams. */
@@ -62,7 +64,6 @@ const clients: Readonly<Record<string, Client>> = { own, hadoop, go };
 const scratch = mkdtempSync(join(tmpdir(), 'rfs-bench-streams-'));
 const properties = Object.fromEntries(values.properties.map((text) => text.split('=', 2) as [string, string]));
 let java: { readonly orders: Writable; readonly answers: AsyncIterator<string> } | undefined;
-keepMemoryReady(3 * Number(values.megabytes) + 1024);
 try {
   await onAllPeers(
     {
@@ -94,6 +95,7 @@ async function measureAll(peers: readonly Peer[]): Promise<void> {
       const measures = new Map<string, Measure[]>();
       for (let round = 0; round <= Number(values.rounds); round++) {
         for (const peer of peers) {
+          const freeMemory = keepMemoryReady(Number(values.megabytes) + SPARE_MEGABYTES);
           for (const way of ['write', 'read'] as const) {
             const measure = await measureOnce(peer, clients[client] as Client, way, streams, megabytes);
             const key = `${way} ${peer.name}`;
@@ -101,6 +103,7 @@ async function measureAll(peers: readonly Peer[]): Promise<void> {
             if (round > 0) measures.set(key, [...(measures.get(key) ?? []), measure]);
           }
           await empty(peer);
+          freeMemory();
         }
       }
       for (const way of ['write', 'read'] as const) {

@@ -4,11 +4,12 @@ const MB = 1024 * 1024;
 const PAGE_BYTES = 4096;
 
 /**
- * Prepares this much free memory for the page cache, until this process ends. A virtual machine may give free areas of 2 MB
+ * Prepares this much free memory for the page cache. A virtual machine may give free areas of 2 MB
  * back to its host. Their next use then costs as much as a whole write through a datanode, and chance decides which peer
- * pays for it. So this uses the memory once, and keeps one page of each area.
+ * pays for it. So this uses the memory once, and keeps one page of each area. The system moves these pages together
+ * after a while, so every run needs a call of its own. Returns a function that frees them.
  */
-export function keepMemoryReady(megabytes: number): void {
+export function keepMemoryReady(megabytes: number): () => void {
   const [freed, kept] = [fileInMemory(), fileInMemory()];
   const zeros = Buffer.alloc(2 * MB - PAGE_BYTES);
   for (let done = 0; done < megabytes; done += 2) {
@@ -16,6 +17,7 @@ export function keepMemoryReady(megabytes: number): void {
     writeSync(kept, zeros, 0, PAGE_BYTES);
   }
   closeSync(freed);
+  return () => closeSync(kept);
 }
 
 /** Opens a new file that is gone when it is closed. */
