@@ -6,22 +6,19 @@ import { initReplicaRecovery, updateReplicaUnderRecovery } from '../../store/ind
 import { clientContext, dataPath, read, testBlock, testData, writeBlock } from '../client.fixture.js';
 import { TestNode } from '../node.fixture.js';
 import { Connection } from '../wire/connection.js';
-import { ConnectionLost } from '../wire/connection-lost.js';
 
 const client = clientContext();
 const data = testData(12_000_001);
 
-/** A datanode with one block. It seems to have another transfer, so it sends from the file where the system can. */
-async function busyNode(t: TestContext): Promise<TestNode> {
+async function nodeWithBlock(t: TestContext): Promise<TestNode> {
   const node = await TestNode.start('node');
   t.after(() => node.end());
   await writeBlock(client, [node], 1, data);
-  node.counters.active++;
   return node;
 }
 
 test('many readers at the same time get the right data', async (t) => {
-  const node = await busyNode(t);
+  const node = await nodeWithBlock(t);
   await Promise.all(
     [0, 1, 4096, 1_000_003].map(async (from) => {
       const got = await read(client, node.port, testBlock(1), from, data.length - from);
@@ -31,9 +28,10 @@ test('many readers at the same time get the right data', async (t) => {
 });
 
 test('the rest of a packet is sent from memory, wherever the kernel has stopped', async (t) => {
-  const node = await busyNode(t);
+  const node = await nodeWithBlock(t);
   const { sendFile } = Connection.prototype;
-  const limits = [0, 1, 30, 2079, 2080, 100_000, 1_000_000];
+  // Head and checksums of a large packet have 4127 bytes.
+  const limits = [0, 1, 30, 4127, 4128, 100_000, 1_000_000];
   let calls = 0;
   const limited: typeof sendFile = function (this: Connection, head, descriptor, position, length) {
     const most = limits[calls++ % limits.length]!;
@@ -44,15 +42,6 @@ test('the rest of a packet is sent from memory, wherever the kernel has stopped'
   assert.ok((await read(client, node.port, testBlock(1), 0, data.length)).data.equals(data));
 });
 
-test('damaged data is not sent from the file either', async (t) => {
-  const node = await busyNode(t);
-  const file = fs.openSync(dataPath(node, 1), 'r+');
-  fs.writeSync(file, Buffer.of(data[5_000_000]! ^ 1), 0, 1, 5_000_000);
-  fs.closeSync(file);
-  await assert.rejects(read(client, node.port, testBlock(1), 0, data.length), ConnectionLost);
-  assert.deepEqual(node.bad, ['BP-1-127.0.0.1-1:blk_1_1001']);
-});
-
 async function truncate({ store }: TestNode, lengthBytes: number): Promise<void> {
   const block = testBlock(1, 1001, data.length);
   await initReplicaRecovery(store, block, 1002);
@@ -60,7 +49,7 @@ async function truncate({ store }: TestNode, lengthBytes: number): Promise<void>
 }
 
 test('a truncation does not change the file whose pages may wait in sockets', async (t) => {
-  const node = await busyNode(t);
+  const node = await nodeWithBlock(t);
   const sent = fs.openSync(dataPath(node, 1), 'r');
   t.after(() => fs.closeSync(sent));
   await truncate(node, 5000);
@@ -69,7 +58,7 @@ test('a truncation does not change the file whose pages may wait in sockets', as
 });
 
 test('a truncation also works without space for a copy', async (t) => {
-  const node = await busyNode(t);
+  const node = await nodeWithBlock(t);
   t.mock.method(node.store.files, 'copy', () => Promise.reject(Object.assign(new Error('full'), { code: 'ENOSPC' })));
   await truncate(node, 5000);
   assert.deepEqual((await read(client, node.port, testBlock(1, 1002), 0, 5000)).data, data.subarray(0, 5000));

@@ -15,8 +15,8 @@ const HEAD_BYTES = 31;
 const OPENING_BYTES = 64;
 /** The data size of the first packet. It is small, so that short reads are answered quickly. */
 const FIRST_PACKET_BYTES = 64 * 1024;
-/** The size of later packets doubles up to this. The processor's cache still holds the data when it is sent. */
-const LARGEST_PACKET_BYTES = 256 * 1024;
+/** The size of later packets doubles up to this. The processor's cache still holds the data when it is verified. */
+const LARGEST_PACKET_BYTES = 512 * 1024;
 /** How many packets are read or sent at the same time. */
 const SLOTS = 3;
 /** With more transfers than this, most of them wait for slow readers. Then each transfer uses less memory. */
@@ -101,7 +101,7 @@ export class BlockSender {
     this.withSums = withSums;
     this.throttle = throttle;
     // docs/decisions/datanodes/cost-of-a-byte.md has the reason for each condition.
-    this.mayUseFile = range.isSteady && withSums && replica.meta !== null && throttle === null && transfers > 1;
+    this.mayUseFile = range.isSteady && withSums && replica.meta !== null && throttle === null;
     const many = transfers > MANY_TRANSFERS;
     this.slotCount = many ? SLOTS_AMONG_MANY : SLOTS;
     const largest = many ? LARGEST_AMONG_MANY_BYTES : LARGEST_PACKET_BYTES;
