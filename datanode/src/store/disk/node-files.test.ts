@@ -6,8 +6,8 @@ import { test } from 'node:test';
 import type { OpenMode } from './files.js';
 import { nodeFiles } from './node-files.js';
 
-/** Writes `pieces` times "ab" to one file and then "xyz" to another. Returns the error's code and both contents. */
-async function writeBoth(firstMode: OpenMode, secondMode: OpenMode, pieces = 2): Promise<unknown[]> {
+/** Writes `count` pieces to one file and then "xyz" to another. Returns the error's code and both contents. */
+async function writeBoth(firstMode: OpenMode, secondMode: OpenMode, count = 2, piece = 'ab'): Promise<unknown[]> {
   const folder = fs.mkdtempSync(join(tmpdir(), 'rfs-files-'));
   const paths = [join(folder, 'first'), join(folder, 'second')] as const;
   for (const path of paths) fs.writeFileSync(path, '..');
@@ -15,7 +15,7 @@ async function writeBoth(firstMode: OpenMode, secondMode: OpenMode, pieces = 2):
   const second = await nodeFiles.open(paths[1], secondMode);
   const next = { descriptor: second.descriptor, pieces: [Buffer.from('x'), Buffer.from('yz')], position: 1 };
   const error = await new Promise<NodeJS.ErrnoException | null>((done) => {
-    first.write(new Array(pieces).fill(Buffer.from('ab')), 2, done, next);
+    first.write(new Array(count).fill(Buffer.from(piece)), 2, done, next);
   });
   await Promise.all([first.close(), second.close()]);
   const contents = paths.map((path) => fs.readFileSync(path, 'utf8'));
@@ -26,6 +26,11 @@ async function writeBoth(firstMode: OpenMode, secondMode: OpenMode, pieces = 2):
 test('one call writes to two files, also with more pieces than the system takes at once', async () => {
   assert.deepEqual(await writeBoth('update', 'update'), [undefined, '..abab', '.xyz']);
   assert.deepEqual(await writeBoth('update', 'update', 3000), [undefined, `..${'ab'.repeat(3000)}`, '.xyz']);
+});
+
+test('a write that needs several system calls puts each piece in its place', async () => {
+  const piece = 'abc'.repeat(30_001);
+  assert.deepEqual(await writeBoth('update', 'update', 10, piece), [undefined, `..${piece.repeat(10)}`, '.xyz']);
 });
 
 test('the second file stays as it is when the first write fails', async () => {
