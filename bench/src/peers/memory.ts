@@ -4,10 +4,9 @@ const MB = 1024 * 1024;
 const PAGE_BYTES = 4096;
 
 /**
- * Prepares this much free memory for the page cache. A virtual machine may give free areas of 2 MB
- * back to its host. Their next use then costs as much as a whole write through a datanode, and chance decides which peer
- * pays for it. So this uses the memory once, and keeps one page of each area. The system moves these pages together
- * after a while, so every run needs a call of its own. Returns a function that frees them.
+ * Prepares this much free memory for the page cache. A virtual machine may give free areas of 2 MB back to its host. Their
+ * next use then costs as much as a whole write through a datanode, and chance decides which peer pays for it. So this uses
+ * the memory once, and keeps one page of each area. Returns a function that frees these pages.
  */
 export function keepMemoryReady(megabytes: number): () => void {
   const [freed, kept] = [fileInMemory(), fileInMemory()];
