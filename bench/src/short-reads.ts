@@ -5,7 +5,7 @@ import { seededRandom } from '@rfs/base/system';
 import { protocols } from '@rfs/protocol/rpc';
 import { type BlockConnection, blockOf, connectTo, writeFile } from './blocks/index.js';
 import { LoadConnection } from './load/index.js';
-import { LOAD_CORE, onAllPeers, type Peer, pin, processorMs, SERVER_CORE } from './peers/index.js';
+import { LOAD_CORE, onAllPeers, type Peer, processorMs, SERVER_CORE } from './peers/index.js';
 import { table } from './report/index.js';
 
 /**
@@ -39,6 +39,7 @@ await onAllPeers(
   {
     peers: values.peers.split(','),
     datanodes: 1,
+    cores: [SERVER_CORE, LOAD_CORE],
     properties: {
       'dfs.replication': '1',
       ...Object.fromEntries(values.properties.map((text) => text.split('=', 2) as [string, string])),
@@ -49,10 +50,7 @@ await onAllPeers(
 
 async function measureAll(peers: readonly Peer[]): Promise<void> {
   const blocks = new Map<Peer, Block[]>();
-  for (const peer of peers) {
-    for (const pid of [peer.namenodePid, ...peer.datanodePids]) pin(pid, SERVER_CORE, LOAD_CORE);
-    blocks.set(peer, await writeFiles(peer));
-  }
+  for (const peer of peers) blocks.set(peer, await writeFiles(peer));
   const rows = [['reads', ...peers.flatMap(({ name }) => [`${name} reads/s`, 'cpu us'])]];
   for (const kilobytes of values.kilobytes.split(',').map(Number)) {
     for (const keeps of [true, false]) {

@@ -17,7 +17,6 @@ import {
   LOAD_CORE,
   onAllPeers,
   type Peer,
-  pin,
   processorMs,
   runProgram,
   SERVER_CORE,
@@ -48,8 +47,8 @@ const FOLDER = '/streams';
 const MB = 1024 * 1024;
 /** The files of our own load have one block, and this is the usual size. */
 const MOST_MEGABYTES = 128;
-/** Free memory for the clients and the sockets. */
-const SPARE_MEGABYTES = 1024;
+/** Free memory for the clients and the sockets. Also, much of the free memory is in pieces too small for large pages. */
+const SPARE_MEGABYTES = 2560;
 
 type Way = 'write' | 'read';
 /** Writes or reads one file in each of the streams. */
@@ -69,6 +68,7 @@ try {
     {
       peers: values.peers.split(','),
       datanodes: 1,
+      cores: [SERVER_CORE, LOAD_CORE],
       properties: {
         'dfs.replication': '1',
         'dfs.heartbeat.interval': '1',
@@ -84,10 +84,7 @@ try {
 }
 
 async function measureAll(peers: readonly Peer[]): Promise<void> {
-  for (const peer of peers) {
-    for (const pid of [peer.namenodePid, ...peer.datanodePids]) pin(pid, SERVER_CORE, LOAD_CORE);
-    await empty(peer);
-  }
+  for (const peer of peers) await empty(peer);
   const rows: string[][] = [['streams', ...peers.flatMap(({ name }) => [`${name} MB/s`, 'cpu s/GB']), 'by cpu']];
   for (const client of values.clients.split(',')) {
     for (const streams of values.streams.split(',').map(Number)) {

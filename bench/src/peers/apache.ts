@@ -1,7 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { Peer, PeerOptions } from './peer.js';
-import { SERVER_CORE } from './peer.js';
 import { runProgram, waitForPort } from './processes.js';
 
 /** This folder next to the project provides the jars of Apache Hadoop, if it exists. */
@@ -12,8 +11,8 @@ export async function startApache(options: PeerOptions): Promise<Peer | undefine
   const script = join(COMPAT, 'apache.sh');
   if (!existsSync(script)) return undefined;
   const properties = Object.entries(options.properties).map(([name, value]) => `${name}=${value}`);
-  const { folder } = options;
-  const pinned = ['-c', String(SERVER_CORE), 'bash', script, 'up', folder, String(options.datanodes), ...properties];
+  const { folder, cores } = options;
+  const pinned = ['-c', cores.join(','), 'bash', script, 'up', folder, String(options.datanodes), ...properties];
   const output = await runProgram('taskset', pinned);
   const [, rpc, http] = /hdfs=hdfs:\/\/(\S+) http=(\S+)/.exec(output) as unknown as [string, string, string];
   await waitForPort(rpc);

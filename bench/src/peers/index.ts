@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startApache } from './apache.js';
 import { startApacheQuorum } from './apache-quorum.js';
-import { type Peer, parsePeer } from './peer.js';
+import { type Peer, parsePeer, SERVER_CORE } from './peer.js';
 import type { Quorum } from './quorum.js';
 import { startRfs } from './rfs.js';
 import { startRfsQuorum } from './rfs-quorum.js';
@@ -24,6 +24,8 @@ export interface PeerChoice {
   readonly peers: readonly string[];
   readonly datanodes: number;
   readonly properties: Readonly<Record<string, string>>;
+  /** The cores that the daemons may use; by default only the one for the servers. */
+  readonly cores?: readonly number[];
 }
 
 /** Starts each peer in turn in a temporary folder, measures it, and removes everything afterwards. */
@@ -39,14 +41,14 @@ export async function onEachPeer<T>(choice: PeerChoice, measure: (peer: Peer) =>
 
 /** Starts all peers at the same time, so that they can take turns, and removes everything afterwards. */
 export function onAllPeers<T>(choice: PeerChoice, measure: (peers: readonly Peer[]) => Promise<T>): Promise<T> {
-  const { datanodes, properties } = choice;
+  const { datanodes, properties, cores = [SERVER_CORE] } = choice;
   return inScratch('peers', async (scratch) => {
     const peers: Peer[] = [];
     try {
       for (const one of choice.peers.map(parsePeer)) {
         const folder = join(scratch, one.name);
         mkdirSync(folder);
-        const options = { folder, datanodes, properties };
+        const options = { folder, datanodes, properties, cores };
         const peer = await (one.name === 'apache' ? startApache(options) : startRfs(options, one));
         if (peer === undefined) leaveOut(one.name);
         else peers.push(peer);

@@ -1,4 +1,4 @@
-/** A filesystem to measure: a namenode that is pinned to one core. */
+/** A file system to measure. */
 export interface Peer {
   readonly name: string;
   /** host:port of Hadoop RPC. */
@@ -17,6 +17,8 @@ export interface PeerOptions {
   /** Number of real datanodes that the peer runs, in addition to the benchmark's fake ones. */
   readonly datanodes: number;
   readonly properties: Readonly<Record<string, string>>;
+  /** The cores that the daemons may use. They choose their numbers of threads by these. */
+  readonly cores: readonly number[];
 }
 
 /** What `--peers` names: `apache`, `rfs`, or `NAME=FOLDER` for a built checkout of another version of rfs. */

@@ -2,7 +2,6 @@ import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { Peer, PeerName, PeerOptions } from './peer.js';
-import { SERVER_CORE } from './peer.js';
 import { endProcess } from './processes.js';
 
 const THIS_CHECKOUT = resolve(import.meta.dirname, '../../..');
@@ -39,12 +38,12 @@ export function describeNow(folder: string): Description {
   return JSON.parse(readFileSync(join(folder, 'cluster.json'), 'utf8')) as Description;
 }
 
-/** Starts rfs up with all its daemons on the core for the servers. */
+/** Starts rfs up. */
 export async function startRfs(options: PeerOptions, { name, checkout }: PeerName): Promise<Peer> {
   const properties = Object.entries(options.properties).flatMap(([name, value]) => ['-D', `${name}=${value}`]);
   const { folder, datanodes } = options;
   const args = ['--no-restart', '--dir', folder, '--datanodes', String(datanodes), ...properties];
-  const { description, stop } = await rfsUp(args, [SERVER_CORE], checkout);
+  const { description, stop } = await rfsUp(args, options.cores, checkout);
   return {
     name,
     rpc: description.hdfs.slice('hdfs://'.length),
