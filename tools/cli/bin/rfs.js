@@ -46,7 +46,8 @@ else import('../dist/main.js');
 // V8 may put larger parts of the program into one optimized function. It makes changes cheaper for a namenode, by up to
 // 15 % (docs/decisions/building/larger-optimized-functions.md). This must come last: with another setting, V8 rejects
 // compiled code, also that of Node.js itself.
-subscribe('rfs.started', () => setFlagsFromString('--max-inlined-bytecode-size-cumulative=1500'));
+if (command === 'namenode')
+  subscribe('rfs.started', () => setFlagsFromString('--max-inlined-bytecode-size-cumulative=1500'));
 
 /**
  * Runs the bundle with the compiled code that an earlier start of the same command has kept
