@@ -10,12 +10,21 @@
  * It never waits for the disk. RWF_NOWAIT alone does not promise this, because the system may then begin to read from a
  * disk that does not answer. So cachestat (Linux 6.5) asks first. Systems without it give an error.
  *
- * sendFile(socket, head, file, position, length): sends the bytes of `head` and then a part of a file, as far as the
- * socket takes them at once. Returns the number of bytes that it took. The system does not copy the file's pages.
+ * send(socket, bytes): sends as much as the socket takes at once, and returns the number of these bytes.
+ *
+ * sendFile(socket, head, file, position, length): does the same with `head` and then a part of a file. The system does
+ * not copy the file's pages.
+ *
+ * reset(socket): ends a connection at once, also for other threads that have a descriptor of it.
+ *
+ * wakeAfter(socket, bytes): the socket counts as readable only when this many bytes have arrived.
  *
  * writeTwo(file, pieces, position, nextFile, nextPieces, nextPosition, done): writes to one file and then to another, in
  * one turn of a thread of Node.js's pool. The second write begins only when the first is complete. `done` gets the
  * number of complete writes. The caller must keep the pieces until then.
+ *
+ * writeTwoNow(file, pieces, position, nextFile, nextPieces, nextPosition): the same on the calling thread. Returns how
+ * many milliseconds it has waited for the disk.
  */
 #define _GNU_SOURCE
 #define _FILE_OFFSET_BITS 64
@@ -23,12 +32,16 @@
 #include <fcntl.h>
 #include <node_api.h>
 #include <stdlib.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
+#include <time.h>
 #include <unistd.h>
 #ifdef __linux__
+#include <linux/magic.h>
 #include <sys/sendfile.h>
+#include <sys/statfs.h>
 #endif
 
 /* The headers of many systems are older than their kernels. */
@@ -88,6 +101,15 @@ static napi_value read_cached(napi_env env, napi_callback_info info) {
 }
 
 #ifdef __linux__
+static napi_value send_bytes(napi_env env, napi_callback_info info) {
+  size_t count = 2;
+  napi_value arguments[2];
+  napi_get_cb_info(env, info, &count, arguments, NULL, NULL);
+  struct iovec bytes = bytes_of(env, arguments[1]);
+  ssize_t sent = send(integer_of(env, arguments[0]), bytes.iov_base, bytes.iov_len, MSG_NOSIGNAL);
+  return number(env, sent < 0 ? -errno : sent);
+}
+
 static napi_value send_file(napi_env env, napi_callback_info info) {
   size_t count = 5;
   napi_value arguments[5];
@@ -102,6 +124,26 @@ static napi_value send_file(napi_env env, napi_callback_info info) {
 }
 #endif
 
+/* Ends a connection for all its descriptors. The other side notices this even while it waits to send. */
+static napi_value reset(napi_env env, napi_callback_info info) {
+  size_t count = 1;
+  napi_value argument;
+  napi_get_cb_info(env, info, &count, &argument, NULL, NULL);
+  int socket = integer_of(env, argument);
+  struct sockaddr nowhere = {.sa_family = AF_UNSPEC};
+  if (connect(socket, &nowhere, sizeof nowhere) != 0) shutdown(socket, SHUT_RDWR);
+  return NULL;
+}
+
+static napi_value wake_after(napi_env env, napi_callback_info info) {
+  size_t count = 2;
+  napi_value arguments[2];
+  napi_get_cb_info(env, info, &count, arguments, NULL, NULL);
+  int bytes = integer_of(env, arguments[1]);
+  int result = setsockopt(integer_of(env, arguments[0]), SOL_SOCKET, SO_RCVLOWAT, &bytes, sizeof bytes);
+  return number(env, result < 0 ? -errno : 0);
+}
+
 struct two_writes {
   napi_async_work work;
   napi_ref done;
@@ -112,26 +154,48 @@ struct two_writes {
 };
 
 /*
- * Linux gives a long write pages of up to 2 MB. It may clear each of them first, and a virtual machine often has to get them
- * back from its host. So a system call gets no more pieces when it has this many bytes.
+ * A system call writes at most up to the next multiple of this. Linux then keeps the data in one large page, which costs
+ * half as much as many small ones. Still larger pages would cost more: a virtual machine often has to get them back from
+ * its host.
  */
-#define CALL_BYTES (240 * 1024)
+#define PAGE_BYTES (256 * 1024)
+#define CALL_PIECES 64
+/* The same as ROOM_BYTES in datanode/src/store/disk/descriptors.ts. */
+#define ROOM_BYTES (8 * 1024 * 1024)
 
-/* True when everything was written. */
-static int write_all(int file, const struct iovec *pieces, uint32_t count, off_t position) {
-  for (uint32_t first = 0, end = 0; first < count; first = end) {
-    ssize_t bytes = 0;
-    while (end < count && bytes < CALL_BYTES) bytes += pieces[end++].iov_len;
-    if (pwritev(file, pieces + first, end - first, position) != bytes) return 0;
+/* ext4 reserves space for each 4 KB of a write, unless the file has it already. Other file systems do better alone. */
+static void make_room(int file, off_t position) {
+#ifdef __linux__
+  struct statfs system;
+  if (position == 0 || position % ROOM_BYTES != 0 || fstatfs(file, &system) != 0) return;
+  /* If this fails, the write itself finds out whether there is enough space. */
+  if (system.f_type == EXT4_SUPER_MAGIC) fallocate(file, FALLOC_FL_KEEP_SIZE, position, ROOM_BYTES);
+#endif
+}
+
+/* True when everything was written. Changes the pieces. */
+static int write_all(int file, struct iovec *pieces, uint32_t count, off_t position) {
+  for (struct iovec *end = pieces + count; pieces < end;) {
+    struct iovec call[CALL_PIECES];
+    size_t most = PAGE_BYTES - position % PAGE_BYTES, bytes = 0;
+    int used = 0;
+    for (; pieces < end && used < CALL_PIECES && bytes < most; used++) {
+      size_t part = pieces->iov_len < most - bytes ? pieces->iov_len : most - bytes;
+      call[used] = (struct iovec){pieces->iov_base, part};
+      bytes += part;
+      *pieces = (struct iovec){(char *)pieces->iov_base + part, pieces->iov_len - part};
+      if (pieces->iov_len == 0) pieces++;
+    }
+    make_room(file, position);
+    if (pwritev(file, call, used, position) != (ssize_t)bytes) return 0;
     position += bytes;
   }
   return 1;
 }
 
-/* Runs on a thread of the pool. */
 static void do_writes(napi_env env, void *data) {
   struct two_writes *all = data;
-  const struct iovec *pieces = all->pieces;
+  struct iovec *pieces = all->pieces;
   for (int i = 0; i < 2; pieces += all->writes[i++].count) {
     if (!write_all(all->writes[i].file, pieces, all->writes[i].count, all->writes[i].position)) return;
     all->complete++;
@@ -149,34 +213,75 @@ static void end_writes(napi_env env, napi_status status, void *data) {
   napi_call_function(env, nobody, done, 1, &complete, NULL);
 }
 
-static napi_value write_two(napi_env env, napi_callback_info info) {
-  size_t count = 7;
-  napi_value arguments[7], piece = NULL, name;
+/* Reads the first six arguments. Returns NULL when there is no memory, or while the thread is being ended. */
+static struct two_writes *writes_of(napi_env env, const napi_value *arguments) {
   uint32_t counts[2] = {0, 0};
-  napi_get_cb_info(env, info, &count, arguments, NULL, NULL);
-  for (int i = 0; i < 2; i++) napi_get_array_length(env, arguments[3 * i + 1], &counts[i]);
+  for (int i = 0; i < 2; i++) {
+    if (napi_get_array_length(env, arguments[3 * i + 1], &counts[i]) != napi_ok) return NULL;
+  }
   struct two_writes *all = calloc(1, sizeof *all + ((size_t)counts[0] + counts[1]) * sizeof(struct iovec));
-  if (all == NULL) return number(env, -ENOMEM);
+  if (all == NULL) return NULL;
   struct iovec *next = all->pieces;
   for (int i = 0; i < 2; i++) {
     all->writes[i].file = integer_of(env, arguments[3 * i]);
     all->writes[i].count = counts[i];
     all->writes[i].position = integer_of(env, arguments[3 * i + 2]);
-    for (uint32_t at = 0; at < counts[i]; at++, next++) {
-      piece = NULL;
-      napi_get_element(env, arguments[3 * i + 1], at, &piece);
-      *next = bytes_of(env, piece);
+    for (uint32_t at = 0; at < counts[i]; at++) {
+      napi_value piece;
+      if (napi_get_element(env, arguments[3 * i + 1], at, &piece) != napi_ok) {
+        free(all);
+        return NULL;
+      }
+      *next++ = bytes_of(env, piece);
     }
   }
+  return all;
+}
+
+static napi_value write_two(napi_env env, napi_callback_info info) {
+  size_t count = 7;
+  napi_value arguments[7], name;
+  napi_get_cb_info(env, info, &count, arguments, NULL, NULL);
+  struct two_writes *all = writes_of(env, arguments);
   napi_create_string_latin1(env, "writeTwo", NAPI_AUTO_LENGTH, &name);
-  /* This fails while the thread is being ended. Then some pieces may be missing too. */
-  if (piece == NULL || napi_create_async_work(env, NULL, name, do_writes, end_writes, all, &all->work) != napi_ok) {
+  if (all == NULL || napi_create_async_work(env, NULL, name, do_writes, end_writes, all, &all->work) != napi_ok) {
     free(all);
     return number(env, -ECANCELED);
   }
   napi_create_reference(env, arguments[6], 1, &all->done);
   napi_queue_async_work(env, all->work);
   return number(env, 0);
+}
+
+static int64_t now_ms(void) {
+  struct timespec now;
+  clock_gettime(CLOCK_MONOTONIC, &now);
+  return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+/* How often this thread has slept so far, or -1. It does not count that the system gave its core to another thread. */
+static long sleeps(void) {
+#ifdef RUSAGE_THREAD
+  struct rusage usage;
+  if (getrusage(RUSAGE_THREAD, &usage) == 0) return usage.ru_nvcsw;
+#endif
+  return -1;
+}
+
+static napi_value write_two_now(napi_env env, napi_callback_info info) {
+  size_t count = 6;
+  napi_value arguments[6];
+  napi_get_cb_info(env, info, &count, arguments, NULL, NULL);
+  struct two_writes *all = writes_of(env, arguments);
+  if (all == NULL) return number(env, -ECANCELED);
+  long before = sleeps();
+  int64_t start_ms = now_ms();
+  do_writes(env, all);
+  int64_t took_ms = now_ms() - start_ms;
+  int complete = all->complete;
+  free(all);
+  if (complete < 2) return number(env, -EIO);
+  return number(env, took_ms > 1 && (before < 0 || sleeps() > before) ? took_ms : 0);
 }
 
 static void add(napi_env env, napi_value exports, const char *name, napi_callback callback) {
@@ -188,8 +293,12 @@ static void add(napi_env env, napi_value exports, const char *name, napi_callbac
 NAPI_MODULE_INIT() {
   add(env, exports, "duplicate", duplicate);
   add(env, exports, "readCached", read_cached);
+  add(env, exports, "reset", reset);
+  add(env, exports, "wakeAfter", wake_after);
   add(env, exports, "writeTwo", write_two);
+  add(env, exports, "writeTwoNow", write_two_now);
 #ifdef __linux__
+  add(env, exports, "send", send_bytes);
   add(env, exports, "sendFile", send_file);
 #endif
   return exports;

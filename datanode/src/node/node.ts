@@ -22,6 +22,7 @@ import { type DatanodeAddress, PoolService, SOFTWARE_VERSION } from '../reports/
 import { nodeFiles, QueuedFiles, type ReplicaStore, StorageFolders } from '../store/index.js';
 import {
   type Connection,
+  Connections,
   LocalReads,
   nodeNetwork,
   PeerTimes,
@@ -42,9 +43,9 @@ import { publishScanMetrics } from './scan-metrics.js';
 import {
   scanSettings,
   slowPeerLimits,
+  threadsPerDisk,
   toleratedFailures,
   transferSettings,
-  transferThreads,
   volumeChoice,
 } from './settings.js';
 
@@ -121,23 +122,7 @@ async function build(config: Config, seams: DatanodeSeams, lifecycle: Lifecycle)
   const counters = newCounters(config);
   const balancing = new Throttle(clock, config.get(options.balanceBandwidth));
   const metrics = new Metrics();
-  const wantedThreads = transferThreads(config, seams.cores);
-  const mostThreads = canDuplicate ? wantedThreads : 0;
-  if (mostThreads < wantedThreads) log.warn('data moves on one thread only, because there was no C compiler');
-  const memory = new SegmentPool(mostThreads + 1);
-  const context = { clock, network: nodeNetwork, pool: memory, connections: new Set<Connection>() };
-  const disks = {
-    folders: config.get(options.dataDirs).map(({ path }) => path),
-    patience: {
-      // This must be shorter than the client's timeout. Otherwise the client would blame a neighbour in the pipeline.
-      silenceMs: settings.readTimeoutMs / 2,
-      failureMs: config.get(options.diskTimeoutMs),
-    },
-    // All threads of the process make their disk calls on the same pool of threads.
-    threads: Math.floor(seams.threads / (mostThreads + 1)),
-  };
-  const files = new QueuedFiles({ ...disks, files: nodeFiles, clock });
-  const threads = mostThreads === 0 ? null : new TransferThreads(mostThreads, disks, log);
+  const { context, files, threads } = openDataPath(config, seams, settings.readTimeoutMs);
   seams.mayHang(() => files.isStuck || threads?.isStuck === true);
   lifecycle.add('disks', () => files.stop());
   const folders = await lifecycle.open(
@@ -290,6 +275,24 @@ async function build(config: Config, seams: DatanodeSeams, lifecycle: Lifecycle)
       await lifecycle.close();
     },
   };
+}
+
+/** What moves data: the memory and the network, the queues of the disks, and further threads. */
+function openDataPath(config: Config, { clock, log, cores, threads: pool }: DatanodeSeams, readTimeoutMs: number) {
+  const wanted = threadsPerDisk(config, cores);
+  const eachDisk = canDuplicate ? wanted : 0;
+  if (eachDisk < wanted) log.warn('data moves on one thread only, because there was no C compiler');
+  const folders = config.get(options.dataDirs).map(({ path }) => path);
+  const memory = new SegmentPool(eachDisk * folders.length + 1);
+  const context = { clock, network: nodeNetwork, pool: memory, connections: new Connections<Connection>(clock) };
+  // This must be shorter than the client's timeout. Otherwise the client would blame a neighbour in the pipeline.
+  const patience = { silenceMs: readTimeoutMs / 2, failureMs: config.get(options.diskTimeoutMs) };
+  // All threads of the process make their disk calls on the same pool of threads.
+  const poolThreads = eachDisk === 0 ? pool : Math.floor(pool / 2);
+  const files = new QueuedFiles({ files: nodeFiles, clock, folders, patience, threads: poolThreads });
+  const threads =
+    eachDisk === 0 ? null : new TransferThreads({ clock, log, files, folders, eachDisk, patience, poolThreads });
+  return { context, files, threads };
 }
 
 async function listenRpc(

@@ -21,9 +21,10 @@ export function transferSettings(config: Config): TransferSettings {
 /** With more threads, the network and the disks are the limit. */
 const MOST_USUAL_THREADS = 16;
 
-/** rfs.datanode.transfer.threads. With one or two cores, the main thread has nobody to share its work with. */
-export function transferThreads(config: Config, cores: number): number {
-  return config.get(options.transferThreads) ?? (cores <= 2 ? 0 : Math.min(MOST_USUAL_THREADS, Math.floor(cores / 2)));
+/** Each disk's share of rfs.datanode.transfer.threads, rounded up. */
+export function threadsPerDisk(config: Config, cores: number): number {
+  const usual = Math.min(MOST_USUAL_THREADS, Math.ceil(cores / 2));
+  return Math.ceil((config.get(options.transferThreads) ?? usual) / config.get(options.dataDirs).length);
 }
 
 export function actorTimes(config: Config): ActorTimes {

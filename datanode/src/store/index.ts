@@ -2,6 +2,8 @@ export { type Block, blockText } from './block.js';
 export type { CatalogRecord } from './content/catalog.js';
 export { findBadChunk, sumsOf } from './content/chunk-sums.js';
 export { DigestTaker } from './content/digest-taker.js';
+export { DirectWrites } from './disk/direct-writes.js';
+export type { DiskPatience } from './disk/disk-queue.js';
 export type { BlockFile, Files } from './disk/files.js';
 export {
   blockFileName,
@@ -20,7 +22,7 @@ export {
   sumsLength,
 } from './disk/meta-header.js';
 export { borrowedFile, nodeFiles } from './disk/node-files.js';
-export { QueuedFiles, type QueuedFilesOptions } from './disk/queued-files.js';
+export { QueuedFiles } from './disk/queued-files.js';
 export { OpenReplica, type ReplicaOwner, type ReplicaState, settledState } from './open-replica.js';
 export { openStore } from './open-store.js';
 export { isPinned, pinReplica } from './pinning.js';

@@ -7,6 +7,7 @@ export type { TransferCounters, TransferService, TransferSettings } from './serv
 export { TransferThreads } from './threads/transfer-threads.js';
 export { Throttle } from './throttle.js';
 export { Connection, type TransferContext } from './wire/connection.js';
+export { Connections } from './wire/connections.js';
 export { nodeNetwork } from './wire/node-sockets.js';
 export { SegmentPool } from './wire/segments.js';
 export { SelfLink } from './wire/self-link.js';

@@ -177,6 +177,7 @@ async function receiveFrom(service: TransferService, block: Block, request: OpRe
         source,
         format,
         acks: false,
+        isOnlyReplica: false,
         ending: 'finalize',
         expectedDigest: undefined,
         deleteHint: request.delHint,

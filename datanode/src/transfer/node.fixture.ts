@@ -11,6 +11,7 @@ import {
   DigestTaker,
   nodeFiles,
   openStore,
+  QueuedFiles,
   type ReplicaStore,
   RoundRobinChoice,
   StorageFolders,
@@ -22,6 +23,7 @@ import type { TransferCounters, TransferService } from './service.js';
 import { TransferThreads } from './threads/transfer-threads.js';
 import { Throttle } from './throttle.js';
 import type { Connection, TransferContext } from './wire/connection.js';
+import { Connections } from './wire/connections.js';
 import { nodeNetwork } from './wire/node-sockets.js';
 import { SegmentPool } from './wire/segments.js';
 import type { SocketUser, TransferSocket } from './wire/sockets.js';
@@ -73,7 +75,7 @@ export class TestNode {
   private constructor(name: string, world: Partial<Pick<TransferContext, 'clock' | 'network'>>) {
     this.uuid = name;
     const { clock = systemClock, network = nodeNetwork } = world;
-    this.context = { clock, network, pool: new SegmentPool(), connections: new Set<Connection>() };
+    this.context = { clock, network, pool: new SegmentPool(), connections: new Connections<Connection>(clock) };
   }
 
   /** @param types the storage types of its volumes */
@@ -129,7 +131,7 @@ export class TestNode {
       log: quiet,
       settings,
       counters: node.counters,
-      threads: await threadsFor(node.root),
+      threads: await threadsFor(store.volumes.map(({ folder }) => folder)),
       balancing: new Throttle(clock, 1e9),
       tracer: undefined,
       datanodeUuid: name,
@@ -190,11 +192,17 @@ export class TestNode {
   }
 }
 
-async function threadsFor(folder: string): Promise<TransferThreads | null> {
+async function threadsFor(folders: readonly string[]): Promise<TransferThreads | null> {
   if (TestNode.threads === 0) return null;
-  const patience = { silenceMs: 30_000, failureMs: 600_000 };
-  const all = { shortBytes: 0, receiving: 0 };
-  const threads = new TransferThreads(TestNode.threads, { folders: [folder], patience, threads: 4 }, quiet, all);
-  while (threads.ready === 0) await new Promise(setImmediate);
+  const disks = { folders, clock: systemClock, patience: { silenceMs: 30_000, failureMs: 600_000 } };
+  const threads = new TransferThreads({
+    ...disks,
+    files: new QueuedFiles({ ...disks, files: nodeFiles, threads: 4 }),
+    log: quiet,
+    eachDisk: TestNode.threads,
+    poolThreads: 4,
+    staysHere: { shortBytes: 0, receiving: 0 },
+  });
+  while (folders.some((folder) => threads.choose(folder) === null)) await new Promise(setImmediate);
   return threads;
 }

@@ -19,7 +19,6 @@ import type { TransferService } from './service.js';
 import { traced } from './traced.js';
 import { Connection } from './wire/connection.js';
 import { ConnectionLost } from './wire/connection-lost.js';
-import { IdleSweep } from './wire/idle-sweep.js';
 import type { SocketUser, TransferListener, TransferSocket } from './wire/sockets.js';
 
 /**
@@ -29,7 +28,6 @@ export class TransferServer {
   private readonly service: () => TransferService | null;
   private readonly connections: Set<Connection>;
   private listener: TransferListener | null = null;
-  private readonly sweep: IdleSweep;
   private readonly context: TransferService['context'];
   private readonly settings: TransferService['settings'];
   private closed = false;
@@ -41,7 +39,6 @@ export class TransferServer {
     service: () => TransferService | null,
   ) {
     this.context = context;
-    this.sweep = new IdleSweep(context);
     this.settings = settings;
     this.service = service;
     this.connections = context.connections;
@@ -50,7 +47,6 @@ export class TransferServer {
   /** Resolves to the port number. */
   async listen(host: string, port: number): Promise<number> {
     this.listener = await this.context.network.listen(host, port, (socket) => this.accept(socket));
-    this.sweep.start();
     return this.listener.port;
   }
 
@@ -66,7 +62,6 @@ export class TransferServer {
   async close(): Promise<void> {
     this.closed = true;
     this.listener?.close();
-    this.sweep.stop();
     const open = [...this.connections];
     for (const connection of open) connection.destroy();
     await Promise.all(open.map((connection) => connection.gone()));

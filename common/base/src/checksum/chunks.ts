@@ -85,7 +85,7 @@ function sumAt(sums: Uint8Array, at: number): number {
 
 /** PERF: takes a third of the time of Buffer.subarray. */
 export function view(data: Uint8Array, offset: number, length: number): Uint8Array {
-  return new Uint8Array(data.buffer, data.byteOffset + offset, length);
+  return length === data.length ? data : new Uint8Array(data.buffer, data.byteOffset + offset, length);
 }
 
 function shiftFor(bytesPerChecksum: number): CrcShift {

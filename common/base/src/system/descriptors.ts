@@ -2,6 +2,9 @@ import { compiledFunctions } from './compiled.js';
 
 interface Native {
   readonly duplicate: (descriptor: number) => number;
+  readonly reset: typeof resetConnection;
+  readonly wakeAfter: typeof wakeAfter;
+  readonly send: typeof send;
   readonly sendFile: typeof sendFile;
 }
 
@@ -17,10 +20,25 @@ export function duplicate(descriptor: number): number {
   return copy;
 }
 
+/** Ends a connection at once, also for the threads that have a {@link duplicate} of its descriptor. */
+export function resetConnection(descriptor: number): void {
+  native.reset?.(descriptor);
+}
+
+/** Lets received data wait in the kernel until there are this many bytes (SO_RCVLOWAT). Does nothing without a compiler. */
+export function wakeAfter(descriptor: number, bytes: number): void {
+  native.wakeAfter?.(descriptor, bytes);
+}
+
 /**
- * Sends `head` and then `length` bytes of a file, as far as the socket takes them at once. Returns how many bytes of both
- * it took. That is 0 without a compiler, and after an error. An ordinary write of the rest then finds the error again.
+ * Sends bytes as far as the socket takes them at once. Returns how many it took. That is 0 without a compiler, and after an
+ * error. An ordinary write of the rest then finds the error again.
  */
+export function send(socket: number, bytes: Uint8Array): number {
+  return Math.max(0, native.send?.(socket, bytes) ?? 0);
+}
+
+/** Does the same as {@link send} with `head` and then `length` bytes of a file. Both count in the result. */
 export function sendFile(socket: number, head: Uint8Array, file: number, position: number, length: number): number {
   return Math.max(0, native.sendFile?.(socket, head, file, position, length) ?? 0);
 }

@@ -1,20 +1,21 @@
 import { compiledFunctions } from '@rfs/base/system';
 import type { NextWrite } from './files.js';
 
+type Write = [descriptor: number, pieces: readonly Uint8Array[], position: number];
+
 interface Native {
   readonly readCached: (descriptor: number, into: Uint8Array, position: number) => number;
-  readonly writeTwo: (
-    descriptor: number,
-    pieces: readonly Uint8Array[],
-    position: number,
-    nextDescriptor: number,
-    nextPieces: readonly Uint8Array[],
-    nextPosition: number,
-    done: (complete: number) => void,
-  ) => number;
+  readonly writeTwo: (...all: [...Write, ...Write, done: (complete: number) => void]) => number;
+  readonly writeTwoNow: (...all: [...Write, ...Write]) => number;
 }
 
 const native = compiledFunctions<Native>('common/base/native/descriptors.node');
+
+/**
+ * A file that has grown longer than this gets its space on the disk in steps of this size, before the data is there. A
+ * truncation gives back what was not needed.
+ */
+export const ROOM_BYTES = 8 * 1024 * 1024;
 
 /** Reads from a file as far as the data is in the page cache. Returns the number of bytes; 0 also without a compiler. */
 export function readCached(descriptor: number, into: Uint8Array, position: number): number {
@@ -33,4 +34,17 @@ export function writeTwo(
   done: (complete: number) => void,
 ): void {
   if (native.writeTwo?.(descriptor, pieces, position, next.descriptor, next.pieces, next.position, done) !== 0) done(0);
+}
+
+/**
+ * Does the same as {@link writeTwo} on this thread. Returns how long it has waited for the disk (ms), or a negative number
+ * when not everything was written.
+ */
+export function writeTwoNow(
+  descriptor: number,
+  pieces: readonly Uint8Array[],
+  position: number,
+  next: NextWrite,
+): number {
+  return native.writeTwoNow?.(descriptor, pieces, position, next.descriptor, next.pieces, next.position) ?? -1;
 }

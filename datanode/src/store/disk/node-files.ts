@@ -3,6 +3,7 @@ import fsp from 'node:fs/promises';
 import { descriptorLimit, lockFolder, setPermissions, unlessAbsent } from '@rfs/base/disk';
 import { readCached, writeTwo } from './descriptors.js';
 import type { BlockFile, FileSystemSpace, Files, NextWrite, OpenMode, ReadDone, WriteDone } from './files.js';
+import { splitPieces } from './pieces.js';
 
 const OPEN_FLAGS: Record<OpenMode, number> = {
   read: fs.constants.O_RDONLY,
@@ -85,7 +86,7 @@ function writeAll(descriptor: number, pieces: readonly Uint8Array[], position: n
   const written = (error: Error | null, count: number): void => {
     if (error !== null || count === total) done(error);
     else if (count === 0) done(new Error(`no bytes could be written at ${position}`));
-    else writeAll(descriptor, dropFirst(pieces, count), position + count, done);
+    else writeAll(descriptor, splitPieces(pieces, count)[1], position + count, done);
   };
   const only = pieces.length === 1 ? pieces[0] : undefined;
   if (only !== undefined) fs.write(descriptor, only, 0, only.length, position, written);
@@ -96,17 +97,6 @@ function totalLength(pieces: readonly Uint8Array[]): number {
   let total = 0;
   for (const piece of pieces) total += piece.length;
   return total;
-}
-
-/** The pieces without their first `count` bytes. */
-function dropFirst(pieces: readonly Uint8Array[], count: number): Uint8Array[] {
-  const rest: Uint8Array[] = [];
-  let toDrop = count;
-  for (const piece of pieces) {
-    if (toDrop < piece.length) rest.push(toDrop === 0 ? piece : piece.subarray(toDrop));
-    toDrop = Math.max(0, toDrop - piece.length);
-  }
-  return rest;
 }
 
 /** The sticky bit (S_ISVTX). */

@@ -80,6 +80,14 @@ export class QueuedFiles implements Files {
     return new QueuedFile(this.queueOf(folder), file, isReader);
   }
 
+  /**
+   * Another thread waits for the disk with `folder` until `over` resolves. That counts like a call of this thread, so the
+   * disk becomes silent and fails in the same way. Rejects when it has failed.
+   */
+  waitedFor(folder: string, over: Promise<void>): Promise<void> {
+    return enter(this.queueOf(folder), () => over, 'waits');
+  }
+
   list(folder: string): Promise<string[]> {
     return this.run(folder, () => this.files.list(folder));
   }

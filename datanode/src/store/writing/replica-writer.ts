@@ -1,12 +1,15 @@
 import { Blake3 } from '@rfs/base/checksum';
 import { continueCrc } from '../content/chunk-sums.js';
 import type { ReadyTail } from '../content/tail.js';
+import { ROOM_BYTES } from '../disk/descriptors.js';
 import type { BlockFile, Files } from '../disk/files.js';
-import { type ChecksumFormat, encodeMetaHeader, META_HEADER_BYTES, sumBytes } from '../disk/meta-header.js';
-import { borrowedFile } from '../disk/node-files.js';
-import type { QueuedFiles } from '../disk/queued-files.js';
+import { type ChecksumFormat, sumBytes } from '../disk/meta-header.js';
 import type { OpenReplica, ReplicaPaths } from '../open-replica.js';
 import { ReplicaLengths } from '../replica-lengths.js';
+import { Unwritten } from './unwritten.js';
+
+/** PERF: the page cache takes data for half the cost if a write begins and ends at multiples of this. */
+const PAGE_BYTES = 256 * 1024;
 
 /** Is told about the progress of a writer, in order. */
 export interface WriteListener {
@@ -18,8 +21,6 @@ export interface WriteListener {
 
 /** What another thread needs to write a replica. */
 export interface LentWriter {
-  /** The data folder that contains the replica. */
-  readonly folder: string;
   /** The descriptors of the files. */
   readonly data: number;
   readonly meta: number;
@@ -34,9 +35,8 @@ export interface LentWriter {
 
 /**
  * Writes the data and checksums of a replica in order. Packets that arrive in one turn of the event loop, or while a
- * write is running, are written together. This is because the length of a packet is not a multiple of a page, so single
- * packets cost the page cache twice as much. In each batch the data is written first. So after a crash, the last
- * checksum matches the beginning of the data on disk, which recovery can find.
+ * write is running, are written together. In each batch the data is written first. So after a crash, the last checksum
+ * matches the beginning of the data on disk, which recovery can find.
  */
 export class ReplicaWriter {
   private readonly files: Pick<Files, 'endOfTurn'>;
@@ -47,19 +47,17 @@ export class ReplicaWriter {
   private readonly listener: WriteListener;
   /** Null when this writer has not written the replica from its first byte. */
   private readonly hasher: Blake3 | null;
+  private readonly unwritten: Unwritten;
+  private isBorrowed = false;
   private running = false;
   private failure: Error | null = null;
-  private pendingData: Uint8Array[] = [];
-  private pendingSums: Uint8Array[] = [];
-  private pendingSumsAt: number;
-  private pendingSumsEnd: number;
-  /** How many syncs were requested and completed so far. */
+  /** How many syncs were requested so far, how many of them the running batch does, and how many are complete. */
   private syncsWanted = 0;
+  private syncing = 0;
   private synced = 0;
-  /** The end of the data that was passed to the writer. */
-  private queuedBytes: number;
-  /** The CRC of the partial chunk at `queuedBytes`; 0 at a chunk boundary. */
-  private queuedTail: number;
+  /** The CRC of the partial chunk at the end; 0 at a chunk boundary. */
+  private tail: number;
+  private keepsPartialPage = false;
   private readonly idle: (() => void)[] = [];
 
   private constructor(
@@ -77,11 +75,9 @@ export class ReplicaWriter {
     this.data = data;
     this.meta = meta;
     this.listener = listener;
-    this.queuedBytes = replica.onDiskBytes;
-    this.queuedTail = tail;
+    this.tail = tail;
     this.hasher = replica.onDiskBytes === 0 ? new Blake3() : null;
-    this.pendingSumsAt = META_HEADER_BYTES + Math.floor(this.queuedBytes / format.bytesPerChecksum) * sumBytes(format);
-    this.pendingSumsEnd = this.pendingSumsAt;
+    this.unwritten = new Unwritten(format, replica.onDiskBytes);
   }
 
   /** Creates the files of a new replica, and a writer for them. */
@@ -112,12 +108,20 @@ export class ReplicaWriter {
     return new ReplicaWriter(files, replica, format, data, meta, crc, listener);
   }
 
-  /** Creates a writer for a replica whose files the main thread has opened, and will close. */
-  static borrow(files: QueuedFiles, lent: LentWriter, listener: WriteListener): ReplicaWriter {
-    const { folder, format, tail, isNew } = lent;
-    const open = (descriptor: number) => files.queued(folder, borrowedFile(descriptor), false);
+  /**
+   * Creates a writer for a replica whose files the main thread has opened, and will close.
+   * @param open gives the file with this descriptor
+   */
+  static borrow(
+    files: Pick<Files, 'endOfTurn'>,
+    open: (descriptor: number) => BlockFile,
+    lent: LentWriter,
+    listener: WriteListener,
+  ): ReplicaWriter {
+    const { format, tail, isNew } = lent;
     const lengths = new ReplicaLengths(lent.lengths);
     const writer = new ReplicaWriter(files, lengths, format, open(lent.data), open(lent.meta), tail, listener);
+    writer.isBorrowed = true;
     return isNew ? writer.withHeader() : writer;
   }
 
@@ -125,20 +129,21 @@ export class ReplicaWriter {
    * Lets another thread write the replica. It must be done before this writer is closed, and nothing may be appended
    * here.
    */
-  lend(folder: string): LentWriter {
+  lend(): LentWriter {
+    // The other thread writes the header, if that has not happened yet.
+    const header = this.unwritten.take(this.lengthBytes).sums;
     return {
-      folder,
       data: this.data.descriptor,
       meta: this.meta.descriptor,
       format: this.format,
-      tail: this.queuedTail,
-      isNew: this.pendingSums.length > 0,
+      tail: this.tail,
+      isNew: header.length > 0,
       lengths: this.replica.share(),
     };
   }
 
   get lengthBytes(): number {
-    return this.queuedBytes;
+    return this.unwritten.endBytes;
   }
 
   /**
@@ -147,19 +152,13 @@ export class ReplicaWriter {
    * not change until they are written
    */
   append(data: Uint8Array, sums: Uint8Array): void {
+    const { unwritten } = this;
     const { bytesPerChecksum } = this.format;
-    const size = sumBytes(this.format);
-    const sumsAt = META_HEADER_BYTES + Math.floor(this.queuedBytes / bytesPerChecksum) * size;
-    this.queuedBytes += data.length;
-    this.replica.receivedBytes = this.queuedBytes;
-    if (this.queuedBytes % bytesPerChecksum === 0 || size === 0) this.queuedTail = 0;
-    else this.queuedTail = new DataView(sums.buffer, sums.byteOffset).getUint32(sums.length - size);
+    unwritten.add(data, sums);
+    this.replica.receivedBytes = unwritten.endBytes;
+    if (unwritten.endBytes % bytesPerChecksum === 0 || sumBytes(this.format) === 0) this.tail = 0;
+    else this.tail = new DataView(sums.buffer, sums.byteOffset).getUint32(sums.length - 4);
     this.hasher?.update(data);
-    this.pendingData.push(data);
-    if (sumsAt < this.pendingSumsEnd && this.pendingSums.length > 0) this.dropLastSum(size);
-    if (this.pendingSums.length === 0) this.pendingSumsAt = sumsAt;
-    if (sums.length > 0) this.pendingSums.push(sums);
-    this.pendingSumsEnd = sumsAt + sums.length;
     this.start();
   }
 
@@ -168,7 +167,15 @@ export class ReplicaWriter {
    * `data`.
    */
   sumAfter(data: Uint8Array): number {
-    return continueCrc(this.format, data, this.queuedTail);
+    return continueCrc(this.format, data, this.tail);
+  }
+
+  /**
+   * With true, only whole pages are written from now on. The rest waits for more data, for a sync, or for a call with false.
+   */
+  writeWholePages(only: boolean): void {
+    this.keepsPartialPage = only && PAGE_BYTES % this.format.bytesPerChecksum === 0;
+    this.start();
   }
 
   /**
@@ -187,6 +194,7 @@ export class ReplicaWriter {
 
   /** Resolves when no write is running or waiting, also after a failure. */
   drained(): Promise<void> {
+    this.writeWholePages(false);
     if (!this.running) return Promise.resolve();
     return new Promise((resolve) => this.idle.push(resolve));
   }
@@ -194,9 +202,15 @@ export class ReplicaWriter {
   /** Waits for running writes and closes the files. */
   async close(): Promise<void> {
     await this.drained();
+    // After a failure, a write may still be running.
+    const hasSpareRoom = this.failure === null && !this.isBorrowed && this.replica.receivedBytes > ROOM_BYTES;
     this.failure ??= new Error('closed');
-    await this.data.close();
-    await this.meta.close();
+    try {
+      if (hasSpareRoom) await this.data.truncate(await this.data.sizeBytes());
+    } finally {
+      await this.data.close();
+      await this.meta.close();
+    }
   }
 
   /** The digest of the whole replica; null when another writer has written its beginning. */
@@ -205,70 +219,67 @@ export class ReplicaWriter {
   }
 
   private withHeader(): this {
-    this.pendingSums.push(encodeMetaHeader(this.format));
-    this.pendingSumsAt = 0;
+    this.unwritten.addHeader();
     return this;
   }
 
-  /** Drops the last checksum of a partial chunk, because a new one will overwrite it. */
-  private dropLastSum(size: number): void {
-    const last = this.pendingSums.pop()!;
-    if (last.length > size) this.pendingSums.push(last.subarray(0, last.length - size));
+  /** Where the next write would end. */
+  private get dueBytes(): number {
+    const { startBytes, endBytes } = this.unwritten;
+    if (!this.keepsPartialPage || this.syncsWanted > this.synced) return endBytes;
+    return Math.max(startBytes, endBytes - (endBytes % PAGE_BYTES));
   }
 
   private start(): void {
+    const { unwritten } = this;
     if (this.running || this.failure !== null) return;
-    if (this.pendingData.length === 0 && this.pendingSums.length === 0 && this.syncsWanted === this.synced) return;
+    const isDue = this.keepsPartialPage ? this.dueBytes > unwritten.startBytes : !unwritten.isEmpty;
+    if (!isDue && this.syncsWanted === this.synced) return;
     this.running = true;
     this.files.endOfTurn(this.writeBatch);
   }
 
   private readonly writeBatch = (): void => {
-    const { pendingData: data, pendingSums: pieces, pendingSumsAt: position } = this;
-    const batch = { endBytes: this.queuedBytes, sync: this.syncsWanted };
-    this.pendingData = [];
-    this.pendingSums = [];
-    const written = (error: Error | null): void => {
-      if (error !== null) this.fail(error);
-      else this.syncFiles(batch);
-    };
+    const { data, sums: pieces, sumsAt: position } = this.unwritten.take(this.dueBytes);
+    this.syncing = this.syncsWanted;
     const sums = pieces.length === 0 ? undefined : { descriptor: this.meta.descriptor, pieces, position };
-    if (data.length > 0) this.data.write(data, this.replica.onDiskBytes, written, sums);
-    else if (sums !== undefined) this.meta.write(pieces, position, written);
-    else written(null);
+    if (data.length > 0) this.data.write(data, this.replica.onDiskBytes, this.written, sums);
+    else if (sums !== undefined) this.meta.write(pieces, position, this.written);
+    else this.written(null);
   };
 
-  private syncFiles(batch: Batch): void {
-    if (batch.sync === this.synced) {
-      this.finish(batch);
-      return;
-    }
+  private readonly written = (error: Error | null): void => {
+    if (error !== null) this.fail(error);
+    else if (this.syncing === this.synced) this.finish();
+    else this.syncFiles();
+  };
+
+  private syncFiles(): void {
     let running = 2;
     let failed: Error | null = null;
     const synced = (error: Error | null): void => {
       failed ??= error;
       if (--running > 0) return;
       if (failed !== null) this.fail(failed);
-      else this.finish(batch);
+      else this.finish();
     };
     this.data.sync(synced);
     this.meta.sync(synced);
   }
 
-  private finish(batch: Batch): void {
-    this.replica.advance(batch.endBytes);
-    this.synced = batch.sync;
+  private finish(): void {
+    const { startBytes } = this.unwritten;
+    this.replica.advance(startBytes);
+    this.synced = this.syncing;
     this.running = false;
     this.start();
-    this.listener.written(batch.endBytes);
+    this.listener.written(startBytes);
     this.tellIdle();
   }
 
   private fail(error: Error): void {
     this.failure = error;
     this.running = false;
-    this.pendingData = [];
-    this.pendingSums = [];
     this.listener.failed(error);
     this.tellIdle();
   }
@@ -295,9 +306,4 @@ async function openBoth(
     await meta.close();
     throw error;
   }
-}
-
-interface Batch {
-  readonly endBytes: number;
-  readonly sync: number;
 }

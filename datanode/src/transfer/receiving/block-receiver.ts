@@ -15,6 +15,7 @@ import type { Connection } from '../wire/connection.js';
 import type { ConnectionLost } from '../wire/connection-lost.js';
 import type { Packet } from '../wire/packet.js';
 import { AckLine, type AckUser } from './ack-line.js';
+import { Gathering } from './gathering.js';
 import type { Landing } from './landing.js';
 import type { Mirror, MirrorListener } from './mirror.js';
 
@@ -28,6 +29,8 @@ export interface ReceiverOptions {
   readonly format: ChecksumFormat;
   /** True for clients' pipelines: acks are sent back on the source connection. */
   readonly acks: boolean;
+  /** True when the data comes from a client, and goes to no other datanode. */
+  readonly isOnlyReplica: boolean;
   readonly syncOnClose: boolean;
   /** Called with the number of data bytes in each packet. Returns how long to stop reading (ms); 0 means no pause. */
   readonly throttle: ((bytes: number) => number) | null;
@@ -45,6 +48,8 @@ export class BlockReceiver implements ReplicaOwner, WriteListener, AckUser, Mirr
   private readonly line: AckLine;
   private readonly acks = new ByteWriter(512);
   private landing: Landing | null = null;
+  private gathering: Gathering | null = null;
+  private ackedBytes = 0;
   private mirror: Mirror | null = null;
   private mirrorWorks = false;
   private inPacketLoop = false;
@@ -90,7 +95,10 @@ export class BlockReceiver implements ReplicaOwner, WriteListener, AckUser, Mirr
       this.dropMirror();
       return;
     }
-    const { source } = this.options;
+    const { source, isOnlyReplica } = this.options;
+    const { writer } = this.taken;
+    this.gathering = new Gathering(source, source.context.network, writer, isOnlyReplica);
+    this.ackedBytes = writer.lengthBytes;
     mirror?.listen(this, this.options.acks);
     source.pull(() => this.takePackets());
     source.whenLost((error) => {
@@ -150,6 +158,7 @@ export class BlockReceiver implements ReplicaOwner, WriteListener, AckUser, Mirr
   }
 
   acknowledged(endBytes: number): void {
+    this.ackedBytes = Math.max(this.ackedBytes, endBytes);
     this.taken.acknowledged(endBytes);
   }
 
@@ -200,6 +209,8 @@ export class BlockReceiver implements ReplicaOwner, WriteListener, AckUser, Mirr
       this.inPacketLoop = false;
       this.mirror?.flush();
     }
+    if (this.finished || this.lastSeen) this.gathering!.stop();
+    else this.gathering!.endOfRead();
     if (source.waitingBytes > source.allowanceBytes) this.fail(new Error('the sender does not read its answers'));
   }
 
@@ -222,6 +233,7 @@ export class BlockReceiver implements ReplicaOwner, WriteListener, AckUser, Mirr
     }
     this.forward(packet);
     const isNew = packet.dataLength > 0 && this.write(packet, sums);
+    this.gathering!.took(packet.dataLength, writer.lengthBytes - this.ackedBytes);
     if (packet.last) {
       this.lastSeen = true;
       this.options.source.expectNothing();
@@ -325,6 +337,7 @@ export class BlockReceiver implements ReplicaOwner, WriteListener, AckUser, Mirr
   private fail(error: Error): void {
     if (this.finished) return;
     this.finished = true;
+    this.gathering?.stop();
     this.options.source.pull(null);
     this.flushAcks();
     this.options.source.finish();

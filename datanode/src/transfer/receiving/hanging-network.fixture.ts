@@ -7,6 +7,7 @@ import type { SocketUser, TransferListener, TransferNetwork, TransferSocket } fr
  */
 export class HangingNetwork implements TransferNetwork {
   readonly endOfTurn = nodeNetwork.endOfTurn;
+  readonly deadline = nodeNetwork.deadline;
   /** How often data was sent or has arrived. */
   events = 0;
   private hangs = false;

@@ -164,6 +164,8 @@ function withoutFirstTarget(request: OpWriteBlockProto): OpWriteBlockProto {
   return {
     ...request,
     targets: request.targets.slice(1),
+    // The Go client does not count the first datanode.
+    pipelineSize: Math.max(request.pipelineSize, request.targets.length + 1),
     storageType: request.targetStorageTypes[0],
     targetStorageTypes: request.targetStorageTypes.slice(1),
     pinning: request.targetPinnings[0] ?? false,

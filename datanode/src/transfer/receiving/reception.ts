@@ -33,13 +33,9 @@ export class Reception implements ReplicaUser {
     const { here, landing } = this;
     const threads = landing === null || here.isFinished ? null : this.options.threads;
     this.elsewhere = threads?.receive(this.options, mirror, landing!) ?? null;
-    if (this.elsewhere !== null) {
-      await this.elsewhere.done;
-      return;
-    }
     try {
-      here.start(mirror);
-      await here.done;
+      if (this.elsewhere === null) here.start(mirror);
+      await (this.elsewhere ?? here).done;
     } finally {
       threads?.received(landing!);
     }

@@ -61,6 +61,7 @@ export async function writeBlock(
       source,
       format,
       acks,
+      isOnlyReplica: acks && request.targets.length === 0 && request.pipelineSize <= 1,
       ending: stage === Stage.TRANSFER_RBW ? 'rbw' : 'finalize',
       expectedDigest: request.rfsDigest,
       deleteHint: '',

@@ -1,18 +1,7 @@
-import { writePacketHead } from '@rfs/protocol/transfer';
-import {
-  type ChecksumFormat,
-  ChecksumType,
-  type ReadableReplica,
-  type ReplicaContent,
-  sumsLength,
-} from '../../store/index.js';
+import { type ChecksumFormat, ChecksumType, type ReadableReplica, type ReplicaContent } from '../../store/index.js';
 import type { Connection } from '../wire/connection.js';
-import { readVerified, readVerifiedNow, sumsToRead } from './verified-read.js';
+import { Slot } from './slot.js';
 
-/** The length of a packet's head. Our packets never request a sync, so it is always the same. */
-const HEAD_BYTES = 31;
-/** The space before the first packet for the answer to the request. */
-const OPENING_BYTES = 64;
 /** The data size of the first packet. It is small, so that short reads are answered quickly. */
 const FIRST_PACKET_BYTES = 64 * 1024;
 /** The size of later packets doubles up to this. The processor's cache still holds the data when it is verified. */
@@ -24,8 +13,8 @@ const MANY_TRANSFERS = 64;
 const LARGEST_AMONG_MANY_BYTES = 128 * 1024;
 const SLOTS_AMONG_MANY = 2;
 /** After this much data, other connections get their turn. */
-const TURN_BYTES = 1024 * 1024;
-/** The same for all transfers together. Sending this much takes a few milliseconds. */
+const TURN_BYTES = 4 * 1024 * 1024;
+/** The same for all transfers together. Sending this much takes about 10 ms. */
 const SHARED_TURN_BYTES = 8 * TURN_BYTES;
 const NOTHING = new Uint8Array(0);
 
@@ -66,8 +55,11 @@ export class BlockSender {
   private readonly range: SendRange;
   private readonly withSums: boolean;
   private readonly throttle: ((bytes: number) => Promise<void>) | null;
-  /** True when verified data may go from the file to the socket without a copy. */
-  private readonly mayUseFile: boolean;
+  /**
+   * Where data is verified that then goes from the file to the socket; null when that must not happen. All transfers of the
+   * thread use the same memory for this, so it stays in the processor's cache.
+   */
+  private readonly passing: Slot | null;
   private readonly slotCount: number;
   /** The most data that a slot can hold. */
   private readonly slotBytes: number;
@@ -76,6 +68,7 @@ export class BlockSender {
   private packetBytes: number;
   /** The position of the next data to read. */
   private position: number;
+  private sentBytes = 0;
   private seqno = 0;
   private writes = 0;
   /** How many of the writes the kernel has accepted. */
@@ -100,8 +93,6 @@ export class BlockSender {
     this.range = range;
     this.withSums = withSums;
     this.throttle = throttle;
-    // docs/decisions/datanodes/cost-of-a-byte.md has the reason for each condition.
-    this.mayUseFile = range.isSteady && withSums && replica.meta !== null && throttle === null;
     const many = transfers > MANY_TRANSFERS;
     this.slotCount = many ? SLOTS_AMONG_MANY : SLOTS;
     const largest = many ? LARGEST_AMONG_MANY_BYTES : LARGEST_PACKET_BYTES;
@@ -112,6 +103,10 @@ export class BlockSender {
     this.packetBytes = wholeChunks(FIRST_PACKET_BYTES, replica.format);
     this.turnBytes = Math.min(TURN_BYTES, SHARED_TURN_BYTES / Math.max(1, transfers));
     this.position = range.startBytes;
+    // docs/decisions/datanodes/cost-of-a-byte.md has the reason for each condition.
+    const mayUseFile = range.isSteady && withSums && replica.meta !== null && throttle === null;
+    const { packets } = connection.context.pool;
+    this.passing = mayUseFile ? new Slot(replica.format, this.slotBytes, (length) => packets.passing(length)) : null;
   }
 
   /**
@@ -126,34 +121,36 @@ export class BlockSender {
     let turnBytes = 0;
     try {
       do {
-        const early = ahead.shift();
-        const slot = early ?? this.begin(this.freeSlot() ?? (await this.nextFreeSlot()));
-        if (slot.reading !== null) {
-          while (this.position < endBytes) {
-            const next = this.freeSlot();
-            if (next === null) break;
-            ahead.push(this.begin(next));
+        const from = this.sentBytes;
+        if (ahead.length === 0 && this.sendFromFile(before)) {
+          // The kernel has enough to do. More packets would only wait here, and would have to be copied.
+          if (this.isSending) await this.until(this.writes);
+        } else {
+          const slot = ahead.shift() ?? this.begin(this.freeSlot() ?? (await this.nextFreeSlot()));
+          if (slot.reading !== null) {
+            this.readAhead(ahead);
+            await slot.reading;
           }
-          await slot.reading;
+          if (this.throttle !== null) await this.throttle(slot.dataLength);
+          this.write(slot, this.packetOf(slot, before));
         }
-        if (this.throttle !== null) await this.throttle(slot.dataLength);
-        // Only pages that were verified just now are still in memory, so that the kernel needs no disk.
-        const fromFile = this.mayUseFile && early === undefined && slot.reading === null;
-        this.write(slot, before, fromFile);
-        // The kernel has enough to do. More packets would only wait here, and would have to be copied.
-        if (fromFile && !this.isFree(slot)) await this.until(this.writes);
         before = NOTHING;
-        turnBytes += slot.dataLength;
+        turnBytes += this.sentBytes - from;
         if (turnBytes >= this.turnBytes) {
           turnBytes = 0;
           await network.endOfTurn();
         }
       } while (this.position < endBytes || ahead.length > 0);
-      if (this.slots.some((slot) => !this.isFree(slot))) await this.until(this.writes);
+      if (this.isSending) await this.until(this.writes);
       for (const { memory } of this.slots) pool.packets.give(memory);
     } finally {
       await Promise.allSettled(ahead.map(({ reading }) => reading));
     }
+  }
+
+  private get isSending(): boolean {
+    for (const slot of this.slots) if (!this.isFree(slot)) return true;
+    return false;
   }
 
   private isFree(slot: Slot): boolean {
@@ -164,10 +161,8 @@ export class BlockSender {
   private freeSlot(): Slot | null {
     for (const slot of this.slots) if (this.isFree(slot)) return slot;
     if (this.slots.length === this.slotCount) return null;
-    const { format } = this.replica;
-    const dataAt = OPENING_BYTES + HEAD_BYTES + sumsLength(format, this.slotBytes);
-    const memory = this.connection.context.pool.packets.take(dataAt + this.slotBytes + HEAD_BYTES);
-    const slot = new Slot(memory, dataAt, format);
+    const { packets } = this.connection.context.pool;
+    const slot = new Slot(this.replica.format, this.slotBytes, (length) => packets.take(length));
     this.slots.push(slot);
     return slot;
   }
@@ -179,28 +174,53 @@ export class BlockSender {
 
   /** Begins to read the next packet into the slot. */
   private begin(slot: Slot): Slot {
-    const length = Math.min(this.packetBytes, this.range.endBytes - this.position);
-    slot.read(this.replica, this.position, length);
-    this.position += length;
-    this.packetBytes = Math.min(this.slotBytes, this.packetBytes * 2);
+    slot.read(this.replica, this.position, Math.min(this.packetBytes, this.range.endBytes - this.position));
+    this.moveBehind(slot);
     return slot;
   }
 
-  /** @param fromFile true to let the kernel take the data from the file. What it does not accept at once is copied */
-  private write(slot: Slot, opening: Uint8Array, fromFile: boolean): void {
+  private readAhead(ahead: Slot[]): void {
+    while (this.position < this.range.endBytes) {
+      const next = this.freeSlot();
+      if (next === null) return;
+      ahead.push(this.begin(next));
+    }
+  }
+
+  private moveBehind(slot: Slot): void {
+    this.position = slot.endBytes;
+    this.packetBytes = Math.min(this.slotBytes, this.packetBytes * 2);
+  }
+
+  /**
+   * Verifies the next packet and lets the kernel take its data from the file. What the kernel does not accept at once is
+   * copied. Returns false, and sends nothing, if it is the last packet or not in memory.
+   */
+  private sendFromFile(opening: Uint8Array): boolean {
+    const { passing, position, packetBytes, replica } = this;
+    if (passing === null || position + packetBytes >= this.range.endBytes) return false;
+    if (this.isSending || !passing.readNow(replica, position, packetBytes)) return false;
+    this.moveBehind(passing);
+    const bytes = this.packetOf(passing, opening);
+    const head = bytes.subarray(0, -packetBytes);
+    const sent = this.connection.sendFile(head, replica.data.descriptor, position, packetBytes);
+    if (sent === bytes.length) return true;
+    const slot = this.freeSlot()!;
+    slot.memory.set(bytes.subarray(sent));
+    this.write(slot, slot.memory.subarray(0, bytes.length - sent));
+    return true;
+  }
+
+  private packetOf(slot: Slot, opening: Uint8Array): Uint8Array {
     if (this.failure !== null) throw this.failure;
-    const isEnd = slot.endBytes === this.range.endBytes;
-    const bytes = slot.packet(this.seqno++, this.withSums, opening, isEnd);
-    const { position, dataLength } = slot;
-    const { descriptor } = this.replica.data;
-    const sent =
-      fromFile && !isEnd
-        ? this.connection.sendFile(bytes.subarray(0, -dataLength), descriptor, position, dataLength)
-        : 0;
-    slot.usedUntil = 0;
-    if (sent === bytes.length) return;
+    this.sentBytes += slot.dataLength;
+    return slot.packet(this.seqno++, this.withSums, opening, slot.endBytes === this.range.endBytes);
+  }
+
+  /** @param bytes a part of the slot's memory */
+  private write(slot: Slot, bytes: Uint8Array): void {
     this.writes++;
-    if (!this.connection.send(sent === 0 ? bytes : bytes.subarray(sent), this.written)) slot.usedUntil = this.writes;
+    slot.usedUntil = this.connection.send(bytes, this.written) ? 0 : this.writes;
   }
 
   private readonly written = (error: Error | null): void => {
@@ -223,68 +243,4 @@ export class BlockSender {
 /** The length of as many whole chunks as fit into `bytes`, but at least one. */
 export function wholeChunks(bytes: number, { bytesPerChecksum }: ChecksumFormat): number {
   return Math.max(1, Math.floor(bytes / bytesPerChecksum)) * bytesPerChecksum;
-}
-
-/**
- * The memory for one packet. Head, checksums and data are in one piece, together with what comes before the first packet
- * and after the last one. So one write sends them without copying.
- */
-class Slot {
-  readonly memory: Buffer;
-  /** The number of the write that uses the memory. It is infinite until there is one. */
-  usedUntil = 0;
-  /** Null when the data is there already. */
-  reading: Promise<void> | null = null;
-  position = 0;
-  dataLength = 0;
-  private readonly format: ChecksumFormat;
-  private readonly dataAt: number;
-  private sumsBytes = 0;
-
-  /** @param dataAt where the data begins. The head and the checksums end there */
-  constructor(memory: Buffer, dataAt: number, format: ChecksumFormat) {
-    this.memory = memory;
-    this.dataAt = dataAt;
-    this.format = format;
-  }
-
-  /** The position in the replica after the data. */
-  get endBytes(): number {
-    return this.position + this.dataLength;
-  }
-
-  /** Reads the data at `position` into the slot and verifies it. `reading` tells when this is done. */
-  read(replica: ReplicaContent, position: number, length: number): void {
-    const { memory, dataAt } = this;
-    this.usedUntil = Number.POSITIVE_INFINITY;
-    this.position = position;
-    this.dataLength = length;
-    this.sumsBytes = sumsToRead(replica, this.format, length);
-    const data = memory.subarray(dataAt, dataAt + length);
-    const sums = memory.subarray(dataAt - this.sumsBytes, dataAt);
-    const isThere = length === 0 || readVerifiedNow(replica, position, data, sums);
-    this.reading = isThere ? null : readVerified(replica, position, data, sums);
-    // This promise is awaited later. Until then, a failure must not count as an unhandled rejection.
-    this.reading?.catch(() => undefined);
-  }
-
-  /**
-   * The packet, ready to send.
-   * @param opening comes before it
-   * @param isEnd true when the empty packet that ends a transfer comes after it
-   */
-  packet(seqno: number, withSums: boolean, opening: Uint8Array, isEnd: boolean): Uint8Array {
-    const { memory, dataAt, position, dataLength, endBytes } = this;
-    const sumsBytes = withSums ? this.sumsBytes : 0;
-    let start = dataAt;
-    if (dataLength > 0) {
-      start -= sumsBytes + HEAD_BYTES;
-      writePacketHead(memory, start, seqno, position, sumsBytes, dataLength, false, false);
-    }
-    start -= opening.length;
-    memory.set(opening, start);
-    let end = dataAt + dataLength;
-    if (isEnd) end = writePacketHead(memory, end, dataLength > 0 ? seqno + 1 : seqno, endBytes, 0, 0, true, false);
-    return memory.subarray(start, end);
-  }
 }

@@ -3,3 +3,4 @@ import { TestNode } from '../node.fixture.js';
 // All tests of transfers again, with threads that do as much as they can.
 TestNode.threads = 2;
 await import('../transfer.test.js');
+await import('../receiving/gathering.test.js');

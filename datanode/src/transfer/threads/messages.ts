@@ -1,4 +1,4 @@
-import type { ChecksumFormat, LastChunk, LentWriter, QueuedFilesOptions } from '../../store/index.js';
+import type { ChecksumFormat, DiskPatience, LastChunk, LentWriter } from '../../store/index.js';
 import type { ForwardTimes } from '../receiving/peer-times.js';
 import type { SendRange } from '../sending/block-sender.js';
 import { CorruptReplica } from '../sending/verified-read.js';
@@ -6,9 +6,16 @@ import { ConnectionLost } from '../wire/connection-lost.js';
 import type { LentConnection } from '../wire/sockets.js';
 
 /** What a thread gets when it starts. */
-export interface ThreadStart extends Pick<QueuedFilesOptions, 'folders' | 'patience' | 'threads'> {
+export interface ThreadStart {
+  /** The data folder on the one disk that the thread works for. */
+  readonly folder: string;
+  readonly patience: DiskPatience;
+  /** How many threads of the process's pool it may use for calls to the disk. */
+  readonly poolThreads: number;
   /** The number of threads that share the memory for received data. */
   readonly sharers: number;
+  /** Shared memory for {@link DirectWrites}. */
+  readonly steps: Int32Array;
 }
 
 /** What to send of a replica, and how. */
@@ -25,8 +32,6 @@ export interface Sending {
 export interface SendTask extends Sending {
   /** The descriptor of the connection. The thread only writes to it. */
   readonly connection: number;
-  /** The data folder that contains the replica. */
-  readonly folder: string;
   /** The descriptors of the files. `meta` is null when the replica has no checksums. */
   readonly data: number;
   readonly meta: number | null;
@@ -44,6 +49,7 @@ export interface ReceiveTask {
   /** The format of the sender's checksums. */
   readonly format: ChecksumFormat;
   readonly acks: boolean;
+  readonly isOnlyReplica: boolean;
   readonly syncOnClose: boolean;
 }
 

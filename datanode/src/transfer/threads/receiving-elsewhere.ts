@@ -28,7 +28,7 @@ export class ReceivingElsewhere implements TaskUser {
     this.options = options;
     this.mirror = mirror;
     this.landing = landing;
-    const { format, acks, syncOnClose } = options;
+    const { format, acks, isOnlyReplica, syncOnClose } = options;
     const receive = {
       connection: lentWithData(options.source, source),
       idleLimitMs: options.source.idleLimitMs,
@@ -40,9 +40,10 @@ export class ReceivingElsewhere implements TaskUser {
               idleLimitMs: mirror.connection.idleLimitMs,
               readTimeoutMs: mirror.readTimeoutMs,
             },
-      writer: landing.writer.lend(landing.folder),
+      writer: landing.writer.lend(),
       format,
       acks,
+      isOnlyReplica,
       syncOnClose,
     };
     const { ended, stop } = thread.run({ receive }, this);
@@ -84,6 +85,11 @@ export class ReceivingElsewhere implements TaskUser {
     if ('damaged' in remark) this.options.foundDamage?.();
     else if ('forwarded' in remark) Object.assign(this.mirror!.times, remark.forwarded);
     else this.landing.diskFailed(errorOf(remark.diskFailed));
+  }
+
+  sendAway(): void {
+    this.options.source.reset();
+    this.mirror?.connection.reset();
   }
 
   private async finish(ended: Promise<void>): Promise<void> {

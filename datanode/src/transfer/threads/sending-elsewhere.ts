@@ -12,10 +12,9 @@ export async function sendElsewhere(
   replica: ReadableReplica,
   what: Sending,
 ): Promise<void> {
-  const { data, meta, format, view } = replica;
+  const { data, meta, format } = replica;
   const send = {
     connection: descriptor,
-    folder: view.volume.folder,
     data: data.descriptor,
     meta: meta?.descriptor ?? null,
     format,
@@ -31,6 +30,7 @@ export async function sendElsewhere(
           return replica.lastChunk(question.lastChunk);
         },
         remark: () => undefined,
+        sendAway: () => connection.reset(),
       },
     );
     await ended;

@@ -1,4 +1,6 @@
 import { Worker } from 'node:worker_threads';
+import type { Clock } from '@rfs/base/seams';
+import type { QueuedFiles } from '../../store/index.js';
 import { ConnectionLost } from '../wire/connection-lost.js';
 import {
   type Answer,
@@ -11,6 +13,7 @@ import {
   type ThreadStart,
   type ToThread,
 } from './messages.js';
+import { WriteWatch } from './write-watch.js';
 
 const THREAD = new URL('./transfer-thread.js', import.meta.url);
 
@@ -18,6 +21,8 @@ const THREAD = new URL('./transfer-thread.js', import.meta.url);
 export interface TaskUser {
   answer(question: Question): Promise<Answer>;
   remark(remark: Remark): void;
+  /** The thread waits for a disk that does not answer. Ends the connections, so that clients use another datanode. */
+  sendAway(): void;
 }
 
 interface Task {
@@ -26,17 +31,30 @@ interface Task {
   readonly failed: (error: Error) => void;
 }
 
-/** One thread that moves data, as the main thread sees it. */
+/** What the main thread needs to watch another one. */
+export interface ThreadHost {
+  readonly clock: Clock;
+  readonly files: Pick<QueuedFiles, 'waitedFor'>;
+}
+
+/** One thread that moves data for one disk, as the main thread sees it. */
 export class Thread {
   isReady = false;
   private readonly worker: Worker;
+  private readonly watch: WriteWatch;
   private readonly tasks = new Map<number, Task>();
   private lastId = 0;
   private failure: Error | null = null;
 
   /** @param ended called once, when the thread does not exist any more */
-  constructor(start: ThreadStart, ended: (error: Error | null) => void) {
-    this.worker = new Worker(THREAD, { workerData: start });
+  constructor({ clock, files }: ThreadHost, start: Omit<ThreadStart, 'steps'>, ended: (error: Error | null) => void) {
+    this.watch = new WriteWatch(clock, start.patience.silenceMs, {
+      held: (over) => void files.waitedFor(start.folder, over).catch((error: Error) => this.noDisk(error)),
+      silent: () => {
+        for (const { user } of this.tasks.values()) user.sendAway();
+      },
+    });
+    this.worker = new Worker(THREAD, { workerData: { ...start, steps: this.watch.steps } satisfies ThreadStart });
     // The process may end while the thread has nothing to do.
     this.worker.unref();
     this.worker.on('message', (message: FromThread) => this.take(message));
@@ -46,9 +64,13 @@ export class Thread {
     this.worker.on('exit', () => {
       this.isReady = false;
       ended(this.failure);
-      for (const task of this.tasks.values()) task.failed(new ConnectionLost('the thread of the transfer has ended'));
-      this.tasks.clear();
+      this.failAll(new ConnectionLost('the thread of the transfer has ended'));
     });
+  }
+
+  /** True while a write holds the thread. It should get no new tasks then. */
+  get isHeld(): boolean {
+    return this.watch.isHeld;
   }
 
   get taskCount(): number {
@@ -62,11 +84,32 @@ export class Thread {
     const id = ++this.lastId;
     const ended = new Promise<void>((done, failed) => this.tasks.set(id, { user, done, failed }));
     this.tell({ id, start });
+    this.watch.start();
     return { ended, stop: () => this.tell({ id, stop: true }) };
   }
 
   async end(): Promise<void> {
     await this.worker.terminate();
+  }
+
+  /** The queue of the disk has refused to wait for the thread. Only the failure of the disk ends its tasks. */
+  private noDisk(error: NodeJS.ErrnoException): void {
+    if (error.code !== 'ETIME') return;
+    this.isReady = false;
+    this.failure = error;
+    // The thread ends when its write returns, and does nothing more before that.
+    void this.worker.terminate();
+    for (const { user } of this.tasks.values()) {
+      user.sendAway();
+      user.remark({ diskFailed: failedTask(error) });
+    }
+    this.failAll(error);
+  }
+
+  private failAll(error: Error): void {
+    for (const task of this.tasks.values()) task.failed(error);
+    this.tasks.clear();
+    this.watch.stop();
   }
 
   private take(message: FromThread): void {
@@ -75,7 +118,9 @@ export class Thread {
       return;
     }
     const { id } = message;
-    const task = this.tasks.get(id)!;
+    const task = this.tasks.get(id);
+    // The task has failed together with the disk.
+    if (task === undefined) return;
     if ('question' in message) {
       task.user.answer(message.question).then(
         (answer) => this.tell({ id, answer }),
@@ -84,6 +129,7 @@ export class Thread {
     } else if ('remark' in message) task.user.remark(message.remark);
     else {
       this.tasks.delete(id);
+      if (this.tasks.size === 0) this.watch.stop();
       if ('done' in message) task.done();
       else task.failed(errorOf(message.failed));
     }

@@ -1,8 +1,10 @@
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { assert } from '@rfs/base/assert';
-import { systemClock } from '@rfs/base/system';
+import { systemClock as clock } from '@rfs/base/system';
 import {
+  type BlockFile,
   borrowedFile,
+  DirectWrites,
   nodeFiles,
   QueuedFiles,
   type ReplicaContent,
@@ -14,7 +16,7 @@ import type { Landing } from '../receiving/landing.js';
 import { Mirror } from '../receiving/mirror.js';
 import { BlockSender } from '../sending/block-sender.js';
 import { Connection, type TransferContext } from '../wire/connection.js';
-import { IdleSweep } from '../wire/idle-sweep.js';
+import { Connections } from '../wire/connections.js';
 import { nodeNetwork } from '../wire/node-sockets.js';
 import { SegmentPool } from '../wire/segments.js';
 import {
@@ -32,6 +34,9 @@ import {
 
 const NOTHING = new Uint8Array(0);
 
+/** PERF: what one read of a socket has brought is written before the next read, while it is in the processor's cache. */
+const AFTER_EACH_READ = { endOfTurn: process.nextTick };
+
 interface Waiting {
   readonly resolve: (answer: Answer) => void;
   readonly reject: (error: Error) => void;
@@ -40,18 +45,20 @@ interface Waiting {
 /** Does the tasks of one thread. It knows nothing about replicas but what is in the messages. */
 class ThreadTasks {
   private readonly port: MessagePort;
+  private readonly folder: string;
   private readonly files: QueuedFiles;
+  private readonly direct: DirectWrites;
   private readonly context: TransferContext;
   /** The questions that are not answered yet, at most one for each task. */
   private readonly questions = new Map<number, Waiting>();
   private readonly receivers = new Map<number, BlockReceiver>();
 
-  constructor(port: MessagePort, start: ThreadStart) {
+  constructor(port: MessagePort, { folder, patience, poolThreads, sharers, steps }: ThreadStart) {
     this.port = port;
-    this.files = new QueuedFiles({ ...start, files: nodeFiles, clock: systemClock });
-    const pool = new SegmentPool(start.sharers);
-    this.context = { clock: systemClock, network: nodeNetwork, pool, connections: new Set() };
-    new IdleSweep(this.context).start();
+    this.folder = folder;
+    this.files = new QueuedFiles({ folders: [folder], patience, threads: poolThreads, files: nodeFiles, clock });
+    this.direct = new DirectWrites(clock, steps);
+    this.context = { clock, network: nodeNetwork, pool: new SegmentPool(sharers), connections: new Connections(clock) };
     port.on('message', (message: ToThread) => this.take(message));
     this.tell({ ready: true });
   }
@@ -90,18 +97,21 @@ class ThreadTasks {
     }
   }
 
-  private contentOf(id: number, { folder, data, meta, format }: SendTask): ReplicaContent {
-    const open = (descriptor: number) => this.files.queued(folder, borrowedFile(descriptor), true);
+  private contentOf(id: number, { data, meta, format }: SendTask): ReplicaContent {
     return {
-      data: open(data),
-      meta: meta === null ? null : open(meta),
+      data: this.open(data, true),
+      meta: meta === null ? null : this.open(meta, true),
       format,
       lastChunk: (endBytes) => this.ask(id, { lastChunk: endBytes }),
     };
   }
 
+  private open(descriptor: number, isReader: boolean): BlockFile {
+    return this.files.queued(this.folder, borrowedFile(descriptor), isReader);
+  }
+
   private async receive(id: number, task: ReceiveTask): Promise<void> {
-    const { mirror: next, format, acks, syncOnClose } = task;
+    const { mirror: next, format, acks, isOnlyReplica, syncOnClose } = task;
     const source = new Connection(this.context, task.idleLimitMs);
     source.borrow(task.connection);
     const receiver = new BlockReceiver(
@@ -109,9 +119,10 @@ class ThreadTasks {
         source,
         format,
         acks,
+        isOnlyReplica,
         syncOnClose,
         throttle: null,
-        wait: (delayMs, action) => systemClock.setTimer(delayMs, action),
+        wait: (delayMs, action) => clock.setTimer(delayMs, action),
         foundDamage: () => this.tell({ id, remark: { damaged: true } }),
       },
       next !== null,
@@ -139,8 +150,9 @@ class ThreadTasks {
 
   private landingOf(id: number, { writer }: ReceiveTask, receiver: BlockReceiver): Landing {
     const lengths = new ReplicaLengths(writer.lengths);
+    const open = (descriptor: number) => this.direct.of(this.open(descriptor, false));
     return {
-      writer: ReplicaWriter.borrow(this.files, writer, receiver),
+      writer: ReplicaWriter.borrow(AFTER_EACH_READ, open, writer, receiver),
       format: writer.format,
       get onDiskBytes() {
         return lengths.onDiskBytes;

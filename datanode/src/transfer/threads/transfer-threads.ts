@@ -1,13 +1,13 @@
 import type { Logger } from '@rfs/base/log';
-import type { ReadableReplica } from '../../store/index.js';
+import type { DiskPatience, ReadableReplica } from '../../store/index.js';
 import type { ReceiverOptions } from '../receiving/block-receiver.js';
 import type { StoreLanding } from '../receiving/landing.js';
 import type { Mirror } from '../receiving/mirror.js';
 import type { Connection } from '../wire/connection.js';
-import type { Sending, ThreadStart } from './messages.js';
+import type { Sending } from './messages.js';
 import { ReceivingElsewhere } from './receiving-elsewhere.js';
 import { sendElsewhere } from './sending-elsewhere.js';
-import { Thread } from './thread.js';
+import { Thread, type ThreadHost } from './thread.js';
 
 /**
  * What stays on the main thread. For little data, the way to another thread and back costs more than moving the data.
@@ -17,38 +17,46 @@ export interface StaysHere {
   readonly shortBytes: number;
   /**
    * How much a client will write is not known before. So replicas are received here until this many are, or until one
-   * of them is not short.
+   * of the latest replicas is not short.
    */
   readonly receiving: number;
 }
 
-const USUAL: StaysHere = { shortBytes: 1024 * 1024, receiving: 4 };
+export interface ThreadsOptions extends ThreadHost {
+  readonly log: Logger;
+  /** One folder for each disk. */
+  readonly folders: readonly string[];
+  /** The most threads for one disk. */
+  readonly eachDisk: number;
+  readonly patience: DiskPatience;
+  /** How many threads of the process's pool they may use together for calls to disks. */
+  readonly poolThreads: number;
+  readonly staysHere?: StaysHere;
+}
+
+const USUAL: StaysHere = { shortBytes: 2 * 1024 * 1024, receiving: 4 };
+/** After a long replica, this many further ones are expected to be long too. */
+const LATEST_REPLICAS = 8;
 
 /**
  * Threads that move data between sockets and disks, so that a datanode can use all cores. Each request is accepted,
  * checked and answered on the main thread, which alone knows the replicas. Then a thread gets the connection and the
- * open files, and moves the data.
+ * open files, and moves the data. Each thread works for one disk, and starts when that disk's other threads are busy.
  */
 export class TransferThreads {
-  private readonly most: number;
-  private readonly start: ThreadStart;
-  private readonly log: Logger;
+  private readonly options: ThreadsOptions;
   private readonly staysHere: StaysHere;
-  /** The replicas that the main thread is receiving. */
-  private readonly receivingHere = new Set<StoreLanding>();
-  private readonly threads: Thread[] = [];
+  private readonly byFolder = new Map<string, Set<Thread>>();
+  /** The replicas that are being received, on any thread. */
+  private readonly receiving = new Set<StoreLanding>();
+  /** How many of the next replicas are expected to be long. */
+  private expectedLong = 0;
   private closed = false;
 
-  /**
-   * Starts the first thread.
-   * @param most how many threads there may be. Each further one starts when the others are busy
-   */
-  constructor(most: number, start: Omit<ThreadStart, 'sharers'>, log: Logger, staysHere = USUAL) {
-    this.most = most;
-    this.start = { ...start, sharers: most + 1 };
-    this.log = log;
-    this.staysHere = staysHere;
-    this.add();
+  constructor(options: ThreadsOptions) {
+    this.options = options;
+    this.staysHere = options.staysHere ?? USUAL;
+    for (const folder of options.folders) this.byFolder.set(folder, new Set());
   }
 
   /** How many threads are ready to work. */
@@ -73,26 +81,39 @@ export class TransferThreads {
   send(connection: Connection, replica: ReadableReplica, what: Sending): Promise<void> | null {
     const { range } = what;
     if (range.endBytes - range.startBytes < this.staysHere.shortBytes) return null;
-    const thread = this.choose();
+    const thread = this.choose(replica.view.volume.folder);
     const descriptor = thread === null ? null : connection.lend();
     if (thread === null || descriptor === null) return null;
     return sendElsewhere(thread, connection, descriptor, replica, what);
   }
 
   /**
-   * Receives a replica on another thread. Returns null when the caller should receive it itself. It must then call
-   * {@link received} at the end.
+   * Receives a replica on another thread. Returns null when the caller should receive it itself. In both cases, it must
+   * call {@link received} at the end.
    */
   receive(options: ReceiverOptions, mirror: Mirror | null, landing: StoreLanding): ReceivingElsewhere | null {
-    const thread = this.isReceivingMuch() ? this.choose() : null;
-    const elsewhere = thread === null ? null : ReceivingElsewhere.start(thread, options, mirror, landing);
-    if (elsewhere === null) this.receivingHere.add(landing);
-    return elsewhere;
+    const thread = this.isReceivingMuch() ? this.choose(landing.folder) : null;
+    this.receiving.add(landing);
+    return thread === null ? null : ReceivingElsewhere.start(thread, options, mirror, landing);
   }
 
-  /** The main thread has received a replica, or has failed to. */
+  /** A replica was received, or its transfer has failed. */
   received(landing: StoreLanding): void {
-    this.receivingHere.delete(landing);
+    this.receiving.delete(landing);
+    this.expectedLong = this.isLong(landing) ? LATEST_REPLICAS : Math.max(0, this.expectedLong - 1);
+  }
+
+  /** The thread of the disk with the fewest tasks; null while none is ready. Starts another one if they are all busy. */
+  choose(folder: string): Thread | null {
+    const threads = this.byFolder.get(folder)!;
+    let best: Thread | null = null;
+    let mayAdd = !this.closed && threads.size < this.options.eachDisk;
+    for (const thread of threads) {
+      if (!thread.isReady || thread.isHeld) mayAdd = false;
+      else if (best === null || thread.taskCount < best.taskCount) best = thread;
+    }
+    if (mayAdd && (best === null || best.taskCount > 0)) this.add(folder, threads);
+    return best;
   }
 
   /** Ends all threads. Their connections are closed. */
@@ -101,31 +122,28 @@ export class TransferThreads {
     await Promise.all(this.threads.map((thread) => thread.end()));
   }
 
+  private get threads(): Thread[] {
+    return [...this.byFolder.values()].flatMap((threads) => [...threads]);
+  }
+
   private isReceivingMuch(): boolean {
-    const { shortBytes, receiving } = this.staysHere;
-    if (this.receivingHere.size >= receiving) return true;
-    for (const { onDiskBytes } of this.receivingHere) if (onDiskBytes >= shortBytes) return true;
+    if (this.expectedLong > 0 || this.receiving.size >= this.staysHere.receiving) return true;
+    for (const landing of this.receiving) if (this.isLong(landing)) return true;
     return false;
   }
 
-  /** The thread with the fewest tasks; null while none is ready. */
-  private choose(): Thread | null {
-    let best: Thread | null = null;
-    let starting = false;
-    for (const thread of this.threads) {
-      if (!thread.isReady) starting = true;
-      else if (best === null || thread.taskCount < best.taskCount) best = thread;
-    }
-    const isBusy = best === null || best.taskCount > 0;
-    if (isBusy && !starting && !this.closed && this.threads.length < this.most) this.add();
-    return best;
+  private isLong({ onDiskBytes }: StoreLanding): boolean {
+    return onDiskBytes >= this.staysHere.shortBytes;
   }
 
-  private add(): void {
-    const thread = new Thread(this.start, (error) => {
-      this.threads.splice(this.threads.indexOf(thread), 1);
-      if (!this.closed) this.log.error('a thread for transfers has ended, and its connections with it', { error });
+  private add(folder: string, threads: Set<Thread>): void {
+    const { folders, eachDisk, patience, log } = this.options;
+    const most = folders.length * eachDisk;
+    const start = { folder, patience, poolThreads: Math.floor(this.options.poolThreads / most), sharers: most + 1 };
+    const thread = new Thread(this.options, start, (error) => {
+      threads.delete(thread);
+      if (!this.closed) log.error('a thread for transfers has ended, and its connections with it', { folder, error });
     });
-    this.threads.push(thread);
+    threads.add(thread);
   }
 }

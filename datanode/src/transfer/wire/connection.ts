@@ -1,6 +1,7 @@
 import { ByteWriter, type Codec, MalformedBytes } from '@rfs/base/bytes';
 import type { Clock } from '@rfs/base/seams';
 import { CONNECT_TIMEOUT_MS, type Op, writeMessage, writeOp } from '@rfs/protocol/transfer';
+import { Activity } from './activity.js';
 import { ConnectionLost } from './connection-lost.js';
 import { Inbound } from './inbound.js';
 import type { SegmentPool } from './segments.js';
@@ -31,14 +32,8 @@ export class Connection implements SocketUser {
   idleLimitMs: number;
   readonly context: TransferContext;
   private readonly writer = new ByteWriter(512);
-  /**
-   * When bytes were last received and sent, on the monotonic clock at the last check, and whether there were any since
-   * then.
-   */
-  private heardMs: number;
-  private sentMs: number;
-  private heard = false;
-  private sent = false;
+  private readonly heard: Activity;
+  private readonly sent: Activity;
   private socket: TransferSocket | null = null;
   private handler: (() => void) | null = null;
   /** Rejects the promise for the next message. */
@@ -58,8 +53,9 @@ export class Connection implements SocketUser {
   constructor(context: TransferContext, idleLimitMs: number) {
     this.context = context;
     this.inbound = new Inbound(context.pool);
-    this.heardMs = context.clock.monotonicMs();
-    this.sentMs = this.heardMs;
+    const nowMs = context.clock.monotonicMs();
+    this.heard = new Activity(nowMs);
+    this.sent = new Activity(nowMs);
     this.idleLimitMs = idleLimitMs;
     context.connections.add(this);
   }
@@ -119,16 +115,11 @@ export class Connection implements SocketUser {
   /**
    * True when the other side has been silent for longer than it may be. This does not apply while a request is being
    * served, while the user has no room for more data, or when no more data is expected.
-   *
-   * PERF: the caller passes the time, about once a second, so no packet needs to read the clock.
    */
   isIdle(nowMs: number): boolean {
-    if (this.heard) this.heardMs = nowMs;
-    if (this.sent) this.sentMs = nowMs;
-    this.heard = false;
-    this.sent = false;
-    const activeMs = this.answered ? this.heardMs : Math.max(this.heardMs, this.sentMs);
-    if (this.idleLimitMs === 0 || nowMs - activeMs <= this.idleLimitMs) return false;
+    const [heardMs, sentMs] = [this.heard.quietMs(nowMs), this.sent.quietMs(nowMs)];
+    const quietMs = this.answered ? heardMs : Math.min(heardMs, sentMs);
+    if (this.idleLimitMs === 0 || quietMs <= this.idleLimitMs) return false;
     return (this.handler !== null && this.awaited) || this.finished || this.waitingBytes > 0;
   }
 
@@ -219,24 +210,24 @@ export class Connection implements SocketUser {
       done?.(this.lost ?? new ConnectionLost(`connection to ${this.remoteAddress} is closed`));
       return false;
     }
-    this.sent = true;
+    this.sent.happened = true;
     return this.socket.write(bytes, done);
   }
 
   /** Sends like {@link TransferSocket.sendFile}. Returns 0 when the socket cannot do this. */
   sendFile(head: Uint8Array, descriptor: number, position: number, length: number): number {
-    this.sent = true;
+    this.sent.happened = true;
     return this.socket?.sendFile?.(head, descriptor, position, length) ?? 0;
   }
 
   /** The other side has accepted some of the sent data. */
   took(): void {
-    this.sent = true;
+    this.sent.happened = true;
   }
 
   /** True when data was sent in the last `durationMs`, with a precision of about a second. */
   hasSentWithin(durationMs: number): boolean {
-    return this.sent || this.context.clock.monotonicMs() - this.sentMs <= durationMs;
+    return this.sent.quietMs(this.context.clock.monotonicMs()) <= durationMs;
   }
 
   /**
@@ -245,7 +236,7 @@ export class Connection implements SocketUser {
    */
   expectAnswers(): void {
     this.answered = true;
-    this.heard = true;
+    this.heard.happened = true;
   }
 
   hold(): void {
@@ -254,6 +245,12 @@ export class Connection implements SocketUser {
 
   flush(): void {
     this.socket?.flush();
+  }
+
+  /** See {@link TransferSocket.wakeAfter}. */
+  wakeAfter(bytes: number): void {
+    this.inbound.expectedBytes = bytes;
+    this.socket?.wakeAfter?.(bytes);
   }
 
   pause(): void {
@@ -302,6 +299,11 @@ export class Connection implements SocketUser {
     return descriptor;
   }
 
+  /** Ends a lent connection at once, without the help of the thread that has it. */
+  reset(): void {
+    if (this.isLent) this.socket?.reset?.();
+  }
+
   /** @param usable false when the other thread has failed. Then the connection is closed */
   takeBack(usable: boolean): void {
     this.isLent = false;
@@ -338,11 +340,11 @@ export class Connection implements SocketUser {
 
   private expect(): void {
     this.awaited = true;
-    this.heard = true;
+    this.heard.happened = true;
   }
 
   private arrived(): void {
-    this.heard = true;
+    this.heard.happened = true;
     this.deliver();
     if (this.handler !== null || this.inbound.buffered < MOST_UNASKED_BYTES) return;
     this.unasked = true;

@@ -1,28 +1,40 @@
-import type { Timer } from '@rfs/base/seams';
-import type { TransferContext } from './connection.js';
+import type { Clock, Timer } from '@rfs/base/seams';
 
 /** How often to look for idle connections. */
 const SWEEP_MS = 1000;
 
-/** Closes the connections of a context that are idle for too long. */
-export class IdleSweep {
-  private readonly context: TransferContext;
+interface Closable {
+  isIdle(nowMs: number): boolean;
+  destroy(): void;
+}
+
+/** The open connections of a thread. Closes those that are idle for too long. Without connections, it has no timer. */
+export class Connections<T extends Closable> extends Set<T> {
+  private readonly clock: Clock;
   private timer: Timer | null = null;
 
-  constructor(context: TransferContext) {
-    this.context = context;
+  constructor(clock: Clock) {
+    super();
+    this.clock = clock;
   }
 
-  start(): void {
-    const { clock, connections } = this.context;
-    this.timer = clock.setTimer(SWEEP_MS, () => {
-      const nowMs = clock.monotonicMs();
-      for (const connection of connections) if (connection.isIdle(nowMs)) connection.destroy();
-      this.start();
-    });
+  override add(connection: T): this {
+    this.timer ??= this.clock.setTimer(SWEEP_MS, this.sweep);
+    return super.add(connection);
   }
 
-  stop(): void {
-    this.timer?.cancel();
+  override delete(connection: T): boolean {
+    const wasThere = super.delete(connection);
+    if (this.size === 0) {
+      this.timer?.cancel();
+      this.timer = null;
+    }
+    return wasThere;
   }
+
+  private readonly sweep = (): void => {
+    this.timer = this.clock.setTimer(SWEEP_MS, this.sweep);
+    const nowMs = this.clock.monotonicMs();
+    for (const connection of this) if (connection.isIdle(nowMs)) connection.destroy();
+  };
 }

@@ -6,7 +6,9 @@ import { Segment, type SegmentPool } from './segments.js';
 
 /** Longer requests and replies are refused. */
 const MAX_MESSAGE_BYTES = 1024 * 1024;
-/** A socket always gets at least this much memory for receiving. */
+/** The first memory of a connection. It is enough for requests and acks, and Node.js has a pool for this size. */
+const MESSAGES_BYTES = 4000;
+/** A socket that receives packets always gets at least this much memory. */
 const LEAST_ROOM_BYTES = 64 * 1024;
 /** The lengths of payload and header, which come before a packet. */
 const PACKET_LENGTHS_BYTES = 6;
@@ -16,10 +18,14 @@ const PACKET_LENGTHS_BYTES = 6;
  * only the beginning of a packet is copied when the segment is too small for the rest.
  */
 export class Inbound {
+  /** How many bytes the next read is expected to bring. They should fit into one segment. */
+  expectedBytes = 0;
   private readonly pool: SegmentPool;
   private segment: Segment;
   /** True when the segment is the sender's memory, so nothing may be received into it. */
   private adopted = false;
+  /** True from the first time that the first memory was not enough. */
+  private usesPool = false;
   private start = 0;
   private end = 0;
   /** How many bytes the current packet needs from `start` on; 0 when this is unknown. */
@@ -28,8 +34,7 @@ export class Inbound {
 
   constructor(pool: SegmentPool) {
     this.pool = pool;
-    this.segment = pool.take(0);
-    pool.join();
+    this.segment = new Segment(Buffer.allocUnsafe(MESSAGES_BYTES), null);
   }
 
   get buffered(): number {
@@ -39,7 +44,8 @@ export class Inbound {
   /** The memory for the next received bytes. */
   room(): Uint8Array {
     const { memory } = this.segment;
-    const needed = Math.max(this.wanted, this.end - this.start + LEAST_ROOM_BYTES);
+    const roomBytes = this.usesPool ? this.expectedBytes + LEAST_ROOM_BYTES : MESSAGES_BYTES / 2;
+    const needed = Math.max(this.wanted, this.buffered + roomBytes);
     if (this.start === this.end && this.segment.idle && !this.adopted) {
       this.start = 0;
       this.end = 0;
@@ -68,7 +74,7 @@ export class Inbound {
 
   /** Returns the memory. Nothing can be read after this. */
   close(): void {
-    this.pool.leave();
+    if (this.usesPool) this.pool.leave();
     this.segment.release();
   }
 
@@ -136,6 +142,8 @@ export class Inbound {
 
   /** Continues in another segment. Copies the unfinished data to it. */
   private moveOn(needed: number): void {
+    if (!this.usesPool) this.pool.join();
+    this.usesPool = true;
     const next = this.pool.take(needed);
     this.segment.memory.copy(next.memory, 0, this.start, this.end);
     this.segment.release();

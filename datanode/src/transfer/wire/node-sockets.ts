@@ -1,5 +1,5 @@
 import net from 'node:net';
-import { canDuplicate, duplicate, sendFile } from '@rfs/base/system';
+import { canDuplicate, duplicate, resetConnection, send, sendFile, wakeAfter } from '@rfs/base/system';
 import type { SocketUser, TransferListener, TransferNetwork, TransferSocket } from './sockets.js';
 
 /**
@@ -13,11 +13,16 @@ interface WithHandle {
 
 type OpenConnection = { readonly handle: WithHandle['_handle'] } | { readonly fd: number };
 
+/** After this much data from one connection, the others get their turn. */
+const TURN_BYTES = 1024 * 1024;
+
 class NodeTransferSocket implements TransferSocket {
   readonly inProcess = false;
   private readonly user: SocketUser;
   private socket: net.Socket | null = null;
   private remote = { address: '', port: 0 };
+  /** How much was read without a turn for the other connections. */
+  private turnBytes = 0;
   private dropped = false;
   private failure: Error | null = null;
 
@@ -44,12 +49,21 @@ class NodeTransferSocket implements TransferSocket {
   onread(): net.OnReadOpts {
     return {
       buffer: () => this.user.room(),
-      callback: (count: number) => {
+      callback: (count: number, room: Uint8Array) => {
         this.user.filled(count);
-        return this.socket?.isPaused() !== true;
+        // Node.js reads again at once when the memory was filled.
+        this.turnBytes = count < room.length ? 0 : this.turnBytes + count;
+        if (this.turnBytes < TURN_BYTES) return this.socket?.isPaused() !== true;
+        this.turnBytes = 0;
+        setImmediate(this.nextTurn);
+        return false;
       },
     };
   }
+
+  private readonly nextTurn = (): void => {
+    if (this.socket?.isPaused() === false) this.socket.resume();
+  };
 
   attach(socket: net.Socket): void {
     const { user } = this;
@@ -84,7 +98,13 @@ class NodeTransferSocket implements TransferSocket {
   write(bytes: Uint8Array, done?: (error: Error | null) => void): boolean {
     const { socket } = this;
     if (socket === null) return false;
-    socket.write(bytes, done === undefined ? undefined : (error) => done(error ?? null));
+    if (done !== undefined) socket.write(bytes, (error) => done(error ?? null));
+    else {
+      // PERF: for a few acks, the way through Node's stream costs as much as the system call.
+      const own = socket.writableCorked > 0 || socket.connecting ? null : this.idleDescriptor;
+      const sent = own === null ? 0 : send(own, bytes);
+      if (sent < bytes.length) socket.write(sent === 0 ? bytes : bytes.subarray(sent));
+    }
     return socket.writableLength === 0;
   }
 
@@ -99,6 +119,10 @@ class NodeTransferSocket implements TransferSocket {
 
   flush(): void {
     this.socket?.uncork();
+  }
+
+  wakeAfter(bytes: number): void {
+    if (this.socket?.destroyed === false) wakeAfter((this.socket as unknown as WithHandle)._handle.fd, bytes);
   }
 
   pause(): void {
@@ -128,6 +152,11 @@ class NodeTransferSocket implements TransferSocket {
     return descriptor;
   }
 
+  reset(): void {
+    const descriptor = this.idleDescriptor;
+    if (descriptor !== null) resetConnection(descriptor);
+  }
+
   /** The descriptor, if one may write to it directly: the socket is open, and Node has nothing left to send. */
   private get idleDescriptor(): number | null {
     const { socket } = this;
@@ -145,6 +174,10 @@ function plainAddress(address: string | undefined): string {
 /** The TCP network of this machine. */
 export const nodeNetwork: TransferNetwork = {
   endOfTurn: () => new Promise((resolve) => setImmediate(resolve)),
+  deadline(delayMs, action) {
+    const timer = setTimeout(action, delayMs);
+    return { renew: () => timer.refresh(), cancel: () => clearTimeout(timer) };
+  },
   listen(host, port, accept) {
     return new Promise<TransferListener>((resolve, reject) => {
       const server = net.createServer({ pauseOnConnect: true, allowHalfOpen: true }, (accepted) =>

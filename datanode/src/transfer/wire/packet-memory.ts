@@ -9,6 +9,7 @@ export class PacketMemory {
   private readonly free = new Map<number, Buffer[]>();
   private readonly mostBytes: number;
   private keptBytes = 0;
+  private shared = Buffer.alloc(0);
 
   /** @param sharers the number of threads that share the limit */
   constructor(sharers: number) {
@@ -20,6 +21,12 @@ export class PacketMemory {
     if (memory === undefined) return Buffer.allocUnsafeSlow(bytes);
     this.keptBytes -= bytes;
     return memory;
+  }
+
+  /** Memory that all callers get. Nothing may be in it while other code runs. */
+  passing(bytes: number): Buffer {
+    if (this.shared.length < bytes) this.shared = Buffer.allocUnsafeSlow(bytes);
+    return this.shared;
   }
 
   /** Takes memory back that nobody uses any more. */

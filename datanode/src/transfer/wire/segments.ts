@@ -4,7 +4,7 @@ import { PacketMemory } from './packet-memory.js';
 /** Large enough for several packets of Hadoop's usual 64 KiB, and small enough for the processor's cache. */
 const SEGMENT_BYTES = 512 * 1024;
 /** The most free segments that all pools keep while nobody receives data. */
-const KEPT_SEGMENTS = 64;
+const KEPT_SEGMENTS = 256;
 /**
  * How much data one connection may hold for a slow disk. PERF: with more, the data has left the processor's cache before it
  * is written.

@@ -1,3 +1,5 @@
+import type { Timer } from '@rfs/base/seams';
+
 /** The events of a socket for its user. `closed` is called once, as the last one. */
 export interface SocketUser {
   /** The memory for the next received bytes. It is requested again after each arrival, and must not be empty. */
@@ -19,6 +21,11 @@ export interface LentConnection {
   readonly descriptor: number;
   /** Bytes that have arrived but were not read yet. */
   readonly received: Uint8Array;
+}
+
+/** A timer that can begin again cheaply. */
+export interface Deadline extends Timer {
+  renew(): void;
 }
 
 /** One TCP connection that receives into memory of its user. */
@@ -43,6 +50,8 @@ export interface TransferSocket {
   /** Data that is written between hold and flush is sent with one system call. */
   hold(): void;
   flush(): void;
+  /** From now on, received data waits in the kernel until there are this many bytes, or the connection ends. */
+  wakeAfter?(bytes: number): void;
   /** Stops receiving. The socket keeps the memory that it requested last. */
   pause(): void;
   resume(): void;
@@ -57,6 +66,8 @@ export interface TransferSocket {
    * and changes nothing then.
    */
   lend(): number | null;
+  /** Ends the connection also for the thread that has borrowed it. */
+  reset?(): void;
 }
 
 export interface TransferListener {
@@ -69,6 +80,8 @@ export interface TransferListener {
 export interface TransferNetwork {
   /** Resolves when all data that has arrived by now was handled. */
   endOfTurn(): Promise<void>;
+  /** Calls `action` after a time that is as short as the way of a packet. It is always real time. */
+  deadline(delayMs: number, action: () => void): Deadline;
   listen(host: string, port: number, accept: (socket: TransferSocket) => SocketUser): Promise<TransferListener>;
   /** Uses a connection that another thread has lent. Throws when the process has no descriptors left. */
   borrow(descriptor: number, use: (socket: TransferSocket) => SocketUser): void;

@@ -79,8 +79,8 @@ export const datanodeOptions = {
     key: 'rfs.datanode.transfer.threads',
     type: integer(0, 64),
     help:
-      'The most threads that move data between clients and disks, besides the main thread. By default half as many as ' +
-      'the machine has cores, at most 16, and none with one or two cores.',
+      'The most threads that move data between clients and disks, besides the main thread. Each works for one disk, so ' +
+      'the number is rounded up until all disks have equally many. By default half as many as there are cores, at most 16.',
   }),
   reservedBytes: option({
     key: 'dfs.datanode.du.reserved',
