@@ -3,23 +3,31 @@ import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
+import { clientOptions, loadConfig } from '@rfs/base/config';
+import { systemClock, systemRandom } from '@rfs/base/system';
+import { NamenodeGroup } from '@rfs/client/namenodes';
+import { clientSettings } from '@rfs/client/settings';
 import { HAServiceStateProto } from '@rfs/protocol/messages';
 import { protocols } from '@rfs/protocol/rpc';
 import { LoadConnection } from './load/index.js';
-import { mkdirs, trueReply } from './operations/index.js';
 import { describeNow, sleep, startRfsQuorum } from './peers/index.js';
 import { table } from './report/index.js';
 
 /**
- * How long after kill -9 of the leader are changes served again? A client of three namenodes makes one folder after
- * another at the leader, without pause. It goes to the next namenode when its connection breaks. The time runs from the
- * kill to the answer to the first change that began after it. With --hang the leader's process is stopped instead of
- * killed, and the client connects to another namenode.
+ * How long after kill -9 of the leader are changes served again? The client of rfs makes one folder after another at the
+ * leader, without pause. The time runs from the kill to the answer to the first change that began after it.
  */
 const { values } = parseArgs({
-  options: { runs: { type: 'string', default: '20' }, hang: { type: 'boolean', default: false } },
+  options: {
+    runs: { type: 'string', default: '20' },
+    /** Stops the leader's process instead of killing it. Its connections stay open, as after the loss of a machine. */
+    hang: { type: 'boolean', default: false },
+    /** Lets the group fall asleep before the leader fails. */
+    rest: { type: 'boolean', default: false },
+  },
 });
 const BEFORE_MS = 500;
+const REST_MS = 7000;
 const POLL_MS = 50;
 const PATIENCE_MS = 60_000;
 const USER = userInfo().username;
@@ -51,49 +59,31 @@ try {
 }
 
 async function killAndWrite(rpcs: readonly string[], leader: string, run: number): Promise<number> {
-  let at = rpcs.indexOf(leader) + (values.hang ? 1 : 0);
-  let connection = await nextOf(rpcs, at);
-  const beganMs = performance.now();
-  let killedMs = Number.POSITIVE_INFINITY;
-  for (let number = 0; ; number++) {
-    const startMs = performance.now();
-    try {
-      const call = connection.encode(1, () => mkdirs(`/failover/r${run}/d${number}`));
-      await connection.send(call, 1, trueReply, new Float64Array(1));
-      if (startMs > killedMs) {
-        const tookMs = performance.now() - killedMs;
-        connection.close();
-        if (values.hang) signal(leader, 'SIGKILL');
-        return tookMs;
-      }
-    } catch (error) {
-      if (performance.now() - killedMs > PATIENCE_MS || killedMs === Number.POSITIVE_INFINITY) throw error;
-      connection.close();
-      connection = await nextOf(rpcs, ++at);
-    }
-    if (killedMs === Number.POSITIVE_INFINITY && startMs - beganMs > BEFORE_MS) {
-      signal(leader, values.hang ? 'SIGSTOP' : 'SIGKILL');
-      killedMs = performance.now();
-    }
-  }
+  const addresses = [leader, ...rpcs.filter((rpc) => rpc !== leader)].map((rpc) => {
+    const [host, port] = rpc.split(':') as [string, string];
+    return { host, port: Number(port) };
+  });
+  const settings = clientSettings(loadConfig(clientOptions, {}));
+  const world = { clock: systemClock, random: systemRandom() };
+  const client = new NamenodeGroup({ addresses, name: 'bench', user: USER, settings, ...world });
+  let number = 0;
+  const change = () =>
+    client.call('mkdirs', { src: `/failover/r${run}/d${number++}`, masked: { perm: 0o755 }, createParent: true });
+  for (const endMs = performance.now() + BEFORE_MS; performance.now() < endMs; ) await change();
+  if (values.rest) await sleep(REST_MS);
+  signal(leader, values.hang ? 'SIGSTOP' : 'SIGKILL');
+  const killedMs = performance.now();
+  await change();
+  const tookMs = performance.now() - killedMs;
+  client.close();
+  if (values.hang) signal(leader, 'SIGKILL');
+  return tookMs;
 }
 
 function signal(rpc: string, name: NodeJS.Signals): void {
   const { pid } = describeNow(folder).namenodes.find((namenode) => namenode.rpc === rpc) ?? {};
   if (pid === undefined) throw new Error(`nobody is at ${rpc}`);
   process.kill(pid, name);
-}
-
-/** A connection to the first namenode that accepts one; begins with the namenode at index `at`. */
-async function nextOf(rpcs: readonly string[], at: number): Promise<LoadConnection> {
-  for (let tries = 0; tries < rpcs.length; tries++) {
-    try {
-      return await LoadConnection.open(rpcs[(at + tries) % rpcs.length] as string, protocols.client, USER);
-    } catch {
-      // This namenode is dead too, or not back yet: try the next one.
-    }
-  }
-  throw new Error('no namenode takes connections');
 }
 
 /** Waits until all namenodes answer and one is the leader. Returns the leader's address. */

@@ -30,6 +30,7 @@ export function reportToNamenodes(
   // After a network failure, a connection can stay silent for a long time although the network works again.
   const signOfLife: SignOfLife = {
     silenceMs,
+    answerMs: silenceMs,
     ask: (client, done, timeoutMs) => client.call(protocols.datanode, 'versionRequest', {}, done, { timeoutMs }),
   };
   const clients: ReconnectingRpcClient[] = [];

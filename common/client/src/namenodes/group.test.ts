@@ -4,6 +4,7 @@ import { clientOptions, loadConfig } from '@rfs/base/config';
 import { FailureError } from '@rfs/base/failure';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
 import { failure, retriable } from '@rfs/protocol/exceptions';
+import { HAServiceStateProto } from '@rfs/protocol/messages';
 import {
   ClientIdentity,
   callAsync,
@@ -41,13 +42,14 @@ class Namenode {
   stateId = 7;
   /** It accepts calls but never answers. */
   hangs = false;
+  role: HAServiceStateProto = HAServiceStateProto.OBSERVER;
 
   static async start(): Promise<Namenode> {
     const node = new Namenode();
     const handlers: ClientHandlers = {
       delete: (call) => node.handle(call as AnyCall, () => call.reply({ result: true })),
       getHAServiceState: (call) => {
-        if (!node.hangs) call.reply({ state: 0 });
+        if (!node.hangs) call.reply({ state: node.role });
       },
       getFileInfo: (call) => node.handle(call as AnyCall, () => call.reply({})),
     };
@@ -309,4 +311,19 @@ test('a call leaves a namenode that hangs and keeps its id, but it stays with a 
   assert.equal(nodes[0]!.seen[1]!.callId, nodes[1]!.seen[0]!.callId);
   assert.equal(nodes[1]!.seen[0]!.retryCount, 1);
   assert.ok((await passing(clock, group.call('delete', erase))).tookMs < 100);
+});
+
+test('a call leaves a namenode that hangs as soon as another one leads', async () => {
+  const clock = new VirtualClock();
+  const nodes = [await Namenode.start(), await Namenode.start(), await Namenode.start()];
+  nodes[0]!.answer = () => 'answered';
+  nodes[0]!.hangs = true;
+  clock.setTimer(700, () => (nodes[2]!.role = HAServiceStateProto.ACTIVE));
+  const { value, tookMs } = await passing(clock, groupOf(nodes, clock).call('delete', erase));
+  assert.deepEqual(value, { result: true });
+  assert.ok(tookMs >= 700 && tookMs < 2000, String(tookMs));
+  assert.deepEqual(
+    nodes.map(({ seen }) => seen.length),
+    [1, 0, 1],
+  );
 });

@@ -3,9 +3,10 @@ import { FailureError, isFailure } from '@rfs/base/failure';
 import type { Clock, Random } from '@rfs/base/seams';
 import { type Span, SpanKind, type Tracer } from '@rfs/base/tracing';
 import { causeOf, failure, type HdfsFailure, rowOf, sendsElsewhere } from '@rfs/protocol/exceptions';
-import { ClientIdentity, protocols, ReconnectingRpcClient, type SignOfLife } from '@rfs/protocol/rpc';
+import { ClientIdentity, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
 import { type ClientMethod, methodTable, type RequestOf, type ResponseOf } from '@rfs/protocol/service';
 import type { ClientSettings } from '../settings/index.js';
+import { signOfLife } from './hangs.js';
 
 export interface NamenodeGroupOptions {
   readonly addresses: readonly Address[];
@@ -73,13 +74,17 @@ export class NamenodeGroup implements NamenodeCalls {
     // gone does not even accept a connection, so the client leaves it sooner than a namenode that may only be slow.
     const others = addresses.length > 1;
     const { silenceMs } = settings;
-    const signOfLife: SignOfLife = {
-      silenceMs,
-      ask: (client, done, timeoutMs) =>
-        client.call(protocols.client, 'getHAServiceState', {}, done, { timeoutMs, ofNoState: true }),
-    };
+    const watching = (index: number) =>
+      signOfLife(
+        clock,
+        2 * silenceMs,
+        () => this.clients.filter((_, other) => other !== index),
+        (leader) => {
+          this.current = this.clients.indexOf(leader);
+        },
+      );
     this.clients = addresses.map(
-      ({ host, port }) =>
+      ({ host, port }, index) =>
         new ReconnectingRpcClient(
           {
             host,
@@ -93,7 +98,7 @@ export class NamenodeGroup implements NamenodeCalls {
             connectTimeoutMs: others ? Math.min(settings.connectTimeoutMs, silenceMs) : settings.connectTimeoutMs,
             callTimeoutMs: settings.callTimeoutMs,
             pingMs: settings.pingMs,
-            signOfLife: others ? signOfLife : undefined,
+            signOfLife: others ? watching(index) : undefined,
             maxFrameBytes: settings.maxResponseBytes,
           },
           // The caller does the waiting here, so the connection itself must accept every attempt at once.

@@ -1,11 +1,12 @@
-export {
-  type CallDone,
-  type CallOptions,
-  type RpcCaller,
-  RpcClient,
-  type RpcClientOptions,
-  type SignOfLife,
-} from './client/client.js';
+export { RpcClient } from './client/client.js';
+export type {
+  CallDone,
+  CallOptions,
+  RpcCaller,
+  RpcClientOptions,
+  SignOfLife,
+  SilentConnection,
+} from './client/options.js';
 export { type Backoff, callAsync, ReconnectingRpcClient } from './client/reconnecting.js';
 export { ClusterSecret, STRANGER } from './greeting/index.js';
 export { ClientIdentity } from './identity.js';

@@ -107,8 +107,8 @@ export const commonOptions = {
     type: duration('ms', 1),
     default: '2s',
     help:
-      'A client that waits for an answer and hears nothing from the namenode for this long asks whether it is ' +
-      'alive. Without an answer in the same time again, it disconnects.',
+      'A client or datanode disconnects when it has waited twice this long for any sign of life from a namenode. A client ' +
+      'leaves sooner if another namenode says that it leads.',
   }),
   rpcConnectTimeoutMs: option({
     key: 'ipc.client.connect.timeout',

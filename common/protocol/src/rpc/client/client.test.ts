@@ -271,6 +271,7 @@ test('a client leaves a server that does not react, but waits for a slow one tha
     clock,
     signOfLife: {
       silenceMs: 100,
+      answerMs: 100,
       ask: (to, done, timeoutMs) => to.call(protocols.client, 'getHAServiceState', {}, done, { timeoutMs }),
     },
   });

@@ -1,90 +1,17 @@
 import { ByteReader, type Codec, MalformedBytes } from '@rfs/base/bytes';
 import { isFailure } from '@rfs/base/failure';
-import type { Clock, Timer } from '@rfs/base/seams';
-import type { Span } from '@rfs/base/tracing';
+import type { Timer } from '@rfs/base/seams';
 import { failure, failureFromRemote, type HdfsFailure, sendsElsewhere } from '../../exceptions/index.js';
 import { NO_STATE_ID } from '../../service/index.js';
 import { AUTH_NONE, AUTH_SASL, CALL_ID_PING, CALL_ID_SASL, NO_RETRY_COUNT } from '../constants.js';
 import { FrameReader } from '../frames.js';
-import { type ClusterSecret, MemberClaim, writeConnectionHeader, writeContext, writeSasl } from '../greeting/index.js';
+import { MemberClaim, writeConnectionHeader, writeContext, writeSasl } from '../greeting/index.js';
 import { ResponseHeaderView, writeRequestHeader } from '../headers.js';
-import type { ClientIdentity } from '../identity.js';
 import { Outbox } from '../outbox.js';
 import type { MessageOf, MethodSet, Protocol } from '../protocol.js';
 import { atEndOfTurn, dial, type Wire, type WireEvents } from '../wire.js';
 import { MethodHeaders } from './method-headers.js';
-
-export interface RpcClientOptions {
-  readonly host: string;
-  readonly port: number;
-  /** The local address to connect from. By default the system chooses one. */
-  readonly bindAddress?: string | undefined;
-  /** The user for whom the calls are made. */
-  readonly user: string;
-  /** The user who authenticated, when they act for `user`. */
-  readonly realUser?: string | undefined;
-  /** The protocol that the connection announces. Calls of other protocols are possible too. */
-  readonly protocol: { readonly name: string };
-  readonly identity: ClientIdentity;
-  readonly clock: Clock;
-  /**
-   * Before the connection can be used, both sides must prove that they know this secret. Without it this client proves
-   * nothing.
-   */
-  readonly secret?: ClusterSecret | undefined;
-  /** The time limit for connecting (ipc.client.connect.timeout). */
-  readonly connectTimeoutMs?: number;
-  /** The time limit for the answer to a call (ipc.client.rpc-timeout.ms). */
-  readonly callTimeoutMs?: number;
-  /** A client that waits for answers and hears nothing for this long sends a ping (ipc.ping.interval). */
-  readonly pingMs?: number;
-  /** How to detect a server that is connected but does not react. Without it a call waits until its own timeout. */
-  readonly signOfLife?: SignOfLife | undefined;
-  /** The longest answer in bytes (ipc.maximum.response.length). */
-  readonly maxFrameBytes?: number;
-  /** Called once, when an open connection has ended. */
-  readonly onClosed?: (reason: HdfsFailure) => void;
-}
-
-/** A request that a running server answers at once, even if earlier calls still wait. */
-export interface SignOfLife {
-  /**
-   * When calls wait and the server sends nothing for this long, the client sends it this request. If the server sends
-   * nothing for the same time again, the client ends the connection, and the calls fail with EOFException.
-   */
-  readonly silenceMs: number;
-  readonly ask: (client: RpcClient, done: CallDone<unknown>, timeoutMs: number) => void;
-}
-
-/** Options of a single call. */
-export interface CallOptions {
-  readonly timeoutMs?: number;
-  /** The id of an earlier attempt, so that the server's retry cache recognizes the call. */
-  readonly callId?: number;
-  readonly retryCount?: number;
-  readonly callerContext?: string;
-  /** The span for which the call is made. Its server continues the trace. */
-  readonly span?: Span | undefined;
-  /**
-   * The answer does not depend on the state that its state id names (access `uncoordinated`). So the client has not
-   * seen that state.
-   */
-  readonly ofNoState?: boolean;
-}
-
-/** Gets the answer and its state id (NO_STATE_ID if it has none). Called once. */
-export type CallDone<Response> = (result: Response | HdfsFailure, stateId: number) => void;
-
-/** Something that can make calls. */
-export interface RpcCaller {
-  call<Methods extends MethodSet, Name extends keyof Methods & string>(
-    protocol: Protocol<Methods>,
-    name: Name,
-    request: MessageOf<Methods[Name]['request']>,
-    done: CallDone<MessageOf<Methods[Name]['response']>>,
-    options?: CallOptions,
-  ): void;
-}
+import type { CallDone, CallOptions, RpcCaller, RpcClientOptions } from './options.js';
 
 interface Waiting {
   readonly codec: Codec<unknown>;
@@ -96,6 +23,8 @@ interface Waiting {
 
 const SUCCESS = 0;
 const FATAL = 2;
+/** A call is rare if the server was silent for this long before it. */
+const RARE_MS = 1000;
 
 /**
  * One connection to a Hadoop RPC server. Any number of calls can run on it at the same time. When a call fails with
@@ -117,9 +46,10 @@ export class RpcClient implements RpcCaller, WireEvents {
   private ended: HdfsFailure | null = null;
   private timer: Timer | null = null;
   private timerAtMs = Number.POSITIVE_INFINITY;
-  private lastHeardMs: number;
+  lastHeardMs: number;
   /** The time since which there have always been waiting calls. */
   private busySinceMs = 0;
+  private isRare = false;
   private asking = false;
   private flushing = false;
 
@@ -175,6 +105,7 @@ export class RpcClient implements RpcCaller, WireEvents {
     const callId = options?.callId ?? identity.nextCallId();
     const nowMs = clock.monotonicMs();
     if (this.waiting.size === 0) this.busySinceMs = nowMs;
+    this.isRare = nowMs - this.lastHeardMs > RARE_MS;
     const deadlineMs = nowMs + (options?.timeoutMs ?? this.options.callTimeoutMs ?? 120_000);
     this.encode(protocol, name, request, callId, options);
     const codec = (protocol.methods[name] as Methods[Name]).response;
@@ -242,6 +173,8 @@ export class RpcClient implements RpcCaller, WireEvents {
     if (call !== undefined) {
       if (!call.ofNoState && !isSentAway(result)) this.options.identity.saw(header.stateId);
       this.waiting.delete(header.callId);
+      // PERF: frequent calls share one timer. After a rare call, it would wake an idle process for nothing.
+      if (this.isRare && this.waiting.size === 0) this.stopTimer();
       call.done(result, header.stateId);
     }
     if (header.status === FATAL) this.end(result as HdfsFailure);
@@ -297,8 +230,7 @@ export class RpcClient implements RpcCaller, WireEvents {
 
   /** Tells the server for which user the calls are. After this, the connection is ready. */
   private introduce(): void {
-    this.timer?.cancel();
-    this.timer = null;
+    this.stopTimer();
     writeContext(this.outbox.writer, this.options);
     this.flushLater();
     const connected = this.onConnected;
@@ -309,8 +241,7 @@ export class RpcClient implements RpcCaller, WireEvents {
   private end(reason: HdfsFailure): void {
     if (this.ended !== null) return;
     this.ended = reason;
-    this.timer?.cancel();
-    this.timer = null;
+    this.stopTimer();
     this.wire.destroy();
     const connected = this.onConnected;
     this.onConnected = null;
@@ -322,6 +253,11 @@ export class RpcClient implements RpcCaller, WireEvents {
     this.waiting.clear();
     for (const call of waiting) call.done(reason, NO_STATE_ID);
     this.options.onClosed?.(reason);
+  }
+
+  private stopTimer(): void {
+    this.timer?.cancel();
+    this.timer = null;
   }
 
   private flushLater(): void {
@@ -387,7 +323,7 @@ export class RpcClient implements RpcCaller, WireEvents {
       const silent = isFailure(answer) && answer.code === 'SocketTimeoutException' && this.lastHeardMs < now;
       if (silent) this.end(failure('EOFException', `${this.name}: the server does not react any more`));
     };
-    signOfLife.ask(this, done, signOfLife.silenceMs);
+    signOfLife.ask(this, done, signOfLife.answerMs);
   }
 }
 

@@ -1,7 +1,8 @@
 import { failure, type HdfsFailure } from '../../exceptions/index.js';
 import { NO_STATE_ID } from '../../service/index.js';
 import type { MessageOf, MethodSet, Protocol } from '../protocol.js';
-import { type CallDone, type CallOptions, type RpcCaller, RpcClient, type RpcClientOptions } from './client.js';
+import { RpcClient } from './client.js';
+import type { CallDone, CallOptions, RpcCaller, RpcClientOptions } from './options.js';
 
 export interface Backoff {
   /** The pause after the first failed attempt to connect. It doubles after each further one. */

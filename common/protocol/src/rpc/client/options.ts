@@ -1,0 +1,84 @@
+import type { Clock } from '@rfs/base/seams';
+import type { Span } from '@rfs/base/tracing';
+import type { HdfsFailure } from '../../exceptions/index.js';
+import type { ClusterSecret } from '../greeting/index.js';
+import type { ClientIdentity } from '../identity.js';
+import type { MessageOf, MethodSet, Protocol } from '../protocol.js';
+
+export interface RpcClientOptions {
+  readonly host: string;
+  readonly port: number;
+  /** The local address to connect from. By default the system chooses one. */
+  readonly bindAddress?: string | undefined;
+  /** The user for whom the calls are made. */
+  readonly user: string;
+  /** The user who authenticated, when they act for `user`. */
+  readonly realUser?: string | undefined;
+  /** The protocol that the connection announces. Calls of other protocols are possible too. */
+  readonly protocol: { readonly name: string };
+  readonly identity: ClientIdentity;
+  readonly clock: Clock;
+  /**
+   * Before the connection can be used, both sides must prove that they know this secret. Without it this client proves
+   * nothing.
+   */
+  readonly secret?: ClusterSecret | undefined;
+  /** The time limit for connecting (ipc.client.connect.timeout). */
+  readonly connectTimeoutMs?: number;
+  /** The time limit for the answer to a call (ipc.client.rpc-timeout.ms). */
+  readonly callTimeoutMs?: number;
+  /** A client that waits for answers and hears nothing for this long sends a ping (ipc.ping.interval). */
+  readonly pingMs?: number;
+  /** How to detect a server that is connected but does not react. Without it a call waits until its own timeout. */
+  readonly signOfLife?: SignOfLife | undefined;
+  /** The longest answer in bytes (ipc.maximum.response.length). */
+  readonly maxFrameBytes?: number;
+  /** Called once, when an open connection has ended. */
+  readonly onClosed?: (reason: HdfsFailure) => void;
+}
+
+/** A request that a running server answers at once, even if earlier calls still wait. */
+export interface SignOfLife {
+  /** When calls wait and the server sends nothing for this long, the client sends it this request. */
+  readonly silenceMs: number;
+  /** If the server then sends nothing for this long, the client ends the connection. Its calls fail with EOFException. */
+  readonly answerMs: number;
+  readonly ask: (client: SilentConnection, done: CallDone<unknown>, timeoutMs: number) => void;
+}
+
+/** The connection to a server that has been silent. */
+export interface SilentConnection extends RpcCaller {
+  /** When the server has last sent something, on the monotonic clock. */
+  readonly lastHeardMs: number;
+  close(): void;
+}
+
+/** Options of a single call. */
+export interface CallOptions {
+  readonly timeoutMs?: number;
+  /** The id of an earlier attempt, so that the server's retry cache recognizes the call. */
+  readonly callId?: number;
+  readonly retryCount?: number;
+  readonly callerContext?: string;
+  /** The span for which the call is made. Its server continues the trace. */
+  readonly span?: Span | undefined;
+  /**
+   * The answer does not depend on the state that its state id names (access `uncoordinated`). So the client has not
+   * seen that state.
+   */
+  readonly ofNoState?: boolean;
+}
+
+/** Gets the answer and its state id (NO_STATE_ID if it has none). Called once. */
+export type CallDone<Response> = (result: Response | HdfsFailure, stateId: number) => void;
+
+/** Something that can make calls. */
+export interface RpcCaller {
+  call<Methods extends MethodSet, Name extends keyof Methods & string>(
+    protocol: Protocol<Methods>,
+    name: Name,
+    request: MessageOf<Methods[Name]['request']>,
+    done: CallDone<MessageOf<Methods[Name]['response']>>,
+    options?: CallOptions,
+  ): void;
+}
