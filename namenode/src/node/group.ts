@@ -180,7 +180,7 @@ export async function openGroup(
     });
   if (source !== undefined) lifecycle.add('copies of the state', () => source.close());
   replicator.watch(() => links.follow(group.roster));
-  replicator.watch(leaderTold(replicator, log));
+  replicator.watch(leaderTold(replicator, log, seams.roleChanged));
   const steward = new Steward(replicator, group, clusterId, versions, clock, log, votesOnly);
   lifecycle.add('steward', () => steward.close());
   const takeover = new Takeover(group, steward, callerFor('takeover'));
@@ -188,11 +188,14 @@ export async function openGroup(
   return { place, replicator, group, links, steward, takeover, clusterId, versions, secret, source, fetched };
 }
 
-/** Logs the leader each time that it changes. */
-function leaderTold(replicator: Replicator, log: Logger): () => void {
+/** Logs the leader each time that it changes, and tells when this node's own role does. */
+function leaderTold(replicator: Replicator, log: Logger, roleChanged: (() => void) | undefined): () => void {
   let told = 0;
+  let led = false;
   return () => {
-    const { leader, term, self } = replicator;
+    const { leader, term, self, leading } = replicator;
+    if (leading !== led) roleChanged?.();
+    led = leading;
     if (leader === told) return;
     told = leader;
     log.info(leader === 0 ? 'the group has no leader' : 'the group has a leader', { leader, term, self });

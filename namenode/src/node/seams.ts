@@ -25,6 +25,8 @@ export interface NamenodeSeams {
    * invalid.
    */
   readonly reread: () => Config;
+  /** Called when this node has begun or stopped to lead. */
+  readonly roleChanged?: () => void;
   /** Called when the node cannot go on; the process must end. */
   readonly fatal: (error: Error) => void;
   /**

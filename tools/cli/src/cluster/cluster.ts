@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, w
 import { join } from 'node:path';
 import { writeHadoopXml } from '@rfs/base/config';
 import { writePrivateText } from '@rfs/base/disk';
-import type { Clock, Random, Timer } from '@rfs/base/seams';
+import type { Clock, Random } from '@rfs/base/seams';
 import { ClusterSecret } from '@rfs/protocol/rpc';
 import { Daemon, type DaemonWatcher } from './daemon.js';
 import {
@@ -23,9 +23,6 @@ const NAMENODE_PATIENCE_MS = 900;
 const PORTS_FILE = 'ports.json';
 /** The present description. Process ids change when a daemon is restarted. */
 const DESCRIPTION_FILE = 'cluster.json';
-
-/** How often the roles of the namenodes are checked. */
-const ROLES_MS = 1000;
 
 type NamenodeState = 'active' | 'observer' | 'journal';
 
@@ -72,15 +69,23 @@ export class Cluster {
   private readonly datanodes: readonly Daemon[];
   private readonly states = new Map<Daemon, NamenodeState>();
   private described = '';
-  private rolesTimer: Timer | undefined;
+  /** How often the roles of the namenodes were read. Only the newest answers count. */
+  private readings = 0;
   private stopping = false;
 
   private constructor(plan: ClusterPlan, folder: string, seams: ClusterSeams, restarts: boolean) {
     this.plan = plan;
     this.clock = seams.clock;
     const watcher: DaemonWatcher = {
-      died: (daemon, how) => seams.died(daemon.plan.id, how),
-      serves: () => this.writeDescription(),
+      died: (daemon, how) => {
+        seams.died(daemon.plan.id, how);
+        this.lookAgain();
+      },
+      serves: () => {
+        this.writeDescription();
+        this.lookAgain();
+      },
+      changed: () => this.lookAgain(),
     };
     const daemon = (each: DaemonPlan): Daemon => new Daemon(each, { ...seams, watcher, restarts });
     this.descriptionFile = join(folder, DESCRIPTION_FILE);
@@ -123,7 +128,6 @@ export class Cluster {
   /** Stops the datanodes first, so that none of them tries to reach a stopped namenode. */
   async stop(): Promise<void> {
     this.stopping = true;
-    this.rolesTimer?.cancel();
     await Promise.all(this.datanodes.map((daemon) => daemon.stop(DATANODE_PATIENCE_MS)));
     await Promise.all(this.namenodes.map((daemon) => daemon.stop(NAMENODE_PATIENCE_MS)));
   }
@@ -167,17 +171,22 @@ export class Cluster {
     return this.states.get(daemon) ?? (this.namenodes.length === 1 ? 'active' : 'observer');
   }
 
-  /** Finds the active namenode, now and regularly from now on, and writes it into the description. */
+  private lookAgain(): void {
+    if (this.readings > 0) void this.followRoles();
+  }
+
+  /** Finds the active namenode, and writes it into the description. */
   private async followRoles(): Promise<void> {
     if (this.namenodes.length === 1 || this.stopping) return;
     const serving = this.serving();
+    const reading = ++this.readings;
     const roles = await readRoles(serving.map((daemon) => daemon.plan.addresses.http as string));
+    if (reading < this.readings) return;
     for (const [index, daemon] of serving.entries()) {
       this.states.set(daemon, roles[index] === 'active' ? 'active' : 'observer');
     }
     if (this.stopping) return;
     this.writeDescription();
-    this.rolesTimer = this.clock.setTimer(ROLES_MS, () => void this.followRoles());
   }
 
   private writeDescription(): void {

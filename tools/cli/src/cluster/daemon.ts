@@ -10,11 +10,13 @@ const RESTART_AFTER_MS = 1000;
 /** The number of log lines that are shown when a daemon ends before it was ready. */
 const TAIL_LINES = 15;
 
-/** Is told when a daemon ends or becomes ready. */
+/** Is told what happens to a daemon. */
 export interface DaemonWatcher {
   died(daemon: Daemon, how: string): void;
   /** The daemon serves calls, for the first time or after a restart. */
   serves(daemon: Daemon): void;
+  /** A namenode has begun or stopped to lead. */
+  changed(): void;
 }
 
 /**
@@ -94,9 +96,10 @@ export class Daemon {
     closeSync(log);
     this.child = child;
     let ready = false;
-    // A daemon sends only one message to its parent: that it is ready.
+    // The first message of a daemon says that it is ready.
     child.once('message', () => {
       ready = true;
+      child.on('message', () => this.watcher.changed());
       this.watcher.serves(this);
       onReady();
     });

@@ -36,10 +36,10 @@ export const namenode: Command = {
       balanceBeside(PROGRAM, `hdfs://${authority}`, threshold, listener);
     const seams = { ...world, reread, fileSystem, httpDoors, runBalancer, consoleFolder: CONSOLE };
     if (switches.has('go-on-alone')) return goOnAlone(config, seams, context.terminal);
-    const start = () =>
+    const start = (_end: unknown, roleChanged: () => void) =>
       config.get(TABLE.role) === 'journal'
         ? startJournalNode(config, seams)
-        : withFlight(config, world, () => startNamenode(config, seams, switches.has('bootstrap')));
+        : withFlight(config, world, () => startNamenode(config, { ...seams, roleChanged }, switches.has('bootstrap')));
     const code = await runInForeground(
       start,
       (error) => `rfs namenode: ${reasonOf(error, TABLE, config)}`,

@@ -16,11 +16,11 @@ const LAST_WORDS_MS = 200;
 /**
  * Runs a daemon in the foreground until it gets SIGINT, SIGTERM or an operator's order to stop. A child of `rfs up`
  * also stops when its parent has ended in any way. Returns the exit code.
- * @param start starts the daemon; calling `end` stops it like a signal
+ * @param start starts the daemon; calling `end` stops it like a signal, and `changed` tells `rfs up` to look at it
  * @param reasonOf describes for the operator why the daemon could not start
  */
 export async function runInForeground(
-  start: (end: () => void) => Promise<Running>,
+  start: (end: () => void, changed: () => void) => Promise<Running>,
   reasonOf: (error: unknown) => string,
   clock: Clock,
   terminal: Terminal,
@@ -32,9 +32,13 @@ export async function runInForeground(
     process.on('SIGTERM', resolve);
     process.on('disconnect', resolve);
   });
-  let running: Running;
+  let running: Running | undefined;
+  const changed = (): void => {
+    // If the parent ends at this moment, nobody needs the message.
+    if (running !== undefined && process.connected) process.send?.({ changed: true }, () => undefined);
+  };
   try {
-    running = await start(end);
+    running = await start(end, changed);
   } catch (error) {
     terminal.err(`${reasonOf(error)}\n`);
     // Things that were opened before the error, such as a port, would keep the process running and the folder locked.
