@@ -1,6 +1,6 @@
 import { Failure, FailureError } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
-import type { Clock, Random } from '@rfs/base/seams';
+import { type Clock, type Random, untilNextMs } from '@rfs/base/seams';
 import type {
   DatanodeCommandProto,
   DatanodeRegistrationProto,
@@ -275,7 +275,8 @@ export class NamenodeActor {
   }
 
   private async heartbeat(nowMs: number): Promise<void> {
-    const { load, lostFolders, times } = this.options;
+    const { clock, load, lostFolders, times } = this.options;
+    const nextMs = nowMs + untilNextMs(clock, times.heartbeatMs);
     const volumes = this.service.volumes();
     const wantsLease = this.leaseId === 0n && nowMs >= this.fullReportDueMs;
     const digests = this.digests.next;
@@ -284,7 +285,7 @@ export class NamenodeActor {
     const response: HeartbeatResponseProto = await this.call('sendHeartbeat', request);
     this.toldOfLeaving = leaving;
     this.heartbeatAtMs = nowMs;
-    this.heartbeatDueMs = nowMs + times.heartbeatMs;
+    this.heartbeatDueMs = nextMs;
     this.leaseId = response.fullBlockReportLeaseId ?? 0n;
     this.service.noteClaim(this, response.haStatus);
     this.options.noteNamenodes(response.rfsNamenodes);

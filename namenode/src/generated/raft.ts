@@ -214,6 +214,7 @@ export interface PeerMessageProto {
   context?: number | undefined;
   membership?: Uint8Array | undefined;
   knownVersion?: number | undefined;
+  rests?: boolean | undefined;
 }
 
 export function encodePeerMessageProto(w: ByteWriter, m: PeerMessageProto): void {
@@ -272,6 +273,10 @@ export function encodePeerMessageProto(w: ByteWriter, m: PeerMessageProto): void
     w.uint8(120);
     w.varint32(m.knownVersion);
   }
+  if (m.rests !== undefined) {
+    w.varint32(128);
+    w.varint32(m.rests ? 1 : 0);
+  }
 }
 
 export function decodePeerMessageProto(r: ByteReader, end: number): PeerMessageProto {
@@ -290,6 +295,7 @@ export function decodePeerMessageProto(r: ByteReader, end: number): PeerMessageP
   let $context: number | undefined = 0;
   let $membership: Uint8Array | undefined;
   let $knownVersion: number | undefined = 0;
+  let $rests: boolean | undefined = false;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -340,6 +346,9 @@ export function decodePeerMessageProto(r: ByteReader, end: number): PeerMessageP
       case 120:
         $knownVersion = r.varint32();
         break;
+      case 128:
+        $rests = r.varint32() !== 0;
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -349,7 +358,7 @@ export function decodePeerMessageProto(r: ByteReader, end: number): PeerMessageP
   if ($from === undefined) throw new MalformedBytes('PeerMessageProto without its required from');
   if ($to === undefined) throw new MalformedBytes('PeerMessageProto without its required to');
   if ($term === undefined) throw new MalformedBytes('PeerMessageProto without its required term');
-  return { type: $type, from: $from, to: $to, term: $term, index: $index, logTerm: $logTerm, entries: $entries, commit: $commit, pre: $pre, flag: $flag, hintIndex: $hintIndex, hintTerm: $hintTerm, context: $context, membership: $membership, knownVersion: $knownVersion };
+  return { type: $type, from: $from, to: $to, term: $term, index: $index, logTerm: $logTerm, entries: $entries, commit: $commit, pre: $pre, flag: $flag, hintIndex: $hintIndex, hintTerm: $hintTerm, context: $context, membership: $membership, knownVersion: $knownVersion, rests: $rests };
 }
 
 export const PeerMessageProto: Codec<PeerMessageProto> = { name: 'PeerMessageProto', encode: encodePeerMessageProto, decode: decodePeerMessageProto };

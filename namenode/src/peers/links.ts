@@ -8,6 +8,7 @@ export interface ElectionClock {
   readonly electionTicks: number;
   readonly leaseTicks: number;
   readonly heartbeatTicks: number;
+  readonly restTicks: number;
   readonly cacheBytes: number;
 }
 
@@ -21,6 +22,7 @@ export class PeerLinks implements PeerLink {
   readonly electionTicks: number;
   readonly leaseTicks: number;
   readonly heartbeatTicks: number;
+  readonly restTicks: number;
   readonly cacheBytes: number;
   private readonly context: PeerContext;
   private readonly peers = new Map<PeerId, Peer>();
@@ -32,6 +34,7 @@ export class PeerLinks implements PeerLink {
     this.electionTicks = clock.electionTicks;
     this.leaseTicks = clock.leaseTicks;
     this.heartbeatTicks = clock.heartbeatTicks;
+    this.restTicks = clock.restTicks;
     this.cacheBytes = clock.cacheBytes;
     this.context = context;
   }

@@ -1,6 +1,6 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
-import type { Clock, Timer } from '@rfs/base/seams';
+import { type Clock, type Timer, untilNextMs } from '@rfs/base/seams';
 import { failure } from '@rfs/protocol/exceptions';
 import { type Membership, NOBODY, type PeerId } from '../raft/index.js';
 import {
@@ -25,6 +25,7 @@ const FIRST_LOOK_MS = 10;
 const LOOK_MS = 100;
 /** The limit while there are no learners and no changes. */
 const IDLE_LOOK_MS = 400;
+const RESTING_LOOK_MS = 1000;
 /** A learner that is missing at most this many entries becomes a voter. */
 const CAUGHT_UP_ENTRIES = 1000;
 /** Raft gives up an unfinished transfer of leadership after an election timeout. No caller waits longer than this. */
@@ -210,7 +211,8 @@ export class Steward {
   /** Looks again and again while this member leads others. The group says when that begins. */
   private lookSoon(): void {
     if (this.timer !== null || !this.leadsOthers()) return;
-    this.timer = this.clock.setTimer(this.pauseMs, () => {
+    const pauseMs = this.replicator.isResting ? untilNextMs(this.clock, RESTING_LOOK_MS) : this.pauseMs;
+    this.timer = this.clock.setTimer(pauseMs, () => {
       this.timer = null;
       this.pauseMs = Math.min(2 * this.pauseMs, this.isIdle() ? IDLE_LOOK_MS : LOOK_MS);
       this.look();

@@ -1,22 +1,16 @@
-import { assert } from '@rfs/base/assert';
 import type { LogIndex, Term } from '@rfs/base/ids';
-import { onVoteReply, onVoteRequest, standAgain, standForElection, standForTransfer } from './election.js';
-import { onAppend, onHeartbeat, onSnapshot, restored, restoreFailed } from './following.js';
-import {
-  advanceCommit,
-  onAppendReply,
-  onHeartbeatReply,
-  sendToAll,
-  spreadCommit,
-  tellToStand,
-  tickLeader,
-} from './leading.js';
-import { Member, type RaftOptions } from './member.js';
+import { standAgain, standForElection } from './election.js';
+import { restored, restoreFailed } from './following.js';
+import { advanceCommit, sendToAll, spreadCommit, tellToStand, tickLeader } from './leading.js';
+import { Member } from './member.js';
 import { type ChangeRefusal, changeMembership, type MembershipChange } from './membership/changes.js';
 import { isVoter } from './membership/quorum.js';
 import type { Message } from './messages.js';
+import type { RaftOptions } from './options.js';
 import { leaderRead } from './reads/reading.js';
 import type { PeerProgress, Ready } from './ready.js';
+import { inTouchSince, quietTicks, restingTimeout, wake } from './resting.js';
+import { step } from './step.js';
 import {
   EntryKind,
   type HardState,
@@ -90,7 +84,7 @@ export class RaftCore {
     if (peer === this.self) {
       return { match: member.log.saved, inTouch: true, keepsUp: true, knownVersion: member.knownVersion };
     }
-    return member.progress.get(peer)?.since(member.now - 2 * member.electionTicks);
+    return member.progress.get(peer)?.since(inTouchSince(member));
   }
 
   /** True when this member is the only voter. */
@@ -127,7 +121,18 @@ export class RaftCore {
    * is an election.
    */
   lost(peer: PeerId): void {
+    wake(this.member);
     this.member.lost(peer);
+  }
+
+  /** True while the group rests, as far as this member knows. It then sends and expects heartbeats rarely. */
+  get isResting(): boolean {
+    return this.member.isResting;
+  }
+
+  /** Somebody needs a leader. If the group rests, this member begins to look after it again. */
+  wake(): void {
+    wake(this.member);
   }
 
   /** Starts an election without waiting for the timeout. Does nothing on a leader or on a member without a vote. */
@@ -137,10 +142,7 @@ export class RaftCore {
 
   /** The number of ticks that may pass before this member has to act by itself. */
   get quietTicks(): number {
-    const { role, heartbeatTicks, heartbeatElapsed, electionTicks, electionElapsed, timeoutTicks } = this.member;
-    if (role !== 'leader') return timeoutTicks - electionElapsed;
-    if (this.member.progress.size === 0) return electionTicks;
-    return Math.min(heartbeatTicks - heartbeatElapsed, electionTicks - electionElapsed);
+    return quietTicks(this.member);
   }
 
   /** `count` ticks of the election clock have passed. */
@@ -150,20 +152,14 @@ export class RaftCore {
 
   /** Processes a message. The messages in `Ready.messagesAfterSave` that this member sends to itself come here too. */
   step(message: Message): void {
-    const { member } = this;
-    assert(message.to === member.self, `a message for ${message.to} arrived at ${member.self}`);
-    if (message.term > member.term && !this.meetHigherTerm(message)) return;
-    if (message.term < member.term) {
-      this.meetLowerTerm(message);
-      return;
-    }
-    this.dispatch(message);
+    step(this.member, message);
   }
 
   /** Adds entries as the leader. Returns the index of the first one, or undefined when this member accepts none. */
   propose(data: readonly Uint8Array[]): LogIndex | undefined {
     const { member } = this;
     if (member.role !== 'leader' || member.transferTarget !== NOBODY || !member.isVoter) return undefined;
+    wake(member);
     const first = (member.log.lastIndex + 1) as LogIndex;
     for (const bytes of data) member.push(EntryKind.normal, bytes);
     sendToAll(member);
@@ -172,6 +168,7 @@ export class RaftCore {
 
   /** See {@link changeMembership}. */
   changeMembership(change: MembershipChange): ChangeRefusal | undefined {
+    wake(this.member);
     return changeMembership(this.member, change);
   }
 
@@ -180,6 +177,7 @@ export class RaftCore {
     const { member } = this;
     const progress = member.progress.get(peer);
     if (member.role !== 'leader' || progress === undefined || !isVoter(member.membership, peer)) return false;
+    wake(member);
     // A repeated order does not extend the time limit of the first one.
     if (member.transferTarget !== peer) member.electionElapsed = 0;
     member.transferTarget = peer;
@@ -198,6 +196,7 @@ export class RaftCore {
    */
   readIndex(context: number): boolean {
     const { member } = this;
+    wake(member);
     if (member.role === 'leader') {
       leaderRead(member, context, member.self);
       return true;
@@ -291,88 +290,14 @@ export class RaftCore {
       return;
     }
     member.electionElapsed++;
+    if (member.isResting) {
+      if (member.electionElapsed >= restingTimeout(member)) wake(member);
+      return;
+    }
     if (member.electionElapsed < member.timeoutTicks) return;
     member.electionElapsed = 0;
     member.drawTimeout();
     standForElection(member);
-  }
-
-  /** A message of a later term makes this member a follower in it. False when the message must be ignored. */
-  private meetHigherTerm(message: Message): boolean {
-    const { member } = this;
-    if (message.type === 'vote') {
-      // While this member is in contact with a leader, it does not help to depose that leader. So a member that was cut
-      // off cannot disturb the group (thesis 4.2.3).
-      if (member.isPromised && !message.transfer) return false;
-      if (message.pre) return true;
-    }
-    if (message.type === 'voteReply' && message.pre && message.granted) return true;
-    const leads = message.type === 'append' || message.type === 'heartbeat' || message.type === 'snapshot';
-    member.becomeFollower(message.term, leads ? message.from : NOBODY);
-    return true;
-  }
-
-  /** Tells an old leader about the new term, and answers a pre-candidate. Other messages of older terms are ignored. */
-  private meetLowerTerm(message: Message): void {
-    const { member } = this;
-    const { self, term } = member;
-    const to = message.from;
-    if (message.type === 'append' || message.type === 'heartbeat') {
-      const none = { hintIndex: 0 as LogIndex, hintTerm: 0 as Term };
-      member.sendAfterSave({ type: 'appendReply', from: self, to, term, index: 0 as LogIndex, refused: true, ...none });
-    } else if (message.type === 'vote' && message.pre) {
-      member.sendAfterSave({ type: 'voteReply', from: self, to, term, pre: true, granted: false });
-    }
-  }
-
-  private dispatch(message: Message): void {
-    const { member } = this;
-    const leads = member.role === 'leader';
-    switch (message.type) {
-      case 'vote':
-        onVoteRequest(member, message);
-        break;
-      case 'voteReply':
-        onVoteReply(member, message);
-        break;
-      case 'append':
-        this.follow(message.from);
-        onAppend(member, message);
-        break;
-      case 'heartbeat':
-        this.follow(message.from);
-        onHeartbeat(member, message);
-        break;
-      case 'snapshot':
-        this.follow(message.from);
-        onSnapshot(member, message);
-        break;
-      case 'appendReply':
-        if (leads) onAppendReply(member, message);
-        break;
-      case 'heartbeatReply':
-        if (leads) onHeartbeatReply(member, message);
-        break;
-      case 'readIndex':
-        if (leads) leaderRead(member, message.context, message.from);
-        break;
-      case 'readIndexReply':
-        member.readStates.push({ context: message.context, index: message.index });
-        break;
-      case 'timeoutNow':
-        if (!leads) standForTransfer(member);
-        break;
-    }
-  }
-
-  /**
-   * Another member leads this term, so a candidate becomes a follower (thesis 3.4). On a leader this would mean two
-   * leaders in one term.
-   */
-  private follow(leader: PeerId): void {
-    const { member } = this;
-    assert(member.role !== 'leader', `${leader} and ${member.self} both lead term ${member.term}`);
-    if (member.role !== 'follower') member.becomeFollower(member.term, leader);
   }
 
   private applicable(): LogIndex {

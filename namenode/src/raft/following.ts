@@ -1,6 +1,7 @@
 import type { LogIndex, Term } from '@rfs/base/ids';
 import type { Member } from './member.js';
 import type { AppendRequest, Heartbeat, SnapshotRequest } from './messages.js';
+import { mayRest } from './resting.js';
 import type { SnapshotMark } from './types.js';
 
 export function onAppend(member: Member, message: AppendRequest): void {
@@ -24,11 +25,17 @@ export function onAppend(member: Member, message: AppendRequest): void {
 export function onHeartbeat(member: Member, message: Heartbeat): void {
   member.heardOf(message.from);
   if (member.restoring === null) member.log.commitTo(Math.min(message.commit, member.log.lastIndex) as LogIndex);
-  const { self, term } = member;
-  const fetching = member.restoring !== null;
-  const { readContext } = message;
-  const { knownVersion } = member;
-  member.send({ type: 'heartbeatReply', from: self, to: message.from, term, readContext, fetching, knownVersion });
+  member.isResting = message.rests && mayRest(member);
+  member.send({
+    type: 'heartbeatReply',
+    from: member.self,
+    to: message.from,
+    term: member.term,
+    readContext: message.readContext,
+    fetching: member.restoring !== null,
+    knownVersion: member.knownVersion,
+    rests: member.isResting,
+  });
 }
 
 /** The leader's log no longer reaches back to this member's log, so the state has to be fetched (thesis 5). */

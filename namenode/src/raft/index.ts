@@ -1,8 +1,8 @@
 export { RaftCore } from './core.js';
-export type { RaftOptions } from './member.js';
 export type { ChangeRefusal, MembershipChange } from './membership/changes.js';
 export { decodeMembership, encodeMembership, soleMember } from './membership/membership.js';
 export type { Message } from './messages.js';
+export type { RaftOptions } from './options.js';
 export type { PeerProgress, Ready } from './ready.js';
 export {
   EntryKind,

@@ -4,11 +4,11 @@ import { RaftLog } from './log.js';
 import { decodeMembership } from './membership/membership.js';
 import { isVoter, membersOf, votersOf } from './membership/quorum.js';
 import type { AppendReply, Message } from './messages.js';
+import type { Dice, RaftOptions } from './options.js';
 import { Progress } from './progress.js';
 import { ReadQueue } from './reads/reads.js';
 import {
   EntryKind,
-  type HardState,
   type LogEntry,
   type Membership,
   type MembershipAt,
@@ -16,63 +16,8 @@ import {
   type PeerId,
   type ReadState,
   type Role,
-  type SavedLog,
   type SnapshotMark,
 } from './types.js';
-
-/** The random numbers that the core needs. */
-interface Dice {
-  /** Uniform integer in [0, bound). */
-  below(bound: number): number;
-}
-
-export interface RaftOptions {
-  readonly self: PeerId;
-  readonly hardState: HardState;
-  /** The membership entries of the log, oldest first. The last one is valid now. */
-  readonly memberships: readonly MembershipAt[];
-  readonly log: SavedLog;
-  /**
-   * The last entry whose effects are already in the state machine. `Ready.committed` hands out the entries above it.
-   */
-  readonly applied: LogIndex;
-  /** A separate random stream for each member, because their election timeouts must differ. */
-  readonly random: Dice;
-  /** Bytes of entries that stay in memory for followers after they are saved and applied here. */
-  readonly cacheBytes?: number;
-  /**
-   * The silence of a leader, in ticks, after which a follower becomes a candidate. A random part of up to half of this
-   * is added.
-   */
-  readonly electionTicks?: number;
-  /**
-   * The number of ticks for which a leader may rely on a follower's answer (thesis 6.4.1). Until then the follower
-   * votes for no other member, even if the leader's process has probably ended. The default is `electionTicks`.
-   */
-  readonly leaseTicks?: number;
-  /** Extra ticks, for a member that should lead only when no other member becomes a candidate. */
-  readonly reluctanceTicks?: number;
-  /**
-   * Set after a restart. This member may have promised a leader a lease before it (thesis 6.4.1), so at first it votes
-   * for no other member.
-   */
-  readonly restarted?: boolean;
-  /** Ticks between a leader's heartbeats. */
-  readonly heartbeatTicks?: number;
-  /** The most bytes of entries, and the most entries, in one append. */
-  readonly appendBytes?: number;
-  readonly appendCount?: number;
-  /** The most appends, and bytes of entries, that are sent to a member before it answers. */
-  readonly windowCount?: number;
-  readonly windowBytes?: number;
-  /** Reads rely on clocks that run at the same speed, and not on a round of heartbeats (thesis 6.4.1). */
-  readonly leaseReads?: boolean;
-  /**
-   * The newest version of the log's rules that this program knows. The core only tells it to the leader, and does not
-   * use it. 0 by default.
-   */
-  readonly knownVersion?: number;
-}
 
 /**
  * When all voters notice that the leader has ended, they become candidates one after another, this many ticks apart.
@@ -86,6 +31,7 @@ export class Member {
   readonly electionTicks: number;
   readonly leaseTicks: number;
   readonly heartbeatTicks: number;
+  readonly restTicks: number;
   readonly appendBytes: number;
   readonly appendCount: number;
   readonly leaseReads: boolean;
@@ -109,6 +55,13 @@ export class Member {
   electionElapsed = 0;
   heartbeatElapsed = 0;
   timeoutTicks = 0;
+  /** See resting.ts. */
+  isResting = false;
+  /** The ticks in which the group was last used, and in which this member last woke up. */
+  usedTick = 0;
+  restedTick = Number.NEGATIVE_INFINITY;
+  /** On a leader: the newest round of heartbeats if it has offered to rest, otherwise -1. */
+  offeredRound = -1;
   /** Its disk hangs, so it can save neither votes nor entries. Other members should lead. */
   isHindered = false;
   /** On a candidate: the answers to its vote requests. */
@@ -140,6 +93,7 @@ export class Member {
     this.heardTick = options.restarted === true ? 0 : -this.electionTicks;
     this.reluctanceTicks = options.reluctanceTicks ?? 0;
     this.heartbeatTicks = options.heartbeatTicks ?? 1;
+    this.restTicks = options.restTicks ?? 0;
     this.appendBytes = options.appendBytes ?? 1 << 20;
     this.appendCount = options.appendCount ?? 4096;
     this.windowCount = options.windowCount ?? 256;
@@ -203,6 +157,7 @@ export class Member {
   /** The leader of this term is reachable. Answering it renews the promise not to vote for another member. */
   heardOf(leader: PeerId): void {
     this.electionElapsed = 0;
+    this.isResting = false;
     this.heardTick = this.now;
     this.leader = leader;
     if (!this.leaderGone) return;
@@ -217,12 +172,15 @@ export class Member {
   lost(peer: PeerId): void {
     if (this.role === 'leader' || peer !== this.leader) return;
     this.leaderGone = true;
-    const place = votersOf(this.membership)
-      .filter((voter) => voter !== peer)
-      .indexOf(this.self);
     const promisedTicks = Math.max(0, this.heardTick + this.leaseTicks - this.now);
     this.electionElapsed = 0;
-    this.timeoutTicks = promisedTicks + 1 + Math.max(0, place) * TICKS_APART + this.reluctanceTicks;
+    this.timeoutTicks = promisedTicks + 1 + this.turnTicks;
+  }
+
+  /** When all followers miss the leader at the same time, this one waits so many ticks for its turn as a candidate. */
+  get turnTicks(): number {
+    const followers = votersOf(this.membership).filter((voter) => voter !== this.leader);
+    return Math.max(0, followers.indexOf(this.self)) * TICKS_APART + this.reluctanceTicks;
   }
 
   send(message: Message): void {
@@ -351,6 +309,8 @@ export class Member {
     this.transferTarget = NOBODY;
     this.transferTold = false;
     this.commitNews = false;
+    this.isResting = false;
+    this.offeredRound = -1;
     this.votes.clear();
     this.progress.clear();
     this.noteShared();

@@ -1,5 +1,5 @@
 import type { Failure } from '@rfs/base/failure';
-import type { LogIndex, Term } from '@rfs/base/ids';
+import type { LogIndex } from '@rfs/base/ids';
 import { Journal, type JournalObserver } from '../journal/index.js';
 import {
   type LogEntry,
@@ -8,7 +8,6 @@ import {
   type Message,
   NOBODY,
   type PeerId,
-  type PeerProgress,
   type RaftCore,
   type SnapshotMark,
 } from '../raft/index.js';
@@ -21,6 +20,7 @@ import { DEFAULT_LIMITS, type ReplicatorLimits, type ReplicatorOptions } from '.
 import { Proposals } from './proposals/proposals.js';
 import { noRoom, notChangeable, notLeading, stopping } from './proposals/refusals.js';
 import { Room } from './proposals/room.js';
+import { RaftView } from './raft-view.js';
 import { Reads } from './reads.js';
 import { type Restored, Restoring } from './restoring.js';
 import { type Keeper, Retention } from './retention/retention.js';
@@ -37,12 +37,11 @@ const READ_CONTEXTS = 2 ** 20;
  * message to each other member. Every entry goes through the same steps in this order: it is durable in this member's
  * journal, it is committed, it is applied, and then its sink is told.
  */
-export class Replicator implements JournalObserver, ApplySource, Restored, Keeper {
+export class Replicator extends RaftView implements JournalObserver, ApplySource, Restored, Keeper {
   private readonly options: ReplicatorOptions;
   private readonly limits: ReplicatorLimits;
-  private readonly journal: Journal;
+  protected readonly journal: Journal;
   readonly loop: ApplyLoop;
-  private core: RaftCore | undefined;
   private readonly saves: Saves;
   private readonly proposals: Proposals;
   private readonly reads: Reads;
@@ -60,6 +59,7 @@ export class Replicator implements JournalObserver, ApplySource, Restored, Keepe
   private isStopped = false;
 
   private constructor(options: ReplicatorOptions) {
+    super();
     this.options = options;
     this.limits = { ...DEFAULT_LIMITS, ...options.limits };
     const { disk, folder, random, clock, applier, observer, nextTurn, peers } = options;
@@ -108,54 +108,9 @@ export class Replicator implements JournalObserver, ApplySource, Restored, Keepe
     return this.loop.appliedIndex;
   }
 
-  get committedIndex(): LogIndex {
-    return this.core?.committed ?? (0 as LogIndex);
-  }
-
-  get term(): Term {
-    return this.core?.term ?? (0 as Term);
-  }
-
-  /** The leader, as far as this member knows; 0 when there is none. */
-  get leader(): PeerId {
-    return this.core?.leader ?? 0;
-  }
-
-  /** The Raft id of this member; 0 while it has none. */
-  get self(): PeerId {
-    return this.journal.owner;
-  }
-
-  /** The newest membership in the log, committed or not; undefined while this member has no group. */
-  get membership(): Membership | undefined {
-    return this.core?.membership;
-  }
-
-  get lastIndex(): LogIndex {
-    return this.core?.lastIndex ?? this.journal.lastIndex;
-  }
-
-  /** The membership that is valid at `index`. The journal must still contain that index. */
-  membershipAt(index: LogIndex): Membership | undefined {
-    return this.core?.membershipAt(index);
-  }
-
-  /** On the leader: what it knows about another member. Undefined elsewhere, and for other nodes. */
-  progressOf(peer: PeerId): PeerProgress | undefined {
-    return this.core?.role === 'leader' ? this.core.progressOf(peer) : undefined;
-  }
-
   /** The proposals that wait for an answer. */
   get waiting(): Pick<Proposals, 'count' | 'waitingBytes'> {
     return this.proposals;
-  }
-
-  get journalBytes(): number {
-    return this.journal.sizeBytes;
-  }
-
-  get firstIndex(): LogIndex {
-    return this.journal.firstIndex;
   }
 
   /** Creates the cluster if there is none, and replays the log. `serving` is called when this member first leads. */
@@ -185,6 +140,7 @@ export class Replicator implements JournalObserver, ApplySource, Restored, Keepe
   /** Adds a membership to the log (see the core). The sink is told when it is committed and applied. */
   changeMembership(change: MembershipChange, sink: ProposalSink): void {
     const core = this.core;
+    this.wake();
     const refusal = this.isStopped || core === undefined ? 'notLeader' : core.changeMembership(change);
     if (refusal === undefined) {
       this.proposals.add(core!.lastIndex, sink, 0);
@@ -195,6 +151,7 @@ export class Replicator implements JournalObserver, ApplySource, Restored, Keepe
 
   /** Transfers leadership. Returns false when this member does not lead or `peer` has no vote. */
   transferTo(peer: PeerId): boolean {
+    this.wake();
     if (this.isStopped || this.core?.transferTo(peer) !== true) return false;
     this.pump();
     return true;
@@ -214,7 +171,18 @@ export class Replicator implements JournalObserver, ApplySource, Restored, Keepe
     if (this.isStopped || this.core === undefined) return;
     this.elections?.catchUp();
     this.core.lost(peer);
-    this.elections?.wakeEarlier();
+    this.pump();
+  }
+
+  /** See `Group.wake`. */
+  wake(): void {
+    const { core } = this;
+    if (this.isStopped || core === undefined) return;
+    if (core.isResting) {
+      this.elections?.catchUp();
+      this.scheduleFlush();
+    }
+    core.wake();
   }
 
   /** Adds `data` to the log; it must not change any more. The sink gets its result later, or a refusal at once. */

@@ -90,7 +90,7 @@ export class Services {
   constructor(base: ServiceBase) {
     const { machine, blocks, group, clock, nextTurn, config, admission, callers, passage } = base;
     const slices = new Slices(clock, nextTurn);
-    const ticker = new BlockTicker(blocks, slices, clock, () => group.leader !== undefined);
+    const ticker = new BlockTicker(blocks, slices, clock, group);
     const wakeBlocks = (): void => ticker.wake();
     const proposer = new Proposer(base.log, machine, clock);
     const leases = new LeaseTable(config.leases);
@@ -162,6 +162,9 @@ export class Services {
       },
       get leading() {
         return group.leased();
+      },
+      get claims() {
+        return group.leased() || (group.leading && group.isResting);
       },
       get appliedIndex() {
         return machine.appliedIndex;

@@ -1,12 +1,12 @@
 import { createHistogram, type EventLoopUtilization, performance } from 'node:perf_hooks';
-import type { Clock, Timer } from '../seams/index.js';
+import { type Clock, type Timer, untilNextMs } from '../seams/index.js';
 import type { Metrics } from './metrics.js';
 
 const NS_PER_MS = 1e6;
 /** The time between two samples of a busy daemon. */
 const SHORTEST_MS = 20;
-/** The time between two samples of an idle daemon, as in HDFS's JvmPauseMonitor. */
-const LONGEST_MS = 500;
+/** The time between two samples of an idle daemon. */
+const LONGEST_MS = 1000;
 /** A daemon is idle while its event loop works for less than this share of the time. */
 const IDLE = 0.25;
 
@@ -63,8 +63,9 @@ export class EventLoopDelay {
   }
 
   private wait(): Timer {
-    this.dueMs = this.clock.monotonicMs() + this.intervalMs;
-    return this.clock.setTimer(this.intervalMs, this.sample);
+    const delayMs = this.intervalMs === LONGEST_MS ? untilNextMs(this.clock, LONGEST_MS) : this.intervalMs;
+    this.dueMs = this.clock.monotonicMs() + delayMs;
+    return this.clock.setTimer(delayMs, this.sample);
   }
 
   private readonly sample = (): void => {

@@ -12,3 +12,13 @@ export interface Clock {
   /** Calls `action` once after `delayMs`. If it throws, the node stops. */
   setTimer(delayMs: number, action: () => void): Timer;
 }
+
+/**
+ * The delay for a timer that repeats: until the clock is at the next multiple of `periodMs`. All such timers of a process
+ * then fire together, and an idle daemon wakes up once a second. To wake up costs more than most of them.
+ */
+export function untilNextMs(clock: Clock, periodMs: number): number {
+  // A timer may fire a little early.
+  const earlyMs = periodMs / 10;
+  return periodMs + earlyMs - ((clock.monotonicMs() + earlyMs) % periodMs);
+}

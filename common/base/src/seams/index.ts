@@ -1,3 +1,3 @@
-export type { Clock, Timer } from './clock.js';
+export { type Clock, type Timer, untilNextMs } from './clock.js';
 export type { Disk, DiskFile } from './disk.js';
 export type { Random } from './random.js';

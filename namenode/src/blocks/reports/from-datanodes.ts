@@ -5,7 +5,7 @@ import type { DatanodeManager } from '../datanodes/datanode-manager.js';
 import type { ReportLeases } from '../datanodes/report-leases.js';
 import { takeDigests } from '../digests/index.js';
 import type { Departures } from '../redundancy/departures.js';
-import type { Dispatch } from '../redundancy/dispatch.js';
+import { type Dispatch, hasQueuedWork } from '../redundancy/dispatch.js';
 import type { SafeMode } from '../safe-mode.js';
 import type {
   DatanodeRegistration,
@@ -85,8 +85,17 @@ export class FromDatanodes {
       commands: obeys ? this.dispatch.commands(datanode, report.xmitsInProgress) : [],
       fullReportLeaseId,
       verify: obeys && datanode.verifies.length > 0 ? this.dispatch.verifies(datanode) : [],
-      wantsReport: leads && datanode.storages.some(({ contentsStale, health }) => contentsStale && health !== 'FAILED'),
+      wantsReport: leads && owesReport(datanode),
     };
+  }
+
+  /** True when the answer to the next heartbeat of a datanode would tell it to do something. */
+  get hasOrders(): boolean {
+    if (!this.context.leader) return false;
+    for (const datanode of this.datanodes.all()) {
+      if (datanode.alive && (owesReport(datanode) || (!this.safeMode.on && hasQueuedWork(datanode)))) return true;
+    }
+    return false;
   }
 
   /**
@@ -141,4 +150,8 @@ export class FromDatanodes {
     }
     return failure;
   }
+}
+
+function owesReport({ storages }: Datanode): boolean {
+  return storages.some(({ contentsStale, health }) => contentsStale && health !== 'FAILED');
 }

@@ -31,6 +31,14 @@ export class GroupView implements Group {
     return replicator.leased() && replicator.appliedIndex === replicator.committedIndex;
   }
 
+  get isResting(): boolean {
+    return this.replicator.isResting;
+  }
+
+  wake(): void {
+    this.replicator.wake();
+  }
+
   get leader(): Member | undefined {
     const { leader } = this.replicator;
     if (leader === 0) return undefined;

@@ -48,6 +48,13 @@ export interface Group {
   leased(nowMs?: number): boolean;
   /** True while `leased`, and everything committed is applied here: a read now returns the newest data. */
   readonly current: boolean;
+  /**
+   * True while the group rests, because nobody uses it. The leader then has no lease, and the others would miss it only after
+   * several seconds.
+   */
+  readonly isResting: boolean;
+  /** Ends the rest, or puts it off. Proposals and `readIndex` do this by themselves. */
+  wake(): void;
   /** The leader, as far as this member knows; undefined when there is none. */
   readonly leader: Member | undefined;
   readonly members: readonly Member[];

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@rfs/base/seams';
+import { type Clock, type Timer, untilNextMs } from '@rfs/base/seams';
 import type { ClusterStats } from '../../blocks/index.js';
 import { BusyCalls } from './busiest.js';
 import { History, SAMPLE_MS, type Sample } from './history.js';
@@ -34,7 +34,7 @@ export class Activity {
 
   start(): void {
     this.calls.tick();
-    this.timer = this.sources.clock.setTimer(SAMPLE_MS, this.sample);
+    this.timer = this.sources.clock.setTimer(untilNextMs(this.sources.clock, SAMPLE_MS), this.sample);
   }
 
   close(): void {
@@ -51,7 +51,7 @@ export class Activity {
 
   private readonly sample = (): void => {
     const { clock, stats, fileCount, leading } = this.sources;
-    this.timer = clock.setTimer(SAMPLE_MS, this.sample);
+    this.timer = clock.setTimer(untilNextMs(clock, SAMPLE_MS), this.sample);
     const nowMs = clock.monotonicMs();
     const seconds = (nowMs - this.sampledMs) / 1000;
     const now = stats(nowMs);

@@ -1,24 +1,28 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
+import type { Member } from '../../replication/index.js';
 import { Slices } from '../slices.js';
 import { BlockTicker } from './block-ticker.js';
 
 test('the silence of datanodes is counted from zero after a pause of this node, and while it knows no leader', () => {
   const clock = new VirtualClock();
   const turns: (() => void)[] = [];
-  let inTouch = true;
+  const leader: Member = { id: 1, name: 'nn1', role: 'namenode', rpc: '', http: '' };
+  let wakes = 0;
+  const group = { leader: leader as Member | undefined, wake: () => void wakes++ };
   let anew: number[] = [];
   let ticks = 0;
   const blocks = {
     hearAnew: (nowMs: number) => void anew.push(nowMs),
     safeMode: { startup: false },
+    fromDatanodes: { hasOrders: false },
     tick: () => {
       ticks++;
       return false;
     },
   };
-  const ticker = new BlockTicker(blocks, new Slices(clock, (action) => turns.push(action)), clock, () => inTouch);
+  const ticker = new BlockTicker(blocks, new Slices(clock, (action) => turns.push(action)), clock, group);
   const run = (ms: number): void => {
     for (const endMs = clock.monotonicMs() + ms; clock.monotonicMs() < endMs; clock.advance(100)) turns.shift()?.();
   };
@@ -33,12 +37,17 @@ test('the silence of datanodes is counted from zero after a pause of this node, 
   assert.equal(anew.length, 1, 'once after the pause');
 
   anew = [];
-  inTouch = false;
+  group.leader = undefined;
   run(9000);
-  inTouch = true;
+  group.leader = leader;
   const lastMs = anew.at(-1) ?? 0;
   run(5000);
   assert.ok(anew.length >= 8);
   assert.equal(anew.at(-1), lastMs);
+
+  assert.equal(wakes, 0);
+  blocks.fromDatanodes.hasOrders = true;
+  run(3000);
+  assert.equal(wakes, 3, 'the group must not rest while orders wait');
   ticker.close();
 });

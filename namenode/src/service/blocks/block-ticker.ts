@@ -1,5 +1,6 @@
-import type { Clock, Timer } from '@rfs/base/seams';
+import { type Clock, type Timer, untilNextMs } from '@rfs/base/seams';
 import type { BlockManager } from '../../blocks/index.js';
+import type { Group } from '../../replication/index.js';
 import type { SlicedWork, Slices } from '../slices.js';
 
 /** How often the block manager checks the clock when nothing else wakes it. All its own intervals are whole seconds. */
@@ -16,7 +17,11 @@ const STEP_ENTRIES = 1000;
 const PAUSE_MS = 3000;
 
 /** The methods of the block manager that depend on time. */
-type TickedBlocks = Pick<BlockManager, 'hearAnew' | 'tick'> & { readonly safeMode: { readonly startup: boolean } };
+type TickedBlocks = Pick<BlockManager, 'hearAnew' | 'tick'> & {
+  readonly safeMode: { readonly startup: boolean };
+  readonly fromDatanodes: { readonly hasOrders: boolean };
+};
+type TickedGroup = Pick<Group, 'leader' | 'wake'>;
 
 /**
  * Runs the block manager's periodic work: at once when reports have arrived, otherwise a few times a second. After a
@@ -27,22 +32,23 @@ export class BlockTicker implements SlicedWork {
   private readonly blocks: TickedBlocks;
   private readonly slices: Slices;
   private readonly clock: Clock;
-  private readonly inTouch: () => boolean;
+  private readonly group: TickedGroup;
   private lookedMs = Number.NEGATIVE_INFINITY;
   private waiting = false;
+  private isPeriodOver = false;
   private timer: Timer | null = null;
 
-  /** @param inTouch whether this node knows the leader of its group */
-  constructor(blocks: TickedBlocks, slices: Slices, clock: Clock, inTouch: () => boolean) {
+  constructor(blocks: TickedBlocks, slices: Slices, clock: Clock, group: TickedGroup) {
     this.blocks = blocks;
     this.slices = slices;
     this.clock = clock;
-    this.inTouch = inTouch;
+    this.group = group;
   }
 
   start(): void {
     const periodMs = this.blocks.safeMode.startup ? SAFE_MODE_PERIOD_MS : PERIOD_MS;
-    this.timer = this.clock.setTimer(periodMs, () => {
+    this.timer = this.clock.setTimer(untilNextMs(this.clock, periodMs), () => {
+      this.isPeriodOver = true;
       this.wake();
       this.start();
     });
@@ -57,9 +63,12 @@ export class BlockTicker implements SlicedWork {
 
   step(): boolean {
     const nowMs = this.clock.monotonicMs();
-    if (nowMs - this.lookedMs > PAUSE_MS || !this.inTouch()) this.blocks.hearAnew(nowMs);
+    if (nowMs - this.lookedMs > PAUSE_MS || this.group.leader === undefined) this.blocks.hearAnew(nowMs);
     this.lookedMs = nowMs;
     if (this.blocks.tick(nowMs, STEP_ENTRIES)) return false;
+    // Datanodes get orders only from a leader with a lease, and the leader of a group that rests has none.
+    if (this.isPeriodOver && this.blocks.fromDatanodes.hasOrders) this.group.wake();
+    this.isPeriodOver = false;
     this.waiting = false;
     return true;
   }

@@ -44,10 +44,10 @@ import type { Admission } from '../hosts/admission.js';
 export interface Leadership {
   /** The id of this node in its group; 0 while it has none. */
   readonly self: number;
-  /**
-   * True when the first entry of the term is applied and a quorum answers. Only then may the node claim to be active.
-   */
+  /** True when the first entry of the term is applied and a quorum answers. Only then may the node give orders. */
   readonly leading: boolean;
+  /** True when it may claim to be active: while it is `leading`, and while it leads a group that rests. */
+  readonly claims: boolean;
   /** The applied index. It is higher with every claim (BPOfferService.updateActorStatesFromHeartbeat). */
   readonly appliedIndex: number;
   /** host:port of every namenode of the group. */
@@ -162,7 +162,7 @@ export class DatanodeService {
     return {
       cmds: answer.commands.map((command) => commandMessage(command, identity.blockPoolId, clock)),
       haStatus: {
-        state: this.leadership.leading ? HaState.ACTIVE : HaState.OBSERVER,
+        state: this.leadership.claims ? HaState.ACTIVE : HaState.OBSERVER,
         txid: this.leadership.appliedIndex,
       },
       rollingUpgradeStatus: undefined,

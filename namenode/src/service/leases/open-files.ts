@@ -1,5 +1,5 @@
 import { isFailure } from '@rfs/base/failure';
-import type { Clock, Timer } from '@rfs/base/seams';
+import { type Clock, type Timer, untilNextMs } from '@rfs/base/seams';
 import type { BlockManager, BlockRef } from '../../blocks/index.js';
 import {
   BlockState,
@@ -54,7 +54,7 @@ export class OpenFiles {
   }
 
   start(): void {
-    this.timer = this.parts.clock.setTimer(this.recheckMs, () => {
+    this.timer = this.parts.clock.setTimer(untilNextMs(this.parts.clock, this.recheckMs), () => {
       this.look();
       this.start();
     });

@@ -264,6 +264,9 @@ export class TestNode implements Group, Passage {
     return this.leased() && this.machine.appliedIndex === this.cluster.log.length;
   }
 
+  readonly isResting = false;
+  readonly wake = (): void => undefined;
+
   readIndex(sink: ReadSink): void {
     if (this.leader === undefined || this.cluster.leader?.self !== this.leader.id) {
       sink.refused(REFUSED);

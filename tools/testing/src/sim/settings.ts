@@ -16,9 +16,16 @@ export const LIMITS = {
 
 /**
  * Only a few entries in one append message, so that a member needs many messages to catch up. Only a few hundred
- * entries in memory, so that older ones are read from the journal.
+ * entries in memory, so that older ones are read from the journal. A group rests after a short time.
  */
-export const LINKS = { tickMs: 100, electionTicks: 10, leaseTicks: 5, appendBytes: 300, cacheBytes: 64 << 10 };
+export const LINKS = {
+  tickMs: 100,
+  electionTicks: 10,
+  leaseTicks: 5,
+  restTicks: 15,
+  appendBytes: 300,
+  cacheBytes: 64 << 10,
+};
 
 /** Settings of the services. The times are short, so that leases expire and are recovered. */
 export const SERVICE: ServiceConfig = {

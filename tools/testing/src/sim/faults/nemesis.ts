@@ -58,6 +58,7 @@ export class Nemesis {
       { name: 'safe mode', weight: 2, strike: () => world.operator.secure(random.below(SAFE_MS)) },
       { name: 'other settings', weight: 4, strike: () => world.operator.configure() },
       { name: 'nobody asks', weight: 1, strike: () => world.rest(random.below(IDLE_MS)) },
+      { name: 'nobody asks for a moment', weight: 4, strike: () => world.rest(random.below(SAFE_MS)) },
       { name: 'clock jump', weight: 4, strike: () => this.pick().jumpWallClock(random.below(20_001) - 10_000) },
       { name: 'transfer', weight: 8, strike: () => this.transfer() },
       { name: 'rest a voter', weight: 4, strike: () => world.operator.rest(this.pick()) },
