@@ -114,12 +114,21 @@ export async function openCore(
   return { ...parts, folder, blocks, store, unwritten, places, machine, metrics, measures, afterBatch, adoption };
 }
 
+/** So many threads answer about a million calls a second. */
+const MOST_USUAL_READERS = 8;
+
+/** rfs.namenode.reader.threads. The other cores are for the store, the garbage collector and the system. */
+export function readerThreads(config: Config, { cores }: NamenodeSeams): number {
+  return config.get(options.readerThreads) ?? Math.min(MOST_USUAL_READERS, Math.floor(cores / 4));
+}
+
 /** Whether other threads answer reads too. */
-function sharesReads(config: Config, { tracer, log }: NamenodeSeams): boolean {
-  if (config.get(options.readerThreads) === 0) return false;
-  if (tracer === undefined && canDuplicate) return true;
+function sharesReads(config: Config, seams: NamenodeSeams): boolean {
+  if (readerThreads(config, seams) === 0) return false;
+  if (seams.tracer === undefined && canDuplicate) return true;
   const reason = canDuplicate ? 'only it makes traces' : 'there was no C compiler';
-  log.warn('the main thread answers all reads', { reason });
+  const level = config.get(options.readerThreads) === undefined ? 'info' : 'warn';
+  seams.log[level]('the main thread answers all reads', { reason });
   return false;
 }
 

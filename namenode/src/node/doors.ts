@@ -40,7 +40,7 @@ import {
   servedMethods,
 } from '../service/index.js';
 import { httpAddress, rpcAddress } from './addresses.js';
-import type { NamenodeCore } from './core.js';
+import { type NamenodeCore, readerThreads } from './core.js';
 import { listen } from './listening.js';
 import type { NamenodeSeams } from './seams.js';
 import { settled } from './storage.js';
@@ -147,7 +147,7 @@ async function openReaders(
   const start = { limits: rpcLimitsFrom(config), listingLimit: limits.listingLimit };
   const readers = await lifecycle.open(
     'threads for reads',
-    () => new Readers(parts, config.get(options.readerThreads), start),
+    () => new Readers(parts, readerThreads(config, seams), start),
     (opened) => opened.close(),
   );
   metrics.measureTotal(

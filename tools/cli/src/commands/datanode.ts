@@ -1,4 +1,3 @@
-import { availableParallelism } from 'node:os';
 import { isConfigured, ownAuthority } from '@rfs/client/namenodes';
 import { type DatanodeInside, startDatanode } from '@rfs/datanode/node';
 import { ClientPool, datanodeWebHdfs } from '@rfs/webhdfs/datanode';
@@ -47,7 +46,6 @@ export const datanode: Command = {
             ...world,
             reread,
             threads,
-            cores: availableParallelism(),
             shutDown: end,
             plugins,
             flight,
