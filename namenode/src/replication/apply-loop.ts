@@ -4,6 +4,9 @@ import type { LogEntry } from '../raft/index.js';
 import type { ReplicatorLimits } from './options.js';
 import type { Applier, NextTurn, ReplicationObserver } from './types.js';
 
+/** The size of the first batch, and of the smallest. After a start, code runs fifty times slower than later. */
+const LEAST_BATCH = 32;
+
 /** Provides the entries for the apply loop, and receives its results. */
 export interface ApplySource {
   entries(from: LogIndex, to: LogIndex, maxBytes: number, maxCount: number): LogEntry[];
@@ -25,6 +28,8 @@ export class ApplyLoop {
   private readonly observer: ReplicationObserver;
   private readonly limits: ReplicatorLimits;
   private readonly results: unknown[] = [];
+  /** The most entries in the next batch. It follows the time that batches take. */
+  private batchCount: number;
   private target: LogIndex;
   private done: LogIndex;
   private scheduled = false;
@@ -50,6 +55,7 @@ export class ApplyLoop {
     this.nextTurn = nextTurn;
     this.observer = observer;
     this.limits = limits;
+    this.batchCount = Math.min(LEAST_BATCH, limits.applyCount);
     this.done = applier.appliedIndex;
     this.target = applier.appliedIndex;
   }
@@ -112,6 +118,7 @@ export class ApplyLoop {
         this.batch();
         const after = this.clock.monotonicMs();
         this.observer.appliedBatch(this.results.length, after - now);
+        this.fitBatch(after - now);
         now = after;
       }
     } catch (error) {
@@ -128,14 +135,23 @@ export class ApplyLoop {
     } else this.nextTurn(this.continue);
   }
 
+  /** Makes batches larger while they take much less than a slice, and smaller when one took more. */
+  private fitBatch(tookMs: number): void {
+    const { applyCount, applySliceMs } = this.limits;
+    let count = this.batchCount;
+    if (tookMs > applySliceMs) count = Math.max(LEAST_BATCH, count >> 1);
+    else if (tookMs < applySliceMs / 2 && this.results.length === count) count *= 2;
+    this.batchCount = Math.min(count, applyCount);
+  }
+
   private hasWork(): boolean {
     return !this.stopped && !this.held && this.done < this.target;
   }
 
   private batch(): void {
     this.pausedMs = undefined;
-    const { applyBytes, applyCount } = this.limits;
-    const entries = this.source.entries((this.done + 1) as LogIndex, this.target, applyBytes, applyCount);
+    const { applyBytes } = this.limits;
+    const entries = this.source.entries((this.done + 1) as LogIndex, this.target, applyBytes, this.batchCount);
     this.results.length = 0;
     for (let i = 0; i < entries.length; i++) this.results.push(undefined);
     this.applier.applyBatch(entries, this.results);

@@ -142,6 +142,25 @@ describe('a group of one', () => {
     assert.equal(slow.serving, true);
   });
 
+  test('batches start small, grow while they are quick, and shrink when they are slow', () => {
+    const disk = new SimulatedDisk();
+    const bench = started(disk);
+    propose(bench, new Answers(), ...Array.from({ length: 1000 }, (_, i) => `c${i}`));
+    settle(disk, bench);
+    const applier = new ListApplier();
+    const sizes: number[] = [];
+    let slow: Bench | undefined;
+    const applyBatch: ListApplier['applyBatch'] = (entries, results) => {
+      if (entries.length >= 32) sizes.push(entries.length);
+      slow!.clock.advance(entries.length < 256 ? 1 : 11);
+      applier.applyBatch(entries, results);
+    };
+    slow = new Bench(disk, { appliedIndex: 0 as LogIndex, congested: false, applyBatch }, {});
+    slow.start();
+    settle(disk, slow);
+    assert.deepEqual(sizes.slice(0, 5), [32, 64, 128, 256, 128]);
+  });
+
   test('applying pauses while the state machine is congested, and continues by itself', () => {
     const disk = new SimulatedDisk();
     const applier = new ListApplier();
