@@ -9,7 +9,7 @@ export interface FrameSink {
 
 const FIRST_PIECE_BYTES = 65536;
 /** When this share of a frame has arrived, it gets all its memory. Copying a larger part would hold up the event loop. */
-const COPIED_SHARE = 1 / 16;
+const COPIED_SHARE = 1 / 64;
 
 /**
  * Splits a stream of chunks into frames. Each frame has its length in four bytes, followed by its content. A frame that

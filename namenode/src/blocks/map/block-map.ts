@@ -96,8 +96,11 @@ export class BlockMap {
     state: BlockState,
   ): number {
     let slot = this.free;
-    if (slot >= 0) this.free = this.at(slot).chains[slot & SLOT_MASK] as number;
-    else slot = this.highSlot++;
+    if (slot >= 0) {
+      this.free = this.at(slot).chains[slot & SLOT_MASK] as number;
+      // PERF: a new slot has zeros there. Its pages take no memory until digests are reported.
+      this.setPrint(slot, 0, 0);
+    } else slot = this.highSlot++;
     const { length } = this.segments;
     if (slot >>> SEGMENT_BITS === length) {
       this.segments.push(new Segment(this.memory.allocate('blocks', length, SEGMENT_BYTES)));
@@ -111,8 +114,6 @@ export class BlockMap {
     segment.lengths[i] = lengthBytes;
     segment.replications[i] = replication;
     segment.marks[i] = state;
-    segment.printsHigh[i] = 0;
-    segment.printsLow[i] = 0;
     segment.chains[i] = NO_NODE;
     segment.storages[i * INLINE] = NO_STORAGE;
     segment.storages[i * INLINE + 1] = NO_STORAGE;

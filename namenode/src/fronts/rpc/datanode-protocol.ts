@@ -1,9 +1,13 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
+import { freeMemory } from '@rfs/base/system';
+import type { BlockReportRequestProto } from '@rfs/protocol/messages';
 import { guarded, type Handlers, type ProtocolTable, protocols, type RpcCall } from '@rfs/protocol/rpc';
 import type { Gate } from '@rfs/protocol/users';
 import type { BlockChanges, ClusterTopology, DatanodeService } from '../../service/index.js';
 
 const NOTHING = {};
+/** A request of this size has its memory for itself. */
+const LARGE_BYTES = 1 << 20;
 
 /**
  * Serves DatanodeProtocol, for users who may run datanodes. The address of a datanode is the one that its connection
@@ -26,7 +30,14 @@ export function addDatanodeProtocol(
       });
     },
     sendHeartbeat: (call, request) => answer(call, service.heartbeat(request, call.clientAddress), (reply) => reply),
-    blockReport: (call, request) => service.blockReport(request, call),
+    blockReport: (call, request) =>
+      service.blockReport(request, {
+        reply: (response) => {
+          call.reply(response);
+          freeIfLarge(request);
+        },
+        fail: (failure) => call.fail(failure),
+      }),
     blockReceivedAndDeleted: (call, request) => {
       const refused = service.incrementalReport(request);
       if (refused === undefined) call.reply(NOTHING);
@@ -39,6 +50,12 @@ export function addDatanodeProtocol(
     commitBlockSynchronization: (call, request) => changes.commitBlockSynchronization(request, call),
   };
   table.add(protocols.datanode, guarded(gate, handlers));
+}
+
+/** PERF: after a start, the full reports are half as large as the block map. */
+function freeIfLarge({ reports }: BlockReportRequestProto): void {
+  const memory = reports.find((report) => report.blocksBuffers.length > 0)?.blocksBuffers[0]?.buffer;
+  if (memory instanceof ArrayBuffer && memory.byteLength >= LARGE_BYTES) freeMemory(memory);
 }
 
 function answer<Result, Response>(

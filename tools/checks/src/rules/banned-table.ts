@@ -87,6 +87,7 @@ export const BANNED_IN_PURE: Banned = {
 /** The seams: the files whose purpose is to make such calls. A path that ends in `/` is a folder. */
 export const SEAMS: readonly { readonly path: string; readonly kinds: readonly Kind[]; readonly reason: string }[] = [
   { path: 'common/base/src/system/', kinds: ['clock', 'timer', 'chance'], reason: 'the real Clock and Random' },
+  { path: 'common/base/src/system/memory.ts', kinds: ['process'], reason: 'frees memory with a message to nobody' },
   { path: 'common/base/src/disk/', kinds: ['fs'], reason: 'the real Disk' },
   { path: 'common/base/src/config/', kinds: ['fs'], reason: 'reads configuration files' },
   { path: 'common/base/src/log/', kinds: ['fs'], reason: 'opens the log file' },

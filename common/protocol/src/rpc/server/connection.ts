@@ -24,6 +24,8 @@ const FATAL = 2;
 
 /** The longest frame of a client that has not told who it is. Until then it sends only names. */
 const ARRIVAL_FRAME_BYTES = 8192;
+/** After this many bytes, other connections get their turn. A full report can be fifty times as long. */
+const TURN_BYTES = 1 << 20;
 
 /**
  * The connection of one client (Server.Connection): first its header and context, then calls. If its bytes break the
@@ -39,9 +41,7 @@ export class RpcConnection implements WireEvents {
   gone = false;
   /** The number of calls that wait for their answer. */
   inFlight = 0;
-  /**
-   * The protocol of the newest call, and whether the client was told to use another server ({@link RpcServer.retire}).
-   */
+  /** The protocol of the newest call, and whether the client was sent to another server ({@link RpcServer.retire}). */
   protocol = '';
   sentAway = false;
   /** When the connection was opened, and when bytes last came in or went out, on the server's monotonic clock. */
@@ -62,6 +62,7 @@ export class RpcConnection implements WireEvents {
   private pauses = 0;
   private queued = false;
   private callsThisTurn = 0;
+  private bytesThisTurn = 0;
   private readonly last = new LastHeader();
 
   constructor(server: RpcServer, wire: Wire) {
@@ -89,6 +90,10 @@ export class RpcConnection implements WireEvents {
       this.server.malformed(this, `a frame is longer than ${this.frames.maxBytes} bytes`);
       this.destroy();
     }
+    this.bytesThisTurn += length;
+    if (this.bytesThisTurn < TURN_BYTES || this.gone) return;
+    this.pause(PAUSED_BY_TURN);
+    this.queueTurn();
   }
 
   closed(): void {
@@ -156,13 +161,11 @@ export class RpcConnection implements WireEvents {
     this.sendRefusal(call, failure, stateId);
   }
 
-  /**
-   * Sends the answers to this turn's calls. Reading continues if it had stopped only because of the limit of calls per
-   * turn.
-   */
+  /** Sends the answers to this turn's calls. Reading continues if it had stopped only because of the limits of a turn. */
   endOfTurn(): void {
     this.queued = false;
     this.callsThisTurn = 0;
+    this.bytesThisTurn = 0;
     if (this.gone) return;
     this.outbox.flush();
     this.unpause(PAUSED_BY_TURN);
@@ -196,10 +199,7 @@ export class RpcConnection implements WireEvents {
     return true;
   }
 
-  /**
-   * The number of bytes that belong to the connection header. Negative when the client speaks another protocol or
-   * version.
-   */
+  /** The number of bytes that belong to the connection header. Negative for another protocol or version. */
   private takeConnectionHeader(memory: Buffer, length: number): number {
     try {
       return this.arrival.takeHeader(memory, length, this.outbox.writer);
