@@ -162,19 +162,22 @@ struct two_writes {
 #define CALL_PIECES 64
 /* The same as ROOM_BYTES in datanode/src/store/disk/descriptors.ts. */
 #define ROOM_BYTES (8 * 1024 * 1024)
+/* On a disk with less free space, one file could take what another one needs. */
+#define LEAST_FREE_BYTES (128ULL * ROOM_BYTES)
 
 /* ext4 reserves space for each 4 KB of a write, unless the file has it already. Other file systems do better alone. */
 static void make_room(int file, off_t position) {
 #ifdef __linux__
   struct statfs system;
   if (position == 0 || position % ROOM_BYTES != 0 || fstatfs(file, &system) != 0) return;
-  /* If this fails, the write itself finds out whether there is enough space. */
-  if (system.f_type == EXT4_SUPER_MAGIC) fallocate(file, FALLOC_FL_KEEP_SIZE, position, ROOM_BYTES);
+  if (system.f_type != EXT4_SUPER_MAGIC || (uint64_t)system.f_bavail * system.f_bsize < LEAST_FREE_BYTES) return;
+  /* The write also works if this fails. */
+  fallocate(file, FALLOC_FL_KEEP_SIZE, position, ROOM_BYTES);
 #endif
 }
 
 /* True when everything was written. Changes the pieces. */
-static int write_all(int file, struct iovec *pieces, uint32_t count, off_t position) {
+static int write_all(int file, struct iovec *pieces, uint32_t count, off_t position, int is_data) {
   for (struct iovec *end = pieces + count; pieces < end;) {
     struct iovec call[CALL_PIECES];
     size_t most = PAGE_BYTES - position % PAGE_BYTES, bytes = 0;
@@ -186,7 +189,7 @@ static int write_all(int file, struct iovec *pieces, uint32_t count, off_t posit
       *pieces = (struct iovec){(char *)pieces->iov_base + part, pieces->iov_len - part};
       if (pieces->iov_len == 0) pieces++;
     }
-    make_room(file, position);
+    if (is_data) make_room(file, position);
     if (pwritev(file, call, used, position) != (ssize_t)bytes) return 0;
     position += bytes;
   }
@@ -197,7 +200,7 @@ static void do_writes(napi_env env, void *data) {
   struct two_writes *all = data;
   struct iovec *pieces = all->pieces;
   for (int i = 0; i < 2; pieces += all->writes[i++].count) {
-    if (!write_all(all->writes[i].file, pieces, all->writes[i].count, all->writes[i].position)) return;
+    if (!write_all(all->writes[i].file, pieces, all->writes[i].count, all->writes[i].position, i == 0)) return;
     all->complete++;
   }
 }

@@ -1,3 +1,4 @@
+import { ROOM_BYTES } from '../disk/descriptors.js';
 import type { BlockFile, Files } from '../disk/files.js';
 import {
   type ChecksumFormat,
@@ -65,7 +66,8 @@ async function cutOpen(data: BlockFile, meta: BlockFile, paths: ReplicaPaths, le
   // In this order, the last checksum always matches bytes that are on disk, and never fewer bytes than are kept.
   if ((await meta.sizeBytes()) > metaLength(format, lengthBytes)) await meta.truncate(metaLength(format, lengthBytes));
   if (newSum !== null) await writeBytes(meta, newSum, sumAt);
-  if (dataLength > lengthBytes) await data.truncate(lengthBytes);
+  // A writer that has crashed may have left reserved space behind the end. This gives it back too.
+  if (dataLength > lengthBytes || lengthBytes > ROOM_BYTES) await data.truncate(lengthBytes);
   return { format, crc };
 }
 

@@ -46,6 +46,8 @@ export class DiskQueue {
   private heard = 0;
   private timer: Timer | null = null;
   private failed: Error | null = null;
+  /** Is called when the disk fails, before any caller hears of it. */
+  failing: (error: Error) => void = () => undefined;
 
   /** @param threads the most calls that may run at the same time */
   constructor(folder: string, clock: Clock, patience: DiskPatience, threads: number) {
@@ -84,6 +86,14 @@ export class DiskQueue {
     else call.drop(new DiskSilent(`too many calls wait for the disk with ${this.folder}`, 'EBUSY'));
   }
 
+  /** The disk is not used again, and all its calls end. */
+  fail(error: Error): void {
+    if (this.failed !== null) return;
+    this.failed = error;
+    this.failing(error);
+    this.sendAway(error);
+  }
+
   /** Stops the timer, so that the process can end. */
   stop(): void {
     this.timer?.cancel();
@@ -111,13 +121,14 @@ export class DiskQueue {
     for (const call of this.running) {
       if ((this.looks - call.begun) * LOOK_MS >= this.patience.failureMs) {
         const seconds = Math.round(this.patience.failureMs / 1000);
-        this.failed = new DiskSilent(`the disk with ${this.folder} has not answered a call for ${seconds} s`, 'ETIME');
+        this.fail(new DiskSilent(`the disk with ${this.folder} has not answered a call for ${seconds} s`, 'ETIME'));
       }
     }
+    // After a failure no call waits, and no new one begins.
+    if (this.failed !== null) return;
     const { silence } = this;
     if (silence !== null) this.sendAway(silence);
-    // After a failure no call waits, and no new one begins.
-    if (this.failed === null) this.timer = this.clock.setTimer(LOOK_MS, this.look);
+    this.timer = this.clock.setTimer(LOOK_MS, this.look);
   };
 
   /** Ends the calls whose callers leave, or all calls when the disk has failed. */

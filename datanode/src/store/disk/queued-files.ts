@@ -88,6 +88,16 @@ export class QueuedFiles implements Files {
     return enter(this.queueOf(folder), () => over, 'waits');
   }
 
+  /** Calls `listener` when the disk with `folder` fails, before any of its calls ends. */
+  onFailure(folder: string, listener: (error: Error) => void): void {
+    this.queueOf(folder).failing = listener;
+  }
+
+  /** Another thread has given up a call to the disk with `folder`. That call may still use the files of this thread. */
+  fail(folder: string, error: Error): void {
+    this.queueOf(folder).fail(error);
+  }
+
   list(folder: string): Promise<string[]> {
     return this.run(folder, () => this.files.list(folder));
   }

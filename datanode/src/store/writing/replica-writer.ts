@@ -9,7 +9,7 @@ import { ReplicaLengths } from '../replica-lengths.js';
 import { Unwritten } from './unwritten.js';
 
 /** PERF: the page cache takes data for half the cost if a write begins and ends at multiples of this. */
-const PAGE_BYTES = 256 * 1024;
+const LARGE_PAGE_BYTES = 256 * 1024;
 
 /** Is told about the progress of a writer, in order. */
 export interface WriteListener {
@@ -174,7 +174,7 @@ export class ReplicaWriter {
    * With true, only whole pages are written from now on. The rest waits for more data, for a sync, or for a call with false.
    */
   writeWholePages(only: boolean): void {
-    this.keepsPartialPage = only && PAGE_BYTES % this.format.bytesPerChecksum === 0;
+    this.keepsPartialPage = only && LARGE_PAGE_BYTES % this.format.bytesPerChecksum === 0;
     this.start();
   }
 
@@ -227,7 +227,7 @@ export class ReplicaWriter {
   private get dueBytes(): number {
     const { startBytes, endBytes } = this.unwritten;
     if (!this.keepsPartialPage || this.syncsWanted > this.synced) return endBytes;
-    return Math.max(startBytes, endBytes - (endBytes % PAGE_BYTES));
+    return Math.max(startBytes, endBytes - (endBytes % LARGE_PAGE_BYTES));
   }
 
   private start(): void {

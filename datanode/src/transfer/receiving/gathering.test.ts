@@ -57,10 +57,21 @@ test('a stream that goes on after a pause gets more time, but the next stream do
   for (const patienceMs of [4, 8, 16, 16]) {
     now.timeOut();
     assert.deepEqual([now.wakeBytes, now.wholePages], [1, false]);
-    assert.deepEqual(arrive(1, 1), [4, true, patienceMs]);
+    assert.deepEqual(arrive(2, 2), [4, true, patienceMs]);
   }
   arrive(1, 1, 1000);
   assert.deepEqual(arrive(20, 1), [4, true, 2]);
+});
+
+test('a sender that flushes each packet is not gathered any more, until it streams again', () => {
+  const { now, arrive } = observed(false);
+  arrive(20, 10);
+  for (const expected of [[4, true, 4], [4, true, 8], NOTHING]) {
+    now.timeOut();
+    assert.deepEqual(arrive(1, 1), expected);
+  }
+  assert.deepEqual(arrive(1, 1), NOTHING);
+  assert.deepEqual(arrive(2, 2), [4, true, 16]);
 });
 
 test('a stream is acknowledged wherever it stops, and its replica takes no more space than it needs', async (t) => {

@@ -2,7 +2,7 @@ import type { ReplicaWriter } from '../../store/index.js';
 import type { Connection } from '../wire/connection.js';
 import type { Deadline, TransferNetwork } from '../wire/sockets.js';
 
-/** A sender streams when it has sent this much in packets of one length. One that flushes often never does. */
+/** A sender streams when it has sent this much in packets of one length. */
 const STREAM_BYTES = 1024 * 1024;
 /** Shorter packets come from senders that flush. */
 const LEAST_PACKET_BYTES = 32 * 1024;
@@ -11,11 +11,13 @@ const NARROW_WINDOW_BYTES = 6 * 64 * 1024;
 /** How much to wait for if the sender's window is wider. */
 const WIDE_GROUP_BYTES = 256 * 1024;
 /**
- * If the group is not complete after this time, the stream may have ended. Each time that it goes on after all, the time
- * doubles. So slow streams wait longer, for which this matters less.
+ * If the group is not complete after this time, the stream may have ended. The time doubles whenever the stream goes on
+ * after all, so that slow streams are gathered too.
  */
 const FIRST_PATIENCE_MS = 2;
 const MOST_PATIENCE_MS = 16;
+/** If this many waits in a row have brought only one packet, the sender waits for each ack. */
+const MOST_VAIN_WAITS = 3;
 
 /**
  * Waits for several packets at a time while a sender streams, like a network card that delays its interrupts. To wake up,
@@ -29,6 +31,9 @@ export class Gathering {
   private packetBytes = 0;
   /** How much has arrived in packets of this length. */
   private streamBytes = 0;
+  private packetsOfRead = 0;
+  /** How often the time was up since a read has brought more than one packet. */
+  private vainWaits = 0;
   private isWide = false;
   /** How many bytes are waited for; 0 when each packet is handled at once. */
   private groupBytes = 0;
@@ -53,12 +58,15 @@ export class Gathering {
     this.streamBytes = isAlike ? this.streamBytes + dataBytes : 0;
     if (!isAlike) this.patienceMs = FIRST_PATIENCE_MS;
     this.packetBytes = dataBytes;
+    if (++this.packetsOfRead > 1) this.vainWaits = 0;
     this.isWide ||= aheadBytes > NARROW_WINDOW_BYTES;
   }
 
   /** All packets that one read has brought were taken. */
   endOfRead(): void {
-    this.gather(this.streamBytes >= STREAM_BYTES ? this.possibleBytes : 0);
+    this.packetsOfRead = 0;
+    const streams = this.streamBytes >= STREAM_BYTES && this.vainWaits < MOST_VAIN_WAITS;
+    this.gather(streams ? this.possibleBytes : 0);
   }
 
   /** Handles what has arrived, and each further packet at once. */
@@ -67,11 +75,12 @@ export class Gathering {
   }
 
   private readonly paused = (): void => {
+    this.vainWaits++;
     this.patienceMs = Math.min(MOST_PATIENCE_MS, 2 * this.patienceMs);
     this.stop();
   };
 
-  /** The acks of a pipeline take long, and a narrow window must not get narrower meanwhile. */
+  /** In a pipeline the acks take long. A sender with a narrow window then needs all of it, so nothing is held back. */
   private get possibleBytes(): number {
     if (this.isWide) return WIDE_GROUP_BYTES;
     return this.isOnlyReplica ? NARROW_WINDOW_BYTES / 2 : 0;

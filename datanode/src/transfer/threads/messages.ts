@@ -83,6 +83,8 @@ export type ToThread = { readonly id: number } & (
 /** Messages from a thread. The first one only says that it has started. */
 export type FromThread =
   | { readonly ready: true }
+  /** A call in the thread's queue has not returned, so the disk has failed. */
+  | { readonly hung: FailedTask }
   | ({ readonly id: number } & (
       | { readonly question: Question }
       | { readonly remark: Remark }

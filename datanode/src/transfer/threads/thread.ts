@@ -34,12 +34,14 @@ interface Task {
 /** What the main thread needs to watch another one. */
 export interface ThreadHost {
   readonly clock: Clock;
-  readonly files: Pick<QueuedFiles, 'waitedFor'>;
+  readonly files: Pick<QueuedFiles, 'waitedFor' | 'fail'>;
 }
 
 /** One thread that moves data for one disk, as the main thread sees it. */
 export class Thread {
   isReady = false;
+  private readonly files: ThreadHost['files'];
+  private readonly folder: string;
   private readonly worker: Worker;
   private readonly watch: WriteWatch;
   private readonly tasks = new Map<number, Task>();
@@ -48,8 +50,14 @@ export class Thread {
 
   /** @param ended called once, when the thread does not exist any more */
   constructor({ clock, files }: ThreadHost, start: Omit<ThreadStart, 'steps'>, ended: (error: Error | null) => void) {
+    this.files = files;
+    this.folder = start.folder;
     this.watch = new WriteWatch(clock, start.patience.silenceMs, {
-      held: (over) => void files.waitedFor(start.folder, over).catch((error: Error) => this.noDisk(error)),
+      held: (over) =>
+        void files.waitedFor(start.folder, over).catch((error: NodeJS.ErrnoException) => {
+          // Any other error only says that the disk's queue is full.
+          if (error.code === 'ETIME') this.diskFailed(error);
+        }),
       silent: () => {
         for (const { user } of this.tasks.values()) user.sendAway();
       },
@@ -92,9 +100,10 @@ export class Thread {
     await this.worker.terminate();
   }
 
-  /** The queue of the disk has refused to wait for the thread. Only the failure of the disk ends its tasks. */
-  private noDisk(error: NodeJS.ErrnoException): void {
-    if (error.code !== 'ETIME') return;
+  /** Ends all tasks, although a write of the thread may still be running. */
+  private diskFailed(error: Error): void {
+    // From now on no file of this disk is closed. Otherwise that write could go to the next file with the same descriptor.
+    this.files.fail(this.folder, error);
     this.isReady = false;
     this.failure = error;
     // The thread ends when its write returns, and does nothing more before that.
@@ -115,6 +124,10 @@ export class Thread {
   private take(message: FromThread): void {
     if ('ready' in message) {
       this.isReady = true;
+      return;
+    }
+    if ('hung' in message) {
+      this.diskFailed(errorOf(message.hung));
       return;
     }
     const { id } = message;

@@ -57,6 +57,7 @@ class ThreadTasks {
     this.port = port;
     this.folder = folder;
     this.files = new QueuedFiles({ folders: [folder], patience, threads: poolThreads, files: nodeFiles, clock });
+    this.files.onFailure(folder, (error) => this.tell({ hung: failedTask(error) }));
     this.direct = new DirectWrites(clock, steps);
     this.context = { clock, network: nodeNetwork, pool: new SegmentPool(sharers), connections: new Connections(clock) };
     port.on('message', (message: ToThread) => this.take(message));
@@ -114,6 +115,7 @@ class ThreadTasks {
     const { mirror: next, format, acks, isOnlyReplica, syncOnClose } = task;
     const source = new Connection(this.context, task.idleLimitMs);
     source.borrow(task.connection);
+    const mirror = next === null ? null : this.mirrorOf(next, source);
     const receiver = new BlockReceiver(
       {
         source,
@@ -129,7 +131,6 @@ class ThreadTasks {
     );
     this.receivers.set(id, receiver);
     receiver.land(this.landingOf(id, task, receiver));
-    const mirror = next === null ? null : this.mirrorOf(next);
     try {
       receiver.start(mirror);
       await receiver.done;
@@ -142,9 +143,15 @@ class ThreadTasks {
     }
   }
 
-  private mirrorOf(next: NonNullable<ReceiveTask['mirror']>): Mirror {
+  /** If the process has no descriptors left, this closes `source` and throws. */
+  private mirrorOf(next: NonNullable<ReceiveTask['mirror']>, source: Connection): Mirror {
     const connection = new Connection(this.context, next.idleLimitMs);
-    connection.borrow(next);
+    try {
+      connection.borrow(next);
+    } catch (error) {
+      source.destroy();
+      throw error;
+    }
     return new Mirror(connection, next.readTimeoutMs);
   }
 

@@ -2,7 +2,7 @@ import { ByteReader, type Codec, MalformedBytes } from '@rfs/base/bytes';
 import { decodePacketHeaderProto } from '@rfs/protocol/messages';
 import { MAX_PACKET_BYTES, TRANSFER_VERSION } from '@rfs/protocol/transfer';
 import { Packet } from './packet.js';
-import { Segment, type SegmentPool } from './segments.js';
+import { SEGMENT_BYTES, Segment, type SegmentPool } from './segments.js';
 
 /** Longer requests and replies are refused. */
 const MAX_MESSAGE_BYTES = 1024 * 1024;
@@ -44,7 +44,8 @@ export class Inbound {
   /** The memory for the next received bytes. */
   room(): Uint8Array {
     const { memory } = this.segment;
-    const roomBytes = this.usesPool ? this.expectedBytes + LEAST_ROOM_BYTES : MESSAGES_BYTES / 2;
+    const expectedBytes = Math.max(0, Math.min(this.expectedBytes, SEGMENT_BYTES - LEAST_ROOM_BYTES - this.buffered));
+    const roomBytes = this.usesPool ? expectedBytes + LEAST_ROOM_BYTES : MESSAGES_BYTES / 2;
     const needed = Math.max(this.wanted, this.buffered + roomBytes);
     if (this.start === this.end && this.segment.idle && !this.adopted) {
       this.start = 0;

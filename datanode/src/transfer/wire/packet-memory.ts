@@ -23,7 +23,7 @@ export class PacketMemory {
     return memory;
   }
 
-  /** Memory that all callers get. Nothing may be in it while other code runs. */
+  /** Memory that all callers get. Its content is valid only until the caller returns or awaits. */
   passing(bytes: number): Buffer {
     if (this.shared.length < bytes) this.shared = Buffer.allocUnsafeSlow(bytes);
     return this.shared;

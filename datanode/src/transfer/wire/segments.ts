@@ -2,7 +2,7 @@ import { assert } from '@rfs/base/assert';
 import { PacketMemory } from './packet-memory.js';
 
 /** Large enough for several packets of Hadoop's usual 64 KiB, and small enough for the processor's cache. */
-const SEGMENT_BYTES = 512 * 1024;
+export const SEGMENT_BYTES = 512 * 1024;
 /** The most free segments that all pools keep while nobody receives data. */
 const KEPT_SEGMENTS = 256;
 /**

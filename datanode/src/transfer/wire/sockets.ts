@@ -80,7 +80,7 @@ export interface TransferListener {
 export interface TransferNetwork {
   /** Resolves when all data that has arrived by now was handled. */
   endOfTurn(): Promise<void>;
-  /** Calls `action` after a time that is as short as the way of a packet. It is always real time. */
+  /** Calls `action` after a few milliseconds. They are real time, also where the clock is a virtual one. */
   deadline(delayMs: number, action: () => void): Deadline;
   listen(host: string, port: number, accept: (socket: TransferSocket) => SocketUser): Promise<TransferListener>;
   /** Uses a connection that another thread has lent. Throws when the process has no descriptors left. */
