@@ -7,12 +7,12 @@ import { type CallDone, protocols, type RpcCaller, type SignOfLife, type SilentC
 const SILENCE_MS = 250;
 /** While it gives none, the others are asked this often whether they lead. */
 const LOOK_MS = 50;
-/** It has at least this long for its answer. */
+/** The silent namenode has at least this long for its sign of life. */
 const LEAST_ANSWER_MS = 200;
 
 /**
  * Finds out that a namenode hangs. The client leaves it as soon as another one says that it leads, and otherwise after
- * `patienceMs`. So one slow namenode cannot make its clients wander.
+ * `patienceMs`.
  * @param others returns the other namenodes of the group
  * @param found is told which of them leads, before the connection to the silent one is closed
  */
@@ -54,5 +54,5 @@ export function signOfLife<Other extends RpcCaller>(
 }
 
 function askForRole(namenode: RpcCaller, timeoutMs: number, done: CallDone<{ state: HAServiceStateProto }>): void {
-  namenode.call(protocols.client, 'getHAServiceState', {}, done, { timeoutMs, ofNoState: true });
+  namenode.call(protocols.client, 'getHAServiceState', {}, done, { timeoutMs, ofNoState: true, isProbe: true });
 }

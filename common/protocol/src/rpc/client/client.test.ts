@@ -276,9 +276,6 @@ test('a client leaves a server that does not react, but waits for a slow one tha
     },
   });
   const ended: unknown[] = [];
-  client.call(protocols.client, 'getPreferredBlockSize', { filename: '/a' }, (answer) => {
-    ended.push(answer);
-  });
   // Let data on its way arrive before other calls are answered: the network of a busy machine may be slow.
   const pass = async (ms: number): Promise<void> => {
     for (let i = 0; i < ms; i += 10) {
@@ -286,6 +283,12 @@ test('a client leaves a server that does not react, but waits for a slow one tha
       for (let turns = 0; turns < 5; turns++) await callAsync(witness, protocols.client, 'msync', {});
     }
   };
+  client.call(protocols.client, 'getPreferredBlockSize', { filename: '/probe' }, () => undefined, { isProbe: true });
+  await pass(200);
+  assert.equal(asked, 0, 'a probe alone does not start the watch');
+  client.call(protocols.client, 'getPreferredBlockSize', { filename: '/a' }, (answer) => {
+    ended.push(answer);
+  });
   await pass(1000);
   assert.ok(asked >= 4, String(asked));
   assert.deepEqual(ended, []);

@@ -19,6 +19,7 @@ interface Waiting {
   readonly deadlineMs: number;
   readonly name: string;
   readonly ofNoState: boolean;
+  readonly isProbe: boolean;
 }
 
 const SUCCESS = 0;
@@ -47,7 +48,8 @@ export class RpcClient implements RpcCaller, WireEvents {
   private timer: Timer | null = null;
   private timerAtMs = Number.POSITIVE_INFINITY;
   lastHeardMs: number;
-  /** The time since which there have always been waiting calls. */
+  /** The number of waiting calls that are not probes, and the time since which there have always been some. */
+  private owed = 0;
   private busySinceMs = 0;
   private isRare = false;
   private asking = false;
@@ -104,13 +106,14 @@ export class RpcClient implements RpcCaller, WireEvents {
     const { identity, clock } = this.options;
     const callId = options?.callId ?? identity.nextCallId();
     const nowMs = clock.monotonicMs();
-    if (this.waiting.size === 0) this.busySinceMs = nowMs;
+    const isProbe = options?.isProbe ?? false;
+    if (!isProbe && this.owed++ === 0) this.busySinceMs = nowMs;
     this.isRare = nowMs - this.lastHeardMs > RARE_MS;
     const deadlineMs = nowMs + (options?.timeoutMs ?? this.options.callTimeoutMs ?? 120_000);
     this.encode(protocol, name, request, callId, options);
     const codec = (protocol.methods[name] as Methods[Name]).response;
     const ofNoState = options?.ofNoState ?? false;
-    this.waiting.set(callId, { codec, done: done as CallDone<unknown>, deadlineMs, name, ofNoState });
+    this.waiting.set(callId, { codec, done: done as CallDone<unknown>, deadlineMs, name, ofNoState, isProbe });
     this.wakeAt(deadlineMs);
     this.flushLater();
   }
@@ -172,7 +175,7 @@ export class RpcClient implements RpcCaller, WireEvents {
     }
     if (call !== undefined) {
       if (!call.ofNoState && !isSentAway(result)) this.options.identity.saw(header.stateId);
-      this.waiting.delete(header.callId);
+      this.forget(header.callId, call);
       // PERF: frequent calls share one timer. After a rare call, it would wake an idle process for nothing.
       if (this.isRare && this.waiting.size === 0) this.stopTimer();
       call.done(result, header.stateId);
@@ -255,6 +258,11 @@ export class RpcClient implements RpcCaller, WireEvents {
     this.options.onClosed?.(reason);
   }
 
+  private forget(callId: number, { isProbe }: Waiting): void {
+    this.waiting.delete(callId);
+    if (!isProbe) this.owed--;
+  }
+
   private stopTimer(): void {
     this.timer?.cancel();
     this.timer = null;
@@ -290,7 +298,7 @@ export class RpcClient implements RpcCaller, WireEvents {
         next = Math.min(next, call.deadlineMs);
         continue;
       }
-      this.waiting.delete(callId);
+      this.forget(callId, call);
       call.done(failure('SocketTimeoutException', `${this.name}: no answer to ${call.name} in time`), NO_STATE_ID);
     }
     if (this.ended !== null || this.waiting.size === 0) return;
@@ -309,7 +317,7 @@ export class RpcClient implements RpcCaller, WireEvents {
   /** When to check whether a silent server still reacts. */
   private get askAtMs(): number {
     const { signOfLife } = this.options;
-    if (signOfLife === undefined || this.asking) return Number.POSITIVE_INFINITY;
+    if (signOfLife === undefined || this.asking || this.owed === 0) return Number.POSITIVE_INFINITY;
     return Math.max(this.lastHeardMs, this.busySinceMs) + signOfLife.silenceMs;
   }
 

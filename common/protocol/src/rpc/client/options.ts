@@ -67,6 +67,8 @@ export interface CallOptions {
    * seen that state.
    */
   readonly ofNoState?: boolean;
+  /** The call only asks how the server is. A server that owes only such answers is not asked for a sign of life. */
+  readonly isProbe?: boolean;
 }
 
 /** Gets the answer and its state id (NO_STATE_ID if it has none). Called once. */
