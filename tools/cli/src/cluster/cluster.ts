@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, w
 import { join } from 'node:path';
 import { writeHadoopXml } from '@rfs/base/config';
 import { writePrivateText } from '@rfs/base/disk';
-import type { Clock, Random } from '@rfs/base/seams';
+import type { Clock, Random, Timer } from '@rfs/base/seams';
 import { ClusterSecret } from '@rfs/protocol/rpc';
 import { Daemon, type DaemonWatcher } from './daemon.js';
 import {
@@ -60,6 +60,9 @@ export interface ClusterSeams {
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
+/** While no namenode says that it leads, they are asked again after this long. */
+const NO_LEADER_MS = 1000;
+
 /** A whole cluster of child processes that listen on loopback addresses. */
 export class Cluster {
   private readonly plan: ClusterPlan;
@@ -69,8 +72,10 @@ export class Cluster {
   private readonly datanodes: readonly Daemon[];
   private readonly states = new Map<Daemon, NamenodeState>();
   private described = '';
-  /** How often the roles of the namenodes were read. Only the newest answers count. */
+  /** The numbers of the newest reading of the namenodes' roles that has begun, and of the newest that has ended. */
   private readings = 0;
+  private newestRead = 0;
+  private nextReading: Timer | undefined;
   private stopping = false;
 
   private constructor(plan: ClusterPlan, folder: string, seams: ClusterSeams, restarts: boolean) {
@@ -128,6 +133,7 @@ export class Cluster {
   /** Stops the datanodes first, so that none of them tries to reach a stopped namenode. */
   async stop(): Promise<void> {
     this.stopping = true;
+    this.nextReading?.cancel();
     await Promise.all(this.datanodes.map((daemon) => daemon.stop(DATANODE_PATIENCE_MS)));
     await Promise.all(this.namenodes.map((daemon) => daemon.stop(NAMENODE_PATIENCE_MS)));
   }
@@ -181,12 +187,16 @@ export class Cluster {
     const serving = this.serving();
     const reading = ++this.readings;
     const roles = await readRoles(serving.map((daemon) => daemon.plan.addresses.http as string));
-    if (reading < this.readings) return;
+    if (reading < this.newestRead) return;
+    this.newestRead = reading;
     for (const [index, daemon] of serving.entries()) {
       this.states.set(daemon, roles[index] === 'active' ? 'active' : 'observer');
     }
     if (this.stopping) return;
     this.writeDescription();
+    this.nextReading?.cancel();
+    // A leader that was too slow to answer keeps its role, so it will not tell of a change.
+    if (!roles.includes('active')) this.nextReading = this.clock.setTimer(NO_LEADER_MS, () => this.lookAgain());
   }
 
   private writeDescription(): void {
