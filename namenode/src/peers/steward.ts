@@ -26,6 +26,8 @@ const LOOK_MS = 100;
 /** The limit while there are no learners and no changes. */
 const IDLE_LOOK_MS = 400;
 const RESTING_LOOK_MS = 1000;
+/** How often an order looks whether the members of a group that has rested have answered. */
+const WAKING_LOOK_MS = 10;
 /** A learner that is missing at most this many entries becomes a voter. */
 const CAUGHT_UP_ENTRIES = 1000;
 /** Raft gives up an unfinished transfer of leadership after an election timeout. No caller waits longer than this. */
@@ -100,6 +102,7 @@ export class Steward {
    * @param knownVersion the newest version of the log's rules that the node's program knows; 0 if it does not say
    */
   join(node: Member, knownVersion: number, done: (result: Admitted | Failure) => void): void {
+    if (this.mustWait(() => this.join(node, knownVersion, done), done)) return;
     const { roster } = this.group;
     const known = node.id === 0 ? undefined : roster.members.find(({ id }) => id === node.id);
     if (known !== undefined || this.isFounderWithoutName(node)) {
@@ -149,6 +152,7 @@ export class Steward {
 
   /** Removes a member from the group. Its journal no longer counts for the majority. */
   remove(nameOrId: string, done: Done): void {
+    if (this.mustWait(() => this.remove(nameOrId, done), done)) return;
     const { roster, self } = this.group;
     const { membership } = this.replicator;
     const member = this.find(nameOrId);
@@ -171,6 +175,7 @@ export class Steward {
    * leads.
    */
   transfer(nameOrId: string, done: Done): void {
+    if (this.mustWait(() => this.transfer(nameOrId, done), done)) return;
     const target = nameOrId === '' ? this.successor() : this.find(nameOrId);
     if (target === undefined) {
       done(nameOrId === '' ? nobodyElse() : unknown(nameOrId));
@@ -191,6 +196,17 @@ export class Steward {
     }
     const leads = (): boolean => this.group.leader?.id === target.id;
     awaitGroup(this.group, this.clock, TRANSFER_MS, leads, `${target.name} did not take over in time`, done);
+  }
+
+  /**
+   * Wakes the group, because an order depends on who answers now. Returns true while that is not known yet. `again` is
+   * then called a little later, or `refused` if this member no longer leads.
+   */
+  private mustWait(again: () => void, refused: (refusal: Failure) => void): boolean {
+    this.replicator.wake();
+    if (!this.replicator.isDrowsy) return false;
+    this.clock.setTimer(WAKING_LOOK_MS, () => (this.replicator.leading ? again() : refused(notNow())));
+    return true;
   }
 
   /** The voting namenode, other than this one, that has most of the log. */

@@ -9,7 +9,7 @@ import type { Message } from './messages.js';
 import type { RaftOptions } from './options.js';
 import { leaderRead } from './reads/reading.js';
 import type { PeerProgress, Ready } from './ready.js';
-import { inTouchSince, quietTicks, restingTimeout, wake } from './resting.js';
+import { inTouchSince, isDrowsy, quietTicks, restingTimeout, wake } from './resting.js';
 import { step } from './step.js';
 import {
   EntryKind,
@@ -128,6 +128,11 @@ export class RaftCore {
   /** True while the group rests, as far as this member knows. It then sends and expects heartbeats rarely. */
   get isResting(): boolean {
     return this.member.isResting;
+  }
+
+  /** True on a leader that rests, or has just woken up. `progressOf` may then show members that are gone as in touch. */
+  get isDrowsy(): boolean {
+    return isDrowsy(this.member);
   }
 
   /** Somebody needs a leader. If the group rests, this member begins to look after it again. */

@@ -5,11 +5,11 @@ import { sendHeartbeats } from './reads/heartbeats.js';
 import { NOBODY } from './types.js';
 
 // A group that nobody uses rests: its leader sends heartbeats rarely, and the others do not expect more
-// (docs/decisions/namenodes/groups-rest.md). This changes only how soon a member acts. No promise gets longer.
+// (docs/decisions/namenodes/groups-rest.md). Members then notice later that one is gone, but no promise gets longer.
 
 /** The question with which a follower wakes its leader. No read has this context. */
 const NO_READ = 0;
-/** A leader that rests is not busy, and may have been gone for long. So it gets only this part of the election timeout. */
+/** A resting leader may have been gone for long. So it gets only this part of the election timeout for its answer. */
 const PATIENCE = 2 / 3;
 
 /** Somebody needs the group. It does not rest for the next `restTicks`. */
@@ -19,7 +19,9 @@ export function wake(member: Member): void {
   member.isResting = false;
   member.restedTick = member.now;
   if (member.role !== 'leader') {
-    const patienceTicks = Math.ceil(member.electionTicks * PATIENCE) + member.turnTicks;
+    // The follower may have renewed the leader's lease just now.
+    const patienceTicks =
+      Math.max(Math.ceil(member.electionTicks * PATIENCE), member.leaseTicks + 1) + member.turnTicks;
     member.electionElapsed = Math.max(0, member.timeoutTicks - patienceTicks);
     member.send({ type: 'readIndex', from: member.self, to: member.leader, term: member.term, context: NO_READ });
     return;
@@ -47,6 +49,7 @@ export function beat(member: Member): void {
     wake(member);
     return;
   }
+  if (member.isResting) member.reads.forgetBefore(now - 2 * electionTicks);
   sendHeartbeats(member, offers);
   if (offers && member.progress.size === 0) member.isResting = true;
 }
@@ -73,10 +76,16 @@ export function quietTicks(member: Member): number {
   return Math.min(member.heartbeatTicks - heartbeatElapsed, electionTicks - electionElapsed);
 }
 
+/** True on a leader that rests, or has just woken up and still waits for the answers. It cannot tell who is there. */
+export function isDrowsy(member: Member): boolean {
+  const { role, now, electionTicks, isResting, restedTick } = member;
+  if (role !== 'leader') return false;
+  return isResting || (now - restedTick < electionTicks && !all(member, ({ heardTick }) => heardTick >= restedTick));
+}
+
 /** On a leader: members that were not heard from after this tick are out of touch. */
-export function inTouchSince({ now, electionTicks, restTicks, isResting, restedTick }: Member): number {
-  const since = now - 2 * electionTicks;
-  return isResting || restedTick > since ? since - restTicks : since;
+export function inTouchSince(member: Member): number {
+  return member.now - 2 * member.electionTicks - (isDrowsy(member) ? member.restTicks : 0);
 }
 
 function all(member: Member, holds: (progress: Progress) => boolean): boolean {

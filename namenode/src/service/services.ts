@@ -164,7 +164,7 @@ export class Services {
         return group.leased();
       },
       get claims() {
-        return group.leased() || (group.leading && group.isResting);
+        return group.leased() || (group.leading && group.isDrowsy);
       },
       get appliedIndex() {
         return machine.appliedIndex;

@@ -31,8 +31,8 @@ export class GroupView implements Group {
     return replicator.leased() && replicator.appliedIndex === replicator.committedIndex;
   }
 
-  get isResting(): boolean {
-    return this.replicator.isResting;
+  get isDrowsy(): boolean {
+    return this.replicator.isDrowsy;
   }
 
   wake(): void {

@@ -267,7 +267,7 @@ export class DatanodeService {
    */
   private finalizeCommand(): BlockReportResponseProto {
     const identity = this.identity();
-    if (identity === undefined || !this.leadership.leading) return { cmd: undefined };
+    if (identity === undefined || !this.leadership.claims) return { cmd: undefined };
     return { cmd: { cmdType: CommandType.FinalizeCommand, finalizeCmd: { blockPoolId: identity.blockPoolId } } };
   }
 

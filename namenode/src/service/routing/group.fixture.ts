@@ -264,7 +264,7 @@ export class TestNode implements Group, Passage {
     return this.leased() && this.machine.appliedIndex === this.cluster.log.length;
   }
 
-  readonly isResting = false;
+  readonly isDrowsy = false;
   readonly wake = (): void => undefined;
 
   readIndex(sink: ReadSink): void {
