@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
+import fs from 'node:fs';
 import { test } from 'node:test';
 import { blake3 } from '@rfs/base/checksum';
 import type { BlockId } from '@rfs/base/ids';
 import { seededRandom } from '@rfs/base/system';
 import { sumsOf } from './content/chunk-sums.js';
+import { cutReplica } from './content/tail.js';
+import { ROOM_BYTES } from './disk/descriptors.js';
 import { subdirOf } from './disk/layout.js';
 import { nodeFiles } from './disk/node-files.js';
 import { block, bytes, create, Fixture, FORMAT, stamp, stored, Writer } from './store.fixture.js';
@@ -42,6 +45,18 @@ test('a replica counts in whole pages for its data and its checksums, also after
   assert.equal(used(), 2 * PAGE + 3 * PAGE);
   await fixture.store.invalidate(2 as BlockId, stamp(1001));
   assert.equal(used(), 2 * PAGE);
+  await fixture.end();
+});
+
+test('recovery gives back the space that a writer had reserved behind its replica before a crash', async () => {
+  const fixture = await new Fixture(1).start();
+  const data = bytes(ROOM_BYTES + PAGE);
+  const writer = await create(fixture.store, block(1));
+  await writer.write(data, sumsOf(FORMAT, data));
+  const paths = await writer.replica.paths();
+  await fixture.crash();
+  await cutReplica(fixture.files, paths, data.length);
+  assert.ok(fs.statSync(paths.data).blocks * 512 < 1.5 * ROOM_BYTES);
   await fixture.end();
 });
 

@@ -15,7 +15,7 @@ export interface Clock {
 
 /**
  * The delay for a timer that repeats: until the clock is at the next multiple of `periodMs`. All such timers of a process
- * then fire together, and an idle daemon wakes up once a second. To wake up costs more than most of them.
+ * then fire together, and an idle daemon wakes up once a second. Waking up costs more than the work of most timers.
  */
 export function untilNextMs(clock: Clock, periodMs: number): number {
   // A timer may fire a little early.

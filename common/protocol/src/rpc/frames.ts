@@ -13,8 +13,8 @@ const COPIED_SHARE = 1 / 64;
 
 /**
  * Splits a stream of chunks into frames. Each frame has its length in four bytes, followed by its content. A frame that
- * lies within one chunk is passed on in place. Otherwise it is assembled in its own memory. That memory grows with the
- * data that has arrived, not with the announced length.
+ * lies within one chunk is passed on in place. Otherwise it is assembled in its own memory. The announced length
+ * alone does not get that memory: it is at most 64 times as large as the data that has arrived.
  */
 export class FrameReader {
   private readonly sink: FrameSink;

@@ -52,7 +52,10 @@ export function addDatanodeProtocol(
   table.add(protocols.datanode, guarded(gate, handlers));
 }
 
-/** PERF: after a start, the full reports are half as large as the block map. */
+/**
+ * Frees the memory of a report, which cannot be read afterwards. PERF: after a start, the full reports together are half as
+ * large as the block map.
+ */
 function freeIfLarge({ reports }: BlockReportRequestProto): void {
   const memory = reports.find((report) => report.blocksBuffers.length > 0)?.blocksBuffers[0]?.buffer;
   if (memory instanceof ArrayBuffer && memory.byteLength >= LARGE_BYTES) freeMemory(memory);
