@@ -63,6 +63,7 @@ export interface CommandOrigin {
   groups: string[];
   superuser?: boolean | undefined;
   clientMachine?: string | undefined;
+  attempt?: number | undefined;
 }
 
 export function encodeCommandOrigin(w: ByteWriter, m: CommandOrigin): void {
@@ -82,6 +83,10 @@ export function encodeCommandOrigin(w: ByteWriter, m: CommandOrigin): void {
     w.uint8(34);
     w.string(m.clientMachine);
   }
+  if (m.attempt !== undefined) {
+    w.uint8(40);
+    w.varint32(m.attempt);
+  }
 }
 
 export function decodeCommandOrigin(r: ByteReader, end: number): CommandOrigin {
@@ -89,6 +94,7 @@ export function decodeCommandOrigin(r: ByteReader, end: number): CommandOrigin {
   const $groups: string[] = [];
   let $superuser: boolean | undefined = false;
   let $clientMachine: string | undefined = "";
+  let $attempt: number | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -104,13 +110,16 @@ export function decodeCommandOrigin(r: ByteReader, end: number): CommandOrigin {
       case 34:
         $clientMachine = r.utf8(r.varint32());
         break;
+      case 40:
+        $attempt = r.varint32();
+        break;
       default:
         r.skipField(tag & 7);
     }
   }
   if (r.offset !== end) throw new MalformedBytes('CommandOrigin runs past its end');
 
-  return { user: $user, groups: $groups, superuser: $superuser, clientMachine: $clientMachine };
+  return { user: $user, groups: $groups, superuser: $superuser, clientMachine: $clientMachine, attempt: $attempt };
 }
 
 export const CommandOrigin: Codec<CommandOrigin> = { name: 'CommandOrigin', encode: encodeCommandOrigin, decode: decodeCommandOrigin };

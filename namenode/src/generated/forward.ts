@@ -15,6 +15,7 @@ export interface ForwardedCallProto {
   callerContext?: string | undefined;
   stateId?: number | undefined;
   protocol?: string | undefined;
+  resendCount?: number | undefined;
 }
 
 export function encodeForwardedCallProto(w: ByteWriter, m: ForwardedCallProto): void {
@@ -52,6 +53,10 @@ export function encodeForwardedCallProto(w: ByteWriter, m: ForwardedCallProto): 
     w.uint8(106);
     w.string(m.protocol);
   }
+  if (m.resendCount !== undefined) {
+    w.uint8(112);
+    w.varint32(m.resendCount);
+  }
 }
 
 export function decodeForwardedCallProto(r: ByteReader, end: number): ForwardedCallProto {
@@ -68,6 +73,7 @@ export function decodeForwardedCallProto(r: ByteReader, end: number): ForwardedC
   let $callerContext: string | undefined;
   let $stateId: number | undefined;
   let $protocol: string | undefined;
+  let $resendCount: number | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -110,6 +116,9 @@ export function decodeForwardedCallProto(r: ByteReader, end: number): ForwardedC
       case 106:
         $protocol = r.utf8(r.varint32());
         break;
+      case 112:
+        $resendCount = r.varint32();
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -124,7 +133,7 @@ export function decodeForwardedCallProto(r: ByteReader, end: number): ForwardedC
   if ($callId === undefined) throw new MalformedBytes('ForwardedCallProto without its required callId');
   if ($retryCount === undefined) throw new MalformedBytes('ForwardedCallProto without its required retryCount');
   if ($clientAddress === undefined) throw new MalformedBytes('ForwardedCallProto without its required clientAddress');
-  return { clusterId: $clusterId, member: $member, method: $method, request: $request, user: $user, realUser: $realUser, clientId: $clientId, callId: $callId, retryCount: $retryCount, clientAddress: $clientAddress, callerContext: $callerContext, stateId: $stateId, protocol: $protocol };
+  return { clusterId: $clusterId, member: $member, method: $method, request: $request, user: $user, realUser: $realUser, clientId: $clientId, callId: $callId, retryCount: $retryCount, clientAddress: $clientAddress, callerContext: $callerContext, stateId: $stateId, protocol: $protocol, resendCount: $resendCount };
 }
 
 export const ForwardedCallProto: Codec<ForwardedCallProto> = { name: 'ForwardedCallProto', encode: encodeForwardedCallProto, decode: decodeForwardedCallProto };

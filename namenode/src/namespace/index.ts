@@ -59,7 +59,7 @@ export { getXAttrs } from './reads/xattrs.js';
 export { isRemembered } from './retries/replies.js';
 export { stateHash } from './rows/hash.js';
 export { BlockState, type IdentityRow } from './rows/records.js';
-export { NEWEST_VERSION } from './rows/versions.js';
+export { ATTEMPTS_SINCE, NEWEST_VERSION } from './rows/versions.js';
 export { type Comparison, compareSnapshots, readersOf } from './snapshots/compare.js';
 export type { Change } from './snapshots/difference.js';
 export {

@@ -17,7 +17,7 @@ import { Names } from './names/names.js';
 import { operations } from './ops/index.js';
 import { type Caller, NOBODY } from './permissions/permissions.js';
 import { BlockScan } from './reads/block-scan.js';
-import { keptReplies } from './retries/replies.js';
+import { keptReplies, storesSuccess } from './retries/replies.js';
 import { RetryCache } from './retries/retry-cache.js';
 import { hashOfClient } from './retries/retry-index.js';
 import { Keys, MetaRow } from './rows/keys.js';
@@ -235,7 +235,7 @@ export class StateMachine {
     const client = cached ? hashOfClient(entry.data, clientIdAt) : 0;
     if (cached) {
       const { store, keys } = this.tree;
-      const before = this.retries.find(store, keys, client, entry.data, clientIdAt, callId, kind);
+      const before = this.retries.find(store, keys, client, entry.data, clientIdAt, callId, kind, origin.attempt);
       if (before !== undefined) return before;
     }
     const senseless = state.version > FIRST_VERSION ? checkRanges(kind, command.message as never) : undefined;
@@ -246,7 +246,11 @@ export class StateMachine {
     context.clientMachine = origin.clientMachine;
     const operation = operations[kind] as unknown as Operation<unknown>;
     const reply = operation(context, command.message);
-    if (cached && !isFailure(reply) && kept.keeps(reply)) {
+    if (!cached) return reply;
+    const { attempt } = origin;
+    if (isFailure(reply) || !kept.keeps(reply)) {
+      if (attempt > 0) this.retries.addInVain(client, entry.data, clientIdAt, callId, state, kind, attempt);
+    } else if (storesSuccess(kind, attempt, state.version)) {
       this.retries.add(client, entry.data, clientIdAt, callId, state, kind, reply);
     }
     return reply;

@@ -4,6 +4,7 @@ import type { LogIndex } from '@rfs/base/ids';
 import type { Clock } from '@rfs/base/seams';
 import type { CallContext, ReplySink } from '@rfs/protocol/service';
 import {
+  ATTEMPTS_SINCE,
   type Caller,
   CommandEncoder,
   type CommandKind,
@@ -32,6 +33,14 @@ interface VersionedState {
 }
 
 const NO_CALL = -1;
+const MOST_RESENDS = 1023;
+const MOST_RETRIES = 1 << 20;
+
+/** A number that grows with each attempt of a call, whether the client or a namenode makes it; undefined for the first. */
+function attemptOf({ retryCount, resendCount = 0 }: CallContext): number | undefined {
+  if (retryCount <= 0 && resendCount === 0) return undefined;
+  return Math.min(Math.max(0, retryCount), MOST_RETRIES) * (MOST_RESENDS + 1) + Math.min(resendCount, MOST_RESENDS);
+}
 
 /**
  * Turns calls into commands and gives them to the log. A command contains everything that cannot be derived from the
@@ -72,7 +81,8 @@ export class Proposer {
       sink.refused(refusal);
       return;
     }
-    const remembered = isRemembered(kind) && context.callId >= 0 && context.clientId.length === 16;
+    const { version } = this.machine.state;
+    const remembered = isRemembered(kind, version) && context.callId >= 0 && context.clientId.length === 16;
     const header = {
       timeMs: this.timeOf(context),
       user: caller.user,
@@ -81,6 +91,7 @@ export class Proposer {
       clientId: remembered ? context.clientId : undefined,
       callId: remembered ? context.callId : NO_CALL,
       clientMachine: context.clientAddress,
+      attempt: remembered && version >= ATTEMPTS_SINCE ? attemptOf(context) : undefined,
     };
     const { span } = context;
     const told = span === undefined ? sink : new TracedChange(sink, span, this.log);
@@ -117,6 +128,7 @@ export class Proposer {
       clientId: undefined,
       callId: NO_CALL,
       clientMachine: '',
+      attempt: undefined,
     };
     this.log.propose(this.encoder.encode(kind, header, message), sink);
   }

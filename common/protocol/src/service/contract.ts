@@ -26,7 +26,10 @@ export interface CallContext {
   readonly clientId: Uint8Array;
   /** Negative when the retry cache is not used. */
   readonly callId: number;
+  /** How often the client has sent the call before. */
   readonly retryCount: number;
+  /** How often a namenode has forwarded this attempt before, and got no answer. */
+  readonly resendCount?: number | undefined;
   /** The numeric address of the client's host. It influences where replicas are placed and the order of locations. */
   readonly clientAddress: string;
   readonly callerContext: string | undefined;

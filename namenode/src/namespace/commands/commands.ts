@@ -103,7 +103,8 @@ export class CommandEncoder {
       last.user !== origin.user ||
       last.groups !== origin.groups ||
       last.superuser !== origin.superuser ||
-      last.clientMachine !== origin.clientMachine
+      last.clientMachine !== origin.clientMachine ||
+      last.attempt !== origin.attempt
     ) {
       const writer = this.originWriter;
       writer.reset();

@@ -8,6 +8,8 @@ export interface Origin {
   /** The same caller with all permissions, for when permissions are switched off. */
   readonly privileged: Caller;
   readonly clientMachine: string;
+  /** 0 for the first attempt of a call. */
+  readonly attempt: number;
 }
 
 interface Known {
@@ -39,10 +41,11 @@ export class Origins {
     }
     const bytes = Uint8Array.from(buffer.subarray(start, end));
     this.reader.reset(bytes);
-    const { user = '', groups, superuser = false, clientMachine = '' } = decodeCommandOrigin(this.reader, bytes.length);
+    const decoded = decodeCommandOrigin(this.reader, bytes.length);
+    const { user = '', groups, superuser = false, clientMachine = '', attempt = 0 } = decoded;
     const caller = new Caller(user, groups, superuser);
     const privileged = superuser ? caller : new Caller(user, groups, true);
-    const origin = { caller, privileged, clientMachine };
+    const origin = { caller, privileged, clientMachine, attempt };
     this.last = { bytes, origin };
     this.known[slot] = this.last;
     return origin;

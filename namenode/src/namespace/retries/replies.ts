@@ -10,7 +10,7 @@ import {
 } from '../../generated/command.js';
 import type { AllocatedBlock } from '../ops/files/add-block.js';
 import type { AppendedFile } from '../ops/files/append.js';
-import { FIRST_VERSION } from '../rows/versions.js';
+import { ATTEMPTS_SINCE, FIRST_VERSION } from '../rows/versions.js';
 import type { FileStatus } from '../tree/file-status.js';
 
 /** How the reply of a command is stored for repeated calls. */
@@ -125,13 +125,17 @@ export const keptReplies: { readonly [K in CommandKind]?: KeptReply } = {
   [CommandKind.DELETE_SNAPSHOT]: onceHere,
 };
 
+/** True for commands that are proposed with the id of their call, when the log has this version. */
+export function isRemembered(kind: CommandKind, version: number): boolean {
+  return keptReplies[kind] !== undefined && (kind !== CommandKind.MKDIRS || version >= ATTEMPTS_SINCE);
+}
+
 /**
- * True for commands that are proposed with the id of their call, so that their replies are stored. Older programs did
- * this for mkdirs too. But a late repetition of it can only create an empty directory again, as in HDFS, and storing
- * the reply made the call slower.
+ * True when the success of this attempt is stored. PERF: that of a first mkdirs is not. Its client still waits if it is
+ * repeated, so the directory should exist then.
  */
-export function isRemembered(kind: CommandKind): boolean {
-  return keptReplies[kind] !== undefined && kind !== CommandKind.MKDIRS;
+export function storesSuccess(kind: CommandKind, attempt: number, version: number): boolean {
+  return kind !== CommandKind.MKDIRS || attempt > 0 || version < ATTEMPTS_SINCE;
 }
 
 function statusFrom(record: FileStatusRecord): FileStatus {

@@ -42,6 +42,28 @@ describe('the retry cache', () => {
     assert.equal(harness.machine.retryEntries, 1);
   });
 
+  test('refuses an attempt that arrives after a later one had no success, also after a restart', () => {
+    const harness = Harness.made();
+    const remove = (attempt?: number): unknown =>
+      harness.run('alice', CommandKind.DELETE, { path: '/out', recursive: true }, { clientId, callId: 1, attempt });
+    assert.equal(remove(2), false);
+    harness.run('alice', CommandKind.MKDIRS, { path: '/out/data', mode: 0o755, createParent: true });
+    harness.restart();
+    for (const late of [undefined, 1]) assert.equal((remove(late) as Failure).code, 'RetriableException');
+    const other = { source: '/out/data', destination: '/out/moved' };
+    assert.equal(harness.run('alice', CommandKind.RENAME, other, { clientId, callId: 1 }), true);
+    assert.equal(remove(3), true, 'the client has not got the answer, and asks again');
+  });
+
+  test('stores mkdirs only if it is a repetition, so that the first attempt cannot bring the directory back', () => {
+    const harness = Harness.made();
+    const make = (callId: number, attempt?: number): unknown =>
+      harness.run('alice', CommandKind.MKDIRS, { path: '/d', mode: 0o755 }, { clientId, callId, attempt });
+    const remove = (): unknown => harness.run('alice', CommandKind.DELETE, { path: '/d', recursive: true });
+    assert.deepEqual([make(1), harness.machine.retryEntries], [true, 0]);
+    assert.deepEqual([make(2, 1), remove(), make(2), remove()], [true, true, true, false]);
+  });
+
   test('distinguishes calls of different kinds with the same id', () => {
     const harness = Harness.made();
     const call = { clientId, callId: 7 };
@@ -74,7 +96,7 @@ describe('the retry cache', () => {
     });
     assert.equal(cache.entryCount, calls);
     const find = (callId: number): unknown =>
-      cache.find(store, keys, hashOfClient(clientId, 0), clientId, 0, callId, CommandKind.RENAME);
+      cache.find(store, keys, hashOfClient(clientId, 0), clientId, 0, callId, CommandKind.RENAME, 0);
     assert.deepEqual([0, 1, calls / 2, calls - 1, calls].map(find), [true, true, true, true, undefined]);
   });
 

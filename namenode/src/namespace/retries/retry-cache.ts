@@ -1,5 +1,6 @@
 import { ByteReader, ByteWriter, MalformedBytes } from '@rfs/base/bytes';
 import type { Store, StoreReader, StoreWriter } from '@rfs/base/store';
+import { failure } from '@rfs/protocol/exceptions';
 import type { CommandKind } from '../../generated/command.js';
 import { type Keys, Table } from '../rows/keys.js';
 import type { StateRow } from '../rows/records.js';
@@ -25,6 +26,10 @@ const MOST_KEPT_FIRST = 1 << 18;
  * such byte.
  */
 const KIND_MARK = 0x80;
+/** The first byte of the payload of an attempt that had no success. Its kind and its number follow. */
+const IN_VAIN = 0xff;
+/** Nobody waits for this answer. */
+const OUTDATED = failure('RetriableException', 'A later attempt of this call has been answered');
 /**
  * How many expired groups are removed when a new group starts. This limits the work, and still removes more than is
  * added.
@@ -32,11 +37,11 @@ const KIND_MARK = 0x80;
 const GROUPS_REMOVED = 8;
 
 /**
- * The successes of calls, by client id, call id and kind (RetryCache). Only successes are stored, and a call that was
- * refused is decided again. The kind is included because clients may use the same id for two calls. The rows are
- * ordered by log index. So new rows are always added at the end of the tree, and whole rows expire. Which rows exist
- * depends only on the log, and not on its batches. For most calls, a compact index in memory shows that nothing is
- * stored.
+ * The successes of calls, by client id, call id and kind (RetryCache). A call that was refused is decided again when it is
+ * repeated. If a repetition has no success, its number is stored, so that an earlier attempt cannot arrive late and
+ * succeed. The kind is included because clients may use the same id for two calls. The rows are ordered by log index. So
+ * new rows are always added at the end of the tree, and whole rows expire. Which rows exist depends only on the log, and
+ * not on its batches. For most calls, a compact index in memory shows that nothing is stored.
  */
 export class RetryCache {
   private readonly index = new RetryIndex();
@@ -49,6 +54,8 @@ export class RetryCache {
   private openGroup = -1;
   private openCount = 0;
   private openDirty = false;
+  /** The highest attempt without success that the present search has found. */
+  private lastInVain = 0;
   private readonly walk = new TableWalk(Table.RETRY);
   private readonly reader = new ByteReader(new Uint8Array(0));
 
@@ -70,8 +77,9 @@ export class RetryCache {
   }
 
   /**
-   * The stored reply to a call of this kind; undefined when there is none. The client id is the 16 bytes of `bytes`
-   * from `at` on, and `client` is its hash. `store` is the open transaction, or any reader outside a batch.
+   * The stored reply to a call of this kind, or a refusal if a later attempt had no success. Otherwise undefined. The
+   * client id is the 16 bytes of `bytes` from `at` on, and `client` is its hash. `store` is the open transaction, or any
+   * reader outside a batch.
    */
   find(
     store: StoreReader,
@@ -81,8 +89,10 @@ export class RetryCache {
     at: number,
     callId: number,
     kind: CommandKind,
+    attempt: number,
   ): unknown {
     if (this.highest.isNew(client, callId)) return undefined;
+    this.lastInVain = 0;
     const hash = hashOfCall(client, callId);
     // PERF: this loop uses an index and no iterator, because it runs for every change.
     const { tables } = this.index;
@@ -93,7 +103,7 @@ export class RetryCache {
         if (reply !== undefined) return reply;
       }
     }
-    return undefined;
+    return attempt < this.lastInVain ? OUTDATED : undefined;
   }
 
   private findIn(
@@ -119,7 +129,9 @@ export class RetryCache {
       reader.skip(16);
       const length = reader.varint32();
       if (call === callId && reader.buffer.compare(bytes, at, at + 16, client, client + 16) === 0) {
-        const reply = decodeReply(reader.bytesCopy(length), kind);
+        const payload = reader.bytesCopy(length);
+        this.lastInVain = Math.max(this.lastInVain, attemptInVain(payload, kind));
+        const reply = decodeReply(payload, kind);
         if (reply !== undefined) return reply;
       } else reader.skip(length);
     }
@@ -155,6 +167,33 @@ export class RetryCache {
     kind: CommandKind,
     reply: unknown,
   ): void {
+    const { open } = this;
+    const payload = this.begin(client, bytes, at, callId, state);
+    if (state.version > FIRST_VERSION) open.uint8(KIND_MARK | kind);
+    (keptReplies[kind] as KeptReply).encode(open, reply);
+    open.endDelimited(payload);
+  }
+
+  /** Stores that the present entry is a repetition and had no success. */
+  addInVain(
+    client: number,
+    bytes: Uint8Array,
+    at: number,
+    callId: number,
+    state: StateRow,
+    kind: CommandKind,
+    attempt: number,
+  ): void {
+    const { open } = this;
+    const payload = this.begin(client, bytes, at, callId, state);
+    open.uint8(IN_VAIN);
+    open.uint8(kind);
+    open.varint32(attempt);
+    open.endDelimited(payload);
+  }
+
+  /** Adds a call to the open group. Returns the place of its payload, which the caller must write and end. */
+  private begin(client: number, bytes: Uint8Array, at: number, callId: number, state: StateRow): number {
     const timeMs = state.agedMs;
     const { open } = this;
     if (this.openCount === 0) {
@@ -169,16 +208,13 @@ export class RetryCache {
     }
     open.int32(callId);
     open.copyFrom(bytes, at, 16);
-    const payload = open.beginDelimited();
-    if (state.version > FIRST_VERSION) open.uint8(KIND_MARK | kind);
-    (keptReplies[kind] as KeptReply).encode(open, reply);
-    open.endDelimited(payload);
     this.openCount++;
     this.openDirty = true;
     this.newest.count++;
     this.kept++;
     this.highest.add(client, callId);
     this.index.add(hashOfCall(client, callId), this.openGroup, (this.groups[this.firstGroup] as Group).group);
+    return open.beginDelimited();
   }
 
   /** Writes the open row at the end of each batch. */
@@ -240,6 +276,11 @@ function decodeReply(payload: Uint8Array, kind: CommandKind): unknown {
     if (error instanceof MalformedBytes) return undefined;
     throw error;
   }
+}
+
+/** The number of the attempt in a payload; 0 when the payload has a success, or belongs to a call of another kind. */
+function attemptInVain(payload: Uint8Array, kind: CommandKind): number {
+  return payload[0] === IN_VAIN && payload[1] === kind ? new ByteReader(payload, 2).varint32() : 0;
 }
 
 interface Group {

@@ -93,7 +93,7 @@ function rowsOf(harness: Harness): string[] {
 
 describe('the format of the store', () => {
   test('matches docs/formats/store.md byte by byte: a change needs a new version', () => {
-    assert.equal(NEWEST_VERSION, 6);
+    assert.equal(NEWEST_VERSION, 7);
     assert.deepEqual(rowsOf(everything(FIRST_VERSION)), FIRST);
     const changed = rowsOf(everything(2)).filter((row) => !FIRST.includes(row));
     assert.deepEqual(changed, SECOND);

@@ -4,4 +4,6 @@
  * programs of all members know the version. Older versions are still applied by their old rules.
  */
 export const FIRST_VERSION = 1;
-export const NEWEST_VERSION = 6;
+export const NEWEST_VERSION = 7;
+/** From this version on, commands say which attempt of their call they are. */
+export const ATTEMPTS_SINCE = 7;

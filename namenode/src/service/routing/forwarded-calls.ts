@@ -3,7 +3,7 @@ import type { Failure } from '@rfs/base/failure';
 import type { Span } from '@rfs/base/tracing';
 import { failure } from '@rfs/protocol/exceptions';
 import { protocols } from '@rfs/protocol/rpc';
-import { type ClientMethod, NO_STATE_ID, type ReplySink } from '@rfs/protocol/service';
+import { type CallContext, type ClientMethod, NO_STATE_ID, type ReplySink } from '@rfs/protocol/service';
 import type { ForwardedAccessesProto, ForwardedAnswerProto, ForwardedCallProto } from '../../generated/forward.js';
 import type { Group } from '../../replication/index.js';
 import type { Router } from './router.js';
@@ -58,10 +58,19 @@ export class ForwardedCalls {
       sink.fail(failure('IOException', `A namenode forwarded an invalid request of ${method}: ${error.message}`));
       return;
     }
-    const { user, realUser, clientId, callId, retryCount, clientAddress, callerContext, protocol } = forwarded;
-    const stateId = forwarded.stateId ?? NO_STATE_ID;
-    const client = { user, realUser, clientId, callId, retryCount, clientAddress, callerContext, stateId, protocol };
-    const context = span === undefined ? client : { ...client, span: span.set('rfs.method', method) };
+    const context: CallContext = {
+      user: forwarded.user,
+      realUser: forwarded.realUser,
+      clientId: forwarded.clientId,
+      callId: forwarded.callId,
+      retryCount: forwarded.retryCount,
+      resendCount: forwarded.resendCount,
+      clientAddress: forwarded.clientAddress,
+      callerContext: forwarded.callerContext,
+      stateId: forwarded.stateId ?? NO_STATE_ID,
+      protocol: forwarded.protocol,
+      span: span?.set('rfs.method', method),
+    };
     const answers = new AnswerInBytes(sink, codec.response as Codec<unknown>, this.writer);
     this.router.admit(method, request, context, answers, true);
   }

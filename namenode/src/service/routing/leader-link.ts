@@ -72,6 +72,7 @@ export class LeaderLink implements Passage {
         clientId,
         callId,
         retryCount,
+        resendCount: call.context.resendCount,
         clientAddress,
         callerContext,
         stateId: stateId < 0 ? undefined : stateId,

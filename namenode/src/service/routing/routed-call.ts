@@ -47,7 +47,7 @@ export interface Rerouting {
 export class RoutedCall implements ReplySink<unknown>, ReadSink {
   readonly method: ClientMethod;
   readonly request: unknown;
-  readonly context: CallContext;
+  context: CallContext;
   readonly route: Route;
   /** Another namenode has forwarded the call. It gets the call back when this one cannot serve it. */
   readonly passedOn: boolean;
@@ -87,6 +87,11 @@ export class RoutedCall implements ReplySink<unknown>, ReadSink {
     const { clientId, callId } = this.context;
     const remembered = callId >= 0 && clientId.length === CLIENT_ID_BYTES;
     return remembered || methodTable[this.method].retry === 'repeatable';
+  }
+
+  /** The leader has not answered. It may still get the call, so the next attempt must be known as a later one. */
+  unanswered(): void {
+    this.context = { ...this.context, resendCount: (this.context.resendCount ?? 0) + 1 };
   }
 
   get reads(): boolean {

@@ -144,6 +144,19 @@ test('a change whose answer was lost with the leader gets the same answer from t
   assert.equal(exists(group.node(2), '/f').response?.fs === undefined, false);
 });
 
+test('a change that is forwarded again is known as a later attempt', () => {
+  const group = new TestGroup();
+  group.node(1).deaf = true;
+  const remove = { src: '/out', recursive: true };
+  const heard = group.node(2).call('delete', remove, { callId: 9 });
+  group.loseLeader();
+  group.elect(group.node(3));
+  assert.equal(heard.response?.result, false);
+  group.node(3).call('create', create('/out'));
+  assert.equal(group.node(3).call('delete', remove, { callId: 9 }).refusal?.code, 'RetriableException');
+  assert.notEqual(exists(group.node(3), '/out').response?.fs, undefined);
+});
+
 test('changes in flight at a leader that steps down go to the next, whether they were committed or not', () => {
   for (const committed of [false, true]) {
     const group = new TestGroup();

@@ -295,6 +295,7 @@ export class Router implements Rerouting {
         return;
       case 'EOFException':
       case 'SocketTimeoutException':
+        call.unanswered();
         if (call.repeatable) this.hold(call);
         else this.sendBack(call);
         return;

@@ -18,6 +18,7 @@ import type { Sabotage } from './sabotage.js';
 import {
   askBlockMap,
   expireByClock,
+  forgetAttempts,
   forgetRetries,
   hideRenames,
   keepNoBlocks,
@@ -57,9 +58,15 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'a leader that was replaced during a pause answers a read',
-    events: 100_000,
+    events: 300_000,
     options: { faultMs: 4000, focus: ['pause leader'], voters: 3, journalNodes: 0, clients: 30, thinkMs: 500 },
     sabotage: { inside: readUnconfirmed },
+  },
+  {
+    name: 'an attempt that its client has given up is carried out late',
+    events: 100_000,
+    options: { focus: ['pause'] },
+    sabotage: { apply: forgetAttempts },
   },
   {
     name: 'a copy of the state lacks the retry cache',

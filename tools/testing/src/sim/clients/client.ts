@@ -1,4 +1,5 @@
 import type { Random, Timer } from '@rfs/base/seams';
+import { ATTEMPTS_SINCE } from '@rfs/namenode/namespace';
 import { type ClientMethod, NO_STATE_ID } from '@rfs/protocol/service';
 import type { Call, Reply } from '../members/server.js';
 import { callIdOf, serialOf } from '../model/commands.js';
@@ -67,6 +68,8 @@ export class SimClient {
   private job: Job | undefined;
   private open: Open | undefined;
   private attempts = 0;
+  /** How often the present call was sent. */
+  private sent = 0;
   private timeout: Timer | undefined;
   private calls = 0;
   /** The method of the last call, and the last call id that two calls had. */
@@ -116,7 +119,12 @@ export class SimClient {
     if (isChange(method) && first === undefined && this.random.below(REPEAT_ONE_IN) === 0) {
       this.moveOn();
       this.begin({ ...open, first: { text, answer: reply.answer } });
-    } else this.goOn(first === undefined ? reply.answer : first.answer);
+      return;
+    }
+    const { history, upgrade } = this.world;
+    const wasRepeated = isChange(method) && this.sent > 1;
+    if (wasRepeated && upgrade.firstVersion >= ATTEMPTS_SINCE) history.repeatsOver(this.number, open.serial, text);
+    this.goOn(first === undefined ? reply.answer : first.answer);
   }
 
   private check(
@@ -249,6 +257,7 @@ export class SimClient {
     if (collides) this.collided = this.calls;
     else this.calls++;
     this.lastMethod = method;
+    this.sent = 0;
     this.begin({
       method,
       request,
@@ -277,9 +286,10 @@ export class SimClient {
     const { open } = this;
     if (open === undefined) return;
     const attempt = ++this.attempts;
+    const retryCount = this.sent++;
     const { method, request, user, serial, coordinated } = open;
     const stateId = coordinated ? this.stateId : NO_STATE_ID;
-    const asked: Call = { client: this.number, user, attempt, serial, method, request, stateId };
+    const asked: Call = { client: this.number, user, attempt, retryCount, serial, method, request, stateId };
     this.world.ask(this.number, this.server, asked);
     this.timeout = this.world.scheduler.after(TIMEOUTS_MS[this.number % TIMEOUTS_MS.length]!, () => this.retryAfter(0));
   }

@@ -8,7 +8,7 @@ import type { World } from '../world/world.js';
 import type { SimMember } from './member.js';
 
 /** A call that the router forwards. */
-export type PassedCall = Parameters<Passage['forward']>[1];
+export type PassedCall = Pick<Parameters<Passage['forward']>[1], 'method' | 'request' | 'context'>;
 
 /** A call that was forwarded to the leader. */
 interface Flight {
@@ -40,7 +40,7 @@ export class SimPassage implements Passage {
     return this.flights.size;
   }
 
-  forward({ id }: Member, call: PassedCall, done: PassedOn): void {
+  forward({ id }: Member, { method, request, context }: PassedCall, done: PassedOn): void {
     const leader = this.world.memberOf(id);
     if (leader === undefined) {
       done(failure('ConnectException', `Nobody knows the way to ${id}`), NO_STATE_ID);
@@ -51,7 +51,7 @@ export class SimPassage implements Passage {
     );
     const flight: Flight = { leader, done, late };
     this.flights.add(flight);
-    this.world.pass(this.member, leader, call, (answer, stateId) =>
+    this.world.pass(this.member, leader, { method, request, context }, (answer, stateId) =>
       this.process.hear(leader.place, () => this.land(flight, answer, stateId)),
     );
   }

@@ -26,6 +26,7 @@ export interface Call extends Asked {
   readonly user: string;
   /** Distinguishes the attempts of the same call. */
   readonly attempt: number;
+  readonly retryCount: number;
   readonly serial: number;
   /** The lowest state id that a coordinated read may return; NO_STATE_ID for a linearizable read. */
   readonly stateId: number;
@@ -190,13 +191,13 @@ function codecOf(method: ClientMethod): Codec<unknown> {
   return protocols.client.methods[method].response as Codec<unknown>;
 }
 
-function contextOf({ client, user, serial, attempt, stateId }: Call): CallContext {
+function contextOf({ client, user, serial, retryCount, stateId }: Call): CallContext {
   return {
     user,
     realUser: undefined,
     clientId: clientIdOf(client),
     callId: callIdOf(serial),
-    retryCount: attempt,
+    retryCount,
     clientAddress: callerAddress(client, serial),
     callerContext: undefined,
     stateId,

@@ -38,8 +38,14 @@ interface Time {
   readonly index: number;
   readonly kind: number;
   readonly answer: string;
+  /** Which attempt of its call this is; undefined when the entry has no call id. */
+  readonly attempt: number | undefined;
+  /** The client has got this answer, and has gone on. */
+  isLast: boolean;
 }
 
+/** The answer to an attempt that arrives after a later one. */
+const OUTDATED = `${REFUSED} RetriableException`;
 /** How many calls of a client are remembered. This is more than any repeated call can need. */
 const REMEMBERED_CALLS = 200;
 /** Kinds of commands whose success is remembered for repeated calls. */
@@ -168,6 +174,12 @@ export class History {
     return found.index;
   }
 
+  /** A client has repeated a change, and has got its last answer. The first attempt may not change anything after this. */
+  repeatsOver(client: number, serial: number, answer: string): void {
+    const last = this.timesAt(client, serial).findLast((time) => time.answer === answer);
+    if (last !== undefined) last.isLast = true;
+  }
+
   /** A call was repeated after its first answer. Its answer is now `answer`. */
   repeatAnswered(client: number, callId: number, first: string, answer: string): void {
     must(
@@ -242,11 +254,22 @@ export class History {
     if (client >= 0) {
       const callId = callIdOf(serial);
       const times = this.timesOf(client, callId);
-      const kept = times.find((time) => time.kind === kind && isKept(kind, time.answer));
-      times.push({ serial, index, kind, answer });
+      const attempt = (header.callId ?? -1) >= 0 ? (header.attempt ?? 0) : undefined;
+      const before = times.filter((time) => time.kind === kind);
+      const kept = before.find(isKept);
+      times.push({ serial, index, kind, answer, attempt, isLast: false });
       if (kept !== undefined) {
         const what = (): string => `call ${callId} of client ${client}: first "${kept.answer}", then "${answer}"`;
         must(kept.answer === answer, 'retry cache', what);
+        return;
+      }
+      const isLate = (time: Time): boolean => (time.attempt ?? 0) > attempt! || (time.isLast && attempt === 0);
+      if (attempt !== undefined && before.some(isLate)) {
+        must(
+          answer === OUTDATED,
+          'late attempt',
+          () => `call ${callId} of client ${client} is carried out: ${JSON.stringify(times)}`,
+        );
         return;
       }
     }
@@ -290,8 +313,9 @@ export class History {
   }
 }
 
-function isKept(kind: number, answer: string): boolean {
+function isKept({ kind, answer, attempt }: Time): boolean {
   if (answer.startsWith(REFUSED)) return false;
+  if (kind === CommandKind.MKDIRS) return (attempt ?? 0) > 0;
   return ALSO_FALSE.includes(kind) || (REMEMBERED.includes(kind) && answer !== 'false');
 }
 
