@@ -29,12 +29,15 @@ public final class Writer {
   private static void write(String stopFile, String name, String uri, PrintStream log) {
     Random random = new Random(name.hashCode());
     byte[] content = new byte[4096];
+    Configuration conf = new Configuration();
+    String timeoutMs = System.getenv("RPC_TIMEOUT_MS");
+    if (timeoutMs != null) conf.set("ipc.client.rpc-timeout.ms", timeoutMs);
     for (int i = 0; !Files.exists(Paths.get(stopFile)); i++) {
       random.nextBytes(content);
       String path = String.format("/load/%s/%d/%d", name, i / 1000, i);
       long started = System.currentTimeMillis();
       try {
-        FileSystem fs = FileSystem.get(URI.create(uri), new Configuration());
+        FileSystem fs = FileSystem.get(URI.create(uri), conf);
         try (OutputStream out = fs.create(new Path(path), false)) {
           out.write(content);
         }

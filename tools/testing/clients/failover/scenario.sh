@@ -12,6 +12,8 @@ go_writer=$cache/go/failover
 namenodes=3
 [ "$scenario" != each_in_turn ] || namenodes=2+1
 UP_OPTIONS="--namenodes ${NAMENODES:-$namenodes}"
+# Hadoop's client leaves a silent namenode only after this time. The other libraries need a namenode that stays up.
+[ "$scenario" != frozen ] || export RPC_TIMEOUT_MS=${RPC_TIMEOUT_MS:-1000} CLIENTS=${CLIENTS:-java-all java-one native-one go-one web-one}
 if [ "$scenario" = full_disk ]; then
   [ "$(id -u)" = 0 ] || { echo "!!!! not root: a full disk was NOT tried" >&2; exit 0; }
   export SMALL_DISK=$work/cluster/namenode3

@@ -27,6 +27,23 @@ def kill(cluster, load, single, count):
     load.pauses(times, "kill -9 of the leader", LIMIT_MS)
 
 
+def frozen(cluster, load, single, count):
+    """The leader hangs until all clients have gone on without it, as if its machine were gone."""
+    times = []
+    for _ in range(count):
+        cluster.whole()
+        pid = cluster.node(cluster.leader_besides(single))["pid"]
+        time.sleep(random.uniform(0.2, 1))
+        os.kill(pid, signal.SIGSTOP)
+        try:
+            times.append(int(time.time() * 1000))
+            load.going(times[-1])
+        finally:
+            os.kill(pid, signal.SIGCONT)
+    load.stop()
+    load.pauses(times, "the leader froze", LIMIT_MS)
+
+
 def hang(cluster, load, single, count):
     """The leader is paused in the middle of its work. When it continues, it must not give outdated answers."""
     times = []
