@@ -129,6 +129,7 @@ const threads = build({
   entryPoints: {
     'export-thread': join(import.meta.dirname, '../../namenode/dist/export/export-thread.js'),
     'reader-thread': join(import.meta.dirname, '../../namenode/dist/readers/reader-thread.js'),
+    'scan-thread': join(import.meta.dirname, '../../namenode/dist/scanning/scan-thread.js'),
     'transfer-thread': join(import.meta.dirname, '../../datanode/dist/transfer/threads/transfer-thread.js'),
     'flight-process': join(import.meta.dirname, 'dist/flight/flight-process.js'),
   },

@@ -10,17 +10,18 @@ import type { BlockRecovery } from './redundancy/block-recovery.js';
 import type { ReplicaIntake } from './reports/replica-intake.js';
 import { BlockState } from './types.js';
 
+/** What the log has changed while the blocks are restored. */
+export interface EarlyChanges {
+  /** Blocks that have changed before they were in the map, and blocks that were removed. */
+  readonly blocks: Set<BlockId>;
+  /** Files that have received blocks of other files (concat) before these blocks were in the map. */
+  readonly receivers: Set<InodeId>;
+}
+
 /** Updates the block map with the events of the applied log. */
 export class BlockEvents implements NamespaceEvents {
-  /**
-   * Files that received blocks of other files before these blocks were in the map. The scan may have passed their new
-   * place already.
-   */
-  readonly movedEarly = new Set<InodeId>();
-  /**
-   * The new replication of blocks for which it changed before they were in the map. The scan may have read the old one.
-   */
-  private readonly changedEarly = new Map<BlockId, number>();
+  /** Undefined while no blocks are restored. */
+  early: EarlyChanges | undefined;
   /** The number of places in the map that `forget` has checked. */
   private forgotten = 0;
   private readonly context: BlockContext;
@@ -56,8 +57,7 @@ export class BlockEvents implements NamespaceEvents {
     const { map, open } = this.context;
     if (map.slotOf(block) >= 0) return;
     this.noteStamp(stamp);
-    const latest = this.changedEarly.size === 0 ? replication : (this.changedEarly.get(block) ?? replication);
-    const slot = map.insert(block, inode, stamp, lengthBytes, latest, state);
+    const slot = map.insert(block, inode, stamp, lengthBytes, replication, state);
     if (state !== BlockState.COMPLETE) open.set(slot, new UnderConstruction(expected));
     this.intake.refeed(block);
   }
@@ -66,7 +66,7 @@ export class BlockEvents implements NamespaceEvents {
   forget(count: number): boolean {
     const { map } = this.context;
     this.context.rebuilding = true;
-    this.clearEarly();
+    this.early = undefined;
     const end = Math.min(map.highSlot, this.forgotten + count);
     for (; this.forgotten < end; this.forgotten++) {
       if (map.inUse(this.forgotten)) this.blockRemoved(map.idOf(this.forgotten));
@@ -74,12 +74,6 @@ export class BlockEvents implements NamespaceEvents {
     if (end < map.highSlot) return false;
     this.forgotten = 0;
     return true;
-  }
-
-  /** Drops what was remembered for blocks that were not in the map. */
-  clearEarly(): void {
-    this.movedEarly.clear();
-    this.changedEarly.clear();
   }
 
   noteStamp(stamp: GenerationStamp): void {
@@ -109,7 +103,7 @@ export class BlockEvents implements NamespaceEvents {
   blockReopened(block: BlockId, stamp: GenerationStamp, lengthBytes: number, expected: readonly StorageRef[]): void {
     const { map, open, pending, table } = this.context;
     this.noteStamp(stamp);
-    const slot = map.slotOf(block);
+    const slot = this.slotToChange(block);
     if (slot < 0) return;
     const oldStamp = map.stampOf(slot);
     const oldLength = map.lengthOf(slot);
@@ -153,7 +147,7 @@ export class BlockEvents implements NamespaceEvents {
   }
 
   blockCommitted(block: BlockId, stamp: GenerationStamp, lengthBytes: number): void {
-    const slot = this.context.map.slotOf(block);
+    const slot = this.slotToChange(block);
     this.noteStamp(stamp);
     if (slot < 0) return;
     this.commit(slot, stamp, lengthBytes);
@@ -163,7 +157,7 @@ export class BlockEvents implements NamespaceEvents {
   blockCompleted(block: BlockId, stamp: GenerationStamp, lengthBytes: number): void {
     const { map, open } = this.context;
     this.noteStamp(stamp);
-    const slot = map.slotOf(block);
+    const slot = this.slotToChange(block);
     if (slot < 0) return;
     if (map.stateOf(slot) === BlockState.COMPLETE) return;
     this.commit(slot, stamp, lengthBytes);
@@ -178,6 +172,7 @@ export class BlockEvents implements NamespaceEvents {
   blockRemoved(block: BlockId): void {
     const { map, replicas, table, open, pending } = this.context;
     const slot = map.slotOf(block);
+    this.early?.blocks.add(block);
     this.intake.messages.take(block);
     if (slot < 0) return;
     const construction = open.get(slot);
@@ -196,25 +191,27 @@ export class BlockEvents implements NamespaceEvents {
   }
 
   replicationChanged(block: BlockId, replication: number): void {
-    const slot = this.context.map.slotOf(block);
-    if (slot < 0) {
-      if (this.context.rebuilding) this.changedEarly.set(block, replication);
-      return;
-    }
+    const slot = this.slotToChange(block);
+    if (slot < 0) return;
     this.context.map.setReplication(slot, replication);
     this.audit.refresh(slot);
   }
 
   blockMoved(block: BlockId, inode: InodeId, replication: number): void {
-    const slot = this.context.map.slotOf(block);
+    const slot = this.slotToChange(block);
     if (slot < 0) {
-      if (!this.context.rebuilding) return;
-      this.movedEarly.add(inode);
-      this.changedEarly.set(block, replication);
+      this.early?.receivers.add(inode);
       return;
     }
     this.context.map.setOwner(slot, inode, replication);
     this.audit.refresh(slot);
+  }
+
+  /** The slot of a block that an event changes; -1 when it is not in the map. */
+  private slotToChange(block: BlockId): number {
+    const slot = this.context.map.slotOf(block);
+    if (slot < 0) this.early?.blocks.add(block);
+    return slot;
   }
 
   /**

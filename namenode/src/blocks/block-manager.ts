@@ -4,7 +4,7 @@ import { BlockListing, type ListingRequest } from './answers/block-listing.js';
 import { type BlockInspection, inspect } from './answers/inspection.js';
 import { Locations } from './answers/locations.js';
 import { PlaceScan } from './answers/places.js';
-import { BlockEvents } from './block-events.js';
+import { BlockEvents, type EarlyChanges } from './block-events.js';
 import type { Chance } from './chance.js';
 import type { BlockManagerConfig } from './config.js';
 import { BlockContext, type PolicyOf } from './context.js';
@@ -110,16 +110,14 @@ export class BlockManager {
     return new SharedPlaces(this.context, this.datanodes, nextTurn);
   }
 
-  /** Makes room for the number of blocks that will be restored, which saves time while the map grows. */
-  reserve(count: number): void {
+  /** About `count` blocks will be restored. The result is kept up to date until `endRestoring`. */
+  beginRestoring(count: number): EarlyChanges {
     this.context.map.reserve(count);
+    this.blockEvents.early = { blocks: new Set(), receivers: new Set() };
+    return this.blockEvents.early;
   }
 
-  /**
-   * Adds a block from the store to the map. Each slice must be read from the store immediately before it is passed
-   * here, and all earlier events must already be processed. Otherwise a removed block could come back. Only
-   * `replication` may be older.
-   */
+  /** Adds a block from the store to the map. Its values must be those after the last event. */
   restore(
     block: BlockId,
     inode: InodeId,
@@ -132,16 +130,14 @@ export class BlockManager {
     this.blockEvents.restore(block, inode, stamp, lengthBytes, replication, state, expected);
   }
 
-  /** Files that received blocks of other files before these blocks were in the map. They must be read as a whole. */
-  get movedEarly(): ReadonlySet<InodeId> {
-    return this.blockEvents.movedEarly;
+  endRestoring(): void {
+    this.blockEvents.early = undefined;
   }
 
   /** The map contains all blocks. `lastStamp` is the highest generation stamp that the namespace has given out. */
   endRebuild(lastStamp: GenerationStamp): void {
     this.blockEvents.noteStamp(lastStamp);
     this.context.rebuilding = false;
-    this.blockEvents.clearEarly();
     this.monitor.refeedAll();
     this.monitor.updatePopulating();
   }

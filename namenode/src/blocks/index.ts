@@ -1,6 +1,7 @@
 export type { BlockListing, ListedBlock, ListingRequest } from './answers/block-listing.js';
 export type { BlockInspection, InspectedReplica } from './answers/inspection.js';
 export { type BlockPlaces, REPLICA_STATES, type Volume } from './answers/places.js';
+export type { EarlyChanges } from './block-events.js';
 export { BlockManager } from './block-manager.js';
 export type { Chance } from './chance.js';
 export { type BlockManagerConfig, DEFAULT_BLOCK_MANAGER_CONFIG } from './config.js';

@@ -90,7 +90,7 @@ export class ExportJob {
     const tree = treeAt(stored.tree, path);
     const top = getReadable(tree, caller, path, 'File does not exist: ');
     if (isFailure(top)) return top;
-    const state = { index: stored.appliedIndex, timeMs: stored.timeMs, clusterId: stored.clusterId };
+    const state = { index: stored.state.appliedIndex, timeMs: stored.state.timeMs, clusterId: stored.clusterId };
     const source = { tree, caller, defaultPolicy: storagePolicyById(request.defaultPolicy) };
     const job = new ExportJob(request, state, source, (visit) => new TreeWalk(tree, caller, top, path, visit));
     const names = job.table.columns.map(({ facts }) => facts.name);

@@ -1,4 +1,7 @@
 export { AclChange, CommandKind } from '../generated/command.js';
+export { BlockBatch, type BlockSource, type OpenBlockSource } from './block-scan/block-batch.js';
+export { BlockScan, blocksIn } from './block-scan/block-scan.js';
+export type { MappedBlock, PresentBlocks } from './block-scan/present-blocks.js';
 export { CommandEncoder, type CommandMessage, type DecodedCommand, decodeCommand } from './commands/commands.js';
 export { checkRanges } from './commands/ranges.js';
 export { checkSince } from './commands/since.js';
@@ -27,7 +30,6 @@ export {
 export { storagePolicyOf } from './policies/storage-policy.js';
 export { type AclStatus, getAclStatus } from './reads/acl-status.js';
 export { accessListText, readableXAttrs } from './reads/attributes.js';
-export { BlockScan, type MappedBlock } from './reads/block-scan.js';
 export {
   blocksOfFile,
   type FileBlocks,

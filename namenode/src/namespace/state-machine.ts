@@ -1,9 +1,10 @@
 import { AssertionFailure, assert } from '@rfs/base/assert';
 import { ByteReader } from '@rfs/base/bytes';
 import { isDefect, isFailure } from '@rfs/base/failure';
-import { FIRST_GENERATION_STAMP, type InodeId, LAST_RESERVED_BLOCK_ID, ROOT_INODE_ID } from '@rfs/base/ids';
+import { FIRST_GENERATION_STAMP, LAST_RESERVED_BLOCK_ID, ROOT_INODE_ID } from '@rfs/base/ids';
 import type { Store, StoreReader, StoreSnapshot } from '@rfs/base/store';
 import { CommandKind } from '../generated/command.js';
+import { PresentBlocks } from './block-scan/present-blocks.js';
 import { CommandReader } from './commands/commands.js';
 import { checkRanges } from './commands/ranges.js';
 import type { Operation } from './context.js';
@@ -16,7 +17,6 @@ import { DEFAULT_LIMITS, decodeLimits, type Limits } from './limits.js';
 import { Names } from './names/names.js';
 import { operations } from './ops/index.js';
 import { type Caller, NOBODY } from './permissions/permissions.js';
-import { BlockScan } from './reads/block-scan.js';
 import { keptReplies, storesSuccess } from './retries/replies.js';
 import { RetryCache } from './retries/retry-cache.js';
 import { hashOfClient } from './retries/retry-index.js';
@@ -117,9 +117,9 @@ export class StateMachine {
     return this.store.snapshot();
   }
 
-  /** Reads all blocks for the block map. More entries may be applied in between. About `moved`, see BlockScan. */
-  scanBlocks(moved: ReadonlySet<InodeId> = new Set()): BlockScan {
-    return new BlockScan(this.tree, this.store, moved);
+  /** Reads blocks for the block map. */
+  presentBlocks(): PresentBlocks {
+    return new PresentBlocks(this.tree, this.store);
   }
 
   /** The index of the last applied entry. It is the state id of everything that is read here. */

@@ -3,6 +3,7 @@ import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { ClientIdentity } from '@rfs/protocol/rpc';
 import { AccessList, datanodeGate, type Gate, Impersonation, openGroups, superuserRule } from '@rfs/protocol/users';
+import { storedBlocks } from '../scanning/index.js';
 import {
   Admission,
   Callers,
@@ -77,6 +78,7 @@ export async function openWorkings(
   const services = new Services({
     machine,
     blocks,
+    storedBlocks: storedBlocks(store, machine, seams.fatal),
     group,
     log: replicator,
     logger: log,

@@ -2,7 +2,7 @@ import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import type { Clock } from '@rfs/base/seams';
 import type { BlockManager } from '../blocks/index.js';
-import type { Limits, StateMachine } from '../namespace/index.js';
+import type { Limits, OpenBlockSource, StateMachine } from '../namespace/index.js';
 import type { Group, NextTurn } from '../replication/index.js';
 import { Activity } from './activity/activity.js';
 import type { AuditLog } from './audit/index.js';
@@ -37,6 +37,8 @@ import { Differences } from './snapshots/differences.js';
 export interface ServiceBase {
   readonly machine: StateMachine;
   readonly blocks: BlockManager;
+  /** The blocks in the store, from which the block map is rebuilt. */
+  readonly storedBlocks: OpenBlockSource;
   readonly group: Group;
   readonly log: ChangeLog;
   /** The log for messages to operators. */
@@ -84,6 +86,7 @@ export class Services {
   private readonly openFiles: OpenFiles;
   private readonly purger: Purger;
   private readonly catchUp: CatchUp;
+  private readonly storedBlocks: OpenBlockSource;
   private rebuild: Rebuild | undefined;
   private onReady = (): void => undefined;
 
@@ -145,10 +148,8 @@ export class Services {
     this.openFiles = openFiles;
     this.purger = purger;
     this.accessTimes = accessTimes;
-    this.catchUp = new CatchUp(group, clock, () => {
-      this.rebuild = new Rebuild(machine, blocks, wakeBlocks);
-      slices.add(this.rebuild);
-    });
+    this.storedBlocks = base.storedBlocks;
+    this.catchUp = new CatchUp(group, clock, () => this.rebuild?.caughtUp());
     this.tenure = new Tenure(
       { group, machine, blocks, proposer, leases, openFiles, purger, clock, wakeBlocks, logger: base.logger },
       base.limits,
@@ -189,6 +190,7 @@ export class Services {
       accessTimes,
       purger,
       catchUp,
+      { close: () => this.rebuild?.close() },
       tenure,
       router,
     ];
@@ -201,6 +203,7 @@ export class Services {
     this.activity.start();
     this.tenure.applied();
     this.tenure.start();
+    this.beginRebuild();
     this.catchUp.start();
     this.ticker.start();
     this.openFiles.start();
@@ -220,15 +223,21 @@ export class Services {
    * from the old state.
    */
   adopted(done: () => void): void {
-    this.rebuild?.stop();
+    this.rebuild?.close();
     this.slices.add({
       step: () => {
         if (!this.blocks.forget(FORGET_BLOCKS)) return false;
+        this.beginRebuild();
         done();
         this.applied();
         this.catchUp.again();
         return true;
       },
     });
+  }
+
+  private beginRebuild(): void {
+    const { machine, blocks, wakeBlocks } = this.parts;
+    this.rebuild = new Rebuild(machine, blocks, this.storedBlocks, this.slices, wakeBlocks);
   }
 }

@@ -2,13 +2,11 @@ import { existsSync, mkdirSync, renameSync, rm, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { AssertionFailure, assert } from '@rfs/base/assert';
 import type { Clock, Timer } from '@rfs/base/seams';
-import type { RowVisitor, Store, StoreReader, StoreSnapshot, StoreWriter } from '@rfs/base/store';
+import type { Store, StoreReader, StoreSnapshot, StoreWriter } from '@rfs/base/store';
 import type { Transaction } from 'lmdb';
 import { type NativeDatabase, openDatabase } from './lmdb-database.js';
 import { SharedValues, visitRange } from './lmdb-reads.js';
 import { Overlay } from './overlay/overlay.js';
-import { visitJoined } from './pages/joined-row.js';
-import { StoredPages } from './pages/stored-pages.js';
 import type { Unwritten } from './unwritten.js';
 import { DatabaseWriter } from './writer.js';
 
@@ -88,7 +86,6 @@ class LmdbStore implements ExchangeableStore {
   private readonly gathering: GatheringOptions | undefined;
   private readonly unwritten: Unwritten | null;
   private writer: DatabaseWriter;
-  private pages: StoredPages;
   private timer: Timer | null = null;
   private waiting: Waiting[] = [];
   private failure: Error | null = null;
@@ -100,7 +97,6 @@ class LmdbStore implements ExchangeableStore {
     this.overlay = new Overlay(unwritten);
     this.database = openDatabase(folder);
     this.writer = new DatabaseWriter(this.database);
-    this.pages = new StoredPages(join(folder, LMDB_FILE));
     this.gathering = gathering;
     this.transaction = new LmdbWriter(this);
   }
@@ -122,21 +118,6 @@ class LmdbStore implements ExchangeableStore {
     reverse = false,
   ): void {
     visitRange(this.database, this.overlay, from, to, visit, reverse, undefined);
-  }
-
-  visitStored(from: Uint8Array, to: Uint8Array, visit: RowVisitor): void {
-    const { overlay, pages } = this;
-    if (!pages.prepare(this.writer.busy)) {
-      this.range(from, to, (key, value) => visitJoined(key, value, visit));
-      return;
-    }
-    pages.visit(from, to, (bytes, key, value, end) => {
-      if (!overlay.mayHave(bytes, key, value - key)) return visit(bytes, key, value, end);
-      const name = bytes.subarray(key, value);
-      const newer = overlay.get(name);
-      if (newer === undefined) return visit(bytes, key, value, end);
-      return newer === null || visitJoined(name, newer, visit);
-    });
   }
 
   write<T>(body: (writer: StoreWriter) => T): T {
@@ -187,8 +168,6 @@ class LmdbStore implements ExchangeableStore {
     assert(!this.transaction.active && !this.closing, 'an exchange of a store that is being written or closed');
     assert(other instanceof LmdbStore && other.backlogBytes === 0, 'an exchange for a store that was written');
     const { database, writer } = this;
-    this.pages.close();
-    this.pages = other.pages;
     this.folder = other.folder;
     this.database = other.database;
     this.writer = other.writer;
@@ -203,7 +182,6 @@ class LmdbStore implements ExchangeableStore {
   close(done: (error: Error | null) => void): void {
     this.closing = true;
     this.whenLanded(() => {
-      this.pages.close();
       closeBoth(this.writer, this.database, (error) => done(this.failure ?? error));
     });
   }
@@ -221,7 +199,6 @@ class LmdbStore implements ExchangeableStore {
     this.stopTimer();
     const { writer } = this;
     if (writer.busy) return;
-    this.pages.beforeTransaction();
     writer.write(this.overlay.takeOff(), (error) => {
       if (writer !== this.writer) return;
       if (error === null) this.landed();

@@ -1,6 +1,5 @@
 import { assert } from '@rfs/base/assert';
-import type { RowVisitor, Store, StoreReader, StoreSnapshot, StoreWriter } from '@rfs/base/store';
-import { visitJoined } from './pages/joined-row.js';
+import type { Store, StoreReader, StoreSnapshot, StoreWriter } from '@rfs/base/store';
 
 /**
  * A run of neighbouring rows. Once a transaction or a snapshot may see it, it is never changed: a write copies it
@@ -14,8 +13,6 @@ interface Chunk {
 }
 
 const CHUNK_ROWS = 256;
-/** `visitStored` may miss what this many transactions have added. */
-const MOST_MISSED = 8;
 
 /**
  * The engine for tests and the simulator. It keeps sorted chunks, which are copied when they are written. So a snapshot
@@ -26,8 +23,6 @@ export class MemoryStore implements Store {
   readonly backlogBytes = 0;
   private readonly folders: Map<string, MemoryStore>;
   private chunks: Chunk[] = [];
-  /** The rows from some transactions ago, like those that LMDB has on disk. */
-  private stored: Chunk[] = [];
   private epoch = 0;
   private closed = false;
   private writing = false;
@@ -53,20 +48,10 @@ export class MemoryStore implements Store {
     walk(this.chunks, textOf(from), textOf(to), visit, reverse);
   }
 
-  visitStored(from: Uint8Array, to: Uint8Array, visit: RowVisitor): void {
-    this.check();
-    const present = (key: Uint8Array): boolean => {
-      const value = this.get(key);
-      return value === undefined || visitJoined(key, value, visit);
-    };
-    walk(this.stored, textOf(from), textOf(to), present, false);
-  }
-
   write<T>(body: (writer: StoreWriter) => T): T {
     this.check();
     assert(!this.writing, 'a write transaction inside another');
     const before = this.chunks;
-    if (this.epoch % MOST_MISSED === 0) this.stored = before;
     this.chunks = before.slice();
     this.epoch++;
     this.writing = true;
@@ -88,7 +73,6 @@ export class MemoryStore implements Store {
 
   whenDurable(done: (error: Error | null) => void): void {
     this.check();
-    this.stored = this.chunks;
     done(null);
   }
 
@@ -100,7 +84,6 @@ export class MemoryStore implements Store {
     }
     const copy = new MemoryStore(this.folders);
     copy.chunks = this.chunks;
-    copy.stored = this.chunks;
     copy.epoch = this.epoch;
     this.folders.set(folder, copy);
     done(null);
@@ -116,7 +99,6 @@ export class MemoryStore implements Store {
   exchange(other: MemoryStore): void {
     assert(!this.writing, 'an exchange inside a write transaction');
     this.chunks = other.chunks;
-    this.stored = other.chunks;
     this.epoch = Math.max(this.epoch, other.epoch);
   }
 
@@ -124,7 +106,6 @@ export class MemoryStore implements Store {
   reopen(): MemoryStore {
     const again = new MemoryStore(this.folders);
     again.chunks = this.chunks;
-    again.stored = this.chunks;
     again.epoch = this.epoch;
     return again;
   }

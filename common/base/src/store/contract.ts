@@ -42,12 +42,6 @@ export interface Store extends StoreReader {
    * is less.
    */
   readonly backlogBytes: number;
-  /**
-   * Visits the rows from `from` (included) to `to` (excluded) in order, until `visit` returns false. For visits of
-   * millions of rows, because it costs much less than `range`. Rows that were added a moment ago may be missing. All others
-   * have their present values. The visitor may read from the store, but not with this method.
-   */
-  visitStored(from: Uint8Array, to: Uint8Array, visit: RowVisitor): void;
   /** Runs `body` in one write transaction. All its changes become visible together, or none if it throws. */
   write<T>(body: (writer: StoreWriter) => T): T;
   snapshot(): StoreSnapshot;

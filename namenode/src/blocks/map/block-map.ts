@@ -31,7 +31,7 @@ export const HAS_CORRUPT = 8;
 
 /**
  * All blocks and their replicas in typed arrays. A block with up to three replicas needs about 64 bytes, including the
- * index. A block has a slot. Its replicas are identified by refs: 0 to 2 are inline, and 3 and above are overflow
+ * index. A block has a slot. Its replicas are identified by refs: 0 to 2 are inline, and higher ones are overflow
  * nodes. A slot is valid until `remove`. A ref is only valid until the next change of the same block's replicas.
  */
 export class BlockMap {
@@ -98,7 +98,8 @@ export class BlockMap {
     let slot = this.free;
     if (slot >= 0) {
       this.free = this.at(slot).chains[slot & SLOT_MASK] as number;
-      // PERF: a new slot has zeros there. Its pages take no memory until digests are reported.
+      // PERF: a new slot has zeros there. These pages take no memory until there are digests, or more than three replicas.
+      this.at(slot).chains[slot & SLOT_MASK] = NO_NODE;
       this.setPrint(slot, 0, 0);
     } else slot = this.highSlot++;
     const { length } = this.segments;
@@ -114,7 +115,6 @@ export class BlockMap {
     segment.lengths[i] = lengthBytes;
     segment.replications[i] = replication;
     segment.marks[i] = state;
-    segment.chains[i] = NO_NODE;
     segment.storages[i * INLINE] = NO_STORAGE;
     segment.storages[i * INLINE + 1] = NO_STORAGE;
     segment.storages[i * INLINE + 2] = NO_STORAGE;

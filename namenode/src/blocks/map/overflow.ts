@@ -2,8 +2,8 @@ const CHUNK_BITS = 12;
 const CHUNK = 1 << CHUNK_BITS;
 const CHUNK_MASK = CHUNK - 1;
 
-/** The end of a chain. */
-export const NO_NODE = -1;
+/** The end of a chain. PERF: new memory contains this number already. */
+export const NO_NODE = 0;
 
 /**
  * The replicas that do not fit inline: nodes with storage, flags and the next node. They are in chunks that are never
@@ -14,7 +14,7 @@ export class OverflowNodes {
   private readonly flags: Uint8Array[] = [];
   private readonly nexts: Int32Array[] = [];
   private free = NO_NODE;
-  private high = 0;
+  private high = NO_NODE + 1;
 
   allocate(storage: number, flags: number, next: number): number {
     let node = this.free;

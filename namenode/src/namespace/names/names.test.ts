@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { Failure } from '@rfs/base/failure';
+import { scanned } from '../block-scan/scan.fixture.js';
 import { callerOf, Harness } from '../harness.fixture.js';
 import {
   CommandKind,
@@ -212,10 +213,6 @@ describe('many entries', () => {
       const block = { fileId: 0, clientName: 'c', targets: [{ datanodeUuid: 'd', storageId: 's' }], minimal: [] };
       harness.run('alice', CommandKind.ADD_BLOCK, { ...block, path: `/big/deep/f${String(i).padStart(5, '0')}` });
     }
-    harness.store.whenDurable(() => undefined);
-    const scan = harness.machine.scanBlocks();
-    const seen: number[] = [];
-    while (scan.step(7, (block) => seen.push(block.id))) assert.equal(seen.length % 7, 0);
-    assert.equal(new Set(seen).size, 20);
+    assert.equal(scanned(harness, 7).size, 20);
   });
 });

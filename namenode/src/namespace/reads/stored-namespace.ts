@@ -2,15 +2,13 @@ import { ByteReader } from '@rfs/base/bytes';
 import type { StoreReader } from '@rfs/base/store';
 import { Names } from '../names/names.js';
 import { MetaRow } from '../rows/keys.js';
-import { decodeIdentity, decodeState } from '../rows/records.js';
+import { decodeIdentity, decodeState, type StateRow } from '../rows/records.js';
 import { Tree } from '../tree/tree.js';
 
 /** The namespace in a store that nobody changes. */
 export interface StoredNamespace {
   readonly tree: Tree;
-  /** The index of the last log entry that it contains, and the time of that entry. */
-  readonly appliedIndex: number;
-  readonly timeMs: number;
+  readonly state: StateRow;
   readonly clusterId: string;
 }
 
@@ -24,10 +22,10 @@ export function openStored(store: StoreReader): StoredNamespace | undefined {
   const identity = store.get(tree.keys.meta(MetaRow.IDENTITY));
   if (identity === undefined) return undefined;
   const { clusterId } = decodeIdentity(new ByteReader(identity));
-  const state = store.get(tree.keys.meta(MetaRow.STATE));
-  if (state === undefined) return undefined;
-  const { appliedIndex, timeMs } = decodeState(new ByteReader(state));
+  const row = store.get(tree.keys.meta(MetaRow.STATE));
+  if (row === undefined) return undefined;
+  const state = decodeState(new ByteReader(row));
   names.load(store);
   tree.snapshots.load(store);
-  return { tree, appliedIndex, timeMs, clusterId };
+  return { tree, state, clusterId };
 }

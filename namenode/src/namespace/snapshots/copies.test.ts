@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import fc from 'fast-check';
 import { MemoryStore } from '../../store/index.js';
+import { scanned } from '../block-scan/scan.fixture.js';
 import { callerOf, Harness } from '../harness.fixture.js';
 import { CommandKind, type FileStatus, getFileInfo, openFileRow, stateHash } from '../index.js';
 import { Keys, Table } from '../rows/keys.js';
@@ -48,14 +49,6 @@ function rowsOf(harness: Harness, table: number): string[] {
   return harness.rows().filter((row) => row.startsWith(start));
 }
 
-function scanned(harness: Harness): Set<number> {
-  const found = new Set<number>();
-  harness.store.whenDurable(() => undefined);
-  const scan = harness.machine.scanBlocks();
-  while (scan.step(3, ({ id, replication }) => void (replication > 0 && found.add(id))));
-  return found;
-}
-
 const steps = fc.array(step, { minLength: 10, maxLength: 60, size: 'max' });
 
 describe('snapshots compared with complete copies', () => {
@@ -73,7 +66,11 @@ describe('snapshots compared with complete copies', () => {
         copies.check(harness);
         const live = copyOf(harness.machine.tree, '/');
         const wanted = blocksIn([live, ...copies.all.values()]);
-        assert.deepEqual([...scanned(harness)].sort(), [...wanted].sort(), 'blocks for the block map');
+        assert.deepEqual(
+          [...new Set(scanned(harness, 3).keys())].sort(),
+          [...wanted].sort(),
+          'blocks for the block map',
+        );
         assert.equal(harness.machine.state.blockCount, wanted.size);
         const removed = harness.told
           .filter((event) => event.startsWith('removed'))

@@ -1,7 +1,7 @@
 import { ByteReader, ByteWriter } from '@rfs/base/bytes';
 import type { InodeId } from '@rfs/base/ids';
 import type { StoreReader, StoreWriter } from '@rfs/base/store';
-import type { MappedBlock } from '../reads/block-scan.js';
+import type { MappedBlock } from '../block-scan/present-blocks.js';
 import { type Keys, Table } from '../rows/keys.js';
 import { type BlockRow, BlockState, decodeBlock, encodeBlock } from '../rows/records.js';
 import { decodeHome, encodeHome, type Home, NOWHERE } from './usage/home.js';

@@ -1,20 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
+import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import fc from 'fast-check';
 import { TestCluster } from '../../blocks/cluster.fixture.js';
 import type { BlockManager } from '../../blocks/index.js';
 import { Harness } from '../../namespace/harness.fixture.js';
-import {
-  type BlockScan,
-  CommandKind,
-  type NamespaceEvents,
-  NEWEST_VERSION,
-  StateMachine,
-} from '../../namespace/index.js';
+import { blocksIn, CommandKind, type NamespaceEvents, NEWEST_VERSION, StateMachine } from '../../namespace/index.js';
 import { run, step } from '../../namespace/snapshots/copies.fixture.js';
 import { MemoryStore } from '../../store/index.js';
-import { Rebuild } from './rebuild.js';
+import { manualRebuild } from './rebuild.fixture.js';
+import type { Rebuild } from './rebuild.js';
 
 /** Passes each event to all maps. */
 function fanOut(maps: readonly BlockManager[]): NamespaceEvents {
@@ -33,30 +28,6 @@ function contentOf(blocks: BlockManager, ids: Iterable<number>): string[] {
     const found = blocks.inspect(id as BlockId);
     return `${id}: ${found && [found.owner, found.stamp, found.lengthBytes, found.replication].join(' ')}`;
   });
-}
-
-/** A map that is rebuilt from the store of `machine`, `rows` at a time. */
-class Rebuilt {
-  readonly blocks = new TestCluster().blocks;
-  private readonly rebuild: Rebuild;
-  private done = false;
-
-  constructor(machine: StateMachine, rows: number) {
-    const scanBlocks = (moved: ReadonlySet<InodeId>): BlockScan => {
-      const scan = machine.scanBlocks(moved);
-      const step = scan.step.bind(scan);
-      scan.step = (_limit, take) => step(rows, take);
-      return scan;
-    };
-    const slow = Object.create(machine, { scanBlocks: { value: scanBlocks } }) as StateMachine;
-    this.rebuild = new Rebuild(slow, this.blocks, () => {
-      this.done = true;
-    });
-  }
-
-  step(): boolean {
-    return this.done || this.rebuild.step();
-  }
 }
 
 /** Version 4 leaves the rows of all deleted files to later purges. */
@@ -80,23 +51,19 @@ test('a map that is rebuilt while commands are applied has the same content as o
       const maps = [blocks];
       const store = new MemoryStore();
       const machine = new StateMachine(store, fanOut(maps));
-      const all: Rebuilt[] = [];
+      const all: Rebuild[] = [];
       for (const [at, entry] of harness.log.entries()) {
-        if (at % 4 === 3) {
-          // A map has always heard of everything that is not on disk yet.
-          store.whenDurable(() => undefined);
-          const rebuilt = new Rebuilt(machine, rows);
-          maps.push(rebuilt.blocks);
-          all.push(rebuilt);
+        if (at % 2 === 1) {
+          const rebuilt = new TestCluster().blocks;
+          // A small store is read while it changes. The thread for a large one reads an older state.
+          all.push(manualRebuild(machine, rebuilt, blocksIn(at % 4 === 1 ? store : store.snapshot(), rows)));
+          maps.push(rebuilt);
         }
-        for (const rebuilt of all) rebuilt.step();
+        for (const rebuild of all) rebuild.step();
         machine.applyBatch([entry], []);
       }
-      const wanted = contentOf(blocks, ids);
-      for (const rebuilt of all) {
-        while (!rebuilt.step());
-        assert.deepEqual(contentOf(rebuilt.blocks, ids), wanted);
-      }
+      for (const rebuild of all) while (!rebuild.step());
+      for (const rebuilt of maps) assert.deepEqual(contentOf(rebuilt, ids), contentOf(blocks, ids));
     }),
     { numRuns: 30, includeErrorInReport: true },
   );

@@ -3,8 +3,9 @@ import { test } from 'node:test';
 import type { BlockId, InodeId } from '@rfs/base/ids';
 import { storageId, TestCluster, uuid } from '../../blocks/cluster.fixture.js';
 import { Harness } from '../../namespace/harness.fixture.js';
-import { CommandKind } from '../../namespace/index.js';
+import { blocksIn, CommandKind } from '../../namespace/index.js';
 import type { AllocatedBlock } from '../../namespace/ops/files/add-block.js';
+import { manualRebuild } from './rebuild.fixture.js';
 import { Rebuild } from './rebuild.js';
 
 /** Creates a closed file with one complete block. Returns the block. */
@@ -28,9 +29,8 @@ test('a block that moves behind the scan while the map is rebuilt is not missed'
   const { blocks } = new TestCluster();
   harness.run('alice', CommandKind.MKDIRS, { path: '/d', mode: 0o755, createParent: true });
   const files = Array.from({ length: 900 }, (_, i) => write(harness, `/d/f${i}`));
-  harness.store.whenDurable(() => undefined);
   let done = false;
-  const rebuild = new Rebuild(harness.machine, blocks, () => {
+  const rebuild = manualRebuild(harness.machine, blocks, blocksIn(harness.store), () => {
     done = true;
   });
   while (blocks.ownerOf(files[0] as BlockId) === undefined) assert.equal(rebuild.step(), false);
@@ -53,8 +53,7 @@ test('a block that moves behind the scan is not missed when only a snapshot has 
   harness.run('root', CommandKind.ALLOW_SNAPSHOT, { path: '/d' });
   // The purge after the deletion does not get to the last names at once.
   const files = Array.from({ length: 900 }, (_, i) => write(harness, `/d/e/${9999 - i}`));
-  harness.store.whenDurable(() => undefined);
-  const rebuild = new Rebuild(harness.machine, blocks, () => undefined);
+  const rebuild = manualRebuild(harness.machine, blocks, blocksIn(harness.store));
   while (blocks.ownerOf(files[0] as BlockId) === undefined) assert.equal(rebuild.step(), false);
   const owner = blocks.ownerOf(files[0] as BlockId) as InodeId;
   const moved = files[899] as BlockId;
@@ -71,8 +70,7 @@ test('a block gets the number of replicas that its file has got while the map wa
   const harness = Harness.made();
   const { blocks } = new TestCluster();
   const files = Array.from({ length: 900 }, (_, i) => write(harness, `/f${i}`));
-  harness.store.whenDurable(() => undefined);
-  const rebuild = new Rebuild(harness.machine, blocks, () => undefined);
+  const rebuild = manualRebuild(harness.machine, blocks, blocksIn(harness.store));
   while (blocks.ownerOf(files[0] as BlockId) === undefined) assert.equal(rebuild.step(), false);
   for (const i of [0, 899]) {
     harness.run('alice', CommandKind.SET_REPLICATION, { path: `/f${i}`, replication: 5 });
@@ -83,4 +81,29 @@ test('a block gets the number of replicas that its file has got while the map wa
   for (const [i, replication] of [5, 2, 5].entries()) {
     assert.equal(blocks.inspect(files[[0, 1, 899][i] as number] as BlockId)?.replication, replication);
   }
+});
+
+test('a block that was deleted after the source had read it does not come back', () => {
+  const harness = Harness.made();
+  const { blocks } = new TestCluster();
+  const [gone, kept] = [write(harness, '/gone'), write(harness, '/kept')];
+  const rebuild = manualRebuild(harness.machine, blocks);
+  harness.run('alice', CommandKind.DELETE, { path: '/gone', recursive: false });
+  blocks.events.blockRemoved(gone);
+  while (!rebuild.step());
+  assert.equal(blocks.ownerOf(gone), undefined);
+  assert.notEqual(blocks.ownerOf(kept), undefined);
+});
+
+test('a full map counts as complete only when the namenode has caught up', () => {
+  const harness = Harness.made();
+  const { blocks } = new TestCluster();
+  write(harness, '/f');
+  let done = 0;
+  const open = () => blocksIn(harness.store);
+  const rebuild = new Rebuild(harness.machine, blocks, open, { add: () => undefined }, () => done++);
+  while (!rebuild.step());
+  assert.deepEqual([blocks.blockCount, blocks.awaitsReplicas, done], [1, true, 0]);
+  rebuild.caughtUp();
+  assert.deepEqual([blocks.awaitsReplicas, done], [false, 1]);
 });

@@ -7,7 +7,7 @@ import { storageId, TestCluster, uuid } from '../../blocks/cluster.fixture.js';
 import { callerOf, Harness, type User } from '../../namespace/harness.fixture.js';
 import { CommandKind, HOT } from '../../namespace/index.js';
 import type { AllocatedBlock } from '../../namespace/ops/files/add-block.js';
-import { Rebuild } from '../blocks/rebuild.js';
+import { manualRebuild } from '../blocks/rebuild.fixture.js';
 import { Slices } from '../slices.js';
 import { Fsck, type FsckOutput } from './index.js';
 import type { LossyFile } from './lost-found.js';
@@ -31,8 +31,7 @@ export class Bench {
     const block = this.write('/d/a', replication);
     this.write('/d/empty', replication, 0);
     const { blocks } = this.cluster;
-    this.harness.store.whenDurable(() => undefined);
-    const rebuild = new Rebuild(this.harness.machine, blocks, () => undefined);
+    const rebuild = manualRebuild(this.harness.machine, blocks);
     while (!rebuild.step());
     this.cluster.lead();
     this.cluster.received(block, 1001, 60, ...replicas);

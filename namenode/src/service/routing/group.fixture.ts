@@ -18,6 +18,7 @@ import { GroupMapping } from '@rfs/protocol/users';
 import { BlockManager, DEFAULT_BLOCK_MANAGER_CONFIG } from '../../blocks/index.js';
 import type { ForwardedAnswerProto } from '../../generated/forward.js';
 import {
+  blocksIn,
   COMMAND_ENTRY,
   CommandEncoder,
   CommandKind,
@@ -208,6 +209,7 @@ export class TestNode implements Group, Passage {
     this.services = new Services({
       machine,
       blocks,
+      storedBlocks: () => blocksIn(machine.snapshot()),
       group: this,
       log: this,
       logger: silentLogger,

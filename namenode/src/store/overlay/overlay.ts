@@ -51,16 +51,6 @@ export class Overlay {
   }
 
   /**
-   * False if there is certainly no row for the key of `length` bytes in `bytes` from `from` on. PERF: this takes less time
-   * than `get`, and is nearly always enough while a start reads all files and blocks.
-   */
-  mayHave(bytes: Uint8Array, from: number, length: number): boolean {
-    if (this.isEmpty) return false;
-    const hash = hashOf(bytes, from, length);
-    return this.gathering.mayHave(hash) || this.flying.mayHave(hash);
-  }
-
-  /**
    * The first rows with keys from `from` (included) to `to` (excluded), at most about `most`, or the last ones with
    * `reverse`. Valid until the next change.
    */

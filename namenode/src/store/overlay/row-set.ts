@@ -57,11 +57,6 @@ export class RowSet {
     return rowIn(this.slots[this.slotOf(key, hash)]!);
   }
 
-  /** False if there is certainly no key with this hash. */
-  mayHave(hash: number): boolean {
-    return this.slots[hash & (this.slots.length - 1)] !== 0;
-  }
-
   /** The value of a row, or null if the key was deleted. Valid until the next change. */
   value(row: number): Buffer | null {
     if (this.isDeleted(row)) return null;

@@ -1,6 +1,8 @@
 import { closeSync, openSync, readSync } from 'node:fs';
+import { join } from 'node:path';
 import { AssertionFailure, assert } from '@rfs/base/assert';
 import type { RowVisitor } from '@rfs/base/store';
+import { LMDB_FILE } from '../lmdb.js';
 
 // The format of LMDB's file (lmdb, liblmdb/mdb.c), with little-endian numbers.
 const MAGIC = 0xbeefc0de;
@@ -27,66 +29,26 @@ const NOWHERE = 2 ** 64;
  * Reads rows directly from the pages of LMDB's file. PERF: after a start, the namenode reads all files and blocks. One
  * call of lmdb for each row takes several times as long.
  *
- * A transaction of LMDB writes new pages and does not change the old ones. The pages of the newest finished transaction
- * are used again by the second transaction after it, at the earliest. So `beforeTransaction` must be called before each
- * transaction, and a visit must have ended before the next call.
+ * The rows are those of the newest finished transaction. A view of the store (`openLmdbView`) must be opened first, and stay
+ * open. LMDB does not change the pages of the view's transaction then, nor those of later ones.
  */
 export class StoredPages {
   private readonly path: string;
-  private file: number | undefined;
-  private pageBytes = 0;
-  private root = NOWHERE;
-  /** `root` is that of the newest finished transaction. */
-  private isPresent = false;
-  /** Somebody has visited rows since the last transaction began. */
-  private isVisited = false;
-  /** No transaction has begun since `root` was found. */
-  private isNewest = false;
+  private readonly file: number;
+  private readonly pageBytes: number;
+  private readonly root: number;
   /** The present page of each level of the tree, and its number. The next visit usually begins on these pages. */
   private readonly levels: Buffer[] = [];
   private readonly numbers: number[] = [];
 
-  constructor(path: string) {
-    this.path = path;
-  }
-
-  /** A transaction begins now. This reads the file only while somebody visits rows, because the disk may not answer. */
-  beforeTransaction(): void {
-    this.isPresent = false;
-    if (this.isVisited) this.findRoot();
-    this.isVisited = false;
-    this.isNewest = false;
-  }
-
-  /**
-   * Must be called before each visit. Returns false if there can be no visit, because a transaction is running (`isBusy`)
-   * that began before the first one.
-   */
-  prepare(isBusy: boolean): boolean {
-    this.isVisited = true;
-    if (!isBusy && !this.isNewest) this.findRoot();
-    return this.isPresent;
-  }
-
-  /** Finds the newest finished transaction. No other may be running. */
-  private findRoot(): void {
-    this.file ??= openSync(this.path, 'r');
-    const [first, second] = [Buffer.alloc(HEAD_BYTES), Buffer.alloc(HEAD_BYTES)];
-    this.read(first, 0);
-    const pageBytes = first.readUInt32LE(Head.PAGE_BYTES);
-    this.read(second, pageBytes);
-    for (const head of [first, second]) {
-      const known = head.readUInt32LE(Head.MAGIC) === MAGIC && head.readUInt16LE(Head.VERSION) === VERSION;
-      assert(known, `${this.path} has a format of LMDB that this program does not know`);
-    }
+  constructor(folder: string) {
+    this.path = join(folder, LMDB_FILE);
+    this.file = openSync(this.path, 'r');
+    const first = this.readHead(0);
+    this.pageBytes = first.readUInt32LE(Head.PAGE_BYTES);
+    const second = this.readHead(this.pageBytes);
     const isFirst = first.readBigUInt64LE(Head.TRANSACTION) > second.readBigUInt64LE(Head.TRANSACTION);
     this.root = Number((isFirst ? first : second).readBigUInt64LE(Head.ROOT));
-    this.isPresent = true;
-    this.isNewest = true;
-    this.numbers.length = 0;
-    if (pageBytes === this.pageBytes) return;
-    this.pageBytes = pageBytes;
-    this.levels.length = 0;
   }
 
   /** Visits the rows from `from` (included) to `to` (excluded) in order, until `visit` returns false. */
@@ -95,8 +57,19 @@ export class StoredPages {
   }
 
   close(): void {
-    if (this.file !== undefined) closeSync(this.file);
-    this.file = undefined;
+    closeSync(this.file);
+  }
+
+  /** Reads until it gets the same twice, because a transaction may write the head at this moment. */
+  private readHead(position: number): Buffer {
+    const [head, again] = [Buffer.alloc(HEAD_BYTES), Buffer.alloc(HEAD_BYTES)];
+    do {
+      this.read(head, position);
+      this.read(again, position);
+    } while (!head.equals(again));
+    const known = head.readUInt32LE(Head.MAGIC) === MAGIC && head.readUInt16LE(Head.VERSION) === VERSION;
+    assert(known, `${this.path} has a format of LMDB that this program does not know`);
+    return head;
   }
 
   /** A bound is null when all rows of the page are within it. Returns false when the visit is over. */
@@ -145,7 +118,7 @@ export class StoredPages {
   }
 
   private read(into: Buffer, position: number): void {
-    const got = readSync(this.file as number, into, 0, into.length, position);
+    const got = readSync(this.file, into, 0, into.length, position);
     // PERF: this does not use `assert`, because the message would be built on every call.
     if (got < into.length) throw new AssertionFailure(`${this.path} ends at byte ${position + got}`);
   }

@@ -20,3 +20,9 @@ export function spareNothing({ running }: SimMember): void {
   const blocks = running?.server?.blocks;
   if (blocks !== undefined) departuresOf(blocks).isSufficient = () => true;
 }
+
+/** Takes the blocks from an older state as they are, although the log has changed them since. */
+export function trustOldBlocks({ running }: SimMember): void {
+  const blocks = running?.server?.blocks;
+  if (blocks !== undefined) blocks.endRestoring();
+}

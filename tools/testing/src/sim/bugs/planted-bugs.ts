@@ -1,5 +1,5 @@
 import type { SimOptions } from '../options.js';
-import { dropEarlyReports, spareNothing, trustReports } from './block-maps.js';
+import { dropEarlyReports, spareNothing, trustOldBlocks, trustReports } from './block-maps.js';
 import { concatCached, trustUncached } from './caches.js';
 import {
   askNewHalf,
@@ -136,6 +136,12 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     events: 250_000,
     options: { focus: ['isolate', 'split', 'pause'], clients: 12, datanodes: 4 },
     sabotage: { inside: dropEarlyReports },
+  },
+  {
+    name: 'the block map gets blocks as they were before the log changed them',
+    events: 300_000,
+    options: { focus: ['crash'], clients: 12, datanodes: 4 },
+    sabotage: { inside: trustOldBlocks },
   },
   {
     name: 'a datanode counts as decommissioned too early',

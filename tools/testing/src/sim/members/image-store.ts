@@ -1,4 +1,4 @@
-import type { RowVisitor, Store, StoreReader, StoreSnapshot, StoreWriter } from '@rfs/base/store';
+import type { Store, StoreReader, StoreSnapshot, StoreWriter } from '@rfs/base/store';
 import { MemoryStore } from '@rfs/namenode/store';
 
 const MODULUS = 2 ** 52;
@@ -50,10 +50,6 @@ export class ImageStore implements Store {
     reverse = false,
   ): void {
     this.rows.range(from, to, visit, reverse);
-  }
-
-  visitStored(from: Uint8Array, to: Uint8Array, visit: RowVisitor): void {
-    this.rows.visitStored(from, to, visit);
   }
 
   write<T>(body: (writer: StoreWriter) => T): T {

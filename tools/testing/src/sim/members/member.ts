@@ -28,6 +28,7 @@ import { ImageStore } from './image-store.js';
 import { IndexOnly } from './index-only.js';
 import { insideOf } from './inside.js';
 import { SimServer } from './server.js';
+import { slowBlocks } from './slow-blocks.js';
 import { discardState, RowsEngine, readState, reopen } from './states.js';
 import { SimSuppliers } from './suppliers.js';
 
@@ -280,9 +281,10 @@ export class SimMember {
           membershipAt: (index) => replicator.membershipAt(index),
           keepAbove: (index) => replicator.retention.keepAbove(index),
         });
+    const storedBlocks = slowBlocks(store, process, random.fork('stored blocks'));
     const server = this.votesOnly
       ? undefined
-      : new SimServer(world, this, process, replicator, machine, blocks, nextTurn);
+      : new SimServer(world, this, process, replicator, machine, blocks, storedBlocks, nextTurn);
     const group = new GroupView(replicator);
     const steward = new Steward(replicator, group, () => CLUSTER_ID, versions, process, silentLogger, this.votesOnly);
     this.running = { process, replicator, machine, store, steward, source, server };

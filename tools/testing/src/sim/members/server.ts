@@ -3,7 +3,7 @@ import type { Failure } from '@rfs/base/failure';
 import type { BlockId } from '@rfs/base/ids';
 import { silentLogger } from '@rfs/base/log';
 import type { BlockManager } from '@rfs/namenode/blocks';
-import type { StateMachine } from '@rfs/namenode/namespace';
+import type { OpenBlockSource, StateMachine } from '@rfs/namenode/namespace';
 import { GroupView, type Replicator } from '@rfs/namenode/replication';
 import { Admission, Callers, MetaFiles, type PassedOn, Services } from '@rfs/namenode/service';
 import { failure, type HdfsFailure } from '@rfs/protocol/exceptions';
@@ -73,6 +73,7 @@ export class SimServer {
     replicator: Replicator,
     machine: StateMachine,
     blocks: BlockManager,
+    storedBlocks: OpenBlockSource,
     nextTurn: (action: () => void) => void,
   ) {
     this.world = world;
@@ -90,6 +91,7 @@ export class SimServer {
     this.services = new Services({
       machine,
       blocks,
+      storedBlocks,
       group,
       log: replicator,
       logger: silentLogger,

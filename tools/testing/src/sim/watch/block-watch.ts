@@ -107,11 +107,18 @@ export class BlockWatch {
     }
   }
 
-  /** A namenode must know every replica that was reported to it and still exists. */
+  /** A namenode must know the present state of each block, and every replica that was reported to it and still exists. */
   checkKnown(server: SimServer): void {
     if (!server.isCurrent) return;
+    this.checkCount(server);
     for (const block of this.world.history.blocks.byId.values()) {
       if (block.state !== 'complete') continue;
+      const known = server.blocks.inspect(block.id as BlockId);
+      must(
+        known === undefined || (known.stamp === block.stamp && known.lengthBytes === block.lengthBytes),
+        'block map',
+        () => `${server.name} has stamp ${known?.stamp} and ${known?.lengthBytes} bytes for ${blockText(block)}`,
+      );
       for (const node of this.world.datanodes) {
         const replica = node.replicas.get(block.id);
         if (replica === undefined || !isRight(block, replica)) continue;
@@ -124,6 +131,13 @@ export class BlockWatch {
         );
       }
     }
+  }
+
+  /** The block map has no block that the namespace does not have, except for the copies that recoveries make. */
+  private checkCount({ name, blocks, services }: SimServer): void {
+    let most = services.parts.machine.state.blockCount;
+    for (const { state } of this.world.history.blocks.byId.values()) if (state === 'recovering') most++;
+    must(blocks.blockCount <= most, 'block map', () => `${name} has ${blocks.blockCount} blocks, and there are ${most}`);
   }
 
   /** Returns true when all replicas on the disk have enough copies elsewhere, so that the disk may be lost. */

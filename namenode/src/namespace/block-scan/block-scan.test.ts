@@ -3,6 +3,8 @@ import { test } from 'node:test';
 import { Harness } from '../harness.fixture.js';
 import { CommandKind } from '../index.js';
 import type { AllocatedBlock } from '../ops/files/add-block.js';
+import { blocksIn } from './block-scan.js';
+import { scanned } from './scan.fixture.js';
 
 const SIZES = { blockSizeBytes: 100, createParent: true };
 const TARGETS = [{ datanodeUuid: 'dn', storageId: 'DS' }];
@@ -26,14 +28,6 @@ function write(harness: Harness, path: string, blocks: number, replication: numb
   return ids;
 }
 
-function scan(harness: Harness, limit: number): Map<number, number> {
-  const found = new Map<number, number>();
-  harness.store.whenDurable(() => undefined);
-  const blocks = harness.machine.scanBlocks();
-  while (blocks.step(limit, ({ id, replication }) => void found.set(id, replication)));
-  return found;
-}
-
 test('the scan returns all blocks of the files in the tree with their replication, wherever the files are', () => {
   const harness = Harness.made();
   const wanted = new Map<number, number>();
@@ -51,25 +45,24 @@ test('the scan returns all blocks of the files in the tree with their replicatio
     harness.run('alice', CommandKind.RENAME, { source: `/kept/f${i}`, destination: '/kept/later' });
   }
   harness.run('alice', CommandKind.DELETE, { path: '/gone', recursive: true });
-  for (const limit of [1, 2, 5, 1000]) assert.deepEqual(scan(harness, limit), wanted, `${limit} at a time`);
+  for (const limit of [1, 2, 5, 1000]) assert.deepEqual(scanned(harness, limit), wanted, `${limit} at a time`);
 });
 
-test('the scan finds the replication of files that move or appear while it runs', () => {
+test('the scan gives no replication for a block that is being written, or whose file has moved behind it', () => {
   const harness = Harness.made();
   harness.run('alice', CommandKind.MKDIRS, { path: '/a', mode: 0o755, createParent: true });
   harness.run('alice', CommandKind.MKDIRS, { path: '/b', mode: 0o755, createParent: true });
-  const [moved] = write(harness, '/b/moved', 1, 4);
+  write(harness, '/b/moved', 1, 4);
   for (let i = 0; i < 5; i++) write(harness, `/a/f${i}`, 1, 2);
-  const found = new Map<number, number>();
-  harness.store.whenDurable(() => undefined);
-  const blocks = harness.machine.scanBlocks();
-  const step = (): boolean => blocks.step(3, ({ id, replication }) => void found.set(id, replication));
-  assert.ok(step() && step());
+  const open = { path: '/b/open', fileId: 0, clientName: 'client' };
+  harness.run('alice', CommandKind.CREATE, { ...open, ...SIZES, replication: 3, mode: 0o644, flags: 1 });
+  harness.run('alice', CommandKind.ADD_BLOCK, { ...open, targets: TARGETS, minimal: [] });
+  const source = blocksIn(harness.store, 3);
+  for (let step = 0; step < 2; step++) assert.equal(source.next()?.count, 0);
   harness.run('alice', CommandKind.RENAME, { source: '/b/moved', destination: '/a/a' });
-  const [added] = write(harness, '/a/b', 1, 3);
-  harness.store.whenDurable(() => undefined);
-  while (step());
-  assert.equal(found.size, 7);
-  assert.equal(found.get(moved as number), 4);
-  assert.equal(found.get(added as number), 3);
+  const found: number[] = [];
+  for (let batch = source.next(); batch !== undefined; batch = batch.isLast ? undefined : source.next()) {
+    found.push(...batch.replications.subarray(0, batch.count));
+  }
+  assert.deepEqual(found, [0, 2, 2, 2, 2, 2, 0]);
 });

@@ -1,0 +1,1 @@
+export { storedBlocks } from './stored-blocks.js';
