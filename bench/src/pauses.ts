@@ -38,8 +38,8 @@ try {
   rows.push(['their purge and invalidation', '-', ...(await watched(() => sleep(3 * SETTLE_MS)))]);
   const reporter = await FakeDatanode.start(namenode.rpc, datanodes.length);
   reporter.hold(orphans(replicas));
-  const sendReport = reporter.prepareFullReport();
-  rows.push([`a first full report of ${replicas} replicas`, ...(await timed(sendReport))]);
+  reporter.prepareFullReport();
+  rows.push([`a first full report of ${replicas} replicas`, ...(await timed(() => reporter.fullReport()))]);
   rows.push(['what follows from it', '-', ...(await watched(() => sleep(SETTLE_MS)))]);
   process.stdout.write(table(rows));
   load.close();

@@ -100,6 +100,7 @@ async function reportOldFiles(datanodes: readonly FakeDatanode[]): Promise<void>
 
 /** Kills and starts the namenode once. Returns the figures for a row of the table. */
 async function restart(datanodes: readonly FakeDatanode[]): Promise<string[]> {
+  for (const datanode of datanodes) datanode.prepareFullReport();
   const last = await loadUntilKilled();
   const figures: number[] = [];
   const startMs = performance.now();

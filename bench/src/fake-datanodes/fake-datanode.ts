@@ -15,7 +15,7 @@ import {
   type VersionResponseProto,
 } from '@rfs/protocol/messages';
 import { protocols } from '@rfs/protocol/rpc';
-import { LoadConnection } from '../load/index.js';
+import { type EncodedCalls, LoadConnection } from '../load/index.js';
 
 const HEARTBEAT_MS = 1000;
 /** Datanodes start in groups, because a namenode accepts only so many connections at a time. */
@@ -44,6 +44,7 @@ export class FakeDatanode {
   private readonly encoded: Uint8Array[] = [];
   private writer = new ByteWriter(BUFFER_BYTES);
   private replicaCount = 0;
+  private prepared: EncodedCalls | undefined;
   private reports: LoadConnection | undefined;
   private beats: LoadConnection | undefined;
   private registration: DatanodeRegistrationProto;
@@ -118,12 +119,26 @@ export class FakeDatanode {
 
   /** Reports every replica. */
   async fullReport(): Promise<void> {
-    await this.prepareFullReport()();
+    const calls = this.prepared ?? this.encodeFullReport();
+    this.prepared = undefined;
+    await (this.reports as LoadConnection).send(calls, 1, () => null, new Float64Array(1));
   }
 
-  /** Encodes the report of every replica. Calling the result sends it; do that before any other report. */
-  prepareFullReport(): () => Promise<void> {
-    const connection = this.reports as LoadConnection;
+  /**
+   * Encodes the next full report now. For ten million replicas this takes a second, which a real datanode would not take from
+   * the namenode's machine.
+   */
+  prepareFullReport(): void {
+    this.prepared = this.encodeFullReport();
+  }
+
+  stop(): void {
+    this.stopped = true;
+    clearTimeout(this.timer);
+    this.disconnect();
+  }
+
+  private encodeFullReport(): EncodedCalls {
     const message = {
       registration: this.registration,
       blockPoolId: this.poolId,
@@ -137,14 +152,7 @@ export class FakeDatanode {
       ],
       context: { totalRpcs: 1, curRpc: 0, id: process.hrtime.bigint(), leaseId: 0n },
     };
-    const calls = connection.encode(1, () => ({ method: 'blockReport', message }));
-    return () => connection.send(calls, 1, () => null, new Float64Array(1));
-  }
-
-  stop(): void {
-    this.stopped = true;
-    clearTimeout(this.timer);
-    this.disconnect();
+    return (this.reports as LoadConnection).encode(1, () => ({ method: 'blockReport', message }));
   }
 
   private async join(): Promise<void> {

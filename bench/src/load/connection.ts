@@ -123,6 +123,11 @@ export class LoadConnection {
       run.latenciesMs[index] = nowMs;
       length += (starts[index + 1] as number) - (starts[index] as number);
     }
+    if (due.length === 1) {
+      const from = starts[due.pop() as number] as number;
+      this.socket.write(bytes.subarray(from, from + length));
+      return;
+    }
     const batch = Buffer.allocUnsafe(length);
     let at = 0;
     for (let i = 0, next = 0; i < due.length; i = next) {

@@ -14,6 +14,7 @@ import {
   storagePolicyOf,
 } from '../namespace/index.js';
 import { makeIdentity } from '../replication/index.js';
+import { StoredBlocks } from '../scanning/index.js';
 import { blockManagerConfig, defaultStoragePolicy, NamenodeMetrics } from '../service/index.js';
 import { type ExchangeableStore, LMDB_FILE, openLmdbStore, Unwritten, warmUp } from '../store/index.js';
 import { rpcAddress } from './addresses.js';
@@ -31,6 +32,7 @@ export interface NamenodeCore extends GroupParts {
   readonly folder: string;
   readonly blocks: BlockManager;
   readonly store: ExchangeableStore;
+  readonly storedBlocks: StoredBlocks;
   /** What the threads that answer reads must know about the store; undefined when there are none. */
   readonly unwritten: Unwritten | undefined;
   /** The places of blocks for these threads; undefined when there are none. */
@@ -83,6 +85,8 @@ export async function openCore(
       ),
     (opened) => settled((done) => opened.close(done)),
   );
+  const storedBlocks = new StoredBlocks(store, seams.fatal);
+  lifecycle.add('StoredBlocks', () => storedBlocks.close());
   const machine = new StateMachine(store, blocks.events, {
     defectFound: (index, error) =>
       seams.log.error('a log entry was refused because of a bug in this program', { index, error }),
@@ -111,7 +115,8 @@ export async function openCore(
     },
   };
   const parts = await openGroup(config, seams, place, base, lifecycle);
-  return { ...parts, folder, blocks, store, unwritten, places, machine, metrics, measures, afterBatch, adoption };
+  const stored = { store, storedBlocks, unwritten };
+  return { ...parts, ...stored, folder, blocks, places, machine, metrics, measures, afterBatch, adoption };
 }
 
 /** So many threads answer about a million calls a second. */

@@ -3,7 +3,6 @@ import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { ClientIdentity } from '@rfs/protocol/rpc';
 import { AccessList, datanodeGate, type Gate, Impersonation, openGroups, superuserRule } from '@rfs/protocol/users';
-import { storedBlocks } from '../scanning/index.js';
 import {
   Admission,
   Callers,
@@ -78,7 +77,7 @@ export async function openWorkings(
   const services = new Services({
     machine,
     blocks,
-    storedBlocks: storedBlocks(store, machine, seams.fatal),
+    storedBlocks: core.storedBlocks.open,
     group,
     log: replicator,
     logger: log,

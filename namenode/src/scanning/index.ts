@@ -1,1 +1,1 @@
-export { storedBlocks } from './stored-blocks.js';
+export { StoredBlocks } from './stored-blocks.js';

@@ -4,9 +4,12 @@ export interface ScanStart {
   readonly folder: string;
 }
 
-/** A BlockBatch on its way to the main thread. Its memory goes back when the blocks are taken, and is filled again. */
+/** A BlockBatch that the thread has filled. */
 export interface FilledBatch {
-  readonly memory: ArrayBuffer;
+  readonly memory: SharedArrayBuffer;
   readonly count: number;
   readonly isLast: boolean;
 }
+
+/** The main thread has taken the blocks of the oldest batch, or it wants no more. */
+export type ToScan = 'taken' | 'stop';

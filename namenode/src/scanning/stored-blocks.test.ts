@@ -10,7 +10,7 @@ import { type BlockSource, blocksIn, CommandKind, NEWEST_VERSION, type OpenBlock
 import { Keys } from '../namespace/rows/keys.js';
 import { BlockState, encodeBlock } from '../namespace/rows/records.js';
 import { openLmdbStore } from '../store/index.js';
-import { storedBlocks } from './stored-blocks.js';
+import { StoredBlocks } from './stored-blocks.js';
 
 /** More than the thread sends before it waits for batches to come back. */
 const BLOCKS = 300_000;
@@ -70,7 +70,7 @@ async function drain(open: OpenBlockSource): Promise<{ blocks: string[]; waits: 
 
 test('the thread finds the same blocks as the main thread, also those that were not on disk when it was asked', async (t) => {
   const { store, machine } = filled(t);
-  const byThread = await drain(storedBlocks(store, machine, assert.ifError, 1));
+  const byThread = await drain(new StoredBlocks(store, assert.ifError, 1).open);
   const { blocks } = await drain(() => blocksIn(store));
   assert.ok(byThread.waits > 0);
   assert.equal(blocks.length, BLOCKS);
@@ -79,9 +79,9 @@ test('the thread finds the same blocks as the main thread, also those that were 
 });
 
 test('the thread ends when its source is closed early', async (t) => {
-  const { store, machine } = filled(t);
+  const { store } = filled(t);
   const ended = new Promise((resolve) => process.once('worker', (worker) => worker.once('exit', resolve)));
-  const source = storedBlocks(store, machine, assert.ifError, 1)(() => source.close());
+  const source = new StoredBlocks(store, assert.ifError, 1).open(() => source.close());
   assert.equal(source.next(), undefined);
   assert.equal(await ended, 0);
 });

@@ -1,32 +1,58 @@
 import { Worker } from 'node:worker_threads';
-import { BlockBatch, type BlockSource, blocksIn, type OpenBlockSource, type StateMachine } from '../namespace/index.js';
+import { BlockBatch, type BlockSource, blocksIn, type OpenBlockSource, openStored } from '../namespace/index.js';
 import type { ExchangeableStore } from '../store/index.js';
-import type { FilledBatch, ScanStart } from './messages.js';
+import type { FilledBatch, ScanStart, ToScan } from './messages.js';
 
 const THREAD = new URL('./scan-thread.js', import.meta.url);
 /** Fewer files and blocks than this are read in less time than a thread needs to start. */
 const LEAST_ROWS = 50_000;
 
-/**
- * The blocks for the block map after a start. Those of a large store are read by a thread of their own.
- * @param failed called when the store cannot be read
- */
-export function storedBlocks(
-  store: ExchangeableStore,
-  machine: StateMachine,
-  failed: (error: Error) => void,
-  leastRows = LEAST_ROWS,
-): OpenBlockSource {
-  return (arrived) => {
-    const { blockCount } = machine.state;
-    const root = machine.tree.root();
-    const rows = blockCount + (root === undefined ? 0 : root.fileCount + root.directoryCount);
-    return blockCount === 0 || rows < leastRows ? blocksIn(store) : new ThreadSource(store, arrived, failed);
+/** The blocks for the block map after a start. Those of a large store are read by a thread of their own. */
+export class StoredBlocks {
+  private readonly store: ExchangeableStore;
+  private readonly failed: (error: Error) => void;
+  private readonly leastRows: number;
+  /** The thread for the first source. PERF: it works while the main thread opens the namespace and the journal. */
+  private first: ThreadSource | undefined;
+
+  /**
+   * The first source must be opened before the store changes.
+   * @param failed called when the store cannot be read
+   */
+  constructor(store: ExchangeableStore, failed: (error: Error) => void, leastRows = LEAST_ROWS) {
+    this.store = store;
+    this.failed = failed;
+    this.leastRows = leastRows;
+    this.first = this.startThread();
+  }
+
+  readonly open: OpenBlockSource = (arrived) => {
+    const thread = this.first ?? this.startThread();
+    this.first = undefined;
+    if (thread === undefined) return blocksIn(this.store);
+    thread.arrived = arrived;
+    return thread;
   };
+
+  /** Sources that were opened must be closed by their users. */
+  close(): void {
+    this.first?.close();
+  }
+
+  /** Undefined for a small store. */
+  private startThread(): ThreadSource | undefined {
+    const stored = openStored(this.store);
+    const root = stored?.tree.root();
+    const blockCount = stored?.state.blockCount ?? 0;
+    if (root === undefined || blockCount === 0) return undefined;
+    const isLarge = blockCount + root.fileCount + root.directoryCount >= this.leastRows;
+    return isLarge ? new ThreadSource(this.store, this.failed) : undefined;
+  }
 }
 
 /** The main thread's side of scan-thread.ts. */
 class ThreadSource implements BlockSource {
+  arrived = (): void => undefined;
   private readonly batches: BlockBatch[] = [];
   private worker: Worker | undefined;
   /** The batch that `next` has returned last. */
@@ -34,7 +60,7 @@ class ThreadSource implements BlockSource {
   private isAwaited = false;
   private isClosed = false;
 
-  constructor(store: ExchangeableStore, arrived: () => void, failed: (error: Error) => void) {
+  constructor(store: ExchangeableStore, failed: (error: Error) => void) {
     // The thread sees only what is on disk.
     store.whenDurable((error) => {
       if (this.isClosed) return;
@@ -51,14 +77,13 @@ class ThreadSource implements BlockSource {
         this.batches.push(Object.assign(new BlockBatch(memory), { count, isLast }));
         if (!this.isAwaited) return;
         this.isAwaited = false;
-        arrived();
+        this.arrived();
       });
     });
   }
 
   next(): BlockBatch | undefined {
-    const { used } = this;
-    if (used !== undefined) this.worker?.postMessage(used.memory, [used.memory]);
+    if (this.used !== undefined) this.worker?.postMessage('taken' satisfies ToScan);
     this.used = this.batches.shift();
     this.isAwaited = this.used === undefined;
     return this.used;
@@ -68,7 +93,7 @@ class ThreadSource implements BlockSource {
     this.isClosed = true;
     this.batches.length = 0;
     this.used = undefined;
-    this.worker?.postMessage(null);
+    this.worker?.postMessage('stop' satisfies ToScan);
     this.worker = undefined;
   }
 }

@@ -108,15 +108,28 @@ function apply(map: BlockMap, model: Map<number, Map<number, number>>, step: Ope
   }
 }
 
+function slotAfter(map: BlockMap, before: number, id: number): number | undefined {
+  const slots = new Int32Array(1);
+  map.slotsOf(Float64Array.of(id), 1, before, slots);
+  return slots[0];
+}
+
 function compare(map: BlockMap, model: ReadonlyMap<number, ReadonlyMap<number, number>>): void {
   assert.equal(map.size, model.size);
+  const ids = Float64Array.from([...model.keys(), Number.NaN, -5, 2 ** 40]);
+  const slots = new Int32Array(ids.length);
+  map.slotsOf(ids, ids.length, -1, slots);
+  assert.deepEqual(
+    slots,
+    Int32Array.from(ids, (id) => map.slotOf(id)),
+  );
   for (let slot = 0; slot < map.highSlot; slot++) {
-    if (!map.inUse(slot)) assert.equal(map.slotAfter(slot - 1, map.idOf(slot)), map.slotOf(map.idOf(slot)));
+    if (!map.inUse(slot)) assert.equal(slotAfter(map, slot - 1, map.idOf(slot)), map.slotOf(map.idOf(slot)));
   }
   for (const [block, replicas] of model) {
     const slot = map.slotOf(block);
     assert.equal(map.idOf(slot), block);
-    for (const before of [-1, slot - 1, slot, map.highSlot]) assert.equal(map.slotAfter(before, block), slot);
+    for (const before of [-1, slot - 1, slot, map.highSlot]) assert.equal(slotAfter(map, before, block), slot);
     assert.equal(map.lengthOf(slot), block);
     const found = new Map<number, number>();
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {

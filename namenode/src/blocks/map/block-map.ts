@@ -78,12 +78,16 @@ export class BlockMap {
   }
 
   /**
-   * The slot of a block, or -1. PERF: datanodes report their blocks nearly in the order of the slots, so the slot after
-   * `before`, the one of the previous block, is tried first.
+   * Puts the slots of the first `count` blocks into `slots`; -1 for an unknown block. PERF: a datanode that has nearly all
+   * blocks reports them in the order of the slots. So the slots after `before` are tried first.
    */
-  slotAfter(before: number, id: number): number {
-    const slot = before + 1;
-    return slot < this.highSlot && this.idOf(slot) === id && this.inUse(slot) ? slot : this.slotOf(id);
+  slotsOf(ids: Float64Array, count: number, before: number, slots: Int32Array): void {
+    let at = 0;
+    for (let slot = before + 1; at < count && slot < this.highSlot; at++, slot++) {
+      if (this.idOf(slot) !== ids[at] || !this.inUse(slot)) break;
+      slots[at] = slot;
+    }
+    if (at < count) this.index.getMany(ids, at, count, slots);
   }
 
   /** Adds a block that is not in the map, without replicas. */

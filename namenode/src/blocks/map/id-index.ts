@@ -10,6 +10,8 @@ const SHARD_BITS = 10;
 const SHARD_COUNT = 1 << SHARD_BITS;
 const LEAST_CAPACITY = 8;
 const TWO_32 = 4294967296;
+/** Stands for a shard that is not used yet. */
+const NO_CELLS = new Int32Array(1);
 
 /**
  * Maps ids to slots with open addressing and linear probing. The table is divided into shards that grow one by one. So
@@ -26,6 +28,7 @@ export class IdIndex {
   private readonly used = new Uint32Array(SHARD_COUNT);
   /** The capacity of a new shard. */
   private firstCapacity = LEAST_CAPACITY;
+  private searches = searchesFor(0);
 
   constructor(ids: SlotIds) {
     this.ids = ids;
@@ -57,6 +60,39 @@ export class IdIndex {
       at = (at + STRIDE) & mask;
     }
     return -1;
+  }
+
+  /**
+   * Like `get` for the ids from `from` to `to`. Their slots go to the same positions of `slots`. PERF: each step of a search
+   * waits for memory twice. All searches do their steps together, so that the processor waits for many at the same time.
+   */
+  getMany(ids: Float64Array, from: number, to: number, slots: Int32Array): void {
+    if (this.searches.positions.length < to) this.searches = searchesFor(to);
+    const { positions, hashes, found } = this.searches;
+    let count = to - from;
+    for (let i = 0; i < count; i++) {
+      positions[i] = from + i;
+      hashes[i] = hashId(ids[from + i] as number);
+    }
+    for (let distance = 0; count > 0; distance += STRIDE) {
+      for (let i = 0; i < count; i++) {
+        const hash = hashes[i] as number;
+        const cells = this.shards[hash >>> (32 - SHARD_BITS)] ?? NO_CELLS;
+        slots[positions[i] as number] = (cells[(hash + distance) & (cells.length - 1)] as number) - 1;
+      }
+      for (let i = 0; i < count; i++) {
+        const slot = slots[positions[i] as number] as number;
+        if (slot >= 0) found[i] = this.ids.idOf(slot);
+      }
+      let left = 0;
+      for (let i = 0; i < count; i++) {
+        const position = positions[i] as number;
+        if ((slots[position] as number) < 0 || found[i] === ids[position]) continue;
+        positions[left] = position;
+        hashes[left++] = hashes[i] as number;
+      }
+      count = left;
+    }
   }
 
   /** Adds an id that is not in the index yet. `slot` must already contain it. */
@@ -131,6 +167,11 @@ export class IdIndex {
   private cells(shard: number, count: number): Int32Array {
     return new Int32Array(this.ids.memory.allocate('index', shard, count * Int32Array.BYTES_PER_ELEMENT));
   }
+}
+
+/** For each search of `getMany` that goes on: the position of its id, the hash, and the id in the present cell. */
+function searchesFor(count: number) {
+  return { positions: new Int32Array(count), hashes: new Int32Array(count), found: new Float64Array(count) };
 }
 
 /** A shard is at most three quarters full. */

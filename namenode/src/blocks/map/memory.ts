@@ -13,8 +13,11 @@ export interface MapMemory {
   changing(slot: number): void;
 }
 
-/** Memory that only one thread uses. */
+/**
+ * Memory that only one thread uses. PERF: V8 does not count shared memory. Otherwise it would collect all garbage each time
+ * the map has grown by 64 MB.
+ */
 export const OWN_MEMORY: MapMemory = {
-  allocate: (_kind, _at, bytes) => new ArrayBuffer(bytes),
+  allocate: (_kind, _at, bytes) => new SharedArrayBuffer(bytes),
   changing: () => undefined,
 };

@@ -4,9 +4,23 @@ import type { GenerationStamp } from '@rfs/base/ids';
 import fc from 'fast-check';
 import { encodeReport, TestCluster, type TestReplica } from '../cluster.fixture.js';
 import { type FullReport, ReplicaState } from '../types.js';
-import { ReportCursor } from './report-cursor.js';
+import { ReportCursor, ReportEntries } from './report-cursor.js';
 
 const good = (id: number): TestReplica => ({ id, stamp: 1001, lengthBytes: 100 });
+
+/** All entries of a report, read a few at a time. */
+function entriesOf(report: FullReport): object[] {
+  const cursor = new ReportCursor(report);
+  const batch = new ReportEntries(3);
+  const { ids, stamps, lengths, states } = batch;
+  const found: object[] = [];
+  for (let count = cursor.read(batch, 5); count > 0; count = cursor.read(batch, 5)) {
+    for (let at = 0; at < count; at++) {
+      found.push({ id: ids[at], stamp: stamps[at], lengthBytes: lengths[at], state: states[at] });
+    }
+  }
+  return found;
+}
 
 test('incremental reports after the mark have priority over the older entries, whatever the slices are', () => {
   const ids = fc.uniqueArray(fc.integer({ min: 1, max: 30 }));
@@ -92,13 +106,10 @@ test('reads entries across buffers cut at any byte, and negative ids', () => {
   });
   fc.assert(
     fc.property(fc.array(entry), fc.integer({ min: 1, max: 64 }), (entries, chunkBytes) => {
-      const cursor = new ReportCursor(encode(entries, chunkBytes));
-      for (const expected of entries) {
-        assert.ok(cursor.next());
-        const { id, stamp, lengthBytes, state } = cursor;
-        assert.deepEqual({ id, stamp, lengthBytes, state }, { ...expected });
-      }
-      assert.equal(cursor.next(), false);
+      assert.deepEqual(
+        entriesOf(encode(entries, chunkBytes)),
+        entries.map((one) => ({ ...one })),
+      );
     }),
   );
 });
@@ -106,12 +117,14 @@ test('reads entries across buffers cut at any byte, and negative ids', () => {
 test('reads the old format, a list of longs', () => {
   const longs = [1, 1, 7, 100, 1001, -1, -1, -1, 8, 50, 1002, ReplicaState.RBW];
   const storage = { id: 'DS-0', type: 1, health: 'NORMAL' } as const;
-  const cursor = new ReportCursor({ storage, entryCount: 0, buffers: [], longs });
-  assert.ok(cursor.next());
-  assert.deepEqual([cursor.id, cursor.lengthBytes, cursor.stamp, cursor.state], [7, 100, 1001, ReplicaState.FINALIZED]);
-  assert.ok(cursor.next());
-  assert.deepEqual([cursor.id, cursor.lengthBytes, cursor.stamp, cursor.state], [8, 50, 1002, ReplicaState.RBW]);
-  assert.equal(cursor.next(), false);
+  assert.deepEqual(entriesOf({ storage, entryCount: 0, buffers: [], longs }), [
+    { id: 7, lengthBytes: 100, stamp: 1001, state: ReplicaState.FINALIZED },
+    { id: 8, lengthBytes: 50, stamp: 1002, state: ReplicaState.RBW },
+  ]);
+  assert.throws(
+    () => entriesOf({ storage, entryCount: 0, buffers: [], longs: [-3, 1] }),
+    /a block report of -2 entries/,
+  );
 });
 
 test('a malformed report fails alone, and the next one is processed', () => {

@@ -1,14 +1,18 @@
 import { MalformedBytes } from '@rfs/base/bytes';
 import { Failure } from '@rfs/base/failure';
+import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { BlockContext } from '../context.js';
 import type { Storage } from '../datanodes/storage.js';
 import { EPOCH_MASK, RBW } from '../map/block-map.js';
 import { type FullReport, ReplicaState } from '../types.js';
 import type { ReplicaIntake } from './replica-intake.js';
-import { ReportCursor } from './report-cursor.js';
+import { ReportCursor, ReportEntries } from './report-cursor.js';
 
 /** Called once a storage's report has been processed, or was found malformed or outdated. */
 export type ReportDone = (failure: Failure | undefined) => void;
+
+/** The blocks of this many entries are looked up together. */
+const BATCH_ENTRIES = 128;
 
 interface Job {
   readonly storage: Storage;
@@ -39,6 +43,9 @@ export class FullReports {
   private readonly context: BlockContext;
   private readonly intake: ReplicaIntake;
   private readonly queue: Job[] = [];
+  private readonly entries = new ReportEntries(BATCH_ENTRIES);
+  /** The slots of their blocks. */
+  private readonly slots = new Int32Array(BATCH_ENTRIES);
 
   constructor(context: BlockContext, intake: ReplicaIntake) {
     this.context = context;
@@ -85,33 +92,43 @@ export class FullReports {
   }
 
   private takeEntries(job: Job, budget: number): number {
+    const { entries, slots } = this;
     let left = budget;
-    const { cursor, storage, epoch } = job;
-    let ordinaryFrom = this.ordinaryFrom(storage);
     try {
-      for (; left > 0; left--) {
-        if (!cursor.next()) {
+      while (left > 0) {
+        const count = job.cursor.read(entries, Math.ceil(left));
+        if (count === 0) {
           job.sweep = 0;
-          return left;
+          break;
         }
-        const { id, stamp, lengthBytes, state } = cursor;
-        const slot = job.slot + 1;
-        if (
-          slot >= ordinaryFrom &&
-          state === ReplicaState.FINALIZED &&
-          this.intake.presentOrdinary(slot, storage, id, stamp, lengthBytes, epoch)
-        ) {
-          job.slot = slot;
-          continue;
-        }
-        this.takeEntry(job);
-        ordinaryFrom = this.ordinaryFrom(storage);
+        this.context.map.slotsOf(entries.ids, count, job.slot, slots);
+        job.slot = slots[count - 1] as number;
+        this.takeBatch(job, count);
+        left -= count;
       }
     } catch (error) {
       if (!(error instanceof MalformedBytes)) throw error;
       this.finish(job, new Failure('IO', `block report of ${job.storage.id}: ${error.message}`));
     }
-    return left;
+    return Math.max(left, 0);
+  }
+
+  private takeBatch(job: Job, count: number): void {
+    const { storage, epoch } = job;
+    const { intake, slots } = this;
+    const { ids, stamps, lengths, states } = this.entries;
+    let ordinaryFrom = this.ordinaryFrom(storage);
+    for (let at = 0; at < count; at++) {
+      const slot = slots[at] as number;
+      const id = ids[at] as BlockId;
+      const stamp = stamps[at] as GenerationStamp;
+      const lengthBytes = lengths[at] as number;
+      const state = states[at] as ReplicaState;
+      const mayBeOrdinary = slot >= ordinaryFrom && state === ReplicaState.FINALIZED;
+      if (mayBeOrdinary && intake.presentOrdinary(slot, storage, id, stamp, lengthBytes, epoch)) continue;
+      this.takeEntry(job, slot, id, stamp, lengthBytes, state);
+      ordinaryFrom = this.ordinaryFrom(storage);
+    }
   }
 
   private ordinaryFrom(storage: Storage): number {
@@ -119,22 +136,26 @@ export class FullReports {
     return deletes ? Number.POSITIVE_INFINITY : this.intake.ordinaryFrom(storage);
   }
 
-  private takeEntry(job: Job): void {
-    const { storage, cursor, epoch } = job;
+  private takeEntry(
+    job: Job,
+    slot: number,
+    id: BlockId,
+    stamp: GenerationStamp,
+    lengthBytes: number,
+    state: ReplicaState,
+  ): void {
+    const { storage, epoch } = job;
     const { map, leader, maxStamp } = this.context;
-    const id = cursor.id;
     if (Number.isNaN(id)) return;
     const deleted = storage.deletedSinceMark;
     if (deleted !== undefined && deleted.size > 0 && deleted.has(id)) return;
-    const slot = map.slotAfter(job.slot, id);
-    job.slot = slot;
-    if (slot < 0 && storage.reportCount === 0 && leader && cursor.stamp <= maxStamp) return;
+    if (slot < 0 && storage.reportCount === 0 && leader && stamp <= maxStamp) return;
     if (slot >= 0) {
       const ref = map.find(slot, storage.index);
       const isNewer = ref >= 0 && isRecent(map.flagsAt(slot, ref) & EPOCH_MASK, epoch);
-      if (isNewer && !this.isFinished(job, slot, ref)) return;
+      if (isNewer && !this.isFinished(storage, slot, ref, stamp, state)) return;
     }
-    this.intake.present(slot, storage, id, cursor.stamp, cursor.lengthBytes, cursor.state, epoch);
+    this.intake.present(slot, storage, id, stamp, lengthBytes, state, epoch);
   }
 
   /**
@@ -142,10 +163,10 @@ export class FullReports {
    * Then the full report is newer, whatever the epochs say: it has replaced another one that was waiting, or the
    * incremental report had to wait for its block.
    */
-  private isFinished({ storage, cursor }: Job, slot: number, ref: number): boolean {
+  private isFinished(storage: Storage, slot: number, ref: number, stamp: number, state: ReplicaState): boolean {
     const { map, open } = this.context;
-    if (cursor.state !== ReplicaState.FINALIZED || (map.flagsAt(slot, ref) & RBW) === 0) return false;
-    return cursor.stamp >= (open.get(slot)?.of(storage)?.stamp ?? map.stampOf(slot));
+    if (state !== ReplicaState.FINALIZED || (map.flagsAt(slot, ref) & RBW) === 0) return false;
+    return stamp >= (open.get(slot)?.of(storage)?.stamp ?? map.stampOf(slot));
   }
 
   /** Removes replicas that are missing in the report. Scans the map only if there are any. */

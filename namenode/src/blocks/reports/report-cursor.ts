@@ -1,5 +1,4 @@
 import { ByteReader, MalformedBytes } from '@rfs/base/bytes';
-import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { type FullReport, ReplicaState } from '../types.js';
 
 /**
@@ -9,15 +8,26 @@ const MAX_ENTRY_BYTES = 40;
 const LENGTH_LIMIT = 2 ** 48;
 const STATE_MASK = 15;
 
+/** Some entries of a report, in columns. */
+export class ReportEntries {
+  readonly ids: Float64Array;
+  readonly lengths: Float64Array;
+  readonly stamps: Float64Array;
+  readonly states: Uint8Array;
+
+  constructor(capacity: number) {
+    this.ids = new Float64Array(capacity);
+    this.lengths = new Float64Array(capacity);
+    this.stamps = new Float64Array(capacity);
+    this.states = new Uint8Array(capacity);
+  }
+}
+
 /**
  * Reads the entries of a full report in both formats of BlockListAsLongs. Bits that this version of the format does not
  * define are ignored. Throws MalformedBytes when the report does not match its own header.
  */
 export class ReportCursor {
-  id = 0 as BlockId;
-  lengthBytes = 0;
-  stamp = 0 as GenerationStamp;
-  state: ReplicaState = ReplicaState.FINALIZED;
   private readonly report: FullReport;
   private readonly total: number;
   private readonly finalized: number;
@@ -37,36 +47,29 @@ export class ReportCursor {
     if (report.buffers.length > 0) this.reader.reset(report.buffers[0] as Uint8Array);
   }
 
-  /** Reads the next entry into the fields. Returns false at the end. */
-  next(): boolean {
-    if (this.entry === this.total) return false;
-    if (this.report.buffers.length > 0) this.readVarints();
-    else this.readLongs();
-    this.entry++;
-    return true;
+  /** Reads at most `most` entries. Returns their number, which is 0 at the end. */
+  read(into: ReportEntries, most: number): number {
+    // A damaged header may have a negative number, or one that is not whole.
+    const count = Math.min(most, into.ids.length, this.total - this.entry);
+    if (!Number.isInteger(count) || count < 0) throw new MalformedBytes(`a block report of ${this.total} entries`);
+    const { reader } = this;
+    const { buffers } = this.report;
+    for (let at = 0; at < count; at++, this.entry++) {
+      if (buffers.length === 0) this.readLongs(into, at);
+      else if (reader.remaining >= MAX_ENTRY_BYTES || this.chunk + 1 >= buffers.length) decode(reader, into, at);
+      else this.readAcross(into, at);
+    }
+    return count;
   }
 
-  private readVarints(): void {
-    const reader = this.reader;
-    if (reader.remaining >= MAX_ENTRY_BYTES || this.chunk + 1 >= this.report.buffers.length) {
-      this.decode();
-      return;
-    }
+  /** Reads an entry that may continue in the next buffer. */
+  private readAcross(into: ReportEntries, at: number): void {
+    const { reader } = this;
     this.chunkOffset = reader.offset;
     const tail = reader.remaining;
     reader.reset(this.bridge, 0, this.fillBridge());
-    this.decode();
+    decode(reader, into, at);
     this.leaveBridge(tail, reader.offset);
-  }
-
-  private decode(): void {
-    const reader = this.reader;
-    this.id = reader.zigzagId() as BlockId;
-    const length = reader.varint64();
-    // PERF: the remainder of such a large number takes as long as the rest of the entry.
-    this.lengthBytes = length < LENGTH_LIMIT ? length : length % LENGTH_LIMIT;
-    this.stamp = reader.varint64() as GenerationStamp;
-    this.state = stateOf(reader.varint32() & STATE_MASK);
   }
 
   /** Copies the rest of this buffer and the beginning of the next ones. Returns the number of bytes. */
@@ -103,12 +106,12 @@ export class ReportCursor {
     this.reader.reset(this.report.buffers[this.chunk] as Uint8Array, offset);
   }
 
-  private readLongs(): void {
+  private readLongs(into: ReportEntries, at: number): void {
     if (this.entry === this.finalized && this.at === 2 + 3 * this.finalized) this.at += 3;
-    this.id = this.long() as BlockId;
-    this.lengthBytes = this.long();
-    this.stamp = this.long() as GenerationStamp;
-    this.state = this.entry < this.finalized ? ReplicaState.FINALIZED : stateOf(this.long());
+    into.ids[at] = this.long();
+    into.lengths[at] = this.long();
+    into.stamps[at] = this.long();
+    into.states[at] = this.entry < this.finalized ? ReplicaState.FINALIZED : stateOf(this.long());
   }
 
   private long(): number {
@@ -116,6 +119,15 @@ export class ReportCursor {
     if (value === undefined) throw new MalformedBytes(`block report ends after ${this.report.longs.length} longs`);
     return value;
   }
+}
+
+function decode(reader: ByteReader, into: ReportEntries, at: number): void {
+  into.ids[at] = reader.zigzagId();
+  const length = reader.varint64();
+  // PERF: the remainder of such a large number takes as long as the rest of the entry.
+  into.lengths[at] = length < LENGTH_LIMIT ? length : length % LENGTH_LIMIT;
+  into.stamps[at] = reader.varint64();
+  into.states[at] = stateOf(reader.varint32() & STATE_MASK);
 }
 
 function stateOf(value: number): ReplicaState {

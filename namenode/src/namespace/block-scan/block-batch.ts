@@ -1,9 +1,9 @@
 /** Four numbers of eight bytes, and one of two. */
 const BLOCK_BYTES = 34;
 
-/** Complete blocks in columns. The memory can be moved to another thread. */
+/** Complete blocks in columns. Other threads can use the same memory. */
 export class BlockBatch {
-  readonly memory: ArrayBuffer;
+  readonly memory: SharedArrayBuffer;
   /** The most blocks that fit. */
   readonly capacity: number;
   readonly ids: Float64Array;
@@ -16,7 +16,7 @@ export class BlockBatch {
   /** No batch follows this one. */
   isLast = false;
 
-  constructor(memory: ArrayBuffer) {
+  constructor(memory: SharedArrayBuffer) {
     const capacity = memory.byteLength / BLOCK_BYTES;
     this.memory = memory;
     this.capacity = capacity;
@@ -28,7 +28,7 @@ export class BlockBatch {
   }
 
   static ofCapacity(capacity: number): BlockBatch {
-    return new BlockBatch(new ArrayBuffer(capacity * BLOCK_BYTES));
+    return new BlockBatch(new SharedArrayBuffer(capacity * BLOCK_BYTES));
   }
 }
 

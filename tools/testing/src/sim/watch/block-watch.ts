@@ -137,7 +137,11 @@ export class BlockWatch {
   private checkCount({ name, blocks, services }: SimServer): void {
     let most = services.parts.machine.state.blockCount;
     for (const { state } of this.world.history.blocks.byId.values()) if (state === 'recovering') most++;
-    must(blocks.blockCount <= most, 'block map', () => `${name} has ${blocks.blockCount} blocks, and there are ${most}`);
+    must(
+      blocks.blockCount <= most,
+      'block map',
+      () => `${name} has ${blocks.blockCount} blocks, and there are ${most}`,
+    );
   }
 
   /** Returns true when all replicas on the disk have enough copies elsewhere, so that the disk may be lost. */
