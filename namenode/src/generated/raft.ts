@@ -436,12 +436,57 @@ export function decodeGreetResponseProto(r: ByteReader, end: number): GreetRespo
 
 export const GreetResponseProto: Codec<GreetResponseProto> = { name: 'GreetResponseProto', encode: encodeGreetResponseProto, decode: decodeGreetResponseProto };
 
+export interface BatchEffectsProto {
+  from: number;
+  to: number;
+  bytes: Uint8Array;
+}
+
+export function encodeBatchEffectsProto(w: ByteWriter, m: BatchEffectsProto): void {
+  w.uint8(8);
+  w.varint64(m.from);
+  w.uint8(16);
+  w.varint64(m.to);
+  w.uint8(26);
+  w.delimited(m.bytes);
+}
+
+export function decodeBatchEffectsProto(r: ByteReader, end: number): BatchEffectsProto {
+  let $from: number | undefined;
+  let $to: number | undefined;
+  let $bytes: Uint8Array | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $from = r.varint64();
+        break;
+      case 16:
+        $to = r.varint64();
+        break;
+      case 26:
+        $bytes = r.bytes(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('BatchEffectsProto runs past its end');
+  if ($from === undefined) throw new MalformedBytes('BatchEffectsProto without its required from');
+  if ($to === undefined) throw new MalformedBytes('BatchEffectsProto without its required to');
+  if ($bytes === undefined) throw new MalformedBytes('BatchEffectsProto without its required bytes');
+  return { from: $from, to: $to, bytes: $bytes };
+}
+
+export const BatchEffectsProto: Codec<BatchEffectsProto> = { name: 'BatchEffectsProto', encode: encodeBatchEffectsProto, decode: decodeBatchEffectsProto };
+
 export interface DeliverRequestProto {
   messages: PeerMessageProto[];
   from: number;
   durable: number;
   groupHolds?: number | undefined;
   silent?: boolean | undefined;
+  effects?: BatchEffectsProto | undefined;
 }
 
 export function encodeDeliverRequestProto(w: ByteWriter, m: DeliverRequestProto): void {
@@ -464,6 +509,12 @@ export function encodeDeliverRequestProto(w: ByteWriter, m: DeliverRequestProto)
     w.uint8(40);
     w.varint32(m.silent ? 1 : 0);
   }
+  if (m.effects !== undefined) {
+    w.uint8(50);
+    at = w.beginDelimited();
+    encodeBatchEffectsProto(w, m.effects);
+    w.endDelimited(at);
+  }
 }
 
 export function decodeDeliverRequestProto(r: ByteReader, end: number): DeliverRequestProto {
@@ -472,6 +523,7 @@ export function decodeDeliverRequestProto(r: ByteReader, end: number): DeliverRe
   let $durable: number | undefined;
   let $groupHolds: number | undefined;
   let $silent: boolean | undefined = false;
+  let $effects: BatchEffectsProto | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -490,6 +542,9 @@ export function decodeDeliverRequestProto(r: ByteReader, end: number): DeliverRe
       case 40:
         $silent = r.varint32() !== 0;
         break;
+      case 50:
+        $effects = decodeBatchEffectsProto(r, r.delimitedEnd());
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -497,7 +552,7 @@ export function decodeDeliverRequestProto(r: ByteReader, end: number): DeliverRe
   if (r.offset !== end) throw new MalformedBytes('DeliverRequestProto runs past its end');
   if ($from === undefined) throw new MalformedBytes('DeliverRequestProto without its required from');
   if ($durable === undefined) throw new MalformedBytes('DeliverRequestProto without its required durable');
-  return { messages: $messages, from: $from, durable: $durable, groupHolds: $groupHolds, silent: $silent };
+  return { messages: $messages, from: $from, durable: $durable, groupHolds: $groupHolds, silent: $silent, effects: $effects };
 }
 
 export const DeliverRequestProto: Codec<DeliverRequestProto> = { name: 'DeliverRequestProto', encode: encodeDeliverRequestProto, decode: decodeDeliverRequestProto };

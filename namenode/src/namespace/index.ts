@@ -28,6 +28,7 @@ export {
   storagePolicyByName,
 } from './policies/storage-policies.js';
 export { storagePolicyOf } from './policies/storage-policy.js';
+export { appliedIn, PreparedState } from './prepared-state.js';
 export { type AclStatus, getAclStatus } from './reads/acl-status.js';
 export { accessListText, readableXAttrs } from './reads/attributes.js';
 export {
@@ -75,11 +76,9 @@ export { treeAt } from './snapshots/past-tree.js';
 export type { Snapshot } from './snapshots/snapshots.js';
 export { KeptSums } from './snapshots/usage/kept-sums.js';
 export {
-  appliedIn,
   COMMAND_ENTRY,
   type CommittedEntry,
   IDENTITY_ENTRY,
-  PreparedState,
   StateMachine,
   type StateMachineOptions,
 } from './state-machine.js';

@@ -1,14 +1,16 @@
 import { AssertionFailure, assert } from '@rfs/base/assert';
 import { ByteReader } from '@rfs/base/bytes';
-import { isDefect, isFailure } from '@rfs/base/failure';
+import { isDefect, isFailure, NewerRelease } from '@rfs/base/failure';
 import { FIRST_GENERATION_STAMP, LAST_RESERVED_BLOCK_ID, ROOT_INODE_ID } from '@rfs/base/ids';
-import type { Store, StoreReader, StoreSnapshot } from '@rfs/base/store';
+import type { Store, StoreSnapshot } from '@rfs/base/store';
 import { CommandKind } from '../generated/command.js';
 import { PresentBlocks } from './block-scan/present-blocks.js';
 import { CommandReader } from './commands/commands.js';
 import { checkRanges } from './commands/ranges.js';
 import type { Operation } from './context.js';
 import { BrokenOff, refusalOf } from './defects.js';
+import { EffectFollower } from './effects/follower.js';
+import { Recorder } from './effects/recorder.js';
 import { EventLog } from './events/event-log.js';
 import type { NamespaceEvents } from './events/events.js';
 import { followTime } from './follow-time.js';
@@ -17,10 +19,11 @@ import { DEFAULT_LIMITS, decodeLimits, type Limits } from './limits.js';
 import { Names } from './names/names.js';
 import { operations } from './ops/index.js';
 import { type Caller, NOBODY } from './permissions/permissions.js';
+import { PreparedState } from './prepared-state.js';
 import { keptReplies, storesSuccess } from './retries/replies.js';
 import { RetryCache } from './retries/retry-cache.js';
 import { hashOfClient } from './retries/retry-index.js';
-import { Keys, MetaRow } from './rows/keys.js';
+import { MetaRow } from './rows/keys.js';
 import { decodeIdentity, decodeState, type IdentityRow, type StateRow } from './rows/records.js';
 import { FIRST_VERSION } from './rows/versions.js';
 import { notBootstrapped } from './tree/resolve.js';
@@ -73,6 +76,10 @@ export class StateMachine {
   private readonly reader = new ByteReader(new Uint8Array(0));
   private readonly command = new CommandReader();
   private readonly context: MutableContext;
+  private readonly recorder = new Recorder();
+  private readonly follower = new EffectFollower();
+  /** Effects have changed the rows of the feed since it has read them. */
+  private isFeedBehind = false;
   private broken = false;
   /** The entries of the batch that cannot be carried out, with the errors. */
   private readonly defects = new Map<number, Error>();
@@ -152,16 +159,62 @@ export class StateMachine {
    * Applies entries in one transaction, which also contains the applied index and the retry cache. Stores the reply or
    * refusal of each entry in `results`, and then sends the events. If it throws, the store is unchanged, but the data
    * in memory is no longer valid, so the node must stop.
+   * @returns with `records`, the effects of the batch for `applyEffects`, if it can do without the commands. They are
+   *   valid until the next batch
    */
-  applyBatch(entries: readonly CommittedEntry[], results: unknown[]): void {
+  applyBatch(entries: readonly CommittedEntry[], results: unknown[], records = false): Uint8Array | undefined {
     assert(!this.broken, 'a batch after one that failed');
-    if (entries.length === 0) return;
-    while (!this.applyAll(entries, results));
-    this.view.events.tell(this.target);
-    this.tree.trim();
-    if (this.defects.size === 0) return;
+    if (entries.length === 0) return undefined;
+    if (this.isFeedBehind) this.view.feed.load(this.store);
+    this.isFeedBehind = false;
+    const recorder = records ? this.recorder : null;
+    while (!this.applyAll(entries, results, recorder));
+    // Each replica tells its operator about a defect.
+    const effects = this.defects.size === 0 ? recorder?.end(this.view.events) : undefined;
+    this.tell();
+    if (this.defects.size === 0) return effects;
     for (const [index, error] of this.defects) this.defectFound(index, error);
     this.defects.clear();
+    return undefined;
+  }
+
+  /**
+   * Does what another replica has recorded for the entries from the next one up to `last`. The state is the same
+   * afterwards as if they had been applied here. Returns the error for effects that make no sense. Then nothing has changed.
+   */
+  applyEffects(effects: Uint8Array, last: Pick<CommittedEntry, 'index' | 'term'>): Error | undefined {
+    assert(!this.broken, 'effects after a batch that failed');
+    const { view } = this;
+    this.broken = true;
+    try {
+      this.store.write((writer) => {
+        this.follower.follow(effects, writer, view, this.retries);
+        const { appliedIndex, appliedTerm } = view.state;
+        assert(appliedIndex === last.index && appliedTerm === last.term, 'the effects are those of other entries');
+      });
+    } catch (error) {
+      if (!(error instanceof NewerRelease || isDefect(error))) throw error;
+      this.takeBack();
+      return error as Error;
+    }
+    this.broken = false;
+    this.isFeedBehind = true;
+    this.tell();
+    return undefined;
+  }
+
+  private tell(): void {
+    this.view.events.tell(this.target);
+    this.tree.trim();
+  }
+
+  /** A transaction has failed in the middle, so everything in memory is read again. */
+  private takeBack(): void {
+    this.tree.store = this.store;
+    this.broken = false;
+    const prepared = new PreparedState(this.store);
+    while (!prepared.step());
+    this.reload(prepared);
   }
 
   /**
@@ -169,17 +222,13 @@ export class StateMachine {
    * again without that entry. So an entry is either applied completely or not at all, on each replica and for any
    * batches.
    */
-  private applyAll(entries: readonly CommittedEntry[], results: unknown[]): boolean {
+  private applyAll(entries: readonly CommittedEntry[], results: unknown[], recorder: Recorder | null): boolean {
     this.broken = true;
     try {
-      this.applyInOneTransaction(entries, results);
+      this.applyInOneTransaction(entries, results, recorder);
     } catch (error) {
       if (!(error instanceof BrokenOff)) throw error;
-      this.tree.store = this.store;
-      this.broken = false;
-      const prepared = new PreparedState(this.store);
-      while (!prepared.step());
-      this.reload(prepared);
+      this.takeBack();
       return false;
     }
     this.tree.store = this.store;
@@ -187,12 +236,16 @@ export class StateMachine {
     return true;
   }
 
-  private applyInOneTransaction(entries: readonly CommittedEntry[], results: unknown[]): void {
+  private applyInOneTransaction(
+    entries: readonly CommittedEntry[],
+    results: unknown[],
+    recorder: Recorder | null,
+  ): void {
     const { view } = this;
     this.store.write((writer) => {
-      view.begin(writer);
+      view.begin(writer, recorder);
       for (let i = 0; i < entries.length; i++) results[i] = this.applyEntry(entries[i] as CommittedEntry);
-      this.retries.flush(writer, this.tree.keys);
+      this.retries.flush(view.writer, this.tree.keys);
       view.finish();
     });
   }
@@ -308,38 +361,4 @@ interface MutableContext {
   caller: Caller;
   timeMs: number;
   clientMachine: string;
-}
-
-/** The number of rows of the retry cache that are read in one step. Each row has the calls of 64 entries. */
-const STEP_ROWS = 100;
-const STEP_OPEN_FILES = 2000;
-
-/** The parts of a new store content that take long to read. They are read in steps before the new content is used. */
-export class PreparedState {
-  readonly retries = new RetryCache();
-  readonly leases = new Leases();
-  private readonly store: Store;
-  private readonly appliedIndex: number;
-  private retriesRead = false;
-
-  /** `store` must not change until its content is used. */
-  constructor(store: Store) {
-    this.store = store;
-    this.appliedIndex = appliedIn(store).index;
-  }
-
-  /** Reads a little more. Returns true when everything was read. */
-  step(): boolean {
-    if (!this.retriesRead) this.retriesRead = this.retries.loadSome(this.store, this.appliedIndex, STEP_ROWS);
-    else return this.leases.loadSome(this.store, STEP_OPEN_FILES);
-    return false;
-  }
-}
-
-/** The last entry whose effects are in a store, without opening the whole store; 0 and 0 for an empty store. */
-export function appliedIn(store: StoreReader): { readonly index: number; readonly term: number } {
-  const value = store.get(new Keys().meta(MetaRow.STATE));
-  if (value === undefined) return { index: 0, term: 0 };
-  const { appliedIndex, appliedTerm } = decodeState(new ByteReader(value));
-  return { index: appliedIndex, term: appliedTerm };
 }

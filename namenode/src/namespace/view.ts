@@ -70,7 +70,7 @@ export class BatchView extends BatchRows {
     this.putPlace(id, parent, name);
     this.entryAdded(parent, name);
     this.addSums(parent, 0, 1, 0, 0);
-    this.tree.directoryChanged?.(id);
+    this.directoryChanged(id);
     this.feed.madeDirectory(parent, name, mode, owner, group);
   }
 
@@ -108,7 +108,7 @@ export class BatchView extends BatchRows {
   save(inode: Inode): void {
     if (inode.kind === InodeKind.DIRECTORY) {
       this.touch(inode);
-      this.tree.directoryChanged?.(inode.id);
+      this.directoryChanged(inode.id);
     } else this.putInode(inode);
   }
 
@@ -157,7 +157,7 @@ export class BatchView extends BatchRows {
     this.touch(parent);
     if (inode.kind === InodeKind.DIRECTORY) {
       inode.dirty = false;
-      this.tree.directoryChanged?.(inode.id);
+      this.directoryChanged(inode.id);
       this.tree.disown(inode);
     }
   }
@@ -239,7 +239,7 @@ export class BatchView extends BatchRows {
   setDirectoryPolicy(directory: Directory, policy: number): void {
     countRest(directory, -1);
     directory.storagePolicy = policy;
-    this.tree.directoryChanged?.(directory.id);
+    this.directoryChanged(directory.id);
     this.countByPolicy(directory);
     countRest(directory, 1);
     for (let at: Directory | null = directory; at !== null; at = at.parent) this.touch(at);

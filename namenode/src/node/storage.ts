@@ -11,7 +11,7 @@ import type { Applier, Replicator } from '../replication/index.js';
 const MAX_BACKLOG_BYTES = 64 << 20;
 
 /** The state machine in the form that the replicator uses. `onBatch` is called after each batch. */
-export function applierOf(machine: StateMachine, store: Store, onBatch: () => void): Applier {
+export function applierOf(machine: StateMachine, store: Store, log: Logger, onBatch: () => void): Applier {
   return {
     get appliedIndex(): LogIndex {
       return machine.appliedIndex as LogIndex;
@@ -22,6 +22,21 @@ export function applierOf(machine: StateMachine, store: Store, onBatch: () => vo
     applyBatch: (entries, results) => {
       machine.applyBatch(entries, results);
       onBatch();
+    },
+    applyAndRecord: (entries, results) => {
+      const effects = machine.applyBatch(entries, results, true);
+      onBatch();
+      return effects;
+    },
+    applyEffects: (effects, last) => {
+      const error = machine.applyEffects(effects, last);
+      if (error === undefined) onBatch();
+      else
+        log.warn('the rows from the leader make no sense; the commands are applied instead', {
+          index: last.index,
+          error,
+        });
+      return error === undefined;
     },
   };
 }

@@ -4,7 +4,7 @@ import type { Timer } from '@rfs/base/seams';
 import { RpcClient, STRANGER } from '@rfs/protocol/rpc';
 import type { DeliverRequestProto, PeerMessageProto } from '../generated/raft.js';
 import type { Message, PeerId } from '../raft/index.js';
-import type { Standing } from '../replication/index.js';
+import type { BatchEffects, Standing } from '../replication/index.js';
 import { wireBytes, wireMessage } from './codec.js';
 import { type MemberCaller, peerProtocol } from './protocol.js';
 
@@ -91,10 +91,17 @@ export class Peer {
     if (!this.greeted) this.open();
   }
 
+  /** Sends effects at once, unless the member is slow to read. Raft's messages must not be dropped because of them. */
+  share(effects: BatchEffects): void {
+    if (!this.greeted || this.sentBytes - this.takenBytes > MAX_UNANSWERED_BYTES / 2) return;
+    this.waitingBytes += effects.bytes.length;
+    this.flush(effects);
+  }
+
   /** Sends at once, as one batch, everything that `send` has collected, because others are waiting for it. */
-  flush(): void {
+  flush(effects?: BatchEffects): void {
     const { client } = this;
-    if (client === null || !this.greeted || this.waiting.length === 0) return;
+    if (client === null || !this.greeted || (this.waiting.length === 0 && effects === undefined)) return;
     const { self, standing, clock } = this.context;
     const { durable, groupHolds } = standing();
     const messages = this.waiting;
@@ -102,7 +109,7 @@ export class Peer {
     this.drop();
     const now = clock.monotonicMs();
     const silent = this.asking || (now - this.askedMs < ASK_MS && this.sentBytes - this.askedBytes < ASK_BYTES);
-    const batch = { messages, from: self(), durable, groupHolds, silent };
+    const batch = { messages, from: self(), durable, groupHolds, silent, effects };
     if (silent) client.tell(peerProtocol, 'deliver', batch);
     else this.ask(client, batch, now);
   }

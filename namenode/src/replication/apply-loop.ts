@@ -1,17 +1,22 @@
 import type { LogIndex } from '@rfs/base/ids';
 import type { Clock, Timer } from '@rfs/base/seams';
 import type { LogEntry } from '../raft/index.js';
+import { type BatchEffects, EffectQueue } from './effects.js';
 import type { ReplicatorLimits } from './options.js';
 import type { Applier, NextTurn, ReplicationObserver } from './types.js';
 
 /** The size of the first batch, and of the smallest. After a start, code runs fifty times slower than later. */
 const LEAST_BATCH = 32;
+const NO_EFFECTS = new Uint8Array(0);
 
 /** Provides the entries for the apply loop, and receives its results. */
 export interface ApplySource {
   entries(from: LogIndex, to: LogIndex, maxBytes: number, maxCount: number): LogEntry[];
   /** A batch was applied. `results[i]` belongs to `entries[i]`. */
   appliedBatch(entries: readonly LogEntry[], results: readonly unknown[]): void;
+  /** True while other members can use the effects of this member's batches. */
+  readonly shares: boolean;
+  share(effects: BatchEffects): void;
   /** Applying or reading has failed. No more entries will be applied. */
   applyFailed(error: Error): void;
 }
@@ -19,6 +24,9 @@ export interface ApplySource {
 /**
  * Applies committed entries to the state machine, batch by batch, in slices that leave time for other work. It pauses
  * while the state machine is congested. Then the entries wait in the journal, and proposals have their own limit.
+ *
+ * A leader shares the effects of large batches, and its followers take these instead of applying the entries. They are only
+ * a short cut: a follower that does not get them in time applies the entries.
  */
 export class ApplyLoop {
   private readonly applier: Applier;
@@ -38,6 +46,11 @@ export class ApplyLoop {
   private stopped = false;
   private held = false;
   private pausedMs: number | undefined;
+  private readonly effects = new EffectQueue();
+  /** Runs while committed entries wait for their effects. */
+  private patience: Timer | null = null;
+  /** This member has shared the effects of its last batch, so the others wait for those of the next one. */
+  private hasShared = false;
   /** When the newest batch began, in monotonic ms. */
   batchSinceMs = 0;
 
@@ -73,7 +86,14 @@ export class ApplyLoop {
   raise(target: LogIndex): void {
     if (target <= this.target) return;
     this.target = target;
-    if (!this.scheduled && !this.running && !this.held) this.slice();
+    this.resume();
+  }
+
+  /** The leader has sent the effects of a batch. */
+  offer(effects: BatchEffects): void {
+    if (this.applier.applyEffects === undefined) return;
+    this.effects.add(effects);
+    this.resume();
   }
 
   /** Applies nothing until `release` or `restart` is called, because the applier's state will be replaced. */
@@ -84,7 +104,7 @@ export class ApplyLoop {
   /** Continues with the present state, because it is not replaced after all. */
   release(): void {
     this.held = false;
-    if (!this.scheduled && !this.running && this.hasWork()) this.slice();
+    this.resume();
   }
 
   /** The applier now has the state of `index`. Entries that waited before are dropped. */
@@ -100,6 +120,11 @@ export class ApplyLoop {
     this.stopped = true;
     this.pause?.cancel();
     this.pause = null;
+    this.stopWaiting();
+  }
+
+  private resume(): void {
+    if (!this.scheduled && !this.running && this.hasWork()) this.slice();
   }
 
   private readonly continue = (): void => {
@@ -115,9 +140,10 @@ export class ApplyLoop {
       let now = start;
       while (this.hasWork() && !this.applier.congested && now - start < this.limits.applySliceMs) {
         this.batchSinceMs = now;
-        this.batch();
+        const count = this.step();
+        if (count === 0) return;
         const after = this.clock.monotonicMs();
-        this.observer.appliedBatch(this.results.length, after - now);
+        this.observer.appliedBatch(count, after - now);
         this.fitBatch(after - now);
         now = after;
       }
@@ -148,14 +174,61 @@ export class ApplyLoop {
     return !this.stopped && !this.held && this.done < this.target;
   }
 
-  private batch(): void {
+  /** Applies one batch or its effects. Returns the number of entries; 0 when it waits for effects. */
+  private step(): number {
     this.pausedMs = undefined;
-    const { applyBytes } = this.limits;
-    const entries = this.source.entries((this.done + 1) as LogIndex, this.target, applyBytes, this.batchCount);
+    const { done, target, effects } = this;
+    const next = effects.after(done);
+    const fits = next !== undefined && next.from === done + 1 && next.bytes.length > 0;
+    if (effects.isFlowing && (next === undefined || (fits && next.to > target))) {
+      this.patience ??= this.clock.setTimer(this.limits.effectsWaitMs, this.giveUp);
+      return 0;
+    }
+    this.stopWaiting();
+    if (!fits || next.to > target || !this.take(next)) {
+      // The batch ends where the next effects begin.
+      const end = next === undefined ? target : next.from > done + 1 ? next.from - 1 : next.to;
+      this.batch(Math.min(target, end) as LogIndex);
+    }
+    return this.done - done;
+  }
+
+  private readonly giveUp = (): void => {
+    this.patience = null;
+    this.effects.isFlowing = false;
+    this.resume();
+  };
+
+  private stopWaiting(): void {
+    this.patience?.cancel();
+    this.patience = null;
+  }
+
+  private take({ from, to, bytes }: BatchEffects): boolean {
+    const last = this.source.entries(to, to, this.limits.applyBytes, 1);
+    if (this.applier.applyEffects?.(bytes, last[0] as LogEntry) !== true) return false;
+    this.done = to;
     this.results.length = 0;
-    for (let i = 0; i < entries.length; i++) this.results.push(undefined);
-    this.applier.applyBatch(entries, this.results);
-    this.done = entries[entries.length - 1]!.index;
-    this.source.appliedBatch(entries, this.results);
+    this.observer.tookEffects?.(to - from + 1);
+    this.source.appliedBatch(last, this.results);
+    return true;
+  }
+
+  private batch(end: LogIndex): void {
+    const { applier, source, results } = this;
+    const { applyBytes, effectsCount } = this.limits;
+    const from = (this.done + 1) as LogIndex;
+    const entries = source.entries(from, end, applyBytes, this.batchCount);
+    results.length = 0;
+    for (let i = 0; i < entries.length; i++) results.push(undefined);
+    let bytes: Uint8Array | undefined;
+    const isWorth = effectsCount > 0 && entries.length >= effectsCount && source.shares;
+    if (isWorth && applier.applyAndRecord !== undefined) bytes = applier.applyAndRecord(entries, results);
+    else applier.applyBatch(entries, results);
+    const to = entries[entries.length - 1]!.index;
+    this.done = to;
+    if (bytes !== undefined || this.hasShared) source.share({ from, to, bytes: bytes ?? NO_EFFECTS });
+    this.hasShared = bytes !== undefined;
+    source.appliedBatch(entries, results);
   }
 }

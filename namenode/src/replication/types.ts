@@ -18,6 +18,13 @@ export interface Applier {
    * stored in `results[i]`. If it throws, the node stops.
    */
   applyBatch(entries: readonly LogEntry[], results: unknown[]): void;
+  /** Like `applyBatch`. Returns the effects for other replicas if there are any; they are valid until the next batch. */
+  applyAndRecord?(entries: readonly LogEntry[], results: unknown[]): Uint8Array | undefined;
+  /**
+   * Does what another replica has recorded for the entries from the next one up to `last`. Returns false when it cannot.
+   * Then nothing has changed.
+   */
+  applyEffects?(effects: Uint8Array, last: LogEntry): boolean;
 }
 
 /** Receives the result of a proposal, exactly once. */
@@ -47,6 +54,8 @@ export interface ReplicationObserver {
   journalWrote(entryCount: number, bytes: number, durationMs: number): void;
   /** The apply loop has applied one batch. */
   appliedBatch(entryCount: number, durationMs: number): void;
+  /** It has taken the leader's effects instead of applying this many entries. */
+  tookEffects?(entryCount: number): void;
   /** A proposal was refused because too many are waiting. */
   proposalRefused(): void;
 }

@@ -3,7 +3,7 @@ import { IdMap } from '@rfs/base/collections';
 import type { InodeId } from '@rfs/base/ids';
 import type { Store } from '@rfs/base/store';
 import { idInKey, Table } from '../rows/keys.js';
-import { decodeOpenFile } from '../rows/records.js';
+import { decodeHolder } from '../rows/records.js';
 import { TableWalk } from '../rows/table-walk.js';
 import { NO_PLACE, OpenFiles } from './open-files.js';
 
@@ -104,7 +104,7 @@ export class Leases {
   loadSome(store: Store, rows: number): boolean {
     return this.walk.step(store, rows, (key, value) => {
       this.reader.reset(value);
-      this.set(idInKey(key) as InodeId, decodeOpenFile(this.reader).holder);
+      this.set(idInKey(key) as InodeId, decodeHolder(this.reader));
     });
   }
 

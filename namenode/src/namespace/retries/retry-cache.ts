@@ -1,3 +1,4 @@
+import { assert } from '@rfs/base/assert';
 import { ByteReader, ByteWriter, MalformedBytes } from '@rfs/base/bytes';
 import type { Store, StoreReader, StoreWriter } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
@@ -153,7 +154,8 @@ export class RetryCache {
     for (let removed = 0; removed < GROUPS_REMOVED && this.firstGroup < this.groups.length; removed++) {
       const oldest = this.groups[this.firstGroup] as Group;
       if (oldest.timeMs > expiredMs && this.kept <= most) break;
-      this.remove(store, keys, oldest);
+      store.delete(keys.small(Table.RETRY, oldest.group));
+      this.removeOldest();
     }
   }
 
@@ -228,31 +230,65 @@ export class RetryCache {
     return this.groups[this.groups.length - 1] as Group;
   }
 
-  private loadRow(group: number, value: Uint8Array): void {
-    const { reader } = this;
+  /** Another replica has written the row of a group, or has deleted the oldest one. */
+  followRow(group: number, value: Uint8Array | undefined): void {
+    if (value === undefined) {
+      assert(this.groups[this.firstGroup]?.group === group, 'only the oldest calls expire');
+      this.removeOldest();
+      return;
+    }
+    assert(group >= this.openGroup, 'only the newest row of calls changes');
+    this.followTo(group * GROUP_ENTRIES);
+    const { reader, open } = this;
     reader.reset(value);
     const timeMs = reader.int64();
-    const loaded: Group = { group, timeMs, count: 0 };
-    this.groups.push(loaded);
+    if (this.openCount === 0) this.groups.push({ group, timeMs, count: 0 });
+    else reader.skip(open.offset - reader.offset);
+    this.newest.timeMs = timeMs;
+    this.readCalls(false);
+    this.reopen(value);
+  }
+
+  /** Another replica has applied the entries up to `index`, and `followRow` has got their rows. */
+  followTo(index: number): void {
+    const group = Math.floor(index / GROUP_ENTRIES);
+    if (group !== this.openGroup) this.openCount = 0;
+    this.openGroup = group;
+  }
+
+  private loadRow(group: number, value: Uint8Array): void {
+    this.reader.reset(value);
+    this.groups.push({ group, timeMs: this.reader.int64(), count: 0 });
+    this.readCalls(true);
+    if (group === this.openGroup) this.reopen(value);
+  }
+
+  /** Adds the rest of the row in `reader` to the newest group. `atStart`: the row was stored before the start. */
+  private readCalls(atStart: boolean): void {
+    const { reader, newest } = this;
+    const oldest = (this.groups[this.firstGroup] as Group).group;
     while (reader.remaining > 0) {
       const callId = reader.int32();
       const client = hashOfClient(reader.buffer, reader.offset);
       this.highest.add(client, callId);
-      this.index.load(hashOfCall(client, callId), group);
-      loaded.count++;
+      if (atStart) this.index.load(hashOfCall(client, callId), newest.group);
+      else this.index.add(hashOfCall(client, callId), newest.group, oldest);
+      newest.count++;
+      this.kept++;
       reader.skip(16);
       reader.skip(reader.varint32());
     }
-    this.kept += loaded.count;
-    if (group !== this.openGroup) return;
-    this.openCount = loaded.count;
+  }
+
+  /** More calls may be added to `value`, the row of the newest group. */
+  private reopen(value: Uint8Array): void {
+    this.openCount = this.newest.count;
     this.open.reset();
     this.open.bytes(value);
   }
 
-  private remove(store: StoreWriter, keys: Keys, oldest: Group): void {
-    this.kept -= oldest.count;
-    store.delete(keys.small(Table.RETRY, oldest.group));
+  private removeOldest(): void {
+    this.kept -= (this.groups[this.firstGroup] as Group).count;
     this.firstGroup++;
     if (this.firstGroup > 1024 && this.firstGroup * 2 > this.groups.length) {
       this.groups.splice(0, this.firstGroup);

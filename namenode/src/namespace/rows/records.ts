@@ -300,8 +300,13 @@ export function encodeOpenFile(writer: ByteWriter, open: OpenFileRow): void {
   if (open.copyId > 0) writer.id64(open.copyId as BlockId);
 }
 
+/** The holder in the row of an open file. */
+export function decodeHolder(reader: ByteReader): string {
+  return reader.utf8(reader.varint32());
+}
+
 export function decodeOpenFile(reader: ByteReader): OpenFileRow {
-  const holder = reader.utf8(reader.varint32());
+  const holder = decodeHolder(reader);
   const clientMachine = reader.utf8(reader.varint32());
   const expected: number[] = [];
   for (let count = reader.varint32(); count > 0; count--) expected.push(reader.varint32());

@@ -33,3 +33,8 @@ function isCached({ running }: SimMember, path: string): boolean {
   for (const name of namesOf(path).slice(0, -1)) at = at?.children.get(name);
   return at !== undefined;
 }
+
+/** Keeps directories in memory as they were, although the effects from the leader have changed them. */
+export function keepOldDirectories({ running }: SimMember): void {
+  if (running !== undefined) running.machine.tree.refresh = () => {};
+}

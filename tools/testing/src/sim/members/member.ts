@@ -4,10 +4,10 @@ import type { LogIndex } from '@rfs/base/ids';
 import { silentLogger } from '@rfs/base/log';
 import type { Disk, Random } from '@rfs/base/seams';
 import { BlockManager } from '@rfs/namenode/blocks';
-import { appliedIn, type CommittedEntry, StateMachine } from '@rfs/namenode/namespace';
+import { appliedIn, StateMachine } from '@rfs/namenode/namespace';
 import { JournalStart, Steward } from '@rfs/namenode/peers';
-import type { LogEntry, Message, PeerId } from '@rfs/namenode/raft';
-import { type Applier, GroupView, type Member, Replicator, type Standing } from '@rfs/namenode/replication';
+import type { Message, PeerId } from '@rfs/namenode/raft';
+import { type BatchEffects, GroupView, type Member, Replicator, type Standing } from '@rfs/namenode/replication';
 import {
   continueBehind,
   forgetInstalled,
@@ -22,6 +22,7 @@ import { BLOCKS, LIMITS, LINKS } from '../settings.js';
 import { must, Violation } from '../world/failure.js';
 import { type ClockFaults, SimProcess } from '../world/process.js';
 import type { World } from '../world/world.js';
+import { applierOf } from './applier.js';
 import { DiskPace } from './disk-pace.js';
 import { CLUSTER_ID, FOLDER, foundedDisk, JOURNAL_FOLDER } from './founding.js';
 import { ImageStore } from './image-store.js';
@@ -29,15 +30,15 @@ import { IndexOnly } from './index-only.js';
 import { insideOf } from './inside.js';
 import { SimServer } from './server.js';
 import { slowBlocks } from './slow-blocks.js';
-import { discardState, RowsEngine, readState, reopen } from './states.js';
+import { discardState, RowsEngine, readState } from './states.js';
 import { SimSuppliers } from './suppliers.js';
 
 /** A node that is in no group asks this often to join one. */
 const JOIN_MS = 200;
 /** How many directories replicas keep in memory. The numbers differ, because this must not affect any result. */
 const CACHED_DIRECTORIES = [1 << 16, 1, 3];
-/** Before one in this many batches, a replica drops everything that it keeps in memory, as after a restart. */
-const REOPENED_ONE_IN = 20;
+/** From how many entries on leaders share the effects of a batch. Without effects, more results are compared. */
+const EFFECTS_COUNTS = [1, 0, 2];
 /** Errors of a disk that is full or broken. */
 const DISK_FAULTS = ['EIO', 'ENOSPC'];
 
@@ -255,19 +256,28 @@ export class SimMember {
       clock: process,
       random,
       nextTurn,
-      applier: this.votesOnly ? journalOnly : this.applier(store, machine),
+      applier: this.votesOnly ? journalOnly : applierOf(world, this, store, machine, this.random),
       observer: { journalWrote: () => {}, appliedBatch: () => {}, proposalRefused: () => {} },
       alone: false,
       joins: true,
       votesOnly: this.votesOnly,
       transfer,
       knownVersion: versions.known,
-      peers: { send: (messages) => this.send(messages), ...LINKS },
+      peers: {
+        send: (messages) => this.send(messages),
+        share: (effects) => this.share(effects),
+        hasSharers: world.sharesEffects,
+        ...LINKS,
+      },
       identity: () => {
         throw new Violation('identity', `${this.id} founds a second cluster`);
       },
       fatal: (error) => this.fatal(error),
-      limits: { ...LIMITS, applyCount: this.place % 2 === 0 ? 8 : 1 },
+      limits: {
+        ...LIMITS,
+        applyCount: this.place % 2 === 0 ? 8 : 1,
+        effectsCount: EFFECTS_COUNTS[this.place % EFFECTS_COUNTS.length]!,
+      },
     });
     const source = this.votesOnly
       ? undefined
@@ -305,26 +315,6 @@ export class SimMember {
     this.imageIndex = appliedIn(image).index;
   }
 
-  private applier(store: ImageStore, machine: StateMachine): Applier {
-    const { world } = this;
-    return {
-      get appliedIndex(): LogIndex {
-        return machine.appliedIndex as LogIndex;
-      },
-      congested: false,
-      applyBatch: (entries: readonly LogEntry[], results: unknown[]) => {
-        if (this.random.below(REOPENED_ONE_IN) === 0) reopen(store, machine);
-        machine.applyBatch((world.sabotage.apply?.(entries, this) ?? entries) as readonly CommittedEntry[], results);
-        world.upgrade.check(this, machine.state.version);
-        const last = entries.length - 1;
-        for (let i = 0; i <= last; i++) {
-          world.history.applied(this.id, entries[i]!, results[i], i === last ? store.rowsHash : undefined);
-        }
-        this.running?.server?.services.applied();
-      },
-    };
-  }
-
   /** Runs one event of the program. An exception ends the program, or the whole run if it is unexpected. */
   private guard(process: SimProcess, work: () => void): void {
     const { world } = this;
@@ -360,6 +350,17 @@ export class SimMember {
     for (const message of messages) {
       world.watch.sent(message);
       world.sent(this, message);
+    }
+  }
+
+  private share(effects: BatchEffects): void {
+    const copy = { ...effects, bytes: Uint8Array.from(effects.bytes) };
+    for (const other of this.world.members) {
+      if (other === this || other.votesOnly) continue;
+      this.world.network.send(this.place, other.place, () => {
+        const { running } = other;
+        running?.process.hear(this.place, () => running.replicator.loop.offer(copy));
+      });
     }
   }
 

@@ -56,6 +56,7 @@ export class World {
   readonly upgrade: Upgrade;
   readonly leaving = new LeavingDatanodes(this);
   readonly sabotage: Sabotage;
+  readonly sharesEffects: boolean;
   readonly thinkMs: number;
   /** Disks may be lost and journals damaged. */
   readonly losesDisks: boolean;
@@ -75,6 +76,7 @@ export class World {
   constructor(options: SimOptions, sabotage: Sabotage) {
     this.random = seededRandom(options.seed);
     this.sabotage = sabotage;
+    this.sharesEffects = options.effects ?? true;
     this.thinkMs = options.thinkMs ?? 100;
     this.network = new SimNetwork(this.scheduler, this.random.fork('network'));
     const shape = this.random.fork('shape');

@@ -1,0 +1,40 @@
+import { ByteReader } from '@rfs/base/bytes';
+import type { Store, StoreReader } from '@rfs/base/store';
+import { Leases } from './leases/leases.js';
+import { RetryCache } from './retries/retry-cache.js';
+import { Keys, MetaRow } from './rows/keys.js';
+import { decodeState } from './rows/records.js';
+
+/** The number of rows of the retry cache that are read in one step. Each row has the calls of 64 entries. */
+const STEP_ROWS = 100;
+const STEP_OPEN_FILES = 2000;
+
+/** The parts of a new store content that take long to read. They are read in steps before the new content is used. */
+export class PreparedState {
+  readonly retries = new RetryCache();
+  readonly leases = new Leases();
+  private readonly store: Store;
+  private readonly appliedIndex: number;
+  private retriesRead = false;
+
+  /** `store` must not change until its content is used. */
+  constructor(store: Store) {
+    this.store = store;
+    this.appliedIndex = appliedIn(store).index;
+  }
+
+  /** Reads a little more. Returns true when everything was read. */
+  step(): boolean {
+    if (!this.retriesRead) this.retriesRead = this.retries.loadSome(this.store, this.appliedIndex, STEP_ROWS);
+    else return this.leases.loadSome(this.store, STEP_OPEN_FILES);
+    return false;
+  }
+}
+
+/** The last entry whose effects are in a store, without opening the whole store; 0 and 0 for an empty store. */
+export function appliedIn(store: StoreReader): { readonly index: number; readonly term: number } {
+  const value = store.get(new Keys().meta(MetaRow.STATE));
+  if (value === undefined) return { index: 0, term: 0 };
+  const { appliedIndex, appliedTerm } = decodeState(new ByteReader(value));
+  return { index: appliedIndex, term: appliedTerm };
+}
