@@ -44,6 +44,7 @@ const REPLICAS = 3;
 const USER = 'bench';
 const LOAD_MS = 2000;
 const RETRY_MS = 2;
+const WATCH_MS = 50;
 
 const hasFiles = values.dir !== undefined && existsSync(values.dir);
 const namenode = await NamenodeProcess.start(
@@ -61,7 +62,18 @@ try {
   await (hasFiles ? reportOldFiles(datanodes) : makeFiles(datanodes));
   process.stdout.write(`${files} files, ${namenode.rssAnonMb().toFixed(0)} MB of anonymous memory\n`);
   const rows = [
-    ['run', 'status ms', 'cpu', 'locations ms', 'cpu', 'write ms', 'cpu', 'MB after 5 s', 'longest pause ms'],
+    [
+      'run',
+      'status ms',
+      'cpu',
+      'locations ms',
+      'cpu',
+      'write ms',
+      'cpu',
+      'most MB',
+      'MB after 5 s',
+      'longest pause ms',
+    ],
   ];
   for (let run = 1; run <= Number(values.runs); run++) rows.push([String(run), ...(await restart(datanodes))]);
   process.stdout.write(table(rows));
@@ -106,6 +118,10 @@ async function restart(datanodes: readonly FakeDatanode[]): Promise<string[]> {
   const startMs = performance.now();
   const note = () => figures.push(performance.now() - startMs, processorMs(namenode.pid));
   namenode.exec();
+  let mostMb = 0;
+  const watch = setInterval(() => {
+    mostMb = Math.max(mostMb, namenode.rssAnonMb());
+  }, WATCH_MS);
   await succeeds('getFileInfo', getFileInfo(last), fileStatusOfFolder);
   note();
   await succeeds('getBlockLocations', locations(pathOf(files - 1)), locationsReply(REPLICAS));
@@ -113,7 +129,8 @@ async function restart(datanodes: readonly FakeDatanode[]): Promise<string[]> {
   await finishedWrite(datanodes);
   note();
   await sleep(5000);
-  figures.push(namenode.rssAnonMb(), await namenode.longestPauseMs());
+  clearInterval(watch);
+  figures.push(mostMb, namenode.rssAnonMb(), await namenode.longestPauseMs());
   await succeeds('delete', remove('/bench/last', true), trueReply);
   return figures.map((figure) => figure.toFixed(0));
 }

@@ -1,4 +1,4 @@
-import { ByteReader } from '@rfs/base/bytes';
+import { ByteReader, ByteWriter } from '@rfs/base/bytes';
 import type { RowVisitor, StoreReader } from '@rfs/base/store';
 import { openStored } from '../reads/stored-namespace.js';
 import { idInKey, Table } from '../rows/keys.js';
@@ -112,6 +112,12 @@ export function blocksIn(store: StoreReader, rows = 500): BlockSource {
 }
 
 function walkByRange(store: StoreReader): RowWalk {
+  const row = new ByteWriter();
   return (from, to, visit) =>
-    store.range(from, to, (key, value) => visit(Buffer.concat([key, value]), 0, key.length, key.length + value.length));
+    store.range(from, to, (key, value) => {
+      row.reset();
+      row.bytes(key);
+      row.bytes(value);
+      return visit(row.buffer, 0, key.length, row.offset);
+    });
 }

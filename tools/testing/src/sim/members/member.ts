@@ -7,7 +7,7 @@ import { BlockManager } from '@rfs/namenode/blocks';
 import { appliedIn, StateMachine } from '@rfs/namenode/namespace';
 import { JournalStart, Steward } from '@rfs/namenode/peers';
 import type { Message, PeerId } from '@rfs/namenode/raft';
-import { type BatchEffects, GroupView, type Member, Replicator, type Standing } from '@rfs/namenode/replication';
+import { GroupView, type Member, Replicator, type Standing } from '@rfs/namenode/replication';
 import {
   continueBehind,
   forgetInstalled,
@@ -265,7 +265,7 @@ export class SimMember {
       knownVersion: versions.known,
       peers: {
         send: (messages) => this.send(messages),
-        share: (effects) => this.share(effects),
+        share: (effects) => world.shared(this, effects),
         hasSharers: world.sharesEffects,
         ...LINKS,
       },
@@ -350,17 +350,6 @@ export class SimMember {
     for (const message of messages) {
       world.watch.sent(message);
       world.sent(this, message);
-    }
-  }
-
-  private share(effects: BatchEffects): void {
-    const copy = { ...effects, bytes: Uint8Array.from(effects.bytes) };
-    for (const other of this.world.members) {
-      if (other === this || other.votesOnly) continue;
-      this.world.network.send(this.place, other.place, () => {
-        const { running } = other;
-        running?.process.hear(this.place, () => running.replicator.loop.offer(copy));
-      });
     }
   }
 

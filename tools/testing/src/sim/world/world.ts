@@ -1,6 +1,7 @@
 import type { Random } from '@rfs/base/seams';
 import { seededRandom } from '@rfs/base/system';
 import type { Message, PeerId } from '@rfs/namenode/raft';
+import type { BatchEffects } from '@rfs/namenode/replication';
 import type { PassedOn } from '@rfs/namenode/service';
 import { failure } from '@rfs/protocol/exceptions';
 import { NO_STATE_ID } from '@rfs/protocol/service';
@@ -252,6 +253,18 @@ export class World {
       this.network.send(from.place, to.place, () => to.receive(from.place, message, standing));
     }
     this.overheard(from, message);
+  }
+
+  /** A leader sends the effects of a batch to the other namenodes. */
+  shared(from: SimMember, effects: BatchEffects): void {
+    const copy = { ...effects, bytes: Uint8Array.from(effects.bytes) };
+    for (const to of this.members) {
+      if (to === from || to.votesOnly) continue;
+      this.network.send(from.place, to.place, () => {
+        const { running } = to;
+        running?.process.hear(from.place, () => running.replicator.loop.offer(copy));
+      });
+    }
   }
 
   /** A client calls a member. A member that is down, or that is a journal node, refuses the connection. */
