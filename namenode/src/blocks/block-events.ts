@@ -1,3 +1,4 @@
+import type { IdMap } from '@rfs/base/collections';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import type { NamespaceEvents, StorageRef } from '../namespace/index.js';
 import type { BlockContext } from './context.js';
@@ -12,8 +13,8 @@ import { BlockState } from './types.js';
 
 /** What the log has changed while the blocks are restored. */
 export interface EarlyChanges {
-  /** Blocks that have changed before they were in the map, and blocks that were removed. */
-  readonly blocks: Set<BlockId>;
+  /** Blocks that have changed before they were in the map, and blocks that were removed. A purge can add millions. */
+  readonly blocks: IdMap;
   /** Files that have received blocks of other files (concat) before these blocks were in the map. */
   readonly receivers: Set<InodeId>;
 }
@@ -172,7 +173,7 @@ export class BlockEvents implements NamespaceEvents {
   blockRemoved(block: BlockId): void {
     const { map, replicas, table, open, pending } = this.context;
     const slot = map.slotOf(block);
-    this.early?.blocks.add(block);
+    this.early?.blocks.set(block, 0);
     this.intake.messages.take(block);
     if (slot < 0) return;
     const construction = open.get(slot);
@@ -210,7 +211,7 @@ export class BlockEvents implements NamespaceEvents {
   /** The slot of a block that an event changes; -1 when it is not in the map. */
   private slotToChange(block: BlockId): number {
     const slot = this.context.map.slotOf(block);
-    if (slot < 0) this.early?.blocks.add(block);
+    if (slot < 0) this.early?.blocks.set(block, 0);
     return slot;
   }
 

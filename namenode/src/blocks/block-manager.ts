@@ -1,3 +1,4 @@
+import { IdMap } from '@rfs/base/collections';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import type { NamespaceEvents, StorageRef } from '../namespace/index.js';
 import { BlockListing, type ListingRequest } from './answers/block-listing.js';
@@ -113,7 +114,7 @@ export class BlockManager {
   /** About `count` blocks will be restored. The result is kept up to date until `endRestoring`. */
   beginRestoring(count: number): EarlyChanges {
     this.context.map.reserve(count);
-    this.blockEvents.early = { blocks: new Set(), receivers: new Set() };
+    this.blockEvents.early = { blocks: new IdMap(), receivers: new Set() };
     return this.blockEvents.early;
   }
 

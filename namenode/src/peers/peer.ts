@@ -93,8 +93,9 @@ export class Peer {
 
   /** Sends effects at once, unless the member is slow to read. Raft's messages must not be dropped because of them. */
   share(effects: BatchEffects): void {
-    if (!this.greeted || this.sentBytes - this.takenBytes > MAX_UNANSWERED_BYTES / 2) return;
-    this.waitingBytes += effects.bytes.length;
+    const { length } = effects.bytes;
+    if (!this.greeted || this.sentBytes - this.takenBytes + length > MAX_UNANSWERED_BYTES / 2) return;
+    this.waitingBytes += length;
     this.flush(effects);
   }
 

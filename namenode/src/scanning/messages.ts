@@ -2,6 +2,8 @@
 export interface ScanStart {
   /** The folder of the store. */
   readonly folder: string;
+  /** In shared memory: the number of batches whose blocks the main thread has taken, or STOP. */
+  readonly taken: Int32Array;
 }
 
 /** A BlockBatch that the thread has filled. */
@@ -11,5 +13,5 @@ export interface FilledBatch {
   readonly isLast: boolean;
 }
 
-/** The main thread has taken the blocks of the oldest batch, or it wants no more. */
-export type ToScan = 'taken' | 'stop';
+/** The main thread wants no more blocks. */
+export const STOP = -1;

@@ -1,7 +1,7 @@
 import { Worker } from 'node:worker_threads';
 import { BlockBatch, type BlockSource, blocksIn, type OpenBlockSource, openStored } from '../namespace/index.js';
 import type { ExchangeableStore } from '../store/index.js';
-import type { FilledBatch, ScanStart, ToScan } from './messages.js';
+import { type FilledBatch, type ScanStart, STOP } from './messages.js';
 
 const THREAD = new URL('./scan-thread.js', import.meta.url);
 /** Fewer files and blocks than this are read in less time than a thread needs to start. */
@@ -54,7 +54,7 @@ export class StoredBlocks {
 class ThreadSource implements BlockSource {
   arrived = (): void => undefined;
   private readonly batches: BlockBatch[] = [];
-  private worker: Worker | undefined;
+  private readonly taken = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   /** The batch that `next` has returned last. */
   private used: BlockBatch | undefined;
   private isAwaited = false;
@@ -68,11 +68,13 @@ class ThreadSource implements BlockSource {
         failed(error);
         return;
       }
-      this.worker = new Worker(THREAD, { workerData: { folder: store.folder } satisfies ScanStart });
-      this.worker.on('error', (cause) => {
+      const worker = new Worker(THREAD, {
+        workerData: { folder: store.folder, taken: this.taken } satisfies ScanStart,
+      });
+      worker.on('error', (cause) => {
         if (!this.isClosed) failed(cause);
       });
-      this.worker.on('message', ({ memory, count, isLast }: FilledBatch) => {
+      worker.on('message', ({ memory, count, isLast }: FilledBatch) => {
         if (this.isClosed) return;
         this.batches.push(Object.assign(new BlockBatch(memory), { count, isLast }));
         if (!this.isAwaited) return;
@@ -83,7 +85,7 @@ class ThreadSource implements BlockSource {
   }
 
   next(): BlockBatch | undefined {
-    if (this.used !== undefined) this.worker?.postMessage('taken' satisfies ToScan);
+    if (this.used !== undefined) this.tell(Atomics.load(this.taken, 0) + 1);
     this.used = this.batches.shift();
     this.isAwaited = this.used === undefined;
     return this.used;
@@ -93,7 +95,11 @@ class ThreadSource implements BlockSource {
     this.isClosed = true;
     this.batches.length = 0;
     this.used = undefined;
-    this.worker?.postMessage('stop' satisfies ToScan);
-    this.worker = undefined;
+    this.tell(STOP);
+  }
+
+  private tell(taken: number): void {
+    Atomics.store(this.taken, 0, taken);
+    Atomics.notify(this.taken, 0);
   }
 }

@@ -3,9 +3,18 @@ import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import type { InodeId } from '@rfs/base/ids';
 import fc from 'fast-check';
+import type { LoggedBlock } from '../../generated/command.js';
 import { messageFor, randomCommand, writeFiles } from '../commands/random-commands.fixture.js';
 import { callerOf, Harness } from '../harness.fixture.js';
-import { CommandKind, type CommittedEntry, getAclStatus, getFileInfo, getListing, stateHash } from '../index.js';
+import {
+  type AllocatedBlock,
+  CommandKind,
+  type CommittedEntry,
+  getAclStatus,
+  getFileInfo,
+  getListing,
+  stateHash,
+} from '../index.js';
 import { RETRY_EXPIRY_MS } from '../retries/retry-cache.js';
 import { run, step } from '../snapshots/copies.fixture.js';
 
@@ -146,6 +155,34 @@ test('a batch that changes what is in memory as a whole has no effects', () => {
   );
   assert.notEqual(effectsOf(harness.entry('alice', CommandKind.MKDIRS, { ...mkdirs, path: '/b' })), undefined);
   assert.equal(effectsOf(harness.entry('root', CommandKind.ALLOW_SNAPSHOT, { path: '/a' })), undefined);
+});
+
+test('a batch with very many events has no effects', () => {
+  const harness = Harness.made();
+  const file = { path: '/f', fileId: 0, clientName: 'c' };
+  const sizes = { replication: 1, blockSizeBytes: 100, createParent: true };
+  harness.run('root', CommandKind.CREATE, { ...file, ...sizes, mode: 0o644, flags: 1 });
+  let previous: LoggedBlock | undefined;
+  for (let count = 0; count < 300; count++) {
+    const facts = {
+      ...file,
+      targets: [{ datanodeUuid: 'd', storageId: 's' }],
+      previous,
+      minimal: previous ? [previous] : [],
+    };
+    const { id, stamp } = harness.run('root', CommandKind.ADD_BLOCK, facts) as AllocatedBlock;
+    previous = { blockId: id, stamp, lengthBytes: 100 };
+  }
+  const effectsOf = (count: number): Uint8Array | undefined => {
+    const entries = Array.from({ length: count }, (_, at) => {
+      const entry = harness.entry('root', CommandKind.SET_REPLICATION, { path: '/f', replication: 2 + (at % 2) });
+      harness.log.push(entry);
+      return entry;
+    });
+    return harness.machine.applyBatch(entries, [], true);
+  };
+  assert.notEqual(effectsOf(10), undefined);
+  assert.equal(effectsOf(300), undefined);
 });
 
 test('effects that are cut off, or belong to other entries, change nothing', () => {

@@ -5,6 +5,8 @@ import { FOLLOWED, isStateKey, Step } from './format.js';
 
 /** A few commands can write very many rows. Then the commands are the better thing to send. */
 const MOST_BYTES = 1 << 20;
+/** About as many bytes. One command can send an event for each block of a file. */
+const MOST_EVENTS = 1 << 16;
 
 /** Passes the changes of a batch on to its transaction, and records them for other replicas. */
 export class Recorder implements StoreWriter {
@@ -21,8 +23,9 @@ export class Recorder implements StoreWriter {
 
   /** The effects, valid until the next batch; undefined when other replicas must apply the commands. */
   end(events: EventLog): Uint8Array | undefined {
-    if (this.isWhole) events.encode(this.steps, Step.EVENT);
-    return this.isWhole ? this.steps.written() : undefined;
+    if (!this.isWhole || events.count > MOST_EVENTS) return undefined;
+    events.encode(this.steps, Step.EVENT);
+    return this.steps.written();
   }
 
   get(key: Uint8Array): Uint8Array | undefined {

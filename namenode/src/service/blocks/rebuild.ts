@@ -1,3 +1,4 @@
+import { IdMap } from '@rfs/base/collections';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import { type BlockManager, type EarlyChanges, BlockState as MapState } from '../../blocks/index.js';
 import {
@@ -106,7 +107,7 @@ export class Rebuild implements SlicedWork {
       const id = ids[at] as BlockId;
       const inode = inodes[at] as InodeId;
       const replication = replications[at] as number;
-      if (replication > 0 && (changed.size === 0 || !changed.has(id))) {
+      if (replication > 0 && (changed.size === 0 || changed.get(id) === IdMap.ABSENT)) {
         const stamp = stamps[at] as GenerationStamp;
         blocks.restore(id, inode, stamp, lengths[at] as number, replication, MapState.COMPLETE, NOWHERE);
       } else if (inode !== this.lastRead) this.readAgain(inode);
