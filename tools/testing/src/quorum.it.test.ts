@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { DfsClient } from '@rfs/client/dfs';
@@ -16,6 +17,7 @@ import {
   runRfs,
   until,
 } from './cluster/index.js';
+import { wrongRows } from './images/rows.js';
 
 /**
  * The limit for one change, also on a busy machine: while there is no leader, changes must be held, not refused, and
@@ -176,4 +178,57 @@ test('two namenodes and a journal node: one namenode loses its disk and comes ba
     load.client.close();
     await cluster.stop();
   }
+});
+
+/** For how many entries the namenode has taken the rows of a leader since its start. */
+async function takenAsRows({ http }: Namenode): Promise<number> {
+  const metrics = await (await fetch(`http://${http}/metrics`)).text();
+  return Number(/^rfs_applied_as_rows_total (\d+)/m.exec(metrics)?.[1] ?? 0);
+}
+
+/** One task of a job: it writes a file in a directory of its own, moves it to the output, and deletes the directory. */
+async function task(client: DfsClient, name: string): Promise<void> {
+  const out = await client.create(`/job/work/${name}/part`);
+  await out.write(Buffer.from(name));
+  await out.close();
+  assert.ok(await client.rename(`/job/work/${name}/part`, `/job/out/${name}`));
+  assert.ok(await client.delete(`/job/work/${name}`, true));
+}
+
+test('followers that take the rows of their leaders can lead, and have the rows that the commands give', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'rfs-rows-'));
+  t.after(() => rmSync(folder, { recursive: true, force: true }));
+  const settings = ['--dir', folder, '-D', 'rfs.apply.rows.min-entries=2'];
+  const cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '1', ...settings);
+  const client = clientOf(cluster, 'rfs');
+  const names: string[] = [];
+  const wave = (): Promise<unknown> => {
+    const some = Array.from({ length: 40 }, (_, at) => `t${names.length + at}`);
+    names.push(...some);
+    return Promise.all(some.map((name) => task(client, name)));
+  };
+  try {
+    await client.mkdirs('/job/out');
+    for (let kills = 0; kills < 2; kills++) {
+      const leader = await activeOf(cluster);
+      const followers = cluster.now().namenodes.filter(({ id }) => id !== leader.id);
+      await until('all followers have taken rows', async () => {
+        await wave();
+        return (await Promise.all(followers.map(takenAsRows))).every((count) => count > 0);
+      });
+      const running = wave();
+      killHard(leader.pid);
+      await running;
+      await whole(cluster, 3);
+    }
+    for (const name of names) {
+      const { blocks } = await client.blockLocations(`/job/out/${name}`, 0, 1);
+      assert.deepEqual([blocks[0]?.b.numBytes, blocks[0]?.locs.length], [name.length, 1], name);
+    }
+    assert.equal((await client.getContentSummary('/job')).fileCount, names.length);
+  } finally {
+    client.close();
+    await cluster.stop();
+  }
+  for (const { dir } of cluster.description.namenodes) assert.equal(await wrongRows(join(dir, 'name'), []), undefined);
 });

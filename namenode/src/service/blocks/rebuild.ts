@@ -1,4 +1,3 @@
-import { IdMap } from '@rfs/base/collections';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import { type BlockManager, type EarlyChanges, BlockState as MapState } from '../../blocks/index.js';
 import {
@@ -107,7 +106,7 @@ export class Rebuild implements SlicedWork {
       const id = ids[at] as BlockId;
       const inode = inodes[at] as InodeId;
       const replication = replications[at] as number;
-      if (replication > 0 && (changed.size === 0 || changed.get(id) === IdMap.ABSENT)) {
+      if (replication > 0 && (changed.size === 0 || !changed.has(id))) {
         const stamp = stamps[at] as GenerationStamp;
         blocks.restore(id, inode, stamp, lengths[at] as number, replication, MapState.COMPLETE, NOWHERE);
       } else if (inode !== this.lastRead) this.readAgain(inode);
