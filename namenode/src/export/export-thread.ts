@@ -1,17 +1,11 @@
-import { getPriority, setPriority } from 'node:os';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { assert } from '@rfs/base/assert';
 import { isFailure } from '@rfs/base/failure';
+import { giveWay } from '@rfs/base/system';
 import type { BlockPlaces } from '../blocks/index.js';
 import { openLmdbView } from '../store/index.js';
 import { ExportJob } from './job.js';
 import type { FromThread, ThreadStart, ToThread } from './messages.js';
-
-/**
- * This thread gives way to the one that serves clients, which gets three times as much of a busy core. With a lower
- * priority, an export would hardly go on when a machine is busy for long.
- */
-const PRIORITY = 5;
 
 /** Receives messages, and lets the export wait for them. */
 class Inbox {
@@ -92,8 +86,6 @@ async function run({ folder, request }: ThreadStart, inbox: Inbox): Promise<void
 }
 
 assert(parentPort !== null, 'the thread of an export that is not a thread');
-// On Linux, this changes the priority of the calling thread. Elsewhere it would be that of the whole process.
-// Only root may raise a priority, and that of the daemon may be lower already.
-if (process.platform === 'linux' && getPriority() < PRIORITY) setPriority(0, PRIORITY);
+giveWay();
 const inbox = new Inbox(parentPort);
 await run(workerData as ThreadStart, inbox).finally(() => inbox.close());
