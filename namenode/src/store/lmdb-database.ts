@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs';
+import { ReusedBytes } from '@rfs/base/bytes';
 import { nativeAddon, open, type RootDatabase, type Transaction } from 'lmdb';
-import { ReusedBytes } from './reused-bytes.js';
 
 /**
  * Decodes the rows of ranges. Keys and values are stored unchanged. PERF: all rows of a visit are copied into the same

@@ -1,4 +1,4 @@
-import { ByteReader, ByteWriter, MalformedBytes } from '@rfs/base/bytes';
+import { ByteReader, MalformedBytes, ReusedBytes } from '@rfs/base/bytes';
 import type { InodeId } from '@rfs/base/ids';
 import type { StoreWriter } from '@rfs/base/store';
 import type { BatchRows } from '../batch-rows.js';
@@ -8,15 +8,12 @@ import { decodeHolder, decodeInodeId, decodeState } from '../rows/records.js';
 import { InodeKind } from '../tree/inode.js';
 import { FOLLOWED, isStateKey, Step } from './format.js';
 
-/** Longer values are not copied before they are written. */
-const SHORT_BYTES = 200;
-
 /** Writes the effects that another replica has recorded, and keeps everything in memory in step with the rows. */
 export class EffectFollower {
   private readonly steps = new ByteReader(new Uint8Array(0));
   private readonly row = new ByteReader(new Uint8Array(0));
-  private readonly key = new ByteWriter(512);
-  private readonly value = new ByteWriter(SHORT_BYTES);
+  private readonly key = new ReusedBytes();
+  private readonly value = new ReusedBytes();
   /** The directory of the last entry that has changed. */
   private parent = -1;
 
@@ -44,15 +41,12 @@ export class EffectFollower {
   }
 
   /** The next key or value. PERF: a copy of a few bytes costs less than a new view of them. */
-  private next(into: ByteWriter): Uint8Array {
+  private next(into: ReusedBytes): Uint8Array {
     const { steps } = this;
     const length = steps.varint32();
-    if (length > SHORT_BYTES) return steps.bytes(length);
-    const at = steps.offset;
+    const start = steps.offset;
     steps.skip(length);
-    into.reset();
-    into.copyFrom(steps.buffer, at, length);
-    return into.written();
+    return into.copy(steps.buffer, start, steps.offset);
   }
 
   /** Updates what is in memory about a row. `value` is undefined for a deleted row. */
