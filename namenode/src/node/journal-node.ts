@@ -9,7 +9,7 @@ import { openGroups, superuserGate, superuserRule } from '@rfs/protocol/users';
 import { addHaProtocol, openHttp } from '../fronts/index.js';
 import { NEWEST_VERSION } from '../namespace/index.js';
 import { addGroupProtocol } from '../peers/index.js';
-import type { Applier } from '../replication/index.js';
+import { IndexOnly } from '../replication/index.js';
 import { NamenodeMetrics } from '../service/index.js';
 import { httpAddress, rpcAddress } from './addresses.js';
 import { lockNameFolder } from './folder.js';
@@ -20,20 +20,6 @@ import type { RunningNamenode } from './node.js';
 import { placeOf } from './place.js';
 import type { NamenodeSeams } from './seams.js';
 import { settled } from './storage.js';
-
-/** Keeps only the index up to which entries are committed, and nothing of their content. */
-class IndexOnly implements Applier {
-  appliedIndex = 0 as LogIndex;
-  readonly congested = false;
-
-  opened(committed: LogIndex): void {
-    this.appliedIndex = committed;
-  }
-
-  applyBatch(entries: readonly { readonly index: LogIndex }[]): void {
-    this.appliedIndex = entries[entries.length - 1]!.index;
-  }
-}
 
 /**
  * Builds a journal node: a member that votes and keeps the journal but has no namespace. If it is elected, it leads

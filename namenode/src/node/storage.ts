@@ -19,12 +19,8 @@ export function applierOf(machine: StateMachine, store: Store, log: Logger, onBa
     get congested(): boolean {
       return store.backlogBytes > MAX_BACKLOG_BYTES;
     },
-    applyBatch: (entries, results) => {
-      machine.applyBatch(entries, results);
-      onBatch();
-    },
-    applyAndRecord: (entries, results) => {
-      const effects = machine.applyBatch(entries, results, true);
+    applyBatch: (entries, results, records) => {
+      const effects = machine.applyBatch(entries, results, records);
       onBatch();
       return effects;
     },

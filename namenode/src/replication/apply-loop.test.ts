@@ -17,8 +17,10 @@ function loopOf(shares = false) {
     {
       appliedIndex: 0 as LogIndex,
       congested: false,
-      applyBatch: (entries) => void did.push(`apply ${range(entries)}`),
-      applyAndRecord: (entries) => Uint8Array.of(did.push(`record ${range(entries)}`)),
+      applyBatch: (entries, _results, records) => {
+        did.push(`${records ? 'record' : 'apply'} ${range(entries)}`);
+        return records ? Uint8Array.of(GOOD) : undefined;
+      },
       applyEffects: (effects, last) => effects[0] === GOOD && did.push(`take ${last.index}`) > 0,
     },
     {

@@ -221,10 +221,8 @@ export class ApplyLoop {
     const entries = source.entries(from, end, applyBytes, this.batchCount);
     results.length = 0;
     for (let i = 0; i < entries.length; i++) results.push(undefined);
-    let bytes: Uint8Array | undefined;
-    const isWorth = effectsCount > 0 && entries.length >= effectsCount && source.shares;
-    if (isWorth && applier.applyAndRecord !== undefined) bytes = applier.applyAndRecord(entries, results);
-    else applier.applyBatch(entries, results);
+    const records = effectsCount > 0 && entries.length >= effectsCount && source.shares;
+    const bytes = applier.applyBatch(entries, results, records);
     const to = entries[entries.length - 1]!.index;
     this.done = to;
     if (bytes !== undefined || this.hasShared) source.share({ from, to, bytes: bytes ?? NO_EFFECTS });

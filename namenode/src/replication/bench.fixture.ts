@@ -21,7 +21,7 @@ export class ListApplier implements Applier {
     this.appliedIndex = appliedIndex as LogIndex;
   }
 
-  applyBatch(entries: readonly LogEntry[], results: unknown[]): void {
+  applyBatch(entries: readonly LogEntry[], results: unknown[]): undefined {
     this.batches.push(entries.length);
     for (const [i, { index, kind, data }] of entries.entries()) {
       if (index !== this.appliedIndex + 1) throw new Error(`entry ${index} after ${this.appliedIndex}`);

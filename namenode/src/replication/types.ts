@@ -16,10 +16,10 @@ export interface Applier {
   /**
    * Applies committed entries of all kinds, in order and without gaps, as one transaction. The result of entry i is
    * stored in `results[i]`. If it throws, the node stops.
+   * @param records asks for the effects of the batch, for other replicas
+   * @returns these effects if there are any; they are valid until the next batch
    */
-  applyBatch(entries: readonly LogEntry[], results: unknown[]): void;
-  /** Like `applyBatch`. Returns the effects for other replicas if there are any; they are valid until the next batch. */
-  applyAndRecord?(entries: readonly LogEntry[], results: unknown[]): Uint8Array | undefined;
+  applyBatch(entries: readonly LogEntry[], results: unknown[], records: boolean): Uint8Array | undefined;
   /**
    * Does what another replica has recorded for the entries from the next one up to `last`. Returns false when it cannot.
    * Then nothing has changed.

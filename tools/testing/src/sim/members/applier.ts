@@ -1,7 +1,6 @@
 import type { LogIndex } from '@rfs/base/ids';
 import type { Random } from '@rfs/base/seams';
 import type { CommittedEntry, StateMachine } from '@rfs/namenode/namespace';
-import type { LogEntry } from '@rfs/namenode/raft';
 import type { Applier } from '@rfs/namenode/replication';
 import { must } from '../world/failure.js';
 import type { World } from '../world/world.js';
@@ -20,25 +19,23 @@ export function applierOf(
   machine: StateMachine,
   random: Random,
 ): Applier {
-  const apply = (entries: readonly LogEntry[], results: unknown[], records: boolean): Uint8Array | undefined => {
-    if (random.below(REOPENED_ONE_IN) === 0) reopen(store, machine);
-    const taken = (world.sabotage.apply?.(entries, member) ?? entries) as readonly CommittedEntry[];
-    const effects = machine.applyBatch(taken, results, records);
-    world.upgrade.check(member, machine.state.version);
-    const last = entries.length - 1;
-    for (let i = 0; i <= last; i++) {
-      world.history.applied(member.id, entries[i]!, results[i], i === last ? store.rowsHash : undefined);
-    }
-    member.running?.server?.services.applied();
-    return effects;
-  };
   return {
     get appliedIndex(): LogIndex {
       return machine.appliedIndex as LogIndex;
     },
     congested: false,
-    applyBatch: (entries, results) => void apply(entries, results, false),
-    applyAndRecord: (entries, results) => apply(entries, results, true),
+    applyBatch: (entries, results, records) => {
+      if (random.below(REOPENED_ONE_IN) === 0) reopen(store, machine);
+      const taken = (world.sabotage.apply?.(entries, member) ?? entries) as readonly CommittedEntry[];
+      const effects = machine.applyBatch(taken, results, records);
+      world.upgrade.check(member, machine.state.version);
+      const last = entries.length - 1;
+      for (let i = 0; i <= last; i++) {
+        world.history.applied(member.id, entries[i]!, results[i], i === last ? store.rowsHash : undefined);
+      }
+      member.running?.server?.services.applied();
+      return effects;
+    },
     applyEffects: (effects, last) => {
       const error = machine.applyEffects(effects, last);
       must(error === undefined, 'effects', () => `${member.id} cannot take those up to ${last.index}: ${error?.stack}`);

@@ -7,7 +7,7 @@ import { BlockManager } from '@rfs/namenode/blocks';
 import { appliedIn, StateMachine } from '@rfs/namenode/namespace';
 import { JournalStart, Steward } from '@rfs/namenode/peers';
 import type { Message, PeerId } from '@rfs/namenode/raft';
-import { GroupView, type Member, Replicator, type Standing } from '@rfs/namenode/replication';
+import { GroupView, IndexOnly, type Member, Replicator, type Standing } from '@rfs/namenode/replication';
 import {
   continueBehind,
   forgetInstalled,
@@ -26,7 +26,6 @@ import { applierOf } from './applier.js';
 import { DiskPace } from './disk-pace.js';
 import { CLUSTER_ID, FOLDER, foundedDisk, JOURNAL_FOLDER } from './founding.js';
 import { ImageStore } from './image-store.js';
-import { IndexOnly } from './index-only.js';
 import { insideOf } from './inside.js';
 import { SimServer } from './server.js';
 import { slowBlocks } from './slow-blocks.js';

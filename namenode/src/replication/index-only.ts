@@ -1,8 +1,8 @@
 import type { LogIndex } from '@rfs/base/ids';
-import type { LogEntry } from '@rfs/namenode/raft';
-import type { Applier } from '@rfs/namenode/replication';
+import type { LogEntry } from '../raft/index.js';
+import type { Applier } from './types.js';
 
-/** A journal node has this instead of a state machine. */
+/** A journal node has this instead of a state machine. It keeps only the index up to which entries are committed. */
 export class IndexOnly implements Applier {
   appliedIndex = 0 as LogIndex;
   readonly congested = false;
@@ -11,7 +11,7 @@ export class IndexOnly implements Applier {
     this.appliedIndex = committed;
   }
 
-  applyBatch(entries: readonly LogEntry[]): void {
+  applyBatch(entries: readonly LogEntry[]): undefined {
     this.appliedIndex = entries[entries.length - 1]!.index;
   }
 }
