@@ -238,6 +238,9 @@ export class Services {
 
   private beginRebuild(): void {
     const { machine, blocks, wakeBlocks } = this.parts;
-    this.rebuild = new Rebuild(machine, blocks, this.storedBlocks, this.slices, wakeBlocks);
+    this.rebuild = new Rebuild(machine, blocks, this.storedBlocks, this.slices, () => {
+      this.rebuild = undefined;
+      wakeBlocks();
+    });
   }
 }
