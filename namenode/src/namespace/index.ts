@@ -55,7 +55,7 @@ export { getListing, type Listing, listEntries, openListing } from './reads/list
 export { LIVE_TABLES, LiveTree } from './reads/live-tree.js';
 export { QuotaScan } from './reads/quotas.js';
 export { type Space, type SpaceOrder, SpaceScan, spaceOfInode } from './reads/space.js';
-export { openStored, type StoredNamespace } from './reads/stored-namespace.js';
+export { openStored, type StoredNamespace, stateIn } from './reads/stored-namespace.js';
 export { TreeWalk } from './reads/tree-walk.js';
 export { type FileForWriting, getBlockBefore, getFileForWriting, getFileOfHolder } from './reads/writing.js';
 export { getXAttrs } from './reads/xattrs.js';

@@ -1,9 +1,7 @@
-import { ByteReader } from '@rfs/base/bytes';
 import type { Store, StoreReader } from '@rfs/base/store';
 import { Leases } from './leases/leases.js';
+import { stateIn } from './reads/stored-namespace.js';
 import { RetryCache } from './retries/retry-cache.js';
-import { Keys, MetaRow } from './rows/keys.js';
-import { decodeState } from './rows/records.js';
 
 /** The number of rows of the retry cache that are read in one step. Each row has the calls of 64 entries. */
 const STEP_ROWS = 100;
@@ -33,8 +31,6 @@ export class PreparedState {
 
 /** The last entry whose effects are in a store, without opening the whole store; 0 and 0 for an empty store. */
 export function appliedIn(store: StoreReader): { readonly index: number; readonly term: number } {
-  const value = store.get(new Keys().meta(MetaRow.STATE));
-  if (value === undefined) return { index: 0, term: 0 };
-  const { appliedIndex, appliedTerm } = decodeState(new ByteReader(value));
-  return { index: appliedIndex, term: appliedTerm };
+  const state = stateIn(store);
+  return { index: state?.appliedIndex ?? 0, term: state?.appliedTerm ?? 0 };
 }

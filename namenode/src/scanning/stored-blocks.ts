@@ -1,5 +1,6 @@
 import { Worker } from 'node:worker_threads';
-import { BlockBatch, type BlockSource, blocksIn, type OpenBlockSource, openStored } from '../namespace/index.js';
+import { ROOT_INODE_ID } from '@rfs/base/ids';
+import { BlockBatch, type BlockSource, blocksIn, type OpenBlockSource, stateIn } from '../namespace/index.js';
 import type { ExchangeableStore } from '../store/index.js';
 import { type FilledBatch, type ScanStart, STOP } from './messages.js';
 
@@ -41,11 +42,10 @@ export class StoredBlocks {
 
   /** Undefined for a small store. */
   private startThread(): ThreadSource | undefined {
-    const stored = openStored(this.store);
-    const root = stored?.tree.root();
-    const blockCount = stored?.state.blockCount ?? 0;
-    if (root === undefined || blockCount === 0) return undefined;
-    const isLarge = blockCount + root.fileCount + root.directoryCount >= this.leastRows;
+    const state = stateIn(this.store);
+    if (state === undefined || state.blockCount === 0) return undefined;
+    // Deleted files count too. Then a thread may start in vain, which does no harm.
+    const isLarge = state.blockCount + state.lastInodeId - ROOT_INODE_ID >= this.leastRows;
     return isLarge ? new ThreadSource(this.store, this.failed) : undefined;
   }
 }

@@ -1,7 +1,7 @@
 import { ByteReader } from '@rfs/base/bytes';
 import type { StoreReader } from '@rfs/base/store';
 import { Names } from '../names/names.js';
-import { MetaRow } from '../rows/keys.js';
+import { Keys, MetaRow } from '../rows/keys.js';
 import { decodeIdentity, decodeState, type StateRow } from '../rows/records.js';
 import { Tree } from '../tree/tree.js';
 
@@ -22,10 +22,15 @@ export function openStored(store: StoreReader): StoredNamespace | undefined {
   const identity = store.get(tree.keys.meta(MetaRow.IDENTITY));
   if (identity === undefined) return undefined;
   const { clusterId } = decodeIdentity(new ByteReader(identity));
-  const row = store.get(tree.keys.meta(MetaRow.STATE));
-  if (row === undefined) return undefined;
-  const state = decodeState(new ByteReader(row));
+  const state = stateIn(store);
+  if (state === undefined) return undefined;
   names.load(store);
   tree.snapshots.load(store);
   return { tree, state, clusterId };
+}
+
+/** Reads only the row with the counters of the namespace. Undefined for an empty store. */
+export function stateIn(store: StoreReader): StateRow | undefined {
+  const row = store.get(new Keys().meta(MetaRow.STATE));
+  return row && decodeState(new ByteReader(row));
 }
