@@ -123,25 +123,31 @@ const buildScript = (name, own) =>
     define: { 'import.meta.url': 'address' },
   });
 
-// Each thread and each further process starts from a file of its own, which the code names.
-const threads = build({
-  ...common,
-  entryPoints: {
-    'export-thread': join(import.meta.dirname, '../../namenode/dist/export/export-thread.js'),
-    'reader-thread': join(import.meta.dirname, '../../namenode/dist/readers/reader-thread.js'),
-    'scan-thread': join(import.meta.dirname, '../../namenode/dist/scanning/scan-thread.js'),
-    'transfer-thread': join(import.meta.dirname, '../../datanode/dist/transfer/threads/transfer-thread.js'),
-    'flight-process': join(import.meta.dirname, 'dist/flight/flight-process.js'),
-  },
-  splitting: true,
-  format: 'esm',
-  // CommonJS modules in the bundle load the modules of Node.js with this function.
-  banner: {
-    js: "import { createRequire as requireFrom } from 'node:module';\nconst require = requireFrom(import.meta.url);",
-  },
-});
+/** Each thread and each further process starts from a file of its own, which the code names. */
+const buildThreads = (...paths) =>
+  build({
+    ...common,
+    entryPoints: Object.fromEntries(paths.map((path) => [basename(path, '.js'), join(import.meta.dirname, path)])),
+    splitting: true,
+    format: 'esm',
+    // CommonJS modules in the bundle load the modules of Node.js with this function.
+    banner: {
+      js: "import { createRequire as requireFrom } from 'node:module';\nconst require = requireFrom(import.meta.url);",
+    },
+  });
 
-const builds = await Promise.all([buildScript('rfs'), ...OWN.map((name) => buildScript(name, name)), threads]);
+const builds = await Promise.all([
+  buildScript('rfs'),
+  ...OWN.map((name) => buildScript(name, name)),
+  buildThreads(
+    '../../namenode/dist/export/export-thread.js',
+    '../../namenode/dist/readers/reader-thread.js',
+    '../../datanode/dist/transfer/threads/transfer-thread.js',
+    'dist/flight/flight-process.js',
+  ),
+  // A start waits for this thread. So it shares no files with the others: these contain much that it does not need.
+  buildThreads('../../namenode/dist/scanning/scan-thread.js'),
+]);
 const written = new Set(builds.flatMap(({ metafile }) => Object.keys(metafile.outputs)).map((path) => basename(path)));
 for (const file of readdirSync(FOLDER)) if (!written.has(file)) rmSync(join(FOLDER, file));
 // bin/rfs.js keeps the compiled code of earlier programs here.
