@@ -6,7 +6,7 @@ import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
 import { Load, LoadConnection } from './load/index.js';
 import { complete, create, fileStatusReply, getFileInfo, makeHome, trueReply } from './operations/index.js';
-import { describeNow, sleep, startRfsQuorum } from './peers/index.js';
+import { describeNow, readMetrics, sleep, startRfsQuorum } from './peers/index.js';
 import { table } from './report/index.js';
 
 /**
@@ -130,8 +130,7 @@ async function reaches(http: string, goal: number): Promise<void> {
 }
 
 async function read(http: string): Promise<Reading> {
-  const text = await (await fetch(`http://${http}/metrics`)).text();
-  const value = (name: string): number => Number(new RegExp(`^${name} (\\S+)`, 'm').exec(text)?.[1]);
+  const value = await readMetrics(http);
   return { applied: value('rfs_applied_index'), pauseMs: value('rfs_event_loop_delay_max_seconds') * 1000 };
 }
 

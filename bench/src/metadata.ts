@@ -4,7 +4,7 @@ import { protocols } from '@rfs/protocol/rpc';
 import { startFakeDatanodes } from './fake-datanodes/index.js';
 import { Load } from './load/index.js';
 import { FileTree, makeHome } from './operations/index.js';
-import { onEachPeer, type Peer, pinLoad, processorMs } from './peers/index.js';
+import { LOAD_CORE, onEachPeer, type Peer, pinLoad, processorMs, SERVER_CORE } from './peers/index.js';
 import { metadataTable, type ServerMeasure } from './report/index.js';
 
 /**
@@ -20,6 +20,8 @@ const { values } = parseArgs({
     connections: { type: 'string', default: '8' },
     clients: { type: 'string', default: '32' },
     only: { type: 'string', default: '' },
+    /** Lets the namenode and the load use both cores. */
+    unpinned: { type: 'boolean', default: false },
     json: { type: 'boolean', default: false },
   },
 });
@@ -27,11 +29,12 @@ const count = Number(values.count);
 const REPLICAS = 3;
 const USER = 'bench';
 
-pinLoad();
+if (!values.unpinned) pinLoad();
 const results = await onEachPeer(
   {
     peers: values.peers.split(','),
     datanodes: 0,
+    cores: values.unpinned ? [SERVER_CORE, LOAD_CORE] : [SERVER_CORE],
     properties: { 'dfs.replication': String(REPLICAS), 'dfs.namenode.fs-limits.min-block-size': '16' },
   },
   measurePeer,

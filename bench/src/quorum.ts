@@ -45,6 +45,7 @@ process.stdout.write(
 
 async function measureAll(quorums: readonly Quorum[]): Promise<Map<string, Map<string, ServerMeasure>>> {
   const tree = new FileTree(Number(values.count), 3);
+  const terms = await Promise.all(quorums.map(({ term }) => term?.()));
   const loads: Load[] = [];
   for (const { active } of quorums) {
     await makeHome(active.rpc, USER);
@@ -74,6 +75,10 @@ async function measureAll(quorums: readonly Quorum[]): Promise<Map<string, Map<s
   }
   for (const load of loads) load.close();
   await note(LIGHT, TURNS, (peer, turn) => lightLoad((quorums[peer] as Quorum).active.rpc, turn));
+  for (const [peer, { name, term }] of quorums.entries()) {
+    // Nobody has failed, so each election is a false alarm.
+    if (term !== undefined) process.stderr.write(`${name}: ${(await term()) - (terms[peer] as number)} elections\n`);
+  }
   return results;
 }
 

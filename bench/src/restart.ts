@@ -20,7 +20,7 @@ import {
   remove,
   trueReply,
 } from './operations/index.js';
-import { LOAD_CORE, NamenodeProcess, processorMs, SERVER_CORE, sleep } from './peers/index.js';
+import { anonymousMb, LOAD_CORE, NamenodeProcess, processorMs, SERVER_CORE, sleep } from './peers/index.js';
 import { table } from './report/index.js';
 
 /**
@@ -60,7 +60,7 @@ const namenode = await NamenodeProcess.start(
 try {
   const datanodes = await startFakeDatanodes(namenode.rpc, REPLICAS);
   await (hasFiles ? reportOldFiles(datanodes) : makeFiles(datanodes));
-  process.stdout.write(`${files} files, ${namenode.rssAnonMb().toFixed(0)} MB of anonymous memory\n`);
+  process.stdout.write(`${files} files, ${anonymousMb(namenode.pid).toFixed(0)} MB of anonymous memory\n`);
   const rows = [
     [
       'run',
@@ -79,7 +79,7 @@ try {
   process.stdout.write(table(rows));
   // By then, the garbage collector has found the reports.
   await sleep(60_000);
-  process.stdout.write(`a minute later, ${namenode.rssAnonMb().toFixed(0)} MB\n`);
+  process.stdout.write(`a minute later, ${anonymousMb(namenode.pid).toFixed(0)} MB\n`);
   for (const datanode of datanodes) datanode.stop();
 } finally {
   await namenode.stop();
@@ -120,7 +120,7 @@ async function restart(datanodes: readonly FakeDatanode[]): Promise<string[]> {
   namenode.exec();
   let mostMb = 0;
   const watch = setInterval(() => {
-    mostMb = Math.max(mostMb, namenode.rssAnonMb());
+    mostMb = Math.max(mostMb, anonymousMb(namenode.pid));
   }, WATCH_MS);
   await succeeds('getFileInfo', getFileInfo(last), fileStatusOfFolder);
   note();
@@ -130,7 +130,7 @@ async function restart(datanodes: readonly FakeDatanode[]): Promise<string[]> {
   note();
   await sleep(5000);
   clearInterval(watch);
-  figures.push(mostMb, namenode.rssAnonMb(), await namenode.longestPauseMs());
+  figures.push(mostMb, anonymousMb(namenode.pid), await namenode.longestPauseMs());
   await succeeds('delete', remove('/bench/last', true), trueReply);
   return figures.map((figure) => figure.toFixed(0));
 }

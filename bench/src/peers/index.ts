@@ -10,10 +10,11 @@ import { startRfsQuorum } from './rfs-quorum.js';
 
 export { classPath } from './apache.js';
 export { keepMemoryReady } from './memory.js';
+export { readMetrics } from './metrics.js';
 export { NamenodeProcess } from './namenode-process.js';
 export type { Peer } from './peer.js';
 export { LOAD_CORE, parsePeer, SERVER_CORE } from './peer.js';
-export { endedProgramsMs, pin, pinLoad, processorMs, runProgram, sleep } from './processes.js';
+export { anonymousMb, endedProgramsMs, pin, pinLoad, processorMs, runProgram, sleep } from './processes.js';
 export type { Daemon, Quorum } from './quorum.js';
 export { describeNow, PROGRAM, rfsUp } from './rfs.js';
 export { startRfsQuorum } from './rfs-quorum.js';

@@ -1,7 +1,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, openSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { readMetrics } from './metrics.js';
 import { SERVER_CORE } from './peer.js';
 import { freePort, waitForPort } from './processes.js';
 import { nodeFlags, PROGRAM } from './rfs.js';
@@ -80,16 +81,9 @@ export class NamenodeProcess {
     return this.child?.pid as number;
   }
 
-  /** Anonymous memory in MB: heap and buffers, without memory-mapped files. */
-  rssAnonMb(): number {
-    const status = readFileSync(`/proc/${this.child?.pid}/status`, 'utf8');
-    return Number(/RssAnon:\s+(\d+)/.exec(status)?.[1]) / 1024;
-  }
-
   /** The longest delay of the event loop since the start in ms, from /metrics. */
   async longestPauseMs(): Promise<number> {
-    const text = await (await fetch(`http://${this.http}/metrics`)).text();
-    return Number(/^rfs_event_loop_delay_max_seconds (\S+)/m.exec(text)?.[1]) * 1000;
+    return (await readMetrics(this.http))('rfs_event_loop_delay_max_seconds') * 1000;
   }
 
   async stop(): Promise<void> {

@@ -28,7 +28,12 @@ export function processorMs(pid: number): number {
   return ticksOf(pid, 11) * MS_PER_TICK;
 }
 
-/** The same for the programs that this process has run and that have ended. */
+/** The memory of a process that belongs to no file, in MB. */
+export function anonymousMb(pid: number): number {
+  return Number(/RssAnon:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
+}
+
+/** The processor time of the programs that this process has run and that have ended. */
 export function endedProgramsMs(): number {
   return ticksOf(process.pid, 13) * MS_PER_TICK;
 }

@@ -12,6 +12,8 @@ export interface Quorum {
   readonly active: Daemon;
   /** All other members that keep the journal: followers or journal nodes. */
   readonly others: readonly Daemon[];
+  /** The Raft term, which each election raises. Apache's group has none. */
+  term?(): Promise<number>;
   stop(): Promise<void>;
 }
 

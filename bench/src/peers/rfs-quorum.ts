@@ -1,3 +1,4 @@
+import { readMetrics } from './metrics.js';
 import { LOAD_CORE, type PeerName, SERVER_CORE } from './peer.js';
 import type { RfsQuorum } from './quorum.js';
 import { rfsUp } from './rfs.js';
@@ -18,5 +19,6 @@ export async function startRfsQuorum(
   const { description, stop } = await rfsUp(args, [SERVER_CORE, LOAD_CORE], checkout);
   const active = description.namenodes.find(({ state }) => state === 'active');
   if (active === undefined) throw new Error('no namenode is active');
-  return { name, active, others: description.namenodes.filter((one) => one !== active), stop };
+  const term = async () => (await readMetrics(active.http))('rfs_raft_term');
+  return { name, active, others: description.namenodes.filter((one) => one !== active), term, stop };
 }
