@@ -69,9 +69,12 @@ export class DatanodeManager {
   onHost(ip: string): Datanode | undefined {
     const all = this.byIp.get(ip);
     if (all === undefined) return undefined;
-    const live = all.length === 1 ? all : all.filter((datanode) => datanode.alive);
-    const chosen = live.length > 1 ? live[this.context.random.below(live.length)] : live[0];
-    return chosen?.alive === true ? chosen : undefined;
+    const drawn = this.anyOf(all);
+    return drawn?.alive === true ? drawn : this.anyOf(all.filter((datanode) => datanode.alive));
+  }
+
+  private anyOf(datanodes: readonly Datanode[]): Datanode | undefined {
+    return datanodes[datanodes.length > 1 ? this.context.random.below(datanodes.length) : 0];
   }
 
   /** The location of a reader or writer: a datanode on its host if there is one, and its rack. */
@@ -163,16 +166,14 @@ export class DatanodeManager {
     datanode.nonDfsUsedBytes = nonDfs;
     datanode.cacheCapacityBytes = report.cacheCapacityBytes;
     datanode.cacheUsedBytes = report.cacheUsedBytes;
-    datanode.xceiverCount = report.xceiverCount;
     datanode.traffic.note(report.readBytes, report.writtenBytes, nowMs);
     datanode.failedVolumes = report.failedVolumes;
     datanode.failures = report.failures;
     datanode.lastUpdateMs = nowMs;
     datanode.heartbeatSinceRegistration = true;
-    if (datanode.stops !== (report.leaving === true)) {
-      datanode.stops = !datanode.stops;
-      this.refreshStorages(datanode);
-    }
+    const stoppedBefore = datanode.stops;
+    this.context.topology.setLoad(datanode, report.xceiverCount, report.leaving === true);
+    if (datanode.stops !== stoppedBefore) this.refreshStorages(datanode);
     datanode.rollScheduled(nowMs);
     for (const storage of silent ?? []) this.silentStorage(storage, checkLost);
     const { ipAddr, ipcPort } = datanode.registration;

@@ -8,6 +8,7 @@ import { DEFAULT_RACK, normalizeRackPath, Rack } from './rack.js';
 export class Topology {
   /** All live datanodes, in no particular order. */
   readonly datanodes: Datanode[] = [];
+  private readonly members = new Set<Datanode>();
   private readonly racks = new Map<string, Rack>();
   private table: ReadonlyMap<string, string> = new Map();
   /**
@@ -17,6 +18,26 @@ export class Topology {
   rackCount = 0;
   /** HDFS only checks the distribution over racks if there was ever a second rack (hasClusterEverBeenMultiRack). */
   everMultiRack = false;
+  /** The datanodes that accept new transfers, and the transfers that they have now. */
+  private accepting = 0;
+  private transfers = 0;
+
+  /**
+   * The number of transfers per datanode in service (getInServiceXceiverAverage). Datanodes that are stopping are left out:
+   * they accept no new transfers, so the others would look busy.
+   */
+  get averageLoad(): number {
+    return this.accepting === 0 ? 0 : this.transfers / this.accepting;
+  }
+
+  /** Stores what a heartbeat says about the load of a datanode. */
+  setLoad(datanode: Datanode, xceiverCount: number, stops: boolean): void {
+    const isMember = this.contains(datanode);
+    if (isMember) this.countLoad(datanode, -1);
+    datanode.xceiverCount = xceiverCount;
+    datanode.stops = stops;
+    if (isMember) this.countLoad(datanode, 1);
+  }
 
   /** Replaces the table. Datanodes move to their new rack at their next registration. */
   setTable(table: ReadonlyMap<string, string>): void {
@@ -49,6 +70,8 @@ export class Topology {
 
   add(datanode: Datanode): void {
     if (this.contains(datanode)) return;
+    this.members.add(datanode);
+    this.countLoad(datanode, 1);
     this.datanodes.push(datanode);
     datanode.rack.datanodes.push(datanode);
     if (!datanode.decommissioning && ++datanode.rack.staying === 1) this.rackCount++;
@@ -56,13 +79,22 @@ export class Topology {
   }
 
   remove(datanode: Datanode): void {
-    if (!swapOut(this.datanodes, datanode)) return;
+    if (!this.members.delete(datanode)) return;
+    this.countLoad(datanode, -1);
+    swapOut(this.datanodes, datanode);
     swapOut(datanode.rack.datanodes, datanode);
     if (!datanode.decommissioning && --datanode.rack.staying === 0) this.rackCount--;
   }
 
   contains(datanode: Datanode): boolean {
-    return datanode.rack.datanodes.includes(datanode);
+    return this.members.has(datanode);
+  }
+
+  /** The admin state of a member never changes: a datanode is removed before that, and added again afterwards. */
+  private countLoad(datanode: Datanode, sign: 1 | -1): void {
+    if (datanode.adminState !== 'NORMAL' || datanode.stops) return;
+    this.accepting += sign;
+    this.transfers += sign * datanode.xceiverCount;
   }
 }
 
@@ -83,10 +115,9 @@ export function rackDistance(a: Rack, b: Rack): number {
   return 2 * (depth - common);
 }
 
-function swapOut<T>(list: T[], item: T): boolean {
+/** Removes an item that is in the list. The last item takes its place. */
+function swapOut<T>(list: T[], item: T): void {
   const at = list.indexOf(item);
-  if (at < 0) return false;
   const last = list.pop() as T;
   if (at < list.length) list[at] = last;
-  return true;
 }

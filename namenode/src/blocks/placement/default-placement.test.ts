@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { HOT } from '../../namespace/index.js';
-import { indexOf, TestCluster } from '../cluster.fixture.js';
+import { indexOf, TestCluster, uuid } from '../cluster.fixture.js';
 import type { Storage } from '../datanodes/storage.js';
 import type { PlacementRequest } from './index.js';
 
@@ -156,4 +156,44 @@ test('a stopping datanode gets no new replicas, makes no other look busy, and is
   cluster.heartbeat(0);
   cluster.heartbeat(1);
   assert.deepEqual(chosen(), [0, 1]);
+});
+
+test('uses stale datanodes when the others are too few', () => {
+  const cluster = new TestCluster({ avoidStaleForWrite: true, staleIntervalMs: 30_000 }).start(3);
+  cluster.nowMs += 31_000;
+  for (const i of [0, 1]) cluster.heartbeat(i);
+  assert.equal(cluster.blocks.chooseTargets(request(cluster, -1), cluster.nowMs).length, 3);
+});
+
+test('the average load is that of the datanodes that accept transfers, whatever has happened to them', () => {
+  const kinds = fc.constantFrom('beat', 'stop', 'register', 'die', 'NORMAL', 'DECOMMISSIONED', 'IN_MAINTENANCE');
+  fc.assert(
+    fc.property(fc.array(fc.tuple(kinds, fc.nat(3), fc.nat(100)), { size: 'medium' }), (steps) => {
+      const cluster = new TestCluster().start(4, 2);
+      const { datanodes, topology } = cluster.blocks;
+      for (const [kind, i, load] of steps) {
+        const datanode = datanodes.get(uuid(i))!;
+        if (kind === 'beat') cluster.heartbeat(i, 1 << 30, load);
+        else if (kind === 'stop') cluster.leave(i);
+        else if (kind === 'register') cluster.register(i);
+        else if (kind === 'die') datanodes.expel(datanode);
+        else datanodes.setAdminState(datanode, kind);
+        const accepting = [...datanodes.all()].filter(({ inService, stops }) => inService && !stops);
+        const transfers = accepting.reduce((sum, { xceiverCount }) => sum + xceiverCount, 0);
+        assert.equal(topology.averageLoad, transfers / Math.max(1, accepting.length));
+      }
+    }),
+  );
+});
+
+test('a writer on a host with several datanodes gets any live one of them', () => {
+  const cluster = new TestCluster().start(1);
+  const { datanodes } = cluster.blocks;
+  const { registration } = datanodes.get(uuid(0))!;
+  for (const i of [1, 2]) datanodes.register({ ...registration, uuid: uuid(i), xferPort: i }, cluster.nowMs);
+  const seen = () => new Set(Array.from({ length: 40 }, () => datanodes.onHost(registration.ipAddr)?.uuid));
+  datanodes.expel(datanodes.get(uuid(1))!);
+  assert.deepEqual(seen(), new Set([uuid(0), uuid(2)]));
+  for (const datanode of datanodes.all()) datanodes.expel(datanode);
+  assert.deepEqual(seen(), new Set([undefined]));
 });

@@ -33,6 +33,8 @@ export class PlacementAttempt {
   private readonly results: Storage[];
   private types: StorageType[] = [];
   private avoidStale: boolean;
+  /** True when a datanode was refused because it is stale. */
+  private refusedStale = false;
   private avoidBusy = true;
 
   constructor(world: PlacementWorld, request: PlacementRequest, perRack: number, nowMs: number) {
@@ -41,8 +43,8 @@ export class PlacementAttempt {
     this.perRack = perRack;
     this.nowMs = nowMs;
     this.results = [...request.chosen];
-    this.avoidStale = world.config.avoidStaleForWrite && fewAreStale(world, nowMs);
-    this.maxLoad = world.config.considerLoadFactor * averageLoad(world.topology);
+    this.avoidStale = world.config.avoidStaleForWrite;
+    this.maxLoad = world.config.considerLoadFactor * world.topology.averageLoad;
   }
 
   /** Finds storages for up to `replicas` more replicas. */
@@ -58,7 +60,7 @@ export class PlacementAttempt {
       if (this.results.length >= wanted) break;
       this.world.exclusions.rollBack(base);
       for (const storage of this.results) this.world.exclusions.add(storage.datanode);
-      if (this.avoidStale) {
+      if (this.avoidStale && this.refusedStale) {
         this.avoidStale = false;
       } else {
         const before = unavailable.size;
@@ -181,11 +183,19 @@ export class PlacementAttempt {
    */
   private good(datanode: Datanode, considerLoad: boolean): boolean {
     if (!datanode.inService) return false;
-    if (this.avoidStale && datanode.isStale(this.nowMs, this.world.config.staleIntervalMs)) return false;
+    if (this.avoidStale && this.refusesAsStale(datanode)) return false;
     if (considerLoad && this.avoidBusy && this.maxLoad > 0 && datanode.xceiverCount > this.maxLoad) return false;
     let onRack = 1;
     for (const storage of this.results) if (storage.datanode.rack === datanode.rack) onRack++;
     return onRack <= this.perRack;
+  }
+
+  /** PERF: the stale datanodes are only counted when one is drawn, because that means a look at every datanode. */
+  private refusesAsStale(datanode: Datanode): boolean {
+    if (!datanode.isStale(this.nowMs, this.world.config.staleIntervalMs)) return false;
+    this.refusedStale ||= fewAreStale(this.world, this.nowMs);
+    this.avoidStale = this.refusedStale;
+    return this.refusedStale;
   }
 
   /**
@@ -216,20 +226,5 @@ export class PlacementAttempt {
 function fewAreStale({ topology, config }: PlacementWorld, nowMs: number): boolean {
   let stale = 0;
   for (const datanode of topology.datanodes) if (datanode.isStale(nowMs, config.staleIntervalMs)) stale++;
-  return stale > 0 && stale <= topology.datanodes.length * config.staleRatioForWrite;
-}
-
-/**
- * The number of transfers per datanode in service. Datanodes that are stopping are left out: they accept no new
- * transfers, so the others would look busy.
- */
-function averageLoad(topology: Topology): number {
-  let sum = 0;
-  let count = 0;
-  for (const datanode of topology.datanodes) {
-    if (!datanode.inService || datanode.stops) continue;
-    sum += datanode.xceiverCount;
-    count++;
-  }
-  return count === 0 ? 0 : sum / count;
+  return stale <= topology.datanodes.length * config.staleRatioForWrite;
 }
