@@ -20,11 +20,12 @@ import { Names } from './names/names.js';
 import { operations } from './ops/index.js';
 import { type Caller, NOBODY } from './permissions/permissions.js';
 import { PreparedState } from './prepared-state.js';
+import { stateIn } from './reads/stored-namespace.js';
 import { keptReplies, storesSuccess } from './retries/replies.js';
 import { RetryCache } from './retries/retry-cache.js';
 import { hashOfClient } from './retries/retry-index.js';
 import { MetaRow } from './rows/keys.js';
-import { decodeIdentity, decodeState, type IdentityRow, type StateRow } from './rows/records.js';
+import { decodeIdentity, type IdentityRow, type StateRow } from './rows/records.js';
 import { FIRST_VERSION } from './rows/versions.js';
 import { notBootstrapped } from './tree/resolve.js';
 import { Tree } from './tree/tree.js';
@@ -320,11 +321,8 @@ export class StateMachine {
   }
 
   private readState(): StateRow {
-    const value = this.store.get(this.tree.keys.meta(MetaRow.STATE));
-    if (value !== undefined) {
-      this.reader.reset(value);
-      return decodeState(this.reader);
-    }
+    const stored = stateIn(this.store);
+    if (stored !== undefined) return stored;
     return {
       version: FIRST_VERSION,
       appliedIndex: 0,
