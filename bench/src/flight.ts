@@ -3,7 +3,7 @@ import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { makeTable, Table, tableToIPC } from 'apache-arrow';
-import { LOAD_CORE, processorMs, rfsUp, runProgram, SERVER_CORE } from './peers/index.js';
+import { BOTH_CORES, processorMs, rfsUp, runProgram } from './peers/index.js';
 import { table } from './report/index.js';
 
 /**
@@ -20,7 +20,7 @@ const METHOD = '/arrow.flight.protocol.FlightService/DoGet';
 
 const folder = mkdtempSync(join(tmpdir(), 'rfs-bench-flight-'));
 const cluster = ['--no-restart', '--dir', join(folder, 'cluster'), '--datanodes', '1', '-D', 'dfs.replication=1'];
-const { description, stop } = await rfsUp(cluster, [SERVER_CORE, LOAD_CORE]);
+const { description, stop } = await rfsUp(cluster, BOTH_CORES);
 try {
   const user = `user.name=${userInfo().username}`;
   const file = `${description.webhdfs}/webhdfs/v1${PATH}`;

@@ -6,7 +6,7 @@ import { isMainThread, parentPort, Worker, workerData } from 'node:worker_thread
 import { protocols } from '@rfs/protocol/rpc';
 import { blockOf, connectTo, readFile, writeFile } from './blocks/index.js';
 import { LoadConnection, summarize } from './load/index.js';
-import { LOAD_CORE, onAllPeers, SERVER_CORE, sleep } from './peers/index.js';
+import { BOTH_CORES, onAllPeers, sleep } from './peers/index.js';
 import { table } from './report/index.js';
 
 /**
@@ -37,7 +37,7 @@ async function main(): Promise<void> {
     },
   });
   const properties = { 'dfs.replication': '1' };
-  const choice = { peers: values.peers.split(','), datanodes: 1, cores: [SERVER_CORE, LOAD_CORE], properties };
+  const choice = { peers: values.peers.split(','), datanodes: 1, cores: BOTH_CORES, properties };
   await onAllPeers(choice, async (peers) => {
     const rows = [['flood', ...peers.flatMap(({ name }) => [`${name} p50 ms`, 'p99 ms', 'longest ms', 'flood MB/s'])]];
     for (const { rpc } of peers) await withNamenode(rpc, (namenode) => writeFile(namenode, FILE, FILE_BYTES));

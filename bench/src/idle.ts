@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
-import { LOAD_CORE, parsePeer, rfsUp, SERVER_CORE, sleep } from './peers/index.js';
+import { BOTH_CORES, parsePeer, rfsUp, sleep } from './peers/index.js';
 import { table } from './report/index.js';
 
 /** What does a cluster cost that nobody uses? All versions of rfs in `--peers` run at the same time. */
@@ -25,7 +25,7 @@ try {
   for (const { name, checkout } of values.peers.split(',').map(parsePeer)) {
     for (const count of values.namenodes.split(',')) {
       const args = ['--namenodes', count, '--datanodes', '1', '--dir', join(scratch, `${name}-${count}`)];
-      const { description, stop } = await rfsUp(args, [SERVER_CORE, LOAD_CORE], checkout);
+      const { description, stop } = await rfsUp(args, BOTH_CORES, checkout);
       stops.push(stop);
       const cluster = `${name}, group of ${count}`;
       for (const { state, pid } of description.namenodes) daemons.push({ name: `${cluster}: ${state}`, pid });

@@ -1,17 +1,17 @@
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
-import { startFakeDatanodes } from './fake-datanodes/index.js';
+import { type FakeDatanode, startFakeDatanodes } from './fake-datanodes/index.js';
 import { Load } from './load/index.js';
 import { besideAClient, makeFilesWithBlocks, makeHome } from './operations/index.js';
-import { anonymousMb, LOAD_CORE, onEachPeer, type Peer, processorMs, SERVER_CORE, sleep } from './peers/index.js';
+import { anonymousMb, BOTH_CORES, onAllPeers, type Peer, processorMs, sleep } from './peers/index.js';
 import { table } from './report/index.js';
 
 /**
  * How long does a client wait in a large cluster? There are two thousand datanodes, which are fake. They send a
  * heartbeat every 3 s, as HDFS's do. Then each of them also reports all its replicas within `--seconds`; real ones take
- * six hours for that (dfs.blockreport.intervalMsec). Meanwhile a client calls getFileInfo again and again. All
- * processes may use both cores.
+ * six hours for that (dfs.blockreport.intervalMsec). Meanwhile a client calls getFileInfo again and again. The
+ * peers take turns, and all processes may use both cores.
  */
 const { values } = parseArgs({
   options: {
@@ -19,6 +19,7 @@ const { values } = parseArgs({
     datanodes: { type: 'string', default: '2000' },
     replicas: { type: 'string', default: '20000000' },
     seconds: { type: 'string', default: '60' },
+    runs: { type: 'string', default: '2' },
   },
 });
 const count = Number(values.datanodes);
@@ -28,15 +29,17 @@ const HEARTBEAT_MS = 3000;
 const REPLICAS = 3;
 const BLOCKS_PER_FILE = 100;
 const files = Math.ceil(Number(values.replicas) / REPLICAS / BLOCKS_PER_FILE);
+const blocks = files * BLOCKS_PER_FILE;
 
 // Apache's namenode needs more than its usual heap for so many blocks.
 process.env.NN_HEAP ??= '8g';
+const making = [['peer', 'blocks made a second', "the namenode's cpu us for each"]];
 const rows = [['peer', 'while', 'p99 of getFileInfo, ms', 'longest, ms', "the namenode's cpu", 'its MB']];
-await onEachPeer(
+await onAllPeers(
   {
     peers: values.peers.split(','),
     datanodes: 0,
-    cores: [SERVER_CORE, LOAD_CORE],
+    cores: BOTH_CORES,
     properties: {
       'dfs.replication': String(REPLICAS),
       'dfs.namenode.safemode.extension': '0',
@@ -44,26 +47,46 @@ await onEachPeer(
       'ipc.client.connection.maxidletime': '3600000',
     },
   },
-  measurePeer,
+  takeTurns,
 );
-process.stdout.write(table(rows));
+process.stdout.write(`${table(making)}\n${table(rows)}`);
 
-async function measurePeer(peer: Peer): Promise<void> {
-  await makeHome(peer.rpc, USER);
-  const datanodes = await startFakeDatanodes(peer.rpc, count, HEARTBEAT_MS);
-  const load = await Load.open(peer.rpc, protocols.client, { connections: 8, clients: 32, user: USER });
-  const path = (index: number): string => `/bench/files/d${Math.floor(index / 1000)}/f${index}`;
-  await makeFilesWithBlocks(load, datanodes, files, path, BLOCKS_PER_FILE);
-  load.close();
-  await watch(peer, 'heartbeats', () => sleep(seconds * 1000));
-  await watch(peer, `reports of ${files * BLOCKS_PER_FILE * REPLICAS} replicas`, async () => {
-    const startMs = performance.now();
-    for (const [at, datanode] of datanodes.entries()) {
-      await sleep(startMs + (at / count) * seconds * 1000 - performance.now());
-      await datanode.fullReport();
+async function takeTurns(peers: readonly Peer[]): Promise<void> {
+  const clusters = new Map<Peer, FakeDatanode[]>();
+  for (const peer of peers) clusters.set(peer, await fill(peer));
+  for (let round = 0; round < Number(values.runs); round++) {
+    for (const peer of peers) await watch(peer, 'heartbeats', () => sleep(seconds * 1000));
+    for (const [peer, datanodes] of clusters) {
+      await watch(peer, `reports of ${blocks * REPLICAS} replicas`, () => reportAll(datanodes));
     }
-  });
-  for (const datanode of datanodes) datanode.stop();
+  }
+  for (const datanode of [...clusters.values()].flat()) datanode.stop();
+}
+
+/** Starts the datanodes of a peer, and makes its files. */
+async function fill({ name, rpc, namenodePid }: Peer): Promise<FakeDatanode[]> {
+  process.stderr.write(`${name}: making ${blocks} blocks\n`);
+  await makeHome(rpc, USER);
+  const datanodes = await startFakeDatanodes(rpc, count, HEARTBEAT_MS);
+  const load = await Load.open(rpc, protocols.client, { connections: 8, clients: 32, user: USER });
+  const path = (index: number): string => `/bench/files/d${Math.floor(index / 1000)}/f${index}`;
+  const startMs = performance.now();
+  const beforeMs = processorMs(namenodePid);
+  await makeFilesWithBlocks(load, datanodes, files, path, BLOCKS_PER_FILE);
+  const perSecond = (1000 * blocks) / (performance.now() - startMs);
+  const processorUs = (1000 * (processorMs(namenodePid) - beforeMs)) / blocks;
+  add(making, [name, perSecond.toFixed(0), processorUs.toFixed(0)]);
+  load.close();
+  return datanodes;
+}
+
+/** The reports are spread evenly over `--seconds`. */
+async function reportAll(datanodes: readonly FakeDatanode[]): Promise<void> {
+  const startMs = performance.now();
+  for (const [at, datanode] of datanodes.entries()) {
+    await sleep(startMs + (at / count) * seconds * 1000 - performance.now());
+    await datanode.fullReport();
+  }
 }
 
 /** Adds a row about the time of `work`. */
@@ -71,14 +94,18 @@ async function watch({ name, rpc, namenodePid }: Peer, what: string, work: () =>
   const beforeMs = processorMs(namenodePid);
   const { p99Ms, maxMs, tookMs } = await besideAClient({ rpc, user: USER, path: '/bench' }, work);
   const busy = (100 * (processorMs(namenodePid) - beforeMs)) / tookMs;
-  const row = [
+  add(rows, [
     name,
     what,
     p99Ms.toFixed(1),
     maxMs.toFixed(1),
     `${busy.toFixed(0)} %`,
     anonymousMb(namenodePid).toFixed(0),
-  ];
-  rows.push(row);
+  ]);
+}
+
+/** Also shows the row at once, because the whole run is long. */
+function add(to: string[][], row: string[]): void {
+  to.push(row);
   process.stderr.write(`${row.join('  ')}\n`);
 }

@@ -4,7 +4,7 @@ import { protocols } from '@rfs/protocol/rpc';
 import { startFakeDatanodes } from './fake-datanodes/index.js';
 import { Load } from './load/index.js';
 import { FileTree, makeHome } from './operations/index.js';
-import { LOAD_CORE, onEachPeer, type Peer, pinLoad, processorMs, SERVER_CORE } from './peers/index.js';
+import { BOTH_CORES, onEachPeer, type Peer, pinLoad, processorMs, SERVER_CORE } from './peers/index.js';
 import { metadataTable, type ServerMeasure } from './report/index.js';
 
 /**
@@ -34,7 +34,7 @@ const results = await onEachPeer(
   {
     peers: values.peers.split(','),
     datanodes: 0,
-    cores: values.unpinned ? [SERVER_CORE, LOAD_CORE] : [SERVER_CORE],
+    cores: values.unpinned ? BOTH_CORES : [SERVER_CORE],
     properties: { 'dfs.replication': String(REPLICAS), 'dfs.namenode.fs-limits.min-block-size': '16' },
   },
   measurePeer,

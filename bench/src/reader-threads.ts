@@ -16,7 +16,7 @@ import {
   makeFilesWithBlocks,
   makeHome,
 } from './operations/index.js';
-import { LOAD_CORE, rfsUp, SERVER_CORE } from './peers/index.js';
+import { BOTH_CORES, rfsUp } from './peers/index.js';
 import { table } from './report/index.js';
 
 /**
@@ -77,7 +77,7 @@ try {
     mkdirSync(dir);
     const setting = `rfs.namenode.reader.threads=${threads}`;
     const args = ['--no-restart', '--dir', dir, '--datanodes', '0', '-D', setting];
-    const { description, stop } = await rfsUp(args, [SERVER_CORE, LOAD_CORE]);
+    const { description, stop } = await rfsUp(args, BOTH_CORES);
     stops.push(stop);
     const [namenode] = description.namenodes;
     if (namenode === undefined) throw new Error('there is no namenode');

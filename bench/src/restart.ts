@@ -20,7 +20,7 @@ import {
   remove,
   trueReply,
 } from './operations/index.js';
-import { anonymousMb, LOAD_CORE, NamenodeProcess, processorMs, SERVER_CORE, sleep } from './peers/index.js';
+import { anonymousMb, BOTH_CORES, NamenodeProcess, processorMs, sleep } from './peers/index.js';
 import { table } from './report/index.js';
 
 /**
@@ -54,7 +54,7 @@ const namenode = await NamenodeProcess.start(
     // The report of ten million replicas on one disk is longer than a call may be by default.
     'ipc.maximum.data.length': String(2 ** 28),
   },
-  [SERVER_CORE, LOAD_CORE],
+  BOTH_CORES,
   values.dir,
 );
 try {

@@ -5,7 +5,7 @@ import { seededRandom } from '@rfs/base/system';
 import { protocols } from '@rfs/protocol/rpc';
 import { type BlockConnection, blockOf, connectTo, writeFile } from './blocks/index.js';
 import { LoadConnection } from './load/index.js';
-import { LOAD_CORE, onAllPeers, type Peer, processorMs, SERVER_CORE } from './peers/index.js';
+import { BOTH_CORES, onAllPeers, type Peer, processorMs } from './peers/index.js';
 import { table } from './report/index.js';
 
 /**
@@ -39,7 +39,7 @@ await onAllPeers(
   {
     peers: values.peers.split(','),
     datanodes: 1,
-    cores: [SERVER_CORE, LOAD_CORE],
+    cores: BOTH_CORES,
     properties: {
       'dfs.replication': '1',
       ...Object.fromEntries(values.properties.map((text) => text.split('=', 2) as [string, string])),

@@ -12,14 +12,13 @@ import { readFile, writeFile } from './blocks/index.js';
 import { LoadConnection } from './load/index.js';
 import { mkdirs, remove } from './operations/index.js';
 import {
+  BOTH_CORES,
   classPath,
   keepMemoryReady,
-  LOAD_CORE,
   onAllPeers,
   type Peer,
   processorMs,
   runProgram,
-  SERVER_CORE,
   sleep,
 } from './peers/index.js';
 import { table } from './report/index.js';
@@ -68,7 +67,7 @@ try {
     {
       peers: values.peers.split(','),
       datanodes: 1,
-      cores: [SERVER_CORE, LOAD_CORE],
+      cores: BOTH_CORES,
       properties: {
         'dfs.replication': '1',
         'dfs.heartbeat.interval': '1',

@@ -13,7 +13,7 @@ export { keepMemoryReady } from './memory.js';
 export { readMetrics } from './metrics.js';
 export { NamenodeProcess } from './namenode-process.js';
 export type { Peer } from './peer.js';
-export { LOAD_CORE, parsePeer, SERVER_CORE } from './peer.js';
+export { BOTH_CORES, LOAD_CORE, parsePeer, SERVER_CORE } from './peer.js';
 export { anonymousMb, endedProgramsMs, pin, pinLoad, processorMs, runProgram, sleep } from './processes.js';
 export type { Daemon, Quorum } from './quorum.js';
 export { describeNow, PROGRAM, rfsUp } from './rfs.js';

@@ -39,3 +39,4 @@ export function parsePeer(text: string): PeerName {
 /** The core for the servers; the load runs on the other one. */
 export const SERVER_CORE = 0;
 export const LOAD_CORE = 1;
+export const BOTH_CORES: readonly number[] = [SERVER_CORE, LOAD_CORE];

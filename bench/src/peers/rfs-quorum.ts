@@ -1,5 +1,5 @@
 import { readMetrics } from './metrics.js';
-import { LOAD_CORE, type PeerName, SERVER_CORE } from './peer.js';
+import { BOTH_CORES, type PeerName } from './peer.js';
 import type { RfsQuorum } from './quorum.js';
 import { rfsUp } from './rfs.js';
 
@@ -16,7 +16,7 @@ export async function startRfsQuorum(
 ): Promise<RfsQuorum> {
   const args = ['--namenodes', namenodes, '--datanodes', '0', '--dir', folder, ...(restarts ? [] : ['--no-restart'])];
   for (const setting of settings) args.push('-D', setting);
-  const { description, stop } = await rfsUp(args, [SERVER_CORE, LOAD_CORE], checkout);
+  const { description, stop } = await rfsUp(args, BOTH_CORES, checkout);
   const active = description.namenodes.find(({ state }) => state === 'active');
   if (active === undefined) throw new Error('no namenode is active');
   const term = async () => (await readMetrics(active.http))('rfs_raft_term');
