@@ -64,7 +64,8 @@ export type ToReader =
   | StoreContent
   /** The main thread has more blocks. */
   | Piece
-  | PlaceFacts;
+  | PlaceFacts
+  | { readonly end: true };
 
 /** A call that stands for `count` calls. */
 export interface NotedCall {
@@ -90,6 +91,8 @@ export type FromReader =
   | Report
   /** The thread takes this connection now. From here on it closes the descriptor, also when it ends. */
   | { readonly adopted: number }
+  /** The answer to `end`. */
+  | { readonly mayEnd: true }
   | { readonly unknownUser: string }
   /** See PlaceAnswer.asked. */
   | { readonly unknownPlace: number | string }

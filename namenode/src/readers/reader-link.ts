@@ -13,6 +13,7 @@ export class ReaderLink {
   /** False until the thread has sent its first message, and after it has ended. */
   isReady = false;
   private readonly worker: Worker;
+  private readonly ended: Promise<void>;
   private readonly readers: Readers;
   private readonly parts: ReaderParts;
   private readonly post: Post;
@@ -31,6 +32,7 @@ export class ReaderLink {
     this.worker.on('error', (error) =>
       log.error('a thread for reads has ended, and its connections with it', { error }),
     );
+    this.ended = new Promise((resolve) => this.worker.once('exit', () => resolve()));
     this.worker.on('exit', () => {
       this.isReady = false;
       for (const descriptor of this.moving.values()) abandon(descriptor);
@@ -60,14 +62,17 @@ export class ReaderLink {
     this.worker.postMessage(message);
   }
 
-  async end(): Promise<void> {
-    await this.worker.terminate();
+  /** Waits until the thread agrees. If it were stopped while it opens the store, it would keep LMDB's lock for writers. */
+  end(): Promise<void> {
+    this.tell({ end: true });
+    return this.ended;
   }
 
   private hear(message: FromReader): void {
     this.isReady = true;
     if (message instanceof Uint8Array) eachEvent(message, this.happened);
     else if ('adopted' in message) this.moving.delete(message.adopted);
+    else if ('mayEnd' in message) void this.worker.terminate();
     else if ('took' in message) this.readers.report(message);
     else if ('unknownPlace' in message) this.tell(this.readers.placeOf(message.unknownPlace));
     else if ('read' in message) this.parts.accessTimes.note(message.read);
