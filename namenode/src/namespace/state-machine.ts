@@ -70,6 +70,8 @@ export interface StateMachineOptions {
 export class StateMachine {
   readonly tree: Tree;
   readonly leases = new Leases();
+  /** How often the content of the store was replaced. Whatever was read before that is no longer valid. */
+  reloads = 0;
   private readonly store: Store;
   private readonly target: NamespaceEvents;
   private view: BatchView;
@@ -108,6 +110,7 @@ export class StateMachine {
    */
   reload(prepared: PreparedState): void {
     assert(!this.broken, 'a reload inside a batch');
+    this.reloads++;
     this.tree.clear();
     this.tree.names.clear();
     this.tree.snapshots.clear();

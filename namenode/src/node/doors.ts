@@ -112,6 +112,7 @@ export async function openRpcDoor(
     replicaWaits: parts.waits,
     routing: router,
     slices: parts.slices,
+    scans: parts.scans,
     holdouts: () => describeGroup(core).nextVersion?.waitsFor.length ?? 0,
     clock,
   });

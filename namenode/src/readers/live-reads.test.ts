@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { ROOT_INODE_ID } from '@rfs/base/ids';
+import type { StoreReader } from '@rfs/base/store';
 import { seededRandom, systemClock, VirtualClock } from '@rfs/base/system';
 import { type CallContext, NO_STATE_ID, type ReplySink } from '@rfs/protocol/service';
 import fc from 'fast-check';
@@ -158,13 +159,14 @@ function disturb({ harness, cluster }: Bench, at: number): void {
 
 /** What the main thread answers. */
 function answerOf({ harness, cluster, pages }: Bench, method: Read, request: object, user: User): unknown {
-  const slices = {
+  const scans = {
     add: (work: SlicedWork) => {
       while (!work.step());
     },
+    addStable: (begin: (store: StoreReader) => SlicedWork): void => scans.add(begin(harness.machine.tree.store)),
   };
   const parts = {
-    ...{ machine: harness.machine, slices, pages, config: { listingLimit: LISTING_LIMIT } },
+    ...{ machine: harness.machine, scans, pages, config: { listingLimit: LISTING_LIMIT } },
     ...{ blocks: cluster.blocks, poolId: () => POOL, clock: { nowMs: () => WALL_MS, monotonicMs: () => 0 } },
     ...{ proposer: { leading: true }, accessTimes: { touch: () => undefined }, newcomers: { comeAgain: () => false } },
   };

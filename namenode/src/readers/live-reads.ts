@@ -105,15 +105,15 @@ export class LiveReads implements ReplySink<unknown> {
     this.tree = tree;
     this.standing = standing;
     this.places = places;
-    const snapshot = (): never => {
-      throw new Error('only the main thread can sum what snapshots have');
-    };
-    const slices = {
+    const scans = {
       add: (work: SlicedWork) => {
         this.rest = work;
       },
+      addStable: (): never => {
+        throw new Error('only the main thread can sum what snapshots have');
+      },
     };
-    const machine = { tree, appliedIndex: 0, identity: undefined, snapshot };
+    const machine = { tree, appliedIndex: 0, identity: undefined };
     const accessTimes = {
       touch: (file: FileStatus) => {
         this.read = file;
@@ -122,7 +122,7 @@ export class LiveReads implements ReplySink<unknown> {
     const { blocks, poolId, clock, proposer } = places;
     // The handlers of these calls use nothing else, unless the main thread must answer.
     this.parts = {
-      ...{ machine, slices, pages: new LivePages(rows, tree), config: { listingLimit } },
+      ...{ machine, scans, pages: new LivePages(rows, tree), config: { listingLimit } },
       ...{ blocks, poolId, clock, proposer, accessTimes },
     } as unknown as ServiceParts;
   }

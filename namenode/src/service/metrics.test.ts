@@ -52,6 +52,7 @@ function setUp() {
       waitingCount: 1,
     },
     slices: { length: 0 },
+    scans: { length: 0 },
     holdouts: () => 2,
     clock,
   };

@@ -84,6 +84,7 @@ export interface MetricSources {
   readonly routing: { readonly counts: RoutingCounts; readonly waitingCount: number };
   /** Background work that is waiting. */
   readonly slices: { readonly length: number };
+  readonly scans: { readonly length: number };
   /** On the leader: the members that hold back the next version of the log's rules. */
   readonly holdouts: () => number;
   readonly clock: Clock;
@@ -133,7 +134,7 @@ const GAUGES: readonly Reading<MetricSources>[] = [
     'Members without which the log cannot get the next version; 0 if there is none, and on all but the leader',
     ({ holdouts }) => holdouts(),
   ],
-  ['rfs_background_work', 'Pieces of background work that wait', ({ slices }) => slices.length],
+  ['rfs_background_work', 'Pieces of background work that wait', ({ slices, scans }) => slices.length + scans.length],
 ];
 
 const RPC_TOTALS: readonly Reading<GroupSources>[] = [

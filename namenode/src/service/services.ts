@@ -30,6 +30,7 @@ import type { MetaFiles } from './meta-save/index.js';
 import { NamenodeService, startupRefusal } from './namenode-service.js';
 import { type ChangeLog, Proposer } from './proposer.js';
 import { type Passage, Router, type RouterParts } from './routing/index.js';
+import { Scans } from './scans.js';
 import { Slices } from './slices.js';
 import { Differences } from './snapshots/differences.js';
 
@@ -93,6 +94,7 @@ export class Services {
   constructor(base: ServiceBase) {
     const { machine, blocks, group, clock, nextTurn, config, admission, callers, passage } = base;
     const slices = new Slices(clock, nextTurn);
+    const scans = new Scans(machine, clock, nextTurn);
     const ticker = new BlockTicker(blocks, slices, clock, group);
     const wakeBlocks = (): void => ticker.wake();
     const proposer = new Proposer(base.log, machine, clock);
@@ -119,7 +121,8 @@ export class Services {
       newcomers,
       pages: new ListingPages(),
       slices,
-      differences: new Differences(machine, slices),
+      scans,
+      differences: new Differences(machine, scans),
       events: new EventPages(machine, (block) => blocks.digestOf(block as BlockId)),
       accessTimes,
       clock,
@@ -183,6 +186,7 @@ export class Services {
     this.background = [
       activity,
       slices,
+      scans,
       ticker,
       waits,
       newcomers,

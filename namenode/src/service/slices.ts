@@ -10,7 +10,7 @@ export interface SlicedWork {
 const SLICE_MS = 5;
 
 /**
- * Runs long work (full block reports, rebuilding the block map, content summaries) one after another. It uses a few ms
+ * Runs long work (full block reports, rebuilding the block map, fsck) one after another. It uses a few ms
  * in each turn of the event loop, so that calls are answered in between.
  */
 export class Slices {

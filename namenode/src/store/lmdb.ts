@@ -35,8 +35,7 @@ export function openLmdbStore(folder: string, gathering?: GatheringOptions, unwr
  */
 export function openLmdbView(folder: string): StoreSnapshot | undefined {
   if (!existsSync(join(folder, LMDB_FILE))) return undefined;
-  const database = openDatabase(folder);
-  return new LmdbSnapshot(database, new Overlay(), database.useReadTransaction());
+  return new LmdbSnapshot(openDatabase(folder), new Overlay(), new Set());
 }
 
 /** Deletes a store that is not open and will not be opened again. A missing store is not an error. */
@@ -66,7 +65,7 @@ export interface ExchangeableStore extends Store {
   readonly folder: string;
   /**
    * From now on, all reads and writes use the content of `other`. The old content is dropped. Nothing may have been
-   * written to `other`, and `other` must not be used afterwards. No snapshot may be open. `done` is called when the old
+   * written to `other`, and `other` must not be used afterwards. Open snapshots are closed. `done` is called when the old
    * files are closed.
    */
   exchange(other: Store, done: (error: Error | null) => void): void;
@@ -85,6 +84,7 @@ class LmdbStore implements ExchangeableStore {
   private readonly transaction: LmdbWriter;
   private readonly gathering: GatheringOptions | undefined;
   private readonly unwritten: Unwritten | null;
+  private readonly snapshots = new Set<StoreSnapshot>();
   private writer: DatabaseWriter;
   private timer: Timer | null = null;
   private waiting: Waiting[] = [];
@@ -142,7 +142,7 @@ class LmdbStore implements ExchangeableStore {
 
   snapshot(): StoreSnapshot {
     assert(!this.transaction.active, 'a snapshot inside a write transaction');
-    return new LmdbSnapshot(this.database, this.overlay.copy(), this.database.useReadTransaction());
+    return new LmdbSnapshot(this.database, this.overlay.copy(), this.snapshots);
   }
 
   whenDurable(done: (error: Error | null) => void): void {
@@ -167,6 +167,7 @@ class LmdbStore implements ExchangeableStore {
   exchange(other: Store, done: (error: Error | null) => void): void {
     assert(!this.transaction.active && !this.closing, 'an exchange of a store that is being written or closed');
     assert(other instanceof LmdbStore && other.backlogBytes === 0, 'an exchange for a store that was written');
+    for (const snapshot of this.snapshots) snapshot.close();
     const { database, writer } = this;
     this.folder = other.folder;
     this.database = other.database;
@@ -316,12 +317,15 @@ class LmdbSnapshot implements StoreSnapshot, StoreReader {
   private readonly overlay: Overlay;
   private readonly values = new SharedValues();
   private readonly transaction: Transaction;
+  private readonly open: Set<StoreSnapshot>;
   private closed = false;
 
-  constructor(database: NativeDatabase, overlay: Overlay, transaction: Transaction) {
+  /** @param open contains this snapshot until it is closed */
+  constructor(database: NativeDatabase, overlay: Overlay, open: Set<StoreSnapshot>) {
     this.database = database;
     this.overlay = overlay;
-    this.transaction = transaction;
+    this.transaction = database.useReadTransaction();
+    this.open = open.add(this);
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
@@ -344,6 +348,7 @@ class LmdbSnapshot implements StoreSnapshot, StoreReader {
   close(): void {
     if (this.closed) return;
     this.closed = true;
+    this.open.delete(this);
     this.transaction.done();
   }
 }

@@ -109,7 +109,7 @@ const remove: Handler<'delete'> = (parts, request, context, caller, sink) => {
     propose(false);
     return;
   }
-  parts.slices.add({
+  parts.scans.add({
     step: () => {
       if (!scan.step(SCAN_ENTRIES)) return false;
       if (scan.refusal === undefined) propose(true);

@@ -1,13 +1,17 @@
-import { type Failure, isFailure } from '@rfs/base/failure';
+import { isFailure } from '@rfs/base/failure';
+import type { StoreReader } from '@rfs/base/store';
 import type { ReplySink } from '@rfs/protocol/service';
-import { type ContentSummary, type getContentSummary, KeptSums } from '../../namespace/index.js';
-import { SCAN_ENTRIES, type ServiceParts } from './handlers.js';
+import { type Caller, type ContentSummary, type getContentSummary, KeptSums } from '../../namespace/index.js';
+import type { SlicedWork } from '../slices.js';
+import { SCAN_ENTRIES, type ServiceParts, treeFor } from './handlers.js';
 
 /** The sums of the present content, and of what only snapshots still contain. */
 interface Sums {
   readonly present: ContentSummary;
   readonly kept: Pick<KeptSums, 'lengthBytes' | 'fileCount' | 'directoryCount' | 'spaceBytes' | 'truncatedSpaceBytes'>;
 }
+
+type Found = ReturnType<typeof getContentSummary>;
 
 const NOTHING = { lengthBytes: 0, fileCount: 0, directoryCount: 0, spaceBytes: 0, truncatedSpaceBytes: 0 };
 
@@ -54,37 +58,50 @@ export function usageMessage({ present, kept }: Sums) {
  * the content that only they have is summed too.
  */
 export function answerSums<Response>(
-  { machine, slices }: ServiceParts,
+  parts: ServiceParts,
   sink: ReplySink<Response>,
-  found: ReturnType<typeof getContentSummary>,
+  find: typeof getContentSummary,
+  caller: Caller,
+  path: string,
   respond: (sums: Sums) => Response,
 ): void {
+  const look = (): Found => {
+    const tree = treeFor(parts, path);
+    return find(tree, tree.store, caller, path);
+  };
+  const found = look();
+  if (isFailure(found)) sink.fail(found);
+  else if (('scan' in found ? found.summary : found).snapshots !== undefined) {
+    // The sums of the present content must belong to the same state as the others.
+    parts.scans.addStable((store) => summing(sink, look(), store, respond));
+  } else if ('scan' in found) parts.scans.add(summing(sink, found, undefined, respond));
+  else sink.reply(respond({ present: found, kept: NOTHING }));
+}
+
+/** `store` is needed if there are snapshots. */
+function summing<Response>(
+  sink: ReplySink<Response>,
+  found: Found,
+  store: StoreReader | undefined,
+  respond: (sums: Sums) => Response,
+): SlicedWork {
   if (isFailure(found)) {
-    sink.fail(found);
-    return;
+    return {
+      step: () => {
+        sink.fail(found);
+        return true;
+      },
+    };
   }
   const { summary: present, scan } = 'scan' in found ? found : { summary: found, scan: undefined };
-  if (scan === undefined && present.snapshots === undefined) {
-    sink.reply(respond({ present, kept: NOTHING }));
-    return;
-  }
-  const store = present.snapshots && machine.snapshot();
-  const kept = store && new KeptSums(store, present.snapshots);
-  const finish = (refusal: Failure | undefined): true => {
-    store?.close();
-    if (refusal !== undefined) sink.fail(refusal);
-    else sink.reply(respond({ present, kept: kept ?? NOTHING }));
-    return true;
-  };
-  let allowed = scan === undefined;
-  slices.add({
+  const kept = store && present.snapshots && new KeptSums(store, present.snapshots);
+  return {
     step: () => {
-      if (!allowed) {
-        if (scan?.step(SCAN_ENTRIES) === false) return false;
-        if (scan?.refusal !== undefined) return finish(scan.refusal);
-        allowed = true;
-      }
-      return kept === undefined || kept.step() ? finish(undefined) : false;
+      if (scan?.step(SCAN_ENTRIES) === false) return false;
+      if (scan?.refusal !== undefined) sink.fail(scan.refusal);
+      else if (kept?.step() === false) return false;
+      else sink.reply(respond({ present, kept: kept ?? NOTHING }));
+      return true;
     },
-  });
+  };
 }

@@ -16,6 +16,7 @@ import type { OpenFiles } from '../leases/open-files.js';
 import type { ListingPages } from '../listings/listing-pages.js';
 import type { MetaFiles } from '../meta-save/index.js';
 import type { Proposer } from '../proposer.js';
+import type { Scans } from '../scans.js';
 import type { Slices } from '../slices.js';
 import type { Differences } from '../snapshots/differences.js';
 import type { AccessTimes } from './access-times.js';
@@ -33,7 +34,9 @@ export interface ServiceParts {
   readonly waits: ReplicaWaits;
   readonly newcomers: Newcomers;
   readonly pages: ListingPages;
+  /** Long work on blocks. */
   readonly slices: Slices;
+  readonly scans: Scans;
   readonly differences: Differences;
   /** The changes of the namespace, for those who follow them. */
   readonly events: EventPages;

@@ -168,7 +168,7 @@ function answerPage(
   if (sink.replyBytes !== undefined) sink.replyBytes(bytes, parts.machine.appliedIndex);
   else sink.reply(decodeGetListingResponseProto(new ByteReader(bytes), bytes.length));
   if (next === undefined || !parts.pages.readsAhead) return;
-  parts.slices.add({
+  parts.scans.add({
     step: () => {
       encodedPage(parts, directory, next);
       return true;
@@ -251,13 +251,11 @@ export const reads: Handlers = {
     answer(sink, getLinkTarget(treeFor(parts, request.path), caller, request.path), (targetPath) => ({ targetPath })),
 
   getContentSummary: (parts, request, _context, caller, sink) => {
-    const tree = treeFor(parts, request.path);
-    answerSums(parts, sink, getContentSummary(tree, tree.store, caller, request.path), summaryMessage);
+    answerSums(parts, sink, getContentSummary, caller, request.path, summaryMessage);
   },
 
   getQuotaUsage: (parts, request, _context, caller, sink) => {
-    const tree = treeFor(parts, request.path);
-    answerSums(parts, sink, getQuotaUsage(tree, tree.store, caller, request.path), usageMessage);
+    answerSums(parts, sink, getQuotaUsage, caller, request.path, usageMessage);
   },
 
   listOpenFiles: (parts, request, _context, caller, sink) => {

@@ -9,7 +9,8 @@ import {
   type StateMachine,
 } from '../../namespace/index.js';
 import { SCAN_ENTRIES } from '../calls/handlers.js';
-import type { Slices } from '../slices.js';
+import type { Scans } from '../scans.js';
+import type { SlicedWork } from '../slices.js';
 
 /** The changes between two states of a directory. */
 export interface Compared {
@@ -32,44 +33,49 @@ interface Kept {
  */
 export class Differences {
   private readonly machine: StateMachine;
-  private readonly slices: Slices;
+  private readonly scans: Scans;
   private last: Kept | undefined;
 
-  constructor(machine: StateMachine, slices: Slices) {
+  constructor(machine: StateMachine, scans: Scans) {
     this.machine = machine;
-    this.slices = slices;
+    this.scans = scans;
   }
 
   /** Finds the changes between `from` and `to`, which are names of snapshots. An empty name means the present state. */
   find(caller: Caller, path: string, from: string, to: string, done: (found: Compared | Refusal) => void): void {
-    const { machine, slices } = this;
-    const store = machine.snapshot();
-    const comparison = compareSnapshots(machine.tree, store, caller, path, from, to);
-    // A caller without read permission is refused first, even if other things are wrong too.
-    const scans = readersOf(machine.tree, store, caller, path, [to, from]);
-    slices.add({
+    const { tree } = this.machine;
+    this.scans.addStable((store) => {
+      const comparison = compareSnapshots(tree, store, caller, path, from, to);
+      return this.comparing(readersOf(tree, store, caller, path, [to, from]), comparison, done);
+    });
+  }
+
+  /** A caller without read permission is refused first, even if other things are wrong too. */
+  private comparing(
+    checks: ReturnType<typeof readersOf>,
+    comparison: Comparison | Refusal,
+    done: (found: Compared | Refusal) => void,
+  ): SlicedWork {
+    return {
       step: () => {
-        const scan = scans.at(-1);
+        const scan = checks.at(-1);
         if (scan !== undefined) {
           if (!scan.step(SCAN_ENTRIES)) return false;
-          scans.pop();
+          checks.pop();
           if (scan.refusal === undefined) return false;
-          store.close();
           done(scan.refusal);
           return true;
         }
         if (isFailure(comparison)) {
-          store.close();
           done(comparison);
           return true;
         }
         const known = this.last !== undefined && this.last.key === comparison.key ? this.last.compared : undefined;
         if (known === undefined && comparison.difference?.step() === false) return false;
-        store.close();
         done(known ?? this.keep(comparison));
         return true;
       },
-    });
+    };
   }
 
   private keep({ key, root, forwards, difference }: Comparison): Compared {

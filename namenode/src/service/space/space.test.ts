@@ -4,7 +4,7 @@ import { isFailure } from '@rfs/base/failure';
 import { VirtualClock } from '@rfs/base/system';
 import { Harness } from '../../namespace/harness.fixture.js';
 import { CommandKind, NOBODY } from '../../namespace/index.js';
-import { Slices } from '../slices.js';
+import { Scans } from '../scans.js';
 import { readSpace, type SpaceUse } from './space.js';
 
 /** Folders /d0, /d1 and so on, of so many empty files each. */
@@ -29,9 +29,9 @@ function withFolders(sizes: readonly number[]): Harness {
 
 function spaceOf({ machine }: Harness, depth: number): SpaceUse {
   const turns: (() => void)[] = [];
-  const slices = new Slices(new VirtualClock(), (action) => turns.push(action));
+  const scans = new Scans(machine, new VirtualClock(), (action) => turns.push(action));
   let answer: SpaceUse | undefined;
-  readSpace({ machine, slices }, NOBODY, { path: '/', order: 'files', top: 50, depth }, (found) => {
+  readSpace({ machine, scans }, NOBODY, { path: '/', order: 'files', top: 50, depth }, (found) => {
     assert.ok(!isFailure(found));
     answer = found;
   });

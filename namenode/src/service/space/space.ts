@@ -48,7 +48,7 @@ const ENTRIES_BELOW = 20_000;
 /** The number of entries that are listed for each of these folders. More would make an answer megabytes long. */
 const TOP_BELOW = 20;
 
-export type SpaceParts = Pick<ServiceParts, 'machine' | 'slices'>;
+export type SpaceParts = Pick<ServiceParts, 'machine' | 'scans'>;
 
 /**
  * Finds out how the space below a path is used. The sums of a folder are stored in its own row, so only one level is
@@ -63,7 +63,7 @@ export function readSpace(
   const tree = treeFor(parts, question.path);
   const found = getReadable(tree, caller, question.path, 'File does not exist: ');
   if (isFailure(found)) done(found);
-  else parts.slices.add(new SpaceWork(tree, caller, question, found, done));
+  else parts.scans.add(new SpaceWork(tree, caller, question, found, done));
 }
 
 /** Finds the folders with quotas, at or below a path, that the caller may see. */
@@ -73,14 +73,14 @@ export function findQuotas(
   path: string,
   done: (found: readonly Directory[] | Failure) => void,
 ): void {
-  const { machine, slices } = parts;
+  const { machine, scans } = parts;
   const top = getReadable(machine.tree, caller, path, 'File does not exist: ');
   if (isFailure(top) || top.kind !== InodeKind.DIRECTORY) {
     done(isFailure(top) ? top : []);
     return;
   }
   const scan = new QuotaScan(machine.tree, caller, top);
-  slices.add({
+  scans.add({
     step: () => {
       if (!scan.step(STEP_ENTRIES)) return false;
       done(scan.found);
