@@ -13,3 +13,10 @@ test('memory of the same size is used again, up to a limit', () => {
   assert.deepEqual([packets.take(MB) === second, packets.take(MB) === first], [true, true]);
   assert.notEqual(packets.take(MB), third);
 });
+
+test('memory is used again also on a machine with many threads', () => {
+  const packets = new PacketMemory(64);
+  const memory = packets.take(MB);
+  packets.give(memory);
+  assert.equal(packets.take(MB), memory);
+});

@@ -1,5 +1,7 @@
 /** This much memory of earlier packets is kept for the next ones. */
 const MOST_KEPT_BYTES = 16 * 1024 * 1024;
+/** However many threads there are, each keeps enough for a few packets of the largest size. */
+const LEAST_SHARE_BYTES = 2 * 1024 * 1024;
 
 /**
  * The memory of packets that were sent. It is used again, because new memory costs a page fault for each page. That is a
@@ -13,7 +15,7 @@ export class PacketMemory {
 
   /** @param sharers the number of threads that share the limit */
   constructor(sharers: number) {
-    this.mostBytes = MOST_KEPT_BYTES / sharers;
+    this.mostBytes = Math.max(LEAST_SHARE_BYTES, MOST_KEPT_BYTES / sharers);
   }
 
   take(bytes: number): Buffer {
