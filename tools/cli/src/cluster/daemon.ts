@@ -9,6 +9,11 @@ const PROGRAM = fileURLToPath(new URL('../../bin/rfs.js', import.meta.url));
 const RESTART_AFTER_MS = 1000;
 /** The number of log lines that are shown when a daemon ends before it was ready. */
 const TAIL_LINES = 15;
+/**
+ * Enough threads for the few disks of these datanodes. With the usual number (bin/rfs.js), four datanodes would have more
+ * threads than some containers allow.
+ */
+const FEWER_THREADS = { UV_THREADPOOL_SIZE: '128' };
 
 /** Is told what happens to a daemon. */
 export interface DaemonWatcher {
@@ -91,7 +96,11 @@ export class Daemon {
     const child = spawn(process.execPath, args, {
       detached: true,
       stdio: ['ignore', log, log, 'ipc'],
-      env: { ...this.environment, HADOOP_CONF_DIR: this.plan.confFolder },
+      env: {
+        ...(this.plan.command === 'datanode' && FEWER_THREADS),
+        ...this.environment,
+        HADOOP_CONF_DIR: this.plan.confFolder,
+      },
     });
     closeSync(log);
     this.child = child;
