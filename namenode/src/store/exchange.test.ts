@@ -30,10 +30,12 @@ test('a store in use continues with the content of another store’s copy', asyn
   await settled((done) => store.whenDurable(done));
   // Rows that are still being written to the old files must not appear in the new ones.
   for (let i = 0; i < 1000; i++) store.write((writer) => writer.put(bytes(`late ${i}`), bytes('ours')));
+  const snapshot = store.snapshot();
   const exchanged = settled((done) => store.exchange(openLmdbStore(join(top, 'copy')), done));
   assert.equal(textAt(store, 'a'), 'theirs');
   assert.equal(textAt(store, 'late 7'), undefined);
   assert.equal(store.backlogBytes, 0);
+  assert.throws(() => snapshot.get(bytes('a')), /the snapshot is closed/);
   store.write((writer) => writer.put(bytes('late 7'), bytes('after')));
   await exchanged;
   rmSync(join(top, 'own'), { recursive: true });
