@@ -194,6 +194,19 @@ test('with delete, only files that lost blocks are deleted; a refusal is reporte
   assert.match(bench.ask('path=/&delete=1'), /fsck encountered internal errors!\n\n\nFsck on path '\/' FAILED$/);
 });
 
+test('a namenode that may not know all replicas neither deletes nor moves files', () => {
+  const follower = new Bench([]);
+  follower.cluster.blocks.setLeader(false, follower.cluster.nowMs);
+  const starting = new Bench([0, 1]);
+  while (!starting.cluster.blocks.forget(1000));
+  for (const bench of [follower, starting]) {
+    for (const query of ['path=/&delete=1', 'path=/d/a&move=1']) {
+      assert.match(bench.ask(query), /\/d\/a was not moved or deleted, because .*\n+Fsck on path .* FAILED$/);
+    }
+    assert.deepEqual([bench.removed, bench.rescued], [[], []]);
+  }
+});
+
 test('a check waits for its reader, and ends when the reader disconnects', () => {
   const bench = new Bench([0, 1]);
   let pieces = 0;
