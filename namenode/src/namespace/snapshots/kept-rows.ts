@@ -89,6 +89,8 @@ export function oldestKept(
   upTo = 0xffffffff,
   newestInstead = false,
 ): KeptRow | undefined {
+  // A client may ask for a name that is too long to exist.
+  if (HEAD_BYTES + key.length + TAIL_BYTES > MAX_KEY_BYTES) return undefined;
   let found: KeptRow | undefined;
   const end = keptKey(key, upTo, 1);
   const after = Buffer.alloc(end.length + 1);

@@ -67,3 +67,14 @@ test('a snapshot shows the newest storage policies, also those of deleted files'
   harness.run('root', CommandKind.PURGE, { limit: 1000 });
   assert.deepEqual(policies(), [HOT, COLD, HOT]);
 });
+
+test('a name that is too long to exist is not found in a snapshot', () => {
+  const harness = Harness.made();
+  run(harness, { op: 'mkdirs', path: '/a/b' });
+  run(harness, { op: 'allow', path: '/a' });
+  run(harness, { op: 'snapshot', path: '/a', name: 's' });
+  for (const length of [480, 496, 497, 600, 5000]) {
+    const path = `/a/.snapshot/s/${'x'.repeat(length)}`;
+    assert.equal(getFileInfo(treeAt(harness.machine.tree, path), callerOf('alice'), path), undefined);
+  }
+});

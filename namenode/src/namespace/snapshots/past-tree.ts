@@ -34,6 +34,7 @@ class PastTree extends Tree {
   /** `top` in its state in the snapshot, or in the newest snapshot. */
   private readonly topThen: Directory;
   private readonly own = new WeakSet<Directory>();
+  /** Directories are left out, because a check of permissions reads all of them. */
   private readonly seen = new Map<number, Inode>();
   private readonly entry: Directory;
 
@@ -61,7 +62,7 @@ class PastTree extends Tree {
     return child?.id === this.top.id ? this.topThen : child;
   }
 
-  /** The inode in its old state if this tree has already read it, otherwise the live one. */
+  /** A file in its old state if this tree has already read it, otherwise the live inode. */
   override byId(id: number): Inode | undefined {
     return this.seen.get(id) ?? this.live.byId(id);
   }
@@ -102,7 +103,7 @@ class PastTree extends Tree {
   private remember(inode: Inode): Inode {
     inode.flags &= ~(InodeFlag.UNDER_CONSTRUCTION | InodeFlag.SNAPSHOTTABLE);
     if (inode.kind === InodeKind.DIRECTORY) this.own.add(inode);
-    this.seen.set(inode.id, inode);
+    else this.seen.set(inode.id, inode);
     return inode;
   }
 }
