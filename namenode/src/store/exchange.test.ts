@@ -48,3 +48,22 @@ test('a store in use continues with the content of another store’s copy', asyn
   assert.equal(textAt(again, 'late 8'), undefined);
   await settled((done) => again.close(done));
 });
+
+test('a store that is being copied is closed after the copy', async (t) => {
+  const top = mkdtempSync(join(tmpdir(), 'rfs-exchange-'));
+  t.after(() => rmSync(top, { recursive: true, force: true }));
+  const store = openLmdbStore(join(top, 'own'));
+  store.write((writer) => {
+    for (let i = 0; i < 2000; i++) writer.put(bytes(`row ${i}`), bytes('x'.repeat(10_000)));
+  });
+  await settled((done) => store.whenDurable(done));
+  const ended: string[] = [];
+  await Promise.all([
+    settled((done) => store.hotCopy(join(top, 'copy'), done)).then(() => ended.push('copy')),
+    settled((done) => store.close(done)).then(() => ended.push('close')),
+  ]);
+  assert.deepEqual(ended, ['copy', 'close']);
+  const copy = openLmdbStore(join(top, 'copy'));
+  assert.equal(textAt(copy, 'row 1999')?.length, 10_000);
+  await settled((done) => copy.close(done));
+});

@@ -86,6 +86,8 @@ class LmdbStore implements ExchangeableStore {
   private readonly unwritten: Unwritten | null;
   private readonly snapshots = new Set<StoreSnapshot>();
   private writer: DatabaseWriter;
+  /** Resolves when all copies have ended. lmdb does not wait for them before it frees the database. */
+  private copying: Promise<void> = Promise.resolve();
   private timer: Timer | null = null;
   private waiting: Waiting[] = [];
   private failure: Error | null = null;
@@ -157,7 +159,9 @@ class LmdbStore implements ExchangeableStore {
       return;
     }
     this.whenLanded(() => {
-      this.database.backup(folder, false).then(
+      const copy = this.database.backup(folder, false);
+      this.copying = Promise.allSettled([this.copying, copy]).then(() => undefined);
+      copy.then(
         () => done(this.failure),
         (error: unknown) => done(error as Error),
       );
@@ -177,13 +181,13 @@ class LmdbStore implements ExchangeableStore {
     this.failure = null;
     this.stopTimer();
     this.wake(true);
-    closeBoth(writer, database, done);
+    closeBoth(writer, database, this.copying, done);
   }
 
   close(done: (error: Error | null) => void): void {
     this.closing = true;
     this.whenLanded(() => {
-      closeBoth(this.writer, this.database, (error) => done(this.failure ?? error));
+      closeBoth(this.writer, this.database, this.copying, (error) => done(this.failure ?? error));
     });
   }
 
@@ -249,13 +253,20 @@ class LmdbStore implements ExchangeableStore {
   }
 }
 
-/** Closes the writer first, because it uses the database. */
-function closeBoth(writer: DatabaseWriter, database: NativeDatabase, done: (error: Error | null) => void): void {
+/** The writer and the copies use the database, so it is closed last. */
+function closeBoth(
+  writer: DatabaseWriter,
+  database: NativeDatabase,
+  copying: Promise<void>,
+  done: (error: Error | null) => void,
+): void {
   writer.close(() => {
-    database.close().then(
-      () => done(null),
-      (error: unknown) => done(error as Error),
-    );
+    copying
+      .then(() => database.close())
+      .then(
+        () => done(null),
+        (error: unknown) => done(error as Error),
+      );
   });
 }
 
