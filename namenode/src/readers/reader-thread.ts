@@ -189,8 +189,11 @@ class ReaderThread {
     else if ('groups' in message) this.meet(message);
     else if ('asked' in message) this.places.hear(message);
     else if ('memory' in message) this.places.blocks.add(message);
-    else if ('end' in message) this.tell({ mayEnd: true });
-    else {
+    else if ('end' in message) {
+      // A later message could make this thread open a store.
+      this.port.removeAllListeners('message');
+      this.tell({ mayEnd: true });
+    } else {
       this.reads.close();
       this.reads = this.open(message);
     }
