@@ -28,22 +28,26 @@ function start(t: TestContext) {
   let nowMs = 0;
   const clock = { monotonicMs: () => (nowMs += 3) } as Clock;
   const turns: (() => void)[] = [];
-  const scans = new Scans(machine, clock, (action) => turns.push(action));
+  const logged: string[] = [];
+  const scans = new Scans(machine, clock, (action) => turns.push(action), { error: (text) => logged.push(text) });
   const step = (): void => turns.shift()!();
   const answers: string[] = [];
   /** Reads the row in each of two steps. */
   const readTwice = () =>
-    scans.addStable((rows) => {
-      const seen: string[] = [];
-      return {
-        step: () => {
-          seen.push(Buffer.from(rows.get(KEY)!).toString());
-          if (seen.length === 2) answers.push(seen.join(' '));
-          return seen.length === 2;
-        },
-      };
-    });
-  return { folder, store, machine, answers, readTwice, step };
+    scans.addStable(
+      (rows) => {
+        const seen: string[] = [];
+        return {
+          step: () => {
+            seen.push(Buffer.from(rows.get(KEY)!).toString());
+            if (seen.length === 2) answers.push(seen.join(' '));
+            return seen.length === 2;
+          },
+        };
+      },
+      ({ message }) => answers.push(message),
+    );
+  return { logged, folder, store, machine, answers, readTwice, step };
 }
 
 test('more work may wait than LMDB has places for readers, and each piece sees one state', async (t) => {
@@ -76,4 +80,17 @@ test('work begins again when the content of the store was replaced', async (t) =
   step();
   step();
   assert.deepEqual(answers, ['new new']);
+});
+
+test('a bug in one read refuses that call, and the next one is served', async (t) => {
+  const { store, answers, logged, readTwice, step } = start(t);
+  // The row does not exist yet, which the read does not expect.
+  readTwice();
+  readTwice();
+  step();
+  await put(store, 'there');
+  step();
+  step();
+  assert.match(answers.join(), /^This server could not answer because of a bug: .*,there there$/);
+  assert.equal(logged.length, 1);
 });

@@ -1,5 +1,8 @@
+import { type Failure, isDefect } from '@rfs/base/failure';
+import type { Logger } from '@rfs/base/log';
 import type { Clock } from '@rfs/base/seams';
 import type { StoreReader, StoreSnapshot } from '@rfs/base/store';
+import { failure } from '@rfs/protocol/exceptions';
 import type { StateMachine } from '../namespace/index.js';
 import { type SlicedWork, Slices } from './slices.js';
 
@@ -13,26 +16,43 @@ type Begin = (store: StoreReader) => SlicedWork;
  */
 export class Scans extends Slices {
   private readonly machine: Source;
+  private readonly logger: Pick<Logger, 'error'>;
 
-  constructor(machine: Source, clock: Clock, nextTurn: (action: () => void) => void) {
+  constructor(machine: Source, clock: Clock, nextTurn: (action: () => void) => void, logger: Pick<Logger, 'error'>) {
     super(clock, nextTurn);
     this.machine = machine;
+    this.logger = logger;
   }
 
   /**
    * Adds work that reads one state of the namespace, while changes go on. It gets that state when its turn comes, because
    * each open state needs memory and one of LMDB's few places for readers. If the namespace is replaced by a copy from the
    * leader, the work begins again.
+   * @param refuse is called when the work meets a bug of this program, which then affects only its own client
    */
-  addStable(begin: Begin): void {
-    this.add(new StableWork(this.machine, begin));
+  addStable(begin: Begin, refuse: (refusal: Failure) => void): void {
+    const work = new StableWork(this.machine, begin);
+    const step = (): boolean => {
+      try {
+        if (!work.step()) return false;
+      } catch (error) {
+        if (!isDefect(error)) throw error;
+        this.logger.error('a call failed because of a bug in this program', { error });
+        refuse(failure('IOException', `This server could not answer because of a bug: ${error.message}`));
+      }
+      work.close();
+      return true;
+    };
+    this.add({ step });
   }
 }
 
 class StableWork implements SlicedWork {
   private readonly machine: Source;
   private readonly begin: Begin;
-  private running: { readonly store: StoreSnapshot; readonly work: SlicedWork; readonly reloads: number } | undefined;
+  private store: StoreSnapshot | undefined;
+  private work: SlicedWork | undefined;
+  private reloads = 0;
 
   constructor(machine: Source, begin: Begin) {
     this.machine = machine;
@@ -40,14 +60,16 @@ class StableWork implements SlicedWork {
   }
 
   step(): boolean {
-    const { reloads } = this.machine;
-    if (this.running?.reloads !== reloads) {
-      this.running?.store.close();
-      const store = this.machine.snapshot();
-      this.running = { store, work: this.begin(store), reloads };
+    if (this.work === undefined || this.reloads !== this.machine.reloads) {
+      this.close();
+      this.reloads = this.machine.reloads;
+      this.store = this.machine.snapshot();
+      this.work = this.begin(this.store);
     }
-    if (!this.running.work.step()) return false;
-    this.running.store.close();
-    return true;
+    return this.work.step();
+  }
+
+  close(): void {
+    this.store?.close();
   }
 }

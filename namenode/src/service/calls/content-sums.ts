@@ -73,7 +73,10 @@ export function answerSums<Response>(
   if (isFailure(found)) sink.fail(found);
   else if (('scan' in found ? found.summary : found).snapshots !== undefined) {
     // The sums of the present content must belong to the same state as the others.
-    parts.scans.addStable((store) => summing(sink, look(), store, respond));
+    parts.scans.addStable(
+      (store) => summing(sink, look(), store, respond),
+      (refusal) => sink.fail(refusal),
+    );
   } else if ('scan' in found) parts.scans.add(summing(sink, found, undefined, respond));
   else sink.reply(respond({ present: found, kept: NOTHING }));
 }

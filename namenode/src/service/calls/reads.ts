@@ -157,6 +157,9 @@ function encodedPage({ pages, machine, config }: ServiceParts, directory: Direct
   );
 }
 
+/** No page is made ahead while so much work waits. It would come too late. */
+const MOST_AHEAD = 64;
+
 /** Answers with a page without locations. Then makes the next page, while the client works with this one. */
 function answerPage(
   parts: ServiceParts,
@@ -167,7 +170,7 @@ function answerPage(
   const { bytes, next } = encodedPage(parts, directory, after);
   if (sink.replyBytes !== undefined) sink.replyBytes(bytes, parts.machine.appliedIndex);
   else sink.reply(decodeGetListingResponseProto(new ByteReader(bytes), bytes.length));
-  if (next === undefined || !parts.pages.readsAhead) return;
+  if (next === undefined || !parts.pages.readsAhead || parts.scans.length >= MOST_AHEAD) return;
   parts.scans.add({
     step: () => {
       encodedPage(parts, directory, next);

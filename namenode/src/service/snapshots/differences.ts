@@ -1,4 +1,4 @@
-import { isFailure } from '@rfs/base/failure';
+import { type Failure, isFailure } from '@rfs/base/failure';
 import {
   type Caller,
   type Change,
@@ -42,12 +42,12 @@ export class Differences {
   }
 
   /** Finds the changes between `from` and `to`, which are names of snapshots. An empty name means the present state. */
-  find(caller: Caller, path: string, from: string, to: string, done: (found: Compared | Refusal) => void): void {
+  find(caller: Caller, path: string, from: string, to: string, done: (found: Compared | Failure) => void): void {
     const { tree } = this.machine;
     this.scans.addStable((store) => {
       const comparison = compareSnapshots(tree, store, caller, path, from, to);
       return this.comparing(readersOf(tree, store, caller, path, [to, from]), comparison, done);
-    });
+    }, done);
   }
 
   /** A caller without read permission is refused first, even if other things are wrong too. */

@@ -29,7 +29,7 @@ function withFolders(sizes: readonly number[]): Harness {
 
 function spaceOf({ machine }: Harness, depth: number): SpaceUse {
   const turns: (() => void)[] = [];
-  const scans = new Scans(machine, new VirtualClock(), (action) => turns.push(action));
+  const scans = new Scans(machine, new VirtualClock(), (action) => turns.push(action), { error: assert.fail });
   let answer: SpaceUse | undefined;
   readSpace({ machine, scans }, NOBODY, { path: '/', order: 'files', top: 50, depth }, (found) => {
     assert.ok(!isFailure(found));
