@@ -70,7 +70,7 @@ export class MachineView implements NamenodeView {
       lastTransitionMs: fixed.lastTransitionMs(),
       filesystem: machine.identity,
       safeMode: blocks.safeMode.on ? blocks.safeModeTip(monotonicMs) : undefined,
-      safeModeByHand: blocks.safeMode.manuallyOn,
+      safeModeByHand: blocks.safeMode.manuallyOn && !blocks.safeMode.startup,
       appliedIndex: machine.appliedIndex,
       inodes: root === undefined ? 0 : root.fileCount + root.directoryCount + 1,
       directories: root === undefined ? 0 : root.directoryCount + 1,

@@ -74,7 +74,7 @@ export interface NamenodeSnapshot {
   readonly filesystem: { readonly clusterId: string; readonly blockPoolId: string } | undefined;
   /** Why safe mode is on, in HDFS's own text; undefined when it is off. */
   readonly safeMode: string | undefined;
-  /** True when a user has turned safe mode on. Otherwise it ends by itself. */
+  /** True when safe mode is only on because a user has turned it on. Otherwise the namenode waits for block reports. */
   readonly safeModeByHand: boolean;
   readonly appliedIndex: number;
   /** Directories (the root among them), files and symbolic links. */

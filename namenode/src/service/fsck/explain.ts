@@ -5,6 +5,8 @@ import type { ReplicaNumbers, StaleRule } from './replicas.js';
 
 /** The most datanodes that an explanation names. */
 const NAMED = 5;
+/** A namenode that follows, or has just started, may not know all replicas. */
+const ASK_ACTIVE = 'Ask the active namenode, once it is out of safe mode.';
 
 /** The information that explanations use. */
 export interface ExplainParts {
@@ -84,6 +86,7 @@ function missing(parts: ExplainParts, patient: Patient): Explanation {
     dead === ''
       ? 'No datanode is known to be dead. If a datanode has not registered since the namenode started, start it.'
       : `Start the datanodes that are dead, with their old data folders: ${dead}.`;
+  if (!parts.blocks.judgesRedundancy) return ['no replica of it is known here.', `${back} ${ASK_ACTIVE}`];
   return [
     `no good replica is left. ${told(parts, patient.incidents)}`,
     `${back} If that is not possible, the block is lost: restore the file from a copy, or save what is left with ` +
@@ -92,8 +95,10 @@ function missing(parts: ExplainParts, patient: Patient): Explanation {
 }
 
 function corrupt(parts: ExplainParts, patient: Patient, replicas: BlockInspection['replicas']): Explanation {
+  const happened = `every replica is corrupt: ${reasons(replicas)}. ${told(parts, patient.incidents)}`;
+  if (!parts.blocks.judgesRedundancy) return [happened, ASK_ACTIVE];
   return [
-    `every replica is corrupt: ${reasons(replicas)}. ${told(parts, patient.incidents)}`,
+    happened,
     'No replica is deleted automatically while no good one is known. Check the disks of these datanodes. If one ' +
       'with a good replica is down, start it. Otherwise restore the file from a copy, or save what can be read with ' +
       `rfs fsck ${patient.path} -move, then rfs fsck ${patient.path} -delete.`,
@@ -112,6 +117,7 @@ function tooFew(parts: ExplainParts, patient: Patient, total: number): Explanati
     (spoiled.length === 0 ? '' : ` Corrupt: ${reasons(spoiled)}. ${told(parts, patient.incidents)}`);
   const ordered = block?.ordered.map(({ datanode }) => datanode.name) ?? [];
   if (ordered.length > 0) return [happened, `Nothing: a copy is on its way to ${ordered.join(', ')}.`];
+  if (!blocks.judgesRedundancy) return [happened, ASK_ACTIVE];
   if (able < replication) {
     return [
       happened,
@@ -119,7 +125,6 @@ function tooFew(parts: ExplainParts, patient: Patient, total: number): Explanati
         `rfs fs -setrep ${Math.max(1, able)} ${patient.path}.`,
     ];
   }
-  if (!blocks.judgesRedundancy) return [happened, 'Ask the active namenode, once it is out of safe mode.'];
   return [
     happened,
     'Nothing at first: it is in the queue for copying. If it is still there after some minutes, look for datanodes ' +

@@ -26,6 +26,11 @@ import { Walk, type WalkedEntry } from './walk.js';
 
 /** The number of entries and blocks that one step checks. It takes about a millisecond. */
 const STEP_BUDGET = 200;
+/**
+ * The walk keeps the path of each level in memory, and renames can make a tree as deep as a user likes. New paths have at
+ * most 8,000 characters.
+ */
+const LONGEST_PATH = 16_000;
 
 /** Receives the text of a check. */
 export interface FsckOutput {
@@ -165,7 +170,7 @@ export class FsckRun implements SlicedWork {
     const { caller, options } = this.question;
     const denied = checkSuperuser(caller);
     if (denied !== undefined) this.fail(`${denied.message} for operation listCorruptFileBlocks`);
-    else if (!this.parts.blocks.judgesRedundancy && this.parts.blocks.missingBlocks > 0) {
+    else if (!this.parts.blocks.judgesRedundancy) {
       this.fail('Cannot run listCorruptFileBlocks because replication queues have not been initialized.');
     } else {
       const searcher = options.includeSnapshots ? caller : undefined;
@@ -205,7 +210,11 @@ export class FsckRun implements SlicedWork {
       if (again === undefined && this.snapshottable.has(path)) return this.visitSnapshots(entry);
       if (options.files) this.text += `${path} <dir>\n`;
       tally.directories++;
-      this.walk.enter(path);
+      if (path.length <= LONGEST_PATH) this.walk.enter(path);
+      else {
+        this.text += `${path}: not checked, because the path is too long. Move the directory nearer to the root.\n`;
+        this.failed = true;
+      }
       return 1;
     }
     if (status.kind === InodeKind.SYMLINK) {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { isFailure } from '@rfs/base/failure';
 import { Caller, CommandKind, NOBODY } from '../../namespace/index.js';
 import { Bench } from '../fsck/bench.fixture.js';
 import { findTrouble, type TroubleReport } from './trouble.js';
@@ -9,6 +10,7 @@ const NOTHING = { missing: 0, corrupt: 0, differing: 0, 'under-replicated': 0, o
 function troubleOf(bench: Bench, limit = 10, caller = NOBODY): TroubleReport {
   let found: TroubleReport | undefined;
   findTrouble(bench.parts, caller, 30_000, limit, (report) => {
+    assert.ok(!isFailure(report));
     found = report;
   });
   bench.turn();
@@ -46,4 +48,12 @@ test('blocks with too few replicas, or without a good one, are reported with the
   bench.harness.run('alice', CommandKind.SET_PERMISSION, { path: '/d', mode: 0o700 });
   const stranger = troubleOf(bench, 10, new Caller('mallory', [], false));
   assert.deepEqual([stranger.counts.missing, stranger.problems, stranger.complete], [1, [], true]);
+});
+
+test('a namenode that may not know all replicas does not say that all is well', () => {
+  const bench = new Bench([]);
+  bench.cluster.blocks.setLeader(false, bench.cluster.nowMs);
+  const answers: unknown[] = [];
+  findTrouble(bench.parts, NOBODY, 30_000, 10, (report) => answers.push(isFailure(report) && report.code));
+  assert.deepEqual(answers, ['RetriableException']);
 });

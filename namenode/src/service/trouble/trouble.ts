@@ -1,4 +1,6 @@
+import type { Failure } from '@rfs/base/failure';
 import type { BlockId } from '@rfs/base/ids';
+import { failure } from '@rfs/protocol/exceptions';
 import type { TroubledBlock } from '../../blocks/index.js';
 import { BlockState, type Caller, getBlocksOfInode, listOpenFiles, mayFind, pathOf } from '../../namespace/index.js';
 import type { ServiceParts } from '../calls/handlers.js';
@@ -44,8 +46,14 @@ export function findTrouble(
   caller: Caller,
   staleIntervalMs: number,
   limit: number,
-  done: (report: TroubleReport) => void,
+  done: (report: TroubleReport | Failure) => void,
 ): void {
+  if (!parts.blocks.judgesRedundancy) {
+    const text =
+      'The namenode still waits for block reports. If this lasts, rfs fsck / names the files with unreported blocks.';
+    done(failure('RetriableException', text));
+    return;
+  }
   const nowMs = parts.clock.monotonicMs();
   const rule = { nowMs, staleIntervalMs };
   const explaining = { blocks: parts.blocks, wallMinusMonotonicMs: parts.clock.nowMs() - nowMs, rule };

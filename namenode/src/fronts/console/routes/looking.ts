@@ -1,4 +1,5 @@
 import type { SettingFacts } from '@rfs/base/config';
+import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { Caller } from '../../../namespace/index.js';
 import type { Activity, TroubleKind, TroubleReport } from '../../../service/index.js';
@@ -21,7 +22,7 @@ const LEVELS: Readonly<Record<TroubleKind, Level>> = {
   open: 'warning',
 };
 
-export type FindTrouble = (caller: Caller, limit: number, done: (report: TroubleReport) => void) => void;
+export type FindTrouble = (caller: Caller, limit: number, done: (report: TroubleReport | Failure) => void) => void;
 
 export interface LookingOptions {
   readonly watcher: Watcher;
@@ -52,7 +53,12 @@ export function lookingRoutes({
       reply: trouble,
       run: ({ caller, query: { limit } }) =>
         new Promise((resolve) => {
-          findTrouble(caller, Math.min(limit, MAX_PROBLEMS), ({ counts, complete, problems }) => {
+          findTrouble(caller, Math.min(limit, MAX_PROBLEMS), (report) => {
+            if (isFailure(report)) {
+              resolve(report);
+              return;
+            }
+            const { counts, complete, problems } = report;
             const { 'under-replicated': underReplicated, open: openFiles, ...others } = counts;
             resolve({
               atMs: watcher.nowMs,
