@@ -90,3 +90,29 @@ test('files that cannot be recovered yet do not delay the release of other files
   vanish('another');
   assert.deepEqual([...node.machine.leases.allHolders()], ['HDFS_NameNode']);
 });
+
+test('a leader that waits for its datanodes recovers no file', () => {
+  const group = new TestGroup();
+  const node = group.node(1);
+  addDatanode(group);
+  createFile(node, '/f', 'writer');
+  Object.defineProperty(node.blocks.safeMode, 'startup', { value: true });
+  const entries = group.log.length;
+  group.clock.advance(HARD_LIMIT_MS + 2 * RECHECK_MS);
+  assert.equal(group.log.length, entries);
+});
+
+test('a writer may repeat the repair of its pipeline while its block is not in the map yet', () => {
+  const group = new TestGroup(2);
+  group.elect(group.node(2));
+  const block = { poolId: 'BP-1', blockId: 1073741825, generationStamp: 1001 };
+  const request = { clientName: 'writer', block, oldBlock: block, newBlock: block, newNodes: [], storageIDs: [] };
+  const heard = (['updateBlockForPipeline', 'updatePipeline'] as const).map((name) =>
+    group.node(2).call(name, request),
+  );
+  group.clock.advance(5100);
+  assert.deepEqual(
+    heard.map(({ refusal }) => refusal?.code),
+    ['RetriableException', 'RetriableException'],
+  );
+});

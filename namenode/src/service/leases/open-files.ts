@@ -100,7 +100,8 @@ export class OpenFiles {
 
   private look(): void {
     const { machine, blocks, leases, proposer, clock } = this.parts;
-    if (!proposer.leading) return;
+    // A recovery would leave out the datanodes that have not registered yet.
+    if (!proposer.leading || blocks.safeMode.startup) return;
     const nowMs = clock.monotonicMs();
     const soft = new Set<string>();
     const holders = new Set(machine.leases.allHolders());

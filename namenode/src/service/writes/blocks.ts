@@ -1,5 +1,6 @@
-import { isFailure } from '@rfs/base/failure';
+import { type Failure, isFailure } from '@rfs/base/failure';
 import type { LocatedBlockProto } from '@rfs/protocol/messages';
+import type { BlockRef } from '../../blocks/index.js';
 import { type AllocatedBlock, CommandKind, getFileOfHolder, type StampedBlock } from '../../namespace/index.js';
 import type { Handler, Handlers, ServiceParts } from '../calls/handlers.js';
 import { locatedBlock } from '../convert/located-blocks.js';
@@ -107,9 +108,19 @@ const fsync: Handler<'fsync'> = (parts, request, context, caller, sink) => {
   parts.proposer.propose(CommandKind.FSYNC, command, caller, context, new Outcome(sink, nothing));
 };
 
+/** The file of a block, or 0 if there is none. After a start, the block may only be missing in the map so far. */
+function ownerOf(parts: ServiceParts, { id }: BlockRef): number | Failure {
+  const what = (): string => `Cannot get a new generation stamp and an access token for block blk_${id}`;
+  return parts.blocks.ownerOf(id) ?? parts.checkStartup(what) ?? 0;
+}
+
 const updateBlockForPipeline: Handler<'updateBlockForPipeline'> = (parts, request, context, caller, sink) => {
   const block = blockRef(request.block);
-  const inodeId = parts.blocks.ownerOf(block.id) ?? 0;
+  const inodeId = ownerOf(parts, block);
+  if (isFailure(inodeId)) {
+    sink.fail(inodeId);
+    return;
+  }
   const command = { block: loggedBlock(block), inodeId, clientName: request.clientName };
   const respond = (stamped: StampedBlock) => ({ block: locatedBlock(writing(parts), stamped, -1, []) });
   const outcome = new Outcome(sink, respond);
@@ -119,11 +130,16 @@ const updateBlockForPipeline: Handler<'updateBlockForPipeline'> = (parts, reques
 const updatePipeline: Handler<'updatePipeline'> = (parts, request, context, caller, sink) => {
   const { clientName, newNodes, storageIDs } = request;
   const oldBlock = blockRef(request.oldBlock);
+  const inodeId = ownerOf(parts, oldBlock);
+  if (isFailure(inodeId)) {
+    sink.fail(inodeId);
+    return;
+  }
   const command = {
     clientName,
     oldBlock: loggedBlock(oldBlock),
     newBlock: loggedBlock(blockRef(request.newBlock)),
-    inodeId: parts.blocks.ownerOf(oldBlock.id) ?? 0,
+    inodeId,
     storages: newNodes.map((node, i) => ({ datanodeUuid: node.datanodeUuid, storageId: storageIDs[i] ?? '' })),
   };
   parts.proposer.propose(CommandKind.UPDATE_PIPELINE, command, caller, context, new Outcome(sink, nothing));
