@@ -1,13 +1,10 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { test } from 'node:test';
-import { blake3, crc32c } from '@rfs/base/checksum';
+import { blake3 } from '@rfs/base/checksum';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import { md5 } from '@rfs/client/checksums';
 import {
-  BlockChecksumTypeProto,
   BlockOpResponseProto,
-  OpBlockChecksumProto,
   OpTransferBlockProto,
   OpWriteBlockProto_BlockConstructionStage as Stage,
   Status,
@@ -353,29 +350,6 @@ test('a damaged copy is deleted, and its source is reported if it has named itse
   again.packet(data.length, new Uint8Array(0), { last: true });
   await node!.told('received 14_1001 5000');
   again.connection.end();
-  await node!.end();
-});
-
-test('checksums are the same as in HDFS: the MD5 of the CRCs, or the CRC of all data', async () => {
-  const [node] = await nodes(1);
-  const data = testData(5000);
-  await writeBlock(client, [node!], 13, data);
-  for (const length of [5000, 4096, 3000]) {
-    const ask = async (blockChecksumType: BlockChecksumTypeProto) => {
-      const connection = await Connection.connect(client, '127.0.0.1', node!.port, 60_000);
-      connection.sendOp(Op.BLOCK_CHECKSUM, OpBlockChecksumProto, {
-        header: { block: blockToProto(testBlock(13, 1001, length)) },
-        blockChecksumOptions: { blockChecksumType, stripeLength: 0 },
-      });
-      const reply = await connection.nextMessage(BlockOpResponseProto);
-      return Buffer.from(reply.checksumResponse!.blockChecksum);
-    };
-    const part = data.subarray(0, length);
-    assert.deepEqual(await ask(BlockChecksumTypeProto.MD5CRC), Buffer.from(md5([sumsOf(FORMAT, part)])));
-    const crc = Buffer.alloc(4);
-    crc.writeUInt32BE(crc32c(part));
-    assert.deepEqual(await ask(BlockChecksumTypeProto.COMPOSITE_CRC), crc);
-  }
   await node!.end();
 });
 

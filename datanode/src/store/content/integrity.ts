@@ -65,6 +65,7 @@ async function cutOpen(data: BlockFile, dataLength: number, meta: BlockFile, met
 
 /** The length of the longest part from the beginning of `chunk` whose CRC is `sum`; 0 if there is none. */
 export function longestMatch(format: ChecksumFormat, chunk: Uint8Array, sum: number): number {
+  if (continueCrc(format, chunk, 0) === sum) return chunk.length;
   let longest = 0;
   let crc = 0;
   for (let i = 0; i < chunk.length; i++) {

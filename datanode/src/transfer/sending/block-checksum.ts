@@ -1,5 +1,5 @@
 import { CRC32_POLYNOMIAL, CRC32C_POLYNOMIAL, CrcShift, combineCrcs } from '@rfs/base/checksum';
-import { md5 } from '@rfs/client/checksums';
+import { md5OfStream } from '@rfs/client/checksums';
 import {
   BlockChecksumTypeProto,
   type ChecksumTypeProto,
@@ -18,6 +18,9 @@ import {
 } from '../../store/index.js';
 import { CorruptReplica } from './verified-read.js';
 
+/** A usual block has this many chunks. With small chunks, the checksums of a block may take gigabytes. */
+const CHUNKS_AT_ONCE = 256 * 1024;
+
 /**
  * The checksum of a replica, computed from the CRCs of its chunks
  * (BlockChecksumHelper.ReplicatedBlockChecksumComputer). It is either the MD5 of these CRCs, or the CRC of the whole
@@ -32,12 +35,12 @@ export async function blockChecksum(
   try {
     const { format, view } = replica;
     const lengthBytes = Math.min(block.lengthBytes, replica.steadyBytes);
-    const sums = await sumsUpTo(replica, lengthBytes);
+    const pieces = sumsUpTo(store, replica, lengthBytes);
     const composite = request.blockChecksumOptions?.blockChecksumType === BlockChecksumTypeProto.COMPOSITE_CRC;
     return {
       bytesPerCrc: format.bytesPerChecksum,
       crcPerBlock: format.type === ChecksumType.NULL ? 0 : Math.ceil(view.onDiskBytes / format.bytesPerChecksum),
-      blockChecksum: composite ? compositeCrc(sums, lengthBytes, format) : md5([sums]),
+      blockChecksum: await (composite ? compositeCrc(pieces, lengthBytes, format) : md5OfStream(pieces)),
       crcType: format.type as ChecksumTypeProto,
       blockChecksumOptions: request.blockChecksumOptions,
     };
@@ -47,26 +50,46 @@ export async function blockChecksum(
 }
 
 /** The checksums of the first `lengthBytes` bytes. The last chunk may have more data after these. */
-async function sumsUpTo(replica: ReadableReplica, lengthBytes: number): Promise<Buffer> {
+async function* sumsUpTo(
+  { files }: ReplicaStore,
+  replica: ReadableReplica,
+  lengthBytes: number,
+): AsyncGenerator<Buffer> {
   const { format, meta } = replica;
-  if (meta === null) return Buffer.alloc(0);
-  const sums = await readExactly(meta, Math.ceil(lengthBytes / format.bytesPerChecksum) * 4, META_HEADER_BYTES);
-  if (lengthBytes % format.bytesPerChecksum > 0) {
-    const last = await replica.lastChunk(lengthBytes);
-    if (last === null) throw new CorruptReplica(`the chunk at the end of ${lengthBytes} bytes is damaged`);
-    sums.writeUInt32BE(last.crc, sums.length - 4);
+  if (meta === null) return;
+  const { bytesPerChecksum } = format;
+  for (let chunk = 0; chunk * bytesPerChecksum < lengthBytes; chunk += CHUNKS_AT_ONCE) {
+    if (chunk > 0) await new Promise<void>((resolve) => files.endOfTurn(resolve));
+    const pieceBytes = Math.min(CHUNKS_AT_ONCE * bytesPerChecksum, lengthBytes - chunk * bytesPerChecksum);
+    const sums = await readExactly(meta, Math.ceil(pieceBytes / bytesPerChecksum) * 4, META_HEADER_BYTES + chunk * 4);
+    if (pieceBytes % bytesPerChecksum > 0) {
+      const last = await replica.lastChunk(lengthBytes);
+      if (last === null) throw new CorruptReplica(`the chunk at the end of ${lengthBytes} bytes is damaged`);
+      sums.writeUInt32BE(last.crc, sums.length - 4);
+    }
+    yield sums;
   }
-  return sums;
 }
 
 /** The CRC of the data, combined from the CRCs of its chunks (CrcComposer). */
-function compositeCrc(sums: Buffer, lengthBytes: number, { type, bytesPerChecksum }: ChecksumFormat): Uint8Array {
+async function compositeCrc(
+  pieces: AsyncIterable<Buffer>,
+  lengthBytes: number,
+  { type, bytesPerChecksum }: ChecksumFormat,
+): Promise<Uint8Array> {
   if (type === ChecksumType.NULL) throw new Error('the replica has no checksums to combine');
   const polynomial = type === ChecksumType.CRC32 ? CRC32_POLYNOMIAL : CRC32C_POLYNOMIAL;
-  const whole = Math.floor(lengthBytes / bytesPerChecksum);
-  const rest = lengthBytes - whole * bytesPerChecksum;
-  let crc = new CrcShift(bytesPerChecksum, polynomial).fold(sums, 0, whole);
-  if (rest > 0) crc = combineCrcs(crc, sums.readUInt32BE(whole * 4), rest, polynomial);
+  const shift = new CrcShift(bytesPerChecksum, polynomial);
+  let crc = 0;
+  let leftBytes = lengthBytes;
+  for await (const sums of pieces) {
+    const pieceBytes = Math.min(leftBytes, CHUNKS_AT_ONCE * bytesPerChecksum);
+    leftBytes -= pieceBytes;
+    const whole = Math.floor(pieceBytes / bytesPerChecksum);
+    const rest = pieceBytes - whole * bytesPerChecksum;
+    crc = combineCrcs(crc, shift.fold(sums, 0, whole), pieceBytes - rest, polynomial);
+    if (rest > 0) crc = combineCrcs(crc, sums.readUInt32BE(whole * 4), rest, polynomial);
+  }
   const out = Buffer.alloc(4);
   out.writeUInt32BE(crc);
   return out;

@@ -1,0 +1,45 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { crc32c } from '@rfs/base/checksum';
+import { md5 } from '@rfs/client/checksums';
+import { BlockChecksumTypeProto, BlockOpResponseProto, OpBlockChecksumProto } from '@rfs/protocol/messages';
+import { Op } from '@rfs/protocol/transfer';
+import { sumsOf } from '../../store/index.js';
+import { BlockWriter, clientContext, FORMAT, testBlock, testData } from '../client.fixture.js';
+import { TestNode } from '../node.fixture.js';
+import { blockToProto } from '../peers.js';
+import { Connection } from '../wire/connection.js';
+
+const client = clientContext();
+/** With chunks of 4 bytes, the checksums are read in pieces for 1 MiB of data. */
+const LENGTHS = new Map([
+  [512, [5000, 4096, 3000, 0]],
+  [4, [2_500_001, 2 * 1024 * 1024, 1024 * 1024 + 3]],
+]);
+
+for (const [bytesPerChecksum, lengths] of LENGTHS) {
+  test(`checksums are those of HDFS, with chunks of ${bytesPerChecksum} bytes: the MD5 of the CRCs, or the CRC of all data`, async (t) => {
+    const node = await TestNode.start();
+    t.after(() => node.end());
+    const format = { ...FORMAT, bytesPerChecksum };
+    const data = testData(Math.max(...lengths));
+    const writer = await BlockWriter.open(client, [node.info], testBlock(1), { bytesPerChecksum });
+    writer.packet(0, data, { sums: sumsOf(format, data) });
+    await writer.ack();
+    await writer.finish(data.length);
+    for (const length of lengths) {
+      const ask = async (blockChecksumType: BlockChecksumTypeProto) => {
+        const connection = await Connection.connect(client, '127.0.0.1', node.port, 60_000);
+        connection.sendOp(Op.BLOCK_CHECKSUM, OpBlockChecksumProto, {
+          header: { block: blockToProto(testBlock(1, 1001, length)) },
+          blockChecksumOptions: { blockChecksumType, stripeLength: 0 },
+        });
+        const reply = await connection.nextMessage(BlockOpResponseProto);
+        return Buffer.from(reply.checksumResponse!.blockChecksum);
+      };
+      const part = data.subarray(0, length);
+      assert.deepEqual(await ask(BlockChecksumTypeProto.MD5CRC), Buffer.from(md5([sumsOf(format, part)])));
+      assert.equal((await ask(BlockChecksumTypeProto.COMPOSITE_CRC)).readUInt32BE(), crc32c(part));
+    }
+  });
+}
