@@ -15,7 +15,7 @@ import {
   openForRead,
   type ReadableReplica,
 } from '../store/index.js';
-import { blockFromProto, formatFromProto, storageTypeFromProto } from './peers.js';
+import { blockFromProto, checkStorable, formatFromProto, storageTypeFromProto } from './peers.js';
 import { Reception } from './receiving/reception.js';
 import { reportIfDamaged } from './sending/damage.js';
 import { copyReplica } from './sending/replica-copier.js';
@@ -86,6 +86,7 @@ export async function replaceBlock(
   counters.moves++;
   const alive = sayInProgress(service, connection);
   try {
+    checkStorable(block);
     if (request.source.id.datanodeUuid === service.datanodeUuid) await moveHere(service, block, request);
     else await receiveFrom(service, { ...block, lengthBytes: block.lengthBytes || ESTIMATED_BLOCK_BYTES }, request);
     connection.sendMessage(BlockOpResponseProto, { status: Status.SUCCESS });

@@ -1,4 +1,4 @@
-import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import { type BlockId, type GenerationStamp, isId } from '@rfs/base/ids';
 import {
   type ChecksumProto,
   type DatanodeInfoProto,
@@ -15,6 +15,14 @@ export function blockFromProto(proto: ExtendedBlockProto): Block {
     generationStamp: proto.generationStamp as GenerationStamp,
     lengthBytes: proto.numBytes ?? 0,
   };
+}
+
+/** Throws unless the id and the stamps can be in the names of a replica's files. */
+export function checkStorable({ blockId, generationStamp }: Block, newStamp = 0): void {
+  if (!isId(blockId)) throw new Error('the block id is out of range');
+  for (const stamp of [generationStamp, newStamp]) {
+    if (!Number.isSafeInteger(stamp) || stamp < 0) throw new Error('the generation stamp is out of range');
+  }
 }
 
 export function blockToProto(block: Block): ExtendedBlockProto {

@@ -11,6 +11,8 @@ import { Unwritten } from './unwritten.js';
 /** PERF: the page cache takes data for half the cost if a write begins and ends at multiples of this. */
 const LARGE_PAGE_BYTES = 256 * 1024;
 
+type WriterFiles = Pick<Files, 'endOfTurn' | 'syncFolder'>;
+
 /** Is told about the progress of a writer, in order. */
 export interface WriteListener {
   /** Everything below `lengthBytes` is on disk, or a sync is complete. */
@@ -24,6 +26,8 @@ export interface LentWriter {
   /** The descriptors of the files. */
   readonly data: number;
   readonly meta: number;
+  /** The folder of replicas that are being written. */
+  readonly folder: string;
   readonly format: ChecksumFormat;
   /** The CRC of the partial chunk at the end; 0 at a chunk boundary. */
   readonly tail: number;
@@ -39,7 +43,8 @@ export interface LentWriter {
  * matches the beginning of the data on disk, which recovery can find.
  */
 export class ReplicaWriter {
-  private readonly files: Pick<Files, 'endOfTurn'>;
+  private readonly files: WriterFiles;
+  private readonly folder: string;
   private readonly replica: ReplicaLengths;
   private readonly format: ChecksumFormat;
   private readonly data: BlockFile;
@@ -61,7 +66,8 @@ export class ReplicaWriter {
   private readonly idle: (() => void)[] = [];
 
   private constructor(
-    files: Pick<Files, 'endOfTurn'>,
+    files: WriterFiles,
+    folder: string,
     replica: ReplicaLengths,
     format: ChecksumFormat,
     data: BlockFile,
@@ -70,6 +76,7 @@ export class ReplicaWriter {
     listener: WriteListener,
   ) {
     this.files = files;
+    this.folder = folder;
     this.replica = replica;
     this.format = format;
     this.data = data;
@@ -89,7 +96,7 @@ export class ReplicaWriter {
   ): Promise<ReplicaWriter> {
     const { data, meta } = await openBoth(files, await replica.paths(), 'create');
     replica.format = format;
-    return new ReplicaWriter(files, replica, format, data, meta, 0, listener).withHeader();
+    return new ReplicaWriter(files, replica.volume.folders.rbw, replica, format, data, meta, 0, listener).withHeader();
   }
 
   /**
@@ -105,7 +112,7 @@ export class ReplicaWriter {
   ): Promise<ReplicaWriter> {
     const { data, meta } = await openBoth(files, paths, 'update');
     replica.format = format;
-    return new ReplicaWriter(files, replica, format, data, meta, crc, listener);
+    return new ReplicaWriter(files, replica.volume.folders.rbw, replica, format, data, meta, crc, listener);
   }
 
   /**
@@ -113,14 +120,14 @@ export class ReplicaWriter {
    * @param open gives the file with this descriptor
    */
   static borrow(
-    files: Pick<Files, 'endOfTurn'>,
+    files: WriterFiles,
     open: (descriptor: number) => BlockFile,
     lent: LentWriter,
     listener: WriteListener,
   ): ReplicaWriter {
-    const { format, tail, isNew } = lent;
+    const { folder, format, tail, isNew } = lent;
     const lengths = new ReplicaLengths(lent.lengths);
-    const writer = new ReplicaWriter(files, lengths, format, open(lent.data), open(lent.meta), tail, listener);
+    const writer = new ReplicaWriter(files, folder, lengths, format, open(lent.data), open(lent.meta), tail, listener);
     writer.isBorrowed = true;
     return isNew ? writer.withHeader() : writer;
   }
@@ -135,6 +142,7 @@ export class ReplicaWriter {
     return {
       data: this.data.descriptor,
       meta: this.meta.descriptor,
+      folder: this.folder,
       format: this.format,
       tail: this.tail,
       isNew: header.length > 0,
@@ -254,8 +262,10 @@ export class ReplicaWriter {
     else this.syncFiles();
   };
 
+  /** The first sync includes the folder, because the names of the files are new (BlockReceiver.flushOrSync). */
   private syncFiles(): void {
-    let running = 2;
+    const isFirst = this.synced === 0;
+    let running = isFirst ? 3 : 2;
     let failed: Error | null = null;
     const synced = (error: Error | null): void => {
       failed ??= error;
@@ -265,6 +275,7 @@ export class ReplicaWriter {
     };
     this.data.sync(synced);
     this.meta.sync(synced);
+    if (isFirst) this.files.syncFolder(this.folder).then(() => synced(null), synced);
   }
 
   private finish(): void {

@@ -3,6 +3,9 @@ import { type PipelineAckProto, Status } from '@rfs/protocol/messages';
 import { ackFlag, flagsOf, makeAck, statusOfFlag, UNKNOWN_SEQNO } from '@rfs/protocol/transfer';
 import type { Packet } from '../wire/packet.js';
 
+/** Hadoop's client sends 80 packets ahead of their acks. A sender that never waits must not fill the memory. */
+const MOST_UNACKNOWLEDGED = 20_000;
+
 /** The methods that the ack line needs from its receiver. */
 export interface AckUser {
   /** Sends an ack to the previous datanode or client. */
@@ -60,7 +63,7 @@ export class AckLine {
   add(packet: Packet, status: Status, syncNumber: number): void {
     const endBytes = packet.dataLength === 0 ? 0 : packet.offset + packet.dataLength;
     this.entries.push({ seqno: packet.seqno, endBytes, last: packet.last, status, syncNumber, packet });
-    this.heldBytes += packet.dataLength;
+    this.heldBytes += packet.lengthBytes;
   }
 
   /** The disk has everything below `lengthBytes`, and this many syncs are complete. */
@@ -69,12 +72,13 @@ export class AckLine {
       const entry = this.entries.at(this.onDisk);
       const bad = entry?.status !== Status.SUCCESS;
       if (entry === undefined || (!bad && entry.endBytes > lengthBytes) || entry.syncNumber > syncsDone) break;
-      this.heldBytes -= entry.packet?.dataLength ?? 0;
+      this.heldBytes -= entry.packet?.lengthBytes ?? 0;
       entry.packet?.release();
       entry.packet = null;
       this.onDisk++;
     }
     this.advance();
+    if (this.onDisk > MOST_UNACKNOWLEDGED) this.user.abandon('the sender does not wait for its acks');
   }
 
   /** Acks of the next datanode have arrived. */
@@ -85,6 +89,8 @@ export class AckLine {
       else this.mirrorAcks.push(ack);
     }
     this.advance();
+    if (this.mirrorAcks.length > this.entries.length)
+      this.user.abandon('the next datanode sent more acks than it got packets');
   }
 
   /**

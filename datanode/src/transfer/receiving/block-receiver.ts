@@ -21,6 +21,8 @@ import type { Mirror, MirrorListener } from './mirror.js';
 
 /** Reading stops when the limit for waiting data is reached. It continues when only this part of it is left. */
 const RESUME_PART = 1 / 2;
+/** After a failure, the sender has this long to take its last acks. A recovery or a deletion may be waiting. */
+const LAST_ACKS_MS = 1000;
 
 export interface ReceiverOptions {
   /** The connection that sends the packets. */
@@ -209,6 +211,8 @@ export class BlockReceiver implements ReplicaOwner, WriteListener, AckUser, Mirr
       this.inPacketLoop = false;
       this.mirror?.flush();
     }
+    // Nobody will read what follows the last packet or a damaged one.
+    if (this.lastSeen && source.inbound.buffered > 0) source.inbound.takeRest();
     if (this.finished || this.lastSeen) this.gathering!.stop();
     else this.gathering!.endOfRead();
     if (source.waitingBytes > source.allowanceBytes) this.fail(new Error('the sender does not read its answers'));
@@ -338,9 +342,11 @@ export class BlockReceiver implements ReplicaOwner, WriteListener, AckUser, Mirr
     if (this.finished) return;
     this.finished = true;
     this.gathering?.stop();
-    this.options.source.pull(null);
+    const { source, wait } = this.options;
+    source.pull(null);
     this.flushAcks();
-    this.options.source.finish();
+    source.finish();
+    if (source.waitingBytes > 0) wait(LAST_ACKS_MS, () => source.destroy());
     this.dropMirror();
     const closing = this.closing;
     this.closing = this.giveUp(closing)

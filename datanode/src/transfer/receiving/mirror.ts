@@ -115,7 +115,7 @@ export class Mirror {
   forward(packet: Packet): void {
     packet.retain();
     this.unsent.push(packet);
-    this.unsentBytes += packet.dataLength;
+    this.unsentBytes += packet.lengthBytes;
     this.times.packets++;
     this.connection.send(packet.bytes, this.sent);
   }
@@ -126,7 +126,7 @@ export class Mirror {
    */
   private readonly sent = (): void => {
     const packet = this.unsent.shift()!;
-    this.unsentBytes -= packet.dataLength;
+    this.unsentBytes -= packet.lengthBytes;
     packet.release();
     if (this.unsentBytes === 0 && this.waitingSinceMs >= 0) {
       this.times.waitedMs += this.connection.context.clock.monotonicMs() - this.waitingSinceMs;

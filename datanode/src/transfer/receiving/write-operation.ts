@@ -17,7 +17,7 @@ import {
   recoverClose,
   recoverRbw,
 } from '../../store/index.js';
-import { blockFromProto, formatFromProto, storageTypeFromProto, transferAddress } from '../peers.js';
+import { blockFromProto, checkStorable, formatFromProto, storageTypeFromProto, transferAddress } from '../peers.js';
 import type { TransferService } from '../service.js';
 import type { Connection } from '../wire/connection.js';
 import { Mirror } from './mirror.js';
@@ -44,6 +44,7 @@ export async function writeBlock(
   const asked = blockFromProto(request.header.baseHeader.block);
   const block = asked.lengthBytes === 0 ? { ...asked, lengthBytes: ESTIMATED_BLOCK_BYTES } : asked;
   if (block.poolId !== service.store.poolId) throw new Error(`unknown block pool ${block.poolId}`);
+  checkStorable(block, stampOf(request));
   const acks = fromClient && !transfer;
 
   if (fromClient && stage === Stage.PIPELINE_CLOSE_RECOVERY) {

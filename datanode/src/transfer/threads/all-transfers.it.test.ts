@@ -4,3 +4,4 @@ import { TestNode } from '../node.fixture.js';
 TestNode.threads = 2;
 await import('../transfer.test.js');
 await import('../receiving/gathering.test.js');
+await import('../receiving/odd-neighbours.test.js');

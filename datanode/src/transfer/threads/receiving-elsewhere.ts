@@ -104,8 +104,7 @@ export class ReceivingElsewhere implements TaskUser {
       source.takeBack(false);
       mirror?.connection.takeBack(false);
       try {
-        await this.closeFiles();
-        await landing.abandon();
+        await this.closeFiles().finally(() => landing.abandon());
       } catch (failure) {
         landing.diskFailed(failure as Error);
       }

@@ -134,9 +134,11 @@ class ThreadTasks {
     try {
       receiver.start(mirror);
       await receiver.done;
-      // The last answers must leave before the main thread continues.
+      // The last answers and packets must leave before the main thread ends the connections.
       source.finish();
+      mirror?.connection.finish();
       await source.gone();
+      await mirror?.connection.gone();
     } finally {
       this.receivers.delete(id);
       if (mirror !== null) this.tell({ id, remark: { forwarded: mirror.times } });
@@ -158,8 +160,9 @@ class ThreadTasks {
   private landingOf(id: number, { writer }: ReceiveTask, receiver: BlockReceiver): Landing {
     const lengths = new ReplicaLengths(writer.lengths);
     const open = (descriptor: number) => this.direct.of(this.open(descriptor, false));
+    const files = { ...AFTER_EACH_READ, syncFolder: (folder: string) => this.files.syncFolder(folder) };
     return {
-      writer: ReplicaWriter.borrow(AFTER_EACH_READ, open, writer, receiver),
+      writer: ReplicaWriter.borrow(files, open, writer, receiver),
       format: writer.format,
       get onDiskBytes() {
         return lengths.onDiskBytes;

@@ -4,6 +4,7 @@ import { VirtualClock } from '@rfs/base/system';
 import { Connection } from './connection.js';
 import { nodeNetwork } from './node-sockets.js';
 import { SegmentPool } from './segments.js';
+import type { TransferSocket } from './sockets.js';
 
 test('connecting to a datanode ends much earlier than the wait for its answers', async () => {
   const limits: number[] = [];
@@ -20,4 +21,28 @@ test('connecting to a datanode ends much earlier than the wait for its answers',
   }
   assert.deepEqual(limits, [8000, 3000]);
   assert.equal(context.connections.size, 0);
+});
+
+test('nothing more is read while many requests wait that have already arrived', async () => {
+  let reads = true;
+  const socket = {
+    pause: () => {
+      reads = false;
+    },
+    resume: () => {
+      reads = true;
+    },
+  } as TransferSocket;
+  const context = {
+    clock: new VirtualClock(),
+    network: nodeNetwork,
+    pool: new SegmentPool(),
+    connections: new Set<Connection>(),
+  };
+  const connection = new Connection(context, 60_000).attach(socket);
+  const count = 30_000;
+  connection.adopt(Buffer.alloc(3 * count, Buffer.from([0, 28, 81])));
+  assert.deepEqual([await connection.nextOp(), reads], [81, false]);
+  for (let i = 1; i < count; i++) await connection.nextOp();
+  assert.equal(reads, true);
 });

@@ -161,7 +161,7 @@ export class Connection implements SocketUser {
       this.unasked = false;
       this.socket?.resume();
     }
-    this.deliver();
+    this.arrived();
   }
 
   /** Calls `listener` once when nothing more can arrive, or at once if that is already the case. */

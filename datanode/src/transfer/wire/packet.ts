@@ -41,6 +41,11 @@ export class Packet {
     segment.retain();
   }
 
+  /** The length of the whole packet, with its header and checksums. */
+  get lengthBytes(): number {
+    return this.dataAt + this.dataLength - this.start;
+  }
+
   /** The packet as it was received. */
   get bytes(): Uint8Array {
     return view(this.segment.memory, this.start, this.dataAt + this.dataLength);

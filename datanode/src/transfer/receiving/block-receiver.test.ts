@@ -1,0 +1,41 @@
+import assert from 'node:assert/strict';
+import { basename } from 'node:path';
+import { test } from 'node:test';
+import { OpWriteBlockProto_BlockConstructionStage as Stage, Status } from '@rfs/protocol/messages';
+import { BlockWriter, clientContext, testBlock, testData } from '../client.fixture.js';
+import { TestNode } from '../node.fixture.js';
+import { ConnectionLost } from '../wire/connection-lost.js';
+
+const client = clientContext();
+
+test('the first hsync is acknowledged after the folder was synced too', async (t) => {
+  const node = await TestNode.start();
+  t.after(() => node.end());
+  const syncFolder = t.mock.method(node.store.files, 'syncFolder');
+  const writer = await BlockWriter.open(client, [node.info], testBlock(1));
+  for (const offset of [0, 512]) {
+    writer.packet(offset, testData(512), { sync: true });
+    await writer.ack();
+  }
+  assert.deepEqual(
+    syncFolder.mock.calls.map((call) => basename(call.arguments[0])),
+    ['rbw'],
+  );
+
+  syncFolder.mock.mockImplementation(() => Promise.reject(new Error('the disk refuses')));
+  const unlucky = await BlockWriter.open(client, [node.info], testBlock(2));
+  unlucky.packet(0, testData(512), { sync: true });
+  await assert.rejects(unlucky.ack(), ConnectionLost);
+});
+
+test('a writer that does not read its acks does not hold up the recovery of its block', async (t) => {
+  const node = await TestNode.start();
+  t.after(() => node.end());
+  const stuck = await BlockWriter.open(client, [node.info], testBlock(1));
+  t.after(() => stuck.connection.destroy());
+  // These bytes stand for more acks than the kernel takes.
+  for (const connection of node.context.connections) connection.send(Buffer.alloc(32 * 1024 * 1024));
+  const recovery = { stage: Stage.PIPELINE_SETUP_STREAMING_RECOVERY, newStamp: 1002 };
+  const next = await BlockWriter.open(client, [node.info], testBlock(1), recovery);
+  assert.equal(next.reply?.status, Status.SUCCESS);
+});

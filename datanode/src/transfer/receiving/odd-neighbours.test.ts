@@ -1,0 +1,100 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { type TestContext, test } from 'node:test';
+import { ByteWriter } from '@rfs/base/bytes';
+import type { BlockId } from '@rfs/base/ids';
+import { BlockOpResponseProto, PipelineAckProto, Status } from '@rfs/protocol/messages';
+import { ackFlag, makeAck, writeMessage } from '@rfs/protocol/transfer';
+import { BlockWriter, clientContext, testBlock, testData, type WriteOptions } from '../client.fixture.js';
+import { TestNode } from '../node.fixture.js';
+import type { Connection } from '../wire/connection.js';
+import { ConnectionLost } from '../wire/connection-lost.js';
+
+const MB = 1024 * 1024;
+const PACKET_BYTES = 64 * 1024;
+const NOTHING = new Uint8Array(0);
+const client = clientContext();
+
+/** A write through a datanode to a socket of the test, which reads nothing unless the test does. */
+async function writeThrough(t: TestContext, options: WriteOptions = {}) {
+  const node = await TestNode.start();
+  const server = createServer({ pauseOnConnect: true }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const target = { id: { ...node.info.id, xferPort: (server.address() as AddressInfo).port } };
+  const opening = BlockWriter.open(client, [node.info, target], testBlock(1), options);
+  const [next] = (await once(server, 'connection')) as [Socket];
+  // The datanode may reset the connection.
+  next.on('error', () => next.destroy());
+  if (options.clientName !== '') {
+    const reply = new ByteWriter();
+    writeMessage(reply, BlockOpResponseProto, { status: Status.SUCCESS, firstBadLink: '' });
+    next.write(reply.copy());
+  }
+  const writer = await opening;
+  t.after(async () => {
+    writer.connection.destroy();
+    next.destroy();
+    server.close();
+    await node.end();
+  });
+  return { node, writer, next };
+}
+
+function lost(connection: Connection): Promise<unknown> {
+  return new Promise((resolve) => connection.whenLost(resolve));
+}
+
+test('a slow datanode gets the whole of a copy that another one forwards', async (t) => {
+  const { writer, next } = await writeThrough(t, { clientName: '' });
+  // A little more than the kernel takes. The rest still waits in the first datanode when its own replica is complete.
+  const data = testData(5 * MB);
+  for (let at = 0; at < data.length; at += PACKET_BYTES) writer.packet(at, data.subarray(at, at + PACKET_BYTES));
+  writer.packet(data.length, NOTHING, { last: true });
+  let received = 0;
+  next.on('data', (bytes) => {
+    received += bytes.length;
+  });
+  setTimeout(() => next.resume(), 500);
+  await once(next, 'end');
+  // The data, its checksums, and the headers.
+  assert.ok(received > data.length + data.length / 128, `only ${received} bytes`);
+});
+
+test('a datanode does not keep what follows the last packet', async (t) => {
+  const { node, writer } = await writeThrough(t);
+  writer.packet(0, NOTHING, { last: true });
+  await new Promise((resolve) => writer.connection.send(Buffer.alloc(32 * MB), resolve));
+  for (const { inbound } of node.context.connections) assert.ok(inbound.buffered < MB, `${inbound.buffered} bytes`);
+});
+
+test('a sender that never waits for its acks is disconnected', async (t) => {
+  const { writer, next } = await writeThrough(t);
+  next.resume();
+  writer.connection.hold();
+  for (let i = 0; i < 21_000; i++) writer.packet(0, NOTHING);
+  writer.connection.flush();
+  await assert.rejects(writer.ack(), ConnectionLost);
+});
+
+test('a datanode that acknowledges packets that it never got is disconnected', async (t) => {
+  const { writer, next } = await writeThrough(t);
+  const ack = new ByteWriter();
+  writeMessage(ack, PipelineAckProto, makeAck(0, [ackFlag(Status.SUCCESS)]));
+  next.write(ack.copy());
+  assert.ok((await lost(writer.connection)) instanceof ConnectionLost);
+});
+
+test('ids and stamps that no file name can have leave nothing behind', async () => {
+  const node = await TestNode.start();
+  const writes = [
+    [testBlock(2 ** 60), 0],
+    [testBlock(1, 2 ** 60), 0],
+    [testBlock(1), 2 ** 60],
+  ] as const;
+  for (const [block, newStamp] of writes) {
+    await assert.rejects(BlockWriter.open(client, [node.info], block, { newStamp }), ConnectionLost);
+  }
+  assert.deepEqual([node.store.view(Number.NaN as BlockId), node.store.view(1 as BlockId)], [null, null]);
+  await node.end();
+});
