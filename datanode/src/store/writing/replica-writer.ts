@@ -266,12 +266,10 @@ export class ReplicaWriter {
   private syncFiles(): void {
     const isFirst = this.synced === 0;
     let running = isFirst ? 3 : 2;
-    let failed: Error | null = null;
     const synced = (error: Error | null): void => {
-      failed ??= error;
-      if (--running > 0) return;
-      if (failed !== null) this.fail(failed);
-      else this.finish();
+      if (this.failure !== null) return;
+      if (error !== null) this.fail(error);
+      else if (--running === 0) this.finish();
     };
     this.data.sync(synced);
     this.meta.sync(synced);

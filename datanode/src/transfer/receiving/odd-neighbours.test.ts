@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { buffer } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { ByteWriter } from '@rfs/base/bytes';
 import type { BlockId } from '@rfs/base/ids';
 import { BlockOpResponseProto, PipelineAckProto, Status } from '@rfs/protocol/messages';
 import { ackFlag, makeAck, writeMessage } from '@rfs/protocol/transfer';
-import { BlockWriter, clientContext, testBlock, testData, type WriteOptions } from '../client.fixture.js';
+import { BlockWriter, clientContext, read, testBlock, testData, type WriteOptions } from '../client.fixture.js';
 import { TestNode } from '../node.fixture.js';
 import type { Connection } from '../wire/connection.js';
 import { ConnectionLost } from '../wire/connection-lost.js';
@@ -16,12 +17,17 @@ const PACKET_BYTES = 64 * 1024;
 const NOTHING = new Uint8Array(0);
 const client = clientContext();
 
+async function deafServer() {
+  const server = createServer({ pauseOnConnect: true }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  return { server, port: (server.address() as AddressInfo).port };
+}
+
 /** A write through a datanode to a socket of the test, which reads nothing unless the test does. */
 async function writeThrough(t: TestContext, options: WriteOptions = {}) {
   const node = await TestNode.start();
-  const server = createServer({ pauseOnConnect: true }).listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const target = { id: { ...node.info.id, xferPort: (server.address() as AddressInfo).port } };
+  const { server, port } = await deafServer();
+  const target = { id: { ...node.info.id, xferPort: port } };
   const opening = BlockWriter.open(client, [node.info, target], testBlock(1), options);
   const [next] = (await once(server, 'connection')) as [Socket];
   // The datanode may reset the connection.
@@ -41,22 +47,32 @@ async function writeThrough(t: TestContext, options: WriteOptions = {}) {
   return { node, writer, next };
 }
 
+/** How much the kernel takes for a connection that nobody reads. */
+async function kernelBytes(): Promise<number> {
+  const { server, port } = await deafServer();
+  const socket = connect(port, '127.0.0.1');
+  const [[other]] = await Promise.all([once(server, 'connection'), once(socket, 'connect')]);
+  let bytes = 0;
+  for (; socket.writableLength === 0; bytes += PACKET_BYTES) socket.write(Buffer.alloc(PACKET_BYTES));
+  socket.destroy();
+  other.destroy();
+  server.close();
+  return bytes;
+}
+
 function lost(connection: Connection): Promise<unknown> {
   return new Promise((resolve) => connection.whenLost(resolve));
 }
 
 test('a slow datanode gets the whole of a copy that another one forwards', async (t) => {
-  const { writer, next } = await writeThrough(t, { clientName: '' });
-  // A little more than the kernel takes. The rest still waits in the first datanode when its own replica is complete.
-  const data = testData(5 * MB);
+  const { node, writer, next } = await writeThrough(t, { clientName: '' });
+  // The last megabyte still waits in the first datanode when its own replica is complete.
+  const data = testData((await kernelBytes()) + MB);
   for (let at = 0; at < data.length; at += PACKET_BYTES) writer.packet(at, data.subarray(at, at + PACKET_BYTES));
   writer.packet(data.length, NOTHING, { last: true });
-  let received = 0;
-  next.on('data', (bytes) => {
-    received += bytes.length;
-  });
-  setTimeout(() => next.resume(), 500);
-  await once(next, 'end');
+  await node.told(`received 1_1001 ${data.length}`);
+  assert.ok((await read(client, node.port, testBlock(1), 0, data.length)).data.equals(data));
+  const received = (await buffer(next)).length;
   // The data, its checksums, and the headers.
   assert.ok(received > data.length + data.length / 128, `only ${received} bytes`);
 });
