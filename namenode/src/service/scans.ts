@@ -2,7 +2,7 @@ import { type Failure, isDefect } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import type { Clock } from '@rfs/base/seams';
 import type { StoreReader, StoreSnapshot } from '@rfs/base/store';
-import { failure } from '@rfs/protocol/exceptions';
+import { defectRefusal } from '@rfs/protocol/exceptions';
 import type { StateMachine } from '../namespace/index.js';
 import { type SlicedWork, Slices } from './slices.js';
 
@@ -38,7 +38,7 @@ export class Scans extends Slices {
       } catch (error) {
         if (!isDefect(error)) throw error;
         this.logger.error('a call failed because of a bug in this program', { error });
-        refuse(failure('IOException', `This server could not answer because of a bug: ${error.message}`));
+        refuse(defectRefusal(error));
       }
       work.close();
       return true;

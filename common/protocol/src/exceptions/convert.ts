@@ -13,6 +13,11 @@ export function failure<Code extends ExceptionCode>(code: Code, message: string)
   return new Failure(code, message);
 }
 
+/** The refusal for a call that has met a bug of this program. */
+export function defectRefusal(error: Error): HdfsFailure<'IOException'> {
+  return failure('IOException', `This server could not answer because of a bug: ${error.message}`);
+}
+
 /**
  * The refusal for a user who is not a superuser, for calls that only superusers may make
  * (FSPermissionChecker.checkSuperuserPrivilege). `operation` is the name of the call in HDFS's audit log.

@@ -1,6 +1,7 @@
 export {
   causeOf,
   codeOfJavaClass,
+  defectRefusal,
   failure,
   failureFromRemote,
   type HdfsFailure,

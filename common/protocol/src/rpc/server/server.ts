@@ -2,7 +2,7 @@ import { ByteReader } from '@rfs/base/bytes';
 import { type Failure, isDefect } from '@rfs/base/failure';
 import type { Clock, Timer } from '@rfs/base/seams';
 import type { Span, TraceParent, Tracer } from '@rfs/base/tracing';
-import { failure } from '../../exceptions/index.js';
+import { defectRefusal, failure } from '../../exceptions/index.js';
 import { NO_STATE_ID } from '../../service/index.js';
 import type { Authorize } from '../../users/index.js';
 import type { ClusterSecret } from '../greeting/index.js';
@@ -272,7 +272,7 @@ export class RpcServer {
     const { onFault } = this.options;
     if (onFault === undefined || !isDefect(error)) throw error;
     onFault(method, error, span);
-    return failure('IOException', `This server could not answer because of a bug: ${error.message}`);
+    return defectRefusal(error);
   }
 
   /** Used by connections. */
