@@ -2,6 +2,7 @@ export { type Block, blockText } from './block.js';
 export type { CatalogRecord } from './content/catalog.js';
 export { findBadChunk, sumsOf } from './content/chunk-sums.js';
 export { DigestTaker } from './content/digest-taker.js';
+export { readBytes } from './content/integrity.js';
 export { DirectWrites } from './disk/direct-writes.js';
 export type { DiskPatience } from './disk/disk-queue.js';
 export type { BlockFile, Files } from './disk/files.js';

@@ -15,6 +15,7 @@ import {
   openForRead,
   type ReadableReplica,
   type ReplicaStore,
+  readBytes,
 } from '../../store/index.js';
 import { CorruptReplica } from './verified-read.js';
 
@@ -95,13 +96,8 @@ async function compositeCrc(
   return out;
 }
 
-function readExactly(file: BlockFile, length: number, position: number): Promise<Buffer> {
-  const into = Buffer.allocUnsafeSlow(length);
-  return new Promise((resolve, reject) => {
-    file.read(into, position, (error, count) => {
-      if (error !== null) reject(error);
-      else if (count < length) reject(new Error(`the file ends at ${position + count}`));
-      else resolve(into);
-    });
-  });
+async function readExactly(file: BlockFile, length: number, position: number): Promise<Buffer> {
+  const bytes = await readBytes(file, length, position);
+  if (bytes.length < length) throw new Error(`the file ends at ${position + bytes.length}`);
+  return bytes;
 }
