@@ -65,20 +65,21 @@ export function answerSums<Response>(
   path: string,
   respond: (sums: Sums) => Response,
 ): void {
-  const look = (): Found => {
-    const tree = treeFor(parts, path);
-    return find(tree, tree.store, caller, path);
-  };
-  const found = look();
+  const found = lookUp(parts, find, caller, path);
   if (isFailure(found)) sink.fail(found);
   else if (('scan' in found ? found.summary : found).snapshots !== undefined) {
     // The sums of the present content must belong to the same state as the others.
     parts.scans.addStable(
-      (store) => summing(sink, look(), store, respond),
+      (store) => summing(sink, lookUp(parts, find, caller, path), store, respond),
       (refusal) => sink.fail(refusal),
     );
   } else if ('scan' in found) parts.scans.add(summing(sink, found, undefined, respond));
   else sink.reply(respond({ present: found, kept: NOTHING }));
+}
+
+function lookUp(parts: ServiceParts, find: typeof getContentSummary, caller: Caller, path: string): Found {
+  const tree = treeFor(parts, path);
+  return find(tree, tree.store, caller, path);
 }
 
 /** `store` is needed if there are snapshots. */
