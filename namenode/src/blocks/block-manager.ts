@@ -294,7 +294,7 @@ export class BlockManager {
 
   /** True when this node leads and the startup safe mode is over (isPopulatingReplQueues). */
   get judgesRedundancy(): boolean {
-    return this.context.populating;
+    return this.context.populating && !this.safeMode.startup;
   }
 
   /**

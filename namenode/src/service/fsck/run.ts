@@ -253,9 +253,8 @@ export class FsckRun implements SlicedWork {
   private handle(path: string, { mode }: FileStatus, found: FileBlocks): void {
     const { options, remove, rescue } = this.question;
     if (!(options.move || options.remove)) return;
-    const { judgesRedundancy, safeMode } = this.parts.blocks;
     // The leader would carry out the deletion, although the blocks may only be unknown to this namenode.
-    if (!judgesRedundancy || safeMode.startup) {
+    if (!this.parts.blocks.judgesRedundancy) {
       this.fail(
         `${path} was not moved or deleted, because this namenode may not know all its replicas. ` +
           'Ask the active namenode, after it has left safe mode.',
