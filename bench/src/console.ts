@@ -26,7 +26,7 @@ const blocks = Number(values.blocks);
 const USER = 'bench';
 const PER_DIRECTORY = 1000;
 /** Files that ask for more copies than there are datanodes, and directories with quotas. */
-const TROUBLED = 1000;
+const UNDER_REPLICATED = 1000;
 const WITH_QUOTA = 50;
 /** Calls encoded ahead at a time. */
 const CHUNK = 100_000;
@@ -38,7 +38,7 @@ const QUESTIONS: Readonly<Record<string, string>> = {
   'the last day': '/api/v1/history?range=day&points=360',
   datanodes: '/api/v1/datanodes',
   balance: '/api/v1/balance',
-  trouble: '/api/v1/trouble?limit=500',
+  problems: '/api/v1/problems?limit=500',
   'space of /bench': '/api/v1/space?path=/bench&top=100&depth=2',
   'space of the tree': '/api/v1/space?path=/bench/tree&top=100&depth=2',
   'space of the wide directory': '/api/v1/space?path=/bench/wide&top=100&depth=2',
@@ -58,7 +58,7 @@ try {
   await makeEmptyFiles(load, files - wide - blocks, (index) => treePath(blocks + index));
   await makeEmptyFiles(load, wide, (index) => `/bench/wide/f${index}`);
   load.close();
-  await makeTrouble();
+  await makeUnderReplicated();
   const rows = [['question', 'p50 ms', 'maximum ms', 'cpu ms']];
   for (const [name, path] of Object.entries(QUESTIONS)) rows.push([name, ...(await waitFor(path))]);
   process.stdout.write(table(rows));
@@ -93,9 +93,9 @@ async function makeEmptyFiles(load: Load, count: number, path: (index: number) =
   }
 }
 
-async function makeTrouble(): Promise<void> {
+async function makeUnderReplicated(): Promise<void> {
   const superuser = await LoadConnection.open(namenode.rpc, protocols.client, userInfo().username);
-  for (let i = 0; i < TROUBLED; i++)
+  for (let i = 0; i < UNDER_REPLICATED; i++)
     await superuser.call('setReplication', { src: treePath(i), replication: REPLICAS + 1 });
   for (let i = 0; i < WITH_QUOTA; i++) {
     const path = `/bench/tree/d${i}`;

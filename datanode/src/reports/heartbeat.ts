@@ -58,7 +58,7 @@ export function heartbeatRequest(
     slowPeers: load.slowPeers,
     slowDisks: [],
     rfsDigests: digests,
-    ...(shuttingDown ? { rfsLeaving: true } : {}),
+    ...(shuttingDown ? { rfsShuttingDown: true } : {}),
     rfsReadBytes: load.readBytes,
     rfsWrittenBytes: load.writtenBytes,
   };

@@ -87,7 +87,7 @@ export class NamenodeActor implements Actor {
   /** Since when the namenode has not answered; null while it answers. */
   private outageMs: number | null = null;
   /** The error that was logged last. It is logged again only after a call has succeeded. */
-  private trouble = '';
+  private lastError = '';
   private announcedShutdown = false;
   private closed = false;
   private running: Promise<void> = Promise.resolve();
@@ -216,7 +216,7 @@ export class NamenodeActor implements Actor {
         if (this.spare) await this.alarm.sleep(this.options.times.heartbeatMs);
         else await this.step();
         this.outageMs = null;
-        this.trouble = '';
+        this.lastError = '';
       } catch (error) {
         if (this.closed) return;
         await this.alarm.sleep(this.onFailure(error as Error));
@@ -366,9 +366,9 @@ export class NamenodeActor implements Actor {
   /** Returns how long to wait before the next attempt. */
   private onFailure(error: Error): number {
     const nowMs = this.options.clock.monotonicMs();
-    if (error.message !== this.trouble) {
+    if (error.message !== this.lastError) {
       this.options.log.warn('this datanode cannot work for a namenode now', { namenode: this.name, error });
-      this.trouble = error.message;
+      this.lastError = error.message;
     }
     if (error instanceof FailureError) {
       // Whatever the reason is, registering and reporting again gives the namenode all information.

@@ -272,7 +272,7 @@ test('before its shutdown, a datanode reports to all namenodes that it is full, 
   await active.until(() => fixture.service.isShutdownKnown);
   for (const { heartbeats } of fixture.namenodes) {
     const last = heartbeats.at(-1);
-    assert.deepEqual([last?.rfsLeaving, last?.reports[0]?.remaining], [true, 0]);
+    assert.deepEqual([last?.rfsShuttingDown, last?.reports[0]?.remaining], [true, 0]);
   }
   await fixture.end();
 });

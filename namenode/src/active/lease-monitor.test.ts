@@ -13,7 +13,13 @@ function addDatanode(group: TestGroup): void {
   const ports = { xferPort: 9866, infoPort: 9864, infoSecurePort: 0, ipcPort: 9867, softwareVersion: '3.4.1' };
   const storage = { id: 'DS-1', type: StorageType.DISK, health: 'NORMAL' as const };
   const room = { capacityBytes: 1e12, usedBytes: 0, remainingBytes: 1e12, blockPoolUsedBytes: 0, nonDfsUsedBytes: 0 };
-  const load = { xceiverCount: 0, xmitsInProgress: 0, failedVolumes: 0, leaving: false, requestFullReportLease: false };
+  const load = {
+    xceiverCount: 0,
+    xmitsInProgress: 0,
+    failedVolumes: 0,
+    shuttingDown: false,
+    requestFullReportLease: false,
+  };
   for (const { blocks } of group.nodes) {
     const nowMs = group.clock.monotonicMs();
     blocks.datanodeHandler.register({ ...names, ...ports }, nowMs);

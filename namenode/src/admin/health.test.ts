@@ -7,7 +7,7 @@ import { findProblems, type HealthReport } from './health.js';
 
 const NOTHING = { missing: 0, corrupt: 0, differing: 0, 'under-replicated': 0, open: 0 };
 
-function troubleOf(bench: Bench, limit = 10, caller = NOBODY): HealthReport {
+function healthOf(bench: Bench, limit = 10, caller = NOBODY): HealthReport {
   let found: HealthReport | undefined;
   findProblems(bench.deps, caller, 30_000, limit, (report) => {
     assert.ok(!isFailure(report));
@@ -21,11 +21,11 @@ function troubleOf(bench: Bench, limit = 10, caller = NOBODY): HealthReport {
 test('a healthy cluster has no problems, and a file that is being written is not a problem', () => {
   const bench = new Bench([0, 1]);
   bench.open('/d/open');
-  assert.deepEqual(troubleOf(bench), { counts: NOTHING, problems: [], complete: true });
+  assert.deepEqual(healthOf(bench), { counts: NOTHING, problems: [], complete: true });
 });
 
 test('blocks with too few replicas, or without a good one, are reported with the step that repairs them', () => {
-  const few = troubleOf(new Bench([0]));
+  const few = healthOf(new Bench([0]));
   assert.equal(few.counts['under-replicated'], 1);
   assert.deepEqual(
     few.problems.map(({ kind, path, block }) => [kind, path, block]),
@@ -35,18 +35,18 @@ test('blocks with too few replicas, or without a good one, are reported with the
 
   const bench = new Bench([0, 1]);
   bench.spoil(0, 1);
-  const lost = troubleOf(bench);
+  const lost = healthOf(bench);
   assert.deepEqual(lost.counts, { ...NOTHING, missing: 1 });
   assert.match(lost.problems[0]?.happened ?? '', /^every replica is corrupt/);
   // Problems that are not listed are still counted.
-  assert.deepEqual(troubleOf(bench, 0), {
+  assert.deepEqual(healthOf(bench, 0), {
     counts: { ...NOTHING, missing: 1 },
     problems: [],
     complete: false,
   });
   // A caller who may not list the directory does not see the name.
   bench.harness.run('alice', CommandKind.SET_PERMISSION, { path: '/d', mode: 0o700 });
-  const stranger = troubleOf(bench, 10, new Caller('mallory', [], false));
+  const stranger = healthOf(bench, 10, new Caller('mallory', [], false));
   assert.deepEqual([stranger.counts.missing, stranger.problems, stranger.complete], [1, [], true]);
 });
 

@@ -71,10 +71,10 @@ export function findProblems(
   const nowMs = deps.clock.monotonicMs();
   const rule = { nowMs, staleIntervalMs };
   const explaining = { blocks: deps.blocks, wallMinusMonotonicMs: deps.clock.nowMs() - nowMs, rule };
-  deps.scheduler.addForClient(new TroubleWork(deps, caller, explaining, limit, done), done);
+  deps.scheduler.addForClient(new HealthCheck(deps, caller, explaining, limit, done), done);
 }
 
-class TroubleWork implements SlicedWork {
+class HealthCheck implements SlicedWork {
   private readonly deps: HealthDeps;
   private readonly caller: Caller;
   private readonly explaining: ExplainDeps;

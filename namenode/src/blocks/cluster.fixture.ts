@@ -219,7 +219,7 @@ export class TestCluster {
   }
 
   /** The whole answer to a heartbeat. */
-  beat(i: number, remainingBytes = FREE_BYTES, xceiverCount = 0, requestFullReportLease = false, leaving = false) {
+  beat(i: number, remainingBytes = FREE_BYTES, xceiverCount = 0, requestFullReportLease = false, shuttingDown = false) {
     const reports = [storageId(i), ...(this.moreStorages.get(i) ?? [])].map((id) => ({
       storage: { id, type: this.types.get(i) ?? StorageType.DISK, health: 'NORMAL' as const },
       failed: false,
@@ -230,7 +230,7 @@ export class TestCluster {
       nonDfsUsedBytes: 0,
     }));
     const heartbeat = { reports, xceiverCount, xmitsInProgress: 0, failedVolumes: this.failedVolumes };
-    const rest = { cacheCapacityBytes: 0, cacheUsedBytes: 0, requestFullReportLease, leaving };
+    const rest = { cacheCapacityBytes: 0, cacheUsedBytes: 0, requestFullReportLease, shuttingDown };
     return this.blocks.datanodeHandler.heartbeat(uuid(i), ip(i), 9866, { ...heartbeat, ...rest }, this.nowMs);
   }
 }

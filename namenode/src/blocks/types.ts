@@ -90,7 +90,7 @@ export interface HeartbeatReport {
   /** Other datanodes that take its data slowly, by ip:infoPort. */
   readonly slowPeers?: readonly { readonly name: string; readonly times: SlowTimes }[];
   /** The datanode will stop soon. */
-  readonly leaving?: boolean;
+  readonly shuttingDown?: boolean;
   /** Another node may already lead, so orders wait until this is certain. */
   readonly withholdOrders?: boolean;
 }

@@ -19,7 +19,7 @@ function started() {
 
 test('a reader waits for a datanode that is being restarted', () => {
   const { group, datanode, locate } = started();
-  datanode.beat({ leaving: true });
+  datanode.beat({ shuttingDown: true });
   const heard = locate();
   group.clock.advance(1000);
   assert.deepEqual(heard, {});
@@ -30,7 +30,7 @@ test('a reader waits for a datanode that is being restarted', () => {
 
 test('a reader does not wait for a datanode that does not come back', () => {
   const { group, datanode, locate } = started();
-  datanode.beat({ leaving: true });
+  datanode.beat({ shuttingDown: true });
   const heard = locate();
   group.clock.advance(20_000);
   assert.equal(heard.response?.locations?.lastBlock?.locs.length, 1);

@@ -151,7 +151,7 @@ export class DatanodeService {
         readBytes: request.rfsReadBytes,
         writtenBytes: request.rfsWrittenBytes,
         slowPeers: slowPeers(request.slowPeers),
-        leaving: request.rfsLeaving ?? false,
+        shuttingDown: request.rfsShuttingDown ?? false,
         withholdOrders: !this.leadership.leading,
       },
       this.clock.monotonicMs(),

@@ -84,10 +84,10 @@ export async function startJournalNode(config: Config, env: NamenodeEnv): Promis
         host: web.bindHost,
         port: web.port,
         health: () => ({
-          ready: group.members.length > 0 && group.trouble === undefined,
+          ready: group.members.length > 0 && group.fault === undefined,
           role: 'journal',
           votes: group.votes,
-          trouble: group.trouble,
+          fault: group.fault,
           appliedIndex: replicator.appliedIndex,
         }),
         metrics,

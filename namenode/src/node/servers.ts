@@ -147,7 +147,7 @@ export async function openHttpServer(
     clock,
     role: () => (replicator.leading ? 'active' : 'observer'),
     votes: () => core.group.votes,
-    trouble: () => core.group.trouble,
+    fault: () => core.group.fault,
     lastTransitionMs: () => startedMs,
     hostAndPort: rpcText,
     hostName: hostname(),

@@ -6,8 +6,8 @@ import { DatanodesPage } from './datanodes/index.js';
 import { FilesPage } from './files/index.js';
 import { OverviewPage } from './overview/index.js';
 import { fetchTheRest, followLinks, route } from './parts/index.js';
+import { ProblemsPage } from './problems/index.js';
 import { SpacePage } from './space/index.js';
-import { TroublePage } from './trouble/index.js';
 
 /** By then the first view is usually drawn, so that the rest does not delay it. */
 const FETCH_THE_REST_AFTER_MS = 1000;
@@ -22,8 +22,8 @@ function Page() {
       return <DatanodesPage />;
     case 'space':
       return <SpacePage />;
-    case 'trouble':
-      return <TroublePage />;
+    case 'problems':
+      return <ProblemsPage />;
     case 'admin':
       return <AdminPage />;
     default:

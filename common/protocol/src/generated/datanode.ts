@@ -688,7 +688,7 @@ export interface HeartbeatRequestProto {
   slowPeers: SlowPeerReportProto[];
   slowDisks: SlowDiskReportProto[];
   rfsDigests: RfsReplicaDigestsProto[];
-  rfsLeaving?: boolean | undefined;
+  rfsShuttingDown?: boolean | undefined;
   rfsReadBytes?: number | undefined;
   rfsWrittenBytes?: number | undefined;
 }
@@ -753,9 +753,9 @@ export function encodeHeartbeatRequestProto(w: ByteWriter, m: HeartbeatRequestPr
     encodeRfsReplicaDigestsProto(w, item);
     w.endDelimited(at);
   }
-  if (m.rfsLeaving !== undefined) {
+  if (m.rfsShuttingDown !== undefined) {
     w.varint32(8016);
-    w.varint32(m.rfsLeaving ? 1 : 0);
+    w.varint32(m.rfsShuttingDown ? 1 : 0);
   }
   if (m.rfsReadBytes !== undefined) {
     w.varint32(8024);
@@ -780,7 +780,7 @@ export function decodeHeartbeatRequestProto(r: ByteReader, end: number): Heartbe
   const $slowPeers: SlowPeerReportProto[] = [];
   const $slowDisks: SlowDiskReportProto[] = [];
   const $rfsDigests: RfsReplicaDigestsProto[] = [];
-  let $rfsLeaving: boolean | undefined;
+  let $rfsShuttingDown: boolean | undefined;
   let $rfsReadBytes: number | undefined;
   let $rfsWrittenBytes: number | undefined;
   while (r.offset < end) {
@@ -823,7 +823,7 @@ export function decodeHeartbeatRequestProto(r: ByteReader, end: number): Heartbe
         $rfsDigests.push(decodeRfsReplicaDigestsProto(r, r.delimitedEnd()));
         break;
       case 8016:
-        $rfsLeaving = r.varint32() !== 0;
+        $rfsShuttingDown = r.varint32() !== 0;
         break;
       case 8024:
         $rfsReadBytes = r.varint64();
@@ -837,7 +837,7 @@ export function decodeHeartbeatRequestProto(r: ByteReader, end: number): Heartbe
   }
   if (r.offset !== end) throw new MalformedBytes('HeartbeatRequestProto runs past its end');
   if ($registration === undefined) throw new MalformedBytes('HeartbeatRequestProto without its required registration');
-  return { registration: $registration, reports: $reports, xmitsInProgress: $xmitsInProgress, xceiverCount: $xceiverCount, failedVolumes: $failedVolumes, cacheCapacity: $cacheCapacity, cacheUsed: $cacheUsed, volumeFailureSummary: $volumeFailureSummary, requestFullBlockReportLease: $requestFullBlockReportLease, slowPeers: $slowPeers, slowDisks: $slowDisks, rfsDigests: $rfsDigests, rfsLeaving: $rfsLeaving, rfsReadBytes: $rfsReadBytes, rfsWrittenBytes: $rfsWrittenBytes };
+  return { registration: $registration, reports: $reports, xmitsInProgress: $xmitsInProgress, xceiverCount: $xceiverCount, failedVolumes: $failedVolumes, cacheCapacity: $cacheCapacity, cacheUsed: $cacheUsed, volumeFailureSummary: $volumeFailureSummary, requestFullBlockReportLease: $requestFullBlockReportLease, slowPeers: $slowPeers, slowDisks: $slowDisks, rfsDigests: $rfsDigests, rfsShuttingDown: $rfsShuttingDown, rfsReadBytes: $rfsReadBytes, rfsWrittenBytes: $rfsWrittenBytes };
 }
 
 export const HeartbeatRequestProto: Codec<HeartbeatRequestProto> = { name: 'HeartbeatRequestProto', encode: encodeHeartbeatRequestProto, decode: decodeHeartbeatRequestProto };

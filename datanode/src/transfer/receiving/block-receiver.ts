@@ -317,8 +317,8 @@ export class BlockReceiver implements ReplicaWriteClient, PacketResponderListene
 
   /** True while the data that waits for the disk or for the next datanode is at most `part` of the limit. */
   private hasRoom(part: number): boolean {
-    const { mirror, mirrorWorks, responder: line, options } = this;
-    if (line.waitingBytes > options.source.allowanceBytes * part) return false;
+    const { mirror, mirrorWorks, responder, options } = this;
+    if (responder.waitingBytes > options.source.allowanceBytes * part) return false;
     return mirror === null || !mirrorWorks || mirror.hasRoom(part);
   }
 

@@ -19,7 +19,7 @@ export interface FileCheckDeps {
 }
 
 /** The problems of a file's blocks, collected during its check. */
-interface Trouble {
+interface Problems {
   missing: number;
   missingBytes: number;
   corrupt: number;
@@ -52,7 +52,7 @@ export function checkFile(deps: FileCheckDeps, path: string, status: FileStatus,
   tally.files++;
   tally.sizeBytes += status.lengthBytes;
   tally.blocks += found.blocks.length;
-  const trouble = {
+  const problems = {
     missing: 0,
     missingBytes: 0,
     corrupt: 0,
@@ -62,12 +62,12 @@ export function checkFile(deps: FileCheckDeps, path: string, status: FileStatus,
     onlyStale: 0,
     explanations: '',
   };
-  const { text, report } = checkBlocks(deps, path, status, found, trouble);
-  const lost = trouble.missing > 0 || trouble.corrupt > 0;
+  const { text, report } = checkBlocks(deps, path, status, found, problems);
+  const lost = problems.missing > 0 || problems.corrupt > 0;
   if (lost) tally.corruptFiles++;
-  const judged = text + verdict(options, path, trouble);
-  const gap = trouble.explanations === '' || judged.endsWith('\n') ? '' : '\n';
-  const all = headText(deps, path, status, found) + judged + gap + trouble.explanations;
+  const judged = text + verdict(options, path, problems);
+  const gap = problems.explanations === '' || judged.endsWith('\n') ? '' : '\n';
+  const all = headText(deps, path, status, found) + judged + gap + problems.explanations;
   return { text: options.files && options.blocks ? `${all}${report}\n` : all, lost: lost && !open };
 }
 
@@ -78,12 +78,12 @@ function headText({ options, tally }: FileCheckDeps, path: string, status: FileS
   return tally.files % 100 === 0 ? '.' : '';
 }
 
-function verdict({ files }: FsckOptions, path: string, trouble: Trouble): string {
-  const { missing, missingBytes, corrupt, corruptBytes } = trouble;
+function verdict({ files }: FsckOptions, path: string, problems: Problems): string {
+  const { missing, missingBytes, corrupt, corruptBytes } = problems;
   const missingText = `MISSING ${missing} blocks of total size ${missingBytes} B`;
   const corruptText = `CORRUPT ${corrupt} blocks of total size ${corruptBytes} B`;
   if (missing === 0 && corrupt === 0) {
-    return files && trouble.underReplicated + trouble.misplaced + trouble.onlyStale === 0 ? ' OK\n' : '';
+    return files && problems.underReplicated + problems.misplaced + problems.onlyStale === 0 ? ' OK\n' : '';
   }
   const line = (text: string): string => (files ? ` ${text}\n` : `\n${path}: ${text}.`);
   return (missing > 0 ? line(missingText) : '') + (corrupt > 0 ? line(corruptText) : '');
@@ -94,7 +94,7 @@ function checkBlocks(
   path: string,
   status: FileStatus,
   found: FileBlocks,
-  trouble: Trouble,
+  problems: Problems,
 ): { readonly text: string; readonly report: string } {
   const { last } = found;
   const unfinished = last !== undefined && last.state !== BlockState.COMPLETE ? last : undefined;
@@ -103,14 +103,14 @@ function checkBlocks(
   let number = 0;
   for (const placed of found.blocks) {
     if (placed.index === unfinished?.index) continue;
-    const checked = checkBlock(deps, path, status, placed, trouble);
+    const checked = checkBlock(deps, path, status, placed, problems);
     text += checked.text;
     report += `${number++}. ${checked.line}\n`;
   }
   if (unfinished !== undefined) {
     report += underConstruction(deps, unfinished, number);
     if (deps.options.explain) {
-      trouble.explanations += explained(`blk_${unfinished.id}`, explainOpen(deps.blocks, path, unfinished));
+      problems.explanations += explained(`blk_${unfinished.id}`, explainOpen(deps.blocks, path, unfinished));
     }
   }
   return { text, report };
@@ -128,7 +128,7 @@ function checkBlock(
   path: string,
   { replication, storagePolicy }: FileStatus,
   placed: BlockAtOffset,
-  trouble: Trouble,
+  problems: Problems,
 ): { readonly text: string; readonly line: string } {
   const { tally, options, poolId } = deps;
   const block = deps.blocks.inspect(placed.id);
@@ -145,27 +145,27 @@ function checkBlock(
   if (corrupt) {
     tally.corruptBlocks++;
     tally.corruptBytes += placed.lengthBytes;
-    trouble.corrupt++;
-    trouble.corruptBytes += placed.lengthBytes;
+    problems.corrupt++;
+    problems.corruptBytes += placed.lengthBytes;
     text += `\n${path}: CORRUPT blockpool ${poolId} block blk_${placed.id}\n`;
   }
   if (total < replication && total > 0) {
     tally.missingReplicas += replication - total;
     tally.underReplicated++;
-    trouble.underReplicated++;
+    problems.underReplicated++;
     text += `${options.files ? '' : `\n${path}: `}${underReplicatedText(deps, placed, replication, numbers)}`;
   }
   const storages = block === undefined ? [] : locations(block);
-  text += misplacedText(deps, path, placed, storages, replication, trouble);
+  text += misplacedText(deps, path, placed, storages, replication, problems);
   text += disputeText(deps, path, placed, block?.dispute);
-  text += staleText(deps, path, placed, replicas, trouble);
+  text += staleText(deps, path, placed, replicas, problems);
   if (options.storagePolicies) deps.policies.add(storages, storagePolicy);
 
   if (options.explain) {
     const missingRacks = deps.blocks.placement.missingRacks(storages, replication);
     const name = `blk_${placed.id}`;
     const patient = { path, name, replication, numbers, block, missingRacks, incidents: block?.incidents ?? [] };
-    trouble.explanations += explained(name, explain(deps, patient));
+    problems.explanations += explained(name, explain(deps, patient));
   }
 
   const line = `${fullName(deps, placed)} len=${placed.lengthBytes}`;
@@ -174,8 +174,8 @@ function checkBlock(
   }
   tally.missingBlocks++;
   tally.missingBytes += placed.lengthBytes;
-  trouble.missing++;
-  trouble.missingBytes += placed.lengthBytes;
+  problems.missing++;
+  problems.missingBytes += placed.lengthBytes;
   return { text, line: `${line} MISSING!` };
 }
 
@@ -214,15 +214,15 @@ function misplacedText(
   placed: BlockAtOffset,
   storages: readonly Storage[],
   replication: number,
-  trouble: Trouble,
+  problems: Problems,
 ): string {
   const racks = blocks.placement.missingRacks(storages, replication);
   if (racks === 0) return '';
   tally.misplaced++;
-  trouble.misplaced++;
+  problems.misplaced++;
   // The redundancy monitor already has misplaced blocks in its queue, even without this request.
   if (options.replicate && blocks.isPopulatingQueues) tally.queued++;
-  const where = options.files ? '' : `${trouble.underReplicated === 0 ? '\n' : ''}${path}: `;
+  const where = options.files ? '' : `${problems.underReplicated === 0 ? '\n' : ''}${path}: `;
   return (
     `${where} Replica placement policy is violated for ${fullName({ poolId }, placed)}. Block should be additionally ` +
     `replicated on ${racks} more rack(s). Total number of racks in the cluster: ${blocks.topology.rackCount}\n`
@@ -235,12 +235,12 @@ function staleText(
   path: string,
   placed: BlockAtOffset,
   replicas: BlockInspection['replicas'],
-  trouble: Trouble,
+  problems: Problems,
 ): string {
   const holders = replicas.filter(({ good }) => good).map(({ storage }) => storage.datanode);
   if (holders.length === 0 || !holders.every((each) => each.isStale(rule.nowMs, rule.staleIntervalMs))) return '';
   tally.onlyStale++;
-  trouble.onlyStale++;
+  problems.onlyStale++;
   return (
     `${options.files ? '' : `\n${path}: `} STALE ${fullName({ poolId }, placed)}. All its replicas are on datanodes ` +
     `that do not answer: ${holders.map(({ name }) => name).join(', ')}\n`

@@ -64,7 +64,7 @@ export function replicatedText(tally: Tally, { defaultReplication, minReplicatio
     ` Total size:\t${tally.sizeBytes} B${noted(tally.openSizeBytes, ` (Total open files size: ${tally.openSizeBytes} B)`)}`,
     ` Total files:\t${tally.files}${noted(tally.openFiles, ` (Files currently being written: ${tally.openFiles})`)}`,
     ` Total blocks (validated):\t${blocks}${noted(blocks, ` (avg. block size ${Math.trunc(tally.sizeBytes / blocks)} B)`)}${noted(tally.openBlocks, ` (Total open file blocks (not validated): ${tally.openBlocks})`)}`,
-    ...troubleLines(tally, minReplication, share),
+    ...problemLines(tally, minReplication, share),
     ` Minimally replicated blocks:\t${tally.atMinimum}${share(tally.atMinimum)}`,
     ` Over-replicated blocks:\t${tally.overReplicated}${share(tally.overReplicated)}`,
     ` Under-replicated blocks:\t${tally.underReplicated}${share(tally.underReplicated)}`,
@@ -103,7 +103,7 @@ export const ERASURE_CODED_TEXT = `${[
 
 const STARS = `  ${'*'.repeat(32)}`;
 
-function troubleLines(tally: Tally, minReplication: number, share: (count: number) => string): string[] {
+function problemLines(tally: Tally, minReplication: number, share: (count: number) => string): string[] {
   const { underMinimum, corruptFiles, missingBlocks, missingBytes, corruptBlocks, corruptBytes } = tally;
   if (corruptFiles === 0 && underMinimum === 0) return [];
   const lines = [STARS];

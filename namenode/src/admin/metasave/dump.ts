@@ -45,13 +45,13 @@ export class MetaDump implements SlicedWork {
     return true;
   }
 
-  private sort(troubled: MetaSaveBlock): void {
-    const { id, level, missing, ordered, orderedMs } = troubled;
+  private sort(reported: MetaSaveBlock): void {
+    const { id, level, missing, ordered, orderedMs } = reported;
     const block = this.deps.blocks.inspect(id);
     if (block === undefined) return;
     if (missing) this.missing.push(this.blockLine(id, block));
     else if (level !== undefined) this.levels[level]?.push(this.blockLine(id, block));
-    if (troubled.postponed) this.postponed.push(this.blockLine(id, block));
+    if (reported.postponed) this.postponed.push(this.blockLine(id, block));
     if (ordered > 0) {
       const started = new Date(orderedMs + this.deps.wallMinusMonotonicMs).toTimeString().slice(0, 8);
       this.pending.push(`${nameOf(id, block)} StartTime: ${started} NumReconstructInProgress: ${ordered}`);

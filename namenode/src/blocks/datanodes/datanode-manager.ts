@@ -173,7 +173,7 @@ export class DatanodeManager {
     datanode.lastUpdateMs = nowMs;
     datanode.heartbeatSinceRegistration = true;
     const stoppedBefore = datanode.isShuttingDown;
-    this.context.topology.setLoad(datanode, report.xceiverCount, report.leaving === true);
+    this.context.topology.setLoad(datanode, report.xceiverCount, report.shuttingDown === true);
     if (datanode.isShuttingDown !== stoppedBefore) this.refreshStorages(datanode);
     datanode.rollScheduled(nowMs);
     if (report.reports.length !== datanode.storages.length) this.removeUnlisted(datanode, report, hasLost);

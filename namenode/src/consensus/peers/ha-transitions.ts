@@ -38,9 +38,9 @@ export class HaTransitions {
     return own.role === 'journal' ? 'A journal node cannot lead' : undefined;
   }
 
-  /** See `GroupView.trouble`. */
-  get trouble(): string | undefined {
-    return this.group.trouble;
+  /** See `GroupView.fault`. */
+  get fault(): string | undefined {
+    return this.group.fault;
   }
 
   /** When `done` is called, another namenode leads. If this one does not lead, `done` is called at once. */

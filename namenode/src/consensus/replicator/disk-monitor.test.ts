@@ -40,14 +40,14 @@ test('a leader without a possible successor reports the problem, refuses changes
   assert.deepEqual([onChange, answers.failures], [[], []], 'a busy disk is not reported');
   group.run(2000);
   assert.deepEqual(onChange, ['journal']);
-  assert.match(replicator.disks.trouble ?? '', /^The disk of the journal has not answered for [56] s$/);
+  assert.match(replicator.disks.fault ?? '', /^The disk of the journal has not answered for [56] s$/);
   replicator.propose(COMMAND, answers.sink());
   assert.equal(answers.failures.length, 2, 'waiting callers are refused, and new ones too');
   for (const { message } of answers.failures) assert.match(message, /SafeModeException: The disk of the journal/);
   end();
   group.run(200);
   assert.deepEqual(onChange, ['journal', undefined]);
-  assert.deepEqual([replicator.disks.trouble, replicator.disks.stalledMs], [undefined, 0]);
+  assert.deepEqual([replicator.disks.fault, replicator.disks.stalledMs], [undefined, 0]);
   replicator.propose(COMMAND, answers.sink());
   group.run(200);
   assert.deepEqual(answers.heard, ['did a']);
@@ -89,5 +89,5 @@ test('a leader steps down when its state accepts nothing more, but not while it 
   replicator.propose(COMMAND, answers.sink());
   group.run(5200);
   assert.equal(replicator.disks.shouldStepDown, true);
-  assert.match(replicator.disks.trouble ?? '', /disk of the state/);
+  assert.match(replicator.disks.fault ?? '', /disk of the state/);
 });

@@ -56,7 +56,7 @@ export class DiskMonitor {
   }
 
   /** The problem as a text for operators; undefined when there is none. */
-  get trouble(): string | undefined {
+  get fault(): string | undefined {
     if (this.hungDisk === undefined) return undefined;
     return `The disk of the ${this.hungDisk} has not answered for ${Math.floor(this.stalledMs / 1000)} s`;
   }

@@ -247,7 +247,7 @@ test('every path is described, other methods and bodies are refused in JSON', as
   assert.ok(Object.keys(paths).length > 15);
   assert.doesNotMatch(JSON.stringify(paths), /"const":|"type":"null"/, 'OpenAPI 3.0 has neither');
   for (const [path, methods] of Object.entries(paths)) {
-    if (!('get' in methods) || path.endsWith('/events') || path.endsWith('/trouble')) continue;
+    if (!('get' in methods) || path.endsWith('/events') || path.endsWith('/problems')) continue;
     const { status, text } = await ask(`${path}?path=/x`);
     assert.ok(status === 200 || status === 403, `${path} ${status} ${text}`);
   }

@@ -182,10 +182,10 @@ test('metrics, health and the active role are served, and other paths are not fo
   assert.equal((await ask('/nothing')).response.status, 404);
   assert.equal((await ask('/jmx?get=%zz')).response.status, 200);
 
-  const ill = await open(t, { trouble: 'The disk of the journal has not answered for 12 s' });
+  const ill = await open(t, { fault: 'The disk of the journal has not answered for 12 s' });
   const told = await ill('/health');
   assert.equal(told.response.status, 503);
-  assert.equal(JSON.parse(told.text).trouble, 'The disk of the journal has not answered for 12 s');
+  assert.equal(JSON.parse(told.text).fault, 'The disk of the journal has not answered for 12 s');
 
   const observer = await open(t, { role: 'observer', filesystem: undefined });
   assert.equal((await observer('/health')).response.status, 503);

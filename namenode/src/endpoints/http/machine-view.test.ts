@@ -34,7 +34,7 @@ function setUp() {
     clock,
     role: () => 'observer',
     votes: () => true,
-    trouble: () => undefined,
+    fault: () => undefined,
     lastTransitionMs: () => 5,
     hostAndPort: 'nn:8020',
     hostName: 'nn',

@@ -22,7 +22,7 @@ export interface MachineViewOptions {
   readonly role: () => NamenodeRole;
   /** Whether this node's vote counts in its group now. */
   readonly votes: () => boolean;
-  readonly trouble: () => string | undefined;
+  readonly fault: () => string | undefined;
   /** Wall-clock time in ms of the last change of the role; 0 if it never changed. */
   readonly lastTransitionMs: () => number;
   readonly hostAndPort: string;
@@ -61,7 +61,7 @@ export class MachineView implements NamenodeView {
     return {
       role: fixed.role(),
       votes: fixed.votes(),
-      trouble: fixed.trouble(),
+      fault: fixed.fault(),
       hostAndPort: fixed.hostAndPort,
       hostName: fixed.hostName,
       version: fixed.version,

@@ -23,7 +23,7 @@ export interface HttpOptions {
     readonly ready: boolean;
     readonly role: string;
     readonly votes: boolean;
-    readonly trouble: string | undefined;
+    readonly fault: string | undefined;
     readonly appliedIndex: number;
   };
   /** All metrics in Prometheus's text format (@rfs/base/metrics). */
@@ -122,9 +122,9 @@ function addNamenodePages(scope: FastifyInstance, view: NamenodeView, overviewAt
     );
   });
   scope.get('/health', (_request, reply) => {
-    const { role, votes, trouble, filesystem, safeMode, appliedIndex } = view.snapshot();
-    const ready = filesystem !== undefined && trouble === undefined;
-    const state = { ready, role, votes, trouble, safeMode: safeMode !== undefined, appliedIndex };
+    const { role, votes, fault, filesystem, safeMode, appliedIndex } = view.snapshot();
+    const ready = filesystem !== undefined && fault === undefined;
+    const state = { ready, role, votes, fault, safeMode: safeMode !== undefined, appliedIndex };
     return reply.code(ready ? 200 : 503).send(state);
   });
   // IsActiveServlet: load balancers use it to find the active namenode.

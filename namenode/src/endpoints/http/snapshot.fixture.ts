@@ -39,7 +39,7 @@ export const DATANODE: DatanodeFacts = {
 export const SNAPSHOT: NamenodeSnapshot = {
   role: 'active',
   votes: true,
-  trouble: undefined,
+  fault: undefined,
   hostAndPort: 'localhost:58713',
   hostName: 'vm',
   version: '3.4.1',

@@ -58,7 +58,7 @@ export interface NamenodeSnapshot {
   /** True when the node's vote counts in its group. */
   readonly votes: boolean;
   /** Why the node cannot do its work, such as a disk that does not respond; undefined while it can. */
-  readonly trouble: string | undefined;
+  readonly fault: string | undefined;
   /** host:port where clients reach this namenode's RPC port. */
   readonly hostAndPort: string;
   /** The name of the machine. */

@@ -11,7 +11,7 @@ export interface HighAvailability {
   /** Why the node cannot lead; undefined when it can. */
   readonly unfit: string | undefined;
   /** Why the node cannot do its work, leading or not; undefined while it can. */
-  readonly trouble: string | undefined;
+  readonly fault: string | undefined;
   /** Makes this node the leader. It leads when `done` is called without a refusal. */
   becomeActive(done: (refusal: Failure | undefined) => void): void;
   /** Makes another node the leader. It leads when `done` is called without a refusal. */
@@ -33,8 +33,8 @@ export function addHaProtocol(table: ProtocolTable, node: HighAvailability, supe
   };
   const orders = guarded<typeof protocols.haService.methods>(superusers, {
     monitorHealth: (call) => {
-      if (node.trouble === undefined) call.reply(NOTHING);
-      else call.fail(failure('HealthCheckFailedException', node.trouble));
+      if (node.fault === undefined) call.reply(NOTHING);
+      else call.fail(failure('HealthCheckFailedException', node.fault));
     },
     transitionToActive: (call) => node.becomeActive(ended(call)),
     transitionToStandby: (call) => node.becomeStandby(ended(call)),

@@ -45,7 +45,7 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
     load: async () => (await import('./fsck/index.js')).fsck,
   },
   doctor: {
-    summary: 'look for trouble in the settings, on this machine and in the cluster, and say what to do',
+    summary: 'look for problems in the settings, on this machine and in the cluster, and say what to do',
     load: async () => (await import('./doctor/index.js')).doctor,
   },
   bench: {

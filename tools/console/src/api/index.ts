@@ -7,6 +7,7 @@ export type {
   Balance,
   Busiest,
   Datanode,
+  Health,
   History,
   Level,
   Namenode,
@@ -21,7 +22,6 @@ export type {
   Setting,
   Space,
   SpaceChild,
-  Trouble,
   Volume,
 } from './shapes.js';
 export {

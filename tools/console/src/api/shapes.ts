@@ -212,7 +212,7 @@ export interface Problem {
   readonly next: string;
 }
 
-export interface Trouble {
+export interface Health {
   readonly counts: {
     readonly missing: number;
     readonly corrupt: number;

@@ -12,7 +12,7 @@ const PAGES = [
   { path: '/files/', text: 'Files', Icon: FolderOpen },
   { path: '/space/', text: 'Space', Icon: ChartPie },
   { path: '/datanodes', text: 'Datanodes', Icon: HardDrive },
-  { path: '/trouble', text: 'Trouble', Icon: CircleAlert },
+  { path: '/problems', text: 'Problems', Icon: CircleAlert },
   { path: '/admin', text: 'Administration', Icon: Settings },
 ];
 

@@ -62,12 +62,12 @@ export const operatorTests: BrowserTests = [
     },
   ],
   [
-    'trouble names each file and the next step',
+    'the page of problems names each file and the next step',
     async (stage) => {
       const { page } = stage;
       const content = new TextEncoder().encode('five replicas need five datanodes');
       await stage.hdfs('PUT', '/about/five', 'CREATE&replication=5', content);
-      await stage.open('/trouble');
+      await stage.open('/problems');
       await page.getByRole('link', { name: '/about/five' }).waitFor();
       await page.getByText('Only 3 datanodes are in service.').waitFor();
       await lookForBarriers(stage.page);

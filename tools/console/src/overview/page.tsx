@@ -74,10 +74,10 @@ function Numbers({ now: { counts, capacity, blocksKnown } }: { readonly now: Ove
       <Figure name="Files" href="/files/" value={countText(counts.files)}>
         {countText(counts.directories)} directories
       </Figure>
-      <Figure name="Blocks" href="/trouble" value={countText(counts.blocks)}>
+      <Figure name="Blocks" href="/problems" value={countText(counts.blocks)}>
         {blocksText(counts, blocksKnown)}
       </Figure>
-      <Figure name="Being written" href="/trouble" value={countText(counts.openFiles)}>
+      <Figure name="Being written" href="/problems" value={countText(counts.openFiles)}>
         by {countText(counts.writers)} {counts.writers === 1 ? 'client' : 'clients'}
       </Figure>
     </section>

@@ -3,7 +3,7 @@ import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Balance, Busiest, Datanode, Setting, Trouble } from '../api/index.js';
+import type { Balance, Busiest, Datanode, Health, Setting } from '../api/index.js';
 import { mockDatanodes } from './datanodes.js';
 import { directoryStatus, mockListing, mockQuotas, mockSpace } from './directories.js';
 import { HOUR_MS, TIB } from './numbers.js';
@@ -82,8 +82,8 @@ function answer(path: string, query: URLSearchParams, nodes: readonly Datanode[]
       return { quotas: mockQuotas(usedBytes) };
     case '/balance':
       return balanceOf(nodes, nowMs);
-    case '/trouble':
-      return troubleOf(now.counts.blocksUnderReplicated);
+    case '/problems':
+      return healthOf(now.counts.blocksUnderReplicated);
     case '/busiest':
       return busiestOf(nodes.length);
     case '/settings':
@@ -127,7 +127,7 @@ function balanceOf(nodes: readonly Datanode[], nowMs: number): Balance {
   };
 }
 
-function troubleOf(lacking: number): Trouble {
+function healthOf(lacking: number): Health {
   const counts = { missing: 0, corrupt: 0, differing: 0, underReplicated: lacking, openFiles: 0 };
   if (lacking === 0) return { counts, complete: true, problems: [] };
   const copied = Array.from({ length: 12 }, (_value, index) => ({

@@ -4,6 +4,6 @@ export const PAGES = {
   files: '/files/warehouse/orders',
   space: '/space/',
   datanodes: '/datanodes',
-  trouble: '/trouble',
+  problems: '/problems',
   administration: '/admin',
 } as const;

@@ -20,14 +20,14 @@ export function TransferPanel() {
   if (all.length === 0) return null;
   const open = all.filter(({ state }) => state === 'waiting' || state === 'running').length;
   const exist = all.filter(({ state }) => state === 'exists');
-  const troubled = all.filter(({ state }) => state === 'failed' || state === 'exists').length;
+  const failed = all.filter(({ state }) => state === 'failed' || state === 'exists').length;
   const total = sum(all, ({ totalBytes }) => totalBytes);
   const moved = sum(all, ({ movedBytes }) => movedBytes);
   const rows = all.filter(({ state }) => state !== 'done' && state !== 'waiting').slice(0, MAX_ROWS);
   return (
     <section class="transfers" aria-label="Transfers">
       <header>
-        <strong role="status">{headline(all.length, open, troubled)}</strong>
+        <strong role="status">{headline(all.length, open, failed)}</strong>
         {exist.length > 1 && (
           <button type="button" onClick={() => exist.forEach(replace)}>
             Replace all
@@ -90,9 +90,9 @@ function replace(transfer: Transfer): void {
   again(transfer, transfer.replace);
 }
 
-function headline(count: number, open: number, troubled: number): string {
+function headline(count: number, open: number, failed: number): string {
   if (open > 0) return `${counted(open, 'transfer')} to go`;
-  if (troubled > 0) return `${counted(troubled, 'transfer')} of ${count} did not end well`;
+  if (failed > 0) return `${counted(failed, 'transfer')} of ${count} did not end well`;
   return `${counted(count, 'transfer')} done`;
 }
 

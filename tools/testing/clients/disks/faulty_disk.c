@@ -45,7 +45,7 @@ __attribute__((constructor)) static void begin(void) {
   unsetenv("LD_PRELOAD");
 }
 
-static int troubled(void) {
+static int faulty(void) {
   for (int disk = 0; disk < disks; disk++) if (states[disk] == 'h' || states[disk] == 'f') return 1;
   return 0;
 }
@@ -65,7 +65,7 @@ static int is_full(const char *path) {
 
 static int is_full_of(int fd) {
   char name[64], path[PATH_MAX];
-  if (!troubled()) return 0;
+  if (!faulty()) return 0;
   snprintf(name, sizeof name, "/proc/self/fd/%d", fd);
   int error = errno;
   ssize_t length = readlink(name, path, sizeof path - 1);
@@ -86,7 +86,7 @@ int open64(const char *path, int flags, ...) {
   va_start(rest, flags);
   mode_t mode = (flags & (O_CREAT | O_TMPFILE)) ? va_arg(rest, mode_t) : 0;
   va_end(rest);
-  return troubled() && is_full(path) && (flags & O_CREAT) ? no_room() : next(path, flags, mode);
+  return faulty() && is_full(path) && (flags & O_CREAT) ? no_room() : next(path, flags, mode);
 }
 
 /* A write to a full disk still writes the first half of its data. */
@@ -131,29 +131,29 @@ BY_DESCRIPTOR(int, ftruncate64, (int fd, off64_t length), (fd, length), int, off
 
 int mkdir(const char *path, mode_t mode) {
   NEXT(int, "mkdir", const char *, mode_t);
-  return troubled() && is_full(path) ? no_room() : next(path, mode);
+  return faulty() && is_full(path) ? no_room() : next(path, mode);
 }
 
 int rename(const char *path, const char *to) {
   NEXT(int, "rename", const char *, const char *);
-  if (troubled()) is_full(path);
+  if (faulty()) is_full(path);
   return next(path, to);
 }
 
 int unlink(const char *path) {
   NEXT(int, "unlink", const char *);
-  if (troubled()) is_full(path);
+  if (faulty()) is_full(path);
   return next(path);
 }
 
 int statfs64(const char *path, struct statfs64 *into) {
   NEXT(int, "statfs64", const char *, struct statfs64 *);
-  if (troubled()) is_full(path);
+  if (faulty()) is_full(path);
   return next(path, into);
 }
 
 int scandir64(const char *path, struct dirent64 ***into, int (*filter)(const struct dirent64 *), int (*order)(const struct dirent64 **, const struct dirent64 **)) {
   NEXT(int, "scandir64", const char *, struct dirent64 ***, int (*)(const struct dirent64 *), int (*)(const struct dirent64 **, const struct dirent64 **));
-  if (troubled()) is_full(path);
+  if (faulty()) is_full(path);
   return next(path, into, filter, order);
 }

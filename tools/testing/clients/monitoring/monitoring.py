@@ -8,7 +8,7 @@ from pathlib import Path
 
 from cluster import Cluster
 from prometheus import Prometheus, fail
-from troubles import Troubles
+from faults import Faults
 
 SECONDS = 60
 
@@ -51,11 +51,11 @@ def main(project, work, described, rfs):
     try:
         cluster.load()
         check_panels(project, prometheus)
-        troubles = Troubles(cluster, prometheus, rfs, work)
-        troubles.cause()
+        faults = Faults(cluster, prometheus, rfs, work)
+        faults.cause()
         names = set(re.findall(r"alert: (\w+)", alerts))
-        if names != troubles.fired:
-            fail(f"alerts that never fired: {sorted(names - troubles.fired)}")
+        if names != faults.fired:
+            fail(f"alerts that never fired: {sorted(names - faults.fired)}")
         print(f"ok all {len(names)} alerts have fired")
     finally:
         prometheus.stop()

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A real Prometheus scrapes a cluster under load. Every panel of the dashboards must show something, and every alert must
-# fire because its trouble is caused here.
+# fire because its fault is caused here.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 need gcc prometheus promtool
 # A datanode that has lost its only disk ends.

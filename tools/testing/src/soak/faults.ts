@@ -73,7 +73,7 @@ function* rounds<T>(items: readonly T[], random: Random): Generator<T, never> {
 }
 
 /** How long faults continue, and who is told about them. */
-export interface Trouble {
+export interface FaultOptions {
   readonly random: Random;
   readonly goesOn: () => boolean;
   readonly log: (text: string) => void;
@@ -83,8 +83,8 @@ export interface Trouble {
  * Causes one fault after another, each at one datanode, with a pause after each for recovery. The last datanode is
  * never killed or restarted, so that it shows leaks.
  */
-export async function troubleDatanodes(datanodes: readonly FaultyDatanode[], trouble: Trouble): Promise<void> {
-  const { random, goesOn, log } = trouble;
+export async function injectDatanodeFaults(datanodes: readonly FaultyDatanode[], options: FaultOptions): Promise<void> {
+  const { random, goesOn, log } = options;
   const faults = rounds([...Object.entries(PROBLEM_KINDS), ...Object.entries(DEATHS)], random);
   while (goesOn()) {
     const [name, happens] = faults.next().value;
@@ -99,7 +99,10 @@ export async function troubleDatanodes(datanodes: readonly FaultyDatanode[], tro
  * Does the same with the namenodes. Waits until all of them serve, because without two of the three there would be no
  * leader.
  */
-export async function troubleNamenodes(cluster: ProcessCluster, { random, goesOn, log }: Trouble): Promise<void> {
+export async function injectNamenodeFaults(
+  cluster: ProcessCluster,
+  { random, goesOn, log }: FaultOptions,
+): Promise<void> {
   while (goesOn()) {
     await pause(2000 + random.below(5000));
     const { namenodes } = cluster.now();

@@ -3,7 +3,7 @@ import { seededRandom } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
 import { DatanodeReportTypeProto } from '@rfs/protocol/messages';
 import { clientOf, ProcessCluster, until } from '../cluster/index.js';
-import { type Trouble, troubleDatanodes, troubleNamenodes } from './faults.js';
+import { type FaultOptions, injectDatanodeFaults, injectNamenodeFaults } from './faults.js';
 import { FaultyDatanode } from './faulty-datanode.js';
 import { row, type Sample, sampleOf } from './samples.js';
 import type { SoakedFile } from './soaked-file.js';
@@ -81,7 +81,7 @@ async function soak(goesOn: () => boolean): Promise<void> {
     }
   };
   const still = (): boolean => !broken && goesOn();
-  const troubleOf = (whose: string): Trouble => ({ random: seededRandom(`${seed}/${whose}`), goesOn: still, log });
+  const optionsOf = (whose: string): FaultOptions => ({ random: seededRandom(`${seed}/${whose}`), goesOn: still, log });
   let number = 0;
   const lanes = clients.map((client, lane) => {
     const web = new Web(`http://${cluster.description.namenodes[lane % 3]!.http}`, userInfo().username);
@@ -90,8 +90,8 @@ async function soak(goesOn: () => boolean): Promise<void> {
   const sampling = setInterval(() => say(row(`${seconds()} s`, samples())), (Number(minutes) * 60_000) / SAMPLES);
   const parts = [
     ...lanes.map((lane) => breaking(lane.run(still))),
-    breaking(troubleDatanodes(datanodes, troubleOf('datanodes'))),
-    breaking(troubleNamenodes(cluster, troubleOf('namenodes'))),
+    breaking(injectDatanodeFaults(datanodes, optionsOf('datanodes'))),
+    breaking(injectNamenodeFaults(cluster, optionsOf('namenodes'))),
   ];
   try {
     await Promise.all(parts);

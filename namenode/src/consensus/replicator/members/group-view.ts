@@ -46,9 +46,9 @@ export class GroupView implements Group {
   }
 
   /** Why this member cannot do its work, as a text for operators; undefined while it can. */
-  get trouble(): string | undefined {
+  get fault(): string | undefined {
     const { spaceGuard, disks } = this.replicator;
-    return spaceGuard.isFull ? `The disk of the ${spaceGuard.fullDisk} is full` : disks.trouble;
+    return spaceGuard.isFull ? `The disk of the ${spaceGuard.fullDisk} is full` : disks.fault;
   }
 
   get members(): readonly Member[] {

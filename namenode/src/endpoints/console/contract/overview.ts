@@ -16,7 +16,7 @@ const request = Type.Object({
 
 const nextStep = Type.Object({
   text,
-  page: orNull(oneOf(['datanodes', 'trouble', 'admin', 'space'])),
+  page: orNull(oneOf(['datanodes', 'problems', 'admin', 'space'])),
   request: orNull(request),
 });
 export type NextStep = Static<typeof nextStep>;

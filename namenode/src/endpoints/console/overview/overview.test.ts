@@ -101,7 +101,7 @@ test('data is not called safe while the namenode cannot know it', () => {
   assert.equal(firstOf({ datanodes: [DATANODE, { ...stale, adminState: 'DECOMMISSIONED' }] }), 'safe');
   assert.equal(firstOf({ snapshot: { hasCheckedAllBlocks: false } }), 'blocks-unchecked');
   assert.equal(firstOf({ stats: { disputedBlocks: 1 } }), 'blocks-differ');
-  assert.equal(stateOf({ snapshot: { trouble: 'its disk does not respond' } }).level, 'danger');
+  assert.equal(stateOf({ snapshot: { fault: 'its disk does not respond' } }).level, 'danger');
 });
 
 test('lost blocks come first, and their remedy is the next step', () => {
@@ -110,7 +110,7 @@ test('lost blocks come first, and their remedy is the next step', () => {
     state.sentences.map(({ kind }) => kind),
     ['blocks-missing', 'full', 'blocks-corrupt'],
   );
-  assert.equal(state.next?.page, 'trouble');
+  assert.equal(state.next?.page, 'problems');
 });
 
 test('safe mode that was turned on manually has a button to leave it; at startup it ends by itself', () => {
@@ -174,7 +174,7 @@ test('missing replicas do not count as healing when there are too few datanodes'
 test('a block that nobody copies now waits, and the next step shows why', () => {
   const state = stateOf({ stats: { lowRedundancyBlocks: 1 }, lacked: [1, 1] });
   assert.equal(state.text, 'All data is safe. One block waits to be copied.');
-  assert.deepEqual(state.next, { text: 'See why', page: 'trouble', request: null });
+  assert.deepEqual(state.next, { text: 'See why', page: 'problems', request: null });
 });
 
 test('a datanode that others call slow is reported', () => {

@@ -32,7 +32,7 @@ const RANK: Readonly<Record<Level, number>> = { danger: 0, warning: 1, healing: 
 export function findingsOf(condition: Condition): Finding[] {
   const checks = [
     leadership,
-    ownTrouble,
+    ownFault,
     lostBlocks,
     safeMode,
     members,
@@ -104,7 +104,7 @@ function safety({ snapshot, group }: Condition): Finding | undefined {
   const last = stats.highestPriorityLowRedundancyBlocks;
   if (last > 0) {
     const text = `All data is there, but ${counted(last, 'block has', 'blocks have')} only one replica left.`;
-    return finding('one-replica-left', 'warning', text, openPage('See which files', 'trouble'));
+    return finding('one-replica-left', 'warning', text, openPage('See which files', 'problems'));
   }
   return finding('safe', 'ok', stats.blocks === 0 ? 'All is well. There is no data yet.' : 'All data is safe.');
 }
@@ -121,15 +121,15 @@ function leadership({ group }: Condition): Finding[] {
   return [finding('no-leader', 'danger', text, openPage('See which of them run', 'admin'))];
 }
 
-function ownTrouble({ snapshot: { trouble, hostAndPort } }: Condition): Finding[] {
-  if (trouble === undefined) return [];
-  const text = `The namenode ${hostAndPort} cannot do its work: ${trouble}.`;
-  return [finding('namenode-trouble', 'danger', text, openPage('See the namenodes', 'admin'))];
+function ownFault({ snapshot: { fault, hostAndPort } }: Condition): Finding[] {
+  if (fault === undefined) return [];
+  const text = `The namenode ${hostAndPort} cannot do its work: ${fault}.`;
+  return [finding('namenode-unhealthy', 'danger', text, openPage('See the namenodes', 'admin'))];
 }
 
 function lostBlocks({ snapshot: { stats } }: Condition): Finding[] {
   const { missingBlocks, corruptReplicaBlocks, disputedBlocks } = stats;
-  const next = openPage('See which files, and what helps', 'trouble');
+  const next = openPage('See which files, and what helps', 'problems');
   const found: Finding[] = [];
   if (missingBlocks > 0) {
     const files = missingBlocks === 1 ? 'its file' : 'their files';
@@ -287,7 +287,7 @@ function healing({ snapshot, trends, replication }: Condition): Finding[] {
   }
   if (idle) {
     const text = `${blocks} ${lacking === 1 ? 'waits' : 'wait'} to be copied.`;
-    return [finding('waiting', 'healing', text, openPage('See why', 'trouble'))];
+    return [finding('waiting', 'healing', text, openPage('See why', 'problems'))];
   }
   const left = pace === 0 ? '' : `, ${about((lacking / pace) * 1000)} left`;
   return [finding('healing', 'healing', `${blocks} ${lacking === 1 ? 'is' : 'are'} being copied${left}.`)];

@@ -3,9 +3,9 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import { Type } from '@sinclair/typebox';
 import type { Activity, HealthReport, ProblemKind } from '../../../admin/index.js';
 import type { Caller } from '../../../namespace/index.js';
+import { busiest, health } from '../contract/health.js';
 import type { Level } from '../contract/overview.js';
 import { settings } from '../contract/settings.js';
-import { busiest, trouble } from '../contract/trouble.js';
 import type { Watcher } from '../overview/watcher.js';
 import { get, type Route } from '../route.js';
 
@@ -43,7 +43,7 @@ export function diagnosticRoutes({
   name,
 }: DiagnosticOptions): readonly Route[] {
   return [
-    get('/trouble', {
+    get('/problems', {
       summary:
         'Files with block problems, the worst first, each with the step that repairs it. ' +
         'All are counted, but only those that the caller may see are listed.',
@@ -55,7 +55,7 @@ export function diagnosticRoutes({
           description: `How many files are listed; at most ${MAX_PROBLEMS}.`,
         }),
       },
-      reply: trouble,
+      reply: health,
       run: ({ caller, query: { limit } }) =>
         new Promise((resolve) => {
           findProblems(caller, Math.min(limit, MAX_PROBLEMS), (report) => {

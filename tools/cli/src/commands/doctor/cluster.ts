@@ -2,7 +2,7 @@ import { pushAll } from '@rfs/base/collections';
 import type { Config } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import { everyHttpAddress, reasonOf, urlOf } from '@rfs/client/http';
-import { advice, type Finding, fine, trouble } from './finding.js';
+import { advice, type Finding, failed, fine } from './finding.js';
 import { REMEDIES } from './remedies.js';
 
 const TIMEOUT_MS = 3000;
@@ -75,10 +75,10 @@ export async function checkCluster(
  */
 export function unreachableFinding(name: string, reason: string, members: Overview['namenodes'] | undefined): Finding {
   if (members === undefined || members.some(({ url }) => url === name)) {
-    return trouble(`The namenode at ${name} does not answer: ${reason}.`, 'Start it there, or look at its log.');
+    return failed(`The namenode at ${name} does not answer: ${reason}.`, 'Start it there, or look at its log.');
   }
   const known = members.map((member) => `${member.name} at ${member.rpc}`).join(', ');
-  return trouble(
+  return failed(
     `The settings name a namenode at ${name}, but the cluster has none there.`,
     `It has ${known}. Correct the addresses in hdfs-site.xml, here and on the other machines. But if a new namenode is ` +
       'to join there, start it; its log says why it is not accepted.',
@@ -104,7 +104,7 @@ export function sentencesOf({ state: { sentences } }: Overview): readonly Findin
     // Blocks that wait while nothing is being copied may wait for ever.
     if (level === 'ok' || (level === 'healing' && kind !== 'waiting')) return fine(said);
     const next = REMEDIES[kind] ?? 'See the web console of the namenode.';
-    return level === 'danger' || STATE_UNKNOWN.includes(kind) ? trouble(said, next) : advice(said, next);
+    return level === 'danger' || STATE_UNKNOWN.includes(kind) ? failed(said, next) : advice(said, next);
   });
 }
 

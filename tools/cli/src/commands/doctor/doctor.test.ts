@@ -30,7 +30,7 @@ test('names must lead to an address that other machines reach', async () => {
     lookup: async (host) => (addresses[host] === undefined ? [] : [{ address: addresses[host], family: 4 }]),
   };
   const found = await checkNames(['nn1', 'nn1', 'nn2', 'nn3', 'nn4', '10.0.0.9', 'localhost'], resolver);
-  assert.deepEqual(levels(found), ['fine', 'trouble', 'fine', 'trouble']);
+  assert.deepEqual(levels(found), ['fine', 'error', 'fine', 'error']);
   assert.match(found[1]?.next ?? '', /Remove nn2 from the line with 127.0.1.1/);
 });
 
@@ -49,7 +49,7 @@ test('directories that are not on this machine are left out', async () => {
   assert.match(found.at(-1)?.text ?? '', /^The settings name no directory of a daemon on /);
 });
 
-test('clocks more than a second apart are advice; what a namenode finds urgent is trouble', () => {
+test('clocks more than a second apart are advice; what a namenode finds urgent is an error', () => {
   assert.equal(clockOf('http://nn1:9870', -900, 5).level, 'fine');
   assert.match(clockOf('http://nn1:9870', -2500, 5).text, /nn1:9870 is 2.5 s behind/);
   assert.equal(clockOf('http://nn1:9870', -2500, 2000).level, 'fine', 'the answer was too slow to know');
@@ -60,12 +60,12 @@ test('clocks more than a second apart are advice; what a namenode finds urgent i
     sinceMs: 0,
   }));
   const found = sentencesOf({ atMs: 0, leader: 'nn1', namenodes: [], state: { sentences } });
-  assert.deepEqual(levels(found), ['fine', 'fine', 'advice', 'trouble']);
+  assert.deepEqual(levels(found), ['fine', 'fine', 'advice', 'error']);
   assert.match(found[2]?.text ?? '', /^warning since 19(69|70)-/);
   assert.match(found[2]?.next ?? '', /^Its log says why/);
 });
 
-test('it is trouble when the namenode does not know whether all data is there', () => {
+test('it is an error when the namenode does not know whether all data is there', () => {
   const sentences = ['starting', 'blocks-unchecked', 'blocks-stale'].map((kind) => ({
     kind,
     level: 'warning',
@@ -73,7 +73,7 @@ test('it is trouble when the namenode does not know whether all data is there', 
     sinceMs: null,
   }));
   const found = sentencesOf({ atMs: 0, leader: 'nn1', namenodes: [], state: { sentences } });
-  assert.deepEqual(levels(found), ['trouble', 'trouble', 'trouble']);
+  assert.deepEqual(levels(found), ['error', 'error', 'error']);
 });
 
 test('a namenode that has moved is not taken for one that must be started', () => {
@@ -89,7 +89,7 @@ test('a namenode that has moved is not taken for one that must be started', () =
 test('wrong settings are all named, and nothing else is tried', async () => {
   const { code, out } = await run('-D', 'dfs.blocksize=7');
   assert.equal(code, 1);
-  assert.match(out, /^TROUBLE {2}dfs.blocksize, dfs.bytes-per-checksum = "7, 512"/);
+  assert.match(out, /^ERROR {4}dfs.blocksize, dfs.bytes-per-checksum = "7, 512"/);
   assert.doesNotMatch(out, /namenode .* does not answer/);
 });
 
@@ -111,13 +111,13 @@ test('each namenode of a nameservice needs an address, and fs.defaultFS should n
   const words = Object.entries(settings).flatMap(([key, value]) => ['-D', `${key}=${value}`]);
   const { code, out } = await run(...words, '-fs', 'hdfs://ns');
   assert.equal(code, 1);
-  assert.match(out, /TROUBLE {2}dfs.namenode.rpc-address.ns.nn2 is not set/);
+  assert.match(out, /ERROR {4}dfs.namenode.rpc-address.ns.nn2 is not set/);
   assert.match(out, /advice {3}fs.defaultFS names n, but dfs.nameservices has only ns/);
   const bad = await run(...words, '-D', 'dfs.namenode.rpc-address.ns.nn2=nn2:99999');
-  assert.match(bad.out, /^TROUBLE {2}dfs.namenode.rpc-address.ns.nn2 = "nn2:99999"/);
+  assert.match(bad.out, /^ERROR {4}dfs.namenode.rpc-address.ns.nn2 = "nn2:99999"/);
 });
 
-test('a misspelt setting and a namenode that does not answer are trouble', async () => {
+test('a misspelt setting and a namenode that does not answer are errors', async () => {
   const { code, out } = await run(
     '-D',
     'dfs.replicaton=2',
@@ -130,7 +130,7 @@ test('a misspelt setting and a namenode that does not answer are trouble', async
   const found = JSON.parse(out) as readonly Finding[];
   assert.equal(code, 1);
   assert.deepEqual(found[0], {
-    level: 'trouble',
+    level: 'error',
     text: 'dfs.replicaton is unknown, so it does nothing.',
     next: 'Did you mean dfs.replication?',
   });

@@ -1,7 +1,7 @@
 /** One thing that was checked. */
 export interface Finding {
-  /** "advice" can wait, "trouble" cannot. */
-  readonly level: 'fine' | 'advice' | 'trouble';
+  /** "advice" can wait, "error" cannot. */
+  readonly level: 'fine' | 'advice' | 'error';
   readonly text: string;
   /** What to do about it. */
   readonly next?: string;
@@ -9,4 +9,4 @@ export interface Finding {
 
 export const fine = (text: string): Finding => ({ level: 'fine', text });
 export const advice = (text: string, next: string): Finding => ({ level: 'advice', text, next });
-export const trouble = (text: string, next: string): Finding => ({ level: 'trouble', text, next });
+export const failed = (text: string, next: string): Finding => ({ level: 'error', text, next });

@@ -20,9 +20,9 @@ what to do about it. The exit code is 1 if something needs attention now, or if 
 whether all data is there.
 `;
 
-const MARKS = { fine: 'ok     ', advice: 'advice ', trouble: 'TROUBLE' };
+const MARKS = { fine: 'ok     ', advice: 'advice ', error: 'ERROR  ' };
 
-/** `rfs doctor`: looks for trouble and says what to do. */
+/** `rfs doctor`: looks for problems and says what to do. */
 export const doctor: Command = {
   async run(args, context) {
     const { terminal } = context;
@@ -52,7 +52,7 @@ export const doctor: Command = {
         report(await checkCluster(authority, config, user, systemClock, checkDatanodes));
       }
       if (isJson) terminal.out(`${JSON.stringify(all)}\n`);
-      return all.some(({ level }) => level === 'trouble') ? 1 : 0;
+      return all.some(({ level }) => level === 'error') ? 1 : 0;
     } catch (error) {
       return refuse('rfs doctor', error, terminal);
     }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pushAll } from '@rfs/base/collections';
 import { type Config, datanodeOptions, namenodeOptions } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
-import { advice, type Finding, fine, trouble } from './finding.js';
+import { advice, type Finding, failed, fine } from './finding.js';
 
 /** A datanode with many readers and writers needs a descriptor for each connection and two for each block. */
 const ENOUGH_FILES = 65_536;
@@ -55,7 +55,7 @@ async function temporary(
   if (config.sourceOf(option) !== 'default' || first === undefined || !(await exists(first.path))) return [];
   const text = `${option.key} is not set, so a daemon has stored its data in ${first.path}.`;
   return [
-    trouble(text, 'The system may delete it at its next start. Set a directory that stays, and move the data there.'),
+    failed(text, 'The system may delete it at its next start. Set a directory that stays, and move the data there.'),
   ];
 }
 
@@ -72,7 +72,7 @@ async function directory(path: string, more: string): Promise<readonly Finding[]
   const percent = Math.ceil((used / (used + bavail)) * 100);
   const text = `The disk of ${path} is ${percent} % full.`;
   if (percent < NEARLY_FULL * 100) return [fine(text)];
-  return [trouble(text, more)];
+  return [failed(text, more)];
 }
 
 /** Measures how long the disk of a journal needs to sync a small write. */

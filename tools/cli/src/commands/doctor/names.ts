@@ -1,7 +1,7 @@
 import type { LookupAddress } from 'node:dns';
 import { isIP } from 'node:net';
 import { isLoopback } from '@rfs/base/address';
-import { type Finding, fine, trouble } from './finding.js';
+import { type Finding, failed, fine } from './finding.js';
 
 /** How to look up names, as node:dns/promises does. */
 export interface Resolver {
@@ -18,11 +18,11 @@ async function checkName(name: string, dns: Resolver): Promise<Finding> {
   const addresses = await dns.lookup(name, { all: true }).catch(() => []);
   const [first] = addresses;
   if (first === undefined) {
-    return trouble(`${name} has no address.`, 'Add it to the DNS or to /etc/hosts on each machine.');
+    return failed(`${name} has no address.`, 'Add it to the DNS or to /etc/hosts on each machine.');
   }
   if (addresses.some(({ address }) => isLoopback(address))) {
     const next = `Remove ${name} from the line with ${first.address} in /etc/hosts.`;
-    return trouble(`${name} is ${first.address} here, which other machines cannot reach.`, next);
+    return failed(`${name} is ${first.address} here, which other machines cannot reach.`, next);
   }
   return fine(`${name} is ${first.address}.`);
 }

@@ -10,7 +10,7 @@ export const REMEDIES: Readonly<Record<string, string>> = {
   'blocks-missing': 'Start all datanodes with their old disks. Then rfs fsck / --explain says what else helps.',
   'blocks-unchecked': 'Ask again in a moment.',
   'blocks-stale': 'rfs fsck / names the files that have no replica on another datanode.',
-  'namenode-trouble': 'Look at its log and its disk.',
+  'namenode-unhealthy': 'Look at its log and its disk.',
   'blocks-corrupt': 'It is replaced if there is a good replica. Otherwise see rfs fsck / --explain',
   'blocks-differ': 'Do not delete anything. See rfs fsck / --explain',
   'blocks-in-future':

@@ -13,7 +13,7 @@ import {
 } from '@rfs/base/config';
 import { clientConfig, type GenericOptions } from '../../hadoop/index.js';
 import type { CommandContext } from '../../terminal/index.js';
-import { advice, type Finding, fine, trouble } from './finding.js';
+import { advice, type Finding, failed, fine } from './finding.js';
 
 /** Who reads which settings. Each of them refuses to start with a wrong value, or with values that contradict. */
 const READERS: readonly (readonly [OptionTable, readonly ConfigRule[]])[] = [
@@ -43,11 +43,11 @@ export function checkSettings(
   const found = config === undefined ? [] : namenodeAddresses(config, wrong);
   if (wrong.size > 0 || config === undefined) {
     const next = 'Programs refuse to start like this. Correct it; then run rfs doctor again for the other checks.';
-    return { found: [...wrong].map((line) => trouble(line, next)), usable: false };
+    return { found: [...wrong].map((line) => failed(line, next)), usable: false };
   }
   const { misspelt, missing } = surveySettings(config);
   for (const [key, meant] of misspelt) {
-    found.push(trouble(`${key} is unknown, so it does nothing.`, `Did you mean ${meant}?`));
+    found.push(failed(`${key} is unknown, so it does nothing.`, `Did you mean ${meant}?`));
   }
   for (const [reason, keys] of missing) {
     const none = `${keys.join(', ')} ${keys.length === 1 ? 'has' : 'have'} no effect.`;
@@ -76,7 +76,7 @@ function namenodeAddresses(config: Config, wrong: Set<string>): Finding[] {
         try {
           if (config.suffixed(option, service, id) !== undefined || option === namenodeHttpAddress) continue;
           const next = `Add it, or remove ${id} from ${namenodeIds.key}.${service}.`;
-          found.push(trouble(`${key} is not set, so nobody finds the namenode ${id}.`, next));
+          found.push(failed(`${key} is not set, so nobody finds the namenode ${id}.`, next));
         } catch (error) {
           if (!(error instanceof ConfigError)) throw error;
           wrong.add(error.message);

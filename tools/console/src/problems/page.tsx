@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { encodePath, getJson, type Level, outdated, overview, type Problem, type Trouble } from '../api/index.js';
+import { encodePath, getJson, type Health, type Level, outdated, overview, type Problem } from '../api/index.js';
 import { counted, countText, LevelPicture, useAnswer, useTicks } from '../parts/index.js';
 
 const READ_EVERY_MS = 5000;
@@ -14,10 +14,10 @@ const KINDS: Readonly<Record<string, string>> = {
 };
 
 /** Every file that something is wrong with, and the step that mends it. */
-export function TroublePage() {
+export function ProblemsPage() {
   const ticks = useTicks(READ_EVERY_MS);
   const [kind, setKind] = useState<string>();
-  const { value, failure } = useAnswer(() => getJson<Trouble>('/trouble?limit=500'), ['', ticks]);
+  const { value, failure } = useAnswer(() => getJson<Health>('/problems?limit=500'), ['', ticks]);
   if (value === undefined) return <p class={failure === undefined ? 'empty' : 'failure page-failure'}>{failure}</p>;
   const { problems, complete, counts } = value;
   const unlisted = Object.values(counts).reduce((sum, count) => sum + count, 0) - problems.length;
@@ -27,12 +27,12 @@ export function TroublePage() {
   return (
     <div class="page">
       <header class="page-title">
-        <h1>Trouble</h1>
+        <h1>Problems</h1>
         <p class="muted">{problems.length === 0 ? '' : 'Worst first'}</p>
       </header>
       {!known && (
         <Verdict level="warning">
-          There may be trouble that is not known yet. The <a href="/">overview</a> says why.
+          There may be problems that are not known yet. The <a href="/">overview</a> says why.
         </Verdict>
       )}
       {unlisted > 0 && (
@@ -41,7 +41,7 @@ export function TroublePage() {
           listed, because {complete ? '' : 'the list is full or '}you may not see the files. A superuser may see all.
         </Verdict>
       )}
-      {known && unlisted === 0 && problems.length === 0 && <Verdict level="ok">No file has any trouble.</Verdict>}
+      {known && unlisted === 0 && problems.length === 0 && <Verdict level="ok">No file has a problem.</Verdict>}
       {problems.length > 0 && (
         <>
           <fieldset class="switch" aria-label="Kinds">
@@ -75,7 +75,7 @@ function Verdict({ level, children }: { readonly level: Level; readonly children
   );
 }
 
-function countsText({ missing, corrupt, differing, underReplicated, openFiles }: Trouble['counts']): string {
+function countsText({ missing, corrupt, differing, underReplicated, openFiles }: Health['counts']): string {
   const all = [
     [missing, 'lost block'],
     [corrupt, 'damaged block'],

@@ -1,4 +1,4 @@
-"""Causes the trouble of each alert, and waits until the alert fires."""
+"""Causes the fault of each alert, and waits until the alert fires."""
 import os
 import resource
 import signal
@@ -13,7 +13,7 @@ SECONDS = 60
 MACHINE_IS_BUSY = {"RfsJournalSlow", "RfsDaemonBusy", "RfsCallsSentBack", "RfsNamenodeBehind", "RfsBlocksInDanger"}
 
 
-class Troubles:
+class Faults:
     def __init__(self, cluster, prometheus, rfs, work):
         self.cluster, self.prometheus, self.rfs, self.work = cluster, prometheus, rfs, work
         self.fired = set()

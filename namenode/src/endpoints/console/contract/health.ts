@@ -5,7 +5,7 @@ import { count, flag, list, oneOf, text } from './schema.js';
 
 const problem = Type.Object({ kind: oneOf(PROBLEM_KINDS), level, path: text, block: text, happened: text, next: text });
 
-export const trouble = Type.Object({
+export const health = Type.Object({
   atMs: count,
   counts: Type.Object({ missing: count, corrupt: count, differing: count, underReplicated: count, openFiles: count }),
   complete: flag,

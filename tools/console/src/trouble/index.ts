@@ -1,3 +1,0 @@
-import { later } from '../parts/index.js';
-
-export const TroublePage = later(async () => (await import('./page.jsx')).TroublePage);
