@@ -78,7 +78,7 @@ const appendReply: CachedReply = {
 const once: CachedReply = { isCached: (reply) => reply === true, encode: () => {}, decode: () => true };
 
 /**
- * The stored replies to client calls. Other calls do not need this: `addBlock`, `abandonBlock`, `complete` and `fsync`
+ * The stored replies to client calls. Other calls do not need this: `addBlock`, `abandonBlock` and `complete`
  * name a block that exists only once, and so they recognize a repetition. A second `updateBlockForPipeline` only uses
  * up another stamp.
  */
@@ -94,6 +94,8 @@ export const cachedReplies: { readonly [K in CommandKind]?: CachedReply } = {
   [CommandKind.RELEASE_LEASE]: verdict,
   [CommandKind.SET_SAFE_MODE]: verdict,
   [CommandKind.MKDIRS]: once,
+  // It has a length and names no block. A late attempt would give this length to the next block.
+  [CommandKind.FSYNC]: once,
   [CommandKind.SET_PERMISSION]: once,
   [CommandKind.SET_OWNER]: once,
   [CommandKind.SET_REPLICATION]: once,
@@ -117,11 +119,11 @@ export function usesRetryCache(kind: CommandKind): boolean {
 }
 
 /**
- * True when the success of this attempt is stored. PERF: that of a first mkdirs is not. Its client still waits if it is
- * repeated, so the directory should exist then.
+ * True when the success of this attempt is stored. PERF: that of a first mkdirs or fsync is not. Its client still
+ * waits if it is repeated, so it is right to do the same again.
  */
 export function storesSuccess(kind: CommandKind, attempt: number): boolean {
-  return kind !== CommandKind.MKDIRS || attempt > 0;
+  return attempt > 0 || (kind !== CommandKind.MKDIRS && kind !== CommandKind.FSYNC);
 }
 
 function statusFrom(record: FileStatusRecord): FileStatus {

@@ -2,9 +2,12 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { Failure } from '@rfs/base/failure';
 import fc from 'fast-check';
+import type { LoggedBlock } from '../../generated/command.js';
 import { MemoryStore } from '../../store/index.js';
 import { Harness } from '../harness.fixture.js';
 import { CommandKind, type FileStatus, stateHash } from '../index.js';
+import type { File } from '../inodes/inode.js';
+import type { AllocatedBlock } from '../ops/files/add-block.js';
 import { Keys } from '../rows/keys.js';
 import { RETRY_EXPIRY_MS, RetryCache } from './retry-cache.js';
 import { hashOfClient, RetryIndex } from './retry-index.js';
@@ -61,6 +64,21 @@ describe('the retry cache', () => {
     const remove = (): unknown => harness.run('alice', CommandKind.DELETE, { path: '/d', recursive: true });
     assert.deepEqual([make(1), harness.machine.retryEntries], [true, 0]);
     assert.deepEqual([make(2, 1), remove(), make(2), remove()], [true, true, true, false]);
+  });
+
+  test('a late attempt of an fsync does not give its length to the next block', () => {
+    const harness = Harness.made();
+    const file = { path: '/f', fileId: 0, clientName: created.clientName };
+    const addBlock = (previous?: LoggedBlock): AllocatedBlock =>
+      harness.run('alice', CommandKind.ADD_BLOCK, { ...file, previous, targets: [], minimal: [] }) as AllocatedBlock;
+    const fsync = (attempt?: number): unknown =>
+      harness.run('alice', CommandKind.FSYNC, { ...file, lastBlockLengthBytes: 7 }, { clientId, callId: 1, attempt });
+    harness.run('alice', CommandKind.CREATE, { ...created, path: '/f' });
+    const { id, stamp, inode } = addBlock();
+    assert.equal(fsync(1), true);
+    assert.equal(addBlock({ blockId: id, stamp, lengthBytes: 7 }).offsetBytes, 7);
+    assert.equal(fsync(), true);
+    assert.equal((harness.machine.tree.byId(inode) as File).lengthBytes, 7);
   });
 
   test('distinguishes calls of different kinds with the same id', () => {

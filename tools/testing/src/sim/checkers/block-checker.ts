@@ -195,7 +195,7 @@ export class BlockChecker {
     const { serving } = this;
     for (const block of byId.values()) {
       if (this.isUnfinished(block)) continue;
-      if (block.state !== 'complete') return `${blockText(block)} is ${block.state}`;
+      if (block.state !== 'complete') return `${blockText(block)} is ${block.state}: ${this.locationsOf(block.id)}`;
       const wanted = Math.min(block.file.replication, serving.length);
       const right = serving.filter((node) => this.isRightAt(block, node)).length;
       if (right !== wanted)

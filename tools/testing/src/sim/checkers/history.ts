@@ -315,7 +315,7 @@ export class History {
 
 function isKept({ kind, answer, attempt }: Time): boolean {
   if (answer.startsWith(REFUSED)) return false;
-  if (kind === CommandKind.MKDIRS) return (attempt ?? 0) > 0;
+  if (kind === CommandKind.MKDIRS || kind === CommandKind.FSYNC) return (attempt ?? 0) > 0;
   return ALSO_FALSE.includes(kind) || (REMEMBERED.includes(kind) && answer !== 'false');
 }
 

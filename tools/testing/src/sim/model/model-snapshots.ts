@@ -158,7 +158,7 @@ function snapshotOf(top: ModelNode, name: string, capturesOpenFiles: boolean): M
 
 function copyOf(node: ModelNode): ModelNode {
   const children = node.children && new Map([...node.children].map(([name, child]) => [name, copyOf(child)]));
-  return { ...node, blocks: node.blocks.map((block) => ({ ...block })), children };
+  return { ...node, blocks: node.blocks.map((block) => ({ ...block })), children, excessBytes: 0 };
 }
 
 function isWithin(node: ModelNode, top: ModelNode): boolean {
