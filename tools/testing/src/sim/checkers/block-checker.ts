@@ -177,12 +177,13 @@ export class BlockChecker {
     return datanodes.filter((node) => !leaving.has(node));
   }
 
-  /** Returns true when the datanode has the only replica of a block that nobody completes. Then it cannot leave. */
+  /** Returns true when the datanode has the only current replica of a block that nobody completes. It cannot leave. */
   isTied(node: SimDatanode): boolean {
     const others = this.serving;
     return [...node.replicas.keys()].some((id) => {
       const block = this.world.history.blocks.byId.get(id);
-      return block !== undefined && this.isUnfinished(block) && !others.some(({ replicas }) => replicas.has(id));
+      if (block === undefined || !this.isUnfinished(block)) return false;
+      return !others.some(({ replicas }) => (replicas.get(id)?.stamp ?? 0) >= block.stamp);
     });
   }
 
