@@ -104,6 +104,11 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     reason: 'nonces and proofs, which nobody may foresee',
   },
   { path: 'common/protocol/src/random/', kinds: ['fs'], reason: 'reads the declared messages, for tests' },
+  {
+    path: 'common/protocol/src/sasl/',
+    kinds: ['chance', 'concat'],
+    reason: 'nonces, keys and ciphers, which take and return whole messages',
+  },
   { path: 'common/client/src/network/data-socket.ts', kinds: ['net'], reason: 'the TCP to datanodes' },
   { path: 'common/client/src/checksums/md5.ts', kinds: ['chance'], reason: 'MD5, which file checksums need' },
   { path: 'datanode/src/store/disk/node-files.ts', kinds: ['fs', 'timer'], reason: 'the files of the volumes' },

@@ -1,0 +1,100 @@
+import { createCipheriv, createDecipheriv, createHash, createHmac, timingSafeEqual } from 'node:crypto';
+import { SaslError, type SecurityLayer } from './layer.js';
+import { rc4 } from './rc4.js';
+
+/** The ciphers of DIGEST-MD5 that rfs has. Those with keys of 40 and 56 bits are left out. */
+export type DigestCipher = '3des' | 'rc4';
+
+const MAC_BYTES = 10;
+/** The message type (always 1) and the sequence number. */
+const TRAILER_BYTES = 6;
+const DES_BLOCK_BYTES = 8;
+
+type Direction = 'client-to-server' | 'server-to-client';
+type Transform = (data: Buffer) => Buffer;
+
+const keyOf = (sessionKey: Buffer, text: string): Buffer => createHash('md5').update(sessionKey).update(text).digest();
+
+/** Spreads 7 bytes over the upper bits of 8. OpenSSL ignores the parity bits. */
+function desKey(key: Buffer, at: number): Buffer {
+  const bits = BigInt(`0x${key.toString('hex', at, at + 7)}`);
+  return Buffer.from(Array.from({ length: 8 }, (_, index) => Number((bits >> BigInt(49 - 7 * index)) & 0x7fn) << 1));
+}
+
+function cipherOf(cipher: DigestCipher, sessionKey: Buffer, direction: Direction, sends: boolean): Transform {
+  const key = keyOf(sessionKey, `Digest H(A1) to ${direction} sealing key magic constant`);
+  if (cipher === 'rc4') return rc4(key);
+  const keys = Buffer.concat([desKey(key, 0), desKey(key, 7), desKey(key, 0)]);
+  const des = (sends ? createCipheriv : createDecipheriv)('des-ede3-cbc', keys, key.subarray(8));
+  des.setAutoPadding(false);
+  return (data) => des.update(data);
+}
+
+/** One direction of a connection. */
+class Stream {
+  readonly transform: Transform | null;
+  private readonly signingKey: Buffer;
+  private sequence = 0;
+
+  constructor(sessionKey: Buffer, direction: Direction, cipher: DigestCipher | null, sends: boolean) {
+    this.signingKey = keyOf(sessionKey, `Digest session key to ${direction} signing key magic constant`);
+    this.transform = cipher === null ? null : cipherOf(cipher, sessionKey, direction, sends);
+  }
+
+  /** The MAC and the trailer of the next message. */
+  sign(plain: Uint8Array): { mac: Buffer; trailer: Buffer } {
+    const trailer = Buffer.allocUnsafe(TRAILER_BYTES);
+    trailer.writeUInt16BE(1);
+    trailer.writeUInt32BE(this.sequence++ >>> 0, 2);
+    const mac = createHmac('md5', this.signingKey).update(trailer.subarray(2)).update(plain).digest();
+    return { mac: mac.subarray(0, MAC_BYTES), trailer };
+  }
+}
+
+/** Integrity and confidentiality protection of DIGEST-MD5 (RFC 2831, sections 2.3 and 2.4). */
+export class DigestLayer implements SecurityLayer {
+  readonly maxPlainBytes: number;
+  private readonly outgoing: Stream;
+  private readonly incoming: Stream;
+  private readonly padded: boolean;
+
+  /**
+   * @param sessionKey H(A1).
+   * @param cipher null for `auth-int`.
+   * @param peerBufferBytes the `maxbuf` of the other side.
+   */
+  constructor(role: 'client' | 'server', sessionKey: Buffer, cipher: DigestCipher | null, peerBufferBytes: number) {
+    const isClient = role === 'client';
+    this.outgoing = new Stream(sessionKey, isClient ? 'client-to-server' : 'server-to-client', cipher, true);
+    this.incoming = new Stream(sessionKey, isClient ? 'server-to-client' : 'client-to-server', cipher, false);
+    this.padded = cipher === '3des';
+    this.maxPlainBytes = peerBufferBytes - MAC_BYTES - TRAILER_BYTES - DES_BLOCK_BYTES;
+  }
+
+  wrap(plain: Uint8Array): Buffer {
+    const { mac, trailer } = this.outgoing.sign(plain);
+    const { transform } = this.outgoing;
+    if (transform === null) return Buffer.concat([plain, mac, trailer]);
+    const padding = this.padded ? DES_BLOCK_BYTES - ((plain.length + MAC_BYTES) % DES_BLOCK_BYTES) : 0;
+    return Buffer.concat([transform(Buffer.concat([plain, Buffer.alloc(padding, padding), mac])), trailer]);
+  }
+
+  unwrap(wrapped: Uint8Array): Buffer {
+    const length = wrapped.length - TRAILER_BYTES;
+    if (length < MAC_BYTES || (this.padded && length % DES_BLOCK_BYTES !== 0)) {
+      throw new SaslError(`DIGEST-MD5: a wrapped message cannot have ${wrapped.length} bytes`);
+    }
+    const sealed = Buffer.from(wrapped.buffer, wrapped.byteOffset, length);
+    const body = this.incoming.transform?.(Buffer.from(sealed)) ?? sealed;
+    const macAt = length - MAC_BYTES;
+    const padding = this.padded ? (body[macAt - 1] as number) : 0;
+    // Bad padding takes the same path as a bad MAC, so that the two cannot be told apart.
+    const paddingFits = !this.padded || (padding >= 1 && padding <= Math.min(DES_BLOCK_BYTES, macAt));
+    const plain = body.subarray(0, paddingFits ? macAt - padding : macAt);
+    const { mac, trailer } = this.incoming.sign(plain);
+    if (!timingSafeEqual(mac, body.subarray(macAt)) || !paddingFits || !trailer.equals(wrapped.subarray(length))) {
+      throw new SaslError('DIGEST-MD5: a message was changed, repeated or left out on its way');
+    }
+    return plain;
+  }
+}

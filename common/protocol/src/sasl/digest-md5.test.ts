@@ -1,0 +1,78 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import {
+  answerDigestChallenge,
+  type DigestOptions,
+  DigestServer,
+  digestCredentials,
+  QOP_OF_PROTECTION,
+  QOPS,
+  SaslError,
+} from './index.js';
+import { rc4 } from './rc4.js';
+
+const alice = digestCredentials({ identifier: Buffer.from('alice'), password: Buffer.from('secret') });
+const service = { protocol: 'hdfs', serverName: '0' };
+
+function login(options: Pick<DigestOptions, 'qops' | 'ciphers'>) {
+  const server = new DigestServer({ ...service, qops: QOPS });
+  const answer = answerDigestChallenge(server.challenge, alice, { ...service, ...options });
+  const { rspauth, layer } = server.readResponse(answer.response).verify(alice.password);
+  const client = answer.finish(rspauth);
+  assert.ok(client !== null && layer !== null);
+  return { client, server: layer };
+}
+
+test('the example of RFC 2831', () => {
+  const names = { protocol: 'imap', serverName: 'elwood.innosoft.com', qops: ['auth'] } as const;
+  const server = new DigestServer({ ...names, nonce: 'OA6MG9tEQGm2hh' });
+  const chris = { username: 'chris', password: 'secret' };
+  const answer = answerDigestChallenge(server.challenge, chris, { ...names, nonce: 'OA6MHXh6VqTrRk' });
+  assert.match(answer.response.toString(), /response=d388dad90d4bbd760a152321f2143af7,/);
+  const { rspauth } = server.readResponse(answer.response).verify('secret');
+  assert.equal(rspauth.toString(), 'rspauth=ea40f60335c427b5527b84dbabcdfffd');
+  assert.equal(answer.finish(rspauth), null);
+  assert.throws(() => answer.finish(Buffer.from(`rspauth=${'0'.repeat(32)}`)), SaslError);
+});
+
+test('RC4 gives the key stream of RFC 6229', () => {
+  const cipher = rc4(Buffer.from('0102030405', 'hex'));
+  assert.equal(cipher(Buffer.alloc(3)).toString('hex') + cipher(Buffer.alloc(5)).toString('hex'), 'b2396305f03dc027');
+});
+
+for (const options of [
+  { qops: ['auth-int'] },
+  { qops: ['auth-conf'], ciphers: ['3des'] },
+  { qops: ['auth-conf'], ciphers: ['rc4'] },
+] as const) {
+  test(`${JSON.stringify(options)}: messages arrive, but not changed or repeated ones`, () => {
+    const { client, server } = login(options);
+    for (let length = 0; length < 20; length++) {
+      const plain = Buffer.alloc(length, length);
+      assert.deepEqual(server.unwrap(client.wrap(plain)), plain);
+      assert.deepEqual(client.unwrap(server.wrap(plain)), plain);
+    }
+    const wrapped = client.wrap(Buffer.from('hello'));
+    server.unwrap(wrapped);
+    assert.throws(() => server.unwrap(wrapped), SaslError);
+    for (let at = 0; at < wrapped.length; at++) {
+      const fresh = login(options);
+      const changed = fresh.client.wrap(Buffer.from('hello'));
+      assert.throws(() => login(options).server.unwrap(changed.subarray(0, at)), SaslError);
+      changed[at] = (changed[at] as number) ^ 1;
+      assert.throws(() => fresh.server.unwrap(changed), SaslError);
+    }
+  });
+}
+
+test('a wrong password, a replay and a weaker protection are refused', () => {
+  const strict = { ...service, qops: [QOP_OF_PROTECTION.privacy], nonce: 'n' } as const;
+  const { response } = answerDigestChallenge(new DigestServer(strict).challenge, alice, strict);
+  assert.throws(() => new DigestServer(strict).readResponse(response).verify('other'), /Mismatched response/);
+  assert.throws(() => new DigestServer({ ...strict, nonce: 'm' }).readResponse(response), /another challenge/);
+  const weak = { ...strict, qops: ['auth'] } as const;
+  const { challenge } = new DigestServer(weak);
+  assert.throws(() => answerDigestChallenge(challenge, alice, strict), /No common protection layer/);
+  const downgraded = answerDigestChallenge(challenge, alice, weak).response;
+  assert.throws(() => new DigestServer(strict).readResponse(downgraded), /protection other than auth-conf/);
+});

@@ -1,0 +1,11 @@
+export type { DigestCipher } from './digest-layer.js';
+export {
+  answerDigestChallenge,
+  type DigestAnswer,
+  type DigestCredentials,
+  type DigestOptions,
+  type DigestResponse,
+  DigestServer,
+  digestCredentials,
+} from './digest-md5.js';
+export { QOP_OF_PROTECTION, QOPS, type Qop, SaslError, type SecurityLayer } from './layer.js';
