@@ -7,6 +7,9 @@ need curl curl
 need gcc build-essential
 need go golang-go
 need javac openjdk-17-jdk-headless
+need kadmin.local krb5-admin-server
+need kinit krb5-user
+need krb5kdc krb5-kdc
 need mvn maven
 need openssl openssl
 need pgrep procps

@@ -45,6 +45,7 @@ export const exceptionTable = {
   IllegalStateException: runtime('java.lang.IllegalStateException'),
   InterruptedIOException: io('java.io.InterruptedIOException'),
   NullPointerException: runtime('java.lang.NullPointerException'),
+  SaslException: io('javax.security.sasl.SaslException'),
   SecurityException: { javaClass: 'java.lang.SecurityException', httpStatus: 403, retry: 'never' },
   SocketTimeoutException: io('java.net.SocketTimeoutException', 'failover'),
   UnknownHostException: io('java.net.UnknownHostException', 'failover'),

@@ -229,6 +229,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   },
   { path: 'tools/testing/src/fuzz/talk.ts', kinds: ['net'], reason: 'says what no client of ours would' },
   { path: 'tools/testing/src/fuzz/main.ts', kinds: ['environment'], reason: 'a program of its own' },
+  { path: 'tools/testing/src/kerberos/main.ts', kinds: ['environment'], reason: 'a program of its own' },
   { path: 'tools/testing/src/main.ts', kinds: ['environment'], reason: 'a program of its own' },
   {
     path: 'bench/src/',

@@ -1,5 +1,6 @@
 import { option, optional } from '../option.js';
 import { address, boolean, choice, duration, integer, list, size, text, timeout } from '../types.js';
+import { kerberosOptions } from './kerberos.js';
 import { tracingOptions } from './tracing.js';
 import { trashOptions } from './trash.js';
 
@@ -8,6 +9,7 @@ import { trashOptions } from './trash.js';
  * hdfs-default.xml).
  */
 export const commonOptions = {
+  ...kerberosOptions,
   ...tracingOptions,
   ...trashOptions,
   defaultFs: option({

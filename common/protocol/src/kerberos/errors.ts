@@ -1,0 +1,36 @@
+import { failure, type HdfsFailure } from '../exceptions/index.js';
+
+/** The next step for the errors that operators meet, by the words of MIT's library. */
+const ADVICE: readonly (readonly [RegExp, string])[] = [
+  [
+    /clock skew|not yet valid/i,
+    'The clocks of the client, the server and the KDC must differ by less than 5 minutes: run NTP on all of them',
+  ],
+  [
+    /key version|kvno|service key not available/i,
+    "The ticket and the server's keytab have different versions of the key: compare `kvno PRINCIPAL` with " +
+      '`klist -k KEYTAB`, then export the keytab again or get a new ticket',
+  ],
+  [
+    /integrity check failed|preauthentication failed|password incorrect/i,
+    "The keytab has old keys, which are not the KDC's any more: export it again",
+  ],
+  [
+    /isn't for us|wrong principal/i,
+    'The client asked for another principal than the server has: both need the same setting and the same host name',
+  ],
+  [
+    /server.* not found in kerberos database/i,
+    "The KDC does not know the server's principal: check the setting, and the host name that stands for _HOST",
+  ],
+  [/client.* not found in kerberos database/i, 'The KDC does not know this principal: check its name and realm'],
+  [/key ?tab/i, 'Compare the principal with `klist -k KEYTAB`, and check that this user can read the file'],
+  [/cannot (contact|find|resolve).*KDC/i, 'Check the KDC, and its address in krb5.conf'],
+  [/expired|no (kerberos )?credentials|credential not found|credentials cache/i, 'Get a ticket with kinit'],
+];
+
+/** An error of Kerberos: what failed, the library's words for the cause, and the next step if one is known. */
+export function kerberosFailure(what: string, cause: string): HdfsFailure {
+  const advice = ADVICE.find(([pattern]) => pattern.test(cause))?.[1];
+  return failure('SaslException', `${what}: ${cause}${advice === undefined ? '' : `. ${advice}`}`);
+}

@@ -1,0 +1,181 @@
+import { createRequire } from 'node:module';
+import { StartRefused } from '@rfs/base/failure';
+
+/** A pointer that the library owns. */
+export type Handle = bigint;
+/** An argument into which the library writes. */
+export type Out<T> = [T];
+/** gss_buffer_desc and gss_OID_desc, as arguments and as results. */
+export interface Bytes {
+  readonly length: number;
+  readonly value: Uint8Array | Handle | null;
+}
+
+type Koffi = typeof import('koffi');
+type NativeFunction = ReturnType<ReturnType<Koffi['load']>['func']>;
+
+const LIBRARIES = ['libgssapi_krb5.so.2', '/opt/homebrew/opt/krb5/lib/libgssapi_krb5.dylib'];
+
+/** The functions of RFC 2744 and MIT's credential store extension, without their first argument, the minor status. */
+const FUNCTIONS = {
+  import_name: 'gss_buffer *, gss_oid *, _Out_ void **',
+  display_name: 'void *, _Out_ gss_buffer *, void *',
+  release_name: '_Inout_ void **',
+  acquire_cred_from: 'void *, uint32_t, void *, int, gss_store *, _Out_ void **, void *, _Out_ uint32_t *',
+  inquire_cred: 'void *, _Out_ void **, void *, void *, void *',
+  release_cred: '_Inout_ void **',
+  init_sec_context:
+    'void *, _Inout_ void **, void *, gss_oid *, uint32_t, uint32_t, void *, gss_buffer *, void *, ' +
+    '_Out_ gss_buffer *, void *, void *',
+  accept_sec_context:
+    '_Inout_ void **, void *, gss_buffer *, void *, void *, void *, _Out_ gss_buffer *, void *, void *, void *',
+  inquire_context: 'void *, _Out_ void **, _Out_ void **, void *, _Out_ void **, _Out_ uint32_t *, void *, void *',
+  delete_sec_context: '_Inout_ void **, void *',
+  wrap: 'void *, int, uint32_t, gss_buffer *, _Out_ int *, _Out_ gss_buffer *',
+  unwrap: 'void *, gss_buffer *, _Out_ gss_buffer *, _Out_ int *, void *',
+  display_status: 'uint32_t, int, void *, _Inout_ uint32_t *, _Out_ gss_buffer *',
+  release_buffer: 'gss_buffer *',
+};
+type FunctionName = keyof typeof FUNCTIONS;
+
+/** The result of a function. */
+export interface Status {
+  readonly major: number;
+  readonly minor: number;
+}
+
+export const COMPLETE = 0;
+export const CONTINUE_NEEDED = 1;
+const MAJOR_CODE = 1;
+const MINOR_CODE = 2;
+/** 1.2.840.113554.1.2.2.1 */
+const PRINCIPAL_NAME = bytesOf(Buffer.from('2a864886f71201020201', 'hex'));
+
+export function bytesOf(value: Uint8Array): Bytes {
+  return { length: value.length, value };
+}
+
+/** An empty result for the library to fill. {@link Gssapi.take} reads it. */
+export function outBytes(): Bytes {
+  return { length: 0, value: null };
+}
+
+/** MIT's GSSAPI library. It reads krb5.conf, KRB5_CONFIG and KRB5CCNAME itself. */
+export class Gssapi {
+  private static loaded: Gssapi | undefined;
+  private readonly koffi: Koffi;
+  private readonly library: ReturnType<Koffi['load']>;
+  private readonly functions: Record<FunctionName, NativeFunction>;
+  private readonly copy: NativeFunction;
+
+  private constructor() {
+    const koffi = createRequire(import.meta.url)('koffi') as Koffi;
+    this.koffi = koffi;
+    this.library = openLibrary(koffi);
+    koffi.struct('gss_buffer', { length: 'size_t', value: 'void *' });
+    koffi.struct('gss_oid', { length: 'uint32_t', value: 'void *' });
+    koffi.struct('gss_store_element', { key: 'const char *', value: 'const char *' });
+    koffi.struct('gss_store', { count: 'uint32_t', elements: 'gss_store_element *' });
+    const declared = Object.entries(FUNCTIONS).map(([name, parameters]) => [
+      name,
+      this.library.func(`uint32_t gss_${name}(_Out_ uint32_t *, ${parameters})`),
+    ]);
+    this.functions = Object.fromEntries(declared);
+    this.copy = this.library.func('void *memcpy(void *, const void *, size_t)');
+  }
+
+  /** Loads the library at the first call. Throws StartRefused if the system does not have it. */
+  static load(): Gssapi {
+    Gssapi.loaded ??= new Gssapi();
+    return Gssapi.loaded;
+  }
+
+  /** Calls a function on this thread. */
+  call(name: FunctionName, ...args: unknown[]): Status {
+    const minor: Out<number> = [0];
+    return { major: this.functions[name](minor, ...args) as number, minor: minor[0] };
+  }
+
+  /** Calls a function in Node's thread pool. Buffers among the arguments must not change until it has returned. */
+  callAsync(name: FunctionName, ...args: unknown[]): Promise<Status> {
+    const minor: Out<number> = [0];
+    return new Promise((resolve, reject) => {
+      this.functions[name].async(minor, ...args, (error: unknown, major: number) => {
+        // The library has only the addresses of the buffers. This use keeps them from the garbage collector.
+        args.length = 0;
+        if (error) reject(error);
+        else resolve({ major, minor: minor[0] });
+      });
+    });
+  }
+
+  /** Copies a result of the library, and frees it. */
+  take(result: Bytes): Buffer {
+    const bytes = Buffer.allocUnsafe(Number(result.length));
+    if (bytes.length > 0) this.copy(bytes, result.value, bytes.length);
+    if (result.value) this.call('release_buffer', result);
+    return bytes;
+  }
+
+  /** The library's form of a principal, to be released with `release_name`. Null if the text is no principal. */
+  importName(principal: string): Handle | null {
+    const name: Out<Handle | null> = [null];
+    this.call('import_name', bytesOf(Buffer.from(principal)), PRINCIPAL_NAME, name);
+    return name[0];
+  }
+
+  /** The text of a name, which is released. */
+  takeName(name: Out<Handle | null>): string {
+    const text = outBytes();
+    this.call('display_name', name[0], text, null);
+    this.call('release_name', name);
+    return this.take(text).toString();
+  }
+
+  /** The bytes of an object identifier that the library owns, in hex. */
+  oidAt(pointer: Handle): string {
+    const { length, value } = this.koffi.decode(pointer, 'gss_oid') as Bytes;
+    const bytes = Buffer.alloc(length);
+    this.copy(bytes, value, length);
+    return bytes.toString('hex');
+  }
+
+  /** The library's own words for an error. */
+  textOf({ major, minor }: Status): string {
+    const [detail, general] = [this.statusText(minor, MINOR_CODE), this.statusText(major, MAJOR_CODE)];
+    return minor === 0 || /^(Success|Unknown (error|code).*|)$/.test(detail) ? general : detail;
+  }
+
+  /** `default_realm` of krb5.conf; undefined if there is none. */
+  defaultRealm(): string | undefined {
+    const { library } = this;
+    const context: Out<Handle | null> = [null];
+    if (library.func('int krb5_init_context(_Out_ void **)')(context) !== 0) return undefined;
+    const realm: Out<Handle | null> = [null];
+    library.func('int krb5_get_default_realm(void *, _Out_ void **)')(context[0], realm);
+    const text = realm[0] ? (this.koffi.decode(realm[0], 'char', -1) as string) : undefined;
+    library.func('void krb5_free_default_realm(void *, void *)')(context[0], realm[0]);
+    library.func('void krb5_free_context(void *)')(context[0]);
+    return text;
+  }
+
+  private statusText(code: number, kind: number): string {
+    const text = outBytes();
+    this.call('display_status', code, kind, null, [0], text);
+    return this.take(text).toString().replace(/\0+$/, '');
+  }
+}
+
+function openLibrary(koffi: Koffi): ReturnType<Koffi['load']> {
+  const reasons: string[] = [];
+  for (const name of LIBRARIES) {
+    try {
+      return koffi.load(name);
+    } catch (error) {
+      reasons.push((error as Error).message);
+    }
+  }
+  throw new StartRefused(
+    `Kerberos needs MIT's GSSAPI library. Install libgssapi-krb5-2 (Debian) or krb5-libs (Red Hat). ${reasons[0]}`,
+  );
+}

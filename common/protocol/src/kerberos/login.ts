@@ -1,0 +1,142 @@
+import { StartRefused } from '@rfs/base/failure';
+import type { HdfsFailure } from '../exceptions/index.js';
+import { type GssContext, KERBEROS_MECHANISM, NativeContext, StepQueue } from './context.js';
+import { kerberosFailure } from './errors.js';
+import { bytesOf, COMPLETE, Gssapi, type Handle, type Out } from './gssapi.js';
+
+/** Kerberos itself, for SASL, or inside SPNEGO (RFC 4178), for HTTP. */
+export type Mechanism = keyof typeof MECHANISMS;
+
+/** A client's proof of who it is. */
+export interface KerberosLogin {
+  readonly principal: string;
+  /** Begins to authenticate to the principal `service`, which must prove itself too. */
+  initiate(service: string, mechanism: Mechanism): GssContext;
+}
+
+/** A server's keys. */
+export interface KerberosAcceptor {
+  /** `*` stands for every principal of the keytab. */
+  readonly principal: string;
+  /** Begins to authenticate a client, with either mechanism. A token that is sent twice is refused. */
+  accept(): GssContext;
+}
+
+const MECHANISMS = {
+  kerberos: bytesOf(Buffer.from(KERBEROS_MECHANISM, 'hex')),
+  spnego: bytesOf(Buffer.from('2b0601050502', 'hex')),
+};
+const INITIATE = 1;
+const ACCEPT = 2;
+/** Mutual authentication, detection of replays and of reordering, confidentiality, integrity. */
+const FLAGS = 2 | 4 | 8 | 16 | 32;
+
+/** Servers have their own queue, because they never wait for the KDC. */
+const clientSteps = new StepQueue();
+const serverSteps = new StepQueue();
+
+/** Where the library finds keys and keeps tickets (gss_key_value_set_desc). Null means its defaults. */
+type Store = ReturnType<typeof storeOf> | null;
+
+function storeOf(entries: Readonly<Record<string, string>>) {
+  const elements = Object.entries(entries).map(([key, value]) => ({ key, value }));
+  return { count: elements.length, elements };
+}
+
+/**
+ * The keys of `principal` in a keytab. The file is read for each client, so new keys need no restart.
+ * Throws StartRefused if it has none.
+ */
+export function acceptorFromKeytab(principal: string, keytab: string): KerberosAcceptor {
+  const gss = Gssapi.load();
+  const credential = keysOf(gss, principal, keytab);
+  return {
+    principal,
+    accept: () =>
+      new NativeContext(gss, {
+        what: 'GSS initiate failed',
+        queue: serverSteps,
+        step: (handle, input, output) =>
+          gss.callAsync('accept_sec_context', handle, credential, input, null, null, null, output, null, null, null),
+        release: () => undefined,
+      }),
+  };
+}
+
+/**
+ * Logs in from a keytab. The KDC is not asked before the first connection. The tickets are in memory, and the library
+ * gets new ones when half of their lifetime is over. Throws StartRefused if the keytab has no key of the principal.
+ */
+export function loginFromKeytab(principal: string, keytab: string): KerberosLogin {
+  const gss = Gssapi.load();
+  gss.call('release_cred', [keysOf(gss, principal, keytab)]);
+  return loginOf(gss, principal, storeOf({ client_keytab: `FILE:${keytab}`, ccache: `MEMORY:rfs ${principal}` }));
+}
+
+/** Uses the tickets of `kinit`. They are read for each connection, so a later `kinit` counts. */
+export function loginFromTicketCache(): KerberosLogin | HdfsFailure {
+  const gss = Gssapi.load();
+  const name: Out<Handle | null> = [null];
+  const credential: Out<Handle | null> = [null];
+  let status = gss.call('acquire_cred_from', null, 0, null, INITIATE, null, credential, null, [0]);
+  if (status.major === COMPLETE) status = gss.call('inquire_cred', credential[0], name, null, null, null);
+  const cause = status.major === COMPLETE ? undefined : gss.textOf(status);
+  gss.call('release_cred', credential);
+  if (cause !== undefined) return kerberosFailure('There is no valid Kerberos ticket', cause);
+  return loginOf(gss, gss.takeName(name), null);
+}
+
+/** `default_realm` of krb5.conf; undefined if there is none. */
+export function defaultRealm(): string | undefined {
+  return Gssapi.load().defaultRealm();
+}
+
+function keysOf(gss: Gssapi, principal: string, keytab: string): Handle {
+  const name = principal === '*' ? null : gss.importName(principal);
+  if (name === null && principal !== '*') {
+    throw new StartRefused(`${principal} is not a Kerberos principal. Write it as name/host@REALM`);
+  }
+  const credential: Out<Handle> = [0n];
+  const store = storeOf({ keytab: `FILE:${keytab}` });
+  const status = gss.call('acquire_cred_from', name, 0, null, ACCEPT, store, credential, null, [0]);
+  const cause = status.major === COMPLETE ? undefined : gss.textOf(status);
+  gss.call('release_name', [name]);
+  if (cause === undefined) return credential[0];
+  throw new StartRefused(kerberosFailure(`Cannot read the key of ${principal} from ${keytab}`, cause).message);
+}
+
+function loginOf(gss: Gssapi, principal: string, store: Store): KerberosLogin {
+  const initiate = (service: string, mechanism: Mechanism): GssContext => {
+    const own: Out<Handle | null> = [gss.importName(principal)];
+    const target: Out<Handle | null> = [gss.importName(service)];
+    const credential: Out<Handle | null> = [null];
+    return new NativeContext(gss, {
+      what: `Cannot authenticate as ${principal} to ${service}`,
+      queue: clientSteps,
+      step: async (handle, input, output) => {
+        if (credential[0] === null) {
+          const status = await gss.callAsync(
+            'acquire_cred_from',
+            own[0],
+            0,
+            null,
+            INITIATE,
+            store,
+            credential,
+            null,
+            [0],
+          );
+          if (status.major !== COMPLETE) return status;
+        }
+        const request = [credential[0], handle, target[0], MECHANISMS[mechanism], FLAGS, 0, null, input];
+        return gss.callAsync('init_sec_context', ...request, null, output, null, null);
+      },
+      release: () => {
+        gss.call('release_name', own);
+        gss.call('release_name', target);
+        gss.call('release_cred', credential);
+      },
+    });
+  };
+  return { principal, initiate };
+}
