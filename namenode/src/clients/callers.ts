@@ -40,7 +40,8 @@ export class Callers {
     });
   }
 
-  private make(user: string, groups: readonly string[]): Caller {
+  /** The caller with these groups, wherever they come from. */
+  make(user: string, groups: readonly string[]): Caller {
     const { rule } = this;
     const byRight = isSuperuser({ ...rule, permissionsEnabled: true }, user, groups);
     return new Caller(user, groups, isSuperuser(rule, user, groups), byRight);

@@ -1,4 +1,5 @@
 import type { StoragePolicy } from '../namespace/index.js';
+import type { TokenConfig } from './tokens/signer.js';
 
 /** The configuration that calls need in addition to the state: defaults for clients, and limits of this node. */
 export interface ClientsConfig {
@@ -29,6 +30,7 @@ export interface ClientsConfig {
   readonly typeQuotas: boolean;
   /** After this many events, an answer for Hadoop's inotify client ends. */
   readonly eventsPerCall: number;
+  readonly tokens: TokenConfig;
   /** The limits for the number of snapshots, and for the answers about them. */
   readonly snapshots: {
     readonly perDirectory: number;

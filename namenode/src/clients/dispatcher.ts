@@ -16,10 +16,10 @@ import { session } from './session.js';
 import { snapshots } from './snapshots/calls.js';
 import { storagePolicies } from './storage-policies.js';
 import { symlinks } from './symlinks.js';
+import { tokens } from './tokens/calls.js';
 import { caching } from './unsupported/caching.js';
 import { encryption } from './unsupported/encryption.js';
 import { erasureCoding } from './unsupported/erasure-coding.js';
-import { tokens } from './unsupported/tokens.js';
 import { blockWrites } from './writes/blocks.js';
 import { reopening } from './writes/reopening.js';
 import { xattrs } from './xattrs.js';
@@ -38,11 +38,11 @@ export const clientHandlers = [
   blockWrites,
   reopening,
   inotifyCalls,
+  tokens,
   // Features that rfs does not have. They are answered like an HDFS in which the feature is switched off.
   erasureCoding,
   encryption,
   caching,
-  tokens,
 ] as const;
 
 export interface DispatcherDeps {
@@ -88,9 +88,10 @@ export class Dispatcher<Deps extends DispatcherDeps> {
     deps.topCalls.record(method, request, context.user);
     const client = deps.blocks.safeMode.on ? namingHost(sink, deps.hostName) : sink;
     const answers = deps.audit === undefined ? client : deps.audit.watch(method, request, context, client);
-    const caller = deps.callers.cached(context.user, context.receivedMs);
+    const { user, groups, receivedMs } = context;
+    const caller = groups === undefined ? deps.callers.cached(user, receivedMs) : deps.callers.make(user, groups);
     if (caller !== undefined) handler(deps, request, context, caller, answers);
-    else deps.callers.resolve(context.user, (found: Caller) => handler(deps, request, context, found, answers));
+    else deps.callers.resolve(user, (found: Caller) => handler(deps, request, context, found, answers));
   }
 }
 

@@ -24,6 +24,8 @@ export { type LeaseLimits, LeaseTable } from './leases/lease-table.js';
 export { ListingCache } from './listings/listing-cache.js';
 export { checkRequestSize } from './request-size.js';
 export { SnapshotDiffs } from './snapshots/snapshot-diffs.js';
+export { DelegationTokenAuthority } from './tokens/authority.js';
+export { TokenSigner } from './tokens/signer.js';
 export { markBad } from './writes/blocks.js';
 export { DatanodeWaits } from './writes/datanode-waits.js';
 export { blockRef, loggedBlock } from './writes/facts.js';

@@ -29,6 +29,7 @@ export function internalContext(user: string, clientAddress = ''): CallContext {
   return {
     user,
     realUser: undefined,
+    authMethod: 'SIMPLE',
     clientId: NO_CLIENT_ID,
     callId: -1,
     retryCount: 0,

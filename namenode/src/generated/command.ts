@@ -32,6 +32,10 @@ export const CommandKind = {
   CREATE_SNAPSHOT: 42,
   RENAME_SNAPSHOT: 43,
   DELETE_SNAPSHOT: 44,
+  ISSUE_TOKEN: 50,
+  RENEW_TOKEN: 51,
+  CANCEL_TOKEN: 52,
+  REVOKE_TOKENS: 53,
   ADD_BLOCK: 30,
   ABANDON_BLOCK: 31,
   COMPLETE: 32,
@@ -43,7 +47,7 @@ export const CommandKind = {
 } as const;
 export type CommandKind = (typeof CommandKind)[keyof typeof CommandKind];
 export function isCommandKind(value: number): value is CommandKind {
-  return value >= 1 && value <= 6 || value >= 10 && value <= 28 || value >= 30 && value <= 37 || value >= 40 && value <= 44;
+  return value >= 1 && value <= 6 || value >= 10 && value <= 28 || value >= 30 && value <= 37 || value >= 40 && value <= 44 || value >= 50 && value <= 53;
 }
 
 export const AclChange = {
@@ -1748,6 +1752,270 @@ export function decodeDeleteSnapshotCommand(r: ByteReader, end: number): DeleteS
 }
 
 export const DeleteSnapshotCommand: Codec<DeleteSnapshotCommand> = { name: 'DeleteSnapshotCommand', encode: encodeDeleteSnapshotCommand, decode: decodeDeleteSnapshotCommand };
+
+export interface IssueTokenCommand {
+  owner: string;
+  renewer: string;
+  lifetimeMs: number;
+  intervalMs: number;
+  limit: number;
+}
+
+export function encodeIssueTokenCommand(w: ByteWriter, m: IssueTokenCommand): void {
+  w.uint8(10);
+  w.string(m.owner);
+  w.uint8(18);
+  w.string(m.renewer);
+  w.uint8(24);
+  w.varint64(m.lifetimeMs);
+  w.uint8(32);
+  w.varint64(m.intervalMs);
+  w.uint8(40);
+  w.varint32(m.limit);
+}
+
+export function decodeIssueTokenCommand(r: ByteReader, end: number): IssueTokenCommand {
+  let $owner: string | undefined;
+  let $renewer: string | undefined;
+  let $lifetimeMs: number | undefined;
+  let $intervalMs: number | undefined;
+  let $limit: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $owner = r.utf8(r.varint32());
+        break;
+      case 18:
+        $renewer = r.utf8(r.varint32());
+        break;
+      case 24:
+        $lifetimeMs = r.varint64();
+        break;
+      case 32:
+        $intervalMs = r.varint64();
+        break;
+      case 40:
+        $limit = r.varint32();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('IssueTokenCommand runs past its end');
+  if ($owner === undefined) throw new MalformedBytes('IssueTokenCommand without its required owner');
+  if ($renewer === undefined) throw new MalformedBytes('IssueTokenCommand without its required renewer');
+  if ($lifetimeMs === undefined) throw new MalformedBytes('IssueTokenCommand without its required lifetimeMs');
+  if ($intervalMs === undefined) throw new MalformedBytes('IssueTokenCommand without its required intervalMs');
+  if ($limit === undefined) throw new MalformedBytes('IssueTokenCommand without its required limit');
+  return { owner: $owner, renewer: $renewer, lifetimeMs: $lifetimeMs, intervalMs: $intervalMs, limit: $limit };
+}
+
+export const IssueTokenCommand: Codec<IssueTokenCommand> = { name: 'IssueTokenCommand', encode: encodeIssueTokenCommand, decode: decodeIssueTokenCommand };
+
+export interface RenewTokenCommand {
+  sequenceNumber: number;
+  issueDateMs: number;
+  intervalMs: number;
+}
+
+export function encodeRenewTokenCommand(w: ByteWriter, m: RenewTokenCommand): void {
+  w.uint8(8);
+  w.varint64(m.sequenceNumber);
+  w.uint8(16);
+  w.varint64(m.issueDateMs);
+  w.uint8(24);
+  w.varint64(m.intervalMs);
+}
+
+export function decodeRenewTokenCommand(r: ByteReader, end: number): RenewTokenCommand {
+  let $sequenceNumber: number | undefined;
+  let $issueDateMs: number | undefined;
+  let $intervalMs: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $sequenceNumber = r.varint64();
+        break;
+      case 16:
+        $issueDateMs = r.varint64();
+        break;
+      case 24:
+        $intervalMs = r.varint64();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RenewTokenCommand runs past its end');
+  if ($sequenceNumber === undefined) throw new MalformedBytes('RenewTokenCommand without its required sequenceNumber');
+  if ($issueDateMs === undefined) throw new MalformedBytes('RenewTokenCommand without its required issueDateMs');
+  if ($intervalMs === undefined) throw new MalformedBytes('RenewTokenCommand without its required intervalMs');
+  return { sequenceNumber: $sequenceNumber, issueDateMs: $issueDateMs, intervalMs: $intervalMs };
+}
+
+export const RenewTokenCommand: Codec<RenewTokenCommand> = { name: 'RenewTokenCommand', encode: encodeRenewTokenCommand, decode: decodeRenewTokenCommand };
+
+export interface CancelTokenCommand {
+  sequenceNumber: number;
+  issueDateMs: number;
+}
+
+export function encodeCancelTokenCommand(w: ByteWriter, m: CancelTokenCommand): void {
+  w.uint8(8);
+  w.varint64(m.sequenceNumber);
+  w.uint8(16);
+  w.varint64(m.issueDateMs);
+}
+
+export function decodeCancelTokenCommand(r: ByteReader, end: number): CancelTokenCommand {
+  let $sequenceNumber: number | undefined;
+  let $issueDateMs: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $sequenceNumber = r.varint64();
+        break;
+      case 16:
+        $issueDateMs = r.varint64();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('CancelTokenCommand runs past its end');
+  if ($sequenceNumber === undefined) throw new MalformedBytes('CancelTokenCommand without its required sequenceNumber');
+  if ($issueDateMs === undefined) throw new MalformedBytes('CancelTokenCommand without its required issueDateMs');
+  return { sequenceNumber: $sequenceNumber, issueDateMs: $issueDateMs };
+}
+
+export const CancelTokenCommand: Codec<CancelTokenCommand> = { name: 'CancelTokenCommand', encode: encodeCancelTokenCommand, decode: decodeCancelTokenCommand };
+
+export interface RevokeTokensCommand {
+  owner: string;
+}
+
+export function encodeRevokeTokensCommand(w: ByteWriter, m: RevokeTokensCommand): void {
+  w.uint8(10);
+  w.string(m.owner);
+}
+
+export function decodeRevokeTokensCommand(r: ByteReader, end: number): RevokeTokensCommand {
+  let $owner: string | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $owner = r.utf8(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RevokeTokensCommand runs past its end');
+  if ($owner === undefined) throw new MalformedBytes('RevokeTokensCommand without its required owner');
+  return { owner: $owner };
+}
+
+export const RevokeTokensCommand: Codec<RevokeTokensCommand> = { name: 'RevokeTokensCommand', encode: encodeRevokeTokensCommand, decode: decodeRevokeTokensCommand };
+
+export interface TokenRecord {
+  owner: string;
+  renewer: string;
+  issueDateMs: number;
+  maxDateMs: number;
+  expiryMs: number;
+}
+
+export function encodeTokenRecord(w: ByteWriter, m: TokenRecord): void {
+  w.uint8(10);
+  w.string(m.owner);
+  w.uint8(18);
+  w.string(m.renewer);
+  w.uint8(24);
+  w.varint64(m.issueDateMs);
+  w.uint8(32);
+  w.varint64(m.maxDateMs);
+  w.uint8(40);
+  w.varint64(m.expiryMs);
+}
+
+export function decodeTokenRecord(r: ByteReader, end: number): TokenRecord {
+  let $owner: string | undefined;
+  let $renewer: string | undefined;
+  let $issueDateMs: number | undefined;
+  let $maxDateMs: number | undefined;
+  let $expiryMs: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $owner = r.utf8(r.varint32());
+        break;
+      case 18:
+        $renewer = r.utf8(r.varint32());
+        break;
+      case 24:
+        $issueDateMs = r.varint64();
+        break;
+      case 32:
+        $maxDateMs = r.varint64();
+        break;
+      case 40:
+        $expiryMs = r.varint64();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('TokenRecord runs past its end');
+  if ($owner === undefined) throw new MalformedBytes('TokenRecord without its required owner');
+  if ($renewer === undefined) throw new MalformedBytes('TokenRecord without its required renewer');
+  if ($issueDateMs === undefined) throw new MalformedBytes('TokenRecord without its required issueDateMs');
+  if ($maxDateMs === undefined) throw new MalformedBytes('TokenRecord without its required maxDateMs');
+  if ($expiryMs === undefined) throw new MalformedBytes('TokenRecord without its required expiryMs');
+  return { owner: $owner, renewer: $renewer, issueDateMs: $issueDateMs, maxDateMs: $maxDateMs, expiryMs: $expiryMs };
+}
+
+export const TokenRecord: Codec<TokenRecord> = { name: 'TokenRecord', encode: encodeTokenRecord, decode: decodeTokenRecord };
+
+export interface TokenOwnerRecord {
+  count: number;
+  revokedAtMs: number;
+}
+
+export function encodeTokenOwnerRecord(w: ByteWriter, m: TokenOwnerRecord): void {
+  w.uint8(8);
+  w.varint32(m.count);
+  w.uint8(16);
+  w.varint64(m.revokedAtMs);
+}
+
+export function decodeTokenOwnerRecord(r: ByteReader, end: number): TokenOwnerRecord {
+  let $count: number | undefined;
+  let $revokedAtMs: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $count = r.varint32();
+        break;
+      case 16:
+        $revokedAtMs = r.varint64();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('TokenOwnerRecord runs past its end');
+  if ($count === undefined) throw new MalformedBytes('TokenOwnerRecord without its required count');
+  if ($revokedAtMs === undefined) throw new MalformedBytes('TokenOwnerRecord without its required revokedAtMs');
+  return { count: $count, revokedAtMs: $revokedAtMs };
+}
+
+export const TokenOwnerRecord: Codec<TokenOwnerRecord> = { name: 'TokenOwnerRecord', encode: encodeTokenOwnerRecord, decode: decodeTokenOwnerRecord };
 
 export interface SetTimesCommand {
   path: string;

@@ -16,9 +16,13 @@ export interface ForwardedCallProto {
   stateId?: number | undefined;
   protocol?: string | undefined;
   resendCount?: number | undefined;
+  authMethod?: string | undefined;
+  principal?: string | undefined;
+  groups?: AssertedGroupsProto | undefined;
 }
 
 export function encodeForwardedCallProto(w: ByteWriter, m: ForwardedCallProto): void {
+  let at = 0;
   w.uint8(10);
   w.string(m.clusterId);
   w.uint8(16);
@@ -57,6 +61,20 @@ export function encodeForwardedCallProto(w: ByteWriter, m: ForwardedCallProto): 
     w.uint8(112);
     w.varint32(m.resendCount);
   }
+  if (m.authMethod !== undefined) {
+    w.uint8(122);
+    w.string(m.authMethod);
+  }
+  if (m.principal !== undefined) {
+    w.varint32(130);
+    w.string(m.principal);
+  }
+  if (m.groups !== undefined) {
+    w.varint32(138);
+    at = w.beginDelimited();
+    encodeAssertedGroupsProto(w, m.groups);
+    w.endDelimited(at);
+  }
 }
 
 export function decodeForwardedCallProto(r: ByteReader, end: number): ForwardedCallProto {
@@ -74,6 +92,9 @@ export function decodeForwardedCallProto(r: ByteReader, end: number): ForwardedC
   let $stateId: number | undefined;
   let $protocol: string | undefined;
   let $resendCount: number | undefined;
+  let $authMethod: string | undefined;
+  let $principal: string | undefined;
+  let $groups: AssertedGroupsProto | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -119,6 +140,15 @@ export function decodeForwardedCallProto(r: ByteReader, end: number): ForwardedC
       case 112:
         $resendCount = r.varint32();
         break;
+      case 122:
+        $authMethod = r.utf8(r.varint32());
+        break;
+      case 130:
+        $principal = r.utf8(r.varint32());
+        break;
+      case 138:
+        $groups = decodeAssertedGroupsProto(r, r.delimitedEnd());
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -133,10 +163,40 @@ export function decodeForwardedCallProto(r: ByteReader, end: number): ForwardedC
   if ($callId === undefined) throw new MalformedBytes('ForwardedCallProto without its required callId');
   if ($retryCount === undefined) throw new MalformedBytes('ForwardedCallProto without its required retryCount');
   if ($clientAddress === undefined) throw new MalformedBytes('ForwardedCallProto without its required clientAddress');
-  return { clusterId: $clusterId, member: $member, method: $method, request: $request, user: $user, realUser: $realUser, clientId: $clientId, callId: $callId, retryCount: $retryCount, clientAddress: $clientAddress, callerContext: $callerContext, stateId: $stateId, protocol: $protocol, resendCount: $resendCount };
+  return { clusterId: $clusterId, member: $member, method: $method, request: $request, user: $user, realUser: $realUser, clientId: $clientId, callId: $callId, retryCount: $retryCount, clientAddress: $clientAddress, callerContext: $callerContext, stateId: $stateId, protocol: $protocol, resendCount: $resendCount, authMethod: $authMethod, principal: $principal, groups: $groups };
 }
 
 export const ForwardedCallProto: Codec<ForwardedCallProto> = { name: 'ForwardedCallProto', encode: encodeForwardedCallProto, decode: decodeForwardedCallProto };
+
+export interface AssertedGroupsProto {
+  names: string[];
+}
+
+export function encodeAssertedGroupsProto(w: ByteWriter, m: AssertedGroupsProto): void {
+  for (const item of m.names) {
+    w.uint8(10);
+    w.string(item);
+  }
+}
+
+export function decodeAssertedGroupsProto(r: ByteReader, end: number): AssertedGroupsProto {
+  const $names: string[] = [];
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $names.push(r.utf8(r.varint32()));
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('AssertedGroupsProto runs past its end');
+
+  return { names: $names };
+}
+
+export const AssertedGroupsProto: Codec<AssertedGroupsProto> = { name: 'AssertedGroupsProto', encode: encodeAssertedGroupsProto, decode: decodeAssertedGroupsProto };
 
 export interface ForwardedAnswerProto {
   response: Uint8Array;

@@ -29,6 +29,7 @@ export { checkMaySetQuota } from './ops/attributes/set-quota.js';
 export type { AllocatedBlock } from './ops/files/add-block.js';
 export type { AppendedFile } from './ops/files/append.js';
 export type { StampedBlock } from './ops/files/pipeline.js';
+export type { IssuedToken } from './ops/tokens.js';
 export { Access } from './permissions/access.js';
 export { Caller, checkSuperuser, mayFind, mayList, modeText, NOBODY } from './permissions/permissions.js';
 export { protectedPaths } from './permissions/protected.js';
@@ -91,6 +92,7 @@ export {
   StateMachine,
   type StateMachineOptions,
 } from './state-machine.js';
+export { findToken, isRevoked, MAX_TOKEN_NAME_LENGTH } from './tokens/delegation-tokens.js';
 export type { FileStatus } from './tree/file-status.js';
 export { checkPathLength, isValidName } from './tree/path.js';
 export type { Tree } from './tree/tree.js';

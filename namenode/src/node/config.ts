@@ -1,5 +1,5 @@
 import type { Config } from '@rfs/base/config';
-import { namenodeOptions as options } from '@rfs/base/config';
+import { isSecure, namenodeOptions as options } from '@rfs/base/config';
 import type { TrashSettings } from '../active/index.js';
 import type { BlockManagerConfig } from '../blocks/index.js';
 import { DEFAULT_BLOCK_MANAGER_CONFIG } from '../blocks/index.js';
@@ -53,6 +53,14 @@ export function serviceConfig(config: Config): ServiceConfig {
     defaultStoragePolicy: defaultStoragePolicy(config),
     typeQuotas: config.get(options.typeQuotas),
     eventsPerCall: Math.min(config.get(options.eventsPerCall), MAX_EVENTS_PER_CALL),
+    tokens: {
+      enabled: isSecure(config),
+      keyIntervalMs: config.get(options.tokenKeyIntervalMs),
+      renewIntervalMs: config.get(options.tokenRenewIntervalMs),
+      maxLifetimeMs: config.get(options.tokenMaxLifetimeMs),
+      statelessLifetimeMs: config.get(options.redirectTokenLifetimeMs),
+      maxPerUser: config.get(options.maxTokensPerUser),
+    },
     snapshots: {
       perDirectory: config.get(options.directorySnapshots),
       inAll: config.get(options.allSnapshots),

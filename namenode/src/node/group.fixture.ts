@@ -5,7 +5,7 @@ import type { GenerationStamp, LogIndex } from '@rfs/base/ids';
 import { silentLogger } from '@rfs/base/log';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
 import { failure, type HdfsFailure } from '@rfs/protocol/exceptions';
-import { protocols } from '@rfs/protocol/rpc';
+import { ClusterSecret, protocols } from '@rfs/protocol/rpc';
 import type { ClientService } from '@rfs/protocol/service';
 import {
   type CallContext,
@@ -78,6 +78,14 @@ export const SERVICE_CONFIG = {
   typeQuotas: true,
   eventsPerCall: 1000,
   snapshots: { perDirectory: 100, inAll: 100, diffPageEntries: 3, ownTrash: false, captureOpenFiles: false },
+  tokens: {
+    enabled: true,
+    keyIntervalMs: 4000,
+    renewIntervalMs: 4000,
+    maxLifetimeMs: 10_000,
+    statelessLifetimeMs: 1000,
+    maxPerUser: 5,
+  },
   routing: { observerWaitMs: 100, heldCallMs: 5000, maxWaiting: 100 },
 };
 
@@ -208,6 +216,8 @@ export class TestNode implements Group, LeaderForwarder {
     const { machine, blocks } = this;
     const groups = new GroupMapping('root=supergroup;alice=staff', (_user, done) => done([]), clock, 1e6);
     this.services = new Services({
+      secret: new ClusterSecret('the secret of a simulated cluster'),
+      shortName: (principal) => principal,
       machine,
       blocks,
       group: this,
@@ -322,9 +332,10 @@ export class TestNode implements Group, LeaderForwarder {
     this.underWay.set(once, leader.id);
     const writer = new ByteWriter(64);
     (protocols.client.methods[call.method].request as Codec<unknown>).encode(writer, call.request);
-    const { stateId } = call.context;
+    const { stateId, groups } = call.context;
     const message = {
       ...call.context,
+      groups: groups && { names: [...groups] },
       clusterId: this.machine.identity?.clusterId ?? '',
       member: this.self,
       method: call.method,
@@ -362,6 +373,7 @@ export class TestNode implements Group, LeaderForwarder {
     const whole: CallContext = {
       user: 'alice',
       realUser: undefined,
+      authMethod: 'SIMPLE',
       clientId: CLIENT_ID,
       callId: ++this.cluster.lastCall,
       retryCount: 0,

@@ -1,7 +1,7 @@
 import { dirname, join, resolve } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
-import { ClientIdentity } from '@rfs/protocol/rpc';
+import { ClientIdentity, shortUserName } from '@rfs/protocol/rpc';
 import {
   AccessList,
   datanodePolicy,
@@ -93,6 +93,8 @@ export async function openServices(
     limits: limitsFrom(config),
     hostName: rpcAddress(config).host,
     callers,
+    secret: core.secret,
+    shortName: shortUserName,
     hosts,
     audit,
     metaFiles: new MetaFiles(env.disk, logDirectory(config, core.directory)),

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { type Config, namenodeOptions as options } from '@rfs/base/config';
-import { readPrivateText, writePrivateText } from '@rfs/base/disk';
+import { type Config, isSecure, namenodeOptions as options } from '@rfs/base/config';
+import { readPrivateText, writePrivateFile } from '@rfs/base/disk';
 import { StartRefused } from '@rfs/base/failure';
 import { ClusterSecret } from '@rfs/protocol/rpc';
 
@@ -31,7 +31,7 @@ export function openSecret(config: Config, directory: string, bootstraps: boolea
       );
     }
     text = ClusterSecret.make();
-    writePrivateText(path, `${text}\n`);
+    writePrivateFile(path, `${text}\n`);
   }
-  return new ClusterSecret(text);
+  return new ClusterSecret(text, { encrypts: isSecure(config) });
 }

@@ -4,6 +4,7 @@ import { type Config, namenodeOptions as options, settingsOf } from '@rfs/base/c
 import { sitePolicyOf } from '@rfs/base/http';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { openProcessMetrics } from '@rfs/base/metrics';
+import { openClusterCertificate } from '@rfs/base/tls';
 import { DfsClient } from '@rfs/client/dfs';
 import { failure } from '@rfs/protocol/exceptions';
 import { ProtocolTable, protocols, type RpcServerStats, rpcLimitsFrom } from '@rfs/protocol/rpc';
@@ -86,6 +87,7 @@ export async function openRpcServer(
   const settings = new Reconfiguration(running.services.activeServices, config, env.reread, clock);
   addRefreshProtocols(table, { callers, impersonation, settings, clock, reread: env.reread });
   const listening = rpcAddress(config);
+  const certificate = openClusterCertificate(config, env, lifecycle);
   const server = await lifecycle.open(
     'rpc server',
     () =>
@@ -94,6 +96,7 @@ export async function openRpcServer(
         port: listening.port,
         table,
         clock,
+        certificate,
         stateId: () => machine.appliedIndex,
         authorize: impersonation.authorize,
         onCall: nodeMetrics.onCall,

@@ -1,7 +1,9 @@
 import type { Clock } from '@rfs/base/env';
 import type { GenerationStamp } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
+import type { ClusterSecret } from '@rfs/protocol/rpc';
 import type { ClientMethod, ClientService } from '@rfs/protocol/service';
+import type { TokenAuthority } from '@rfs/protocol/tokens';
 import { ActiveServices, LeaseMonitor, LostIds, Purger } from '../active/index.js';
 import { Activity, clusterCalls, dfsAdminCalls, type MetaFiles } from '../admin/index.js';
 import type { BlockManager } from '../blocks/index.js';
@@ -11,6 +13,7 @@ import {
   type Callers,
   clientHandlers,
   DatanodeWaits,
+  DelegationTokenAuthority,
   Dispatcher,
   EventPages,
   LeaseManager,
@@ -21,6 +24,7 @@ import {
   SnapshotDiffs,
   type StartupCheck,
   startupRefusal,
+  TokenSigner,
 } from '../clients/index.js';
 import type { Group, NextTurn } from '../consensus/replicator/index.js';
 import {
@@ -58,6 +62,10 @@ export interface ServiceDeps {
   /** The host in this namenode's RPC address, for messages. */
   readonly hostName: string;
   readonly callers: Callers;
+  /** The keys of tokens follow from it. */
+  readonly secret: ClusterSecret;
+  /** The short name of a Kerberos principal. */
+  readonly shortName: (principal: string) => string;
   readonly hosts: HostManager;
   /** Without it there is no audit log. */
   readonly audit?: AuditLog | undefined;
@@ -97,6 +105,7 @@ export class Services {
   readonly activity: Activity;
   readonly router: Router;
   readonly service: ClientService;
+  readonly tokens: TokenAuthority;
   /** The methods of ClientProtocol that `service` answers. */
   readonly methods: readonly ClientMethod[];
   /** The id of the block pool; empty while there is no filesystem. */
@@ -167,6 +176,7 @@ export class Services {
       fileCount: () => machine.tree.root()?.fileCount ?? 0,
       leading: () => group.leading,
     });
+    const signer = new TokenSigner(base.secret, config.tokens);
     const dispatcher = new Dispatcher(
       {
         machine,
@@ -185,6 +195,8 @@ export class Services {
         accessTimes,
         hosts,
         lostIds,
+        signer,
+        shortName: base.shortName,
         wakeBlocks,
         poolId: this.poolId,
         checkStartup: this.checkStartup,
@@ -211,6 +223,7 @@ export class Services {
       limits: config.routing,
     });
     this.service = new RoutedService(this.router, { serve, state: machine });
+    this.tokens = new DelegationTokenAuthority({ machine, signer, service: this.service, clock }, config.tokens);
 
     this.adminStates = new AdminStates(machine, blocks, hosts, this.service);
     this.activity.watch(() => this.adminStates.refresh());

@@ -3,7 +3,13 @@ import type { Failure } from '@rfs/base/failure';
 import type { Span } from '@rfs/base/tracing';
 import { failure } from '@rfs/protocol/exceptions';
 import { protocols } from '@rfs/protocol/rpc';
-import { type CallContext, type ClientMethod, NO_STATE_ID, type ReplySink } from '@rfs/protocol/service';
+import {
+  type AuthMethod,
+  type CallContext,
+  type ClientMethod,
+  NO_STATE_ID,
+  type ReplySink,
+} from '@rfs/protocol/service';
 import type { Group } from '../consensus/replicator/index.js';
 import type { ForwardedAccessesProto, ForwardedAnswerProto, ForwardedCallProto } from '../generated/forward.js';
 import { NO_MEMBER } from './protocol.js';
@@ -57,6 +63,9 @@ export class ForwardedCalls {
     const context: CallContext = {
       user: forwarded.user,
       realUser: forwarded.realUser,
+      authMethod: (forwarded.authMethod ?? 'SIMPLE') as AuthMethod,
+      principal: forwarded.principal,
+      groups: forwarded.groups?.names,
       clientId: forwarded.clientId,
       callId: forwarded.callId,
       retryCount: forwarded.retryCount,

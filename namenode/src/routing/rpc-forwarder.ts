@@ -55,6 +55,7 @@ export class RpcForwarder implements LeaderForwarder {
     const { writer } = this;
     const { user, realUser, clientId, callId, retryCount, clientAddress, callerContext, stateId, protocol, span } =
       call.context;
+    const { authMethod, principal, groups } = call.context;
     writer.reset();
     (protocols.client.methods[call.method].request as Codec<unknown>).encode(writer, call.request);
     // If the connection is not open yet, the message is kept until it is, so it must be copied.
@@ -70,6 +71,9 @@ export class RpcForwarder implements LeaderForwarder {
         request,
         user,
         realUser,
+        authMethod: authMethod === 'SIMPLE' ? undefined : authMethod,
+        principal,
+        groups: groups && { names: [...groups] },
         clientId,
         callId,
         retryCount,

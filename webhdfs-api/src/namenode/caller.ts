@@ -51,6 +51,7 @@ export class Calls {
     const context: CallContext = {
       user: caller.user,
       realUser: caller.realUser,
+      authMethod: 'SIMPLE',
       clientId: this.clientId,
       callId: this.callId,
       retryCount: 0,

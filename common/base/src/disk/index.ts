@@ -5,5 +5,5 @@ export { makeDurableDirectory } from './durable-directory.js';
 export { type DiskFault, type DiskOperation, type FaultPlan, PowerLost } from './faults.js';
 export { nodeDisk } from './node-disk.js';
 export { setPermissions } from './permissions.js';
-export { readPrivateText, writePrivateText } from './private-file.js';
+export { readPrivateText, writePrivateFile } from './private-file.js';
 export { SimulatedDisk, type SimulatedDiskOptions } from './simulated-disk.js';

@@ -1,4 +1,4 @@
-import { closeSync, fsyncSync, openSync, readFileSync, renameSync, statSync, writeSync } from 'node:fs';
+import { closeSync, fsyncSync, openSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { hasCode } from './absent.js';
 import { setPermissions } from './permissions.js';
@@ -20,12 +20,14 @@ export function readPrivateText(path: string): string | undefined {
   }
 }
 
-/** Writes a private text durably and atomically: a reader sees either the old text or the new one. */
-export function writePrivateText(path: string, text: string): void {
+/** Writes a file that only its owner can read, durably and atomically: a reader sees the old or the new content. */
+export function writePrivateFile(path: string, content: string | Uint8Array): void {
   const fresh = `${path}.new`;
-  const file = openSync(fresh, 'w', OWNER_ONLY);
+  // A file that is there already may belong to somebody else, or be a link.
+  rmSync(fresh, { force: true });
+  const file = openSync(fresh, 'wx', OWNER_ONLY);
   try {
-    writeSync(file, text);
+    writeFileSync(file, content);
     fsyncSync(file);
   } finally {
     closeSync(file);

@@ -53,22 +53,133 @@ export function decodeTokenProto(r: ByteReader, end: number): TokenProto {
 
 export const TokenProto: Codec<TokenProto> = { name: 'TokenProto', encode: encodeTokenProto, decode: decodeTokenProto };
 
+export interface CredentialsKVProto {
+  alias: string;
+  token?: TokenProto | undefined;
+  secret?: Uint8Array | undefined;
+}
+
+export function encodeCredentialsKVProto(w: ByteWriter, m: CredentialsKVProto): void {
+  let at = 0;
+  w.uint8(10);
+  w.string(m.alias);
+  if (m.token !== undefined) {
+    w.uint8(18);
+    at = w.beginDelimited();
+    encodeTokenProto(w, m.token);
+    w.endDelimited(at);
+  }
+  if (m.secret !== undefined) {
+    w.uint8(26);
+    w.delimited(m.secret);
+  }
+}
+
+export function decodeCredentialsKVProto(r: ByteReader, end: number): CredentialsKVProto {
+  let $alias: string | undefined;
+  let $token: TokenProto | undefined;
+  let $secret: Uint8Array | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $alias = r.utf8(r.varint32());
+        break;
+      case 18:
+        $token = decodeTokenProto(r, r.delimitedEnd());
+        break;
+      case 26:
+        $secret = r.bytesCopy(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('CredentialsKVProto runs past its end');
+  if ($alias === undefined) throw new MalformedBytes('CredentialsKVProto without its required alias');
+  return { alias: $alias, token: $token, secret: $secret };
+}
+
+export const CredentialsKVProto: Codec<CredentialsKVProto> = { name: 'CredentialsKVProto', encode: encodeCredentialsKVProto, decode: decodeCredentialsKVProto };
+
+export interface CredentialsProto {
+  tokens: CredentialsKVProto[];
+  secrets: CredentialsKVProto[];
+}
+
+export function encodeCredentialsProto(w: ByteWriter, m: CredentialsProto): void {
+  let at = 0;
+  for (const item of m.tokens) {
+    w.uint8(10);
+    at = w.beginDelimited();
+    encodeCredentialsKVProto(w, item);
+    w.endDelimited(at);
+  }
+  for (const item of m.secrets) {
+    w.uint8(18);
+    at = w.beginDelimited();
+    encodeCredentialsKVProto(w, item);
+    w.endDelimited(at);
+  }
+}
+
+export function decodeCredentialsProto(r: ByteReader, end: number): CredentialsProto {
+  const $tokens: CredentialsKVProto[] = [];
+  const $secrets: CredentialsKVProto[] = [];
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $tokens.push(decodeCredentialsKVProto(r, r.delimitedEnd()));
+        break;
+      case 18:
+        $secrets.push(decodeCredentialsKVProto(r, r.delimitedEnd()));
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('CredentialsProto runs past its end');
+
+  return { tokens: $tokens, secrets: $secrets };
+}
+
+export const CredentialsProto: Codec<CredentialsProto> = { name: 'CredentialsProto', encode: encodeCredentialsProto, decode: decodeCredentialsProto };
+
 export interface GetDelegationTokenRequestProto {
   renewer: string;
+  rfsOwner?: string | undefined;
+  rfsLifetimeMs?: number | undefined;
 }
 
 export function encodeGetDelegationTokenRequestProto(w: ByteWriter, m: GetDelegationTokenRequestProto): void {
   w.uint8(10);
   w.string(m.renewer);
+  if (m.rfsOwner !== undefined) {
+    w.varint32(8002);
+    w.string(m.rfsOwner);
+  }
+  if (m.rfsLifetimeMs !== undefined) {
+    w.varint32(8008);
+    w.varint64(m.rfsLifetimeMs);
+  }
 }
 
 export function decodeGetDelegationTokenRequestProto(r: ByteReader, end: number): GetDelegationTokenRequestProto {
   let $renewer: string | undefined;
+  let $rfsOwner: string | undefined;
+  let $rfsLifetimeMs: number | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
       case 10:
         $renewer = r.utf8(r.varint32());
+        break;
+      case 8002:
+        $rfsOwner = r.utf8(r.varint32());
+        break;
+      case 8008:
+        $rfsLifetimeMs = r.varint64();
         break;
       default:
         r.skipField(tag & 7);
@@ -76,7 +187,7 @@ export function decodeGetDelegationTokenRequestProto(r: ByteReader, end: number)
   }
   if (r.offset !== end) throw new MalformedBytes('GetDelegationTokenRequestProto runs past its end');
   if ($renewer === undefined) throw new MalformedBytes('GetDelegationTokenRequestProto without its required renewer');
-  return { renewer: $renewer };
+  return { renewer: $renewer, rfsOwner: $rfsOwner, rfsLifetimeMs: $rfsLifetimeMs };
 }
 
 export const GetDelegationTokenRequestProto: Codec<GetDelegationTokenRequestProto> = { name: 'GetDelegationTokenRequestProto', encode: encodeGetDelegationTokenRequestProto, decode: decodeGetDelegationTokenRequestProto };
@@ -175,6 +286,7 @@ export const RenewDelegationTokenResponseProto: Codec<RenewDelegationTokenRespon
 
 export interface CancelDelegationTokenRequestProto {
   token: TokenProto;
+  rfsOwner?: string | undefined;
 }
 
 export function encodeCancelDelegationTokenRequestProto(w: ByteWriter, m: CancelDelegationTokenRequestProto): void {
@@ -183,15 +295,23 @@ export function encodeCancelDelegationTokenRequestProto(w: ByteWriter, m: Cancel
   at = w.beginDelimited();
     encodeTokenProto(w, m.token);
     w.endDelimited(at);
+  if (m.rfsOwner !== undefined) {
+    w.varint32(8002);
+    w.string(m.rfsOwner);
+  }
 }
 
 export function decodeCancelDelegationTokenRequestProto(r: ByteReader, end: number): CancelDelegationTokenRequestProto {
   let $token: TokenProto | undefined;
+  let $rfsOwner: string | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
       case 10:
         $token = decodeTokenProto(r, r.delimitedEnd());
+        break;
+      case 8002:
+        $rfsOwner = r.utf8(r.varint32());
         break;
       default:
         r.skipField(tag & 7);
@@ -199,7 +319,7 @@ export function decodeCancelDelegationTokenRequestProto(r: ByteReader, end: numb
   }
   if (r.offset !== end) throw new MalformedBytes('CancelDelegationTokenRequestProto runs past its end');
   if ($token === undefined) throw new MalformedBytes('CancelDelegationTokenRequestProto without its required token');
-  return { token: $token };
+  return { token: $token, rfsOwner: $rfsOwner };
 }
 
 export const CancelDelegationTokenRequestProto: Codec<CancelDelegationTokenRequestProto> = { name: 'CancelDelegationTokenRequestProto', encode: encodeCancelDelegationTokenRequestProto, decode: decodeCancelDelegationTokenRequestProto };

@@ -1,5 +1,7 @@
 import net from 'node:net';
+import { connect as connectTls, TLSSocket } from 'node:tls';
 import { plainAddress } from '@rfs/base/address';
+import { type MemberTls, TlsAcceptor } from './tls.js';
 
 /** One TCP connection. This interface is all that the rest of this directory knows about the network. */
 export interface Wire {
@@ -8,6 +10,8 @@ export interface Wire {
   readonly remotePort: number;
   readonly localAddress: string;
   readonly localPort: number;
+  /** True when TLS has proven that the other end is a member of the cluster. Valid from the first bytes on. */
+  readonly isMember: boolean;
   /**
    * Sends `bytes`, which must not change until `done` is called. After an error, `closed` is called instead of `done`.
    */
@@ -47,21 +51,35 @@ export interface Listening {
   readonly backlog: number;
   /** Switches Nagle's algorithm off. */
   readonly noDelay: boolean;
+  readonly tls?: MemberTls | undefined;
+}
+
+/** Where to connect, and how. */
+export interface Dialling {
+  readonly host: string;
+  readonly port: number;
+  /** The local address. By default the system chooses one. */
+  readonly bindAddress?: string | undefined;
+  readonly tls?: MemberTls | undefined;
 }
 
 /** Opens a port. `accept` gets each new connection and returns the handler of its events. */
 export function listen(
-  { host, port, backlog, noDelay }: Listening,
+  { host, port, backlog, noDelay, tls }: Listening,
   accept: (wire: Wire) => WireEvents,
   done: (result: Listener | Error) => void,
 ): void {
+  const acceptor = tls && new TlsAcceptor(tls);
   const server = net.createServer({ noDelay, pauseOnConnect: true }, (accepted) => {
     const wire = new TcpWire();
     const { _handle: handle } = accepted as unknown as WithHandle;
-    wire.use(new net.Socket({ handle, onread: wire.onread } as net.SocketConstructorOpts));
+    wire.use(acceptor ? accepted : new net.Socket({ handle, onread: wire.onread } as net.SocketConstructorOpts));
+    // The server's limits for new connections apply from here on, so they cover the handshake of TLS too.
     wire.attach(accept(wire));
-    wire.resume();
+    if (acceptor) acceptor.accept(accepted, (socket) => wire.continueOn(socket));
+    else wire.resume();
   });
+  server.once('close', () => acceptor?.close());
   server.once('error', done);
   server.listen({ host, port, backlog }, () => {
     server.removeListener('error', done);
@@ -73,25 +91,19 @@ export function listen(
 }
 
 /**
- * Connects, from `bindAddress` if it is given. `opened` is called before any event. If connecting fails, only `closed`
+ * Connects. `opened` is called before any event. If connecting fails, only `closed`
  * is called.
  */
-export function dial(
-  host: string,
-  port: number,
-  bindAddress: string | undefined,
-  events: WireEvents,
-  opened: () => void,
-): Wire {
+export function dial({ host, port, bindAddress, tls }: Dialling, events: WireEvents, opened: () => void): Wire {
   const wire = new TcpWire();
-  const socket = net.connect({
+  const options = {
     host,
     port,
-    noDelay: true,
     onread: wire.onread,
     ...(bindAddress === undefined ? {} : { localAddress: bindAddress }),
-  });
-  socket.once('connect', opened);
+  };
+  const socket = tls ? connectTls({ ...options, ...tls.connectOptions() }, opened) : net.connect(options, opened);
+  socket.setNoDelay(true);
   wire.use(socket);
   wire.attach(events);
   // Nobody listens for 'data' events, but only a socket that is read from notices that the other end has closed.
@@ -135,7 +147,7 @@ class TcpWire implements Wire {
     },
   };
 
-  /** Must be called first, with a socket that was created with `onread`. */
+  /** Must be called first, with a socket that was created with `onread`, unless `continueOn` follows. */
   use(socket: net.Socket): void {
     this.socket = socket;
   }
@@ -147,6 +159,18 @@ class TcpWire implements Wire {
       failed = error;
     });
     this.socket.once('close', () => events.closed(failed));
+  }
+
+  /** Reads from `socket`, which is the accepted one or TLS on top of it. Both end together. */
+  continueOn(socket: net.Socket): void {
+    const accepted = this.socket;
+    this.socket = socket;
+    if (socket !== accepted) socket.on('error', (error) => accepted.destroy(error));
+    socket.on('data', (bytes: Buffer) => this.events.bytes(bytes, bytes.length)).resume();
+  }
+
+  get isMember(): boolean {
+    return this.socket instanceof TLSSocket;
   }
 
   get remoteAddress(): string {

@@ -2,6 +2,7 @@ import type { Codec } from '@rfs/base/bytes';
 import type { Failure } from '@rfs/base/failure';
 import type { Span } from '@rfs/base/tracing';
 import type { ClientNamenodeProtocolMethods } from '../messages/index.js';
+import type { Identity } from './identity.js';
 import type { ClientMethod } from './methods.js';
 
 type Calls = typeof ClientNamenodeProtocolMethods;
@@ -17,11 +18,7 @@ export const NO_STATE_ID = -1;
  * Everything about a caller that can change the result of a call. All of it is sent along when a call is forwarded to
  * the leader, so the result there is the same.
  */
-export interface CallContext {
-  /** The short name of the user for whom the call runs. */
-  readonly user: string;
-  /** The user who authenticated, when they act for another user (a proxy user); otherwise undefined. */
-  readonly realUser: string | undefined;
+export interface CallContext extends Identity {
   /** The id of the client, 16 bytes. If it is empty, the retry cache is not used. */
   readonly clientId: Uint8Array;
   /** Negative when the retry cache is not used. */
@@ -30,8 +27,6 @@ export interface CallContext {
   readonly retryCount: number;
   /** How often a namenode has forwarded this attempt before, and got no answer. */
   readonly resendCount?: number | undefined;
-  /** The numeric address of the client's host. It influences where replicas are placed and the order of locations. */
-  readonly clientAddress: string;
   readonly callerContext: string | undefined;
   /** The protocol of the endpoint, as the audit log names it. Hadoop RPC if it is left out. */
   readonly protocol?: string | undefined;

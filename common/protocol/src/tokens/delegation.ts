@@ -1,7 +1,8 @@
+import { type ByteReader, ByteWriter } from '@rfs/base/bytes';
 import { failure, type HdfsFailure } from '../exceptions/index.js';
 import type { TokenProto } from '../messages/index.js';
 import { readToken } from './token.js';
-import { readSized, readVariableLong } from './writable.js';
+import { readText, readVariableLong, writeText, writeVariableLong } from './writable.js';
 
 /** The content of a delegation token's identifier (AbstractDelegationTokenIdentifier). */
 export interface DelegationToken {
@@ -12,26 +13,49 @@ export interface DelegationToken {
   readonly maxDateMs: number;
   readonly sequenceNumber: number;
   readonly masterKeyId: number;
+  /** The groups that an identity provider has asserted. They follow Hadoop's fields, where Hadoop does not look. */
+  readonly groups?: readonly string[] | undefined;
 }
+
+/** The kind of the tokens that are used over RPC. */
+export const DELEGATION_TOKEN_KIND = 'HDFS_DELEGATION_TOKEN';
 
 const VERSION = 0;
 
 /** Reads a token's identifier. */
-export function delegationTokenOf({ identifier }: TokenProto): DelegationToken | HdfsFailure {
+export function delegationTokenOf({ identifier }: Pick<TokenProto, 'identifier'>): DelegationToken | HdfsFailure {
   return readToken<DelegationToken | HdfsFailure>(identifier, (reader) => {
     const version = reader.uint8();
     if (version !== VERSION) return failure('IOException', `Unknown version of delegation token ${version}`);
-    const text = (): string => Buffer.from(readSized(reader)).toString('utf8');
     return {
-      owner: text(),
-      renewer: text(),
-      realUser: text(),
+      owner: readText(reader),
+      renewer: readText(reader),
+      realUser: readText(reader),
       issueDateMs: readVariableLong(reader),
       maxDateMs: readVariableLong(reader),
       sequenceNumber: readVariableLong(reader),
       masterKeyId: readVariableLong(reader),
+      ...(reader.remaining === 0 ? {} : { groups: readGroups(reader) }),
     };
   });
+}
+
+function readGroups(reader: ByteReader): string[] {
+  const groups: string[] = [];
+  for (let left = readVariableLong(reader); left > 0; left--) groups.push(readText(reader));
+  return groups;
+}
+
+/** The bytes of a token's identifier. */
+export function encodeDelegationToken(token: DelegationToken): Uint8Array {
+  const writer = new ByteWriter(128);
+  const { owner, renewer, realUser, issueDateMs, maxDateMs, sequenceNumber, masterKeyId, groups } = token;
+  writer.uint8(VERSION);
+  for (const name of [owner, renewer, realUser]) writeText(writer, name);
+  for (const number of [issueDateMs, maxDateMs, sequenceNumber, masterKeyId]) writeVariableLong(writer, number);
+  if (groups !== undefined) writeVariableLong(writer, groups.length);
+  for (const group of groups ?? []) writeText(writer, group);
+  return writer.copy();
 }
 
 /** DelegationTokenIdentifier.toString */

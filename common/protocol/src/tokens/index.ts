@@ -1,2 +1,11 @@
-export { type DelegationToken, delegationTokenOf, describeDelegationToken } from './delegation.js';
+export type { TokenAuthority, TokenOwner, ValidToken } from './authority.js';
+export {
+  DELEGATION_TOKEN_KIND,
+  type DelegationToken,
+  delegationTokenOf,
+  describeDelegationToken,
+  encodeDelegationToken,
+} from './delegation.js';
+export { isSamePassword, tokenPassword } from './password.js';
 export { tokenFromUrlString, tokenUrlString } from './token.js';
+export { readTokenFile, writeTokenFile } from './token-file.js';

@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { delegationTokenOf, describeDelegationToken } from './delegation.js';
+import { delegationTokenOf, describeDelegationToken, encodeDelegationToken } from './delegation.js';
+import { readTokenFile, writeTokenFile } from './index.js';
 import { tokenFromUrlString, tokenUrlString } from './token.js';
 
 const none = new Uint8Array(0);
@@ -31,8 +35,9 @@ test('an identifier written by Hadoop can be read', () => {
   // A date in 2026 takes six bytes after the byte -118.
   const date = Buffer.from('8a01a2897f1c00', 'hex');
   const identifier = Buffer.concat([Buffer.of(0), ...texts, date, date, Buffer.of(5, 7)]);
-  const token = delegationTokenOf({ identifier, password: none, kind: '', service: '' });
+  const token = delegationTokenOf({ identifier });
   assert.ok(!('code' in token));
+  assert.deepEqual(encodeDelegationToken(token), identifier);
   assert.equal(token.issueDateMs, 0x01a2897f1c00);
   assert.equal(
     describeDelegationToken({ ...token, issueDateMs: 1, maxDateMs: 1 }),
@@ -42,7 +47,23 @@ test('an identifier written by Hadoop can be read', () => {
 });
 
 test('an identifier of another version is refused', () => {
-  const found = delegationTokenOf({ identifier: Buffer.of(5), password: none, kind: '', service: '' });
+  const found = delegationTokenOf({ identifier: Buffer.of(5) });
   assert.ok('code' in found);
   assert.equal(found.message, 'Unknown version of delegation token 5');
+});
+
+test('a token file is private and can be read again; another file is named in the error', (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'rfs-tokens-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const path = join(directory, 'tokens');
+  const tokens = ['A', 'B'].map((kind) => ({
+    identifier: new Uint8Array(300).fill(1),
+    password: Uint8Array.of(2),
+    kind,
+    service: 's',
+  }));
+  writeTokenFile(path, tokens);
+  assert.deepEqual([readTokenFile(path), statSync(path).mode & 0o777], [tokens, 0o600]);
+  writeFileSync(path, 'HDTS\0\x05');
+  assert.equal((readTokenFile(path) as { message: string }).message, `${path} is not a token file of Hadoop`);
 });

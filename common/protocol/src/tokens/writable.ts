@@ -1,17 +1,16 @@
 import { type ByteReader, type ByteWriter, MalformedBytes } from '@rfs/base/bytes';
 
-/**
- * WritableUtils.writeVInt for a number that is not negative: one byte up to 127, otherwise a count and that many bytes.
- */
-export function writeVariableInt(writer: ByteWriter, value: number): void {
-  if (value <= 127) {
-    writer.uint8(value);
+/** WritableUtils.writeVLong and writeVInt: one byte from -112 to 127, otherwise a count and that many bytes. */
+export function writeVariableLong(writer: ByteWriter, value: number): void {
+  if (value >= -112 && value <= 127) {
+    writer.uint8(value & 0xff);
     return;
   }
-  const bytes = value > 0xffffff ? 4 : value > 0xffff ? 3 : value > 0xff ? 2 : 1;
-  // As a signed byte, -113 means that one byte follows, -114 two, and so on.
-  writer.uint8(256 - 112 - bytes);
-  for (let shift = (bytes - 1) * 8; shift >= 0; shift -= 8) writer.uint8((value >>> shift) & 0xff);
+  const bytes: number[] = [];
+  for (let rest = value < 0 ? -value - 1 : value; rest > 0; rest = Math.floor(rest / 256)) bytes.unshift(rest % 256);
+  // As a signed byte, -113 means that one byte follows, -114 two, and so on. Negative numbers count from -121.
+  writer.uint8(256 - (value < 0 ? 120 : 112) - bytes.length);
+  for (const byte of bytes) writer.uint8(byte);
 }
 
 /** WritableUtils.readVLong. Beyond 2^53 the result is the nearest double. */
@@ -29,4 +28,20 @@ export function readSized(reader: ByteReader): Uint8Array {
   const length = readVariableLong(reader);
   if (length < 0 || length > reader.remaining) throw new MalformedBytes(`${length} bytes expected, but fewer are left`);
   return reader.bytesCopy(length);
+}
+
+/** Writes bytes with their length before them. */
+export function writeSized(writer: ByteWriter, bytes: Uint8Array): void {
+  writeVariableLong(writer, bytes.length);
+  writer.bytes(bytes);
+}
+
+/** Text.readFields. Throws MalformedBytes. */
+export function readText(reader: ByteReader): string {
+  return Buffer.from(readSized(reader)).toString('utf8');
+}
+
+/** Text.write */
+export function writeText(writer: ByteWriter, text: string): void {
+  writeSized(writer, Buffer.from(text, 'utf8'));
 }

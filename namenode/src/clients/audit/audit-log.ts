@@ -1,6 +1,6 @@
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
-import type { CallContext, ClientMethod, ReplySink } from '@rfs/protocol/service';
+import type { CallContext, ClientMethod, Identity, ReplySink } from '@rfs/protocol/service';
 import { getFileInfo, InodeKind, modeText, NOBODY, type StateMachine, treeAt } from '../../namespace/index.js';
 import { auditLine, escapeJava, LineTimes } from './line.js';
 import { type AuditRule, auditRules, Shown } from './rules.js';
@@ -56,7 +56,7 @@ export class AuditLog {
   write(
     command: string,
     allowed: boolean,
-    context: Pick<CallContext, 'user' | 'realUser' | 'clientAddress' | 'protocol' | 'callerContext' | 'span'>,
+    context: Identity & Pick<CallContext, 'protocol' | 'callerContext' | 'span'>,
     source?: string,
     destination?: string,
     shown?: string,

@@ -1,9 +1,9 @@
-import type { CallContext } from '@rfs/protocol/service';
+import type { CallContext, Identity } from '@rfs/protocol/service';
 
 /** The parts of a line that differ from call to call. */
 export interface AuditedCall {
   readonly allowed: boolean;
-  readonly context: Pick<CallContext, 'user' | 'realUser' | 'clientAddress' | 'protocol' | 'span'>;
+  readonly context: Identity & Pick<CallContext, 'protocol' | 'span'>;
   readonly command: string;
   readonly source: string | undefined;
   readonly destination: string | undefined;
@@ -31,9 +31,9 @@ export function auditLine(call: AuditedCall): string {
 }
 
 /** UserGroupInformation.toString. The names are escaped too, because callers choose them. */
-function userText({ user, realUser }: Pick<CallContext, 'user' | 'realUser'>): string {
-  if (realUser === undefined) return `${escapeJava(user)} (auth:SIMPLE)`;
-  return `${escapeJava(user)} (auth:PROXY) via ${escapeJava(realUser)} (auth:SIMPLE)`;
+function userText({ user, realUser, authMethod, principal }: Identity): string {
+  const proven = `${escapeJava(principal ?? realUser ?? user)} (auth:${authMethod})`;
+  return realUser === undefined ? proven : `${escapeJava(user)} (auth:PROXY) via ${proven}`;
 }
 
 const PLAIN = /^[ !#-[\]-\x7f]*$/;

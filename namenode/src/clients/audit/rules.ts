@@ -1,5 +1,8 @@
+import { isFailure } from '@rfs/base/failure';
+import type { TokenProto } from '@rfs/protocol/messages';
 import { SafeModeActionProto } from '@rfs/protocol/messages';
 import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
+import { delegationTokenOf } from '@rfs/protocol/tokens';
 
 /** How the owner and the permissions in a line are found: those of this path after the call. */
 export const Shown = {
@@ -92,6 +95,13 @@ function listedPaths(
   ];
 }
 
+/** DelegationTokenIdentifier.toStringStable. It has nothing secret. */
+function tokenName(token: TokenProto | undefined): string | undefined {
+  const found = token && delegationTokenOf(token);
+  if (found === undefined || isFailure(found)) return undefined;
+  return `HDFS_DELEGATION_TOKEN token ${found.sequenceNumber} for ${found.owner} with renewer ${found.renewer}`;
+}
+
 const difference: AuditRule<RequestOf<'getSnapshotDiffReport'>, unknown> = {
   command: 'computeSnapshotDiff',
   source: ({ snapshotRoot, fromSnapshot }) => snapshotPath(snapshotRoot, fromSnapshot),
@@ -169,6 +179,17 @@ export const auditRules: AuditRules = {
   getSnapshotListing: { command: 'ListSnapshot', source: snapshotRoot },
   getSnapshotDiffReport: difference,
   getSnapshotDiffReportListing: difference,
+
+  getDelegationToken: {
+    command: 'getDelegationToken',
+    source: (_request, answer) => tokenName(answer?.token),
+    allowed: ({ token }) => token !== undefined || undefined,
+  },
+  renewDelegationToken: { command: 'renewDelegationToken', source: ({ token }) => tokenName(token) },
+  cancelDelegationToken: {
+    command: 'cancelDelegationToken',
+    source: ({ token, rfsOwner }) => (rfsOwner === undefined ? tokenName(token) : `all tokens of ${rfsOwner}`),
+  },
 
   getDatanodeReport: { command: 'datanodeReport' },
   getDatanodeStorageReport: { command: 'getDatanodeStorageReport' },

@@ -92,6 +92,8 @@ const xattr = {
 };
 const snapshotName = mostly(fc.constantFrom('s', 't'), fc.constantFrom('', '.', 'a/b', '.snapshot', 'x'.repeat(600)));
 
+const tokenName = { sequenceNumber: mostly(fc.nat(40), edge), issueDateMs: mostly(fc.nat(40), edge) };
+
 type Messages = { readonly [K in CommandKind]?: fc.Arbitrary<CommandMessage<K>> };
 
 /** Every kind of command, except those that only a namenode uses at its start: for its filesystem and its version. */
@@ -194,6 +196,16 @@ const messages: Messages = {
   }),
   [CommandKind.RENAME_SNAPSHOT]: fc.record({ path, oldName: snapshotName, newName: snapshotName }),
   [CommandKind.DELETE_SNAPSHOT]: fc.record({ path, name: snapshotName }),
+  [CommandKind.ISSUE_TOKEN]: fc.record({
+    owner: text,
+    renewer: text,
+    lifetimeMs: bytes,
+    intervalMs: bytes,
+    limit: small,
+  }),
+  [CommandKind.RENEW_TOKEN]: fc.record({ ...tokenName, intervalMs: bytes }),
+  [CommandKind.CANCEL_TOKEN]: fc.record(tokenName),
+  [CommandKind.REVOKE_TOKENS]: fc.record({ owner: text }),
   [CommandKind.ADD_BLOCK]: fc.record({
     path,
     fileId,

@@ -4,6 +4,7 @@ import { CommandKind, type LoggedAclEntry, type LoggedBlock } from '../../genera
 import { MAX_XATTR_BYTES, xattrSize } from '../inodes/xattr.js';
 import type { Refusal } from '../refusal.js';
 import { MAX_NAME_LENGTH } from '../rows/string-table.js';
+import { MAX_TOKEN_NAME_LENGTH } from '../tokens/delegation-tokens.js';
 import type { CommandMessage } from './commands.js';
 
 /**
@@ -55,6 +56,10 @@ const xattrNamespace = range('namespace of an extended attribute', 0, 4);
 const xattrBytes = range('size of an extended attribute', 0, MAX_XATTR_BYTES);
 const aclName = range('length of the name in an ACL entry', 0, MAX_NAME_LENGTH);
 const clientName = range('length of the client name', 0, MAX_NAME_LENGTH);
+const tokenName = range('length of a name in a token', 0, MAX_TOKEN_NAME_LENGTH);
+const tokenNumber = range('sequence number of a token', 0, 2 ** 31 - 1, 'InvalidToken');
+/** 100 years. */
+const tokenLife = range('lifetime of a token in ms', 1, 36_525 * 86_400_000);
 const size = range('limit', 0, EXACT, 'IllegalArgumentException');
 
 type Checks = { readonly [K in CommandKind]?: (command: CommandMessage<K>) => Refusal | undefined };
@@ -90,6 +95,16 @@ const checks: Checks = {
   [CommandKind.CHANGE_ACL]: (c) => firstOf(c.entries, aclEntry),
   [CommandKind.SET_XATTR]: (c) => within(xattrNamespace, c.namespace) ?? within(xattrBytes, xattrSize(c.name, c.value)),
   [CommandKind.REMOVE_XATTR]: (c) => within(xattrNamespace, c.namespace),
+  [CommandKind.ISSUE_TOKEN]: (c) =>
+    within(tokenName, c.owner.length) ??
+    within(tokenName, c.renewer.length) ??
+    within(tokenLife, c.lifetimeMs) ??
+    within(tokenLife, c.intervalMs) ??
+    within(count, c.limit),
+  [CommandKind.RENEW_TOKEN]: (c) =>
+    within(tokenNumber, c.sequenceNumber) ?? within(time, c.issueDateMs) ?? within(tokenLife, c.intervalMs),
+  [CommandKind.CANCEL_TOKEN]: (c) => within(tokenNumber, c.sequenceNumber) ?? within(time, c.issueDateMs),
+  [CommandKind.REVOKE_TOKENS]: (c) => within(tokenName, c.owner.length),
   [CommandKind.ADD_BLOCK]: (c) => block(c.previous),
   [CommandKind.ABANDON_BLOCK]: (c) => block(c.block),
   [CommandKind.COMPLETE]: (c) => block(c.last),

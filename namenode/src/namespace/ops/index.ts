@@ -27,6 +27,7 @@ import {
   disallowSnapshot,
   renameSnapshot,
 } from './snapshots/commands.js';
+import { cancelToken, issueToken, renewToken, revokeTokens } from './tokens.js';
 import { createSymlink } from './tree/create-symlink.js';
 import { remove } from './tree/delete.js';
 import { mkdirs } from './tree/mkdirs.js';
@@ -66,6 +67,10 @@ export const operations: { readonly [K in CommandKind]: Operation<CommandMessage
   [CommandKind.CREATE_SNAPSHOT]: createSnapshot,
   [CommandKind.RENAME_SNAPSHOT]: renameSnapshot,
   [CommandKind.DELETE_SNAPSHOT]: deleteSnapshot,
+  [CommandKind.ISSUE_TOKEN]: issueToken,
+  [CommandKind.RENEW_TOKEN]: renewToken,
+  [CommandKind.CANCEL_TOKEN]: cancelToken,
+  [CommandKind.REVOKE_TOKENS]: revokeTokens,
   [CommandKind.ADD_BLOCK]: addBlock,
   [CommandKind.ABANDON_BLOCK]: abandonBlock,
   [CommandKind.COMPLETE]: complete,

@@ -111,6 +111,8 @@ export const cachedReplies: { readonly [K in CommandKind]?: CachedReply } = {
   [CommandKind.CREATE_SNAPSHOT]: snapshotReply,
   [CommandKind.RENAME_SNAPSHOT]: once,
   [CommandKind.DELETE_SNAPSHOT]: once,
+  [CommandKind.CANCEL_TOKEN]: once,
+  [CommandKind.REVOKE_TOKENS]: once,
 };
 
 /** True for commands that are proposed with the id of their call. */

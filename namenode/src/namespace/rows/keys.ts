@@ -37,6 +37,12 @@ export const Table = {
   SNAPSHOT_BLOCKS: 0x25,
   /** deleted inode → the directory that counts what snapshots still have of it. Only in row versions; see snapshot-usage.ts. */
   QUOTA_OWNERS: 0x26,
+  /** sequence number → delegation token. */
+  TOKENS: 0x30,
+  /** (expiry, sequence number) → nothing. */
+  TOKENS_BY_EXPIRY: 0x31,
+  /** user → the number of their tokens, and when they were last revoked. */
+  TOKEN_OWNERS: 0x32,
 } as const;
 
 /** The rows of the META table, by their second byte. */

@@ -103,6 +103,11 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     kinds: ['chance'],
     reason: 'nonces and proofs, which nobody may foresee',
   },
+  { path: 'common/base/src/certificates/', kinds: ['fs', 'net', 'chance'], reason: 'makes keys and their files' },
+  { path: 'common/base/src/tls/', kinds: ['fs', 'net'], reason: 'reads certificates' },
+  { path: 'common/protocol/src/rpc/tls.ts', kinds: ['net'], reason: 'the TLS under Hadoop RPC' },
+  { path: 'common/protocol/src/tokens/password.ts', kinds: ['chance'], reason: 'the HMAC of tokens' },
+  { path: 'common/protocol/src/tokens/token-file.ts', kinds: ['fs'], reason: "Hadoop's files of tokens" },
   { path: 'common/protocol/src/random/', kinds: ['fs'], reason: 'reads the declared messages, for tests' },
   {
     path: 'common/protocol/src/sasl/',

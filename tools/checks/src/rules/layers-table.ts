@@ -91,6 +91,7 @@ export const INNER_LAYERS: Readonly<Record<string, readonly string[]>> = {
     'permissions',
     'quotas',
     'leases',
+    'tokens',
     'change-feed',
     'reads',
     'block-scan',

@@ -9,7 +9,8 @@ const CONFIG = 'common/base/src/config/';
  */
 export function unreadOptions({ files }: Project): Finding[] {
   const tables = files.filter((file) => file.path.startsWith(TABLES) && !file.test);
-  const readers = files.filter((file) => !file.test && !file.path.startsWith(CONFIG)).map((file) => file.code);
+  const isReader = (path: string): boolean => !path.startsWith(CONFIG) || path === `${CONFIG}secure.ts`;
+  const readers = files.filter((file) => !file.test && isReader(file.path)).map((file) => file.code);
   const texts = tables.map((file) => file.text);
   return tables.flatMap((file) =>
     [...file.text.matchAll(/^ {2}(\w+): (?:option|optional)\(\{\s*key: '([^']+)'/gm)].flatMap((match) => {

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeHadoopXml } from '@rfs/base/config';
-import { type DirectoryLock, lockDirectory, writePrivateText } from '@rfs/base/disk';
+import { type DirectoryLock, lockDirectory, writePrivateFile } from '@rfs/base/disk';
 import type { Clock, Random, Timer } from '@rfs/base/env';
 import { ClusterSecret } from '@rfs/protocol/rpc';
 import { Daemon, type DaemonWatcher } from './daemon.js';
@@ -119,7 +119,7 @@ export class Cluster {
     const plan = planCluster(options, ports, !hasNamespace(options.directory));
     mkdirSync(join(options.directory, 'logs'), { recursive: true });
     writeFileSync(join(options.directory, PORTS_FILE), `${JSON.stringify(ports)}\n`);
-    if (!existsSync(plan.secretFile)) writePrivateText(plan.secretFile, `${ClusterSecret.make()}\n`);
+    if (!existsSync(plan.secretFile)) writePrivateFile(plan.secretFile, `${ClusterSecret.make()}\n`);
     writeConf(plan.clientConfDirectory, plan.clientProperties);
     for (const daemon of [...plan.namenodes, ...plan.datanodes]) writeConf(daemon.confDirectory, daemon.properties);
     return new Cluster(plan, options.directory, lock, env, restarts);

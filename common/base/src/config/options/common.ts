@@ -1,6 +1,7 @@
 import { option, optional } from '../option.js';
 import { address, boolean, choice, duration, integer, list, size, text, timeout } from '../types.js';
 import { kerberosOptions } from './kerberos.js';
+import { securityOptions } from './security.js';
 import { tracingOptions } from './tracing.js';
 import { trashOptions } from './trash.js';
 
@@ -10,6 +11,7 @@ import { trashOptions } from './trash.js';
  */
 export const commonOptions = {
   ...kerberosOptions,
+  ...securityOptions,
   ...tracingOptions,
   ...trashOptions,
   defaultFs: option({

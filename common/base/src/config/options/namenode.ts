@@ -9,6 +9,7 @@ import { eventOptions } from './events.js';
 import { flightOptions } from './flight.js';
 import { replicatorOptions } from './replicator.js';
 import { distinctDirectories } from './rules.js';
+import { tokenOptions } from './security.js';
 import { snapshotOptions } from './snapshots.js';
 import { topologyOptions } from './topology.js';
 import { treeRuleOptions } from './tree-rules.js';
@@ -21,6 +22,7 @@ export const namenodeOptions = {
   ...auditOptions,
   ...commonOptions,
   ...eventOptions,
+  ...tokenOptions,
   ...topologyOptions,
   ...treeRuleOptions,
   ...replicatorOptions,

@@ -9,6 +9,7 @@ import { ClientAuthenticator, writeConnectionHeader, writeContext, writeSasl } f
 import { ResponseHeaderView, writeRequestHeader } from '../headers.js';
 import type { MessageOf, MethodSet, Protocol } from '../protocol.js';
 import { SendBuffer } from '../send-buffer.js';
+import { certificateTls } from '../tls.js';
 import { atEndOfTurn, dial, type Wire, type WireEvents } from '../wire.js';
 import { MethodHeaders } from './method-headers.js';
 import type { CallDone, CallOptions, RpcCaller, RpcClientOptions } from './options.js';
@@ -60,7 +61,9 @@ export class RpcClient implements RpcCaller, WireEvents {
     this.onConnected = done;
     this.lastHeardMs = options.clock.monotonicMs();
     this.frames = new FrameReader(this, options.maxFrameBytes ?? 128 * 1024 * 1024);
-    this.wire = dial(options.host, options.port, options.bindAddress, this, () => this.opened());
+    const { host, port, bindAddress, secret, certificate } = options;
+    const tls = secret?.tls ?? (certificate && certificateTls(certificate));
+    this.wire = dial({ host, port, bindAddress, tls }, this, () => this.opened());
     this.sendBuffer = new SendBuffer(this.wire, () => undefined);
     this.timer = options.clock.setTimer(options.connectTimeoutMs ?? 20_000, () => {
       this.end(failure('ConnectException', `${this.name}: could not connect in time`));

@@ -1,4 +1,5 @@
 import type { Clock } from '@rfs/base/env';
+import type { CertificateWatcher } from '@rfs/base/tls';
 import type { Span } from '@rfs/base/tracing';
 import type { HdfsFailure } from '../../exceptions/index.js';
 import type { ClusterSecret } from '../handshake/index.js';
@@ -23,6 +24,8 @@ export interface RpcClientOptions {
    * nothing.
    */
   readonly secret?: ClusterSecret | undefined;
+  /** With the certificate of a member, the connection uses TLS, and the server must be a member too. */
+  readonly certificate?: CertificateWatcher | undefined;
   /** The time limit for connecting (ipc.client.connect.timeout). */
   readonly connectTimeoutMs?: number;
   /** The time limit for the answer to a call (ipc.client.rpc-timeout.ms). */

@@ -19,7 +19,7 @@ const SECRET = new ClusterSecret('1'.repeat(32));
 const INITIATE = { state: SaslState.INITIATE, auths: [{ method: 'MEMBER', mechanism: 'RFS-HMAC-SHA256' }] };
 
 /** Opens a port for members only. Also returns the list of calls that it got. */
-async function port(t: TestContext, clock = new VirtualClock(), limits: Partial<RpcLimits> = {}) {
+async function port(t: TestContext, clock = new VirtualClock(), limits: Partial<RpcLimits> = {}, secret = SECRET) {
   const called: string[] = [];
   const table = new ProtocolTable().add(protocols.client, {
     getFileInfo: (call, { src }) => {
@@ -28,7 +28,7 @@ async function port(t: TestContext, clock = new VirtualClock(), limits: Partial<
     },
   });
   const server = await new Promise<RpcServer>((resolve, reject) => {
-    RpcServer.listen({ host: '127.0.0.1', port: 0, table, clock, limits, secret: SECRET }, (result) =>
+    RpcServer.listen({ host: '127.0.0.1', port: 0, table, clock, limits, secret }, (result) =>
       result instanceof Error ? reject(result) : resolve(result),
     );
   });
@@ -168,5 +168,17 @@ test('unknown clients can send anything: no call is executed, and members are st
   assert.deepEqual(called, []);
   const client = await member(server, SECRET);
   assert.ok(client instanceof RpcClient);
+  client.close();
+});
+
+test('in a closed cluster, members talk by TLS, and the port takes nothing else', async (t) => {
+  const encrypted = (digit: string) => new ClusterSecret(digit.repeat(32), { encrypts: true });
+  const { server, called } = await port(t, undefined, {}, encrypted('1'));
+  for (const stranger of [encrypted('2'), SECRET]) assert.ok(isFailure(await member(server, stranger)));
+  const client = await member(server, encrypted('1'));
+  assert.ok(client instanceof RpcClient);
+  const src = `/${'a'.repeat(100_000)}`;
+  assert.ok(!isFailure(await callAsync(client, protocols.client, 'getFileInfo', { src })));
+  assert.deepEqual(called, [`rfs ${src}`]);
   client.close();
 });

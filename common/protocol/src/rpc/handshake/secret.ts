@@ -1,4 +1,5 @@
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
+import { type MemberTls, preSharedKeyTls } from '../tls.js';
 
 /** The length of a secret, a nonce and a proof in bytes. */
 export const PROOF_BYTES = 32;
@@ -12,11 +13,19 @@ type Side = 'client' | 'server';
  * proof again.
  */
 export class ClusterSecret {
+  /** How connections between those who know the secret are encrypted; undefined when they are not. */
+  readonly tls: MemberTls | undefined;
   private readonly text: string;
 
   /** @param text at least 32 characters that nobody can guess */
-  constructor(text: string) {
+  constructor(text: string, { encrypts } = { encrypts: false }) {
     this.text = text;
+    this.tls = encrypts ? preSharedKeyTls(this.deriveKey('tls', 0)) : undefined;
+  }
+
+  /** A key of 32 bytes that all namenodes have. It tells nothing about the secret or about another key. */
+  deriveKey(purpose: string, id: number): Uint8Array {
+    return createHmac('sha256', this.text).update(`rfs key for ${purpose}\n${id}`).digest();
   }
 
   /** Creates the text of a new secret. */

@@ -2,7 +2,7 @@ import { AssertionFailure } from '@rfs/base/assert';
 import type { Codec } from '@rfs/base/bytes';
 import type { Failure } from '@rfs/base/failure';
 import type { Span } from '@rfs/base/tracing';
-import type { CallContext, ReplySink } from '../../service/index.js';
+import type { AuthMethod, CallContext, ReplySink } from '../../service/index.js';
 
 /** A method that a server can answer. */
 export interface MethodEntry {
@@ -20,6 +20,7 @@ export interface MethodEntry {
 export interface CallConnection {
   readonly user: string;
   readonly realUser: string | undefined;
+  readonly authMethod: AuthMethod;
   readonly clientAddress: string;
   readonly clientPort: number;
   readonly gone: boolean;
@@ -36,6 +37,7 @@ export interface CallConnection {
 export class RpcCall<Response> implements CallContext, ReplySink<Response> {
   readonly user: string;
   readonly realUser: string | undefined;
+  readonly authMethod: AuthMethod;
   readonly clientId: Uint8Array;
   readonly callId: number;
   readonly retryCount: number;
@@ -65,6 +67,7 @@ export class RpcCall<Response> implements CallContext, ReplySink<Response> {
   ) {
     this.user = connection.user;
     this.realUser = connection.realUser;
+    this.authMethod = connection.authMethod;
     this.clientId = clientId;
     this.callId = callId;
     this.retryCount = retryCount;

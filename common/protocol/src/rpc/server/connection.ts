@@ -5,6 +5,7 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Span, TraceParent } from '@rfs/base/tracing';
 import { javaClassOf } from '../../exceptions/index.js';
 import { RpcResponseHeaderProto_RpcErrorCodeProto as ErrorCode, RpcKindProto } from '../../messages/index.js';
+import type { AuthMethod } from '../../service/index.js';
 import { CALL_ID_NONE, CALL_ID_PING, NO_CLIENT_ID, NO_RETRY_COUNT } from '../constants.js';
 import { FrameReader } from '../frames.js';
 import { type ClusterSecret, type ConnectionContext, Refusal, ServerHandshake } from '../handshake/index.js';
@@ -78,6 +79,7 @@ export class RpcConnection implements WireEvents {
   /** The short name of the user for whom the calls run. It is empty until the connection context has arrived. */
   user = '';
   realUser: string | undefined = undefined;
+  authMethod: AuthMethod = 'SIMPLE';
   /** True when no answer can be sent any more. */
   gone = false;
   /** The number of calls that wait for their answer. */
@@ -295,6 +297,7 @@ export class RpcConnection implements WireEvents {
     }
     this.user = user;
     this.realUser = realUser;
+    if (this.wire.isMember) this.authMethod = 'CERTIFICATE';
     for (const frame of held) if (!this.frame(frame, 0, frame.length, true)) return;
     this.unpause(PAUSED_BY_AUTHORIZATION);
   }

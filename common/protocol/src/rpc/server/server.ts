@@ -1,11 +1,13 @@
 import { ByteReader } from '@rfs/base/bytes';
 import type { Clock, Timer } from '@rfs/base/env';
 import { type Failure, isDefect } from '@rfs/base/failure';
+import type { CertificateWatcher } from '@rfs/base/tls';
 import type { Span, TraceParent, Tracer } from '@rfs/base/tracing';
 import { defectRefusal, failure } from '../../exceptions/index.js';
 import { NO_STATE_ID } from '../../service/index.js';
 import type { Authorize } from '../../users/index.js';
 import type { ClusterSecret } from '../handshake/index.js';
+import { certificateTls } from '../tls.js';
 import { atEndOfTurn, type Listener, listen, type Wire, type WireEvents } from '../wire.js';
 import type { MethodEntry, RpcCall } from './call.js';
 import { type ConnectionHost, RpcConnection, type RpcServerStats } from './connection.js';
@@ -23,6 +25,8 @@ export interface RpcServerOptions {
   readonly stateId?: () => number;
   /** The secret that clients must prove to know. Without it everybody may call. */
   readonly secret?: ClusterSecret;
+  /** With the certificate of a member, the port also takes TLS from other members. */
+  readonly certificate?: CertificateWatcher | undefined;
   /** Decides, now or later, whether `realUser` may act for the user of a connection. Without it everybody may. */
   readonly authorize?: Authorize;
   /**
@@ -101,8 +105,10 @@ export class RpcServer implements ConnectionHost {
   /** Opens the port. The result is an Error if that fails. */
   static listen(options: RpcServerOptions, done: (result: RpcServer | Error) => void): void {
     const server = new RpcServer(options);
+    const { host, port, secret, certificate } = options;
+    const tls = secret?.tls ?? (certificate && certificateTls(certificate));
     listen(
-      { host: options.host, port: options.port, backlog: server.limits.listenBacklog, noDelay: server.limits.noDelay },
+      { host, port, backlog: server.limits.listenBacklog, noDelay: server.limits.noDelay, tls },
       (wire) => server.accept(wire),
       (result) => {
         if (result instanceof Error) {

@@ -12,7 +12,7 @@ import { Services } from '@rfs/namenode/node';
 import type { ForwardCallback } from '@rfs/namenode/routing';
 import { failure, type HdfsFailure } from '@rfs/protocol/exceptions';
 import { SafeModeActionProto } from '@rfs/protocol/messages';
-import { protocols } from '@rfs/protocol/rpc';
+import { ClusterSecret, protocols } from '@rfs/protocol/rpc';
 import { type CallContext, type ClientMethod, NO_STATE_ID, type ReplySink } from '@rfs/protocol/service';
 import { GroupMapping } from '@rfs/protocol/users';
 import { ALL_GROUPS, SUPERUSER } from '../clients/calls.js';
@@ -25,6 +25,7 @@ import { SimForwarder } from './forwarder.js';
 const OPERATOR: CallContext = {
   user: SUPERUSER,
   realUser: undefined,
+  authMethod: 'SIMPLE',
   clientId: new Uint8Array(0),
   callId: -1,
   retryCount: 0,
@@ -72,6 +73,8 @@ export class NamenodeProcess implements SimServer {
     world.leaving.watch(member, this);
     const group = new GroupView(replicator);
     this.services = new Services({
+      secret: new ClusterSecret('the secret of a simulated cluster'),
+      shortName: (principal) => principal,
       machine,
       blocks,
       loaderPace,
@@ -167,6 +170,7 @@ function contextOf({ client, user, serial, retryCount, stateId }: Call): CallCon
   return {
     user,
     realUser: undefined,
+    authMethod: 'SIMPLE',
     clientId: clientIdOf(client),
     callId: callIdOf(serial),
     retryCount,

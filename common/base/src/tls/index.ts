@@ -1,0 +1,6 @@
+export {
+  CertificateWatcher,
+  clusterCertificate,
+  openClusterCertificate,
+  type TlsFiles,
+} from './certificate-watcher.js';

@@ -1,0 +1,91 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { connect } from 'node:tls';
+import { CertificateAuthority } from '@rfs/base/certificates';
+import { isFailure } from '@rfs/base/failure';
+import { seededRandom, systemClock, VirtualClock } from '@rfs/base/system';
+import { type CertificateWatcher, clusterCertificate } from '@rfs/base/tls';
+import type { HdfsFailure } from '../exceptions/index.js';
+import { ClientIdentity, callAsync, ProtocolTable, protocols, RpcClient, RpcServer } from './index.js';
+
+/** A port with the certificate "server" of the CA "ours". It answers with the way in which the caller was proven. */
+async function cluster(t: TestContext) {
+  const directory = mkdtempSync(join(tmpdir(), 'rfs-tls-'));
+  const issue = async (ca: string, member: string, days?: number): Promise<CertificateWatcher> => {
+    const authority = await CertificateAuthority.open(join(directory, ca), systemClock);
+    await authority.issue(join(directory, member), [member], days);
+    return clusterCertificate(join(directory, member));
+  };
+  const certificate = await issue('ours', 'server');
+  const table = new ProtocolTable().add(protocols.client, {
+    getLinkTarget: (call) => call.reply({ targetPath: call.authMethod }),
+  });
+  const clock = new VirtualClock();
+  const server = await new Promise<RpcServer | Error>((resolve) =>
+    RpcServer.listen({ host: '127.0.0.1', port: 0, table, clock, certificate }, resolve),
+  );
+  assert.ok(server instanceof RpcServer);
+  t.after(async () => {
+    certificate.close();
+    await new Promise<void>((done) => server.close(done));
+    rmSync(directory, { recursive: true });
+  });
+  const ask = async (own?: CertificateWatcher): Promise<string | undefined> => {
+    const identity = new ClientIdentity(seededRandom(1));
+    const options = { host: '127.0.0.1', port: server.port, user: 'ann', protocol: protocols.client, identity };
+    const client = await new Promise<RpcClient | HdfsFailure>((resolve) =>
+      RpcClient.connect({ ...options, clock: systemClock, certificate: own }, resolve),
+    );
+    if (isFailure(client)) return 'refused';
+    const answer = await callAsync(client, protocols.client, 'getLinkTarget', { path: '/' });
+    client.close();
+    return isFailure(answer) ? 'refused' : answer.targetPath;
+  };
+  return { directory, issue, ask, server, certificate, clock };
+}
+
+test('only a valid certificate of the cluster makes a caller a member', async (t) => {
+  const { issue, ask, directory } = await cluster(t);
+  assert.equal(await ask(await issue('ours', 'member')), 'CERTIFICATE');
+  assert.equal(await ask(), 'SIMPLE');
+  assert.equal(await ask(await issue('ours', 'expired', 0.5)), 'refused');
+  const stranger = await issue('theirs', 'stranger');
+  assert.equal(await ask(stranger), 'refused');
+  // This one believes the server, so it is the server that refuses.
+  writeFileSync(join(directory, 'stranger', 'ca.crt'), (await issue('ours', 'member')).options.ca as Buffer);
+  assert.equal(await ask(clusterCertificate(join(directory, 'stranger'))), 'refused');
+});
+
+test('TLS without a certificate is closed, and leaves no connection behind', async (t) => {
+  const { server } = await cluster(t);
+  const socket = connect({ host: '127.0.0.1', port: server.port, rejectUnauthorized: false }).resume();
+  socket.on('error', () => undefined);
+  await new Promise((closed) => socket.once('close', closed));
+  assert.equal(server.stats.calls, 0);
+});
+
+test('a renewed certificate is used without a restart, and a damaged one is not', async (t) => {
+  const { issue, ask, directory, certificate, clock } = await cluster(t);
+  const log = new EventTarget();
+  const tell = (level: string) => () => log.dispatchEvent(new Event(level));
+  certificate.start(clock, { info: tell('info'), warn: tell('warn') });
+  const poll = async (level: string): Promise<void> => {
+    const logged = once(log, level);
+    clock.advance(2000);
+    await logged;
+    await new Promise(setImmediate);
+  };
+  writeFileSync(join(directory, 'server', 'tls.key'), 'half');
+  await poll('warn');
+  assert.equal(await ask(await issue('ours', 'member')), 'CERTIFICATE');
+  await issue('next', 'server');
+  await poll('info');
+  assert.deepEqual(
+    [await ask(await issue('ours', 'old')), await ask(await issue('next', 'new'))],
+    ['refused', 'CERTIFICATE'],
+  );
+});

@@ -1,0 +1,89 @@
+import type { Socket } from 'node:net';
+import tls from 'node:tls';
+import type { CertificateWatcher } from '@rfs/base/tls';
+
+/** TLS below Hadoop RPC. Only members of the cluster can finish its handshake, on either side. */
+export interface MemberTls {
+  /** True when a server refuses clients without TLS. */
+  readonly isRequired: boolean;
+  /** Makes the server's side. It does not listen: it gets connections by `emit('connection')`. */
+  createServer(): tls.Server;
+  connectOptions(): tls.ConnectionOptions;
+}
+
+const minVersion = 'TLSv1.3';
+/** Every member is as good as any other, and many are dialled by a numeric address. */
+const checkServerIdentity = (): undefined => undefined;
+
+/** Mutual TLS with certificates of the cluster's own CA. */
+export function certificateTls(certificate: CertificateWatcher): MemberTls {
+  return {
+    isRequired: false,
+    createServer: () => {
+      const options = (): tls.TlsOptions => ({ ...certificate.options, minVersion });
+      const server = tls.createServer({ ...options(), requestCert: true, rejectUnauthorized: true });
+      return server.once(
+        'close',
+        certificate.onChange(() => server.setSecureContext(options())),
+      );
+    },
+    connectOptions: () => ({ secureContext: certificate.context, rejectUnauthorized: true, checkServerIdentity }),
+  };
+}
+
+/** TLS with a pre-shared key (RFC 8446, 2.2). It has no certificate that could expire and stop the cluster. */
+export function preSharedKeyTls(psk: Uint8Array): MemberTls {
+  // No CA is trusted, so a server cannot offer a certificate in place of the key.
+  const secureContext = tls.createSecureContext({ ca: [], minVersion });
+  const pskCallback = () => ({ psk, identity: 'rfs member' });
+  return {
+    isRequired: true,
+    createServer: () => tls.createServer({ minVersion, pskCallback: () => psk }),
+    connectOptions: () => ({ secureContext, pskCallback, rejectUnauthorized: true, checkServerIdentity }),
+  };
+}
+
+/** The first byte of a TLS connection (ContentType.handshake). Hadoop RPC begins with "h". */
+const TLS_HANDSHAKE = 0x16;
+
+/** Lets one port take connections with and without TLS. */
+export class TlsAcceptor {
+  private readonly server: tls.Server;
+  private readonly isRequired: boolean;
+  private readonly handshaking = new Map<string, (secured: Socket) => void>();
+
+  constructor(settings: MemberTls) {
+    this.isRequired = settings.isRequired;
+    this.server = settings.createServer();
+    this.server.on('secureConnection', (secured) => this.handshaking.get(endsOf(secured))?.(secured));
+    this.server.on('tlsClientError', (_error, failed) => failed.destroy());
+  }
+
+  /** Calls `done` with the socket to use from now on. If the handshake fails, `accepted` is closed instead. */
+  accept(accepted: Socket, done: (socket: Socket) => void): void {
+    const ends = endsOf(accepted);
+    accepted.once('readable', () => {
+      const first = accepted.read() as Buffer | null;
+      if (first === null || (this.isRequired && first[0] !== TLS_HANDSHAKE)) {
+        accepted.destroy();
+        return;
+      }
+      accepted.unshift(first);
+      if (first[0] !== TLS_HANDSHAKE) {
+        done(accepted);
+        return;
+      }
+      this.handshaking.set(ends, done);
+      accepted.once('close', () => this.handshaking.delete(ends));
+      this.server.emit('connection', accepted);
+    });
+  }
+
+  close(): void {
+    this.server.close();
+  }
+}
+
+function endsOf({ localAddress, remoteAddress, remotePort }: Socket): string {
+  return `${localAddress} ${remoteAddress} ${remotePort}`;
+}

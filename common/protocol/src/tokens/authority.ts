@@ -1,0 +1,26 @@
+import type { Failure } from '@rfs/base/failure';
+import type { TokenProto } from '../messages/index.js';
+import type { Identity } from '../service/index.js';
+
+/** What a delegation token says about its holder. */
+export type TokenOwner = Pick<Identity, 'user' | 'realUser' | 'groups'>;
+
+/** An identifier that is valid now. Its holder has still to prove that they know `password`. */
+export interface ValidToken {
+  readonly owner: TokenOwner;
+  readonly password: Uint8Array;
+}
+
+/** What the endpoints of a namenode need to know about delegation tokens. */
+export interface TokenAuthority {
+  /**
+   * Looks an identifier up in the newest state of the cluster (DelegationTokenSecretManager.retriableRetrievePassword).
+   * Fails with InvalidToken, or with StandbyException or RetriableException while that state is not known.
+   */
+  verify(identifier: Uint8Array, done: (result: ValidToken | Failure) => void): void;
+  /**
+   * Makes a short-lived token that costs no log entry, for a WebHDFS redirect. It cannot be renewed or cancelled. It must
+   * not be given to a caller who came with a token, because they could then go on forever.
+   */
+  issueStateless(owner: TokenOwner, kind: string, service: string): TokenProto | Failure;
+}

@@ -1,0 +1,121 @@
+import { Failure, isFailure } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
+import type { CallContext, ReplySink } from '@rfs/protocol/service';
+import {
+  DELEGATION_TOKEN_KIND,
+  type DelegationToken,
+  delegationTokenOf,
+  describeDelegationToken,
+  isSamePassword,
+} from '@rfs/protocol/tokens';
+import { type Caller, CommandKind, type IssuedToken } from '../../namespace/index.js';
+import { type Proposer, ReplyingSink } from '../../runtime/index.js';
+import type { Handler, Handlers } from '../handler.js';
+import { nothing } from '../simple-change.js';
+import { checkTokenNames, type TokenConfig, type TokenSigner } from './signer.js';
+
+export interface TokenDeps {
+  readonly proposer: Proposer;
+  readonly signer: TokenSigner;
+  readonly config: { readonly tokens: TokenConfig };
+  /** The short name of a Kerberos principal. */
+  readonly shortName: (principal: string) => string;
+}
+
+const getDelegationToken: Handler<'getDelegationToken', TokenDeps> = (deps, request, context, caller, sink) => {
+  const { enabled, maxLifetimeMs, renewIntervalMs, maxPerUser } = deps.config.tokens;
+  if (!enabled) {
+    sink.reply({ token: undefined });
+    return;
+  }
+  const { rfsOwner, rfsLifetimeMs } = request;
+  const owner = rfsOwner === undefined ? context : { user: rfsOwner, realUser: undefined, groups: undefined };
+  const renewer = request.renewer === '' ? '' : deps.shortName(request.renewer);
+  const refusal =
+    checkNotByToken(context, 'issued') ??
+    (rfsOwner === undefined && rfsLifetimeMs === undefined ? undefined : checkAdministrator(caller)) ??
+    checkTokenNames(owner, renewer);
+  if (refusal !== undefined) {
+    sink.fail(refusal);
+    return;
+  }
+  const command = {
+    owner: owner.user,
+    renewer,
+    lifetimeMs: rfsLifetimeMs ?? maxLifetimeMs,
+    intervalMs: rfsLifetimeMs ?? renewIntervalMs,
+    limit: maxPerUser,
+  };
+  const names = { owner: owner.user, renewer, realUser: owner.realUser ?? '', groups: owner.groups };
+  const respond = (issued: IssuedToken) => ({
+    token: deps.signer.sign({ ...names, ...issued }, DELEGATION_TOKEN_KIND, ''),
+  });
+  deps.proposer.propose(CommandKind.ISSUE_TOKEN, command, caller, context, new ReplyingSink(sink, respond));
+};
+
+const renewDelegationToken: Handler<'renewDelegationToken', TokenDeps> = (deps, { token }, context, caller, sink) => {
+  const found = checkNotByToken(context, 'renewed') ?? delegationTokenOf(token);
+  if (isFailure(found)) {
+    sink.fail(found);
+    return;
+  }
+  const { enabled, renewIntervalMs } = deps.config.tokens;
+  const answers = naming(found, sink);
+  if (enabled && !isSamePassword(token.password, deps.signer.passwordOf(token.identifier, found.masterKeyId))) {
+    answers.fail(failure('AccessControlException', `${caller.user} is trying to renew a token with wrong password`));
+    return;
+  }
+  const command = { sequenceNumber: found.sequenceNumber, issueDateMs: found.issueDateMs, intervalMs: renewIntervalMs };
+  const respond = (newExpiryTime: number) => ({ newExpiryTime });
+  deps.proposer.propose(CommandKind.RENEW_TOKEN, command, caller, context, new ReplyingSink(answers, respond));
+};
+
+const cancelDelegationToken: Handler<'cancelDelegationToken', TokenDeps> = (deps, request, context, caller, sink) => {
+  const { rfsOwner: owner } = request;
+  if (owner !== undefined) {
+    const refusal = checkAdministrator(caller);
+    if (refusal !== undefined) sink.fail(refusal);
+    else deps.proposer.propose(CommandKind.REVOKE_TOKENS, { owner }, caller, context, new ReplyingSink(sink, nothing));
+    return;
+  }
+  const found = delegationTokenOf(request.token);
+  if (isFailure(found)) {
+    sink.fail(found);
+    return;
+  }
+  const command = { sequenceNumber: found.sequenceNumber, issueDateMs: found.issueDateMs };
+  deps.proposer.propose(
+    CommandKind.CANCEL_TOKEN,
+    command,
+    caller,
+    context,
+    new ReplyingSink(naming(found, sink), nothing),
+  );
+};
+
+/** Get, renew and cancel delegation tokens (FSNamesystem.getDelegationToken and the two after it). */
+export const tokens: Handlers<TokenDeps> = { getDelegationToken, renewDelegationToken, cancelDelegationToken };
+
+/** Otherwise the holder of a token could keep their access forever (FSNamesystem.isAllowedDelegationTokenOp). */
+function checkNotByToken({ authMethod }: CallContext, what: string): Failure | undefined {
+  if (authMethod !== 'TOKEN') return undefined;
+  return failure('IOException', `Delegation Token can be ${what} only with kerberos or web authentication`);
+}
+
+/** This holds even where permissions are switched off. */
+function checkAdministrator({ user, superuserByRight }: Caller): Failure | undefined {
+  if (superuserByRight) return undefined;
+  return failure('AccessControlException', `Access denied for user ${user}. Superuser privilege is required`);
+}
+
+/** Adds the token to the refusals that are about it, as HDFS does. The log has only its number. */
+function naming<Response>(token: DelegationToken, sink: ReplySink<Response>): ReplySink<Response> {
+  return {
+    reply: (response, stateId) => sink.reply(response, stateId),
+    fail: (refusal, stateId) => {
+      const { code, message } = refusal;
+      const isAboutToken = code === 'InvalidToken' || code === 'AccessControlException';
+      sink.fail(isAboutToken ? new Failure(code, `${message} (${describeDelegationToken(token)})`) : refusal, stateId);
+    },
+  };
+}

@@ -1,0 +1,57 @@
+import type { Failure } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
+import type { TokenProto } from '@rfs/protocol/messages';
+import type { ClusterSecret } from '@rfs/protocol/rpc';
+import { type DelegationToken, encodeDelegationToken, type TokenOwner, tokenPassword } from '@rfs/protocol/tokens';
+import { MAX_TOKEN_NAME_LENGTH } from '../../namespace/index.js';
+
+/** The settings of delegation tokens. */
+export interface TokenConfig {
+  /** False in an open cluster, which gives out no tokens. */
+  readonly enabled: boolean;
+  readonly keyIntervalMs: number;
+  readonly renewIntervalMs: number;
+  readonly maxLifetimeMs: number;
+  readonly statelessLifetimeMs: number;
+  readonly maxPerUser: number;
+}
+
+/** As base64, an identifier must fit into a response of DIGEST-MD5, which has at most 4096 bytes (RFC 2831, 2.1.2). */
+const MAX_NAME_BYTES = 2500;
+
+/**
+ * Signs delegation tokens. The keys follow from the cluster's secret and the time, so all namenodes have them, and they
+ * are in no log and no backup (docs/decisions/namenodes/derived-keys.md).
+ */
+export class TokenSigner {
+  private readonly secret: ClusterSecret;
+  private readonly keyIntervalMs: number;
+
+  constructor(secret: ClusterSecret, { keyIntervalMs }: TokenConfig) {
+    this.secret = secret;
+    this.keyIntervalMs = keyIntervalMs;
+  }
+
+  sign(token: Omit<DelegationToken, 'masterKeyId'>, kind: string, service: string): TokenProto {
+    const masterKeyId = Math.floor(token.issueDateMs / this.keyIntervalMs) % 2 ** 31;
+    const identifier = encodeDelegationToken({ ...token, masterKeyId });
+    return { identifier, password: this.passwordOf(identifier, masterKeyId), kind, service };
+  }
+
+  passwordOf(identifier: Uint8Array, masterKeyId: number): Uint8Array {
+    return tokenPassword(this.secret.deriveKey('delegation token', masterKeyId), identifier);
+  }
+}
+
+/** Refuses names that do not fit into a token. */
+export function checkTokenNames(
+  { user, realUser = '', groups = [] }: TokenOwner,
+  renewer: string,
+): Failure | undefined {
+  const names = [user, realUser, renewer];
+  if (user === '' || names.some(({ length }) => length > MAX_TOKEN_NAME_LENGTH)) {
+    return failure('IOException', `The names in a delegation token must have 1 to ${MAX_TOKEN_NAME_LENGTH} characters`);
+  }
+  if (Buffer.byteLength([...names, ...groups].join('  ')) <= MAX_NAME_BYTES) return undefined;
+  return failure('IOException', `The groups of ${user} take more than the ${MAX_NAME_BYTES} bytes that a token has`);
+}

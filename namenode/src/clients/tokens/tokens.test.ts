@@ -1,0 +1,154 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type Failure, isFailure } from '@rfs/base/failure';
+import { SafeModeActionProto, type TokenProto } from '@rfs/protocol/messages';
+import type { CallContext } from '@rfs/protocol/service';
+import { type DelegationToken, delegationTokenOf, encodeDelegationToken, type ValidToken } from '@rfs/protocol/tokens';
+import { SERVICE_CONFIG, TestGroup } from '../../node/group.fixture.js';
+
+const { renewIntervalMs, maxLifetimeMs, statelessLifetimeMs, maxPerUser } = SERVICE_CONFIG.tokens;
+const NO_TOKEN = { identifier: new Uint8Array(0), password: new Uint8Array(0), kind: '', service: '' };
+
+function issue(group: TestGroup, context: Partial<CallContext> = {}, more = {}): TokenProto {
+  const { response, refusal } = group.node(2).call('getDelegationToken', { renewer: 'yarn', ...more }, context);
+  assert.equal(refusal, undefined);
+  return response?.token as TokenProto;
+}
+
+function verify(group: TestGroup, at: number, { identifier }: Pick<TokenProto, 'identifier'>) {
+  let found: ValidToken | Failure | undefined;
+  group.node(at).services.tokens.verify(identifier, (result) => {
+    found = result;
+  });
+  return found;
+}
+
+/** The user whom the token proves at a namenode, or the refusal's code. */
+function holder(group: TestGroup, token: TokenProto, at = 3): string | undefined {
+  const found = verify(group, at, token);
+  if (found === undefined || isFailure(found)) return found?.code;
+  return Buffer.from(found.password).equals(token.password) ? found.owner.user : 'wrong password';
+}
+
+const fieldsOf = (token: TokenProto): DelegationToken => delegationTokenOf(token) as DelegationToken;
+
+test('a token works at every namenode and after a failover, and its password is in no log entry', () => {
+  const group = new TestGroup();
+  const token = issue(group, { realUser: 'oozie', groups: ['analysts'] });
+  assert.deepEqual(
+    [1, 2, 3].map((at) => holder(group, token, at)),
+    ['alice', 'alice', 'alice'],
+  );
+  group.elect(group.node(3));
+  group.node(1).catchUp();
+  assert.deepEqual((verify(group, 1, token) as ValidToken).owner, {
+    user: 'alice',
+    realUser: 'oozie',
+    groups: ['analysts'],
+  });
+  assert.ok(group.log.every(({ data }) => !Buffer.from(data).includes(Buffer.from(token.password))));
+});
+
+test('a namenode that is behind neither rejects a new token nor accepts a cancelled one', () => {
+  const group = new TestGroup();
+  const old = issue(group);
+  group.node(3).lags = true;
+  const fresh = issue(group);
+  assert.equal(group.node(1).call('cancelDelegationToken', { token: old }).refusal, undefined);
+  assert.deepEqual([holder(group, fresh), holder(group, old)], [undefined, undefined]);
+  const late: unknown[] = [];
+  group.node(3).services.tokens.verify(old.identifier, (result) => late.push((result as Failure).code));
+  group.clock.advance(SERVICE_CONFIG.routing.observerWaitMs * 2);
+  assert.deepEqual(late, ['StandbyException']);
+  group.node(3).catchUp(true);
+  assert.deepEqual([holder(group, fresh), holder(group, old)], ['alice', 'InvalidToken']);
+});
+
+test('a changed identifier has another password', () => {
+  const group = new TestGroup();
+  const token = issue(group);
+  for (const change of [{ owner: 'root' }, { groups: ['supergroup'] }, { sequenceNumber: 0 }, { masterKeyId: 1 }]) {
+    const identifier = encodeDelegationToken({ ...fieldsOf(token), ...change });
+    assert.equal(holder(group, { ...token, identifier }), 'wrong password');
+  }
+  for (const change of [{ sequenceNumber: 2 ** 40 }, { owner: 'x'.repeat(9000), sequenceNumber: 0 }]) {
+    const identifier = encodeDelegationToken({ ...fieldsOf(token), ...change });
+    assert.equal(holder(group, { ...token, identifier }), 'InvalidToken');
+  }
+  assert.equal(holder(group, NO_TOKEN), 'InvalidToken');
+});
+
+test('only the renewer renews, with the password, not by a token, and up to the maximum date', () => {
+  const group = new TestGroup();
+  const token = issue(group);
+  const renew = (context: Partial<CallContext>, given = token) => {
+    const { response, refusal } = group.node(3).call('renewDelegationToken', { token: given }, context);
+    return refusal?.code ?? (response?.newExpiryTime as number) - fieldsOf(token).issueDateMs;
+  };
+  const yarn = { user: 'yarn' };
+  assert.equal(renew({}), 'AccessControlException');
+  assert.equal(renew(yarn, { ...token, password: new Uint8Array(20) }), 'AccessControlException');
+  assert.equal(renew({ ...yarn, authMethod: 'TOKEN' }), 'IOException');
+  group.clock.advance(renewIntervalMs);
+  assert.equal(renew(yarn), 2 * renewIntervalMs);
+  group.clock.advance(renewIntervalMs);
+  assert.deepEqual([holder(group, token), renew(yarn)], ['alice', maxLifetimeMs]);
+  group.clock.advance(renewIntervalMs);
+  assert.deepEqual([holder(group, token), renew(yarn)], ['InvalidToken', 'InvalidToken']);
+});
+
+test('the owner and the renewer cancel, and nobody else', () => {
+  const group = new TestGroup();
+  const cancel = (token: TokenProto, user: string) =>
+    group.node(2).call('cancelDelegationToken', { token }, { user }).refusal?.code;
+  const [first, second] = [issue(group), issue(group)];
+  assert.deepEqual(
+    [cancel(first, 'bob'), cancel(first, 'alice'), cancel(first, 'alice'), cancel(second, 'yarn')],
+    ['AccessControlException', undefined, 'InvalidToken', undefined],
+  );
+});
+
+test('no token is issued for a token, in safe mode, or above the limit; expired ones make room', () => {
+  const group = new TestGroup();
+  const refusal = (context = {}) => group.node(2).call('getDelegationToken', { renewer: '' }, context).refusal;
+  assert.match(refusal({ authMethod: 'TOKEN' })?.message ?? '', /only with kerberos or web authentication/);
+  const first = issue(group);
+  for (let i = 1; i < maxPerUser; i++) issue(group);
+  assert.match(refusal()?.message ?? '', /alice has 5 delegation tokens already/);
+  group.clock.advance(renewIntervalMs + 1);
+  for (let i = 1; i < maxPerUser; i++) issue(group);
+  assert.notEqual(fieldsOf(issue(group)).masterKeyId, fieldsOf(first).masterKeyId, 'the key has rolled');
+  group.node(1).call('setSafeMode', { action: SafeModeActionProto.SAFEMODE_ENTER }, { user: 'root' });
+  assert.equal(refusal({ user: 'bob' })?.code, 'SafeModeException');
+});
+
+test('a stateless token costs no log entry, and expires', () => {
+  const group = new TestGroup();
+  const entries = group.log.length;
+  const token = group
+    .node(2)
+    .services.tokens.issueStateless({ user: 'bob', realUser: undefined }, '', '') as TokenProto;
+  assert.deepEqual([holder(group, token), group.log.length], ['bob', entries]);
+  group.clock.advance(statelessLifetimeMs + 1);
+  assert.equal(holder(group, token), 'InvalidToken');
+});
+
+test('only a superuser makes tokens for others and revokes them, even without permissions', () => {
+  const group = new TestGroup(0, undefined, false);
+  const node = group.node(2);
+  const revoke = (user: string) => node.call('cancelDelegationToken', { token: NO_TOKEN, rfsOwner: 'bob' }, { user });
+  for (const more of [{ rfsOwner: 'bob' }, { rfsLifetimeMs: 1e9 }]) {
+    assert.equal(node.call('getDelegationToken', { renewer: '', ...more }).refusal?.code, 'AccessControlException');
+  }
+  const create = () => issue(group, { user: 'root' }, { rfsOwner: 'bob', rfsLifetimeMs: 10 * maxLifetimeMs });
+  const [long, other] = [create(), issue(group, { user: 'root' }, { rfsLifetimeMs: 10 * maxLifetimeMs })];
+  group.clock.advance(2 * maxLifetimeMs);
+  const stateless = node.services.tokens.issueStateless({ user: 'bob', realUser: undefined }, '', '') as TokenProto;
+  assert.deepEqual([revoke('alice').refusal?.code, holder(group, long)], ['AccessControlException', 'bob']);
+  revoke('root');
+  const next = create();
+  const holders = [long, stateless, other, next].map((token) => holder(group, token));
+  assert.deepEqual(holders, ['InvalidToken', 'InvalidToken', 'root', 'bob']);
+  revoke('root');
+  assert.equal(holder(group, next), 'InvalidToken');
+});

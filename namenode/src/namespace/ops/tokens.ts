@@ -1,0 +1,106 @@
+import { failure } from '@rfs/protocol/exceptions';
+import type {
+  CancelTokenCommand,
+  IssueTokenCommand,
+  RenewTokenCommand,
+  RevokeTokensCommand,
+  TokenRecord,
+} from '../../generated/command.js';
+import { checkSafeMode, type OpContext } from '../batch/context.js';
+import type { Refusal } from '../refusal.js';
+import {
+  addToken,
+  expiredTokens,
+  findToken,
+  ownerRow,
+  putOwner,
+  removeToken,
+  tokenRow,
+} from '../tokens/delegation-tokens.js';
+
+/** Sequence numbers are positive Java ints. 0 is for tokens that are in no table. */
+const MAX_SEQUENCE_NUMBER = 2 ** 31 - 1;
+/** Each new token removes up to this many expired ones, so the table needs no cleaner. */
+const EXPIRED_PER_ISSUE = 16;
+
+/** What the log has decided about a new token. */
+export interface IssuedToken {
+  readonly sequenceNumber: number;
+  readonly issueDateMs: number;
+  readonly maxDateMs: number;
+}
+
+/** Adds a delegation token (AbstractDelegationTokenSecretManager.createPassword). */
+export function issueToken(context: OpContext, command: IssueTokenCommand): IssuedToken | Refusal {
+  const refusal = checkSafeMode(context, 'Cannot issue delegation token');
+  if (refusal !== undefined) return refusal;
+  const { view } = context;
+  const { writer, state } = view;
+  const { owner, renewer, lifetimeMs, intervalMs, limit } = command;
+  const expired = expiredTokens(writer, state.timeMs, EXPIRED_PER_ISSUE);
+  const { count, revokedAtMs } = ownerRow(writer, owner);
+  // While there are expired tokens the table does not grow, and the count may be too high.
+  if (count >= limit && expired.length === 0) {
+    const next = 'Cancel those of finished jobs, or raise rfs.namenode.delegation.token.max-per-user';
+    return failure('IOException', `${owner} has ${count} delegation tokens already. ${next}`);
+  }
+  const sequenceNumber = 1 + (state.appliedIndex % MAX_SEQUENCE_NUMBER);
+  if (tokenRow(writer, sequenceNumber) !== undefined) {
+    return failure('RetriableException', `The sequence number ${sequenceNumber} still belongs to an old token`);
+  }
+  view.changes++;
+  for (const number of expired) removeToken(writer, number, tokenRow(writer, number) as TokenRecord);
+  const issueDateMs = Math.max(state.timeMs, revokedAtMs + 1);
+  const maxDateMs = issueDateMs + lifetimeMs;
+  const expiryMs = Math.min(maxDateMs, issueDateMs + intervalMs);
+  addToken(writer, sequenceNumber, { owner, renewer, issueDateMs, maxDateMs, expiryMs });
+  return { sequenceNumber, issueDateMs, maxDateMs };
+}
+
+/** Extends the life of a token, and returns its new expiry in ms (AbstractDelegationTokenSecretManager.renewToken). */
+export function renewToken(context: OpContext, command: RenewTokenCommand): number | Refusal {
+  const refusal = checkSafeMode(context, 'Cannot renew delegation token');
+  if (refusal !== undefined) return refusal;
+  const { view, caller } = context;
+  const { timeMs } = view.state;
+  const row = findToken(view.writer, command);
+  if (row === undefined) return failure('InvalidToken', 'Renewal request for unknown token');
+  if (row.expiryMs < timeMs) return failure('InvalidToken', `${caller.user} tried to renew an expired token`);
+  if (row.renewer === '') {
+    return failure('AccessControlException', `${caller.user} tried to renew a token without a renewer`);
+  }
+  if (row.renewer !== caller.user) {
+    return failure(
+      'AccessControlException',
+      `${caller.user} tries to renew a token with non-matching renewer ${row.renewer}`,
+    );
+  }
+  const expiryMs = Math.max(row.expiryMs, Math.min(row.maxDateMs, timeMs + command.intervalMs));
+  view.changes++;
+  removeToken(view.writer, command.sequenceNumber, row);
+  addToken(view.writer, command.sequenceNumber, { ...row, expiryMs });
+  return expiryMs;
+}
+
+/** Removes a token for its owner or its renewer (AbstractDelegationTokenSecretManager.cancelToken). */
+export function cancelToken(context: OpContext, command: CancelTokenCommand): true | Refusal {
+  const refusal = checkSafeMode(context, 'Cannot cancel delegation token');
+  if (refusal !== undefined) return refusal;
+  const { view, caller } = context;
+  const row = findToken(view.writer, command);
+  if (row === undefined) return failure('InvalidToken', 'Token not found');
+  if (caller.user !== row.owner && caller.user !== row.renewer) {
+    return failure('AccessControlException', `${caller.user} is not authorized to cancel the token`);
+  }
+  view.changes++;
+  removeToken(view.writer, command.sequenceNumber, row);
+  return true;
+}
+
+/** Makes all tokens invalid that a user has now. Safe mode does not prevent this, because a token may have been stolen. */
+export function revokeTokens({ view }: OpContext, { owner }: RevokeTokensCommand): true {
+  const row = ownerRow(view.writer, owner);
+  view.changes++;
+  putOwner(view.writer, owner, { ...row, revokedAtMs: Math.max(row.revokedAtMs + 1, view.state.timeMs) });
+  return true;
+}

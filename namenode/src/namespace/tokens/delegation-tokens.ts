@@ -1,0 +1,87 @@
+import { ByteReader, type Codec, encoded } from '@rfs/base/bytes';
+import type { StoreReader, StoreWriter } from '@rfs/base/store';
+import { TokenOwnerRecord, TokenRecord } from '../../generated/command.js';
+import { Table } from '../rows/keys.js';
+
+/** The longest name of a token's owner, renewer or real user, in UTF-16 units. As UTF-8 it fits into a key. */
+export const MAX_TOKEN_NAME_LENGTH = 160;
+
+/** What identifies a delegation token in the table. A restored backup may use a number again, but not with this time. */
+export interface TokenName {
+  readonly sequenceNumber: number;
+  readonly issueDateMs: number;
+}
+
+const NO_OWNER: TokenOwnerRecord = { count: 0, revokedAtMs: 0 };
+
+/** The row of a token that was issued, and neither cancelled nor revoked. It may have expired. */
+export function findToken(store: StoreReader, { sequenceNumber, issueDateMs }: TokenName): TokenRecord | undefined {
+  const row = tokenRow(store, sequenceNumber);
+  return row?.issueDateMs !== issueDateMs || isRevoked(store, row.owner, issueDateMs) ? undefined : row;
+}
+
+/** True when all tokens of `owner` were revoked at or after `issueDateMs`, or when nobody can have this name. */
+export function isRevoked(store: StoreReader, owner: string, issueDateMs: number): boolean {
+  return owner.length > MAX_TOKEN_NAME_LENGTH || issueDateMs <= ownerRow(store, owner).revokedAtMs;
+}
+
+export function tokenRow(store: StoreReader, sequenceNumber: number): TokenRecord | undefined {
+  return read(store, tokenKey(sequenceNumber), TokenRecord);
+}
+
+export function ownerRow(store: StoreReader, owner: string): TokenOwnerRecord {
+  return read(store, ownerKey(owner), TokenOwnerRecord) ?? NO_OWNER;
+}
+
+export function putOwner(writer: StoreWriter, owner: string, row: TokenOwnerRecord): void {
+  if (row.count === 0 && row.revokedAtMs === 0) writer.delete(ownerKey(owner));
+  else writer.put(ownerKey(owner), encoded(TokenOwnerRecord, row));
+}
+
+export function addToken(writer: StoreWriter, sequenceNumber: number, row: TokenRecord): void {
+  writer.put(tokenKey(sequenceNumber), encoded(TokenRecord, row));
+  writer.put(expiryKey(row.expiryMs, sequenceNumber), new Uint8Array(0));
+  count(writer, row.owner, 1);
+}
+
+export function removeToken(writer: StoreWriter, sequenceNumber: number, row: TokenRecord): void {
+  writer.delete(tokenKey(sequenceNumber));
+  writer.delete(expiryKey(row.expiryMs, sequenceNumber));
+  count(writer, row.owner, -1);
+}
+
+/** The sequence numbers of at most `limit` tokens that expired before `timeMs`, oldest first. */
+export function expiredTokens(store: StoreReader, timeMs: number, limit: number): number[] {
+  const found: number[] = [];
+  store.range(Uint8Array.of(Table.TOKENS_BY_EXPIRY), expiryKey(timeMs, 0), (key) => {
+    return found.push(Buffer.from(key).readUInt32BE(9)) < limit;
+  });
+  return found;
+}
+
+function count(writer: StoreWriter, owner: string, more: number): void {
+  const row = ownerRow(writer, owner);
+  putOwner(writer, owner, { ...row, count: row.count + more });
+}
+
+function read<Row>(store: StoreReader, key: Uint8Array, codec: Codec<Row>): Row | undefined {
+  const value = store.get(key);
+  return value === undefined ? undefined : codec.decode(new ByteReader(value), value.length);
+}
+
+function tokenKey(sequenceNumber: number): Uint8Array {
+  const key = Buffer.alloc(5, Table.TOKENS);
+  key.writeUInt32BE(sequenceNumber >>> 0, 1);
+  return key;
+}
+
+function expiryKey(expiryMs: number, sequenceNumber: number): Uint8Array {
+  const key = Buffer.alloc(13, Table.TOKENS_BY_EXPIRY);
+  key.writeBigUInt64BE(BigInt(expiryMs), 1);
+  key.writeUInt32BE(sequenceNumber, 9);
+  return key;
+}
+
+function ownerKey(owner: string): Uint8Array {
+  return Buffer.from(String.fromCharCode(Table.TOKEN_OWNERS) + owner, 'utf8');
+}
