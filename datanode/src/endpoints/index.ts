@@ -1,2 +1,2 @@
 export { datanodeBeans } from './beans.js';
-export { type HttpPlugin, openHttp } from './http.js';
+export { openHttp } from './http.js';

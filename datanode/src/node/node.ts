@@ -1,9 +1,10 @@
 import { hostname } from 'node:os';
 import { isWildcard, parseAddress, requireAddress } from '@rfs/base/address';
-import { type Address, type Config, datanodeOptions as options, settingsOf } from '@rfs/base/config';
+import { type Address, type Config, httpSchemeOf, datanodeOptions as options, settingsOf } from '@rfs/base/config';
 import { sitePolicyOf } from '@rfs/base/http';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { Metrics, openProcessMetrics } from '@rfs/base/metrics';
+import { httpPortsOf, openAuthenticator } from '@rfs/protocol/http';
 import { ProtocolTable, RpcServer, rpcLimitsFrom } from '@rfs/protocol/rpc';
 import {
   AccessList,
@@ -165,13 +166,14 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
     (opened) => new Promise<void>((closed) => opened.close(closed)),
   );
   await openProcessMetrics(metrics, lifecycle, clock);
-  const httpAddress = config.get(options.httpAddress);
+  const web = { http: config.get(options.httpAddress), https: config.get(options.httpsAddress) };
   const hostName = config.get(options.hostname) ?? hostname();
   const http = await lifecycle.open(
     'http server',
     () =>
       openHttp({
-        ...httpAddress,
+        ...httpPortsOf(config, web, env, lifecycle),
+        authenticator: openAuthenticator(config, { user, host: hostName, clock, metrics, groups }),
         beans: (httpPort) =>
           datanodeBeans({
             uuid: datanodeUuid,
@@ -190,9 +192,9 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
         settings: () => settingsOf(config, options),
         metrics,
         ready: () => namenodes.namenodes.some((actor) => actor.isRegistered),
-        log,
+        logger: log,
         flight: env.flight && { ...env.flight, host: advertisedHost(config, env.flight.host) },
-        sites: { ...sitePolicyOf(config, [hostName, httpAddress.host, dataAddress.host]), datanodeUuid },
+        sites: { ...sitePolicyOf(config, [hostName, web.http.host, web.https.host, dataAddress.host]), datanodeUuid },
         plugins: [openWebHdfs(config, env, lifecycle, localReplicas, dataAddress.host)],
       }),
     (opened) => opened.close(),
@@ -204,7 +206,8 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
     hostNameConfigured: config.get(options.hostname) !== undefined,
     datanodeUuid,
     transferPort: dataPort,
-    infoPort: http.port,
+    infoPort: http.httpPort,
+    infoSecurePort: http.httpsPort,
     ipcPort: rpc.port,
   };
   await lifecycle.open(
@@ -217,7 +220,7 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
     addresses: {
       data: { host: dataAddress.host, port: dataPort },
       ipc: { host: ipcAddress.host, port: rpc.port },
-      http: { host: httpAddress.host, port: http.port },
+      http: { host: web[httpSchemeOf(config)].host, port: http.port },
     },
     datanodeUuid,
     close: async () => {

@@ -1,8 +1,8 @@
-import { type Config, namenodeOptions, webOptions } from '@rfs/base/config';
+import { type Config, webOptions } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { isConfigured, ownAuthority } from '@rfs/client/namenodes';
+import type { HttpPlugin } from '@rfs/protocol/http';
 import { ClientPool, datanodeWebHdfs } from '@rfs/webhdfs/datanode';
-import type { HttpPlugin } from '../endpoints/index.js';
 import type { LocalReads } from '../transfer/index.js';
 import { callingAddress } from './addresses.js';
 import type { DatanodeEnv } from './env.js';
@@ -32,7 +32,7 @@ export function openWebHdfs(
     fileSystems,
     defaultAuthority: ownAuthority(config),
     isOwnNamenode: (authority) => isConfigured(authority, config),
-    staticUser: config.get(namenodeOptions.staticWebUser),
+    staticUser: config.get(webOptions.staticWebUser),
     patterns: { user: config.get(webOptions.webUserPattern), acl: config.get(webOptions.webAclPattern) },
     logger: log,
     tracer,

@@ -15,6 +15,7 @@ export interface DatanodeAddress {
   readonly datanodeUuid: string;
   readonly transferPort: number;
   readonly infoPort: number;
+  readonly infoSecurePort: number;
   readonly ipcPort: number;
 }
 
@@ -26,7 +27,7 @@ export function datanodeId(address: DatanodeAddress): DatanodeIDProto {
     xferPort: address.transferPort,
     infoPort: address.infoPort,
     ipcPort: address.ipcPort,
-    infoSecurePort: 0,
+    infoSecurePort: address.infoSecurePort,
   };
 }
 

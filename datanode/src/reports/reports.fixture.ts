@@ -43,6 +43,7 @@ export class Fixture {
         datanodeUuid: 'uuid',
         transferPort: 1,
         infoPort: 2,
+        infoSecurePort: 0,
         ipcPort: 3,
       }),
       open: async (namespace) => {

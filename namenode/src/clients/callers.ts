@@ -1,3 +1,4 @@
+import type { Identity } from '@rfs/protocol/service';
 import {
   type GroupMapping,
   isSuperuser,
@@ -10,7 +11,7 @@ import { Caller } from '../namespace/index.js';
 /** Callers by user name. Each is created once, and kept while its groups do not change. */
 export class Callers {
   private readonly known = new Map<string, Caller>();
-  private readonly groups: GroupMapping;
+  readonly groups: GroupMapping;
   private readonly rule: SuperuserRule;
   /** Decides who may make the calls of operators. */
   readonly superusers: ServicePolicy;
@@ -38,6 +39,12 @@ export class Callers {
     this.groups.resolve(user, (groups) => {
       done(this.cached(user) ?? this.make(user, groups));
     });
+  }
+
+  /** Like `resolve`, but the groups that an identity provider has asserted count instead. */
+  resolveIdentity({ user, groups }: Identity, done: (caller: Caller) => void): void {
+    if (groups === undefined) this.resolve(user, done);
+    else done(this.make(user, groups));
   }
 
   /** The caller with these groups, wherever they come from. */

@@ -1,5 +1,5 @@
-export { openConsole, Pages, type RunBalancer } from './console/index.js';
-export { fsckEndpoint, type HttpPlugin, hadoopPages, MachineView, openHttp } from './http/index.js';
+export { type AskPeer, openConsole, Pages, type RunBalancer } from './console/index.js';
+export { fsckEndpoint, hadoopPages, MachineView, openHttp } from './http/index.js';
 export { NamenodeMetrics } from './metrics.js';
 export {
   addClientProtocol,

@@ -1,5 +1,5 @@
 import { hdfsAuthority, parseAddress } from '@rfs/base/address';
-import { type Address, type Config, ConfigError, namenodeOptions as options } from '@rfs/base/config';
+import { type Address, type Config, ConfigError, httpSchemeOf, namenodeOptions as options } from '@rfs/base/config';
 import { StartRefused } from '@rfs/base/failure';
 
 /** Where the namenode listens, and the address that it tells others. */
@@ -27,9 +27,10 @@ export function memberAddress(config: Config): Listening {
   return { bindHost: config.get(options.rpcBindHost) ?? host, port, host };
 }
 
-export function httpAddress(config: Config): Listening {
-  const address = config.get(options.namenodeHttpAddress);
-  return { bindHost: config.get(options.httpBindHost) ?? address.host, port: address.port, host: address.host };
+/** The address of an HTTP port; by default of the one that this node tells others. */
+export function httpAddress(config: Config, scheme = httpSchemeOf(config)): Listening {
+  const { host, port } = config.get(scheme === 'http' ? options.namenodeHttpAddress : options.namenodeHttpsAddress);
+  return { bindHost: config.get(scheme === 'http' ? options.httpBindHost : options.httpsBindHost) ?? host, port, host };
 }
 
 /** The namenodes of a nameservice have addresses of their own, so this node must be one of them. */

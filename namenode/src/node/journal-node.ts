@@ -6,6 +6,7 @@ import { sitePolicyOf } from '@rfs/base/http';
 import type { LogIndex } from '@rfs/base/ids';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { Metrics, openProcessMetrics } from '@rfs/base/metrics';
+import { openAuthenticator } from '@rfs/protocol/http';
 import { ProtocolTable, rpcLimitsFrom } from '@rfs/protocol/rpc';
 import { openGroups, superuserPolicy, superuserRule } from '@rfs/protocol/users';
 import { addGroupProtocol } from '../consensus/peers/index.js';
@@ -16,6 +17,7 @@ import { httpAddress, rpcAddress } from './addresses.js';
 import { lockNameDirectory } from './directory.js';
 import type { NamenodeEnv } from './env.js';
 import { openGroup, openJoining } from './group.js';
+import { httpHosts, httpPorts } from './http.js';
 import { listen } from './listening.js';
 import type { RunningNamenode } from './node.js';
 import { nodeConfigOf } from './node-config.js';
@@ -56,7 +58,8 @@ export async function startJournalNode(config: Config, env: NamenodeEnv): Promis
   const { replicator, group } = deps;
 
   const table = new ProtocolTable();
-  const superusers = superuserPolicy(openGroups(config, clock, log), superuserRule(config, env.user));
+  const groups = openGroups(config, clock, log);
+  const superusers = superuserPolicy(groups, superuserRule(config, env.user));
   addGroupProtocol(table, deps, superusers);
   addHaProtocol(table, deps.takeover, superusers);
   const { bindHost, port, host } = rpcAddress(config);
@@ -81,8 +84,14 @@ export async function startJournalNode(config: Config, env: NamenodeEnv): Promis
     'http server',
     () =>
       openHttp({
-        host: web.bindHost,
-        port: web.port,
+        ...httpPorts(config, env, lifecycle),
+        authenticator: openAuthenticator(config, {
+          user: env.user,
+          host: httpHosts(config)[0],
+          clock,
+          metrics,
+          groups,
+        }),
         health: () => ({
           ready: group.members.length > 0 && group.fault === undefined,
           role: 'journal',
@@ -92,7 +101,7 @@ export async function startJournalNode(config: Config, env: NamenodeEnv): Promis
         }),
         metrics,
         logger: log,
-        sites: sitePolicyOf(config, [web.host, web.bindHost, host]),
+        sites: sitePolicyOf(config, httpHosts(config)),
       }),
     (opened) => opened.close(),
   );

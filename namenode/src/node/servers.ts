@@ -1,12 +1,13 @@
 import { hostname } from 'node:os';
 import { formatAddress } from '@rfs/base/address';
-import { type Config, namenodeOptions as options, settingsOf } from '@rfs/base/config';
+import { type Config, httpSchemeOf, namenodeOptions as options, settingsOf } from '@rfs/base/config';
 import { sitePolicyOf } from '@rfs/base/http';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { openProcessMetrics } from '@rfs/base/metrics';
 import { openClusterCertificate } from '@rfs/base/tls';
 import { DfsClient } from '@rfs/client/dfs';
 import { failure } from '@rfs/protocol/exceptions';
+import { openAuthenticator } from '@rfs/protocol/http';
 import { ProtocolTable, protocols, type RpcServerStats, rpcLimitsFrom } from '@rfs/protocol/rpc';
 import {
   BalancerBlocks,
@@ -40,6 +41,7 @@ import { httpAddress, rpcAddress } from './addresses.js';
 import { defaultStoragePolicy, serviceConfig } from './config.js';
 import type { NamenodeCore } from './core.js';
 import type { NamenodeEnv } from './env.js';
+import { httpHosts, httpPorts, peerRequests } from './http.js';
 import { listen } from './listening.js';
 import type { NamenodeServices } from './open-services.js';
 import { settled } from './storage.js';
@@ -196,6 +198,19 @@ export async function openHttpServer(
     blocks,
     scheduler,
   });
+  const names = httpHosts(config);
+  const ports = httpPorts(config, env, lifecycle);
+  const scheme = httpSchemeOf(config);
+  const authenticator = openAuthenticator(config, {
+    user: env.user,
+    host: names[0],
+    clock,
+    metrics,
+    groups: callers.groups,
+    authorize: impersonation.authorize,
+    tokens: running.services.tokens,
+    cookieKeyOf: (interval) => core.secret.deriveKey('http cookie', interval),
+  });
   const shownSettings = () => settingsOf(config, options);
   const { plugin, paths } = openConsole({
     clock,
@@ -223,11 +238,11 @@ export async function openHttpServer(
     findQuotas: (caller, path, done) => findQuotas({ machine, scans }, caller, path, done),
     readUsage: (caller, question, done) => readUsage({ machine, scans }, caller, question, done),
     callers: {
-      staticUser: config.get(options.staticWebUser),
-      authorize: impersonation.authorize,
       userPattern: config.get(options.webUserPattern),
-      resolve: (user, done) => callers.resolve(user, done),
+      resolve: (identity, done) => callers.resolveIdentity(identity, done),
     },
+    askPeer: peerRequests(config, env.user, authenticator, ports.https?.cluster),
+    scheme,
     logger: env.log,
     feed: {
       oldest: () => oldestEvent(machine.tree),
@@ -247,34 +262,32 @@ export async function openHttpServer(
     plugin,
     hadoopPages(view, shownSettings),
     fsckEndpoint({
-      staticUser: config.get(options.staticWebUser),
       start: (request, output) => fsck.start(request, output),
     }),
     webHdfs(config, env, {
       service,
       blocks,
-      authorize: impersonation.authorize,
+      authenticator,
       otherPaths: paths,
       rpcAddress: rpcText,
     }),
   ];
-  const listening = httpAddress(config);
   // A console continues with another namenode when the one that has served it stops.
-  const consoles = () => group().members.map(({ member }) => `http://${member.http}`);
+  const consoles = () => group().members.map(({ member }) => `${scheme}://${member.http}`);
   const httpServer = await lifecycle.open(
     'http server',
     () =>
       openHttp({
-        host: listening.bindHost,
-        port: listening.port,
+        ...ports,
+        authenticator,
         view,
         overviewAt: pages === undefined ? '/' : '/plain',
         metrics,
         logger: log,
-        sites: sitePolicyOf(config, [listening.host, listening.bindHost, rpc.host], consoles),
+        sites: sitePolicyOf(config, names, consoles),
         plugins,
       }),
     (opened) => opened.close(),
   );
-  return { host: listening.host, port: httpServer.port };
+  return { host: httpAddress(config).host, port: httpServer.port };
 }

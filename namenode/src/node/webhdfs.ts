@@ -1,16 +1,14 @@
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
+import type { HttpAuthenticator, HttpPlugin } from '@rfs/protocol/http';
 import type { ClientService } from '@rfs/protocol/service';
-import type { Authorize } from '@rfs/protocol/users';
 import { namenodeWebHdfs } from '@rfs/webhdfs/namenode';
 import type { BlockManager, DatanodeRegistration } from '../blocks/index.js';
-import type { HttpPlugin } from '../endpoints/index.js';
 import type { NamenodeEnv } from './env.js';
 
 interface WebHdfsDeps {
   readonly service: ClientService;
   readonly blocks: BlockManager;
-  /** Who may impersonate whom; the same rules apply on every port. */
-  readonly authorize: Authorize;
+  readonly authenticator: HttpAuthenticator;
   /** The other paths that the HTTP port serves, described in OpenAPI's format. */
   readonly otherPaths: Readonly<Record<string, object>>;
   /** host:port of the RPC port, for others. */
@@ -26,20 +24,22 @@ export function webHdfs(config: Config, env: NamenodeEnv, deps: WebHdfsDeps): Ht
     tracer: env.tracer,
     datanodes: {
       live: () =>
-        inService(deps.blocks).map(({ uuid, hostName, hostNameConfigured, ipAddr, xferPort, infoPort }) => ({
-          uuid,
-          hostName,
-          hostNameConfigured,
-          ipAddress: ipAddr,
-          transferPort: xferPort,
-          infoPort,
-        })),
+        inService(deps.blocks).map(
+          ({ uuid, hostName, hostNameConfigured, ipAddr, xferPort, infoPort, infoSecurePort }) => ({
+            uuid,
+            hostName,
+            hostNameConfigured,
+            ipAddress: ipAddr,
+            transferPort: xferPort,
+            infoPort,
+            infoSecurePort,
+          }),
+        ),
     },
     rpcAddress: () => deps.rpcAddress,
     defaults: { replication: config.get(options.replication), homePrefix: config.get(options.homePrefix) },
-    staticUser: config.get(options.staticWebUser),
     patterns: { user: config.get(options.webUserPattern), acl: config.get(options.webAclPattern) },
-    authorize: deps.authorize,
+    authenticator: deps.authenticator,
     alwaysByHostName: config.get(options.useDatanodeHostname),
     otherPaths: deps.otherPaths,
   });

@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { type Failure, FailureError, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
+import { namedUser, parametersOf, withoutSecrets } from '@rfs/protocol/http';
 import {
   failureOf,
   JSON_TYPE,
@@ -51,12 +52,10 @@ export class DatanodeEndpoint {
       return;
     }
     const authority = isOwnNamenode(named) ? named : defaultAuthority;
-    const name = query.get(parameters.user) ?? staticUser;
-    const user = query.get(parameters.doAs) ?? name;
     let lease: FileSystemLease | undefined;
     let answer = response;
     try {
-      const held = fileSystems.acquire(authority, { user, realUser: user === name ? undefined : name });
+      const held = fileSystems.acquire(authority, namedUser(parametersOf(request.url ?? ''), staticUser));
       lease = held;
       held.saw(seen);
       await operation.serve({
@@ -88,7 +87,7 @@ export class DatanodeEndpoint {
     // show this while the answer waits for earlier ones on the same connection.
     if (response.destroyed || request.errored !== null) return;
     if (!(error instanceof FailureError)) {
-      this.options.logger.error('WebHDFS request failed', { url: request.url, error });
+      this.options.logger.error('WebHDFS request failed', { url: withoutSecrets(request.url), error });
     }
     if (response.headersSent) response.destroy();
     else refuse(failureOf(error), request, response);
@@ -103,7 +102,7 @@ function stamp(response: ServerResponse, stateId: number): void {
 function parseRequest(request: IncomingMessage, validate: QueryValidator): Understood | Failure {
   const method = (request.method === 'HEAD' ? 'GET' : request.method) as Method;
   const target = targetOf(request.url ?? '');
-  if (target === undefined) return failure('IllegalArgumentException', `Malformed URL: ${request.url}`);
+  if (target === undefined) return failure('IllegalArgumentException', `Malformed URL: ${withoutSecrets(request.url)}`);
   const name = target.given.get('op')?.[0];
   const operation = findOperation(method, name?.toUpperCase() ?? '');
   const query = validate.read(method, target.given, undefined);

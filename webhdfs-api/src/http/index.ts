@@ -11,6 +11,6 @@ export {
   sendText,
   stateIdOf,
 } from './respond.js';
-export { addRoutes } from './routes.js';
+export { addRoutes, refuseMethod } from './routes.js';
 export { encodePath, isValidName, PREFIX, type Target, targetOf } from './target.js';
 export { traced } from './traced.js';

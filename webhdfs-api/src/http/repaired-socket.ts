@@ -27,6 +27,11 @@ export class RepairedSocket extends Duplex {
     this.receive(refused);
   }
 
+  /** The real connection, for those who ask whether it has TLS. */
+  get base(): Socket {
+    return this.socket;
+  }
+
   get remoteAddress(): string | undefined {
     return this.socket.remoteAddress;
   }

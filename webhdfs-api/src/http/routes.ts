@@ -7,6 +7,8 @@ import { jsonHeaders, remoteException, sendText } from './respond.js';
 import { PREFIX } from './target.js';
 import { takeUndecodable } from './undecodable.js';
 
+type Answer = (request: IncomingMessage, response: ServerResponse) => Promise<void>;
+
 const METHODS: readonly string[] = ['GET', 'HEAD', 'PUT', 'POST', 'DELETE'];
 const ALLOW = [...METHODS, 'OPTIONS'].join(', ');
 
@@ -14,16 +16,18 @@ const ALLOW = [...METHODS, 'OPTIONS'].join(', ');
  * Passes all requests below the prefix to `answer`, which writes to the socket itself, because WebHDFS has its own
  * rules for names, parameters and bodies. If `answer` does not read a body, the server drops it.
  * @param answer must never reject
+ * @param answerOthers the same for the methods that WebHDFS has no operations for
  */
 export function addRoutes(
   scope: FastifyInstance,
-  answer: (request: IncomingMessage, response: ServerResponse) => Promise<void>,
+  answer: Answer,
+  answerOthers: (...exchange: Parameters<Answer>) => unknown = refuseMethod,
 ): void {
   answerContinueFor(scope.server);
   readRawNames(scope.server);
   const handle = (request: IncomingMessage, response: ServerResponse): void => {
     if (METHODS.includes(request.method ?? '')) void answer(request, response);
-    else refuseMethod(request, response);
+    else answerOthers(request, response);
   };
   takeUndecodable(scope.server, handle);
   for (const url of [PREFIX, `${PREFIX}/*`]) {
@@ -47,7 +51,7 @@ function unreached(): never {
 }
 
 /** Answers OPTIONS with the allowed methods, and refuses all other methods. */
-function refuseMethod(request: IncomingMessage, response: ServerResponse): void {
+export function refuseMethod(request: IncomingMessage, response: ServerResponse): void {
   const headers = { Allow: ALLOW };
   if (request.method === 'OPTIONS') {
     sendText(response, 200, headers, '');

@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { after, before, test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
 import { failure } from '@rfs/protocol/exceptions';
+import { HttpAuthenticator } from '@rfs/protocol/http';
 import fc from 'fast-check';
 import fastify from 'fastify';
 import { operations } from '../operations/index.js';
@@ -23,7 +24,7 @@ before(async () => {
       random: seededRandom(1),
       logger: { error: (text: string, facts: unknown) => assert.fail(`${text} ${JSON.stringify(facts)}`) } as never,
       defaults: { replication: 3, homePrefix: '/user' },
-      staticUser: 'dr.who',
+      authenticator: new HttpAuthenticator({ staticUser: 'dr.who' }),
       patterns: DEFAULT_PATTERNS,
     })(scope),
   );

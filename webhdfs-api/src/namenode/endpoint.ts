@@ -4,6 +4,7 @@ import { pipeline } from 'node:stream/promises';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Span } from '@rfs/base/tracing';
 import { failure } from '@rfs/protocol/exceptions';
+import { isOverTls, withoutSecrets } from '@rfs/protocol/http';
 import { NO_STATE_ID } from '@rfs/protocol/service';
 import {
   BYTES_TYPE,
@@ -12,10 +13,12 @@ import {
   jsonHeaders,
   type Query,
   QueryValidator,
+  refuseMethod,
   STATE_ID_HEADER,
   sendDenial,
   sendFailure,
   sendText,
+  stateIdOf,
   type Target,
   targetOf,
 } from '../http/index.js';
@@ -29,7 +32,7 @@ import {
   type Question,
 } from '../operations/index.js';
 import { type Method, type Parameter, parameters } from '../parameters/index.js';
-import { type Caller, Calls, callerOf, refusalOf } from './caller.js';
+import { type Caller, Calls } from './caller.js';
 import type { NamenodeWebOptions } from './options.js';
 import { redirect } from './redirect.js';
 
@@ -60,18 +63,20 @@ export class NamenodeEndpoint {
     try {
       const target = targetOf(request.url ?? '');
       if (target === undefined) {
-        const text = `Malformed URL: ${request.url}`;
+        const text = `Malformed URL: ${withoutSecrets(request.url)}`;
         sendFailure(response, failure('IllegalArgumentException', text), this.headers(request));
         return;
       }
-      const caller = callerOf(request, target.given, this.options, span);
-      if (caller.realUser !== undefined) {
-        const denied = await refusalOf(caller, this.options);
-        if (denied !== undefined) {
-          sendDenial(response, denied, this.headers(request));
-          return;
-        }
+      const login = await this.options.authenticator.login(
+        request,
+        response,
+        (name) => target.given.get(name)?.[0] || undefined,
+      );
+      if (isFailure(login)) {
+        sendDenial(response, login, this.headers(request));
+        return;
       }
+      const caller = { login, stateId: stateIdOf(request), span, seenStateId: NO_STATE_ID };
       const understood = this.parseRequest(request, target, caller);
       if (isFailure(understood)) {
         sendFailure(response, understood, this.headers(request));
@@ -84,10 +89,17 @@ export class NamenodeEndpoint {
       // The client has disconnected during a listing.
       if (response.destroyed) return;
       const trace = span && { trace_id: span.traceId };
-      this.options.logger.error('WebHDFS request failed', { url: request.url, ...trace, error });
+      this.options.logger.error('WebHDFS request failed', { url: withoutSecrets(request.url), ...trace, error });
       if (response.headersSent) response.destroy();
       else sendFailure(response, failureOf(error), this.headers(request));
     }
+  }
+
+  /** Hadoop's client logs in with OPTIONS, and expects a challenge or a cookie in the answer (KerberosAuthenticator). */
+  async answerOtherMethod(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const login = await this.options.authenticator.login(request, response).catch(failureOf);
+    if (isFailure(login)) sendDenial(response, login, this.headers(request));
+    else refuseMethod(request, response);
   }
 
   private parseRequest(request: IncomingMessage, target: Target, caller: Caller): Understood | Failure {
@@ -105,14 +117,15 @@ export class NamenodeEndpoint {
       const text = `Required param ${missing.name} for op: ${operation.name} is null or empty`;
       return failure('IllegalArgumentException', text);
     }
-    return { operation, caller, question: this.questionFor(target.path, query, caller) };
+    return { operation, caller, question: this.questionFor(target.path, query, caller, isOverTls(request)) };
   }
 
-  private questionFor(path: string, query: Query, caller: Caller): Question {
+  private questionFor(path: string, query: Query, caller: Caller, isOverTls: boolean): Question {
     const { calls } = this;
     return {
       path,
-      user: caller.user,
+      user: caller.login.identity.user,
+      isOverTls,
       query,
       defaults: this.options.defaults,
       ask: (method, message) => calls.ask(caller, method, message),

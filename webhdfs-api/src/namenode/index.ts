@@ -14,6 +14,7 @@ export function namenodeWebHdfs(options: NamenodeWebOptions): (scope: FastifyIns
     addRoutes(
       scope,
       traced(options.tracer, true, (request, response, span) => endpoint.answer(request, response, span)),
+      (request, response) => endpoint.answerOtherMethod(request, response),
     );
     scope.get('/openapi.json', (_request, reply) => reply.type('application/json').send(document));
   };

@@ -4,6 +4,7 @@ import { after, test } from 'node:test';
 import { javaPattern } from '@rfs/base/java-text';
 import { seededRandom } from '@rfs/base/system';
 import { failure } from '@rfs/protocol/exceptions';
+import { HttpAuthenticator } from '@rfs/protocol/http';
 import type { CallContext, ClientService } from '@rfs/protocol/service';
 import fastify, { type FastifyInstance } from 'fastify';
 import { operations } from '../operations/index.js';
@@ -49,7 +50,7 @@ async function startEndpoint(
       random: seededRandom(1),
       logger: { error: (text: string, facts: unknown) => assert.fail(`${text} ${JSON.stringify(facts)}`) } as never,
       defaults: { replication: 3, homePrefix: '/user' },
-      staticUser: 'dr.who',
+      authenticator: new HttpAuthenticator({ staticUser: 'dr.who' }),
       patterns: DEFAULT_PATTERNS,
       ...options,
     })(scope),
@@ -64,7 +65,7 @@ function file(length: number, pathSuffix = ''): object {
 }
 
 function node(uuid: string, ipAddress: string, hostName = `${uuid}.example`): WebDatanode {
-  return { uuid, ipAddress, hostName, transferPort: 9866, infoPort: 9864 };
+  return { uuid, ipAddress, hostName, transferPort: 9866, infoPort: 9864, infoSecurePort: 0 };
 }
 
 const longFile: Responder = (method) =>
@@ -115,7 +116,9 @@ test('an answer of the leader has its state id, and later calls of the request a
       },
     },
     datanodes: {
-      live: () => [{ uuid: 'u', hostName: 'dn', ipAddress: '10.0.0.1', transferPort: 9866, infoPort: 9864 }],
+      live: () => [
+        { uuid: 'u', hostName: 'dn', ipAddress: '10.0.0.1', transferPort: 9866, infoPort: 9864, infoSecurePort: 0 },
+      ],
     },
   });
   const asked = await get('/f?op=GETFILESTATUS');
@@ -207,7 +210,9 @@ test('a large directory is sent page by page', async () => {
 });
 
 test('each call has its own id and the address of its client', async () => {
-  const { get, heard } = await startEndpoint(() => ({ fs: file(1) }), { proxyServers: new Set(['127.0.0.1']) });
+  const { get, heard } = await startEndpoint(() => ({ fs: file(1) }), {
+    authenticator: new HttpAuthenticator({ staticUser: 'dr.who', proxyServers: new Set(['127.0.0.1']) }),
+  });
   await get('/f?op=GETFILESTATUS&user.name=ann');
   await get('/f?op=GETFILESTATUS', { 'X-Forwarded-For': '10.9.9.9, 10.1.1.1' });
   const [first, second] = heard.map(({ context }) => context);
@@ -223,7 +228,10 @@ test('each call has its own id and the address of its client', async () => {
 test('a user may act for another one when the rules allow it', async () => {
   const refused = failure('AuthorizationException', 'User: bob is not allowed to impersonate ann');
   const { get, heard } = await startEndpoint(() => ({ fs: file(1) }), {
-    authorize: (_user, realUser, _address, done) => done(realUser === 'oozie' ? undefined : refused),
+    authenticator: new HttpAuthenticator({
+      staticUser: 'dr.who',
+      authorize: (_user, realUser, _address, done) => done(realUser === 'oozie' ? undefined : refused),
+    }),
   });
   assert.equal((await get('/f?op=GETFILESTATUS&user.name=oozie&doas=ann')).status, 200);
   assert.equal(heard[0]!.context.user, 'ann');

@@ -2,6 +2,9 @@ import type { Random } from '@rfs/base/env';
 import type { LocatedBlocksProto } from '@rfs/protocol/messages';
 import type { WebDatanode } from './options.js';
 
+/** A redirect keeps the scheme, so only one of the two ports counts. */
+export type WebPort = 'infoPort' | 'infoSecurePort';
+
 /**
  * The datanodes to which a client may be redirected, without those that it excludes (excludedatanodes: host or
  * host:port).
@@ -9,8 +12,8 @@ import type { WebDatanode } from './options.js';
  * A client, Hadoop's too, only knows the HTTP port of the redirect, and Apache's namenode never finds a datanode by
  * this port. Here such a datanode is used last: only if the client excludes all others too.
  */
-export function candidates(live: Iterable<WebDatanode>, excluded: string | undefined): WebDatanode[] {
-  const found = [...live].filter(({ infoPort }) => infoPort > 0);
+export function candidates(live: Iterable<WebDatanode>, excluded: string | undefined, port: WebPort): WebDatanode[] {
+  const found = [...live].filter((node) => node[port] > 0);
   if (excluded === undefined) return found;
   const names = new Set(excluded.split(',').map((name) => name.trim()));
   const isNamed = ({ hostName, ipAddress }: WebDatanode, port: number): boolean =>
@@ -18,7 +21,7 @@ export function candidates(live: Iterable<WebDatanode>, excluded: string | undef
   const allowed = found.filter(
     (node) => !names.has(node.hostName) && !names.has(node.ipAddress) && !isNamed(node, node.transferPort),
   );
-  const untried = allowed.filter((node) => !isNamed(node, node.infoPort));
+  const untried = allowed.filter((node) => !isNamed(node, node[port]));
   return untried.length > 0 ? untried : allowed;
 }
 

@@ -1,8 +1,8 @@
 import type { Random } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { Tracer } from '@rfs/base/tracing';
+import type { HttpAuthenticator } from '@rfs/protocol/http';
 import type { ClientService } from '@rfs/protocol/service';
-import type { Authorize } from '@rfs/protocol/users';
 import type { DoorDefaults } from '../operations/index.js';
 import type { Patterns } from '../parameters/index.js';
 
@@ -15,8 +15,9 @@ export interface WebDatanode {
   readonly hostNameConfigured?: boolean | undefined;
   readonly ipAddress: string;
   readonly transferPort: number;
-  /** The port of its HTTP server; 0 when it has none. */
+  /** The ports of its HTTP server; 0 for one that it does not have. */
   readonly infoPort: number;
+  readonly infoSecurePort: number;
 }
 
 /** The datanodes that the namenode's block manager knows. */
@@ -38,16 +39,11 @@ export interface NamenodeWebOptions {
   /** Undefined when traces are off. */
   readonly tracer?: Tracer | undefined;
   readonly defaults: DoorDefaults;
-  /** The user for requests without a user name (hadoop.http.staticuser.user). */
-  readonly staticUser: string;
+  readonly authenticator: HttpAuthenticator;
   /** Patterns for user names and ACL entries. */
   readonly patterns: Patterns;
-  /** Decides whether `realUser` at `address` may act for `user` (hadoop.proxyuser.*). Without it nobody may. */
-  readonly authorize?: Authorize;
   /** OpenAPI descriptions of other paths of this server, so that one document describes everything. */
   readonly otherPaths?: Readonly<Record<string, object>>;
-  /** Addresses of HTTP proxies whose X-Forwarded-For header is trusted (hadoop.proxyservers). */
-  readonly proxyServers?: ReadonlySet<string>;
   /** Redirects name every datanode by its host name, as Apache's do (dfs.client.use.datanode.hostname). */
   readonly alwaysByHostName?: boolean;
 }

@@ -28,19 +28,23 @@ export async function redirect(
   const blocks = operation.nearness === 'anywhere' ? undefined : await blocksFor(operation, question);
   if (isFailure(blocks)) return blocks;
   const excluded = query.get(parameters.excludeDatanodes);
-  const nodes = candidates(options.datanodes.live(), excluded);
-  const local = onHost(nodes, caller.address, options.random);
+  const [scheme, port] = question.isOverTls ? (['https', 'infoSecurePort'] as const) : (['http', 'infoPort'] as const);
+  const nodes = candidates(options.datanodes.live(), excluded, port);
+  const local = onHost(nodes, caller.login.identity.clientAddress, options.random);
   const node = local ?? holderOf(nodes, blocks) ?? anyOf(nodes, options.random);
   if (node === undefined) {
     const text = `Failed to find datanode, suggest to check cluster health. excludeDatanodes=${excluded ?? 'null'}`;
     return failure('IOException', text);
   }
   const host = hostFor(node, request, caller, options);
-  const parts = [`op=${operation.name}`, ...whoAsks(query), `namenoderpcaddress=${options.rpcAddress()}`];
+  const token = options.authenticator.tokenFor(caller.login);
+  if (isFailure(token)) return token;
+  const who = token === undefined ? whoAsks(query) : [`${parameters.delegation.name}=${encodeURIComponent(token)}`];
+  const parts = [`op=${operation.name}`, ...who, `namenoderpcaddress=${options.rpcAddress()}`];
   pushAll(parts, [...carriedOn(operation, query), `stateid=${Math.max(options.service.stateId, caller.seenStateId)}`]);
   if (isFromBrowser(request)) parts.push(`${DATANODE_ID_PARAMETER}=${encodeURIComponent(node.uuid)}`);
   if (caller.span !== undefined) parts.push(`traceparent=${caller.span.traceParent}`);
-  return `http://${formatAddress({ host, port: node.infoPort })}${PREFIX}${encodePath(path)}?${parts.join('&')}`;
+  return `${scheme}://${formatAddress({ host, port: node[port] })}${PREFIX}${encodePath(path)}?${parts.join('&')}`;
 }
 
 /** The blocks that are used to choose a datanode. Requesting them also checks whether the user may read the file. */
@@ -77,7 +81,7 @@ function hostFor(
   if (hostNameConfigured || alwaysByHostName) return hostName;
   const cameBy = parseAuthority(request.headers.host ?? '')?.host;
   // Everything is on one machine. Each loopback address is a separate host, and all can be reached.
-  if (isLoopback(ipAddress) && isLoopback(caller.address)) return ipAddress;
+  if (isLoopback(ipAddress) && isLoopback(caller.login.identity.clientAddress)) return ipAddress;
   const isHere = isLoopback(ipAddress) || ipAddress === plainAddress(request.socket.localAddress);
   if (isHere && cameBy !== undefined) return cameBy;
   return cameBy !== undefined && isIpAddress(cameBy) ? ipAddress : hostName;

@@ -23,6 +23,7 @@ export interface Question {
   /** The absolute, decoded path. */
   readonly path: string;
   readonly user: string;
+  readonly isOverTls: boolean;
   readonly query: Query;
   readonly defaults: DoorDefaults;
   /** Makes a call to the namenode's service for the user. */

@@ -4,6 +4,7 @@ import { after, before, test } from 'node:test';
 import { FailureError } from '@rfs/base/failure';
 import { seededRandom } from '@rfs/base/system';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
+import { HttpAuthenticator } from '@rfs/protocol/http';
 import fastify, { type FastifyInstance } from 'fastify';
 import { datanodeWebHdfs } from '../datanode/index.js';
 import { namenodeWebHdfs } from '../namenode/index.js';
@@ -68,13 +69,22 @@ before(async () => {
     namenodeWebHdfs({
       service,
       datanodes: {
-        live: () => [{ uuid: 'uuid', hostName: 'localhost', ipAddress: '127.0.0.1', transferPort: 7, infoPort: 7 }],
+        live: () => [
+          {
+            uuid: 'uuid',
+            hostName: 'localhost',
+            ipAddress: '127.0.0.1',
+            transferPort: 7,
+            infoPort: 7,
+            infoSecurePort: 0,
+          },
+        ],
       },
       rpcAddress: () => 'host:7',
       random: seededRandom(1),
       logger: silent,
       defaults: { replication: 1, homePrefix: '/user' },
-      staticUser: 'dr.who',
+      authenticator: new HttpAuthenticator({ staticUser: 'dr.who' }),
       patterns: DEFAULT_PATTERNS,
     })(scope),
   );

@@ -7,16 +7,23 @@ import { parseHadoopXml, type XmlProperty } from './hadoop-xml.js';
 const DEEPEST_INCLUDE = 8;
 
 /**
- * The properties of hadoop-policy.xml, core-site.xml and hdfs-site.xml in `directory`, in that order. Each file may be
+ * The properties of hadoop-policy.xml, ssl-client.xml, core-site.xml and hdfs-site.xml in `directory`, in that order. Each file may be
  * missing. Throws ConfigError when there is no such directory: with the defaults, a daemon would use other data, and a
  * client another cluster.
+ * @param isDaemon daemons read ssl-server.xml too. It has passwords, so clients often cannot
  */
-export function readConfigDirectory(directory: string): readonly XmlProperty[] {
+export function readConfigDirectory(directory: string, isDaemon = false): readonly XmlProperty[] {
   const found = statSync(directory, { throwIfNoEntry: false });
   if (found === undefined) throw ConfigError.ofSource(directory, 'there is no such configuration directory');
   if (!found.isDirectory())
     throw ConfigError.ofSource(directory, 'the directory of this file is expected, not the file');
-  return ['hadoop-policy.xml', 'core-site.xml', 'hdfs-site.xml']
+  return [
+    'hadoop-policy.xml',
+    ...(isDaemon ? ['ssl-server.xml'] : []),
+    'ssl-client.xml',
+    'core-site.xml',
+    'hdfs-site.xml',
+  ]
     .map((name) => join(directory, name))
     .filter((path) => existsSync(path))
     .flatMap((path) => readConfigFile(path));

@@ -12,6 +12,7 @@ export { balancerOptions } from './options/balancer.js';
 export { clientOptions, clientRules } from './options/client.js';
 export { datanodeOptions, datanodeRules } from './options/datanode.js';
 export { flightOptions } from './options/flight.js';
+export { httpSchemeOf, httpSecurityOptions, httpsOptions } from './options/http-security.js';
 export { kerberosOptions } from './options/kerberos.js';
 export { namenodeOptions, namenodeRules } from './options/namenode.js';
 export { securityOptions } from './options/security.js';

@@ -1,4 +1,5 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import type { Server as TcpServer } from 'node:net';
 import { isLoopback } from '../address/index.js';
 import { checkHost, checkOrigin, type SitePolicy } from './site-policy.js';
 
@@ -11,21 +12,25 @@ const PREFLIGHT_MAX_AGE_S = 86_400;
 /**
  * Puts the checks that every HTTP port needs in front of all request listeners of a server: Host, Origin with the CORS
  * headers, and one request at a time for each connection. Call it when the last listener has been added.
+ * @param front a TLS port that passes its connections to the server
  */
-export function guardServer(server: Server, policy: SitePolicy): void {
+export function guardServer(server: Server, policy: SitePolicy, front?: TcpServer): void {
   const listeners = server.listeners('request') as Listener[];
   let isOnLoopback = true;
-  server.once('listening', () => {
-    const bound = server.address();
-    isOnLoopback = typeof bound === 'object' && isLoopback(bound?.address ?? '');
-  });
+  for (const port of [server, front]) {
+    port?.once('listening', () => {
+      const bound = port.address();
+      if (bound !== null) isOnLoopback &&= typeof bound === 'object' && isLoopback(bound.address);
+    });
+  }
   const guarded: Listener = (request, response) => {
     // Without these, any page could embed an answer as a script or an image, which needs no Origin header.
     response.setHeader('X-Content-Type-Options', 'nosniff');
     response.setHeader('Cross-Origin-Resource-Policy', 'same-origin');
     const refusal = checkHost(policy, isOnLoopback, request) ?? checkOrigin(policy, request);
     if (refusal !== undefined) refuse(response, refusal);
-    else if (!answerCors(request, response)) for (const listener of listeners) listener.call(server, request, response);
+    else if (!answerCors(policy, request, response))
+      for (const listener of listeners) listener.call(server, request, response);
   };
   server.removeAllListeners('request').on('request', oneAtATime(guarded));
 }
@@ -56,9 +61,13 @@ function oneAtATime(listener: Listener): Listener {
 }
 
 /** Lets the page that has sent an accepted request read the answer. Returns true when it has answered a preflight. */
-function answerCors({ method, headers }: IncomingMessage, response: ServerResponse): boolean {
+function answerCors(policy: SitePolicy, { method, headers }: IncomingMessage, response: ServerResponse): boolean {
   if (headers.origin === undefined) return false;
   response.setHeader('Access-Control-Allow-Origin', headers.origin);
+  // Only pages that were named may use the login of their reader. A datanode has no logins.
+  if (policy.datanodeUuid !== undefined || policy.allowedOrigins?.().includes(headers.origin)) {
+    response.setHeader('Access-Control-Allow-Credentials', 'true');
+  }
   response.setHeader('Vary', 'Origin');
   if (method !== 'OPTIONS' || headers['access-control-request-method'] === undefined) return false;
   response.writeHead(204, {

@@ -4,3 +4,5 @@ export {
   openClusterCertificate,
   type TlsFiles,
 } from './certificate-watcher.js';
+export { isIssuedBy } from './issuers.js';
+export { trustedCertificatesOf } from './trust-store.js';

@@ -15,7 +15,7 @@ export interface ExceptionRow {
    * The HTTP status of WebHDFS. It depends on Java's class hierarchy
    * (org.apache.hadoop.hdfs.web.resources.ExceptionHandler).
    */
-  readonly httpStatus: 400 | 403 | 404 | 500;
+  readonly httpStatus: 400 | 401 | 403 | 404 | 500;
   readonly retry: RetryMeaning;
 }
 
@@ -65,6 +65,11 @@ export const exceptionTable = {
 
   // org.apache.hadoop.fs, .ha, .security
   AccessControlException: io('org.apache.hadoop.security.AccessControlException'),
+  AuthenticationException: {
+    javaClass: 'org.apache.hadoop.security.authentication.client.AuthenticationException',
+    httpStatus: 401,
+    retry: 'never',
+  },
   AuthorizationException: io('org.apache.hadoop.security.authorize.AuthorizationException'),
   ChecksumException: io('org.apache.hadoop.fs.ChecksumException', 'caller'),
   DirectoryListingStartAfterNotFoundException: io('org.apache.hadoop.fs.DirectoryListingStartAfterNotFoundException'),

@@ -8,7 +8,6 @@ const TABLE = {
   ...clientOptions,
   ...flightOptions,
   ...webOptions,
-  staticWebUser: namenodeOptions.staticWebUser,
   logLevel: namenodeOptions.logLevel,
 };
 

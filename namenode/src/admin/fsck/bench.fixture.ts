@@ -105,7 +105,8 @@ export class Bench {
       },
     } as ClientService;
     const callers = {
-      resolve: (_user: string, done: (caller: ReturnType<typeof callerOf>) => void) => done(callerOf(user)),
+      resolveIdentity: (_identity: unknown, done: (caller: ReturnType<typeof callerOf>) => void) =>
+        done(callerOf(user)),
     };
     const settings = { defaultReplication: 3, minReplication: 1, staleIntervalMs: 30_000, defaultStoragePolicy: HOT };
     const lostFound = {
@@ -115,7 +116,13 @@ export class Bench {
       },
     };
     const fsck = new Fsck(this.deps, callers, service, settings, lostFound);
-    fsck.start({ parameters: new URLSearchParams(query), user, address: '10.0.0.9' }, output);
+    fsck.start(
+      {
+        parameters: new URLSearchParams(query),
+        identity: { user, realUser: undefined, authMethod: 'SIMPLE', clientAddress: '10.0.0.9' },
+      },
+      output,
+    );
   }
 
   /** The whole answer. Dates and durations are replaced by fixed words. */

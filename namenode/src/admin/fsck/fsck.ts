@@ -1,4 +1,4 @@
-import type { ClientService } from '@rfs/protocol/service';
+import type { CallContext, ClientService, Identity } from '@rfs/protocol/service';
 import { type Callers, internalContext } from '../../clients/index.js';
 import type { FsckDeps } from './deps.js';
 import type { LossyFile, LostFound } from './lost-found.js';
@@ -8,22 +8,20 @@ import { type FsckOutput, FsckRun, type FsckSettings } from './run.js';
 /** A request to `/fsck`. */
 export interface FsckRequest {
   readonly parameters: URLSearchParams;
-  readonly user: string;
-  /** The numeric address of the caller. */
-  readonly address: string;
+  readonly identity: Identity;
 }
 
 /** Checks of the namespace for operators (`hdfs fsck`). They run in the background of the namenode. */
 export class Fsck {
   private readonly deps: FsckDeps;
-  private readonly callers: Pick<Callers, 'resolve'>;
+  private readonly callers: Pick<Callers, 'resolveIdentity'>;
   private readonly service: ClientService;
   private readonly settings: FsckSettings;
   private readonly lostFound: Pick<LostFound, 'rescue'>;
 
   constructor(
     deps: FsckDeps,
-    callers: Pick<Callers, 'resolve'>,
+    callers: Pick<Callers, 'resolveIdentity'>,
     service: ClientService,
     settings: FsckSettings,
     lostFound: Pick<LostFound, 'rescue'>,
@@ -36,22 +34,24 @@ export class Fsck {
   }
 
   /** Starts a check. Its text is written to `output` incrementally. */
-  start({ parameters, user, address }: FsckRequest, output: FsckOutput): void {
+  start({ parameters, identity }: FsckRequest, output: FsckOutput): void {
+    const { user, clientAddress: address } = identity;
+    const context = { ...internalContext(user), ...identity };
     const options = fsckOptions(parameters);
     const source = options.blockIds === undefined ? options.path : `blocksIds=[${options.blockIds.join(', ')}]`;
     // In HDFS this line has no protocol.
-    this.deps.audit?.write('fsck', true, { ...internalContext(user, address), protocol: 'null' }, source);
-    this.callers.resolve(user, (caller) => {
-      const remove = (path: string, done: (gone: boolean) => void): void => this.remove(path, user, address, done);
+    this.deps.audit?.write('fsck', true, { ...context, protocol: 'null' }, source);
+    this.callers.resolveIdentity(identity, (caller) => {
+      const remove = (path: string, done: (gone: boolean) => void): void => this.remove(path, context, done);
       const rescue = (file: LossyFile, done: (whole: boolean) => void): void => this.lostFound.rescue(file, user, done);
       const question = { options, caller, address, remove, rescue };
       new FsckRun(this.deps, this.settings, question, output).schedule();
     });
   }
 
-  private remove(path: string, user: string, address: string, done: (gone: boolean) => void): void {
+  private remove(path: string, context: CallContext, done: (gone: boolean) => void): void {
     const request = { src: path, recursive: true };
-    this.service.call('delete', request, internalContext(user, address), {
+    this.service.call('delete', request, context, {
       reply: () => done(true),
       fail: () => done(false),
     });

@@ -6,6 +6,7 @@ import { type TestContext, test } from 'node:test';
 import { silentLogger } from '@rfs/base/log';
 import { systemClock } from '@rfs/base/system';
 import { failure } from '@rfs/protocol/exceptions';
+import { HttpAuthenticator } from '@rfs/protocol/http';
 import { Activity } from '../../admin/index.js';
 import type { ClusterStats } from '../../blocks/index.js';
 import type { DescribeGroupResponseProto } from '../../generated/raft.js';
@@ -93,12 +94,12 @@ async function open(t: TestContext, directory?: string, leader?: () => string | 
     findQuotas: (_caller, _path, done) => done([]),
     readUsage: (caller, { path }, done) => done(failure('AccessControlException', `${caller.user} ${path}`)),
     callers: {
-      staticUser: 'dr.who',
       userPattern: { text: '[a-z.]+', whole: /^[a-z.]+$/ },
-      authorize: (user, realUser, _address, done) =>
-        done(realUser === 'proxy' ? undefined : failure('AuthorizationException', `${realUser} ${user}`)),
-      resolve: (user, done) => done(new Caller(user, ['staff'], user === 'root')),
+      resolve: ({ user }, done) => done(new Caller(user, ['staff'], user === 'root')),
     },
+    scheme: 'http',
+    askPeer: (address, path, init, login) =>
+      fetch(`http://${address}${path}${login ? `&user.name=${login.identity.user}` : ''}`, init),
     logger: { error: assert.fail },
     feed: {
       oldest: () => undefined,
@@ -111,7 +112,18 @@ async function open(t: TestContext, directory?: string, leader?: () => string | 
     replication: 3,
     homePrefix: '/home',
   });
-  const options = { host: '127.0.0.1', port: 0, view, metrics, logger: silentLogger, plugins: [plugin] };
+  const options = {
+    http: { host: '127.0.0.1', port: 0 },
+    authenticator: new HttpAuthenticator({
+      staticUser: 'dr.who',
+      authorize: (user, realUser, _address, done) =>
+        done(realUser === 'proxy' ? undefined : failure('AuthorizationException', `${realUser} ${user}`)),
+    }),
+    view,
+    metrics,
+    logger: silentLogger,
+    plugins: [plugin],
+  };
   const endpoint = await openHttp({ ...options, overviewAt: pages === undefined ? '/' : '/plain' });
   t.after(() => endpoint.close());
   const address = `127.0.0.1:${endpoint.port}`;
@@ -132,7 +144,13 @@ function nameOf({ ipAddr, xferPort }: DatanodeFacts): string {
 test('the caller is identified by the rules of WebHDFS, and refusals have the same form', async (t) => {
   const { ask } = await open(t);
   const of = async (query: string) => JSON.parse((await ask(`/api/v1/me${query}`)).text);
-  assert.deepEqual(await of(''), { user: 'dr.who', groups: ['staff'], superuser: false, home: '/home/dr.who' });
+  assert.deepEqual(await of(''), {
+    user: 'dr.who',
+    groups: ['staff'],
+    superuser: false,
+    authMethod: 'SIMPLE',
+    home: '/home/dr.who',
+  });
   assert.equal((await of('?user.name=root')).superuser, true);
   assert.equal((await of('?user.name=proxy&doas=ann')).user, 'ann');
   const refused = await ask('/api/v1/me?user.name=bob&doas=root');

@@ -1,7 +1,8 @@
-import { type Failure, isFailure } from '@rfs/base/failure';
-import { failure, javaClassOf, rowOf, superuserRefusal } from '@rfs/protocol/exceptions';
+import { isFailure } from '@rfs/base/failure';
+import { failure, superuserRefusal } from '@rfs/protocol/exceptions';
+import { CSRF_HEADER, loginOf, missingCsrfHeader, refuse } from '@rfs/protocol/http';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { addressOf, type CallerOptions, callerOf, checkCsrfHeader } from './callers.js';
+import { type CallerOptions, callerOf } from './callers.js';
 import type { PeerEndpoints } from './peer-endpoints.js';
 import { API, type Route } from './route.js';
 import { readQuery, validate } from './validation.js';
@@ -40,8 +41,7 @@ async function answerTo(
   route: Route,
   { callers, others }: ApiOptions,
 ): Promise<unknown> {
-  const forged = route.method === 'POST' ? checkCsrfHeader(request) : undefined;
-  if (forged !== undefined) return forged;
+  if (route.method === 'POST' && request.headers[CSRF_HEADER] === undefined) return missingCsrfHeader();
   const caller = await callerOf(request, callers);
   if (isFailure(caller)) return caller;
   if (route.method === 'POST' && !caller.superuser) return superuserRefusal(caller.user);
@@ -49,20 +49,20 @@ async function answerTo(
   if (isFailure(query)) return query;
   const invalid = route.body && validate('body', route.body, request.body ?? {});
   if (invalid !== undefined) return invalid;
+  const question = { caller, identity: loginOf(request).identity, query, body: request.body ?? {} };
   if (route.by === 'everyone') {
-    const answer = await route.run({ caller, address: addressOf(request), query, body: request.body ?? {} });
-    if (!isFailure(answer)) await others.broadcast(request, caller.user);
+    const answer = await route.run(question);
+    if (!isFailure(answer)) await others.broadcast(request);
     return answer;
   }
   if (route.by !== 'here' && !others.leadsHere) {
-    const handed = await others.askLeader(request, caller.user);
+    const handed = await others.askLeader(request);
     if (handed !== undefined) {
       return reply.code(handed.status).type('application/json; charset=utf-8').send(handed.body);
     }
     if (route.by === 'leader')
       return failure('RetriableException', 'There is no active namenode now; try again in a moment');
   }
-  const question = { caller, address: addressOf(request), query, body: request.body ?? {} };
   if (route.warn === undefined || !(question.body as { readonly ask?: boolean }).ask) return route.run(question);
   const warnings = await route.warn(question);
   return isFailure(warnings) ? warnings : { warnings };
@@ -80,15 +80,4 @@ export function refuseOthers(scope: FastifyInstance, url: string, own: readonly 
       return refuse(reply.header('Allow', allowed.join(', ')), refusal, 405);
     },
   });
-}
-
-/** Sends a refusal in the form of WebHDFS. */
-export function refuse(reply: FastifyReply, { code, message }: Failure, status = statusOf(code)): FastifyReply {
-  const javaClassName = javaClassOf(code);
-  const exception = javaClassName.slice(Math.max(javaClassName.lastIndexOf('.'), javaClassName.lastIndexOf('$')) + 1);
-  return reply.code(status).send({ RemoteException: { exception, javaClassName, message } });
-}
-
-function statusOf(code: string): number {
-  return code === 'RetriableException' ? 503 : rowOf(code).httpStatus;
 }

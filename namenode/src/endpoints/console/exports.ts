@@ -4,6 +4,7 @@ import { Permits } from '@rfs/base/collections';
 import type { Clock, Timer } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
+import { refuse } from '@rfs/protocol/http';
 import type { ClientService } from '@rfs/protocol/service';
 import { Type } from '@sinclair/typebox';
 import type { FastifyInstance, FastifyReply } from 'fastify';
@@ -20,7 +21,7 @@ import { internalContext } from '../../clients/index.js';
 import type { DescribeGroupResponseProto } from '../../generated/raft.js';
 import { type CallerOptions, callerOf } from './callers.js';
 import { oneOf } from './contract/schema.js';
-import { refuse, refuseOthers } from './endpoint.js';
+import { refuseOthers } from './endpoint.js';
 import { API } from './route.js';
 import { readQuery } from './validation.js';
 

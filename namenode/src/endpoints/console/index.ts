@@ -2,10 +2,11 @@ import { parseAddress } from '@rfs/base/address';
 import type { SettingFacts } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
+import type { HttpPlugin } from '@rfs/protocol/http';
 import type { ClientService } from '@rfs/protocol/service';
 import type { Activity } from '../../admin/index.js';
 import type { DescribeGroupResponseProto } from '../../generated/raft.js';
-import { COMMON_HEADERS, type HttpPlugin, type NamenodeView } from '../http/index.js';
+import { COMMON_HEADERS, type NamenodeView } from '../http/index.js';
 import { Balancing, type RunBalancer } from './balancing.js';
 import type { CallerOptions } from './callers.js';
 import { type ChangeFeed, ChangeStreams } from './changes/endpoint.js';
@@ -16,7 +17,7 @@ import { describePaths } from './openapi.js';
 import { Watcher } from './overview/watcher.js';
 import { Pages } from './pages/pages.js';
 import { addPages } from './pages/routes.js';
-import { PeerEndpoints, type Peers } from './peer-endpoints.js';
+import { type AskPeer, PeerEndpoints, type Peers } from './peer-endpoints.js';
 import type { Route } from './route.js';
 import { adminRoutes, type GroupAdmin, type Refreshing } from './routes/admin.js';
 import { balanceRoutes } from './routes/balance.js';
@@ -25,7 +26,7 @@ import { type DiagnosticOptions, diagnosticRoutes, type FindProblems } from './r
 import { overviewRoutes } from './routes/overview.js';
 import { type FindQuotas, type ReadUsage, spaceRoutes } from './routes/space.js';
 
-export { Pages, type RunBalancer };
+export { type AskPeer, Pages, type RunBalancer };
 
 export interface ConsoleOptions {
   readonly clock: Clock;
@@ -45,6 +46,9 @@ export interface ConsoleOptions {
   readonly runBalancer: RunBalancer;
   readonly startExport: StartExport;
   readonly callers: CallerOptions;
+  readonly askPeer: AskPeer;
+  /** The scheme of the addresses that the members and datanodes have announced. */
+  readonly scheme: 'http' | 'https';
   readonly feed: ChangeFeed;
   readonly logger: Pick<Logger, 'error'>;
   readonly defer: (action: () => void) => void;
@@ -67,7 +71,7 @@ export interface Console {
 export function openConsole(options: ConsoleOptions): Console {
   const { group, view } = options;
   const watcher = new Watcher(options);
-  const others = new PeerEndpoints(() => neighboursOf(group()));
+  const others = new PeerEndpoints(() => neighboursOf(group()), options.askPeer);
   const events = new Events({
     clock: options.clock,
     watchGroup: options.watchGroup,
@@ -76,8 +80,8 @@ export function openConsole(options: ConsoleOptions): Console {
   const changes = new ChangeStreams(options);
   const ports = (): ReadonlySet<number> => {
     const members = group().members.flatMap(({ member }) => parseAddress(member.http)?.port ?? []);
-    const datanodes = view.snapshot().datanodes.map(({ infoPort }) => infoPort);
-    return new Set([...members, ...datanodes]);
+    const datanodes = view.snapshot().datanodes.flatMap(({ infoPort, infoSecurePort }) => [infoPort, infoSecurePort]);
+    return new Set([...members, ...datanodes].filter((port) => port > 0));
   };
   const balancing = new Balancing(options.runBalancer, options.clock);
   const routes = [...routesOf(options, watcher), ...balanceRoutes(balancing, watcher)];

@@ -1,5 +1,5 @@
+import { CSRF_HEADER, type Login, loginOf } from '@rfs/protocol/http';
 import type { FastifyRequest } from 'fastify';
-import { CSRF_HEADER } from './callers.js';
 import type { Updates } from './contract/updates.js';
 import { API } from './route.js';
 
@@ -29,11 +29,16 @@ export interface Peers {
   readonly others: readonly string[];
 }
 
+/** Sends a request to `host:port` for a caller, or else in the name of this namenode. Rejects without an answer. */
+export type AskPeer = (address: string, path: string, init: RequestInit, login?: Login) => Promise<Response>;
+
 /** Sends requests to the HTTP ports of the other namenodes. */
 export class PeerEndpoints {
   private readonly peers: () => Peers;
+  private readonly ask: AskPeer;
 
-  constructor(peers: () => Peers) {
+  constructor(peers: () => Peers, ask: AskPeer) {
+    this.ask = ask;
     this.peers = peers;
   }
 
@@ -43,44 +48,47 @@ export class PeerEndpoints {
   }
 
   /** Forwards a user's request to the leader. Undefined when there is no leader or it does not answer. */
-  async askLeader(request: FastifyRequest, user: string): Promise<RelayedAnswer | undefined> {
+  async askLeader(request: FastifyRequest): Promise<RelayedAnswer | undefined> {
     const { leader } = this.peers();
-    return leader === undefined ? undefined : passOn(leader, request, user);
+    return leader === undefined ? undefined : passOn(this.ask, leader, request);
   }
 
   /** Forwards a request to all other namenodes. Those that do not answer are ignored. */
-  async broadcast(request: FastifyRequest, user: string): Promise<void> {
-    await Promise.all(this.peers().others.map((other) => passOn(other, request, user)));
+  async broadcast(request: FastifyRequest): Promise<void> {
+    await Promise.all(this.peers().others.map((other) => passOn(this.ask, other, request)));
   }
 
   /** The updates from the leader; undefined as in `askLeader`. */
   async updates(): Promise<Updates | undefined> {
     const { leader } = this.peers();
     if (leader === undefined) return undefined;
-    const answer = await send(leader, `${API}/updates`, { signal: AbortSignal.timeout(UPDATES_TIMEOUT_MS) });
+    const answer = await send(this.ask, leader, `${API}/updates`, { signal: AbortSignal.timeout(UPDATES_TIMEOUT_MS) });
     return answer?.status === 200 ? (JSON.parse(answer.body) as Updates) : undefined;
   }
 }
 
-async function passOn(http: string, request: FastifyRequest, user: string): Promise<RelayedAnswer | undefined> {
+async function passOn(ask: AskPeer, http: string, request: FastifyRequest): Promise<RelayedAnswer | undefined> {
   if (request.headers[HANDED] !== undefined) return undefined;
   const mark = request.url.indexOf('?');
   const query = new URLSearchParams(mark < 0 ? '' : request.url.slice(mark + 1));
-  query.delete('doas');
-  query.set('user.name', user);
+  for (const name of [...query.keys()]) if (/^(?:doas|user\.name|delegation)$/i.test(name)) query.delete(name);
   const path = mark < 0 ? request.url : request.url.slice(0, mark);
   const isChange = request.method === 'POST';
-  return send(http, `${path}?${query}`, {
+  const init = {
     method: request.method,
     headers: isChange ? { [CSRF_HEADER]: '1', 'content-type': 'application/json' } : {},
     ...(isChange ? { body: JSON.stringify(request.body ?? {}) } : {}),
     signal: AbortSignal.timeout(isChange ? CHANGE_TIMEOUT_MS : TIMEOUT_MS),
-  });
+  };
+  return send(ask, http, `${path}?${query}`, init, loginOf(request));
 }
 
-async function send(http: string, path: string, init: RequestInit): Promise<RelayedAnswer | undefined> {
+async function send(
+  ask: AskPeer,
+  ...[http, path, init, login]: Parameters<AskPeer>
+): Promise<RelayedAnswer | undefined> {
   try {
-    const answer = await fetch(`http://${http}${path}`, { ...init, headers: { ...init.headers, [HANDED]: '1' } });
+    const answer = await ask(http, path, { ...init, headers: { ...init.headers, [HANDED]: '1' } }, login);
     return { status: answer.status, body: await answer.text() };
   } catch {
     // The caller is told that there is no leader.

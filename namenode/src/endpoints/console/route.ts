@@ -1,4 +1,5 @@
 import type { Failure } from '@rfs/base/failure';
+import type { Identity } from '@rfs/protocol/service';
 import { type Static, type TObject, type TProperties, type TSchema, Type } from '@sinclair/typebox';
 import type { Caller } from '../../namespace/index.js';
 
@@ -8,8 +9,7 @@ export const API = '/api/v1';
 /** A request whose parameters and body were checked. */
 export interface ApiRequest<Query = unknown, Body = unknown> {
   readonly caller: Caller;
-  /** The numeric address of the caller. */
-  readonly address: string;
+  readonly identity: Identity;
   readonly query: Query;
   readonly body: Body;
 }

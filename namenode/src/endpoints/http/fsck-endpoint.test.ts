@@ -4,16 +4,18 @@ import { connect } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { silentLogger } from '@rfs/base/log';
 import { Metrics } from '@rfs/base/metrics';
+import { HttpAuthenticator } from '@rfs/protocol/http';
+import type { Identity } from '@rfs/protocol/service';
 import { type FsckEndpointOptions, fsckEndpoint, openHttp, type TextOutput } from './index.js';
 
 async function openEndpoint(t: TestContext, start: FsckEndpointOptions['start']) {
   const endpoint = await openHttp({
-    host: '127.0.0.1',
-    port: 0,
+    http: { host: '127.0.0.1', port: 0 },
+    authenticator: new HttpAuthenticator({ staticUser: 'dr.who' }),
     view: { snapshot: () => assert.fail('nobody looks') },
     metrics: new Metrics(),
     logger: silentLogger,
-    plugins: [fsckEndpoint({ staticUser: 'dr.who', start })],
+    plugins: [fsckEndpoint({ start })],
   });
   t.after(() => endpoint.close());
   return endpoint;
@@ -21,14 +23,14 @@ async function openEndpoint(t: TestContext, start: FsckEndpointOptions['start'])
 
 test('a check gets the caller and the parameters, and its text is the answer', async (t) => {
   const asked: string[] = [];
-  const start = (request: { parameters: URLSearchParams; user: string; address: string }, output: TextOutput): void => {
-    asked.push(`${request.user} ${request.address} ${request.parameters.get('path')}`);
+  const start = (request: { parameters: URLSearchParams; identity: Identity }, output: TextOutput): void => {
+    asked.push(`${request.identity.user} ${request.identity.clientAddress} ${request.parameters.get('path')}`);
     output.write('first\n');
     output.write('the filesystem is HEALTHY');
     output.end();
   };
   const endpoint = await openEndpoint(t, start);
-  const base = `http://${endpoint.host}:${endpoint.port}/fsck`;
+  const base = `http://127.0.0.1:${endpoint.port}/fsck`;
   const answer = await fetch(`${base}?ugi=alice,staff&path=%2Fd%20e`);
   assert.equal(answer.status, 200);
   assert.equal(answer.headers.get('content-type'), 'text/plain;charset=utf-8');
@@ -64,7 +66,7 @@ async function openLongCheck(t: TestContext, pieces: number) {
     };
     goOn();
   });
-  const reader = connect(endpoint.port, endpoint.host);
+  const reader = connect(endpoint.port, '127.0.0.1');
   t.after(() => reader.destroy());
   await once(reader, 'connect');
   reader.write('GET /fsck?path=/ HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n');

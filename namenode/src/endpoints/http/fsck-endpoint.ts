@@ -1,7 +1,8 @@
 import type { ServerResponse } from 'node:http';
-import { plainAddress } from '@rfs/base/address';
 import { isFromBrowser } from '@rfs/base/http';
-import { COMMON_HEADERS, type HttpPlugin } from './server.js';
+import { type HttpPlugin, loginOf } from '@rfs/protocol/http';
+import type { Identity } from '@rfs/protocol/service';
+import { COMMON_HEADERS } from './server.js';
 
 /** Receives the text of an answer, at the speed of the reader. */
 export interface TextOutput {
@@ -14,10 +15,8 @@ export interface TextOutput {
 }
 
 export interface FsckEndpointOptions {
-  /** The user of requests that do not name one (hadoop.http.staticuser.user). */
-  readonly staticUser: string;
   readonly start: (
-    request: { readonly parameters: URLSearchParams; readonly user: string; readonly address: string },
+    request: { readonly parameters: URLSearchParams; readonly identity: Identity },
     output: TextOutput,
   ) => void;
 }
@@ -29,7 +28,7 @@ const CHANGES = ['delete', 'move', 'replicate'];
  * FsckServlet: sends text while the check is running. With a GET it can change files, and any page can make a browser
  * send a GET. So requests from browsers may not change files.
  */
-export function fsckEndpoint({ start, staticUser }: FsckEndpointOptions): HttpPlugin {
+export function fsckEndpoint({ start }: FsckEndpointOptions): HttpPlugin {
   return (scope) => {
     scope.get('/fsck', (request, reply) => {
       const mark = request.url.indexOf('?');
@@ -41,9 +40,7 @@ export function fsckEndpoint({ start, staticUser }: FsckEndpointOptions): HttpPl
       }
       reply.hijack();
       reply.raw.writeHead(200, { 'Content-Type': 'text/plain;charset=utf-8', ...COMMON_HEADERS });
-      const user = parameters.get('user.name') ?? parameters.get('ugi')?.split(',')[0];
-      const address = plainAddress(request.ip);
-      start({ parameters, user: user === undefined || user === '' ? staticUser : user, address }, outputTo(reply.raw));
+      start({ parameters, identity: loginOf(request).identity }, outputTo(reply.raw));
       return reply;
     });
   };

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '@rfs/base/log';
 import { Metrics } from '@rfs/base/metrics';
+import { HttpAuthenticator } from '@rfs/protocol/http';
 import { hadoopPages, openHttp } from './index.js';
 import { DATANODE, SNAPSHOT } from './snapshot.fixture.js';
 
@@ -10,7 +11,13 @@ test('scripts and commands find the settings and the racks where Apache has them
   const setting = { name: 'dfs.replication', value: '3', default: '3', source: 'default', meaning: '' };
   const plugin = hadoopPages({ snapshot: () => ({ ...SNAPSHOT, datanodes }) }, () => [setting]);
   const metrics = new Metrics();
-  const endpoint = await openHttp({ host: '127.0.0.1', port: 0, metrics, logger: silentLogger, plugins: [plugin] });
+  const endpoint = await openHttp({
+    http: { host: '127.0.0.1', port: 0 },
+    authenticator: new HttpAuthenticator({ staticUser: 'dr.who' }),
+    metrics,
+    logger: silentLogger,
+    plugins: [plugin],
+  });
   t.after(() => endpoint.close());
   const ask = (path: string, accept = '*/*') =>
     fetch(`http://127.0.0.1:${endpoint.port}${path}`, { headers: { accept } });

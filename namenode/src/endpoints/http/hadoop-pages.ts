@@ -1,6 +1,7 @@
 import { confPage, type SettingFacts } from '@rfs/base/config';
+import type { HttpPlugin } from '@rfs/protocol/http';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { COMMON_HEADERS, type HttpPlugin } from './server.js';
+import { COMMON_HEADERS } from './server.js';
 import type { DatanodeFacts, NamenodeView } from './view.js';
 
 /** Java shows its users this text, but not the body of a refusal. */

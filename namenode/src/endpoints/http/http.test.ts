@@ -2,18 +2,26 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { silentLogger } from '@rfs/base/log';
 import { Metrics } from '@rfs/base/metrics';
+import { HttpAuthenticator, type HttpPlugin } from '@rfs/protocol/http';
 import { slowPeersReport } from './datanode-tables.js';
-import { type HttpPlugin, type NamenodeSnapshot, openHttp } from './index.js';
+import { type NamenodeSnapshot, openHttp } from './index.js';
 import { DATANODE, SNAPSHOT } from './snapshot.fixture.js';
 
 async function open(t: TestContext, changes: Partial<NamenodeSnapshot> = {}, plugins: readonly HttpPlugin[] = []) {
   const metrics = new Metrics();
   metrics.measure('rfs_one', 'One', () => 1);
   const view = { snapshot: () => ({ ...SNAPSHOT, ...changes }) };
-  const endpoint = await openHttp({ host: '127.0.0.1', port: 0, view, metrics, logger: silentLogger, plugins });
+  const endpoint = await openHttp({
+    http: { host: '127.0.0.1', port: 0 },
+    authenticator: new HttpAuthenticator({ staticUser: 'dr.who' }),
+    view,
+    metrics,
+    logger: silentLogger,
+    plugins,
+  });
   t.after(() => endpoint.close());
   return async (path: string): Promise<{ response: Response; text: string }> => {
-    const response = await fetch(`http://${endpoint.host}:${endpoint.port}${path}`);
+    const response = await fetch(`http://127.0.0.1:${endpoint.port}${path}`);
     return { response, text: await response.text() };
   };
 }
@@ -196,13 +204,13 @@ test('metrics, health and the active role are served, and other paths are not fo
 test('a plugin adds routes with long paths, and its failures do not affect other paths', async (t) => {
   const plugin: HttpPlugin = (scope) => {
     scope.get<{ Params: { '*': string } }>('/webhdfs/v1/*', (request) => ({ length: request.params['*'].length }));
-    scope.get('/broken', () => {
+    scope.get('/fsck', () => {
       throw new Error('secret');
     });
   };
   const ask = await open(t, {}, [plugin]);
   assert.equal((await ask(`/webhdfs/v1/${'a'.repeat(24_000)}`)).text, '{"length":24000}');
-  const broken = await ask('/broken');
+  const broken = await ask('/fsck');
   assert.equal(broken.response.status, 500);
   assert.equal(broken.text, 'Internal error\n');
 });

@@ -1,5 +1,5 @@
 export { type FsckEndpointOptions, fsckEndpoint, type TextOutput } from './fsck-endpoint.js';
 export { hadoopPages } from './hadoop-pages.js';
 export { MachineView, type MachineViewOptions } from './machine-view.js';
-export { COMMON_HEADERS, type HttpOptions, type HttpPlugin, type HttpServer, openHttp } from './server.js';
+export { COMMON_HEADERS, type HttpOptions, openHttp } from './server.js';
 export type { DatanodeFacts, NamenodeRole, NamenodeSnapshot, NamenodeView } from './view.js';

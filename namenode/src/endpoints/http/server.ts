@@ -1,19 +1,11 @@
-import type { AddressInfo } from 'node:net';
-import { guardServer, type SitePolicy } from '@rfs/base/http';
 import { answerJmx, type JmxQuery } from '@rfs/base/jmx';
-import type { Logger } from '@rfs/base/log';
+import { type HttpPlugin, type HttpServer, type HttpServerOptions, openHttpServer } from '@rfs/protocol/http';
 import type { FastifyInstance } from 'fastify';
 import { namenodeBeans } from './beans.js';
 import { overviewPage } from './page.js';
 import type { NamenodeView } from './view.js';
 
-/** Adds more routes, such as WebHDFS, in a separate scope. So its hooks and parsers do not affect other routes. */
-export type HttpPlugin = (scope: FastifyInstance) => void | Promise<void>;
-
-export interface HttpOptions {
-  readonly host: string;
-  /** 0: use any free port. */
-  readonly port: number;
+export interface HttpOptions extends HttpServerOptions {
   /** The view of a namenode; undefined on a journal node, which serves only metrics and health. */
   readonly view?: NamenodeView;
   /** The path of the plain overview, for browsers without JavaScript. */
@@ -28,24 +20,7 @@ export interface HttpOptions {
   };
   /** All metrics in Prometheus's text format (@rfs/base/metrics). */
   readonly metrics: { readonly contentType: string; text(): Promise<string> };
-  readonly logger: Logger;
-  /** By default only the port's own pages may use it. */
-  readonly sites?: SitePolicy;
-  readonly plugins?: readonly HttpPlugin[];
 }
-
-/** The open HTTP port of a namenode. */
-export interface HttpServer {
-  readonly host: string;
-  readonly port: number;
-  /** Accepts no more connections, lets running requests end, and closes idle connections. */
-  close(): Promise<void>;
-}
-
-/**
- * hadoop.http.max.request.header.size. WebHDFS has its paths in the request line, with up to three characters per byte.
- */
-const MAX_HEADER_BYTES = 65_536;
 
 /** The headers of HttpServer2. They also forbid caching of the answers. */
 export const COMMON_HEADERS = {
@@ -57,40 +32,9 @@ export const COMMON_HEADERS = {
 };
 
 /** Opens the namenode's HTTP port: overview, /health, /isActive, /jmx, /metrics and what the plugins add. */
-export async function openHttp(options: HttpOptions): Promise<HttpServer> {
-  const { logger } = options;
-  const { default: fastify } = await import('fastify');
-  const app = fastify({
-    forceCloseConnections: 'idle',
-    // Requests that arrive on open connections while the server closes are still answered. Then the connection ends.
-    return503OnClosing: false,
-    http: { maxHeaderSize: MAX_HEADER_BYTES },
-    routerOptions: { maxParamLength: MAX_HEADER_BYTES },
-  });
-  app.setErrorHandler((error: Error & { readonly statusCode?: number }, request, reply) => {
-    const status = error.statusCode ?? 500;
-    if (status >= 500) logger.error('request failed', { method: request.method, url: request.url, error });
-    void reply
-      .code(status)
-      .type('text/plain; charset=utf-8')
-      .send(`${status >= 500 ? 'Internal error' : error.message}\n`);
-  });
-  app.setNotFoundHandler((_request, reply) => {
-    void reply.code(404).type('text/plain; charset=utf-8').send('Not found\n');
-  });
-  await app.register((scope, _options, done) => {
-    addPages(scope, options);
-    done();
-  });
-  for (const plugin of options.plugins ?? []) await app.register(async (scope) => plugin(scope));
-  guardServer(app.server, options.sites ?? {});
-  await app.listen({ host: options.host, port: options.port });
-  const address = app.addresses()[0] as AddressInfo;
-  return {
-    host: address.address,
-    port: address.port,
-    close: () => app.close(),
-  };
+export function openHttp(options: HttpOptions): Promise<HttpServer> {
+  const pages: HttpPlugin = (scope) => addPages(scope, options);
+  return openHttpServer({ ...options, plugins: [pages, ...(options.plugins ?? [])] });
 }
 
 function addPages(scope: FastifyInstance, { view, overviewAt = '/', health, metrics }: HttpOptions): void {

@@ -108,6 +108,10 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   { path: 'common/protocol/src/rpc/tls.ts', kinds: ['net'], reason: 'the TLS under Hadoop RPC' },
   { path: 'common/protocol/src/tokens/password.ts', kinds: ['chance'], reason: 'the HMAC of tokens' },
   { path: 'common/protocol/src/tokens/token-file.ts', kinds: ['fs'], reason: "Hadoop's files of tokens" },
+  { path: 'common/protocol/src/http/', kinds: ['net', 'chance'], reason: 'the HTTPS port, and signatures of cookies' },
+  { path: 'common/client/src/http/https.ts', kinds: ['net', 'fs'], reason: 'HTTPS with the configured CAs' },
+  { path: 'common/base/src/tls/issuers.ts', kinds: ['chance'], reason: 'checks the signatures of certificates' },
+  { path: 'common/base/src/tls/trust-store.ts', kinds: ['chance'], reason: 'decrypts a trust store' },
   { path: 'common/protocol/src/random/', kinds: ['fs'], reason: 'reads the declared messages, for tests' },
   {
     path: 'common/protocol/src/sasl/',

@@ -106,9 +106,10 @@ export const INNER_LAYERS: Readonly<Record<string, readonly string[]>> = {
 export const LIBRARIES: Readonly<Record<string, { readonly homes: readonly string[]; readonly instead: string }>> = {
   lmdb: { homes: ['namenode/src/store'], instead: 'use the store contract of @rfs/base/store' },
   fastify: {
-    homes: ['namenode/src/endpoints', 'datanode/src/endpoints', 'webhdfs-api/src'],
+    homes: ['common/protocol/src/http', 'namenode/src/endpoints', 'datanode/src/endpoints', 'webhdfs-api/src'],
     instead: 'add a route to an existing HTTP server',
   },
+  jose: { homes: ['common/protocol/src/http'], instead: 'use @rfs/protocol/http' },
   pino: { homes: ['common/base/src/log'], instead: 'take a Logger of @rfs/base/log' },
   'prom-client': { homes: ['common/base/src/metrics'], instead: 'use @rfs/base/metrics' },
   'fast-xml-parser': { homes: ['common/base/src/config'], instead: 'use @rfs/base/config' },

@@ -18,7 +18,7 @@ export const NAMENODE = {
 /** A datanode is also a DFS client: for WebHDFS it reads and writes whole files. */
 export const DATANODE = {
   name: 'datanode',
-  table: { ...clientOptions, ...datanodeOptions, staticWebUser: namenodeOptions.staticWebUser },
+  table: { ...clientOptions, ...datanodeOptions },
   rules: datanodeRules,
   switches: {},
 } satisfies DaemonCommand;

@@ -76,7 +76,7 @@ export async function configure(
           flags: Object.fromEntries(flagged.map(({ flag }) => [flag, values[flag] as string | undefined])),
           properties: { ...(own?.node === undefined ? {} : { [NODE_ID]: own.node }), ...propertiesOf(settings ?? []) },
           environment,
-          xml: directory === undefined ? [] : readConfigDirectory(resolve(workingDirectory, directory)),
+          xml: directory === undefined ? [] : readConfigDirectory(resolve(workingDirectory, directory), true),
           system: { 'user.name': username, 'user.home': homedir },
           ...(own === undefined ? {} : { scope: own }),
         },

@@ -14,7 +14,7 @@ export const getDelegationToken: MetadataOperation = {
   summary: 'Creates a token that can be used instead of a password. Returns null when the server needs no tokens.',
   parameters: [parameters.renewer, parameters.tokenKind, parameters.tokenService],
   reply: tokenReply.schema,
-  async run({ user, query, ask }) {
+  async run({ user, isOverTls, query, ask }) {
     if (query.get(parameters.delegation)) {
       return failure('IllegalArgumentException', 'delegation parameter is not null.');
     }
@@ -22,7 +22,7 @@ export const getDelegationToken: MetadataOperation = {
     if (isFailure(found)) return found;
     const { token } = found;
     if (token === undefined) return json(tokenReply, null);
-    const kind = query.get(parameters.tokenKind) || 'WEBHDFS delegation';
+    const kind = query.get(parameters.tokenKind) || (isOverTls ? 'SWEBHDFS delegation' : 'WEBHDFS delegation');
     const service = query.get(parameters.tokenService) || token.service;
     return json(tokenReply, { urlString: tokenUrlString({ ...token, kind, service }) });
   },

@@ -85,8 +85,8 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
   ),
   group(
     'missing',
-    'The HTTP ports have no TLS. Other websites may use them only if rfs.http.allowed-origins names them.',
-    'dfs.http.policy hadoop.http.cross-origin.* dfs.xframe.*',
+    'Other websites may use the HTTP ports only if rfs.http.allowed-origins names them.',
+    'hadoop.http.cross-origin.* dfs.xframe.*',
   ),
   group(
     'missing',
@@ -149,7 +149,7 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
     'These keys matter only together with a setting that rfs refuses: Kerberos, tokens, TLS, encryption, ' +
       'service authorization.',
     `*kerberos* *keytab* hadoop.security.auth_to_local* hadoop.security.authentication hadoop.security.authorization
-    security.service.authorization.* dfs.cluster.administrators hadoop.security.instrumentation.requires.admin
+    security.service.authorization.*
     hadoop.security.group.mapping.* hadoop.security.cred* hadoop.security.kms.* hadoop.security.crypto.*
     hadoop.security.openssl.* hadoop.security.java.* hadoop.security.secure.* hadoop.security.random.*
     hadoop.security.key.* hadoop.security.saslproperties.* hadoop.security.token.* hadoop.security.service.*

@@ -1,5 +1,6 @@
 import type { Config, ConfigRule } from '../config.js';
 import { optional } from '../option.js';
+import { isSecure } from '../secure.js';
 import { text } from '../types.js';
 
 /** An HDFS setting that asks for protection that rfs does not have. */
@@ -73,28 +74,25 @@ export const PROTECTIONS: readonly Protection[] = [
     reason: 'rfs has no encryption zones yet, so files would not be encrypted; remove this setting',
   },
   {
-    key: 'dfs.http.policy',
-    harmless: /^HTTP_(ONLY|AND_HTTPS)$/i,
-    reason: 'rfs has no HTTPS yet; use HTTP_ONLY and a proxy with TLS in front',
-  },
-  {
     key: 'hadoop.http.authentication.type',
     harmless: /^simple$/i,
+    asksNothing: (config) => isSecure(config) && config.raw('hadoop.http.authentication.type')?.trim() === 'kerberos',
     reason:
-      'rfs accepts the user name in a request without proof; use simple and a proxy in front that authenticates ' +
-      'users',
+      'rfs cannot load Java handlers, and closes its HTTP ports only together with the others; use simple or kerberos, ' +
+      'and set hadoop.security.authentication',
   },
   ...['hadoop.http.authentication.simple.anonymous.allowed', 'dfs.web.authentication.simple.anonymous.allowed'].map(
     (key): Protection => ({
       key,
       harmless: /^true$/i,
-      reason: 'requests without a user are served as hadoop.http.staticuser.user; remove this setting',
+      asksNothing: isSecure,
+      reason: 'requests without a user are served as hadoop.http.staticuser.user; set hadoop.security.authentication',
     }),
   ),
   {
     key: 'hadoop.http.filter.initializers',
     harmless:
-      /^(\s*org\.apache\.hadoop\.(http\.lib\.StaticUserWebFilter|security\.(AuthenticationFilterInitializer|HttpCrossOriginFilterInitializer)|hdfs\.web\.AuthFilterInitializer)\s*(,|$))*$/,
+      /^(\s*org\.apache\.hadoop\.(http\.lib\.StaticUserWebFilter|security\.(AuthenticationFilterInitializer|authentication\.server\.ProxyUserAuthenticationFilterInitializer|HttpCrossOriginFilterInitializer)|hdfs\.web\.AuthFilterInitializer)\s*(,|$))*$/,
     reason: 'rfs cannot load Java filters; use a proxy in front of its HTTP ports',
   },
   {
@@ -108,11 +106,6 @@ export const PROTECTIONS: readonly Protection[] = [
     reason:
       'WebHDFS does not require this header from browsers yet; remove this setting, and keep browsers away from ' +
       'the port',
-  },
-  {
-    key: 'hadoop.security.instrumentation.requires.admin',
-    harmless: /^false$/i,
-    reason: 'everybody who can reach the HTTP port can read metrics and JMX beans; remove this setting',
   },
   {
     key: 'hadoop.security.group.mapping',

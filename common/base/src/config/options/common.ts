@@ -1,5 +1,6 @@
 import { option, optional } from '../option.js';
 import { address, boolean, choice, duration, integer, list, size, text, timeout } from '../types.js';
+import { httpsOptions } from './http-security.js';
 import { kerberosOptions } from './kerberos.js';
 import { securityOptions } from './security.js';
 import { tracingOptions } from './tracing.js';
@@ -10,6 +11,7 @@ import { trashOptions } from './trash.js';
  * hdfs-default.xml).
  */
 export const commonOptions = {
+  ...httpsOptions,
   ...kerberosOptions,
   ...securityOptions,
   ...tracingOptions,

@@ -15,6 +15,7 @@ import {
 } from '../types.js';
 import { commonOptions } from './common.js';
 import { flightOptions } from './flight.js';
+import { httpSecurityOptions, httpSecurityRules } from './http-security.js';
 import { distinctDirectories } from './rules.js';
 import { userOptions } from './users.js';
 import { webOptions } from './web.js';
@@ -24,6 +25,7 @@ export const datanodeOptions = {
   ...commonOptions,
   ...userOptions,
   ...webOptions,
+  ...httpSecurityOptions,
   ...flightOptions,
   dataDirs: option({
     key: 'dfs.datanode.data.dir',
@@ -60,6 +62,12 @@ export const datanodeOptions = {
     default: '0.0.0.0:9864',
     help: 'Address for WebHDFS, metrics and JMX beans.',
     flag: 'http-address',
+  }),
+  httpsAddress: option({
+    key: 'dfs.datanode.https.address',
+    type: address(9865),
+    default: '0.0.0.0:9865',
+    help: 'The same for HTTPS.',
   }),
   ipcAddress: option({
     key: 'dfs.datanode.ipc.address',
@@ -268,6 +276,7 @@ export const datanodeOptions = {
 /** Conditions that these settings must meet together. */
 export const datanodeRules: readonly ConfigRule[] = [
   ...protectionRules,
+  ...httpSecurityRules,
   {
     options: [datanodeOptions.dataDirs],
     check: (config) => distinctDirectories(config.get(datanodeOptions.dataDirs)),

@@ -7,6 +7,7 @@ import { auditOptions } from './audit.js';
 import { commonOptions } from './common.js';
 import { eventOptions } from './events.js';
 import { flightOptions } from './flight.js';
+import { httpSecurityOptions, httpSecurityRules } from './http-security.js';
 import { replicatorOptions } from './replicator.js';
 import { distinctDirectories } from './rules.js';
 import { tokenOptions } from './security.js';
@@ -28,6 +29,7 @@ export const namenodeOptions = {
   ...replicatorOptions,
   ...userOptions,
   ...webOptions,
+  ...httpSecurityOptions,
   ...flightOptions,
   ...snapshotOptions,
   namenodeRpcAddress: { ...commonOptions.namenodeRpcAddress, flag: 'rpc-address' },
@@ -71,6 +73,12 @@ export const namenodeOptions = {
     key: 'dfs.namenode.http-bind-host',
     type: text(),
     help: 'The local address for the HTTP port, if it differs from the address that clients use.',
+    scoped: true,
+  }),
+  httpsBindHost: optional({
+    key: 'dfs.namenode.https-bind-host',
+    type: text(),
+    help: 'The same for the HTTPS port.',
     scoped: true,
   }),
   maximumComponentBytes: option({
@@ -325,12 +333,6 @@ export const namenodeOptions = {
     default: '1',
     help: 'How many replicas of a block must stay in service while others are on datanodes in maintenance.',
   }),
-  staticWebUser: option({
-    key: 'hadoop.http.staticuser.user',
-    type: text(),
-    default: 'dr.who',
-    help: 'The user for HTTP requests without a user name.',
-  }),
   role: option({
     key: 'rfs.namenode.role',
     type: choice('namenode', 'journal'),
@@ -343,6 +345,7 @@ export const namenodeOptions = {
 /** Conditions that these settings must meet together. */
 export const namenodeRules: readonly ConfigRule[] = [
   ...protectionRules,
+  ...httpSecurityRules,
   {
     options: [namenodeOptions.nameDirs],
     check: (config) => distinctDirectories(config.get(namenodeOptions.nameDirs)),

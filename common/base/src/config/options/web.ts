@@ -17,12 +17,18 @@ export const webOptions = {
     type: list(),
     help:
       'The websites whose pages may use the HTTP port besides the console, such as https://hue.example.com:8888. They ' +
-      'can act as any user. A single * means all.',
+      'can act as any user of an open cluster. A single * means all.',
   }),
   secretKeys: optional({
     key: SECRET_KEYS,
     type: text(),
     help: "Patterns for the names of settings that are shown without their values, besides HDFS's own.",
+  }),
+  staticWebUser: option({
+    key: 'hadoop.http.staticuser.user',
+    type: text(),
+    default: 'dr.who',
+    help: 'The user for HTTP requests without a user name, in an open cluster.',
   }),
   webUserPattern: option({
     key: 'dfs.webhdfs.user.provider.user.pattern',

@@ -6,8 +6,9 @@ import type { Failure } from '@rfs/base/failure';
 import { silentLogger } from '@rfs/base/log';
 import { systemClock } from '@rfs/base/system';
 import { failure } from '@rfs/protocol/exceptions';
+import { HttpAuthenticator, type HttpPlugin } from '@rfs/protocol/http';
 import { Caller } from '../../../namespace/index.js';
-import { type HttpPlugin, openHttp } from '../../http/index.js';
+import { openHttp } from '../../http/index.js';
 import { ChangeStreams } from './endpoint.js';
 
 const OLDEST = 10;
@@ -38,10 +39,8 @@ async function openEvents(
     },
     logger: { error: () => undefined },
     callers: {
-      staticUser: 'dr.who',
       userPattern: { text: '[a-z.]+', whole: /^[a-z.]+$/ },
-      authorize: (_user, _realUser, _address, done) => done(undefined),
-      resolve: (user, done) => done(new Caller(user, [], false)),
+      resolve: ({ user }, done) => done(new Caller(user, [], false)),
     },
     feed: {
       oldest: () => OLDEST,
@@ -73,7 +72,13 @@ async function openEvents(
     streams.addTo(scope);
   };
   const plugins = [plugin];
-  const endpoint = await openHttp({ host: '127.0.0.1', port: 0, metrics, logger: silentLogger, plugins });
+  const endpoint = await openHttp({
+    http: { host: '127.0.0.1', port: 0 },
+    authenticator: new HttpAuthenticator({ staticUser: 'dr.who' }),
+    metrics,
+    logger: silentLogger,
+    plugins,
+  });
   t.after(() => endpoint.close());
   const get = (query: string, headers = {}, signal?: AbortSignal): Promise<Response> =>
     fetch(`http://127.0.0.1:${endpoint.port}/events?${query}`, { headers, ...(signal && { signal }) });

@@ -4,11 +4,12 @@ import type { Clock, Timer } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { failure } from '@rfs/protocol/exceptions';
+import { refuse } from '@rfs/protocol/http';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Caller } from '../../../namespace/index.js';
 import { CooperativeScheduler } from '../../../runtime/index.js';
 import { type CallerOptions, callerOf } from '../callers.js';
-import { refuse, refuseOthers } from '../endpoint.js';
+import { refuseOthers } from '../endpoint.js';
 import { type EventSource, EventStream } from './stream.js';
 
 /** The changes of the namespace, as this namenode has them. */

@@ -41,7 +41,7 @@ function datanodeOf(node: DatanodeFacts, nowMs: number, middle: number): Datanod
     name: `${node.ipAddr}:${node.xferPort}`,
     id: node.uuid,
     hostName: node.hostName,
-    url: `http://${formatAddress({ host: node.ipAddr, port: node.infoPort })}`,
+    url: `${node.infoPort > 0 ? 'http' : 'https'}://${formatAddress({ host: node.ipAddr, port: node.infoPort || node.infoSecurePort })}`,
     rack: node.rack,
     version: node.softwareVersion,
     state: node.alive ? (node.stale ? 'stale' : 'live') : 'dead',

@@ -46,6 +46,7 @@ function stateOf({ stats, datanodes, snapshot, group, lacked = [] }: Change) {
     trends.record(NOW - (lacked.length - 1 - look) * 2000, all, blocks);
   });
   const found = overviewOf({
+    scheme: 'http',
     snapshot: {
       ...SNAPSHOT,
       datanodes: datanodes ?? [DATANODE, DATANODE, DATANODE, DATANODE],

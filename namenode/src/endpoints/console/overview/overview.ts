@@ -36,7 +36,7 @@ export function overviewOf(condition: Condition): Overview {
         ? null
         : { blocks: lacking, blocksPerSecond: pace, leftMs: pace === 0 ? null : Math.round((lacking / pace) * 1000) },
     namenodes: group.members
-      .map((listed) => memberOf(listed, group))
+      .map((listed) => memberOf(listed, group, condition.scheme))
       .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })),
     capacity: {
       totalBytes: stats.capacityBytes,
@@ -83,6 +83,7 @@ function nameOf({ members }: DescribeGroupResponseProto, id: number): string | u
 function memberOf(
   { member, voter, matchIndex, reachable }: DescribeGroupResponseProto['members'][number],
   group: DescribeGroupResponseProto,
+  scheme: string,
 ): Member {
   const self = member.id === group.self;
   const role = member.role === JOURNAL ? 'journal' : 'namenode';
@@ -94,7 +95,7 @@ function memberOf(
     votes: voter,
     self,
     rpc: member.rpc,
-    url: `http://${member.http}`,
+    url: `${scheme}://${member.http}`,
     lag: matchIndex === undefined ? null : Math.max(0, group.lastIndex - matchIndex),
     fetchedPercent: self ? (group.fetchedPercent ?? null) : null,
   };

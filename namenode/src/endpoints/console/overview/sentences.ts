@@ -12,6 +12,8 @@ export interface Condition {
   readonly trends: Trends;
   /** dfs.replication */
   readonly replication: number;
+  /** The scheme of the members' HTTP addresses. */
+  readonly scheme: string;
 }
 
 /** A sentence about the cluster, and the step that helps. */

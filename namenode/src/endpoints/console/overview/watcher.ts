@@ -14,6 +14,7 @@ export interface WatcherOptions {
   readonly activity: Activity;
   /** dfs.replication */
   readonly replication: number;
+  readonly scheme: string;
 }
 
 /** Collects the state of the cluster, as this namenode knows it. */
@@ -36,8 +37,8 @@ export class Watcher {
   }
 
   overview(snapshot = this.options.view.snapshot()): Overview {
-    const { group, replication } = this.options;
-    return overviewOf({ snapshot, group: group(), trends: this.trends, replication });
+    const { group, replication, scheme } = this.options;
+    return overviewOf({ snapshot, group: group(), trends: this.trends, replication, scheme });
   }
 
   datanodes(): ReturnType<typeof datanodesOf> {

@@ -41,6 +41,7 @@ function send(page: Page, known: string | undefined, reply: FastifyReply, ports:
  * ports.
  */
 function securityPolicy(ports: ReadonlySet<number>): string {
+  // This allows https at these ports too.
   const others = [...ports].map((port) => `http://*:${port}`);
   return [
     "default-src 'none'",

@@ -129,13 +129,18 @@ function call<M extends ClientMethod>(
   service: ClientService,
   method: M,
   request: RequestOf<M>,
-  { caller, address }: ApiRequest,
+  { identity }: ApiRequest,
 ): Promise<Failure | object> {
   return new Promise((resolve) => {
-    service.call(method, request, internalContext(caller.user, address), {
-      reply: () => resolve(NOTHING),
-      fail: resolve,
-    });
+    service.call(
+      method,
+      request,
+      { ...internalContext(identity.user), ...identity },
+      {
+        reply: () => resolve(NOTHING),
+        fail: resolve,
+      },
+    );
   });
 }
 

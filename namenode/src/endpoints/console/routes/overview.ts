@@ -6,7 +6,7 @@ import { history, updates } from '../contract/updates.js';
 import type { Watcher } from '../overview/watcher.js';
 import { get, type Route } from '../route.js';
 
-const me = Type.Object({ user: text, groups: list(text), superuser: flag, home: text });
+const me = Type.Object({ user: text, groups: list(text), superuser: flag, home: text, authMethod: text });
 
 const MAX_POINTS = 1800;
 
@@ -18,11 +18,12 @@ export function overviewRoutes(watcher: Watcher, activity: Activity, homePrefix:
       by: 'here',
       query: {},
       reply: me,
-      run: ({ caller: { user, groups, superuser } }) => ({
+      run: ({ caller: { user, groups, superuser }, identity: { authMethod } }) => ({
         user,
         groups,
         superuser,
         home: `${homePrefix}/${user}`,
+        authMethod,
       }),
     }),
     get('/overview', {

@@ -1,0 +1,196 @@
+import { isLoopback } from '../../address/index.js';
+import type { Config, ConfigRule } from '../config.js';
+import { option, optional } from '../option.js';
+import { isSecure } from '../secure.js';
+import { address, boolean, choice, duration, list, text, webAddress } from '../types.js';
+import { securityOptions } from './security.js';
+
+/** Settings of HTTPS that clients and daemons read. */
+export const httpsOptions = {
+  httpPolicy: option({
+    key: 'dfs.http.policy',
+    type: choice('HTTP_ONLY', 'HTTPS_ONLY', 'HTTP_AND_HTTPS'),
+    default: 'HTTP_ONLY',
+    help: 'Which HTTP ports the daemons open. With HTTPS_ONLY, Flight and the commands use TLS too.',
+  }),
+  namenodeHttpsAddress: option({
+    key: 'dfs.namenode.https-address',
+    type: address(9871),
+    default: '0.0.0.0:9871',
+    help: 'Address of the namenode for HTTPS.',
+    scoped: true,
+  }),
+  truststore: optional({
+    key: 'ssl.client.truststore.location',
+    type: text(),
+    variable: 'RFS_CA_FILE',
+    help: "The CAs that are trusted for HTTPS besides the usual ones and the cluster's own: PEM, JKS or PKCS12.",
+  }),
+  truststorePassword: optional({
+    key: 'ssl.client.truststore.password',
+    type: text(),
+    help: 'Its password, if it is PKCS12.',
+  }),
+};
+
+/** The scheme that commands and daemons use to reach a daemon (DFSUtil.getHttpClientScheme). */
+export function httpSchemeOf(config: Config): 'http' | 'https' {
+  return config.get(httpsOptions.httpPolicy) === 'HTTPS_ONLY' ? 'https' : 'http';
+}
+
+/** Settings of the daemons for HTTPS and for logins over HTTP. */
+export const httpSecurityOptions = {
+  keystore: optional({
+    key: 'ssl.server.keystore.location',
+    type: text(),
+    help: 'The certificate and key for HTTPS and Flight. Without it, those in rfs.tls.directory are used.',
+  }),
+  keystoreType: option({
+    key: 'ssl.server.keystore.type',
+    type: choice('pkcs12', 'pem', 'jks'),
+    default: 'jks',
+    help: 'The format of the keystore. jks works only if the file is really PKCS12, as keytool has made it since Java 9.',
+  }),
+  keystorePassword: optional({
+    key: 'ssl.server.keystore.password',
+    type: text(),
+    variable: 'RFS_KEYSTORE_PASSWORD',
+    help: 'The password of the keystore.',
+  }),
+  keystoreKey: optional({
+    key: 'rfs.ssl.server.key.location',
+    type: text(),
+    help: 'The private key for a PEM keystore, if it is in a file of its own.',
+  }),
+  spnegoPrincipal: optional({
+    key: 'dfs.web.authentication.kerberos.principal',
+    type: text(),
+    help: 'The principal for SPNEGO, such as HTTP/_HOST@EXAMPLE.COM. * means every HTTP principal of the keytab.',
+  }),
+  spnegoKeytab: optional({
+    key: 'dfs.web.authentication.kerberos.keytab',
+    type: text(),
+    help: 'The keytab of that principal.',
+  }),
+  filterPrincipal: optional({
+    key: 'hadoop.http.authentication.kerberos.principal',
+    type: text(),
+    help: 'The principal for SPNEGO, if dfs.web.authentication.kerberos.principal is not set.',
+  }),
+  filterKeytab: optional({
+    key: 'hadoop.http.authentication.kerberos.keytab',
+    type: text(),
+    help: 'Its keytab, if dfs.web.authentication.kerberos.keytab is not set.',
+  }),
+  administrators: optional({
+    key: 'dfs.cluster.administrators',
+    type: text(),
+    help: 'Who may read instrumentation besides superusers, if it requires that: users, a space, and groups.',
+  }),
+  instrumentationRequiresAdmin: option({
+    key: 'hadoop.security.instrumentation.requires.admin',
+    type: boolean(),
+    default: 'false',
+    help: 'Whether only administrators may read /jmx, /metrics and the settings.',
+  }),
+  anonymousMetrics: option({
+    key: 'rfs.http.metrics.anonymous',
+    type: boolean(),
+    default: 'false',
+    help: 'Whether /metrics can be read without a login. It has no names of users or files.',
+  }),
+  proxyServers: optional({
+    key: 'hadoop.proxyservers',
+    type: list(),
+    help: 'The IP addresses of HTTP proxies whose header X-Forwarded-For is believed.',
+  }),
+  sessionMs: option({
+    key: 'hadoop.http.authentication.token.validity',
+    type: duration('s', 1000),
+    default: '36000',
+    help: 'How long the cookie of a login with Kerberos or OIDC is valid.',
+  }),
+  cookieDomain: optional({
+    key: 'hadoop.http.authentication.cookie.domain',
+    type: text(),
+    help: 'The domain of that cookie. With it, one login is valid at all namenodes, and goes to all hosts of the domain.',
+  }),
+  oidcIssuer: optional({
+    key: 'rfs.oidc.issuer',
+    type: webAddress(),
+    help: 'The OpenID Connect provider whose tokens are accepted, such as https://sso.example.com/realms/main.',
+  }),
+  oidcClientId: optional({
+    key: 'rfs.oidc.client-id',
+    type: text(),
+    help: 'The client at the provider for the console. Its redirect URIs are /auth/oidc/callback at each namenode.',
+  }),
+  oidcClientSecret: optional({
+    key: 'rfs.oidc.client-secret',
+    type: text(),
+    variable: 'RFS_OIDC_CLIENT_SECRET',
+    help: 'The secret of that client, unless it is a public one.',
+  }),
+  oidcDeviceClientId: optional({
+    key: 'rfs.oidc.device-client-id',
+    type: text(),
+    help: 'The public client at the provider for "rfs login". By default it is the client of the console.',
+  }),
+  oidcAudiences: optional({
+    key: 'rfs.oidc.audiences',
+    type: list(),
+    help: 'A bearer token must be for one of these audiences. By default they are the two clients.',
+  }),
+  oidcScopes: option({
+    key: 'rfs.oidc.scopes',
+    type: text(),
+    default: 'openid profile',
+    help: 'The scopes that a login asks for, separated by spaces.',
+  }),
+  oidcUserClaim: option({
+    key: 'rfs.oidc.user-claim',
+    type: text(),
+    default: 'preferred_username',
+    help: 'The claim with the user name. Users must not be able to choose its value.',
+  }),
+  oidcGroupsClaim: optional({
+    key: 'rfs.oidc.groups-claim',
+    type: text(),
+    help: 'The claim with the groups, such as groups or realm_access.roles. Without it, the namenode looks them up.',
+  }),
+  oidcAllowsSuperusers: option({
+    key: 'rfs.oidc.allow-superusers',
+    type: boolean(),
+    default: 'false',
+    help: 'Whether a login with OIDC may be a superuser, or act for other users.',
+  }),
+};
+
+const { keystore, oidcIssuer, oidcClientId, oidcAudiences } = httpSecurityOptions;
+
+/** Conditions that these settings must meet together. */
+export const httpSecurityRules: readonly ConfigRule[] = [
+  {
+    options: [httpsOptions.httpPolicy, keystore, securityOptions.tlsDirectory],
+    check: (config) =>
+      config.get(httpsOptions.httpPolicy) === 'HTTP_ONLY' ||
+      (config.get(keystore) ?? config.get(securityOptions.tlsDirectory)) !== undefined
+        ? undefined
+        : 'HTTPS needs a certificate: name a keystore in ssl-server.xml, or the directory of a cluster certificate',
+  },
+  {
+    options: [oidcIssuer, oidcClientId, oidcAudiences, securityOptions.authentication],
+    check: (config) => {
+      const issuer = config.get(oidcIssuer);
+      if (issuer === undefined) return undefined;
+      if (!isSecure(config)) return 'OIDC needs a closed cluster: set the authentication to token or kerberos';
+      if (issuer.protocol !== 'https:' && issuer.hostname !== 'localhost' && !isLoopback(issuer.hostname)) {
+        return 'the issuer must use https, unless it runs on this machine';
+      }
+      const isForUs = config.get(oidcClientId) !== undefined || (config.get(oidcAudiences) ?? []).length > 0;
+      return isForUs
+        ? undefined
+        : 'a client or an audience is needed, or tokens for any other service would be accepted';
+    },
+  },
+];

@@ -1,0 +1,91 @@
+import { readFileSync } from 'node:fs';
+import type { IncomingMessage } from 'node:http';
+import { Agent, request } from 'node:https';
+import { pipeline, Readable } from 'node:stream';
+import { checkServerIdentity, createSecureContext, rootCertificates } from 'node:tls';
+import { type Config, ConfigError, httpsOptions } from '@rfs/base/config';
+import { type CertificateWatcher, isIssuedBy, trustedCertificatesOf } from '@rfs/base/tls';
+
+const NO_BODY = [204, 205, 304];
+/** Shorter than the time after which servers close an idle connection. */
+const IDLE_MS = 4000;
+
+/** HTTPS with the configured CAs and a client certificate, which the `fetch` of Node.js cannot be given. */
+export class HttpsConnections {
+  private readonly config: Config;
+  private readonly cluster: CertificateWatcher | undefined;
+  private current: { readonly agent: Agent; readonly madeFor: unknown } | undefined;
+
+  /** @param cluster it is shown to servers that ask for it, and the members of its cluster are trusted under any name */
+  constructor(config: Config, cluster: CertificateWatcher | undefined) {
+    this.config = config;
+    this.cluster = cluster;
+  }
+
+  /** Like `fetch`, with a TypeError when there is no answer. It follows no redirect. */
+  async fetch(url: URL, init: RequestInit): Promise<Response> {
+    const { method = 'GET', body, signal } = init;
+    const headers = Object.fromEntries(new Headers(init.headers));
+    const sent = request(url, { method, headers, agent: this.agent(), ...(signal && { signal }) });
+    const answer = new Promise<IncomingMessage>((resolve, reject) => {
+      sent.once('response', resolve).on('error', (cause: NodeJS.ErrnoException) => {
+        if (/SELF_SIGNED|UNABLE_TO_/.test(cause.code ?? '')) cause.message += `; name its CA in ${TRUSTSTORE.key}`;
+        reject(signal?.aborted ? signal.reason : new TypeError('fetch failed', { cause }));
+      });
+    });
+    if (body === undefined || body === null || typeof body === 'string') sent.end(body ?? undefined);
+    // An error of the body ends the request, which reports it.
+    else pipeline(Readable.from(body as AsyncIterable<Uint8Array>), sent, () => undefined);
+    return responseOf(await answer, url, method);
+  }
+
+  private agent(): Agent {
+    const own = this.cluster?.options;
+    if (this.current !== undefined && this.current.madeFor === own) return this.current.agent;
+    const more = [...(own === undefined ? [] : [String(own.ca)]), ...trusted(this.config)];
+    const agent = new Agent({
+      keepAlive: true,
+      timeout: IDLE_MS,
+      secureContext: createSecureContext(more.length === 0 ? {} : { ...own, ca: [...more, ...rootCertificates] }),
+      checkServerIdentity: (host, peer) =>
+        own !== undefined && isIssuedBy(peer, String(own.ca)) ? undefined : checkServerIdentity(host, peer),
+    });
+    this.current = { agent, madeFor: own };
+    return agent;
+  }
+}
+
+const TRUSTSTORE = httpsOptions.truststore;
+
+function trusted(config: Config): readonly string[] {
+  const path = config.get(TRUSTSTORE);
+  if (path === undefined) return [];
+  try {
+    return trustedCertificatesOf(readFileSync(path), config.get(httpsOptions.truststorePassword));
+  } catch (error) {
+    throw ConfigError.ofSource(`${path} (${TRUSTSTORE.key})`, (error as Error).message);
+  }
+}
+
+function responseOf(message: IncomingMessage, url: URL, method: string): Response {
+  const { statusCode: status = 0, statusMessage: statusText = '', headersDistinct } = message;
+  const headers = Object.entries(headersDistinct).flatMap(([name, values = []]) => values.map((each) => [name, each]));
+  const isEmpty = method === 'HEAD' || NO_BODY.includes(status) || message.headers['content-length'] === '0';
+  if (isEmpty) message.resume();
+  const response = new Response(isEmpty ? null : piecesOf(message), { status, statusText, headers });
+  return Object.defineProperty(response, 'url', { value: url.href });
+}
+
+function piecesOf(message: IncomingMessage): ReadableStream<Uint8Array> {
+  const pieces: AsyncIterator<Uint8Array> = message[Symbol.asyncIterator]();
+  return new ReadableStream({
+    pull: async (stream) => {
+      const { done, value } = await pieces.next().catch((cause) => {
+        throw new TypeError('terminated', { cause });
+      });
+      if (done) stream.close();
+      else stream.enqueue(value);
+    },
+    cancel: () => void message.destroy(),
+  });
+}

@@ -1,0 +1,270 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { plainAddress } from '@rfs/base/address';
+import { assert } from '@rfs/base/assert';
+import { LruCache } from '@rfs/base/collections';
+import type { Clock } from '@rfs/base/env';
+import { type Failure, isFailure } from '@rfs/base/failure';
+import { isFromBrowser } from '@rfs/base/http';
+import { failure } from '../exceptions/index.js';
+import type { AuthMethod, Identity } from '../service/index.js';
+import {
+  DELEGATION_TOKEN_KIND,
+  isSamePassword,
+  type TokenAuthority,
+  tokenFromUrlString,
+  tokenUrlString,
+  type ValidToken,
+} from '../tokens/index.js';
+import type { Authorize } from '../users/index.js';
+import { isFromMember } from './connection.js';
+import { SESSION_COOKIE, type SignedCookies, TOKEN_COOKIE } from './cookies.js';
+import { authorizationOf, bearerOf, cookieOf, namedUser, type Parameters, parametersOf } from './credentials.js';
+import type { OidcProvider } from './oidc.js';
+
+/** A caller who was accepted. */
+export interface Login {
+  readonly identity: Identity;
+  /** The delegation token that they have shown, as text. It must never be logged. */
+  readonly token: string | undefined;
+}
+
+/** Checks the token of a Negotiate header (RFC 4559). `answer` proves to the client who the server is. */
+export type Negotiate = (
+  token: Uint8Array,
+) => Promise<{ readonly user: string; readonly principal: string; readonly answer: Uint8Array } | Failure>;
+
+/** The ways into a closed cluster. A cluster certificate always works. */
+export interface LoginWays {
+  /** The user of members that name none: the one that runs the daemon. */
+  readonly owner: string;
+  readonly clock: Clock;
+  /** Only namenodes have these two. */
+  readonly tokens?: TokenAuthority | undefined;
+  readonly cookies?: SignedCookies | undefined;
+  readonly negotiate?: Negotiate | undefined;
+  readonly oidc?: OidcProvider | undefined;
+  readonly onRefused: (method: AuthMethod, address: string, reason: string) => void;
+}
+
+export interface AuthenticatorOptions {
+  /** The user of requests without a name, in an open cluster (hadoop.http.staticuser.user). */
+  readonly staticUser: string;
+  /** Decides who may act for others (hadoop.proxyuser.*). Without it nobody may. */
+  readonly authorize?: Authorize | undefined;
+  /** Addresses of HTTP proxies whose X-Forwarded-For header is believed (hadoop.proxyservers). */
+  readonly proxyServers?: ReadonlySet<string>;
+  /** Who may read instrumentation. Without it every user may. */
+  readonly isAdministrator?: ((identity: Identity) => Promise<boolean>) | undefined;
+  readonly anonymousMetrics?: boolean;
+  /** Undefined in an open cluster. */
+  readonly ways?: LoginWays | undefined;
+}
+
+/** What a credential has proven. */
+type Proven = Omit<Identity, 'clientAddress'> & { readonly token?: string };
+
+/** HDFS's protection against requests from other sites (RestCsrfPreventionFilter): their pages cannot send this header. */
+export const CSRF_HEADER = 'x-xsrf-header';
+/** A stateless token is given out again for this long, so that a datanode can use one connection for many requests. */
+const TOKEN_REUSE_MS = 10_000;
+const MAX_REUSED_TOKENS = 10_000;
+
+const logins = new WeakMap<IncomingMessage, Login>();
+
+/** The caller of a request to a route that needs a login. */
+export function loginOf(request: { readonly raw: IncomingMessage }): Login {
+  const login = logins.get(request.raw);
+  assert(login !== undefined, 'a route for anybody has no caller');
+  return login;
+}
+
+/** Decides who sends an HTTP request. Every route of every daemon gets its caller from here. */
+export class HttpAuthenticator {
+  readonly options: AuthenticatorOptions;
+  private readonly issued = new LruCache<string, { readonly text: string; readonly untilMs: number }>(
+    MAX_REUSED_TOKENS,
+  );
+
+  constructor(options: AuthenticatorOptions) {
+    this.options = options;
+  }
+
+  /**
+   * Finds the caller, and checks that they may act for the user in `doas`. It may add a challenge or a cookie to the
+   * headers of `response`. AuthenticationException means that another login may help.
+   */
+  async login(
+    request: IncomingMessage,
+    response: ServerResponse,
+    parameters = parametersOf(request.url ?? ''),
+  ): Promise<Login | Failure> {
+    const { ways, staticUser } = this.options;
+    const clientAddress = this.addressOf(request);
+    const proven = ways && (await this.prove(ways, request, response, parameters));
+    if (isFailure(proven)) {
+      if (proven.code === 'AuthenticationException') challenge(response, ways as LoginWays);
+      return proven;
+    }
+    const { token, ...who }: Proven = proven ?? named(parameters, staticUser, 'SIMPLE');
+    const identity = await this.actFor(parameters('doas'), { ...who, clientAddress });
+    if (isFailure(identity)) return identity;
+    const login = { identity, token };
+    logins.set(request, login);
+    return login;
+  }
+
+  /**
+   * The token with which another daemon acts for a caller; undefined in an open cluster. A caller who came with a token
+   * gets no other one, because the new one would outlive it.
+   */
+  tokenFor({ identity: { user, realUser, groups }, token }: Login): string | undefined | Failure {
+    const { ways } = this.options;
+    if (ways?.tokens === undefined || token !== undefined) return token;
+    const key = JSON.stringify([user, realUser, groups]);
+    const nowMs = ways.clock.monotonicMs();
+    const known = this.issued.get(key);
+    if (known !== undefined && known.untilMs > nowMs) return known.text;
+    const made = ways.tokens.issueStateless({ user, realUser, groups }, DELEGATION_TOKEN_KIND, '');
+    if (isFailure(made)) return made;
+    const text = tokenUrlString(made);
+    this.issued.set(key, { text, untilMs: nowMs + TOKEN_REUSE_MS });
+    return text;
+  }
+
+  /** Checks a delegation token or a JWT. */
+  async verifyBearer(ways: LoginWays, request: IncomingMessage, text: string): Promise<Proven | Failure> {
+    // The alphabet of delegation tokens has no dot.
+    if (!text.includes('.')) return this.counted('TOKEN', request, await verifyToken(ways.tokens, text));
+    const found = await (ways.oidc?.verify(text) ??
+      unauthenticated('rfs.oidc.issuer is not set, so no JWT is accepted'));
+    return this.counted(
+      'OIDC',
+      request,
+      isFailure(found) ? found : { ...found, realUser: undefined, authMethod: 'OIDC' },
+    );
+  }
+
+  /** Reports `result` if it is a failed login. */
+  counted<T>(method: AuthMethod, request: IncomingMessage, result: T | Failure): T | Failure {
+    const isRefusal =
+      isFailure(result) && (result.code === 'AuthenticationException' || result.code === 'InvalidToken');
+    if (isRefusal) this.options.ways?.onRefused(method, this.addressOf(request), result.message);
+    return result;
+  }
+
+  /** The first credential that a request has decides. A bad one never leads to the next. */
+  private async prove(
+    ways: LoginWays,
+    request: IncomingMessage,
+    response: ServerResponse,
+    parameters: Parameters,
+  ): Promise<Proven | Failure> {
+    const { headers } = request;
+    const bearer = bearerOf(headers, parameters);
+    if (bearer !== undefined) return this.verifyBearer(ways, request, bearer);
+    // A browser adds the other credentials by itself, also to the requests of other sites.
+    const isChange = !['GET', 'HEAD', 'OPTIONS'].includes(request.method ?? '');
+    if (isChange && isFromBrowser(request) && headers[CSRF_HEADER] === undefined) return missingCsrfHeader();
+    const negotiation = authorizationOf(headers, 'negotiate');
+    if (negotiation !== undefined)
+      return this.counted('KERBEROS', request, await negotiate(ways, negotiation, response));
+    if (isFromMember(request)) return named(parameters, ways.owner, 'CERTIFICATE');
+    const session = ways.cookies?.verify(SESSION_COOKIE, cookieOf(headers, SESSION_COOKIE));
+    if (session !== undefined) return provenBy(session);
+    const token = ways.cookies && cookieOf(headers, TOKEN_COOKIE);
+    if (token === undefined) return unauthenticated(adviceFor(ways));
+    const found = await this.verifyBearer(ways, request, token);
+    if (!isFailure(found) || found.code !== 'InvalidToken') return found;
+    ways.cookies?.set(response, TOKEN_COOKIE, undefined);
+    return unauthenticated(found.message);
+  }
+
+  private async actFor(user: string | undefined, identity: Identity): Promise<Identity | Failure> {
+    if (user === undefined || user === identity.user) return identity;
+    const { authorize, ways } = this.options;
+    const { user: realUser, authMethod, clientAddress } = identity;
+    const mayNot = authMethod === 'TOKEN' || (authMethod === 'OIDC' && !ways?.oidc?.settings.allowsSuperusers);
+    if (mayNot || authorize === undefined) {
+      return failure('AuthorizationException', `User: ${realUser} is not allowed to impersonate ${user}`);
+    }
+    const denied = await new Promise<Failure | undefined>((done) => authorize(user, realUser, clientAddress, done));
+    return denied ?? { ...identity, user, realUser, groups: undefined };
+  }
+
+  /** JspHelper.getRemoteAddr */
+  private addressOf({ socket, headers }: IncomingMessage): string {
+    const address = plainAddress(socket.remoteAddress);
+    const forwarded = headers['x-forwarded-for'];
+    if (forwarded === undefined || this.options.proxyServers?.has(address) !== true) return address;
+    return String(forwarded).split(',')[0]?.trim() || address;
+  }
+}
+
+/** The signed cookie for a login with Kerberos or OIDC. */
+export function sessionOf(cookies: SignedCookies, { user, principal, authMethod, groups }: Proven): string {
+  const fields = { u: user, p: principal ?? user, t: authMethod.toLowerCase() };
+  return cookies.sign(SESSION_COOKIE, groups === undefined ? fields : { ...fields, g: groups.join() });
+}
+
+function provenBy(session: URLSearchParams): Proven {
+  const user = session.get('u') as string;
+  if (session.get('t') === 'kerberos') {
+    return { user, realUser: undefined, authMethod: 'KERBEROS', principal: session.get('p') as string };
+  }
+  const groups = session.get('g')?.split(',');
+  return { user, realUser: undefined, authMethod: 'OIDC', groups: groups?.filter((group) => group !== '') };
+}
+
+function named(parameters: Parameters, otherwise: string, authMethod: AuthMethod): Proven {
+  const { user, realUser } = namedUser(parameters, otherwise);
+  return { user: realUser ?? user, realUser: undefined, authMethod };
+}
+
+async function verifyToken(tokens: TokenAuthority | undefined, text: string): Promise<Proven | Failure> {
+  if (tokens === undefined) return unauthenticated('Only namenodes can check a delegation token');
+  const token = tokenFromUrlString(text);
+  if (isFailure(token)) return failure('InvalidToken', 'This is not a delegation token; has it been cut off?');
+  const valid = await new Promise<ValidToken | Failure>((done) => tokens.verify(token.identifier, done));
+  if (isFailure(valid)) return valid;
+  if (!isSamePassword(valid.password, token.password))
+    return failure('InvalidToken', "token is invalid, password doesn't match");
+  return { ...valid.owner, authMethod: 'TOKEN', token: text };
+}
+
+async function negotiate(ways: LoginWays, text: string, response: ServerResponse): Promise<Proven | Failure> {
+  if (ways.negotiate === undefined) return unauthenticated('This port has no Kerberos principal');
+  const accepted = await ways.negotiate(Buffer.from(text, 'base64'));
+  if (isFailure(accepted)) return unauthenticated(accepted.message);
+  const { user, principal, answer } = accepted;
+  const proven: Proven = { user, realUser: undefined, authMethod: 'KERBEROS', principal };
+  if (answer.length > 0) response.setHeader('WWW-Authenticate', `Negotiate ${Buffer.from(answer).toString('base64')}`);
+  ways.cookies?.set(response, SESSION_COOKIE, sessionOf(ways.cookies, proven));
+  return proven;
+}
+
+/** There is only one challenge, because Hadoop's client looks only at the last. It shows the reason phrase. */
+function challenge(response: ServerResponse, ways: LoginWays): void {
+  response.setHeader('WWW-Authenticate', ways.negotiate === undefined ? 'Bearer' : 'Negotiate');
+  response.statusMessage = 'Authentication required';
+}
+
+function adviceFor({ tokens, negotiate, oidc }: LoginWays): string {
+  const ways = [
+    negotiate && 'a Kerberos ticket (kinit)',
+    oidc && 'an OIDC bearer token (rfs login)',
+    tokens && 'a delegation token (rfs token create)',
+    'the certificate of a member',
+  ];
+  return `Authentication required. Use one of these: ${ways.filter(Boolean).join(', ')}`;
+}
+
+export function missingCsrfHeader(): Failure {
+  return failure(
+    'IllegalArgumentException',
+    'Missing Required Header for CSRF Vulnerability Protection: X-XSRF-HEADER',
+  );
+}
+
+export function unauthenticated(reason: string): Failure {
+  return failure('AuthenticationException', reason);
+}

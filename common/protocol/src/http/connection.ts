@@ -1,0 +1,77 @@
+import type { IncomingMessage, Server } from 'node:http';
+import type { Socket } from 'node:net';
+import { createServer, type TLSSocket, type Server as TlsServer } from 'node:tls';
+import { type CertificateWatcher, isIssuedBy } from '@rfs/base/tls';
+
+const HANDSHAKE_TIMEOUT_MS = 10_000;
+/** More connections that have not finished their handshake are closed at once. */
+const MAX_HANDSHAKES = 4096;
+
+/** The connections whose client has shown a certificate of the cluster. */
+const members = new WeakSet<object>();
+
+/** A socket, or a stream that stands for one. */
+function socketOf({ socket }: IncomingMessage): Socket {
+  return (socket as { readonly base?: Socket }).base ?? socket;
+}
+
+export function isOverTls(request: IncomingMessage): boolean {
+  return 'encrypted' in socketOf(request);
+}
+
+export function isFromMember(request: IncomingMessage): boolean {
+  return members.has(socketOf(request));
+}
+
+/** A TLS port that passes its connections to an HTTP server. So HTTP and HTTPS have the same routes and limits. */
+export class TlsPort {
+  readonly server: TlsServer;
+  private readonly unwatch: readonly (() => void)[];
+  /** The connections whose handshake has not finished, by the client's address and port. */
+  private readonly handshakes = new Map<string, Socket>();
+
+  /** @param cluster with it, clients are asked for a certificate of this cluster, but need not have one */
+  constructor(http: Server, own: CertificateWatcher, cluster: CertificateWatcher | undefined) {
+    const context = () => ({ ...own.options, ca: cluster?.options.ca });
+    this.server = createServer({
+      ...context(),
+      requestCert: cluster !== undefined,
+      rejectUnauthorized: false,
+      handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
+      noDelay: true,
+    });
+    this.server.on('connection', (socket: Socket) => {
+      if (this.handshakes.size >= MAX_HANDSHAKES) return void socket.destroy();
+      const client = clientOf(socket);
+      this.handshakes.set(client, socket);
+      socket.once('close', () => this.handshakes.get(client) === socket && this.handshakes.delete(client));
+    });
+    this.server.on('tlsClientError', (_error, socket) => socket.destroy());
+    this.server.on('secureConnection', (socket) => {
+      this.handshakes.delete(clientOf(socket));
+      if (cluster !== undefined && isMember(socket, cluster)) members.add(socket);
+      http.emit('connection', socket);
+    });
+    const watchers = cluster === undefined || cluster === own ? [own] : [own, cluster];
+    this.unwatch = watchers.map((watcher) => watcher.onChange(() => this.server.setSecureContext(context())));
+  }
+
+  /** Resolves when the HTTP server has closed the connections that it got. */
+  close(): Promise<void> {
+    for (const unwatch of this.unwatch) unwatch();
+    for (const socket of this.handshakes.values()) socket.destroy();
+    return new Promise((resolve) => this.server.close(() => resolve()));
+  }
+}
+
+function clientOf({ remoteAddress, remotePort }: Socket): string {
+  return `${remoteAddress} ${remotePort}`;
+}
+
+/**
+ * `authorized` alone is not enough. It is also true for a resumed session without a certificate, and Node.js trusts the
+ * CAs in a PKCS12 keystore too, which may have issued certificates to a whole company.
+ */
+function isMember(socket: TLSSocket, cluster: CertificateWatcher): boolean {
+  return socket.authorized && isIssuedBy(socket.getPeerCertificate(true), String(cluster.options.ca));
+}

@@ -1,0 +1,65 @@
+import { createHmac, timingSafeEqual } from 'node:crypto';
+import type { ServerResponse } from 'node:http';
+import type { Clock } from '@rfs/base/env';
+import { isOverTls } from './connection.js';
+
+/** The signed cookie of a login, with the name and the format of Hadoop's AuthenticationFilter. */
+export const SESSION_COOKIE = 'hadoop.auth';
+/** The cookie of a browser that has logged in with a delegation token. It is the token, so it ends with the token. */
+export const TOKEN_COOKIE = 'rfs.token';
+/** Browsers drop longer cookies without a word. */
+export const MAX_COOKIE_BYTES = 4000;
+
+export interface CookieOptions {
+  readonly clock: Clock;
+  /** How long a login is valid. */
+  readonly validityMs: number;
+  readonly domain: string | undefined;
+  /** The key of an interval of `validityMs` since 1970. All namenodes must have the same. */
+  readonly keyOf: (interval: number) => Uint8Array;
+}
+
+/** Cookies that only the namenodes can make: `name=value&...&e=EXPIRY&s=SIGNATURE` (Hadoop's Signer). */
+export class SignedCookies {
+  private readonly options: CookieOptions;
+
+  constructor(options: CookieOptions) {
+    this.options = options;
+  }
+
+  /** The signature covers the cookie's name, so that one kind of cookie cannot be shown as another. */
+  sign(name: string, fields: Readonly<Record<string, string>>, validityMs = this.options.validityMs): string {
+    const expiryMs = this.options.clock.nowMs() + validityMs;
+    const pairs = Object.entries({ ...fields, e: String(Math.floor(expiryMs)) });
+    const text = pairs.map(([key, value]) => `${key}=${encodeURIComponent(value).replaceAll('%40', '@')}`).join('&');
+    return `${text}&s=${this.signatureOf(name, text, expiryMs)}`;
+  }
+
+  /** The fields of a cookie; undefined when it has expired or was not made by `sign`. */
+  verify(name: string, value = ''): URLSearchParams | undefined {
+    const [, text = '', expiry, signature = ''] = /^(.*&e=(\d{1,15}))&s=(.*)$/.exec(value) ?? [];
+    if (expiry === undefined || Number(expiry) <= this.options.clock.nowMs()) return undefined;
+    const [given, right] = [Buffer.from(signature), Buffer.from(this.signatureOf(name, text, Number(expiry)))];
+    return given.length === right.length && timingSafeEqual(given, right) ? new URLSearchParams(text) : undefined;
+  }
+
+  /** Sets a cookie until the browser ends, or removes it. Scripts cannot read it, and other sites cannot use it. */
+  set(response: ServerResponse, name: string, value: string | undefined): void {
+    const { domain } = this.options;
+    const attributes = [
+      value === undefined ? `${name}=; Max-Age=0` : `${name}="${value}"`,
+      'Path=/',
+      ...(domain === undefined ? [] : [`Domain=${domain}`]),
+      ...(isOverTls(response.req) ? ['Secure'] : []),
+      'HttpOnly',
+      'SameSite=Lax',
+    ];
+    response.appendHeader('Set-Cookie', attributes.join('; '));
+  }
+
+  private signatureOf(name: string, text: string, expiryMs: number): string {
+    const { keyOf, validityMs } = this.options;
+    const key = keyOf(Math.floor(expiryMs / validityMs));
+    return createHmac('sha256', key).update(`${name}\n${text}`).digest('base64');
+  }
+}

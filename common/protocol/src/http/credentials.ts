@@ -1,0 +1,46 @@
+import type { IncomingHttpHeaders } from 'node:http';
+import type { Identity } from '../service/index.js';
+
+/** Finds a parameter of a request by its name in lower case. Undefined when it is missing or empty. */
+export type Parameters = (name: string) => string | undefined;
+
+export type NamedUser = Pick<Identity, 'user' | 'realUser'>;
+
+/** The parameters in a URL. As in Hadoop, the case of their names does not matter, and the first value counts. */
+export function parametersOf(url: string): Parameters {
+  const mark = url.indexOf('?');
+  const pairs = mark < 0 ? [] : [...new URLSearchParams(url.slice(mark + 1))];
+  const find: Parameters = (name) => pairs.find(([given]) => given.toLowerCase() === name)?.[1] || undefined;
+  // `hdfs fsck` has a parameter of its own for the user.
+  const isFsck = url.startsWith('/fsck?');
+  return (name) => find(name) ?? (isFsck && name === 'user.name' ? find('ugi')?.split(',')[0] || undefined : undefined);
+}
+
+/** Who a request says it is, without proof: `user.name`, who may act for `doas` (JspHelper.getUGI). */
+export function namedUser(parameters: Parameters, otherwise: string): NamedUser {
+  const name = parameters('user.name') ?? otherwise;
+  const user = parameters('doas') ?? name;
+  return { user, realUser: user === name ? undefined : name };
+}
+
+/** The text after a scheme in the header Authorization. */
+export function authorizationOf({ authorization = '' }: IncomingHttpHeaders, scheme: string): string | undefined {
+  const [given = '', value] = authorization.split(/ +/);
+  return given.toLowerCase() === scheme ? value || undefined : undefined;
+}
+
+/** The delegation token or JWT that a request shows. */
+export function bearerOf(headers: IncomingHttpHeaders, parameters: Parameters): string | undefined {
+  return parameters('delegation') ?? authorizationOf(headers, 'bearer');
+}
+
+/** The value of a cookie, without the quotes that Hadoop puts around it. */
+export function cookieOf({ cookie = '' }: IncomingHttpHeaders, name: string): string | undefined {
+  const found = cookie.split(/; */).find((pair) => pair.startsWith(`${name}=`));
+  return found?.slice(name.length + 1).replace(/^"(.*)"$/, '$1') || undefined;
+}
+
+/** A URL for a log or an error text. Names can be percent-encoded, so the values of such parameters are hidden too. */
+export function withoutSecrets(url = ''): string {
+  return url.replace(/([?&](?:delegation|token|code|[^=&?]*%[^=&]*)=)[^&]*/gi, '$1<redacted>');
+}

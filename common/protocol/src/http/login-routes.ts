@@ -1,0 +1,135 @@
+import { type Failure, isFailure } from '@rfs/base/failure';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import {
+  CSRF_HEADER,
+  type HttpAuthenticator,
+  loginOf,
+  missingCsrfHeader,
+  sessionOf,
+  unauthenticated,
+} from './authenticator.js';
+import { isOverTls } from './connection.js';
+import { MAX_COOKIE_BYTES, SESSION_COOKIE, type SignedCookies, TOKEN_COOKIE } from './cookies.js';
+import { cookieOf, type NamedUser } from './credentials.js';
+import type { OidcProvider, PendingLogin } from './oidc.js';
+import { refuse } from './refusals.js';
+
+/** The answer of /auth/methods: how one can log in. */
+export interface LoginMethods {
+  readonly kerberos: boolean;
+  readonly oidc?: {
+    readonly issuer: string;
+    /** Whether the console has a client at the provider. */
+    readonly browser: boolean;
+    readonly deviceClientId: string | undefined;
+    readonly scopes: string;
+    readonly audiences: readonly string[];
+  };
+}
+
+/** The answer of /auth/token: the caller, and a token with which a gateway can act for them for a short time. */
+export interface TokenAnswer extends NamedUser {
+  readonly token: string;
+}
+
+const PENDING_COOKIE = 'rfs.login';
+/** The time that a user has at the provider's pages. */
+const PENDING_MS = 900_000;
+const CALLBACK = '/auth/oidc/callback';
+const MAX_BODY_BYTES = 32_768;
+
+/** Adds the routes with which browsers, `rfs login` and gateways log in. Only namenodes of a closed cluster have them. */
+export function addLoginRoutes(scope: FastifyInstance, authenticator: HttpAuthenticator): void {
+  const { ways } = authenticator.options;
+  if (ways?.cookies === undefined) return;
+  const { cookies, oidc } = ways;
+  scope.addHook('onRequest', (_request, reply, done) => {
+    void reply.header('Cache-Control', 'no-store');
+    done();
+  });
+  scope.get('/auth/methods', (): LoginMethods => {
+    const kerberos = ways.negotiate !== undefined;
+    if (oidc === undefined) return { kerberos };
+    const { issuer, clientId, deviceClientId, scopes, audiences } = oidc.settings;
+    return {
+      kerberos,
+      oidc: { issuer: issuer.href, browser: clientId !== undefined, deviceClientId, scopes, audiences },
+    };
+  });
+  scope.get('/auth/token', (request, reply) => {
+    const login = loginOf(request);
+    const token = authenticator.tokenFor(login);
+    const { user, realUser } = login.identity;
+    return isFailure(token)
+      ? refuse(reply, token)
+      : reply.send({ user, realUser, token: token as string } satisfies TokenAnswer);
+  });
+  scope.post<{ Body?: { token?: unknown } }>('/auth/session', { bodyLimit: MAX_BODY_BYTES }, async (request, reply) => {
+    if (request.headers[CSRF_HEADER] === undefined) return refuse(reply, missingCsrfHeader());
+    const proven = await authenticator.verifyBearer(ways, request.raw, String(request.body?.token ?? '').trim());
+    // With 401, a browser would try Kerberos.
+    if (isFailure(proven)) return refuse(reply, proven, 403);
+    const refusal =
+      proven.token === undefined
+        ? beginSession(cookies, reply, SESSION_COOKIE, sessionOf(cookies, proven))
+        : beginSession(cookies, reply, TOKEN_COOKIE, Buffer.from(proven.token, 'base64url').toString('base64url'));
+    return refusal === undefined ? { user: proven.user } : refuse(reply, refusal, 403);
+  });
+  scope.delete('/auth/session', (request, reply) => {
+    if (request.headers[CSRF_HEADER] === undefined) return refuse(reply, missingCsrfHeader());
+    for (const name of [SESSION_COOKIE, TOKEN_COOKIE]) cookies.set(reply.raw, name, undefined);
+    return reply.send({});
+  });
+  if (oidc?.settings.clientId !== undefined) addCodeFlow(scope, authenticator, oidc, cookies);
+}
+
+function addCodeFlow(
+  scope: FastifyInstance,
+  authenticator: HttpAuthenticator,
+  oidc: OidcProvider,
+  cookies: SignedCookies,
+): void {
+  scope.get<{ Querystring: { next?: string } }>('/auth/oidc/start', async (request, reply) => {
+    // The provider accepts only the addresses that were registered there, so these headers need not be trusted.
+    const scheme = isOverTls(request.raw) || request.headers['x-forwarded-proto'] === 'https' ? 'https' : 'http';
+    const started = await oidc.start(`${scheme}://${request.headers.host}${CALLBACK}`);
+    if (isFailure(started)) return showRefusal(reply, started);
+    const fields = { ...started.pending, next: localPath(request.query.next) };
+    cookies.set(reply.raw, PENDING_COOKIE, cookies.sign(PENDING_COOKIE, fields, PENDING_MS));
+    return reply.redirect(started.url.href);
+  });
+  scope.get(CALLBACK, async (request, reply) => {
+    const fields = cookies.verify(PENDING_COOKIE, cookieOf(request.headers, PENDING_COOKIE));
+    cookies.set(reply.raw, PENDING_COOKIE, undefined);
+    if (fields === undefined) return showRefusal(reply, unauthenticated('The login has taken too long'));
+    const pending = Object.fromEntries(fields) as PendingLogin;
+    const found = authenticator.counted('OIDC', request.raw, await oidc.finish(pending, queryOf(request)));
+    if (isFailure(found)) return showRefusal(reply, found);
+    const session = sessionOf(cookies, { ...found, realUser: undefined, authMethod: 'OIDC' });
+    const refusal = beginSession(cookies, reply, SESSION_COOKIE, session);
+    return refusal === undefined ? reply.redirect(fields.get('next') ?? '/') : showRefusal(reply, refusal);
+  });
+}
+
+function beginSession(cookies: SignedCookies, reply: FastifyReply, name: string, value: string): Failure | undefined {
+  if (value.length > MAX_COOKIE_BYTES) {
+    return unauthenticated('The groups of this user do not fit into a cookie; let the provider send fewer');
+  }
+  cookies.set(reply.raw, name === TOKEN_COOKIE ? SESSION_COOKIE : TOKEN_COOKIE, undefined);
+  cookies.set(reply.raw, name, value);
+  return undefined;
+}
+
+/** The login page shows the text. */
+function showRefusal(reply: FastifyReply, { message }: Failure): FastifyReply {
+  return reply.redirect(`/?${new URLSearchParams({ refused: message })}`);
+}
+
+/** Only a path of this server may follow a login. Browsers take `//host` and `/\host` for other sites. */
+function localPath(wanted: unknown): string {
+  return typeof wanted === 'string' && /^\/(?![/\\])[\x21-\x7e]{0,1000}$/.test(wanted) ? wanted : '/';
+}
+
+function queryOf({ url }: FastifyRequest): string {
+  return url.includes('?') ? url.slice(url.indexOf('?')) : '';
+}

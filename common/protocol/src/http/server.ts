@@ -1,0 +1,117 @@
+import { once } from 'node:events';
+import type { AddressInfo } from 'node:net';
+import type { Address } from '@rfs/base/address';
+import { assert } from '@rfs/base/assert';
+import { type Failure, isFailure } from '@rfs/base/failure';
+import { guardServer, type SitePolicy } from '@rfs/base/http';
+import type { Logger } from '@rfs/base/log';
+import type { CertificateWatcher } from '@rfs/base/tls';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { failure } from '../exceptions/index.js';
+import { type Access, ROUTE_ACCESS } from './access.js';
+import type { HttpAuthenticator } from './authenticator.js';
+import { TlsPort } from './connection.js';
+import { withoutSecrets } from './credentials.js';
+import { addLoginRoutes } from './login-routes.js';
+import { refuse } from './refusals.js';
+
+/** Adds routes, such as WebHDFS, in a separate scope. So its hooks and parsers do not affect other routes. */
+export type HttpPlugin = (scope: FastifyInstance) => void | Promise<void>;
+
+/** Where a server listens: at one address or at both. The port 0 means any free one. */
+export interface HttpPorts {
+  readonly http?: Address | undefined;
+  readonly https?:
+    | (Address & { readonly certificate: CertificateWatcher; readonly cluster: CertificateWatcher | undefined })
+    | undefined;
+}
+
+export interface HttpServerOptions extends HttpPorts {
+  readonly authenticator: HttpAuthenticator;
+  readonly logger: Logger;
+  /** By default only the port's own pages may use it. */
+  readonly sites?: SitePolicy;
+  readonly plugins?: readonly HttpPlugin[];
+}
+
+/** The open ports. The number of a port that is not open is 0. */
+export interface HttpServer {
+  readonly httpPort: number;
+  readonly httpsPort: number;
+  /** The port that the cluster's own programs use: the plain one if there is one (DFSUtil.getHttpClientScheme). */
+  readonly port: number;
+  /** Accepts no more connections, lets running requests end, and closes idle connections. */
+  close(): Promise<void>;
+}
+
+/**
+ * hadoop.http.max.request.header.size. WebHDFS has its paths in the request line, with up to three characters per byte.
+ */
+const MAX_HEADER_BYTES = 65_536;
+const TEXT = 'text/plain; charset=utf-8';
+
+/** Opens the HTTP ports of a daemon. No handler runs before the caller may use its route: see `ROUTE_ACCESS`. */
+export async function openHttpServer(options: HttpServerOptions): Promise<HttpServer> {
+  const { http, https, authenticator } = options;
+  const app = await createApp(options.logger);
+  app.addHook('onRoute', ({ url }) => assert(ROUTE_ACCESS.has(url), `nobody has decided who may call ${url}`));
+  app.addHook('onRequest', (request, reply, done) => {
+    const { url } = request.routeOptions;
+    const access = url === undefined ? 'anybody' : (ROUTE_ACCESS.get(url) as Access);
+    const isPublic = access === 'anybody' || (access === 'metrics' && authenticator.options.anonymousMetrics);
+    if (isPublic || access === 'handler') return done();
+    admit(authenticator, access, request, reply).then((refusal) => (refusal ? refuse(reply, refusal) : done()), done);
+  });
+  const logins: HttpPlugin = (scope) => addLoginRoutes(scope, authenticator);
+  for (const plugin of [logins, ...(options.plugins ?? [])]) await app.register(async (scope) => plugin(scope));
+  const tls = https && new TlsPort(app.server, https.certificate, https.cluster);
+  guardServer(app.server, options.sites ?? {}, tls?.server);
+  const close = async (): Promise<void> => void (await Promise.all([tls?.close(), app.close()]));
+  try {
+    await app.ready();
+    // The server starts its time limits at this event, also for the connections that it is given.
+    if (http === undefined) app.server.emit('listening');
+    else await app.listen(http);
+    if (tls !== undefined) await once(tls.server.listen({ host: https?.host, port: https?.port }), 'listening');
+  } catch (error) {
+    await close();
+    throw error;
+  }
+  const [httpPort = 0, httpsPort = 0] = [app.server, tls?.server].map((each) => (each?.address() as AddressInfo)?.port);
+  return { httpPort, httpsPort, port: httpPort || httpsPort, close };
+}
+
+async function createApp(logger: Logger): Promise<FastifyInstance> {
+  const { default: fastify } = await import('fastify');
+  const app = fastify({
+    forceCloseConnections: 'idle',
+    // Requests that arrive on open connections while the server closes are still answered. Then the connection ends.
+    return503OnClosing: false,
+    http: { maxHeaderSize: MAX_HEADER_BYTES },
+    routerOptions: { maxParamLength: MAX_HEADER_BYTES },
+  });
+  app.setErrorHandler((error: Error & { readonly statusCode?: number }, { method, url }, reply) => {
+    const status = error.statusCode ?? 500;
+    if (status >= 500) logger.error('request failed', { method, url: withoutSecrets(url), error });
+    const text = status >= 500 ? 'Internal error' : error.message;
+    void reply.code(status).type(TEXT).send(`${text}\n`);
+  });
+  app.setNotFoundHandler((_request, reply) => {
+    void reply.code(404).type(TEXT).send('Not found\n');
+  });
+  return app;
+}
+
+async function admit(
+  authenticator: HttpAuthenticator,
+  access: Access,
+  request: FastifyRequest,
+  reply: FastifyReply,
+): Promise<Failure | undefined> {
+  const login = await authenticator.login(request.raw, reply.raw);
+  if (isFailure(login)) return login;
+  const { isAdministrator } = authenticator.options;
+  if (access === 'user' || isAdministrator === undefined || (await isAdministrator(login.identity))) return undefined;
+  const text = `User ${login.identity.user} is unauthorized to access this page; see dfs.cluster.administrators`;
+  return failure('AccessControlException', text);
+}

@@ -1,0 +1,142 @@
+import type { Address } from '@rfs/base/address';
+import {
+  type Config,
+  httpsOptions,
+  isSecure,
+  httpSecurityOptions as options,
+  securityOptions,
+  webOptions,
+} from '@rfs/base/config';
+import type { Clock } from '@rfs/base/env';
+import { StartRefused } from '@rfs/base/failure';
+import type { Logger } from '@rfs/base/log';
+import type { Metrics } from '@rfs/base/metrics';
+import { CertificateWatcher, clusterCertificate } from '@rfs/base/tls';
+import type { AuthMethod, Identity } from '../service/index.js';
+import type { TokenAuthority } from '../tokens/index.js';
+import { AccessList, type Authorize, type GroupMapping, isSuperuser, superuserRule } from '../users/index.js';
+import { HttpAuthenticator, type LoginWays } from './authenticator.js';
+import { SignedCookies } from './cookies.js';
+import { OidcProvider, type OidcSettings } from './oidc.js';
+import type { HttpPorts } from './server.js';
+import { spnegoOf } from './spnego.js';
+
+/** What a daemon has for logins. */
+export interface AuthenticatorDeps {
+  /** The user that runs the daemon. */
+  readonly user: string;
+  /** The name of this host, for `_HOST` in a principal. */
+  readonly host: string;
+  readonly clock: Clock;
+  readonly metrics: Metrics;
+  readonly groups: GroupMapping;
+  /** Only namenodes have the rest. */
+  readonly authorize?: Authorize;
+  readonly tokens?: TokenAuthority;
+  readonly cookieKeyOf?: (interval: number) => Uint8Array;
+  readonly audit?: ((method: AuthMethod, address: string, reason: string) => void) | undefined;
+}
+
+/** The authenticator that the settings ask for. */
+export function openAuthenticator(config: Config, deps: AuthenticatorDeps): HttpAuthenticator {
+  const rule = superuserRule(config, deps.user);
+  const groupsOf = (user: string) => new Promise<readonly string[]>((done) => deps.groups.resolve(user, done));
+  const administrators = new AccessList(config.get(options.administrators) ?? '');
+  const isAdministrator = async ({ user, groups: asserted }: Identity): Promise<boolean> => {
+    const groups = asserted ?? (await groupsOf(user));
+    const isListed = administrators.names(user) || administrators.hasGroupOf(groups);
+    return isListed || isSuperuser({ ...rule, permissionsEnabled: true }, user, groups);
+  };
+  const oidc = oidcSettingsOf(config);
+  return new HttpAuthenticator({
+    staticUser: config.get(webOptions.staticWebUser),
+    authorize: deps.authorize,
+    proxyServers: new Set(config.get(options.proxyServers)),
+    isAdministrator: config.get(options.instrumentationRequiresAdmin) ? isAdministrator : undefined,
+    anonymousMetrics: config.get(options.anonymousMetrics),
+    ways: isSecure(config)
+      ? waysOf(config, deps, oidc && new OidcProvider(oidc, rule, groupsOf, deps.clock))
+      : undefined,
+  });
+}
+
+function waysOf(config: Config, deps: AuthenticatorDeps, oidc: OidcProvider | undefined): LoginWays {
+  const { user, clock, tokens, cookieKeyOf: keyOf, metrics, audit } = deps;
+  const [validityMs, domain] = [config.get(options.sessionMs), config.get(options.cookieDomain)];
+  const failed = metrics.counters('rfs_http_logins_failed_total', 'HTTP requests with a bad credential', 'method');
+  return {
+    owner: user,
+    clock,
+    tokens,
+    cookies: keyOf && new SignedCookies({ clock, validityMs, domain, keyOf }),
+    negotiate: config.get(securityOptions.authentication) === 'kerberos' ? spnegoOf(config, deps.host) : undefined,
+    oidc,
+    onRefused: (method, address, reason) => {
+      failed.of(method).count++;
+      audit?.(method, address, reason);
+    },
+  };
+}
+
+function oidcSettingsOf(config: Config): OidcSettings | undefined {
+  const issuer = config.get(options.oidcIssuer);
+  if (issuer === undefined) return undefined;
+  const clientId = config.get(options.oidcClientId);
+  const deviceClientId = config.get(options.oidcDeviceClientId) ?? clientId;
+  const clients = [...new Set([clientId, deviceClientId])].filter((id) => id !== undefined);
+  return {
+    issuer,
+    clientId,
+    clientSecret: config.get(options.oidcClientSecret),
+    deviceClientId,
+    audiences: config.get(options.oidcAudiences) ?? clients,
+    scopes: config.get(options.oidcScopes),
+    userClaim: config.get(options.oidcUserClaim),
+    groupsClaim: config.get(options.oidcGroupsClaim),
+    allowsSuperusers: config.get(options.oidcAllowsSuperusers),
+    userPattern: config.get(webOptions.webUserPattern).whole,
+  };
+}
+
+/** The certificate for HTTPS and Flight: that of ssl-server.xml, or else the cluster's. Throws StartRefused. */
+function serverCertificate(config: Config): CertificateWatcher {
+  const path = config.get(options.keystore);
+  if (path === undefined) return clusterCertificate(config.get(securityOptions.tlsDirectory) as string);
+  const type = config.get(options.keystoreType);
+  const files = type === 'pem' ? { cert: path, key: config.get(options.keystoreKey) ?? path } : { pfx: path };
+  try {
+    return new CertificateWatcher(files, config.get(options.keystorePassword));
+  } catch (error) {
+    if (type !== 'jks' || !(error instanceof StartRefused)) throw error;
+    const convert = `keytool -importkeystore -srckeystore ${path} -destkeystore keystore.p12 -deststoretype pkcs12`;
+    throw new StartRefused(`${error.message}. Check ${options.keystoreType.key}; JKS must be converted: ${convert}`);
+  }
+}
+
+/**
+ * The ports that dfs.http.policy asks for. Their certificates follow their files until `lifecycle` closes. Throws
+ * StartRefused.
+ */
+export function httpPortsOf(
+  config: Config,
+  addresses: { readonly http: Address; readonly https: Address },
+  { clock, log }: { readonly clock: Clock; readonly log: Logger },
+  lifecycle: { add(name: string, close: () => void): void },
+): HttpPorts {
+  const policy = config.get(httpsOptions.httpPolicy);
+  if (policy === 'HTTP_ONLY') return { http: addresses.http };
+  const watched = (watcher: CertificateWatcher): CertificateWatcher => {
+    watcher.start(clock, log);
+    lifecycle.add('HTTPS certificate', () => watcher.close());
+    return watcher;
+  };
+  const certificate = watched(serverCertificate(config));
+  const directory = config.get(securityOptions.tlsDirectory);
+  let cluster: CertificateWatcher | undefined = certificate;
+  if (config.get(options.keystore) !== undefined)
+    cluster = directory ? watched(clusterCertificate(directory)) : undefined;
+  return {
+    http: policy === 'HTTPS_ONLY' ? undefined : addresses.http,
+    https: { ...addresses.https, certificate, cluster },
+  };
+}

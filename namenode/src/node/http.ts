@@ -1,0 +1,43 @@
+import { type Address, isWildcard, requireAddress } from '@rfs/base/address';
+import type { Config } from '@rfs/base/config';
+import { FailureError, isFailure } from '@rfs/base/failure';
+import type { Lifecycle } from '@rfs/base/lifecycle';
+import type { CertificateWatcher } from '@rfs/base/tls';
+import { HttpClient } from '@rfs/client/http';
+import { type HttpAuthenticator, type HttpPorts, httpPortsOf } from '@rfs/protocol/http';
+import type { AskPeer } from '../endpoints/index.js';
+import { httpAddress, rpcAddress } from './addresses.js';
+import type { NamenodeEnv } from './env.js';
+
+/** The HTTP ports of a namenode or journal node. */
+export function httpPorts(config: Config, env: NamenodeEnv, lifecycle: Lifecycle): HttpPorts {
+  const bound = (scheme: 'http' | 'https'): Address => {
+    const { bindHost, port } = httpAddress(config, scheme);
+    return { host: bindHost, port };
+  };
+  return httpPortsOf(config, { http: bound('http'), https: bound('https') }, env, lifecycle);
+}
+
+/** The names that the settings give to these ports. The first is the one that clients are told. */
+export function httpHosts(config: Config): [string, ...string[]] {
+  const { host } = httpAddress(config);
+  const all = [httpAddress(config, 'http'), httpAddress(config, 'https'), rpcAddress(config)];
+  return [isWildcard(host) ? rpcAddress(config).host : host, ...all.flatMap((each) => [each.host, each.bindHost])];
+}
+
+/** In a closed cluster, a request that is passed to another namenode has a token of its caller. */
+export function peerRequests(
+  config: Config,
+  owner: string,
+  authenticator: HttpAuthenticator,
+  certificate: CertificateWatcher | undefined,
+): AskPeer {
+  const client = new HttpClient({ config, user: owner, certificate });
+  const identity = { user: owner, realUser: undefined, authMethod: 'SIMPLE', clientAddress: '' } as const;
+  return async (address, path, init, login = { identity, token: undefined }) => {
+    const token = authenticator.tokenFor(login);
+    if (isFailure(token)) throw new FailureError(token);
+    const caller = client.as({ user: login.identity.user, bearer: token });
+    return caller.fetch(caller.urlOf(requireAddress(address), path), init);
+  };
+}
