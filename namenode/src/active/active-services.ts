@@ -1,11 +1,13 @@
 import type { Clock, Timer } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { BlockManager } from '../blocks/index.js';
+import type { EdekCache } from '../clients/index.js';
 import type { Group } from '../consensus/replicator/index.js';
 import { CommandKind, type Limits, type StateMachine } from '../namespace/index.js';
 import type { Proposer } from '../runtime/index.js';
 import type { LeaseMonitor } from './lease-monitor.js';
 import type { Purger } from './purger.js';
+import type { Reencrypter } from './reencrypter.js';
 import { VersionUpgrade } from './version-upgrade.js';
 
 export interface ActiveServicesDeps {
@@ -15,6 +17,9 @@ export interface ActiveServicesDeps {
   readonly proposer: Proposer;
   readonly leaseMonitor: LeaseMonitor;
   readonly purger: Purger;
+  /** Both are undefined without a key provider. */
+  readonly edeks?: EdekCache | undefined;
+  readonly reencrypter?: Reencrypter | undefined;
   readonly clock: Clock;
   readonly logger: Pick<Logger, 'info' | 'warn'>;
   /** Called when the block manager has work to do. */
@@ -28,7 +33,7 @@ const RETRY_MS = 1000;
  * What a node starts when it becomes the leader, and stops when it no longer leads (FSNamesystem.startActiveServices).
  * All leases count as just renewed (LeaseManager.renewAllLeases). A storage's last report no longer counts as complete.
  * The log gets the limits from this node's configuration, and the newest version of its rules when all members know it.
- * Purges that the last leader has not finished are continued.
+ * Purges and re-encryptions that the last leader has not finished are continued.
  */
 export class ActiveServices {
   private readonly deps: ActiveServicesDeps;
@@ -104,6 +109,8 @@ export class ActiveServices {
     this.proposeLimits();
     this.version.start();
     purger.wake();
+    this.deps.edeks?.drainAll();
+    this.deps.reencrypter?.wake();
   }
 
   /** Tries again after a refusal, as long as this node leads. */

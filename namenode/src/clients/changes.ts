@@ -1,9 +1,12 @@
 import type { Clock } from '@rfs/base/env';
+import { isFailure } from '@rfs/base/failure';
 import type { RequestOf } from '@rfs/protocol/service';
 import { CommandKind, checkPathLength, type FileStatus, storagePolicyByName } from '../namespace/index.js';
+import { ReplyingSink } from '../runtime/index.js';
 import type { ClientsConfig } from './config.js';
 import { statusMessage } from './convert/statuses.js';
-import type { Handlers } from './handler.js';
+import { type EncryptionDeps, withEdek } from './encryption/calls.js';
+import type { Handler, Handlers } from './handler.js';
 import type { LeaseManager } from './leases/lease-manager.js';
 import type { LeaseTable } from './leases/lease-table.js';
 import { type RemovalDeps, remove, rename2 } from './removals.js';
@@ -11,7 +14,7 @@ import { handle, nothing, type SimpleChange, verdict } from './simple-change.js'
 import { checkPolicyName } from './storage-policies.js';
 import { checkReplicated } from './unsupported/erasure-coding.js';
 
-export interface NamespaceChangeDeps extends RemovalDeps {
+export interface NamespaceChangeDeps extends RemovalDeps, EncryptionDeps {
   readonly leases: LeaseTable;
   readonly leaseManager: LeaseManager;
   readonly clock: Clock;
@@ -32,16 +35,20 @@ function unmaskedMode(
   return config.posixAclInheritance ? unmasked?.perm : undefined;
 }
 
-const create: SimpleChange<'create', typeof CommandKind.CREATE, NamespaceChangeDeps> = {
-  kind: CommandKind.CREATE,
-  what: (request) => `Cannot create file${request.src}`,
-  check: (request) =>
+const created = (status: FileStatus) => ({ fs: statusMessage(status) });
+
+const create: Handler<'create', NamespaceChangeDeps> = (deps, request, context, caller, sink) => {
+  const refusal =
     checkPathLength(request.src, 'create') ??
     (request.ecPolicyName ? checkReplicated(request.ecPolicyName) : undefined) ??
-    (request.storagePolicy ? checkPolicyName(request.storagePolicy) : undefined),
-  command: (request, deps, { receivedMs }) => {
-    deps.leases.renew(request.clientName, receivedMs ?? deps.clock.monotonicMs());
-    return {
+    (request.storagePolicy ? checkPolicyName(request.storagePolicy) : undefined) ??
+    deps.checkStartup(() => `Cannot create file${request.src}`);
+  if (refusal !== undefined) return sink.fail(refusal);
+  withEdek(deps, request, caller, (edek) => {
+    if (isFailure(edek)) return sink.fail(edek);
+    const arrivedMs = edek === undefined ? context.receivedMs : undefined;
+    deps.leases.renew(request.clientName, arrivedMs ?? deps.clock.monotonicMs());
+    const command = {
       path: request.src,
       mode: request.masked.perm,
       clientName: request.clientName,
@@ -52,9 +59,10 @@ const create: SimpleChange<'create', typeof CommandKind.CREATE, NamespaceChangeD
       expiredHolder: deps.leaseManager.expiredHolder(request.src),
       storagePolicy: request.storagePolicy ? storagePolicyByName(request.storagePolicy)?.id : undefined,
       unmaskedMode: unmaskedMode(request, deps),
+      edek,
     };
-  },
-  respond: (status: FileStatus) => ({ fs: statusMessage(status) }),
+    deps.proposer.propose(CommandKind.CREATE, command, caller, context, new ReplyingSink(sink, created));
+  });
 };
 
 const mkdirs: SimpleChange<'mkdirs', typeof CommandKind.MKDIRS, NamespaceChangeDeps> = {
@@ -123,7 +131,7 @@ const setTimes: SimpleChange<'setTimes', typeof CommandKind.SET_TIMES, Namespace
 
 /** Changes that are one command each, and that depend only on the namespace. */
 export const namespaceChanges: Handlers<NamespaceChangeDeps> = {
-  create: handle(create),
+  create,
   mkdirs: handle(mkdirs),
   rename: handle(rename),
   rename2,

@@ -31,6 +31,11 @@ export interface ClientsConfig {
   /** After this many events, an answer for Hadoop's inotify client ends. */
   readonly eventsPerCall: number;
   readonly tokens: TokenConfig;
+  readonly encryption: {
+    /** The number of entries in one answer of listEncryptionZones, and of listReencryptionStatus. */
+    readonly zonesPerPage: number;
+    readonly statusesPerPage: number;
+  };
   /** The limits for the number of snapshots, and for the answers about them. */
   readonly snapshots: {
     readonly perDirectory: number;

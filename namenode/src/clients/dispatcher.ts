@@ -8,6 +8,7 @@ import { acls } from './acls.js';
 import type { AuditLog } from './audit/audit-log.js';
 import type { Callers } from './callers.js';
 import { namespaceChanges } from './changes.js';
+import { encryptionZones } from './encryption/calls.js';
 import { inotifyCalls } from './events/calls.js';
 import type { Handler, Handlers } from './handler.js';
 import { quotas } from './quotas.js';
@@ -18,7 +19,6 @@ import { storagePolicies } from './storage-policies.js';
 import { symlinks } from './symlinks.js';
 import { tokens } from './tokens/calls.js';
 import { caching } from './unsupported/caching.js';
-import { encryption } from './unsupported/encryption.js';
 import { erasureCoding } from './unsupported/erasure-coding.js';
 import { blockWrites } from './writes/blocks.js';
 import { reopening } from './writes/reopening.js';
@@ -39,9 +39,9 @@ export const clientHandlers = [
   reopening,
   inotifyCalls,
   tokens,
+  encryptionZones,
   // Features that rfs does not have. They are answered like an HDFS in which the feature is switched off.
   erasureCoding,
-  encryption,
   caching,
 ] as const;
 

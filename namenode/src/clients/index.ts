@@ -15,6 +15,8 @@ export {
   volumeFailures,
 } from './convert/datanodes.js';
 export { clientHandlers, Dispatcher, startupRefusal } from './dispatcher.js';
+export { EdekCache, type EdekCacheSettings } from './encryption/edek-cache.js';
+export type { KeyProvider } from './encryption/key-provider.js';
 export { EventReader } from './events/event-reader.js';
 export { EventPages } from './events/pages.js';
 export { type Handler, type Handlers, type StartupCheck, treeFor } from './handler.js';

@@ -28,10 +28,12 @@ import {
   getQuotaUsage,
   InodeKind,
   isFileClosed,
+  isRawText,
   listEntries,
   listOpenFiles,
   openListing,
   reservedEntries,
+  statusAt,
   type Tree,
 } from '../namespace/index.js';
 import type { Proposer } from '../runtime/index.js';
@@ -116,31 +118,8 @@ function locatedStatus(tree: Tree, source: LocationSource, status: FileStatus): 
   if (status.kind !== InodeKind.FILE) return statusMessage(status);
   const found = getBlocksOfInode(tree, status.id);
   if (found === undefined) return statusMessage(status);
-  const located = locatedBlocks(source, found);
+  const located = locatedBlocks(source, { ...found, file: status });
   return isFailure(located) ? located : statusMessage(status, located);
-}
-
-/**
- * A page of a listing with locations. It ends when it has as many replicas as the allowed number of entries
- * (FSDirStatAndListingOp).
- */
-function locatedPage(
-  deps: ReadDeps,
-  context: CallContext,
-  tree: Tree,
-  directory: Directory,
-  after: string,
-): DirectoryListingProto | Failure {
-  const limit = deps.config.listingLimit;
-  const page = listEntries(tree, directory, after, limit, limit);
-  const source = locationSource(deps, context);
-  const entries: HdfsFileStatusProto[] = [];
-  for (const status of page.entries) {
-    const entry = locatedStatus(tree, source, status);
-    if (isFailure(entry)) return entry;
-    entries.push(entry);
-  }
-  return { partialListing: entries, remainingEntries: page.remaining };
 }
 
 /** The listing of a path without an inode. Only `/.reserved` has one. */
@@ -149,21 +128,33 @@ function listingWithoutInode({ machine }: ReadDeps, path: string): DirectoryList
   return entries && listingMessage({ entries, remaining: 0 });
 }
 
-/** A page of a directory that starts after the name `after`, or a file's own entry. */
+/**
+ * A page of the directory at `path` that starts after the name `after`, or a file's own entry. A page with locations
+ * ends when it has as many replicas as the allowed number of entries (FSDirStatAndListingOp).
+ */
 function page(
   deps: ReadDeps,
   context: CallContext,
   tree: Tree,
+  path: string,
   found: Directory | FileStatus,
   after: string,
   located: boolean,
 ): DirectoryListingProto | Failure {
-  if (!(found instanceof Directory)) {
-    const entry = located ? locatedStatus(tree, locationSource(deps, context), found) : statusMessage(found);
-    return isFailure(entry) ? entry : { partialListing: [entry], remainingEntries: 0 };
+  const limit = deps.config.listingLimit;
+  const { entries, remaining } =
+    found instanceof Directory
+      ? listEntries(tree, found, after, limit, located ? limit : undefined)
+      : { entries: [found], remaining: 0 };
+  const source = located ? locationSource(deps, context) : undefined;
+  const partialListing: HdfsFileStatusProto[] = [];
+  for (const listed of entries) {
+    const status = statusAt(path, listed);
+    const entry = source === undefined ? statusMessage(status) : locatedStatus(tree, source, status);
+    if (isFailure(entry)) return entry;
+    partialListing.push(entry);
   }
-  if (located) return locatedPage(deps, context, tree, found, after);
-  return listingMessage(listEntries(tree, found, after, deps.config.listingLimit));
+  return { partialListing, remainingEntries: remaining };
 }
 
 /** Answers with a page without locations. It is encoded once, and cached until an entry changes. */
@@ -221,8 +212,10 @@ export const reads: Handlers<ReadDeps> = {
     else if (found === undefined) sink.reply({ dirList: listingWithoutInode(deps, request.src) });
     else {
       const after = Buffer.from(request.startAfter).toString('utf8');
-      if (found instanceof Directory && !request.needLocation && !tree.isSnapshot) answerPage(deps, found, after, sink);
-      else answer(sink, page(deps, context, tree, found, after, request.needLocation), (dirList) => ({ dirList }));
+      const { src, needLocation } = request;
+      const isCached = found instanceof Directory && !needLocation && !tree.isSnapshot && !isRawText(src);
+      if (isCached) answerPage(deps, found, after, sink);
+      else answer(sink, page(deps, context, tree, src, found, after, needLocation), (dirList) => ({ dirList }));
     }
   },
 
@@ -232,7 +225,7 @@ export const reads: Handlers<ReadDeps> = {
       const found = openListing(tree, caller, path);
       if (isFailure(found)) return found;
       if (found === undefined) return listingWithoutInode(deps, path);
-      return page(deps, context, tree, found, after, request.needLocation);
+      return page(deps, context, tree, path, found, after, request.needLocation);
     };
     answer(
       sink,

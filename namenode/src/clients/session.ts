@@ -2,6 +2,7 @@ import type { Clock } from '@rfs/base/env';
 import { ChecksumTypeProto, HAServiceStateProto } from '@rfs/protocol/messages';
 import type { Proposer } from '../runtime/index.js';
 import type { ClientsConfig } from './config.js';
+import type { EdekCache } from './encryption/edek-cache.js';
 import type { Handlers } from './handler.js';
 import type { LeaseTable } from './leases/lease-table.js';
 
@@ -10,6 +11,7 @@ export interface SessionDeps {
   readonly leases: LeaseTable;
   readonly clock: Clock;
   readonly config: ClientsConfig;
+  readonly edeks: EdekCache | undefined;
 }
 
 const checksumTypes = {
@@ -32,12 +34,14 @@ export const session: Handlers<SessionDeps> = {
         encryptDataTransfer: false,
         trashInterval: Math.trunc(config.trashIntervalMinutes),
         checksumType: checksumTypes[config.checksumType],
-        keyProviderUri: '',
+        keyProviderUri: deps.edeks?.provider.uri ?? '',
         policyId: config.defaultStoragePolicy.id,
         snapshotTrashRootEnabled: config.snapshots.ownTrash,
       },
     });
   },
+
+  getDataEncryptionKey: (_parts, _request, _context, _caller, sink) => sink.reply({ dataEncryptionKey: undefined }),
 
   getHAServiceState: (deps, _request, _context, _caller, sink) => {
     sink.reply({ state: deps.proposer.leading ? HAServiceStateProto.ACTIVE : HAServiceStateProto.OBSERVER });

@@ -44,10 +44,14 @@ export const CommandKind = {
   UPDATE_PIPELINE: 35,
   RELEASE_LEASE: 36,
   COMMIT_BLOCK_SYNCHRONIZATION: 37,
+  CREATE_ENCRYPTION_ZONE: 60,
+  START_REENCRYPTION: 61,
+  CANCEL_REENCRYPTION: 62,
+  REENCRYPT_FILES: 63,
 } as const;
 export type CommandKind = (typeof CommandKind)[keyof typeof CommandKind];
 export function isCommandKind(value: number): value is CommandKind {
-  return value >= 1 && value <= 6 || value >= 10 && value <= 28 || value >= 30 && value <= 37 || value >= 40 && value <= 44 || value >= 50 && value <= 53;
+  return value >= 1 && value <= 6 || value >= 10 && value <= 28 || value >= 30 && value <= 37 || value >= 40 && value <= 44 || value >= 50 && value <= 53 || value >= 60 && value <= 63;
 }
 
 export const AclChange = {
@@ -608,9 +612,11 @@ export interface CreateCommand {
   expiredHolder?: string | undefined;
   storagePolicy?: number | undefined;
   unmaskedMode?: number | undefined;
+  edek?: LoggedEdek | undefined;
 }
 
 export function encodeCreateCommand(w: ByteWriter, m: CreateCommand): void {
+  let at = 0;
   w.uint8(10);
   w.string(m.path);
   w.uint8(16);
@@ -637,6 +643,12 @@ export function encodeCreateCommand(w: ByteWriter, m: CreateCommand): void {
     w.uint8(80);
     w.varint32(m.unmaskedMode);
   }
+  if (m.edek !== undefined) {
+    w.uint8(90);
+    at = w.beginDelimited();
+    encodeLoggedEdek(w, m.edek);
+    w.endDelimited(at);
+  }
 }
 
 export function decodeCreateCommand(r: ByteReader, end: number): CreateCommand {
@@ -650,6 +662,7 @@ export function decodeCreateCommand(r: ByteReader, end: number): CreateCommand {
   let $expiredHolder: string | undefined;
   let $storagePolicy: number | undefined = 0;
   let $unmaskedMode: number | undefined;
+  let $edek: LoggedEdek | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -683,6 +696,9 @@ export function decodeCreateCommand(r: ByteReader, end: number): CreateCommand {
       case 80:
         $unmaskedMode = r.varint32();
         break;
+      case 90:
+        $edek = decodeLoggedEdek(r, r.delimitedEnd());
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -695,10 +711,282 @@ export function decodeCreateCommand(r: ByteReader, end: number): CreateCommand {
   if ($createParent === undefined) throw new MalformedBytes('CreateCommand without its required createParent');
   if ($replication === undefined) throw new MalformedBytes('CreateCommand without its required replication');
   if ($blockSizeBytes === undefined) throw new MalformedBytes('CreateCommand without its required blockSizeBytes');
-  return { path: $path, mode: $mode, clientName: $clientName, flags: $flags, createParent: $createParent, replication: $replication, blockSizeBytes: $blockSizeBytes, expiredHolder: $expiredHolder, storagePolicy: $storagePolicy, unmaskedMode: $unmaskedMode };
+  return { path: $path, mode: $mode, clientName: $clientName, flags: $flags, createParent: $createParent, replication: $replication, blockSizeBytes: $blockSizeBytes, expiredHolder: $expiredHolder, storagePolicy: $storagePolicy, unmaskedMode: $unmaskedMode, edek: $edek };
 }
 
 export const CreateCommand: Codec<CreateCommand> = { name: 'CreateCommand', encode: encodeCreateCommand, decode: decodeCreateCommand };
+
+export interface LoggedEdek {
+  key: Uint8Array;
+  iv: Uint8Array;
+  ezKeyVersionName: string;
+}
+
+export function encodeLoggedEdek(w: ByteWriter, m: LoggedEdek): void {
+  w.uint8(10);
+  w.delimited(m.key);
+  w.uint8(18);
+  w.delimited(m.iv);
+  w.uint8(26);
+  w.string(m.ezKeyVersionName);
+}
+
+export function decodeLoggedEdek(r: ByteReader, end: number): LoggedEdek {
+  let $key: Uint8Array | undefined;
+  let $iv: Uint8Array | undefined;
+  let $ezKeyVersionName: string | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $key = r.bytesCopy(r.varint32());
+        break;
+      case 18:
+        $iv = r.bytesCopy(r.varint32());
+        break;
+      case 26:
+        $ezKeyVersionName = r.utf8(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('LoggedEdek runs past its end');
+  if ($key === undefined) throw new MalformedBytes('LoggedEdek without its required key');
+  if ($iv === undefined) throw new MalformedBytes('LoggedEdek without its required iv');
+  if ($ezKeyVersionName === undefined) throw new MalformedBytes('LoggedEdek without its required ezKeyVersionName');
+  return { key: $key, iv: $iv, ezKeyVersionName: $ezKeyVersionName };
+}
+
+export const LoggedEdek: Codec<LoggedEdek> = { name: 'LoggedEdek', encode: encodeLoggedEdek, decode: decodeLoggedEdek };
+
+export interface CreateEncryptionZoneCommand {
+  path: string;
+  keyName: string;
+  suite: number;
+}
+
+export function encodeCreateEncryptionZoneCommand(w: ByteWriter, m: CreateEncryptionZoneCommand): void {
+  w.uint8(10);
+  w.string(m.path);
+  w.uint8(18);
+  w.string(m.keyName);
+  w.uint8(24);
+  w.varint32(m.suite);
+}
+
+export function decodeCreateEncryptionZoneCommand(r: ByteReader, end: number): CreateEncryptionZoneCommand {
+  let $path: string | undefined;
+  let $keyName: string | undefined;
+  let $suite: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $path = r.utf8(r.varint32());
+        break;
+      case 18:
+        $keyName = r.utf8(r.varint32());
+        break;
+      case 24:
+        $suite = r.varint32();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('CreateEncryptionZoneCommand runs past its end');
+  if ($path === undefined) throw new MalformedBytes('CreateEncryptionZoneCommand without its required path');
+  if ($keyName === undefined) throw new MalformedBytes('CreateEncryptionZoneCommand without its required keyName');
+  if ($suite === undefined) throw new MalformedBytes('CreateEncryptionZoneCommand without its required suite');
+  return { path: $path, keyName: $keyName, suite: $suite };
+}
+
+export const CreateEncryptionZoneCommand: Codec<CreateEncryptionZoneCommand> = { name: 'CreateEncryptionZoneCommand', encode: encodeCreateEncryptionZoneCommand, decode: decodeCreateEncryptionZoneCommand };
+
+export interface StartReencryptionCommand {
+  path: string;
+  ezKeyVersionName: string;
+}
+
+export function encodeStartReencryptionCommand(w: ByteWriter, m: StartReencryptionCommand): void {
+  w.uint8(10);
+  w.string(m.path);
+  w.uint8(18);
+  w.string(m.ezKeyVersionName);
+}
+
+export function decodeStartReencryptionCommand(r: ByteReader, end: number): StartReencryptionCommand {
+  let $path: string | undefined;
+  let $ezKeyVersionName: string | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $path = r.utf8(r.varint32());
+        break;
+      case 18:
+        $ezKeyVersionName = r.utf8(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('StartReencryptionCommand runs past its end');
+  if ($path === undefined) throw new MalformedBytes('StartReencryptionCommand without its required path');
+  if ($ezKeyVersionName === undefined) throw new MalformedBytes('StartReencryptionCommand without its required ezKeyVersionName');
+  return { path: $path, ezKeyVersionName: $ezKeyVersionName };
+}
+
+export const StartReencryptionCommand: Codec<StartReencryptionCommand> = { name: 'StartReencryptionCommand', encode: encodeStartReencryptionCommand, decode: decodeStartReencryptionCommand };
+
+export interface CancelReencryptionCommand {
+  path: string;
+}
+
+export function encodeCancelReencryptionCommand(w: ByteWriter, m: CancelReencryptionCommand): void {
+  w.uint8(10);
+  w.string(m.path);
+}
+
+export function decodeCancelReencryptionCommand(r: ByteReader, end: number): CancelReencryptionCommand {
+  let $path: string | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $path = r.utf8(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('CancelReencryptionCommand runs past its end');
+  if ($path === undefined) throw new MalformedBytes('CancelReencryptionCommand without its required path');
+  return { path: $path };
+}
+
+export const CancelReencryptionCommand: Codec<CancelReencryptionCommand> = { name: 'CancelReencryptionCommand', encode: encodeCancelReencryptionCommand, decode: decodeCancelReencryptionCommand };
+
+export interface ReencryptedFile {
+  inodeId: number;
+  oldKey: Uint8Array;
+  edek: LoggedEdek;
+}
+
+export function encodeReencryptedFile(w: ByteWriter, m: ReencryptedFile): void {
+  let at = 0;
+  w.uint8(8);
+  w.varint64(m.inodeId);
+  w.uint8(18);
+  w.delimited(m.oldKey);
+  w.uint8(26);
+  at = w.beginDelimited();
+    encodeLoggedEdek(w, m.edek);
+    w.endDelimited(at);
+}
+
+export function decodeReencryptedFile(r: ByteReader, end: number): ReencryptedFile {
+  let $inodeId: number | undefined;
+  let $oldKey: Uint8Array | undefined;
+  let $edek: LoggedEdek | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $inodeId = r.varint64();
+        break;
+      case 18:
+        $oldKey = r.bytesCopy(r.varint32());
+        break;
+      case 26:
+        $edek = decodeLoggedEdek(r, r.delimitedEnd());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('ReencryptedFile runs past its end');
+  if ($inodeId === undefined) throw new MalformedBytes('ReencryptedFile without its required inodeId');
+  if ($oldKey === undefined) throw new MalformedBytes('ReencryptedFile without its required oldKey');
+  if ($edek === undefined) throw new MalformedBytes('ReencryptedFile without its required edek');
+  return { inodeId: $inodeId, oldKey: $oldKey, edek: $edek };
+}
+
+export const ReencryptedFile: Codec<ReencryptedFile> = { name: 'ReencryptedFile', encode: encodeReencryptedFile, decode: decodeReencryptedFile };
+
+export interface ReencryptFilesCommand {
+  zoneId: number;
+  ezKeyVersionName: string;
+  after: string;
+  files: ReencryptedFile[];
+  failures: number;
+  upTo?: string | undefined;
+}
+
+export function encodeReencryptFilesCommand(w: ByteWriter, m: ReencryptFilesCommand): void {
+  let at = 0;
+  w.uint8(8);
+  w.varint64(m.zoneId);
+  w.uint8(18);
+  w.string(m.ezKeyVersionName);
+  w.uint8(26);
+  w.string(m.after);
+  for (const item of m.files) {
+    w.uint8(34);
+    at = w.beginDelimited();
+    encodeReencryptedFile(w, item);
+    w.endDelimited(at);
+  }
+  w.uint8(40);
+  w.varint32(m.failures);
+  if (m.upTo !== undefined) {
+    w.uint8(50);
+    w.string(m.upTo);
+  }
+}
+
+export function decodeReencryptFilesCommand(r: ByteReader, end: number): ReencryptFilesCommand {
+  let $zoneId: number | undefined;
+  let $ezKeyVersionName: string | undefined;
+  let $after: string | undefined;
+  const $files: ReencryptedFile[] = [];
+  let $failures: number | undefined;
+  let $upTo: string | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $zoneId = r.varint64();
+        break;
+      case 18:
+        $ezKeyVersionName = r.utf8(r.varint32());
+        break;
+      case 26:
+        $after = r.utf8(r.varint32());
+        break;
+      case 34:
+        $files.push(decodeReencryptedFile(r, r.delimitedEnd()));
+        break;
+      case 40:
+        $failures = r.varint32();
+        break;
+      case 50:
+        $upTo = r.utf8(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('ReencryptFilesCommand runs past its end');
+  if ($zoneId === undefined) throw new MalformedBytes('ReencryptFilesCommand without its required zoneId');
+  if ($ezKeyVersionName === undefined) throw new MalformedBytes('ReencryptFilesCommand without its required ezKeyVersionName');
+  if ($after === undefined) throw new MalformedBytes('ReencryptFilesCommand without its required after');
+  if ($failures === undefined) throw new MalformedBytes('ReencryptFilesCommand without its required failures');
+  return { zoneId: $zoneId, ezKeyVersionName: $ezKeyVersionName, after: $after, files: $files, failures: $failures, upTo: $upTo };
+}
+
+export const ReencryptFilesCommand: Codec<ReencryptFilesCommand> = { name: 'ReencryptFilesCommand', encode: encodeReencryptFilesCommand, decode: decodeReencryptFilesCommand };
 
 export interface AppendCommand {
   path: string;
@@ -2650,9 +2938,11 @@ export interface FileStatusRecord {
   blockSizeBytes: number;
   flags: number;
   storagePolicy: number;
+  encryption?: FileEncryptionRecord | undefined;
 }
 
 export function encodeFileStatusRecord(w: ByteWriter, m: FileStatusRecord): void {
+  let at = 0;
   w.uint8(8);
   w.varint32(m.kind);
   w.uint8(16);
@@ -2677,6 +2967,12 @@ export function encodeFileStatusRecord(w: ByteWriter, m: FileStatusRecord): void
   w.varint32(m.flags);
   w.uint8(96);
   w.varint32(m.storagePolicy);
+  if (m.encryption !== undefined) {
+    w.uint8(106);
+    at = w.beginDelimited();
+    encodeFileEncryptionRecord(w, m.encryption);
+    w.endDelimited(at);
+  }
 }
 
 export function decodeFileStatusRecord(r: ByteReader, end: number): FileStatusRecord {
@@ -2692,6 +2988,7 @@ export function decodeFileStatusRecord(r: ByteReader, end: number): FileStatusRe
   let $blockSizeBytes: number | undefined;
   let $flags: number | undefined;
   let $storagePolicy: number | undefined;
+  let $encryption: FileEncryptionRecord | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -2731,6 +3028,9 @@ export function decodeFileStatusRecord(r: ByteReader, end: number): FileStatusRe
       case 96:
         $storagePolicy = r.varint32();
         break;
+      case 106:
+        $encryption = decodeFileEncryptionRecord(r, r.delimitedEnd());
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -2748,10 +3048,78 @@ export function decodeFileStatusRecord(r: ByteReader, end: number): FileStatusRe
   if ($blockSizeBytes === undefined) throw new MalformedBytes('FileStatusRecord without its required blockSizeBytes');
   if ($flags === undefined) throw new MalformedBytes('FileStatusRecord without its required flags');
   if ($storagePolicy === undefined) throw new MalformedBytes('FileStatusRecord without its required storagePolicy');
-  return { kind: $kind, id: $id, lengthBytes: $lengthBytes, mode: $mode, owner: $owner, group: $group, mtimeMs: $mtimeMs, atimeMs: $atimeMs, replication: $replication, blockSizeBytes: $blockSizeBytes, flags: $flags, storagePolicy: $storagePolicy };
+  return { kind: $kind, id: $id, lengthBytes: $lengthBytes, mode: $mode, owner: $owner, group: $group, mtimeMs: $mtimeMs, atimeMs: $atimeMs, replication: $replication, blockSizeBytes: $blockSizeBytes, flags: $flags, storagePolicy: $storagePolicy, encryption: $encryption };
 }
 
 export const FileStatusRecord: Codec<FileStatusRecord> = { name: 'FileStatusRecord', encode: encodeFileStatusRecord, decode: decodeFileStatusRecord };
+
+export interface FileEncryptionRecord {
+  suite: number;
+  cryptoProtocolVersion: number;
+  key: Uint8Array;
+  iv: Uint8Array;
+  keyName: string;
+  ezKeyVersionName: string;
+}
+
+export function encodeFileEncryptionRecord(w: ByteWriter, m: FileEncryptionRecord): void {
+  w.uint8(8);
+  w.varint32(m.suite);
+  w.uint8(16);
+  w.varint32(m.cryptoProtocolVersion);
+  w.uint8(26);
+  w.delimited(m.key);
+  w.uint8(34);
+  w.delimited(m.iv);
+  w.uint8(42);
+  w.string(m.keyName);
+  w.uint8(50);
+  w.string(m.ezKeyVersionName);
+}
+
+export function decodeFileEncryptionRecord(r: ByteReader, end: number): FileEncryptionRecord {
+  let $suite: number | undefined;
+  let $cryptoProtocolVersion: number | undefined;
+  let $key: Uint8Array | undefined;
+  let $iv: Uint8Array | undefined;
+  let $keyName: string | undefined;
+  let $ezKeyVersionName: string | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $suite = r.varint32();
+        break;
+      case 16:
+        $cryptoProtocolVersion = r.varint32();
+        break;
+      case 26:
+        $key = r.bytesCopy(r.varint32());
+        break;
+      case 34:
+        $iv = r.bytesCopy(r.varint32());
+        break;
+      case 42:
+        $keyName = r.utf8(r.varint32());
+        break;
+      case 50:
+        $ezKeyVersionName = r.utf8(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('FileEncryptionRecord runs past its end');
+  if ($suite === undefined) throw new MalformedBytes('FileEncryptionRecord without its required suite');
+  if ($cryptoProtocolVersion === undefined) throw new MalformedBytes('FileEncryptionRecord without its required cryptoProtocolVersion');
+  if ($key === undefined) throw new MalformedBytes('FileEncryptionRecord without its required key');
+  if ($iv === undefined) throw new MalformedBytes('FileEncryptionRecord without its required iv');
+  if ($keyName === undefined) throw new MalformedBytes('FileEncryptionRecord without its required keyName');
+  if ($ezKeyVersionName === undefined) throw new MalformedBytes('FileEncryptionRecord without its required ezKeyVersionName');
+  return { suite: $suite, cryptoProtocolVersion: $cryptoProtocolVersion, key: $key, iv: $iv, keyName: $keyName, ezKeyVersionName: $ezKeyVersionName };
+}
+
+export const FileEncryptionRecord: Codec<FileEncryptionRecord> = { name: 'FileEncryptionRecord', encode: encodeFileEncryptionRecord, decode: decodeFileEncryptionRecord };
 
 export interface AppendRecord {
   status: FileStatusRecord;

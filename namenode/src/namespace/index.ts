@@ -12,7 +12,7 @@ export {
   type DecodedCommand,
   decodeCommand,
 } from './commands/commands.js';
-export { checkRanges } from './commands/ranges.js';
+export { checkRanges, MAX_REENCRYPTED_FILES } from './commands/ranges.js';
 export { Directory, type File, type Inode, InodeFlag, InodeKind, pathOf } from './inodes/inode.js';
 export {
   HOT,
@@ -46,6 +46,15 @@ export {
   openFileRow,
 } from './reads/blocks.js';
 export { type ContentSummary, getContentSummary, getQuotaUsage } from './reads/content-summary.js';
+export {
+  firstReencryption,
+  getZoneForCreate,
+  getZoneForPath,
+  getZoneRoot,
+  listZones,
+  sliceOfZone,
+  type ZoneSlice,
+} from './reads/encryption-zones.js';
 export { getFileInfo, getReadable, reservedEntries } from './reads/file-info.js';
 export {
   getAccess,
@@ -93,6 +102,7 @@ export {
   type StateMachineOptions,
 } from './state-machine.js';
 export { findToken, isRevoked, MAX_TOKEN_NAME_LENGTH } from './tokens/delegation-tokens.js';
-export type { FileStatus } from './tree/file-status.js';
-export { checkPathLength, isValidName } from './tree/path.js';
+export { type Edek, type EncryptionZone, zoneAt } from './tree/encryption.js';
+export { type FileStatus, statusAt } from './tree/file-status.js';
+export { checkPathLength, isRawText, isValidName } from './tree/path.js';
 export type { Tree } from './tree/tree.js';

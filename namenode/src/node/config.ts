@@ -3,8 +3,15 @@ import { isSecure, namenodeOptions as options } from '@rfs/base/config';
 import type { TrashSettings } from '../active/index.js';
 import type { BlockManagerConfig } from '../blocks/index.js';
 import { DEFAULT_BLOCK_MANAGER_CONFIG } from '../blocks/index.js';
-import type { ClientsConfig, LeaseLimits } from '../clients/index.js';
-import { HOT, type Limits, protectedPaths, type StoragePolicy, storagePolicyByName } from '../namespace/index.js';
+import type { ClientsConfig, EdekCacheSettings, LeaseLimits } from '../clients/index.js';
+import {
+  HOT,
+  type Limits,
+  MAX_REENCRYPTED_FILES,
+  protectedPaths,
+  type StoragePolicy,
+  storagePolicyByName,
+} from '../namespace/index.js';
 import type { RoutingLimits } from '../routing/index.js';
 
 /** The configuration of all services. */
@@ -15,6 +22,9 @@ export interface ServiceConfig extends ClientsConfig {
   readonly completeWaitMs: number;
   /** The number of entries of a deleted tree that one purge command removes. */
   readonly purgeEntries: number;
+  readonly edekCache: EdekCacheSettings;
+  /** The number of entries of an encryption zone in one slice of a re-encryption. */
+  readonly reencryptionEntries: number;
   readonly routing: RoutingLimits;
 }
 
@@ -68,6 +78,16 @@ export function serviceConfig(config: Config): ServiceConfig {
       diffPageEntries: config.get(options.differencePage),
       ownTrash: config.get(options.snapshotTrash),
     },
+    encryption: {
+      zonesPerPage: config.get(options.zonesPerPage),
+      statusesPerPage: config.get(options.reencryptionsPerPage),
+    },
+    edekCache: {
+      size: config.get(options.edekCacheSize),
+      lowWatermark: config.get(options.edekCacheLowWatermark),
+      expiryMs: config.get(options.edekCacheExpiryMs),
+    },
+    reencryptionEntries: Math.min(config.get(options.reencryptionBatch), MAX_REENCRYPTED_FILES),
     routing: {
       observerWaitMs: config.get(options.observerWaitMs),
       heldCallMs: config.get(options.heldCallMs),

@@ -6,10 +6,10 @@ import { silentLogger } from '@rfs/base/log';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
 import { failure, type HdfsFailure } from '@rfs/protocol/exceptions';
 import { ClusterSecret, protocols } from '@rfs/protocol/rpc';
-import type { ClientService } from '@rfs/protocol/service';
 import {
   type CallContext,
   type ClientMethod,
+  type ClientService,
   NO_STATE_ID,
   type ReplySink,
   type RequestOf,
@@ -19,6 +19,7 @@ import { GroupMapping } from '@rfs/protocol/users';
 import { MetaFiles } from '../admin/index.js';
 import { BlockManager, DEFAULT_BLOCK_MANAGER_CONFIG } from '../blocks/index.js';
 import { Callers } from '../clients/callers.js';
+import type { KeyProvider } from '../clients/index.js';
 import type { LeaseTable } from '../clients/leases/lease-table.js';
 import type { Group, Member, ProposalSink, ReadSink } from '../consensus/replicator/index.js';
 import { HostManager } from '../datanodes/hosts/host-manager.js';
@@ -86,6 +87,9 @@ export const SERVICE_CONFIG = {
     statelessLifetimeMs: 1000,
     maxPerUser: 5,
   },
+  encryption: { zonesPerPage: 2, statusesPerPage: 2 },
+  edekCache: { size: 4, lowWatermark: 0.3, expiryMs: 60_000 },
+  reencryptionEntries: 3,
   routing: { observerWaitMs: 100, heldCallMs: 5000, maxWaiting: 100 },
 };
 
@@ -107,12 +111,14 @@ export class TestGroup {
   flows = true;
   /** dfs.permissions.enabled */
   readonly permissionsEnabled: boolean;
+  readonly keyProvider: KeyProvider | undefined;
 
   /**
    * @param starting the node that is in startup safe mode because it has no datanodes
    * @param release what the namenodes run. The log begins with today's version, and they say that they know no other
    */
-  constructor(starting = 0, release = RELEASE, permissionsEnabled = true) {
+  constructor(starting = 0, release = RELEASE, permissionsEnabled = true, keyProvider?: KeyProvider) {
+    this.keyProvider = keyProvider;
     this.permissionsEnabled = permissionsEnabled;
     for (let id = 1; id <= 3; id++) this.nodes.push(new TestNode(this, id, id === starting, release));
     const first = this.node(1);
@@ -231,6 +237,7 @@ export class TestNode implements Group, LeaderForwarder {
       callers: new Callers(groups, { owner: 'root', supergroup: 'supergroup', permissionsEnabled }),
       hosts: new HostManager(blocks, clock, async () => NO_HOSTS),
       metaFiles: new MetaFiles(new SimulatedDisk(), '/logs'),
+      keyProvider: cluster.keyProvider,
       forwarder: this,
       sendAccessTimes: (ids) => this.touchLeader(ids),
       isSteppingDown: () => false,

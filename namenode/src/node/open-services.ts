@@ -20,6 +20,7 @@ import { openAudit } from './audit.js';
 import { limitsFrom, serviceConfig, trashSettings } from './config.js';
 import type { NamenodeCore } from './core.js';
 import type { NamenodeEnv } from './env.js';
+import { openKeyProvider } from './key-provider.js';
 import { Services } from './services.js';
 import { JournalTrimmer, type Stored } from './storage.js';
 
@@ -97,6 +98,7 @@ export async function openServices(
     shortName: shortUserName,
     hosts,
     audit,
+    keyProvider: openKeyProvider(config, env, lifecycle),
     metaFiles: new MetaFiles(env.disk, logDirectory(config, core.directory)),
     forwarder,
     onActive,

@@ -4,7 +4,7 @@ import type { Logger } from '@rfs/base/log';
 import type { ClusterSecret } from '@rfs/protocol/rpc';
 import type { ClientMethod, ClientService } from '@rfs/protocol/service';
 import type { TokenAuthority } from '@rfs/protocol/tokens';
-import { ActiveServices, LeaseMonitor, LostIds, Purger } from '../active/index.js';
+import { ActiveServices, LeaseMonitor, LostIds, Purger, Reencrypter } from '../active/index.js';
 import { Activity, clusterCalls, dfsAdminCalls, type MetaFiles } from '../admin/index.js';
 import type { BlockManager } from '../blocks/index.js';
 import {
@@ -15,7 +15,9 @@ import {
   DatanodeWaits,
   DelegationTokenAuthority,
   Dispatcher,
+  EdekCache,
   EventPages,
+  type KeyProvider,
   LeaseManager,
   LeaseTable,
   ListingCache,
@@ -69,6 +71,8 @@ export interface ServiceDeps {
   readonly hosts: HostManager;
   /** Without it there is no audit log. */
   readonly audit?: AuditLog | undefined;
+  /** Without it, no files can be created in encryption zones. */
+  readonly keyProvider?: KeyProvider | undefined;
   readonly metaFiles: MetaFiles;
   readonly forwarder: LeaderForwarder;
   readonly sendAccessTimes: SendAccessTimes;
@@ -117,6 +121,7 @@ export class Services {
   private readonly ticker: BlockTicker;
   private readonly leaseMonitor: LeaseMonitor;
   private readonly purger: Purger;
+  private readonly reencrypter: Reencrypter | undefined;
   private readonly catchUp: CatchUp;
   private readonly loaderPace: LoaderPace;
   private readonly appliedListeners: (() => void)[] = [];
@@ -161,11 +166,26 @@ export class Services {
       config.leaseRecheckMs,
     );
     const purger = new Purger(machine, proposer, clock, config.purgeEntries);
+    const edeks = base.keyProvider && new EdekCache(base.keyProvider, config.edekCache, clock);
+    this.reencrypter =
+      edeks && new Reencrypter({ machine, proposer, edeks, clock, logger }, config.reencryptionEntries);
     const lostIds = new LostIds(machine, blocks, proposer, logger);
     this.leaseMonitor = leaseMonitor;
     this.purger = purger;
     this.activeServices = new ActiveServices(
-      { group, machine, blocks, proposer, leaseMonitor, purger, clock, wakeBlocks, logger },
+      {
+        group,
+        machine,
+        blocks,
+        proposer,
+        leaseMonitor,
+        purger,
+        edeks,
+        reencrypter: this.reencrypter,
+        clock,
+        wakeBlocks,
+        logger,
+      },
       base.limits,
       () => base.onActive?.(),
     );
@@ -197,6 +217,7 @@ export class Services {
         lostIds,
         signer,
         shortName: base.shortName,
+        edeks,
         wakeBlocks,
         poolId: this.poolId,
         checkStartup: this.checkStartup,
@@ -238,6 +259,7 @@ export class Services {
       leaseMonitor,
       accessTimes,
       purger,
+      { close: () => this.reencrypter?.close() },
       this.catchUp,
       { close: () => this.loader?.close() },
       this.activeServices,
@@ -261,6 +283,7 @@ export class Services {
   applied(): void {
     this.blocks.observeStamp(this.machine.state.lastStamp as GenerationStamp);
     this.purger.wake();
+    this.reencrypter?.wake();
     this.activeServices.applied();
     this.router.applied();
     for (const listener of this.appliedListeners) listener();

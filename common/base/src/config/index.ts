@@ -11,6 +11,7 @@ export { type Option, type OptionTable, option, optional } from './option.js';
 export { balancerOptions } from './options/balancer.js';
 export { clientOptions, clientRules } from './options/client.js';
 export { datanodeOptions, datanodeRules } from './options/datanode.js';
+export { KMS_URI } from './options/encryption.js';
 export { flightOptions } from './options/flight.js';
 export { httpSchemeOf, httpSecurityOptions, httpsOptions } from './options/http-security.js';
 export { kerberosOptions } from './options/kerberos.js';

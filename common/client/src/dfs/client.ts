@@ -15,6 +15,7 @@ import { DatanodeConnections, DfsInputStream, type LocalReplicas } from '../read
 import { type ClientSettings, clientSettings, withPackets } from '../settings/index.js';
 import type { DfsOutputStream } from '../writing/index.js';
 import { DfsAttributes } from './attributes.js';
+import { DfsEncryption } from './encryption.js';
 import { DfsSnapshots } from './snapshots.js';
 import { type FileStatus, nameFromProto, statusFromProto } from './status.js';
 import {
@@ -81,6 +82,7 @@ export class DfsClient {
   /** Access control lists and extended attributes. */
   readonly attributes: DfsAttributes;
   readonly snapshots: DfsSnapshots;
+  readonly encryption: DfsEncryption;
   private readonly namenodes: NamenodeGroup;
   private readonly connections: DatanodeConnections;
   private readonly writers: Writers;
@@ -113,10 +115,19 @@ export class DfsClient {
     });
     this.attributes = new DfsAttributes(this.namenodes);
     this.snapshots = new DfsSnapshots(this.namenodes);
+    this.encryption = new DfsEncryption(this.namenodes, options, () => this.serverDefaults());
     this.connections = new DatanodeConnections(this.settings, clock);
     // HDFS's tools recognize lease holders by names of this form (DFSClient).
     this.clientName = `DFSClient_NONMAPREDUCE_${random.below(2 ** 31)}`;
-    this.writers = new Writers(this.namenodes, this.clientName, this.settings, clock, this.localReplicas, this.tracer);
+    this.writers = new Writers(
+      this.namenodes,
+      this.encryption,
+      this.clientName,
+      this.settings,
+      clock,
+      this.localReplicas,
+      this.tracer,
+    );
   }
 
   /** The highest state id of all answers; -1 before the first answer. */
@@ -187,6 +198,7 @@ export class DfsClient {
       user: this.user,
       verifyChecksum,
       readAheadBytes,
+      keyOf: (info) => this.encryption.keyOf(path, info),
       localReplicas: this.localReplicas,
       namenodes: this.namenodes,
       connections: this.connections,
@@ -322,6 +334,7 @@ export class DfsClient {
   /** Closes all connections. Stops writing files that are still open for writing. */
   close(): void {
     this.writers.abortAll();
+    this.encryption.close();
     this.connections.close();
     this.namenodes.close();
   }

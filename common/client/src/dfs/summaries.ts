@@ -57,6 +57,8 @@ export interface ServerDefaults {
   readonly trashMinutes: number;
   /** Whether each snapshottable directory has its own trash. */
   readonly trashBesideSnapshots: boolean;
+  /** The address of the KMS; empty when the namenode has none. */
+  readonly keyProviderUri: string;
   readonly encryptsDataTransfer: boolean;
 }
 
@@ -109,6 +111,7 @@ export function defaultsFromProto(proto: FsServerDefaultsProto): ServerDefaults 
     writePacketBytes: proto.writePacketSize,
     replication: proto.replication,
     trashMinutes: proto.trashInterval ?? 0,
+    keyProviderUri: proto.keyProviderUri ?? '',
     trashBesideSnapshots: proto.snapshotTrashRootEnabled ?? false,
     encryptsDataTransfer: proto.encryptDataTransfer ?? false,
   };

@@ -2,11 +2,14 @@ import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { Tracer } from '@rfs/base/tracing';
 import { failure } from '@rfs/protocol/exceptions';
-import { CreateFlagProto, type HdfsFileStatusProto } from '@rfs/protocol/messages';
+import { CreateFlagProto, CryptoProtocolVersionProto, type HdfsFileStatusProto } from '@rfs/protocol/messages';
+import type { RequestOf, ResponseOf } from '@rfs/protocol/service';
+import { cipherAt } from '../kms/index.js';
 import type { NamenodeCalls } from '../namenodes/index.js';
 import type { LocalReplicas } from '../reading/index.js';
 import type { ClientSettings } from '../settings/index.js';
 import { DfsOutputStream, type OutputStreamOptions, type Placement } from '../writing/index.js';
+import type { DfsEncryption } from './encryption.js';
 import { LeaseRenewer } from './lease-renewer.js';
 import type { ServerDefaults } from './summaries.js';
 
@@ -34,6 +37,8 @@ export interface AppendOptions extends Placement {
 
 /** The mode of new files before the umask is applied. */
 const FILE_MODE = 0o666;
+/** DFSOutputStream.CREATE_RETRY_COUNT */
+const CREATE_RETRIES = 10;
 
 /**
  * Opens files for writing and keeps their leases. Each file has its own lease holder. So when writing one file is
@@ -41,6 +46,7 @@ const FILE_MODE = 0o666;
  */
 export class Writers {
   private readonly namenodes: NamenodeCalls;
+  private readonly encryption: DfsEncryption;
   private readonly clientName: string;
   private readonly settings: ClientSettings;
   private readonly clock: Clock;
@@ -51,6 +57,7 @@ export class Writers {
 
   constructor(
     namenodes: NamenodeCalls,
+    encryption: DfsEncryption,
     clientName: string,
     settings: ClientSettings,
     clock: Clock,
@@ -58,6 +65,7 @@ export class Writers {
     tracer: Tracer | undefined,
   ) {
     this.namenodes = namenodes;
+    this.encryption = encryption;
     this.clientName = clientName;
     this.settings = settings;
     this.clock = clock;
@@ -71,7 +79,7 @@ export class Writers {
     const overwrite = options.overwrite ? CreateFlagProto.OVERWRITE : 0;
     const lazy = options.lazyPersist ? CreateFlagProto.LAZY_PERSIST : 0;
     const holder = this.nextHolder();
-    const { fs } = await this.namenodes.call('create', {
+    const { fs } = await this.createWithRetries({
       src: path,
       masked: { perm },
       clientName: holder,
@@ -79,7 +87,7 @@ export class Writers {
       createParent: options.createParent ?? true,
       replication: options.replication ?? settings.replication,
       blockSize: options.blockSizeBytes ?? settings.blockSizeBytes,
-      cryptoProtocolVersion: [],
+      cryptoProtocolVersion: [CryptoProtocolVersionProto.ENCRYPTION_ZONES],
       unmasked: { perm: options.unmaskedMode ?? options.mode ?? FILE_MODE },
     });
     if (fs === undefined) throw new FailureError(failure('IOException', `the namenode returned no status of ${path}`));
@@ -110,6 +118,32 @@ export class Writers {
     for (const stream of [...this.open]) stream.abort();
   }
 
+  /** A namenode refuses a create if the file's encryption zone changed while it fetched a key. */
+  private async createWithRetries(request: RequestOf<'create'>): Promise<ResponseOf<'create'>> {
+    for (let retries = CREATE_RETRIES; ; retries--) {
+      try {
+        return await this.namenodes.call('create', request);
+      } catch (error) {
+        const isChanged = error instanceof FailureError && error.failure.code === 'RetryStartFileException';
+        if (!isChanged || retries === 0) throw error;
+      }
+    }
+  }
+
+  /** Encrypts what is written at the end of the file. Without its key, the file is closed again as it is. */
+  private async cipherFor(
+    path: string,
+    clientName: string,
+    { fileEncryptionInfo, length }: HdfsFileStatusProto,
+  ): Promise<OutputStreamOptions['encrypt']> {
+    try {
+      return fileEncryptionInfo && cipherAt(await this.encryption.keyOf(path, fileEncryptionInfo), length);
+    } catch (error) {
+      await this.release(path, clientName);
+      throw error;
+    }
+  }
+
   /** HDFS's tools recognize lease holders by the form of the name. */
   private nextHolder(): string {
     return `${this.clientName}_${++this.files}`;
@@ -123,13 +157,13 @@ export class Writers {
     await this.namenodes.attempt('recoverLease', { src: path, clientName, rfsHolder: clientName });
   }
 
-  private start(
+  private async start(
     path: string,
     clientName: string,
     status: HdfsFileStatusProto,
     defaults: ServerDefaults,
     how: Pick<OutputStreamOptions, 'appendTo' | 'previous' | 'lazyPersist' | 'placement'>,
-  ): DfsOutputStream {
+  ): Promise<DfsOutputStream> {
     if (status.ecPolicy !== undefined) {
       throw new FailureError(
         failure('UnsupportedOperationException', `${path} is erasure coded, which cannot be written yet`),
@@ -138,6 +172,7 @@ export class Writers {
     if (defaults.encryptsDataTransfer) {
       throw new FailureError(failure('UnsupportedOperationException', 'encrypted data transfer is not supported'));
     }
+    const encrypt = await this.cipherFor(path, clientName, status);
     const lease = new LeaseRenewer(clientName, this.namenodes, this.clock);
     const stream = new DfsOutputStream({
       path,
@@ -148,6 +183,7 @@ export class Writers {
       bytesPerChecksum: this.settings.bytesPerChecksum,
       writePacketBytes: this.settings.writePacketBytes,
       ...how,
+      encrypt,
       isAppend: how.appendTo !== undefined,
       namenodes: this.namenodes,
       settings: this.settings,

@@ -1,10 +1,12 @@
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
-import type { LocatedBlockProto, LocatedBlocksProto } from '@rfs/protocol/messages';
+import type { FileEncryptionInfoProto, LocatedBlockProto, LocatedBlocksProto } from '@rfs/protocol/messages';
 import type { NamenodeCalls } from '../namenodes/index.js';
 import type { ClientSettings } from '../settings/index.js';
 import { type LastBlockLength, visibleLength } from './visible-length.js';
+
+const NO_IV = new Uint8Array(0);
 
 /** A block of a file, and the datanodes that have it. */
 export interface FileBlock {
@@ -28,6 +30,8 @@ export class FileBlocks {
   private blocks: FileBlock[] = [];
   private length = 0;
   private closed = false;
+  /** What the first answer said. */
+  private first: { readonly encryption: FileEncryptionInfoProto | undefined } | undefined;
 
   constructor(path: string, namenodes: NamenodeCalls, settings: ClientSettings, clock: Clock, user: string) {
     this.path = path;
@@ -45,6 +49,11 @@ export class FileBlocks {
   /** True when the file was not being written at the time of the last request. */
   get isClosed(): boolean {
     return this.closed;
+  }
+
+  /** Undefined for a file that is not encrypted. */
+  get encryption(): FileEncryptionInfoProto | undefined {
+    return this.first?.encryption;
   }
 
   /** Requests the first blocks and the length. */
@@ -106,11 +115,12 @@ export class FileBlocks {
         failure('UnsupportedOperationException', `${this.path} is erasure coded (${name}), which cannot be read yet`),
       );
     }
-    if (locations.fileEncryptionInfo !== undefined) {
-      throw new FailureError(
-        failure('UnsupportedOperationException', `${this.path} is encrypted, which cannot be read yet`),
-      );
+    const { fileEncryptionInfo: encryption } = locations;
+    // Each file has its own IV, which a re-encryption keeps. The key of the old file would turn the new one into garbage.
+    if (this.first !== undefined && Buffer.compare(this.encryption?.iv ?? NO_IV, encryption?.iv ?? NO_IV) !== 0) {
+      throw new FailureError(failure('IOException', `${this.path} was replaced by another file while it was read`));
     }
+    this.first ??= { encryption };
     return locations;
   }
 

@@ -2,7 +2,8 @@ import type { Clock, Random } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { type Span, SpanKind, type Tracer } from '@rfs/base/tracing';
 import { failure } from '@rfs/protocol/exceptions';
-import type { DatanodeIDProto, DatanodeInfoProto } from '@rfs/protocol/messages';
+import type { DatanodeIDProto, DatanodeInfoProto, FileEncryptionInfoProto } from '@rfs/protocol/messages';
+import { cipherAt, type FileKey } from '../kms/index.js';
 import type { NamenodeCalls } from '../namenodes/index.js';
 import { isThisHost } from '../network/index.js';
 import type { ClientSettings } from '../settings/index.js';
@@ -22,6 +23,8 @@ export interface InputStreamOptions {
   readonly readAheadBytes?: number | undefined;
   /** For each block, these are tried before a datanode. */
   readonly localReplicas?: LocalReplicas | undefined;
+  /** Fetches the key of a file in an encryption zone. */
+  readonly keyOf: (info: FileEncryptionInfoProto) => Promise<FileKey>;
   readonly namenodes: NamenodeCalls;
   readonly connections: DatanodeConnections;
   readonly settings: ClientSettings;
@@ -49,6 +52,7 @@ class Attempts {
 export class DfsInputStream {
   private readonly options: InputStreamOptions;
   private readonly blocks: FileBlocks;
+  private key: FileKey | undefined;
 
   private constructor(options: InputStreamOptions) {
     this.options = options;
@@ -59,6 +63,8 @@ export class DfsInputStream {
   static async open(options: InputStreamOptions): Promise<DfsInputStream> {
     const stream = new DfsInputStream(options);
     await stream.blocks.open();
+    const { encryption } = stream.blocks;
+    if (encryption !== undefined) stream.key = await options.keyOf(encryption);
     return stream;
   }
 
@@ -94,7 +100,10 @@ export class DfsInputStream {
       const block = await this.blocks.at(at);
       if (block === undefined) throw this.missing(at, undefined);
       const to = Math.min(end, block.offset + block.lengthBytes);
-      yield* this.blockRange(block, at, to);
+      const pieces = this.blockRange(block, at, to);
+      const decrypt = this.key && cipherAt(this.key, at);
+      if (decrypt === undefined) yield* pieces;
+      else for await (const piece of pieces) yield decrypt(piece);
       at = to;
     }
   }

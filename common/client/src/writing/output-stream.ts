@@ -7,6 +7,8 @@ import { OutPacket, PacketMemory, type PacketShape, packetShape } from './out-pa
 
 export interface OutputStreamOptions extends StreamerOptions {
   readonly writePacketBytes: number;
+  /** For a file in an encryption zone: encrypts its next bytes. */
+  readonly encrypt?: ((bytes: Uint8Array) => Uint8Array) | undefined;
   /** When appending to a file: its last block, if that one is to be filled first. */
   readonly appendTo: LocatedBlockProto | undefined;
   /** When appending to a file: its last block, if a new block is to follow it. */
@@ -24,6 +26,9 @@ export interface SyncOptions {
   /** The next data begins a new block. */
   readonly endBlock?: boolean;
 }
+
+/** A large write is encrypted in pieces, so that it needs little memory and does not hold up the event loop. */
+const ENCRYPTED_PIECE_BYTES = 256 * 1024;
 
 /**
  * A file that is being written. The data is divided into packets, and their chunks get checksums. Packets are sent to
@@ -62,6 +67,14 @@ export class DfsOutputStream {
    */
   async write(bytes: Uint8Array): Promise<void> {
     this.requireOpen();
+    const { encrypt } = this.options;
+    if (encrypt === undefined) return this.store(bytes);
+    for (let at = 0; at < bytes.length; at += ENCRYPTED_PIECE_BYTES) {
+      await this.store(encrypt(bytes.subarray(at, at + ENCRYPTED_PIECE_BYTES)));
+    }
+  }
+
+  private async store(bytes: Uint8Array): Promise<void> {
     for (let at = 0; at < bytes.length; ) {
       this.current ??= this.nextPacket();
       const taken = this.current.fill(bytes, at);

@@ -105,6 +105,7 @@ export const exceptionTable = {
   RollingUpgradeException: io('org.apache.hadoop.hdfs.protocol.RollingUpgradeException'),
   SnapshotAccessControlException: io('org.apache.hadoop.hdfs.protocol.SnapshotAccessControlException'),
   SnapshotException: io('org.apache.hadoop.hdfs.protocol.SnapshotException'),
+  RetryStartFileException: io('org.apache.hadoop.hdfs.server.namenode.RetryStartFileException', 'caller'),
   UnknownCryptoProtocolVersionException: io('org.apache.hadoop.hdfs.UnknownCryptoProtocolVersionException'),
   UnregisteredNodeException: io('org.apache.hadoop.hdfs.protocol.UnregisteredNodeException'),
   UnresolvedPathException: io('org.apache.hadoop.hdfs.protocol.UnresolvedPathException', 'caller'),

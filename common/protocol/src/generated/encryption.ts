@@ -500,3 +500,185 @@ export function decodeGetEZForPathResponseProto(r: ByteReader, end: number): Get
 }
 
 export const GetEZForPathResponseProto: Codec<GetEZForPathResponseProto> = { name: 'GetEZForPathResponseProto', encode: encodeGetEZForPathResponseProto, decode: decodeGetEZForPathResponseProto };
+
+export interface PerFileEncryptionInfoProto {
+  key: Uint8Array;
+  iv: Uint8Array;
+  ezKeyVersionName: string;
+}
+
+export function encodePerFileEncryptionInfoProto(w: ByteWriter, m: PerFileEncryptionInfoProto): void {
+  w.uint8(10);
+  w.delimited(m.key);
+  w.uint8(18);
+  w.delimited(m.iv);
+  w.uint8(26);
+  w.string(m.ezKeyVersionName);
+}
+
+export function decodePerFileEncryptionInfoProto(r: ByteReader, end: number): PerFileEncryptionInfoProto {
+  let $key: Uint8Array | undefined;
+  let $iv: Uint8Array | undefined;
+  let $ezKeyVersionName: string | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $key = r.bytesCopy(r.varint32());
+        break;
+      case 18:
+        $iv = r.bytesCopy(r.varint32());
+        break;
+      case 26:
+        $ezKeyVersionName = r.utf8(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('PerFileEncryptionInfoProto runs past its end');
+  if ($key === undefined) throw new MalformedBytes('PerFileEncryptionInfoProto without its required key');
+  if ($iv === undefined) throw new MalformedBytes('PerFileEncryptionInfoProto without its required iv');
+  if ($ezKeyVersionName === undefined) throw new MalformedBytes('PerFileEncryptionInfoProto without its required ezKeyVersionName');
+  return { key: $key, iv: $iv, ezKeyVersionName: $ezKeyVersionName };
+}
+
+export const PerFileEncryptionInfoProto: Codec<PerFileEncryptionInfoProto> = { name: 'PerFileEncryptionInfoProto', encode: encodePerFileEncryptionInfoProto, decode: decodePerFileEncryptionInfoProto };
+
+export interface ZoneEncryptionInfoProto {
+  suite: CipherSuiteProto;
+  cryptoProtocolVersion: CryptoProtocolVersionProto;
+  keyName: string;
+  reencryptionProto?: ReencryptionInfoProto | undefined;
+}
+
+export function encodeZoneEncryptionInfoProto(w: ByteWriter, m: ZoneEncryptionInfoProto): void {
+  let at = 0;
+  w.uint8(8);
+  w.varint32(m.suite);
+  w.uint8(16);
+  w.varint32(m.cryptoProtocolVersion);
+  w.uint8(26);
+  w.string(m.keyName);
+  if (m.reencryptionProto !== undefined) {
+    w.uint8(34);
+    at = w.beginDelimited();
+    encodeReencryptionInfoProto(w, m.reencryptionProto);
+    w.endDelimited(at);
+  }
+}
+
+export function decodeZoneEncryptionInfoProto(r: ByteReader, end: number): ZoneEncryptionInfoProto {
+  let $suite: CipherSuiteProto | undefined;
+  let $cryptoProtocolVersion: CryptoProtocolVersionProto | undefined;
+  let $keyName: string | undefined;
+  let $reencryptionProto: ReencryptionInfoProto | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8: {
+        const value = r.varint32();
+        if (isCipherSuiteProto(value)) $suite = value;
+        break;
+      }
+      case 16: {
+        const value = r.varint32();
+        if (isCryptoProtocolVersionProto(value)) $cryptoProtocolVersion = value;
+        break;
+      }
+      case 26:
+        $keyName = r.utf8(r.varint32());
+        break;
+      case 34:
+        $reencryptionProto = decodeReencryptionInfoProto(r, r.delimitedEnd());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('ZoneEncryptionInfoProto runs past its end');
+  if ($suite === undefined) throw new MalformedBytes('ZoneEncryptionInfoProto without its required suite');
+  if ($cryptoProtocolVersion === undefined) throw new MalformedBytes('ZoneEncryptionInfoProto without its required cryptoProtocolVersion');
+  if ($keyName === undefined) throw new MalformedBytes('ZoneEncryptionInfoProto without its required keyName');
+  return { suite: $suite, cryptoProtocolVersion: $cryptoProtocolVersion, keyName: $keyName, reencryptionProto: $reencryptionProto };
+}
+
+export const ZoneEncryptionInfoProto: Codec<ZoneEncryptionInfoProto> = { name: 'ZoneEncryptionInfoProto', encode: encodeZoneEncryptionInfoProto, decode: decodeZoneEncryptionInfoProto };
+
+export interface ReencryptionInfoProto {
+  ezKeyVersionName: string;
+  submissionTime: number;
+  canceled: boolean;
+  numReencrypted: number;
+  numFailures: number;
+  completionTime?: number | undefined;
+  lastFile?: string | undefined;
+}
+
+export function encodeReencryptionInfoProto(w: ByteWriter, m: ReencryptionInfoProto): void {
+  w.uint8(10);
+  w.string(m.ezKeyVersionName);
+  w.uint8(16);
+  w.varint64(m.submissionTime);
+  w.uint8(24);
+  w.varint32(m.canceled ? 1 : 0);
+  w.uint8(32);
+  w.varint64(m.numReencrypted);
+  w.uint8(40);
+  w.varint64(m.numFailures);
+  if (m.completionTime !== undefined) {
+    w.uint8(48);
+    w.varint64(m.completionTime);
+  }
+  if (m.lastFile !== undefined) {
+    w.uint8(58);
+    w.string(m.lastFile);
+  }
+}
+
+export function decodeReencryptionInfoProto(r: ByteReader, end: number): ReencryptionInfoProto {
+  let $ezKeyVersionName: string | undefined;
+  let $submissionTime: number | undefined;
+  let $canceled: boolean | undefined;
+  let $numReencrypted: number | undefined;
+  let $numFailures: number | undefined;
+  let $completionTime: number | undefined;
+  let $lastFile: string | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $ezKeyVersionName = r.utf8(r.varint32());
+        break;
+      case 16:
+        $submissionTime = r.varint64();
+        break;
+      case 24:
+        $canceled = r.varint32() !== 0;
+        break;
+      case 32:
+        $numReencrypted = r.varint64Signed();
+        break;
+      case 40:
+        $numFailures = r.varint64Signed();
+        break;
+      case 48:
+        $completionTime = r.varint64();
+        break;
+      case 58:
+        $lastFile = r.utf8(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('ReencryptionInfoProto runs past its end');
+  if ($ezKeyVersionName === undefined) throw new MalformedBytes('ReencryptionInfoProto without its required ezKeyVersionName');
+  if ($submissionTime === undefined) throw new MalformedBytes('ReencryptionInfoProto without its required submissionTime');
+  if ($canceled === undefined) throw new MalformedBytes('ReencryptionInfoProto without its required canceled');
+  if ($numReencrypted === undefined) throw new MalformedBytes('ReencryptionInfoProto without its required numReencrypted');
+  if ($numFailures === undefined) throw new MalformedBytes('ReencryptionInfoProto without its required numFailures');
+  return { ezKeyVersionName: $ezKeyVersionName, submissionTime: $submissionTime, canceled: $canceled, numReencrypted: $numReencrypted, numFailures: $numFailures, completionTime: $completionTime, lastFile: $lastFile };
+}
+
+export const ReencryptionInfoProto: Codec<ReencryptionInfoProto> = { name: 'ReencryptionInfoProto', encode: encodeReencryptionInfoProto, decode: decodeReencryptionInfoProto };

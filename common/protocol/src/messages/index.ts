@@ -15,5 +15,5 @@ export * from '../generated/rpc.js';
 export * from '../generated/security.js';
 export * from '../generated/server.js';
 export * from '../generated/xattr.js';
-export { snapshottablePaths, trashWithin } from './snapshottable.js';
+export { innermost, snapshottablePaths, trashWithin } from './snapshottable.js';
 export { storageTypeName } from './storage-types.js';

@@ -9,9 +9,14 @@ export function snapshottablePaths({ snapshottableDirList }: GetSnapshottableDir
 }
 
 /**
- * The trash directory of a snapshottable directory. It contains one directory for each user
+ * The trash directory of a snapshottable directory or an encryption zone. It contains one directory for each user
  * (DFSUtilClient.getSnapshotTrashRoot).
  */
 export function trashWithin(directory: string): string {
   return `${directory === '/' ? '' : directory}/.Trash`;
+}
+
+/** Of a snapshottable directory and an encryption zone above a path, the inner one has its trash. */
+export function innermost(snapshottable: string | undefined, zone: string | undefined): string | undefined {
+  return (zone?.length ?? 0) > (snapshottable?.length ?? 0) ? zone : snapshottable;
 }

@@ -89,11 +89,28 @@ export class TrashEmptier {
   private async *roots(): AsyncGenerator<string> {
     const { homes, besideSnapshots } = this.settings;
     for await (const home of this.namesIn(homes || '/')) yield `${homes}/${home}/.Trash`;
+    for await (const zone of this.encryptionZones()) {
+      for await (const user of this.namesIn(trashWithin(zone))) yield `${trashWithin(zone)}/${user}`;
+    }
     if (!besideSnapshots) return;
     const listed = await this.ask('getSnapshottableDirListing', {});
     if (isFailure(listed)) return;
     for (const trash of snapshottablePaths(listed).map(trashWithin)) {
       for await (const user of this.namesIn(trash)) yield `${trash}/${user}`;
+    }
+  }
+
+  /** The paths of the encryption zones. Each has its own trash, because files cannot be moved out of it. */
+  private async *encryptionZones(): AsyncGenerator<string> {
+    for (let id = 0, hasMore = true; hasMore; ) {
+      const page = await this.ask('listEncryptionZones', { id });
+      if (isFailure(page)) {
+        this.deps.log.warn('the encryption zones cannot be listed for their trash', { reason: page.message });
+        return;
+      }
+      for (const { path } of page.zones) yield path;
+      id = page.zones.at(-1)?.id ?? id;
+      hasMore = page.hasMore;
     }
   }
 

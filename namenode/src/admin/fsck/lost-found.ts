@@ -4,7 +4,7 @@ const DIRECTORY = '/lost+found';
 
 /** The client of this filesystem that copies what is left of a file. Its methods reject with the reason. */
 export interface RescueFileSystem {
-  getFileInfo(path: string): Promise<{ readonly kind: string } | undefined>;
+  getFileInfo(path: string): Promise<{ readonly kind: string; readonly isEncrypted?: boolean } | undefined>;
   mkdirs(path: string, mode?: number): Promise<boolean>;
   open(path: string): Promise<{ stream(position: number, lengthBytes: number): AsyncIterable<Uint8Array> }>;
   create(path: string, options: { readonly overwrite: boolean }): Promise<RescueOutput>;
@@ -79,7 +79,9 @@ export class LostFound {
 
   /** Copies block after block. A block that cannot be read, or without a known replica, ends the current run. */
   private async copy(own: RescueFileSystem, { path, blocks }: LossyFile, target: string): Promise<boolean> {
-    const file = await own.open(path);
+    // The remains leave their encryption zone, so they must stay encrypted.
+    const isEncrypted = (await own.getFileInfo(path))?.isEncrypted === true;
+    const file = await own.open(isEncrypted ? `/.reserved/raw${path}` : path);
     let out: RescueOutput | undefined;
     let rows = 0;
     let whole = true;

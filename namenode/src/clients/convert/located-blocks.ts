@@ -77,7 +77,7 @@ export function locatedBlocks(source: LocationSource, found: FileBlocks): Locate
     underConstruction: found.underConstruction,
     lastBlock: last,
     isLastBlockComplete: found.last?.state === BlockState.COMPLETE,
-    fileEncryptionInfo: undefined,
+    fileEncryptionInfo: found.file.encryption,
     ecPolicy: undefined,
   };
 }

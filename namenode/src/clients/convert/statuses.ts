@@ -8,7 +8,9 @@ const NO_BYTES = new Uint8Array(0);
 /** In HDFS the root is the only directory that may have snapshots from the start (FSDirectory.createRoot). */
 function flagsOf({ id, flags }: FileStatus): number {
   const acl = (flags & InodeFlag.HAS_ACL) === 0 ? 0 : StatusFlag.HAS_ACL;
-  return id === ROOT_INODE_ID || (flags & InodeFlag.SNAPSHOTTABLE) !== 0 ? acl | StatusFlag.SNAPSHOT_ENABLED : acl;
+  const crypt = (flags & InodeFlag.ENCRYPTED) === 0 ? 0 : StatusFlag.HAS_CRYPT;
+  const snapshots = id === ROOT_INODE_ID || (flags & InodeFlag.SNAPSHOTTABLE) !== 0 ? StatusFlag.SNAPSHOT_ENABLED : 0;
+  return acl | crypt | snapshots;
 }
 
 /** A status without any flags, as in listings of snapshots. */
@@ -38,7 +40,7 @@ export function statusMessage(status: FileStatus, locations?: LocatedBlocksProto
     locations,
     fileId: status.id,
     childrenNum: status.childCount,
-    fileEncryptionInfo: undefined,
+    fileEncryptionInfo: status.encryption,
     storagePolicy: status.storagePolicy,
     ecPolicy: undefined,
     flags: flagsOf(status),

@@ -1,7 +1,7 @@
 import { ByteWriter } from '@rfs/base/bytes';
 import { RingBuffer } from '@rfs/base/collections';
 import { encodeGetListingResponseProto } from '@rfs/protocol/messages';
-import { type Directory, type Listing, storagePolicyOf } from '../../namespace/index.js';
+import { type Directory, InodeFlag, type Listing, storagePolicyOf } from '../../namespace/index.js';
 import { listingMessage } from '../convert/statuses.js';
 
 /** The maximum number of bytes of all pages together. An entry needs about 70. */
@@ -18,6 +18,8 @@ interface ListingPage {
    * far above without any notice here.
    */
   readonly storagePolicy: number;
+  /** The same holds for being in an encryption zone. */
+  readonly isEncrypted: boolean;
 }
 
 /** Encodes a page. The writer's content is lost. */
@@ -27,6 +29,7 @@ function encodePage(writer: ByteWriter, directory: Directory, listing: Listing):
   return {
     bytes: writer.copy(),
     storagePolicy: storagePolicyOf(directory),
+    isEncrypted: isEncrypted(directory),
   };
 }
 
@@ -51,7 +54,9 @@ export class ListingCache {
   /** The directory's page that starts after the name `after`, if nothing has changed since it was stored. */
   get(directory: Directory, after: string): ListingPage | undefined {
     const page = (directory.pages as Pages | null)?.get(after);
-    return page?.storagePolicy === storagePolicyOf(directory) ? page : undefined;
+    return page?.storagePolicy === storagePolicyOf(directory) && page.isEncrypted === isEncrypted(directory)
+      ? page
+      : undefined;
   }
 
   /** Encodes and stores the page that starts after the name `after`. */
@@ -78,4 +83,11 @@ export class ListingCache {
 
 function sizeOf(after: string, { bytes }: ListingPage): number {
   return PAGE_BYTES + after.length * 2 + bytes.length;
+}
+
+function isEncrypted(directory: Directory): boolean {
+  for (let at: Directory | null = directory; at !== null; at = at.parent) {
+    if ((at.flags & InodeFlag.ENCRYPTION_ZONE) !== 0) return true;
+  }
+  return false;
 }

@@ -1,6 +1,7 @@
 import { ByteWriter } from '@rfs/base/bytes';
 import type { AclEntry } from '@rfs/protocol/attributes';
-import { type Inode, InodeFlag, InodeKind } from '../inodes/inode.js';
+import { encodeZoneEncryptionInfoProto, type ZoneEncryptionInfoProto } from '@rfs/protocol/messages';
+import { type Directory, type Inode, InodeFlag, InodeKind } from '../inodes/inode.js';
 import type { Span } from '../inodes/snapshot-spans.js';
 import { encodeAcl } from '../inodes/stored-acl.js';
 import type { XAttr } from '../inodes/xattr.js';
@@ -15,6 +16,7 @@ import type { BatchView } from './batch-view.js';
 const FLAGS: readonly (readonly [table: number, flag: number])[] = [
   [Table.ACLS, InodeFlag.HAS_ACL],
   [Table.XATTRS, InodeFlag.HAS_XATTRS],
+  [Table.ENCRYPTION_ZONES, InodeFlag.ENCRYPTION_ZONE],
 ];
 
 const row = new ByteWriter(1024);
@@ -34,11 +36,18 @@ export function putXAttrs(view: BatchView, inode: Inode, xattrs: readonly XAttr[
   putRow(view, inode, Table.XATTRS, InodeFlag.HAS_XATTRS);
 }
 
+/** Makes a directory the root of an encryption zone, or changes what is stored about the zone. */
+export function putZone(view: BatchView, root: Directory, info: ZoneEncryptionInfoProto): void {
+  row.reset();
+  encodeZoneEncryptionInfoProto(row, info);
+  putRow(view, root, Table.ENCRYPTION_ZONES, InodeFlag.ENCRYPTION_ZONE);
+}
+
 /**
  * Deletes all these rows of an inode that is removed from the namespace. `seen` are the snapshots that still need them.
  */
 export function deleteAttributes(view: BatchView, inode: Inode, seen: readonly Span[]): void {
-  if ((inode.flags & (InodeFlag.HAS_ACL | InodeFlag.HAS_XATTRS)) === 0) return;
+  if ((inode.flags & (InodeFlag.HAS_ACL | InodeFlag.HAS_XATTRS | InodeFlag.ENCRYPTION_ZONE)) === 0) return;
   for (const [table, flag] of FLAGS) {
     if ((inode.flags & flag) !== 0) view.setRow(view.tree.keys.ofInode(table, inode.id), undefined, seen);
   }

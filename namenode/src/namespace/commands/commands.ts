@@ -1,15 +1,11 @@
-import type { Codec } from '@rfs/base/bytes';
-import { ByteReader, ByteWriter } from '@rfs/base/bytes';
+import { ByteReader, ByteWriter, type Codec } from '@rfs/base/bytes';
 import { NewerRelease } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
-import type { CommandOrigin } from '../../generated/command.js';
 import * as messages from '../../generated/command.js';
-import { CommandKind, decodeCommandOrigin, encodeCommandOrigin } from '../../generated/command.js';
+import { CommandKind, type CommandOrigin, decodeCommandOrigin, encodeCommandOrigin } from '../../generated/command.js';
 import type { Refusal } from '../refusal.js';
-import type { Release } from '../rows/versions.js';
-import { FIRST_VERSION, NEWEST_VERSION } from '../rows/versions.js';
-import type { Origin } from './origins.js';
-import { Origins } from './origins.js';
+import { FIRST_VERSION, NEWEST_VERSION, type Release } from '../rows/versions.js';
+import { type Origin, Origins } from './origins.js';
 
 /** The message type of each kind of command. */
 const commandCodecs = {
@@ -47,6 +43,10 @@ const commandCodecs = {
   [CommandKind.RENEW_TOKEN]: messages.RenewTokenCommand,
   [CommandKind.CANCEL_TOKEN]: messages.CancelTokenCommand,
   [CommandKind.REVOKE_TOKENS]: messages.RevokeTokensCommand,
+  [CommandKind.CREATE_ENCRYPTION_ZONE]: messages.CreateEncryptionZoneCommand,
+  [CommandKind.START_REENCRYPTION]: messages.StartReencryptionCommand,
+  [CommandKind.CANCEL_REENCRYPTION]: messages.CancelReencryptionCommand,
+  [CommandKind.REENCRYPT_FILES]: messages.ReencryptFilesCommand,
   [CommandKind.ADD_BLOCK]: messages.AddBlockCommand,
   [CommandKind.ABANDON_BLOCK]: messages.AbandonBlockCommand,
   [CommandKind.COMPLETE]: messages.CompleteCommand,

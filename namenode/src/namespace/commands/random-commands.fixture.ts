@@ -39,7 +39,7 @@ function mostly<T>(sane: fc.Arbitrary<T>, insane: fc.Arbitrary<T>, weight = 12):
 }
 
 const user = fc.constantFrom<User>('root', 'root', 'root', 'root', 'alice', 'bob');
-const PATHS = ['/a', '/b', '/a/b', '/a/c', '/a/b/c', '/d/e/f', '/d'];
+const PATHS = ['/a', '/b', '/a/b', '/a/c', '/a/b/c', '/d/e/f', '/d', '/z/f', '/z/g/h'];
 const path = mostly(
   fc.constantFrom(...PATHS),
   fc.constantFrom(
@@ -88,11 +88,28 @@ const aclEntry = fc.record({
 
 const xattr = {
   namespace: mostly(fc.constantFrom(0, 0, 1, 2, 4), edge),
-  name: fc.constantFrom('a', 'b', '', 'hdfs.unreadable.by.superuser', 'hdfs.crypto.encryption.zone'),
+  name: fc.constantFrom(
+    'a',
+    'b',
+    '',
+    'hdfs.unreadable.by.superuser',
+    'hdfs.crypto.encryption.zone',
+    'hdfs.crypto.file.encryption.info',
+  ),
 };
 const snapshotName = mostly(fc.constantFrom('s', 't'), fc.constantFrom('', '.', 'a/b', '.snapshot', 'x'.repeat(600)));
 
 const tokenName = { sequenceNumber: mostly(fc.nat(40), edge), issueDateMs: mostly(fc.nat(40), edge) };
+const zonePath = mostly(fc.constantFrom('/z', '/z', '/z/g', '/a/b/c'), path, 4);
+const keyName = mostly(fc.constantFrom('k', 'k', 'l'), text);
+const ezKeyVersionName = mostly(fc.constantFrom('k@0', 'k@1', 'k@1', 'l@0'), text);
+const keyBytes = mostly(
+  fc.constantFrom(new Uint8Array(16), new Uint8Array(16).fill(1)),
+  fc.uint8Array({ maxLength: 40 }),
+);
+const edek = fc.record({ key: keyBytes, iv: keyBytes, ezKeyVersionName });
+/** The zone /z and its file /z/f, as `writeFiles` makes them. */
+const [ZONE_ID, ZONE_FILE_ID] = [ROOT_INODE_ID + 8, ROOT_INODE_ID + 9];
 
 type Messages = { readonly [K in CommandKind]?: fc.Arbitrary<CommandMessage<K>> };
 
@@ -131,6 +148,20 @@ const messages: Messages = {
     unmaskedMode: maybe(mode),
     expiredHolder: maybe(text),
     storagePolicy: maybe(fc.constantFrom(0, 7, 15, 16, 255, 256)),
+    edek: maybe(edek),
+  }),
+  [CommandKind.CREATE_ENCRYPTION_ZONE]: fc.record({ path: zonePath, keyName, suite: mostly(fc.constant(2), small) }),
+  [CommandKind.START_REENCRYPTION]: fc.record({ path: zonePath, ezKeyVersionName }),
+  [CommandKind.CANCEL_REENCRYPTION]: fc.record({ path: zonePath }),
+  [CommandKind.REENCRYPT_FILES]: fc.record({
+    zoneId: mostly(fc.constant(ZONE_ID), inodeId, 4),
+    ezKeyVersionName,
+    after: mostly(fc.constant(''), fc.constantFrom('f', 'g/h'), 3),
+    files: fc.array(fc.record({ inodeId: mostly(fc.constant(ZONE_FILE_ID), inodeId, 3), oldKey: keyBytes, edek }), {
+      maxLength: 3,
+    }),
+    failures: small,
+    upTo: maybe(fc.constantFrom('f', 'g/h', '')),
   }),
   [CommandKind.APPEND]: fc.record({
     path,
@@ -245,7 +276,7 @@ const messages: Messages = {
   }),
 };
 
-/** Files for the commands: three closed ones, two of them in one directory, and one that is being written. */
+/** Files for the commands: three closed ones, two of them in one directory, one that is being written, and one in an encryption zone. */
 export function writeFiles(harness: Harness): void {
   for (const path of ['/a/b', '/a/c', '/b', '/d/e/f']) {
     const file = { path, clientName: 'c', fileId: 0 };
@@ -261,7 +292,22 @@ export function writeFiles(harness: Harness): void {
     if (path === '/d/e/f') break;
     harness.run('root', CommandKind.COMPLETE, { ...file, last: previous, minimal: previous ? [previous] : [] });
   }
-  for (const path of ['/a', '/d']) {
+  harness.run('root', CommandKind.MKDIRS, { path: '/z', mode: 0o777 });
+  harness.run('root', CommandKind.CREATE_ENCRYPTION_ZONE, { path: '/z', keyName: 'k', suite: 2 });
+  harness.run('root', CommandKind.CREATE, {
+    ...{
+      path: '/z/f',
+      clientName: 'c',
+      mode: 0o644,
+      flags: 1,
+      createParent: true,
+      replication: 3,
+      blockSizeBytes: 100,
+    },
+    edek: { key: new Uint8Array(16), iv: new Uint8Array(16), ezKeyVersionName: 'k@0' },
+  });
+  harness.run('root', CommandKind.START_REENCRYPTION, { path: '/z', ezKeyVersionName: 'k@1' });
+  for (const path of ['/a', '/d', '/z']) {
     harness.run('root', CommandKind.ALLOW_SNAPSHOT, { path });
     harness.run('root', CommandKind.CREATE_SNAPSHOT, { path, name: 's' });
   }

@@ -1,6 +1,6 @@
 import { LARGEST_LIMIT } from '@rfs/base/bytes';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
-import { CommandKind, type LoggedAclEntry, type LoggedBlock } from '../../generated/command.js';
+import { CommandKind, type LoggedAclEntry, type LoggedBlock, type LoggedEdek } from '../../generated/command.js';
 import { MAX_XATTR_BYTES, xattrSize } from '../inodes/xattr.js';
 import type { Refusal } from '../refusal.js';
 import { MAX_NAME_LENGTH } from '../rows/string-table.js';
@@ -12,6 +12,9 @@ import type { CommandMessage } from './commands.js';
  * stay exact numbers. No disk today can store a larger file.
  */
 export const MAX_BLOCK_BYTES = 2 ** 39;
+
+/** The most files that one command re-encrypts. */
+export const MAX_REENCRYPTED_FILES = 1000;
 
 /** The allowed range of a number in a command. */
 interface Range {
@@ -62,6 +65,15 @@ const tokenNumber = range('sequence number of a token', 0, 2 ** 31 - 1, 'Invalid
 const tokenLife = range('lifetime of a token in ms', 1, 36_525 * 86_400_000);
 const size = range('limit', 0, EXACT, 'IllegalArgumentException');
 
+/** AES and SM4 (CipherSuiteProto). */
+const cipherSuite = range('cipher suite', 2, 3, 'IOException');
+const keyName = range('length of the name of a key', 1, MAX_NAME_LENGTH);
+const keyVersion = range('length of the name of a key version', 3, MAX_NAME_LENGTH + 16);
+const edekBytes = range('length of an encrypted key', 16, 32, 'IOException');
+const ivBytes = range('length of an initialization vector', 16, 16, 'IOException');
+const inodeId = range('inode id', 0, EXACT - 1);
+const reencrypted = range('number of files in a slice', 0, MAX_REENCRYPTED_FILES);
+
 type Checks = { readonly [K in CommandKind]?: (command: CommandMessage<K>) => Refusal | undefined };
 
 /**
@@ -84,7 +96,14 @@ const checks: Checks = {
   [CommandKind.CREATE]: (c) =>
     within(blockSize, c.blockSizeBytes) ??
     within(policy, c.storagePolicy ?? 0) ??
-    within(clientName, c.clientName.length),
+    within(clientName, c.clientName.length) ??
+    (c.edek && checkEdek(c.edek)),
+  [CommandKind.CREATE_ENCRYPTION_ZONE]: (c) => within(cipherSuite, c.suite) ?? within(keyName, c.keyName.length),
+  [CommandKind.START_REENCRYPTION]: (c) => within(keyVersion, c.ezKeyVersionName.length),
+  [CommandKind.REENCRYPT_FILES]: (c) =>
+    within(inodeId, c.zoneId) ??
+    within(reencrypted, c.files.length + c.failures) ??
+    firstOf(c.files, ({ edek }) => checkEdek(edek)),
   [CommandKind.APPEND]: (c) => within(clientName, c.clientName.length),
   [CommandKind.RELEASE_LEASE]: (c) => within(clientName, c.newHolder?.length ?? 0),
   [CommandKind.TRUNCATE]: (c) => within(fileLength, c.newLengthBytes) ?? within(clientName, c.clientName.length),
@@ -122,6 +141,10 @@ const checks: Checks = {
 export function checkRanges<K extends CommandKind>(kind: K, command: CommandMessage<K>): Refusal | undefined {
   const check = checks[kind] as ((command: CommandMessage<K>) => Refusal | undefined) | undefined;
   return check === undefined ? undefined : check(command);
+}
+
+export function checkEdek({ key, iv, ezKeyVersionName }: LoggedEdek): Refusal | undefined {
+  return within(edekBytes, key.length) ?? within(ivBytes, iv.length) ?? within(keyVersion, ezKeyVersionName.length);
 }
 
 function aclEntry({ scope, type, access, name = '' }: LoggedAclEntry): Refusal | undefined {

@@ -18,6 +18,10 @@ export const InodeFlag = {
   SNAPSHOTTABLE: 8,
   /** The inode was moved, and a row says which snapshots saw it before that. */
   MOVED: 16,
+  /** The directory is the root of an encryption zone, and has a row of encryption zones. */
+  ENCRYPTION_ZONE: 32,
+  /** Only in a status, never in an inode's row: the inode is in an encryption zone, or is its root. */
+  ENCRYPTED: 64,
 } as const;
 
 /** The sticky bit of a mode: only owners may remove entries. */

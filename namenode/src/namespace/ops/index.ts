@@ -9,6 +9,8 @@ import { setQuota } from './attributes/set-quota.js';
 import { setReplication } from './attributes/set-replication.js';
 import { setStoragePolicy } from './attributes/set-storage-policy.js';
 import { bootstrap, configure, raiseVersion, setSafeMode, skipIds } from './bootstrap.js';
+import { cancelReencryption, reencryptFiles, startReencryption } from './encryption/reencryption.js';
+import { createEncryptionZone } from './encryption/zones.js';
 import { abandonBlock } from './files/abandon-block.js';
 import { addBlock } from './files/add-block.js';
 import { append } from './files/append.js';
@@ -71,6 +73,10 @@ export const operations: { readonly [K in CommandKind]: Operation<CommandMessage
   [CommandKind.RENEW_TOKEN]: renewToken,
   [CommandKind.CANCEL_TOKEN]: cancelToken,
   [CommandKind.REVOKE_TOKENS]: revokeTokens,
+  [CommandKind.CREATE_ENCRYPTION_ZONE]: createEncryptionZone,
+  [CommandKind.START_REENCRYPTION]: startReencryption,
+  [CommandKind.CANCEL_REENCRYPTION]: cancelReencryption,
+  [CommandKind.REENCRYPT_FILES]: reencryptFiles,
   [CommandKind.ADD_BLOCK]: addBlock,
   [CommandKind.ABANDON_BLOCK]: abandonBlock,
   [CommandKind.COMPLETE]: complete,

@@ -10,7 +10,7 @@ import { PathUse, resolvePath } from '../permissions/resolve.js';
 import { checkReadableBySuperuser } from '../permissions/xattr-filter.js';
 import { Table } from '../rows/keys.js';
 import { type BlockRow, BlockState, decodeBlock, decodeOpenFile, type OpenFileRow } from '../rows/records.js';
-import { type FileStatus, statusOf } from '../tree/file-status.js';
+import { type FileStatus, statusAt, statusOf } from '../tree/file-status.js';
 import type { Tree } from '../tree/tree.js';
 
 const NO_BYTES = new Uint8Array(0);
@@ -52,7 +52,9 @@ export function getFileBlocks(
   if (file === undefined) return failure('FileNotFoundException', `File does not exist: ${resolved.text}`);
   if (file.kind !== InodeKind.FILE) return failure('FileNotFoundException', `Path is not a file: ${resolved.text}`);
   const denied = checkReadableBySuperuser(tree, caller, file) ?? checkAccess(tree, caller, resolved, Access.READ);
-  return denied ?? blocksOfFile(tree, file, offsetBytes, lengthBytes);
+  if (denied !== undefined) return denied;
+  const found = blocksOfFile(tree, file, offsetBytes, lengthBytes);
+  return found.file.encryption === undefined ? found : { ...found, file: statusAt(path, found.file) };
 }
 
 /** The same for a file that was listed just now; undefined when it was deleted. */

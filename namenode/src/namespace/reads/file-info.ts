@@ -4,7 +4,7 @@ import { type Inode, InodeKind } from '../inodes/inode.js';
 import { Access } from '../permissions/access.js';
 import { type Caller, checkAccess } from '../permissions/permissions.js';
 import { PathUse, resolvePath } from '../permissions/resolve.js';
-import { type FileStatus, statusOf } from '../tree/file-status.js';
+import { type FileStatus, statusAt, statusOf } from '../tree/file-status.js';
 import { isExactReserved, isReservedText, splitPath } from '../tree/path.js';
 import type { Tree } from '../tree/tree.js';
 import { openFileRow } from './blocks.js';
@@ -63,7 +63,8 @@ export function getFileInfo(
     return caller.superuser && resolved.code === 'AccessControlException' ? undefined : resolved;
   }
   if (resolved.last !== undefined) {
-    return resolved.last.id === DOT_SNAPSHOT_ID ? DOT_SNAPSHOT_STATUS : statusDuringTruncate(tree, resolved.last);
+    if (resolved.last.id === DOT_SNAPSHOT_ID) return DOT_SNAPSHOT_STATUS;
+    return statusAt(path, statusDuringTruncate(tree, resolved.last));
   }
   return isExactReserved(splitPath(path)) ? RESERVED_STATUS : undefined;
 }

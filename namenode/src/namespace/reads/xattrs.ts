@@ -11,6 +11,7 @@ import { Access } from '../permissions/access.js';
 import type { Caller } from '../permissions/permissions.js';
 import { checkVisible, isVisible } from '../permissions/xattr-filter.js';
 import { aclOf, xattrsOf } from '../tree/attributes.js';
+import { ZONE_XATTR, zoneRowOf } from '../tree/encryption.js';
 import type { Tree } from '../tree/tree.js';
 import { getReadable } from './file-info.js';
 
@@ -30,7 +31,10 @@ export function getXAttrs(
   }
   const inode = getReadable(tree, caller, path, 'cannot find ');
   if (isFailure(inode)) return inode;
-  const visible = xattrsOf(tree, inode).filter((xattr) => isVisible(caller, path, xattr));
+  const zone = zoneRowOf(tree, inode);
+  const all = xattrsOf(tree, inode);
+  if (zone !== undefined) all.push({ ...ZONE_XATTR, value: new Uint8Array(zone) });
+  const visible = all.filter((xattr) => isVisible(caller, path, xattr));
   if (wanted.length === 0) return visible;
   const found: XAttr[] = [];
   for (const asked of wanted) {

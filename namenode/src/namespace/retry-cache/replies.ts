@@ -106,6 +106,9 @@ export const cachedReplies: { readonly [K in CommandKind]?: CachedReply } = {
   [CommandKind.SET_XATTR]: once,
   [CommandKind.REMOVE_XATTR]: once,
   [CommandKind.CREATE_SYMLINK]: once,
+  [CommandKind.CREATE_ENCRYPTION_ZONE]: once,
+  [CommandKind.START_REENCRYPTION]: once,
+  [CommandKind.CANCEL_REENCRYPTION]: once,
   [CommandKind.ALLOW_SNAPSHOT]: once,
   [CommandKind.DISALLOW_SNAPSHOT]: once,
   [CommandKind.CREATE_SNAPSHOT]: snapshotReply,
@@ -129,5 +132,5 @@ export function storesSuccess(kind: CommandKind, attempt: number): boolean {
 }
 
 function statusFrom(record: FileStatusRecord): FileStatus {
-  return { ...record, kind: record.kind as FileStatus['kind'], name: '', childCount: 0, target: '' };
+  return { ...record, name: '', childCount: 0, target: '' } as FileStatus;
 }

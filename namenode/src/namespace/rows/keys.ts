@@ -43,6 +43,10 @@ export const Table = {
   TOKENS_BY_EXPIRY: 0x31,
   /** user → the number of their tokens, and when they were last revoked. */
   TOKEN_OWNERS: 0x32,
+  /** directory → the name of its key, its cipher and its last re-encryption (ZoneEncryptionInfoProto). */
+  ENCRYPTION_ZONES: 0x40,
+  /** root of an encryption zone that is being re-encrypted → nothing. */
+  REENCRYPTIONS: 0x41,
 } as const;
 
 /** The rows of the META table, by their second byte. */

@@ -1,4 +1,7 @@
-import { type Inode, InodeKind } from '../inodes/inode.js';
+import type { FileEncryptionInfoProto } from '@rfs/protocol/messages';
+import { type Inode, InodeFlag, InodeKind } from '../inodes/inode.js';
+import { encryptionOf, zoneOf } from './encryption.js';
+import { isRawText } from './path.js';
 import type { Tree } from './tree.js';
 
 /** The information about an inode that clients get (HdfsFileStatus without locations). */
@@ -22,12 +25,15 @@ export interface FileStatus {
   readonly flags: number;
   /** The target of a symbolic link; empty for other inodes. */
   readonly target: string;
+  /** For a file in an encryption zone. */
+  readonly encryption?: FileEncryptionInfoProto | undefined;
 }
 
 export function statusOf(inode: Inode, tree: Tree, name: string): FileStatus {
   const { names } = tree;
   const file = inode.kind === InodeKind.FILE;
   const directory = inode.kind === InodeKind.DIRECTORY;
+  const zone = zoneOf(tree, inode);
   return {
     kind: inode.kind,
     id: inode.id,
@@ -42,7 +48,13 @@ export function statusOf(inode: Inode, tree: Tree, name: string): FileStatus {
     blockSizeBytes: file ? inode.blockSizeBytes : 0,
     childCount: directory ? inode.childCount : 0,
     storagePolicy: tree.policyOf(inode),
-    flags: inode.flags,
+    flags: zone === undefined ? inode.flags : inode.flags | InodeFlag.ENCRYPTED,
     target: inode.kind === InodeKind.SYMLINK ? inode.target : '',
+    encryption: zone && encryptionOf(tree, inode, zone),
   };
+}
+
+/** The status for a client that gave this path. Below `/.reserved/raw` it gets no EDEK, so it reads the stored bytes. */
+export function statusAt(path: string, status: FileStatus): FileStatus {
+  return status.encryption !== undefined && isRawText(path) ? { ...status, encryption: undefined } : status;
 }

@@ -119,6 +119,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     reason: 'nonces, keys and ciphers, which take and return whole messages',
   },
   { path: 'common/client/src/network/data-socket.ts', kinds: ['net'], reason: 'the TCP to datanodes' },
+  { path: 'common/client/src/kms/cipher.ts', kinds: ['chance'], reason: 'the cipher of encrypted files' },
   { path: 'common/client/src/checksums/md5.ts', kinds: ['chance'], reason: 'MD5, which file checksums need' },
   { path: 'datanode/src/store/disk/node-files.ts', kinds: ['fs', 'timer'], reason: 'the files of the volumes' },
   { path: 'datanode/src/node/unlisted.ts', kinds: ['net'], reason: 'resolves the names of namenodes' },

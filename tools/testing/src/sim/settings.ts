@@ -61,6 +61,9 @@ export const SERVICE: ServiceConfig = {
   typeQuotas: true,
   eventsPerCall: 1000,
   snapshots: { perDirectory: 100, inAll: 100, diffPageEntries: 3, ownTrash: false, captureOpenFiles: false },
+  encryption: { zonesPerPage: 2, statusesPerPage: 2 },
+  edekCache: { size: 4, lowWatermark: 0.3, expiryMs: 60_000 },
+  reencryptionEntries: 3,
   routing: { observerWaitMs: 100, heldCallMs: 5000, maxWaiting: 1000 },
 };
 

@@ -1,7 +1,10 @@
+import { posix } from 'node:path';
 import { isFailure } from '@rfs/base/failure';
-import { snapshottablePaths, trashWithin } from '@rfs/protocol/messages';
+import { innermost, snapshottablePaths, trashWithin } from '@rfs/protocol/messages';
 import { json, type MetadataOperation, type Question } from '../operation.js';
 import { pathReply } from '../values.js';
+
+const NO_DEFAULTS = { snapshotTrashRootEnabled: false, keyProviderUri: '' };
 
 export const getTrashRoot: MetadataOperation = {
   kind: 'metadata',
@@ -12,19 +15,30 @@ export const getTrashRoot: MetadataOperation = {
   reply: pathReply.schema,
   async run(question) {
     const { user, defaults, path } = question;
-    const directory = (await trashedDirectories(question)).find((each) => isWithin(path, each));
+    const { snapshottable, hasZones } = await ownTrashes(question);
+    // The root of a zone can be moved like any directory, so its trash is that of its parent.
+    const found = hasZones ? await question.ask('getEZForPath', { src: posix.dirname(path) }) : undefined;
+    if (isFailure(found)) return found;
+    const directory = innermost(
+      snapshottable.find((each) => isWithin(path, each)),
+      found?.zone?.path,
+    );
     const trash =
       directory === undefined ? `${defaults.homePrefix}/${user}/.Trash` : `${trashWithin(directory)}/${user}`;
     return json(pathReply, trash);
   },
 };
 
-/** The snapshottable directories, if each has its own trash (dfs.namenode.snapshot.trashroot.enabled). */
-export async function trashedDirectories({ ask }: Question): Promise<string[]> {
+/**
+ * Which directories have their own trash: the snapshottable ones if dfs.namenode.snapshot.trashroot.enabled is set, and
+ * encryption zones, which need a key provider.
+ */
+export async function ownTrashes({ ask }: Question): Promise<{ snapshottable: string[]; hasZones: boolean }> {
   const told = await ask('getServerDefaults', {});
-  if (isFailure(told) || told.serverDefaults.snapshotTrashRootEnabled !== true) return [];
-  const listed = await ask('getSnapshottableDirListing', {});
-  return isFailure(listed) ? [] : snapshottablePaths(listed);
+  const { snapshotTrashRootEnabled, keyProviderUri } = isFailure(told) ? NO_DEFAULTS : told.serverDefaults;
+  const listed = snapshotTrashRootEnabled ? await ask('getSnapshottableDirListing', {}) : undefined;
+  const snapshottable = listed === undefined || isFailure(listed) ? [] : snapshottablePaths(listed);
+  return { snapshottable, hasZones: Boolean(keyProviderUri) };
 }
 
 function isWithin(path: string, directory: string): boolean {

@@ -4,7 +4,7 @@ import { type HdfsFileStatusProto, trashWithin } from '@rfs/protocol/messages';
 import { parameters } from '../../parameters/index.js';
 import { type TrashRootJson, trashRootJson, trashRootsReply } from '../../replies/index.js';
 import { json, type MetadataOperation, type Question } from '../operation.js';
-import { trashedDirectories } from './get-trash-root.js';
+import { ownTrashes } from './get-trash-root.js';
 import { listPage } from './list-status.js';
 
 const TRASH = '.Trash';
@@ -23,13 +23,27 @@ export const getTrashRoots: MetadataOperation = {
     const roots = everybody
       ? await trashOfAll(question, homePrefix)
       : await trashAt(question, `${homePrefix}/${question.user}/${TRASH}`);
-    for (const trash of (await trashedDirectories(question)).map(trashWithin)) {
+    const { snapshottable, hasZones } = await ownTrashes(question);
+    const directories = new Set([...(hasZones ? await zonePaths(question) : []), ...snapshottable]);
+    for (const trash of [...directories].map(trashWithin)) {
       if (!everybody) pushAll(roots, await trashAt(question, `${trash}/${question.user}`));
       else for await (const { path, status } of entriesOf(question, trash)) roots.push(trashRootJson(path, status));
     }
     return json(trashRootsReply, roots.length === 0 ? null : roots);
   },
 };
+
+/** Only superusers may list the encryption zones. */
+async function zonePaths({ ask }: Question): Promise<string[]> {
+  const paths: string[] = [];
+  for (let id = 0; ; ) {
+    const page = await ask('listEncryptionZones', { id });
+    if (isFailure(page)) return paths;
+    for (const { path } of page.zones) paths.push(path);
+    if (!page.hasMore) return paths;
+    id = page.zones.at(-1)!.id;
+  }
+}
 
 async function trashAt({ ask }: Question, path: string): Promise<TrashRootJson[]> {
   const found = await ask('getFileInfo', { src: path });

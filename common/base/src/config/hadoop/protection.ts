@@ -69,11 +69,6 @@ export const PROTECTIONS: readonly Protection[] = [
     reason: `rfs has no block tokens yet, so datanodes serve anybody who knows a block id; ${OPEN_NETWORK}`,
   },
   {
-    key: 'hadoop.security.key.provider.path',
-    harmless: /^$/,
-    reason: 'rfs has no encryption zones yet, so files would not be encrypted; remove this setting',
-  },
-  {
     key: 'hadoop.http.authentication.type',
     harmless: /^simple$/i,
     asksNothing: (config) => isSecure(config) && config.raw('hadoop.http.authentication.type')?.trim() === 'kerberos',

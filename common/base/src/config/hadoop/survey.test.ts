@@ -63,7 +63,6 @@ describe('protection that rfs does not have', () => {
     for (const [key, value] of [
       ['dfs.block.access.token.enable', 'true'],
       ['dfs.http.policy', 'HTTPS_ONLY'],
-      ['dfs.encryption.key.provider.uri', 'kms://http@host:9600/kms'],
       ['hadoop.security.group.mapping', 'org.apache.hadoop.security.LdapGroupsMapping'],
     ] as const) {
       assert.throws(load({ [key]: value }), { name: 'ConfigError' }, key);

@@ -1,5 +1,6 @@
 import { option, optional } from '../option.js';
 import { address, boolean, choice, duration, integer, list, size, text, timeout } from '../types.js';
+import { keyProviderOptions } from './encryption.js';
 import { httpsOptions } from './http-security.js';
 import { kerberosOptions } from './kerberos.js';
 import { securityOptions } from './security.js';
@@ -14,6 +15,7 @@ export const commonOptions = {
   ...httpsOptions,
   ...kerberosOptions,
   ...securityOptions,
+  ...keyProviderOptions,
   ...tracingOptions,
   ...trashOptions,
   defaultFs: option({

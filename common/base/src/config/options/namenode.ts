@@ -5,6 +5,7 @@ import { boolean, choice, decimal, directories, duration, integer, permissions, 
 import { attributeOptions } from './attributes.js';
 import { auditOptions } from './audit.js';
 import { commonOptions } from './common.js';
+import { encryptionZoneOptions, keyProviderIsKms } from './encryption.js';
 import { eventOptions } from './events.js';
 import { flightOptions } from './flight.js';
 import { httpSecurityOptions, httpSecurityRules } from './http-security.js';
@@ -22,6 +23,7 @@ export const namenodeOptions = {
   ...attributeOptions,
   ...auditOptions,
   ...commonOptions,
+  ...encryptionZoneOptions,
   ...eventOptions,
   ...tokenOptions,
   ...topologyOptions,
@@ -346,6 +348,7 @@ export const namenodeOptions = {
 export const namenodeRules: readonly ConfigRule[] = [
   ...protectionRules,
   ...httpSecurityRules,
+  keyProviderIsKms,
   {
     options: [namenodeOptions.nameDirs],
     check: (config) => distinctDirectories(config.get(namenodeOptions.nameDirs)),

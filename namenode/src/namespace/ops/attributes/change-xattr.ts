@@ -21,14 +21,13 @@ import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import { checkVisible } from '../../permissions/xattr-filter.js';
 import type { Refusal } from '../../refusal.js';
 import { xattrsOf } from '../../tree/attributes.js';
+import { EDEK_XATTR, edekIn, ZONE_XATTR, zoneAt } from '../../tree/encryption.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
+import type { Tree } from '../../tree/tree.js';
+import { checkEdekXAttr, setZoneXAttr } from '../encryption/zones.js';
 
 /** XAttrSetFlagProto */
 const SetFlag = { CREATE: 1, REPLACE: 2 } as const;
-
-/** HDFS uses these attributes for encryption zones. There are none here. */
-const ENCRYPTED_FILE = 'raw.hdfs.crypto.file.encryption.info';
-const ENCRYPTION_ZONE = 'raw.hdfs.crypto.encryption.zone';
 
 const NO_VALUE = new Uint8Array(0);
 
@@ -41,6 +40,9 @@ export function setXAttr(context: OpContext, command: SetXAttrCommand): true | R
   if (refusal !== undefined) return refusal;
   const inode = changeable(context, command.path, command);
   if (isFailure(inode)) return inode;
+  if (isSameXAttr(command, ZONE_XATTR)) {
+    return checkFlags(command, zoneAt(view.tree, inode) !== undefined) ?? setZoneXAttr(view, inode, value ?? NO_VALUE);
+  }
   const existing = xattrsOf(view.tree, inode);
   const others = existing.filter((xattr) => !isSameXAttr(xattr, command));
   const xattr = { namespace, name, value: value ?? NO_VALUE };
@@ -49,7 +51,7 @@ export function setXAttr(context: OpContext, command: SetXAttrCommand): true | R
     checkFlags(command, others.length < existing.length) ??
     checkCount(xattrs, command.limit) ??
     checkTotalSize(xattrs) ??
-    checkMeaning(inode, command);
+    checkMeaning(view.tree, inode, xattr);
   if (denied !== undefined) return denied;
   putXAttrs(view, inode, xattrs);
   view.save(inode);
@@ -66,7 +68,13 @@ export function removeXAttr(context: OpContext, command: RemoveXAttrCommand): tr
   if (refusal !== undefined) return refusal;
   const inode = changeable(context, command.path, command);
   if (isFailure(inode)) return inode;
+  if (isSameXAttr(command, ZONE_XATTR) && zoneAt(view.tree, inode) !== undefined) {
+    return failure('IllegalArgumentException', 'The encryption zone xattr should never be deleted.');
+  }
   const existing = xattrsOf(view.tree, inode);
+  if (isSameXAttr(command, EDEK_XATTR) && edekIn(existing) !== undefined) {
+    return failure('IllegalArgumentException', 'The key of an encrypted file cannot be deleted without the file.');
+  }
   if (existing.length > 0 && xattrText(command) === UNREADABLE_BY_SUPERUSER) {
     return failure('AccessControlException', `The xattr '${UNREADABLE_BY_SUPERUSER}' can not be deleted.`);
   }
@@ -124,19 +132,8 @@ function checkTotalSize(xattrs: readonly XAttr[]): Refusal | undefined {
 }
 
 /** Checks attributes that have a meaning for HDFS itself (FSDirXAttrOp.unprotectedSetXAttrs). */
-function checkMeaning(inode: Inode, xattr: SetXAttrCommand): Refusal | undefined {
-  switch (xattrText(xattr)) {
-    case UNREADABLE_BY_SUPERUSER:
-      if (inode.kind === InodeKind.FILE) return undefined;
-      return failure('IOException', `Can only set '${UNREADABLE_BY_SUPERUSER}' on a file.`);
-    case ENCRYPTED_FILE:
-      return failure('IOException', 'Cannot add raw feInfo XAttr to a file in a non-encryption zone');
-    case ENCRYPTION_ZONE:
-      return failure(
-        'IOException',
-        `Can't create an encryption zone for ${xattr.path} since no key provider is available.`,
-      );
-    default:
-      return undefined;
-  }
+function checkMeaning(tree: Tree, inode: Inode, xattr: XAttr): Refusal | undefined {
+  if (isSameXAttr(xattr, EDEK_XATTR)) return checkEdekXAttr(tree, inode, xattr.value);
+  if (xattrText(xattr) !== UNREADABLE_BY_SUPERUSER || inode.kind === InodeKind.FILE) return undefined;
+  return failure('IOException', `Can only set '${UNREADABLE_BY_SUPERUSER}' on a file.`);
 }

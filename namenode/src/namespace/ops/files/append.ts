@@ -10,7 +10,7 @@ import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import { checkFileGrowth } from '../../quotas/quota.js';
 import type { Refusal } from '../../refusal.js';
 import { type BlockRow, BlockState } from '../../rows/records.js';
-import { type FileStatus, statusOf } from '../../tree/file-status.js';
+import { type FileStatus, statusAt, statusOf } from '../../tree/file-status.js';
 import type { AllocatedBlock } from './add-block.js';
 import { CreateFlag } from './create.js';
 import { blockFromEnd, FileEdit, sameBlock } from './file-edit.js';
@@ -76,7 +76,7 @@ export function append(context: OpContext, command: AppendCommand): AppendedFile
     excessBytes: 0,
     copyId: 0,
   });
-  return { status: statusOf(file, view.tree, ''), lastBlock };
+  return { status: statusAt(command.path, statusOf(file, view.tree, '')), lastBlock };
 }
 
 /**

@@ -18,6 +18,7 @@ import { hasTypeQuota, TypeSpaces } from '../../quotas/type-spaces.js';
 import type { Refusal } from '../../refusal.js';
 import { BlockState } from '../../rows/records.js';
 import { newestRowVersion } from '../../snapshots/row-versions.js';
+import { zoneOf } from '../../tree/encryption.js';
 import { isReservedInodes, isReservedRaw, splitPath } from '../../tree/path.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
 
@@ -100,6 +101,8 @@ function checkNames({ target, sources }: ConcatCommand): Refusal | undefined {
 function checkTarget({ view, caller }: OpContext, text: string, path: ResolvedPath): File | Refusal {
   const denied = checkAccess(view.tree, caller, path, Access.WRITE);
   if (denied !== undefined) return denied;
+  // Each file has its own key.
+  if (zoneOf(view.tree, path.dirs.at(-1))) return illegal('concat can not be called for files in an encryption zone.');
   const file = fileAt(path, text);
   if (isFailure(file) || !file.underConstruction) return file;
   return illegal(`concat: target file ${text} is under construction`);

@@ -1,7 +1,7 @@
 import { isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { CreateCommand } from '../../../generated/command.js';
-import { putAcl } from '../../batch/attribute-rows.js';
+import { putAcl, putXAttrs } from '../../batch/attribute-rows.js';
 import type { OpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
 import { FeedFlag } from '../../change-feed/records.js';
@@ -13,6 +13,7 @@ import { checkAccess, checkAncestor } from '../../permissions/permissions.js';
 import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import { checkNewInodes } from '../../quotas/quota.js';
 import type { Refusal } from '../../refusal.js';
+import { edekXAttr } from '../../tree/encryption.js';
 import { type FileStatus, statusOf } from '../../tree/file-status.js';
 import {
   invalidPath,
@@ -25,6 +26,7 @@ import {
   splitPath,
 } from '../../tree/path.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
+import { edekForCreate } from '../encryption/zones.js';
 import { checkNewEntries, checkParentDirectory, makeAncestors, ownersOf } from '../tree/new-entries.js';
 import { removeInode } from '../tree/removal.js';
 import { checkNotOpen } from './lease.js';
@@ -53,6 +55,8 @@ export function create(context: OpContext, command: CreateCommand): FileStatus |
     checkOverwrite(context, command, path) ??
     checkRoom(context, path);
   if (denied !== undefined) return denied;
+  const edek = edekForCreate(view.tree, command, path);
+  if (isFailure(edek)) return edek;
 
   if (path.last !== undefined) removeInode(view, path.last);
   const ancestor = path.dirs.at(-1) as Directory;
@@ -64,6 +68,7 @@ export function create(context: OpContext, command: CreateCommand): FileStatus |
   const mode = inherited?.mode ?? asked;
   const file = view.makeFile(parent, path.name, mode, owner, group, replication, blockSizeBytes);
   if (inherited !== undefined) putAcl(view, file, inherited.stored);
+  if (edek !== undefined) putXAttrs(view, file, [edekXAttr(edek)]);
   file.flags |= InodeFlag.UNDER_CONSTRUCTION;
   file.storagePolicy = policyAtCreation(command, parent);
   view.save(file);

@@ -11,6 +11,7 @@ import type { Refusal } from '../../refusal.js';
 import { ResolvedPath } from '../../tree/resolved-path.js';
 import { checkMoveNests, checkNoSnapshots } from '../../tree/snapshottable.js';
 import type { Tree } from '../../tree/tree.js';
+import { checkMoveInZones } from '../encryption/zones.js';
 import { checkDestination, checkQuotaForRename } from './renaming.js';
 
 /**
@@ -44,7 +45,10 @@ export function rename(context: OpContext, command: RenameCommand): boolean | Re
   if (misplaced !== undefined) return misplaced.code === 'InvalidPathException' ? misplaced : false;
   const { parent } = destination;
   if (destination.last !== undefined || parent === undefined) return false;
-  const full = checkMoveNests(tree, source, destination) ?? checkQuotaForRename(context, last, destination, parent);
+  const full =
+    checkMoveInZones(tree, source, destination) ??
+    checkMoveNests(tree, source, destination) ??
+    checkQuotaForRename(context, last, destination, parent);
   if (full !== undefined) return full;
 
   view.move(last, parent, destination.name);

@@ -11,6 +11,7 @@ import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
 import { checkMoveNests, checkNoSnapshots } from '../../tree/snapshottable.js';
+import { checkMoveInZones } from '../encryption/zones.js';
 import { checkSubtreeRemoval, removeInode } from './removal.js';
 import { checkDestination, checkQuotaForRename } from './renaming.js';
 
@@ -35,7 +36,8 @@ export function rename2(context: OpContext, command: Rename2Command): true | Ref
     checkSource(source) ??
     checkNoSnapshots(view.tree, source.last) ??
     checkPair(source, destination, command.overwrite === true) ??
-    checkParentForRename(destination);
+    checkParentForRename(destination) ??
+    checkMoveInZones(view.tree, source, destination);
   if (denied !== undefined) return denied;
   const moved = source.last as Inode;
   const parent = destination.parent as Directory;

@@ -9,6 +9,10 @@ import { bySnapshotKey, snapshotInKey } from '../../snapshots/row-versions.js';
 import { keyText } from '../../snapshots/snapshot-rows.js';
 import { type Entry, isDirectory, type Names, type TreeVersion } from './tree-version.js';
 
+/** The tables with attributes of inodes, and the flags of inodes that have rows there. */
+const ATTRIBUTE_TABLES: readonly number[] = [Table.ACLS, Table.XATTRS, Table.ENCRYPTION_ZONES];
+const ATTRIBUTE_FLAGS = InodeFlag.HAS_ACL | InodeFlag.HAS_XATTRS | InodeFlag.ENCRYPTION_ZONE;
+
 /** The position of the row's own key in a key of the table that lists the row versions of a snapshot. */
 const ROW_KEY_AT = 5;
 /** The most keys of row versions that are stored in memory: about 10 MB. */
@@ -147,7 +151,7 @@ export class SnapshotDiff {
   }
 
   private touch(row: Buffer): void {
-    if (row[0] === Table.ACLS || row[0] === Table.XATTRS) this.touched.add(idInKey(row));
+    if (ATTRIBUTE_TABLES.includes(row[0] as number)) this.touched.add(idInKey(row));
     if (row[0] !== Table.ENTRIES) return;
     const parent = idInKey(row);
     const before = this.earlier.idAt(parent, nameInKey(row));
@@ -202,8 +206,8 @@ export class SnapshotDiff {
 
   /** Whether the access control list and the extended attributes are the same. */
   private hasSameRows(id: number, before: Inode, after: Inode): boolean {
-    if (((before.flags | after.flags) & (InodeFlag.HAS_ACL | InodeFlag.HAS_XATTRS)) === 0) return true;
-    return [Table.ACLS, Table.XATTRS].every((table) => {
+    if (((before.flags | after.flags) & ATTRIBUTE_FLAGS) === 0) return true;
+    return ATTRIBUTE_TABLES.every((table) => {
       const old = Buffer.from(this.earlier.rowOf(table, id, before) ?? []);
       return old.equals(this.later.rowOf(table, id, after) ?? Buffer.alloc(0));
     });

@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import type {
   ContentSummary,
   DfsAttributes,
@@ -8,7 +9,7 @@ import type {
   FileStatus,
   QuotaUsage,
 } from '@rfs/client/dfs';
-import { trashWithin } from '@rfs/protocol/messages';
+import { innermost, trashWithin } from '@rfs/protocol/messages';
 import { isAllowed } from './access.js';
 import type { ByteSink, ByteSource, CreateOptions, OpenOptions, ShellFiles, SpaceStatus } from './contract.js';
 
@@ -92,12 +93,27 @@ export class DistributedFiles implements ShellFiles {
   }
 
   async trashRootOf(path: string): Promise<string> {
-    const own = (await this.trashedDirectories()).find((each) => path.startsWith(each === '/' ? '/' : `${each}/`));
+    const snapshottable = (await this.trashedDirectories()).find((each) =>
+      path.startsWith(each === '/' ? '/' : `${each}/`),
+    );
+    // The root of a zone can be moved like any directory, so its trash is that of its parent.
+    const zone = (await this.hasZones()) ? await this.client.encryption.zoneOf(posix.dirname(path)) : undefined;
+    const own = innermost(snapshottable, zone?.path);
     return own === undefined ? this.homeTrash : this.trashIn(own);
   }
 
   async trashRoots(): Promise<readonly string[]> {
-    return [this.homeTrash, ...(await this.trashedDirectories()).map((each) => this.trashIn(each))];
+    const directories = new Set(await this.trashedDirectories());
+    const addZones = async (): Promise<void> => {
+      for await (const { path } of this.client.encryption.zones()) directories.add(path);
+    };
+    // Only superusers may list the zones. The namenode empties the trash of the others.
+    if (await this.hasZones()) await isAllowed(addZones());
+    return [this.homeTrash, ...[...directories].map((each) => this.trashIn(each))];
+  }
+
+  private async hasZones(): Promise<boolean> {
+    return (await this.client.encryption.keyProviderUri()) !== undefined;
   }
 
   private get homeTrash(): string {

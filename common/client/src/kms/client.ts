@@ -1,0 +1,209 @@
+import { type Config, clientOptions, KMS_URI } from '@rfs/base/config';
+import type { Clock } from '@rfs/base/env';
+import { FailureError } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
+import { CipherSuiteProto, CryptoProtocolVersionProto, type FileEncryptionInfoProto } from '@rfs/protocol/messages';
+import { reasonOf, refusalIn } from '../http/index.js';
+import { type FileKey, OPENSSL_CIPHERS } from './cipher.js';
+import { type Edek, edekFromJson, edekToJson } from './json.js';
+
+export interface KmsClientOptions {
+  /** `kms://https@host1;host2:9600/kms`, as in hadoop.security.key.provider.path. */
+  readonly uri: string;
+  /** Must be loaded with `clientOptions`. */
+  readonly config: Config;
+  readonly user: string;
+  /** The user who really makes the calls, when they act for `user`. */
+  readonly realUser?: string | undefined;
+  readonly clock: Clock;
+}
+
+export interface NewKey {
+  readonly name: string;
+  readonly cipher: string;
+  /** In bits. */
+  readonly length: number;
+  readonly description?: string | undefined;
+  readonly attributes?: Readonly<Record<string, string>> | undefined;
+}
+
+export interface KeyMetadata extends NewKey {
+  /** In ms since 1970. */
+  readonly created: number;
+  /** The number of versions. */
+  readonly versions: number;
+}
+
+type Method = 'GET' | 'POST' | 'DELETE';
+
+const SUITE_NAMES: ReadonlyMap<CipherSuiteProto, string> = new Map([
+  [CipherSuiteProto.AES_CTR_NOPADDING, 'AES/CTR/NoPadding'],
+  [CipherSuiteProto.SM4_CTR_NOPADDING, 'SM4/CTR/NoPadding'],
+]);
+
+/** What proxies answer for a host that is down. */
+const UNAVAILABLE = [502, 503, 504];
+
+/**
+ * A client of Hadoop's KMS (KMSClientProvider). It stays with a host until that one does not answer, and then tries the
+ * others in turn. All methods throw a FailureError: with the exception of the KMS, or with a ConnectException when no
+ * host has answered.
+ */
+export class KmsClient {
+  /** The base address of each host, with a slash at its end. */
+  readonly urls: readonly string[];
+  private readonly options: KmsClientOptions;
+  private readonly running = new Set<AbortController>();
+  private current = 0;
+  private isClosed = false;
+
+  constructor(options: KmsClientOptions) {
+    const [, scheme, hosts = '', port, path = ''] = KMS_URI.exec(options.uri) ?? [];
+    const base = `${port === undefined ? '' : `:${port}`}${path.replace(/\/$/, '')}/v1/`;
+    this.urls = hosts.split(';').map((host) => `${scheme?.toLowerCase()}://${host}${base}`);
+    if (scheme === undefined || !this.urls.every((url) => URL.canParse(url))) {
+      const text = `The key provider ${options.uri} is not the address of a KMS, such as kms://https@host:9600/kms`;
+      throw new FailureError(failure('IOException', text));
+    }
+    this.options = options;
+  }
+
+  async keyNames(): Promise<string[]> {
+    const names = await this.call('GET', 'keys/names');
+    if (!Array.isArray(names)) throw this.malformed('a list of names');
+    return names.map(String);
+  }
+
+  /** Undefined when there is no such key. */
+  async metadata(name: string): Promise<KeyMetadata | undefined> {
+    const found = Object(await this.call('GET', `${keyPath(name)}/_metadata`));
+    if (Object.keys(found).length === 0) return undefined;
+    if (typeof found.cipher !== 'string') throw this.malformed('the metadata of a key');
+    return { ...found, description: found.description ?? undefined };
+  }
+
+  async createKey(key: NewKey): Promise<void> {
+    await this.call('POST', 'keys', key, false);
+  }
+
+  /** Makes a new version of the key, and returns its name. */
+  async rollKey(name: string): Promise<string> {
+    const { versionName } = Object(await this.call('POST', keyPath(name), {}, false));
+    await this.invalidateCache(name);
+    return String(versionName);
+  }
+
+  async deleteKey(name: string): Promise<void> {
+    await this.call('DELETE', keyPath(name), undefined, false);
+  }
+
+  /** Tells every host to forget what it has cached of the key. */
+  async invalidateCache(name: string): Promise<void> {
+    for (const url of this.urls) await this.ask(url, 'POST', `${keyPath(name)}/_invalidatecache`, undefined);
+  }
+
+  /** `count` new EDEKs, encrypted with the newest version of the key. */
+  async generate(name: string, count: number): Promise<Edek[]> {
+    return this.edeksIn(name, await this.call('GET', `${keyPath(name)}/_eek?eek_op=generate&num_keys=${count}`), count);
+  }
+
+  /** The same data keys in the same order, encrypted with the newest version of the key. */
+  async reencrypt(name: string, edeks: readonly Edek[]): Promise<Edek[]> {
+    const body = edeks.map((edek) => edekToJson(name, edek));
+    const fresh = this.edeksIn(name, await this.call('POST', `${keyPath(name)}/_reencryptbatch`, body), edeks.length);
+    if (fresh.some(({ iv }, at) => Buffer.compare(iv, edeks[at]!.iv) !== 0)) throw this.malformed('the same keys');
+    return fresh;
+  }
+
+  /** The key of a file, if the KMS allows this user to have it. */
+  async decrypt(info: FileEncryptionInfoProto): Promise<FileKey> {
+    const { keyName: name, ezKeyVersionName, iv } = info;
+    const algorithm = OPENSSL_CIPHERS.get(SUITE_NAMES.get(info.suite) ?? '')?.(8 * info.key.length);
+    if (algorithm === undefined || info.cryptoProtocolVersion !== CryptoProtocolVersionProto.ENCRYPTION_ZONES) {
+      throw new FailureError(failure('IOException', `The cipher of the key ${name} is not known to this client`));
+    }
+    const body = { name, iv: Buffer.from(iv).toString('base64'), material: Buffer.from(info.key).toString('base64') };
+    const path = `keyversion/${encodeURIComponent(ezKeyVersionName)}/_eek?eek_op=decrypt`;
+    const { material } = Object(await this.call('POST', path, body));
+    const key = Buffer.from(typeof material === 'string' ? material : '', 'base64');
+    if (key.length !== info.key.length) throw this.malformed('a decrypted key');
+    return { algorithm, key, iv: Uint8Array.from(iv) };
+  }
+
+  /** Ends all calls that are running. */
+  close(): void {
+    this.isClosed = true;
+    for (const call of this.running) call.abort(new Error('the client is closed'));
+  }
+
+  private edeksIn(name: string, json: unknown, count: number): Edek[] {
+    const edeks = Array.isArray(json) ? json.flatMap((each) => edekFromJson(name, each) ?? []) : [];
+    if (edeks.length !== count) throw this.malformed(`${count} encrypted keys of ${name}`);
+    return edeks;
+  }
+
+  private malformed(expected: string): FailureError {
+    return new FailureError(failure('IOException', `The KMS ${this.options.uri} did not answer with ${expected}`));
+  }
+
+  /** @param isIdempotent false: after a host may have got the call, no other one is asked */
+  private async call(method: Method, path: string, body?: unknown, isIdempotent = true): Promise<unknown> {
+    const reasons: string[] = [];
+    const first = this.current;
+    for (let tried = 0; tried < this.urls.length && !this.isClosed; tried++) {
+      const host = (first + tried) % this.urls.length;
+      try {
+        const answer = await this.ask(this.urls[host]!, method, path, body);
+        this.current = host;
+        return answer;
+      } catch (error) {
+        if (!(error instanceof FailureError) || error.failure.code !== 'ConnectException') throw error;
+        reasons.push(error.failure.message);
+        if (!isIdempotent && !/ECONNREFUSED|ENOTFOUND|EHOSTUNREACH/.test(error.failure.message)) break;
+      }
+    }
+    throw new FailureError(failure('ConnectException', reasons.join('; ') || 'the client of the KMS is closed'));
+  }
+
+  private async ask(base: string, method: Method, path: string, body: unknown): Promise<unknown> {
+    const { user, realUser, config, clock } = this.options;
+    const url = new URL(path, base);
+    url.searchParams.set('user.name', realUser ?? user);
+    if (realUser !== undefined) url.searchParams.set('doAs', user);
+    const call = new AbortController();
+    const timeoutMs = config.get(clientOptions.kmsTimeoutMs);
+    const timer = clock.setTimer(timeoutMs, () => call.abort(new Error(`it took longer than ${timeoutMs} ms`)));
+    this.running.add(call);
+    let status: number;
+    let text: string;
+    try {
+      const content =
+        body === undefined ? {} : { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } };
+      const response = await fetch(url, { method, ...content, redirect: 'error', signal: call.signal });
+      status = response.status;
+      text = await response.text();
+    } catch (error) {
+      if (error instanceof FailureError || !(error instanceof Error)) throw error;
+      throw new FailureError(failure('ConnectException', `no answer from the KMS at ${url.host}: ${reasonOf(error)}`));
+    } finally {
+      timer.cancel();
+      this.running.delete(call);
+    }
+    const answered = `the KMS at ${url.host} answers ${status}`;
+    if (UNAVAILABLE.includes(status)) throw new FailureError(failure('ConnectException', answered));
+    if (status >= 300) throw new FailureError(refusalIn(text, answered));
+    try {
+      return text === '' ? undefined : JSON.parse(text);
+    } catch {
+      // The parser's message would quote the text, which may be a key.
+      throw this.malformed('JSON');
+    }
+  }
+}
+
+/** A URL would take "." and ".." as steps in the path. */
+function keyPath(name: string): string {
+  if (/^\.{0,2}$/.test(name))
+    throw new FailureError(failure('IllegalArgumentException', `"${name}" is not the name of a key`));
+  return `key/${encodeURIComponent(name)}`;
+}

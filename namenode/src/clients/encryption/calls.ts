@@ -1,0 +1,186 @@
+import { type Failure, isFailure } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
+import {
+  CipherSuiteProto,
+  CryptoProtocolVersionProto,
+  type EncryptionZoneProto,
+  ReencryptActionProto,
+  type ReencryptionInfoProto,
+  ReencryptionStateProto,
+  type ZoneReencryptionStatusProto,
+} from '@rfs/protocol/messages';
+import type { RequestOf } from '@rfs/protocol/service';
+import {
+  type Caller,
+  CommandKind,
+  checkSuperuser,
+  type Edek,
+  type EncryptionZone,
+  getZoneForCreate,
+  getZoneForPath,
+  getZoneRoot,
+  listZones,
+  pathOf,
+  type StateMachine,
+  type Tree,
+} from '../../namespace/index.js';
+import { ReplyingSink } from '../../runtime/index.js';
+import type { ClientsConfig } from '../config.js';
+import { type Handler, type Handlers, treeFor } from '../handler.js';
+import { type ChangeDeps, nothing } from '../simple-change.js';
+import type { EdekCache } from './edek-cache.js';
+
+export interface EncryptionDeps extends ChangeDeps {
+  readonly machine: StateMachine;
+  readonly config: ClientsConfig;
+  /** Undefined when no key provider is configured. */
+  readonly edeks: EdekCache | undefined;
+}
+
+const SUITES: ReadonlyMap<string, CipherSuiteProto> = new Map([
+  ['AES/CTR/NoPadding', CipherSuiteProto.AES_CTR_NOPADDING],
+  ['SM4/CTR/NoPadding', CipherSuiteProto.SM4_CTR_NOPADDING],
+]);
+
+/** Calls `done` with the EDEK for a new file; with undefined if the file needs none (FSNamesystem.startFileInt). */
+export function withEdek(
+  { machine, edeks }: EncryptionDeps,
+  { src, cryptoProtocolVersion: versions }: RequestOf<'create'>,
+  caller: Caller,
+  done: (edek: Edek | undefined | Failure) => void,
+): void {
+  const zone = edeks && getZoneForCreate(machine.tree, caller, src);
+  if (edeks === undefined || zone === undefined) done(undefined);
+  else if (versions.includes(CryptoProtocolVersionProto.ENCRYPTION_ZONES)) edeks.take(zone.info.keyName, done);
+  else {
+    // Such a client would write plain text.
+    const text = `No crypto protocol versions provided by the client are supported. ${src} is in an encryption zone`;
+    done(failure('UnknownCryptoProtocolVersionException', `${text}: use a client that can encrypt, or WebHDFS`));
+  }
+}
+
+const createEncryptionZone: Handler<'createEncryptionZone', EncryptionDeps> = (
+  deps,
+  request,
+  context,
+  caller,
+  sink,
+) => {
+  const { src, keyName = '' } = request;
+  const { edeks } = deps;
+  const refuse = (text: string): void => sink.fail(failure('IOException', text));
+  const refusal =
+    checkSuperuser(caller, 'createEncryptionZone') ??
+    deps.checkStartup(() => `Cannot create encryption zone on ${src}`);
+  if (refusal !== undefined) sink.fail(refusal);
+  else if (edeks === undefined)
+    refuse(`Can't create an encryption zone for ${src} since no key provider is available.`);
+  else if (keyName === '') refuse('Must specify a key name when creating an encryption zone');
+  else {
+    edeks.provider.cipherOf(keyName, (cipher) => {
+      if (isFailure(cipher)) return refuse(`The namenode cannot look up the key ${keyName}: ${cipher.message}`);
+      if (cipher === undefined) return refuse(`Key ${keyName} doesn't exist.`);
+      const suite = SUITES.get(cipher);
+      if (suite === undefined) return refuse(`Invalid cipher suite name: ${cipher}`);
+      // The key may be a new one with the name of a deleted one. One EDEK shows that this namenode may use it.
+      edeks.drain(keyName);
+      edeks.take(keyName, (edek) => {
+        if (isFailure(edek)) return sink.fail(edek);
+        const answer = new ReplyingSink(sink, nothing);
+        deps.proposer.propose(
+          CommandKind.CREATE_ENCRYPTION_ZONE,
+          { path: src, keyName, suite },
+          caller,
+          context,
+          answer,
+        );
+      });
+    });
+  }
+};
+
+const reencryptEncryptionZone: Handler<'reencryptEncryptionZone', EncryptionDeps> = (
+  deps,
+  request,
+  context,
+  caller,
+  sink,
+) => {
+  const { edeks, proposer } = deps;
+  const path = request.zone;
+  const refusal =
+    checkSuperuser(caller, 'reencryptEncryptionZone') ??
+    deps.checkStartup(() => `NameNode in safemode, cannot re-encrypt ${path}`);
+  if (refusal !== undefined) return sink.fail(refusal);
+  if (edeks === undefined) {
+    return sink.fail(failure('IOException', 'No key provider configured, re-encryption operation is rejected'));
+  }
+  const answer = new ReplyingSink(sink, nothing);
+  if (request.action === ReencryptActionProto.CANCEL_REENCRYPT) {
+    return proposer.propose(CommandKind.CANCEL_REENCRYPTION, { path }, caller, context, answer);
+  }
+  const zone = getZoneRoot(deps.machine.tree, caller, path);
+  if (isFailure(zone)) return sink.fail(zone);
+  // A fresh EDEK tells the newest version without the right to read keys. Later creates get that version too.
+  edeks.drain(zone.info.keyName);
+  edeks.take(zone.info.keyName, (edek) => {
+    if (isFailure(edek)) return sink.fail(edek);
+    const { ezKeyVersionName } = edek;
+    proposer.propose(CommandKind.START_REENCRYPTION, { path, ezKeyVersionName }, caller, context, answer);
+  });
+};
+
+/** The calls about encryption zones (FSDirEncryptionZoneOp). */
+export const encryptionZones: Handlers<EncryptionDeps> = {
+  createEncryptionZone,
+  reencryptEncryptionZone,
+
+  listEncryptionZones: ({ machine: { tree }, config }, { id }, _context, caller, sink) => {
+    const denied = checkSuperuser(caller, 'listEncryptionZones');
+    if (denied !== undefined) return sink.fail(denied);
+    const { zones, hasMore } = listZones(tree, id, config.encryption.zonesPerPage);
+    sink.reply({ zones: zones.map((zone) => zoneMessage(tree, zone)), hasMore });
+  },
+
+  listReencryptionStatus: ({ machine: { tree }, config }, { id }, _context, caller, sink) => {
+    const denied = checkSuperuser(caller, 'listReencryptionStatus');
+    if (denied !== undefined) return sink.fail(denied);
+    const hasStatus = ({ info }: EncryptionZone): boolean => info.reencryptionProto !== undefined;
+    const { zones, hasMore } = listZones(tree, id, config.encryption.statusesPerPage, hasStatus);
+    sink.reply({ statuses: zones.map(reencryptionMessage), hasMore });
+  },
+
+  getEZForPath: (deps, { src }, _context, caller, sink) => {
+    const tree = treeFor(deps, src);
+    const zone = getZoneForPath(tree, caller, src);
+    if (isFailure(zone)) sink.fail(zone);
+    else sink.reply({ zone: zone && zoneMessage(tree, zone) });
+  },
+
+  getEnclosingRoot: (deps, { filename = '' }, _context, caller, sink) => {
+    const tree = treeFor(deps, filename);
+    const zone = getZoneForPath(tree, caller, filename);
+    if (isFailure(zone)) sink.fail(zone);
+    else sink.reply({ enclosingRootPath: zone === undefined ? '/' : zoneMessage(tree, zone).path });
+  },
+};
+
+/** A zone in a snapshot is named by its present path, if it still exists. */
+function zoneMessage(tree: Tree, { root, info }: EncryptionZone): EncryptionZoneProto {
+  const { suite, cryptoProtocolVersion, keyName } = info;
+  return { id: root.id, path: pathOf(tree.byId(root.id) ?? root), suite, cryptoProtocolVersion, keyName };
+}
+
+function reencryptionMessage({ root, info }: EncryptionZone): ZoneReencryptionStatusProto {
+  const { lastFile, ...progress } = info.reencryptionProto as ReencryptionInfoProto;
+  const { SUBMITTED, PROCESSING, COMPLETED } = ReencryptionStateProto;
+  const path = pathOf(root);
+  const running = lastFile === undefined ? SUBMITTED : PROCESSING;
+  return {
+    ...progress,
+    id: root.id,
+    path,
+    state: progress.completionTime === undefined ? running : COMPLETED,
+    lastFile: lastFile && `${root.parent === null ? '' : path}/${lastFile}`,
+  };
+}

@@ -1,0 +1,136 @@
+import { ByteReader, MalformedBytes } from '@rfs/base/bytes';
+import { isFailure } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
+import {
+  type CipherSuiteProto,
+  CryptoProtocolVersionProto,
+  decodePerFileEncryptionInfoProto,
+  decodeZoneEncryptionInfoProto,
+  type ZoneEncryptionInfoProto,
+} from '@rfs/protocol/messages';
+import { CommandKind, type CreateCommand, type CreateEncryptionZoneCommand } from '../../../generated/command.js';
+import { putZone } from '../../batch/attribute-rows.js';
+import type { BatchView } from '../../batch/batch-view.js';
+import { checkSafeMode, type OpContext } from '../../batch/context.js';
+import { checkEdek, checkRanges } from '../../commands/ranges.js';
+import { type Directory, type Inode, InodeKind, pathOf } from '../../inodes/inode.js';
+import { checkSuperuser } from '../../permissions/permissions.js';
+import { PathUse, resolvePath } from '../../permissions/resolve.js';
+import type { Refusal } from '../../refusal.js';
+import {
+  type Edek,
+  isBeingReencrypted,
+  keyNameOf,
+  ZONE_XATTR,
+  zoneAt,
+  zoneOf,
+  zoneRowOf,
+} from '../../tree/encryption.js';
+import { isRawText } from '../../tree/path.js';
+import type { ResolvedPath } from '../../tree/resolved-path.js';
+import type { Tree } from '../../tree/tree.js';
+
+const NOT_EMPTY = 'Attempt to create an encryption zone for a non-empty directory.';
+const NOT_A_DIRECTORY = 'Attempt to create an encryption zone for a file.';
+
+/** Makes an empty directory the root of an encryption zone (EncryptionZoneManager.createEncryptionZone). */
+export function createEncryptionZone(context: OpContext, command: CreateEncryptionZoneCommand): true | Refusal {
+  const { view, caller } = context;
+  const refusal =
+    checkSuperuser(caller, 'createEncryptionZone') ??
+    checkSafeMode(context, 'Cannot create encryption zone on ', command.path);
+  if (refusal !== undefined) return refusal;
+  const path = resolvePath(view.tree, caller, command.path, PathUse.CHANGE);
+  if (isFailure(path)) return path;
+  const { last } = path;
+  if (last === undefined) return failure('FileNotFoundException', `cannot find ${path.text}`);
+  if (last.kind !== InodeKind.DIRECTORY) return failure('IOException', NOT_A_DIRECTORY);
+  if (zoneAt(view.tree, last)) return failure('IOException', `Directory ${path.text} is already an encryption zone.`);
+  if (last.childCount > 0) return failure('IOException', NOT_EMPTY);
+  addZone(view, last, command.keyName, command.suite as CipherSuiteProto);
+  return true;
+}
+
+function addZone(view: BatchView, root: Directory, keyName: string, suite: CipherSuiteProto): void {
+  putZone(view, root, { suite, cryptoProtocolVersion: CryptoProtocolVersionProto.ENCRYPTION_ZONES, keyName });
+  view.save(root);
+  view.feed.xattrSet(root, { ...ZONE_XATTR, value: new Uint8Array(zoneRowOf(view.tree, root) as Uint8Array) }, false);
+}
+
+/**
+ * Sets the attribute of a zone, as a copy below `/.reserved/raw` does. HDFS takes any value for any directory. Here the
+ * directory must have no files yet, or be a zone with the same key: otherwise its files would be plain or unreadable.
+ */
+export function setZoneXAttr(view: BatchView, inode: Inode, value: Uint8Array): true | Refusal {
+  const info = parse<ZoneEncryptionInfoProto>(decodeZoneEncryptionInfoProto, value);
+  if (isFailure(info)) return info;
+  const { keyName, suite } = info;
+  const invalid = checkRanges(CommandKind.CREATE_ENCRYPTION_ZONE, { path: '', keyName, suite });
+  if (invalid !== undefined) return invalid;
+  if (inode.kind !== InodeKind.DIRECTORY) return failure('IOException', NOT_A_DIRECTORY);
+  const existing = zoneAt(view.tree, inode)?.info;
+  if (existing !== undefined) {
+    if (existing.keyName === keyName && existing.suite === suite) return true;
+    return failure(
+      'IOException',
+      `Directory ${pathOf(inode)} is already an encryption zone with the key ${existing.keyName}.`,
+    );
+  }
+  if (inode.fileCount > 0) return failure('IOException', NOT_EMPTY);
+  addZone(view, inode, keyName, suite);
+  return true;
+}
+
+/** Checks an EDEK that a client sets as an attribute (FSDirXAttrOp.unprotectedSetXAttrs). */
+export function checkEdekXAttr(tree: Tree, inode: Inode, value: Uint8Array): Refusal | undefined {
+  const zone = zoneOf(tree, inode);
+  if (zone === undefined || inode.kind !== InodeKind.FILE) {
+    return failure('IOException', 'Cannot add raw feInfo XAttr to a file in a non-encryption zone');
+  }
+  const edek = parse<Edek>(decodePerFileEncryptionInfoProto, value);
+  return isFailure(edek) ? edek : (checkEdek(edek) ?? checkVersionOfKey(edek.ezKeyVersionName, zone.info.keyName));
+}
+
+export function checkVersionOfKey(version: string, keyName: string): Refusal | undefined {
+  if (keyNameOf(version) === keyName) return undefined;
+  return failure('IllegalArgumentException', `KeyVersion '${version}' does not belong to the key '${keyName}'`);
+}
+
+function parse<T>(decode: (reader: ByteReader, end: number) => T, value: Uint8Array): T | Refusal {
+  try {
+    return decode(new ByteReader(value), value.length);
+  } catch (error) {
+    if (!(error instanceof MalformedBytes)) throw error;
+    return failure('IOException', `The value of the attribute cannot be parsed: ${error.message}`);
+  }
+}
+
+/**
+ * The EDEK that a new file gets; undefined outside of zones and below `/.reserved/raw`. The leader has fetched it for
+ * the zone that it saw. If the file's zone has another key by now, the client must try again.
+ */
+export function edekForCreate(tree: Tree, command: CreateCommand, path: ResolvedPath): Edek | undefined | Refusal {
+  const zone = zoneOf(tree, path.dirs.at(-1));
+  if (zone === undefined || isRawText(command.path)) return undefined;
+  const { edek } = command;
+  if (edek !== undefined && keyNameOf(edek.ezKeyVersionName) === zone.info.keyName) return edek;
+  return failure(
+    'RetryStartFileException',
+    `Cannot create ${path.text} without a key for the encryption zone ${pathOf(zone.root)}. Either the zone has just ` +
+      'changed, or the namenode has no hadoop.security.key.provider.path',
+  );
+}
+
+/** Nothing moves into or out of a zone, or inside one that is being re-encrypted (EncryptionZoneManager.checkMoveValidity). */
+export function checkMoveInZones(tree: Tree, source: ResolvedPath, destination: ResolvedPath): Refusal | undefined {
+  const from = zoneOf(tree, source.dirs.at(-1));
+  const to = zoneOf(tree, destination.dirs.at(-1));
+  const refuse = (why: string): Refusal => failure('IOException', `${source.text} can't be moved ${why}`);
+  if (from === undefined) return to && refuse('into an encryption zone.');
+  if (to === undefined) return refuse('from an encryption zone.');
+  if (from.root.id !== to.root.id) {
+    return refuse(`from encryption zone ${pathOf(from.root)} to encryption zone ${pathOf(to.root)}.`);
+  }
+  if (!isBeingReencrypted(from)) return undefined;
+  return refuse(`because encryption zone ${pathOf(from.root)} is currently under re-encryption`);
+}

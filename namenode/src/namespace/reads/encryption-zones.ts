@@ -1,0 +1,140 @@
+import { type Failure, isFailure } from '@rfs/base/failure';
+import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
+import { type Directory, InodeFlag, InodeKind } from '../inodes/inode.js';
+import { totalXAttrSize } from '../inodes/xattr.js';
+import { Access } from '../permissions/access.js';
+import { type Caller, checkAccess, checkAncestor } from '../permissions/permissions.js';
+import { PathUse, resolvePath } from '../permissions/resolve.js';
+import { startAfter } from '../permissions/subtree-scan.js';
+import { idInKey, nameInKey, Table, tableBounds } from '../rows/keys.js';
+import { xattrsOf } from '../tree/attributes.js';
+import { type Edek, type EncryptionZone, edekIn, zoneAt, zoneOf } from '../tree/encryption.js';
+import { isRawText } from '../tree/path.js';
+import type { Tree } from '../tree/tree.js';
+
+type Refusal = Failure<ExceptionCode>;
+
+/** The zone of a path that the caller may read. The path does not have to exist (FSDirEncryptionZoneOp.getEZForPath). */
+export function getZoneForPath(tree: Tree, caller: Caller, path: string): EncryptionZone | undefined | Refusal {
+  const resolved = resolvePath(tree, caller, path, PathUse.USE);
+  if (isFailure(resolved)) return resolved;
+  return checkAccess(tree, caller, resolved, Access.READ) ?? zoneOf(tree, resolved.last ?? resolved.dirs.at(-1));
+}
+
+/** The zone whose root is at the path (EncryptionZoneManager.checkEncryptionZoneRoot). */
+export function getZoneRoot(tree: Tree, caller: Caller, path: string): EncryptionZone | Refusal {
+  const resolved = resolvePath(tree, caller, path, PathUse.CHANGE);
+  if (isFailure(resolved)) return resolved;
+  const { last, text } = resolved;
+  if (last === undefined) return failure('FileNotFoundException', `INode does not exist for ${text}`);
+  return zoneAt(tree, last) ?? failure('IOException', `Path ${text} is not the root of an encryption zone.`);
+}
+
+/** The zone for which a new file at the path needs an EDEK. Undefined also if the caller may not create it. */
+export function getZoneForCreate(tree: Tree, caller: Caller, path: string): EncryptionZone | undefined {
+  const resolved = resolvePath(tree, caller, path, PathUse.CREATE);
+  if (isFailure(resolved) || isRawText(path)) return undefined;
+  const zone = zoneOf(tree, resolved.dirs.at(-1));
+  return zone && checkAncestor(tree, caller, resolved, Access.WRITE) === undefined ? zone : undefined;
+}
+
+/** At most `limit` zones that are `wanted`, in the order of their inode ids, after the id `afterId`. */
+export function listZones(
+  tree: Tree,
+  afterId: number,
+  limit: number,
+  wanted: (zone: EncryptionZone) => boolean = () => true,
+): { readonly zones: EncryptionZone[]; readonly hasMore: boolean } {
+  const zones: EncryptionZone[] = [];
+  if (!(afterId < Number.MAX_SAFE_INTEGER)) return { zones, hasMore: false };
+  for (let id = idAfter(tree, Table.ENCRYPTION_ZONES, afterId); id !== undefined; ) {
+    // A zone in a deleted tree has its row until the purge gets there.
+    const zone = zoneAt(tree, tree.byId(id));
+    if (zone !== undefined && wanted(zone)) {
+      if (zones.length === limit) return { zones, hasMore: true };
+      zones.push(zone);
+    }
+    id = idAfter(tree, Table.ENCRYPTION_ZONES, id);
+  }
+  return { zones, hasMore: false };
+}
+
+/** The inode id of a zone whose re-encryption has not ended. The zone may have been deleted since. */
+export function firstReencryption(tree: Tree): number | undefined {
+  return idAfter(tree, Table.REENCRYPTIONS, 0);
+}
+
+function idAfter({ store, keys }: Tree, table: number, afterId: number): number | undefined {
+  let found: number | undefined;
+  store.range(keys.to(table, Math.max(0, afterId)), tableBounds(table)[1], (key) => {
+    found = idInKey(key);
+    return false;
+  });
+  return found;
+}
+
+/** A part of a zone's entries, in depth-first order. */
+export interface ZoneSlice {
+  /** The files among them whose EDEKs are not of the wanted version. */
+  readonly files: { readonly inodeId: number; readonly edek: Edek }[];
+  /** The last entry, relative to the zone's root; undefined when no entry follows. */
+  readonly upTo: string | undefined;
+}
+
+/** A file counts as one more entry for so many bytes of attributes, because a new EDEK writes them all again. */
+const XATTR_BYTES_PER_ENTRY = 4096;
+
+/**
+ * The next slice of a re-encryption: about `budget` entries after the relative path `after`, which is empty at first.
+ * Nested zones are left out. Nothing can be missed between slices: the zone allows no renames meanwhile, and new files
+ * get the new version.
+ */
+export function sliceOfZone(tree: Tree, root: Directory, version: string, after: string, budget: number): ZoneSlice {
+  const files: ZoneSlice['files'] = [];
+  const stack = descend(tree, root, after === '' ? [] : after.split('/'));
+  let left = budget;
+  for (let top = stack.at(-1); top !== undefined; top = stack.at(-1)) {
+    if (left <= 0) return { files, upTo: stack.flatMap((level) => level.after ?? []).join('/') };
+    const level = top;
+    const { id } = level.directory;
+    const page: [name: string, row: Uint8Array][] = [];
+    // Reading attributes needs the store, so the rows are collected first. The page ends at a directory.
+    tree.store.range(startAfter(tree.keys, id, level.after), tree.keys.to(Table.ENTRIES, id), (key, value) => {
+      page.push([nameInKey(key), new Uint8Array(value)]);
+      return page.length < left && value[0] !== InodeKind.DIRECTORY;
+    });
+    if (page.length === 0) stack.pop();
+    for (const [name, row] of page) {
+      if (left <= 0) break;
+      const inode = tree.peek(level.directory, name, row);
+      const xattrs = inode.kind === InodeKind.FILE ? xattrsOf(tree, inode) : [];
+      const edek = edekIn(xattrs);
+      if (edek !== undefined && edek.ezKeyVersionName !== version) files.push({ inodeId: inode.id, edek });
+      if (inode.kind === InodeKind.DIRECTORY && !isZoneRoot(inode)) stack.push({ directory: inode, after: undefined });
+      level.after = name;
+      left -= 1 + Math.floor(totalXAttrSize(xattrs) / XATTR_BYTES_PER_ENTRY);
+    }
+  }
+  return { files, upTo: undefined };
+}
+
+/** A directory that is being visited, and the last visited name in it. */
+interface Level {
+  readonly directory: Directory;
+  after: string | undefined;
+}
+
+/** The directories on the way to the last visited entry, as far as they still exist. */
+function descend(tree: Tree, root: Directory, names: readonly string[]): Level[] {
+  const stack: Level[] = [{ directory: root, after: names[0] }];
+  for (const [depth, name] of names.entries()) {
+    const child = tree.child((stack[depth] as Level).directory, name);
+    if (child?.kind !== InodeKind.DIRECTORY || isZoneRoot(child)) break;
+    stack.push({ directory: child, after: names[depth + 1] });
+  }
+  return stack;
+}
+
+function isZoneRoot({ flags }: Directory): boolean {
+  return (flags & InodeFlag.ENCRYPTION_ZONE) !== 0;
+}
