@@ -2,6 +2,7 @@ import type { Address, Config } from '@rfs/base/config';
 import type { Clock, Random } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { Tracer } from '@rfs/base/tracing';
+import type { Credentials } from '@rfs/protocol/rpc';
 
 /** Everything from outside that a datanode needs. */
 export interface DatanodeEnv {
@@ -13,8 +14,10 @@ export interface DatanodeEnv {
   readonly defer: (action: () => void) => void;
   /** Reads the configuration again from its files. Throws ConfigError if it is invalid. */
   readonly reread: () => Config;
-  /** The user that runs this process. */
+  /** The user that runs this process. With Kerberos, the start replaces it by the short name of the principal. */
   readonly user: string;
+  /** Set at the start, from the keytab and the certificate. */
+  readonly credentials?: Credentials | undefined;
   /** Called when the datanode cannot continue and the process must end. */
   readonly fatal: (error: Error) => void;
   /** The number of threads of this process for disk calls. */

@@ -43,6 +43,7 @@ export function reportToNamenodes(
         port,
         bindAddress: callingAddress(dataHost, host),
         user,
+        credentials: env.credentials,
         protocol: protocols.datanode,
         identity: new ClientIdentity(random.fork(name)),
         clock,

@@ -5,13 +5,15 @@ import { sitePolicyOf } from '@rfs/base/http';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { Metrics, openProcessMetrics } from '@rfs/base/metrics';
 import { httpPortsOf, openAuthenticator } from '@rfs/protocol/http';
-import { ProtocolTable, RpcServer, rpcLimitsFrom } from '@rfs/protocol/rpc';
+import { logIn, ProtocolTable, RpcServer, rpcLimitsFrom, rpcSecurity } from '@rfs/protocol/rpc';
 import {
-  AccessList,
   datanodePolicy,
+  datanodeUsers,
+  FailedLogins,
   type GroupMapping,
   Impersonation,
   openGroups,
+  ServiceAcls,
   superuserPolicy,
   superuserRule,
 } from '@rfs/protocol/users';
@@ -57,7 +59,8 @@ const CLOSE_TIMEOUT_MS = 3000;
 export async function startDatanode(config: Config, env: DatanodeEnv): Promise<RunningDatanode> {
   const lifecycle = new Lifecycle(env.clock, env.log, CLOSE_TIMEOUT_MS);
   try {
-    return await build(config, env, lifecycle);
+    const login = logIn(config, 'datanode', hostNameOf(config), env, lifecycle);
+    return await build(config, { ...env, ...login }, lifecycle);
   } catch (error) {
     await lifecycle.close();
     throw error;
@@ -65,12 +68,13 @@ export async function startDatanode(config: Config, env: DatanodeEnv): Promise<R
 }
 
 async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Promise<RunningDatanode> {
-  const { clock, random, log, defer, user } = env;
+  const { clock, random, log, defer, user, credentials } = env;
   const settings = transferSettings(config);
   const startedMs = clock.monotonicMs();
   const counters = newCounters(config);
   const balancing = new Throttle(clock, config.get(options.balanceBandwidth));
   const metrics = new Metrics();
+  const failedLogins = new FailedLogins(metrics, log, clock);
   const { context, files } = openDataPath(config, env, settings.readTimeoutMs);
   env.mayHang(() => files.isStuck);
   lifecycle.add('disks', () => files.stop());
@@ -95,7 +99,14 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
 
   let pool: BlockPool | null = null;
   let address: DatanodeAddress | null = null;
-  const remote = { user, clock, random, timeoutMs: settings.readTimeoutMs, useHostname: settings.useHostname };
+  const remote = {
+    user,
+    credentials,
+    clock,
+    random,
+    timeoutMs: settings.readTimeoutMs,
+    useHostname: settings.useHostname,
+  };
   const namenodes: BlockPoolService = new BlockPoolService({
     log,
     nowMs: () => clock.monotonicMs(),
@@ -150,7 +161,7 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
     datanodes: datanodePolicy(
       groups,
       superusers,
-      new AccessList(config.get(options.interDatanodeAccess)),
+      datanodeUsers(config, options.interDatanodeAccess),
       options.interDatanodeAccess.key,
     ),
     settings: new Reconfiguration(config, env.reread, clock),
@@ -162,12 +173,12 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
   };
   const rpc = await lifecycle.open(
     'rpc server',
-    () => listenRpc(ipcAddress, config, ipcNode, groups, env),
+    () => listenRpc(ipcAddress, config, ipcNode, groups, failedLogins, env),
     (opened) => new Promise<void>((closed) => opened.close(closed)),
   );
   await openProcessMetrics(metrics, lifecycle, clock);
   const web = { http: config.get(options.httpAddress), https: config.get(options.httpsAddress) };
-  const hostName = config.get(options.hostname) ?? hostname();
+  const hostName = hostNameOf(config);
   const http = await lifecycle.open(
     'http server',
     () =>
@@ -249,11 +260,14 @@ async function listenRpc(
   config: Config,
   node: IpcNode,
   groups: GroupMapping,
-  { clock, log }: DatanodeEnv,
+  failedLogins: FailedLogins,
+  { clock, log, credentials }: DatanodeEnv,
 ): Promise<RpcServer> {
   const limits = rpcLimitsFrom(config);
   // A datanode reads these rules only at start. That is so in Apache's datanode too.
   const { authorize } = await Impersonation.open(config, groups, log);
+  const acls = await ServiceAcls.open(config, groups, log);
+  const security = rpcSecurity(config, { kind: 'datanode', host: hostNameOf(config), credentials, acls, failedLogins });
   const table = new ProtocolTable();
   addClientDatanodeProtocol(table, node);
   addInterDatanodeProtocol(table, node);
@@ -261,7 +275,7 @@ async function listenRpc(
     log.warn('closed a connection that sent malformed bytes', { client, message });
   const onFault = (method: string, error: Error): void => log.error('a call triggered a bug', { method, error });
   return new Promise((resolve, reject) => {
-    RpcServer.listen({ host, port, table, clock, limits, authorize, onMalformed, onFault }, (result) =>
+    RpcServer.listen({ host, port, table, clock, limits, authorize, onMalformed, onFault, ...security }, (result) =>
       result instanceof Error ? reject(result) : resolve(result),
     );
   });
@@ -294,6 +308,10 @@ function newCounters(config: Config): TransferCounters {
     corruptFound: 0,
     peers: new PeerLatencies(slowPeerLimits(config)),
   };
+}
+
+function hostNameOf(config: Config): string {
+  return config.get(options.hostname) ?? hostname();
 }
 
 /** The name under which clients reach a port that listens on `host`. */

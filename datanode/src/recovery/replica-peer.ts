@@ -2,6 +2,7 @@ import type { Clock, Random } from '@rfs/base/env';
 import { Failure, FailureError } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { type DatanodeIDProto, type RecoveringBlockProto, ReplicaStateProto } from '@rfs/protocol/messages';
+import type { Credentials } from '@rfs/protocol/rpc';
 import { ClientIdentity, callAsync, type MessageOf, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
 import {
   type Block,
@@ -50,6 +51,7 @@ const ORIGINAL_STATES: Readonly<Partial<Record<ReplicaStateProto, RecoveryInfo['
 
 export interface RemoteOptions {
   readonly user: string;
+  readonly credentials?: Credentials | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly timeoutMs: number;
@@ -68,6 +70,7 @@ export class RemotePeer implements ReplicaPeer {
       host: options.useHostname ? id.hostName : id.ipAddr,
       port: id.ipcPort,
       user,
+      credentials: options.credentials,
       protocol: protocols.interDatanode,
       identity: new ClientIdentity(random),
       clock,

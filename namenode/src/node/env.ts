@@ -2,6 +2,7 @@ import type { Config } from '@rfs/base/config';
 import type { Clock, Disk, Random } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { Tracer } from '@rfs/base/tracing';
+import type { Credentials } from '@rfs/protocol/rpc';
 import type { NextTurn } from '../consensus/replicator/index.js';
 import type { RunBalancer } from '../endpoints/index.js';
 
@@ -14,8 +15,10 @@ export interface NamenodeEnv {
   /** Undefined when traces are off. */
   readonly tracer?: Tracer | undefined;
   readonly defer: NextTurn;
-  /** The user that runs this process: superuser and owner of the root. */
+  /** Superuser and owner of the root: the user of this process or, from the start on, of its Kerberos principal. */
   readonly user: string;
+  /** Set at the start, from the keytab and the certificate. */
+  readonly credentials?: Credentials | undefined;
   /**
    * Reads the configuration again from its sources, for settings that can be refreshed. Throws ConfigError if it is
    * invalid.

@@ -7,8 +7,8 @@ import type { LogIndex } from '@rfs/base/ids';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { Metrics, openProcessMetrics } from '@rfs/base/metrics';
 import { openAuthenticator } from '@rfs/protocol/http';
-import { ProtocolTable, rpcLimitsFrom } from '@rfs/protocol/rpc';
-import { openGroups, superuserPolicy, superuserRule } from '@rfs/protocol/users';
+import { logIn, ProtocolTable, rpcLimitsFrom, rpcSecurity } from '@rfs/protocol/rpc';
+import { FailedLogins, openGroups, ServiceAcls, superuserPolicy, superuserRule } from '@rfs/protocol/users';
 import { addGroupProtocol } from '../consensus/peers/index.js';
 import { JournalNodeApplier } from '../consensus/replicator/index.js';
 import { addHaProtocol, NamenodeMetrics, openHttp } from '../endpoints/index.js';
@@ -29,13 +29,14 @@ import { settled } from './storage.js';
  * only until it has transferred leadership. Its parts close in reverse order. Resolves when its ports are open. Throws
  * StartRefused if no other members are configured.
  */
-export async function startJournalNode(config: Config, env: NamenodeEnv): Promise<RunningNamenode> {
-  const { clock, log } = env;
+export async function startJournalNode(config: Config, system: NamenodeEnv): Promise<RunningNamenode> {
+  const { clock, log } = system;
   const nodeConfig = nodeConfigOf(config);
   if (nodeConfig.contacts.length === 0) {
     throw new StartRefused(`a journal node needs namenodes in its group, but ${options.peers.key} names none`);
   }
   const lifecycle = new Lifecycle(clock, log, config.get(options.closeTimeoutMs));
+  const env = { ...system, ...logIn(config, 'namenode', rpcAddress(config).host, system, lifecycle) };
   const directory = await lockNameDirectory(config, env, lifecycle);
   const metrics = new Metrics();
   const nodeMetrics = new NamenodeMetrics(metrics);
@@ -63,6 +64,13 @@ export async function startJournalNode(config: Config, env: NamenodeEnv): Promis
   addGroupProtocol(table, deps, superusers);
   addHaProtocol(table, deps.takeover, superusers);
   const { bindHost, port, host } = rpcAddress(config);
+  const security = rpcSecurity(config, {
+    kind: 'namenode',
+    host,
+    credentials: env.credentials,
+    acls: await ServiceAcls.open(config, groups, log),
+    failedLogins: new FailedLogins(metrics, log, clock),
+  });
   const server = await lifecycle.open(
     'rpc server',
     () =>
@@ -73,6 +81,7 @@ export async function startJournalNode(config: Config, env: NamenodeEnv): Promis
         clock,
         onCall: nodeMetrics.onCall,
         limits: rpcLimitsFrom(config),
+        ...security,
       }),
     (opened) => settled((done) => opened.close(() => done(null))),
   );

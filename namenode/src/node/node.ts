@@ -2,8 +2,10 @@ import { formatAddress } from '@rfs/base/address';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { isFailure, StartRefused } from '@rfs/base/failure';
 import { Lifecycle } from '@rfs/base/lifecycle';
+import { logIn } from '@rfs/protocol/rpc';
 import type { GroupJoiner } from '../consensus/peers/index.js';
 import { addForwardProtocol } from '../endpoints/index.js';
+import { rpcAddress } from './addresses.js';
 import { openCore, type StateListener } from './core.js';
 import type { NamenodeEnv } from './env.js';
 import { openJoining, transferLeadership } from './group.js';
@@ -36,9 +38,10 @@ async function mayBootstrap(joining: GroupJoiner, path: string): Promise<boolean
  * leader.
  * @param bootstrap an empty directory becomes a new filesystem even though other members are configured
  */
-export async function startNamenode(config: Config, env: NamenodeEnv, bootstrap = false): Promise<RunningNamenode> {
-  const { clock, log } = env;
+export async function startNamenode(config: Config, system: NamenodeEnv, bootstrap = false): Promise<RunningNamenode> {
+  const { clock, log } = system;
   const lifecycle = new Lifecycle(clock, log, config.get(options.closeTimeoutMs));
+  const env = { ...system, ...logIn(config, 'namenode', rpcAddress(config).host, system, lifecycle) };
   const nodeConfig = nodeConfigOf(config);
   const alone = nodeConfig.contacts.length === 0;
   // The services are built on the core, and the core reports to them once the replicator has started.

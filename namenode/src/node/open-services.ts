@@ -1,12 +1,14 @@
 import { dirname, join, resolve } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
-import { ClientIdentity, shortUserName } from '@rfs/protocol/rpc';
+import { ClientIdentity } from '@rfs/protocol/rpc';
 import {
-  AccessList,
   datanodePolicy,
+  datanodeUsers,
+  FailedLogins,
   Impersonation,
   openGroups,
+  ServiceAcls,
   type ServicePolicy,
   superuserRule,
 } from '@rfs/protocol/users';
@@ -34,6 +36,8 @@ export interface NamenodeServices {
   /** Undefined when there is no audit log. */
   readonly audit: AuditLog | undefined;
   readonly impersonation: Impersonation;
+  readonly acls: ServiceAcls;
+  readonly failedLogins: FailedLogins;
   /** Who may run datanodes. */
   readonly datanodePolicy: ServicePolicy;
   readonly racks: ClusterTopology;
@@ -95,7 +99,7 @@ export async function openServices(
     hostName: rpcAddress(config).host,
     callers,
     secret: core.secret,
-    shortName: shortUserName,
+    shortName: (principal) => env.credentials?.shortName(principal) ?? principal,
     hosts,
     audit,
     keyProvider: openKeyProvider(config, env, lifecycle),
@@ -121,10 +125,12 @@ export async function openServices(
     hosts,
     audit,
     impersonation,
+    acls: await ServiceAcls.open(config, groups, log),
+    failedLogins: new FailedLogins(core.metrics, log, clock, (login) => audit?.writeFailedLogin(login)),
     datanodePolicy: datanodePolicy(
       groups,
       superusers,
-      new AccessList(config.get(options.datanodeAccess)),
+      datanodeUsers(config, options.datanodeAccess),
       options.datanodeAccess.key,
     ),
     racks,

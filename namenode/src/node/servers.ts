@@ -1,14 +1,15 @@
 import { hostname } from 'node:os';
 import { formatAddress } from '@rfs/base/address';
-import { type Config, httpSchemeOf, namenodeOptions as options, settingsOf } from '@rfs/base/config';
+import { type Config, httpSchemeOf, isSecure, namenodeOptions as options, settingsOf } from '@rfs/base/config';
+import { FailureError, isFailure } from '@rfs/base/failure';
 import { sitePolicyOf } from '@rfs/base/http';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { openProcessMetrics } from '@rfs/base/metrics';
-import { openClusterCertificate } from '@rfs/base/tls';
 import { DfsClient } from '@rfs/client/dfs';
 import { failure } from '@rfs/protocol/exceptions';
 import { openAuthenticator } from '@rfs/protocol/http';
-import { ProtocolTable, protocols, type RpcServerStats, rpcLimitsFrom } from '@rfs/protocol/rpc';
+import { ProtocolTable, protocols, type RpcServerStats, rpcLimitsFrom, rpcSecurity } from '@rfs/protocol/rpc';
+import { DELEGATION_TOKEN_KIND } from '@rfs/protocol/tokens';
 import {
   BalancerBlocks,
   Exports,
@@ -73,7 +74,7 @@ export async function openRpcServer(
 ): Promise<RpcEndpoint> {
   const { clock, log, tracer } = env;
   const { machine, blocks, replicator, nodeMetrics, metrics } = core;
-  const { callers, impersonation, racks } = running;
+  const { callers, impersonation, racks, acls, failedLogins } = running;
   const { service, methods, datanodes, blockChanges, router, scheduler, scans, replicaWaits, checkStartup } =
     running.services;
   const table = new ProtocolTable();
@@ -87,9 +88,17 @@ export async function openRpcServer(
     listings: new BalancerBlocks({ machine, blocks, scheduler, clock, checkStartup }),
   });
   const settings = new Reconfiguration(running.services.activeServices, config, env.reread, clock);
-  addRefreshProtocols(table, { callers, impersonation, settings, clock, reread: env.reread });
+  addRefreshProtocols(table, { callers, impersonation, acls, settings, clock, reread: env.reread });
   const listening = rpcAddress(config);
-  const certificate = openClusterCertificate(config, env, lifecycle);
+  const tokens = isSecure(config) ? running.services.tokens : undefined;
+  const security = rpcSecurity(config, {
+    kind: 'namenode',
+    host: listening.host,
+    credentials: env.credentials,
+    tokens,
+    acls,
+    failedLogins,
+  });
   const server = await lifecycle.open(
     'rpc server',
     () =>
@@ -98,7 +107,7 @@ export async function openRpcServer(
         port: listening.port,
         table,
         clock,
-        certificate,
+        ...security,
         stateId: () => machine.appliedIndex,
         authorize: impersonation.authorize,
         onCall: nodeMetrics.onCall,
@@ -172,10 +181,11 @@ export async function openHttpServer(
   });
   const { callers, impersonation, hosts, audit } = running;
   const { service, scheduler, scans, events, poolId, activity, adminStates } = running.services;
-  const lostFound = new LostFound(
-    (user = env.user) => new DfsClient({ authority: rpcText, config, user, clock, random: env.random.fork('fsck') }),
-    log,
-  );
+  const clientOf = (user = env.user): DfsClient => {
+    const credentials = credentialsFor(user, config, env, running);
+    return new DfsClient({ authority: rpcText, config, user, credentials, clock, random: env.random.fork('fsck') });
+  };
+  const lostFound = new LostFound(clientOf, log);
   const settings = {
     defaultReplication: config.get(options.replication),
     defaultStoragePolicy: defaultStoragePolicy(config),
@@ -290,4 +300,13 @@ export async function openHttpServer(
     (opened) => opened.close(),
   );
   return { host: httpAddress(config).host, port: httpServer.port };
+}
+
+/** How this namenode calls itself in the name of a user. Its Kerberos principal is no proxy user, so it makes a token. */
+function credentialsFor(user: string, config: Config, env: NamenodeEnv, { services }: NamenodeServices) {
+  const { credentials } = env;
+  if (user === env.user || !isSecure(config) || credentials?.certificate !== undefined) return credentials;
+  const token = services.tokens.issueStateless({ user, realUser: undefined }, DELEGATION_TOKEN_KIND, '');
+  if (isFailure(token)) throw new FailureError(token);
+  return credentials?.withToken(token);
 }

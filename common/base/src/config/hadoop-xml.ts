@@ -75,9 +75,14 @@ function propertyOf(node: XmlNode, source: string): XmlProperty | undefined {
     if (tag !== undefined) fields.set(tag, textOf(child[tag] as readonly XmlNode[]));
   }
   const name = fields.get('name')?.trim();
-  const value = fields.get('value')?.trim();
+  const value = fields.get('value');
   if (name === undefined || name === '' || value === undefined) return undefined;
-  return { name, value, final: fields.get('final')?.trim().toLowerCase() === 'true', source };
+  return {
+    name,
+    value: trimmedValue(name, value),
+    final: fields.get('final')?.trim().toLowerCase() === 'true',
+    source,
+  };
 }
 
 function attributesOf(node: XmlNode): Readonly<Record<string, string>> {
@@ -98,4 +103,10 @@ export function writeHadoopXml(properties: Readonly<Record<string, string>>): st
 
 export function escapeXml(text: string): string {
   return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+}
+
+/** A value without the white space around it. An access list that begins with a space has only groups, so that stays. */
+export function trimmedValue(key: string, value: string): string {
+  const hasOnlyGroups = /\.(acl(\..*)?|administrators)$/.test(key) && /^ +\S/.test(value);
+  return hasOnlyGroups ? ` ${value.trim()}` : value.trim();
 }

@@ -1,6 +1,6 @@
 import { DEPRECATED_KEYS } from './deprecated.js';
 import { ConfigError } from './errors.js';
-import type { XmlProperty } from './hadoop-xml.js';
+import { trimmedValue, type XmlProperty } from './hadoop-xml.js';
 
 export interface RawValue {
   readonly value: string;
@@ -46,7 +46,7 @@ export class Properties {
 
   /** Sets a value that has priority over all files. */
   override(key: string, value: string, source: string): void {
-    this.values.set(currentKey(key), { value: value.trim(), source });
+    this.values.set(currentKey(key), { value: trimmedValue(key, value), source });
   }
 
   /** Sets a value for the case that no other source sets one. */

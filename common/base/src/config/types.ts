@@ -128,6 +128,15 @@ export function list(): OptionType<readonly string[]> {
   return { expects: 'words separated by commas', parse: words };
 }
 
+/** Levels of SASL protection, separated by commas (SaslRpcServer.QualityOfProtection). */
+export function protections(): OptionType<readonly ('authentication' | 'integrity' | 'privacy')[]> {
+  const level = choice('authentication', 'integrity', 'privacy');
+  return {
+    expects: 'one or more of authentication, integrity and privacy, separated by commas',
+    parse: (value) => (words(value).length === 0 ? undefined : all(words(value).map(level.parse))),
+  };
+}
+
 /** Hosts separated by commas: addresses, names, and networks such as 10.1.0.0/16 (MachineList). */
 export function machines(): OptionType<readonly string[]> {
   return {

@@ -9,6 +9,7 @@ import {
   type LocatedBlocksProto,
   type SafeModeActionProto,
 } from '@rfs/protocol/messages';
+import type { Credentials } from '@rfs/protocol/rpc';
 import { type ChecksumOptions, type FileChecksum, fileChecksum } from '../checksums/index.js';
 import { isNameservice, NamenodeGroup, namenodesOf } from '../namenodes/index.js';
 import { DatanodeConnections, DfsInputStream, type LocalReplicas } from '../reading/index.js';
@@ -40,6 +41,8 @@ export interface DfsClientOptions {
   readonly user: string;
   /** The user who really makes the calls, when they act for `user`. */
   readonly realUser?: string | undefined;
+  /** How the client proves who it is. Without them it can use only open clusters. */
+  readonly credentials?: Credentials | undefined;
   readonly clock: Clock;
   readonly random: Random;
   /** Its active span gets spans for the calls and transfers of this client. */
@@ -79,6 +82,7 @@ const DIRECTORY_MODE = 0o777;
 export class DfsClient {
   readonly settings: ClientSettings;
   readonly user: string;
+  readonly credentials: Credentials | undefined;
   /** Access control lists and extended attributes. */
   readonly attributes: DfsAttributes;
   readonly snapshots: DfsSnapshots;
@@ -97,6 +101,7 @@ export class DfsClient {
     const { authority, config, user, realUser, clock, random } = options;
     this.settings = withPackets(clientSettings(config), options.minPacketBytes ?? 0);
     this.user = user;
+    this.credentials = options.credentials;
     this.clock = clock;
     this.random = random;
     this.localReplicas = options.localReplicas;
@@ -106,6 +111,7 @@ export class DfsClient {
       name: authority,
       user,
       realUser,
+      credentials: options.credentials,
       settings: this.settings,
       callFrom: options.callFrom,
       clock,

@@ -3,7 +3,7 @@ import type { Clock, Random } from '@rfs/base/env';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { type Span, SpanKind, type Tracer } from '@rfs/base/tracing';
 import { causeOf, causesFailover, failure, type HdfsFailure, rowOf } from '@rfs/protocol/exceptions';
-import { ClientIdentity, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
+import { ClientIdentity, type Credentials, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
 import { type ClientMethod, methodTable, type RequestOf, type ResponseOf } from '@rfs/protocol/service';
 import type { ClientSettings } from '../settings/index.js';
 import { livenessProbe } from './liveness-probe.js';
@@ -14,6 +14,7 @@ export interface NamenodeGroupOptions {
   readonly name: string;
   readonly user: string;
   readonly realUser?: string | undefined;
+  readonly credentials?: Credentials | undefined;
   readonly settings: ClientSettings;
   /**
    * Returns the local address from which to connect to a host. Without it, or if it returns undefined, the system
@@ -92,6 +93,7 @@ export class NamenodeGroup implements NamenodeCalls {
             bindAddress: callFrom?.(host),
             user,
             realUser,
+            credentials: options.credentials,
             protocol: protocols.client,
             identity: this.identity,
             clock,

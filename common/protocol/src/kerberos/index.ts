@@ -6,4 +6,12 @@ export {
   loginFromKeytab,
   loginFromTicketCache,
 } from './login.js';
-export { type AuthToLocal, authToLocalFrom, withHost } from './names.js';
+export { type AuthToLocal, authToLocalFrom, usesKerberos, withHost } from './names.js';
+export {
+  checkServerPrincipal,
+  type DaemonKind,
+  type DialledServer,
+  daemonKeytab,
+  isDatanodePrincipal,
+} from './principals.js';
+export { GssSaslClient, GssSaslServer } from './sasl.js';

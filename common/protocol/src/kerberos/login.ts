@@ -34,6 +34,7 @@ const FLAGS = 2 | 4 | 8 | 16 | 32;
 /** Servers have their own queue, because they never wait for the KDC. */
 const clientSteps = new StepQueue();
 const serverSteps = new StepQueue();
+let knownRealm: string | undefined;
 
 /** Where the library finds keys and keeps tickets (gss_key_value_set_desc). Null means its defaults. */
 type Store = ReturnType<typeof storeOf> | null;
@@ -88,7 +89,8 @@ export function loginFromTicketCache(): KerberosLogin | HdfsFailure {
 
 /** `default_realm` of krb5.conf; undefined if there is none. */
 export function defaultRealm(): string | undefined {
-  return Gssapi.load().defaultRealm();
+  knownRealm ??= Gssapi.load().defaultRealm();
+  return knownRealm;
 }
 
 function keysOf(gss: Gssapi, principal: string, keytab: string): Handle {

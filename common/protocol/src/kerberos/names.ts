@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { type Config, ConfigError, kerberosOptions as options, types } from '@rfs/base/config';
+import { type Config, ConfigError, kerberosOptions as options, securityOptions, types } from '@rfs/base/config';
 import { failure, type HdfsFailure } from '../exceptions/index.js';
 import { defaultRealm } from './login.js';
 
@@ -13,6 +13,11 @@ type Rule = (parts: readonly string[]) => string | undefined;
 const RULES_WITHOUT_KERBEROS = 'RULE:[1:$1] RULE:[2:$1] DEFAULT';
 const RULE = /\s*(?:DEFAULT|RULE:\[(\d+):([^\]]*)\](?:\(([^)]*)\))?(?:s\/([^/]*)\/([^/]*)\/(g)?)?)\/?(L)?\s*/y;
 const PRINCIPAL = /^([^/@]+)(?:\/([^/@]+))?(?:@([^/@]+))?$/;
+
+/** True when callers prove themselves with Kerberos. */
+export function usesKerberos(config: Config): boolean {
+  return config.get(securityOptions.authentication) === 'kerberos';
+}
 
 /**
  * Replaces `_HOST` in a principal by `host` in lower case (SecurityUtil.getServerPrincipal). An address that stands for
@@ -28,9 +33,8 @@ export function withHost(principal: string, host: string): string {
  * @param realm the realm that DEFAULT accepts; by default that of krb5.conf, if Kerberos is configured
  */
 export function authToLocalFrom(config: Config, realm?: string): AuthToLocal {
-  const usesKerberos = config.raw('hadoop.security.authentication')?.toLowerCase() === 'kerberos';
-  const text = config.get(options.authToLocal) ?? (usesKerberos ? 'DEFAULT' : RULES_WITHOUT_KERBEROS);
-  const rules = parseRules(text, realm ?? (usesKerberos ? defaultRealm() : undefined));
+  const text = config.get(options.authToLocal) ?? (usesKerberos(config) ? 'DEFAULT' : RULES_WITHOUT_KERBEROS);
+  const rules = parseRules(text, realm ?? (usesKerberos(config) ? defaultRealm() : undefined));
   if (typeof rules === 'string') {
     const { key } = options.authToLocal;
     const expected = `expected DEFAULT or RULE:[n:format](pattern)s/from/to/g/L at "${rules}"`;

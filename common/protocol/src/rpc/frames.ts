@@ -17,7 +17,8 @@ const COPIED_SHARE = 1 / 64;
  * alone does not get that memory: it is at most 64 times as large as the data that has arrived.
  */
 export class FrameReader {
-  private readonly sink: FrameSink;
+  /** It may change between frames. */
+  sink: FrameSink;
   /** The longest frame that is accepted. It may change between frames. */
   maxBytes: number;
   private lengthBytes = 0;

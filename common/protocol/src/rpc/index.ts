@@ -8,9 +8,11 @@ export type {
   UnresponsiveConnection,
 } from './client/options.js';
 export { type Backoff, callAsync, ReconnectingRpcClient } from './client/reconnecting.js';
-export { ClusterSecret, NOT_A_MEMBER, shortUserName } from './handshake/index.js';
+export { Credentials } from './credentials.js';
+export { ClusterSecret, NOT_A_MEMBER } from './handshake/index.js';
 export { ClientIdentity } from './identity.js';
 export { type MessageOf, type MethodSet, type Protocol, protocols } from './protocol.js';
+export { type DaemonLogin, logIn, rpcSecurity } from './security.js';
 export type { MethodEntry } from './server/call.js';
 export { RpcCall } from './server/call.js';
 export type { RpcServerStats } from './server/connection.js';

@@ -11,6 +11,8 @@ const EAGER_BYTES = 131072;
  * side does not read.
  */
 export class SendBuffer {
+  /** Turns what was written into what is sent. */
+  transform: ((bytes: Uint8Array) => Uint8Array) | null = null;
   private open: ByteWriter | null = null;
   private sent: ByteWriter | null = null;
   private ending = false;
@@ -48,7 +50,8 @@ export class SendBuffer {
     if (this.sent !== null || open === null || open.offset === 0) return;
     this.open = null;
     this.sent = open;
-    this.wire.write(open.written(), this.onWritten);
+    const bytes = open.written();
+    this.wire.write(this.transform === null ? bytes : this.transform(bytes), this.onWritten);
   }
 
   /** Closes the wire after everything is sent. Nothing may be written after this. */

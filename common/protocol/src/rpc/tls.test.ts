@@ -6,11 +6,12 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { connect } from 'node:tls';
 import { CertificateAuthority } from '@rfs/base/certificates';
+import { clientOptions, loadConfig } from '@rfs/base/config';
 import { isFailure } from '@rfs/base/failure';
 import { seededRandom, systemClock, VirtualClock } from '@rfs/base/system';
 import { type CertificateWatcher, clusterCertificate } from '@rfs/base/tls';
 import type { HdfsFailure } from '../exceptions/index.js';
-import { ClientIdentity, callAsync, ProtocolTable, protocols, RpcClient, RpcServer } from './index.js';
+import { ClientIdentity, Credentials, callAsync, ProtocolTable, protocols, RpcClient, RpcServer } from './index.js';
 
 /** A port with the certificate "server" of the CA "ours". It answers with the way in which the caller was proven. */
 async function cluster(t: TestContext) {
@@ -38,7 +39,14 @@ async function cluster(t: TestContext) {
     const identity = new ClientIdentity(seededRandom(1));
     const options = { host: '127.0.0.1', port: server.port, user: 'ann', protocol: protocols.client, identity };
     const client = await new Promise<RpcClient | HdfsFailure>((resolve) =>
-      RpcClient.connect({ ...options, clock: systemClock, certificate: own }, resolve),
+      RpcClient.connect(
+        {
+          ...options,
+          clock: systemClock,
+          credentials: new Credentials(loadConfig(clientOptions, {}), { certificate: own }),
+        },
+        resolve,
+      ),
     );
     if (isFailure(client)) return 'refused';
     const answer = await callAsync(client, protocols.client, 'getLinkTarget', { path: '/' });

@@ -8,14 +8,18 @@ export class AccessList {
   private readonly groups: readonly string[];
 
   constructor(text: string) {
-    const [users = '', groups = ''] = text.split(' ');
-    this.everybody = text.trim() === '*';
+    const [users = '', ...groups] = text.split(' ');
     this.users = namesOf(users);
-    this.groups = namesOf(groups);
+    this.groups = namesOf(groups.join(' '));
+    this.everybody = [this.users, this.groups].some((names) => names.length === 1 && names[0] === '*');
   }
 
   names(user: string): boolean {
     return this.everybody || this.users.includes(user);
+  }
+
+  get hasGroups(): boolean {
+    return this.groups.length > 0;
   }
 
   hasGroupOf(groups: readonly string[]): boolean {

@@ -59,7 +59,7 @@ async function rulesOf(config: Config, log: Logger): Promise<ReadonlyMap<string,
     rules.set(name, {
       users: users.get(name) ?? [],
       groups: groups.get(name) ?? [],
-      machines: listed === undefined ? undefined : await machinesOf(name, listed, log),
+      machines: listed === undefined ? undefined : await machinesOf(listed, log),
     });
   }
   return rules;
@@ -69,13 +69,13 @@ async function rulesOf(config: Config, log: Logger): Promise<ReadonlyMap<string,
  * Host names are resolved when the rules are read, as in Hadoop. When the address of a host changes, a refresh is
  * needed.
  */
-async function machinesOf(user: string, words: readonly string[], log: Logger): Promise<MachineList> {
+export async function machinesOf(words: readonly string[], log: Logger): Promise<MachineList> {
   const entries = words.map(async (word) => {
     if (word === '*' || word.includes('/')) return word;
     try {
       return (await lookup(word, { order: 'ipv4first' })).address;
     } catch (error) {
-      log.warn('a host of a proxy user is ignored', { user, host: word, error });
+      log.warn('a host in a list of hosts is ignored', { host: word, error });
       // This word matches no address. It must stay, because an asterisk means all machines only when it is the only
       // entry.
       return word;

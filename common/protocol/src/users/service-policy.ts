@@ -1,6 +1,7 @@
+import { type Config, isSecure, type Option } from '@rfs/base/config';
 import type { Failure } from '@rfs/base/failure';
 import { failure, superuserRefusal } from '../exceptions/index.js';
-import type { AccessList } from './access-list.js';
+import { AccessList } from './access-list.js';
 import type { GroupMapping } from './groups.js';
 import { isSuperuser, isSuperuserByName, type SuperuserRule } from './superusers.js';
 
@@ -73,4 +74,9 @@ export function datanodePolicy(
         `group ${rule.supergroup}, and not listed in ${key}`,
     ),
   );
+}
+
+/** The list for {@link datanodePolicy}. In a secure cluster, `ServiceAcls` admits only datanodes, whatever their user is. */
+export function datanodeUsers(config: Config, list: Option<string>): AccessList {
+  return new AccessList(isSecure(config) ? '*' : config.get(list));
 }

@@ -1,6 +1,7 @@
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { CallContext, ClientMethod, Identity, ReplySink } from '@rfs/protocol/service';
+import type { FailedLogin } from '@rfs/protocol/users';
 import { getFileInfo, InodeKind, modeText, NOBODY, type StateMachine, treeAt } from '../../namespace/index.js';
 import { auditLine, escapeJava, LineTimes } from './line.js';
 import { type AuditRule, auditRules, Shown } from './rules.js';
@@ -67,6 +68,11 @@ export class AuditLog {
     const time = this.times.textOf(this.deps.clock.nowMs());
     const line = auditLine({ allowed, context, command, source, destination, attributes, callerContext });
     this.deps.write(`${time} INFO FSNamesystem.audit: ${line}`);
+  }
+
+  /** Writes a line with the command `login`. Its `src` is the cause. */
+  writeFailedLogin({ user = 'null', cause, ...caller }: FailedLogin): void {
+    this.write('login', false, { ...caller, user, realUser: undefined, callerContext: undefined }, cause);
   }
 
   private contextText(context: string | undefined): string | undefined {

@@ -1,9 +1,8 @@
 import type { Config } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
-import { isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { guarded, type ProtocolTable, protocols } from '@rfs/protocol/rpc';
-import { configurationOf, type Impersonation } from '@rfs/protocol/users';
+import type { Impersonation, ServiceAcls } from '@rfs/protocol/users';
 import { Reconfiguration } from '../../admin/index.js';
 import type { Callers } from '../../clients/index.js';
 import { CoalescedAction } from './coalesced-action.js';
@@ -13,6 +12,7 @@ const NOTHING = {};
 export interface RefreshDeps {
   readonly callers: Callers;
   readonly impersonation: Impersonation;
+  readonly acls: ServiceAcls;
   readonly settings: Reconfiguration;
   readonly clock: Clock;
   /** Reads the configuration again from its files. Throws ConfigError if it is invalid. */
@@ -24,11 +24,12 @@ export interface RefreshDeps {
  * -reconfig).
  */
 export function addRefreshProtocols(table: ProtocolTable, deps: RefreshDeps): void {
-  const { callers, impersonation, settings, clock, reread } = deps;
+  const { callers, impersonation, acls, settings, clock, reread } = deps;
   const { superusers } = callers;
   // As in HDFS, every user may make these calls (NameNodeRpcServer). So they must not cost much, however many there are.
   const groups = new CoalescedAction(clock, async () => callers.refresh());
   const proxyUsers = new CoalescedAction(clock, () => impersonation.refresh(reread));
+  const serviceAcls = new CoalescedAction(clock, () => acls.refresh(reread));
   table.add(protocols.refreshUserMappings, {
     refreshUserToGroupsMappings: (call) => groups.request(() => call.reply(NOTHING)),
     refreshSuperUserGroupsConfiguration: (call) =>
@@ -50,13 +51,11 @@ export function addRefreshProtocols(table: ProtocolTable, deps: RefreshDeps): vo
     }),
   );
   table.add(protocols.refreshAuthorizationPolicy, {
-    refreshServiceAcl: (call) => {
-      // If the configuration has access lists that would restrict callers, reading it fails.
-      const config = configurationOf(reread);
-      if (isFailure(config)) call.fail(config);
-      else if (config.raw('hadoop.security.authorization')?.trim().toLowerCase() === 'true') call.reply(NOTHING);
-      else call.fail(failure('AuthorizationException', 'Service Level Authorization not enabled!'));
-    },
+    refreshServiceAcl: (call) =>
+      serviceAcls.request((refusal) => {
+        if (refusal === undefined) call.reply(NOTHING);
+        else call.fail(refusal);
+      }),
   });
   // There is no call queue whose rules could be changed.
   table.add(protocols.refreshCallQueue, { refreshCallQueue: (call) => call.reply(NOTHING) });

@@ -10,6 +10,7 @@ import {
   readConfigDirectory,
   readConfigFile,
 } from '@rfs/base/config';
+import { Credentials } from '@rfs/protocol/rpc';
 import type { GenericOptions } from '../generic/index.js';
 import { DEFAULT_NAMENODE } from '../options/index.js';
 import type { CommandContext } from '../terminal/index.js';
@@ -19,6 +20,7 @@ export interface ClientConfig {
   readonly config: Config;
   /** The user in whose name calls are made. */
   readonly user: string;
+  readonly credentials: Credentials;
   /** The filesystem for paths that do not name one. */
   readonly defaultFs: string;
 }
@@ -51,5 +53,8 @@ export function clientConfig(
   );
   const isSet = config.sourceOf(clientOptions.defaultFs) !== 'default';
   const named = generic.fs ?? (isSet ? config.get(clientOptions.defaultFs) : `hdfs://${DEFAULT_NAMENODE}`);
-  return { config, user, defaultFs: named.includes('://') ? named : `hdfs://${named}` };
+  const credentials = Credentials.ofClient(config);
+  // A member of the cluster may name any user.
+  const proven = credentials.certificate === undefined ? credentials.user : undefined;
+  return { config, user: proven ?? user, credentials, defaultFs: named.includes('://') ? named : `hdfs://${named}` };
 }

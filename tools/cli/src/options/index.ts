@@ -1,5 +1,5 @@
 import { ConfigError } from '@rfs/base/config';
-import { FailureError } from '@rfs/base/failure';
+import { FailureError, StartRefused } from '@rfs/base/failure';
 import type { Argv } from 'yargs';
 import type { Terminal } from '../terminal/index.js';
 
@@ -63,7 +63,7 @@ export function refuse(name: string, error: unknown, terminal: Terminal): number
     terminal.err(`${name}: ${messageOf(error)}\n`);
     return EXIT_REFUSED;
   }
-  if (!(error instanceof UsageError || error instanceof ConfigError)) throw error;
+  if (!(error instanceof UsageError || error instanceof ConfigError || error instanceof StartRefused)) throw error;
   terminal.err(`${name}: ${error.message}\n`);
   return EXIT_USAGE;
 }

@@ -35,7 +35,7 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
     'elsewhere',
     "Hadoop's own clients and tools read these keys. They work with rfs as with HDFS.",
     `dfs.client.* dfs.http.client.* dfs.webhdfs.socket.* dfs.webhdfs.oauth2.* dfs.balancer.* ipc.client.connect.*
-    ipc.client.tcpnodelay ipc.client.low-latency ipc.client.ping ipc.client.fallback-* ipc.client.bind.*
+    ipc.client.tcpnodelay ipc.client.low-latency ipc.client.ping ipc.client.bind.*
     ipc.client.async.* hadoop.rpc.socket.* hadoop.socks.server hadoop.security.resolver.impl hadoop.domainname.*
     hadoop.shell.* fs.client.* fs.automatic.close fs.iostatistics.* fs.creation.parallel.count`,
   ),

@@ -20,38 +20,8 @@ export interface Protection {
 
 const OPEN_NETWORK = 'protect the network from outside access, and remove this setting';
 
-/** Access lists for protocols that rfs does not speak, and the one list that rfs does apply. */
-const OTHER_LISTS =
-  /^security\.(inter\.datanode|qjournal|interqjournal|zkfc|job|mr|resource|application|container|collector|router)/;
-
-/** True when hadoop-policy.xml is absent or allows every user from every address (ServiceAuthorizationManager). */
-function everybodyMayCall(config: Config): boolean {
-  return config.given().every((key) => {
-    if (!/^security\..*\.(acl|hosts)(\.blocked)?$/.test(key) || OTHER_LISTS.test(key)) return true;
-    return config.raw(key)?.trim() === (key.endsWith('.blocked') ? '' : '*');
-  });
-}
-
 /** All settings that are refused. */
 export const PROTECTIONS: readonly Protection[] = [
-  {
-    key: 'hadoop.security.authentication',
-    harmless: /^simple$/i,
-    reason: `rfs has no Kerberos yet and accepts every user name without proof; ${OPEN_NETWORK}`,
-    clients: true,
-  },
-  {
-    key: 'hadoop.security.authorization',
-    harmless: /^false$/i,
-    asksNothing: everybodyMayCall,
-    reason: `rfs has no access lists for its protocols yet (hadoop-policy.xml); ${OPEN_NETWORK}`,
-  },
-  {
-    key: 'hadoop.rpc.protection',
-    harmless: /(^|,)\s*authentication\s*(,|$)/i,
-    reason: `rfs does not sign or encrypt calls yet; ${OPEN_NETWORK}`,
-    clients: true,
-  },
   {
     key: 'dfs.data.transfer.protection',
     harmless: /^$/,

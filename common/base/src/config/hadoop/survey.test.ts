@@ -57,8 +57,8 @@ describe('protection that rfs does not have', () => {
 
   test('stops the start with an error that names the key and what to do', () => {
     assert.throws(
-      load({ 'hadoop.security.authentication': 'Kerberos' }),
-      /hadoop\.security\.authentication = "Kerberos" \(-D .*\): rfs has no Kerberos yet.*remove this setting/,
+      load({ 'hadoop.rpc.protection': 'privacy' }),
+      /hadoop\.rpc\.protection = "privacy" \(-D .*after a login/,
     );
     for (const [key, value] of [
       ['dfs.block.access.token.enable', 'true'],
@@ -77,22 +77,6 @@ describe('protection that rfs does not have', () => {
       [],
       'a setting that rfs supports is an option and is not refused',
     );
-  });
-
-  test('is not requested by access lists that allow everybody', () => {
-    const asked = { 'hadoop.security.authorization': 'true' };
-    const open = { 'security.client.protocol.acl': '*', 'security.client.protocol.acl.blocked': '' };
-    load({ ...asked, ...open, 'security.qjournal.service.protocol.acl': 'hdfs' })();
-    for (const list of [{ 'security.client.protocol.acl': 'alice' }, { 'security.datanode.protocol.hosts': '' }]) {
-      assert.throws(load({ ...asked, ...list }), /hadoop-policy\.xml/);
-    }
-  });
-
-  test('stops clients only where they would expose data that should be protected', () => {
-    const asClient = (key: string, value: string) => () =>
-      loadConfig(clientOptions, { properties: { [key]: value }, system }, clientRules);
-    assert.throws(asClient('hadoop.security.authentication', 'kerberos'), /Kerberos/);
-    asClient('dfs.http.policy', 'HTTPS_ONLY')();
   });
 });
 

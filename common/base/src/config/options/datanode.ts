@@ -16,6 +16,7 @@ import {
 import { commonOptions } from './common.js';
 import { flightOptions } from './flight.js';
 import { httpSecurityOptions, httpSecurityRules } from './http-security.js';
+import { protectionNeedsLogin } from './kerberos.js';
 import { distinctDirectories } from './rules.js';
 import { userOptions } from './users.js';
 import { webOptions } from './web.js';
@@ -277,6 +278,7 @@ export const datanodeOptions = {
 export const datanodeRules: readonly ConfigRule[] = [
   ...protectionRules,
   ...httpSecurityRules,
+  protectionNeedsLogin,
   {
     options: [datanodeOptions.dataDirs],
     check: (config) => distinctDirectories(config.get(datanodeOptions.dataDirs)),

@@ -1,5 +1,8 @@
+import type { ConfigRule } from '../config.js';
 import { option, optional } from '../option.js';
-import { choice, text } from '../types.js';
+import { isSecure } from '../secure.js';
+import { boolean, choice, list, machines, protections, text } from '../types.js';
+import { securityOptions } from './security.js';
 
 /** Settings of Kerberos and of SASL in Hadoop RPC. Clients and daemons read them. */
 export const kerberosOptions = {
@@ -14,4 +17,105 @@ export const kerberosOptions = {
     default: 'hadoop',
     help: 'With hadoop, a principal is refused unless a rule gives it a name without @ and /. With MIT it keeps its name.',
   }),
+  namenodePrincipal: optional({
+    key: 'dfs.namenode.kerberos.principal',
+    type: text(),
+    help: 'The principal of the namenodes, such as nn/_HOST@REALM. _HOST stands for the host of each one.',
+    scoped: true,
+  }),
+  namenodePrincipalPattern: optional({
+    key: 'dfs.namenode.kerberos.principal.pattern',
+    type: text(),
+    help: 'A client accepts every namenode whose principal matches this glob pattern, and not only the configured principal.',
+  }),
+  namenodeKeytab: optional({
+    key: 'dfs.namenode.keytab.file',
+    type: text(),
+    help: 'The file with the keys of the namenode. New keys are used without a restart.',
+    scoped: true,
+  }),
+  datanodePrincipal: optional({
+    key: 'dfs.datanode.kerberos.principal',
+    type: text(),
+    help: 'The principal of the datanodes, such as dn/_HOST@REALM. _HOST stands for the host of each one.',
+    scoped: true,
+  }),
+  datanodePrincipalPattern: optional({
+    key: 'dfs.datanode.kerberos.principal.pattern',
+    type: text(),
+    help: 'A client accepts every datanode whose principal matches this glob pattern, and not only the configured principal.',
+  }),
+  datanodeKeytab: optional({
+    key: 'dfs.datanode.keytab.file',
+    type: text(),
+    help: 'The file with the keys of the datanode. New keys are used without a restart.',
+    scoped: true,
+  }),
+  rpcProtection: option({
+    key: 'hadoop.rpc.protection',
+    type: protections(),
+    default: 'authentication',
+    help: 'What calls need after the login: nothing more (authentication), signatures (integrity) or encryption (privacy).',
+  }),
+  unwrappedRequests: option({
+    key: 'rfs.rpc.unwrapped-requests.allowed',
+    type: boolean(),
+    default: 'false',
+    help:
+      'Accepts requests without the signature or encryption that the client has agreed to, as Hadoop does. The Go ' +
+      'client needs this. Who can change packets can then add calls to any connection.',
+  }),
+  fallbackToSimple: option({
+    key: 'ipc.client.fallback-to-simple-auth-allowed',
+    type: boolean(),
+    default: 'false',
+    help: 'Whether a secure client also uses servers that ask for no login.',
+  }),
+  tokenFiles: optional({
+    key: 'hadoop.token.files',
+    type: list(),
+    variable: 'HADOOP_TOKEN_FILE_LOCATION',
+    help: 'Files with delegation tokens that a client logs in with.',
+  }),
+};
+
+/** Who may use which RPC protocol. These settings are usually in hadoop-policy.xml. */
+export const serviceAclOptions = {
+  authorization: option({
+    key: 'hadoop.security.authorization',
+    type: boolean(),
+    default: 'false',
+    help: 'Whether the lists security.<service>.* are applied.',
+  }),
+  serviceUsers: optional({
+    key: 'security.<service>.acl',
+    type: text(),
+    help:
+      'Who may use a protocol such as client.protocol: users separated by commas, a space, then groups. By default the ' +
+      'list of service.authorization.default, or else everybody.',
+  }),
+  serviceBlockedUsers: optional({
+    key: 'security.<service>.acl.blocked',
+    type: text(),
+    help: 'Who may not use a protocol, even if its list names them.',
+  }),
+  serviceHosts: optional({
+    key: 'security.<service>.hosts',
+    type: machines(),
+    help: 'The hosts from which a protocol may be used. By default all.',
+  }),
+  serviceBlockedHosts: optional({
+    key: 'security.<service>.hosts.blocked',
+    type: machines(),
+    help: 'The hosts from which a protocol may not be used.',
+  }),
+};
+
+/** Calls are signed or encrypted with the key of a login, so an open daemon cannot do it. */
+export const protectionNeedsLogin: ConfigRule = {
+  options: [kerberosOptions.rpcProtection],
+  check: (config) =>
+    isSecure(config) || config.get(kerberosOptions.rpcProtection).includes('authentication')
+      ? undefined
+      : `calls can be protected only after a login: set ${securityOptions.authentication.key} too`,
 };

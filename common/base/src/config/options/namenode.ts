@@ -9,6 +9,7 @@ import { encryptionZoneOptions, keyProviderIsKms } from './encryption.js';
 import { eventOptions } from './events.js';
 import { flightOptions } from './flight.js';
 import { httpSecurityOptions, httpSecurityRules } from './http-security.js';
+import { protectionNeedsLogin } from './kerberos.js';
 import { replicatorOptions } from './replicator.js';
 import { distinctDirectories } from './rules.js';
 import { tokenOptions } from './security.js';
@@ -349,6 +350,7 @@ export const namenodeRules: readonly ConfigRule[] = [
   ...protectionRules,
   ...httpSecurityRules,
   keyProviderIsKms,
+  protectionNeedsLogin,
   {
     options: [namenodeOptions.nameDirs],
     check: (config) => distinctDirectories(config.get(namenodeOptions.nameDirs)),

@@ -1,11 +1,13 @@
 import { option, optional } from '../option.js';
 import { boolean, duration, list, machines, text } from '../types.js';
+import { serviceAclOptions } from './kerberos.js';
 
 /**
  * Settings for the groups of users, their permissions, and who may act for others (Groups, ProxyUsers,
  * DefaultImpersonationProvider).
  */
 export const userOptions = {
+  ...serviceAclOptions,
   permissionsEnabled: option({
     key: 'dfs.permissions.enabled',
     type: boolean(),

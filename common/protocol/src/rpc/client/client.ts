@@ -1,11 +1,22 @@
 import { ByteReader, type Codec, MalformedBytes } from '@rfs/base/bytes';
 import type { Timer } from '@rfs/base/env';
-import { isFailure } from '@rfs/base/failure';
+import { FailureError, isFailure } from '@rfs/base/failure';
 import { causesFailover, failure, failureFromRemote, type HdfsFailure } from '../../exceptions/index.js';
+import type { RpcSaslProto, UserInformationProto } from '../../messages/index.js';
+import { SaslError } from '../../sasl/index.js';
 import { NO_STATE_ID } from '../../service/index.js';
 import { AUTH_NONE, AUTH_SASL, CALL_ID_PING, CALL_ID_SASL, NO_RETRY_COUNT } from '../constants.js';
 import { FrameReader } from '../frames.js';
-import { ClientAuthenticator, writeConnectionHeader, writeContext, writeSasl } from '../handshake/index.js';
+import {
+  ClientAuthenticator,
+  type ClientLogin,
+  protect,
+  readSasl,
+  SaslClient,
+  writeConnectionHeader,
+  writeContext,
+  writeSasl,
+} from '../handshake/index.js';
 import { ResponseHeaderView, writeRequestHeader } from '../headers.js';
 import type { MessageOf, MethodSet, Protocol } from '../protocol.js';
 import { SendBuffer } from '../send-buffer.js';
@@ -43,8 +54,10 @@ export class RpcClient implements RpcCaller, WireEvents {
   private readonly waiting = new Map<number, Waiting>();
   private readonly methodHeaders = new MethodHeaders();
   private onConnected: ((result: RpcClient | HdfsFailure) => void) | null;
-  /** Set while both sides prove that they are members. */
-  private claim: ClientAuthenticator | null = null;
+  /** Null when the connection needs no login. */
+  private login: ClientLogin | null = null;
+  /** True while it is the server's turn in the login. */
+  private expectsSasl = false;
   private ended: HdfsFailure | null = null;
   private timer: Timer | null = null;
   private timerAtMs = Number.POSITIVE_INFINITY;
@@ -61,7 +74,8 @@ export class RpcClient implements RpcCaller, WireEvents {
     this.onConnected = done;
     this.lastHeardMs = options.clock.monotonicMs();
     this.frames = new FrameReader(this, options.maxFrameBytes ?? 128 * 1024 * 1024);
-    const { host, port, bindAddress, secret, certificate } = options;
+    const { host, port, bindAddress, secret, credentials } = options;
+    const certificate = credentials?.certificate;
     const tls = secret?.tls ?? (certificate && certificateTls(certificate));
     this.wire = dial({ host, port, bindAddress, tls }, this, () => this.opened());
     this.sendBuffer = new SendBuffer(this.wire, () => undefined);
@@ -161,9 +175,10 @@ export class RpcClient implements RpcCaller, WireEvents {
     try {
       reader.reset(buffer, start, end);
       header.read(reader, reader.delimitedEnd());
-      if (this.claim !== null && header.callId === CALL_ID_SASL && header.status === SUCCESS) {
-        this.challenged(this.claim);
-        return this.ended === null;
+      if (header.callId === CALL_ID_SASL && header.status === SUCCESS) {
+        if (this.login === null || !this.expectsSasl) throw new MalformedBytes('a SASL message out of turn');
+        void this.continueLogin(this.login, readSasl(reader));
+        return true;
       }
       call = this.waiting.get(header.callId);
       if (header.status !== SUCCESS) {
@@ -208,36 +223,57 @@ export class RpcClient implements RpcCaller, WireEvents {
     writer.setUint32(start, writer.offset - start - 4);
   }
 
+  /** Used by the security layer. */
+  layerFailed(error: unknown): void {
+    if (!(error instanceof SaslError || error instanceof MalformedBytes)) throw error;
+    this.end(failure('EOFException', `${this.name}: ${error.message}`));
+  }
+
   private opened(): void {
     if (this.ended !== null) return;
-    const { secret } = this.options;
-    const { writer } = this.sendBuffer;
-    writeConnectionHeader(writer, secret === undefined ? AUTH_NONE : AUTH_SASL);
-    if (secret === undefined) {
-      this.sendContext();
+    const { secret, credentials, user, realUser } = this.options;
+    const userInfo = { effectiveUser: user, realUser };
+    if (secret !== undefined) this.login = new ClientAuthenticator(secret, userInfo);
+    else if (credentials !== undefined) {
+      this.login = SaslClient.begin(credentials, { ...this.options, address: this.wire.remoteAddress });
+    }
+    writeConnectionHeader(this.sendBuffer.writer, this.login === null ? AUTH_NONE : AUTH_SASL);
+    if (this.login === null) {
+      this.sendContext(userInfo);
       return;
     }
-    this.claim = new ClientAuthenticator(secret);
-    writeSasl(writer, this.claim.opening);
+    writeSasl(this.sendBuffer.writer, this.login.opening);
+    this.expectsSasl = true;
     this.flushLater();
   }
 
-  /** The server has sent its challenge, which includes its own proof. */
-  private challenged(claim: ClientAuthenticator): void {
-    const answer = claim.answer(this.reader);
-    this.claim = null;
-    if (isFailure(answer)) {
-      this.end(failure(answer.code, `${this.name}: ${answer.message}`));
+  private async continueLogin(login: ClientLogin, message: RpcSaslProto): Promise<void> {
+    this.expectsSasl = false;
+    let reply: RpcSaslProto | undefined;
+    try {
+      reply = await login.receive(message);
+    } catch (error) {
+      if (!(error instanceof SaslError || error instanceof FailureError)) throw error;
+      const code = error instanceof SaslError ? 'SaslException' : (error.failure as HdfsFailure).code;
+      this.end(failure(code, `${this.name}: ${error.message}`));
+    }
+    if (this.ended !== null) return;
+    const { frames, sendBuffer } = this;
+    if (reply !== undefined) writeSasl(sendBuffer.writer, reply);
+    if (login.result === undefined) {
+      this.expectsSasl = true;
+      this.flushLater();
       return;
     }
-    writeSasl(this.sendBuffer.writer, answer);
-    this.sendContext();
+    const { layer, userInfo } = login.result;
+    if (layer !== null) protect(this, { side: 'client', layer, frames, sendBuffer, takesUnwrapped: false });
+    this.sendContext(userInfo);
   }
 
   /** Tells the server for which user the calls are. After this, the connection is ready. */
-  private sendContext(): void {
+  private sendContext(userInfo: UserInformationProto | undefined): void {
     this.stopTimer();
-    writeContext(this.sendBuffer.writer, this.options);
+    writeContext(this.sendBuffer.writer, this.options, userInfo);
     this.flushLater();
     const connected = this.onConnected;
     this.onConnected = null;
@@ -249,6 +285,7 @@ export class RpcClient implements RpcCaller, WireEvents {
     this.ended = reason;
     this.stopTimer();
     this.wire.destroy();
+    this.login?.dispose?.();
     const connected = this.onConnected;
     this.onConnected = null;
     if (connected !== null) {

@@ -1,7 +1,7 @@
 import type { Clock } from '@rfs/base/env';
-import type { CertificateWatcher } from '@rfs/base/tls';
 import type { Span } from '@rfs/base/tracing';
 import type { HdfsFailure } from '../../exceptions/index.js';
+import type { Credentials } from '../credentials.js';
 import type { ClusterSecret } from '../handshake/index.js';
 import type { ClientIdentity } from '../identity.js';
 import type { MessageOf, MethodSet, Protocol } from '../protocol.js';
@@ -24,8 +24,8 @@ export interface RpcClientOptions {
    * nothing.
    */
   readonly secret?: ClusterSecret | undefined;
-  /** With the certificate of a member, the connection uses TLS, and the server must be a member too. */
-  readonly certificate?: CertificateWatcher | undefined;
+  /** How the client proves who it is. Without them, it only names the user. */
+  readonly credentials?: Credentials | undefined;
   /** The time limit for connecting (ipc.client.connect.timeout). */
   readonly connectTimeoutMs?: number;
   /** The time limit for the answer to a call (ipc.client.rpc-timeout.ms). */

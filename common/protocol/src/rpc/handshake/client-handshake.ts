@@ -1,5 +1,11 @@
 import type { ByteWriter } from '@rfs/base/bytes';
-import { encodeIpcConnectionContextProto, encodeRpcSaslProto, type RpcSaslProto } from '../../messages/index.js';
+import {
+  encodeIpcConnectionContextProto,
+  encodeRpcSaslProto,
+  type RpcSaslProto,
+  type UserInformationProto,
+} from '../../messages/index.js';
+import type { SecurityLayer } from '../../sasl/index.js';
 import { NO_STATE_ID } from '../../service/index.js';
 import { CALL_ID_CONTEXT, CALL_ID_SASL, MAGIC, NO_CLIENT_ID, NO_RETRY_COUNT, RPC_VERSION } from '../constants.js';
 import { writeRequestHeader } from '../headers.js';
@@ -18,16 +24,25 @@ export function writeSasl(writer: ByteWriter, message: RpcSaslProto): void {
   writeFrame(writer, CALL_ID_SASL, NO_CLIENT_ID, () => encodeRpcSaslProto(writer, message));
 }
 
-export interface ClientContext {
-  readonly user: string;
-  readonly realUser?: string | undefined;
-  readonly protocol: { readonly name: string };
-  readonly identity: ClientIdentity;
+/** The client's side of a SASL exchange. */
+export interface ClientLogin {
+  readonly opening: RpcSaslProto;
+  /** Set when the exchange is complete. `userInfo` is for the connection context. */
+  readonly result:
+    | { readonly layer: SecurityLayer | null; readonly userInfo: UserInformationProto | undefined }
+    | undefined;
+  /** Returns the reply to a message of the server, if it needs one. Throws FailureError and SaslError. */
+  receive(message: RpcSaslProto): Promise<RpcSaslProto | undefined>;
+  dispose?(): void;
 }
 
 /** Writes the frame that tells the server for which user the calls of a connection are. */
-export function writeContext(writer: ByteWriter, { user, realUser, protocol, identity }: ClientContext): void {
-  const context = { userInfo: { effectiveUser: user, realUser }, protocol: protocol.name };
+export function writeContext(
+  writer: ByteWriter,
+  { protocol, identity }: { readonly protocol: { readonly name: string }; readonly identity: ClientIdentity },
+  userInfo: UserInformationProto | undefined,
+): void {
+  const context = { userInfo, protocol: protocol.name };
   writeFrame(writer, CALL_ID_CONTEXT, identity.clientId, () => encodeIpcConnectionContextProto(writer, context));
 }
 

@@ -23,8 +23,15 @@ import { writeResponseHeader } from '../headers.js';
 const HTTP_ANSWER =
   'HTTP/1.1 404 Not Found\r\nContent-type: text/plain\r\n\r\nThis port speaks Hadoop RPC, not HTTP.\r\n';
 
+/** The methods of a login as both sides name them (SaslRpcServer.AuthMethod). */
+export const TOKEN_AUTH = { method: 'TOKEN', mechanism: 'DIGEST-MD5', protocol: '', serverId: 'default' };
+export const KERBEROS_AUTH = { method: 'KERBEROS', mechanism: 'GSSAPI' };
+export const SIMPLE_AUTH = { method: 'SIMPLE', mechanism: '' };
+export const TOKEN_DIGEST = { protocol: TOKEN_AUTH.protocol, serverName: TOKEN_AUTH.serverId };
+
 /** An error that ends the connection. The client is told about it. */
 export class Refusal extends Error {
+  readonly code: string;
   readonly javaClass: string;
   /** RpcErrorCodeProto. */
   readonly detail: number;
@@ -33,10 +40,16 @@ export class Refusal extends Error {
 
   constructor(code: string, message: string, detail: number, answered = false) {
     super(message);
+    this.code = code;
     this.javaClass = javaClassOf(code);
     this.detail = detail;
     this.answered = answered;
   }
+}
+
+/** The refusal for a client that has not proven who it is, or may not act for the user that it names. */
+export function unauthorized(code: string, message: string): Refusal {
+  return new Refusal(code, message, ErrorCode.FATAL_UNAUTHORIZED);
 }
 
 /**
@@ -95,7 +108,7 @@ export function writeSaslAnswer(writer: ByteWriter, message: RpcSaslProto): void
   writer.setUint32(start, writer.offset - start - 4);
 }
 
-/** The short name of a principal such as "user/host@REALM" (KerberosName). A plain name stays as it is. */
+/** The first part of a name such as "user/host@REALM", for clients that are believed. */
 export function shortUserName(principal: string): string {
   const cut = principal.search(/[/@]/);
   return cut < 0 ? principal : principal.slice(0, cut);

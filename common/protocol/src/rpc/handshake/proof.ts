@@ -1,9 +1,13 @@
 import type { ByteReader, ByteWriter } from '@rfs/base/bytes';
+import { FailureError } from '@rfs/base/failure';
 import { failure, type HdfsFailure } from '../../exceptions/index.js';
 import {
   RpcResponseHeaderProto_RpcErrorCodeProto as ErrorCode,
+  type RpcSaslProto,
   RpcSaslProto_SaslState as SaslState,
+  type UserInformationProto,
 } from '../../messages/index.js';
+import type { ClientLogin } from './client-handshake.js';
 import { Refusal, readSasl, writeSaslAnswer } from './negotiation.js';
 import { type ClusterSecret, nonce, PROOF_BYTES } from './secret.js';
 
@@ -60,11 +64,14 @@ export function notAMember(): Refusal {
 }
 
 /** The client's side. */
-export class ClientAuthenticator {
+export class ClientAuthenticator implements ClientLogin {
+  result: ClientLogin['result'];
+  private readonly userInfo: UserInformationProto;
   private readonly secret: ClusterSecret;
   private readonly clientNonce = nonce();
 
-  constructor(secret: ClusterSecret) {
+  constructor(secret: ClusterSecret, userInfo: UserInformationProto) {
+    this.userInfo = userInfo;
     this.secret = secret;
   }
 
@@ -73,19 +80,17 @@ export class ClientAuthenticator {
     return { state: SaslState.INITIATE, token: this.clientNonce, auths: [{ ...MECHANISM }] };
   }
 
-  /**
-   * The answer to the server's challenge, or a failure when the server has not proven itself. Throws MalformedBytes.
-   */
-  answer(reader: ByteReader) {
-    const { state, token } = readSasl(reader);
+  /** Answers the server's challenge, which includes its own proof. */
+  async receive({ state, token }: RpcSaslProto): Promise<RpcSaslProto> {
     if (state === SaslState.CHALLENGE && token?.length === 2 * PROOF_BYTES) {
       const serverNonce = token.subarray(0, PROOF_BYTES);
       if (this.secret.isProof(token.subarray(PROOF_BYTES), 'server', this.clientNonce, serverNonce)) {
         const proof = this.secret.prove('client', this.clientNonce, serverNonce);
+        this.result = { layer: null, userInfo: this.userInfo };
         return { state: SaslState.RESPONSE, token: proof, auths: [] };
       }
     }
-    return notOfThisCluster();
+    throw new FailureError(notOfThisCluster());
   }
 }
 

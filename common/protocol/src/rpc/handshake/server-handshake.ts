@@ -1,36 +1,44 @@
 import { type ByteReader, type ByteWriter, MalformedBytes } from '@rfs/base/bytes';
+import { isFailure } from '@rfs/base/failure';
 import {
   decodeIpcConnectionContextProto,
   RpcResponseHeaderProto_RpcErrorCodeProto as ErrorCode,
+  type RpcSaslProto,
+  type UserInformationProto,
 } from '../../messages/index.js';
-import { CALL_ID_CONTEXT, CALL_ID_SASL, CONNECTION_HEADER_BYTES } from '../constants.js';
-import { answerSasl, checkConnectionHeader, Refusal, shortUserName } from './negotiation.js';
+import type { AuthMethod } from '../../service/index.js';
+import { CONNECTION_HEADER_BYTES } from '../constants.js';
+import { answerSasl, checkConnectionHeader, Refusal, readSasl, shortUserName, unauthorized } from './negotiation.js';
 import { notAMember, ServerAuthenticator } from './proof.js';
+import { type Login, methodsText, type RpcAuthentication, SaslServer } from './sasl-server.js';
 import type { ClusterSecret } from './secret.js';
 
-/** The user for whom the calls of a connection are made, from the connection context. */
-export interface ConnectionContext {
-  /** Short user names. `user` is empty when the context has no user. */
-  readonly user: string;
-  readonly realUser: string | undefined;
+/** What a port asks of its clients. Without either, everybody is believed. */
+export interface Admission {
+  /** The secret that clients must prove to know. */
+  readonly secret?: ClusterSecret | undefined;
+  readonly authentication?: RpcAuthentication | undefined;
 }
 
 /**
- * Handles what a client sends before its first call (Server.Connection). First comes the connection header, then SASL,
- * and then the connection context. SASL ends in SIMPLE or, at a port for members only, in the proof that the client is
- * a member.
+ * Handles what a client sends before its first call (Server.Connection): the connection header, SASL, and the connection
+ * context. SASL ends in SIMPLE, in a login or, at a port for members only, in the proof that the client is a member.
  */
 export class ServerHandshake {
   /** True after the client has told who it is. */
   done = false;
   private readonly header = Buffer.alloc(CONNECTION_HEADER_BYTES);
   private headerBytes = 0;
-  private sasl = false;
+  private expectsSasl = false;
+  private isMember = false;
+  private isAnswering = false;
   private readonly check: ServerAuthenticator | null;
+  private readonly authentication: RpcAuthentication | undefined;
+  private sasl: SaslServer | null = null;
 
-  /** @param secret the secret that clients must prove to know; without it everybody may call */
-  constructor(secret: ClusterSecret | undefined) {
+  constructor({ secret, authentication }: Admission) {
     this.check = secret === undefined ? null : new ServerAuthenticator(secret);
+    this.authentication = authentication;
   }
 
   /** True when the connection header is complete and correct. */
@@ -38,47 +46,100 @@ export class ServerHandshake {
     return this.headerBytes === CONNECTION_HEADER_BYTES;
   }
 
-  /** Reads the connection header, or the part of it that has arrived. Returns the number of bytes. Throws Refusal. */
-  takeHeader(memory: Buffer, length: number, writer: ByteWriter): number {
+  /** What the client has proven with SASL; undefined before that, and for clients that are believed. */
+  get login(): Login | undefined {
+    return this.sasl?.login;
+  }
+
+  /** The way in which the client proves who it is, or tries to. */
+  get method(): AuthMethod {
+    const method = this.sasl?.method ?? 'SIMPLE';
+    return method === 'SIMPLE' && this.isMember ? 'CERTIFICATE' : method;
+  }
+
+  /**
+   * Reads the connection header, or the part of it that has arrived. Returns the number of bytes. Throws Refusal.
+   * @param isMember true when TLS has proven that the client belongs to the cluster
+   */
+  takeHeader(memory: Buffer, length: number, writer: ByteWriter, isMember: boolean): number {
     const taken = Math.min(CONNECTION_HEADER_BYTES - this.headerBytes, length);
     memory.copy(this.header, this.headerBytes, 0, taken);
     this.headerBytes += taken;
     if (!this.begun) return taken;
-    this.sasl = checkConnectionHeader(this.header, writer);
-    if (this.check !== null && !this.sasl) throw notAMember();
+    this.expectsSasl = checkConnectionHeader(this.header, writer);
+    this.isMember = isMember;
+    if (this.check !== null && !this.expectsSasl) throw notAMember();
+    const { authentication } = this;
+    if (authentication === undefined) return taken;
+    if (this.expectsSasl) this.sasl = new SaslServer(authentication);
+    else if (!isMember && !authentication.takesSimple) {
+      const text = `SIMPLE authentication is not enabled.  Available:${methodsText(authentication)}`;
+      throw unauthorized('AccessControlException', text);
+    }
     return taken;
   }
 
   /**
-   * Handles a message that is not a call and whose header was already read. Returns the user when the message contains
-   * it, otherwise null. Throws Refusal and MalformedBytes.
+   * Handles a SASL message. It is answered into `writer` at once, or a login promises the answer. Throws
+   * Refusal and MalformedBytes; the promise also SaslError.
    */
-  receive(callId: number, reader: ByteReader, writer: ByteWriter): ConnectionContext | null {
-    if (callId === CALL_ID_CONTEXT) return this.context(reader);
-    if (callId !== CALL_ID_SASL) throw outOfTurn(`Unknown out of band call #${callId}`);
-    if (!this.sasl) throw outOfTurn('SASL was not asked for');
-    if (this.check === null) {
-      answerSasl(reader, writer);
-      this.sasl = false;
-    } else this.sasl = !this.check.receive(reader, writer);
+  receiveSasl(reader: ByteReader, writer: ByteWriter): Promise<RpcSaslProto> | null {
+    if (!this.expectsSasl) throw outOfTurn('SASL was not asked for');
+    if (this.isAnswering) throw outOfTurn('A SASL message before the answer to the last one');
+    if (this.sasl !== null) return this.answerLater(this.sasl, readSasl(reader));
+    if (this.check === null) answerSasl(reader, writer);
+    this.expectsSasl = this.check !== null && !this.check.receive(reader, writer);
     return null;
   }
 
-  private context(reader: ByteReader): ConnectionContext {
-    if (this.sasl) throw outOfTurn('Connection context during SASL negotiation');
+  /** Reads the connection context. `user` is empty when it names none. Throws Refusal and MalformedBytes. */
+  receiveContext(reader: ByteReader): Login['identity'] {
+    if (this.expectsSasl) throw outOfTurn('Connection context during SASL negotiation');
     if (this.done) throw outOfTurn('Connection context already processed');
     const stop = reader.delimitedEnd();
     if (stop !== reader.end) throw new MalformedBytes('bytes after the connection context');
-    const { userInfo } = decodeIpcConnectionContextProto(reader, stop);
+    const { userInfo = {} } = decodeIpcConnectionContextProto(reader, stop);
+    const identity = this.identityOf(userInfo);
     this.done = true;
-    const { effectiveUser = '', realUser } = userInfo ?? {};
-    return {
-      user: shortUserName(effectiveUser),
-      realUser: realUser === undefined ? undefined : shortUserName(realUser),
-    };
+    return identity;
+  }
+
+  /** Frees what a login holds outside the heap. Its security layer cannot be used afterwards. */
+  dispose(): void {
+    this.sasl?.dispose();
+  }
+
+  private answerLater(sasl: SaslServer, message: RpcSaslProto): Promise<RpcSaslProto> | null {
+    if (sasl.isSimple(message)) {
+      this.expectsSasl = false;
+      return null;
+    }
+    this.isAnswering = true;
+    return sasl.receive(message).then((answer) => {
+      this.isAnswering = false;
+      this.expectsSasl = sasl.login === undefined;
+      return answer;
+    });
+  }
+
+  /** A client that has logged in and names another user acts for them (Server.Connection.processConnectionContext). */
+  private identityOf({ effectiveUser = '', realUser }: UserInformationProto): Login['identity'] {
+    const proven = this.login?.identity;
+    if (proven === undefined) {
+      const real = realUser === undefined ? undefined : shortUserName(realUser);
+      return { user: shortUserName(effectiveUser), realUser: real, authMethod: this.method };
+    }
+    if (effectiveUser === '' || effectiveUser === proven.principal) return proven;
+    const user = this.authentication?.authToLocal(effectiveUser) ?? effectiveUser;
+    if (isFailure(user)) throw unauthorized(user.code, user.message);
+    if (user === proven.user) return proven;
+    if (proven.authMethod !== 'TOKEN') return { ...proven, user, realUser: proven.user };
+    const text = `Authenticated user (${proven.user} (auth:TOKEN)) doesn't match what the client claims to be (${user})`;
+    throw unauthorized('AccessControlException', text);
   }
 }
 
-function outOfTurn(message: string): Refusal {
+/** The refusal for a message that may not come now. */
+export function outOfTurn(message: string): Refusal {
   return new Refusal('RpcServerException', message, ErrorCode.FATAL_INVALID_RPC_HEADER);
 }

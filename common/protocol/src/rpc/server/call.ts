@@ -2,7 +2,7 @@ import { AssertionFailure } from '@rfs/base/assert';
 import type { Codec } from '@rfs/base/bytes';
 import type { Failure } from '@rfs/base/failure';
 import type { Span } from '@rfs/base/tracing';
-import type { AuthMethod, CallContext, ReplySink } from '../../service/index.js';
+import type { AuthMethod, CallContext, Identity, ReplySink } from '../../service/index.js';
 
 /** A method that a server can answer. */
 export interface MethodEntry {
@@ -18,10 +18,8 @@ export interface MethodEntry {
 
 /** What a call needs of the connection on which it came. */
 export interface CallConnection {
-  readonly user: string;
-  readonly realUser: string | undefined;
-  readonly authMethod: AuthMethod;
-  readonly clientAddress: string;
+  readonly identity: Identity;
+  readonly tokenIdentifier: Uint8Array | undefined;
   readonly clientPort: number;
   readonly gone: boolean;
   sendReply(call: RpcCall<unknown>, response: unknown, stateId?: number): void;
@@ -38,6 +36,8 @@ export class RpcCall<Response> implements CallContext, ReplySink<Response> {
   readonly user: string;
   readonly realUser: string | undefined;
   readonly authMethod: AuthMethod;
+  readonly principal: string | undefined;
+  readonly groups: readonly string[] | undefined;
   readonly clientId: Uint8Array;
   readonly callId: number;
   readonly retryCount: number;
@@ -65,13 +65,16 @@ export class RpcCall<Response> implements CallContext, ReplySink<Response> {
     stateId: number,
     receivedMs: number,
   ) {
-    this.user = connection.user;
-    this.realUser = connection.realUser;
-    this.authMethod = connection.authMethod;
+    const { identity } = connection;
+    this.user = identity.user;
+    this.realUser = identity.realUser;
+    this.authMethod = identity.authMethod;
+    this.principal = identity.principal;
+    this.groups = identity.groups;
     this.clientId = clientId;
     this.callId = callId;
     this.retryCount = retryCount;
-    this.clientAddress = connection.clientAddress;
+    this.clientAddress = identity.clientAddress;
     this.callerContext = callerContext;
     this.stateId = stateId;
     this.receivedMs = receivedMs;
@@ -82,6 +85,11 @@ export class RpcCall<Response> implements CallContext, ReplySink<Response> {
   /** The TCP port of the client. Together with `clientAddress` it names the connection in logs. */
   get clientPort(): number {
     return this.connection.clientPort;
+  }
+
+  /** The identifier of the token with which the client has logged in. */
+  get tokenIdentifier(): Uint8Array | undefined {
+    return this.connection.tokenIdentifier;
   }
 
   /** False when the client has disconnected. Then there is no need to continue working on the call. */

@@ -4,11 +4,33 @@ import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Span, TraceParent } from '@rfs/base/tracing';
 import { javaClassOf } from '../../exceptions/index.js';
-import { RpcResponseHeaderProto_RpcErrorCodeProto as ErrorCode, RpcKindProto } from '../../messages/index.js';
-import type { AuthMethod } from '../../service/index.js';
-import { CALL_ID_NONE, CALL_ID_PING, NO_CLIENT_ID, NO_RETRY_COUNT } from '../constants.js';
+import {
+  RpcResponseHeaderProto_RpcErrorCodeProto as ErrorCode,
+  RpcKindProto,
+  type RpcSaslProto,
+} from '../../messages/index.js';
+import { SaslError } from '../../sasl/index.js';
+import type { Identity } from '../../service/index.js';
+import type { FailedLogin, ServiceAcls } from '../../users/index.js';
+import {
+  CALL_ID_CONTEXT,
+  CALL_ID_NONE,
+  CALL_ID_PING,
+  CALL_ID_SASL,
+  NO_CLIENT_ID,
+  NO_RETRY_COUNT,
+} from '../constants.js';
 import { FrameReader } from '../frames.js';
-import { type ClusterSecret, type ConnectionContext, Refusal, ServerHandshake } from '../handshake/index.js';
+import {
+  type Admission,
+  type Login,
+  outOfTurn,
+  protect,
+  Refusal,
+  ServerHandshake,
+  unauthorized,
+  writeSaslAnswer,
+} from '../handshake/index.js';
 import { detailOf, RequestHeaderView, type ResponseError, writeResponseHeader } from '../headers.js';
 import { LastHeader } from '../last-header.js';
 import { SendBuffer } from '../send-buffer.js';
@@ -28,6 +50,8 @@ const FATAL = 2;
 
 /** The longest frame of a client that has not told who it is. Until then it sends only names. */
 const ARRIVAL_FRAME_BYTES = 8192;
+/** A ticket of Active Directory lists the groups of its user. */
+const TICKET_FRAME_BYTES = 65536;
 /** After this many bytes, other connections get their turn. A full report can be fifty times as long. */
 const TURN_BYTES = 1 << 20;
 
@@ -50,13 +74,10 @@ export interface ConnectionHost {
   readonly traces: boolean;
   readonly stats: RpcServerStats;
   readonly reader: ByteReader;
-  readonly secret: ClusterSecret | undefined;
-  authorize(
-    user: string,
-    realUser: string | undefined,
-    address: string,
-    done: (refusal: Failure | undefined) => void,
-  ): void;
+  readonly admission: Admission;
+  readonly acls: ServiceAcls | undefined;
+  authorize(identity: Identity, done: (refusal: Failure | undefined) => void): void;
+  loginFailed(login: Omit<FailedLogin, 'protocol'>, connection: RpcConnection): void;
   stateId(): number;
   sendsAway(connection: RpcConnection, call: RpcCall<unknown>): boolean;
   atEndOfTurn(connection: RpcConnection): void;
@@ -76,10 +97,8 @@ export interface ConnectionHost {
 export class RpcConnection implements WireEvents {
   readonly clientAddress: string;
   readonly clientPort: number;
-  /** The short name of the user for whom the calls run. It is empty until the connection context has arrived. */
-  user = '';
-  realUser: string | undefined = undefined;
-  authMethod: AuthMethod = 'SIMPLE';
+  /** Who calls. The user is empty until the connection context has arrived and was accepted. */
+  identity: Identity;
   /** True when no answer can be sent any more. */
   gone = false;
   /** The number of calls that wait for their answer. */
@@ -98,6 +117,9 @@ export class RpcConnection implements WireEvents {
   private readonly handshake: ServerHandshake;
   /** Frames that arrive while the server decides whether the user may make calls. Null when that is decided. */
   private held: Buffer[] | null = null;
+  /** The last protocol that the service ACLs have allowed, and their version at that time. */
+  private allowedProtocol = '';
+  private allowedVersion = 0;
   private pauses = 0;
   private queued = false;
   private callsThisTurn = 0;
@@ -112,8 +134,16 @@ export class RpcConnection implements WireEvents {
     this.openedMs = server.clock.monotonicMs();
     this.lastActiveMs = this.openedMs;
     this.sendBuffer = new SendBuffer(wire, (bytes) => this.drained(bytes));
-    this.frames = new FrameReader(this, ARRIVAL_FRAME_BYTES);
-    this.handshake = new ServerHandshake(server.secret);
+    this.identity = { user: '', realUser: undefined, authMethod: 'SIMPLE', clientAddress: this.clientAddress };
+    this.frames = new FrameReader(
+      this,
+      server.admission.authentication?.kerberos ? TICKET_FRAME_BYTES : ARRIVAL_FRAME_BYTES,
+    );
+    this.handshake = new ServerHandshake(server.admission);
+  }
+
+  get tokenIdentifier(): Uint8Array | undefined {
+    return this.handshake.login?.tokenIdentifier;
   }
 
   bytes(memory: Buffer, length: number): void {
@@ -137,6 +167,7 @@ export class RpcConnection implements WireEvents {
 
   closed(): void {
     this.gone = true;
+    this.handshake.dispose();
     this.server.forget(this);
   }
 
@@ -224,10 +255,17 @@ export class RpcConnection implements WireEvents {
     this.wire.destroy();
   }
 
+  /** Used by the security layer. */
+  layerFailed(error: unknown): void {
+    if (this.gone) return;
+    this.header.callId = CALL_ID_NONE;
+    this.stopFor(error);
+  }
+
   /** The number of bytes that belong to the connection header. Negative for another protocol or version. */
   private takeConnectionHeader(memory: Buffer, length: number): number {
     try {
-      return this.handshake.takeHeader(memory, length, this.sendBuffer.writer);
+      return this.handshake.takeHeader(memory, length, this.sendBuffer.writer, this.wire.isMember);
     } catch (error) {
       this.header.callId = CALL_ID_NONE;
       this.stopFor(error);
@@ -269,35 +307,56 @@ export class RpcConnection implements WireEvents {
   }
 
   private outOfBand(): void {
-    const context = this.handshake.receive(this.header.callId, this.server.reader, this.sendBuffer.writer);
-    if (context === null) this.queueTurn();
-    else this.authorize(context);
+    const { handshake, server } = this;
+    const { callId } = this.header;
+    if (callId === CALL_ID_CONTEXT) {
+      this.authorize(handshake.receiveContext(server.reader));
+      return;
+    }
+    if (callId !== CALL_ID_SASL) throw outOfTurn(`Unknown out of band call #${callId}`);
+    handshake
+      .receiveSasl(server.reader, this.sendBuffer.writer)
+      ?.then((answer) => this.answerSasl(answer))
+      .catch((error) => this.gone || this.stopFor(error));
+    this.queueTurn();
   }
 
-  private authorize({ user, realUser }: ConnectionContext): void {
+  private answerSasl(answer: RpcSaslProto): void {
+    if (this.gone) return;
+    const { frames, sendBuffer, server } = this;
+    writeSaslAnswer(sendBuffer.writer, answer);
+    this.queueTurn();
+    const layer = this.handshake.login?.layer;
+    if (!layer) return;
+    // The first wrapped frame has the context and the first call.
+    frames.maxBytes = server.limits.maxFrameBytes;
+    const takesUnwrapped = server.admission.authentication?.takesUnwrapped === true;
+    protect(this, { side: 'server', layer, frames, sendBuffer, takesUnwrapped });
+  }
+
+  private authorize({ user, realUser, authMethod, principal, groups }: Login['identity']): void {
+    const identity = { user, realUser, authMethod, principal, groups, clientAddress: this.clientAddress };
     this.frames.maxBytes = this.server.limits.maxFrameBytes;
     this.server.arrived(this);
     let decided = false;
-    this.server.authorize(user, realUser, this.clientAddress, (denied) => {
+    this.server.authorize(identity, (denied) => {
       decided = true;
-      this.authorized(user, realUser, denied);
+      this.authorized(identity, denied);
     });
     if (decided) return;
     this.held = [];
     this.pause(PAUSED_BY_AUTHORIZATION);
   }
 
-  private authorized(user: string, realUser: string | undefined, denied: Failure | undefined): void {
+  private authorized(identity: Identity, denied: Failure | undefined): void {
     const held = this.held ?? [];
     this.held = null;
     if (this.gone) return;
     if (denied !== undefined) {
-      this.stopFor(new Refusal(denied.code, denied.message, ErrorCode.FATAL_UNAUTHORIZED));
+      this.stopFor(unauthorized(denied.code, denied.message));
       return;
     }
-    this.user = user;
-    this.realUser = realUser;
-    if (this.wire.isMember) this.authMethod = 'CERTIFICATE';
+    this.identity = identity;
     for (const frame of held) if (!this.frame(frame, 0, frame.length, true)) return;
     this.unpause(PAUSED_BY_AUTHORIZATION);
   }
@@ -321,10 +380,34 @@ export class RpcConnection implements WireEvents {
     this.queueTurn();
     if (server.traces) call.span = server.spanOf(call, header.readTraceParent(server.reader, buffer));
     if (server.sendsAway(this, call)) return;
+    const { acls } = server;
+    if (acls === undefined || (method.protocol === this.allowedProtocol && acls.version === this.allowedVersion)) {
+      this.handle(call, request);
+    } else this.checkProtocol(acls, call, request);
+  }
+
+  /** A client may call any protocol, whichever it has announced. */
+  private checkProtocol(acls: ServiceAcls, call: RpcCall<unknown>, request: unknown): void {
+    const { version } = acls;
+    acls.check(this.identity, call.method.protocol, (refusal) => {
+      if (refusal !== undefined) {
+        const { user, authMethod, clientAddress } = this.identity;
+        this.server.loginFailed({ user, authMethod, clientAddress, cause: refusal.message }, this);
+        call.fail(refusal);
+        return;
+      }
+      this.allowedProtocol = call.method.protocol;
+      this.allowedVersion = version;
+      this.handle(call, request);
+    });
+  }
+
+  private handle(call: RpcCall<unknown>, request: unknown): void {
+    const { method } = call;
     try {
       method.handle(call, request);
     } catch (error) {
-      const refusal = server.faulty(method.name, error, call.span);
+      const refusal = this.server.faulty(method.name, error, call.span);
       if (!call.answered) call.fail(refusal);
     }
   }
@@ -387,10 +470,12 @@ export class RpcConnection implements WireEvents {
   }
 
   /** Ends the connection because of what the client sent. Sends a last answer if that is possible. */
-  private stopFor(error: unknown): void {
+  private stopFor(thrown: unknown): void {
+    const error = thrown instanceof SaslError ? unauthorized('SaslException', thrown.message) : thrown;
     const isTheirs = error instanceof Refusal || error instanceof MalformedBytes;
     const { message } = isTheirs ? error : this.server.faulty('a frame', error);
-    this.server.malformed(this, message);
+    if (error instanceof Refusal && error.detail === ErrorCode.FATAL_UNAUTHORIZED) this.noteRefusal(error);
+    else this.server.malformed(this, message);
     if (error instanceof Refusal && error.answered) {
       this.shutDown();
       return;
@@ -402,6 +487,14 @@ export class RpcConnection implements WireEvents {
       detail: error instanceof Refusal ? error.detail : ErrorCode.FATAL_DESERIALIZING_REQUEST,
     });
     this.shutDown();
+  }
+
+  private noteRefusal({ code, message }: Refusal): void {
+    // The client tries again, here or at another server.
+    if (code === 'StandbyException' || code === 'RetriableException') return;
+    const { method, login } = this.handshake;
+    const user = login?.identity.user;
+    this.server.loginFailed({ user, authMethod: method, clientAddress: this.clientAddress, cause: message }, this);
   }
 
   private queueTurn(): void {

@@ -4,9 +4,9 @@ import { type Failure, isDefect } from '@rfs/base/failure';
 import type { CertificateWatcher } from '@rfs/base/tls';
 import type { Span, TraceParent, Tracer } from '@rfs/base/tracing';
 import { defectRefusal, failure } from '../../exceptions/index.js';
-import { NO_STATE_ID } from '../../service/index.js';
-import type { Authorize } from '../../users/index.js';
-import type { ClusterSecret } from '../handshake/index.js';
+import { type Identity, NO_STATE_ID } from '../../service/index.js';
+import type { Authorize, FailedLogin, FailedLogins, ServiceAcls } from '../../users/index.js';
+import type { Admission } from '../handshake/index.js';
 import { certificateTls } from '../tls.js';
 import { atEndOfTurn, type Listener, listen, type Wire, type WireEvents } from '../wire.js';
 import type { MethodEntry, RpcCall } from './call.js';
@@ -14,7 +14,7 @@ import { type ConnectionHost, RpcConnection, type RpcServerStats } from './conne
 import { DEFAULT_RPC_LIMITS, type RpcLimits } from './limits.js';
 import type { ProtocolTable } from './table.js';
 
-export interface RpcServerOptions {
+export interface RpcServerOptions extends Admission {
   readonly host: string;
   /** 0 means any free port. */
   readonly port: number;
@@ -23,12 +23,14 @@ export interface RpcServerOptions {
   readonly limits?: Partial<RpcLimits>;
   /** The state id that answers contain. Without it they have none. */
   readonly stateId?: () => number;
-  /** The secret that clients must prove to know. Without it everybody may call. */
-  readonly secret?: ClusterSecret;
   /** With the certificate of a member, the port also takes TLS from other members. */
   readonly certificate?: CertificateWatcher | undefined;
-  /** Decides, now or later, whether `realUser` may act for the user of a connection. Without it everybody may. */
+  /** Decides, now or later, whether `realUser` may act for the user of a connection. Without it everybody may, unless the server is secure. */
   readonly authorize?: Authorize;
+  /** Who may use which protocol. Without it everybody may. */
+  readonly acls?: ServiceAcls;
+  /** Is told about callers who are refused. Without it they count as malformed. */
+  readonly failedLogins?: Pick<FailedLogins, 'record'>;
   /**
    * Called when a connection ends because of what the client sent. At most once a second, so that unknown clients
    * cannot fill the log.
@@ -66,6 +68,8 @@ export class RpcServer implements ConnectionHost {
   readonly table: ProtocolTable;
   readonly clock: Clock;
   readonly limits: RpcLimits;
+  readonly admission: Admission;
+  readonly acls: ServiceAcls | undefined;
   /** True when calls may have spans. */
   readonly traces: boolean;
   readonly stats: RpcServerStats = {
@@ -94,6 +98,8 @@ export class RpcServer implements ConnectionHost {
 
   private constructor(options: RpcServerOptions) {
     this.options = options;
+    this.admission = options;
+    this.acls = options.acls;
     this.table = options.table;
     this.clock = options.clock;
     this.traces = options.tracer !== undefined;
@@ -104,6 +110,7 @@ export class RpcServer implements ConnectionHost {
 
   /** Opens the port. The result is an Error if that fails. */
   static listen(options: RpcServerOptions, done: (result: RpcServer | Error) => void): void {
+    for (const protocol of options.table.protocols) options.acls?.assertKnown(protocol);
     const server = new RpcServer(options);
     const { host, port, secret, certificate } = options;
     const tls = secret?.tls ?? (certificate && certificateTls(certificate));
@@ -188,26 +195,29 @@ export class RpcServer implements ConnectionHost {
   }
 
   /** Used by connections. */
-  get secret(): ClusterSecret | undefined {
-    return this.options.secret;
-  }
-
-  /** Used by connections. */
   stateId(): number {
     return this.options.stateId === undefined ? NO_STATE_ID : this.options.stateId();
   }
 
   /** Used by connections. */
   authorize(
-    user: string,
-    realUser: string | undefined,
-    address: string,
+    { user, realUser, authMethod, clientAddress }: Identity,
     done: (denied: Failure | undefined) => void,
   ): void {
-    const { authorize } = this.options;
+    const { authorize, authentication } = this.options;
     if (user === '') done(failure('AccessControlException', 'The connection context names no user'));
-    else if (authorize === undefined || realUser === undefined) done(undefined);
-    else authorize(user, realUser, address, done);
+    // The real user of a token was checked when the token was issued.
+    else if (realUser === undefined || authMethod === 'TOKEN') done(undefined);
+    else if (authorize !== undefined) authorize(user, realUser, clientAddress, done);
+    else if (authentication === undefined) done(undefined);
+    else done(failure('AuthorizationException', `User: ${realUser} is not allowed to impersonate ${user}`));
+  }
+
+  /** Used by connections. */
+  loginFailed(login: Omit<FailedLogin, 'protocol'>, connection: RpcConnection): void {
+    const { failedLogins } = this.options;
+    if (failedLogins === undefined) this.malformed(connection, login.cause);
+    else failedLogins.record({ ...login, protocol: 'rpc' });
   }
 
   /** Used by connections: `connection.endOfTurn` runs after the input of this turn was handled. */

@@ -24,6 +24,11 @@ export class ProtocolTable {
   private readonly cachedBytes: (Buffer | null)[] = new Array(CACHE_SLOTS).fill(null);
   private readonly cachedEntries: (MethodEntry | null)[] = new Array(CACHE_SLOTS).fill(null);
 
+  /** The names of the protocols. */
+  get protocols(): Iterable<string> {
+    return this.versions.keys();
+  }
+
   /** Adds the methods of a protocol. They replace those of an earlier protocol with the same name. */
   add<Methods extends MethodSet>(protocol: Protocol<Methods>, handlers: Handlers<Methods>): this {
     const methods = new Map<string, MethodEntry>();

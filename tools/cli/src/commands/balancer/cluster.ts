@@ -20,17 +20,26 @@ export class BalancedCluster {
   private readonly servers: readonly ReconnectingRpcClient[];
   private current = 0;
 
-  constructor(authority: string, { config, user }: ClientConfig, clock: Clock, random: Random) {
+  constructor(authority: string, { config, user, credentials }: ClientConfig, clock: Clock, random: Random) {
     const settings = clientSettings(config);
     const addresses: readonly Address[] = namenodesOf(authority, config);
     const { connectTimeoutMs, callTimeoutMs, pingMs, maxResponseBytes: maxFrameBytes } = settings;
     const timing = { connectTimeoutMs, callTimeoutMs, pingMs, maxFrameBytes };
     const identity = new ClientIdentity(random);
-    this.files = new DfsClient({ authority, config, user, clock, random: random.fork('files') });
-    this.namenodes = new NamenodeGroup({ addresses, name: authority, user, settings, clock, random });
+    this.files = new DfsClient({ authority, config, user, credentials, clock, random: random.fork('files') });
+    this.namenodes = new NamenodeGroup({ addresses, name: authority, user, credentials, settings, clock, random });
     this.servers = addresses.map(
       ({ host, port }) =>
-        new ReconnectingRpcClient({ host, port, user, protocol: protocols.namenode, identity, clock, ...timing }),
+        new ReconnectingRpcClient({
+          host,
+          port,
+          user,
+          credentials,
+          protocol: protocols.namenode,
+          identity,
+          clock,
+          ...timing,
+        }),
     );
   }
 

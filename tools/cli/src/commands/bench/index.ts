@@ -41,11 +41,18 @@ export const bench: Command = {
       if (!(seconds > 0 && seconds <= MAX_SECONDS)) {
         throw new UsageError(`--seconds must be above 0 and at most ${MAX_SECONDS}`);
       }
-      const { config, user, defaultFs } = clientConfig(generic, context);
+      const { config, user, credentials, defaultFs } = clientConfig(generic, context);
       const home = `${clientSettings(config).homePrefix}/${user}`;
       const { authority, path } = locate(paths[0] ?? home, defaultFs, home);
       const random = systemRandom();
-      client = new DfsClient({ authority, config, user, clock: systemClock, random: random.fork('client') });
+      client = new DfsClient({
+        authority,
+        config,
+        user,
+        credentials,
+        clock: systemClock,
+        random: random.fork('client'),
+      });
       const directory = `${path === '/' ? '' : path}/rfs-bench-${random.below(2 ** 31)}`;
       process.once('SIGINT', stop).once('SIGTERM', stop);
       await client.mkdirs(directory);

@@ -4,6 +4,7 @@ import { FailureError, isFailure } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { isNameservice, NamenodeGroup, namenodesOf } from '@rfs/client/namenodes';
 import { type ClientSettings, clientSettings } from '@rfs/client/settings';
+import type { Credentials } from '@rfs/protocol/rpc';
 import {
   ClientIdentity,
   callAsync,
@@ -41,6 +42,7 @@ export class Admin {
   /** The URI of the filesystem, such as hdfs://host:port. */
   readonly uri: string;
   private readonly user: string;
+  private readonly credentials: Credentials;
   private readonly settings: ClientSettings;
   private readonly printNotice: (text: string) => void;
   private readonly identity = new ClientIdentity(systemRandom());
@@ -51,12 +53,13 @@ export class Admin {
   /** Throws UsageError and ConfigError. It does not connect yet. */
   constructor(generic: GenericOptions, context: CommandContext) {
     const found = clientConfig(generic, context);
-    const { config, user, defaultFs } = found;
+    const { config, user, credentials, defaultFs } = found;
     const authority = hdfsAuthority(defaultFs);
     if (authority === undefined) throw new UsageError(`FileSystem ${defaultFs} is not an HDFS file system`);
     this.config = config;
     this.uri = `hdfs://${authority}`;
     this.user = user;
+    this.credentials = credentials;
     this.settings = clientSettings(config);
     this.printNotice = (text) => context.terminal.err(text);
     this.environment = new Environment(found, {
@@ -116,10 +119,19 @@ export class Admin {
     method: Name,
     request: MessageOf<Methods[Name]['request']>,
   ): Promise<MessageOf<Methods[Name]['response']>> {
-    const { user, identity, settings } = this;
+    const { user, credentials, identity, settings } = this;
     const { connectTimeoutMs, callTimeoutMs, pingMs } = settings;
     const timing = { connectTimeoutMs, callTimeoutMs, pingMs };
-    const client = new ReconnectingRpcClient({ host, port, user, protocol, identity, clock: systemClock, ...timing });
+    const client = new ReconnectingRpcClient({
+      host,
+      port,
+      user,
+      credentials,
+      protocol,
+      identity,
+      clock: systemClock,
+      ...timing,
+    });
     this.open.push(client);
     const result = await callAsync(client, protocol, method, request);
     if (isFailure(result)) throw new FailureError(result);
@@ -135,6 +147,7 @@ export class Admin {
       addresses,
       name,
       user: this.user,
+      credentials: this.credentials,
       settings: this.settings,
       clock: systemClock,
       random: systemRandom(),

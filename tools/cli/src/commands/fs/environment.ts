@@ -27,7 +27,7 @@ export class Environment {
   readonly settings: Settings;
   private readonly clients: DfsClient[] = [];
 
-  constructor({ config, user, defaultFs }: ClientConfig, host: Host, tracer?: Tracer) {
+  constructor({ config, user, credentials, defaultFs }: ClientConfig, host: Host, tracer?: Tracer) {
     const { clock, random } = host;
     this.settings = (key) => config.raw(key);
     this.systems = new FileSystems(new LocalFiles(host.workingDirectory), parseName(defaultFs), (scheme, authority) => {
@@ -40,6 +40,7 @@ export class Environment {
         authority,
         config,
         user,
+        credentials,
         clock,
         random: random.fork(authority),
         tracer,

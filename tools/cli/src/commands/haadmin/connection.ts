@@ -5,6 +5,7 @@ import { systemClock, systemRandom } from '@rfs/base/system';
 import { isNameservice, namenodesOf } from '@rfs/client/namenodes';
 import { groupProtocol } from '@rfs/namenode/consensus/peers';
 import { failure } from '@rfs/protocol/exceptions';
+import type { Credentials } from '@rfs/protocol/rpc';
 import {
   ClientIdentity,
   callAsync,
@@ -43,13 +44,15 @@ export class GroupAdmin {
   /** The namenodes in the configuration. */
   readonly services: readonly Service[];
   private readonly user: string;
+  private readonly credentials: Credentials;
   private readonly identity = new ClientIdentity(systemRandom());
   private readonly clients = new Map<string, ReconnectingRpcClient>();
 
   /** Throws UsageError and ConfigError. */
   constructor(generic: GenericOptions, context: CommandContext, nameservice: string | undefined) {
-    const { config, user, defaultFs } = clientConfig(generic, context);
+    const { config, user, credentials, defaultFs } = clientConfig(generic, context);
     this.user = user;
+    this.credentials = credentials;
     const authority = nameservice ?? hdfsAuthority(defaultFs);
     if (authority === undefined) throw new UsageError(`FileSystem ${defaultFs} is not an HDFS file system`);
     this.services = servicesOf(authority, config);
@@ -141,9 +144,17 @@ export class GroupAdmin {
   private clientOf(rpc: string, protocol: { readonly name: string }): ReconnectingRpcClient {
     const known = this.clients.get(rpc);
     if (known !== undefined) return known;
-    const { user, identity } = this;
+    const { user, credentials, identity } = this;
     const client = new ReconnectingRpcClient(
-      { ...requireAddress(rpc), user, protocol, identity, clock: systemClock, connectTimeoutMs: CONNECT_MS },
+      {
+        ...requireAddress(rpc),
+        user,
+        credentials,
+        protocol,
+        identity,
+        clock: systemClock,
+        connectTimeoutMs: CONNECT_MS,
+      },
       { firstMs: 0, maxMs: 0 },
     );
     this.clients.set(rpc, client);

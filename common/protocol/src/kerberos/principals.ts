@@ -1,0 +1,95 @@
+import { lookupService } from 'node:dns/promises';
+import { type Config, kerberosOptions as options } from '@rfs/base/config';
+import { StartRefused } from '@rfs/base/failure';
+import { failure, type HdfsFailure } from '../exceptions/index.js';
+import { defaultRealm } from './login.js';
+import { withHost } from './names.js';
+
+export type DaemonKind = 'namenode' | 'datanode';
+
+const SETTINGS = {
+  namenode: {
+    principal: options.namenodePrincipal,
+    keytab: options.namenodeKeytab,
+    pattern: options.namenodePrincipalPattern,
+  },
+  datanode: {
+    principal: options.datanodePrincipal,
+    keytab: options.datanodeKeytab,
+    pattern: options.datanodePrincipalPattern,
+  },
+};
+
+/** The principal of a daemon on `host`, and the file with its keys. Throws StartRefused if a setting is missing. */
+export function daemonKeytab(config: Config, kind: DaemonKind, host: string): { principal: string; path: string } {
+  const settings = SETTINGS[kind];
+  const [principal, path] = [config.get(settings.principal), config.get(settings.keytab)];
+  if (principal === undefined || path === undefined) {
+    throw new StartRefused(`With Kerberos, a ${kind} needs ${settings.principal.key} and ${settings.keytab.key}`);
+  }
+  if (!principal.includes('/')) {
+    throw new StartRefused(`${settings.principal.key} is ${principal}, but it needs a host, as in ${kind}/_HOST@REALM`);
+  }
+  return { principal: withRealm(withHost(principal, host)), path };
+}
+
+/** True when `principal` is that of a datanode. `_HOST` stands for any host, so this does not depend on DNS. */
+export function isDatanodePrincipal(config: Config, principal: string): boolean {
+  const configured = config.get(options.datanodePrincipal);
+  const host = /\/([^@]*)/.exec(principal)?.[1];
+  return configured !== undefined && !!host && withRealm(withHost(configured, host)) === principal;
+}
+
+/** A server as a client sees it. */
+export interface DialledServer {
+  /** What the server may be. */
+  readonly kinds: readonly DaemonKind[];
+  /** The name that was dialled, and the numeric address. */
+  readonly host: string;
+  readonly address: string;
+}
+
+/**
+ * The principal to authenticate to, if the `service/host` that a server advertises is the one that the configuration
+ * expects (SaslRpcClient.getServerPrincipal). Otherwise anybody with any key of the realm could play the server.
+ */
+export async function checkServerPrincipal(
+  config: Config,
+  advertised: string,
+  server: DialledServer,
+): Promise<string | HdfsFailure> {
+  const expected: string[] = [];
+  for (const { principal, pattern } of server.kinds.map((kind) => SETTINGS[kind])) {
+    const [configured, glob] = [config.get(principal), config.get(pattern)];
+    const realm = configured?.split('@')[1];
+    const claimed = realm === undefined ? withRealm(advertised) : `${advertised}@${realm}`;
+    if (glob !== undefined) {
+      if (globPattern(glob).test(claimed)) return claimed;
+      expected.push(`${glob} (${pattern.key})`);
+    } else if (configured !== undefined) {
+      const at = (host: string): string => withRealm(withHost(configured, host));
+      if (at(server.host) === claimed) return claimed;
+      if (configured.includes('_HOST') && at(await canonicalName(server.address)) === claimed) return claimed;
+      expected.push(`${at(server.host)} (${principal.key})`);
+    } else expected.push(`nothing, because ${principal.key} is not set`);
+  }
+  const text = `Server has invalid Kerberos principal: ${advertised}, expecting: ${expected.join(' or ')}`;
+  return failure('IllegalArgumentException', text);
+}
+
+function withRealm(principal: string): string {
+  return principal.includes('@') ? principal : `${principal}@${defaultRealm() ?? ''}`;
+}
+
+function canonicalName(address: string): Promise<string> {
+  return lookupService(address, 0).then(
+    ({ hostname }) => hostname,
+    () => address,
+  );
+}
+
+/** GlobPattern: `*`, `?`, `[ab]` and `{a,b}`. */
+function globPattern(glob: string): RegExp {
+  const special: Record<string, string> = { '*': '.*', '?': '.', '{': '(?:', '}': ')', ',': '|' };
+  return new RegExp(`^(?:${glob.replace(/[*?{},.+^$()|]/g, (mark) => special[mark] ?? `\\${mark}`)})$`);
+}

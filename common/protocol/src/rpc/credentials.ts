@@ -1,0 +1,149 @@
+import {
+  type Config,
+  ConfigError,
+  clientOptions,
+  isSecure,
+  kerberosOptions as options,
+  securityOptions,
+} from '@rfs/base/config';
+import { isFailure } from '@rfs/base/failure';
+import { type CertificateWatcher, clusterCertificate } from '@rfs/base/tls';
+import type { HdfsFailure } from '../exceptions/index.js';
+import {
+  type AuthToLocal,
+  authToLocalFrom,
+  type DaemonKind,
+  daemonKeytab,
+  type KerberosLogin,
+  loginFromKeytab,
+  loginFromTicketCache,
+  usesKerberos,
+} from '../kerberos/index.js';
+import type { TokenProto } from '../messages/index.js';
+import { QOP_OF_PROTECTION, type Qop } from '../sasl/index.js';
+import { DELEGATION_TOKEN_KIND, delegationTokenOf, readTokenFile } from '../tokens/index.js';
+
+/** The ways in which a process can prove who it is. */
+export interface Proofs {
+  readonly tokens?: readonly TokenProto[];
+  /** A token that is shown to any server, whatever its service is. */
+  readonly onlyToken?: TokenProto;
+  readonly certificate?: CertificateWatcher | undefined;
+  readonly kerberos?: (() => KerberosLogin | HdfsFailure) | undefined;
+}
+
+/**
+ * What a process can show to servers, and what it demands of them (UserGroupInformation). A client uses the first that
+ * it has: the cluster's certificate, a token for the server, a Kerberos ticket.
+ */
+export class Credentials {
+  /** Has the principals of the servers. */
+  readonly config: Config;
+  readonly tokens: readonly TokenProto[];
+  readonly certificate: CertificateWatcher | undefined;
+  /** The qualities of protection that calls may have. */
+  readonly qops: readonly Qop[];
+  /** True when a server must not be used without a login. */
+  readonly needsLogin: boolean;
+  private readonly proofs: Proofs;
+  private authToLocal: AuthToLocal | undefined;
+
+  constructor(config: Config, proofs: Proofs) {
+    this.config = config;
+    this.proofs = proofs;
+    this.tokens = proofs.onlyToken === undefined ? (proofs.tokens ?? []) : [proofs.onlyToken];
+    this.certificate = proofs.certificate;
+    this.qops = rpcQops(config);
+    this.needsLogin = isSecure(config) || !this.qops.includes('auth');
+  }
+
+  /** Those of a command: token files, the ticket cache, rfs.tls.directory. Throws ConfigError and StartRefused. */
+  static ofClient(config: Config): Credentials {
+    let login: KerberosLogin | HdfsFailure | undefined;
+    const kerberos = (): KerberosLogin | HdfsFailure => {
+      if (login === undefined || isFailure(login)) login = loginFromTicketCache();
+      return login;
+    };
+    return new Credentials(config, {
+      tokens: tokensOf(config),
+      certificate: certificateOf(config),
+      kerberos: usesKerberos(config) ? kerberos : undefined,
+    });
+  }
+
+  /** Those of a daemon on `host`: its keytab and rfs.tls.directory. Throws StartRefused. */
+  static ofDaemon(config: Config, kind: DaemonKind, host: string, certificate = certificateOf(config)): Credentials {
+    const keytab = usesKerberos(config) ? daemonKeytab(config, kind, host) : undefined;
+    const login = keytab && loginFromKeytab(keytab.principal, keytab.path);
+    return new Credentials(config, { certificate, kerberos: login && (() => login) });
+  }
+
+  /** The same demands, but only this token as a proof. For calls on behalf of the token's owner. */
+  withToken(token: TokenProto): Credentials {
+    return new Credentials(this.config, { onlyToken: token });
+  }
+
+  /** The Kerberos login, or why there is none; undefined when Kerberos is not used. */
+  kerberos(): KerberosLogin | HdfsFailure | undefined {
+    return this.proofs.kerberos?.();
+  }
+
+  /** The short name of the first token's owner, or else of the Kerberos principal; undefined without either. */
+  get user(): string | undefined {
+    const token = this.tokens.find(({ kind }) => kind === DELEGATION_TOKEN_KIND);
+    const content = token && delegationTokenOf(token);
+    if (content !== undefined) return isFailure(content) ? undefined : this.shortName(content.owner);
+    const login = this.kerberos();
+    return login === undefined || isFailure(login) ? undefined : this.shortName(login.principal);
+  }
+
+  /** The user name of a principal. If this side has no rule for it, the server may still have one. */
+  shortName(principal: string): string {
+    this.authToLocal ??= authToLocalFrom(this.config);
+    const name = this.authToLocal(principal);
+    return isFailure(name) ? principal.replace(/[/@].*/, '') : name;
+  }
+
+  /**
+   * The token for the server that has one of the names in `hosts` (DelegationTokenSelector). A token of a nameservice is
+   * for each of its namenodes.
+   */
+  tokenFor(hosts: readonly string[], port: number): TokenProto | undefined {
+    const isFor = (service: string): boolean =>
+      service.startsWith(NAMESERVICE_PREFIX)
+        ? this.namenodesOf(service.slice(NAMESERVICE_PREFIX.length)).some(
+            (at) => at?.port === port && hosts.includes(at.host),
+          )
+        : hosts.some((host) => service === `${host}:${port}` || service === `[${host}]:${port}`);
+    return (
+      this.proofs.onlyToken ?? this.tokens.find(({ kind, service }) => kind === DELEGATION_TOKEN_KIND && isFor(service))
+    );
+  }
+
+  private namenodesOf(nameservice: string) {
+    const { config } = this;
+    const ids = config.suffixed(clientOptions.namenodeIds, nameservice) ?? [];
+    const members = ids.map((id) => config.suffixed(clientOptions.namenodeRpcAddress, nameservice, id));
+    return [...members, config.suffixed(clientOptions.namenodeRpcAddress, nameservice)];
+  }
+}
+
+const NAMESERVICE_PREFIX = 'ha-hdfs:';
+
+/** The qualities of protection in hadoop.rpc.protection. */
+export function rpcQops(config: Config): Qop[] {
+  return config.get(options.rpcProtection).map((name) => QOP_OF_PROTECTION[name]);
+}
+
+function certificateOf(config: Config): CertificateWatcher | undefined {
+  const directory = config.get(securityOptions.tlsDirectory);
+  return directory === undefined ? undefined : clusterCertificate(directory);
+}
+
+function tokensOf(config: Config): TokenProto[] {
+  return (config.get(options.tokenFiles) ?? []).flatMap((path) => {
+    const tokens = readTokenFile(path);
+    if (isFailure(tokens)) throw ConfigError.ofSource(config.sourceOf(options.tokenFiles), tokens.message);
+    return tokens;
+  });
+}

@@ -1,0 +1,251 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import net from 'node:net';
+import { type TestContext, test } from 'node:test';
+import { type Config, loadConfig, namenodeOptions } from '@rfs/base/config';
+import { isFailure } from '@rfs/base/failure';
+import { silentLogger } from '@rfs/base/log';
+import { seededRandom, systemClock } from '@rfs/base/system';
+import { failure, type HdfsFailure } from '../../exceptions/index.js';
+import { encodeRpcSaslProto, type RpcSaslProto, RpcSaslProto_SaslState as SaslState } from '../../messages/index.js';
+import { DELEGATION_TOKEN_KIND, type TokenAuthority } from '../../tokens/index.js';
+import { type FailedLogin, ServiceAcls } from '../../users/index.js';
+import {
+  ClientIdentity,
+  Credentials,
+  callAsync,
+  ProtocolTable,
+  protocols,
+  RpcClient,
+  RpcServer,
+  rpcSecurity,
+} from '../index.js';
+import { context, frame, getFileInfo, hello, Raw } from '../raw-client.fixture.js';
+
+type Settings = Record<string, string>;
+
+const PASSWORD = Buffer.from('the password');
+const PATH = '/a path that must stay secret';
+const configOf = (properties: Settings): Config =>
+  loadConfig(namenodeOptions, { properties, system: { 'user.name': 'x' } });
+const secure = (protection: string): Settings => ({
+  'hadoop.security.authentication': 'token',
+  'hadoop.rpc.protection': protection,
+});
+const tokenOf = (owner: string, password = PASSWORD, service = '') => ({
+  identifier: Buffer.from(owner),
+  password,
+  kind: DELEGATION_TOKEN_KIND,
+  service,
+});
+
+/** The identifier of a token is its owner, or the refusal for it. */
+const tokens: Pick<TokenAuthority, 'verify'> = {
+  verify: (identifier, done) => {
+    const user = Buffer.from(identifier).toString();
+    if (user === 'InvalidToken' || user === 'StandbyException') done(failure(user, 'not now'));
+    else done({ owner: { user, realUser: user === 'bob' ? 'oozie' : undefined }, password: PASSWORD });
+  },
+};
+
+/** A server that answers with the caller and the request. */
+async function serve(t: TestContext, settings: Settings, offersTokens = true) {
+  const config = configOf(settings);
+  const failed: FailedLogin[] = [];
+  const acls = await ServiceAcls.open(
+    config,
+    { resolve: (_user, done) => queueMicrotask(() => done(['staff'])) },
+    silentLogger,
+  );
+  const table = new ProtocolTable()
+    .add(protocols.client, {
+      getLinkTarget: (call, { path }) =>
+        call.reply({ targetPath: `${call.user} ${call.realUser} ${call.authMethod} ${path}` }),
+    })
+    .add(protocols.getUserMappings, { getGroupsForUser: (call) => call.reply({ groups: [] }) });
+  const security = rpcSecurity(config, {
+    kind: 'namenode',
+    host: 'localhost',
+    credentials: undefined,
+    tokens: offersTokens ? tokens : undefined,
+    acls,
+    failedLogins: { record: (login) => void failed.push(login) },
+  });
+  const server = await new Promise<RpcServer | Error>((resolve) =>
+    RpcServer.listen({ host: '127.0.0.1', port: 0, table, clock: systemClock, ...security }, resolve),
+  );
+  assert.ok(server instanceof RpcServer);
+  t.after(() => new Promise<void>((done) => server.close(done)));
+  return { port: server.port, failed, acls };
+}
+
+function connect(port: number, credentials: Credentials | undefined): Promise<RpcClient | HdfsFailure> {
+  const options = {
+    host: '127.0.0.1',
+    port,
+    user: 'claimed',
+    protocol: protocols.client,
+    credentials,
+    clock: systemClock,
+  };
+  return new Promise((resolve) =>
+    RpcClient.connect({ ...options, identity: new ClientIdentity(seededRandom(1)) }, resolve),
+  );
+}
+
+async function call(client: RpcClient, path = PATH): Promise<string> {
+  const answer = await callAsync(client, protocols.client, 'getLinkTarget', { path });
+  return isFailure(answer) ? `${answer.code}: ${answer.message}` : `${answer.targetPath}`;
+}
+
+async function ask(port: number, credentials: Credentials | undefined): Promise<string> {
+  const client = await connect(port, credentials);
+  if (isFailure(client)) return `${client.code}: ${client.message}`;
+  return call(client).finally(() => client.close());
+}
+
+const holding = (token: ReturnType<typeof tokenOf>, settings: Settings): Credentials =>
+  new Credentials(configOf(settings), { onlyToken: token });
+
+/** Stands between client and server. `change` gets each piece that the client sends. */
+async function intercept(t: TestContext, port: number, change: (piece: Buffer) => Buffer[]) {
+  const seen: Buffer[] = [];
+  const proxy = net.createServer((client) => {
+    const server = net.connect(port, '127.0.0.1');
+    client.on('data', (piece) => {
+      seen.push(piece);
+      for (const each of change(piece)) server.write(each);
+    });
+    server.on('data', (piece) => seen.push(piece)).pipe(client);
+    for (const socket of [client, server]) socket.on('error', () => undefined);
+    client.on('close', () => server.destroy());
+  });
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => void proxy.close());
+  return { port: (proxy.address() as net.AddressInfo).port, seen };
+}
+
+for (const protection of ['authentication', 'integrity', 'privacy']) {
+  test(`${protection}: the token says who calls, and calls of any size arrive in order`, async (t) => {
+    const { port, seen } = await intercept(t, (await serve(t, secure(protection))).port, (piece) => [piece]);
+    const client = await connect(port, holding(tokenOf('bob'), secure(protection)));
+    assert.ok(!isFailure(client));
+    const paths = [PATH, 'x'.repeat(200_000), ...Array.from({ length: 50 }, (_, i) => `/${i}`)];
+    const answers = await Promise.all(paths.map((path) => call(client, path)));
+    client.close();
+    assert.deepEqual(
+      answers,
+      paths.map((path) => `bob oozie TOKEN ${path}`),
+    );
+    assert.equal(
+      seen.some((piece) => piece.includes(PATH)),
+      protection !== 'privacy',
+    );
+  });
+}
+
+test('a client without proof is refused with the cause, which is recorded', async (t) => {
+  const settings = secure('privacy');
+  const { port, failed } = await serve(t, settings);
+  assert.equal(
+    await ask(port, undefined),
+    'AccessControlException: SIMPLE authentication is not enabled.  Available:[TOKEN]',
+  );
+  assert.match(
+    await ask(port, holding(tokenOf('ann', Buffer.from('guessed')), settings)),
+    /^SaslException: .*Mismatched/,
+  );
+  assert.equal(await ask(port, holding(tokenOf('InvalidToken'), settings)), 'InvalidToken: not now');
+  assert.equal(await ask(port, holding(tokenOf('StandbyException'), settings)), 'StandbyException: not now');
+  assert.match(
+    await ask(port, new Credentials(configOf(settings), {})),
+    /cannot authenticate via:\[TOKEN\].*HADOOP_TOKEN_FILE/,
+  );
+  assert.deepEqual(
+    failed.map(({ authMethod }) => authMethod),
+    ['SIMPLE', 'TOKEN', 'TOKEN'],
+  );
+});
+
+test('a client accepts neither less protection nor a server without a login', async (t) => {
+  const token = tokenOf('ann');
+  const weak = await serve(t, secure('authentication'));
+  assert.match(await ask(weak.port, holding(token, secure('privacy'))), /No common protection/);
+  const open = await serve(t, {}, false);
+  for (const settings of [secure('authentication'), { 'hadoop.rpc.protection': 'privacy' }]) {
+    assert.match(await ask(open.port, holding(token, settings)), /fall back to SIMPLE/);
+  }
+  for (const settings of [{}, { ...secure('privacy'), 'ipc.client.fallback-to-simple-auth-allowed': 'true' }]) {
+    assert.equal(await ask(open.port, holding(token, settings)), `claimed undefined SIMPLE ${PATH}`);
+  }
+});
+
+test('an open server with tokens takes both kinds of clients', async (t) => {
+  const { port } = await serve(t, {});
+  const fallsBack = { ...secure('authentication'), 'ipc.client.fallback-to-simple-auth-allowed': 'true' };
+  assert.match(await ask(port, holding(tokenOf('ann'), {})), /^ann undefined TOKEN/);
+  assert.match(await ask(port, undefined), /^claimed undefined SIMPLE/);
+  assert.match(await ask(port, new Credentials(configOf(fallsBack), {})), /^claimed undefined SIMPLE/);
+});
+
+test('a call that is changed, repeated or added on the way ends the connection', async (t) => {
+  const { port, failed } = await serve(t, secure('integrity'));
+  const attacks: [(piece: Buffer) => Buffer[], RegExp][] = [
+    [(piece) => [Buffer.from(piece.toString('latin1').replace('secret', 'public'), 'latin1')], /DIGEST-MD5/],
+    [(piece) => [piece, piece], /DIGEST-MD5/],
+    [(piece) => [context('ann'), getFileInfo(7, '/'), piece], /without protection/],
+  ];
+  for (const [attack, cause] of attacks) {
+    const proxy = await intercept(t, port, (piece) => (piece.includes(PATH) ? attack(piece) : [piece]));
+    const client = await connect(proxy.port, holding(tokenOf('ann'), secure('integrity')));
+    assert.ok(!isFailure(client));
+    await call(client);
+    assert.match(await call(client, '/'), /Exception/);
+    assert.match(failed.pop()?.cause ?? '', cause);
+  }
+});
+
+test('a recorded login is of no use, and no message skips it', async (t) => {
+  const { port, failed } = await serve(t, secure('authentication'));
+  const recorded: Buffer[] = [];
+  const proxy = await intercept(t, port, (piece) => [recorded[recorded.push(piece) - 1] as Buffer]);
+  assert.match(await ask(proxy.port, holding(tokenOf('ann'), secure('authentication'))), /^ann/);
+  const replay = new Raw({ port }).send(recorded[0] as Buffer);
+  await replay.answer();
+  assert.match((await replay.send(recorded[1] as Buffer).answer())?.header.errorMsg ?? '', /another challenge/);
+  assert.equal(failed.length, 1);
+
+  const sasl = (message: RpcSaslProto): Buffer =>
+    frame({ callId: -33 }, (writer) => encodeRpcSaslProto(writer, message));
+  const simple = sasl({ state: SaslState.INITIATE, auths: [{ method: 'SIMPLE', mechanism: '' }] });
+  const others = Object.values(SaslState).map((state) => sasl({ state, auths: [] }));
+  for (const first of [Buffer.alloc(0), simple, ...others]) {
+    const raw = new Raw({ port }).send(hello(223), first, context('ann'), getFileInfo(7, '/'));
+    for (let answer = await raw.answer(); answer !== null; answer = await raw.answer()) {
+      assert.notEqual(answer.header.callId, 7);
+    }
+  }
+});
+
+test('service ACLs count for each call, also on a connection that is open', async (t) => {
+  const settings = { 'hadoop.security.authorization': 'true', 'security.get.user.mappings.protocol.acl': ' admins' };
+  const { port, acls, failed } = await serve(t, { ...settings, 'security.client.protocol.acl': ' staff' }, false);
+  const client = await connect(port, undefined);
+  assert.ok(!isFailure(client));
+  assert.match(await call(client), /^claimed/);
+  assert.ok(isFailure(await callAsync(client, protocols.getUserMappings, 'getGroupsForUser', { user: 'ann' })));
+  assert.match(await call(client), /^claimed/);
+  await acls.refresh(() => configOf({ ...settings, 'security.client.protocol.acl.blocked': 'claimed' }));
+  assert.match(await call(client), /^AuthorizationException: User claimed .*denied by configured ACL/);
+  assert.equal(failed.length, 2);
+  client.close();
+});
+
+test('a token is shown only to the servers of its service', () => {
+  const config = configOf({ 'dfs.ha.namenodes.one': 'a,b', 'dfs.namenode.rpc-address.one.b': 'second:8020' });
+  const [byAddress, byName] = [tokenOf('ann', PASSWORD, '10.0.0.1:8020'), tokenOf('ann', PASSWORD, 'ha-hdfs:one')];
+  const credentials = new Credentials(config, { tokens: [{ ...byName, kind: 'kms-dt' }, byAddress, byName] });
+  assert.equal(credentials.tokenFor(['first', '10.0.0.1'], 8020), byAddress);
+  assert.equal(credentials.tokenFor(['second', '10.0.0.2'], 8020), byName);
+  assert.equal(credentials.tokenFor(['second', '10.0.0.1'], 9867), undefined);
+});

@@ -1,0 +1,151 @@
+import { type Failure, isFailure } from '@rfs/base/failure';
+import { type AuthToLocal, type GssContext, GssSaslServer, type KerberosAcceptor } from '../../kerberos/index.js';
+import {
+  type RpcSaslProto,
+  type RpcSaslProto_SaslAuth as SaslAuth,
+  RpcSaslProto_SaslState as SaslState,
+} from '../../messages/index.js';
+import { DigestServer, type Qop, SaslError, type SecurityLayer } from '../../sasl/index.js';
+import type { AuthMethod, Identity } from '../../service/index.js';
+import type { TokenAuthority, ValidToken } from '../../tokens/index.js';
+import { KERBEROS_AUTH, SIMPLE_AUTH, TOKEN_AUTH, TOKEN_DIGEST, unauthorized } from './negotiation.js';
+
+/** How the clients of a secure server log in. */
+export interface RpcAuthentication {
+  readonly qops: readonly Qop[];
+  /** Without it, TOKEN is not offered. */
+  readonly tokens: Pick<TokenAuthority, 'verify'> | undefined;
+  /** Without it, KERBEROS is not offered. */
+  readonly kerberos: KerberosAcceptor | undefined;
+  /** True when clients without a login are believed. */
+  readonly takesSimple: boolean;
+  readonly authToLocal: AuthToLocal;
+  /** True when requests need not be wrapped although the client has agreed to it. */
+  readonly takesUnwrapped: boolean;
+}
+
+/** Who a client has proven to be. */
+export interface Login {
+  readonly identity: Omit<Identity, 'clientAddress'>;
+  readonly tokenIdentifier?: Uint8Array;
+  /** Null when the calls are not protected. */
+  readonly layer: SecurityLayer | null;
+}
+
+const EMPTY = new Uint8Array(0);
+
+/** The methods that a server offers, as Hadoop's messages list them. */
+export function methodsText({ tokens, kerberos }: RpcAuthentication): string {
+  return `[${[...(tokens ? ['TOKEN'] : []), ...(kerberos ? ['KERBEROS'] : [])].join(', ')}]`;
+}
+
+/** The server's side of one SASL login with TOKEN or KERBEROS (Server.Connection.processSaslMessage). */
+export class SaslServer {
+  /** What the client has chosen. */
+  method: AuthMethod = 'SIMPLE';
+  /** Set when the answer is SUCCESS. */
+  login: Login | undefined;
+  private readonly settings: RpcAuthentication;
+  private readonly digest: DigestServer;
+  private context: GssContext | undefined;
+  private hasOffered = false;
+  /** Handles the next response of the chosen method. */
+  private evaluate: ((response: Uint8Array) => Promise<RpcSaslProto>) | undefined;
+
+  constructor(settings: RpcAuthentication) {
+    this.settings = settings;
+    this.digest = new DigestServer({ ...TOKEN_DIGEST, qops: settings.qops });
+  }
+
+  /** Returns the answer to a message. Only one may be handled at a time. Throws Refusal and SaslError. */
+  async receive({ state, token, auths }: RpcSaslProto): Promise<RpcSaslProto> {
+    if (state === SaslState.RESPONSE && this.evaluate !== undefined) return this.evaluate(token ?? EMPTY);
+    if (this.evaluate !== undefined || (state !== SaslState.NEGOTIATE && state !== SaslState.INITIATE)) {
+      throw new SaslError(`Client sent unsupported state ${state}`);
+    }
+    if (state === SaslState.NEGOTIATE) {
+      if (this.hasOffered) throw unauthorized('AccessControlException', 'Client already attempted negotiation');
+      return this.offer();
+    }
+    if (auths.length !== 1) throw new SaslError('Client mechanism is malformed');
+    return this.initiate(auths[0] as SaslAuth, token ?? EMPTY);
+  }
+
+  /** True when the client chooses SIMPLE, and may. It gets no answer. */
+  isSimple({ state, auths }: RpcSaslProto): boolean {
+    const isChoice = state === SaslState.INITIATE && this.evaluate === undefined && auths.length === 1;
+    return this.settings.takesSimple && isChoice && auths[0]?.method === SIMPLE_AUTH.method;
+  }
+
+  dispose(): void {
+    this.context?.dispose();
+  }
+
+  private offered(): SaslAuth[] {
+    const { tokens, kerberos, takesSimple } = this.settings;
+    const [protocol, serverId] = kerberos?.principal.split(/[/@]/) ?? [];
+    return [
+      ...(tokens ? [{ ...TOKEN_AUTH, challenge: this.digest.challenge }] : []),
+      ...(kerberos ? [{ ...KERBEROS_AUTH, protocol, serverId }] : []),
+      ...(takesSimple ? [SIMPLE_AUTH] : []),
+    ];
+  }
+
+  private offer(): RpcSaslProto {
+    this.hasOffered = true;
+    return { state: SaslState.NEGOTIATE, auths: this.offered() };
+  }
+
+  private async initiate(chosen: SaslAuth, token: Uint8Array): Promise<RpcSaslProto> {
+    const { kerberos, qops } = this.settings;
+    const isOffered = this.offered().some(
+      ({ method, mechanism }) => method === chosen.method && mechanism === chosen.mechanism,
+    );
+    if (!isOffered) {
+      if (!this.hasOffered) return this.offer();
+      const text = `${chosen.method.slice(0, 20)} authentication is not enabled.  Available:${methodsText(this.settings)}`;
+      throw unauthorized('AccessControlException', text);
+    }
+    if (kerberos !== undefined && chosen.method === KERBEROS_AUTH.method) {
+      const context = kerberos.accept();
+      const exchange = new GssSaslServer(context, qops);
+      this.method = 'KERBEROS';
+      this.context = context;
+      this.evaluate = (response) => this.kerberosResponse(context, exchange, response);
+      return this.evaluate(token);
+    }
+    this.method = 'TOKEN';
+    this.evaluate = (response) => this.tokenResponse(response);
+    return token.length > 0
+      ? this.evaluate(token)
+      : { state: SaslState.CHALLENGE, token: this.digest.challenge, auths: [] };
+  }
+
+  private async kerberosResponse(
+    context: GssContext,
+    exchange: GssSaslServer,
+    response: Uint8Array,
+  ): Promise<RpcSaslProto> {
+    const challenge = await exchange.evaluate(response);
+    const { layer } = exchange;
+    if (layer === undefined) return { state: SaslState.CHALLENGE, token: challenge, auths: [] };
+    const principal = context.client;
+    const user = this.settings.authToLocal(principal);
+    if (isFailure(user)) throw unauthorized(user.code, user.message);
+    if (layer === null) context.dispose();
+    this.login = { identity: { user, realUser: undefined, authMethod: 'KERBEROS', principal }, layer };
+    return { state: SaslState.SUCCESS, auths: [] };
+  }
+
+  private async tokenResponse(message: Uint8Array): Promise<RpcSaslProto> {
+    const response = this.digest.readResponse(message);
+    const tokenIdentifier = Buffer.from(response.username, 'base64');
+    const valid = await new Promise<ValidToken | Failure>((done) =>
+      this.settings.tokens?.verify(tokenIdentifier, done),
+    );
+    if (isFailure(valid)) throw unauthorized(valid.code, valid.message);
+    const { rspauth, layer } = response.verify(Buffer.from(valid.password).toString('base64'));
+    this.login = { identity: { ...valid.owner, authMethod: 'TOKEN' }, tokenIdentifier, layer };
+    return { state: SaslState.SUCCESS, token: rspauth, auths: [] };
+  }
+}

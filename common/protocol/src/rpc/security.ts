@@ -1,0 +1,59 @@
+import { type Config, isSecure, kerberosOptions as options } from '@rfs/base/config';
+import type { Clock } from '@rfs/base/env';
+import type { Lifecycle } from '@rfs/base/lifecycle';
+import type { Logger } from '@rfs/base/log';
+import { openClusterCertificate } from '@rfs/base/tls';
+import { acceptorFromKeytab, authToLocalFrom, type DaemonKind, daemonKeytab, usesKerberos } from '../kerberos/index.js';
+import type { FailedLogins, ServiceAcls } from '../users/index.js';
+import { Credentials, rpcQops } from './credentials.js';
+import type { RpcAuthentication } from './handshake/index.js';
+import type { RpcServerOptions } from './server/server.js';
+
+/** Who a daemon is. */
+export interface DaemonLogin {
+  /** The superuser: the short name of the daemon's principal, or without Kerberos the user of its process. */
+  readonly user: string;
+  readonly credentials: Credentials;
+}
+
+/** Reads the keytab and the certificate of a daemon on `host`. Throws StartRefused. */
+export function logIn(
+  config: Config,
+  kind: DaemonKind,
+  host: string,
+  env: { readonly user: string; readonly clock: Clock; readonly log: Logger },
+  lifecycle: Lifecycle,
+): DaemonLogin {
+  const credentials = Credentials.ofDaemon(config, kind, host, openClusterCertificate(config, env, lifecycle));
+  return { user: credentials.user ?? env.user, credentials };
+}
+
+/** What a daemon's client port checks callers with. */
+export interface RpcSecurityParts {
+  readonly kind: DaemonKind;
+  readonly host: string;
+  readonly credentials: Credentials | undefined;
+  /** Checks TOKEN logins. An open cluster that has it offers them beside SIMPLE. */
+  readonly tokens?: RpcAuthentication['tokens'];
+  readonly acls: ServiceAcls;
+  readonly failedLogins: Pick<FailedLogins, 'record'>;
+}
+
+/** The options of an RpcServer that hadoop.security.authentication asks for. Throws StartRefused and ConfigError. */
+export function rpcSecurity(
+  config: Config,
+  { kind, host, credentials, tokens, acls, failedLogins }: RpcSecurityParts,
+): Pick<RpcServerOptions, 'authentication' | 'acls' | 'certificate' | 'failedLogins'> {
+  const common = { acls, failedLogins, certificate: credentials?.certificate };
+  if (!isSecure(config) && tokens === undefined) return common;
+  const keytab = usesKerberos(config) ? daemonKeytab(config, kind, host) : undefined;
+  const authentication: RpcAuthentication = {
+    qops: rpcQops(config),
+    tokens,
+    kerberos: keytab && acceptorFromKeytab(keytab.principal, keytab.path),
+    takesSimple: !isSecure(config),
+    authToLocal: authToLocalFrom(config),
+    takesUnwrapped: config.get(options.unwrappedRequests),
+  };
+  return { ...common, authentication };
+}

@@ -1,0 +1,83 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { loadConfig, namenodeOptions } from '@rfs/base/config';
+import { silentLogger } from '@rfs/base/log';
+import { protocols } from '../rpc/index.js';
+import type { Identity } from '../service/index.js';
+import { ServiceAcls } from './service-acls.js';
+
+const from = { realUser: undefined, clientAddress: '10.0.0.1' };
+const datanode = { ...from, user: 'dn', authMethod: 'KERBEROS', principal: 'dn/one@R' } as const;
+const CALLERS = {
+  alice: { ...from, user: 'alice', authMethod: 'KERBEROS', principal: 'alice@R' },
+  superuser: { ...from, user: 'hdfs', authMethod: 'KERBEROS', principal: 'hdfs/one@R' },
+  datanode,
+  otherRealm: { ...datanode, principal: 'dn/one@FAR' },
+  proxied: { ...datanode, user: 'alice', realUser: 'dn' },
+  token: { ...from, user: 'dn', authMethod: 'TOKEN' },
+  member: { ...from, user: 'rfs', authMethod: 'CERTIFICATE' },
+} satisfies Record<string, Identity>;
+const EVERYBODY = Object.keys(CALLERS);
+const DATANODES = ['datanode', 'member'];
+
+/** Who may use each protocol in a secure cluster, and the name of its lists. Handlers may ask for more, such as a superuser. */
+const TABLE: Record<keyof typeof protocols, readonly [callers: readonly string[], service?: string]> = {
+  client: [EVERYBODY, 'client'],
+  datanode: [DATANODES, 'datanode'],
+  namenode: [EVERYBODY, 'namenode'],
+  clientDatanode: [EVERYBODY, 'client.datanode'],
+  interDatanode: [DATANODES, 'inter.datanode'],
+  haService: [EVERYBODY, 'ha.service'],
+  protocolInfo: [[]],
+  refreshUserMappings: [EVERYBODY, 'refresh.user.mappings'],
+  refreshAuthorizationPolicy: [EVERYBODY, 'refresh.policy'],
+  refreshCallQueue: [EVERYBODY, 'refresh.callqueue'],
+  genericRefresh: [EVERYBODY, 'refresh.generic'],
+  reconfiguration: [EVERYBODY, 'reconfiguration'],
+  getUserMappings: [EVERYBODY, 'get.user.mappings'],
+};
+
+async function allowed(protocol: string, settings: Record<string, string> = {}): Promise<string[]> {
+  const secure = { 'hadoop.security.authentication': 'kerberos', 'dfs.datanode.kerberos.principal': 'dn/_HOST@R' };
+  const config = loadConfig(namenodeOptions, { properties: { ...secure, ...settings }, system: { 'user.name': 'x' } });
+  const acls = await ServiceAcls.open(
+    config,
+    { resolve: (user, done) => done(user === 'alice' ? ['staff'] : []) },
+    silentLogger,
+  );
+  const names: string[] = [];
+  for (const [name, caller] of Object.entries(CALLERS))
+    acls.check(caller, protocol, (refusal) => refusal ?? names.push(name));
+  return names;
+}
+
+test('who may use which protocol', async () => {
+  for (const [short, { name }] of Object.entries(protocols)) {
+    const [callers, service] = TABLE[short as keyof typeof protocols];
+    assert.deepEqual(await allowed(name), callers, name);
+    const onlyMembers = { 'hadoop.security.authorization': 'true', [`security.${service}.protocol.acl`]: 'rfs' };
+    assert.deepEqual(await allowed(name, onlyMembers), service === undefined ? [] : ['member'], name);
+  }
+  assert.deepEqual(await allowed('a protocol that is in no table'), []);
+});
+
+test('users, groups and hosts are allowed and blocked, by default or for one protocol', async () => {
+  const cases: [Record<string, string>, string[]][] = [
+    [{ 'client.protocol.acl': 'hdfs staff' }, ['alice', 'superuser', 'proxied']],
+    [{ 'client.protocol.acl': '' }, []],
+    [{ 'client.protocol.acl.blocked': 'dn,rfs staff' }, ['superuser']],
+    [{ 'service.authorization.default.acl': 'hdfs' }, ['superuser']],
+    [{ 'service.authorization.default.acl': 'hdfs', 'client.protocol.acl': '*' }, EVERYBODY],
+    [{ 'client.protocol.hosts': '10.0.0.0/8' }, EVERYBODY],
+    [{ 'client.protocol.hosts': '10.0.0.2, 10.0.0.3' }, []],
+    [{ 'service.authorization.default.hosts.blocked': '10.0.0.1' }, []],
+  ];
+  for (const [lists, callers] of cases) {
+    const settings = Object.fromEntries(Object.entries(lists).map(([key, value]) => [`security.${key}`, value]));
+    assert.deepEqual(
+      await allowed(protocols.client.name, { ...settings, 'hadoop.security.authorization': 'true' }),
+      callers,
+    );
+    assert.deepEqual(await allowed(protocols.client.name, settings), EVERYBODY);
+  }
+});

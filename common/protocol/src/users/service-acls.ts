@@ -1,0 +1,145 @@
+import { assert } from '@rfs/base/assert';
+import { type Config, isSecure, serviceAclOptions as options } from '@rfs/base/config';
+import { type Failure, isFailure } from '@rfs/base/failure';
+import type { Logger } from '@rfs/base/log';
+import { failure } from '../exceptions/index.js';
+import { isDatanodePrincipal } from '../kerberos/index.js';
+import type { Identity } from '../service/index.js';
+import { AccessList } from './access-list.js';
+import type { GroupMapping } from './groups.js';
+import { configurationOf, machinesOf } from './impersonation.js';
+import type { MachineList } from './machine-list.js';
+
+/** Every protocol of a client port, with NAME of its settings security.NAME.acl (HDFSPolicyProvider). */
+const SERVICES: Readonly<Record<string, string>> = {
+  'org.apache.hadoop.hdfs.protocol.ClientProtocol': 'client.protocol',
+  'org.apache.hadoop.hdfs.protocol.ClientDatanodeProtocol': 'client.datanode.protocol',
+  'org.apache.hadoop.hdfs.protocol.ReconfigurationProtocol': 'reconfiguration.protocol',
+  'org.apache.hadoop.hdfs.server.protocol.DatanodeProtocol': 'datanode.protocol',
+  'org.apache.hadoop.hdfs.server.protocol.InterDatanodeProtocol': 'inter.datanode.protocol',
+  'org.apache.hadoop.hdfs.server.protocol.NamenodeProtocol': 'namenode.protocol',
+  'org.apache.hadoop.ha.HAServiceProtocol': 'ha.service.protocol',
+  'org.apache.hadoop.ipc.GenericRefreshProtocol': 'refresh.generic.protocol',
+  'org.apache.hadoop.ipc.RefreshCallQueueProtocol': 'refresh.callqueue.protocol',
+  'org.apache.hadoop.security.RefreshUserMappingsProtocol': 'refresh.user.mappings.protocol',
+  'org.apache.hadoop.security.authorize.RefreshAuthorizationPolicyProtocol': 'refresh.policy.protocol',
+  'org.apache.hadoop.tools.GetUserMappingsProtocol': 'get.user.mappings.protocol',
+  'rfs.GroupProtocol': 'ha.service.protocol',
+};
+const ONLY_FOR_DATANODES: readonly string[] = ['datanode.protocol', 'inter.datanode.protocol'];
+/** The NAME whose settings count for the protocols that have none. */
+const DEFAULT = 'service.authorization.default';
+
+interface ServiceAcl {
+  readonly users: AccessList;
+  readonly blockedUsers: AccessList;
+  readonly hosts: MachineList;
+  readonly blockedHosts: MachineList;
+}
+
+/** By NAME; undefined while hadoop.security.authorization is off. */
+type AclTable = ReadonlyMap<string, ServiceAcl> | undefined;
+
+/**
+ * Who may use which RPC protocol (ServiceAuthorizationManager, hadoop-policy.xml). In a secure cluster only datanodes
+ * may use their protocols, whatever the lists say.
+ */
+export class ServiceAcls {
+  /** Changes with the lists. A decision may be remembered until then. */
+  version = 0;
+  private readonly config: Config;
+  private readonly groups: Pick<GroupMapping, 'resolve'>;
+  private readonly log: Logger;
+  private table: AclTable;
+
+  private constructor(config: Config, groups: Pick<GroupMapping, 'resolve'>, log: Logger, table: AclTable) {
+    this.config = config;
+    this.groups = groups;
+    this.log = log;
+    this.table = table;
+  }
+
+  static async open(config: Config, groups: Pick<GroupMapping, 'resolve'>, log: Logger): Promise<ServiceAcls> {
+    return new ServiceAcls(
+      config,
+      groups,
+      log,
+      config.get(options.authorization) ? await tableOf(config, log) : undefined,
+    );
+  }
+
+  /** Reads the lists again (refreshServiceAcl). They also apply to connections that are open. */
+  async refresh(reread: () => Config): Promise<Failure | undefined> {
+    if (this.table === undefined) return failure('AuthorizationException', 'Service Level Authorization not enabled!');
+    const config = configurationOf(reread);
+    if (isFailure(config)) return config;
+    this.table = await tableOf(config, this.log);
+    this.version++;
+    return undefined;
+  }
+
+  /** A daemon does not start with a protocol for which nobody has decided who may use it. */
+  assertKnown(protocol: string): void {
+    assert(Object.hasOwn(SERVICES, protocol), `the protocol ${protocol} has no service ACL`);
+  }
+
+  /** Calls `done` once, now or later, with an AuthorizationException if the caller may not use the protocol. */
+  check(caller: Identity, protocol: string, done: (refusal: Failure | undefined) => void): void {
+    const refuse = (who: string, why: string): void =>
+      done(failure('AuthorizationException', `${who} is not authorized for protocol interface ${protocol}${why}`));
+    const { user, realUser, principal, authMethod, clientAddress } = caller;
+    const who = `User ${realUser === undefined ? `${principal ?? user} (auth:${authMethod})` : `${user} (auth:PROXY)`}`;
+    const name = Object.hasOwn(SERVICES, protocol) ? SERVICES[protocol] : undefined;
+    const acl = this.table?.get(name ?? '');
+    if (name === undefined) done(failure('AuthorizationException', `Protocol interface ${protocol} is not known.`));
+    else if (ONLY_FOR_DATANODES.includes(name) && isSecure(this.config) && !this.isDatanode(caller)) {
+      refuse(
+        who,
+        ': this service is only accessible by dfs.datanode.kerberos.principal, or with a certificate of the cluster',
+      );
+    } else if (acl === undefined) done(undefined);
+    else if (!acl.hosts.includes(clientAddress) || acl.blockedHosts.includes(clientAddress)) {
+      refuse(`Host ${clientAddress}`, '');
+    } else {
+      this.withGroups(caller, acl, (groups) => {
+        const isIn = (list: AccessList): boolean => list.names(user) || list.hasGroupOf(groups);
+        if (isIn(acl.users) && !isIn(acl.blockedUsers)) done(undefined);
+        else refuse(who, ': denied by configured ACL');
+      });
+    }
+  }
+
+  private isDatanode({ authMethod, principal, realUser }: Identity): boolean {
+    if (authMethod === 'CERTIFICATE') return true;
+    return realUser === undefined && principal !== undefined && isDatanodePrincipal(this.config, principal);
+  }
+
+  /** Datanodes must not count as dead while groups cannot be looked up, so that is done only where it matters. */
+  private withGroups({ user, groups }: Identity, acl: ServiceAcl, done: (groups: readonly string[]) => void): void {
+    const matter = acl.blockedUsers.hasGroups || (acl.users.hasGroups && !acl.users.names(user));
+    if (groups === undefined && matter) this.groups.resolve(user, done);
+    else done(groups ?? []);
+  }
+}
+
+async function tableOf(config: Config, log: Logger): Promise<AclTable> {
+  const given = new Set(config.given());
+  // An empty text is a list without anybody, which is not the same as no list.
+  const setting = ({ key }: { readonly key: string }, name: string, otherwise: string): string => {
+    const found = [name, DEFAULT].map((each) => key.replace('<service>', each)).find((each) => given.has(each));
+    return found === undefined ? otherwise : (config.raw(found) ?? '');
+  };
+  const machines = (text: string): Promise<MachineList> => machinesOf(text.split(/\s*,\s*/).filter(Boolean), log);
+  const entries = [...new Set(Object.values(SERVICES))].map(
+    async (name): Promise<[string, ServiceAcl]> => [
+      name,
+      {
+        users: new AccessList(setting(options.serviceUsers, name, '*')),
+        blockedUsers: new AccessList(setting(options.serviceBlockedUsers, name, '')),
+        hosts: await machines(setting(options.serviceHosts, name, '*').trim()),
+        blockedHosts: await machines(setting(options.serviceBlockedHosts, name, '').trim()),
+      },
+    ],
+  );
+  return new Map(await Promise.all(entries));
+}
