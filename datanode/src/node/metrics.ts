@@ -43,6 +43,18 @@ export function publishVolumeMetrics(metrics: Metrics, store: () => ReplicaStore
   );
 }
 
+/** Returns the function that counts refused requests. */
+export function refusalCounter(metrics: Metrics): (cause: string) => void {
+  const refusals = metrics.counters(
+    'rfs_datanode_access_refused_total',
+    'Requests that were refused because of their block token or their SASL handshake.',
+    'cause',
+  );
+  return (cause) => {
+    refusals.of(cause).count++;
+  };
+}
+
 /** Publishes the counters of a datanode as metrics. */
 export function publishMetrics(
   metrics: Metrics,

@@ -22,6 +22,7 @@ import { addClientDatanodeProtocol, addInterDatanodeProtocol, type IpcNode, Reco
 import { BlockPoolService, type DatanodeAddress, SOFTWARE_VERSION } from '../reports/index.js';
 import { nodeFiles, QueuedFiles, type ReplicaStore, StorageDirectories } from '../store/index.js';
 import {
+  AccessControl,
   type Connection,
   Connections,
   LocalReads,
@@ -35,11 +36,18 @@ import {
 } from '../transfer/index.js';
 import { BlockPool } from './block-pool.js';
 import type { DatanodeEnv } from './env.js';
-import { publishMetrics, publishVolumeMetrics } from './metrics.js';
+import { publishMetrics, publishVolumeMetrics, refusalCounter } from './metrics.js';
 import { reportToNamenodes } from './namenodes.js';
 import { recoverWith } from './recoveries.js';
 import { publishScanMetrics } from './scan-metrics.js';
-import { scanSettings, slowPeerLimits, toleratedFailures, transferSettings, volumeChoice } from './settings.js';
+import {
+  accessSettings,
+  scanSettings,
+  slowPeerLimits,
+  toleratedFailures,
+  transferSettings,
+  volumeChoice,
+} from './settings.js';
 import { announceShutdown } from './shutdown.js';
 import { openWebHdfs } from './webhdfs.js';
 
@@ -75,6 +83,7 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
   const balancing = new Throttle(clock, config.get(options.balanceBandwidth));
   const metrics = new Metrics();
   const failedLogins = new FailedLogins(metrics, log, clock);
+  const access = new AccessControl(accessSettings(config), clock, log, refusalCounter(metrics));
   const { context, files } = openDataPath(config, env, settings.readTimeoutMs);
   env.mayHang(() => files.isStuck);
   lifecycle.add('disks', () => files.stop());
@@ -121,7 +130,7 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
         directories,
         choice: volumeChoice(config, random.fork('volumes')),
         toleratedFailures: toleratedFailures(config),
-        transfers: { context, clock, log, tracer: env.tracer, settings, counters, balancing, datanodeUuid },
+        transfers: { access, context, clock, log, tracer: env.tracer, settings, counters, balancing, datanodeUuid },
         scan: scanSettings(config),
         trashIntervalMs: config.get(options.trashIntervalMs),
         recover: recoverWith({ datanodeUuid, namenodes, remote, log }),
@@ -130,6 +139,7 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
       files.serve();
       return pool.store;
     },
+    addKeys: (keys) => access.addKeys(keys),
     execute: (command) => pool?.execute(command),
     isPendingDeletion: (blockId, generationStamp) => pool?.deletions.isOrdered(blockId, generationStamp) ?? false,
     verify: (blockId) => pool?.scanners.verify(blockId),
@@ -137,7 +147,7 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
   });
   lifecycle.add('replicas', () => pool?.close());
   const store = () => namenodes.store;
-  const transfers = new TransferServer(context, settings, () => pool?.service ?? null);
+  const transfers = new TransferServer(context, settings, access, () => pool?.service ?? null);
   const localReplicas = new LocalReads(
     () => pool?.service ?? null,
     (events) => new LoopbackConnection((socket) => transfers.accept(socket), events, clock),

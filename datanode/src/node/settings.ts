@@ -1,9 +1,10 @@
 import { type Config, datanodeOptions as options } from '@rfs/base/config';
 import type { Random } from '@rfs/base/env';
+import { QOP_OF_PROTECTION } from '@rfs/protocol/sasl';
 import type { ActorTimes } from '../reports/index.js';
 import type { ScanSettings } from '../scanner/index.js';
 import { AvailableSpacePolicy, RoundRobinPolicy, type VolumeChoosingPolicy } from '../store/index.js';
-import type { SlowPeerLimits, TransferSettings } from '../transfer/index.js';
+import type { AccessSettings, SlowPeerLimits, TransferSettings } from '../transfer/index.js';
 
 export function transferSettings(config: Config): TransferSettings {
   return {
@@ -15,6 +16,18 @@ export function transferSettings(config: Config): TransferSettings {
     syncOnClose: config.get(options.syncOnClose),
     pinning: config.get(options.blockPinning),
     useHostname: config.get(options.useHostname),
+  };
+}
+
+export function accessSettings(config: Config): AccessSettings {
+  return {
+    requiresTokens: config.get(options.blockTokens),
+    tokenFormat: config.get(options.blockTokenProtobuf) ? 'protobuf' : 'legacy',
+    encrypts: config.get(options.encryptDataTransfer),
+    qops: (config.get(options.dataTransferProtection) ?? []).map((level) => QOP_OF_PROTECTION[level]),
+    aesKeyBytes: Number(config.get(options.dataCipherBits)) / 8,
+    allowsOldCiphers:
+      config.get(options.dataCipherSuite) === undefined || config.get(options.dataCipherAlgorithm) !== undefined,
   };
 }
 

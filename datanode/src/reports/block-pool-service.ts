@@ -7,6 +7,7 @@ import {
   type DatanodeCommandProto,
   type DatanodeInfoProto,
   type DatanodeRegistrationProto,
+  type ExportedBlockKeysProto,
   NNHAStatusHeartbeatProto_State as HaState,
   type LocatedBlockProto,
   type NamespaceInfoProto,
@@ -14,6 +15,7 @@ import {
   type ReceivedDeletedBlockInfoProto,
 } from '@rfs/protocol/messages';
 import type { RpcCaller } from '@rfs/protocol/rpc';
+import { EMPTY_TOKEN } from '@rfs/protocol/tokens';
 import {
   type Block,
   type NamespaceIdentity,
@@ -40,6 +42,8 @@ export interface BlockPoolServiceOptions {
   readonly open: (namespace: NamespaceIdentity) => Promise<ReplicaStore>;
   /** Carries out a command of the active namenode. */
   readonly execute: (command: DatanodeCommandProto) => void;
+  /** Takes the block keys of a namenode. Throws if the datanode must not serve this namenode. */
+  readonly addKeys: (keys: ExportedBlockKeysProto) => void;
   /** True for a replica that a namenode has ordered to delete. */
   readonly isPendingDeletion: ReplicaTest;
   /** Checks a replica before all others. */
@@ -194,6 +198,11 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
     return registrationOf(this.options.address(), namespace);
   }
 
+  /** A namenode has accepted the registration. Throws if it lacks the block tokens that this datanode requires. */
+  registered({ keys }: DatanodeRegistrationProto): void {
+    this.options.addKeys(keys);
+  }
+
   /** Handles the role of the namenode in its answer to a heartbeat. */
   onActiveClaim(actor: Actor, { state, txid }: NNHAStatusHeartbeatProto): void {
     const { choice, options } = this;
@@ -208,11 +217,12 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   }
 
   /**
-   * Handles a command. The command to register again is obeyed for every namenode, all others only for the active one
-   * (processCommandFromActor).
+   * Handles a command. New keys and the command to register again are taken from every namenode, all others only from
+   * the active one (processCommandFromActor).
    */
   processCommands(actor: Actor, command: DatanodeCommandProto): void {
     if (command.cmdType === CommandType.RegisterCommand) actor.registerAgain();
+    else if (command.keyUpdateCmd !== undefined) this.options.addKeys(command.keyUpdateCmd.keys);
     else if (actor === this.choice.active) this.options.execute(command);
     else if (command.cmdType !== CommandType.NullDatanodeCommand) {
       this.options.log.debug('a command of a namenode that is not active was ignored', {
@@ -295,7 +305,7 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
       offset: 0,
       locs: [holder],
       corrupt: false,
-      blockToken: { identifier: Buffer.alloc(0), password: Buffer.alloc(0), kind: '', service: '' },
+      blockToken: EMPTY_TOKEN,
       isCached: [],
       storageTypes: [],
       storageIDs,

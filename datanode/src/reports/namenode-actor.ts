@@ -252,7 +252,7 @@ export class NamenodeActor implements Actor {
     }
     const registration = await this.service.accept(this, info);
     this.comparesDigests = info.rfsDigests === true;
-    await callNamenode(this.caller, 'registerDatanode', { registration });
+    this.service.registered((await callNamenode(this.caller, 'registerDatanode', { registration })).registration);
     this.registration = registration;
     this.registered = true;
     this.leaseId = 0n;

@@ -36,6 +36,7 @@ export class Fixture {
   constructor(replicas: readonly number[] = []) {
     this.service = new BlockPoolService({
       log: silentLogger,
+      addKeys: () => undefined,
       nowMs: () => this.clock.monotonicMs(),
       address: () => ({
         ipAddress: '127.0.0.1',

@@ -15,13 +15,14 @@ import {
   openForRead,
   type ReadableReplica,
 } from '../store/index.js';
+import { connectToPeer } from './handshake.js';
 import { blockFromProto, checkStorable, formatFromProto, storageTypeFromProto } from './peers.js';
 import { BlockReceiver } from './receiving/block-receiver.js';
 import { reportIfDamaged } from './sending/damage.js';
 import { copyReplica } from './sending/replica-copier.js';
 import { checksumsToRead, readVerified } from './sending/verified-read.js';
 import type { TransferService } from './service.js';
-import { Connection, peerText } from './wire/connection.js';
+import { type Connection, peerText } from './wire/connection.js';
 
 /** The space that a moved replica may need if the request does not have its length. */
 const ESTIMATED_BLOCK_BYTES = 128 * 1024 * 1024;
@@ -158,10 +159,8 @@ function sumsFor(readable: ReadableReplica, dataLength: number): Buffer {
 }
 
 async function receiveFrom(service: TransferService, block: Block, request: OpReplaceBlockProto): Promise<void> {
-  const { context, settings, store, balancing } = service;
-  const { id } = request.source;
-  const host = settings.useHostname ? id.hostName : id.ipAddr;
-  const source = await Connection.connect(context, host, id.xferPort, settings.readTimeoutMs);
+  const { settings, store, balancing } = service;
+  const source = await connectToPeer(service, request.source.id, request.header.token, settings.readTimeoutMs);
   try {
     source.sendOp(Op.COPY_BLOCK, OpCopyBlockProto, { header: request.header });
     const reply = await source.nextMessage(BlockOpResponseProto);

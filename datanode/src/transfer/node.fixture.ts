@@ -16,6 +16,7 @@ import {
   StorageDirectories,
   type StorageType,
 } from '../store/index.js';
+import { type TestSecurity, testAccess } from './access.fixture.js';
 import { PeerLatencies } from './receiving/peer-latencies.js';
 import { TransferServer } from './server.js';
 import type { TransferCounters, TransferService } from './service.js';
@@ -59,6 +60,8 @@ export class TestNode {
     corruptFound: 0,
     peers: new PeerLatencies({ minPeers: 2, minPackets: 10, minMs: 5 }),
   };
+  /** The causes for which requests were refused. */
+  readonly refusals: string[] = [];
   readonly uuid: string;
   service!: TransferService;
   port = 0;
@@ -79,6 +82,7 @@ export class TestNode {
     name = 'node',
     types: readonly StorageType[] = ['DISK'],
     world: Partial<Pick<TransferContext, 'clock' | 'network'>> = {},
+    security: TestSecurity = {},
   ): Promise<TestNode> {
     const node = new TestNode(name, world);
     const { clock } = node.context;
@@ -123,7 +127,9 @@ export class TestNode {
       pinning: true,
       useHostname: false,
     };
+    const access = testAccess(security, clock, (cause) => node.refusals.push(cause));
     node.service = {
+      access,
       store,
       context: node.context,
       clock,
@@ -139,7 +145,7 @@ export class TestNode {
       filesMissing: (blockId) => node.missing.push(blockId),
       read: (blockId) => node.justRead.push(blockId),
     };
-    node.server = new TransferServer(node.context, settings, () => (node.refuses ? null : node.service));
+    node.server = new TransferServer(node.context, settings, access, () => (node.refuses ? null : node.service));
     node.port = await node.server.listen('127.0.0.1', 0);
     return node;
   }

@@ -12,14 +12,19 @@ import {
   Status,
 } from '@rfs/protocol/messages';
 import { Op } from '@rfs/protocol/transfer';
+import { Handshakes } from './handshake.js';
 import { replaceBlock, transferBlock } from './move-operation.js';
 import { writeBlock } from './receiving/write-operation.js';
+import { type RequestedAccess, toCopy, toRead, toReplace, toTransfer, toWrite } from './requested-access.js';
 import { checksumBlock, copyBlock, readBlock } from './sending/read-operation.js';
 import type { TransferService } from './service.js';
 import { traced } from './traced.js';
-import { Connection } from './wire/connection.js';
+import { Connection, peerText } from './wire/connection.js';
 import { ConnectionLost } from './wire/connection-lost.js';
 import type { SocketHandler, TransferListener, TransferSocket } from './wire/sockets.js';
+
+/** A request was refused because of its token, and the client was told. */
+class AccessDenied extends Error {}
 
 /**
  * The data port. It accepts connections and serves their requests one after another (DataXceiverServer, DataXceiver).
@@ -30,14 +35,19 @@ export class TransferServer {
   private listener: TransferListener | null = null;
   private readonly context: TransferService['context'];
   private readonly settings: TransferService['settings'];
+  private readonly access: TransferService['access'];
+  private readonly handshakes: Handshakes;
   private closed = false;
 
   /** @param service returns null while the datanode does not know its namespace. Requests are refused then */
   constructor(
     context: TransferService['context'],
     settings: TransferService['settings'],
+    access: TransferService['access'],
     service: () => TransferService | null,
   ) {
+    this.access = access;
+    this.handshakes = new Handshakes(access, settings.maxConnections / 2);
     this.context = context;
     this.settings = settings;
     this.service = service;
@@ -68,6 +78,8 @@ export class TransferServer {
   }
 
   private async serve(connection: Connection): Promise<void> {
+    const { policy } = this.access;
+    if (policy !== undefined && !connection.inProcess && !(await this.handshakes.accept(connection, policy))) return;
     try {
       for (;;) {
         const op = await connection.nextOp();
@@ -85,28 +97,40 @@ export class TransferServer {
       }
       connection.end();
     } catch (error) {
+      if (error instanceof AccessDenied) return connection.finish();
       this.logFailure(connection, error);
       connection.destroy();
     }
   }
 
   private async request(service: TransferService, connection: Connection, op: number): Promise<void> {
-    const read = <T>(codec: Codec<T>): Promise<T> => connection.nextMessage(codec);
+    /** Reads the request, and throws unless its token allows it. */
+    const read = async <T>(codec: Codec<T>, accessOf: (request: T) => RequestedAccess): Promise<T> => {
+      const request = await connection.nextMessage(codec);
+      if (this.access.needsTokens) this.authorize(connection, accessOf(request));
+      return request;
+    };
     switch (op) {
       case Op.READ_BLOCK:
-        return traced('read block', readBlock, service, connection, await read(OpReadBlockProto));
+        return traced(
+          'read block',
+          readBlock,
+          service,
+          connection,
+          await read(OpReadBlockProto, ({ header }) => toRead(header.baseHeader)),
+        );
       case Op.WRITE_BLOCK:
-        return traced('write block', writeBlock, service, connection, await read(OpWriteBlockProto));
+        return traced('write block', writeBlock, service, connection, await read(OpWriteBlockProto, toWrite));
       case Op.TRANSFER_BLOCK:
-        return transferBlock(service, connection, await read(OpTransferBlockProto));
+        return transferBlock(service, connection, await read(OpTransferBlockProto, toTransfer));
       case Op.COPY_BLOCK:
-        return copyBlock(service, connection, await read(OpCopyBlockProto));
+        return copyBlock(service, connection, await read(OpCopyBlockProto, ({ header }) => toCopy(header)));
       case Op.REPLACE_BLOCK:
-        return replaceBlock(service, connection, await read(OpReplaceBlockProto));
+        return replaceBlock(service, connection, await read(OpReplaceBlockProto, toReplace));
       case Op.BLOCK_CHECKSUM:
-        return checksumBlock(service, connection, await read(OpBlockChecksumProto));
+        return checksumBlock(service, connection, await read(OpBlockChecksumProto, ({ header }) => toRead(header)));
       case Op.REQUEST_SHORT_CIRCUIT_FDS:
-        await read(OpRequestShortCircuitAccessProto);
+        await connection.nextMessage(OpRequestShortCircuitAccessProto);
         connection.sendMessage(BlockOpResponseProto, {
           status: Status.ERROR_UNSUPPORTED,
           message: 'short-circuit reads are not supported',
@@ -115,6 +139,16 @@ export class TransferServer {
       default:
         throw new Error(`Unknown op ${op} in data stream`);
     }
+  }
+
+  private authorize(connection: Connection, requested: RequestedAccess): void {
+    const refusal = this.access.check(requested.token, requested, peerText(connection));
+    if (refusal === undefined) return;
+    // A writer looks for this address in its pipeline, to learn which datanode has refused.
+    const firstBadLink = `${connection.localAddress}:${this.listener?.port}`;
+    const { message } = refusal;
+    connection.sendMessage(BlockOpResponseProto, { status: Status.ERROR_ACCESS_TOKEN, firstBadLink, message });
+    throw new AccessDenied();
   }
 
   private logFailure(connection: Connection, error: unknown): void {

@@ -4,6 +4,7 @@ import type { Logger } from '@rfs/base/log';
 import type { Tracer } from '@rfs/base/tracing';
 import type { DatanodeInfoProto } from '@rfs/protocol/messages';
 import type { Block, ReplicaStore, Volume } from '../store/index.js';
+import type { AccessControl } from './access.js';
 import type { PeerLatencies } from './receiving/peer-latencies.js';
 import type { Throttle } from './throttle.js';
 import type { TransferContext } from './wire/connection.js';
@@ -46,6 +47,7 @@ export interface TransferCounters {
 /** Everything that the operations of the data transfer protocol need. */
 export interface TransferService {
   readonly store: ReplicaStore;
+  readonly access: AccessControl;
   readonly context: TransferContext;
   readonly clock: Clock;
   readonly log: Logger;

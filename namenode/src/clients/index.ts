@@ -2,12 +2,12 @@
 
 export { AccessTimes, type SendAccessTimes } from './access-times.js';
 export { AuditLog } from './audit/audit-log.js';
+export { type BlockTokenSettings, BlockTokens } from './block-tokens.js';
 export { Callers } from './callers.js';
 export type { ClientsConfig } from './config.js';
 export {
   type ClockOffset,
   datanodeInfoMessage,
-  EMPTY_TOKEN,
   slowPeers,
   storageDescription,
   storageReport,

@@ -3,6 +3,7 @@ import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import {
+  AccessModeProto,
   type DirectoryListingProto,
   decodeGetListingResponseProto,
   type GetBlockLocationsResponseProto,
@@ -38,6 +39,7 @@ import {
 } from '../namespace/index.js';
 import type { Proposer } from '../runtime/index.js';
 import type { AccessTimes } from './access-times.js';
+import { type BlockTokens, NO_TOKENS } from './block-tokens.js';
 import type { ClientsConfig } from './config.js';
 import { answerSummary, type SummaryDeps, summaryMessage, usageMessage } from './content-summary.js';
 import { type LocationSource, lastBlockRefusal, locatedBlocks, RESTARTING } from './convert/located-blocks.js';
@@ -49,6 +51,7 @@ import type { DatanodeWaits } from './writes/datanode-waits.js';
 
 export interface ReadDeps extends SummaryDeps {
   readonly blocks: BlockManager;
+  readonly blockTokens: BlockTokens;
   readonly proposer: Proposer;
   readonly datanodeWaits: DatanodeWaits;
   readonly listingCache: ListingCache;
@@ -68,12 +71,13 @@ function answer<Found, Response>(
   else sink.reply(respond(found));
 }
 
-/** How the locations are sorted and encoded for this caller. */
-function locationSource(deps: ReadDeps, context: CallContext, mayWait = false): LocationSource {
+/** How the locations are sorted and encoded for this caller. Listings have no tokens: who may list need not read. */
+function locationSource(deps: ReadDeps, context: CallContext, tokens = NO_TOKENS, mayWait = false): LocationSource {
   return {
     blocks: deps.blocks,
     poolId: deps.poolId(),
     clock: { wallMinusMonotonicMs: deps.clock.nowMs() - deps.clock.monotonicMs() },
+    tokens,
     reader: deps.blocks.locate(context.clientAddress, context.clientAddress),
     leads: deps.proposer.leading,
     mayWait,
@@ -100,7 +104,7 @@ function answerLocations(
     sink.fail(found);
     return;
   }
-  const source = locationSource(deps, context, true);
+  const source = locationSource(deps, context, deps.blockTokens.source(caller.user, AccessModeProto.READ), true);
   let located = locatedBlocks(source, found);
   if (located === RESTARTING) {
     const arrivedMs = heldSinceMs ?? deps.clock.monotonicMs();
@@ -192,7 +196,11 @@ export const reads: Handlers<ReadDeps> = {
     const status = getFileInfo(tree, caller, path);
     if (isFailure(status)) sink.fail(status);
     else if (status === undefined) sink.reply({ fs: undefined });
-    else answer(sink, locatedStatus(tree, locationSource(deps, context), status), (fs) => ({ fs }));
+    else {
+      const mayRead = request.needBlockToken === true && !isFailure(getFileBlocks(tree, caller, path, 0, 0));
+      const tokens = mayRead ? deps.blockTokens.source(caller.user, AccessModeProto.READ) : NO_TOKENS;
+      answer(sink, locatedStatus(tree, locationSource(deps, context, tokens), status), (fs) => ({ fs }));
+    }
   },
 
   getBlockLocations: (deps, request, context, caller, sink) => {

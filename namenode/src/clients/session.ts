@@ -1,6 +1,7 @@
 import type { Clock } from '@rfs/base/env';
 import { ChecksumTypeProto, HAServiceStateProto } from '@rfs/protocol/messages';
 import type { Proposer } from '../runtime/index.js';
+import type { BlockTokens } from './block-tokens.js';
 import type { ClientsConfig } from './config.js';
 import type { EdekCache } from './encryption/edek-cache.js';
 import type { Handlers } from './handler.js';
@@ -8,6 +9,8 @@ import type { LeaseTable } from './leases/lease-table.js';
 
 export interface SessionDeps {
   readonly proposer: Proposer;
+  readonly blockTokens: BlockTokens;
+  readonly poolId: () => string;
   readonly leases: LeaseTable;
   readonly clock: Clock;
   readonly config: ClientsConfig;
@@ -31,7 +34,7 @@ export const session: Handlers<SessionDeps> = {
         writePacketSize: config.writePacketBytes,
         replication: config.replication,
         fileBufferSize: config.fileBufferBytes,
-        encryptDataTransfer: false,
+        encryptDataTransfer: deps.blockTokens.encryptsDataTransfer,
         trashInterval: Math.trunc(config.trashIntervalMinutes),
         checksumType: checksumTypes[config.checksumType],
         keyProviderUri: deps.edeks?.provider.uri ?? '',
@@ -41,7 +44,8 @@ export const session: Handlers<SessionDeps> = {
     });
   },
 
-  getDataEncryptionKey: (_parts, _request, _context, _caller, sink) => sink.reply({ dataEncryptionKey: undefined }),
+  getDataEncryptionKey: (deps, _request, _context, _caller, sink) =>
+    sink.reply({ dataEncryptionKey: deps.blockTokens.newEncryptionKey(deps.poolId()) }),
 
   getHAServiceState: (deps, _request, _context, _caller, sink) => {
     sink.reply({ state: deps.proposer.leading ? HAServiceStateProto.ACTIVE : HAServiceStateProto.OBSERVER });

@@ -6,8 +6,9 @@ import type {
   RecoveringBlockProto,
 } from '@rfs/protocol/messages';
 import { BlockCommandProto_Action as Action, DatanodeCommandProto_Type as CommandType } from '@rfs/protocol/messages';
+import { EMPTY_TOKEN } from '@rfs/protocol/tokens';
 import type { BlockRef, DatanodeCommand, RecoveryItem, Storage, TransferItem } from '../blocks/index.js';
-import { type ClockOffset, datanodeInfoMessage, EMPTY_TOKEN } from '../clients/index.js';
+import { type ClockOffset, datanodeInfoMessage } from '../clients/index.js';
 
 /** Encodes a command to a datanode as a message of DatanodeProtocol. */
 export function commandMessage(command: DatanodeCommand, poolId: string, clock: ClockOffset): DatanodeCommandProto {

@@ -23,15 +23,23 @@ import {
 } from '@rfs/protocol/messages';
 import type { ReplySink } from '@rfs/protocol/service';
 import type { BlockManager, DatanodeRegistration, Fingerprint, FullReport, IncrementalEntry } from '../blocks/index.js';
-import { type ClockOffset, slowPeers, storageDescription, storageReport, volumeFailures } from '../clients/index.js';
+import {
+  type BlockTokens,
+  type ClockOffset,
+  slowPeers,
+  storageDescription,
+  storageReport,
+  volumeFailures,
+} from '../clients/index.js';
 import type { IdentityRow, StateMachine } from '../namespace/index.js';
 import { commandMessage } from './commands.js';
 import type { HostManager } from './hosts/host-manager.js';
-import { exportedKeys, HDFS_VERSION, storageInfo } from './storage-info.js';
+import { HDFS_VERSION, storageInfo } from './storage-info.js';
 
 export interface DatanodeServiceDeps {
   readonly machine: StateMachine;
   readonly blocks: BlockManager;
+  readonly blockTokens: BlockTokens;
   readonly hosts: HostManager;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -58,6 +66,7 @@ const RETRY_LATER = 'The namenode does not know its filesystem yet';
 /** DatanodeProtocol. Every namenode answers every datanode, whatever its role is. */
 export class DatanodeService {
   private readonly blocks: BlockManager;
+  private readonly blockTokens: BlockTokens;
   private readonly hosts: HostManager;
   private readonly leadership: Leadership;
   private readonly identity: () => IdentityRow | undefined;
@@ -68,7 +77,9 @@ export class DatanodeService {
   /** When a refusal was last logged, in monotonic ms. */
   private loggedMs = Number.NEGATIVE_INFINITY;
 
-  constructor({ blocks, hosts, machine, clock, logger, wakeBlocks }: DatanodeServiceDeps, leadership: Leadership) {
+  constructor(deps: DatanodeServiceDeps, leadership: Leadership) {
+    const { blocks, blockTokens, hosts, machine, clock, logger, wakeBlocks } = deps;
+    this.blockTokens = blockTokens;
     this.blocks = blocks;
     this.hosts = hosts;
     this.leadership = leadership;
@@ -115,7 +126,7 @@ export class DatanodeService {
     return {
       datanodeID: { ...registration.datanodeID, ipAddr: address },
       storageInfo: storageInfo(identity),
-      keys: exportedKeys(),
+      keys: this.blockTokens.exportKeys(),
       softwareVersion: registration.softwareVersion,
     };
   }
@@ -158,8 +169,12 @@ export class DatanodeService {
     );
     if (answer.refusal !== undefined) return this.refuse(answer.refusal, request.registration, address);
     const clock = this.clockOffset();
+    const cmds = answer.commands.map((command) => commandMessage(command, identity.blockPoolId, clock));
+    const datanode = this.blocks.datanodes.atAddress(address, datanodeID.xferPort);
+    const keys = datanode?.uuid === datanodeID.datanodeUuid ? this.blockTokens.updateFor(datanode) : undefined;
+    if (keys !== undefined) cmds.unshift({ cmdType: CommandType.KeyUpdateCommand, keyUpdateCmd: { keys } });
     return {
-      cmds: answer.commands.map((command) => commandMessage(command, identity.blockPoolId, clock)),
+      cmds,
       haStatus: {
         state: this.leadership.leading ? HaState.ACTIVE : HaState.OBSERVER,
         txid: this.leadership.appliedIndex,

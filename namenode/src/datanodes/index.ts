@@ -10,5 +10,5 @@ export { AdminStates, checkNotExcluded, type DatanodeAction } from './hosts/admi
 export { readHostFiles } from './hosts/host-files.js';
 export { HostManager } from './hosts/host-manager.js';
 export { HostSet, NO_HOSTS } from './hosts/hosts.js';
-export { exportedKeys, HDFS_VERSION } from './storage-info.js';
+export { HDFS_VERSION } from './storage-info.js';
 export { ClusterTopology } from './topology/topology.js';

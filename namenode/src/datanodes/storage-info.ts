@@ -1,4 +1,4 @@
-import type { ExportedBlockKeysProto, StorageInfoProto } from '@rfs/protocol/messages';
+import type { StorageInfoProto } from '@rfs/protocol/messages';
 import type { IdentityRow } from '../namespace/index.js';
 
 /**
@@ -7,8 +7,6 @@ import type { IdentityRow } from '../namespace/index.js';
 export const HDFS_VERSION = '3.4.1';
 /** NameNodeLayoutVersion of 3.4.1: -67, as its unsigned 32 bits. */
 const NAMENODE_LAYOUT_VERSION = -67 >>> 0;
-
-const NO_BYTES = new Uint8Array(0);
 
 /**
  * The identity in the form that datanodes keep in their VERSION files. cTime 0 means that the filesystem was never
@@ -20,16 +18,5 @@ export function storageInfo(identity: IdentityRow): StorageInfoProto {
     namespceID: identity.namespaceId,
     clusterID: identity.clusterId,
     cTime: 0,
-  };
-}
-
-/** Block tokens are switched off, but the message still requires a key. */
-export function exportedKeys(): ExportedBlockKeysProto {
-  return {
-    isBlockTokenEnabled: false,
-    keyUpdateInterval: 0,
-    tokenLifeTime: 0,
-    currentKey: { keyId: 0, expiryDate: 0, keyBytes: NO_BYTES },
-    allKeys: [],
   };
 }

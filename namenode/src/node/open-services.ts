@@ -1,7 +1,7 @@
 import { dirname, join, resolve } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
-import { ClientIdentity } from '@rfs/protocol/rpc';
+import { ClientIdentity, type ClusterSecret } from '@rfs/protocol/rpc';
 import {
   datanodePolicy,
   datanodeUsers,
@@ -14,7 +14,7 @@ import {
 } from '@rfs/protocol/users';
 import { TrashEmptier, TrashProvisioner } from '../active/index.js';
 import { MetaFiles } from '../admin/index.js';
-import { type AuditLog, Callers } from '../clients/index.js';
+import { type AuditLog, type BlockTokenSettings, Callers } from '../clients/index.js';
 import { ClusterTopology, HostManager, readHostFiles } from '../datanodes/index.js';
 import { ForwardedCalls, RpcForwarder } from '../routing/index.js';
 import { rpcAddress } from './addresses.js';
@@ -103,6 +103,7 @@ export async function openServices(
     hosts,
     audit,
     keyProvider: openKeyProvider(config, env, lifecycle),
+    blockTokens: blockTokenSettings(config, core.secret),
     metaFiles: new MetaFiles(env.disk, logDirectory(config, core.directory)),
     forwarder,
     onActive,
@@ -148,4 +149,16 @@ export async function openServices(
 function logDirectory(config: Config, directory: string): string {
   const file = config.get(options.logFile);
   return file === undefined ? join(directory, 'logs') : dirname(resolve(file));
+}
+
+function blockTokenSettings(config: Config, secret: ClusterSecret): BlockTokenSettings | undefined {
+  if (!config.get(options.blockTokens)) return undefined;
+  const algorithm = config.get(options.dataCipherAlgorithm);
+  return {
+    deriveKey: (id) => secret.deriveKey('block token', id),
+    keyIntervalMs: config.get(options.blockKeyIntervalMs),
+    lifetimeMs: config.get(options.blockTokenLifetimeMs),
+    format: config.get(options.blockTokenProtobuf) ? 'protobuf' : 'legacy',
+    encryption: config.get(options.encryptDataTransfer) ? { algorithm } : undefined,
+  };
 }

@@ -83,6 +83,7 @@ export async function openRpcServer(
   addHaProtocol(table, core.takeover, callers.superusers);
   addGroupProtocol(table, core, callers.superusers);
   addServerProtocols(table, {
+    blockTokens: running.services.blockTokens,
     datanodes,
     callers,
     listings: new BalancerBlocks({ machine, blocks, scheduler, clock, checkStartup }),

@@ -10,6 +10,8 @@ import type { BlockManager } from '../blocks/index.js';
 import {
   AccessTimes,
   type AuditLog,
+  type BlockTokenSettings,
+  BlockTokens,
   type Callers,
   clientHandlers,
   DatanodeWaits,
@@ -73,6 +75,8 @@ export interface ServiceDeps {
   readonly audit?: AuditLog | undefined;
   /** Without it, no files can be created in encryption zones. */
   readonly keyProvider?: KeyProvider | undefined;
+  /** Without them there are no block tokens. */
+  readonly blockTokens?: BlockTokenSettings | undefined;
   readonly metaFiles: MetaFiles;
   readonly forwarder: LeaderForwarder;
   readonly sendAccessTimes: SendAccessTimes;
@@ -102,6 +106,7 @@ export class Services {
   readonly replicaWaits: ReplicaWaits;
   readonly accessTimes: AccessTimes;
   readonly events: EventPages;
+  readonly blockTokens: BlockTokens;
   readonly datanodes: DatanodeService;
   readonly blockChanges: BlockChanges;
   readonly adminStates: AdminStates;
@@ -158,7 +163,12 @@ export class Services {
       stepRows: LOADER_STEP_ROWS,
     };
     this.catchUp = new CatchUp(group, clock, () => this.loader?.caughtUp());
-    this.datanodes = new DatanodeService({ machine, blocks, hosts, clock, logger, wakeBlocks }, leadershipOf(base));
+    const blockTokens = new BlockTokens(base.blockTokens, clock);
+    this.blockTokens = blockTokens;
+    this.datanodes = new DatanodeService(
+      { machine, blocks, blockTokens, hosts, clock, logger, wakeBlocks },
+      leadershipOf(base),
+    );
     this.blockChanges = new BlockChanges({ blocks, proposer, logger, wakeBlocks });
 
     const leaseMonitor = new LeaseMonitor(
@@ -215,6 +225,7 @@ export class Services {
         accessTimes,
         hosts,
         lostIds,
+        blockTokens,
         signer,
         shortName: base.shortName,
         edeks,

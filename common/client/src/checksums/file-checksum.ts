@@ -1,6 +1,5 @@
 import { ByteReader, ByteWriter, MalformedBytes } from '@rfs/base/bytes';
 import { CRC32_POLYNOMIAL, CRC32C_POLYNOMIAL, combineCrcs } from '@rfs/base/checksum';
-import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import {
@@ -14,7 +13,7 @@ import {
   Status,
 } from '@rfs/protocol/messages';
 import { Op, TransferReader, writeOp } from '@rfs/protocol/transfer';
-import { dialDatanode } from '../network/index.js';
+import type { DatanodeDialer } from '../network/index.js';
 import type { ClientSettings } from '../settings/index.js';
 import { md5 } from './md5.js';
 
@@ -61,7 +60,7 @@ export async function fileChecksum(
   blocks: readonly LocatedBlockProto[],
   options: ChecksumOptions,
   settings: ClientSettings,
-  clock: Clock,
+  dialer: DatanodeDialer,
 ): Promise<FileChecksum> {
   const { lengthBytes = Number.MAX_SAFE_INTEGER, mode = settings.checksumCombineMode } = options;
   const checksums: Uint8Array[] = [];
@@ -70,7 +69,7 @@ export async function fileChecksum(
   for (const block of blocks) {
     const { numBytes = 0 } = block.b;
     const counted = { ...block, b: { ...block.b, numBytes: Math.min(numBytes, lengthBytes - block.offset) } };
-    const answer = await blockChecksum(path, counted, mode, settings, clock);
+    const answer = await blockChecksum(path, counted, mode, settings, dialer);
     first ??= answer;
     checkAlike(first, answer, mode);
     if (mode === 'MD5MD5CRC') checksums.push(answer.blockChecksum);
@@ -133,11 +132,11 @@ async function blockChecksum(
   block: LocatedBlockProto,
   mode: ClientSettings['checksumCombineMode'],
   settings: ClientSettings,
-  clock: Clock,
+  dialer: DatanodeDialer,
 ): Promise<OpBlockChecksumResponseProto> {
   const failures: string[] = [];
   for (const { id } of block.locs) {
-    const answer = await ask(id, block, mode, settings, clock);
+    const answer = await ask(id, block, mode, settings, dialer);
     if (typeof answer !== 'string') return answer;
     failures.push(`${id.ipAddr}:${id.xferPort}: ${answer}`);
   }
@@ -151,15 +150,14 @@ async function ask(
   block: LocatedBlockProto,
   mode: ClientSettings['checksumCombineMode'],
   settings: ClientSettings,
-  clock: Clock,
+  dialer: DatanodeDialer,
 ): Promise<OpBlockChecksumResponseProto | string> {
   const transfer = new TransferReader();
   let done: (outcome: OpBlockChecksumResponseProto | string) => void = () => {};
   const outcome = new Promise<OpBlockChecksumResponseProto | string>((resolve) => {
     done = resolve;
   });
-  const host = settings.useDatanodeHostname ? node.hostName : node.ipAddr;
-  const socket = await dialDatanode(host, node.xferPort, settings.socketTimeoutMs, clock, {
+  const socket = await dialer.dial(node, block.blockToken, {
     bytes: (chunk, lent) => {
       try {
         transfer.push(chunk, lent);

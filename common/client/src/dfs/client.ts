@@ -12,6 +12,7 @@ import {
 import type { Credentials } from '@rfs/protocol/rpc';
 import { type ChecksumOptions, type FileChecksum, fileChecksum } from '../checksums/index.js';
 import { isNameservice, NamenodeGroup, namenodesOf } from '../namenodes/index.js';
+import { DatanodeDialer } from '../network/index.js';
 import { DatanodeConnections, DfsInputStream, type LocalReplicas } from '../reading/index.js';
 import { type ClientSettings, clientSettings, withPackets } from '../settings/index.js';
 import type { DfsOutputStream } from '../writing/index.js';
@@ -88,6 +89,7 @@ export class DfsClient {
   readonly snapshots: DfsSnapshots;
   readonly encryption: DfsEncryption;
   private readonly namenodes: NamenodeGroup;
+  private readonly dialer: DatanodeDialer;
   private readonly connections: DatanodeConnections;
   private readonly writers: Writers;
   private readonly clock: Clock;
@@ -122,12 +124,15 @@ export class DfsClient {
     this.attributes = new DfsAttributes(this.namenodes);
     this.snapshots = new DfsSnapshots(this.namenodes);
     this.encryption = new DfsEncryption(this.namenodes, options, () => this.serverDefaults());
-    this.connections = new DatanodeConnections(this.settings, clock);
+    const fetchKey = async () => (await this.namenodes.call('getDataEncryptionKey', {})).dataEncryptionKey;
+    this.dialer = new DatanodeDialer(this.settings, clock, fetchKey);
+    this.connections = new DatanodeConnections(this.dialer, this.settings, clock);
     // HDFS's tools recognize lease holders by names of this form (DFSClient).
     this.clientName = `DFSClient_NONMAPREDUCE_${random.below(2 ** 31)}`;
     this.writers = new Writers(
       this.namenodes,
       this.encryption,
+      this.dialer,
       this.clientName,
       this.settings,
       clock,
@@ -188,12 +193,12 @@ export class DfsClient {
 
   /** Creates a file and opens it for writing. */
   async create(path: string, options: CreateFileOptions = {}): Promise<DfsOutputStream> {
-    return this.writers.create(path, options, await this.serverDefaults());
+    return this.writers.create(path, options);
   }
 
   /** Opens a file for writing at its end. */
   async append(path: string, options: AppendOptions = {}): Promise<DfsOutputStream> {
-    return this.writers.append(path, options, await this.serverDefaults());
+    return this.writers.append(path, options);
   }
 
   /** Opens a file for reading. */
@@ -319,7 +324,7 @@ export class DfsClient {
       const text = `Fail to get checksum, since file ${path} is under construction.`;
       throw new FailureError(failure('IOException', text));
     }
-    return fileChecksum(path, lengthBytes > 0 ? blocks : [], options, this.settings, this.clock);
+    return fileChecksum(path, lengthBytes > 0 ? blocks : [], options, this.settings, this.dialer);
   }
 
   /** The defaults of the namenode. They are cached for dfs.client.server-defaults.validity.period.ms. */

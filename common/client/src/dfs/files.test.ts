@@ -305,7 +305,7 @@ test('replicas in the same process are read first; what they cannot provide come
   const client = cluster!.client(
     {},
     {
-      async open({ blockId }, offset, length) {
+      async open({ b: { blockId } }, offset, length) {
         if (blockId !== first) return undefined;
         return (async function* () {
           yield bytes.subarray(offset, offset + Math.min(length, 1000));

@@ -59,7 +59,6 @@ export interface ServerDefaults {
   readonly trashBesideSnapshots: boolean;
   /** The address of the KMS; empty when the namenode has none. */
   readonly keyProviderUri: string;
-  readonly encryptsDataTransfer: boolean;
 }
 
 /** -1 is sent as 2^64 - 1, which a number cannot represent exactly. */
@@ -113,7 +112,6 @@ export function defaultsFromProto(proto: FsServerDefaultsProto): ServerDefaults 
     trashMinutes: proto.trashInterval ?? 0,
     keyProviderUri: proto.keyProviderUri ?? '',
     trashBesideSnapshots: proto.snapshotTrashRootEnabled ?? false,
-    encryptsDataTransfer: proto.encryptDataTransfer ?? false,
   };
 }
 

@@ -6,12 +6,12 @@ import { CreateFlagProto, CryptoProtocolVersionProto, type HdfsFileStatusProto }
 import type { RequestOf, ResponseOf } from '@rfs/protocol/service';
 import { cipherAt } from '../kms/index.js';
 import type { NamenodeCalls } from '../namenodes/index.js';
+import type { DatanodeDialer } from '../network/index.js';
 import type { LocalReplicas } from '../reading/index.js';
 import type { ClientSettings } from '../settings/index.js';
 import { DfsOutputStream, type OutputStreamOptions, type Placement } from '../writing/index.js';
 import type { DfsEncryption } from './encryption.js';
 import { LeaseRenewer } from './lease-renewer.js';
-import type { ServerDefaults } from './summaries.js';
 
 export interface CreateFileOptions extends Placement {
   /** Replaces an existing file. Otherwise creating it fails. */
@@ -47,6 +47,7 @@ const CREATE_RETRIES = 10;
 export class Writers {
   private readonly namenodes: NamenodeCalls;
   private readonly encryption: DfsEncryption;
+  private readonly dialer: DatanodeDialer;
   private readonly clientName: string;
   private readonly settings: ClientSettings;
   private readonly clock: Clock;
@@ -58,6 +59,7 @@ export class Writers {
   constructor(
     namenodes: NamenodeCalls,
     encryption: DfsEncryption,
+    dialer: DatanodeDialer,
     clientName: string,
     settings: ClientSettings,
     clock: Clock,
@@ -66,6 +68,7 @@ export class Writers {
   ) {
     this.namenodes = namenodes;
     this.encryption = encryption;
+    this.dialer = dialer;
     this.clientName = clientName;
     this.settings = settings;
     this.clock = clock;
@@ -73,7 +76,7 @@ export class Writers {
     this.tracer = tracer;
   }
 
-  async create(path: string, options: CreateFileOptions, defaults: ServerDefaults): Promise<DfsOutputStream> {
+  async create(path: string, options: CreateFileOptions): Promise<DfsOutputStream> {
     const { settings } = this;
     const perm = options.mode ?? FILE_MODE & ~settings.umask;
     const overwrite = options.overwrite ? CreateFlagProto.OVERWRITE : 0;
@@ -91,7 +94,7 @@ export class Writers {
       unmasked: { perm: options.unmaskedMode ?? options.mode ?? FILE_MODE },
     });
     if (fs === undefined) throw new FailureError(failure('IOException', `the namenode returned no status of ${path}`));
-    return this.start(path, holder, fs, defaults, {
+    return this.start(path, holder, fs, {
       appendTo: undefined,
       previous: undefined,
       lazyPersist: options.lazyPersist ?? false,
@@ -99,7 +102,7 @@ export class Writers {
     });
   }
 
-  async append(path: string, options: AppendOptions, defaults: ServerDefaults): Promise<DfsOutputStream> {
+  async append(path: string, options: AppendOptions): Promise<DfsOutputStream> {
     const holder = this.nextHolder();
     const { block, stat } = await this.namenodes.call('append', {
       src: path,
@@ -111,7 +114,7 @@ export class Writers {
     const where = options.newBlock
       ? { appendTo: undefined, previous: block?.b }
       : { appendTo: block, previous: undefined };
-    return this.start(path, holder, stat, defaults, { ...where, lazyPersist: false, placement: options });
+    return this.start(path, holder, stat, { ...where, lazyPersist: false, placement: options });
   }
 
   abortAll(): void {
@@ -161,16 +164,12 @@ export class Writers {
     path: string,
     clientName: string,
     status: HdfsFileStatusProto,
-    defaults: ServerDefaults,
     how: Pick<OutputStreamOptions, 'appendTo' | 'previous' | 'lazyPersist' | 'placement'>,
   ): Promise<DfsOutputStream> {
     if (status.ecPolicy !== undefined) {
       throw new FailureError(
         failure('UnsupportedOperationException', `${path} is erasure coded, which cannot be written yet`),
       );
-    }
-    if (defaults.encryptsDataTransfer) {
-      throw new FailureError(failure('UnsupportedOperationException', 'encrypted data transfer is not supported'));
     }
     const encrypt = await this.cipherFor(path, clientName, status);
     const lease = new LeaseRenewer(clientName, this.namenodes, this.clock);
@@ -186,6 +185,7 @@ export class Writers {
       encrypt,
       isAppend: how.appendTo !== undefined,
       namenodes: this.namenodes,
+      dialer: this.dialer,
       settings: this.settings,
       clock: this.clock,
       localReplicas: this.localReplicas,

@@ -1,5 +1,6 @@
 import net from 'node:net';
 import type { Clock } from '@rfs/base/env';
+import { SaslError, type StreamProtection } from '@rfs/protocol/sasl';
 import { CONNECT_TIMEOUT_MS } from '@rfs/protocol/transfer';
 import { IdleTimeout } from './idle-timeout.js';
 
@@ -48,6 +49,7 @@ export class DataSocket implements DataLink {
   private readonly socket: net.Socket;
   private handler: DataEvents;
   private readonly idleTimeout: IdleTimeout;
+  private protection: StreamProtection | null = null;
   private slab: Buffer = common;
   private slabAt = 0;
   /** 0 means that data is read into the common memory. */
@@ -85,6 +87,11 @@ export class DataSocket implements DataLink {
     this.handler = handler;
   }
 
+  /** All further bytes pass through `protection`, if there is one. */
+  protect(protection: StreamProtection | null): void {
+    this.protection = protection;
+  }
+
   /** Chooses memory for receiving that fits a reader with a read-ahead of at most `bytes`. */
   receiveAhead(bytes: number): void {
     this.slabBytes = bytes <= MAX_LENT_BYTES ? 0 : Math.min(LARGEST_SLAB_BYTES, bytes);
@@ -96,8 +103,10 @@ export class DataSocket implements DataLink {
   }
 
   /** @inheritdoc DataLink */
-  send(pieces: readonly Uint8Array[]): boolean {
+  send(plain: readonly Uint8Array[]): boolean {
     if (this.ended) return true;
+    const { protection } = this;
+    const pieces = protection === null ? plain : plain.map((piece) => protection.seal(piece));
     if (pieces.length === 1) return this.socket.write(pieces[0]!);
     this.socket.cork();
     let more = true;
@@ -144,9 +153,22 @@ export class DataSocket implements DataLink {
 
   private read(length: number): boolean {
     const chunk = this.slab.subarray(this.slabAt, this.slabAt + length);
-    this.slabAt += length;
     this.idleTimeout.heard();
+    if (this.protection !== null) return this.readProtected(this.protection, chunk);
+    this.slabAt += length;
     return this.handler.bytes(chunk, this.slab === common);
+  }
+
+  /** The plain bytes are new memory, so the slab is used again. */
+  private readProtected(protection: StreamProtection, chunk: Buffer): boolean {
+    try {
+      const plain = protection.open(chunk);
+      return plain.length === 0 || this.handler.bytes(plain, false);
+    } catch (error) {
+      if (!(error instanceof SaslError)) throw error;
+      this.destroy(error);
+      return false;
+    }
   }
 
   private finish(): void {

@@ -63,7 +63,7 @@ export class BlockReader implements DataEvents {
   static async open(range: BlockRange, node: DatanodeIDProto, connections: DatanodeConnections): Promise<BlockReader> {
     for (;;) {
       const reader = new BlockReader(range, node, connections);
-      const { socket, reused } = await connections.take(node, reader);
+      const { socket, reused } = await connections.take(node, range.block.blockToken, reader);
       reader.socket = socket;
       socket.receiveAhead(Math.min(range.readAheadBytes, range.lengthBytes));
       socket.send([reader.request()]);
@@ -150,7 +150,8 @@ export class BlockReader implements DataEvents {
     if (answer === null) return;
     if (answer.status !== Status.SUCCESS) {
       const name = Object.keys(Status).find((key) => Status[key as keyof typeof Status] === answer.status);
-      this.fail('refused', `${name ?? answer.status}: ${answer.message ?? 'no reason given'}`);
+      const kind = answer.status === Status.ERROR_ACCESS_TOKEN ? 'token' : 'refused';
+      this.fail(kind, `${name ?? answer.status}: ${answer.message ?? 'no reason given'}`);
       return;
     }
     const info = answer.readOpChecksumInfo;

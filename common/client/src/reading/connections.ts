@@ -1,6 +1,7 @@
 import type { Clock, Timer } from '@rfs/base/env';
-import type { DatanodeIDProto } from '@rfs/protocol/messages';
-import { type DataEvents, type DataSocket, dialDatanode } from '../network/index.js';
+import type { DatanodeIDProto, TokenProto } from '@rfs/protocol/messages';
+import { HandshakeRefused } from '@rfs/protocol/sasl';
+import type { DataEvents, DatanodeDialer, DataSocket } from '../network/index.js';
 import type { ClientSettings } from '../settings/index.js';
 import { ReplicaReadError } from './problem.js';
 
@@ -11,6 +12,7 @@ interface Idle extends DataEvents {
 
 /** Connections to datanodes for reading. An idle connection is kept for a short time for the next read (PeerCache). */
 export class DatanodeConnections {
+  private readonly dialer: DatanodeDialer;
   private readonly settings: ClientSettings;
   private readonly clock: Clock;
   /** By address, with the most recently used one last. */
@@ -19,7 +21,8 @@ export class DatanodeConnections {
   /** The number of block ranges that are being read. */
   readers = 0;
 
-  constructor(settings: ClientSettings, clock: Clock) {
+  constructor(dialer: DatanodeDialer, settings: ClientSettings, clock: Clock) {
+    this.dialer = dialer;
     this.settings = settings;
     this.clock = clock;
   }
@@ -30,8 +33,11 @@ export class DatanodeConnections {
   }
 
   /** Returns a connection to `node` that sends its events to `events`. Throws ReplicaReadError. */
-  async take(node: DatanodeIDProto, events: DataEvents): Promise<{ socket: DataSocket; reused: boolean }> {
-    const { settings, clock } = this;
+  async take(
+    node: DatanodeIDProto,
+    token: TokenProto,
+    events: DataEvents,
+  ): Promise<{ socket: DataSocket; reused: boolean }> {
     const waiting = this.idle.get(addressOf(node))?.at(-1);
     if (waiting !== undefined) {
       this.forget(node, waiting);
@@ -39,8 +45,9 @@ export class DatanodeConnections {
       waiting.socket.expect(this.timeoutMs);
       return { socket: waiting.socket, reused: true };
     }
-    const host = settings.useDatanodeHostname ? node.hostName : node.ipAddr;
-    const socket = await dialDatanode(host, node.xferPort, settings.socketTimeoutMs, clock, events);
+    const socket = await this.dialer.dial(node, token, events);
+    if (socket instanceof HandshakeRefused)
+      throw new ReplicaReadError(socket.needs === 'token' ? 'token' : 'refused', socket.message);
     if (socket instanceof Error) throw new ReplicaReadError('lost', socket.message);
     socket.expect(this.timeoutMs);
     return { socket, reused: false };

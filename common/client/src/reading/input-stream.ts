@@ -46,6 +46,8 @@ class Attempts {
   readonly corrupt = new Map<string, DatanodeInfoProto>();
   readonly failures: string[] = [];
   rounds = 0;
+  /** True when nothing was read since the last token was fetched, so another one would not help. */
+  hasFreshToken = false;
 }
 
 /** A file that is open for reading. It has no current position, so several readers may use it at the same time. */
@@ -136,13 +138,15 @@ export class DfsInputStream {
           for (let piece = await reader.next(); piece !== undefined; piece = await reader.next()) {
             at += piece.length;
             attempts.rounds = 0;
+            attempts.hasFreshToken = false;
             this.options.localReplicas?.countRemote(piece.length);
             yield piece;
           }
         } catch (error) {
           if (!(error instanceof ReplicaReadError)) throw error;
           span?.end(error.message);
-          this.record(node, error, attempts);
+          if (error.kind !== 'token' || attempts.hasFreshToken) this.record(node, error, attempts);
+          else current = await this.locateAgain(current, at, attempts);
         } finally {
           reader?.close();
           span?.end();
@@ -158,13 +162,13 @@ export class DfsInputStream {
    * The bytes that this process itself has of the block, up to the end or a problem. The rest comes from a datanode.
    */
   private async *localPieces(
-    { located: { b }, offset }: FileBlock,
+    { located, offset }: FileBlock,
     from: number,
     to: number,
     attempts: Attempts,
   ): AsyncGenerator<Uint8Array, void> {
     try {
-      const pieces = await this.options.localReplicas?.open(b, from - offset, to - from);
+      const pieces = await this.options.localReplicas?.open(located, from - offset, to - from);
       if (pieces !== undefined) yield* pieces;
     } catch (error) {
       attempts.failures.push(`local replica: ${error}`);
@@ -220,6 +224,12 @@ export class DfsInputStream {
     });
     attempts.dead.clear();
     for (const uuid of attempts.corrupt.keys()) attempts.dead.add(uuid);
+    return this.locateAgain(block, at, attempts);
+  }
+
+  /** Gets the locations of the block again, with a new token. */
+  private async locateAgain(block: FileBlock, at: number, attempts: Attempts): Promise<FileBlock> {
+    attempts.hasFreshToken = true;
     const fresh = await this.blocks.refresh(at);
     if (fresh === undefined || fresh.located.b.blockId !== block.located.b.blockId)
       throw this.missing(at, block, attempts);

@@ -1,4 +1,4 @@
-import type { DatanodeIDProto, ExtendedBlockProto } from '@rfs/protocol/messages';
+import type { DatanodeIDProto, LocatedBlockProto } from '@rfs/protocol/messages';
 import type { DataEvents, DataLink } from '../network/index.js';
 
 /** Replicas in this same process. With them, a datanode that reads or writes files needs no connection to itself. */
@@ -9,7 +9,7 @@ export interface LocalReplicas {
    * replica reports it.
    * @param offset the position of the first byte in the block
    */
-  open(block: ExtendedBlockProto, offset: number, lengthBytes: number): Promise<AsyncIterable<Uint8Array> | undefined>;
+  open(block: LocatedBlockProto, offset: number, lengthBytes: number): Promise<AsyncIterable<Uint8Array> | undefined>;
   /**
    * A connection to this process's own data port that does not use the network; undefined when `node` is another
    * datanode.

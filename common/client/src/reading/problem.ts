@@ -1,7 +1,10 @@
-/** The reason why a replica could not be read: wrong bytes, a refusal by the datanode, or a broken connection. */
+/**
+ * The reason why a replica could not be read: wrong bytes, a refusal by the datanode, a refusal of the block
+ * token, or a broken connection.
+ */
 export class ReplicaReadError extends Error {
   override readonly name = 'ReplicaReadError';
-  readonly kind: 'checksum' | 'refused' | 'lost';
+  readonly kind: 'checksum' | 'refused' | 'token' | 'lost';
 
   constructor(kind: ReplicaReadError['kind'], message: string) {
     super(message);

@@ -1,4 +1,5 @@
 import { type Config, clientOptions } from '@rfs/base/config';
+import { QOP_OF_PROTECTION, type Qop } from '@rfs/protocol/sasl';
 
 /** The client's settings. The table `clientOptions` has their keys and meaning. */
 export interface ClientSettings {
@@ -24,6 +25,9 @@ export interface ClientSettings {
   readonly serverDefaultsValidityMs: number;
 
   readonly useDatanodeHostname: boolean;
+  /** Empty when connections to datanodes need no login by block token. */
+  readonly dataTransferQops: readonly Qop[];
+  readonly requiresEncryption: boolean;
   readonly socketTimeoutMs: number;
   readonly maximumPacketBytes: number;
 
@@ -73,6 +77,8 @@ export function clientSettings(config: Config): ClientSettings {
     homePrefix: config.get(o.homePrefix),
     serverDefaultsValidityMs: config.get(o.serverDefaultsValidityMs),
     useDatanodeHostname: config.get(o.useDatanodeHostname),
+    dataTransferQops: (config.get(o.dataTransferProtection) ?? []).map((level) => QOP_OF_PROTECTION[level]),
+    requiresEncryption: config.get(o.encryptDataTransfer),
     socketTimeoutMs: config.get(o.socketTimeoutMs),
     maximumPacketBytes: config.get(o.dataPacketMaximumBytes),
     checksumCombineMode: config.get(o.checksumCombineMode),

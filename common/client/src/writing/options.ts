@@ -1,6 +1,7 @@
 import type { Clock } from '@rfs/base/env';
 import type { Tracer } from '@rfs/base/tracing';
 import type { NamenodeCalls } from '../namenodes/index.js';
+import type { DatanodeDialer } from '../network/index.js';
 import type { LocalReplicas } from '../reading/index.js';
 import type { ClientSettings } from '../settings/index.js';
 
@@ -26,6 +27,7 @@ export interface StreamerOptions {
   readonly isAppend: boolean;
   readonly placement: Placement;
   readonly namenodes: NamenodeCalls;
+  readonly dialer: DatanodeDialer;
   readonly settings: ClientSettings;
   readonly clock: Clock;
   /** The data port of this same process, if it has one. */

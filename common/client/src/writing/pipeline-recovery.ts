@@ -126,7 +126,7 @@ export class PipelineRecovery {
     stage: Stage,
     newGenerationStamp: number,
   ): Promise<Pipeline | PipelineFailure> {
-    const { clientName, blockSizeBytes, bytesPerChecksum, lazyPersist, settings, clock, localReplicas, tracer } =
+    const { clientName, blockSizeBytes, bytesPerChecksum, lazyPersist, settings, dialer, localReplicas, tracer } =
       this.options;
     const setup: PipelineSetup = {
       targets: block.targets,
@@ -142,7 +142,7 @@ export class PipelineRecovery {
       lazyPersist,
       span: tracer?.active && spanOf(tracer.active, block),
     };
-    return Pipeline.open(setup, this.events, settings, clock, localReplicas);
+    return Pipeline.open(setup, this.events, settings, dialer, localReplicas);
   }
 
   /** Asks for the next block. Repeats this while the previous block has not been reported yet. */
@@ -188,7 +188,7 @@ export class PipelineRecovery {
    * failed.
    */
   private async addDatanode(block: BlockInProgress): Promise<string | undefined> {
-    const { path: src, fileId, clientName, namenodes, settings, clock } = this.options;
+    const { path: src, fileId, clientName, namenodes, settings, dialer } = this.options;
     const existing = block.targets;
     const excludes = [...block.failed];
     let reason = 'no more good datanodes being available to try';
@@ -216,7 +216,7 @@ export class PipelineRecovery {
         storageIds: [targets.storageIds[added]!],
       };
       const { blockToken } = answer.block;
-      const problem = await transferReplica(from, one, block.current, blockToken, clientName, settings, clock);
+      const problem = await transferReplica(from, one, block.current, blockToken, clientName, settings, dialer);
       if (problem === undefined) {
         block.targets = targets;
         return undefined;

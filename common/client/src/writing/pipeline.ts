@@ -1,5 +1,4 @@
 import { ByteWriter, MalformedBytes } from '@rfs/base/bytes';
-import type { Clock } from '@rfs/base/env';
 import type { Span } from '@rfs/base/tracing';
 import {
   BlockOpResponseProto,
@@ -23,7 +22,7 @@ import {
   traceInfoOf,
   writeOp,
 } from '@rfs/protocol/transfer';
-import { type DataEvents, type DataLink, dialDatanode } from '../network/index.js';
+import type { DataEvents, DataLink, DatanodeDialer } from '../network/index.js';
 import type { LocalReplicas } from '../reading/index.js';
 import type { ClientSettings } from '../settings/index.js';
 import type { OutPacket } from './out-packet.js';
@@ -93,16 +92,13 @@ export class Pipeline implements DataEvents {
     setup: PipelineSetup,
     events: PipelineEvents,
     settings: ClientSettings,
-    clock: Clock,
+    dialer: DatanodeDialer,
     local: LocalReplicas | undefined,
   ): Promise<Pipeline | PipelineFailure> {
     const pipeline = new Pipeline(setup, events);
     const { nodes } = setup.targets;
     const first = nodes[0]!.id;
-    const host = settings.useDatanodeHostname ? first.hostName : first.ipAddr;
-    const socket =
-      local?.dial(first, pipeline) ??
-      (await dialDatanode(host, first.xferPort, settings.socketTimeoutMs, clock, pipeline));
+    const socket = local?.dial(first, pipeline) ?? (await dialer.dial(first, setup.token, pipeline));
     if (socket instanceof Error) {
       setup.span?.end(socket.message);
       return { badIndex: 0, restarting: false, message: socket.message };
@@ -255,7 +251,7 @@ export async function transferReplica(
   token: TokenProto,
   clientName: string,
   settings: ClientSettings,
-  clock: Clock,
+  dialer: DatanodeDialer,
 ): Promise<TransferFailure | undefined> {
   const writer = new ByteWriter(1024);
   writeOp(writer, Op.TRANSFER_BLOCK, OpTransferBlockProto, {
@@ -271,8 +267,7 @@ export async function transferReplica(
   });
   const told = (message: string): void => done({ message, senderIsUnresponsive: false });
   const unresponsive = (error: Error): TransferFailure => ({ message: error.message, senderIsUnresponsive: true });
-  const host = settings.useDatanodeHostname ? from.id.hostName : from.id.ipAddr;
-  const socket = await dialDatanode(host, from.id.xferPort, settings.socketTimeoutMs, clock, {
+  const socket = await dialer.dial(from.id, token, {
     bytes: (chunk, lent) => {
       try {
         transfer.push(chunk, lent);

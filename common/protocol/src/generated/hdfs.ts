@@ -2846,3 +2846,182 @@ export function decodeStorageUuidsProto(r: ByteReader, end: number): StorageUuid
 }
 
 export const StorageUuidsProto: Codec<StorageUuidsProto> = { name: 'StorageUuidsProto', encode: encodeStorageUuidsProto, decode: decodeStorageUuidsProto };
+
+export interface BlockTokenSecretProto {
+  expiryDate?: number | undefined;
+  keyId?: number | undefined;
+  userId?: string | undefined;
+  blockPoolId?: string | undefined;
+  blockId?: number | undefined;
+  modes: AccessModeProto[];
+  storageTypes: StorageTypeProto[];
+  storageIds: string[];
+}
+
+export function encodeBlockTokenSecretProto(w: ByteWriter, m: BlockTokenSecretProto): void {
+  if (m.expiryDate !== undefined) {
+    w.uint8(8);
+    w.varint64(m.expiryDate);
+  }
+  if (m.keyId !== undefined) {
+    w.uint8(16);
+    w.varint32(m.keyId);
+  }
+  if (m.userId !== undefined) {
+    w.uint8(26);
+    w.string(m.userId);
+  }
+  if (m.blockPoolId !== undefined) {
+    w.uint8(34);
+    w.string(m.blockPoolId);
+  }
+  if (m.blockId !== undefined) {
+    w.uint8(40);
+    w.varintId(m.blockId);
+  }
+  for (const item of m.modes) {
+    w.uint8(48);
+    w.varint32(item);
+  }
+  for (const item of m.storageTypes) {
+    w.uint8(56);
+    w.varint32(item);
+  }
+  for (const item of m.storageIds) {
+    w.uint8(66);
+    w.string(item);
+  }
+}
+
+export function decodeBlockTokenSecretProto(r: ByteReader, end: number): BlockTokenSecretProto {
+  let $expiryDate: number | undefined;
+  let $keyId: number | undefined;
+  let $userId: string | undefined;
+  let $blockPoolId: string | undefined;
+  let $blockId: number | undefined;
+  const $modes: AccessModeProto[] = [];
+  const $storageTypes: StorageTypeProto[] = [];
+  const $storageIds: string[] = [];
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $expiryDate = r.varint64();
+        break;
+      case 16:
+        $keyId = r.varint32();
+        break;
+      case 26:
+        $userId = r.utf8(r.varint32());
+        break;
+      case 34:
+        $blockPoolId = r.utf8(r.varint32());
+        break;
+      case 40:
+        $blockId = r.varintId();
+        break;
+      case 48: {
+        const value = r.varint32();
+        if (isAccessModeProto(value)) $modes.push(value);
+        break;
+      }
+      case 50: {
+        const stop = r.delimitedEnd();
+        while (r.offset < stop) {
+          const value = r.varint32();
+          if (isAccessModeProto(value)) $modes.push(value);
+        }
+        break;
+      }
+      case 56: {
+        const value = r.varint32();
+        if (isStorageTypeProto(value)) $storageTypes.push(value);
+        break;
+      }
+      case 58: {
+        const stop = r.delimitedEnd();
+        while (r.offset < stop) {
+          const value = r.varint32();
+          if (isStorageTypeProto(value)) $storageTypes.push(value);
+        }
+        break;
+      }
+      case 66:
+        $storageIds.push(r.utf8(r.varint32()));
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('BlockTokenSecretProto runs past its end');
+
+  return { expiryDate: $expiryDate, keyId: $keyId, userId: $userId, blockPoolId: $blockPoolId, blockId: $blockId, modes: $modes, storageTypes: $storageTypes, storageIds: $storageIds };
+}
+
+export const BlockTokenSecretProto: Codec<BlockTokenSecretProto> = { name: 'BlockTokenSecretProto', encode: encodeBlockTokenSecretProto, decode: decodeBlockTokenSecretProto };
+
+export interface CipherOptionProto {
+  suite: CipherSuiteProto;
+  inKey?: Uint8Array | undefined;
+  inIv?: Uint8Array | undefined;
+  outKey?: Uint8Array | undefined;
+  outIv?: Uint8Array | undefined;
+}
+
+export function encodeCipherOptionProto(w: ByteWriter, m: CipherOptionProto): void {
+  w.uint8(8);
+  w.varint32(m.suite);
+  if (m.inKey !== undefined) {
+    w.uint8(18);
+    w.delimited(m.inKey);
+  }
+  if (m.inIv !== undefined) {
+    w.uint8(26);
+    w.delimited(m.inIv);
+  }
+  if (m.outKey !== undefined) {
+    w.uint8(34);
+    w.delimited(m.outKey);
+  }
+  if (m.outIv !== undefined) {
+    w.uint8(42);
+    w.delimited(m.outIv);
+  }
+}
+
+export function decodeCipherOptionProto(r: ByteReader, end: number): CipherOptionProto {
+  let $suite: CipherSuiteProto | undefined;
+  let $inKey: Uint8Array | undefined;
+  let $inIv: Uint8Array | undefined;
+  let $outKey: Uint8Array | undefined;
+  let $outIv: Uint8Array | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8: {
+        const value = r.varint32();
+        if (isCipherSuiteProto(value)) $suite = value;
+        break;
+      }
+      case 18:
+        $inKey = r.bytesCopy(r.varint32());
+        break;
+      case 26:
+        $inIv = r.bytesCopy(r.varint32());
+        break;
+      case 34:
+        $outKey = r.bytesCopy(r.varint32());
+        break;
+      case 42:
+        $outIv = r.bytesCopy(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('CipherOptionProto runs past its end');
+  if ($suite === undefined) throw new MalformedBytes('CipherOptionProto without its required suite');
+  return { suite: $suite, inKey: $inKey, inIv: $inIv, outKey: $outKey, outIv: $outIv };
+}
+
+export const CipherOptionProto: Codec<CipherOptionProto> = { name: 'CipherOptionProto', encode: encodeCipherOptionProto, decode: decodeCipherOptionProto };

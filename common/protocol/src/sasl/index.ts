@@ -1,3 +1,15 @@
+export {
+  acceptAtDataPort,
+  type DataLogin,
+  type DataPortPolicy,
+  encryptedLogin,
+  HANDSHAKE_MAGIC,
+  type HandshakeChannel,
+  HandshakeRefused,
+  logInAtDataPort,
+  MAX_HANDSHAKE_BYTES,
+  parseEncryptedLogin,
+} from './data-handshake.js';
 export type { DigestCipher } from './digest-layer.js';
 export {
   answerDigestChallenge,
@@ -9,3 +21,4 @@ export {
   digestCredentials,
 } from './digest-md5.js';
 export { QOP_OF_PROTECTION, QOPS, type Qop, SaslError, type SecurityLayer } from './layer.js';
+export type { StreamProtection } from './stream-protection.js';

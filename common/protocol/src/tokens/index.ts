@@ -1,4 +1,6 @@
 export type { TokenAuthority, TokenOwner, ValidToken } from './authority.js';
+export type { BlockTokenFormat } from './block-identifier.js';
+export { type BlockAccess, BlockKeys, BlockTokenRefusal, EMPTY_TOKEN } from './block-keys.js';
 export {
   DELEGATION_TOKEN_KIND,
   type DelegationToken,

@@ -6,7 +6,9 @@ import {
   PipelineAckProto,
 } from '@rfs/protocol/messages';
 import { Op } from '@rfs/protocol/transfer';
-import { Connection, type TransferContext } from '../wire/connection.js';
+import { connectToPeer } from '../handshake.js';
+import type { TransferService } from '../service.js';
+import type { Connection } from '../wire/connection.js';
 import type { ConnectionLost } from '../wire/connection-lost.js';
 import type { Packet } from '../wire/packet.js';
 import type { ForwardLatency } from './peer-latencies.js';
@@ -58,16 +60,14 @@ export class Mirror {
    * reached
    */
   static async open(
-    context: TransferContext,
+    service: TransferService,
     request: OpWriteBlockProto,
-    readTimeoutMs: number,
-    useHostname: boolean,
     awaitReply: boolean,
   ): Promise<{ mirror: Mirror; reply: BlockOpResponseProto | undefined }> {
     const target = request.targets[0] as DatanodeInfoProto;
+    const { readTimeoutMs } = service.settings;
     const timeoutMs = readTimeoutMs + TIMEOUT_EXTENSION_MS * request.targets.length;
-    const host = useHostname ? target.id.hostName : target.id.ipAddr;
-    const connection = await Connection.connect(context, host, target.id.xferPort, timeoutMs);
+    const connection = await connectToPeer(service, target.id, request.header.baseHeader.token, timeoutMs);
     try {
       connection.sendOp(Op.WRITE_BLOCK, OpWriteBlockProto, withoutFirstTarget(request));
       const reply = awaitReply ? await connection.nextMessage(BlockOpResponseProto) : undefined;

@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import { clientOptions, loadConfig } from '@rfs/base/config';
 import { VirtualClock } from '@rfs/base/system';
 import type { NamenodeCalls } from '@rfs/client/namenodes';
+import { DatanodeDialer } from '@rfs/client/network';
 import { clientSettings } from '@rfs/client/settings';
 import { DfsOutputStream } from '@rfs/client/writing';
 import {
@@ -75,6 +76,7 @@ export class SmallCluster {
       placement: {},
       isAppend: append,
       namenodes,
+      dialer: new DatanodeDialer(settings, this.clock, async () => undefined),
       settings,
       clock: this.clock,
       localReplicas: undefined,

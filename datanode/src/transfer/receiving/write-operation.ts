@@ -151,9 +151,8 @@ async function connectMirror(
   const [target] = request.targets;
   if (target !== undefined) {
     const fromClient = request.header.clientName !== '';
-    const { readTimeoutMs, useHostname } = service.settings;
     try {
-      const opened = await Mirror.open(service.context, request, readTimeoutMs, useHostname, fromClient);
+      const opened = await Mirror.open(service, request, fromClient);
       mirror = opened.mirror;
       status = opened.reply?.status ?? Status.SUCCESS;
       firstBadLink = opened.reply?.firstBadLink ?? '';

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
+import { EMPTY_TOKEN } from '@rfs/protocol/tokens';
 import { checksumsOf } from '../../store/index.js';
 import { BlockWriter, clientContext, FORMAT, testBlock, testData } from '../client.fixture.js';
 import { TestNode } from '../node.fixture.js';
@@ -21,7 +22,11 @@ async function nodeWithBlock(): Promise<{ node: TestNode; reads: LocalReads }> {
 
 async function range(reads: LocalReads, offset: number, lengthBytes: number): Promise<Buffer> {
   const pieces: Buffer[] = [];
-  for await (const piece of (await reads.open(blockToProto(testBlock(1)), offset, lengthBytes))!) {
+  for await (const piece of (await reads.open(
+    { b: blockToProto(testBlock(1)), blockToken: EMPTY_TOKEN },
+    offset,
+    lengthBytes,
+  ))!) {
     assert.ok(piece.length <= 1024 * 1024);
     pieces.push(Buffer.from(piece));
   }
@@ -63,8 +68,11 @@ for (const bytesPerChecksum of [1536, 100_000, 1024 * 1024]) {
 
 test('a local read returns nothing when the block is not here or when no namenode is known yet', async () => {
   const { node, reads } = await nodeWithBlock();
-  assert.equal(await reads.open(blockToProto(testBlock(2)), 0, 1), undefined);
-  assert.equal(await new LocalReads(() => null, noDial).open(blockToProto(testBlock(1)), 0, 1), undefined);
+  assert.equal(await reads.open({ b: blockToProto(testBlock(2)), blockToken: EMPTY_TOKEN }, 0, 1), undefined);
+  assert.equal(
+    await new LocalReads(() => null, noDial).open({ b: blockToProto(testBlock(1)), blockToken: EMPTY_TOKEN }, 0, 1),
+    undefined,
+  );
   await node.end();
 });
 

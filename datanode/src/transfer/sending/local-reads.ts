@@ -1,7 +1,8 @@
 import type { DataEvents, DataLink } from '@rfs/client/network';
-import type { DatanodeIDProto, ExtendedBlockProto } from '@rfs/protocol/messages';
+import type { DatanodeIDProto, LocatedBlockProto } from '@rfs/protocol/messages';
 import { type Block, blockText, openForRead, type ReadableReplica } from '../../store/index.js';
 import { blockFromProto } from '../peers.js';
+import { toRead } from '../requested-access.js';
 import type { TransferService } from '../service.js';
 import { rangeOf, type SendRange, wholeChunks } from './block-sender.js';
 import { reportIfDamaged, reportIfGone } from './damage.js';
@@ -62,14 +63,20 @@ export class LocalReads {
   }
 
   /**
-   * The verified pieces of a range of a block; undefined when there is no replica here. Each piece is valid until the
+   * The verified pieces of a range of a block; undefined when there is no replica here, or the token does not
+   * allow reading it. Each piece is valid until the
    * next one is requested. If the replica cannot be read, they end with an error. Damage is reported to the namenodes.
    */
-  open(proto: ExtendedBlockProto, offset: number, lengthBytes: number): Promise<AsyncIterable<Uint8Array> | undefined> {
+  open(
+    { b, blockToken }: Pick<LocatedBlockProto, 'b' | 'blockToken'>,
+    offset: number,
+    lengthBytes: number,
+  ): Promise<AsyncIterable<Uint8Array> | undefined> {
     const service = this.service();
-    const block = blockFromProto(proto);
+    const block = blockFromProto(b);
     const isHere = service !== null && service.store.viewInPool(block) !== null;
-    return Promise.resolve(isHere ? this.pieces(service, block, offset, lengthBytes) : undefined);
+    const isAllowed = isHere && service.access.check(blockToken, toRead({ block: b }), 'WebHDFS') === undefined;
+    return Promise.resolve(isAllowed ? this.pieces(service, block, offset, lengthBytes) : undefined);
   }
 
   /** @inheritdoc LocalReplicas */

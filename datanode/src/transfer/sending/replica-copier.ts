@@ -8,9 +8,9 @@ import {
 } from '@rfs/protocol/messages';
 import { Op } from '@rfs/protocol/transfer';
 import { type Block, blockText, openForRead, subdirOf } from '../../store/index.js';
+import { connectToPeer } from '../handshake.js';
 import { blockToProto, formatToProto, storageTypeToProto } from '../peers.js';
 import type { TransferService } from '../service.js';
-import { Connection } from '../wire/connection.js';
 import { BlockSender, rangeOf } from './block-sender.js';
 import { reportIfDamaged } from './damage.js';
 
@@ -28,11 +28,10 @@ export interface CopyOrder {
 
 /** Sends a replica to the first target, which forwards it to the others (DataNode.DataTransfer). */
 export async function copyReplica(service: TransferService, order: CopyOrder): Promise<void> {
-  const { context, store, settings } = service;
+  const { access, store, settings } = service;
   const { block, targets, clientName } = order;
   const target = targets[0]!;
   const timeoutMs = settings.readTimeoutMs + 5000 * targets.length;
-  const host = settings.useHostname ? target.id.hostName : target.id.ipAddr;
   const replica = await openForRead(store, block, block.lengthBytes);
   try {
     const { view } = replica;
@@ -42,10 +41,11 @@ export async function copyReplica(service: TransferService, order: CopyOrder): P
     const digest = whole
       ? await view.volume.catalog.find(subdirOf(view.blockId), view.blockId, view.generationStamp)
       : null;
-    const connection = await Connection.connect(context, host, target.id.xferPort, timeoutMs);
+    const token = access.writeToken(block);
+    const connection = await connectToPeer(service, target.id, token, timeoutMs);
     try {
       connection.sendOp(Op.WRITE_BLOCK, OpWriteBlockProto, {
-        header: { baseHeader: { block: blockToProto(block) }, clientName },
+        header: { baseHeader: { block: blockToProto(block), token }, clientName },
         targets: targets.slice(1),
         stage: order.stage,
         pipelineSize: 0,

@@ -1,5 +1,6 @@
 import { ByteWriter, type Codec, MalformedBytes } from '@rfs/base/bytes';
 import type { Clock } from '@rfs/base/env';
+import { SaslError, type StreamProtection } from '@rfs/protocol/sasl';
 import { CONNECT_TIMEOUT_MS, type Op, writeMessage, writeOp } from '@rfs/protocol/transfer';
 import { ConnectionLost } from './connection-lost.js';
 import { IdleTracker } from './idle-tracker.js';
@@ -12,6 +13,8 @@ import type { SocketHandler, TransferNetwork, TransferSocket } from './sockets.j
  * being opened.
  */
 const MAX_UNASKED_BYTES = 64 * 1024;
+/** With a slow cipher, the socket reads this much at a time. After 32 reads, libuv turns to other sockets. */
+const SLOW_READ_BYTES = 8 * 1024;
 
 /** Objects that all connections of a datanode share. */
 export interface TransferContext {
@@ -35,6 +38,9 @@ export class Connection implements SocketHandler {
   private readonly heard: IdleTracker;
   private readonly sent: IdleTracker;
   private socket: TransferSocket | null = null;
+  private protection: StreamProtection | null = null;
+  /** The memory that the socket got last. */
+  private lastRoom: Uint8Array | null = null;
   private handler: (() => void) | null = null;
   /** Rejects the promise for the next message. */
   private rejectNext: ((error: ConnectionLost) => void) | null = null;
@@ -123,12 +129,28 @@ export class Connection implements SocketHandler {
   }
 
   room(): Uint8Array {
-    return this.inbound.room();
+    const room = this.inbound.room();
+    this.lastRoom = this.protection?.isSlow ? room.subarray(0, SLOW_READ_BYTES) : room;
+    return this.lastRoom;
   }
 
   filled(count: number): void {
-    this.inbound.filled(count);
+    try {
+      if (this.protection === null) this.inbound.filled(count);
+      else this.inbound.append(this.protection.open(this.lastRoom!.subarray(0, count)));
+    } catch (error) {
+      if (!(error instanceof SaslError)) throw error;
+      this.abort(error);
+      return;
+    }
     this.arrived();
+  }
+
+  /** Ends the handshake: all further bytes pass through `protection`, if there is one. Throws SaslError. */
+  protect(protection: StreamProtection | null): void {
+    // Anybody on the way could have added these.
+    if (protection !== null && this.inbound.buffered > 0) throw new SaslError('plain bytes follow the handshake');
+    this.protection = protection;
   }
 
   adopt(bytes: Uint8Array): boolean {
@@ -184,8 +206,12 @@ export class Connection implements SocketHandler {
     }
   }
 
-  nextMessage<T>(codec: Codec<T>): Promise<T> {
-    return this.next(() => this.inbound.nextMessage(codec));
+  nextInt32(): Promise<number> {
+    return this.next(() => this.inbound.nextInt32());
+  }
+
+  nextMessage<T>(codec: Codec<T>, maxBytes?: number): Promise<T> {
+    return this.next(() => this.inbound.nextMessage(codec, maxBytes));
   }
 
   sendMessage<T>(codec: Codec<T>, message: T): void {
@@ -210,11 +236,17 @@ export class Connection implements SocketHandler {
       return false;
     }
     this.sent.happened = true;
-    return this.socket.write(bytes, done);
+    const { protection, socket } = this;
+    if (protection === null) return socket.write(bytes, done);
+    if (!protection.isSlow || done === undefined) return socket.write(protection.seal(bytes), done);
+    // The sender waits as for a full socket, so that other connections get a turn.
+    socket.write(protection.seal(bytes), (error) => void this.context.network.endOfTurn().then(() => done(error)));
+    return false;
   }
 
-  /** Sends like {@link TransferSocket.sendFile}. Returns 0 when the socket cannot do this. */
+  /** Sends like {@link TransferSocket.sendFile}. Returns 0 when the socket cannot do this, or is protected. */
   sendFile(head: Uint8Array, descriptor: number, position: number, length: number): number {
+    if (this.protection !== null) return 0;
     this.sent.happened = true;
     return this.socket?.sendFile?.(head, descriptor, position, length) ?? 0;
   }
@@ -324,9 +356,13 @@ export class Connection implements SocketHandler {
       this.handler?.();
     } catch (error) {
       if (!(error instanceof MalformedBytes)) throw error;
-      this.lose(new ConnectionLost(error.message));
-      this.destroy();
+      this.abort(error);
     }
+  }
+
+  private abort({ message }: Error): void {
+    this.lose(new ConnectionLost(message));
+    this.destroy();
   }
 
   private lose(error: ConnectionLost): void {

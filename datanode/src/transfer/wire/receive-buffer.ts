@@ -59,6 +59,14 @@ export class ReceiveBuffer {
     this.end += count;
   }
 
+  /** Copies bytes that were not received into {@link room}. */
+  append(bytes: Uint8Array): void {
+    const fits = !this.adopted && this.end + bytes.length <= this.segment.memory.length;
+    if (!fits) this.moveOn(Math.max(this.wanted, this.buffered + bytes.length));
+    this.segment.memory.set(bytes, this.end);
+    this.end += bytes.length;
+  }
+
   /**
    * Continues reading in `bytes`, which must not change until they are acknowledged. Returns false when other data must
    * be read first.
@@ -95,8 +103,15 @@ export class ReceiveBuffer {
     return op;
   }
 
+  /** Null until four bytes have arrived. */
+  nextInt32(): number | null {
+    if (this.buffered < 4) return null;
+    this.start += 4;
+    return this.segment.memory.readInt32BE(this.start - 4);
+  }
+
   /** A message with its length before it; null until it has arrived. Throws MalformedBytes. */
-  nextMessage<T>(codec: Codec<T>): T | null {
+  nextMessage<T>(codec: Codec<T>, maxBytes = MAX_MESSAGE_BYTES): T | null {
     const { memory } = this.segment;
     let prefix = 1;
     while (prefix <= this.buffered && memory[this.start + prefix - 1]! >= 0x80) prefix++;
@@ -104,7 +119,7 @@ export class ReceiveBuffer {
     if (prefix > this.buffered) return null;
     this.reader.reset(memory, this.start, this.start + prefix);
     const length = this.reader.varint32();
-    if (length > MAX_MESSAGE_BYTES) throw new MalformedBytes(`${codec.name} of ${length} bytes`);
+    if (length > maxBytes) throw new MalformedBytes(`${codec.name} of ${length} bytes`);
     this.wanted = prefix + length;
     if (this.buffered < this.wanted) return null;
     const end = this.start + this.wanted;

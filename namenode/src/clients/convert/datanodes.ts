@@ -4,7 +4,6 @@ import type {
   DatanodeStorageProto,
   SlowPeerReportProto,
   StorageReportProto,
-  TokenProto,
   VolumeFailureSummaryProto,
 } from '@rfs/protocol/messages';
 import {
@@ -22,14 +21,6 @@ import type {
   StorageReport,
   VolumeFailures,
 } from '../../blocks/index.js';
-
-/** The token that is sent when security is off but HDFS's message requires one. */
-export const EMPTY_TOKEN: TokenProto = {
-  identifier: new Uint8Array(0),
-  password: new Uint8Array(0),
-  kind: '',
-  service: '',
-};
 
 const adminStates: Record<AdminState, AdminStateProto> = AdminStateProto;
 

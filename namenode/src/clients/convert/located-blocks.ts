@@ -4,13 +4,15 @@ import { failure, retriable } from '@rfs/protocol/exceptions';
 import type { LocatedBlockProto, LocatedBlocksProto } from '@rfs/protocol/messages';
 import { type BlockManager, type ReaderLocation, type Storage, StorageType } from '../../blocks/index.js';
 import { type BlockAtOffset, BlockState, type FileBlocks } from '../../namespace/index.js';
-import { type ClockOffset, datanodeInfoMessage, EMPTY_TOKEN } from './datanodes.js';
+import type { TokenSource } from '../block-tokens.js';
+import { type ClockOffset, datanodeInfoMessage } from './datanodes.js';
 
 /** What is needed to add locations to blocks. */
 export interface LocationSource {
   readonly blocks: BlockManager;
   readonly poolId: string;
   readonly clock: ClockOffset;
+  readonly tokens: TokenSource;
   readonly reader: ReaderLocation | undefined;
   /** This node leads, so no other node knows more about replicas. */
   readonly leads: boolean;
@@ -26,23 +28,19 @@ type Place = Pick<Storage, 'datanode' | 'id' | 'type'>;
 
 /** A block with its storages, in the order in which a reader should try them, or in which a pipeline runs. */
 export function locatedBlock(
-  source: Pick<LocationSource, 'poolId' | 'clock'>,
+  source: Pick<LocationSource, 'poolId' | 'clock' | 'tokens'>,
   block: { readonly id: number; readonly stamp: number; readonly lengthBytes: number },
   offsetBytes: number,
   storages: readonly Place[],
   corrupt = false,
 ): LocatedBlockProto {
+  const b = { poolId: source.poolId, blockId: block.id, generationStamp: block.stamp, numBytes: block.lengthBytes };
   return {
-    b: {
-      poolId: source.poolId,
-      blockId: block.id,
-      generationStamp: block.stamp,
-      numBytes: block.lengthBytes,
-    },
+    b,
     offset: offsetBytes,
     locs: storages.map((storage) => datanodeInfoMessage(storage.datanode, source.clock)),
     corrupt,
-    blockToken: EMPTY_TOKEN,
+    blockToken: source.tokens(b),
     isCached: storages.map(() => false),
     storageTypes: storages.map((storage) => storage.type),
     storageIDs: storages.map((storage) => storage.id),

@@ -1,8 +1,15 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
-import type { LocatedBlockProto } from '@rfs/protocol/messages';
+import { AccessModeProto, type LocatedBlockProto } from '@rfs/protocol/messages';
 import type { BlockRef } from '../../blocks/index.js';
-import { type AllocatedBlock, CommandKind, getFileOfHolder, type StampedBlock } from '../../namespace/index.js';
+import {
+  type AllocatedBlock,
+  type Caller,
+  CommandKind,
+  getFileOfHolder,
+  type StampedBlock,
+} from '../../namespace/index.js';
 import { ReplyingSink } from '../../runtime/index.js';
+import { type BlockTokens, NO_TOKENS, type TokenSource } from '../block-tokens.js';
 import { locatedBlock } from '../convert/located-blocks.js';
 import type { Handler, Handlers } from '../handler.js';
 import type { ChangeDeps } from '../simple-change.js';
@@ -21,6 +28,7 @@ import { chooseAdditional, chooseForNewBlock, type PlacementDeps } from './place
 import type { ReplicaWaits } from './replica-waits.js';
 
 export interface BlockWriteDeps extends ChangeDeps, PlacementDeps {
+  readonly blockTokens: BlockTokens;
   readonly waits: ReplicaWaits;
   readonly datanodeWaits: DatanodeWaits;
   readonly wakeBlocks: () => void;
@@ -32,16 +40,21 @@ const nothing = (): typeof NOTHING => NOTHING;
 const verdict = (result: boolean): { result: boolean } => ({ result });
 
 /** What is needed for the locations of blocks that are being written. */
-function writing(deps: BlockWriteDeps) {
+function writing(deps: BlockWriteDeps, tokens: TokenSource) {
   return {
+    tokens,
     poolId: deps.poolId(),
     clock: { wallMinusMonotonicMs: deps.clock.nowMs() - deps.clock.monotonicMs() },
   };
 }
 
+const writeTokens = ({ blockTokens }: BlockWriteDeps, { user }: Caller): TokenSource =>
+  blockTokens.source(user, AccessModeProto.WRITE);
+
 /** The message for a block that the log has placed. It contains those of its storages that are still registered. */
-export function allocatedMessage(deps: BlockWriteDeps, block: AllocatedBlock): LocatedBlockProto {
-  return locatedBlock(writing(deps), block, block.offsetBytes, knownStorages(deps.blocks, block.storages));
+export function allocatedMessage(deps: BlockWriteDeps, caller: Caller, block: AllocatedBlock): LocatedBlockProto {
+  const source = writing(deps, writeTokens(deps, caller));
+  return locatedBlock(source, block, block.offsetBytes, knownStorages(deps.blocks, block.storages));
 }
 
 const addBlock: Handler<'addBlock', BlockWriteDeps> = (deps, request, context, caller, sink) => {
@@ -74,7 +87,7 @@ const addBlock: Handler<'addBlock', BlockWriteDeps> = (deps, request, context, c
       targets: targets.map(loggedStorage),
       minimal: deps.waits.minimal(candidates).map(loggedBlock),
     };
-    const respond = (block: AllocatedBlock) => ({ block: allocatedMessage(deps, block) });
+    const respond = (block: AllocatedBlock) => ({ block: allocatedMessage(deps, caller, block) });
     deps.proposer.propose(CommandKind.ADD_BLOCK, command, caller, context, new ReplyingSink(sink, respond));
   };
   deps.waits.until(waitFor, allocate);
@@ -140,7 +153,9 @@ const updateBlockForPipeline: Handler<'updateBlockForPipeline', BlockWriteDeps> 
     return;
   }
   const command = { block: loggedBlock(block), inodeId, clientName: request.clientName };
-  const respond = (stamped: StampedBlock) => ({ block: locatedBlock(writing(deps), stamped, -1, []) });
+  const respond = (stamped: StampedBlock) => ({
+    block: locatedBlock(writing(deps, writeTokens(deps, caller)), stamped, -1, []),
+  });
   const outcome = new ReplyingSink(sink, respond);
   deps.proposer.propose(CommandKind.UPDATE_BLOCK_FOR_PIPELINE, command, caller, context, outcome);
 };
@@ -198,7 +213,10 @@ const getAdditionalDatanode: Handler<'getAdditionalDatanode', BlockWriteDeps> = 
   );
   const excluded = knownDatanodes(blocks, request.excludes);
   const storages = chooseAdditional(deps, file, existing, excluded, request.numAdditionalNodes);
-  sink.reply({ block: locatedBlock(writing(deps), blockRef(request.blk), -1, storages) });
+  // The caller can name any block here, and a token to copy it is as good as one to read it.
+  const isOwn = request.blk.blockId === file.last?.id;
+  const tokens = isOwn ? deps.blockTokens.source(caller.user, AccessModeProto.COPY) : NO_TOKENS;
+  sink.reply({ block: locatedBlock(writing(deps, tokens), blockRef(request.blk), -1, storages) });
 };
 
 const reportBadBlocks: Handler<'reportBadBlocks', BlockWriteDeps> = (

@@ -1,14 +1,15 @@
 import { isFailure } from '@rfs/base/failure';
 import { guarded, type ProtocolTable, protocols } from '@rfs/protocol/rpc';
 import type { BalancerBlocks } from '../../admin/index.js';
-import type { Callers } from '../../clients/index.js';
-import { type DatanodeService, exportedKeys } from '../../datanodes/index.js';
+import type { BlockTokens, Callers } from '../../clients/index.js';
+import type { DatanodeService } from '../../datanodes/index.js';
 
 const NOTHING = {};
 
 /** What is needed to answer the calls of tools and other servers. */
 export interface ServerProtocolDeps {
   readonly datanodes: DatanodeService;
+  readonly blockTokens: BlockTokens;
   readonly callers: Callers;
   readonly listings: BalancerBlocks;
 }
@@ -30,8 +31,8 @@ export function addServerProtocols(table: ProtocolTable, deps: ServerProtocolDep
       isUpgradeFinalized: (call) => call.reply({ isUpgradeFinalized: true }),
       isRollingUpgrade: (call) => call.reply({ isRollingUpgrade: false }),
       getBlocks: (call, request) => listings.getBlocks(request, call),
-      // This must be answered: HDFS's balancer expects keys. They say that tokens are switched off.
-      getBlockKeys: (call) => call.reply({ keys: exportedKeys() }),
+      // The balancer makes its own block tokens.
+      getBlockKeys: (call) => call.reply({ keys: deps.blockTokens.exportKeys() }),
       getTransactionId: (call) => call.reply({ txId: datanodes.appliedIndex }),
       // Everything applied counts as a checkpoint, because a restart begins with that state.
       getMostRecentCheckpointTxId: (call) => call.reply({ txId: datanodes.appliedIndex }),

@@ -6,13 +6,12 @@ import { ClientIdentity, protocols, ReconnectingRpcClient } from '@rfs/protocol/
 import { type ProcessCluster, runRfs } from './process-cluster.js';
 
 /**
- * An RPC client for ClientProtocol at a namenode, by default the first one, as the user that runs the cluster. The
+ * An RPC client for ClientProtocol at a namenode, by default the first one and as the user that runs the cluster. The
  * caller closes it.
  */
-export function rpcOf(cluster: ProcessCluster, rpc = cluster.rpc): ReconnectingRpcClient {
+export function rpcOf(cluster: ProcessCluster, rpc = cluster.rpc, user = userInfo().username): ReconnectingRpcClient {
   const [host, port] = rpc.split(':') as [string, string];
   const identity = new ClientIdentity(systemRandom());
-  const user = userInfo().username;
   return new ReconnectingRpcClient(
     { host, port: Number(port), user, protocol: protocols.client, identity, clock: systemClock },
     { firstMs: 0, maxMs: 0 },

@@ -154,8 +154,8 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
     hadoop.security.openssl.* hadoop.security.java.* hadoop.security.secure.* hadoop.security.random.*
     hadoop.security.key.* hadoop.security.saslproperties.* hadoop.security.token.* hadoop.security.service.*
     hadoop.rpc.protection hadoop.token* hadoop.http.authentication.* hadoop.ssl.* hadoop.http.sni.* ssl.server.*
-    *.https.* *https-* dfs.https.* datanode.https.port dfs.encrypt.* dfs.data.transfer.protection
-    dfs.data.transfer.saslproperties.* dfs.trustedchannel.* dfs.block.access.* dfs.namenode.delegation.*
+    *.https.* *https-* dfs.https.* datanode.https.port dfs.encrypt.data.overwrite.*
+    dfs.data.transfer.saslproperties.* dfs.trustedchannel.* dfs.namenode.delegation.*
     dfs.web.authentication.* dfs.web.ugi dfs.namenode.send.qop.enabled dfs.namenode.*encrypt* dfs.namenode.edek*
     hadoop.security.dns.*`,
   ),

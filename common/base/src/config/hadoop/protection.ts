@@ -18,26 +18,8 @@ export interface Protection {
   readonly clients?: true;
 }
 
-const OPEN_NETWORK = 'protect the network from outside access, and remove this setting';
-
 /** All settings that are refused. */
 export const PROTECTIONS: readonly Protection[] = [
-  {
-    key: 'dfs.data.transfer.protection',
-    harmless: /^$/,
-    reason: `rfs does not sign or encrypt block transfers yet; ${OPEN_NETWORK}`,
-    clients: true,
-  },
-  {
-    key: 'dfs.encrypt.data.transfer',
-    harmless: /^false$/i,
-    reason: `rfs does not encrypt block transfers yet; ${OPEN_NETWORK}`,
-  },
-  {
-    key: 'dfs.block.access.token.enable',
-    harmless: /^false$/i,
-    reason: `rfs has no block tokens yet, so datanodes serve anybody who knows a block id; ${OPEN_NETWORK}`,
-  },
   {
     key: 'hadoop.http.authentication.type',
     harmless: /^simple$/i,
@@ -76,6 +58,16 @@ export const PROTECTIONS: readonly Protection[] = [
     key: 'hadoop.security.group.mapping',
     harmless: /^org\.apache\.hadoop\.security\.(JniBased|ShellBased)UnixGroupsMapping(WithFallback)?$/,
     reason: "groups come from the operating system of the namenode, as in the output of 'id'; use sssd for LDAP groups",
+  },
+  {
+    key: 'dfs.data.transfer.saslproperties.resolver.class',
+    harmless: /^org\.apache\.hadoop\.security\.SaslPropertiesResolver$/,
+    reason: 'dfs.data.transfer.protection applies to all clients of a datanode; remove this setting',
+  },
+  {
+    key: 'dfs.trustedchannel.resolver.class',
+    harmless: /^org\.apache\.hadoop\.hdfs\.protocol\.datatransfer\.TrustedChannelResolver$/,
+    reason: 'datanodes require the SASL handshake from all clients or from none; remove this setting everywhere',
   },
   {
     key: 'hadoop.security.impersonation.provider.class',

@@ -61,7 +61,7 @@ describe('protection that rfs does not have', () => {
       /hadoop\.rpc\.protection = "privacy" \(-D .*after a login/,
     );
     for (const [key, value] of [
-      ['dfs.block.access.token.enable', 'true'],
+      ['dfs.trustedchannel.resolver.class', 'org.example.Resolver'],
       ['dfs.http.policy', 'HTTPS_ONLY'],
       ['hadoop.security.group.mapping', 'org.apache.hadoop.security.LdapGroupsMapping'],
     ] as const) {

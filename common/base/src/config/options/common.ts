@@ -1,5 +1,6 @@
 import { option, optional } from '../option.js';
 import { address, boolean, choice, duration, integer, list, size, text, timeout } from '../types.js';
+import { dataTransferOptions } from './data-transfer.js';
 import { keyProviderOptions } from './encryption.js';
 import { httpsOptions } from './http-security.js';
 import { kerberosOptions } from './kerberos.js';
@@ -16,6 +17,7 @@ export const commonOptions = {
   ...kerberosOptions,
   ...securityOptions,
   ...keyProviderOptions,
+  ...dataTransferOptions,
   ...tracingOptions,
   ...trashOptions,
   defaultFs: option({

@@ -14,6 +14,7 @@ import {
   text,
 } from '../types.js';
 import { commonOptions } from './common.js';
+import { dataPortOptions, dataPortRules } from './data-transfer.js';
 import { flightOptions } from './flight.js';
 import { httpSecurityOptions, httpSecurityRules } from './http-security.js';
 import { protectionNeedsLogin } from './kerberos.js';
@@ -24,6 +25,7 @@ import { webOptions } from './web.js';
 /** Settings of the datanode. */
 export const datanodeOptions = {
   ...commonOptions,
+  ...dataPortOptions,
   ...userOptions,
   ...webOptions,
   ...httpSecurityOptions,
@@ -279,6 +281,7 @@ export const datanodeRules: readonly ConfigRule[] = [
   ...protectionRules,
   ...httpSecurityRules,
   protectionNeedsLogin,
+  ...dataPortRules,
   {
     options: [datanodeOptions.dataDirs],
     check: (config) => distinctDirectories(config.get(datanodeOptions.dataDirs)),

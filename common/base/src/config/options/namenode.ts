@@ -5,6 +5,7 @@ import { boolean, choice, decimal, directories, duration, integer, permissions, 
 import { attributeOptions } from './attributes.js';
 import { auditOptions } from './audit.js';
 import { commonOptions } from './common.js';
+import { dataPortOptions, dataPortRules } from './data-transfer.js';
 import { encryptionZoneOptions, keyProviderIsKms } from './encryption.js';
 import { eventOptions } from './events.js';
 import { flightOptions } from './flight.js';
@@ -25,6 +26,7 @@ export const namenodeOptions = {
   ...auditOptions,
   ...commonOptions,
   ...encryptionZoneOptions,
+  ...dataPortOptions,
   ...eventOptions,
   ...tokenOptions,
   ...topologyOptions,
@@ -351,6 +353,7 @@ export const namenodeRules: readonly ConfigRule[] = [
   ...httpSecurityRules,
   keyProviderIsKms,
   protectionNeedsLogin,
+  ...dataPortRules,
   {
     options: [namenodeOptions.nameDirs],
     check: (config) => distinctDirectories(config.get(namenodeOptions.nameDirs)),

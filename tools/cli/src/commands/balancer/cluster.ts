@@ -3,11 +3,18 @@ import type { Clock, Random } from '@rfs/base/env';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { DfsClient } from '@rfs/client/dfs';
 import { NamenodeGroup, namenodesOf } from '@rfs/client/namenodes';
+import { DatanodeDialer } from '@rfs/client/network';
 import { clientSettings } from '@rfs/client/settings';
 import { rowOf } from '@rfs/protocol/exceptions';
-import type { BlocksWithLocationsProto, DatanodeStorageReportProto, StorageTypeProto } from '@rfs/protocol/messages';
-import { DatanodeReportTypeProto, RollingUpgradeActionProto } from '@rfs/protocol/messages';
+import type {
+  BlocksWithLocationsProto,
+  DatanodeStorageReportProto,
+  StorageTypeProto,
+  TokenProto,
+} from '@rfs/protocol/messages';
+import { AccessModeProto, DatanodeReportTypeProto, RollingUpgradeActionProto } from '@rfs/protocol/messages';
 import { ClientIdentity, callAsync, type MessageOf, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
+import { type BlockAccess, BlockKeys, EMPTY_TOKEN } from '@rfs/protocol/tokens';
 import type { ClientConfig } from '../../hadoop/index.js';
 import type { Node } from './planner/index.js';
 
@@ -16,6 +23,9 @@ type Methods = typeof protocols.namenode.methods;
 /** The filesystem that is being balanced, with the calls that the balancer needs (NameNodeConnector). */
 export class BalancedCluster {
   readonly files: DfsClient;
+  readonly dialer: DatanodeDialer;
+  private readonly clock: Clock;
+  private keys: { readonly value: BlockKeys | undefined; readonly untilMs: number } | undefined;
   private readonly namenodes: NamenodeGroup;
   private readonly servers: readonly ReconnectingRpcClient[];
   private current = 0;
@@ -28,6 +38,9 @@ export class BalancedCluster {
     const identity = new ClientIdentity(random);
     this.files = new DfsClient({ authority, config, user, credentials, clock, random: random.fork('files') });
     this.namenodes = new NamenodeGroup({ addresses, name: authority, user, credentials, settings, clock, random });
+    const fetchKey = async () => (await this.namenodes.call('getDataEncryptionKey', {})).dataEncryptionKey;
+    this.dialer = new DatanodeDialer(settings, clock, fetchKey);
+    this.clock = clock;
     this.servers = addresses.map(
       ({ host, port }) =>
         new ReconnectingRpcClient({
@@ -74,6 +87,18 @@ export class BalancedCluster {
   ): Promise<BlocksWithLocationsProto['blocks']> {
     const request = { size: sizeBytes, minBlockSize: minBlockBytes, timeInterval: hotBlockMs, storageType };
     return (await this.ask('getBlocks', { datanode: node.info.id, ...request })).blocks.blocks;
+  }
+
+  /** A token with which one datanode takes a block from another (KeyManager). */
+  async moveToken(block: BlockAccess['block']): Promise<TokenProto> {
+    const nowMs = this.clock.monotonicMs();
+    if (this.keys === undefined || nowMs >= this.keys.untilMs) {
+      const { keys } = await this.ask('getBlockKeys', {});
+      this.keys = keys?.isBlockTokenEnabled
+        ? { value: new BlockKeys(keys, 'legacy', this.clock), untilMs: nowMs + keys.keyUpdateInterval / 4 }
+        : { value: undefined, untilMs: Number.POSITIVE_INFINITY };
+    }
+    return this.keys.value?.issue('balancer', block, [AccessModeProto.REPLACE, AccessModeProto.COPY]) ?? EMPTY_TOKEN;
   }
 
   close(): void {

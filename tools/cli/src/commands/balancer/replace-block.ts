@@ -1,23 +1,23 @@
 import { ByteWriter, MalformedBytes } from '@rfs/base/bytes';
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
-import { dialDatanode } from '@rfs/client/network';
+import type { DatanodeDialer } from '@rfs/client/network';
 import { failure } from '@rfs/protocol/exceptions';
-import { BlockOpResponseProto, OpReplaceBlockProto, Status } from '@rfs/protocol/messages';
+import { BlockOpResponseProto, OpReplaceBlockProto, Status, type TokenProto } from '@rfs/protocol/messages';
 import { Op, TransferReader, writeOp } from '@rfs/protocol/transfer';
 import type { Move } from './planner/index.js';
 
 export interface ReplaceOptions {
   readonly poolId: string;
-  /** How long to wait for a connection. */
-  readonly connectTimeoutMs: number;
+  readonly dialer: DatanodeDialer;
+  /** Makes the token that allows to move a block. */
+  readonly tokenFor: (block: { poolId: string; blockId: number }) => Promise<TokenProto>;
   /**
    * The wait ends after this time without any message. Datanodes report every half minute that a move is still running.
    */
   readonly idleTimeoutMs: number;
   /** The wait for a move ends after this time, although the datanode may still finish it; 0 for no limit. */
   readonly moveTimeoutMs: number;
-  readonly useHostname: boolean;
   /** Ends the wait. The datanodes finish the moves that they have started. */
   readonly stop: AbortSignal;
 }
@@ -32,15 +32,15 @@ export class BlockPinned extends Error {
  * (PendingMove.dispatch). Throws FailureError or BlockPinned.
  */
 export async function replaceBlock(move: Move, options: ReplaceOptions, clock: Clock): Promise<void> {
-  const { ipAddr, hostName, xferPort } = move.target.node.info.id;
+  const { id } = move.target.node.info;
+  const token = await options.tokenFor({ poolId: options.poolId, blockId: move.block.id });
   const reader = new TransferReader();
   let settle: (result: Error | null) => void = () => undefined;
   const ended = new Promise<Error | null>((resolve) => {
     settle = resolve;
   });
   const startedMs = clock.monotonicMs();
-  const host = options.useHostname ? hostName : ipAddr;
-  const socket = await dialDatanode(host, xferPort, options.connectTimeoutMs, clock, {
+  const socket = await options.dialer.dial(id, token, {
     bytes: (chunk) => {
       reader.push(chunk);
       const late = options.moveTimeoutMs > 0 && clock.monotonicMs() - startedMs > options.moveTimeoutMs;
@@ -48,14 +48,14 @@ export async function replaceBlock(move: Move, options: ReplaceOptions, clock: C
       if (result !== undefined) settle(result);
       return true;
     },
-    closed: (error) => settle(error ?? new Error(`datanode ${host}:${xferPort} closed the connection`)),
+    closed: (error) => settle(error ?? new Error(`datanode ${id.ipAddr}:${id.xferPort} closed the connection`)),
   });
   if (socket instanceof Error) throw refused(socket);
   const stopped = (): void => settle(new Error('the balancer was stopped'));
   options.stop.addEventListener('abort', stopped);
   if (options.stop.aborted) stopped();
   socket.expect(options.idleTimeoutMs);
-  socket.send([request(move, options.poolId)]);
+  socket.send([request(move, options.poolId, token)]);
   const result = await ended;
   options.stop.removeEventListener('abort', stopped);
   socket.destroy();
@@ -79,10 +79,10 @@ function outcome(reader: TransferReader, late: boolean): Error | null | undefine
   }
 }
 
-function request({ block, source, target, proxy }: Move, poolId: string): Uint8Array {
+function request({ block, source, target, proxy }: Move, poolId: string, token: TokenProto): Uint8Array {
   const writer = new ByteWriter(512);
   writeOp(writer, Op.REPLACE_BLOCK, OpReplaceBlockProto, {
-    header: { block: { poolId, blockId: block.id, generationStamp: block.stamp, numBytes: block.bytes } },
+    header: { block: { poolId, blockId: block.id, generationStamp: block.stamp, numBytes: block.bytes }, token },
     delHint: source.node.uuid,
     source: proxy.info,
     storageType: target.type,

@@ -1,7 +1,6 @@
 import { balancerOptions, clientOptions } from '@rfs/base/config';
 import type { Clock, Random } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
-import { clientSettings } from '@rfs/client/settings';
 import { rowOf } from '@rfs/protocol/exceptions';
 import type { ClientConfig } from '../../hadoop/index.js';
 import type { Terminal } from '../../terminal/index.js';
@@ -11,7 +10,7 @@ import { isNamed, type NodeSet } from './host-args.js';
 import { Iteration, type IterationEnv, type IterationOptions, type IterationPlan, plan } from './iteration.js';
 import type { Move, Node } from './planner/index.js';
 import { Progress } from './progress.js';
-import { replaceBlock } from './replace-block.js';
+import { type ReplaceOptions, replaceBlock } from './replace-block.js';
 import type { StatusName } from './statuses.js';
 import { type IterationResult, TABLE_HEAD, tableRow } from './table.js';
 
@@ -109,15 +108,14 @@ export class Balancer {
 
   private async carryOut(iteration: number, planned: IterationPlan): Promise<number> {
     const { terminal, clock, args: words, cluster, config, stop, poolId } = this.run;
-    const settings = clientSettings(config.config);
     const hotBlockMs = words.hotBlockMs || config.config.get(balancerOptions.hotBlockMs);
     const minBlockBytes = config.config.get(balancerOptions.minBlockBytes);
-    const replacing = {
+    const replacing: ReplaceOptions = {
       poolId,
-      connectTimeoutMs: settings.socketTimeoutMs,
+      dialer: cluster.dialer,
+      tokenFor: (block) => cluster.moveToken(block),
       idleTimeoutMs: IDLE_TIMEOUT_MS,
       moveTimeoutMs: config.config.get(balancerOptions.moveTimeoutMs),
-      useHostname: settings.useDatanodeHostname,
       stop,
     };
     const progress = new Progress(terminal, clock, `iteration ${iteration}`, planned.bytesPlanned);

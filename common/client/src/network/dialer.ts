@@ -1,0 +1,84 @@
+import type { Clock } from '@rfs/base/env';
+import type { DataEncryptionKeyProto, DatanodeIDProto, TokenProto } from '@rfs/protocol/messages';
+import { type DataLogin, digestCredentials, encryptedLogin, HandshakeRefused } from '@rfs/protocol/sasl';
+import type { ClientSettings } from '../settings/index.js';
+import { type DataEvents, type DataSocket, dialDatanode } from './data-socket.js';
+import { logIn } from './handshake.js';
+
+/** Gets a key for the encrypted handshake; undefined when the cluster has no dfs.encrypt.data.transfer. */
+export type EncryptionKeySource = () => Promise<DataEncryptionKeyProto | undefined>;
+
+interface CachedKey {
+  readonly key: Promise<DataEncryptionKeyProto | undefined>;
+  /** In ms since 1970. */
+  untilMs: number;
+}
+
+/** Opens connections to the data ports of one cluster, with the handshake that it requires (SaslDataTransferClient). */
+export class DatanodeDialer {
+  private readonly settings: ClientSettings;
+  private readonly clock: Clock;
+  private readonly fetchKey: EncryptionKeySource;
+  private cached: CachedKey | undefined;
+
+  constructor(settings: ClientSettings, clock: Clock, fetchKey: EncryptionKeySource) {
+    this.settings = settings;
+    this.clock = clock;
+    this.fetchKey = fetchKey;
+  }
+
+  /**
+   * Returns a connection for a request with this block token, or the error: HandshakeRefused if the datanode has
+   * refused the login. From then on, `events` gets its events. Throws what the source of keys throws.
+   */
+  async dial(node: DatanodeIDProto, token: TokenProto, events: DataEvents): Promise<DataSocket | Error> {
+    const socket = await this.attempt(node, token, events);
+    if (!(socket instanceof HandshakeRefused) || socket.needs !== 'key') return socket;
+    this.cached = undefined;
+    return this.attempt(node, token, events);
+  }
+
+  private async attempt(node: DatanodeIDProto, token: TokenProto, events: DataEvents): Promise<DataSocket | Error> {
+    const { useDatanodeHostname, socketTimeoutMs } = this.settings;
+    const login = await this.loginFor(token);
+    if (login instanceof Error) return login;
+    const dial = (first: DataEvents) =>
+      dialDatanode(
+        useDatanodeHostname ? node.hostName : node.ipAddr,
+        node.xferPort,
+        socketTimeoutMs,
+        this.clock,
+        first,
+      );
+    return login === undefined ? dial(events) : logIn(dial, login, socketTimeoutMs, events);
+  }
+
+  /** Undefined when there is no handshake. */
+  private async loginFor(token: TokenProto): Promise<DataLogin | Error | undefined> {
+    const { dataTransferQops: qops, requiresEncryption } = this.settings;
+    // A cluster without block tokens has no keys either, so its namenode is not asked.
+    const hasToken = token.identifier.length > 0;
+    const key = hasToken ? await this.encryptionKey() : undefined;
+    if (key !== undefined) return encryptedLogin(key);
+    if (requiresEncryption) return new Error('this client has dfs.encrypt.data.transfer, but the namenode has not');
+    if (qops.length === 0) return undefined;
+    if (hasToken) return { ...digestCredentials(token), qops };
+    return new Error('this client has dfs.data.transfer.protection, but the namenode issues no block tokens');
+  }
+
+  /** A key is used for half of its lifetime. */
+  private async encryptionKey(): Promise<DataEncryptionKeyProto | undefined> {
+    const nowMs = this.clock.nowMs();
+    if (this.cached !== undefined && nowMs < this.cached.untilMs) return this.cached.key;
+    const fresh = { key: this.fetchKey(), untilMs: nowMs + this.settings.serverDefaultsValidityMs };
+    this.cached = fresh;
+    try {
+      const key = await fresh.key;
+      if (key !== undefined) fresh.untilMs = (nowMs + key.expiryDate) / 2;
+      return key;
+    } catch (error) {
+      fresh.untilMs = 0;
+      throw error;
+    }
+  }
+}

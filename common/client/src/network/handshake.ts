@@ -1,0 +1,63 @@
+import { ByteWriter } from '@rfs/base/bytes';
+import { DataTransferEncryptorMessageProto as Message } from '@rfs/protocol/messages';
+import { type DataLogin, HANDSHAKE_MAGIC, logInAtDataPort, MAX_HANDSHAKE_BYTES } from '@rfs/protocol/sasl';
+import { TransferReader, writeMessage } from '@rfs/protocol/transfer';
+import type { DataEvents, DataSocket } from './data-socket.js';
+
+/** The messages that a datanode sends during the handshake. */
+class Answers implements DataEvents {
+  private readonly reader = new TransferReader(undefined, MAX_HANDSHAKE_BYTES);
+  private lost: Error | undefined;
+  private wake: (() => void) | undefined;
+
+  bytes(chunk: Buffer): boolean {
+    this.reader.push(Buffer.from(chunk));
+    this.wake?.();
+    return true;
+  }
+
+  closed(error: Error | null): void {
+    const advice = 'Does it have the same dfs.data.transfer.protection and dfs.encrypt.data.transfer?';
+    this.lost = new Error(`the SASL handshake failed: ${error?.message ?? 'the datanode disconnected'}. ${advice}`);
+    this.wake?.();
+  }
+
+  async next(): Promise<Message> {
+    for (;;) {
+      const message = this.reader.nextMessage(Message);
+      if (message !== null) return message;
+      if (this.lost !== undefined) throw this.lost;
+      await new Promise<void>((resolve) => {
+        this.wake = resolve;
+      });
+    }
+  }
+}
+
+/** Connects with `dial` and logs in. Returns the protected socket, whose events now go to `events`, or the error. */
+export async function logIn(
+  dial: (events: DataEvents) => Promise<DataSocket | Error>,
+  login: DataLogin,
+  timeoutMs: number,
+  events: DataEvents,
+): Promise<DataSocket | Error> {
+  const answers = new Answers();
+  const socket = await dial(answers);
+  if (socket instanceof Error) return socket;
+  const writer = new ByteWriter(512);
+  writer.int32(HANDSHAKE_MAGIC);
+  const send = (message: Message): void => {
+    writeMessage(writer, Message, message);
+    socket.send([writer.take()]);
+  };
+  socket.expect(timeoutMs);
+  try {
+    socket.protect(await logInAtDataPort({ send, next: () => answers.next() }, login));
+  } catch (error) {
+    socket.destroy();
+    return error as Error;
+  }
+  if (!socket.open) return new Error('the datanode closed the connection');
+  socket.handOver(events);
+  return socket;
+}

@@ -1,0 +1,150 @@
+import { randomBytes } from 'node:crypto';
+import {
+  type CipherOptionProto,
+  CipherSuiteProto,
+  type DataEncryptionKeyProto,
+  type DataTransferEncryptorMessageProto as Message,
+  DataTransferEncryptorMessageProto_DataTransferEncryptorStatus as Status,
+} from '../messages/index.js';
+import { answerDigestChallenge, type DigestCredentials, DigestServer } from './digest-md5.js';
+import { type Qop, SaslError, type SecurityLayer } from './layer.js';
+import { aesCounterStream, type CounterKey, type StreamProtection, WrappedStream } from './stream-protection.js';
+
+/** The int32 with which a client begins the handshake (SASL_TRANSFER_MAGIC_NUMBER). */
+export const HANDSHAKE_MAGIC: number = 0xdeadbeef | 0;
+/** The longest message of a handshake. */
+export const MAX_HANDSHAKE_BYTES = 8192;
+
+const SERVICE = { protocol: 'hdfs', serverName: '0' } as const;
+const AES = CipherSuiteProto.AES_CTR_NOPADDING;
+const IV_BYTES = 16;
+const KEY_LENGTHS = [16, 24, 32];
+
+/** The connection during a handshake, after the magic number. */
+export interface HandshakeChannel {
+  send(message: Message): void;
+  /** Rejects when the connection is lost. */
+  next(): Promise<Message>;
+}
+
+/** The datanode refuses a login. A client can get over `key` and `token` with a new one from a namenode. */
+export class HandshakeRefused extends Error {
+  override readonly name = 'HandshakeRefused';
+  readonly needs: 'key' | 'token' | undefined;
+
+  constructor(message: string, needs?: 'key' | 'token') {
+    super(message);
+    this.needs = needs;
+  }
+}
+
+/** How a client logs in at a data port. */
+export interface DataLogin extends DigestCredentials {
+  readonly qops: readonly Qop[];
+}
+
+/** The login for the encrypted handshake (dfs.encrypt.data.transfer). */
+export function encryptedLogin({ keyId, blockPoolId, nonce, encryptionKey }: DataEncryptionKeyProto): DataLogin {
+  return {
+    username: `${keyId | 0} ${blockPoolId} ${Buffer.from(nonce).toString('base64')}`,
+    password: Buffer.from(encryptionKey).toString('base64'),
+    qops: ['auth-conf'],
+  };
+}
+
+/** Reads the user name of {@link encryptedLogin}. Throws SaslError. */
+export function parseEncryptedLogin(username: string): { keyId: number; poolId: string; nonce: Uint8Array } {
+  const [, keyId, poolId, nonce] = /^(-?\d{1,10}) (\S+) (\S+)$/.exec(username) ?? [];
+  if (keyId === undefined || poolId === undefined || nonce === undefined) {
+    throw new SaslError('This datanode has dfs.encrypt.data.transfer, but the client has no data encryption key');
+  }
+  return { keyId: Number(keyId) | 0, poolId, nonce: Buffer.from(nonce, 'base64') };
+}
+
+const success = (payload: Uint8Array, cipherOption: CipherOptionProto[] = []): Message => ({
+  status: Status.SUCCESS,
+  payload,
+  cipherOption,
+});
+
+async function receive(channel: HandshakeChannel): Promise<{ payload: Uint8Array; ciphers: CipherOptionProto[] }> {
+  const { status, payload = new Uint8Array(0), message = '', cipherOption, accessTokenError } = await channel.next();
+  if (status === Status.SUCCESS) return { payload, ciphers: cipherOption };
+  const needs = status === Status.ERROR_UNKNOWN_KEY ? 'key' : accessTokenError ? 'token' : undefined;
+  throw new HandshakeRefused(`the other side ended the SASL handshake: ${message}`, needs);
+}
+
+/**
+ * The client's side of the handshake (SaslDataTransferClient). It always offers AES. Resolves to what protects the
+ * connection from now on: null for `auth`. Rejects with HandshakeRefused, SaslError, or the error of the channel.
+ */
+export async function logInAtDataPort(channel: HandshakeChannel, login: DataLogin): Promise<StreamProtection | null> {
+  channel.send(success(new Uint8Array(0)));
+  const answer = answerDigestChallenge((await receive(channel)).payload, login, { ...SERVICE, qops: login.qops });
+  const isPrivate = answer.qop === 'auth-conf';
+  channel.send(success(answer.response, isPrivate ? [{ suite: AES }] : []));
+  const { payload, ciphers } = await receive(channel);
+  const layer = answer.finish(payload);
+  const [chosen] = ciphers;
+  if (layer === null) return null;
+  if (!isPrivate || chosen === undefined) return new WrappedStream(layer, isPrivate);
+  if (chosen.suite !== AES) throw new SaslError('the datanode chose a cipher that was not offered');
+  // The names are those of the datanode's side, and the keys were wrapped in this order.
+  const outgoing = unwrapKey(layer, chosen.inKey, chosen.inIv);
+  return aesCounterStream(outgoing, unwrapKey(layer, chosen.outKey, chosen.outIv));
+}
+
+function unwrapKey(layer: SecurityLayer, wrapped: Uint8Array | undefined, iv: Uint8Array | undefined): CounterKey {
+  const key = layer.unwrap(wrapped ?? new Uint8Array(0));
+  if (!KEY_LENGTHS.includes(key.length) || iv?.length !== IV_BYTES) throw new SaslError('a key for AES is malformed');
+  return { key, iv };
+}
+
+/** What a datanode asks of its clients. */
+export interface DataPortPolicy {
+  readonly qops: readonly Qop[];
+  readonly aesKeyBytes: number;
+  /** Whether a client that does not offer AES may have its data encrypted with 3DES or RC4. */
+  readonly allowsOldCiphers: boolean;
+  /** The password of a user name of the handshake. Throws HandshakeRefused or SaslError. */
+  passwordOf(username: string): Uint8Array;
+}
+
+/**
+ * The datanode's side of the handshake (SaslDataTransferServer). Resolves and rejects like {@link logInAtDataPort}, after
+ * it has told the client why it is refused.
+ */
+export async function acceptAtDataPort(
+  channel: HandshakeChannel,
+  policy: DataPortPolicy,
+): Promise<StreamProtection | null> {
+  await receive(channel);
+  const server = new DigestServer({ ...SERVICE, qops: policy.qops });
+  channel.send(success(server.challenge));
+  const { payload, ciphers } = await receive(channel);
+  try {
+    const { username, qop, verify } = server.readResponse(payload);
+    const { rspauth, layer } = verify(Buffer.from(policy.passwordOf(username)).toString('base64'));
+    const isPrivate = qop === 'auth-conf';
+    if (layer !== null && isPrivate && ciphers.some(({ suite }) => suite === AES)) {
+      const newKey = (): CounterKey => ({ key: randomBytes(policy.aesKeyBytes), iv: randomBytes(IV_BYTES) });
+      const [incoming, outgoing] = [newKey(), newKey()];
+      const keys = { inKey: layer.wrap(incoming.key), outKey: layer.wrap(outgoing.key) };
+      channel.send(success(rspauth, [{ suite: AES, ...keys, inIv: incoming.iv, outIv: outgoing.iv }]));
+      return aesCounterStream(outgoing, incoming);
+    }
+    if (isPrivate && !policy.allowsOldCiphers) {
+      throw new SaslError(
+        'This datanode encrypts only with AES. Set dfs.encrypt.data.transfer.cipher.suites=AES/CTR/NoPadding in the client',
+      );
+    }
+    channel.send(success(rspauth));
+    return layer && new WrappedStream(layer, isPrivate);
+  } catch (error) {
+    if (!(error instanceof SaslError || error instanceof HandshakeRefused)) throw error;
+    const needs = error instanceof HandshakeRefused ? error.needs : undefined;
+    const status = needs === 'key' ? Status.ERROR_UNKNOWN_KEY : Status.ERROR;
+    channel.send({ status, message: error.message, cipherOption: [], accessTokenError: needs === 'token' });
+    throw error;
+  }
+}

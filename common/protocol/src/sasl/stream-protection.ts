@@ -1,0 +1,75 @@
+import { createCipheriv, createDecipheriv } from 'node:crypto';
+import { SaslError, type SecurityLayer } from './layer.js';
+
+/** Java wraps whatever is written at once: at most a packet of 16 MiB. */
+const MAX_FRAME_BYTES = 17 * 1024 * 1024;
+const LENGTH_BYTES = 4;
+const NOTHING = Buffer.alloc(0);
+
+/** What protects the bytes of a connection to a data port after its handshake. Both methods return new memory. */
+export interface StreamProtection {
+  /** True when it takes so much CPU time (3DES: 35 ms for a MiB) that other connections need a turn more often. */
+  readonly isSlow: boolean;
+  /** The bytes to send for `plain`. */
+  seal(plain: Uint8Array): Buffer;
+  /** The plain bytes that are complete after `received`; there may be none. Throws SaslError. */
+  open(received: Uint8Array): Buffer;
+}
+
+/** A key of 16, 24 or 32 bytes, and the first value of the counter. */
+export interface CounterKey {
+  readonly key: Uint8Array;
+  readonly iv: Uint8Array;
+}
+
+/** AES in counter mode, without frames (CryptoInputStream). It hides the data, but does not sign it. */
+export function aesCounterStream(outgoing: CounterKey, incoming: CounterKey): StreamProtection {
+  const cipher = createCipheriv(`aes-${outgoing.key.length * 8}-ctr`, outgoing.key, outgoing.iv);
+  const decipher = createDecipheriv(`aes-${incoming.key.length * 8}-ctr`, incoming.key, incoming.iv);
+  return { isSlow: false, seal: (plain) => cipher.update(plain), open: (received) => decipher.update(received) };
+}
+
+/** Wrapped messages, each with its length before it (SaslInputStream, SaslOutputStream). */
+export class WrappedStream implements StreamProtection {
+  readonly isSlow: boolean;
+  private readonly layer: SecurityLayer;
+  private pieces: Buffer[] = [];
+  private receivedBytes = 0;
+  private neededBytes = LENGTH_BYTES;
+
+  constructor(layer: SecurityLayer, isSlow: boolean) {
+    this.layer = layer;
+    this.isSlow = isSlow;
+  }
+
+  seal(plain: Uint8Array): Buffer {
+    const { maxPlainBytes } = this.layer;
+    const parts: Buffer[] = [];
+    for (let at = 0; at < plain.length; at += maxPlainBytes) {
+      const wrapped = this.layer.wrap(plain.subarray(at, at + maxPlainBytes));
+      const length = Buffer.allocUnsafe(LENGTH_BYTES);
+      length.writeUInt32BE(wrapped.length);
+      parts.push(length, wrapped);
+    }
+    return Buffer.concat(parts);
+  }
+
+  open(received: Uint8Array): Buffer {
+    this.pieces.push(Buffer.from(received));
+    this.receivedBytes += received.length;
+    if (this.receivedBytes < this.neededBytes) return NOTHING;
+    let rest = Buffer.concat(this.pieces);
+    const plain: Buffer[] = [];
+    for (;;) {
+      this.neededBytes = LENGTH_BYTES + (rest.length < LENGTH_BYTES ? 0 : rest.readUInt32BE());
+      if (this.neededBytes > MAX_FRAME_BYTES) throw new SaslError(`a wrapped message of ${this.neededBytes} bytes`);
+      if (rest.length < this.neededBytes) break;
+      // Java wraps no bytes to no bytes.
+      if (this.neededBytes > LENGTH_BYTES) plain.push(this.layer.unwrap(rest.subarray(LENGTH_BYTES, this.neededBytes)));
+      rest = rest.subarray(this.neededBytes);
+    }
+    this.pieces = [rest];
+    this.receivedBytes = rest.length;
+    return Buffer.concat(plain);
+  }
+}

@@ -1,0 +1,123 @@
+import { ByteReader, ByteWriter, MalformedBytes } from '@rfs/base/bytes';
+import { AccessModeProto, BlockTokenSecretProto, StorageTypeProto } from '../messages/index.js';
+import { readSized, readVariableLong, writeVariableLong } from './writable.js';
+
+/** What a block token allows (BlockTokenIdentifier). */
+export interface BlockTokenIdentifier {
+  /** In ms since 1970. */
+  readonly expiryMs: number;
+  readonly keyId: number;
+  readonly user: string;
+  readonly poolId: string;
+  readonly blockId: number;
+  readonly modes: readonly AccessModeProto[];
+  /** The storages that may be written to. Empty lists allow all. */
+  readonly storageTypes: readonly StorageTypeProto[];
+  readonly storageIds: readonly string[];
+}
+
+/** Hadoop's Writable, which all versions read, or BlockTokenSecretProto, which Hadoop 3 reads. */
+export type BlockTokenFormat = 'legacy' | 'protobuf';
+
+type Names<Value> = Readonly<Record<string, Value>>;
+
+/** The name of an access mode in HDFS. */
+export const accessModeName = (mode: AccessModeProto): string => nameOf(AccessModeProto, mode);
+
+export function encodeBlockIdentifier(id: BlockTokenIdentifier, format: BlockTokenFormat): Uint8Array {
+  const writer = new ByteWriter(128);
+  if (format === 'protobuf') {
+    BlockTokenSecretProto.encode(writer, {
+      expiryDate: id.expiryMs,
+      keyId: id.keyId >>> 0,
+      userId: id.user,
+      blockPoolId: id.poolId,
+      blockId: id.blockId,
+      modes: [...id.modes],
+      storageTypes: [...id.storageTypes],
+      storageIds: [...id.storageIds],
+    });
+    return writer.written();
+  }
+  writeVariableLong(writer, id.expiryMs);
+  writeVariableLong(writer, id.keyId);
+  writeString(writer, id.user);
+  writeString(writer, id.poolId);
+  writeVariableLong(writer, id.blockId);
+  writeEnums(writer, AccessModeProto, id.modes);
+  writeEnums(writer, StorageTypeProto, id.storageTypes);
+  writeVariableLong(writer, id.storageIds.length);
+  for (const storageId of id.storageIds) writeString(writer, storageId);
+  return writer.written();
+}
+
+/** Reads either format, and checks no signature. Undefined when the bytes are malformed. */
+export function decodeBlockIdentifier(bytes: Uint8Array): BlockTokenIdentifier | undefined {
+  const reader = new ByteReader(bytes);
+  try {
+    // The legacy format begins with the length of the expiry date, which is a negative byte.
+    const first = bytes[0] ?? 0;
+    return first > 0 && first < 0x80 ? readProtobuf(reader) : readLegacy(reader);
+  } catch (error) {
+    if (error instanceof MalformedBytes) return undefined;
+    throw error;
+  }
+}
+
+function readProtobuf(reader: ByteReader): BlockTokenIdentifier {
+  const proto = BlockTokenSecretProto.decode(reader, reader.remaining);
+  const { expiryDate = 0, keyId = 0, userId = '', blockPoolId = '', blockId = 0, ...lists } = proto;
+  return { expiryMs: expiryDate, keyId: keyId | 0, user: userId, poolId: blockPoolId, blockId, ...lists };
+}
+
+function readLegacy(reader: ByteReader): BlockTokenIdentifier {
+  return {
+    expiryMs: readVariableLong(reader),
+    keyId: readVariableLong(reader),
+    user: readString(reader),
+    poolId: readString(reader),
+    blockId: readVariableLong(reader),
+    modes: readList(reader, () => readEnum(reader, AccessModeProto)),
+    // Hadoop 2 ends here.
+    storageTypes: reader.remaining === 0 ? [] : readList(reader, () => readEnum(reader, StorageTypeProto)),
+    storageIds: reader.remaining === 0 ? [] : readList(reader, () => readString(reader)),
+  };
+}
+
+/** WritableUtils.writeString */
+function writeString(writer: ByteWriter, text: string): void {
+  writer.int32(Buffer.byteLength(text));
+  writer.utf8(text);
+}
+
+/** Java's null, which has the length -1, becomes an empty text. */
+function readString(reader: ByteReader): string {
+  const length = reader.int32();
+  if (length < -1 || length > reader.remaining) throw new MalformedBytes(`a string of ${length} bytes`);
+  return length <= 0 ? '' : reader.utf8(length);
+}
+
+function nameOf<Value>(names: Names<Value>, value: Value): string {
+  return Object.keys(names).find((name) => names[name] === value) ?? String(value);
+}
+
+function writeEnums<Value>(writer: ByteWriter, names: Names<Value>, values: readonly Value[]): void {
+  writeVariableLong(writer, values.length);
+  for (const value of values) {
+    const name = nameOf(names, value);
+    writeVariableLong(writer, name.length);
+    writer.utf8(name);
+  }
+}
+
+function readEnum<Value>(reader: ByteReader, names: Names<Value>): Value {
+  const name = Buffer.from(readSized(reader)).toString('latin1');
+  if (!Object.hasOwn(names, name)) throw new MalformedBytes('an unknown name');
+  return names[name] as Value;
+}
+
+function readList<Item>(reader: ByteReader, readItem: () => Item): Item[] {
+  const count = readVariableLong(reader);
+  if (count < 0 || count > reader.remaining) throw new MalformedBytes(`a list of ${count} items`);
+  return Array.from({ length: count }, readItem);
+}

@@ -1,0 +1,155 @@
+import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
+import type { Clock } from '@rfs/base/env';
+import type {
+  AccessModeProto,
+  BlockKeyProto,
+  DataEncryptionKeyProto,
+  ExportedBlockKeysProto,
+  StorageTypeProto,
+  TokenProto,
+} from '../messages/index.js';
+import {
+  accessModeName,
+  type BlockTokenFormat,
+  type BlockTokenIdentifier,
+  decodeBlockIdentifier,
+  encodeBlockIdentifier,
+} from './block-identifier.js';
+
+const BLOCK_TOKEN_KIND = 'HDFS_BLOCK_TOKEN';
+const NONCE_BYTES = 8;
+
+/** What stands for a token where there is none. */
+export const EMPTY_TOKEN: TokenProto = {
+  identifier: new Uint8Array(0),
+  password: new Uint8Array(0),
+  kind: '',
+  service: '',
+};
+
+/** What a caller wants to do with a block. */
+export interface BlockAccess {
+  readonly block: { readonly poolId: string; readonly blockId: number };
+  readonly mode: AccessModeProto;
+  /** The storages that will be written to. */
+  readonly storageTypes?: readonly StorageTypeProto[];
+  readonly storageIds?: readonly string[];
+}
+
+/** Why a block token is refused. The message contains nothing secret. */
+export class BlockTokenRefusal {
+  readonly cause: 'missing' | 'invalid' | 'unknown_key' | 'expired' | 'not_allowed';
+  readonly message: string;
+
+  constructor(cause: BlockTokenRefusal['cause'], message: string) {
+    this.cause = cause;
+    this.message = message;
+  }
+}
+
+const NO_TOKEN = new BlockTokenRefusal('missing', 'The request has no block token. Get one from a namenode');
+const FORGED = new BlockTokenRefusal('invalid', "Block token doesn't have the correct token password");
+
+const sign = (key: Uint8Array, data: Uint8Array): Buffer => createHmac('sha1', key).update(data).digest();
+
+/**
+ * The keys of a block pool, with which block tokens and data encryption keys are made and checked
+ * (BlockTokenSecretManager). Namenodes give them to datanodes and to the balancer.
+ */
+export class BlockKeys {
+  private readonly clock: Pick<Clock, 'nowMs'>;
+  private readonly format: BlockTokenFormat;
+  /** By the id as Java has it: with a sign. */
+  private readonly keys = new Map<number, BlockKeyProto>();
+  private latest: ExportedBlockKeysProto;
+
+  /** @param format of the tokens that are made here. Both are accepted. */
+  constructor(exported: ExportedBlockKeysProto, format: BlockTokenFormat, clock: Pick<Clock, 'nowMs'>) {
+    this.clock = clock;
+    this.format = format;
+    this.latest = exported;
+    this.add(exported);
+  }
+
+  /** Adds keys, and forgets expired ones. Others stay, because each of Apache's namenodes has its own. */
+  add(exported: ExportedBlockKeysProto): void {
+    const nowMs = this.clock.nowMs();
+    for (const [id, key] of this.keys) if (key.expiryDate < nowMs) this.keys.delete(id);
+    for (const key of [...exported.allKeys, exported.currentKey]) this.keys.set(key.keyId | 0, key);
+    this.latest = exported;
+  }
+
+  /** Makes a token that is valid for all storages. */
+  issue(user: string, { poolId, blockId }: BlockAccess['block'], modes: readonly AccessModeProto[]): TokenProto {
+    const { keyId, key, expiryMs } = this.current();
+    const id = { expiryMs, keyId, user, poolId, blockId, modes, storageTypes: [], storageIds: [] };
+    const identifier = encodeBlockIdentifier(id, this.format);
+    return { identifier, password: sign(key, identifier), kind: BLOCK_TOKEN_KIND, service: '' };
+  }
+
+  /** Undefined when the token is authentic, has not expired, and allows the access. */
+  check(token: TokenProto | undefined, access: BlockAccess): BlockTokenRefusal | undefined {
+    if (token === undefined) return NO_TOKEN;
+    const found = this.lookUp(token.identifier);
+    if (found instanceof BlockTokenRefusal) return found;
+    const { id, password } = found;
+    if (password.length !== token.password.length || !timingSafeEqual(password, token.password)) return FORGED;
+    const problem = whyNotAllowed(id, access);
+    return problem === undefined ? undefined : new BlockTokenRefusal('not_allowed', `Block token ${problem}`);
+  }
+
+  /** The password that belongs to an identifier which has not expired. Whoever knows it, has the token. */
+  lookUp(identifier: Uint8Array): { id: BlockTokenIdentifier; password: Buffer } | BlockTokenRefusal {
+    if (identifier.length === 0) return NO_TOKEN;
+    const id = decodeBlockIdentifier(identifier);
+    if (id === undefined) return new BlockTokenRefusal('invalid', 'Unable to de-serialize block token identifier');
+    const lateMs = this.clock.nowMs() - id.expiryMs;
+    if (lateMs > 0) {
+      const advice = 'Get a new one from a namenode. If it was new, compare the clocks';
+      return new BlockTokenRefusal('expired', `Block token is expired since ${lateMs} ms. ${advice}`);
+    }
+    const key = this.validKey(id.keyId);
+    if (key !== undefined) return { id, password: sign(key, identifier) };
+    const advice = 'It may be from another cluster, or this datanode cannot reach its namenodes';
+    return new BlockTokenRefusal('unknown_key', `Block token has the unknown key ${id.keyId}. ${advice}`);
+  }
+
+  /** Makes a key for the encrypted handshake of the data port. It gives access to no block. */
+  newEncryptionKey(blockPoolId: string, encryptionAlgorithm?: string): DataEncryptionKeyProto {
+    const { keyId, key, expiryMs: expiryDate } = this.current();
+    const nonce = randomBytes(NONCE_BYTES);
+    return { keyId: keyId >>> 0, blockPoolId, nonce, encryptionKey: sign(key, nonce), expiryDate, encryptionAlgorithm };
+  }
+
+  /** Computes a key of {@link newEncryptionKey} again. Undefined when the block key is unknown or has expired. */
+  encryptionKeyOf(keyId: number, nonce: Uint8Array): Uint8Array | undefined {
+    // A longer nonce could be the identifier of a token, and the result would be its password.
+    const key = nonce.length === NONCE_BYTES ? this.validKey(keyId) : undefined;
+    return key && sign(key, nonce);
+  }
+
+  private current(): { keyId: number; key: Uint8Array; expiryMs: number } {
+    const { currentKey, tokenLifeTime } = this.latest;
+    const key = currentKey.keyBytes ?? new Uint8Array(0);
+    return { keyId: currentKey.keyId | 0, key, expiryMs: this.clock.nowMs() + tokenLifeTime };
+  }
+
+  private validKey(keyId: number): Uint8Array | undefined {
+    const key = this.keys.get(keyId);
+    return key?.keyBytes?.length && key.expiryDate >= this.clock.nowMs() ? key.keyBytes : undefined;
+  }
+}
+
+function whyNotAllowed(id: BlockTokenIdentifier, access: BlockAccess): string | undefined {
+  const { block, mode, storageTypes = [], storageIds = [] } = access;
+  if (id.poolId !== block.poolId || id.blockId !== block.blockId) return `doesn't apply to block ${block.blockId}`;
+  if (!id.modes.includes(mode)) return `doesn't have ${accessModeName(mode)} permission`;
+  if (!covers(id.storageTypes, storageTypes) || !covers(id.storageIds, storageIds)) return 'is for other storages';
+  return undefined;
+}
+
+/** True when `allowed` is empty, or has each item at least as often as `requested`. */
+function covers<Item>(allowed: readonly Item[], requested: readonly Item[]): boolean {
+  const left = [...allowed];
+  return allowed.length === 0 || requested.every((item) => left.includes(item) && left.splice(left.indexOf(item), 1));
+}

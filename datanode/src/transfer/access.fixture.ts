@@ -1,0 +1,29 @@
+import type { Clock } from '@rfs/base/env';
+import { silentLogger } from '@rfs/base/log';
+import type { ExportedBlockKeysProto } from '@rfs/protocol/messages';
+import { AccessControl, type AccessSettings } from './access.js';
+
+/** The settings of a datanode, and the keys that its namenode has sent. */
+export type TestSecurity = Partial<AccessSettings> & { readonly keys?: ExportedBlockKeysProto };
+
+const key = { keyId: 7, expiryDate: Number.MAX_SAFE_INTEGER, keyBytes: Buffer.from('the key of the test') };
+
+export const TEST_KEYS: ExportedBlockKeysProto = {
+  isBlockTokenEnabled: true,
+  keyUpdateInterval: 600_000,
+  tokenLifeTime: 600_000,
+  currentKey: key,
+  allKeys: [key],
+};
+
+/** The access control of a registered datanode. By default it allows everything. */
+export function testAccess(
+  { keys, ...settings }: TestSecurity,
+  clock: Clock,
+  count: (cause: string) => void,
+): AccessControl {
+  const open = { requiresTokens: false, encrypts: false, qops: [], aesKeyBytes: 16, allowsOldCiphers: true };
+  const access = new AccessControl({ ...open, tokenFormat: 'legacy', ...settings }, clock, silentLogger, count);
+  access.addKeys(keys ?? { ...TEST_KEYS, isBlockTokenEnabled: false });
+  return access;
+}

@@ -1,0 +1,214 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { afterEach, test } from 'node:test';
+import { ByteWriter } from '@rfs/base/bytes';
+import { seededRandom, systemClock } from '@rfs/base/system';
+import * as messages from '@rfs/protocol/messages';
+import { AccessModeProto as Mode, Status, type TokenProto } from '@rfs/protocol/messages';
+import {
+  type DataLogin,
+  digestCredentials,
+  encryptedLogin,
+  HANDSHAKE_MAGIC,
+  logInAtDataPort,
+  QOPS,
+} from '@rfs/protocol/sasl';
+import { BlockKeys, EMPTY_TOKEN } from '@rfs/protocol/tokens';
+import { Op, writeMessage } from '@rfs/protocol/transfer';
+import { TEST_KEYS, type TestSecurity, testAccess } from './access.fixture.js';
+import { clientContext, dataPath, testBlock, testData, writeBlock } from './client.fixture.js';
+import { POOL_ID, TestNode } from './node.fixture.js';
+import { blockToProto } from './peers.js';
+import { copyReplica } from './sending/replica-copier.js';
+import { Connection } from './wire/connection.js';
+
+type Message = messages.DataTransferEncryptorMessageProto;
+const Message = messages.DataTransferEncryptorMessageProto;
+const CREATE = messages.OpWriteBlockProto_BlockConstructionStage.PIPELINE_SETUP_CREATE;
+const ALL_MODES = Object.values(Mode);
+const DATA = testData(700_000);
+const block = blockToProto(testBlock(1, 1001, DATA.length));
+const keys = new BlockKeys(TEST_KEYS, 'legacy', systemClock);
+const client = clientContext();
+const nodes: TestNode[] = [];
+
+afterEach(async () => {
+  for (const connection of client.connections) connection.destroy();
+  await Promise.all(nodes.splice(0).map((node) => node.end()));
+});
+
+async function start(security: TestSecurity): Promise<TestNode> {
+  const node = await TestNode.start(`node${nodes.length}`, ['DISK'], {}, security);
+  nodes.push(node);
+  return node;
+}
+
+const connect = (node: TestNode): Promise<Connection> => Connection.connect(client, '127.0.0.1', node.port, 60_000);
+
+/** @param change is applied to the client's messages */
+async function logIn(node: TestNode, login: DataLogin, change = (message: Message) => message): Promise<Connection> {
+  const connection = await connect(node);
+  connection.send(Buffer.from((HANDSHAKE_MAGIC >>> 0).toString(16), 'hex'));
+  const send = (message: Message) => connection.sendMessage(Message, change(message));
+  connection.protect(await logInAtDataPort({ send, next: () => connection.nextMessage(Message) }, login));
+  return connection;
+}
+
+/** Every operation, with the mode that it needs. */
+function operations(node: TestNode, token: TokenProto | undefined): [Mode, (connection: Connection) => void][] {
+  const base = { block, token };
+  const header = { baseHeader: base, clientName: 'client' };
+  const targets = { targets: [], targetStorageTypes: [], targetStorageIds: [] };
+  const write = {
+    header,
+    ...targets,
+    stage: CREATE,
+    pipelineSize: 1,
+    minBytesRcvd: 0,
+    maxBytesRcvd: 0,
+    latestGenerationStamp: 0,
+    requestedChecksum: { type: messages.ChecksumTypeProto.CHECKSUM_CRC32C, bytesPerChecksum: 512 },
+    targetPinnings: [],
+  };
+  const replace = { header: base, delHint: '', source: node.info };
+  return [
+    [Mode.READ, (to) => to.sendOp(Op.READ_BLOCK, messages.OpReadBlockProto, { header, offset: 0, len: 1 })],
+    [Mode.READ, (to) => to.sendOp(Op.BLOCK_CHECKSUM, messages.OpBlockChecksumProto, { header: base })],
+    [Mode.WRITE, (to) => to.sendOp(Op.WRITE_BLOCK, messages.OpWriteBlockProto, write)],
+    [Mode.COPY, (to) => to.sendOp(Op.COPY_BLOCK, messages.OpCopyBlockProto, { header: base })],
+    [Mode.COPY, (to) => to.sendOp(Op.TRANSFER_BLOCK, messages.OpTransferBlockProto, { header, ...targets })],
+    [Mode.REPLACE, (to) => to.sendOp(Op.REPLACE_BLOCK, messages.OpReplaceBlockProto, replace)],
+  ];
+}
+
+async function statusOf(connection: Connection, send: (connection: Connection) => void): Promise<Status> {
+  send(connection);
+  const { status } = await connection.nextMessage(messages.BlockOpResponseProto);
+  connection.destroy();
+  return status;
+}
+
+test('every operation is refused unless its token is authentic, valid, and for this block and mode', async () => {
+  const node = await start({});
+  await writeBlock(client, [node], 1, DATA);
+  node.service.access.addKeys(TEST_KEYS);
+  const keysWith = (key: object) =>
+    new BlockKeys({ ...TEST_KEYS, currentKey: { ...TEST_KEYS.currentKey, ...key } }, 'legacy', systemClock);
+  const good = keys.issue('alice', block, ALL_MODES);
+  const other = keys.issue('alice', { ...block, blockId: 2 }, ALL_MODES);
+  const refused: [string, TokenProto | undefined][] = [
+    ['missing', undefined],
+    ['missing', EMPTY_TOKEN],
+    ['invalid', { ...good, password: other.password }],
+    ['invalid', { ...good, password: new Uint8Array(0) }],
+    ['invalid', { ...good, identifier: good.identifier.subarray(0, 12) }],
+    ['invalid', keysWith({ keyBytes: Buffer.from('another cluster') }).issue('alice', block, ALL_MODES)],
+    ['unknown_key', keysWith({ keyId: 8 }).issue('alice', block, ALL_MODES)],
+    ['expired', new BlockKeys(TEST_KEYS, 'legacy', { nowMs: () => 1e12 }).issue('alice', block, ALL_MODES)],
+    ['not_allowed', other],
+    ['not_allowed', keys.issue('alice', { ...block, poolId: 'BP-2' }, ALL_MODES)],
+  ];
+  for (const [cause, token] of refused) {
+    for (const [, send] of operations(node, token)) {
+      assert.equal(await statusOf(await connect(node), send), Status.ERROR_ACCESS_TOKEN);
+      assert.deepEqual(node.refusals.splice(0), [cause]);
+    }
+  }
+  for (const format of ['legacy', 'protobuf'] as const) {
+    for (const mode of ALL_MODES) {
+      const token = new BlockKeys(TEST_KEYS, format, systemClock).issue('alice', block, [mode]);
+      // The replica exists, so a write that is allowed would end without an answer.
+      for (const [needed, send] of operations(node, token).filter(([one]) => one !== Mode.WRITE || one !== mode)) {
+        const status = await statusOf(await connect(node), send);
+        assert.equal(status === Status.ERROR_ACCESS_TOKEN, needed !== mode);
+      }
+    }
+  }
+});
+
+test('a datanode that has had keys, or requires them, does not follow a namenode without block tokens', () => {
+  const without = { ...TEST_KEYS, isBlockTokenEnabled: false };
+  const access = testAccess({ keys: TEST_KEYS }, systemClock, () => undefined);
+  assert.throws(() => access.addKeys(without), /dfs.block.access.token.enable/);
+  assert.equal(access.check(undefined, { block, mode: Mode.READ }, 'test')?.cause, 'missing');
+  assert.throws(() => testAccess({ requiresTokens: true }, systemClock, () => undefined), /requires block tokens/);
+});
+
+for (const security of [...QOPS.map((qop) => ({ qops: [qop] })), { encrypts: true, aesKeyBytes: 32 }]) {
+  test(`${JSON.stringify(security)}: a copy passes through a pipeline, and a plain client is refused`, async () => {
+    const secured = { ...security, keys: TEST_KEYS };
+    const [source, first, second] = [await start({}), await start(secured), await start(secured)];
+    await writeBlock(client, [source], 1, DATA);
+    const access = testAccess(secured, systemClock, () => undefined);
+    const order = { targetStorageTypes: [], targetStorageIds: [], stage: CREATE, clientName: '' };
+    const targets = [first.info, second.info];
+    await copyReplica({ ...source.service, access }, { block: testBlock(1, 1001, DATA.length), targets, ...order });
+    await Promise.all([first, second].map((node) => node.told(`received 1_1001 ${DATA.length}`)));
+    assert.ok(readFileSync(dataPath(second, 1)).equals(DATA));
+    const [, read] = operations(second, keys.issue('alice', block, ALL_MODES))[0]!;
+    assert.equal(await statusOf(await connect(second), read), Status.ERROR);
+    assert.deepEqual(second.refusals, ['plain']);
+  });
+}
+
+test('a login is refused with its cause, and gives access to no block by itself', async () => {
+  const general = await start({ keys: TEST_KEYS, qops: ['auth-conf'], allowsOldCiphers: false });
+  const token = keys.issue('alice', block, [Mode.READ]);
+  const login = { ...digestCredentials(token), qops: QOPS };
+  const expired = new BlockKeys(TEST_KEYS, 'legacy', { nowMs: () => 1e12 }).issue('alice', block, [Mode.READ]);
+  await assert.rejects(logIn(general, { ...login, password: 'guessed' }), /Mismatched response/);
+  await assert.rejects(logIn(general, { ...login, ...digestCredentials(expired) }), { needs: 'token' });
+  await assert.rejects(logIn(general, { ...login, qops: ['auth'] }), /No common protection layer/);
+  const withoutAes = (message: Message): Message => ({ ...message, cipherOption: [] });
+  await assert.rejects(logIn(general, login, withoutAes), /encrypts only with AES/);
+
+  const encrypted = await start({ keys: TEST_KEYS, encrypts: true });
+  const key = keys.newEncryptionKey(POOL_ID);
+  await assert.rejects(logIn(encrypted, login), /no data encryption key/);
+  await assert.rejects(logIn(encrypted, encryptedLogin({ ...key, keyId: 8 })), { needs: 'key' });
+  const [, read] = operations(encrypted, undefined)[0]!;
+  assert.equal(await statusOf(await logIn(encrypted, encryptedLogin(key)), read), Status.ERROR_ACCESS_TOKEN);
+  assert.equal(
+    await statusOf(await logIn(encrypted, encryptedLogin(key), withoutAes), read),
+    Status.ERROR_ACCESS_TOKEN,
+  );
+});
+
+test('silent strangers do not keep a client out', async () => {
+  const node = await start({ keys: TEST_KEYS, encrypts: true });
+  for (let count = 0; count < 2 * node.service.settings.maxConnections; count++) await connect(node);
+  await logIn(node, encryptedLogin(keys.newEncryptionKey(POOL_ID)));
+});
+
+test('damaged handshakes and random bytes after one only end their connection', async () => {
+  const random = seededRandom(33);
+  const damage = (bytes: Uint8Array): Uint8Array => {
+    const copy = Buffer.from(bytes);
+    for (let left = 1 + random.below(3); left > 0; left--) copy[random.below(copy.length)] = random.below(256);
+    return random.below(4) === 0 ? copy.subarray(0, random.below(copy.length)) : copy;
+  };
+  const token = keys.issue('alice', block, [Mode.READ]);
+  const node = await start({ keys: TEST_KEYS, qops: QOPS });
+  for (let round = 0; round < 300; round++) {
+    const identifier = round % 3 === 0 ? damage(token.identifier) : token.identifier;
+    const login = { ...digestCredentials({ ...token, identifier }), qops: [QOPS[random.below(3)]!] };
+    const connection = await connect(node);
+    const writer = new ByteWriter();
+    writer.int32(HANDSHAKE_MAGIC);
+    const send = (message: Message): void => {
+      writeMessage(writer, Message, round % 2 === 0 ? message : { ...message, cipherOption: [] });
+      const damages = round % 3 === 1 && random.below(2) === 0;
+      connection.send(damages ? damage(writer.take()) : writer.take());
+      if (damages) connection.end();
+    };
+    await Promise.allSettled([logInAtDataPort({ send, next: () => connection.nextMessage(Message) }, login)]);
+    const length = random.below(64);
+    connection.send(Buffer.from([0, 0, 0, length, ...random.bytes(length + random.below(8))]));
+    connection.end();
+    connection.pull(() => connection.inbound.discard());
+    await connection.gone();
+  }
+  const [, read] = operations(node, undefined)[0]!;
+  const connection = await logIn(node, { ...digestCredentials(token), qops: QOPS });
+  assert.equal(await statusOf(connection, read), Status.ERROR_ACCESS_TOKEN);
+});

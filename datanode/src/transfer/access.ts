@@ -1,0 +1,135 @@
+import type { Clock } from '@rfs/base/env';
+import type { Logger } from '@rfs/base/log';
+import { AccessModeProto, type ExportedBlockKeysProto, type TokenProto } from '@rfs/protocol/messages';
+import {
+  type DataLogin,
+  type DataPortPolicy,
+  digestCredentials,
+  encryptedLogin,
+  HandshakeRefused,
+  parseEncryptedLogin,
+  type Qop,
+} from '@rfs/protocol/sasl';
+import {
+  type BlockAccess,
+  BlockKeys,
+  type BlockTokenFormat,
+  BlockTokenRefusal,
+  EMPTY_TOKEN,
+} from '@rfs/protocol/tokens';
+
+/** How a datanode protects its blocks. */
+export interface AccessSettings extends Omit<DataPortPolicy, 'passwordOf' | 'qops'> {
+  /** True when namenodes without block tokens are refused. */
+  readonly requiresTokens: boolean;
+  readonly tokenFormat: BlockTokenFormat;
+  /** dfs.encrypt.data.transfer */
+  readonly encrypts: boolean;
+  /** dfs.data.transfer.protection; empty for none. */
+  readonly qops: readonly Qop[];
+}
+
+/** Why a request was refused: because of its token, because it has no handshake, or because the handshake failed. */
+export type RefusalCause = BlockTokenRefusal['cause'] | 'plain' | 'handshake';
+
+/** Strangers can cause refusals, so each cause is logged at most this often. */
+const REFUSAL_LOG_MS = 1000;
+/** The user in tokens that a datanode makes. Nobody checks it. */
+const OWN_USER = 'datanode';
+
+const NOT_REGISTERED = new BlockTokenRefusal('unknown_key', 'Datanode not registered. Try again later.');
+
+/** Decides who may access which block, and how this datanode logs in at others. */
+export class AccessControl {
+  /** What the handshake of the data port requires; undefined when connections have none. */
+  readonly policy: DataPortPolicy | undefined;
+  private readonly settings: AccessSettings;
+  private readonly clock: Clock;
+  private readonly log: Logger;
+  private readonly count: (cause: RefusalCause) => void;
+  private readonly loggedMs = new Map<RefusalCause, number>();
+  private keys: BlockKeys | undefined;
+  /** True after a namenode has said that it has no block tokens. Until one has answered, nothing is allowed. */
+  private isOpen = false;
+
+  /** @param count is called for every refusal. */
+  constructor(settings: AccessSettings, clock: Clock, log: Logger, count: (cause: RefusalCause) => void) {
+    this.settings = settings;
+    this.clock = clock;
+    this.log = log;
+    this.count = count;
+    const qops: readonly Qop[] = settings.encrypts ? ['auth-conf'] : settings.qops;
+    const passwordOf = (name: string) => (settings.encrypts ? this.encryptionKeyOf(name) : this.tokenPasswordOf(name));
+    this.policy = qops.length === 0 ? undefined : { ...settings, qops, passwordOf };
+  }
+
+  /** True when requests need a block token. */
+  get needsTokens(): boolean {
+    return !this.isOpen;
+  }
+
+  /** Takes the keys of a namenode. Throws if it has none, although tokens are required or other namenodes have some. */
+  addKeys(exported: ExportedBlockKeysProto): void {
+    if (exported.isBlockTokenEnabled) {
+      this.keys ??= new BlockKeys(exported, this.settings.tokenFormat, this.clock);
+      this.keys.add(exported);
+    } else if (this.settings.requiresTokens || this.keys !== undefined) {
+      throw new Error(
+        'this datanode requires block tokens, but the namenode issues none. Give dfs.block.access.token.enable the ' +
+          'same value on all namenodes and datanodes, and restart those that had another',
+      );
+    }
+    this.isOpen = this.keys === undefined;
+  }
+
+  /**
+   * Undefined when the token allows the access. A refusal is logged and counted.
+   * @param client who asks, for the log
+   */
+  check(token: TokenProto | undefined, access: BlockAccess, client: string): BlockTokenRefusal | undefined {
+    if (this.isOpen) return undefined;
+    const refusal = this.keys === undefined ? NOT_REGISTERED : this.keys.check(token, access);
+    if (refusal !== undefined) this.refused(refusal.cause, client, refusal.message);
+    return refusal;
+  }
+
+  /** The token with this identifier, for a login with DIGEST-MD5. */
+  lookUp(identifier: Uint8Array): ReturnType<BlockKeys['lookUp']> {
+    return this.keys?.lookUp(identifier) ?? NOT_REGISTERED;
+  }
+
+  /** Logs and counts a refusal. */
+  refused(cause: RefusalCause, client: string, reason: string): void {
+    this.count(cause);
+    const nowMs = this.clock.monotonicMs();
+    if (nowMs - (this.loggedMs.get(cause) ?? Number.NEGATIVE_INFINITY) < REFUSAL_LOG_MS) return;
+    this.loggedMs.set(cause, nowMs);
+    this.log.warn('access to a block was refused', { client, cause, reason });
+  }
+
+  /** A token with which this datanode sends a replica to others. */
+  writeToken(block: BlockAccess['block']): TokenProto {
+    return this.keys?.issue(OWN_USER, block, [AccessModeProto.WRITE]) ?? EMPTY_TOKEN;
+  }
+
+  /** How to log in at another datanode for a request with this token; undefined when there is no handshake. */
+  loginFor(poolId: string, token: TokenProto | undefined): DataLogin | undefined {
+    if (this.policy === undefined) return undefined;
+    if (this.settings.encrypts && this.keys !== undefined) return encryptedLogin(this.keys.newEncryptionKey(poolId));
+    return { ...digestCredentials(token ?? EMPTY_TOKEN), qops: this.policy.qops };
+  }
+
+  private tokenPasswordOf(username: string): Uint8Array {
+    const found = this.lookUp(Buffer.from(username, 'base64'));
+    if (found instanceof BlockTokenRefusal) throw new HandshakeRefused(found.message, 'token');
+    return found.password;
+  }
+
+  private encryptionKeyOf(username: string): Uint8Array {
+    const { keyId, nonce } = parseEncryptedLogin(username);
+    const key = this.keys?.encryptionKeyOf(keyId, nonce);
+    if (key !== undefined) return key;
+    const message = `Can't re-compute encryption key for nonce, since the required block key (keyID=${keyId}) doesn't exist`;
+    throw new HandshakeRefused(message, 'key');
+  }
+}

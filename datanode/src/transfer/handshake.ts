@@ -1,0 +1,101 @@
+import {
+  BlockOpResponseProto,
+  type DatanodeIDProto,
+  DataTransferEncryptorMessageProto,
+  Status,
+  type TokenProto,
+} from '@rfs/protocol/messages';
+import {
+  acceptAtDataPort,
+  type DataPortPolicy,
+  HANDSHAKE_MAGIC,
+  type HandshakeChannel,
+  logInAtDataPort,
+  MAX_HANDSHAKE_BYTES,
+} from '@rfs/protocol/sasl';
+import type { AccessControl } from './access.js';
+import type { TransferService } from './service.js';
+import { Connection, peerText } from './wire/connection.js';
+import { ConnectionLost } from './wire/connection-lost.js';
+
+/** A client has this long for its handshake. Hadoop's may ask a namenode for its key after it has connected. */
+const HANDSHAKE_TIMEOUT_MS = 30_000;
+
+const PLAIN_REFUSED =
+  'This datanode requires a SASL handshake. Give the client the dfs.data.transfer.protection of the cluster, and set ' +
+  'dfs.encrypt.data.transfer on the namenodes if the datanodes have it';
+
+function channelOf(connection: Connection): HandshakeChannel {
+  return {
+    send: (message) => connection.sendMessage(DataTransferEncryptorMessageProto, message),
+    next: () => connection.nextMessage(DataTransferEncryptorMessageProto, MAX_HANDSHAKE_BYTES),
+  };
+}
+
+/** The accepted connections whose clients have not proven anything yet. */
+export class Handshakes {
+  private readonly access: AccessControl;
+  private readonly maxPending: number;
+  /** The oldest one first. */
+  private readonly pending = new Set<Connection>();
+
+  /** @param maxPending with more, the oldest is closed, so silent strangers cannot keep clients out. */
+  constructor(access: AccessControl, maxPending: number) {
+    this.access = access;
+    this.maxPending = maxPending;
+  }
+
+  /** Resolves to true when the client has logged in. Otherwise the connection is being closed. */
+  async accept(connection: Connection, policy: DataPortPolicy): Promise<boolean> {
+    const { access, pending } = this;
+    const timer = connection.context.clock.setTimer(HANDSHAKE_TIMEOUT_MS, () => connection.destroy());
+    pending.add(connection);
+    for (const oldest of pending) {
+      if (pending.size <= this.maxPending) break;
+      pending.delete(oldest);
+      oldest.destroy();
+    }
+    try {
+      if ((await connection.nextInt32()) === HANDSHAKE_MAGIC) {
+        connection.protect(await acceptAtDataPort(channelOf(connection), policy));
+        return true;
+      }
+      access.refused('plain', peerText(connection), PLAIN_REFUSED);
+      connection.sendMessage(BlockOpResponseProto, { status: Status.ERROR, message: PLAIN_REFUSED });
+    } catch (error) {
+      // A health check only connects.
+      if (!(error instanceof ConnectionLost)) access.refused('handshake', peerText(connection), String(error));
+    } finally {
+      timer.cancel();
+      pending.delete(connection);
+    }
+    connection.finish();
+    return false;
+  }
+}
+
+/**
+ * Connects to another datanode, and logs in if the data port is protected.
+ * @param token of the request that will be sent
+ * @param idleLimitMs how long the connection may be silent
+ */
+export async function connectToPeer(
+  { context, settings, access, store }: TransferService,
+  { hostName, ipAddr, xferPort }: DatanodeIDProto,
+  token: TokenProto | undefined,
+  idleLimitMs: number,
+): Promise<Connection> {
+  const connection = await Connection.connect(context, settings.useHostname ? hostName : ipAddr, xferPort, idleLimitMs);
+  const login = access.loginFor(store.poolId, token);
+  if (login === undefined) return connection;
+  try {
+    const magic = Buffer.allocUnsafe(4);
+    magic.writeInt32BE(HANDSHAKE_MAGIC);
+    connection.send(magic);
+    connection.protect(await logInAtDataPort(channelOf(connection), login));
+    return connection;
+  } catch (error) {
+    connection.destroy();
+    throw error;
+  }
+}

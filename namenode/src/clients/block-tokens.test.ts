@@ -1,0 +1,36 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { VirtualClock } from '@rfs/base/system';
+import { AccessModeProto, type TokenProto } from '@rfs/protocol/messages';
+import { BlockKeys } from '@rfs/protocol/tokens';
+import { type BlockTokenSettings, BlockTokens } from './block-tokens.js';
+
+const SETTINGS: BlockTokenSettings = {
+  deriveKey: (id) => Buffer.from(`key ${id}`),
+  keyIntervalMs: 4000,
+  lifetimeMs: 10_000,
+  format: 'legacy',
+  encryption: undefined,
+};
+const access = { block: { poolId: 'BP-1', blockId: 1_073_741_825 }, mode: AccessModeProto.READ };
+
+test('a token of one namenode is valid for its lifetime at datanodes that have their keys from another', () => {
+  const clock = new VirtualClock();
+  const [issuer, other] = [new BlockTokens(SETTINGS, clock), new BlockTokens(SETTINGS, clock)];
+  const datanode = new BlockKeys(other.exportKeys(), 'legacy', clock);
+  const tokens: TokenProto[] = [];
+  for (let second = 0; second < 30; second++) {
+    tokens.push(issuer.source('alice', access.mode)(access.block), datanode.issue('', access.block, [access.mode]));
+    const justStarted = new BlockKeys(other.exportKeys(), 'legacy', clock);
+    for (const [index, token] of tokens.entries()) {
+      const expected: string | undefined = second - (index >> 1) > 10 ? 'expired' : undefined;
+      assert.equal(datanode.check(token, access)?.cause, expected);
+      assert.equal(justStarted.check(token, access)?.cause, expected);
+    }
+    // Two of three answers to heartbeats are lost.
+    const update = other.updateFor(datanode);
+    if (update !== undefined && second % 3 === 0) datanode.add(update);
+    assert.equal(other.updateFor(datanode), undefined);
+    clock.advance(1000);
+  }
+});

@@ -1,0 +1,102 @@
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { isFailure } from '@rfs/base/failure';
+import { seededRandom, systemClock } from '@rfs/base/system';
+import type { DfsClient } from '@rfs/client/dfs';
+import type { LocatedBlockProto } from '@rfs/protocol/messages';
+import { callAsync, protocols, type ReconnectingRpcClient } from '@rfs/protocol/rpc';
+import { clientOf, ProcessCluster, rpcOf, until } from './cluster/index.js';
+
+const BLOCK_BYTES = 1024 * 1024;
+const DATA = Buffer.from(seededRandom(1).bytes(2.5 * BLOCK_BYTES));
+const LIFETIME_MS = 2000;
+const SETTINGS = {
+  'dfs.block.access.token.enable': 'true',
+  'dfs.encrypt.data.transfer': 'true',
+  'dfs.block.access.token.lifetime': `${LIFETIME_MS}ms`,
+  'dfs.block.access.key.update.interval': '2s',
+  'dfs.heartbeat.interval': '200ms',
+  'dfs.blocksize': `${BLOCK_BYTES}`,
+  'dfs.replication': '2',
+};
+
+let cluster: ProcessCluster;
+let client: DfsClient;
+let stranger: ReconnectingRpcClient;
+
+before(async () => {
+  const words = Object.entries(SETTINGS).flatMap(([name, value]) => ['-D', `${name}=${value}`]);
+  cluster = await ProcessCluster.start('--datanodes', '2', ...words);
+  client = clientOf(cluster);
+  stranger = rpcOf(cluster, cluster.rpc, 'mallory');
+});
+
+after(async () => {
+  client.close();
+  stranger.close();
+  await cluster.stop();
+});
+
+function must<Answer>(answer: Answer) {
+  assert.ok(!isFailure(answer), JSON.stringify(answer));
+  return answer as Exclude<Answer, { code: string }>;
+}
+
+test('a reader and a writer outlive their tokens and keys', async () => {
+  const writer = await client.create('/long');
+  await writer.write(DATA.subarray(0, BLOCK_BYTES + 1000));
+  await writer.hflush();
+  const reader = await client.open('/long');
+  assert.equal(reader.lengthBytes, BLOCK_BYTES + 1000);
+  const expiredMs = systemClock.nowMs() + LIFETIME_MS;
+  await until('the tokens have expired', async () => systemClock.nowMs() > expiredMs);
+  const read = Buffer.alloc(reader.lengthBytes);
+  await reader.read(0, read);
+  assert.ok(read.equals(DATA.subarray(0, read.length)));
+  await writer.write(DATA.subarray(read.length));
+  await writer.close();
+  const response = await fetch(`${cluster.description.webhdfs}/webhdfs/v1/long?op=OPEN`);
+  assert.ok(Buffer.from(await response.arrayBuffer()).equals(DATA));
+});
+
+test('nobody gets a token for a block of a file that they may not read', async () => {
+  for (const [path, mode] of [
+    ['/d/private', 0o600],
+    ['/d/public', 0o644],
+  ] as const) {
+    const writer = await client.create(path, { mode });
+    await writer.write(DATA.subarray(0, 10));
+    await writer.close();
+  }
+  await client.setPermission('/d', 0o777);
+  const hasToken = (block: LocatedBlockProto | undefined) => block!.blockToken.password.length > 0;
+  const locate = async (src: string, needBlockToken: boolean) => {
+    const { fs } = must(await callAsync(stranger, protocols.client, 'getLocatedFileInfo', { src, needBlockToken }));
+    return fs?.locations?.lastBlock;
+  };
+  assert.equal(hasToken(await locate('/d/public', true)), true);
+  assert.equal(hasToken(await locate('/d/public', false)), false);
+  assert.equal(hasToken(await locate('/d/private', true)), false);
+  const listing = { src: '/d', startAfter: new Uint8Array(0), needLocation: true };
+  const { dirList } = must(await callAsync(stranger, protocols.client, 'getListing', listing));
+  assert.deepEqual(
+    dirList?.partialListing.map(({ locations }) => hasToken(locations?.lastBlock)),
+    [false, false],
+  );
+
+  const own = { src: '/d/own', clientName: 'mallory' };
+  const file = { masked: { perm: 0o644 }, createFlag: 1, createParent: false, replication: 1, blockSize: BLOCK_BYTES };
+  must(await callAsync(stranger, protocols.client, 'create', { ...own, ...file, cryptoProtocolVersion: [] }));
+  const placement = { excludeNodes: [], favoredNodes: [], flags: [] };
+  const { block } = must(await callAsync(stranger, protocols.client, 'addBlock', { ...own, ...placement }));
+  const foreign = (await locate('/d/private', false))!.b;
+  for (const blk of [block.b, foreign]) {
+    const request = { ...own, blk, existings: [], excludes: [], existingStorageUuids: [], numAdditionalNodes: 1 };
+    const added = must(await callAsync(stranger, protocols.client, 'getAdditionalDatanode', request));
+    assert.equal(hasToken(added.block), blk !== foreign);
+    const updated = await callAsync(stranger, protocols.client, 'updateBlockForPipeline', { ...own, block: blk });
+    assert.equal(!isFailure(updated) && hasToken(updated.block), blk !== foreign);
+  }
+  const keys = await callAsync(stranger, protocols.namenode, 'getBlockKeys', {});
+  assert.equal(isFailure(keys) && keys.code, 'AccessControlException');
+});
