@@ -23,9 +23,20 @@ datanode:
 
 # Clients outside the Kubernetes cluster. Namenodes get the fixed ports 30020 to 30024 and 30870 to 30874 on every node, and
 # datanodes use the ports 9864 and 9866 of their own node. Clients need dfs.client.use.datanode.hostname=true.
-# There is no login: only open this in a network in which you trust everybody.
+# Without `secure` there is no login: then only open this in a network in which you trust everybody.
 outside:
   enabled: false
+
+# Refuse strangers and encrypt all connections, without Kerberos (docs/security/README.md). Users get tokens:
+#   kubectl exec RELEASE-namenode-0 -- rfs token create alice --out /tmp/alice.token
+secure:
+  enabled: false
+  # A Secret with ca.crt, tls.crt and tls.key, from cert-manager or `rfs cert`. Its CA must sign for nothing but this
+  # cluster, and it must be for the pods' names and 127.0.0.1.
+  # By default the chart makes one for ten years, and keeps it in upgrades; `helm template` makes a new one each time.
+  existingSecret: ""
+  # More names for the certificate that the chart makes, such as that of an ingress.
+  hosts: []
 
 # The label of nodes that names the rack of a datanode. Empty means that all datanodes are in one rack. The namenodes then
 # may read pods and nodes of the Kubernetes API.

@@ -4,6 +4,13 @@
 
 {{- define "rfs.secret" -}}{{ .Values.existingSecret | default (printf "%s-cluster-secret" (include "rfs.name" .)) }}{{- end }}
 
+{{- define "rfs.tlsSecret" -}}{{ .Values.secure.existingSecret | default (printf "%s-tls" (include "rfs.name" .)) }}{{- end }}
+
+{{- define "rfs.scheme" -}}{{ ternary "https" "http" .Values.secure.enabled }}{{- end }}
+
+{{/* The process answers. In a closed cluster /metrics needs a login, so the probe only connects. */}}
+{{- define "rfs.alive" -}}{{ ternary "tcpSocket: { port: http }" "httpGet: { path: /metrics, port: http }" .Values.secure.enabled }}{{- end }}
+
 {{/* The labels of one role; give a list of the root and the role. */}}
 {{- define "rfs.labels" -}}
 app.kubernetes.io/name: rfs

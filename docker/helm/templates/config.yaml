@@ -1,5 +1,6 @@
 {{- $name := include "rfs.name" . }}
 {{- $service := .Values.nameservice }}
+{{- $scheme := include "rfs.scheme" . }}
 {{- $ids := list }}
 {{- range $i := until (int .Values.namenode.replicas) }}{{ $ids = append $ids (printf "nn%d" $i) }}{{ end }}
 apiVersion: v1
@@ -11,6 +12,9 @@ data:
   core-site.xml: |
     <configuration>
       {{ include "rfs.property" (list "fs.defaultFS" (printf "hdfs://%s" $service)) }}
+      {{- if .Values.secure.enabled }}
+      {{ include "rfs.property" (list "hadoop.rpc.protection" "privacy") }}
+      {{- end }}
     </configuration>
   hdfs-site.xml: |
     <configuration>
@@ -19,11 +23,11 @@ data:
       {{- range $i, $id := $ids }}
       {{- $host := printf "%s-namenode-%d.%s-namenode.%s.svc" $name $i $name $.Release.Namespace }}
       {{ include "rfs.property" (list (printf "dfs.namenode.rpc-address.%s.%s" $service $id) (printf "%s:8020" $host)) }}
-      {{ include "rfs.property" (list (printf "dfs.namenode.http-address.%s.%s" $service $id) (printf "%s:9870" $host)) }}
+      {{ include "rfs.property" (list (printf "dfs.namenode.%s-address.%s.%s" $scheme $service $id) (printf "%s:9870" $host)) }}
       {{- end }}
       {{ include "rfs.property" (list (printf "dfs.client.failover.proxy.provider.%s" $service) "org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider") }}
       {{ include "rfs.property" (list "dfs.namenode.rpc-bind-host" "0.0.0.0") }}
-      {{ include "rfs.property" (list "dfs.namenode.http-bind-host" "0.0.0.0") }}
+      {{ include "rfs.property" (list (printf "dfs.namenode.%s-bind-host" $scheme) "0.0.0.0") }}
       {{ include "rfs.property" (list "dfs.namenode.name.dir" "file:///data/name") }}
       {{ include "rfs.property" (list "dfs.datanode.data.dir" "file:///data/blocks") }}
       {{ include "rfs.property" (list "dfs.namenode.datanode.registration.ip-hostname-check" "false") }}
@@ -31,6 +35,13 @@ data:
       {{ include "rfs.property" (list "dfs.client.use.datanode.hostname" "true") }}
       {{ include "rfs.property" (list "dfs.datanode.use.datanode.hostname" "true") }}
       {{ include "rfs.property" (list "rfs.cluster.secret-file" "/tmp/cluster-secret") }}
+      {{- if .Values.secure.enabled }}
+      {{ include "rfs.property" (list "dfs.http.policy" "HTTPS_ONLY") }}
+      {{ include "rfs.property" (list "dfs.datanode.https.address" "0.0.0.0:9864") }}
+      {{ include "rfs.property" (list "dfs.block.access.token.enable" "true") }}
+      {{ include "rfs.property" (list "dfs.encrypt.data.transfer" "true") }}
+      {{ include "rfs.property" (list "dfs.encrypt.data.transfer.cipher.suites" "AES/CTR/NoPadding") }}
+      {{- end }}
       {{- if .Values.rackLabel }}
       {{ include "rfs.property" (list "net.topology.script.file.name" "/conf/racks.mjs") }}
       {{- end }}
@@ -52,4 +63,29 @@ metadata:
   labels: {{- include "rfs.labels" (list . "configuration") | nindent 4 }}
 data:
   cluster-secret: {{ if $old }}{{ index $old.data "cluster-secret" }}{{ else }}{{ randAlphaNum 64 | b64enc }}{{ end }}
+{{- end }}
+{{- if and .Values.secure.enabled (not .Values.secure.existingSecret) }}
+{{- $old := lookup "v1" "Secret" .Release.Namespace (include "rfs.tlsSecret" .) }}
+---
+apiVersion: v1
+kind: Secret
+type: kubernetes.io/tls
+metadata:
+  name: {{ include "rfs.tlsSecret" . }}
+  labels: {{- include "rfs.labels" (list . "configuration") | nindent 4 }}
+data:
+  {{- if $old }}
+  {{- toYaml $old.data | nindent 2 }}
+  {{- else }}
+  {{- $hosts := append .Values.secure.hosts "localhost" }}
+  {{- range $role := list "namenode" "datanode" }}
+  {{- $domain := printf "%s-%s.%s.svc" $name $role $.Release.Namespace }}
+  {{- $hosts = concat $hosts (list $domain (printf "*.%s" $domain)) }}
+  {{- end }}
+  {{- $ca := genCA (printf "rfs cluster CA %s" $name) 3650 }}
+  {{- $member := genSignedCert $name (list "127.0.0.1") $hosts 3650 $ca }}
+  ca.crt: {{ $ca.Cert | b64enc }}
+  tls.crt: {{ $member.Cert | b64enc }}
+  tls.key: {{ $member.Key | b64enc }}
+  {{- end }}
 {{- end }}

@@ -42,7 +42,7 @@ spec:
       labels: {{- $labels | nindent 8 }}
       annotations:
         # A changed configuration restarts the daemons.
-        rfs/configuration: {{ list .Values.settings .Values.nameservice .Values.namenode.replicas | toJson | sha256sum }}
+        rfs/configuration: {{ list .Values.settings .Values.secure .Values.nameservice .Values.namenode.replicas | toJson | sha256sum }}
     spec:
       {{- include "rfs.pod" (list . "datanode") | nindent 6 }}
       automountServiceAccountToken: false
@@ -54,6 +54,10 @@ spec:
           args: [datanode, --hostname, $(NAME)]
           env:
             - { name: HADOOP_CONF_DIR, value: /conf }
+            {{- if .Values.secure.enabled }}
+            - { name: RFS_AUTHENTICATION, value: token }
+            - { name: RFS_TLS_DIRECTORY, value: /tls }
+            {{- end }}
             {{- if .Values.outside.enabled }}
             - { name: NAME, valueFrom: { fieldRef: { fieldPath: status.hostIP } } }
             {{- else }}
@@ -64,16 +68,22 @@ spec:
             - { name: data, containerPort: 9866{{ if .Values.outside.enabled }}, hostPort: 9866{{ end }} }
             - { name: http, containerPort: 9864{{ if .Values.outside.enabled }}, hostPort: 9864{{ end }} }
             - { name: ipc, containerPort: 9867 }
-          readinessProbe: { httpGet: { path: /health, port: http }, periodSeconds: 5 }
-          livenessProbe: { httpGet: { path: /metrics, port: http }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 12 }
-          startupProbe: { httpGet: { path: /metrics, port: http }, periodSeconds: 5, failureThreshold: 360 }
+          readinessProbe: { httpGet: { path: /health, port: http, scheme: {{ include "rfs.scheme" . | upper }} }, periodSeconds: 5 }
+          livenessProbe: { {{ include "rfs.alive" . }}, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 12 }
+          startupProbe: { {{ include "rfs.alive" . }}, periodSeconds: 5, failureThreshold: 360 }
           resources: {{- toYaml .Values.datanode.resources | nindent 12 }}
           securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: conf, mountPath: /conf, readOnly: true }
             - { name: tmp, mountPath: /tmp }
+            {{- if .Values.secure.enabled }}
+            - { name: tls, mountPath: /tls, readOnly: true }
+            {{- end }}
       volumes:
         - { name: conf, configMap: { name: {{ $name }}, defaultMode: 0555 } }
         - { name: tmp, emptyDir: {} }
+        {{- if .Values.secure.enabled }}
+        - { name: tls, secret: { secretName: {{ include "rfs.tlsSecret" . }}, defaultMode: 0440 } }
+        {{- end }}
   volumeClaimTemplates: {{- include "rfs.claim" .Values.datanode.storage | nindent 4 }}

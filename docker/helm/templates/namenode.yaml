@@ -44,7 +44,7 @@ spec:
       labels: {{- $labels | nindent 8 }}
       annotations:
         # A changed configuration restarts the daemons.
-        rfs/configuration: {{ list .Values.settings .Values.nameservice .Values.namenode.replicas .Values.rackLabel | toJson | sha256sum }}
+        rfs/configuration: {{ list .Values.settings .Values.secure .Values.nameservice .Values.namenode.replicas .Values.rackLabel | toJson | sha256sum }}
     spec:
       {{- include "rfs.pod" (list . "namenode") | nindent 6 }}
       {{- if .Values.rackLabel }}
@@ -67,6 +67,10 @@ spec:
               exec rfs namenode --id "nn$number" "$@"
           env:
             - { name: HADOOP_CONF_DIR, value: /conf }
+            {{- if .Values.secure.enabled }}
+            - { name: RFS_AUTHENTICATION, value: token }
+            - { name: RFS_TLS_DIRECTORY, value: /tls }
+            {{- end }}
             {{- if .Values.rackLabel }}
             - { name: RACK_LABEL, value: {{ .Values.rackLabel | quote }} }
             - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
@@ -81,16 +85,20 @@ spec:
           readinessProbe:
             exec:
               command:
+                {{- if .Values.secure.enabled }}
+                - env
+                - NODE_EXTRA_CA_CERTS=/tls/ca.crt
+                {{- end }}
                 - node
                 - -e
                 - >-
-                  fetch('http://127.0.0.1:9870/health').then((answer) => answer.json()).then(({ ready, safeMode }) =>
+                  fetch('{{ include "rfs.scheme" . }}://127.0.0.1:9870/health').then((answer) => answer.json()).then(({ ready, safeMode }) =>
                   process.exit(ready && !safeMode ? 0 : 1), () => process.exit(1))
             periodSeconds: 5
             timeoutSeconds: 5
-          livenessProbe: { httpGet: { path: /metrics, port: http }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 12 }
+          livenessProbe: { {{ include "rfs.alive" . }}, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 12 }
           # A long journal may have to be replayed first.
-          startupProbe: { httpGet: { path: /metrics, port: http }, periodSeconds: 5, failureThreshold: 360 }
+          startupProbe: { {{ include "rfs.alive" . }}, periodSeconds: 5, failureThreshold: 360 }
           resources: {{- toYaml .Values.namenode.resources | nindent 12 }}
           securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
           volumeMounts:
@@ -98,10 +106,16 @@ spec:
             - { name: conf, mountPath: /conf, readOnly: true }
             - { name: secret, mountPath: /secret, readOnly: true }
             - { name: tmp, mountPath: /tmp }
+            {{- if .Values.secure.enabled }}
+            - { name: tls, mountPath: /tls, readOnly: true }
+            {{- end }}
       volumes:
         - { name: conf, configMap: { name: {{ $name }}, defaultMode: 0555 } }
         - { name: secret, secret: { secretName: {{ include "rfs.secret" . }} } }
         - { name: tmp, emptyDir: {} }
+        {{- if .Values.secure.enabled }}
+        - { name: tls, secret: { secretName: {{ include "rfs.tlsSecret" . }}, defaultMode: 0440 } }
+        {{- end }}
   volumeClaimTemplates: {{- include "rfs.claim" .Values.namenode.storage | nindent 4 }}
 {{- if .Values.outside.enabled }}
 {{- range $i := until (int .Values.namenode.replicas) }}

@@ -189,12 +189,13 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     reason: 'makes the scratch directory, runs the command on the cluster',
   },
   { path: 'tools/cli/src/commands/namenode.ts', kinds: ['net'], reason: 'finds its own machine in the settings' },
+  { path: 'tools/cli/src/commands/token/save.ts', kinds: ['net'], reason: 'finds the addresses of namenodes' },
   { path: 'tools/cli/src/commands/version.ts', kinds: ['fs'], reason: 'reads its own package' },
   { path: 'tools/cli/src/commands/meta/files.ts', kinds: ['fs'], reason: 'the files that exports are written to' },
   {
     path: 'tools/cli/src/commands/doctor/',
-    kinds: ['fs', 'net'],
-    reason: 'looks at the disks, limits and names of this machine',
+    kinds: ['fs', 'net', 'chance'],
+    reason: 'looks at the disks, limits, certificates and names of this machine',
   },
   {
     path: 'tools/cli/src/commands/balancer/background.ts',

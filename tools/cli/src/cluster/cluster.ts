@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { writeHadoopXml } from '@rfs/base/config';
 import { type DirectoryLock, lockDirectory, writePrivateFile } from '@rfs/base/disk';
 import type { Clock, Random, Timer } from '@rfs/base/env';
+import { type CertificateWatcher, clusterCertificate } from '@rfs/base/tls';
 import { ClusterSecret } from '@rfs/protocol/rpc';
 import { Daemon, type DaemonWatcher } from './daemon.js';
 import {
@@ -15,7 +16,8 @@ import {
   planCluster,
 } from './plan.js';
 import { PortFinder } from './ports.js';
-import { readRoles, waitUntilAllVote, waitUntilServing } from './ready.js';
+import { readRoles, type WebPort, waitUntilAllVote, waitUntilServing } from './ready.js';
+import { type ClusterTls, makeCertificates } from './security.js';
 
 /** First the datanodes and then the namenodes are stopped. Together this takes less than the promised 2 s. */
 const DATANODE_TIMEOUT_MS = 800;
@@ -32,12 +34,14 @@ export interface ClusterDescription {
   readonly hdfs: string;
   readonly webhdfs: string;
   readonly conf: string;
+  /** Only a closed cluster has this. */
+  readonly tls?: ClusterTls;
   readonly namenodes: readonly {
     readonly id: string;
     readonly pid: number;
     readonly rpc: string;
     readonly http: string;
-    /** grpc://host:port */
+    /** grpc://host:port, or grpc+tls://host:port */
     readonly flight?: string;
     readonly state: NamenodeState;
     readonly dir: string;
@@ -68,6 +72,7 @@ const NO_LEADER_MS = 1000;
 /** A whole cluster of child processes that listen on loopback addresses. */
 export class Cluster {
   private readonly plan: ClusterPlan;
+  private readonly certificate: CertificateWatcher | undefined;
   private readonly lock: DirectoryLock;
   private readonly clock: Clock;
   private readonly warn: (text: string) => void;
@@ -84,6 +89,7 @@ export class Cluster {
 
   private constructor(plan: ClusterPlan, directory: string, lock: DirectoryLock, env: ClusterEnv, restarts: boolean) {
     this.plan = plan;
+    this.certificate = plan.tls && clusterCertificate(plan.tls.directory);
     this.lock = lock;
     this.clock = env.clock;
     this.warn = env.warn;
@@ -120,6 +126,10 @@ export class Cluster {
     mkdirSync(join(options.directory, 'logs'), { recursive: true });
     writeFileSync(join(options.directory, PORTS_FILE), `${JSON.stringify(ports)}\n`);
     if (!existsSync(plan.secretFile)) writePrivateFile(plan.secretFile, `${ClusterSecret.make()}\n`);
+    if (options.secure) {
+      const hosts = ports.datanodes.map((_ports, index) => datanodeHost(index, options.ownHosts));
+      await makeCertificates(options.directory, [...new Set(['localhost', NAMENODE_HOST, ...hosts])], env.clock);
+    }
     writeConf(plan.clientConfDirectory, plan.clientProperties);
     for (const daemon of [...plan.namenodes, ...plan.datanodes]) writeConf(daemon.confDirectory, daemon.properties);
     return new Cluster(plan, options.directory, lock, env, restarts);
@@ -132,10 +142,10 @@ export class Cluster {
   async start(): Promise<void> {
     await Promise.all([...this.namenodes, ...this.datanodes].map((daemon) => daemon.start()));
     const { clock } = this;
-    const addresses = this.serving().map((daemon) => daemon.plan.addresses.http as string);
+    const addresses = this.serving().map((daemon) => this.webPortOf(daemon));
     const wanted = (): boolean => !this.stopping;
     await waitUntilServing(addresses, this.datanodes.length, clock, wanted, this.warn);
-    const members = this.namenodes.map((daemon) => daemon.plan.addresses.http as string);
+    const members = this.namenodes.map((daemon) => this.webPortOf(daemon));
     await waitUntilAllVote(members, clock, wanted);
     await this.followRoles();
   }
@@ -150,14 +160,15 @@ export class Cluster {
   }
 
   describe(): ClusterDescription {
-    const { hdfs, webhdfs, clientConfDirectory } = this.plan;
+    const { hdfs, webhdfs, clientConfDirectory, tls } = this.plan;
     const address = (daemon: Daemon, name: string): string => daemon.plan.addresses[name] as string;
     const flight = ({ plan }: Daemon): { readonly flight?: string } =>
-      plan.addresses.flight === undefined ? {} : { flight: `grpc://${plan.addresses.flight}` };
+      plan.addresses.flight === undefined ? {} : { flight: `${tls ? 'grpc+tls' : 'grpc'}://${plan.addresses.flight}` };
     return {
       hdfs,
       webhdfs,
       conf: clientConfDirectory,
+      ...(tls && { tls }),
       namenodes: this.namenodes.map((daemon) => ({
         id: daemon.plan.id,
         pid: daemon.pid,
@@ -179,6 +190,10 @@ export class Cluster {
     };
   }
 
+  private webPortOf({ plan }: Daemon): WebPort {
+    return { address: plan.addresses.http as string, tls: this.certificate?.options };
+  }
+
   private serving(): Daemon[] {
     return this.namenodes.filter(({ plan }) => !plan.isJournal);
   }
@@ -197,7 +212,7 @@ export class Cluster {
     if (this.namenodes.length === 1 || this.stopping) return;
     const serving = this.serving();
     const reading = ++this.readings;
-    const roles = await readRoles(serving.map((daemon) => daemon.plan.addresses.http as string));
+    const roles = await readRoles(serving.map((daemon) => this.webPortOf(daemon)));
     if (reading < this.newestRead) return;
     this.newestRead = reading;
     for (const [index, daemon] of serving.entries()) {
@@ -271,13 +286,12 @@ async function choosePorts(
 
 function writeConf(directory: string, properties: Readonly<Record<string, string>>): void {
   mkdirSync(directory, { recursive: true });
-  const entries = Object.entries(properties);
-  const isCore = ([name]: [string, string]): boolean => name.startsWith('fs.') || name.startsWith('hadoop.');
-  writeFileSync(join(directory, 'core-site.xml'), writeHadoopXml(Object.fromEntries(entries.filter(isCore))));
-  writeFileSync(
-    join(directory, 'hdfs-site.xml'),
-    writeHadoopXml(Object.fromEntries(entries.filter((each) => !isCore(each)))),
-  );
+  const fileOf = (name: string): string =>
+    /^(fs|hadoop)\./.test(name) ? 'core-site.xml' : name.startsWith('ssl.client.') ? 'ssl-client.xml' : 'hdfs-site.xml';
+  for (const file of ['core-site.xml', 'hdfs-site.xml', 'ssl-client.xml']) {
+    const own = Object.entries(properties).filter(([name]) => fileOf(name) === file);
+    if (own.length > 0) writeFileSync(join(directory, file), writeHadoopXml(Object.fromEntries(own)));
+  }
 }
 
 /** Replaces a file. A reader sees either the old text or the new one, never a part of it. */

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { type ClusterTls, clusterTlsIn, secureClientProperties, secureDaemonProperties } from './security.js';
 
 /** The number of namenodes and journal nodes. All of them vote. */
 export interface NamenodeCounts {
@@ -15,6 +16,8 @@ export interface ClusterOptions {
   readonly ownHosts: boolean;
   /** Serve Arrow Flight. */
   readonly flight: boolean;
+  /** Refuse everybody who has neither a token nor the cluster's certificate, and encrypt all connections. */
+  readonly secure: boolean;
   /** Properties for all daemons and for clients. They have priority over the ones that rfs up sets. */
   readonly properties: Readonly<Record<string, string>>;
 }
@@ -49,6 +52,8 @@ export interface DaemonPlan {
 export interface ClusterPlan {
   readonly hdfs: string;
   readonly webhdfs: string;
+  /** Undefined for an open cluster. */
+  readonly tls: ClusterTls | undefined;
   readonly clientConfDirectory: string;
   readonly clientProperties: Readonly<Record<string, string>>;
   /** The file with the secret that only the namenodes know. */
@@ -80,10 +85,12 @@ export function datanodeHost(index: number, ownHosts: boolean): string {
  * cluster. A namenode that has lost its directory joins the others.
  */
 export function planCluster(options: ClusterOptions, ports: ClusterPorts, isNew: boolean): ClusterPlan {
-  const { directory } = options;
+  const { directory, secure } = options;
+  const scheme = secure ? 'https' : 'http';
   const namenodes = layOutNamenodes(options, ports);
   const clientProperties: Record<string, string> = {
-    ...addressProperties(namenodes),
+    ...addressProperties(namenodes, scheme),
+    ...(secure && secureClientProperties(directory)),
     'dfs.replication': String(Math.max(1, Math.min(FULL_REPLICATION, options.datanodes))),
     ...options.properties,
   };
@@ -92,6 +99,7 @@ export function planCluster(options: ClusterOptions, ports: ClusterPorts, isNew:
     'dfs.namenode.safemode.extension': '0',
     'dfs.namenode.datanode.registration.ip-hostname-check': 'false',
     'hadoop.tmp.dir': join(directory, 'tmp'),
+    ...(secure && secureDaemonProperties(directory)),
     ...clientProperties,
   };
   const daemon = (
@@ -113,7 +121,8 @@ export function planCluster(options: ClusterOptions, ports: ClusterPorts, isNew:
   const secretFile = join(directory, 'cluster-secret');
   return {
     hdfs: clientProperties['fs.defaultFS'] as string,
-    webhdfs: `http://${namenodes[0]?.http}`,
+    webhdfs: `${scheme}://${namenodes[0]?.http}`,
+    tls: secure ? clusterTlsIn(directory) : undefined,
     clientConfDirectory: join(directory, 'conf'),
     clientProperties,
     secretFile,
@@ -122,7 +131,7 @@ export function planCluster(options: ClusterOptions, ports: ClusterPorts, isNew:
         ...flightProperties(flight),
         'dfs.namenode.name.dir': fileUrl(directory, `${id}/name`),
         'rfs.cluster.secret-file': secretFile,
-        ...(namenodes.length === 1 ? {} : memberProperties(namenodes, index)),
+        ...(namenodes.length === 1 ? {} : memberProperties(namenodes, index, scheme)),
       };
       return daemon(id, 'namenode', { rpc, http, ...(flight === undefined ? {} : { flight }) }, own, {
         bootstraps: isNew && index === 0,
@@ -138,7 +147,7 @@ export function planCluster(options: ClusterOptions, ports: ClusterPorts, isNew:
         ...flightProperties(flight),
         'dfs.datanode.data.dir': fileUrl(directory, `${id}/data`),
         'dfs.datanode.address': addresses.data,
-        'dfs.datanode.http.address': addresses.http,
+        [`dfs.datanode.${scheme}.address`]: addresses.http,
         'dfs.datanode.ipc.address': addresses.ipc,
         'dfs.datanode.hostname': host,
       });
@@ -169,13 +178,13 @@ function layOutNamenodes(options: ClusterOptions, ports: ClusterPorts): Namenode
 }
 
 /** How clients find the namenodes: a single one by its address, several ones as a nameservice. */
-function addressProperties(namenodes: readonly NamenodeLayout[]): Record<string, string> {
+function addressProperties(namenodes: readonly NamenodeLayout[], scheme: string): Record<string, string> {
   const [only] = namenodes;
   if (namenodes.length === 1 && only !== undefined) {
     return {
       'fs.defaultFS': `hdfs://${only.rpc}`,
       'dfs.namenode.rpc-address': only.rpc,
-      'dfs.namenode.http-address': only.http,
+      [`dfs.namenode.${scheme}-address`]: only.http,
     };
   }
   const serving = namenodes.filter(({ isJournal }) => !isJournal);
@@ -190,18 +199,18 @@ function addressProperties(namenodes: readonly NamenodeLayout[]): Record<string,
   };
   for (const { id, rpc, http } of serving) {
     properties[`dfs.namenode.rpc-address.${NAMESERVICE}.${id}`] = rpc;
-    properties[`dfs.namenode.http-address.${NAMESERVICE}.${id}`] = http;
+    properties[`dfs.namenode.${scheme}-address.${NAMESERVICE}.${id}`] = http;
   }
   return properties;
 }
 
 /** Additional properties for one of several namenodes. */
-function memberProperties(namenodes: readonly NamenodeLayout[], index: number): Record<string, string> {
+function memberProperties(namenodes: readonly NamenodeLayout[], index: number, scheme: string): Record<string, string> {
   const { id, rpc, http, isJournal } = namenodes[index] as NamenodeLayout;
   return {
     'dfs.ha.namenode.id': id,
     'dfs.namenode.rpc-address': rpc,
-    'dfs.namenode.http-address': http,
+    [`dfs.namenode.${scheme}-address`]: http,
     'rfs.raft.peers': namenodes.map((each) => each.rpc).join(','),
     ...(isJournal ? { 'rfs.namenode.role': 'journal' } : {}),
   };

@@ -24,7 +24,7 @@ async function waitFor(t: TestContext, bean: object): Promise<string[]> {
   const warnings: string[] = [];
   const address = `127.0.0.1:${(namenode.address() as AddressInfo).port}`;
   await waitUntilServing(
-    [address],
+    [{ address }],
     1,
     clock,
     () => true,

@@ -1,5 +1,13 @@
 import { get } from 'node:http';
+import { get as getSecurely } from 'node:https';
+import type { SecureContextOptions } from 'node:tls';
 import type { Clock } from '@rfs/base/env';
+
+/** The HTTP port of a namenode. With `tls` it speaks HTTPS, and this is the certificate to show. */
+export interface WebPort {
+  readonly address: string;
+  readonly tls?: SecureContextOptions | undefined;
+}
 
 const POLL_MS = 25;
 const GIVE_UP_MS = 60_000;
@@ -26,7 +34,7 @@ const STILL_SAFE_MODE = 'Safe mode is still on, so nothing can be changed. To se
  * anything else is not ready within a minute.
  */
 export async function waitUntilServing(
-  httpAddresses: readonly string[],
+  ports: readonly WebPort[],
   datanodes: number,
   clock: Clock,
   wanted: () => boolean,
@@ -38,11 +46,11 @@ export async function waitUntilServing(
   let explained = false;
   while (clock.monotonicMs() < deadlineMs) {
     if (!wanted()) return;
-    const states = await Promise.all(httpAddresses.map(readState));
+    const states = await Promise.all(ports.map(readState));
     const behind = states.find((state) => state?.NumLiveDataNodes !== datanodes || state.FSState !== 'Operational');
     const ready = states.length > 0 && states.every((state) => state !== undefined) && behind === undefined;
-    if (ready && (await readRoles(httpAddresses)).includes('active')) return;
-    if (behind?.FSState === 'safeMode' && (await hasBlocksInFuture(httpAddresses))) return warn(BLOCKS_IN_FUTURE);
+    if (ready && (await readRoles(ports)).includes('active')) return;
+    if (behind?.FSState === 'safeMode' && (await hasBlocksInFuture(ports))) return warn(BLOCKS_IN_FUTURE);
     const onlySafeMode = behind !== undefined && states.every((state) => state?.NumLiveDataNodes === datanodes);
     safeModeSinceMs = onlySafeMode ? (safeModeSinceMs ?? clock.monotonicMs()) : undefined;
     if (!explained && safeModeSinceMs !== undefined && clock.monotonicMs() - safeModeSinceMs >= EXPLAIN_SAFE_MODE_MS) {
@@ -57,30 +65,24 @@ export async function waitUntilServing(
   throw new Error(`the cluster is not ready after ${GIVE_UP_MS / 1000} s: ${last}`);
 }
 
-async function hasBlocksInFuture(httpAddresses: readonly string[]): Promise<boolean> {
-  const all = await Promise.all(httpAddresses.map((address) => readBean<NamenodeStatus>(address, 'NameNodeStatus')));
+async function hasBlocksInFuture(ports: readonly WebPort[]): Promise<boolean> {
+  const all = await Promise.all(ports.map((port) => readBean<NamenodeStatus>(port, 'NameNodeStatus')));
   return all.some((status) => (status?.BytesWithFutureGenerationStamps ?? 0) > 0);
 }
 
 /** The role of each namenode, as it reports it; undefined for a namenode that does not answer. */
-export function readRoles(httpAddresses: readonly string[]): Promise<(string | undefined)[]> {
-  return Promise.all(
-    httpAddresses.map(async (address) => (await readBean<NamenodeStatus>(address, 'NameNodeStatus'))?.State),
-  );
+export function readRoles(ports: readonly WebPort[]): Promise<(string | undefined)[]> {
+  return Promise.all(ports.map(async (port) => (await readBean<NamenodeStatus>(port, 'NameNodeStatus'))?.State));
 }
 
 /**
  * Resolves when every member's vote counts in its group, so that any one of them may fail. Reads /health of the
  * members. A member that was removed will never vote, so the wait is limited.
  */
-export async function waitUntilAllVote(
-  httpAddresses: readonly string[],
-  clock: Clock,
-  wanted: () => boolean,
-): Promise<void> {
+export async function waitUntilAllVote(ports: readonly WebPort[], clock: Clock, wanted: () => boolean): Promise<void> {
   const deadlineMs = clock.monotonicMs() + VOTES_MS;
   while (wanted() && clock.monotonicMs() < deadlineMs) {
-    const members = await Promise.all(httpAddresses.map((address) => readJson<Health>(`http://${address}/health`)));
+    const members = await Promise.all(ports.map((port) => readJson<Health>(port, '/health')));
     if (members.every((member) => member?.votes === true)) return;
     await new Promise<void>((resolve) => clock.setTimer(POLL_MS, resolve));
   }
@@ -102,19 +104,20 @@ interface NamesystemState {
   readonly FSState: string;
 }
 
-function readState(httpAddress: string): Promise<NamesystemState | undefined> {
-  return readBean<NamesystemState>(httpAddress, 'FSNamesystemState');
+function readState(port: WebPort): Promise<NamesystemState | undefined> {
+  return readBean<NamesystemState>(port, 'FSNamesystemState');
 }
 
 /** Reads a bean of the namenode; undefined while the namenode does not answer. */
-async function readBean<Bean>(httpAddress: string, name: string): Promise<Bean | undefined> {
-  const url = `http://${httpAddress}/jmx?qry=Hadoop:service=NameNode,name=${name}`;
-  return (await readJson<{ readonly beans?: readonly Bean[] }>(url))?.beans?.[0];
+async function readBean<Bean>(port: WebPort, name: string): Promise<Bean | undefined> {
+  const path = `/jmx?qry=Hadoop:service=NameNode,name=${name}`;
+  return (await readJson<{ readonly beans?: readonly Bean[] }>(port, path))?.beans?.[0];
 }
 
-function readJson<Answer>(url: string): Promise<Answer | undefined> {
+function readJson<Answer>({ address, tls }: WebPort, path: string): Promise<Answer | undefined> {
   return new Promise((resolve) => {
-    const request = get(url, { agent: false, timeout: ANSWER_MS }, (response) => {
+    const url = `${tls ? 'https' : 'http'}://${address}${path}`;
+    const request = (tls ? getSecurely : get)(url, { ...tls, agent: false, timeout: ANSWER_MS }, (response) => {
       let body = '';
       response.setEncoding('utf8');
       response.on('data', (text: string) => {

@@ -60,6 +60,14 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
     summary: 'show the changes of the namespace, and follow them',
     load: async () => (await import('./events/index.js')).events,
   },
+  token: {
+    summary: 'make, show and cancel the tokens with which users get into a closed cluster',
+    load: async () => (await import('./token/index.js')).token,
+  },
+  cert: {
+    summary: 'make a CA and the certificates of a closed cluster',
+    load: async () => (await import('./cert.js')).cert,
+  },
   getconf: {
     summary: 'show the configuration: namenodes, the value of a key',
     load: async () => (await import('./getconf.js')).getconf,

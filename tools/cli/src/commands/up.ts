@@ -5,7 +5,7 @@ import { delimiter, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import yargs from 'yargs';
-import { Cluster, type ClusterDescription, removeDirectory } from '../cluster/index.js';
+import { Cluster, type ClusterDescription, removeDirectory, wasSecure } from '../cluster/index.js';
 import { notifyStarted } from '../daemon/index.js';
 import { paragraphs, parseOptions, propertiesOf, refuse, UsageError } from '../options/index.js';
 import type { Command, CommandContext } from '../terminal/index.js';
@@ -16,6 +16,7 @@ interface UpOptions {
   readonly datanodes: number;
   readonly hosts: boolean;
   readonly flight: boolean;
+  readonly secure: boolean;
   readonly port?: number | undefined;
   readonly httpPort?: number | undefined;
   readonly restart: boolean;
@@ -61,6 +62,11 @@ async function parse(args: readonly string[], { terminal }: CommandContext): Pro
     .option('datanodes', { type: 'number', default: 1, describe: 'Number of datanodes' })
     .option('hosts', { type: 'boolean', default: false, describe: 'Give each datanode its own loopback address' })
     .option('flight', { type: 'boolean', default: true, describe: 'Serve Arrow Flight; --no-flight switches it off' })
+    .option('secure', {
+      type: 'boolean',
+      default: false,
+      describe: 'Refuse strangers and encrypt all connections; a --dir stays so',
+    })
     .option('port', { type: 'number', describe: "The namenode's RPC port; by default a free one" })
     .option('http-port', { type: 'number', describe: "The namenode's web port; by default a free one" })
     .option('restart', { type: 'boolean', default: true, describe: 'Restart a daemon one second after it has ended' })
@@ -121,6 +127,7 @@ function prepareCluster(
       datanodes: options.datanodes,
       ownHosts: options.hosts,
       flight: options.flight,
+      secure: options.secure || wasSecure(directory),
       properties: options.properties,
     },
     {
@@ -178,6 +185,7 @@ function runProgram(
     env: {
       ...environment,
       HADOOP_CONF_DIR: description.conf,
+      ...(description.tls && { RFS_TLS_DIRECTORY: description.tls.directory }),
       PATH: [...programs, environment.PATH ?? ''].join(delimiter),
     },
   });
@@ -193,23 +201,33 @@ function runProgram(
 
 /** @param rfs how the user starts this program */
 function welcome(
-  { hdfs, webhdfs, conf, namenodes, datanodes }: ClusterDescription,
+  { hdfs, webhdfs, conf, tls, namenodes, datanodes }: ClusterDescription,
   tookMs: number,
   rfs: string,
 ): string {
+  const login = tls ? '' : `?user.name=${encodeURIComponent(userInfo().username)}`;
+  const administrator = tls ? `  export RFS_TLS_DIRECTORY=${tls.directory}\n` : '';
+  const users = tls
+    ? `
+The certificate in RFS_TLS_DIRECTORY makes you the administrator. Everybody else needs a token:
+
+  ${rfs} token create alice
+  ${rfs} token show alice.token --url     # for the console, and for curl --cacert ${tls.ca}
+`
+    : '';
   return `rfs is up after ${(tookMs / 1000).toFixed(1)} s: ${counted(namenodes.length, 'namenode')}, ${counted(datanodes.length, 'datanode')}
 
   file system    ${hdfs}
-  console        ${webhdfs}/?user.name=${encodeURIComponent(userInfo().username)}
+  console        ${webhdfs}/${login}
   configuration  ${conf}
 
 Try, in another terminal:
 
   export HADOOP_CONF_DIR=${conf}
-  ${rfs} fs -put /etc/hosts /
+${administrator}  ${rfs} fs -put /etc/hosts /
   ${rfs} fs -ls /
   ${rfs} dfsadmin -report
-
+${users}
 Ctrl-C ends it.
 `;
 }

@@ -112,8 +112,8 @@ def ready(role, number):
         if "exec" in probe:
             return subprocess.run(["podman", "exec", name, *probe["exec"]["command"]], capture_output=True).returncode == 0
         port = next(each["containerPort"] for each in container["ports"] if each["name"] == probe["httpGet"]["port"])
-        url = f"http://{address(name)}:{port}{probe['httpGet']['path']}"
-        return subprocess.run(["curl", "-sf", "-m", "5", "-o", "/dev/null", url]).returncode == 0
+        url = f"{probe['httpGet']['scheme'].lower()}://{address(name)}:{port}{probe['httpGet']['path']}"
+        return subprocess.run(["curl", "-ksf", "-m", "5", "-o", "/dev/null", url]).returncode == 0
 
     end = time.monotonic() + SECONDS
     while not passes():

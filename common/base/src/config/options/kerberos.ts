@@ -113,7 +113,7 @@ export const serviceAclOptions = {
 
 /** Calls are signed or encrypted with the key of a login, so an open daemon cannot do it. */
 export const protectionNeedsLogin: ConfigRule = {
-  options: [kerberosOptions.rpcProtection],
+  options: [kerberosOptions.rpcProtection, securityOptions.authentication],
   check: (config) =>
     isSecure(config) || config.get(kerberosOptions.rpcProtection).includes('authentication')
       ? undefined

@@ -7,6 +7,7 @@ export const securityOptions = {
     key: 'hadoop.security.authentication',
     type: choice('simple', 'kerberos', 'token'),
     default: 'simple',
+    variable: 'RFS_AUTHENTICATION',
     help:
       'How callers prove who they are. simple: not at all. kerberos: with a ticket or a delegation token. token: with a ' +
       'delegation token, which needs no KDC; this value is for daemons, and Hadoop clients keep simple.',

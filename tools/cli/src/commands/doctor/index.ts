@@ -6,6 +6,7 @@ import { clientConfig, locate, takeGeneric } from '../../hadoop/index.js';
 import { refuse, UsageError } from '../../options/index.js';
 import type { Command } from '../../terminal/index.js';
 import { Admin } from '../dfsadmin/index.js';
+import { checkCertificate } from './certificate.js';
 import { checkCluster } from './cluster.js';
 import type { Finding } from './finding.js';
 import { checkMachine, DIRECTORIES } from './machine.js';
@@ -43,11 +44,12 @@ export const doctor: Command = {
       const { found, usable } = checkSettings(generic, context);
       report(found);
       if (usable) {
-        const { config, user, defaultFs } = clientConfig(generic, context, DIRECTORIES);
+        const { config, user, defaultFs, credentials } = clientConfig(generic, context, DIRECTORIES);
         const { authority } = locate('/', defaultFs, '/');
         const hosts = namenodesOf(authority, config).map(({ host }) => host);
         report(await checkNames(hosts, dns));
         report(await checkMachine(config, systemClock));
+        if (credentials.certificate) report(checkCertificate(credentials.certificate, systemClock.nowMs()));
         const checkDatanodes = () => checkReplicaTrash(new Admin(generic, context), systemClock);
         report(await checkCluster(authority, config, user, systemClock, checkDatanodes));
       }

@@ -8,19 +8,31 @@ import {
   datanodeRules,
   namenodeOptions,
   namenodeRules,
+  type Option,
   type OptionTable,
+  securityOptions,
   surveySettings,
 } from '@rfs/base/config';
 import { clientConfig, type GenericOptions } from '../../hadoop/index.js';
 import type { CommandContext } from '../../terminal/index.js';
 import { advice, type Finding, failed, fine } from './finding.js';
 
-/** Who reads which settings. Each of them refuses to start with a wrong value, or with values that contradict. */
+/**
+ * Who reads which settings. Each of them refuses to start with a wrong value, or with values that contradict. A
+ * configuration for clients lacks the keys and certificates of daemons, so their rules about
+ * security apply only where they have a directory.
+ */
 const READERS: readonly (readonly [OptionTable, readonly ConfigRule[]])[] = [
   [{}, clientRules],
-  [namenodeOptions, namenodeRules],
-  [datanodeOptions, datanodeRules],
+  [namenodeOptions, namenodeRules.map((rule) => ifDaemon(rule, namenodeOptions.nameDirs))],
+  [datanodeOptions, datanodeRules.map((rule) => ifDaemon(rule, datanodeOptions.dataDirs))],
 ];
+
+function ifDaemon(rule: ConfigRule, directories: Option<unknown>): ConfigRule {
+  const isAboutSecurity = rule.options.some((option) => Object.values<unknown>(securityOptions).includes(option));
+  if (!isAboutSecurity) return rule;
+  return { ...rule, check: (config) => (config.sourceOf(directories) === 'default' ? undefined : rule.check(config)) };
+}
 
 /**
  * Settings with wrong values, settings that contradict each other, and settings that rfs does not know or use. With the

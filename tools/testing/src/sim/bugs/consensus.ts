@@ -136,3 +136,12 @@ export function changeLate({ running }: SimMember): void {
   const inner = memberOf(core);
   Object.defineProperty(inner, 'membership', { get: () => inner.membershipAt(inner.log.committed) });
 }
+
+/** Verifies a delegation token against this member's own state, however old that is. */
+export function verifyWithoutCatchingUp(member: SimMember): void {
+  const service = member.running!.server?.services.service;
+  if (service === undefined) return;
+  const call = service.call.bind(service);
+  service.call = (method, request, context, sink) =>
+    method === 'msync' ? sink.reply({} as never) : call(method, request, context, sink);
+}

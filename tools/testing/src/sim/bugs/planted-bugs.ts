@@ -12,6 +12,7 @@ import {
   leaseInTransfer,
   readUnconfirmed,
   trustVersions,
+  verifyWithoutCatchingUp,
 } from './consensus.js';
 import { compactApplied, compactCommitted, diskWithoutSync, forgetVote, keepJournal } from './journals.js';
 import {
@@ -60,6 +61,12 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     events: 300_000,
     options: { faultMs: 4000, focus: ['pause leader'], voters: 3, journalNodes: 0, clients: 30, thinkMs: 500 },
     bugHooks: { inside: readUnconfirmed },
+  },
+  {
+    name: 'a namenode verifies a token without catching up',
+    events: 200_000,
+    options: { datanodes: 0 },
+    bugHooks: { inside: verifyWithoutCatchingUp },
   },
   {
     name: 'an attempt that its client has given up is carried out late',

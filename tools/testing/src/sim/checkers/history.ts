@@ -71,6 +71,7 @@ const REMEMBERED: readonly number[] = [
   CommandKind.CREATE_SNAPSHOT,
   CommandKind.RENAME_SNAPSHOT,
   CommandKind.DELETE_SNAPSHOT,
+  CommandKind.CANCEL_TOKEN,
 ];
 /** For these kinds, the answer false is remembered too, because it means that the work has begun. */
 const ALSO_FALSE: readonly number[] = [CommandKind.TRUNCATE, CommandKind.RELEASE_LEASE];
@@ -273,7 +274,7 @@ export class History {
         return;
       }
     }
-    const predicted = this.model.apply(command, outcome);
+    const predicted = this.model.apply(command, index, outcome);
     must(
       predicted === outcome,
       'model',

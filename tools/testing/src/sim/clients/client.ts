@@ -17,6 +17,7 @@ import {
   truncateFile,
   writeFile,
 } from './file-jobs.js';
+import { useToken } from './token-jobs.js';
 import { drawOperation, drawReplication, type Operation, PATHS } from './workload.js';
 
 /** How long a client waits for an answer. One in three clients uses the short time. */
@@ -24,6 +25,7 @@ const TIMEOUTS_MS = [2500, 8000, 20_000];
 const RETRY_MS = 150;
 /** How long a client waits for an answer of a datanode. */
 const DATANODE_TIMEOUT_MS = 1500;
+const LOGIN_TIMEOUT_MS = 2500;
 /** For this long, all clients prefer the same path. */
 const HOT_MS = 20_000;
 /** One in this many answered changes is sent again, as if its answer had been lost. */
@@ -195,6 +197,8 @@ export class SimClient {
         return asking({ type: 'ask', ...wish.call });
       case 'status':
         return asking({ type: 'status', path: wish.path, coordinated: wish.coordinated });
+      case 'token':
+        return useToken();
       case 'sync':
         return asking({ type: 'ask', method: 'msync', request: {} });
     }
@@ -214,7 +218,18 @@ export class SimClient {
     else if (step.type === 'status')
       this.ask(SUPERUSER, 'getFileInfo', { src: step.path }, step.coordinated, step.path);
     else if (step.type === 'pause') this.world.scheduler.after(step.ms, () => this.goOn(undefined));
+    else if (step.type === 'login') this.logIn(step.identifier);
     else this.askDatanodes(step.nodes, step.work);
+  }
+
+  private logIn(identifier: Uint8Array): void {
+    this.moveOn();
+    const member = this.world.members[this.server]!;
+    const verify = (back: (result: unknown) => void): void => {
+      const { running } = member;
+      running?.process.receive(this.endpoint, () => running.server?.services.tokens.verify(identifier, back));
+    };
+    call(this.world, this, member.endpoint, LOGIN_TIMEOUT_MS, verify, (result) => this.goOn(result));
   }
 
   private askDatanodes(nodes: readonly SimDatanode[], work: (node: SimDatanode) => unknown): void {

@@ -22,6 +22,8 @@ export type Step =
       readonly nodes: readonly SimDatanode[];
       readonly work: (node: SimDatanode) => unknown;
     }
+  /** Any namenode is asked to verify a delegation token. The result is undefined if it does not answer. */
+  | { readonly type: 'login'; readonly identifier: Uint8Array }
   | { readonly type: 'pause'; readonly ms: number };
 export type Job<T = void> = Generator<Step, T, unknown>;
 

@@ -30,7 +30,7 @@ export const SNAPSHOT_PATHS: readonly string[] = SNAPSHOTS.flatMap((path, i) => 
 export type Operation =
   | { readonly type: 'call'; readonly call: Asked }
   | { readonly type: 'status'; readonly path: string; readonly coordinated: boolean }
-  | { readonly type: 'sync' }
+  | { readonly type: 'sync' | 'token' }
   | { readonly type: 'write' | 'join' | 'append' | 'truncate' | 'read' | 'look back'; readonly path: string };
 
 const MODES = [0o755, 0o750, 0o700, 0o777, 0o1777];
@@ -91,7 +91,8 @@ export function drawOperation(
   if (bounds.snapshots && random.below(bounds.writes ? 5 : 3) === 0) return drawOfSnapshots(random, bounds);
   if (draw < 18) return { type: 'status', path, coordinated: true };
   if (draw < 33) return { type: 'status', path, coordinated: false };
-  if (draw < 36) return { type: 'sync' };
+  if (draw < 35) return { type: 'sync' };
+  if (draw < 36) return { type: 'token' };
   if (draw < 42) return bounds.writes ? { type: 'read', path: file } : { type: 'status', path, coordinated: false };
   if (draw < 50 && bounds.writes) return { type: 'append', path: file };
   if (draw < 54 && bounds.writes) return { type: 'truncate', path: file };

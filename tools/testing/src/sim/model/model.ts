@@ -9,6 +9,7 @@ import { type ModelPath, walkTo } from './model-path.js';
 import { ModelProtection } from './model-protection.js';
 import { Growth, hasRoom, policyOf, reservedOf } from './model-quotas.js';
 import { DOT_SNAPSHOT, followWriter, freeze, ModelSnapshots } from './model-snapshots.js';
+import { ModelTokens } from './model-tokens.js';
 
 const FIRST_INODE = 16385;
 /** Limits for what clients may request (dfs.replication.max, dfs.namenode.fs-limits.min-block-size). */
@@ -30,6 +31,7 @@ export class ModelFiles {
   private lastId = FIRST_INODE;
   private timeMs = 0;
   private readonly protection = new ModelProtection();
+  private readonly tokens = new ModelTokens();
   private readonly snapshots = new ModelSnapshots();
   readonly blocks = new ModelBlocks(this.snapshots.hasBlock);
   /** The owner of a directory may set quotas on its subdirectories (dfs.permissions.allow.owner.set.quota). */
@@ -46,10 +48,10 @@ export class ModelFiles {
   }
 
   /**
-   * Carries the command out. Returns the outcome, in the same form as `outcomeOf` returns that of the namenode, which is
+   * Carries out the command of entry `index`. Returns the outcome, in the same form as `outcomeOf` returns that of the namenode, which is
    * `told`. It only matters where both outcomes are right.
    */
-  apply({ kind, header, message }: DecodedCommand, told: string): string {
+  apply({ kind, header, message }: DecodedCommand, index: number, told: string): string {
     const caller = { user: header.user ?? '', groups: header.groups, superuser: header.superuser === true };
     switch (kind) {
       case CommandKind.SET_SAFE_MODE:
@@ -68,7 +70,8 @@ export class ModelFiles {
       case CommandKind.TOUCH_ACCESS_TIMES:
         return 'true';
       default:
-        return this.isSafe ? REFUSED : this.change(kind, caller, message, told);
+        if (this.isSafe) return REFUSED;
+        return this.tokens.change(kind, caller.user, message, index) ?? this.change(kind, caller, message, told);
     }
   }
 

@@ -1,0 +1,47 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Clock } from '@rfs/base/env';
+
+/** The files that close a cluster of `rfs up --secure`. */
+export interface ClusterTls {
+  /** The certificate of the CA, for curl and browsers. */
+  readonly ca: string;
+  /** The certificate of the daemons and the administrator, for RFS_TLS_DIRECTORY. */
+  readonly directory: string;
+}
+
+export function clusterTlsIn(directory: string): ClusterTls {
+  return { ca: join(directory, 'tls', 'ca', 'ca.crt'), directory: join(directory, 'tls', 'member') };
+}
+
+/** True when the cluster in `directory` was closed. It stays so, even if somebody forgets the option. */
+export function wasSecure(directory: string): boolean {
+  return existsSync(join(directory, 'tls'));
+}
+
+/** Makes the CA if there is none, and a new certificate for `hosts`. */
+export async function makeCertificates(directory: string, hosts: readonly string[], clock: Clock): Promise<void> {
+  const { CertificateAuthority } = await import('@rfs/base/certificates');
+  const authority = await CertificateAuthority.open(join(directory, 'tls', 'ca'), clock);
+  await authority.issue(clusterTlsIn(directory).directory, hosts);
+}
+
+/** What clients need. They keep hadoop.security.authentication=simple, because Hadoop then needs no Kerberos ticket. */
+export function secureClientProperties(directory: string): Record<string, string> {
+  return {
+    'hadoop.rpc.protection': 'privacy',
+    'dfs.encrypt.data.transfer.cipher.suites': 'AES/CTR/NoPadding',
+    'dfs.http.policy': 'HTTPS_ONLY',
+    'ssl.client.truststore.location': join(directory, 'tls', 'ca', 'truststore.jks'),
+  };
+}
+
+/** What daemons need in addition. */
+export function secureDaemonProperties(directory: string): Record<string, string> {
+  return {
+    'hadoop.security.authentication': 'token',
+    'rfs.tls.directory': clusterTlsIn(directory).directory,
+    'dfs.block.access.token.enable': 'true',
+    'dfs.encrypt.data.transfer': 'true',
+  };
+}

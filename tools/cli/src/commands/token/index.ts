@@ -1,0 +1,153 @@
+import { resolve } from 'node:path';
+import { types } from '@rfs/base/config';
+import { type Failure, FailureError, isFailure } from '@rfs/base/failure';
+import type { TokenProto } from '@rfs/protocol/messages';
+import {
+  DELEGATION_TOKEN_KIND,
+  type DelegationToken,
+  delegationTokenOf,
+  readTokenFile,
+  tokenUrlString,
+} from '@rfs/protocol/tokens';
+import yargs from 'yargs';
+import { takeGeneric } from '../../hadoop/index.js';
+import { paragraphs, parseOptions, refuse, UsageError } from '../../options/index.js';
+import type { Command, CommandContext } from '../../terminal/index.js';
+import { Admin } from '../dfsadmin/connection.js';
+import { saveToken } from './save.js';
+
+const HELP = `rfs token create [USER] | show FILE | renew FILE | cancel FILE | revoke USER
+
+A delegation token lets a program act as a user of a closed cluster. Hadoop's clients and rfs take it from the file that
+HADOOP_TOKEN_FILE_LOCATION names. Keep the file as secret as a password.
+
+create USER makes a token for anybody, and only a superuser may do that. Without USER it gets one for yourself, as
+"hdfs fetchdt" does. show prints what is in a file. renew extends a token, and cancel ends it. revoke ends all tokens
+that USER has now, and only a superuser may do that.`;
+
+/** How long a token for somebody else is valid, unless --lifetime says it. */
+const LIFETIME = '30d';
+const NO_TOKEN: TokenProto = { identifier: new Uint8Array(0), password: new Uint8Array(0), kind: '', service: '' };
+
+interface TokenOptions {
+  readonly out?: string | undefined;
+  readonly lifetime?: string | undefined;
+  readonly renewer: string;
+  readonly url: boolean;
+}
+
+/** What an action has to say: as JSON, and as text. */
+type Outcome = readonly [json: object, text: string];
+type Action = (
+  word: string | undefined,
+  options: TokenOptions,
+  admin: Admin,
+  context: CommandContext,
+) => Promise<Outcome>;
+
+const ACTIONS: Readonly<Record<string, Action>> = {
+  async create(user, { out, lifetime, renewer }, admin, { workingDirectory }) {
+    const rfsLifetimeMs = lifetimeOf(lifetime ?? (user === undefined ? undefined : LIFETIME));
+    const { token } = await admin.namenodes.call('getDelegationToken', { renewer, rfsOwner: user, rfsLifetimeMs });
+    if (token === undefined) throw new UsageError(`${admin.uri} is open to everybody, so it has no tokens`);
+    const facts = factsOf(token);
+    // Apache's namenode does not know these fields, and answers with a token of the caller.
+    if (user !== undefined && facts.owner !== user) throw new UsageError(`${admin.uri} makes no tokens for others`);
+    const file = resolve(workingDirectory, out ?? `${facts.owner.replace(/[/@].*/, '')}.token`);
+    await saveToken(file, token, new URL(admin.uri).host, admin.config).catch((error: Error) => {
+      throw new UsageError(`the token cannot be saved: ${error.message}`);
+    });
+    const until = rfsLifetimeMs === undefined ? 'can be renewed until' : 'is valid until';
+    const text = `The token for ${facts.owner} ${until} ${facts.maxDate}. To use it:\n\n  export HADOOP_TOKEN_FILE_LOCATION=${file}`;
+    return [{ file, ...facts }, text];
+  },
+  async show(file, { url }, _admin, context) {
+    const token = tokenIn(file, context);
+    if (url) return [{ url: tokenUrlString(token) }, tokenUrlString(token)];
+    const facts = factsOf(token);
+    const lines = Object.entries(facts).map(([name, value]) => `${name.padEnd(15)} ${value}`.trimEnd());
+    return [facts, lines.join('\n')];
+  },
+  async renew(file, _options, admin, context) {
+    const { newExpiryTime } = await admin.namenodes.call('renewDelegationToken', { token: tokenIn(file, context) });
+    const expiry = new Date(newExpiryTime).toISOString();
+    return [{ expiry }, `The token is valid until ${expiry}.`];
+  },
+  async cancel(file, _options, admin, context) {
+    await admin.namenodes.call('cancelDelegationToken', { token: tokenIn(file, context) });
+    return [{ cancelled: true }, 'The token is cancelled.'];
+  },
+  async revoke(user, _options, admin) {
+    if (user === undefined) throw new UsageError('revoke needs the name of a user');
+    await admin.namenodes.call('cancelDelegationToken', { token: NO_TOKEN, rfsOwner: user });
+    return [{ revoked: user }, `All tokens of ${user} are cancelled.`];
+  },
+};
+
+/** `rfs token`: makes, shows, renews and cancels delegation tokens. */
+export const token: Command = {
+  async run(args, context) {
+    const { terminal } = context;
+    let admin: Admin | undefined;
+    try {
+      const generic = takeGeneric(args);
+      const parser = yargs([])
+        .parserConfiguration({ 'parse-positional-numbers': false })
+        .usage(paragraphs(HELP))
+        .option('out', { alias: 'o', type: 'string', describe: 'create: the file to write; by default USER.token' })
+        .option('lifetime', { type: 'string', describe: `create: such as 12h or 90d; with USER it is ${LIFETIME}` })
+        .option('renewer', { type: 'string', default: '', describe: 'create: the user who may renew the token' })
+        .option('url', { type: 'boolean', default: false, describe: 'show: print the secret token itself, for HTTP' })
+        .option('json', { type: 'boolean', default: generic.json, describe: 'print one line of JSON' });
+      const parsed = await parseOptions('rfs token', parser, generic.rest, terminal);
+      if (typeof parsed === 'number') return parsed;
+      const [name = '', word, ...more] = (parsed as unknown as { readonly _: readonly unknown[] })._.map(String);
+      const action = Object.hasOwn(ACTIONS, name) ? ACTIONS[name] : undefined;
+      if (action === undefined || more.length > 0) throw new UsageError(`expected: ${HELP.split('\n')[0]}`);
+      admin = new Admin(generic, context);
+      const [json, text] = await action(word, parsed, admin, context);
+      terminal.out(`${parsed.json ? JSON.stringify(json) : text}\n`);
+      return 0;
+    } catch (error) {
+      return refuse('token', error, terminal);
+    } finally {
+      admin?.close();
+    }
+  },
+};
+
+function lifetimeOf(text: string | undefined): number | undefined {
+  if (text === undefined) return undefined;
+  const ms = /[a-z]$/.test(text) ? types.duration('ms', 1).parse(text) : undefined;
+  if (ms === undefined) throw new UsageError(`--lifetime ${text}: a number with s, m, h or d is expected`);
+  return Math.ceil(ms);
+}
+
+function tokenIn(file: string | undefined, { workingDirectory, environment }: CommandContext): TokenProto {
+  const path = file ?? environment.HADOOP_TOKEN_FILE_LOCATION;
+  if (path === undefined) throw new UsageError('name a token file, or set HADOOP_TOKEN_FILE_LOCATION');
+  const found = orThrow(readTokenFile(resolve(workingDirectory, path))).find(
+    ({ kind }) => kind === DELEGATION_TOKEN_KIND,
+  );
+  if (found === undefined) throw new UsageError(`${path} has no ${DELEGATION_TOKEN_KIND}`);
+  return found;
+}
+
+function factsOf(token: TokenProto) {
+  const {
+    owner,
+    renewer,
+    realUser,
+    groups = [],
+    issueDateMs,
+    maxDateMs,
+    sequenceNumber,
+  } = orThrow<DelegationToken>(delegationTokenOf(token));
+  const [issueDate, maxDate] = [new Date(issueDateMs).toISOString(), new Date(maxDateMs).toISOString()];
+  return { owner, renewer, realUser, groups, issueDate, maxDate, sequenceNumber };
+}
+
+function orThrow<T>(result: T | Failure): T {
+  if (isFailure(result)) throw new FailureError(result);
+  return result;
+}

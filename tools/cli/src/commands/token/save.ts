@@ -1,0 +1,33 @@
+import { lookup } from 'node:dns/promises';
+import { formatAddress } from '@rfs/base/address';
+import type { Address, Config } from '@rfs/base/config';
+import { everyHttpAddress } from '@rfs/client/http';
+import { isNameservice, namenodesOf } from '@rfs/client/namenodes';
+import type { TokenProto } from '@rfs/protocol/messages';
+import { DELEGATION_TOKEN_KIND, writeTokenFile } from '@rfs/protocol/tokens';
+
+/**
+ * Writes a delegation token into a file for HADOOP_TOKEN_FILE_LOCATION. Hadoop's clients choose a token by its kind and
+ * by the name of its service, so the file has a copy for each name of the file system. Throws when it cannot be written.
+ */
+export async function saveToken(path: string, token: TokenProto, authority: string, config: Config): Promise<void> {
+  const logical = (scheme: string): string[] => (isNameservice(authority, config) ? [`ha-${scheme}:${authority}`] : []);
+  const rpc = [...logical('hdfs'), ...(await servicesOf(namenodesOf(authority, config)))];
+  const web = [...logical('swebhdfs'), ...(await servicesOf(everyHttpAddress(authority, config)))];
+  writeTokenFile(path, [
+    ...rpc.map((service) => ({ ...token, kind: DELEGATION_TOKEN_KIND, service })),
+    ...web.map((service) => ({ ...token, kind: 'SWEBHDFS delegation', service })),
+  ]);
+}
+
+/** By number and by name, because hadoop.security.token.service.use_ip decides (SecurityUtil.buildTokenService). */
+async function servicesOf(addresses: readonly Address[]): Promise<string[]> {
+  const services = new Set<string>();
+  for (const { host, port } of addresses) {
+    // The file may be for a machine that knows more names than this one.
+    const found = await lookup(host, { all: true }).catch(() => []);
+    for (const { address } of found) services.add(formatAddress({ host: address, port }));
+    services.add(formatAddress({ host: host.toLowerCase(), port }));
+  }
+  return [...services];
+}

@@ -1,0 +1,25 @@
+import { type Failure, isFailure } from '@rfs/base/failure';
+import type { TokenProto } from '@rfs/protocol/messages';
+import type { ValidToken } from '@rfs/protocol/tokens';
+import { must } from '../world/failure.js';
+import { SUPERUSER } from './calls.js';
+import type { Job } from './file-jobs.js';
+
+/** Gets a delegation token, renews it and cancels it. Any namenode must know at once of each step. */
+export function* useToken(): Job {
+  const got = (yield { type: 'ask', method: 'getDelegationToken', request: { renewer: SUPERUSER } }) as object;
+  if (isFailure(got)) return;
+  const { token } = got as { readonly token: TokenProto };
+  yield* logIn(token, true);
+  yield { type: 'ask', method: 'renewDelegationToken', request: { token } };
+  if (isFailure(yield { type: 'ask', method: 'cancelDelegationToken', request: { token } })) return;
+  yield* logIn(token, false);
+}
+
+function* logIn({ identifier, password }: TokenProto, isValid: boolean): Job {
+  const found = (yield { type: 'login', identifier }) as ValidToken | Failure | undefined;
+  // A namenode may say that it cannot tell.
+  if (found === undefined || (isFailure(found) && found.code !== 'InvalidToken')) return;
+  const works = !isFailure(found) && Buffer.from(found.password).equals(password);
+  must(works === isValid, 'token', () => (isValid ? 'a new token is refused' : 'a cancelled token works'));
+}

@@ -1,0 +1,21 @@
+import { CommandKind, type CommandMessage } from '@rfs/namenode/namespace';
+import { REFUSED } from './model-blocks.js';
+
+/** The delegation tokens that are valid. None expires within a run. */
+export class ModelTokens {
+  private readonly byNumber = new Map<number, CommandMessage<typeof CommandKind.ISSUE_TOKEN>>();
+
+  /** Carries out the entry `index` if it is about tokens, and returns the outcome. */
+  change(kind: CommandKind, user: string, message: unknown, index: number): string | undefined {
+    if (kind === CommandKind.ISSUE_TOKEN) {
+      this.byNumber.set(index + 1, message as CommandMessage<typeof kind>);
+      return 'true';
+    }
+    if (kind !== CommandKind.RENEW_TOKEN && kind !== CommandKind.CANCEL_TOKEN) return undefined;
+    const { sequenceNumber } = message as CommandMessage<typeof kind>;
+    const token = this.byNumber.get(sequenceNumber);
+    if (kind === CommandKind.RENEW_TOKEN) return token?.renewer === user ? 'true' : REFUSED;
+    if (token?.owner !== user && token?.renewer !== user) return REFUSED;
+    return String(this.byNumber.delete(sequenceNumber));
+  }
+}
