@@ -58,7 +58,7 @@ describe('protection that rfs does not have', () => {
   test('stops the start with an error that names the key and what to do', () => {
     assert.throws(
       load({ 'hadoop.rpc.protection': 'privacy' }),
-      /hadoop\.rpc\.protection = "privacy" \(-D .*after a login/,
+      /hadoop\.rpc\.protection, .* = "privacy, .*" \(-D .*after a login/,
     );
     for (const [key, value] of [
       ['dfs.trustedchannel.resolver.class', 'org.example.Resolver'],

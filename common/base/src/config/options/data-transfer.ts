@@ -1,28 +1,15 @@
 import type { ConfigRule } from '../config.js';
 import { option, optional } from '../option.js';
-import { boolean, choice, duration, list, type OptionType } from '../types.js';
+import { boolean, choice, duration, protections } from '../types.js';
 
-const LEVELS = ['authentication', 'integrity', 'privacy'] as const;
 /** Datanodes get every key that a valid token can have. */
 const MAX_BLOCK_KEYS = 1000;
-
-/** Levels of protection separated by commas (SaslPropertiesResolver). */
-function levels(): OptionType<readonly (typeof LEVELS)[number][]> {
-  const level = choice(...LEVELS);
-  return {
-    expects: `some of ${LEVELS.join(', ')}, separated by commas`,
-    parse: (value) => {
-      const parsed = (list().parse(value) ?? []).map((word) => level.parse(word));
-      return parsed.every((one) => one !== undefined) ? parsed : undefined;
-    },
-  };
-}
 
 /** Settings that protect the data port. Clients and daemons read them. */
 export const dataTransferOptions = {
   dataTransferProtection: optional({
     key: 'dfs.data.transfer.protection',
-    type: levels(),
+    type: protections(),
     help:
       'With this, connections to the data port begin with a login by block token. authentication: nothing more. ' +
       'integrity: data is signed. privacy: data is encrypted. The strongest level that both sides list is used.',

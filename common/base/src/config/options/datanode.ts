@@ -16,8 +16,8 @@ import {
 import { commonOptions } from './common.js';
 import { dataPortOptions, dataPortRules } from './data-transfer.js';
 import { flightOptions } from './flight.js';
+import { halfSecureRules } from './half-secure.js';
 import { httpSecurityOptions, httpSecurityRules } from './http-security.js';
-import { protectionNeedsLogin } from './kerberos.js';
 import { distinctDirectories } from './rules.js';
 import { userOptions } from './users.js';
 import { webOptions } from './web.js';
@@ -280,7 +280,7 @@ export const datanodeOptions = {
 export const datanodeRules: readonly ConfigRule[] = [
   ...protectionRules,
   ...httpSecurityRules,
-  protectionNeedsLogin,
+  ...halfSecureRules,
   ...dataPortRules,
   {
     options: [datanodeOptions.dataDirs],

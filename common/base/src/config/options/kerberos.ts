@@ -1,8 +1,5 @@
-import type { ConfigRule } from '../config.js';
 import { option, optional } from '../option.js';
-import { isSecure } from '../secure.js';
 import { boolean, choice, list, machines, protections, text } from '../types.js';
-import { securityOptions } from './security.js';
 
 /** Settings of Kerberos and of SASL in Hadoop RPC. Clients and daemons read them. */
 export const kerberosOptions = {
@@ -109,13 +106,4 @@ export const serviceAclOptions = {
     type: machines(),
     help: 'The hosts from which a protocol may not be used.',
   }),
-};
-
-/** Calls are signed or encrypted with the key of a login, so an open daemon cannot do it. */
-export const protectionNeedsLogin: ConfigRule = {
-  options: [kerberosOptions.rpcProtection, securityOptions.authentication],
-  check: (config) =>
-    isSecure(config) || config.get(kerberosOptions.rpcProtection).includes('authentication')
-      ? undefined
-      : `calls can be protected only after a login: set ${securityOptions.authentication.key} too`,
 };

@@ -9,8 +9,8 @@ import { dataPortOptions, dataPortRules } from './data-transfer.js';
 import { encryptionZoneOptions, keyProviderIsKms } from './encryption.js';
 import { eventOptions } from './events.js';
 import { flightOptions } from './flight.js';
+import { halfSecureRules } from './half-secure.js';
 import { httpSecurityOptions, httpSecurityRules } from './http-security.js';
-import { protectionNeedsLogin } from './kerberos.js';
 import { replicatorOptions } from './replicator.js';
 import { distinctDirectories } from './rules.js';
 import { tokenOptions } from './security.js';
@@ -352,7 +352,7 @@ export const namenodeRules: readonly ConfigRule[] = [
   ...protectionRules,
   ...httpSecurityRules,
   keyProviderIsKms,
-  protectionNeedsLogin,
+  ...halfSecureRules,
   ...dataPortRules,
   {
     options: [namenodeOptions.nameDirs],

@@ -1,0 +1,56 @@
+import type { Config, ConfigRule } from '../config.js';
+import type { Option } from '../option.js';
+import { isSecure } from '../secure.js';
+import { dataPortOptions, dataTransferOptions } from './data-transfer.js';
+import { httpsOptions } from './http-security.js';
+import { kerberosOptions } from './kerberos.js';
+import { securityOptions } from './security.js';
+
+const { authentication, tlsDirectory } = securityOptions;
+const { blockTokens } = dataPortOptions;
+const { dataTransferProtection, encryptDataTransfer } = dataTransferOptions;
+const { httpPolicy } = httpsOptions;
+const { rpcProtection } = kerberosOptions;
+
+function whenClosed(options: readonly Option<unknown>[], isMet: (config: Config) => boolean, why: string): ConfigRule {
+  return {
+    options: [authentication, ...options],
+    check: (config) => (!isSecure(config) || isMet(config) ? undefined : why),
+  };
+}
+
+/** Daemons refuse a configuration that closes some ports and leaves others open (DataNode.checkSecureConfig). */
+export const halfSecureRules: readonly ConfigRule[] = [
+  {
+    options: [rpcProtection, authentication],
+    check: (config) =>
+      isSecure(config) || config.get(rpcProtection).includes('authentication')
+        ? undefined
+        : `calls can be protected only after a login: set ${authentication.key} too`,
+  },
+  whenClosed(
+    [tlsDirectory],
+    (config) => config.get(authentication) !== 'token' || config.get(tlsDirectory) !== undefined,
+    `without Kerberos, daemons and administrators need a certificate: set ${tlsDirectory.key} (see rfs cert --help)`,
+  ),
+  whenClosed(
+    [blockTokens],
+    (config) => config.get(blockTokens),
+    `datanodes would serve anybody who knows a block's id: set ${blockTokens.key} to true`,
+  ),
+  whenClosed(
+    [encryptDataTransfer, dataTransferProtection],
+    (config) => config.get(encryptDataTransfer) || (config.get(dataTransferProtection) ?? []).length > 0,
+    `anybody could pose as a datanode and collect block tokens: set ${encryptDataTransfer.key} or ${dataTransferProtection.key}`,
+  ),
+  whenClosed(
+    [encryptDataTransfer],
+    (config) => config.get(authentication) !== 'token' || config.get(encryptDataTransfer),
+    `without Kerberos, Hadoop's clients log in at the data port only for encryption: set ${encryptDataTransfer.key} to true`,
+  ),
+  whenClosed(
+    [httpPolicy],
+    (config) => config.get(httpPolicy) === 'HTTPS_ONLY',
+    `tokens and cookies would cross the network in plain text: set ${httpPolicy.key} to HTTPS_ONLY`,
+  ),
+];
