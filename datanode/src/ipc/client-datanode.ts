@@ -1,11 +1,17 @@
 import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
-import type { DatanodeVolumeInfoProto, ExtendedBlockProto, RfsReplicaTrashResponseProto } from '@rfs/protocol/messages';
-import { guarded, type ProtocolTable, protocols, type RpcCall } from '@rfs/protocol/rpc';
+import {
+  AccessModeProto,
+  type DatanodeVolumeInfoProto,
+  type ExtendedBlockProto,
+  type RfsReplicaTrashResponseProto,
+} from '@rfs/protocol/messages';
+import { type ProtocolTable, protocols, type RpcCall } from '@rfs/protocol/rpc';
 import { SOFTWARE_VERSION } from '../reports/index.js';
 import { blockText, type FoundReplica, type ReplicaStore, restoreTrash } from '../store/index.js';
 import { blockFromProto, storageTypeToProto } from '../transfer/index.js';
 import { answer, readyStore } from './answer.js';
+import { privileged } from './guard.js';
 import type { IpcNode } from './ipc-node.js';
 
 const NOTHING = {};
@@ -20,7 +26,7 @@ const noDiskBalancer = (call: RpcCall<unknown>): void =>
 
 /** The calls that clients and `dfsadmin` make to a datanode (DataNode's part of ClientDatanodeProtocol). */
 export function addClientDatanodeProtocol(table: ProtocolTable, node: IpcNode): void {
-  const orders = guarded<typeof protocols.clientDatanode.methods>(node.superusers, {
+  const orders = privileged<typeof protocols.clientDatanode.methods>(node.superusers, {
     // A datanode reads the list of its namenodes only at start.
     refreshNamenodes: (call) => call.reply(NOTHING),
     deleteBlockPool: (call) =>
@@ -63,7 +69,16 @@ export function addClientDatanodeProtocol(table: ProtocolTable, node: IpcNode): 
   table.add(protocols.clientDatanode, {
     ...orders,
     getReplicaVisibleLength: (call, { block }) =>
-      void answer(call, async () => ({ length: visibleLength(readyStore(node), block) })),
+      void answer(call, async () => {
+        const store = readyStore(node);
+        const refusal = node.access.checkLogin(
+          call.tokenIdentifier,
+          { block, mode: AccessModeProto.READ },
+          call.clientAddress,
+        );
+        if (refusal !== undefined) throw new FailureError(failure('InvalidToken', refusal.message));
+        return { length: visibleLength(store, block) };
+      }),
     getBlockLocalPathInfo: (call) =>
       call.fail(failure('UnsupportedOperationException', 'short-circuit reads are not supported')),
     getDatanodeInfo: (call) =>

@@ -1,9 +1,10 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import { guarded, type Handlers, type ProtocolTable, protocols } from '@rfs/protocol/rpc';
+import { type Handlers, type ProtocolTable, protocols } from '@rfs/protocol/rpc';
 import { stateToProto } from '../reports/index.js';
 import { initReplicaRecovery, updateReplicaUnderRecovery } from '../store/index.js';
 import { blockFromProto } from '../transfer/index.js';
 import { answer, readyStore } from './answer.js';
+import { privileged } from './guard.js';
 import type { IpcNode } from './ipc-node.js';
 
 /** The calls that the primary datanode of a block recovery makes to the others (InterDatanodeProtocol). */
@@ -31,5 +32,5 @@ export function addInterDatanodeProtocol(table: ProtocolTable, node: IpcNode): v
         return { storageUuid: volume.storageId };
       }),
   };
-  table.add(protocols.interDatanode, guarded(node.datanodes, handlers));
+  table.add(protocols.interDatanode, privileged(node.datanodes, handlers));
 }

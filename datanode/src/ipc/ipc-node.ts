@@ -1,11 +1,14 @@
 import type { ServicePolicy } from '@rfs/protocol/users';
 import type { ReplicaStore } from '../store/index.js';
+import type { AccessControl } from '../transfer/index.js';
 import type { Reconfiguration } from './reconfiguration.js';
 
 /** What the RPC port needs from its datanode. */
 export interface IpcNode {
   /** The replicas; null until a namenode has told which namespace it serves. */
   store(): ReplicaStore | null;
+  /** Decides who may ask about which block. */
+  readonly access: AccessControl;
   /** Decides who may give orders to the datanode. */
   readonly superusers: ServicePolicy;
   /** Decides who may run datanodes. Datanodes ask each other to recover blocks. */

@@ -5,6 +5,7 @@ import type { DatanodeIDProto } from '@rfs/protocol/messages';
 import { ClientIdentity, ProtocolTable, protocols, ReconnectingRpcClient, RpcServer } from '@rfs/protocol/rpc';
 import type { ServicePolicy } from '@rfs/protocol/users';
 import { Fixture } from '../store/store.fixture.js';
+import { testAccess } from '../transfer/access.fixture.js';
 import { addClientDatanodeProtocol, addInterDatanodeProtocol, Reconfiguration } from './index.js';
 
 export const USER = 'hdfs';
@@ -83,6 +84,7 @@ export class IpcFixture {
     const table = new ProtocolTable();
     const node = {
       store: () => (this.registered ? this.replicas.store : null),
+      access: testAccess({}, systemClock, () => undefined),
       superusers: gateFor(USER),
       datanodes: gateFor(USER, DATANODE_USER),
       settings: new Reconfiguration(this.started, () => this.configured, systemClock),

@@ -1,7 +1,8 @@
 import type { Metrics } from '@rfs/base/metrics';
+import type { FailedLogins } from '@rfs/protocol/users';
 import type { AsyncDeleter } from '../reports/index.js';
 import type { ReplicaStore } from '../store/index.js';
-import type { LocalReads, TransferCounters } from '../transfer/index.js';
+import type { LocalReads, RefusalListener, TransferCounters } from '../transfer/index.js';
 
 /**
  * Publishes the space and the failures of the volumes.
@@ -43,14 +44,20 @@ export function publishVolumeMetrics(metrics: Metrics, store: () => ReplicaStore
   );
 }
 
-/** Returns the function that counts refused requests. */
-export function refusalCounter(metrics: Metrics): (cause: string) => void {
+/** Counts refusals by their cause, and records them as failed logins. */
+export function recordRefusals(metrics: Metrics, failedLogins: FailedLogins): RefusalListener {
   const refusals = metrics.counters(
     'rfs_datanode_access_refused_total',
     'Requests that were refused because of their block token or their SASL handshake.',
     'cause',
   );
-  return (cause) => {
+  return (cause, clientAddress, reason) => {
+    failedLogins.record({
+      protocol: 'data',
+      authMethod: cause === 'plain' ? 'SIMPLE' : 'TOKEN',
+      clientAddress,
+      cause: reason,
+    });
     refusals.of(cause).count++;
   };
 }

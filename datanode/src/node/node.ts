@@ -18,7 +18,13 @@ import {
   superuserRule,
 } from '@rfs/protocol/users';
 import { datanodeBeans, openHttp } from '../endpoints/index.js';
-import { addClientDatanodeProtocol, addInterDatanodeProtocol, type IpcNode, Reconfiguration } from '../ipc/index.js';
+import {
+  addClientDatanodeProtocol,
+  addInterDatanodeProtocol,
+  blockTokenLogins,
+  type IpcNode,
+  Reconfiguration,
+} from '../ipc/index.js';
 import { BlockPoolService, type DatanodeAddress, SOFTWARE_VERSION } from '../reports/index.js';
 import { nodeFiles, QueuedFiles, type ReplicaStore, StorageDirectories } from '../store/index.js';
 import {
@@ -36,7 +42,7 @@ import {
 } from '../transfer/index.js';
 import { BlockPool } from './block-pool.js';
 import type { DatanodeEnv } from './env.js';
-import { publishMetrics, publishVolumeMetrics, refusalCounter } from './metrics.js';
+import { publishMetrics, publishVolumeMetrics, recordRefusals } from './metrics.js';
 import { reportToNamenodes } from './namenodes.js';
 import { recoverWith } from './recoveries.js';
 import { publishScanMetrics } from './scan-metrics.js';
@@ -83,7 +89,7 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
   const balancing = new Throttle(clock, config.get(options.balanceBandwidth));
   const metrics = new Metrics();
   const failedLogins = new FailedLogins(metrics, log, clock);
-  const access = new AccessControl(accessSettings(config), clock, log, refusalCounter(metrics));
+  const access = new AccessControl(accessSettings(config), clock, recordRefusals(metrics, failedLogins));
   const { context, files } = openDataPath(config, env, settings.readTimeoutMs);
   env.mayHang(() => files.isStuck);
   lifecycle.add('disks', () => files.stop());
@@ -166,6 +172,7 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
   const groups = openGroups(config, clock, log);
   const superusers = superuserRule(config, user);
   const ipcNode: IpcNode = {
+    access,
     store,
     superusers: superuserPolicy(groups, superusers),
     datanodes: datanodePolicy(
@@ -277,7 +284,14 @@ async function listenRpc(
   // A datanode reads these rules only at start. That is so in Apache's datanode too.
   const { authorize } = await Impersonation.open(config, groups, log);
   const acls = await ServiceAcls.open(config, groups, log);
-  const security = rpcSecurity(config, { kind: 'datanode', host: hostNameOf(config), credentials, acls, failedLogins });
+  const security = rpcSecurity(config, {
+    kind: 'datanode',
+    host: hostNameOf(config),
+    credentials,
+    tokens: blockTokenLogins(node),
+    acls,
+    failedLogins,
+  });
   const table = new ProtocolTable();
   addClientDatanodeProtocol(table, node);
   addInterDatanodeProtocol(table, node);

@@ -1,5 +1,4 @@
 import type { Clock } from '@rfs/base/env';
-import { silentLogger } from '@rfs/base/log';
 import type { ExportedBlockKeysProto } from '@rfs/protocol/messages';
 import { AccessControl, type AccessSettings } from './access.js';
 
@@ -23,7 +22,7 @@ export function testAccess(
   count: (cause: string) => void,
 ): AccessControl {
   const open = { requiresTokens: false, encrypts: false, qops: [], aesKeyBytes: 16, allowsOldCiphers: true };
-  const access = new AccessControl({ ...open, tokenFormat: 'legacy', ...settings }, clock, silentLogger, count);
+  const access = new AccessControl({ ...open, tokenFormat: 'legacy', ...settings }, clock, count);
   access.addKeys(keys ?? { ...TEST_KEYS, isBlockTokenEnabled: false });
   return access;
 }

@@ -1,5 +1,4 @@
 import type { Clock } from '@rfs/base/env';
-import type { Logger } from '@rfs/base/log';
 import { AccessModeProto, type ExportedBlockKeysProto, type TokenProto } from '@rfs/protocol/messages';
 import {
   type DataLogin,
@@ -32,8 +31,9 @@ export interface AccessSettings extends Omit<DataPortPolicy, 'passwordOf' | 'qop
 /** Why a request was refused: because of its token, because it has no handshake, or because the handshake failed. */
 export type RefusalCause = BlockTokenRefusal['cause'] | 'plain' | 'handshake';
 
-/** Strangers can cause refusals, so each cause is logged at most this often. */
-const REFUSAL_LOG_MS = 1000;
+/** Is told of every refusal, with the client's address and a reason that contains nothing secret. */
+export type RefusalListener = (cause: RefusalCause, client: string, reason: string) => void;
+
 /** The user in tokens that a datanode makes. Nobody checks it. */
 const OWN_USER = 'datanode';
 
@@ -43,21 +43,17 @@ const NOT_REGISTERED = new BlockTokenRefusal('unknown_key', 'Datanode not regist
 export class AccessControl {
   /** What the handshake of the data port requires; undefined when connections have none. */
   readonly policy: DataPortPolicy | undefined;
+  readonly refused: RefusalListener;
   private readonly settings: AccessSettings;
   private readonly clock: Clock;
-  private readonly log: Logger;
-  private readonly count: (cause: RefusalCause) => void;
-  private readonly loggedMs = new Map<RefusalCause, number>();
   private keys: BlockKeys | undefined;
   /** True after a namenode has said that it has no block tokens. Until one has answered, nothing is allowed. */
   private isOpen = false;
 
-  /** @param count is called for every refusal. */
-  constructor(settings: AccessSettings, clock: Clock, log: Logger, count: (cause: RefusalCause) => void) {
+  constructor(settings: AccessSettings, clock: Clock, refused: RefusalListener) {
     this.settings = settings;
     this.clock = clock;
-    this.log = log;
-    this.count = count;
+    this.refused = refused;
     const qops: readonly Qop[] = settings.encrypts ? ['auth-conf'] : settings.qops;
     const passwordOf = (name: string) => (settings.encrypts ? this.encryptionKeyOf(name) : this.tokenPasswordOf(name));
     this.policy = qops.length === 0 ? undefined : { ...settings, qops, passwordOf };
@@ -83,8 +79,8 @@ export class AccessControl {
   }
 
   /**
-   * Undefined when the token allows the access. A refusal is logged and counted.
-   * @param client who asks, for the log
+   * Undefined when the token allows the access.
+   * @param client the address of who asks
    */
   check(token: TokenProto | undefined, access: BlockAccess, client: string): BlockTokenRefusal | undefined {
     if (this.isOpen) return undefined;
@@ -93,18 +89,17 @@ export class AccessControl {
     return refusal;
   }
 
+  /** The same for a caller who has logged in with a token, and so has proven that they know its password. */
+  checkLogin(identifier: Uint8Array | undefined, access: BlockAccess, client: string): BlockTokenRefusal | undefined {
+    if (identifier === undefined) return this.check(undefined, access, client);
+    const found = this.lookUp(identifier);
+    const password = found instanceof BlockTokenRefusal ? EMPTY_TOKEN.password : found.password;
+    return this.check({ ...EMPTY_TOKEN, identifier, password }, access, client);
+  }
+
   /** The token with this identifier, for a login with DIGEST-MD5. */
   lookUp(identifier: Uint8Array): ReturnType<BlockKeys['lookUp']> {
     return this.keys?.lookUp(identifier) ?? NOT_REGISTERED;
-  }
-
-  /** Logs and counts a refusal. */
-  refused(cause: RefusalCause, client: string, reason: string): void {
-    this.count(cause);
-    const nowMs = this.clock.monotonicMs();
-    if (nowMs - (this.loggedMs.get(cause) ?? Number.NEGATIVE_INFINITY) < REFUSAL_LOG_MS) return;
-    this.loggedMs.set(cause, nowMs);
-    this.log.warn('access to a block was refused', { client, cause, reason });
   }
 
   /** A token with which this datanode sends a replica to others. */

@@ -15,7 +15,7 @@ import {
 } from '@rfs/protocol/sasl';
 import type { AccessControl } from './access.js';
 import type { TransferService } from './service.js';
-import { Connection, peerText } from './wire/connection.js';
+import { Connection } from './wire/connection.js';
 import { ConnectionLost } from './wire/connection-lost.js';
 
 /** A client has this long for its handshake. Hadoop's may ask a namenode for its key after it has connected. */
@@ -60,11 +60,11 @@ export class Handshakes {
         connection.protect(await acceptAtDataPort(channelOf(connection), policy));
         return true;
       }
-      access.refused('plain', peerText(connection), PLAIN_REFUSED);
+      access.refused('plain', connection.remoteAddress, PLAIN_REFUSED);
       connection.sendMessage(BlockOpResponseProto, { status: Status.ERROR, message: PLAIN_REFUSED });
     } catch (error) {
       // A health check only connects.
-      if (!(error instanceof ConnectionLost)) access.refused('handshake', peerText(connection), String(error));
+      if (!(error instanceof ConnectionLost)) access.refused('handshake', connection.remoteAddress, String(error));
     } finally {
       timer.cancel();
       pending.delete(connection);

@@ -19,7 +19,7 @@ import { type RequestedAccess, toCopy, toRead, toReplace, toTransfer, toWrite } 
 import { checksumBlock, copyBlock, readBlock } from './sending/read-operation.js';
 import type { TransferService } from './service.js';
 import { traced } from './traced.js';
-import { Connection, peerText } from './wire/connection.js';
+import { Connection } from './wire/connection.js';
 import { ConnectionLost } from './wire/connection-lost.js';
 import type { SocketHandler, TransferListener, TransferSocket } from './wire/sockets.js';
 
@@ -142,7 +142,7 @@ export class TransferServer {
   }
 
   private authorize(connection: Connection, requested: RequestedAccess): void {
-    const refusal = this.access.check(requested.token, requested, peerText(connection));
+    const refusal = this.access.check(requested.token, requested, connection.remoteAddress);
     if (refusal === undefined) return;
     // A writer looks for this address in its pipeline, to learn which datanode has refused.
     const firstBadLink = `${connection.localAddress}:${this.listener?.port}`;

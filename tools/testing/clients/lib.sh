@@ -19,6 +19,11 @@ TIMED_OUT=124
 # A script that makes a daemon refuse to start or to go on, with exit code 1, sets this.
 daemons_may_exit=
 
+# DATA_PORT=encrypted runs a script with block tokens, and with AES on the data port.
+data_port=()
+[ "${DATA_PORT:-}" != encrypted ] || data_port=(dfs.block.access.token.enable=true dfs.encrypt.data.transfer=true
+  dfs.encrypt.data.transfer.cipher.suites=AES/CTR/NoPadding)
+
 ok() { rm -f "$work/timed-out"; echo "ok $*"; }
 
 wrong() { echo "WRONG $*" >&2; exit 1; }
@@ -43,6 +48,7 @@ wait_for() {
 # (a directory for clients), CLUSTER (a directory with all data) and, with rfs, DESCRIPTION (the JSON line of rfs up).
 start_cluster() {
   local datanodes=$1; shift
+  set -- "${data_port[@]}" "$@"
   CLUSTER=$work/cluster
   if [ "$TARGET" = apache ]; then
     local line; line=$("$compat/apache.sh" up "$CLUSTER" "$datanodes" "$@")

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { clientOptions, loadConfig } from '@rfs/base/config';
 import { isFailure } from '@rfs/base/failure';
 import { seededRandom, systemClock } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
 import type { LocatedBlockProto } from '@rfs/protocol/messages';
-import { callAsync, protocols, type ReconnectingRpcClient } from '@rfs/protocol/rpc';
+import { ClientIdentity, Credentials, callAsync, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
 import { clientOf, ProcessCluster, rpcOf, until } from './cluster/index.js';
 
 const BLOCK_BYTES = 1024 * 1024;
@@ -97,6 +98,26 @@ test('nobody gets a token for a block of a file that they may not read', async (
     const updated = await callAsync(stranger, protocols.client, 'updateBlockForPipeline', { ...own, block: blk });
     assert.equal(!isFailure(updated) && hasToken(updated.block), blk !== foreign);
   }
+
+  // The superuser's token opens its own block at the RPC port of a datanode, and nothing else.
+  const { b, blockToken, locs } = (await client.blockLocations('/d/private', 0, 1)).blocks[0]!;
+  const port = { host: locs[0]!.id.ipAddr, port: locs[0]!.id.ipcPort, protocol: protocols.clientDatanode };
+  const caller = { ...port, user: client.user, identity: new ClientIdentity(seededRandom(2)), clock: systemClock };
+  const credentials = Credentials.ofClient(loadConfig(clientOptions, {})).withToken(blockToken);
+  const [holder, without] = [new ReconnectingRpcClient({ ...caller, credentials }), new ReconnectingRpcClient(caller)];
+  const answers = await Promise.all([
+    callAsync(holder, protocols.clientDatanode, 'getReplicaVisibleLength', { block: b }),
+    callAsync(holder, protocols.clientDatanode, 'getReplicaVisibleLength', { block: block.b }),
+    callAsync(without, protocols.clientDatanode, 'getReplicaVisibleLength', { block: b }),
+    callAsync(holder, protocols.clientDatanode, 'evictWriters', {}),
+  ]);
+  holder.close();
+  without.close();
+  assert.deepEqual(
+    answers.map((answer) => (isFailure(answer) ? answer.code : answer)),
+    [{ length: 10 }, 'InvalidToken', 'InvalidToken', 'AccessControlException'],
+  );
+
   const keys = await callAsync(stranger, protocols.namenode, 'getBlockKeys', {});
   assert.equal(isFailure(keys) && keys.code, 'AccessControlException');
 });

@@ -9,11 +9,11 @@ import {
   type LocatedBlocksProto,
   type SafeModeActionProto,
 } from '@rfs/protocol/messages';
-import type { Credentials } from '@rfs/protocol/rpc';
+import { Credentials } from '@rfs/protocol/rpc';
 import { type ChecksumOptions, type FileChecksum, fileChecksum } from '../checksums/index.js';
 import { isNameservice, NamenodeGroup, namenodesOf } from '../namenodes/index.js';
 import { DatanodeDialer } from '../network/index.js';
-import { DatanodeConnections, DfsInputStream, type LocalReplicas } from '../reading/index.js';
+import { type DatanodeCaller, DatanodeConnections, DfsInputStream, type LocalReplicas } from '../reading/index.js';
 import { type ClientSettings, clientSettings, withPackets } from '../settings/index.js';
 import type { DfsOutputStream } from '../writing/index.js';
 import { DfsAttributes } from './attributes.js';
@@ -89,6 +89,7 @@ export class DfsClient {
   readonly snapshots: DfsSnapshots;
   readonly encryption: DfsEncryption;
   private readonly namenodes: NamenodeGroup;
+  private readonly datanodeCaller: DatanodeCaller;
   private readonly dialer: DatanodeDialer;
   private readonly connections: DatanodeConnections;
   private readonly writers: Writers;
@@ -124,6 +125,10 @@ export class DfsClient {
     this.attributes = new DfsAttributes(this.namenodes);
     this.snapshots = new DfsSnapshots(this.namenodes);
     this.encryption = new DfsEncryption(this.namenodes, options, () => this.serverDefaults());
+    this.datanodeCaller = {
+      user,
+      withToken: (token) => (this.credentials ?? Credentials.ofClient(config)).withToken(token),
+    };
     const fetchKey = async () => (await this.namenodes.call('getDataEncryptionKey', {})).dataEncryptionKey;
     this.dialer = new DatanodeDialer(this.settings, clock, fetchKey);
     this.connections = new DatanodeConnections(this.dialer, this.settings, clock);
@@ -206,7 +211,7 @@ export class DfsClient {
     return DfsInputStream.open({
       path,
       clientName: this.clientName,
-      user: this.user,
+      caller: this.datanodeCaller,
       verifyChecksum,
       readAheadBytes,
       keyOf: (info) => this.encryption.keyOf(path, info),

@@ -4,7 +4,7 @@ import { failure } from '@rfs/protocol/exceptions';
 import type { FileEncryptionInfoProto, LocatedBlockProto, LocatedBlocksProto } from '@rfs/protocol/messages';
 import type { NamenodeCalls } from '../namenodes/index.js';
 import type { ClientSettings } from '../settings/index.js';
-import { type LastBlockLength, visibleLength } from './visible-length.js';
+import { type DatanodeCaller, type LastBlockLength, visibleLength } from './visible-length.js';
 
 const NO_IV = new Uint8Array(0);
 
@@ -25,7 +25,7 @@ export class FileBlocks {
   private readonly namenodes: NamenodeCalls;
   private readonly settings: ClientSettings;
   private readonly clock: Clock;
-  private readonly user: string;
+  private readonly caller: DatanodeCaller;
   /** Sorted by offset; they do not overlap. */
   private blocks: FileBlock[] = [];
   private length = 0;
@@ -33,12 +33,12 @@ export class FileBlocks {
   /** What the first answer said. */
   private first: { readonly encryption: FileEncryptionInfoProto | undefined } | undefined;
 
-  constructor(path: string, namenodes: NamenodeCalls, settings: ClientSettings, clock: Clock, user: string) {
+  constructor(path: string, namenodes: NamenodeCalls, settings: ClientSettings, clock: Clock, caller: DatanodeCaller) {
     this.path = path;
     this.namenodes = namenodes;
     this.settings = settings;
     this.clock = clock;
-    this.user = user;
+    this.caller = caller;
   }
 
   /** How many bytes can be read, as far as is known now. */
@@ -137,7 +137,7 @@ export class FileBlocks {
     const growing = located.isLastBlockComplete ? undefined : last;
     let answer: LastBlockLength = { kind: 'known', lengthBytes: 0 };
     if (growing !== undefined) {
-      answer = await visibleLength(growing, this.user, this.settings, this.clock);
+      answer = await visibleLength(growing, this.caller, this.settings, this.clock);
       if (answer.kind === 'unknown') return answer;
       this.insert(toFileBlock(growing, answer.lengthBytes));
     }

@@ -1,3 +1,4 @@
 export { DatanodeConnections } from './connections.js';
 export { DfsInputStream } from './input-stream.js';
 export type { LocalReplicas } from './local-replicas.js';
+export type { DatanodeCaller } from './visible-length.js';

@@ -13,11 +13,12 @@ import { type FileBlock, FileBlocks } from './file-blocks.js';
 import type { LocalReplicas } from './local-replicas.js';
 import { ReplicaReadError } from './problem.js';
 import { ReadSizer } from './read-sizer.js';
+import type { DatanodeCaller } from './visible-length.js';
 
 export interface InputStreamOptions {
   readonly path: string;
   readonly clientName: string;
-  readonly user: string;
+  readonly caller: DatanodeCaller;
   readonly verifyChecksum: boolean;
   /** How many verified bytes may wait for the reader; 2 MiB by default. */
   readonly readAheadBytes?: number | undefined;
@@ -58,8 +59,8 @@ export class DfsInputStream {
 
   private constructor(options: InputStreamOptions) {
     this.options = options;
-    const { path, namenodes, settings, clock, user } = options;
-    this.blocks = new FileBlocks(path, namenodes, settings, clock, user);
+    const { path, namenodes, settings, clock, caller } = options;
+    this.blocks = new FileBlocks(path, namenodes, settings, clock, caller);
   }
 
   static async open(options: InputStreamOptions): Promise<DfsInputStream> {

@@ -49,7 +49,12 @@ async function concluded(answers: readonly Answer[], writtenBytes = 0): Promise<
     storageIDs: [],
     blockTokens: [],
   };
-  const answer = await visibleLength(block, 'reader', SETTINGS, systemClock);
+  const answer = await visibleLength(
+    block,
+    { user: 'reader', withToken: () => assert.fail('there is no token') },
+    SETTINGS,
+    systemClock,
+  );
   await Promise.all(servers.map((server, i) => (answers[i] === 'down' ? undefined : close(server))));
   return answer.kind === 'known' ? answer.lengthBytes : undefined;
 }

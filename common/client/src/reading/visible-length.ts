@@ -1,8 +1,8 @@
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { seededRandom } from '@rfs/base/system';
-import type { DatanodeIDProto, LocatedBlockProto } from '@rfs/protocol/messages';
-import { ClientIdentity, callAsync, protocols, RpcClient } from '@rfs/protocol/rpc';
+import type { DatanodeIDProto, LocatedBlockProto, TokenProto } from '@rfs/protocol/messages';
+import { ClientIdentity, type Credentials, callAsync, protocols, RpcClient } from '@rfs/protocol/rpc';
 import type { ClientSettings } from '../settings/index.js';
 
 /**
@@ -16,6 +16,13 @@ export type LastBlockLength =
 /** The answer of one datanode. `none` means that it has no replica; a single such answer does not prove anything. */
 type ReplicaLength = LastBlockLength | { readonly kind: 'none' };
 
+/** Who calls the RPC port of datanodes. */
+export interface DatanodeCaller {
+  readonly user: string;
+  /** The credentials for a login with a block token. */
+  withToken(token: TokenProto): Credentials;
+}
+
 /** A datanode that runs answers at once. */
 const TIMEOUT_MS = 10_000;
 
@@ -26,13 +33,13 @@ const TIMEOUT_MS = 10_000;
  */
 export async function visibleLength(
   block: LocatedBlockProto,
-  user: string,
+  caller: DatanodeCaller,
   settings: ClientSettings,
   clock: Clock,
 ): Promise<LastBlockLength> {
   const reasons: string[] = [];
   for (const { id } of block.locs) {
-    const answer = await ask(id, block, user, settings, clock);
+    const answer = await ask(id, block, caller, settings, clock);
     if (answer.kind === 'known') return answer;
     if (answer.kind === 'unknown') reasons.push(`${id.ipAddr}:${id.xferPort}: ${answer.reason}`);
   }
@@ -46,11 +53,12 @@ export async function visibleLength(
 async function ask(
   id: DatanodeIDProto,
   block: LocatedBlockProto,
-  user: string,
+  caller: DatanodeCaller,
   settings: ClientSettings,
   clock: Clock,
 ): Promise<ReplicaLength> {
   const host = settings.useDatanodeHostname ? id.hostName : id.ipAddr;
+  const { blockToken } = block;
   // The datanode remembers nothing about its callers, so the client ids may be predictable.
   const identity = new ClientIdentity(seededRandom(`${id.datanodeUuid} ${clock.monotonicMs()}`));
   const client = await new Promise<RpcClient | Failure>((resolve) => {
@@ -58,7 +66,8 @@ async function ask(
       {
         host,
         port: id.ipcPort,
-        user,
+        user: caller.user,
+        credentials: blockToken.identifier.length === 0 ? undefined : caller.withToken(blockToken),
         protocol: protocols.clientDatanode,
         identity,
         clock,

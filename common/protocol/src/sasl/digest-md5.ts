@@ -51,6 +51,8 @@ interface Exchange {
   readonly realm: string;
   readonly nonce: string;
   readonly cnonce: string;
+  /** Hadoop's client repeats its user name here, at the data port. */
+  readonly authzid?: string | undefined;
   readonly uri: string;
   readonly qop: Qop;
 }
@@ -61,8 +63,9 @@ const md5Hex = (text: string): string => md5(bytesOf(text)).toString('hex');
 const newNonce = (): string => randomBytes(30).toString('base64');
 
 /** H(A1) of RFC 2831, section 2.1.2.1. */
-function sessionKeyOf({ realm, nonce, cnonce }: Exchange, { username, password }: DigestCredentials): Buffer {
-  return md5(Buffer.concat([md5(bytesOf(`${username}:${realm}:${password}`)), bytesOf(`:${nonce}:${cnonce}`)]));
+function sessionKeyOf({ realm, nonce, cnonce, authzid }: Exchange, { username, password }: DigestCredentials): Buffer {
+  const rest = `:${nonce}:${cnonce}${authzid === undefined ? '' : `:${authzid}`}`;
+  return md5(Buffer.concat([md5(bytesOf(`${username}:${realm}:${password}`)), bytesOf(rest)]));
 }
 
 /** The `response` of the client or the `rspauth` of the server. */
@@ -108,12 +111,13 @@ export class DigestServer {
     if (uri.toLowerCase() !== `${protocol}/${serverName}` || response.optional('realm') !== serverName) {
       throw new SaslError('DIGEST-MD5: the response is meant for another service');
     }
-    if (response.optional('authzid') !== undefined) throw new SaslError('DIGEST-MD5: an authzid is not allowed');
+    const authzid = response.optional('authzid');
+    if ((authzid ?? username) !== username) throw new SaslError('DIGEST-MD5: the client wants to act for another user');
     const qop = qops.find((one) => one === (response.optional('qop') ?? 'auth'));
     if (qop === undefined) throw new SaslError(`DIGEST-MD5: the client chose a protection other than ${qops}`);
     const cipher = qop === 'auth-conf' ? ciphers.find((one) => one === response.optional('cipher')) : null;
     if (cipher === undefined) throw new SaslError(`DIGEST-MD5: the client chose a cipher other than ${ciphers}`);
-    const exchange = { realm: serverName, nonce: this.nonce, cnonce: response.required('cnonce'), uri, qop };
+    const exchange = { realm: serverName, nonce: this.nonce, cnonce: response.required('cnonce'), authzid, uri, qop };
     const { bufferBytes } = response;
     return {
       username,

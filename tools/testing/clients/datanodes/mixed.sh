@@ -17,6 +17,7 @@ configure() {
   cp "$CONF/core-site.xml" "$work/$1/"
   echo "<configuration>$(property dfs.namenode.rpc-address "${HDFS#hdfs://}"; property dfs.datanode.data.dir "file://$work/$1/data"
     property dfs.datanode.address "127.0.0.1:$(free_port)"; property dfs.datanode.http.address "127.0.0.1:$(free_port)"
+    for each in "${data_port[@]}"; do property "${each%%=*}" "${each#*=}"; done
     property dfs.datanode.ipc.address "127.0.0.1:$(free_port)"; property dfs.heartbeat.interval 1)</configuration>" > "$work/$1/hdfs-site.xml"
 }
 

@@ -12,10 +12,6 @@ export interface Protection {
   readonly asksNothing?: (config: Config) => boolean;
   /** What is missing in rfs, and what the operator can do. */
   readonly reason: string;
-  /**
-   * Clients refuse this setting too: they would send data unencrypted, or to anybody, although it should be protected.
-   */
-  readonly clients?: true;
 }
 
 /** All settings that are refused. */
@@ -91,6 +87,3 @@ const ruleFor = ({ key, harmless, asksNothing, reason }: Protection): ConfigRule
 
 /** Daemons refuse to start when their configuration asks for protection that rfs does not have. */
 export const protectionRules: readonly ConfigRule[] = PROTECTIONS.map(ruleFor);
-
-/** The same rules for clients. */
-export const clientProtectionRules: readonly ConfigRule[] = PROTECTIONS.filter(({ clients }) => clients).map(ruleFor);

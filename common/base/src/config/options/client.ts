@@ -1,5 +1,4 @@
 import type { ConfigRule } from '../config.js';
-import { clientProtectionRules } from '../hadoop/protection.js';
 import { option, optional } from '../option.js';
 import { boolean, choice, duration, integer, size } from '../types.js';
 import { commonOptions } from './common.js';
@@ -164,4 +163,4 @@ export const clientOptions = {
 };
 
 /** Conditions that these settings must meet together. */
-export const clientRules: readonly ConfigRule[] = [...clientProtectionRules, wholeChunksPerBlock];
+export const clientRules: readonly ConfigRule[] = [wholeChunksPerBlock];

@@ -1,5 +1,6 @@
 import type { ConfigRule } from '../config.js';
 import { option, optional } from '../option.js';
+import { isSecure } from '../secure.js';
 import { boolean, choice, duration, protections } from '../types.js';
 
 /** Datanodes get every key that a valid token can have. */
@@ -80,8 +81,15 @@ export const dataPortRules: readonly ConfigRule[] = [
   {
     options: [encryptDataTransfer, dataTransferProtection, blockTokens],
     check: (config) =>
-      (config.get(encryptDataTransfer) || config.get(dataTransferProtection)?.length) && !config.get(blockTokens)
+      (config.get(encryptDataTransfer) || config.get(dataTransferProtection)) && !config.get(blockTokens)
         ? `logins at the data port use the keys of block tokens; set ${blockTokens.key} to true`
+        : undefined,
+  },
+  {
+    options: [dataTransferProtection],
+    check: (config) =>
+      config.get(dataTransferProtection) && !isSecure(config) && !config.get(encryptDataTransfer)
+        ? `Hadoop's clients use this only with Kerberos; set hadoop.security.authentication, or ${encryptDataTransfer.key}`
         : undefined,
   },
   {
