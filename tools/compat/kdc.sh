@@ -1,6 +1,6 @@
 #!/bin/bash
 # kdc.sh DIR: starts Debian's KDC for the realm EXAMPLE.TEST on loopback, and adds its pid to DIR/pids.
-# DIR then has krb5.conf, kdc.conf, service.keytab (hdfs/localhost, HTTP/localhost) and USER.keytab for hdfs, alice, bob and oozie.
+# DIR then has krb5.conf, kdc.conf, service.keytab (hdfs/localhost, dn/localhost, HTTP/localhost) and USER.keytab for hdfs, alice, bob and oozie.
 # TICKET_LIFETIME is the longest lifetime of tickets, such as 20s.
 set -euo pipefail
 dir=$1; realm=EXAMPLE.TEST; PATH=$PATH:/usr/sbin
@@ -32,7 +32,7 @@ cat > "$KRB5_KDC_PROFILE" <<END
 END
 kdb5_util create -s -r $realm -P "$(openssl rand -hex 16)" > "$dir/kdc.log" 2>&1
 add() { kadmin.local -q "addprinc -randkey $1"; kadmin.local -q "ktadd -k $dir/$2.keytab $1"; } >> "$dir/kdc.log" 2>&1
-add hdfs/localhost service; add HTTP/localhost service; for user in hdfs alice bob oozie; do add $user $user; done
+add hdfs/localhost service; add dn/localhost service; add HTTP/localhost service; for user in hdfs alice bob oozie; do add $user $user; done
 krb5kdc -n < /dev/null >> "$dir/kdc.log" 2>&1 & echo $! >> "$dir/pids"
 for _ in $(seq 1 200); do (exec 3<> "/dev/tcp/127.0.0.1/$kdc") 2> /dev/null && exit; sleep 0.05; done
 echo "the KDC did not start: $(tail -n 2 "$dir/kdc.log")" >&2; exit 1

@@ -17,6 +17,7 @@ need script bsdutils
 need strace strace
 python3 -c 'import ensurepip, venv' 2> /dev/null || echo python3-venv
 if [ "${1:-}" = --all ]; then
+  need faketime faketime
   need ip iproute2
   need promtool prometheus
 fi

@@ -74,8 +74,15 @@ export class Credentials {
   /** Those of a daemon on `host`: its keytab and rfs.tls.directory. Throws StartRefused. */
   static ofDaemon(config: Config, kind: DaemonKind, host: string, certificate = certificateOf(config)): Credentials {
     const keytab = usesKerberos(config) ? daemonKeytab(config, kind, host) : undefined;
-    const login = keytab && loginFromKeytab(keytab.principal, keytab.path);
-    return new Credentials(config, { certificate, kerberos: login && (() => login) });
+    return keytab === undefined
+      ? new Credentials(config, { certificate })
+      : Credentials.ofKeytab(config, keytab.principal, keytab.path, certificate);
+  }
+
+  /** Those of a program that logs in from a keytab. Throws StartRefused. */
+  static ofKeytab(config: Config, principal: string, keytab: string, certificate?: CertificateWatcher): Credentials {
+    const login = loginFromKeytab(principal, keytab);
+    return new Credentials(config, { certificate, kerberos: () => login });
   }
 
   /** The same demands, but only this token as a proof. For calls on behalf of the token's owner. */

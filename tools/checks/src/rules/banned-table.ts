@@ -241,6 +241,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     reason: 'real daemons, and what fails around them',
   },
   { path: 'tools/testing/src/fuzz/talk.ts', kinds: ['net'], reason: 'says what no client of ours would' },
+  { path: 'tools/testing/src/fuzz/logins.ts', kinds: ['net'], reason: 'damages bytes on their way' },
   { path: 'tools/testing/src/fuzz/main.ts', kinds: ['environment'], reason: 'a program of its own' },
   { path: 'tools/testing/src/kerberos/main.ts', kinds: ['environment'], reason: 'a program of its own' },
   { path: 'tools/testing/src/main.ts', kinds: ['environment'], reason: 'a program of its own' },

@@ -30,7 +30,7 @@ export const namenode: Command = {
     const { config, reread, switches } = configured;
     const system = await systemEnv(config, 'namenode');
     const runBalancer: NamenodeEnv['runBalancer'] = (authority, threshold, listener) =>
-      spawnBalancer(PROGRAM, `hdfs://${authority}`, threshold, listener);
+      spawnBalancer(PROGRAM, config, authority, threshold, listener);
     const env = { ...system, reread, runBalancer, consoleDirectory: CONSOLE };
     if (switches.has('force-new-cluster')) return forceNewClusterCommand(config, env, context.terminal);
     const start = (_end: unknown, roleChanged: () => void) =>

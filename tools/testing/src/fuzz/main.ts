@@ -6,6 +6,7 @@ import { DfsClient } from '@rfs/client/dfs';
 import { SafeModeActionProto, type VersionResponseProto } from '@rfs/protocol/messages';
 import { ClientIdentity, callAsync, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
 import { DataFrames } from './data-frames.js';
+import { fuzzLogins } from './logins.js';
 import { RpcFrames, served } from './rpc-frames.js';
 import { type Port, talk } from './talk.js';
 import { WebFrames } from './web-frames.js';
@@ -13,12 +14,15 @@ import { WebFrames } from './web-frames.js';
 /**
  * `main.js --seed S --frames N --rpc HOST:PORT --data HOST:PORT ...`: sends damaged and random frames to all ports of a
  * namenode and a datanode. The same seed sends the same frames. Then it writes a file and reads it back. The exit code
- * is 1 when a daemon accepts no more connections or no longer works.
+ * is 1 when a daemon accepts no more connections or no longer works. With `--logins N --conf DIRECTORY --rpc HOST:PORT` it damages
+ * logins at a namenode with Kerberos instead.
  */
 const { values } = parseArgs({
   options: {
     seed: { type: 'string', default: '1' },
     frames: { type: 'string', default: '10000' },
+    logins: { type: 'string' },
+    conf: { type: 'string', default: '' },
     rpc: { type: 'string', default: '' },
     /** The namenode’s ports for group members and HTTP, and the datanode’s ports for data, RPC and HTTP. */
     members: { type: 'string', default: '' },
@@ -108,7 +112,9 @@ async function fuzz(): Promise<Record<string, number>> {
 }
 
 try {
-  const counts = await fuzz();
+  const counts = await (values.logins === undefined
+    ? fuzz()
+    : fuzzLogins(portOf(values.rpc), values.conf, Number(values.logins), values.seed));
   process.stdout.write(`${JSON.stringify(counts)}\n`);
 } catch (error) {
   process.stderr.write(`${error instanceof Error ? error.stack : String(error)}\n`);

@@ -1,8 +1,20 @@
-import { option } from '../option.js';
-import { duration, integer, size } from '../types.js';
+import { option, optional } from '../option.js';
+import { boolean, duration, integer, size, text } from '../types.js';
 
 /** Settings of `rfs balancer` besides those of every client. Keys and defaults are HDFS's. */
 export const balancerOptions = {
+  keytabEnabled: option({
+    key: 'dfs.balancer.keytab.enabled',
+    type: boolean(),
+    default: 'false',
+    help: 'Whether the balancer logs in from a keytab, so that it can run for longer than a ticket lasts.',
+  }),
+  keytabFile: optional({ key: 'dfs.balancer.keytab.file', type: text(), help: 'The keytab of the balancer.' }),
+  principal: optional({
+    key: 'dfs.balancer.kerberos.principal',
+    type: text(),
+    help: 'The principal of the balancer, which must be a superuser.',
+  }),
   movers: option({
     key: 'dfs.balancer.moverThreads',
     type: integer(1),

@@ -1,5 +1,8 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { requireAddress } from '@rfs/base/address';
+import { balancerOptions, type Config, kerberosOptions } from '@rfs/base/config';
+import { daemonKeytab, usesKerberos } from '@rfs/protocol/kerberos';
 
 /** Is told about the progress of a balancer that runs as a separate process. */
 export interface BalancerListener {
@@ -21,16 +24,26 @@ const ENDINGS: Readonly<Record<string, string>> = {
  * Runs `rfs balancer` as a separate process, because its work would delay the caller's event loop. The returned
  * function stops it.
  * @param program the path of `rfs`
- * @param fileSystem hdfs://host:port
+ * @param config the settings of the namenode, in whose name the balancer logs in
+ * @param authority host:port of this namenode
  * @param threshold how far a datanode's usage may be from the average, in percent of its capacity
  */
 export function spawnBalancer(
   program: string,
-  fileSystem: string,
+  config: Config,
+  authority: string,
   threshold: number,
   listener: BalancerListener,
 ): () => void {
-  const args = ['balancer', '-fs', fileSystem, '-threshold', String(threshold), '--json'];
+  const args = [
+    'balancer',
+    ...loginArguments(config, authority),
+    '-fs',
+    `hdfs://${authority}`,
+    '-threshold',
+    String(threshold),
+    '--json',
+  ];
   const child = spawn(process.execPath, [program, ...args], { stdio: ['ignore', 'pipe', 'ignore'] });
   let last = '';
   let ended = false;
@@ -51,6 +64,24 @@ export function spawnBalancer(
     end(signal === null ? last || silent : 'It was stopped.');
   });
   return () => child.kill('SIGTERM');
+}
+
+/** The settings that a client needs to log in. None of them is a secret. */
+const LOGIN_KEYS =
+  /^(hadoop\.security\.auth(entication|_to_local.*)|(hadoop\.rpc|dfs\.data\.transfer)\.protection|dfs\.encrypt\.data\.transfer.*|rfs\.tls\.directory)$/;
+
+function loginArguments(config: Config, authority: string): string[] {
+  const settings = config.given().flatMap((key) => (LOGIN_KEYS.test(key) ? `${key}=${config.raw(key)}` : []));
+  if (usesKerberos(config)) {
+    const { principal, path } = daemonKeytab(config, 'namenode', requireAddress(authority).host);
+    settings.push(
+      `${kerberosOptions.namenodePrincipal.key}=${principal}`,
+      `${balancerOptions.keytabEnabled.key}=true`,
+      `${balancerOptions.principal.key}=${principal}`,
+      `${balancerOptions.keytabFile.key}=${path}`,
+    );
+  }
+  return settings.flatMap((setting) => ['-D', setting]);
 }
 
 /** A line that the balancer prints with --json. */

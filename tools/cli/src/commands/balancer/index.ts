@@ -4,7 +4,9 @@ import { hdfsAuthority } from '@rfs/base/address';
 import { balancerOptions } from '@rfs/base/config';
 import { FailureError } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
-import { clientConfig, type GenericOptions, takeGeneric } from '../../hadoop/index.js';
+import { usesKerberos, withHost } from '@rfs/protocol/kerberos';
+import { Credentials } from '@rfs/protocol/rpc';
+import { type ClientConfig, clientConfig, type GenericOptions, takeGeneric } from '../../hadoop/index.js';
 import { refuse, UsageError } from '../../options/index.js';
 import type { Command, CommandContext } from '../../terminal/index.js';
 import { ArgumentError, BALANCER_USAGE, type BalancerArgs, parseBalancerArgs } from './args.js';
@@ -43,7 +45,7 @@ export const balancer: Command = {
 
 async function balanced(parsed: BalancerArgs, generic: GenericOptions, context: CommandContext): Promise<StatusName> {
   const { terminal, workingDirectory } = context;
-  const config = clientConfig(generic, context, balancerOptions);
+  const config = withKeytab(clientConfig(generic, context, balancerOptions));
   const authority = hdfsAuthority(config.defaultFs);
   if (authority === undefined) throw new UsageError(`FileSystem ${config.defaultFs} is not an HDFS file system`);
   const random = systemRandom();
@@ -80,4 +82,17 @@ async function balanced(parsed: BalancerArgs, generic: GenericOptions, context: 
     if (problem !== undefined) terminal.err(`${problem}\n`);
     cluster.close();
   }
+}
+
+/** Logs in from the balancer's keytab, if it has one. Throws UsageError and StartRefused. */
+function withKeytab(client: ClientConfig): ClientConfig {
+  const { config } = client;
+  const { keytabEnabled, keytabFile, principal } = balancerOptions;
+  if (!usesKerberos(config) || !config.get(keytabEnabled)) return client;
+  const [name, path] = [config.get(principal), config.get(keytabFile)];
+  if (name === undefined || path === undefined) {
+    throw new UsageError(`${keytabEnabled.key} needs ${principal.key} and ${keytabFile.key}`);
+  }
+  const credentials = Credentials.ofKeytab(config, withHost(name, ''), path);
+  return { ...client, user: credentials.shortName(name), credentials };
 }

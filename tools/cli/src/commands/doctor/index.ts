@@ -9,6 +9,7 @@ import { Admin } from '../dfsadmin/index.js';
 import { checkCertificate } from './certificate.js';
 import { checkCluster } from './cluster.js';
 import type { Finding } from './finding.js';
+import { checkKerberos } from './kerberos.js';
 import { checkMachine, DIRECTORIES } from './machine.js';
 import { checkNames } from './names.js';
 import { checkReplicaTrash } from './replica-trash.js';
@@ -50,6 +51,7 @@ export const doctor: Command = {
         report(await checkNames(hosts, dns));
         report(await checkMachine(config, systemClock));
         if (credentials.certificate) report(checkCertificate(credentials.certificate, systemClock.nowMs()));
+        report(await checkKerberos(clientConfig(generic, context), namenodesOf(authority, config)));
         const checkDatanodes = () => checkReplicaTrash(new Admin(generic, context), systemClock);
         report(await checkCluster(authority, config, user, systemClock, checkDatanodes));
       }

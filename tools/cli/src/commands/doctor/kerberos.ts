@@ -1,0 +1,103 @@
+import { accessSync, constants } from 'node:fs';
+import { hostname } from 'node:os';
+import { formatAddress } from '@rfs/base/address';
+import { type Address, type Config, datanodeOptions, kerberosOptions as options } from '@rfs/base/config';
+import { type Failure, isFailure, StartRefused } from '@rfs/base/failure';
+import { systemClock, systemRandom } from '@rfs/base/system';
+import {
+  acceptorFromKeytab,
+  type DaemonKind,
+  daemonKeytab,
+  loginFromKeytab,
+  usesKerberos,
+} from '@rfs/protocol/kerberos';
+import { ClientIdentity, callAsync, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
+import type { ClientConfig } from '../../hadoop/index.js';
+import { type Finding, failed, fine } from './finding.js';
+
+const TIMEOUT_MS = 5000;
+const SEE_GUIDE = 'See docs/security/kerberos.md.';
+
+/** Checks the keytabs of this machine against the KDC, the user's ticket, and a login at each namenode. */
+export async function checkKerberos(client: ClientConfig, namenodes: readonly Address[]): Promise<readonly Finding[]> {
+  const { config, credentials } = client;
+  if (!usesKerberos(config)) return [];
+  const found = [
+    ...(await checkKeytab(config, 'namenode', [...namenodes.map(({ host }) => host), hostname()])),
+    ...(await checkKeytab(config, 'datanode', [config.raw(datanodeOptions.hostname.key) ?? hostname()])),
+  ];
+  if (credentials.certificate === undefined && credentials.tokens.length === 0) {
+    const login = credentials.kerberos();
+    if (isFailure(login)) return [...found, findingOf(login.message)];
+    found.push(fine(`There is a Kerberos ticket of ${login?.principal}.`));
+  }
+  const logins = await Promise.all(namenodes.map((address) => checkLogin(client, address)));
+  return [...found, ...logins.flat()];
+}
+
+/**
+ * Logs in with a daemon's keytab and shows the ticket to the same keytab. That fails with old keys, and when the clock
+ * of this machine is too far from the KDC's. A keytab that this user cannot read belongs to somebody else.
+ * @param hosts the names that `_HOST` may stand for here
+ */
+async function checkKeytab(config: Config, kind: DaemonKind, hosts: readonly string[]): Promise<Finding[]> {
+  const path = config.get(kind === 'namenode' ? options.namenodeKeytab : options.datanodeKeytab);
+  if (path === undefined || !isReadable(path)) return [];
+  let refusal = '';
+  for (const host of hosts) {
+    try {
+      const { principal } = daemonKeytab(config, kind, host);
+      const problem = await loginToItself(principal, path);
+      if (problem !== undefined) return [findingOf(`The ${kind}'s keytab ${path} does not work. ${problem.message}`)];
+      return [
+        fine(`The KDC accepts the ${kind}'s key of ${principal}, and its clock is near enough to this machine's.`),
+      ];
+    } catch (error) {
+      if (!(error instanceof StartRefused)) throw error;
+      refusal ||= error.message;
+    }
+  }
+  return [findingOf(refusal)];
+}
+
+async function loginToItself(principal: string, keytab: string): Promise<Failure | undefined> {
+  const server = acceptorFromKeytab(principal, keytab).accept();
+  const client = loginFromKeytab(principal, keytab).initiate(principal, 'kerberos');
+  const token = await client.step();
+  const answer = isFailure(token) ? token : await server.step(token);
+  client.dispose();
+  server.dispose();
+  return isFailure(answer) ? answer : undefined;
+}
+
+async function checkLogin({ user, credentials }: ClientConfig, address: Address): Promise<Finding[]> {
+  const identity = new ClientIdentity(systemRandom());
+  const timing = { clock: systemClock, connectTimeoutMs: TIMEOUT_MS, callTimeoutMs: TIMEOUT_MS };
+  const client = new ReconnectingRpcClient({
+    ...address,
+    user,
+    credentials,
+    protocol: protocols.client,
+    identity,
+    ...timing,
+  });
+  const answer = await callAsync(client, protocols.client, 'getHAServiceState', {});
+  client.close();
+  const name = formatAddress(address);
+  if (!isFailure(answer)) return [fine(`The namenode at ${name} accepts the login of ${user}.`)];
+  // The check of the cluster reports a namenode that does not answer.
+  return answer.code === 'ConnectException' ? [] : [findingOf(`The login at ${name} fails. ${answer.message}`)];
+}
+
+function findingOf(text: string): Finding {
+  return failed(`${text}.`, SEE_GUIDE);
+}
+
+function isReadable(path: string): boolean {
+  try {
+    accessSync(path, constants.R_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}

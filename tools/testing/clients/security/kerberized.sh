@@ -1,0 +1,31 @@
+# What the scripts with a KDC share. They source this file after lib.sh.
+need krb5kdc kadmin.local kinit
+
+# start_secure apache|rfs DATANODES [NAME=VALUE...]: see tools/compat/secure.sh, also for what this defines.
+# Datanodes have their own principal, which is no superuser. alice gets a home directory.
+start_secure() {
+  secure=$work/secure
+  (cd "$project" && "$compat/secure.sh" up "$1" "$secure" "$2" 'dfs.datanode.kerberos.principal=dn/_HOST@EXAMPLE.TEST' \
+    'dfs.namenode.kerberos.principal=hdfs/_HOST@EXAMPLE.TEST' "${@:3}" > /dev/null)
+  . "$secure/env"
+  export KRB5_KDC_PROFILE=$secure/kdc.conf KRB5RCACHEDIR=$secure
+  cd "$work"
+  login hdfs
+  "$rfs" fs -mkdir -p /user/alice
+  "$rfs" fs -chown alice /user/alice
+  "$rfs" fs -chmod 700 /user/alice
+}
+
+stop_secure() { [ ! -e "${secure:-}/pids" ] || "$compat/secure.sh" down "$secure"; }
+cleanup() { stop_secure; }
+
+# refused NAME PATTERN COMMAND...: the command fails, and says why
+refused() {
+  if "${@:3}" > "$work/said" 2>&1; then wrong "$1: it has worked"; fi
+  grep -qE "$2" "$work/said" || wrong "$1: $(head -c 1500 "$work/said")"
+  ok "$1"
+}
+
+no_faults() {
+  ! grep -h '"level":"error"' "$secure"/*.log | cut -c1-1500 | head -n 5 | grep . || wrong "a daemon met a fault"
+}
