@@ -93,7 +93,8 @@ function findingOf(text: string): Finding {
   return failed(`${text}.`, SEE_GUIDE);
 }
 
-function isReadable(path: string): boolean {
+/** False also when there is no such file. */
+export function isReadable(path: string): boolean {
   try {
     accessSync(path, constants.R_OK);
     return true;

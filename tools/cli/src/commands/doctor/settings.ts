@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { hdfsAuthority, parseAuthority } from '@rfs/base/address';
 import {
   type Config,
@@ -16,6 +17,7 @@ import {
 import { clientConfig, type GenericOptions } from '../../hadoop/index.js';
 import type { CommandContext } from '../../terminal/index.js';
 import { advice, type Finding, failed, fine } from './finding.js';
+import { isReadable } from './kerberos.js';
 
 /**
  * Who reads which settings. Each of them refuses to start with a wrong value, or with values that contradict. A
@@ -44,9 +46,16 @@ export function checkSettings(
 ): { readonly found: readonly Finding[]; readonly usable: boolean } {
   const wrong = new Set<string>();
   let config: Config | undefined;
+  // Only daemons read this file.
+  const keystores = resolve(
+    context.workingDirectory,
+    generic.confDirectory ?? context.environment.HADOOP_CONF_DIR ?? '',
+    'ssl-server.xml',
+  );
+  const confFiles = isReadable(keystores) ? [keystores, ...generic.confFiles] : generic.confFiles;
   for (const [table, rules] of READERS) {
     try {
-      config = clientConfig(generic, context, table, rules).config;
+      config = clientConfig({ ...generic, confFiles }, context, table, rules).config;
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
       for (const line of error.message.split('\n')) wrong.add(line);
