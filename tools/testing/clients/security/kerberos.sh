@@ -17,7 +17,7 @@ want=$(digest < data)
 login alice
 fs -put data by-hadoop
 same "$("$go_cache/hdfs" cat by-hadoop | digest)" "$want" "$level: Hadoop's shell writes, and the Go client reads"
-"$go_cache/hdfs" put data by-go
+"$go_cache/hdfs" put data /user/alice/by-go
 "$python" - "$HDFS" <<'END'
 import sys
 from hdfs_native import Client, WriteOptions
