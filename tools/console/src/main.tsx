@@ -1,7 +1,7 @@
 import { render } from 'preact';
 import { AdminPage } from './admin/index.js';
-import { listen } from './api/index.js';
-import { Shell } from './app/index.js';
+import { listen, needsLogin, readSession } from './api/index.js';
+import { LoginPage, Shell } from './app/index.js';
 import { DatanodesPage } from './datanodes/index.js';
 import { FilesPage } from './files/index.js';
 import { OverviewPage } from './overview/index.js';
@@ -32,6 +32,7 @@ function Page() {
 }
 
 function App() {
+  if (needsLogin.value) return <LoginPage />;
   return (
     <Shell>
       <Page />
@@ -41,5 +42,6 @@ function App() {
 
 followLinks();
 listen();
+void readSession();
 render(<App />, document.getElementById('app') as HTMLElement);
 addEventListener('load', () => setTimeout(fetchTheRest, FETCH_THE_REST_AFTER_MS));

@@ -1,6 +1,7 @@
 import { refuseBad } from './failure.js';
 import { user } from './identity.js';
 import { ask } from './namenodes.js';
+import { CHANGE_HEADERS } from './session.js';
 
 function address(path: string): string {
   if (user.value === '') return path;
@@ -25,8 +26,7 @@ export async function getJson<T>(path: string): Promise<T> {
 export async function change<T>(path: string, body: unknown): Promise<T> {
   const answer = await ask(address(`/api/v1${path}`), {
     method: 'POST',
-    // Pages of other sites cannot send the second one.
-    headers: { 'Content-Type': 'application/json', 'X-XSRF-HEADER': '1' },
+    headers: CHANGE_HEADERS,
     body: JSON.stringify(body),
   });
   await refuseBad(answer);

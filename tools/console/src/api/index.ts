@@ -3,6 +3,7 @@ export { textOf } from './failure.js';
 export { actAs, user } from './identity.js';
 export { datanodeChanges, listen, outdated, overview, sample } from './live.js';
 export { connection, origin } from './namenodes.js';
+export { type LoginMethods, logIn, loginMethods, logOut, needsLogin, readSession, session } from './session.js';
 export type {
   Balance,
   Busiest,

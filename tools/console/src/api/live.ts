@@ -1,5 +1,6 @@
 import { effect, signal } from '@preact/signals';
 import { goOn, knowNamenodes, origin } from './namenodes.js';
+import { credentialsFor, needsLogin } from './session.js';
 import type { Overview, Sample } from './shapes.js';
 
 /** How the cluster is, always the newest; undefined before the first answer. */
@@ -21,6 +22,7 @@ export function listen(): void {
   void readFirst();
   let pauseMs = PAUSE_MS;
   effect(() => {
+    if (needsLogin.value) return undefined;
     const from = origin.value;
     let timer: ReturnType<typeof setTimeout> | undefined;
     let events: EventSource | undefined;
@@ -42,7 +44,7 @@ export function listen(): void {
       });
     };
     const open = () => {
-      const source = new EventSource(`${from}/api/v1/events`);
+      const source = new EventSource(`${from}/api/v1/events`, { withCredentials: credentialsFor(from) === 'include' });
       events = source;
       source.onerror = failed;
       timer = setTimeout(failed, SILENCE_MS);

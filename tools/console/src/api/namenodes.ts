@@ -1,4 +1,5 @@
 import { signal } from '@preact/signals';
+import { askForLogin, credentialsFor } from './session.js';
 
 /** What the reader is told about the connection; undefined: all is well. */
 export interface Connection {
@@ -37,7 +38,9 @@ export async function ask(path: string, init: RequestInit = {}): Promise<Respons
   for (let tries = 1; ; tries++) {
     const asked = origin.value;
     try {
-      return await fetch(asked + path, init);
+      const answer = await fetch(asked + path, { ...init, credentials: credentialsFor(asked) });
+      if (answer.status === 401) askForLogin(asked);
+      return answer;
     } catch (error) {
       if (init.signal?.aborted || tries === MAX_TRIES) throw error;
       await goOn(asked);
@@ -91,8 +94,10 @@ async function lives(candidate: string): Promise<boolean> {
   try {
     const answer = await fetch(`${candidate}/webhdfs/v1/?op=GETHOMEDIRECTORY`, {
       signal: AbortSignal.timeout(ALIVE_MS),
+      credentials: credentialsFor(candidate),
     });
-    return answer.ok;
+    if (answer.status === 401 && candidate === origin.peek()) askForLogin(candidate);
+    return answer.ok || answer.status === 401;
   } catch {
     return false;
   }

@@ -1,1 +1,2 @@
+export { LoginPage } from './login.jsx';
 export { Shell } from './shell.jsx';

@@ -1,16 +1,32 @@
 import { User } from 'lucide-preact';
 import { useState } from 'preact/hooks';
-import { actAs, user } from '../api/index.js';
+import { actAs, logOut, origin, session, user } from '../api/index.js';
 import { Dialog, showDialog } from '../parts/index.js';
 
 /** Shows who the reader acts as, and changes it. */
 export function UserButton() {
-  const name = user.value || 'guest';
+  const me = session.value;
+  const name = me?.user ?? (user.value || 'guest');
+  const title = me === undefined ? 'Act as another user' : 'Log out';
+  const open = () => showDialog(me === undefined ? <UserDialog /> : <LogoutDialog {...me} />);
   return (
-    <button type="button" class="quiet" title="Act as another user" onClick={() => showDialog(<UserDialog />)}>
+    <button type="button" class="quiet" title={title} onClick={open}>
       <User size={18} aria-hidden="true" />
       <span class="user-name">{name}</span>
     </button>
+  );
+}
+
+function LogoutDialog({ user, authMethod }: NonNullable<typeof session.value>) {
+  const isAutomatic = authMethod === 'KERBEROS' || authMethod === 'CERTIFICATE';
+  return (
+    <Dialog title={`Logged in as ${user}`} action="Log out" run={() => logOut(origin.value)}>
+      <p>
+        {isAutomatic
+          ? 'Your browser logs in again by itself, as long as it has its ticket or certificate.'
+          : 'This ends the login in this browser. Your tokens and your session at the provider stay valid.'}
+      </p>
+    </Dialog>
   );
 }
 

@@ -88,6 +88,8 @@ function answer(path: string, query: URLSearchParams, nodes: readonly Datanode[]
       return busiestOf(nodes.length);
     case '/settings':
       return { namenode: 'namenode1', settings: SETTINGS };
+    case '/me':
+      return { authMethod: 'SIMPLE' };
     case '/members/new':
       return NEW_MEMBER;
     default:

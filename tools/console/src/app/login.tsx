@@ -1,0 +1,58 @@
+import { useEffect, useState } from 'preact/hooks';
+import { type LoginMethods, logIn, loginMethods, textOf } from '../api/index.js';
+
+/** What a closed cluster shows to somebody whom it does not know. */
+export function LoginPage() {
+  const [methods, setMethods] = useState<LoginMethods>();
+  const [token, setToken] = useState('');
+  // The namenode puts it into the address when it refuses the answer of the provider.
+  const [failure, setFailure] = useState(new URLSearchParams(location.search).get('refused'));
+  const fail = (error: unknown) => setFailure(textOf(error));
+  useEffect(() => void loginMethods().then(setMethods, fail), []);
+  const submit = (event: Event) => {
+    event.preventDefault();
+    logIn(token).catch(fail);
+  };
+  const provider = methods?.oidc?.browser ? new URL(methods.oidc.issuer).host : undefined;
+  const goToProvider = () => location.assign(`/auth/oidc/start?${new URLSearchParams({ next: location.pathname })}`);
+  return (
+    <main id="main" class="login">
+      <form onSubmit={submit}>
+        <h1>Log in to rfs</h1>
+        <p>The cluster at {location.host} is closed.</p>
+        {failure !== null && (
+          <p class="failure" role="alert">
+            {failure}
+          </p>
+        )}
+        {provider !== undefined && (
+          <button type="button" class="primary" onClick={goToProvider}>
+            Log in at {provider}
+          </button>
+        )}
+        {methods?.kerberos && (
+          <p>
+            Your browser has sent no Kerberos ticket. Run <code>kinit</code>, let the browser use Kerberos for{' '}
+            {location.hostname}, and load this page again.
+          </p>
+        )}
+        <label>
+          {provider !== undefined || methods?.kerberos ? 'Or paste a token' : 'Token'}
+          <input
+            type="password"
+            autocomplete="off"
+            value={token}
+            onInput={(event) => setToken(event.currentTarget.value)}
+          />
+        </label>
+        <button type="submit" class={provider === undefined ? 'primary' : ''} disabled={token.trim() === ''}>
+          Log in with the token
+        </button>
+        <p>
+          An administrator makes one with <code>rfs token create USER</code>, and <code>rfs token show --url</code>{' '}
+          prints it.
+        </p>
+      </form>
+    </main>
+  );
+}
