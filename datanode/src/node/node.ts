@@ -201,7 +201,7 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
     () =>
       openHttp({
         ...httpPortsOf(config, web, env, lifecycle),
-        authenticator: openAuthenticator(config, { user, host: hostName, clock, metrics, groups }),
+        authenticator: openAuthenticator(config, { user, host: hostName, clock, failedLogins, groups }),
         beans: (httpPort) =>
           datanodeBeans({
             uuid: datanodeUuid,

@@ -1,6 +1,7 @@
-import { type Config, webOptions } from '@rfs/base/config';
+import { formatAddress } from '@rfs/base/address';
+import { type Config, isSecure, webOptions } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
-import { isConfigured, ownAuthority } from '@rfs/client/namenodes';
+import { isConfigured, namenodesOf, ownAuthority } from '@rfs/client/namenodes';
 import type { HttpPlugin } from '@rfs/protocol/http';
 import { ClientPool, datanodeWebHdfs } from '@rfs/webhdfs/datanode';
 import type { LocalReads } from '../transfer/index.js';
@@ -28,10 +29,16 @@ export function openWebHdfs(
     callFrom,
   });
   lifecycle.add('WebHDFS clients', () => fileSystems.close());
+  const isClosed = isSecure(config);
+  const own = namenodesOf(ownAuthority(config), config).map(formatAddress);
+  const isOwn = (authority: string) =>
+    namenodesOf(authority, config).every((each) => own.includes(formatAddress(each)));
   return datanodeWebHdfs({
     fileSystems,
     defaultAuthority: ownAuthority(config),
-    isOwnNamenode: (authority) => isConfigured(authority, config),
+    // The settings may name other clusters too, which must not get the tokens of this one.
+    isOwnNamenode: (authority) => isConfigured(authority, config) && (!isClosed || isOwn(authority)),
+    isClosed,
     staticUser: config.get(webOptions.staticWebUser),
     patterns: { user: config.get(webOptions.webUserPattern), acl: config.get(webOptions.webAclPattern) },
     logger: log,

@@ -2,7 +2,6 @@ import { type Address, isWildcard, requireAddress } from '@rfs/base/address';
 import type { Config } from '@rfs/base/config';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import type { Lifecycle } from '@rfs/base/lifecycle';
-import type { CertificateWatcher } from '@rfs/base/tls';
 import { HttpClient } from '@rfs/client/http';
 import { type HttpAuthenticator, type HttpPorts, httpPortsOf } from '@rfs/protocol/http';
 import type { AskPeer } from '../endpoints/index.js';
@@ -28,11 +27,10 @@ export function httpHosts(config: Config): [string, ...string[]] {
 /** In a closed cluster, a request that is passed to another namenode has a token of its caller. */
 export function peerRequests(
   config: Config,
-  owner: string,
+  { user: owner, credentials }: NamenodeEnv,
   authenticator: HttpAuthenticator,
-  certificate: CertificateWatcher | undefined,
 ): AskPeer {
-  const client = new HttpClient({ config, user: owner, certificate });
+  const client = new HttpClient({ config, user: owner, credentials });
   const identity = { user: owner, realUser: undefined, authMethod: 'SIMPLE', clientAddress: '' } as const;
   return async (address, path, init, login = { identity, token: undefined }) => {
     const token = authenticator.tokenFor(login);

@@ -59,6 +59,7 @@ export async function startJournalNode(config: Config, system: NamenodeEnv): Pro
   const { replicator, group } = deps;
 
   const table = new ProtocolTable();
+  const failedLogins = new FailedLogins(metrics, log, clock);
   const groups = openGroups(config, clock, log);
   const superusers = superuserPolicy(groups, superuserRule(config, env.user));
   addGroupProtocol(table, deps, superusers);
@@ -69,7 +70,7 @@ export async function startJournalNode(config: Config, system: NamenodeEnv): Pro
     host,
     credentials: env.credentials,
     acls: await ServiceAcls.open(config, groups, log),
-    failedLogins: new FailedLogins(metrics, log, clock),
+    failedLogins,
   });
   const server = await lifecycle.open(
     'rpc server',
@@ -98,7 +99,7 @@ export async function startJournalNode(config: Config, system: NamenodeEnv): Pro
           user: env.user,
           host: httpHosts(config)[0],
           clock,
-          metrics,
+          failedLogins,
           groups,
         }),
         health: () => ({

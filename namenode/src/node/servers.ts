@@ -210,13 +210,12 @@ export async function openHttpServer(
     scheduler,
   });
   const names = httpHosts(config);
-  const ports = httpPorts(config, env, lifecycle);
   const scheme = httpSchemeOf(config);
   const authenticator = openAuthenticator(config, {
     user: env.user,
     host: names[0],
     clock,
-    metrics,
+    failedLogins: running.failedLogins,
     groups: callers.groups,
     authorize: impersonation.authorize,
     tokens: running.services.tokens,
@@ -252,7 +251,7 @@ export async function openHttpServer(
       userPattern: config.get(options.webUserPattern),
       resolve: (identity, done) => callers.resolveIdentity(identity, done),
     },
-    askPeer: peerRequests(config, env.user, authenticator, ports.https?.cluster),
+    askPeer: peerRequests(config, env, authenticator),
     scheme,
     logger: env.log,
     feed: {
@@ -289,7 +288,7 @@ export async function openHttpServer(
     'http server',
     () =>
       openHttp({
-        ...ports,
+        ...httpPorts(config, env, lifecycle),
         authenticator,
         view,
         overviewAt: pages === undefined ? '/' : '/plain',

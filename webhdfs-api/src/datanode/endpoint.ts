@@ -1,7 +1,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { type Failure, FailureError, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
-import { namedUser, parametersOf, withoutSecrets } from '@rfs/protocol/http';
+import { bearerOf, namedUser, parametersOf, withoutSecrets } from '@rfs/protocol/http';
+import { delegationTokenOf, tokenFromUrlString } from '@rfs/protocol/tokens';
 import {
   failureOf,
   JSON_TYPE,
@@ -15,7 +16,7 @@ import {
 } from '../http/index.js';
 import { type DataOperation, findOperation } from '../operations/index.js';
 import { type Method, parameters } from '../parameters/index.js';
-import type { DatanodeWebOptions, FileSystemLease } from './options.js';
+import type { DatanodeWebOptions, FileSystemLease, WebUser } from './options.js';
 import { StateIdFiles } from './state-id-files.js';
 
 interface Understood {
@@ -36,6 +37,11 @@ export class DatanodeEndpoint {
 
   /** Answers a request for a URL below the prefix. Never throws. */
   async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const user = userOf(request, this.options);
+    if (isFailure(user)) {
+      refuse(user, request, response);
+      return;
+    }
     const understood = parseRequest(request, this.validate);
     if (isFailure(understood)) {
       refuse(understood, request, response);
@@ -44,7 +50,7 @@ export class DatanodeEndpoint {
     const { operation, path, query } = understood;
     const seen = Math.max(query.get(parameters.stateId), stateIdOf(request));
     stamp(response, seen);
-    const { defaultAuthority, isOwnNamenode, staticUser, fileSystems } = this.options;
+    const { defaultAuthority, isOwnNamenode, fileSystems } = this.options;
     const named = query.get(parameters.namenodeAddress);
     if (named === undefined) {
       const text = 'namenoderpcaddress is missing: send the request to a namenode, which redirects it to a datanode';
@@ -55,7 +61,7 @@ export class DatanodeEndpoint {
     let lease: FileSystemLease | undefined;
     let answer = response;
     try {
-      const held = fileSystems.acquire(authority, namedUser(parametersOf(request.url ?? ''), staticUser));
+      const held = fileSystems.acquire(authority, user);
       lease = held;
       held.saw(seen);
       await operation.serve({
@@ -97,6 +103,26 @@ export class DatanodeEndpoint {
 /** Adds the state id to the answer, unless the answer has already begun. */
 function stamp(response: ServerResponse, stateId: number): void {
   if (stateId >= 0 && !response.headersSent) response.setHeader(STATE_ID_HEADER, stateId);
+}
+
+/** Who a request claims to be. The namenode decides whether that is true, when it gets the first call. */
+function userOf(
+  { url = '', headers }: IncomingMessage,
+  { isClosed, staticUser }: DatanodeWebOptions,
+): WebUser | Failure {
+  const given = parametersOf(url);
+  if (!isClosed) return namedUser(given, staticUser);
+  const text = bearerOf(headers, given);
+  if (text === undefined) {
+    return failure(
+      'AccessControlException',
+      'A datanode takes only a delegation token. Follow the redirect of a namenode',
+    );
+  }
+  const token = tokenFromUrlString(text);
+  const content = isFailure(token) ? token : delegationTokenOf(token);
+  if (isFailure(token) || isFailure(content)) return failure('InvalidToken', 'This is not a delegation token');
+  return { user: content.owner, realUser: undefined, token };
 }
 
 function parseRequest(request: IncomingMessage, validate: QueryValidator): Understood | Failure {

@@ -3,6 +3,8 @@ import type { Clock, Random, Timer } from '@rfs/base/env';
 import type { Tracer } from '@rfs/base/tracing';
 import { DfsClient, type LocalReplicas } from '@rfs/client/dfs';
 import { namenodesFrom } from '@rfs/client/namenodes';
+import { Credentials } from '@rfs/protocol/rpc';
+import { tokenUrlString } from '@rfs/protocol/tokens';
 import { PIECE_BYTES } from '../http/index.js';
 import type { FileSystemLease, FileSystems, WebUser } from './options.js';
 import { UserFiles } from './user-files.js';
@@ -26,9 +28,18 @@ export interface ClientPoolOptions {
 }
 
 const IDLE_MS = 60_000;
+/**
+ * A namenode checks a token only when a connection begins. So a client takes new requests only for this long, and a token
+ * that was cancelled or has expired stops working.
+ */
+const TOKEN_CHECK_MS = 10_000;
+/** With more clients, unused ones are closed at once. Strangers can make up any number of tokens. */
+const MAX_KEPT = 1000;
 
 interface Entry {
   readonly files: UserFiles;
+  /** Monotonic time after which it takes no new requests. */
+  readonly untilMs: number;
   users: number;
   idle: Timer | undefined;
 }
@@ -40,6 +51,8 @@ interface Entry {
 export class ClientPool implements FileSystems {
   private readonly options: ClientPoolOptions;
   private readonly entries = new Map<string, Entry>();
+  /** Also those that were replaced, but are still in use. */
+  private readonly all = new Set<Entry>();
   private opened = 0;
 
   constructor(options: ClientPoolOptions) {
@@ -47,8 +60,10 @@ export class ClientPool implements FileSystems {
   }
 
   acquire(authority: string, user: WebUser): FileSystemLease & { readonly client: DfsClient } {
-    const key = [authority, user.user, user.realUser ?? ''].join('\n');
-    const entry = this.entries.get(key) ?? this.open(key, authority, user);
+    const key = JSON.stringify([authority, user.user, user.realUser, user.token && tokenUrlString(user.token)]);
+    const known = this.entries.get(key);
+    const isFresh = known !== undefined && known.untilMs > this.options.clock.monotonicMs();
+    const entry = isFresh ? known : this.open(key, authority, user);
     entry.users++;
     entry.idle?.cancel();
     entry.idle = undefined;
@@ -68,14 +83,15 @@ export class ClientPool implements FileSystems {
 
   /** Closes all clients. Files that are being written are not completed. */
   close(): void {
-    for (const { files, idle } of this.entries.values()) {
+    for (const { files, idle } of this.all) {
       idle?.cancel();
       files.client.close();
     }
     this.entries.clear();
+    this.all.clear();
   }
 
-  private open(key: string, authority: string, user: WebUser): Entry {
+  private open(key: string, authority: string, { token, ...user }: WebUser): Entry {
     const { config, clock, random, tracer, localReplicas, callFrom } = this.options;
     // Each client gets a random stream of its own. If a client id were used twice, the second client would get answers
     // from the namenode's retry cache.
@@ -86,6 +102,8 @@ export class ClientPool implements FileSystems {
       namenodes,
       config,
       ...user,
+      // The datanode's own keytab and certificate would make every caller a superuser.
+      credentials: token && new Credentials(config, {}).withToken(token),
       clock,
       random: own,
       tracer,
@@ -94,17 +112,24 @@ export class ClientPool implements FileSystems {
       // This is four times Hadoop's usual packet size, so there are fewer packets, writes and acks.
       minPacketBytes: PIECE_BYTES,
     });
-    const entry: Entry = { files: new UserFiles(client, clock), users: 0, idle: undefined };
+    const untilMs = token === undefined ? Number.POSITIVE_INFINITY : clock.monotonicMs() + TOKEN_CHECK_MS;
+    const entry: Entry = { files: new UserFiles(client, clock), untilMs, users: 0, idle: undefined };
     this.entries.set(key, entry);
+    this.all.add(entry);
     return entry;
   }
 
   private release(key: string, entry: Entry): void {
     entry.users--;
-    if (entry.users > 0 || this.entries.get(key) !== entry) return;
-    entry.idle = this.options.clock.setTimer(this.options.idleMs ?? IDLE_MS, () => {
-      this.entries.delete(key);
+    if (entry.users > 0 || !this.all.has(entry)) return;
+    const { clock, idleMs = IDLE_MS } = this.options;
+    const close = (): void => {
+      if (this.entries.get(key) === entry) this.entries.delete(key);
+      this.all.delete(entry);
       entry.files.client.close();
-    });
+    };
+    const keptMs = Math.min(idleMs, entry.untilMs - clock.monotonicMs());
+    if (keptMs <= 0 || this.all.size > MAX_KEPT) close();
+    else entry.idle = clock.setTimer(keptMs, close);
   }
 }

@@ -1,5 +1,6 @@
 import type { Logger } from '@rfs/base/log';
 import type { Tracer } from '@rfs/base/tracing';
+import type { TokenProto } from '@rfs/protocol/messages';
 import type { DfsFiles } from '../operations/index.js';
 import type { Patterns } from '../parameters/index.js';
 
@@ -7,6 +8,8 @@ import type { Patterns } from '../parameters/index.js';
 export interface WebUser {
   readonly user: string;
   readonly realUser: string | undefined;
+  /** In a closed cluster: the only proof with which the datanode calls the namenode for them. */
+  readonly token?: TokenProto;
 }
 
 /** The file systems that users see. A datanode is a client of them when it serves WebHDFS. */
@@ -33,6 +36,8 @@ export interface DatanodeWebOptions {
   readonly defaultAuthority: string;
   /** Whether the namenode in a request is one of this datanode's namenodes. */
   readonly isOwnNamenode: (authority: string) => boolean;
+  /** True when a request must have a delegation token. The namenode checks it. */
+  readonly isClosed?: boolean;
   /** The user for requests without a user name (hadoop.http.staticuser.user). */
   readonly staticUser: string;
   /** Patterns for user names and ACL entries. */

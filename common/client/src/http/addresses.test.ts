@@ -8,6 +8,7 @@ import { systemClock } from '@rfs/base/system';
 import { HAServiceStateProto } from '@rfs/protocol/messages';
 import { ProtocolTable, protocols, RpcServer } from '@rfs/protocol/rpc';
 import { activeHttpAddress, allHttpAddresses } from './addresses.js';
+import { HttpClient } from './client.js';
 
 /** The port of a namenode that does not lead. */
 async function startObserver(t: TestContext): Promise<number> {
@@ -35,7 +36,10 @@ test('a namenode that hangs does not hold up the others, and comes after them', 
     'dfs.namenode.http-address.cluster.hung': '127.0.0.1:1',
     'dfs.namenode.http-address.cluster.well': '127.0.0.1:2',
   };
-  const addresses = await allHttpAddresses('cluster', loadConfig(clientOptions, { properties }), 'ann');
+  const addresses = await allHttpAddresses(
+    'cluster',
+    new HttpClient({ config: loadConfig(clientOptions, { properties }), user: 'ann' }),
+  );
   assert.deepEqual(
     addresses.map((address) => address.port),
     [2, 1],
@@ -58,6 +62,9 @@ test('the active namenode is found although the configuration does not have it',
     'dfs.namenode.http-address.cluster.nn1': '127.0.0.1:1',
     'dfs.namenode.http-address.cluster.nn2': `127.0.0.1:${(web.address() as AddressInfo).port}`,
   };
-  const found = await activeHttpAddress('cluster', loadConfig(clientOptions, { properties }), 'ann');
+  const found = await activeHttpAddress(
+    'cluster',
+    new HttpClient({ config: loadConfig(clientOptions, { properties }), user: 'ann' }),
+  );
   assert.deepEqual(found, { host: 'nn5', port: 9871 });
 });

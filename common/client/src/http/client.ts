@@ -1,41 +1,118 @@
 import { formatAddress } from '@rfs/base/address';
 import { type Address, type Config, httpSchemeOf } from '@rfs/base/config';
-import type { CertificateWatcher } from '@rfs/base/tls';
+import { FailureError, isFailure } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
+import type { Credentials } from '@rfs/protocol/rpc';
+import { tokenUrlString } from '@rfs/protocol/tokens';
+import { namenodesOf } from '../namenodes/index.js';
 import { HttpsConnections } from './https.js';
 
 export interface HttpClientOptions {
   readonly config: Config;
   readonly user: string;
-  readonly certificate?: CertificateWatcher | undefined;
-  /** A delegation token or a JWT. */
+  /** Set when that user acts for `user`. */
+  readonly realUser?: string | undefined;
+  readonly credentials?: Credentials | undefined;
+  /** A delegation token or a JWT. With it, nothing else is used to log in. */
   readonly bearer?: string | undefined;
+  /** The file system whose namenodes are asked, `host:port` or a nameservice. Its token may be sent to them. */
+  readonly authority?: string;
+  /** By default the one of dfs.http.policy. */
+  readonly scheme?: 'http' | 'https';
 }
 
-/** Sends requests to the HTTP ports of daemons. */
+/**
+ * Sends requests to the HTTP ports of daemons, and logs in with the first of these that it has: the cluster's
+ * certificate, a delegation token for the server, a Kerberos ticket. It follows no redirect, so a credential goes only
+ * to the address that it was given.
+ */
 export class HttpClient {
-  private readonly options: HttpClientOptions;
+  readonly options: HttpClientOptions;
+  readonly scheme: 'http' | 'https';
   private readonly https: HttpsConnections;
+  /** The cookies of Kerberos logins, by origin. */
+  private readonly cookies = new Map<string, string>();
 
-  constructor(options: HttpClientOptions, https = new HttpsConnections(options.config, options.certificate)) {
+  constructor(
+    options: HttpClientOptions,
+    https = new HttpsConnections(options.config, options.credentials?.certificate),
+  ) {
     this.options = options;
+    this.scheme = options.scheme ?? httpSchemeOf(options.config);
     this.https = https;
   }
 
   /** A client for another caller. It shares the connections of this one. */
-  as(caller: Pick<HttpClientOptions, 'user' | 'bearer'>): HttpClient {
+  as(caller: Pick<HttpClientOptions, 'user' | 'realUser' | 'bearer' | 'credentials'>): HttpClient {
     return new HttpClient({ ...this.options, ...caller }, this.https);
   }
 
   urlOf(address: Address, path: string): URL {
-    return new URL(`${httpSchemeOf(this.options.config)}://${formatAddress(address)}${path}`);
+    return new URL(`${this.scheme}://${formatAddress(address)}${path}`);
   }
 
-  fetch(url: URL, init: RequestInit = {}): Promise<Response> {
-    const { user, bearer } = this.options;
+  /**
+   * Sends a request as the user. Like `fetch`, it throws a TypeError when there is no answer, and a FailureError when
+   * Kerberos has no ticket for the server. A body may be sent twice, so it must be a text.
+   */
+  async fetch(address: URL, init: RequestInit = {}): Promise<Response> {
+    const { user, realUser } = this.options;
+    const url = new URL(address);
     const headers = new Headers(init.headers);
-    if (bearer === undefined) url.searchParams.set('user.name', user);
-    else headers.set('authorization', `Bearer ${bearer}`);
-    const request: RequestInit = { ...init, headers, redirect: 'manual' };
-    return url.protocol === 'https:' ? this.https.fetch(url, request) : fetch(url, request);
+    const send = (): Promise<Response> => this.fetchWithoutLogin(url, { ...init, headers });
+    const bearer = this.options.bearer ?? this.tokenFor(url);
+    if (bearer !== undefined) {
+      // Apache's WebHDFS knows only the parameter.
+      if (url.pathname.startsWith('/webhdfs/') && !bearer.includes('.')) url.searchParams.set('delegation', bearer);
+      else headers.set('authorization', `Bearer ${bearer}`);
+      return send();
+    }
+    if (realUser !== undefined) url.searchParams.set('doas', user);
+    const cookie = this.cookies.get(url.origin);
+    if (cookie === undefined) url.searchParams.set('user.name', realUser ?? user);
+    else headers.set('cookie', cookie);
+    const first = await send();
+    const wantsTicket = first.status === 401 && /^negotiate\b/i.test(first.headers.get('www-authenticate') ?? '');
+    const ticket = wantsTicket ? await this.ticketFor(url.hostname) : undefined;
+    if (ticket === undefined) return first;
+    await first.body?.cancel();
+    url.searchParams.delete('user.name');
+    headers.delete('cookie');
+    headers.set('authorization', `Negotiate ${ticket}`);
+    const second = await send();
+    const given = second.headers.getSetCookie().findLast((each) => each.startsWith('hadoop.auth="'));
+    if (given !== undefined) this.cookies.set(url.origin, given.split(';')[0] as string);
+    return second;
+  }
+
+  /** For what needs no login, and for the address in a redirect, which has its own token. */
+  fetchWithoutLogin(url: URL, init: RequestInit = {}): Promise<Response> {
+    return url.protocol === 'https:' ? this.https.fetch(url, init) : fetch(url, { ...init, redirect: 'manual' });
+  }
+
+  private tokenFor({ protocol, hostname, port }: URL): string | undefined {
+    const { credentials, authority, config } = this.options;
+    const isTls = protocol === 'https:';
+    if (credentials === undefined || (isTls && credentials.certificate !== undefined)) return undefined;
+    const scheme = isTls ? 'swebhdfs' : 'webhdfs';
+    const services = [`${hostname}:${port || (isTls ? 443 : 80)}`, `ha-${scheme}:${authority}`];
+    const ofWeb = credentials.tokens.find(
+      ({ kind, service }) => kind === `${scheme.toUpperCase()} delegation` && services.includes(service),
+    );
+    // A token of RPC is not sent in the clear, unless the cluster's own commands do without TLS.
+    const namenodes =
+      authority === undefined || (!isTls && httpSchemeOf(config) === 'https') ? [] : namenodesOf(authority, config);
+    const token = ofWeb ?? namenodes.map((rpc) => credentials.tokenFor([rpc.host], rpc.port)).find(Boolean);
+    return token && tokenUrlString(token);
+  }
+
+  /** The token of SPNEGO (RFC 4559) in base64; undefined when Kerberos is not configured. */
+  private async ticketFor(host: string): Promise<string | undefined> {
+    const login = this.options.credentials?.kerberos();
+    if (login === undefined) return undefined;
+    const context = isFailure(login) ? undefined : login.initiate(`HTTP/${host}`, 'spnego');
+    const token = await (context?.step().finally(() => context.dispose()) ?? login);
+    if (isFailure(token)) throw new FailureError(failure('AccessControlException', token.message));
+    return (token as Buffer).toString('base64');
   }
 }

@@ -1,6 +1,6 @@
-import type { Config } from '@rfs/base/config';
 import { FailureError } from '@rfs/base/failure';
-import { httpAddresses, urlOf } from './addresses.js';
+import { httpAddresses } from './addresses.js';
+import type { HttpClient } from './client.js';
 import { noAnswer, refusalIn } from './refusal.js';
 
 /** An export that a namenode has begun to send. */
@@ -24,12 +24,10 @@ export interface WantedExport {
   readonly rows?: boolean;
 }
 
-/** Where to ask, and for whom. `realUser` is set when that user acts for `user`. */
+/** Where to ask, and for whom. */
 export interface ExportClient {
   readonly authority: string;
-  readonly config: Config;
-  readonly user: string;
-  readonly realUser?: string | undefined;
+  readonly http: HttpClient;
 }
 
 /**
@@ -43,17 +41,16 @@ export async function openExport(
   known: string | undefined,
 ): Promise<OpenedExport | 'unchanged'>;
 export async function openExport(
-  { authority, config, user, realUser }: ExportClient,
+  { authority, http }: ExportClient,
   { path, table, format, columns, rows = true }: WantedExport,
   known?: string,
 ): Promise<OpenedExport | 'unchanged'> {
-  const query = new URLSearchParams({ path, table, format, rows: String(rows), 'user.name': realUser ?? user });
-  if (realUser !== undefined) query.set('doas', user);
+  const query = new URLSearchParams({ path, table, format, rows: String(rows) });
   if (columns !== undefined) query.set('columns', columns.join());
   let reason: FailureError | undefined;
-  for (const address of await httpAddresses(authority, config, user)) {
-    const url = urlOf(address, `/api/v1/export?${query}`);
-    const found = await ask(url, known);
+  for (const address of await httpAddresses(authority, http)) {
+    const url = http.urlOf(address, `/api/v1/export?${query}`);
+    const found = await ask(http, url, known);
     if (!(found instanceof FailureError)) return found;
     reason = found;
     // Another namenode would refuse this too.
@@ -62,9 +59,13 @@ export async function openExport(
   throw reason;
 }
 
-async function ask(url: URL, known: string | undefined): Promise<OpenedExport | 'unchanged' | FailureError> {
+async function ask(
+  http: HttpClient,
+  url: URL,
+  known: string | undefined,
+): Promise<OpenedExport | 'unchanged' | FailureError> {
   try {
-    const response = await fetch(url, { headers: known === undefined ? {} : { 'if-none-match': known } });
+    const response = await http.fetch(url, { headers: known === undefined ? {} : { 'if-none-match': known } });
     const { headers, status } = response;
     if (status === 304) return 'unchanged';
     const index = headers.get('x-rfs-index');

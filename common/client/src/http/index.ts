@@ -4,7 +4,6 @@ export {
   allHttpAddresses,
   everyHttpAddress,
   httpAddresses,
-  urlOf,
   webAddresses,
 } from './addresses.js';
 export { HttpClient } from './client.js';

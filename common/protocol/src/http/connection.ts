@@ -1,4 +1,4 @@
-import type { IncomingMessage, Server } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { createServer, type TLSSocket, type Server as TlsServer } from 'node:tls';
 import { type CertificateWatcher, isIssuedBy } from '@rfs/base/tls';
@@ -23,7 +23,7 @@ export function isFromMember(request: IncomingMessage): boolean {
   return members.has(socketOf(request));
 }
 
-/** A TLS port that passes its connections to an HTTP server. So HTTP and HTTPS have the same routes and limits. */
+/** A TLS port that passes its connections to a server without TLS. So both kinds have the same routes and limits. */
 export class TlsPort {
   readonly server: TlsServer;
   private readonly unwatch: readonly (() => void)[];
@@ -31,7 +31,12 @@ export class TlsPort {
   private readonly handshakes = new Map<string, Socket>();
 
   /** @param cluster with it, clients are asked for a certificate of this cluster, but need not have one */
-  constructor(http: Server, own: CertificateWatcher, cluster: CertificateWatcher | undefined) {
+  constructor(
+    protocol: 'http/1.1' | 'h2',
+    serve: (socket: Socket) => void,
+    own: CertificateWatcher,
+    cluster?: CertificateWatcher,
+  ) {
     const context = () => ({ ...own.options, ca: cluster?.options.ca });
     this.server = createServer({
       ...context(),
@@ -39,6 +44,7 @@ export class TlsPort {
       rejectUnauthorized: false,
       handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
       noDelay: true,
+      ALPNProtocols: [protocol],
     });
     this.server.on('connection', (socket: Socket) => {
       if (this.handshakes.size >= MAX_HANDSHAKES) return void socket.destroy();
@@ -50,13 +56,13 @@ export class TlsPort {
     this.server.on('secureConnection', (socket) => {
       this.handshakes.delete(clientOf(socket));
       if (cluster !== undefined && isMember(socket, cluster)) members.add(socket);
-      http.emit('connection', socket);
+      serve(socket);
     });
     const watchers = cluster === undefined || cluster === own ? [own] : [own, cluster];
     this.unwatch = watchers.map((watcher) => watcher.onChange(() => this.server.setSecureContext(context())));
   }
 
-  /** Resolves when the HTTP server has closed the connections that it got. */
+  /** Resolves when the other server has closed the connections that it got. */
   close(): Promise<void> {
     for (const unwatch of this.unwatch) unwatch();
     for (const socket of this.handshakes.values()) socket.destroy();

@@ -1,7 +1,10 @@
 // What the HTTP ports of all daemons share: the server, TLS, and who calls.
+export { ROUTE_ACCESS } from './access.js';
 export { CSRF_HEADER, HttpAuthenticator, type Login, loginOf, missingCsrfHeader } from './authenticator.js';
-export { isOverTls } from './connection.js';
-export { namedUser, parametersOf, withoutSecrets } from './credentials.js';
+export { isOverTls, TlsPort } from './connection.js';
+export { authorizationOf, bearerOf, type NamedUser, namedUser, parametersOf, withoutSecrets } from './credentials.js';
+export { loginOnDevice } from './device-flow.js';
+export type { LoginMethods, TokenAnswer } from './login-routes.js';
 export { refuse } from './refusals.js';
 export { type HttpPlugin, type HttpPorts, type HttpServer, type HttpServerOptions, openHttpServer } from './server.js';
-export { httpPortsOf, openAuthenticator } from './settings.js';
+export { httpPortsOf, openAuthenticator, serverCertificate } from './settings.js';

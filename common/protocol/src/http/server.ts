@@ -64,7 +64,9 @@ export async function openHttpServer(options: HttpServerOptions): Promise<HttpSe
   });
   const logins: HttpPlugin = (scope) => addLoginRoutes(scope, authenticator);
   for (const plugin of [logins, ...(options.plugins ?? [])]) await app.register(async (scope) => plugin(scope));
-  const tls = https && new TlsPort(app.server, https.certificate, https.cluster);
+  const tls =
+    https &&
+    new TlsPort('http/1.1', (socket) => app.server.emit('connection', socket), https.certificate, https.cluster);
   guardServer(app.server, options.sites ?? {}, tls?.server);
   const close = async (): Promise<void> => void (await Promise.all([tls?.close(), app.close()]));
   try {

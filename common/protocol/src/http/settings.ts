@@ -10,11 +10,18 @@ import {
 import type { Clock } from '@rfs/base/env';
 import { StartRefused } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
-import type { Metrics } from '@rfs/base/metrics';
 import { CertificateWatcher, clusterCertificate } from '@rfs/base/tls';
-import type { AuthMethod, Identity } from '../service/index.js';
+import type { Credentials } from '../rpc/index.js';
+import type { Identity } from '../service/index.js';
 import type { TokenAuthority } from '../tokens/index.js';
-import { AccessList, type Authorize, type GroupMapping, isSuperuser, superuserRule } from '../users/index.js';
+import {
+  AccessList,
+  type Authorize,
+  type FailedLogins,
+  type GroupMapping,
+  isSuperuser,
+  superuserRule,
+} from '../users/index.js';
 import { HttpAuthenticator, type LoginWays } from './authenticator.js';
 import { SignedCookies } from './cookies.js';
 import { OidcProvider, type OidcSettings } from './oidc.js';
@@ -28,13 +35,12 @@ export interface AuthenticatorDeps {
   /** The name of this host, for `_HOST` in a principal. */
   readonly host: string;
   readonly clock: Clock;
-  readonly metrics: Metrics;
+  readonly failedLogins: FailedLogins;
   readonly groups: GroupMapping;
   /** Only namenodes have the rest. */
   readonly authorize?: Authorize;
   readonly tokens?: TokenAuthority;
   readonly cookieKeyOf?: (interval: number) => Uint8Array;
-  readonly audit?: ((method: AuthMethod, address: string, reason: string) => void) | undefined;
 }
 
 /** The authenticator that the settings ask for. */
@@ -61,9 +67,8 @@ export function openAuthenticator(config: Config, deps: AuthenticatorDeps): Http
 }
 
 function waysOf(config: Config, deps: AuthenticatorDeps, oidc: OidcProvider | undefined): LoginWays {
-  const { user, clock, tokens, cookieKeyOf: keyOf, metrics, audit } = deps;
+  const { user, clock, tokens, cookieKeyOf: keyOf, failedLogins } = deps;
   const [validityMs, domain] = [config.get(options.sessionMs), config.get(options.cookieDomain)];
-  const failed = metrics.counters('rfs_http_logins_failed_total', 'HTTP requests with a bad credential', 'method');
   return {
     owner: user,
     clock,
@@ -71,10 +76,8 @@ function waysOf(config: Config, deps: AuthenticatorDeps, oidc: OidcProvider | un
     cookies: keyOf && new SignedCookies({ clock, validityMs, domain, keyOf }),
     negotiate: config.get(securityOptions.authentication) === 'kerberos' ? spnegoOf(config, deps.host) : undefined,
     oidc,
-    onRefused: (method, address, reason) => {
-      failed.of(method).count++;
-      audit?.(method, address, reason);
-    },
+    onRefused: (authMethod, clientAddress, cause) =>
+      failedLogins.record({ protocol: 'http', authMethod, clientAddress, cause }),
   };
 }
 
@@ -99,7 +102,7 @@ function oidcSettingsOf(config: Config): OidcSettings | undefined {
 }
 
 /** The certificate for HTTPS and Flight: that of ssl-server.xml, or else the cluster's. Throws StartRefused. */
-function serverCertificate(config: Config): CertificateWatcher {
+export function serverCertificate(config: Config): CertificateWatcher {
   const path = config.get(options.keystore);
   if (path === undefined) return clusterCertificate(config.get(securityOptions.tlsDirectory) as string);
   const type = config.get(options.keystoreType);
@@ -114,27 +117,25 @@ function serverCertificate(config: Config): CertificateWatcher {
 }
 
 /**
- * The ports that dfs.http.policy asks for. Their certificates follow their files until `lifecycle` closes. Throws
+ * The ports that dfs.http.policy asks for. A keystore follows its files until `lifecycle` closes. Throws
  * StartRefused.
  */
 export function httpPortsOf(
   config: Config,
   addresses: { readonly http: Address; readonly https: Address },
-  { clock, log }: { readonly clock: Clock; readonly log: Logger },
+  { clock, log, credentials }: { readonly clock: Clock; readonly log: Logger; readonly credentials?: Credentials | undefined },
   lifecycle: { add(name: string, close: () => void): void },
 ): HttpPorts {
   const policy = config.get(httpsOptions.httpPolicy);
   if (policy === 'HTTP_ONLY') return { http: addresses.http };
-  const watched = (watcher: CertificateWatcher): CertificateWatcher => {
-    watcher.start(clock, log);
-    lifecycle.add('HTTPS certificate', () => watcher.close());
-    return watcher;
-  };
-  const certificate = watched(serverCertificate(config));
-  const directory = config.get(securityOptions.tlsDirectory);
-  let cluster: CertificateWatcher | undefined = certificate;
-  if (config.get(options.keystore) !== undefined)
-    cluster = directory ? watched(clusterCertificate(directory)) : undefined;
+  const cluster = credentials?.certificate;
+  let certificate = config.get(options.keystore) === undefined ? cluster : undefined;
+  if (certificate === undefined) {
+    const own = serverCertificate(config);
+    own.start(clock, log);
+    lifecycle.add('keystore', () => own.close());
+    certificate = own;
+  }
   return {
     http: policy === 'HTTPS_ONLY' ? undefined : addresses.http,
     https: { ...addresses.https, certificate, cluster },

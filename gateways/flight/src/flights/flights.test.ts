@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { clientOptions, loadConfig } from '@rfs/base/config';
 import { VirtualClock } from '@rfs/base/system';
+import { HttpClient } from '@rfs/client/http';
 import {
   Bool,
   DateDay,
@@ -311,7 +313,14 @@ function ticket(request: unknown): ReturnType<typeof readTicket> {
 }
 
 function storing(contents: Readonly<Record<string, Uint8Array>>, blockBytes?: number): PlanningContext {
-  return { files: new MemoryFiles(contents, blockBytes), engine, locations: new Locations(new VirtualClock()) };
+  return {
+    files: new MemoryFiles(contents, blockBytes),
+    engine,
+    locations: new Locations(
+      new VirtualClock(),
+      new HttpClient({ config: loadConfig(clientOptions, {}), user: 'ann' }),
+    ),
+  };
 }
 
 async function rowsOf(messages: AsyncIterable<ArrowMessage>): Promise<Row[]> {

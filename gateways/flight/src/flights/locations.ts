@@ -1,7 +1,7 @@
-import { get } from 'node:http';
 import { formatAddress, isLoopback, isWildcard } from '@rfs/base/address';
 import { LruCache } from '@rfs/base/collections';
 import type { Clock } from '@rfs/base/env';
+import type { HttpClient } from '@rfs/client/http';
 import type { DatanodeInfoProto } from '@rfs/protocol/messages';
 
 /** How long an answer is used again. */
@@ -21,24 +21,36 @@ interface Known {
  */
 export class Locations {
   private readonly clock: Clock;
+  private readonly http: HttpClient;
   private readonly known = new LruCache<string, Known>(MAX_DATANODES);
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, http: HttpClient) {
+    this.http = http;
     this.clock = clock;
   }
 
-  /** The grpc:// addresses of those datanodes that serve Flight, in the same order. */
+  /** The addresses (grpc:// or grpc+tls://) of those datanodes that serve Flight, in the same order. */
   async of(datanodes: readonly DatanodeInfoProto[]): Promise<readonly string[]> {
-    const found = await Promise.all(datanodes.map(({ id }) => this.locate(id.ipAddr, id.infoPort)));
+    const port = this.http.scheme === 'http' ? 'infoPort' : 'infoSecurePort';
+    const found = await Promise.all(datanodes.map(({ id }) => this.locate(id, id[port] ?? 0)));
     return found.filter((uri) => uri !== undefined);
   }
 
-  private locate(ip: string, infoPort: number): Promise<string | undefined> {
+  private locate({ ipAddr: ip, hostName }: DatanodeInfoProto['id'], infoPort: number): Promise<string | undefined> {
     const key = formatAddress({ host: ip, port: infoPort });
     const nowMs = this.clock.monotonicMs();
     const before = this.known.get(key);
     if (before !== undefined && before.untilMs > nowMs) return before.uri;
-    const uri = askFor(`http://${key}/flight`).then((address) => uriOf(address, ip));
+    // A certificate is usually for the name of its host.
+    const [scheme, name] = this.http.scheme === 'http' ? ['grpc', ip] : ['grpc+tls', hostName];
+    const url = this.http.urlOf(
+      { host: this.http.options.credentials?.certificate ? ip : name, port: infoPort },
+      '/flight',
+    );
+    const uri = askFor(this.http, url).then((address) => {
+      const reachable = address && reachableAt(address, ip, name);
+      return reachable && `${scheme}://${formatAddress(reachable)}`;
+    });
     this.known.set(key, { uri, untilMs: nowMs + VALID_MS });
     return uri;
   }
@@ -51,34 +63,18 @@ export interface FlightAddress {
 }
 
 /** The address for clients; undefined when only the datanode's own machine can reach it, and that is another one. */
-function uriOf(address: FlightAddress | undefined, ip: string): string | undefined {
-  if (address === undefined) return undefined;
+function reachableAt(address: FlightAddress, ip: string, name: string): FlightAddress | undefined {
   const { host, port } = address;
-  if (isWildcard(host)) return `grpc://${formatAddress({ host: ip, port })}`;
-  const isLocal = (name: string): boolean => name === 'localhost' || isLoopback(name);
-  return isLocal(host) && !isLocal(ip) ? undefined : `grpc://${formatAddress(address)}`;
+  if (isWildcard(host)) return { host: name, port };
+  const isLocal = (each: string): boolean => each === 'localhost' || isLoopback(each);
+  return isLocal(host) && !isLocal(ip) ? undefined : address;
 }
 
 /** Resolves to undefined when there is no answer: then the client gets the data from another server. */
-function askFor(url: string): Promise<FlightAddress | undefined> {
-  return new Promise((resolve) => {
-    const request = get(url, { agent: false, timeout: ANSWER_MS }, (response) => {
-      let body = '';
-      response.setEncoding('utf8');
-      response.on('data', (text: string) => {
-        body += text;
-      });
-      response.on('error', () => resolve(undefined));
-      response.on('end', () => resolve(response.statusCode === 200 ? readAddress(body) : undefined));
-    });
-    request.on('timeout', () => request.destroy());
-    request.on('error', () => resolve(undefined));
-  });
-}
-
-function readAddress(body: string): FlightAddress | undefined {
+async function askFor(http: HttpClient, url: URL): Promise<FlightAddress | undefined> {
   try {
-    const { host, port } = JSON.parse(body) as Partial<FlightAddress>;
+    const answer = await http.fetchWithoutLogin(url, { signal: AbortSignal.timeout(ANSWER_MS) });
+    const { host, port } = (await answer.json()) as Partial<FlightAddress>;
     return typeof host === 'string' && Number.isInteger(port) ? { host, port: port as number } : undefined;
   } catch {
     return undefined;

@@ -1,13 +1,17 @@
 import type { Socket } from 'node:net';
-import { flightOptions } from '@rfs/base/config';
+import { flightOptions, httpSchemeOf } from '@rfs/base/config';
 import { systemClock } from '@rfs/base/system';
+import { everyHttpAddress } from '@rfs/client/http';
+import { ownAuthority } from '@rfs/client/namenodes';
+import { serverCertificate, TlsPort } from '@rfs/protocol/http';
+import { identifyAt } from '../callers/index.js';
 import { FlightProxy } from '../proxy/index.js';
 import type { FlightStart } from './listener.js';
 import { readSettings } from './settings.js';
 
 /** Takes the Flight connections of a daemon, and passes their requests to workers. */
 function serve({ settings }: FlightStart): void {
-  const { config, log, callers } = readSettings(settings);
+  const { config, log, callers, http } = readSettings(settings);
   const proxy = new FlightProxy({
     program: new URL('./flight-worker.js', import.meta.url),
     settings,
@@ -15,14 +19,24 @@ function serve({ settings }: FlightStart): void {
     maxMemoryBytes: config.get(flightOptions.flightWorkerMemoryBytes),
     timeoutMs: config.get(flightOptions.flightTimeoutMs),
     callers,
+    identify: callers.isClosed ? identifyAt(http, everyHttpAddress(ownAuthority(config), config)) : undefined,
     clock: systemClock,
     log,
   });
+  const certificate = httpSchemeOf(config) === 'https' ? serverCertificate(config) : undefined;
+  certificate?.start(systemClock, log);
+  const tls = certificate && new TlsPort('h2', (socket) => proxy.accept(socket), certificate);
   process.on('message', (_message, socket) => {
     // There is no socket if the client has disconnected in the meantime.
-    if (socket !== undefined) proxy.accept(socket as Socket);
+    if (socket === undefined) return;
+    if (tls === undefined) proxy.accept(socket as Socket);
+    else tls.server.emit('connection', socket);
   });
-  process.on('disconnect', () => proxy.close());
+  process.on('disconnect', () => {
+    certificate?.close();
+    void tls?.close();
+    proxy.close();
+  });
 }
 
 // The daemon ends this process. Ctrl-C in a terminal reaches both.

@@ -1,31 +1,46 @@
+import { FailureError, isFailure } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { DfsClient } from '@rfs/client/dfs';
 import { openExport } from '@rfs/client/http';
 import { namenodesFrom, ownAuthority } from '@rfs/client/namenodes';
+import { Credentials } from '@rfs/protocol/rpc';
+import { tokenFromUrlString } from '@rfs/protocol/tokens';
 import { joinProxy, type WorkerStart } from '../proxy/index.js';
 import { FlightServer } from '../server/index.js';
 import { readSettings } from './settings.js';
 
 /** Answers the requests of the Flight proxy, as a client of the file system. */
 function serve(start: WorkerStart): void {
-  const { config, log, callers } = readSettings(start.settings);
+  const { config, log, callers, http } = readSettings(start.settings);
   const random = systemRandom().fork('flight');
   const authority = ownAuthority(config);
   const namenodes = namenodesFrom(authority, config);
   let requestCount = 0;
   const server = new FlightServer({
-    acquire: (user) => {
+    acquire: ({ token: bearer, ...user }) => {
+      const token = bearer === undefined ? undefined : tokenFromUrlString(bearer);
+      if (isFailure(token)) throw new FailureError(token);
+      const credentials = token && new Credentials(config, {}).withToken(token);
+      const caller = http.as({ ...user, bearer, credentials });
       // A new client has no state id, so it sees what this user has just written through another worker.
       const own = random.fork(`client ${requestCount++}`);
-      const client = new DfsClient({ authority, namenodes, config, ...user, clock: systemClock, random: own });
+      const client = new DfsClient({
+        authority,
+        namenodes,
+        config,
+        ...user,
+        credentials,
+        clock: systemClock,
+        random: own,
+      });
       return {
         files: client,
-        openExport: async (wish) =>
-          (await openExport({ authority, config, ...user }, { ...wish, format: 'arrow' })).bytes,
+        openExport: async (wish) => (await openExport({ authority, http: caller }, { ...wish, format: 'arrow' })).bytes,
         release: () => client.close(),
       };
     },
     callers,
+    http,
     scratchDirectory: start.scratchDirectory,
     clock: systemClock,
     random: random.fork('names'),

@@ -1,6 +1,19 @@
-import { type Config, clientOptions, flightOptions, loadConfig, namenodeOptions, webOptions } from '@rfs/base/config';
+import {
+  type Config,
+  clientOptions,
+  flightOptions,
+  httpSecurityOptions,
+  isSecure,
+  loadConfig,
+  namenodeOptions,
+  securityOptions,
+  webOptions,
+} from '@rfs/base/config';
 import { type Logger, openLog } from '@rfs/base/log';
 import { systemClock } from '@rfs/base/system';
+import { clusterCertificate } from '@rfs/base/tls';
+import { HttpClient } from '@rfs/client/http';
+import { Credentials } from '@rfs/protocol/rpc';
 import type { CallerRules } from '../callers/index.js';
 
 /** The settings that the Flight proxy and its workers read. */
@@ -8,6 +21,7 @@ const TABLE = {
   ...clientOptions,
   ...flightOptions,
   ...webOptions,
+  ...httpSecurityOptions,
   logLevel: namenodeOptions.logLevel,
 };
 
@@ -16,11 +30,20 @@ export function readSettings(properties: Readonly<Record<string, string>>): {
   readonly config: Config;
   readonly log: Logger;
   readonly callers: CallerRules;
+  /** It trusts the cluster's certificates. Requests for a caller must use `as`. */
+  readonly http: HttpClient;
 } {
   const config = loadConfig(TABLE, { properties });
+  const log = openLog({ level: config.get(TABLE.logLevel), clock: systemClock }).logger;
+  const directory = config.get(securityOptions.tlsDirectory);
+  const certificate = directory === undefined ? undefined : clusterCertificate(directory);
+  certificate?.start(systemClock, log);
+  process.on('disconnect', () => certificate?.close());
+  const [staticUser, userPattern] = [config.get(TABLE.staticWebUser), config.get(TABLE.webUserPattern).whole];
   return {
     config,
-    log: openLog({ level: config.get(TABLE.logLevel), clock: systemClock }).logger,
-    callers: { staticUser: config.get(TABLE.staticWebUser), userPattern: config.get(TABLE.webUserPattern).whole },
+    log,
+    callers: { staticUser, userPattern, isClosed: isSecure(config) },
+    http: new HttpClient({ config, user: staticUser, credentials: new Credentials(config, { certificate }) }),
   };
 }

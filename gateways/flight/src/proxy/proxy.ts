@@ -2,7 +2,7 @@ import type { ClientHttp2Stream, IncomingHttpHeaders, OutgoingHttpHeaders, Serve
 import type { Socket } from 'node:net';
 import type { Timer } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
-import { type CallerRules, callerOf } from '../callers/index.js';
+import { type CallerRules, callerOf, type Identify } from '../callers/index.js';
 import { status, statusOf } from '../errors/index.js';
 import { begin, end, GrpcServer, statusTrailers } from '../grpc/index.js';
 import { type Waiter, WorkerPool } from './worker-pool.js';
@@ -13,13 +13,15 @@ export interface FlightProxyOptions extends WorkerOptions {
   /** A request ends when no byte of it has moved for so long. */
   readonly timeoutMs: number;
   readonly callers: CallerRules;
+  /** Undefined in an open cluster. */
+  readonly identify: Identify | undefined;
   readonly log: Logger;
 }
 
 /** After this time without a sign of life, the system asks whether the machine of a client is still there. */
 const KEEP_ALIVE_MS = 60_000;
 /** The headers of a client that a worker needs. */
-const FORWARDED = [':path', 'authorization', 'user.name', 'doas'];
+const FORWARDED = [':path', 'authorization', 'user.name', 'doas', 'delegation'];
 /** After other statuses, a decoder may have panicked and left its memory in disorder. */
 const HARMLESS: readonly number[] = [status.OK, status.NOT_FOUND, status.PERMISSION_DENIED];
 
@@ -33,8 +35,10 @@ export class FlightProxy {
 
   constructor(options: FlightProxyOptions) {
     this.pool = new WorkerPool(options.workerCount, () => new WorkerProcess(options), options.clock);
-    this.server = new GrpcServer((stream, headers) => {
+    this.server = new GrpcServer(async (stream, given) => {
       try {
+        const headers = options.identify === undefined ? given : await options.identify(given);
+        if (stream.destroyed) return;
         const { user, realUser } = callerOf(headers, options.callers);
         this.pool.enqueue(new ProxiedCall(options, this.pool, realUser ?? user, stream, headers));
       } catch (error) {

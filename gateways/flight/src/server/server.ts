@@ -2,9 +2,10 @@ import type { Socket } from 'node:net';
 import { ByteReader, type Codec, encoded } from '@rfs/base/bytes';
 import type { Clock, Random } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
+import type { HttpClient } from '@rfs/client/http';
 import { listActions, runAction } from '../actions/index.js';
 import { encapsulated } from '../arrow/index.js';
-import { type CallerRules, callerOf, type FlightUser, tokenOf } from '../callers/index.js';
+import { type CallerRules, callerOf, type FlightUser, handshakeAnswer } from '../callers/index.js';
 import { invalid, statusOf } from '../errors/index.js';
 import {
   findTable,
@@ -55,6 +56,8 @@ export interface FlightServerOptions {
   /** `release` must be called when the request has ended. */
   readonly acquire: (user: FlightUser) => Access & { readonly release: () => void };
   readonly callers: CallerRules;
+  /** Asks datanodes for their Flight ports. */
+  readonly http: HttpClient;
   /** An empty directory that only this server uses. */
   readonly scratchDirectory: string;
   readonly clock: Clock;
@@ -80,7 +83,7 @@ export class FlightServer {
 
   constructor(options: FlightServerOptions) {
     this.options = options;
-    this.locations = new Locations(options.clock);
+    this.locations = new Locations(options.clock, options.http);
     this.engine = new FilterEngine(options.scratchDirectory);
     const methods: Readonly<Record<string, GrpcMethod>> = {
       Handshake: (call) => this.handshake(call),
@@ -116,9 +119,8 @@ export class FlightServer {
     this.server.close();
   }
 
-  /** Clients that log in get their name back as a token. */
   private async *handshake({ headers, answer, requests }: GrpcCall): AsyncGenerator<Uint8Array, void> {
-    answer.authorization = tokenOf(callerOf(headers, this.options.callers).user);
+    answer.authorization = handshakeAnswer(headers, this.options.callers);
     for await (const _ of requests);
     yield* NO_MESSAGES;
   }

@@ -161,11 +161,6 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     reason: 'asks the system for the groups of users',
   },
   {
-    path: 'gateways/flight/src/flights/locations.ts',
-    kinds: ['net'],
-    reason: 'asks datanodes for their Flight ports',
-  },
-  {
     path: 'gateways/flight/src/proxy/worker-process.ts',
     kinds: ['fs', 'process'],
     reason: 'starts a Flight worker, with a temporary directory',

@@ -96,6 +96,10 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
     summary: 'list the snapshots of a directory',
     load: async () => (await import('./snapshots.js')).lsSnapshot,
   },
+  login: {
+    summary: 'log in at the OIDC provider of a closed cluster, and save a delegation token',
+    load: async () => (await import('./login.js')).login,
+  },
   completion: {
     summary: 'print a script that completes commands and paths in bash, zsh or fish',
     load: async () => (await import('./completion/index.js')).completionOf(COMMANDS),

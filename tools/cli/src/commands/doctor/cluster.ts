@@ -1,7 +1,6 @@
 import { pushAll } from '@rfs/base/collections';
-import type { Config } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
-import { everyHttpAddress, reasonOf, urlOf } from '@rfs/client/http';
+import { everyHttpAddress, type HttpClient, reasonOf, refusalIn } from '@rfs/client/http';
 import { advice, type Finding, failed, fine } from './finding.js';
 import { REMEDIES } from './remedies.js';
 
@@ -35,18 +34,17 @@ export interface Overview {
  */
 export async function checkCluster(
   authority: string,
-  config: Config,
-  user: string,
+  client: HttpClient,
   clock: Clock,
   checkDatanodes: () => Promise<readonly Finding[]>,
 ): Promise<readonly Finding[]> {
   const found: Finding[] = [];
   let overview: Overview | undefined;
   const answers = await Promise.all(
-    everyHttpAddress(authority, config).map(async (address) => {
+    everyHttpAddress(authority, client.options.config).map(async (address) => {
       const beganMs = clock.nowMs();
-      const url = urlOf(address, `/api/v1/overview?${new URLSearchParams({ 'user.name': user })}`);
-      const answer = await ask(url);
+      const url = client.urlOf(address, '/api/v1/overview');
+      const answer = await ask(client, url);
       const endedMs = clock.nowMs();
       return { name: url.origin, answer, middleMs: (beganMs + endedMs) / 2, doubtMs: (endedMs - beganMs) / 2 };
     }),
@@ -109,10 +107,11 @@ export function sentencesOf({ state: { sentences } }: Overview): readonly Findin
 }
 
 /** The reason as a text when there is no answer. */
-async function ask(url: URL): Promise<Overview | string> {
+async function ask(client: HttpClient, url: URL): Promise<Overview | string> {
   try {
-    const response = await fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
-    return response.ok ? ((await response.json()) as Overview) : `${url.host} answers ${response.status}`;
+    const response = await client.fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
+    if (response.ok) return (await response.json()) as Overview;
+    return refusalIn(await response.text(), `${url.host} answers ${response.status}`).message;
   } catch (error) {
     return reasonOf(error as Error);
   }

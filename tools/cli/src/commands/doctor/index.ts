@@ -1,6 +1,7 @@
 import dns from 'node:dns/promises';
 import { pushAll } from '@rfs/base/collections';
 import { systemClock } from '@rfs/base/system';
+import { HttpClient } from '@rfs/client/http';
 import { namenodesOf } from '@rfs/client/namenodes';
 import { clientConfig, locate, takeGeneric } from '../../hadoop/index.js';
 import { refuse, UsageError } from '../../options/index.js';
@@ -53,7 +54,14 @@ export const doctor: Command = {
         if (credentials.certificate) report(checkCertificate(credentials.certificate, systemClock.nowMs()));
         report(await checkKerberos(clientConfig(generic, context), namenodesOf(authority, config)));
         const checkDatanodes = () => checkReplicaTrash(new Admin(generic, context), systemClock);
-        report(await checkCluster(authority, config, user, systemClock, checkDatanodes));
+        report(
+          await checkCluster(
+            authority,
+            new HttpClient({ authority, config, user, credentials }),
+            systemClock,
+            checkDatanodes,
+          ),
+        );
       }
       if (isJson) terminal.out(`${JSON.stringify(all)}\n`);
       return all.some(({ level }) => level === 'error') ? 1 : 0;

@@ -1,4 +1,4 @@
-import { allHttpAddresses } from '@rfs/client/http';
+import { allHttpAddresses, HttpClient } from '@rfs/client/http';
 import { clientSettings } from '@rfs/client/settings';
 import yargs from 'yargs';
 import { clientConfig, locate, takeGeneric } from '../../hadoop/index.js';
@@ -32,10 +32,11 @@ export const events: Command = {
       if (typeof parsed === 'number') return parsed;
       const paths = (parsed as unknown as { readonly _: readonly unknown[] })._.map(String);
       if (paths.length > 1) throw new UsageError(`only one path is expected, not ${paths.join(' ')}`);
-      const { config, user, defaultFs } = clientConfig(generic, context);
+      const { config, user, credentials, defaultFs } = clientConfig(generic, context);
       const { authority, path } = locate(paths[0] ?? '/', defaultFs, `${clientSettings(config).homePrefix}/${user}`);
-      const query = { path, user, from: indexOf(parsed.from), follow: parsed.follow };
-      await print(await allHttpAddresses(authority, config, user), query, parsed.json, context);
+      const client = new HttpClient({ authority, config, user, credentials });
+      const query = { path, client, from: indexOf(parsed.from), follow: parsed.follow };
+      await print(await allHttpAddresses(authority, client), query, parsed.json, context);
       return 0;
     } catch (error) {
       return refuse('events', error, terminal);

@@ -1,13 +1,13 @@
 import type { Address } from '@rfs/base/config';
 import { FailureError } from '@rfs/base/failure';
 import { systemClock } from '@rfs/base/system';
-import { reasonOf, refusalIn, urlOf } from '@rfs/client/http';
+import { type HttpClient, reasonOf, refusalIn } from '@rfs/client/http';
 import { failure } from '@rfs/protocol/exceptions';
 import { type Change, EventParser } from './parser.js';
 
 export interface EventQuery {
   readonly path: string;
-  readonly user: string;
+  readonly client: HttpClient;
   /** The index of the first event; undefined: the oldest that is kept. */
   readonly from: number | 'now' | undefined;
   readonly follow: boolean;
@@ -42,7 +42,7 @@ export async function readEvents(
     await onChanges(changes);
   };
   for (let at = 0; ; at++) {
-    const url = urlOf(namenodes[at % namenodes.length] as Address, '/events');
+    const url = query.client.urlOf(namenodes[at % namenodes.length] as Address, '/events');
     const problem = await readFrom(url, { ...query, from }, deliver, ended);
     if (ended.aborted || (problem === undefined && !query.follow)) return;
     if ((at + 1) % namenodes.length !== 0) continue;
@@ -57,16 +57,16 @@ export async function readEvents(
 /** Returns why the connection broke; undefined when the namenode has ended the answer. */
 async function readFrom(
   url: URL,
-  { path, user, from, follow }: EventQuery,
+  { path, client, from, follow }: EventQuery,
   onChanges: ChangeHandler,
   ended: AbortSignal,
 ): Promise<string | undefined> {
-  url.search = String(new URLSearchParams({ 'user.name': user, path, follow: String(follow) }));
+  url.search = String(new URLSearchParams({ path, follow: String(follow) }));
   if (from !== undefined) url.searchParams.set('from', String(from));
   const stop = new AbortController();
   let silence = systemClock.setTimer(SILENCE_MS, () => stop.abort());
   try {
-    const response = await fetch(url, { signal: AbortSignal.any([stop.signal, ended]) });
+    const response = await client.fetch(url, { signal: AbortSignal.any([stop.signal, ended]) });
     if (response.status === 503) return `${url.host}: ${await response.text()}`;
     if (!response.ok || response.body === null) {
       const otherwise = `${url.host} does not offer events (HTTP ${response.status})`;

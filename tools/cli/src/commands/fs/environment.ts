@@ -1,7 +1,7 @@
 import type { Clock, Random } from '@rfs/base/env';
 import type { Tracer } from '@rfs/base/tracing';
 import { DfsClient } from '@rfs/client/dfs';
-import { webAddresses } from '@rfs/client/http';
+import { HttpClient, webAddresses } from '@rfs/client/http';
 import { clientSettings } from '@rfs/client/settings';
 import type { ClientConfig } from '../../hadoop/index.js';
 import { waitingFor } from '../../options/index.js';
@@ -31,10 +31,17 @@ export class Environment {
     const { clock, random } = host;
     this.settings = (key) => config.raw(key);
     this.systems = new FileSystems(new LocalFiles(host.workingDirectory), parseName(defaultFs), (scheme, authority) => {
-      if (scheme === 'webhdfs') {
-        const namenodes = webAddresses(authority, config);
+      if (scheme !== 'hdfs') {
+        const client = new HttpClient({
+          authority,
+          config,
+          user,
+          credentials,
+          scheme: scheme === 'webhdfs' ? 'http' : 'https',
+        });
+        const namenodes = webAddresses(authority, config, client.scheme);
         if (namenodes === undefined) throw new ShellError(`Does not contain a valid host:port authority: ${authority}`);
-        return new WebFiles(authority, { namenodes, user, settings: clientSettings(config), clock, tracer });
+        return new WebFiles(authority, { namenodes, client, settings: clientSettings(config), clock, tracer });
       }
       const client = new DfsClient({
         authority,

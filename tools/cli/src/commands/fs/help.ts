@@ -12,7 +12,7 @@ const HELP_COMMANDS: readonly CommandInfo[] = [
 
 const GENERIC = [
   'Generic options, before the command:',
-  '  -fs, --fs <hdfs://namenode:port>  the filesystem for paths without a scheme; webhdfs:// uses the HTTP port',
+  '  -fs, --fs <hdfs://namenode:port>  the filesystem for paths without a scheme; (s)webhdfs:// uses HTTP(S)',
   '  --conf <directory>                   the directory with core-site.xml and hdfs-site.xml (HADOOP_CONF_DIR)',
   '  -conf <file>                      one more configuration file',
   '  -D <property=value>               sets one property',

@@ -1,6 +1,6 @@
 import { FailureError } from '@rfs/base/failure';
 import { systemClock } from '@rfs/base/system';
-import { activeHttpAddress, noAnswer, urlOf } from '@rfs/client/http';
+import { activeHttpAddress, HttpClient, noAnswer, refusalIn } from '@rfs/client/http';
 import { clientSettings } from '@rfs/client/settings';
 import { clientConfig, locate, takeGeneric } from '../../hadoop/index.js';
 import { refuse, UsageError } from '../../options/index.js';
@@ -38,20 +38,21 @@ async function check(args: readonly string[], context: CommandContext): Promise<
   const generic = takeGeneric(args);
   const parsed = parseFsckArgs(generic.rest);
   const json = parsed.json || generic.json;
-  const { config, user, defaultFs } = clientConfig(generic, context);
+  const { config, user, credentials, defaultFs } = clientConfig(generic, context);
   const home = `${clientSettings(config).homePrefix}/${user}`;
   const { authority, path } = locate(parsed.path ?? '/', defaultFs, home);
-  const url = urlOf(await activeHttpAddress(authority, config, user), '/fsck');
+  const client = new HttpClient({ authority, config, user, credentials });
+  const url = client.urlOf(await activeHttpAddress(authority, client), '/fsck');
   url.search = new URLSearchParams([
     ['ugi', user],
     ...parsed.parameters.map(([name, value]) => [name, value]),
     ['path', path],
   ] as [string, string][]).toString();
   if (!json) terminal.err(`Connecting to namenode via ${url}\n`);
-  if (parsed.listCorrupt) return listCorrupt(path, (cookie) => read(withCookie(url, cookie)), terminal, json);
+  if (parsed.listCorrupt) return listCorrupt(path, (cookie) => read(client, withCookie(url, cookie)), terminal, json);
   const progress = new CheckProgress(terminal, systemClock);
   let whole = '';
-  await read(url, async (piece) => {
+  await read(client, url, async (piece) => {
     whole = json ? whole + piece : tail(whole + piece);
     if (!json) {
       progress.clear();
@@ -82,10 +83,13 @@ function withCookie(url: URL, cookie: string): URL {
  * Reads an answer, and calls `onChunk` with each piece. Without `onChunk`, returns the whole text. Throws UsageError with the
  * reason.
  */
-async function read(url: URL, onChunk?: (piece: string) => Promise<void>): Promise<string> {
+async function read(client: HttpClient, url: URL, onChunk?: (piece: string) => Promise<void>): Promise<string> {
   let text = '';
   try {
-    const response = await fetch(url);
+    const response = await client.fetch(url);
+    if (response.status === 401 || response.status === 403) {
+      throw new FailureError(refusalIn(await response.text(), `${url.host} answers ${response.status}`));
+    }
     if (!response.ok || response.body === null) throw new UsageError(`${url.host} answers ${response.status}`);
     const decoder = new TextDecoder();
     for await (const chunk of response.body) {

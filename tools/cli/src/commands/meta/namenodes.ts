@@ -1,4 +1,4 @@
-import type { ExportClient } from '@rfs/client/http';
+import { type ExportClient, HttpClient } from '@rfs/client/http';
 import { clientSettings } from '@rfs/client/settings';
 import { clientConfig, type GenericOptions, locate } from '../../hadoop/index.js';
 import type { CommandContext } from '../../terminal/index.js';
@@ -9,7 +9,7 @@ export function exportClient(
   context: CommandContext,
   wanted: string,
 ): { readonly client: ExportClient; readonly path: string } {
-  const { config, user, defaultFs } = clientConfig(generic, context);
+  const { config, user, credentials, defaultFs } = clientConfig(generic, context);
   const { authority, path } = locate(wanted, defaultFs, `${clientSettings(config).homePrefix}/${user}`);
-  return { client: { authority, config, user }, path };
+  return { client: { authority, http: new HttpClient({ authority, config, user, credentials }) }, path };
 }

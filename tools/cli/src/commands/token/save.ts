@@ -13,7 +13,7 @@ import { DELEGATION_TOKEN_KIND, writeTokenFile } from '@rfs/protocol/tokens';
 export async function saveToken(path: string, token: TokenProto, authority: string, config: Config): Promise<void> {
   const logical = (scheme: string): string[] => (isNameservice(authority, config) ? [`ha-${scheme}:${authority}`] : []);
   const rpc = [...logical('hdfs'), ...(await servicesOf(namenodesOf(authority, config)))];
-  const web = [...logical('swebhdfs'), ...(await servicesOf(everyHttpAddress(authority, config)))];
+  const web = [...logical('swebhdfs'), ...(await servicesOf(everyHttpAddress(authority, config, 'https')))];
   writeTokenFile(path, [
     ...rpc.map((service) => ({ ...token, kind: DELEGATION_TOKEN_KIND, service })),
     ...web.map((service) => ({ ...token, kind: 'SWEBHDFS delegation', service })),

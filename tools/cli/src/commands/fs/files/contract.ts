@@ -53,7 +53,7 @@ export type ShellSnapshots = Pick<DfsSnapshots, 'create' | 'rename' | 'remove'>;
  * FailureErrors.
  */
 export interface ShellFiles {
-  readonly scheme: 'hdfs' | 'webhdfs' | 'file';
+  readonly scheme: 'hdfs' | 'webhdfs' | 'swebhdfs' | 'file';
   /** `host:port` or a nameservice; '' for the local filesystem. */
   readonly authority: string;
   /** The directory that relative paths start from. */

@@ -3,7 +3,7 @@ import type { Name } from '../model/name.js';
 import type { ShellFiles } from './contract.js';
 
 /** The schemes of HDFS: its own protocol, and WebHDFS. */
-export type RemoteScheme = 'hdfs' | 'webhdfs';
+export type RemoteScheme = 'hdfs' | 'webhdfs' | 'swebhdfs';
 
 /** Opens the filesystem `scheme://authority`. */
 export type OpenRemote = (scheme: RemoteScheme, authority: string) => ShellFiles;
@@ -30,7 +30,8 @@ export class FileSystems {
   of(name: Name): ShellFiles {
     const scheme = name.scheme ?? this.defaultName.scheme;
     if (scheme === 'file') return this.local;
-    if (scheme !== 'hdfs' && scheme !== 'webhdfs') throw new ShellError(`No FileSystem for scheme "${scheme}"`);
+    if (scheme !== 'hdfs' && scheme !== 'webhdfs' && scheme !== 'swebhdfs')
+      throw new ShellError(`No FileSystem for scheme "${scheme}"`);
     const isDefault = this.defaultName.scheme === scheme;
     const authority = name.authority || (isDefault ? this.defaultName.authority : undefined);
     if (!authority) throw new ShellError(`Incomplete HDFS URI, no host: ${name.scheme}://${name.path}`);

@@ -2,7 +2,7 @@ import type { Address } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { SpanKind, type Tracer } from '@rfs/base/tracing';
-import { noAnswer, refusalIn, urlOf } from '@rfs/client/http';
+import { type HttpClient, noAnswer, refusalIn } from '@rfs/client/http';
 import type { ClientSettings } from '@rfs/client/settings';
 import { causesFailover, failure } from '@rfs/protocol/exceptions';
 
@@ -14,7 +14,7 @@ export type Parameters = Readonly<Record<string, string | number | boolean | rea
 export interface WebCallsOptions {
   /** The namenodes of one file system. */
   readonly namenodes: readonly Address[];
-  readonly user: string;
+  readonly client: HttpClient;
   readonly settings: ClientSettings;
   readonly clock: Clock;
   /** Undefined when traces are off. */
@@ -51,6 +51,11 @@ export class WebCalls {
     return new URL(response.headers.get('location') ?? response.url);
   }
 
+  /** Sends a request to the address from `dataUrl`. */
+  askData(method: Method, url: URL, more: RequestInit = {}): Promise<Response> {
+    return checked(url, this.options.client.fetchWithoutLogin(url, { method, ...more }));
+  }
+
   private async askNamenode(method: Method, op: string, path: string, parameters: Parameters): Promise<Response> {
     const { namenodes, settings, clock } = this.options;
     const attempts = namenodes.length === 1 ? 1 : settings.failoverAttempts;
@@ -74,15 +79,15 @@ export class WebCalls {
    * the span.
    */
   private askTraced(method: Method, op: string, url: URL): Promise<Response> {
+    const ask = (more: RequestInit = {}) => checked(url, this.options.client.fetch(url, { method, ...more }));
     const span = this.options.tracer?.active?.child(`${method} ${op}`, SpanKind.CLIENT);
-    if (span === undefined) return ask(method, url);
-    return span.cover(() => ask(method, url, { headers: { traceparent: span.traceParent } }));
+    if (span === undefined) return ask();
+    return span.cover(() => ask({ headers: { traceparent: span.traceParent } }));
   }
 
   private urlOf(namenode: Address, op: string, path: string, parameters: Parameters): URL {
-    const url = urlOf(namenode, `/webhdfs/v1${path.split('/').map(encodeURIComponent).join('/')}`);
+    const url = this.options.client.urlOf(namenode, `/webhdfs/v1${path.split('/').map(encodeURIComponent).join('/')}`);
     url.searchParams.set('op', op);
-    url.searchParams.set('user.name', this.options.user);
     for (const [name, value] of Object.entries(parameters)) {
       for (const each of Array.isArray(value) ? value : [value]) {
         if (each !== undefined) url.searchParams.append(name, String(each));
@@ -92,16 +97,18 @@ export class WebCalls {
   }
 }
 
-/** Sends a request, and does not follow a redirect. Throws a FailureError when it is refused or gets no answer. */
-export async function ask(method: Method, url: URL, more: RequestInit = {}): Promise<Response> {
+/** The answer to a request. Throws a FailureError when it is refused or gets no answer. */
+async function checked(url: URL, answer: Promise<Response>): Promise<Response> {
   let response: Response;
   try {
-    response = await fetch(url, { method, redirect: 'manual', ...more });
+    response = await answer;
   } catch (error) {
     throw new FailureError(noAnswer(error, url.host));
   }
   if (response.status < 400) return response;
+  const refusal = refusalIn(await response.text(), `${url.host} answers ${response.status}`);
+  if (response.status !== 401) throw new FailureError(refusal);
   // Apache's client also takes this for a refusal (WebHdfsFileSystem.validateResponse).
-  if (response.status === 401) throw new FailureError(failure('AccessControlException', response.statusText));
-  throw new FailureError(refusalIn(await response.text(), `${url.host} answers ${response.status}`));
+  const text = refusal.code === 'AuthenticationException' ? refusal.message : response.statusText;
+  throw new FailureError(failure('AccessControlException', text));
 }

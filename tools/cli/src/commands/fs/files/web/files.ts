@@ -7,7 +7,7 @@ import { parseName } from '../../model/name.js';
 import { isAllowed } from '../access.js';
 import type { ByteSink, ByteSource, CreateOptions, OpenOptions, ShellFiles, SpaceStatus } from '../contract.js';
 import { WebAttributes } from './attributes.js';
-import { ask, WebCalls, type WebCallsOptions } from './calls.js';
+import { WebCalls, type WebCallsOptions } from './calls.js';
 import {
   type StatusJson,
   type SummaryJson,
@@ -32,7 +32,7 @@ interface Listing {
 
 /** An HDFS file system that is used through WebHDFS, for the shell's commands. Like Apache's WebHdfsFileSystem. */
 export class WebFiles implements ShellFiles {
-  readonly scheme = 'webhdfs';
+  readonly scheme: 'webhdfs' | 'swebhdfs';
   readonly authority: string;
   readonly workingDirectory: string;
   readonly attributes: WebAttributes;
@@ -41,9 +41,10 @@ export class WebFiles implements ShellFiles {
   private readonly calls: WebCalls;
 
   constructor(authority: string, options: WebCallsOptions) {
-    const { settings, user } = options;
+    const { settings, client } = options;
+    this.scheme = client.scheme === 'http' ? 'webhdfs' : 'swebhdfs';
     this.authority = authority;
-    this.workingDirectory = `${settings.homePrefix}/${user}`;
+    this.workingDirectory = `${settings.homePrefix}/${client.options.user}`;
     this.settings = settings;
     this.calls = new WebCalls(options);
     this.attributes = new WebAttributes(this.calls);
@@ -101,7 +102,7 @@ export class WebFiles implements ShellFiles {
 
   async checksum(path: string): Promise<FileChecksum | undefined> {
     const url = await this.calls.dataUrl('GET', 'GETFILECHECKSUM', path);
-    const answer = (await (await ask('GET', url)).json()) as {
+    const answer = (await (await this.calls.askData('GET', url)).json()) as {
       readonly FileChecksum: { readonly algorithm: string; readonly bytes: string; readonly length: number };
     };
     const { algorithm, bytes, length } = answer.FileChecksum;
@@ -134,7 +135,7 @@ export class WebFiles implements ShellFiles {
     const url = await this.calls.dataUrl('GET', 'OPEN', path);
     url.searchParams.set('offset', String(fromByte));
     if (lengthBytes !== undefined) url.searchParams.set('length', String(lengthBytes));
-    return download(url);
+    return download(this.calls, url);
   }
 
   async create(path: string, { overwrite, lazyPersist = false }: CreateOptions): Promise<ByteSink> {
@@ -146,12 +147,12 @@ export class WebFiles implements ShellFiles {
       blocksize: settings.blockSizeBytes,
       createflag: lazyPersist ? 'CREATE,LAZY_PERSIST' : undefined,
     });
-    return new Upload('PUT', url);
+    return new Upload(this.calls, 'PUT', url);
   }
 
   /** WebHDFS cannot append a new block. Like in Apache's client, this wish has no effect. */
   async append(path: string): Promise<ByteSink> {
-    return new Upload('POST', await this.calls.dataUrl('POST', 'APPEND', path));
+    return new Upload(this.calls, 'POST', await this.calls.dataUrl('POST', 'APPEND', path));
   }
 
   mkdirs(path: string, mode?: number): Promise<boolean> {
@@ -209,9 +210,9 @@ function modes(mode: number, umask: number): { readonly permission: string; read
   return { permission: (mode & ~umask).toString(8), unmaskedpermission: mode.toString(8) };
 }
 
-async function download(url: URL): Promise<ByteSource> {
+async function download(calls: WebCalls, url: URL): Promise<ByteSource> {
   const stop = new AbortController();
-  const response = await ask('GET', url, { signal: stop.signal });
+  const response = await calls.askData('GET', url, { signal: stop.signal });
   return {
     async *[Symbol.asyncIterator]() {
       if (response.body === null) return;

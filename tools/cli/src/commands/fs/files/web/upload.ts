@@ -1,7 +1,7 @@
 import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { ByteSink } from '../contract.js';
-import { ask, type Method } from './calls.js';
+import type { Method, WebCalls } from './calls.js';
 
 /**
  * A file that is being written through WebHDFS. Its bytes are the body of one request. A piece is accepted when the
@@ -18,12 +18,12 @@ export class Upload implements ByteSink {
   private wake: () => void = () => undefined;
 
   /** @param url the address of a datanode, from {@link WebCalls.dataUrl} */
-  constructor(method: Method, url: URL) {
+  constructor(calls: WebCalls, method: Method, url: URL) {
     const body = this.body() as unknown as NonNullable<RequestInit['body']>;
     const headers = { 'content-type': 'application/octet-stream' };
     // Node.js wants "half" for a body that it cannot send at once.
     const request = { body, headers, signal: this.stop.signal, duplex: 'half' } as RequestInit;
-    this.answer = ask(method, url, request).finally(() => {
+    this.answer = calls.askData(method, url, request).finally(() => {
       this.isAnswered = true;
       this.wake();
     });

@@ -1,0 +1,142 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { silentLogger } from '@rfs/base/log';
+import { generateKeyPair, SignJWT, UnsecuredJWT } from 'jose';
+import { HttpAuthenticator } from './authenticator.js';
+import { withoutSecrets } from './credentials.js';
+import { type Answer, openClosed, startProvider, tokenOf } from './server.fixture.js';
+import { type HttpPlugin, openHttpServer } from './server.js';
+
+const ME = '/api/v1/me';
+const bearer = (text: string) => ({ authorization: `Bearer ${text}` });
+const CHANGE = { 'x-xsrf-header': '1' };
+const BROWSER = { 'user-agent': 'Mozilla/5.0' };
+const POST = { method: 'POST' };
+
+function cookieIn({ headers }: Answer): string {
+  return (headers['set-cookie'] as string[]).at(-1)?.split(';')[0] as string;
+}
+
+test('a name without proof is asked to log in, also at an encoded path', async (t) => {
+  const { ask, failed } = await openClosed(t);
+  for (const path of [`${ME}?user.name=hdfs`, '/%6amx', '/metrics']) {
+    const { status, headers, body } = await ask(path);
+    assert.deepEqual([status, headers['www-authenticate']], [401, 'Bearer']);
+    assert.match(body.RemoteException.message, /rfs token create/);
+  }
+  assert.deepEqual(failed, []);
+});
+
+test('a delegation token names the user, who can neither choose another nor get a new token', async (t) => {
+  const { ask, failed, cancelled } = await openClosed(t);
+  const token = tokenOf('ann');
+  const ann = { user: 'ann', authMethod: 'TOKEN', clientAddress: '127.0.0.1' };
+  assert.deepEqual((await ask(`${ME}?user.name=hdfs&Delegation=${token}`)).body, ann);
+  assert.deepEqual((await ask(ME, bearer(token))).body, ann);
+  assert.equal((await ask(`${ME}?doas=hdfs`, bearer(token))).status, 403);
+  assert.equal((await ask('/auth/token', bearer(token))).body.token, token);
+  cancelled.add('ann');
+  const bad = [token, tokenOf('bob', Buffer.from('the wrong password')), tokenOf('bob', Buffer.of()), 'AAA'];
+  for (const each of bad) assert.match((await ask(ME, bearer(each))).body.RemoteException.exception, /InvalidToken/);
+  assert.equal(failed.length, bad.length);
+});
+
+test('a JWT needs the signature of the provider, its issuer, our audience and an expiry', async (t) => {
+  const { settings, good, sign } = await startProvider(t);
+  const { ask, failed } = await openClosed(t, settings);
+  assert.equal((await ask(ME, bearer(await sign()))).body.authMethod, 'OIDC');
+  const bad: [string, RegExp][] = [
+    [await sign({ exp: undefined }), /"exp"/],
+    [await sign({ exp: good.exp - 700 }), /"exp"/],
+    [await sign({ nbf: good.exp }), /"nbf"/],
+    [await sign({ aud: 'mail' }), /"aud"/],
+    [await sign({ aud: undefined }), /"aud"/],
+    [await sign({ iss: 'https://other.example' }), /"iss"/],
+    [await sign({}, (await generateKeyPair('ES256')).privateKey), /signature/],
+    [new UnsecuredJWT(good).encode(), /"alg"/],
+    [await new SignJWT(good).setProtectedHeader({ alg: 'HS256' }).sign(Buffer.alloc(32)), /"alg"/],
+    [await sign({ preferred_username: 'a\tb' }), /no user name/],
+    ['a.b', /Invalid/],
+  ];
+  for (const [jwt, reason] of bad) {
+    const { status, body } = await ask(ME, bearer(jwt));
+    assert.equal(status, 401);
+    assert.match(body.RemoteException.message, reason);
+    assert.ok(!JSON.stringify(failed.at(-1)).includes(jwt));
+  }
+  assert.equal(failed.length, bad.length);
+});
+
+test('claims make nobody a superuser or a proxy user, unless that is allowed', async (t) => {
+  const { settings, sign } = await startProvider(t);
+  const claims = { ...settings, 'rfs.oidc.groups-claim': 'realm.roles' };
+  const member = bearer(await sign({ realm: { roles: ['staff', 'supergroup'] } }));
+  const { ask } = await openClosed(t, claims);
+  assert.deepEqual((await ask(ME, member)).body.groups, ['staff']);
+  assert.deepEqual((await ask(ME, bearer(await sign()))).body.groups, []);
+  assert.equal((await ask(ME, bearer(await sign({ realm: { roles: ['a,supergroup'] } })))).status, 401);
+  assert.equal((await ask(`${ME}?doas=bob`, member)).status, 403);
+  for (const name of ['hdfs', 'boss']) {
+    assert.equal((await ask(ME, bearer(await sign({ preferred_username: name })))).status, 401);
+  }
+  const trusting = await openClosed(t, { ...claims, 'rfs.oidc.allow-superusers': 'true' });
+  assert.deepEqual((await trusting.ask(ME, member)).body.groups, ['staff', 'supergroup']);
+  const { user, realUser, groups } = (await trusting.ask(`${ME}?doas=bob`, member)).body;
+  assert.deepEqual([user, realUser, groups], ['bob', 'ann', undefined]);
+});
+
+test('a provider that is away is no failed login', async (t) => {
+  const { ask, failed } = await openClosed(t, { 'rfs.oidc.issuer': 'http://127.0.0.1:2', 'rfs.oidc.audiences': 'rfs' });
+  assert.equal((await ask(ME, bearer('a.b.c'))).status, 503);
+  assert.deepEqual(failed, []);
+});
+
+test('the signed cookie cannot be changed, expires, and changes nothing for other sites', async (t) => {
+  const { settings, sign } = await startProvider(t);
+  const { ask, clock } = await openClosed(t, { ...settings, 'rfs.oidc.groups-claim': 'groups' });
+  const token = await sign({ groups: ['r&d', 'x=y'] });
+  assert.equal((await ask('/auth/session', {}, POST, { token })).status, 400);
+  const begun = await ask('/auth/session', CHANGE, POST, { token });
+  assert.match(String(begun.headers['set-cookie']), /hadoop\.auth="u=ann&.*"; Path=\/; HttpOnly; SameSite=Lax/);
+  const cookie = cookieIn(begun);
+  assert.deepEqual((await ask(ME, { cookie })).body.groups, ['r&d', 'x=y']);
+  assert.equal((await ask(ME, { cookie: cookie.replace('u=ann', 'u=bob') })).status, 401);
+  assert.equal((await ask(ME, { cookie: cookie.replace('&e=', '&e=1') })).status, 401);
+  assert.equal((await ask(ME, { cookie, ...BROWSER }, POST)).status, 400);
+  assert.equal((await ask(ME, { cookie, ...CHANGE, origin: 'https://evil.example' }, POST)).status, 403);
+  assert.equal((await ask(ME, { cookie, ...BROWSER, ...CHANGE }, POST)).status, 200);
+  clock.advance(36_000_000);
+  assert.equal((await ask(ME, { cookie })).status, 401);
+});
+
+test('the session of a pasted token ends with the token', async (t) => {
+  const { ask, cancelled } = await openClosed(t);
+  const cookie = cookieIn(await ask('/auth/session', CHANGE, POST, { token: ` ${tokenOf('ann')}\n` }));
+  assert.equal((await ask(ME, { cookie })).body.authMethod, 'TOKEN');
+  cancelled.add('ann');
+  const ended = await ask(ME, { cookie });
+  assert.deepEqual([ended.status, cookieIn(ended)], [401, 'rfs.token=']);
+});
+
+test('instrumentation can be kept for administrators', async (t) => {
+  const { ask } = await openClosed(t, {
+    'hadoop.security.instrumentation.requires.admin': 'true',
+    'dfs.cluster.administrators': 'nobody ops',
+  });
+  const statuses = ['ann', 'bob', 'boss', 'hdfs'].map(async (user) => (await ask('/jmx', bearer(tokenOf(user)))).status);
+  assert.deepEqual(await Promise.all(statuses), [403, 200, 200, 200]);
+});
+
+test('a server with a route that is not in the table does not start', async () => {
+  const plugin: HttpPlugin = (scope) => void scope.get('/new', () => 'secret');
+  const options = { http: { host: '127.0.0.1', port: 0 }, logger: silentLogger, plugins: [plugin] };
+  const authenticator = new HttpAuthenticator({ staticUser: 'dr.who' });
+  await assert.rejects(openHttpServer({ ...options, authenticator }), /who may call \/new/);
+});
+
+test('URLs lose their secrets', () => {
+  assert.equal(
+    withoutSecrets('/a%20b?op=OPEN&DELEGATION=x&%74oken=y&offset=1'),
+    '/a%20b?op=OPEN&DELEGATION=<redacted>&%74oken=<redacted>&offset=1',
+  );
+});

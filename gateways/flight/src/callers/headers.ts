@@ -1,0 +1,61 @@
+import type { IncomingHttpHeaders } from 'node:http2';
+import { authorizationOf, type NamedUser, namedUser } from '@rfs/protocol/http';
+import { FlightRefusal, status } from '../errors/index.js';
+
+/** Who makes a request. The namenode checks whether `realUser` may act for `user`. */
+export interface FlightUser extends NamedUser {
+  /** The delegation token with which a worker acts for them; undefined in an open cluster. */
+  readonly token: string | undefined;
+}
+
+export interface CallerRules {
+  /** The user of requests without a name. */
+  readonly staticUser: string;
+  /** The pattern of names that WebHDFS accepts too. */
+  readonly userPattern: RegExp;
+  /** In a closed cluster, the proxy has replaced the caller's headers by what a namenode has confirmed. */
+  readonly isClosed: boolean;
+}
+
+/**
+ * The user in the headers `user.name` and `doas`, as in the parameters of WebHDFS. In an open cluster, a client that has
+ * logged in with `authenticate_basic_token` sends the name as a token.
+ */
+export function callerOf(headers: IncomingHttpHeaders, { staticUser, userPattern, isClosed }: CallerRules): FlightUser {
+  const parameters = (name: string): string | undefined => textOf(headers, name);
+  if (isClosed) {
+    const token = parameters('delegation');
+    if (token === undefined) throw new FlightRefusal(status.UNAUTHENTICATED, 'The request has no token');
+    return { ...namedUser((name) => parameters(name) && decodeURIComponent(parameters(name) as string), ''), token };
+  }
+  const named = namedUser(parameters, basicOf(headers)?.user ?? decoded(headers, 'bearer') ?? staticUser);
+  const wrong = [named.realUser, named.user].find((name) => name !== undefined && !userPattern.test(name));
+  if (wrong !== undefined) throw new FlightRefusal(status.UNAUTHENTICATED, `Invalid user name: "${wrong}"`);
+  return { ...named, token: undefined };
+}
+
+/** The delegation token or JWT of a request. `authenticate_basic_token` sends it as the password. */
+export function credentialOf(headers: IncomingHttpHeaders): string | undefined {
+  return authorizationOf(headers, 'bearer') ?? (basicOf(headers)?.password || undefined);
+}
+
+/** The header that a client gets when it logs in, and then sends with each request: its credential, or else its name. */
+export function handshakeAnswer(headers: IncomingHttpHeaders, rules: CallerRules): string {
+  const { user } = callerOf(headers, rules);
+  return `Bearer ${rules.isClosed ? credentialOf(headers) : Buffer.from(user).toString('base64')}`;
+}
+
+export function textOf(headers: IncomingHttpHeaders, name: string): string | undefined {
+  const value = headers[name];
+  return typeof value === 'string' && value !== '' ? value : undefined;
+}
+
+function basicOf(headers: IncomingHttpHeaders): { readonly user: string; readonly password: string } | undefined {
+  const [user, ...rest] = decoded(headers, 'basic')?.split(':') ?? [];
+  return user === undefined ? undefined : { user, password: rest.join(':') };
+}
+
+function decoded(headers: IncomingHttpHeaders, scheme: string): string | undefined {
+  const text = authorizationOf(headers, scheme);
+  return text === undefined ? undefined : Buffer.from(text, 'base64').toString();
+}
