@@ -8,6 +8,7 @@ import { silentLogger } from '@rfs/base/log';
 import { VirtualClock } from '@rfs/base/system';
 import { exportJWK, generateKeyPair, type JWTPayload, SignJWT } from 'jose';
 import { failure } from '../exceptions/index.js';
+import type { Identity } from '../service/index.js';
 import { type TokenAuthority, tokenUrlString } from '../tokens/index.js';
 import { type FailedLogin, type FailedLogins, openGroups } from '../users/index.js';
 import { loginOf } from './authenticator.js';
@@ -24,8 +25,10 @@ export function tokenOf(user: string, password: Uint8Array = PASSWORD): string {
 export interface Answer {
   readonly status: number;
   readonly headers: Record<string, string | string[] | undefined>;
-  // biome-ignore lint/suspicious/noExplicitAny: JSON of any route
-  readonly body: any;
+  readonly body: Identity & {
+    readonly token: string;
+    readonly RemoteException: { exception: string; message: string };
+  };
 }
 
 /** A closed server that runs as hdfs. Its route /api/v1/me answers with the caller. */
@@ -63,7 +66,14 @@ export async function openClosed(t: TestContext, more: Record<string, string> = 
   const ask = async (path: string, headers: OutgoingHttpHeaders = {}, options: RequestOptions = {}, body?: object) => {
     const send = where.http === undefined ? requestOverTls : request;
     const type = body && { 'content-type': 'application/json' };
-    const all = { host: '127.0.0.1', port: server.port, path, headers: { ...headers, ...type }, agent: false, ...options };
+    const all = {
+      host: '127.0.0.1',
+      port: server.port,
+      path,
+      headers: { ...headers, ...type },
+      agent: false,
+      ...options,
+    };
     const [answer] = await once(send(all).end(body && JSON.stringify(body)), 'response');
     const text = (await answer.toArray()).join('');
     return { status: answer.statusCode, headers: answer.headers, body: text && JSON.parse(text) } as Answer;
@@ -82,7 +92,12 @@ export async function startProvider(t: TestContext) {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.after(() => server.close().closeAllConnections());
   const issuer = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const good = { iss: issuer, aud: 'rfs', exp: Math.floor(new VirtualClock().nowMs() / 1000) + 600, preferred_username: 'ann' };
+  const good = {
+    iss: issuer,
+    aud: 'rfs',
+    exp: Math.floor(new VirtualClock().nowMs() / 1000) + 600,
+    preferred_username: 'ann',
+  };
   const sign = (claims: Record<string, unknown> = {}, key = privateKey) =>
     new SignJWT({ ...good, ...claims } as JWTPayload).setProtectedHeader({ alg: 'ES256' }).sign(key);
   return { settings: { 'rfs.oidc.issuer': issuer, 'rfs.oidc.audiences': 'rfs' }, good, sign };

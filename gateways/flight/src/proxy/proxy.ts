@@ -110,7 +110,10 @@ class ProxiedCall implements Waiter<WorkerProcess> {
     stream.on('data', onProgress).pipe(client, { end: false });
     // A cancelled upload must not look complete.
     client.on('data', onProgress).pipe(stream, { end: false });
-    client.once('end', () => client.aborted || client.closed || stream.end());
+    const onSent = () => client.aborted || client.closed || stream.end();
+    // A call without messages may have ended while it waited.
+    if (client.readableEnded) onSent();
+    else client.once('end', onSent);
   }
 
   refuse(reason: string): void {

@@ -24,6 +24,8 @@ export interface ClusterDescription {
   readonly hdfs: string;
   readonly webhdfs: string;
   readonly conf: string;
+  /** Only a closed cluster has this. */
+  readonly tls?: { readonly ca: string; readonly directory: string };
   readonly namenodes: readonly {
     readonly id: string;
     readonly pid: number;

@@ -32,7 +32,8 @@ export class Upload implements ByteSink {
   }
 
   async write(piece: Uint8Array): Promise<void> {
-    this.piece = piece.slice();
+    // The caller uses its memory again, and `slice` of a Buffer would not copy it.
+    this.piece = Buffer.from(piece);
     this.wake();
     while (this.piece !== undefined && !this.isAnswered) await this.change();
     if (!this.isAnswered) return;
