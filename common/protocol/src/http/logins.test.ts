@@ -123,7 +123,9 @@ test('instrumentation can be kept for administrators', async (t) => {
     'hadoop.security.instrumentation.requires.admin': 'true',
     'dfs.cluster.administrators': 'nobody ops',
   });
-  const statuses = ['ann', 'bob', 'boss', 'hdfs'].map(async (user) => (await ask('/jmx', bearer(tokenOf(user)))).status);
+  const statuses = ['ann', 'bob', 'boss', 'hdfs'].map(
+    async (user) => (await ask('/jmx', bearer(tokenOf(user)))).status,
+  );
   assert.deepEqual(await Promise.all(statuses), [403, 200, 200, 200]);
 });
 

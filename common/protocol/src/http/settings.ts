@@ -123,7 +123,11 @@ export function serverCertificate(config: Config): CertificateWatcher {
 export function httpPortsOf(
   config: Config,
   addresses: { readonly http: Address; readonly https: Address },
-  { clock, log, credentials }: { readonly clock: Clock; readonly log: Logger; readonly credentials?: Credentials | undefined },
+  {
+    clock,
+    log,
+    credentials,
+  }: { readonly clock: Clock; readonly log: Logger; readonly credentials?: Credentials | undefined },
   lifecycle: { add(name: string, close: () => void): void },
 ): HttpPorts {
   const policy = config.get(httpsOptions.httpPolicy);

@@ -31,7 +31,11 @@ test('only a certificate of the cluster is believed, also in a resumed session',
   const { ask, watcher } = await open(t);
   const { ca } = watcher.options;
   const stranger = { ...(await newCluster(t)).watcher.options, ca };
-  for (const [options, status] of [[watcher.options, 200], [stranger, 401], [{ ca }, 401]] as const) {
+  for (const [options, status] of [
+    [watcher.options, 200],
+    [stranger, 401],
+    [{ ca }, 401],
+  ] as const) {
     // An agent keeps the session of its first connection for the second.
     const agent = new Agent(options);
     for (const _ of [1, 2]) assert.equal((await ask(ME, {}, { agent })).status, status);
@@ -56,7 +60,12 @@ test('a new certificate and a new CA are used without a restart', async (t) => {
 
 test('a trust store may be JKS or PEM', async (t) => {
   const { directory } = await newCluster(t);
-  const [jks, pem] = ['truststore.jks', 'ca.crt'].map((name) => trustedCertificatesOf(readFileSync(join(directory, name))));
-  assert.deepEqual(jks?.map((each) => each.trim()), pem);
+  const [jks, pem] = ['truststore.jks', 'ca.crt'].map((name) =>
+    trustedCertificatesOf(readFileSync(join(directory, name))),
+  );
+  assert.deepEqual(
+    jks?.map((each) => each.trim()),
+    pem,
+  );
   assert.throws(() => trustedCertificatesOf(Buffer.from('0\x03abc')), /export its certificates as PEM/);
 });

@@ -47,7 +47,11 @@ export async function hdfs<T>(
   values: Values = {},
   signal?: AbortSignal,
 ): Promise<T> {
-  const answer = await ask(hdfsUrl(op, path, values), { method, headers: method === 'GET' ? {} : { 'X-XSRF-HEADER': '1' }, ...(signal && { signal }) });
+  const answer = await ask(hdfsUrl(op, path, values), {
+    method,
+    headers: method === 'GET' ? {} : { 'X-XSRF-HEADER': '1' },
+    ...(signal && { signal }),
+  });
   await refuseBad(answer);
   const text = await answer.text();
   return (text === '' ? undefined : JSON.parse(text)) as T;
