@@ -20,4 +20,5 @@ if [ "${1:-}" = --all ]; then
   need faketime faketime
   need ip iproute2
   need promtool prometheus
+  need /usr/sbin/slapd slapd
 fi

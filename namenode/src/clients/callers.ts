@@ -1,3 +1,4 @@
+import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Identity } from '@rfs/protocol/service';
 import {
   type GroupMapping,
@@ -35,14 +36,16 @@ export class Callers {
   }
 
   /** Looks up the user's groups. `done` may be called at once. */
-  resolve(user: string, done: (caller: Caller) => void): void {
+  resolve(user: string, done: (caller: Caller | Failure) => void): void {
     this.groups.resolve(user, (groups) => {
-      done(this.cached(user) ?? this.make(user, groups));
+      if (!isFailure(groups)) done(this.cached(user) ?? this.make(user, groups));
+      // The superuser needs no groups, and must be able to work while they are unknown.
+      else done(user === this.rule.owner ? this.make(user, []) : groups);
     });
   }
 
   /** Like `resolve`, but the groups that an identity provider has asserted count instead. */
-  resolveIdentity({ user, groups }: Identity, done: (caller: Caller) => void): void {
+  resolveIdentity({ user, groups }: Identity, done: (caller: Caller | Failure) => void): void {
     if (groups === undefined) this.resolve(user, done);
     else done(this.make(user, groups));
   }
@@ -54,7 +57,7 @@ export class Callers {
     return new Caller(user, groups, isSuperuser(rule, user, groups), byRight);
   }
 
-  /** Forgets all groups that came from the operating system (RefreshUserMappingsProtocol). */
+  /** Forgets all groups that were looked up (RefreshUserMappingsProtocol). */
   refresh(): void {
     this.groups.refresh();
     this.known.clear();

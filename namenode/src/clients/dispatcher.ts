@@ -1,9 +1,9 @@
 import type { Clock } from '@rfs/base/env';
-import { Failure } from '@rfs/base/failure';
+import { Failure, isFailure } from '@rfs/base/failure';
 import { failure, retriable } from '@rfs/protocol/exceptions';
 import type { CallContext, ClientMethod, ReplySink, RequestOf, ResponseOf } from '@rfs/protocol/service';
 import type { BlockManager } from '../blocks/index.js';
-import { type Caller, safeModeText } from '../namespace/index.js';
+import { safeModeText } from '../namespace/index.js';
 import { acls } from './acls.js';
 import type { AuditLog } from './audit/audit-log.js';
 import type { Callers } from './callers.js';
@@ -91,7 +91,11 @@ export class Dispatcher<Deps extends DispatcherDeps> {
     const { user, groups, receivedMs } = context;
     const caller = groups === undefined ? deps.callers.cached(user, receivedMs) : deps.callers.make(user, groups);
     if (caller !== undefined) handler(deps, request, context, caller, answers);
-    else deps.callers.resolve(user, (found: Caller) => handler(deps, request, context, found, answers));
+    else {
+      deps.callers.resolve(user, (found) =>
+        isFailure(found) ? answers.fail(found) : handler(deps, request, context, found, answers),
+      );
+    }
   }
 }
 

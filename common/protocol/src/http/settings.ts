@@ -8,7 +8,7 @@ import {
   webOptions,
 } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
-import { StartRefused } from '@rfs/base/failure';
+import { FailureError, isFailure, StartRefused } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { CertificateWatcher, clusterCertificate } from '@rfs/base/tls';
 import type { Credentials } from '../rpc/index.js';
@@ -46,7 +46,10 @@ export interface AuthenticatorDeps {
 /** The authenticator that the settings ask for. */
 export function openAuthenticator(config: Config, deps: AuthenticatorDeps): HttpAuthenticator {
   const rule = superuserRule(config, deps.user);
-  const groupsOf = (user: string) => new Promise<readonly string[]>((done) => deps.groups.resolve(user, done));
+  const groupsOf = (user: string) =>
+    new Promise<readonly string[]>((resolve, reject) =>
+      deps.groups.resolve(user, (groups) => (isFailure(groups) ? reject(new FailureError(groups)) : resolve(groups))),
+    );
   const administrators = new AccessList(config.get(options.administrators) ?? '');
   const isAdministrator = async ({ user, groups: asserted }: Identity): Promise<boolean> => {
     const groups = asserted ?? (await groupsOf(user));

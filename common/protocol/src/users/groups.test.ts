@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Failure } from '@rfs/base/failure';
 import { VirtualClock } from '@rfs/base/system';
+import { failure } from '../exceptions/index.js';
 import { GroupMapping } from './groups.js';
 
 test('static groups have priority, and the operating system is not asked for them', () => {
@@ -13,7 +15,7 @@ test('one look-up serves all callers that wait, and its result expires', () => {
   const clock = new VirtualClock();
   const questions: ((groups: readonly string[]) => void)[] = [];
   const groups = new GroupMapping('', (_user, done) => questions.push(done), clock, 1000);
-  const answers: (readonly string[])[] = [];
+  const answers: unknown[] = [];
   groups.resolve('eve', (found) => answers.push(found));
   groups.resolve('eve', (found) => answers.push(found));
   assert.equal(questions.length, 1);
@@ -22,4 +24,23 @@ test('one look-up serves all callers that wait, and its result expires', () => {
   assert.deepEqual(groups.cached('eve'), ['staff']);
   clock.advance(1001);
   assert.equal(groups.cached('eve'), undefined);
+});
+
+test('while look-ups fail, old groups are used for a limited time, and unknown groups are a failure', () => {
+  const clock = new VirtualClock();
+  const down = failure('IOException', 'LDAP is down');
+  let next: readonly string[] | Failure = ['staff'];
+  const groups = new GroupMapping('', (_user, done) => done(next), clock, 1000);
+  const answers: unknown[] = [];
+  const ask = (user: string) => groups.resolve(user, (found) => answers.push(found));
+  ask('eve');
+  next = down;
+  clock.advance(9999);
+  ask('eve');
+  ask('bob');
+  clock.advance(1);
+  ask('eve');
+  next = ['ops'];
+  ask('bob');
+  assert.deepEqual(answers, [['staff'], ['staff'], down, down, ['ops']]);
 });

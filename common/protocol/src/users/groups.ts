@@ -1,22 +1,31 @@
-import { type Config, userOptions as options } from '@rfs/base/config';
+import { type Config, userOptions as options, usesLdap } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
+import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
-import { type GroupLookup, osGroups } from './os-groups.js';
+import type { GroupLookup } from './group-lookup.js';
+import { ldapGroups } from './ldap-groups.js';
+import { osGroups } from './os-groups.js';
 
 interface Entry {
   groups: readonly string[];
   expiresMs: number;
+  /** Until then the groups are used while no newer ones can be had. */
+  usableUntilMs: number;
 }
 
+type Answer = (groups: readonly string[] | Failure) => void;
+
 const MAX_CACHED_USERS = 100_000;
+/** While look-ups fail, old groups are used for this many times the time of the cache, as in Hadoop. */
+const STALE_FACTOR = 10;
 
 /**
  * The groups of users (Hadoop's Groups). Static ones come from hadoop.user.group.static.mapping.overrides. All others
- * come from the operating system and are cached for hadoop.security.groups.cache.secs.
+ * come from the operating system or LDAP, and are cached for hadoop.security.groups.cache.secs.
  */
 export class GroupMapping {
   private readonly cache = new Map<string, Entry>();
-  private readonly waiting = new Map<string, ((groups: readonly string[]) => void)[]>();
+  private readonly waiting = new Map<string, Answer[]>();
   private readonly overrides: ReadonlyMap<string, readonly string[]>;
   private readonly lookup: GroupLookup;
   private readonly clock: Clock;
@@ -38,10 +47,10 @@ export class GroupMapping {
   }
 
   /**
-   * Finds the groups, and asks the operating system if necessary. Callers that wait for the same user share one
-   * look-up.
+   * Finds the groups, and looks them up if necessary. Callers that wait for the same user share one look-up. A
+   * failure must not be taken for no groups: a group can also take permissions away.
    */
-  resolve(user: string, done: (groups: readonly string[]) => void): void {
+  resolve(user: string, done: Answer): void {
     const known = this.cached(user);
     if (known) {
       done(known);
@@ -53,24 +62,38 @@ export class GroupMapping {
       return;
     }
     this.waiting.set(user, [done]);
-    this.lookup(user, (groups) => {
-      if (this.cache.size >= MAX_CACHED_USERS) this.cache.clear();
-      this.cache.set(user, { groups, expiresMs: this.clock.monotonicMs() + this.cacheMs });
+    this.lookup(user, (found) => {
+      const groups = this.remember(user, found);
       const callers = this.waiting.get(user) ?? [];
       this.waiting.delete(user);
       for (const caller of callers) caller(groups);
     });
   }
 
-  /** Forgets the groups from the operating system (RefreshUserMappingsProtocol). */
+  /** Forgets the groups that were looked up (RefreshUserMappingsProtocol). */
   refresh(): void {
     this.cache.clear();
   }
+
+  /** Returns the groups to use after a look-up. */
+  private remember(user: string, found: readonly string[] | Failure): readonly string[] | Failure {
+    const { cache, cacheMs } = this;
+    const nowMs = this.clock.monotonicMs();
+    if (isFailure(found)) {
+      const old = cache.get(user);
+      if (old === undefined || old.usableUntilMs <= nowMs) return found;
+      old.expiresMs = Math.min(nowMs + cacheMs, old.usableUntilMs);
+      return old.groups;
+    }
+    if (cache.size >= MAX_CACHED_USERS) cache.clear();
+    cache.set(user, { groups: found, expiresMs: nowMs + cacheMs, usableUntilMs: nowMs + STALE_FACTOR * cacheMs });
+    return found;
+  }
 }
 
-/** The groups from a daemon's configuration and its operating system. */
+/** The groups from a daemon's configuration, and from its operating system or LDAP. Throws ConfigError. */
 export function openGroups(config: Config, clock: Clock, logger: Logger): GroupMapping {
-  const lookup = osGroups({ logger });
+  const lookup = usesLdap(config) ? ldapGroups(config, logger) : osGroups({ logger });
   return new GroupMapping(config.get(options.staticGroups), lookup, clock, config.get(options.groupsCacheMs));
 }
 

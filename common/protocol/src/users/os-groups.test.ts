@@ -22,7 +22,7 @@ function script(t: TestContext, text: string): string {
   return path;
 }
 
-const ask = (lookup: ReturnType<typeof osGroups>, user: string): Promise<readonly string[]> =>
+const ask = (lookup: ReturnType<typeof osGroups>, user: string): Promise<unknown> =>
   new Promise((resolve) => lookup(user, resolve));
 
 test('the groups are those of the operating system, with the primary group first', async () => {

@@ -1,5 +1,6 @@
-import type { Failure } from '@rfs/base/failure';
+import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '../exceptions/index.js';
+import type { GroupLookup } from './group-lookup.js';
 import type { MachineList } from './machine-list.js';
 
 /** The settings hadoop.proxyuser.NAME.* of one user. Without `machines` they may not act for others from anywhere. */
@@ -25,16 +26,13 @@ const ANY = '*';
 /** Which users may act for which others, and from where (ProxyUsers, DefaultImpersonationProvider). */
 export class ProxyUsers {
   private rules: ReadonlyMap<string, ProxyUser>;
-  private readonly groupsOf: (user: string, done: (groups: readonly string[]) => void) => void;
+  private readonly groupsOf: GroupLookup;
 
   /**
    * @param rules the rules by the name of the user who acts for others
    * @param groupsOf called only when the rule allows groups and does not allow the user by name
    */
-  constructor(
-    rules: ReadonlyMap<string, ProxyUser>,
-    groupsOf: (user: string, done: (groups: readonly string[]) => void) => void,
-  ) {
+  constructor(rules: ReadonlyMap<string, ProxyUser>, groupsOf: GroupLookup) {
     this.rules = rules;
     this.groupsOf = groupsOf;
   }
@@ -63,7 +61,13 @@ export class ProxyUsers {
     };
     if (isAny(users) || isAny(groups) || users.includes(user)) finish();
     else if (groups.length === 0) refuse();
-    else this.groupsOf(user, (own) => (own.some((group) => groups.includes(group)) ? finish() : refuse()));
+    else {
+      this.groupsOf(user, (own) => {
+        if (isFailure(own)) done(own);
+        else if (own.some((group) => groups.includes(group))) finish();
+        else refuse();
+      });
+    }
   };
 }
 

@@ -102,6 +102,7 @@ export class ServiceAcls {
       refuse(`Host ${clientAddress}`, '');
     } else {
       this.withGroups(caller, acl, (groups) => {
+        if (isFailure(groups)) return done(groups);
         const isIn = (list: AccessList): boolean => list.names(user) || list.hasGroupOf(groups);
         if (isIn(acl.users) && !isIn(acl.blockedUsers)) done(undefined);
         else refuse(who, ': denied by configured ACL');
@@ -115,7 +116,11 @@ export class ServiceAcls {
   }
 
   /** Datanodes must not count as dead while groups cannot be looked up, so that is done only where it matters. */
-  private withGroups({ user, groups }: Identity, acl: ServiceAcl, done: (groups: readonly string[]) => void): void {
+  private withGroups(
+    { user, groups }: Identity,
+    acl: ServiceAcl,
+    done: (groups: readonly string[] | Failure) => void,
+  ): void {
     const matter = acl.blockedUsers.hasGroups || (acl.users.hasGroups && !acl.users.names(user));
     if (groups === undefined && matter) this.groups.resolve(user, done);
     else done(groups ?? []);

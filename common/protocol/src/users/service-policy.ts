@@ -1,5 +1,5 @@
 import { type Config, isSecure, type Option } from '@rfs/base/config';
-import type { Failure } from '@rfs/base/failure';
+import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure, superuserRefusal } from '../exceptions/index.js';
 import { AccessList } from './access-list.js';
 import type { GroupMapping } from './groups.js';
@@ -43,7 +43,12 @@ class RuleGate implements ServicePolicy {
 
   authorize(user: string, done: (refusal: Failure | undefined) => void): void {
     if (this.isOpenTo(user)) done(undefined);
-    else this.groups.resolve(user, (groups) => done(this.admits(user, groups) ? undefined : this.refusal(user)));
+    else {
+      this.groups.resolve(user, (groups) => {
+        if (isFailure(groups)) done(groups);
+        else done(this.admits(user, groups) ? undefined : this.refusal(user));
+      });
+    }
   }
 
   private admits(user: string, groups: readonly string[]): boolean {

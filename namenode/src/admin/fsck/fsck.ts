@@ -1,3 +1,4 @@
+import { isFailure } from '@rfs/base/failure';
 import type { CallContext, ClientService, Identity } from '@rfs/protocol/service';
 import { type Callers, internalContext } from '../../clients/index.js';
 import type { FsckDeps } from './deps.js';
@@ -42,6 +43,11 @@ export class Fsck {
     // In HDFS this line has no protocol.
     this.deps.audit?.write('fsck', true, { ...context, protocol: 'null' }, source);
     this.callers.resolveIdentity(identity, (caller) => {
+      if (isFailure(caller)) {
+        output.write(`${caller.message}\n\nFsck on path '${options.path}' FAILED\n`);
+        output.end();
+        return;
+      }
       const remove = (path: string, done: (gone: boolean) => void): void => this.remove(path, context, done);
       const rescue = (file: LossyFile, done: (whole: boolean) => void): void => this.lostFound.rescue(file, user, done);
       const question = { options, caller, address, remove, rescue };

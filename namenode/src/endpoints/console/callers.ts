@@ -9,7 +9,7 @@ import type { Caller } from '../../namespace/index.js';
 export interface CallerOptions {
   /** The pattern for the names that a request gives without proof. */
   readonly userPattern: JavaPattern;
-  readonly resolve: (identity: Identity, done: (caller: Caller) => void) => void;
+  readonly resolve: (identity: Identity, done: (caller: Caller | Failure) => void) => void;
 }
 
 /** The caller of a request with their groups, for checks of permissions. */

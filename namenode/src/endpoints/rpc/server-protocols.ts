@@ -40,6 +40,9 @@ export function addServerProtocols(table: ProtocolTable, deps: ServerProtocolDep
     }),
   );
   table.add(protocols.getUserMappings, {
-    getGroupsForUser: (call, { user }) => callers.resolve(user, ({ groups }) => call.reply({ groups: [...groups] })),
+    getGroupsForUser: (call, { user }) =>
+      callers.resolve(user, (found) =>
+        isFailure(found) ? call.fail(found) : call.reply({ groups: [...found.groups] }),
+      ),
   });
 }

@@ -120,6 +120,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     reason: 'nonces, keys and ciphers, which take and return whole messages',
   },
   { path: 'common/protocol/src/tokens/block-keys.ts', kinds: ['chance'], reason: 'signs tokens, and draws nonces' },
+  { path: 'common/protocol/src/users/ldap-groups.ts', kinds: ['fs'], reason: 'reads passwords and the trust store' },
   { path: 'common/client/src/network/data-socket.ts', kinds: ['net'], reason: 'the TCP to datanodes' },
   { path: 'common/client/src/kms/cipher.ts', kinds: ['chance'], reason: 'the cipher of encrypted files' },
   { path: 'common/client/src/checksums/md5.ts', kinds: ['chance'], reason: 'MD5, which file checksums need' },

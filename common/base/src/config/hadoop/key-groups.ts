@@ -119,7 +119,7 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
     'rfs cannot load Java classes.',
     `dfs.namenode.plugins dfs.datanode.plugins dfs.datanode.fsdataset.* dfs.namenode.edits.journal-plugin*
     fs.getspaceused.classname hadoop.http.filter.initializers dfs.datanode.httpserver.filter.handlers
-    hadoop.security.group.mapping hadoop.security.impersonation.provider.class
+    hadoop.security.impersonation.provider.class
     dfs.namenode.inode.attributes.provider.class dfs.namenode.inode.attributes.provider.bypass.users`,
   ),
   group(

@@ -51,11 +51,6 @@ export const PROTECTIONS: readonly Protection[] = [
       'the port',
   },
   {
-    key: 'hadoop.security.group.mapping',
-    harmless: /^org\.apache\.hadoop\.security\.(JniBased|ShellBased)UnixGroupsMapping(WithFallback)?$/,
-    reason: "groups come from the operating system of the namenode, as in the output of 'id'; use sssd for LDAP groups",
-  },
-  {
     key: 'dfs.data.transfer.saslproperties.resolver.class',
     harmless: /^org\.apache\.hadoop\.security\.SaslPropertiesResolver$/,
     reason: 'dfs.data.transfer.protection applies to all clients of a datanode; remove this setting',

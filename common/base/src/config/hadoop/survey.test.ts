@@ -63,7 +63,7 @@ describe('protection that rfs does not have', () => {
     for (const [key, value] of [
       ['dfs.trustedchannel.resolver.class', 'org.example.Resolver'],
       ['dfs.http.policy', 'HTTPS_ONLY'],
-      ['hadoop.security.group.mapping', 'org.apache.hadoop.security.LdapGroupsMapping'],
+      ['hadoop.security.group.mapping', 'org.apache.hadoop.security.CompositeGroupsMapping'],
     ] as const) {
       assert.throws(load({ [key]: value }), { name: 'ConfigError' }, key);
     }

@@ -18,6 +18,7 @@ import { dataPortOptions, dataPortRules } from './data-transfer.js';
 import { flightOptions } from './flight.js';
 import { halfSecureRules } from './half-secure.js';
 import { httpSecurityOptions, httpSecurityRules } from './http-security.js';
+import { ldapIsComplete } from './ldap.js';
 import { distinctDirectories } from './rules.js';
 import { userOptions } from './users.js';
 import { webOptions } from './web.js';
@@ -282,6 +283,7 @@ export const datanodeRules: readonly ConfigRule[] = [
   ...httpSecurityRules,
   ...halfSecureRules,
   ...dataPortRules,
+  ldapIsComplete,
   {
     options: [datanodeOptions.dataDirs],
     check: (config) => distinctDirectories(config.get(datanodeOptions.dataDirs)),

@@ -11,6 +11,7 @@ import { eventOptions } from './events.js';
 import { flightOptions } from './flight.js';
 import { halfSecureRules } from './half-secure.js';
 import { httpSecurityOptions, httpSecurityRules } from './http-security.js';
+import { ldapIsComplete } from './ldap.js';
 import { replicatorOptions } from './replicator.js';
 import { distinctDirectories } from './rules.js';
 import { tokenOptions } from './security.js';
@@ -354,6 +355,7 @@ export const namenodeRules: readonly ConfigRule[] = [
   keyProviderIsKms,
   ...halfSecureRules,
   ...dataPortRules,
+  ldapIsComplete,
   {
     options: [namenodeOptions.nameDirs],
     check: (config) => distinctDirectories(config.get(namenodeOptions.nameDirs)),

@@ -1,6 +1,7 @@
 import { option, optional } from '../option.js';
 import { boolean, duration, list, machines, text } from '../types.js';
 import { serviceAclOptions } from './kerberos.js';
+import { ldapOptions } from './ldap.js';
 
 /**
  * Settings for the groups of users, their permissions, and who may act for others (Groups, ProxyUsers,
@@ -8,6 +9,7 @@ import { serviceAclOptions } from './kerberos.js';
  */
 export const userOptions = {
   ...serviceAclOptions,
+  ...ldapOptions,
   permissionsEnabled: option({
     key: 'dfs.permissions.enabled',
     type: boolean(),

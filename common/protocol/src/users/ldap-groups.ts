@@ -1,0 +1,97 @@
+import { readFileSync } from 'node:fs';
+import { type Config, ConfigError, type Option, userOptions as options } from '@rfs/base/config';
+import type { Failure } from '@rfs/base/failure';
+import type { Logger } from '@rfs/base/log';
+import { trustedCertificatesOf } from '@rfs/base/tls';
+import type { Entry } from 'ldapts';
+import { failure } from '../exceptions/index.js';
+import { type GroupLookup, queued } from './group-lookup.js';
+import { type LdapEntry, LdapGroupSearch, type LdapSearch } from './ldap-search.js';
+
+/** The longest delay of Node's timers. */
+const MAX_TIMEOUT_MS = 2 ** 31 - 1;
+
+/** Reads the file that a setting names; undefined when it names none. Throws ConfigError. */
+function readFileOf<T>(config: Config, setting: Option<string | undefined>, read: (file: Buffer) => T): T | undefined {
+  const path = config.get(setting);
+  try {
+    return path === undefined ? undefined : read(readFileSync(path));
+  } catch (error) {
+    throw ConfigError.ofSource(`${path} (${setting.key})`, (error as Error).message);
+  }
+}
+
+const passwordIn = (file: Buffer): string => String(file).trim();
+
+function bindPassword(config: Config): string {
+  return config.get(options.ldapBindPassword) ?? readFileOf(config, options.ldapBindPasswordFile, passwordIn) ?? '';
+}
+
+function trustedAuthorities(config: Config): string[] | undefined {
+  const password = readFileOf(config, options.ldapTrustStorePasswordFile, passwordIn);
+  return readFileOf(config, options.ldapTrustStore, (file) => trustedCertificatesOf(file, password));
+}
+
+function entryOf({ dn, ...attributes }: Entry): LdapEntry {
+  const values = Object.entries(attributes).map(
+    ([name, value]) => [name.toLowerCase(), [value].flat().map(String)] as const,
+  );
+  return { dn, attributes: new Map(values) };
+}
+
+/** Asks one server. Each look-up has its own connection, so none can go on without its login after a reconnect. */
+async function ask(config: Config, address: string, user: string): Promise<string[]> {
+  const { Client } = await import('ldapts');
+  const url = config.get(options.ldapSsl) ? address.replace(/^ldap:/i, 'ldaps:') : address;
+  const ca = /^ldaps:/i.test(url) ? trustedAuthorities(config) : undefined;
+  const client = new Client({
+    url,
+    connectTimeout: Math.min(MAX_TIMEOUT_MS, config.get(options.ldapConnectTimeoutMs)),
+    timeout: Math.min(MAX_TIMEOUT_MS, config.get(options.ldapReadTimeoutMs)),
+    ...(ca && { tlsOptions: { ca } }),
+  });
+  const search: LdapSearch = async (base, filter, attributes) => {
+    if (!client.isConnected) throw new Error('the server has closed the connection');
+    return (await client.search(base, { filter, attributes, paged: { pageSize: 500 } })).searchEntries.map(entryOf);
+  };
+  try {
+    const bindUser = config.get(options.ldapBindUser) ?? '';
+    const password = bindUser === '' ? '' : bindPassword(config);
+    // Servers take a name without a password as an anonymous login (RFC 4513).
+    if (bindUser !== '' && password === '') throw new Error(`${options.ldapBindPasswordFile.key} names an empty file`);
+    await client.bind(bindUser, password);
+    return await new LdapGroupSearch(config, search).groupsOf(user);
+  } finally {
+    await Promise.allSettled([client.unbind()]);
+  }
+}
+
+/** The groups from LDAP servers (LdapGroupsMapping). Throws ConfigError if a file of the settings cannot be read. */
+export function ldapGroups(config: Config, logger: Logger): GroupLookup {
+  bindPassword(config);
+  trustedAuthorities(config);
+  const urls = config.get(options.ldapUrls) ?? [];
+  /** The server that has answered last. */
+  let preferred = 0;
+  const lookUp = async (user: string): Promise<readonly string[] | Failure> => {
+    const first = preferred;
+    const problems = new Map<string, string>();
+    for (let attempt = 0; attempt < Math.max(urls.length, config.get(options.ldapAttempts)); attempt++) {
+      const index = (first + attempt) % urls.length;
+      const url = urls[index] as string;
+      try {
+        const groups = await ask(config, url, user);
+        preferred = index;
+        return groups;
+      } catch (error) {
+        problems.set(url, String(error));
+      }
+    }
+    logger.warn('LDAP has not told the groups of a user', { user, problems: Object.fromEntries(problems) });
+    return failure(
+      'IOException',
+      `The groups of ${user} are unknown, because LDAP fails. The server's log has the cause`,
+    );
+  };
+  return queued((user, done) => void lookUp(user).then(done));
+}
