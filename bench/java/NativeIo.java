@@ -18,6 +18,8 @@ public class NativeIo {
     int megabytes = Integer.parseInt(args[1]);
     int rounds = Integer.parseInt(args[2]);
     Configuration conf = new Configuration();
+    // Only a cluster with dfs.encrypt.data.transfer makes the client use it.
+    conf.set("dfs.encrypt.data.transfer.cipher.suites", "AES/CTR/NoPadding");
     conf.setInt("dfs.replication", 1);
     FileSystem fs = FileSystem.get(URI.create(args[0]), conf);
     byte[] piece = new byte[MB];

@@ -8,6 +8,7 @@ import { runProgram } from './peers/index.js';
 const RUNS: readonly (readonly [title: string, command: string])[] = [
   ['whole jobs, three replicas', 'jobs.js'],
   ["Hadoop's client, one replica, MB/s", 'native-io.js --megabytes 512'],
+  ['the same with AES', 'native-io.js --megabytes 512 --encrypted'],
   ['WebHDFS', 'webhdfs.js --megabytes 512 --only status,stream,small --files 3000 --statuses 20000'],
   ['one namenode on one core, calls/s', 'metadata.js'],
   ['three voters, changes/s', 'quorum.js --count 60000 --light 100 --only mkdirs,create,rename,delete'],

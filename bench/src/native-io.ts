@@ -13,14 +13,25 @@ const { values } = parseArgs({
     peers: { type: 'string', default: 'apache,rfs' },
     megabytes: { type: 'string', default: '1024' },
     rounds: { type: 'string', default: '3' },
+    /** With block tokens, and AES on the data port. */
+    encrypted: { type: 'boolean', default: false },
     json: { type: 'boolean', default: false },
   },
 });
 const PROGRAM = resolve(import.meta.dirname, '../java/NativeIo.java');
+const ENCRYPTION = {
+  'dfs.block.access.token.enable': 'true',
+  'dfs.encrypt.data.transfer': 'true',
+  'dfs.encrypt.data.transfer.cipher.suites': 'AES/CTR/NoPadding',
+};
 
 pinLoad();
 const results = await onEachPeer(
-  { peers: values.peers.split(','), datanodes: 1, properties: { 'dfs.replication': '1' } },
+  {
+    peers: values.peers.split(','),
+    datanodes: 1,
+    properties: { 'dfs.replication': '1', ...(values.encrypted && ENCRYPTION) },
+  },
   measurePeer,
 );
 process.stdout.write(values.json ? jsonOf(results) : ratioTable('1 replica, MB/s', results));

@@ -4,6 +4,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { isFailure } from '@rfs/base/failure';
 import { type Logger, silentLogger } from '@rfs/base/log';
 import { osGroups } from './os-groups.js';
 
@@ -22,8 +23,8 @@ function script(t: TestContext, text: string): string {
   return path;
 }
 
-const ask = (lookup: ReturnType<typeof osGroups>, user: string): Promise<unknown> =>
-  new Promise((resolve) => lookup(user, resolve));
+const ask = (lookup: ReturnType<typeof osGroups>, user: string): Promise<readonly string[]> =>
+  new Promise((resolve, reject) => lookup(user, (groups) => (isFailure(groups) ? reject(groups) : resolve(groups))));
 
 test('the groups are those of the operating system, with the primary group first', async () => {
   const { noted, logger } = setUp();

@@ -51,7 +51,7 @@ public class Reference {
   public static void main(String[] args) throws Exception {
     var conf = new org.apache.hadoop.conf.Configuration();
     for (int i = 1; i < args.length; i++) conf.set(args[i].split("=", 2)[0], args[i].split("=", 2)[1]);
-    System.out.println(String.join(" ", new org.apache.hadoop.security.Groups(conf).getGroups(args[0])));
+    System.out.println(String.join(" ", new org.apache.hadoop.security.Groups(conf).getGroupsSet(args[0])));
   }
 }
 END
