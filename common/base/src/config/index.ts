@@ -15,7 +15,7 @@ export { KMS_URI } from './options/encryption.js';
 export { flightOptions } from './options/flight.js';
 export { httpSchemeOf, httpSecurityOptions, httpsOptions } from './options/http-security.js';
 export { kerberosOptions, serviceAclOptions } from './options/kerberos.js';
-export { usesLdap } from './options/ldap.js';
+export { LDAP_MAPPING } from './options/ldap.js';
 export { namenodeOptions, namenodeRules } from './options/namenode.js';
 export { securityOptions } from './options/security.js';
 export { tracingOptions } from './options/tracing.js';

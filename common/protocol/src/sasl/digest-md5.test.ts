@@ -10,6 +10,7 @@ import {
   SaslError,
 } from './index.js';
 import { rc4 } from './rc4.js';
+import { WrappedStream } from './stream-protection.js';
 
 const alice = digestCredentials({ identifier: Buffer.from('alice'), password: Buffer.from('secret') });
 const service = { protocol: 'hdfs', serverName: '0' };
@@ -75,4 +76,21 @@ test('a wrong password, a replay and a weaker protection are refused', () => {
   assert.throws(() => answerDigestChallenge(challenge, alice, strict), /No common protection layer/);
   const downgraded = answerDigestChallenge(challenge, alice, weak).response;
   assert.throws(() => new DigestServer(strict).readResponse(downgraded), /protection other than auth-conf/);
+});
+
+test('a wrapped stream arrives whole, however it is cut', () => {
+  const { client, server } = login({ qops: ['auth-conf'], ciphers: ['rc4'] });
+  const [sender, receiver] = [new WrappedStream(client, false), new WrappedStream(server, false)];
+  const plain = Buffer.alloc(2 * client.maxPlainBytes + 1, 'abcdefg');
+  for (const step of [3, 4096, 1_000_000]) {
+    const sealed = sender.seal(plain);
+    let received = 0;
+    for (let at = 0; at < sealed.length; at += step) {
+      const piece = receiver.open(sealed.subarray(at, at + step));
+      assert.ok(piece.equals(plain.subarray(received, received + piece.length)));
+      received += piece.length;
+    }
+    assert.equal(received, plain.length);
+  }
+  assert.throws(() => receiver.open(Buffer.from([0x7f, 0, 0, 0])), SaslError);
 });

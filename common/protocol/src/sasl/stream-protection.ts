@@ -4,7 +4,6 @@ import { SaslError, type SecurityLayer } from './layer.js';
 /** Java wraps whatever is written at once: at most a packet of 16 MiB. */
 const MAX_FRAME_BYTES = 17 * 1024 * 1024;
 const LENGTH_BYTES = 4;
-const NOTHING = Buffer.alloc(0);
 
 /** What protects the bytes of a connection to a data port after its handshake. Both methods return new memory. */
 export interface StreamProtection {
@@ -33,9 +32,10 @@ export function aesCounterStream(outgoing: CounterKey, incoming: CounterKey): St
 export class WrappedStream implements StreamProtection {
   readonly isSlow: boolean;
   private readonly layer: SecurityLayer;
-  private pieces: Buffer[] = [];
-  private receivedBytes = 0;
-  private neededBytes = LENGTH_BYTES;
+  private readonly length = Buffer.alloc(LENGTH_BYTES);
+  /** What is being received: a length, or the message behind it. */
+  private item = this.length;
+  private filled = 0;
 
   constructor(layer: SecurityLayer, isSlow: boolean) {
     this.layer = layer;
@@ -55,21 +55,27 @@ export class WrappedStream implements StreamProtection {
   }
 
   open(received: Uint8Array): Buffer {
-    this.pieces.push(Buffer.from(received));
-    this.receivedBytes += received.length;
-    if (this.receivedBytes < this.neededBytes) return NOTHING;
-    let rest = Buffer.concat(this.pieces);
     const plain: Buffer[] = [];
-    for (;;) {
-      this.neededBytes = LENGTH_BYTES + (rest.length < LENGTH_BYTES ? 0 : rest.readUInt32BE());
-      if (this.neededBytes > MAX_FRAME_BYTES) throw new SaslError(`a wrapped message of ${this.neededBytes} bytes`);
-      if (rest.length < this.neededBytes) break;
-      // Java wraps no bytes to no bytes.
-      if (this.neededBytes > LENGTH_BYTES) plain.push(this.layer.unwrap(rest.subarray(LENGTH_BYTES, this.neededBytes)));
-      rest = rest.subarray(this.neededBytes);
+    for (let at = 0; at < received.length; ) {
+      const part = received.subarray(at, at + this.item.length - this.filled);
+      this.item.set(part, this.filled);
+      this.filled += part.length;
+      at += part.length;
+      if (this.filled < this.item.length) break;
+      this.filled = 0;
+      if (this.item === this.length) this.item = this.nextItem();
+      else {
+        plain.push(this.layer.unwrap(this.item));
+        this.item = this.length;
+      }
     }
-    this.pieces = [rest];
-    this.receivedBytes = rest.length;
     return Buffer.concat(plain);
+  }
+
+  private nextItem(): Buffer<ArrayBuffer> {
+    const bytes = this.length.readUInt32BE();
+    if (bytes > MAX_FRAME_BYTES) throw new SaslError(`a wrapped message of ${bytes} bytes`);
+    // Java wraps no bytes to no bytes.
+    return bytes === 0 ? this.length : Buffer.allocUnsafe(bytes);
   }
 }

@@ -1,4 +1,4 @@
-import { type Config, userOptions as options, usesLdap } from '@rfs/base/config';
+import { type Config, LDAP_MAPPING, userOptions as options } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
@@ -93,7 +93,7 @@ export class GroupMapping {
 
 /** The groups from a daemon's configuration, and from its operating system or LDAP. Throws ConfigError. */
 export function openGroups(config: Config, clock: Clock, logger: Logger): GroupMapping {
-  const lookup = usesLdap(config) ? ldapGroups(config, logger) : osGroups({ logger });
+  const lookup = config.get(options.groupMapping) === LDAP_MAPPING ? ldapGroups(config, logger) : osGroups({ logger });
   return new GroupMapping(config.get(options.staticGroups), lookup, clock, config.get(options.groupsCacheMs));
 }
 

@@ -1,8 +1,9 @@
-import type { Config, ConfigRule } from '../config.js';
+import type { ConfigRule } from '../config.js';
 import { option, optional } from '../option.js';
 import { boolean, choice, integer, list, text, timeout } from '../types.js';
 
-const LDAP_MAPPING = 'org.apache.hadoop.security.LdapGroupsMapping';
+/** The value of hadoop.security.group.mapping for groups from LDAP. */
+export const LDAP_MAPPING = 'org.apache.hadoop.security.LdapGroupsMapping';
 const PREFIX = 'hadoop.security.group.mapping.ldap';
 
 /** Settings for where the groups of users come from (LdapGroupsMapping). */
@@ -125,9 +126,6 @@ export const ldapOptions = {
   }),
 };
 
-/** True when groups come from LDAP. */
-export const usesLdap = (config: Config): boolean => config.get(ldapOptions.groupMapping) === LDAP_MAPPING;
-
 const { groupMapping, ldapUrls, ldapBindUser, ldapBindPassword, ldapBindPasswordFile } = ldapOptions;
 /** If these were ignored, searches would be anonymous, and might find no groups. */
 const OTHER_LOGINS = ['bind.users', 'bind.password.alias', 'ssl.keystore'].map((name) => `${PREFIX}.${name}`);
@@ -136,7 +134,7 @@ const OTHER_LOGINS = ['bind.users', 'bind.password.alias', 'ssl.keystore'].map((
 export const ldapIsComplete: ConfigRule = {
   options: [groupMapping],
   check: (config) => {
-    if (!usesLdap(config)) return undefined;
+    if (config.get(groupMapping) !== LDAP_MAPPING) return undefined;
     if (!config.get(ldapUrls)?.every((url) => /^ldaps?:\/\/[^/]+\/?$/i.test(url))) {
       return `set ${ldapUrls.key} to ldap://host:port or ldaps://host:port`;
     }
