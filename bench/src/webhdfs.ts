@@ -11,7 +11,8 @@ import { jsonOf, ratioTable } from './report/index.js';
  * How fast is WebHDFS? One namenode and one datanode run on one core, the client on the other. Measured are:
  * GETFILESTATUS over 32 connections; writing and reading one file of a gigabyte; writing and reading 10,000 files of 10
  * KB over 32 connections; and Hadoop's own webhdfs:// client that seeks back and forth in a file, as a reader of
- * Parquet does.
+ * Parquet does. With --secure, both peers have Kerberos, block tokens and HTTPS, the client has a delegation token, and
+ * the seeks are left out.
  */
 const { values } = parseArgs({
   options: {
@@ -23,6 +24,7 @@ const { values } = parseArgs({
     seeks: { type: 'string', default: '3000' },
     connections: { type: 'string', default: '32' },
     only: { type: 'string', default: '' },
+    secure: { type: 'boolean', default: false },
     json: { type: 'boolean', default: false },
   },
 });
@@ -38,12 +40,12 @@ const questions: readonly (readonly [string, (peer: Peer) => Promise<ReadonlyMap
   ['status', statuses],
   ['stream', streams],
   ['small', smallFiles],
-  ['seek', seeks],
+  ...(values.secure ? [] : [['seek', seeks] as const]),
 ];
 
 pinLoad();
 const results = await onEachPeer(
-  { peers: values.peers.split(','), datanodes: 1, properties: { 'dfs.replication': '1' } },
+  { peers: values.peers.split(','), datanodes: 1, properties: { 'dfs.replication': '1' }, isSecured: values.secure },
   async (peer) => {
     const figures = new Map<string, number>();
     for (const [name, measure] of questions) {
@@ -56,7 +58,9 @@ const results = await onEachPeer(
     return figures;
   },
 );
-process.stdout.write(values.json ? jsonOf(results) : ratioTable('over WebHDFS', results));
+process.stdout.write(
+  values.json ? jsonOf(results) : ratioTable(values.secure ? 'over WebHDFS with TLS' : 'over WebHDFS', results),
+);
 
 async function statuses(peer: Peer): Promise<Map<string, number>> {
   const count = Number(values.statuses);
@@ -75,7 +79,7 @@ async function statuses(peer: Peer): Promise<Map<string, number>> {
 }
 
 async function streams(peer: Peer): Promise<Map<string, number>> {
-  const client = new WebHdfs(peer.http, USER);
+  const client = new WebHdfs(peer.http, USER, peer.token);
   const writes: number[] = [];
   const reads: number[] = [];
   for (let round = 0; round <= Number(values.rounds); round++) {
@@ -143,7 +147,7 @@ async function seeks(peer: Peer): Promise<Map<string, number>> {
 
 /** Clients that have made one request each, and a file to ask for. */
 async function warmClients(peer: Peer): Promise<WebHdfs[]> {
-  const clients = Array.from({ length: connections }, () => new WebHdfs(peer.http, USER));
+  const clients = Array.from({ length: connections }, () => new WebHdfs(peer.http, USER, peer.token));
   await clients[0]?.create('/warm', piece.subarray(0, SMALL_BYTES), 1);
   await Promise.all(clients.map((client) => client.open('/warm')));
   return clients;

@@ -1,4 +1,5 @@
 import { connect, type Socket } from 'node:net';
+import { connect as connectOverTls } from 'node:tls';
 import { type ReplyHead, ReplyReader } from './reply-reader.js';
 
 /** One request. Its head is complete except for the Host header. */
@@ -24,14 +25,14 @@ export type BodySink = (bytes: Buffer) => void;
 export class HttpConnection {
   private readonly host: string;
   private readonly port: number;
+  private readonly isTls: boolean;
   private socket: Socket | undefined;
   private exchange: Exchange | undefined;
 
-  /** `address` is host:port. */
-  constructor(address: string) {
-    const [host, port] = address.split(':') as [string, string];
-    this.host = host;
+  constructor({ protocol, hostname, port }: URL) {
+    this.host = hostname;
     this.port = Number(port);
+    this.isTls = protocol === 'https:';
   }
 
   send(request: HttpRequest, body?: BodySink): Promise<HttpReply> {
@@ -55,7 +56,10 @@ export class HttpConnection {
   }
 
   private open(): Socket {
-    const socket = connect({ host: this.host, port: this.port, noDelay: true });
+    const to = { host: this.host, port: this.port };
+    // The certificate was made for this run, on this machine.
+    const socket: Socket = this.isTls ? connectOverTls({ ...to, rejectUnauthorized: false }) : connect(to);
+    socket.setNoDelay();
     const reader = new ReplyReader({
       body: (bytes) => {
         const { exchange } = this;

@@ -8,12 +8,12 @@ import { headerOf } from './reply-reader.js';
 export class WebHdfs {
   private readonly namenode: HttpConnection;
   private readonly others = new Map<string, HttpConnection>();
-  private readonly user: string;
+  private readonly login: string;
 
-  /** `http` is the namenode's http://host:port. */
-  constructor(http: string, user: string) {
-    this.namenode = new HttpConnection(new URL(http).host);
-    this.user = user;
+  /** `http` is the namenode's http://host:port. With a delegation token, `user` does not matter. */
+  constructor(http: string, user: string, token?: string) {
+    this.namenode = new HttpConnection(new URL(http));
+    this.login = token === undefined ? `user.name=${user}` : `delegation=${token}`;
   }
 
   /** A request that the namenode answers itself; `status` is the expected status. */
@@ -48,7 +48,7 @@ export class WebHdfs {
     const { host, pathname, search } = new URL(request.target);
     let connection = this.others.get(host);
     if (connection === undefined) {
-      connection = new HttpConnection(host);
+      connection = new HttpConnection(new URL(request.target));
       this.others.set(host, connection);
     }
     const reply = await connection.send({ ...request, target: `${pathname}${search}` }, body);
@@ -56,7 +56,7 @@ export class WebHdfs {
   }
 
   private target(path: string, query: string): string {
-    return `/webhdfs/v1${path}?${query}&user.name=${this.user}`;
+    return `/webhdfs/v1${path}?${query}&${this.login}`;
   }
 }
 

@@ -7,6 +7,7 @@ import { type Peer, parsePeer, SERVER_CORE } from './peer.js';
 import type { Quorum } from './quorum.js';
 import { startRfs } from './rfs.js';
 import { startRfsQuorum } from './rfs-quorum.js';
+import { startSecured } from './secured.js';
 
 export { classPath } from './apache.js';
 export { keepMemoryReady } from './memory.js';
@@ -27,6 +28,8 @@ export interface PeerChoice {
   readonly properties: Readonly<Record<string, string>>;
   /** The cores that the daemons may use; by default only the one for the servers. */
   readonly cores?: readonly number[];
+  /** With Kerberos, tokens and HTTPS. */
+  readonly isSecured?: boolean;
 }
 
 /** Starts each peer in turn in a temporary directory, measures it, and removes everything afterwards. */
@@ -50,8 +53,8 @@ export function onAllPeers<T>(choice: PeerChoice, measure: (peers: readonly Peer
         const directory = join(scratch, one.name);
         mkdirSync(directory);
         const options = { directory, datanodes, properties, cores };
-        const peer = await (one.name === 'apache' ? startApache(options) : startRfs(options, one));
-        peers.push(peer);
+        if (choice.isSecured) peers.push(await startSecured(options, one.name));
+        else peers.push(await (one.name === 'apache' ? startApache(options) : startRfs(options, one)));
       }
       return await measure(peers);
     } finally {

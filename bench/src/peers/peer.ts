@@ -3,8 +3,10 @@ export interface Peer {
   readonly name: string;
   /** host:port of Hadoop RPC. */
   readonly rpc: string;
-  /** http://host:port. */
+  /** http://host:port, or https://host:port. */
   readonly http: string;
+  /** A delegation token for WebHDFS, if the peer is secured. */
+  readonly token?: string;
   readonly namenodePid: number;
   readonly datanodePids: readonly number[];
   /** The directory with core-site.xml and hdfs-site.xml for clients. */

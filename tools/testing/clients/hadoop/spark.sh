@@ -1,19 +1,20 @@
 #!/usr/bin/env bash
-# spark.sh VERSION [hdfs|webhdfs|failover|secure]: Spark from PyPI, with its own Hadoop client, writes and reads with this
+# spark.sh VERSION [hdfs|webhdfs|failover|secure|swebhdfs]: Spark from PyPI, with its own Hadoop client, writes and reads with this
 # scheme. With failover it uses hdfs://nameservice, while the leader of three namenodes is killed again and again.
-# With secure the cluster is closed, and the job has only a token.
+# With secure and swebhdfs the cluster is closed, and the job has only a token.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 version=$1
 scheme=${2:-hdfs}
 python=$("$clients/venv.sh" "spark-$version" "pyspark==$version")
 [ "$scheme" != failover ] || UP_OPTIONS="--namenodes 3"
-[ "$scheme" != secure ] || UP_OPTIONS=--secure
+[[ $scheme != secure && $scheme != swebhdfs ]] || UP_OPTIONS=--secure
 start_cluster 3
 case $scheme in
   hdfs | failover) root=$HDFS ;;
   webhdfs) root=webhdfs://${WEB#http://} ;;
-  secure)
+  secure | swebhdfs)
     root=$HDFS
+    [ "$scheme" = secure ] || root=swebhdfs://${WEB#https://}
     for words in "fs -chown alice /" "token create alice --out $work/token"; do
       RFS_TLS_DIRECTORY=$(describe "d['tls']['directory']") "$rfs" $words > /dev/null
     done

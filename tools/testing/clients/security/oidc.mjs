@@ -17,6 +17,7 @@ async function newPage() {
   const context = await browser.newContext({ ignoreHTTPSErrors: true, viewport: { width: 1100, height: 640 } });
   // The provider's pages want a font from the internet.
   await context.route(/fonts\.googleapis/, (route) => route.abort());
+  context.on('console', (message) => /Content Security|CORS/.test(message.text()) && console.error(message.text()));
   return context.newPage();
 }
 

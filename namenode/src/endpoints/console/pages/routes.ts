@@ -41,8 +41,7 @@ function send(page: Page, known: string | undefined, reply: FastifyReply, ports:
  * ports.
  */
 function securityPolicy(ports: ReadonlySet<number>): string {
-  // This allows https at these ports too.
-  const others = [...ports].map((port) => `http://*:${port}`);
+  const others = [...ports].flatMap((port) => [`http://*:${port}`, `https://*:${port}`]);
   return [
     "default-src 'none'",
     "script-src 'self'",
