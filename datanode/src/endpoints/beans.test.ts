@@ -32,6 +32,7 @@ const SOURCE: BeanSource = {
   counters: { active: 1, copies: 0 } as BeanSource['counters'],
   scans: () => undefined,
   version: '3.4.1',
+  isSecure: false,
   hostName: 'dn',
   rpcPort: 1,
   httpPort: 2,

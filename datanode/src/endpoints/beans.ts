@@ -16,6 +16,7 @@ export interface BeanSource {
   /** Undefined until the replicas are open. */
   scans(): ScanCounters | undefined;
   readonly version: string;
+  readonly isSecure: boolean;
   readonly hostName: string;
   readonly rpcPort: number;
   readonly httpPort: number;
@@ -82,7 +83,7 @@ function dataNodeInfo(source: BeanSource): JmxObject {
     BPServiceActorInfo: compactJson(namenodeContacts(namenodes)),
     VolumeInfo: compactJson(Object.fromEntries(volumes(source).map(volumeInfo))),
     ClusterId: namenodes.registration()?.storageInfo.clusterID ?? '',
-    SecurityEnabled: false,
+    SecurityEnabled: source.isSecure,
   };
 }
 

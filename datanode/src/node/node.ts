@@ -1,6 +1,13 @@
 import { hostname } from 'node:os';
 import { isWildcard, parseAddress, requireAddress } from '@rfs/base/address';
-import { type Address, type Config, httpSchemeOf, datanodeOptions as options, settingsOf } from '@rfs/base/config';
+import {
+  type Address,
+  type Config,
+  httpSchemeOf,
+  isSecure,
+  datanodeOptions as options,
+  settingsOf,
+} from '@rfs/base/config';
 import { sitePolicyOf } from '@rfs/base/http';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { Metrics, openProcessMetrics } from '@rfs/base/metrics';
@@ -210,6 +217,7 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
             counters,
             scans: () => pool?.scanners.counters,
             version: SOFTWARE_VERSION,
+            isSecure: isSecure(config),
             hostName,
             rpcPort: rpc.port,
             httpPort,

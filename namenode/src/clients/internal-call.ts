@@ -6,16 +6,18 @@ export interface InternalClient {
   readonly service: ClientService;
   /** The user in whose name the calls are made. */
   readonly user: string;
+  /** Their groups, if an identity provider has asserted them. */
+  readonly groups?: readonly string[] | undefined;
 }
 
 /** Calls the namenode's own service as a client does. */
 export function callInternally<M extends ClientMethod>(
-  { service, user }: InternalClient,
+  { service, user, groups }: InternalClient,
   method: M,
   request: RequestOf<M>,
 ): Promise<ResponseOf<M> | Failure> {
   return new Promise((resolve) => {
-    service.call(method, request, internalContext(user), { reply: resolve, fail: resolve });
+    service.call(method, request, { ...internalContext(user), groups }, { reply: resolve, fail: resolve });
   });
 }
 

@@ -2,7 +2,7 @@ import { type Address, isWildcard, requireAddress } from '@rfs/base/address';
 import type { Config } from '@rfs/base/config';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import type { Lifecycle } from '@rfs/base/lifecycle';
-import { HttpClient } from '@rfs/client/http';
+import { HttpClient, reasonOf } from '@rfs/client/http';
 import { type HttpAuthenticator, type HttpPorts, httpPortsOf } from '@rfs/protocol/http';
 import type { AskPeer } from '../endpoints/index.js';
 import { httpAddress, rpcAddress } from './addresses.js';
@@ -27,15 +27,24 @@ export function httpHosts(config: Config): [string, ...string[]] {
 /** In a closed cluster, a request that is passed to another namenode has a token of its caller. */
 export function peerRequests(
   config: Config,
-  { user: owner, credentials }: NamenodeEnv,
+  { user: owner, credentials, log }: NamenodeEnv,
   authenticator: HttpAuthenticator,
 ): AskPeer {
   const client = new HttpClient({ config, user: owner, credentials });
   const identity = { user: owner, realUser: undefined, authMethod: 'SIMPLE', clientAddress: '' } as const;
+  let lastWarning = '';
   return async (address, path, init, login = { identity, token: undefined }) => {
     const token = authenticator.tokenFor(login);
     if (isFailure(token)) throw new FailureError(token);
     const caller = client.as({ user: login.identity.user, bearer: token });
-    return caller.fetch(caller.urlOf(requireAddress(address), path), init);
+    return caller.fetch(caller.urlOf(requireAddress(address), path), init).catch((error: Error) => {
+      // The console takes every error for a namenode that is down. These do not end by themselves.
+      const reason = reasonOf(error);
+      if (reason !== lastWarning && /certificate|trust store/i.test(reason)) {
+        lastWarning = reason;
+        log.warn('the certificate of another namenode is not trusted', { address, reason });
+      }
+      throw error;
+    });
   };
 }

@@ -167,6 +167,7 @@ export async function openHttpServer(
     hostAndPort: rpcText,
     hostName: hostname(),
     version: HDFS_VERSION,
+    isSecure: isSecure(config),
     startedMs,
     maxObjects: config.get(options.maximumObjects),
     nameDir: core.directory,
@@ -231,7 +232,7 @@ export async function openHttpServer(
     service,
     orders: core.membershipManager,
     datanodes: {
-      set: (names, action, user) => adminStates.set(names, action, user),
+      set: (names, action, who) => adminStates.set(names, action, who),
       checkNotExcluded: (name) => checkNotExcluded(hosts, name),
     },
     findProblems: (caller, limit, done) =>

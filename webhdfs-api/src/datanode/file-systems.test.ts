@@ -56,3 +56,17 @@ test('a client is closed when it was not used for a while, and the next one has 
 function nameOf(files: object): unknown {
   return (files as { client: { clientName: string } }).client.clientName;
 }
+
+test('a client with a token is shared only with the same token, and only until the token must be checked again', () => {
+  const { clients, clock } = pool();
+  const withPassword = (text: string) => ({
+    ...ann,
+    token: { identifier: Buffer.of(1), password: Buffer.from(text), kind: '', service: '' },
+  });
+  const first = clients.acquire('nn:1', withPassword('right'));
+  assert.equal(clients.acquire('nn:1', withPassword('right')).files, first.files);
+  assert.notEqual(clients.acquire('nn:1', withPassword('wrong')).files, first.files);
+  clock.advance(10_000);
+  assert.notEqual(clients.acquire('nn:1', withPassword('right')).files, first.files);
+  clients.close();
+});

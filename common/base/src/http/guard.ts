@@ -61,11 +61,16 @@ function oneAtATime(listener: Listener): Listener {
 }
 
 /** Lets the page that has sent an accepted request read the answer. Returns true when it has answered a preflight. */
-function answerCors(policy: SitePolicy, { method, headers }: IncomingMessage, response: ServerResponse): boolean {
+function answerCors(
+  policy: SitePolicy,
+  { method, headers, url = '' }: IncomingMessage,
+  response: ServerResponse,
+): boolean {
   if (headers.origin === undefined) return false;
   response.setHeader('Access-Control-Allow-Origin', headers.origin);
-  // Only pages that were named may use the login of their reader. A datanode has no logins.
-  if (policy.datanodeUuid !== undefined || policy.allowedOrigins?.().includes(headers.origin)) {
+  // Only pages that were named may use the login of their reader. A datanode's WebHDFS ignores it.
+  const isData = policy.datanodeUuid !== undefined && url.startsWith('/webhdfs/v1/');
+  if (isData || policy.allowedOrigins?.().includes(headers.origin)) {
     response.setHeader('Access-Control-Allow-Credentials', 'true');
   }
   response.setHeader('Vary', 'Origin');

@@ -54,7 +54,7 @@ export interface AuthenticatorOptions {
   /** Addresses of HTTP proxies whose X-Forwarded-For header is believed (hadoop.proxyservers). */
   readonly proxyServers?: ReadonlySet<string>;
   /** Who may read instrumentation. Without it every user may. */
-  readonly isAdministrator?: ((identity: Identity) => Promise<boolean>) | undefined;
+  readonly isAdministrator?: ((identity: Identity) => Promise<boolean | Failure>) | undefined;
   readonly anonymousMetrics?: boolean;
   /** Undefined in an open cluster. */
   readonly ways?: LoginWays | undefined;
@@ -234,7 +234,7 @@ async function verifyToken(tokens: TokenAuthority | undefined, text: string): Pr
 async function negotiate(ways: LoginWays, text: string, response: ServerResponse): Promise<Proven | Failure> {
   if (ways.negotiate === undefined) return unauthenticated('This port has no Kerberos principal');
   const accepted = await ways.negotiate(Buffer.from(text, 'base64'));
-  if (isFailure(accepted)) return unauthenticated(accepted.message);
+  if (isFailure(accepted)) return accepted.code === 'RetriableException' ? accepted : unauthenticated(accepted.message);
   const { user, principal, answer } = accepted;
   const proven: Proven = { user, realUser: undefined, authMethod: 'KERBEROS', principal };
   if (answer.length > 0) response.setHeader('WWW-Authenticate', `Negotiate ${Buffer.from(answer).toString('base64')}`);

@@ -17,6 +17,8 @@ import { refuse } from './refusals.js';
 /** The answer of /auth/methods: how one can log in. */
 export interface LoginMethods {
   readonly kerberos: boolean;
+  /** Why the last login of this browser at the provider has failed. It is told once. */
+  readonly refusal?: string | undefined;
   readonly oidc?: {
     readonly issuer: string;
     /** Whether the console has a client at the provider. */
@@ -32,6 +34,7 @@ export interface TokenAnswer extends NamedUser {
   readonly token: string;
 }
 
+const REFUSAL_COOKIE = 'rfs.refusal';
 const PENDING_COOKIE = 'rfs.login';
 /** The time that a user has at the provider's pages. */
 const PENDING_MS = 900_000;
@@ -47,12 +50,15 @@ export function addLoginRoutes(scope: FastifyInstance, authenticator: HttpAuthen
     void reply.header('Cache-Control', 'no-store');
     done();
   });
-  scope.get('/auth/methods', (): LoginMethods => {
+  scope.get('/auth/methods', ({ headers }, reply): LoginMethods => {
     const kerberos = ways.negotiate !== undefined;
     if (oidc === undefined) return { kerberos };
+    const refusal = cookies.verify(REFUSAL_COOKIE, cookieOf(headers, REFUSAL_COOKIE))?.get('message') ?? undefined;
+    if (refusal !== undefined) cookies.set(reply.raw, REFUSAL_COOKIE, undefined);
     const { issuer, clientId, deviceClientId, scopes, audiences } = oidc.settings;
     return {
       kerberos,
+      refusal,
       oidc: { issuer: issuer.href, browser: clientId !== undefined, deviceClientId, scopes, audiences },
     };
   });
@@ -93,7 +99,7 @@ function addCodeFlow(
     // The provider accepts only the addresses that were registered there, so these headers need not be trusted.
     const scheme = isOverTls(request.raw) || request.headers['x-forwarded-proto'] === 'https' ? 'https' : 'http';
     const started = await oidc.start(`${scheme}://${request.headers.host}${CALLBACK}`);
-    if (isFailure(started)) return showRefusal(reply, started);
+    if (isFailure(started)) return showRefusal(cookies, reply, started);
     const fields = { ...started.pending, next: localPath(request.query.next) };
     cookies.set(reply.raw, PENDING_COOKIE, cookies.sign(PENDING_COOKIE, fields, PENDING_MS));
     return reply.redirect(started.url.href);
@@ -101,13 +107,13 @@ function addCodeFlow(
   scope.get(CALLBACK, async (request, reply) => {
     const fields = cookies.verify(PENDING_COOKIE, cookieOf(request.headers, PENDING_COOKIE));
     cookies.set(reply.raw, PENDING_COOKIE, undefined);
-    if (fields === undefined) return showRefusal(reply, unauthenticated('The login has taken too long'));
+    if (fields === undefined) return showRefusal(cookies, reply, unauthenticated('The login has taken too long'));
     const pending = Object.fromEntries(fields) as PendingLogin;
     const found = authenticator.counted('OIDC', request.raw, await oidc.finish(pending, queryOf(request)));
-    if (isFailure(found)) return showRefusal(reply, found);
+    if (isFailure(found)) return showRefusal(cookies, reply, found);
     const session = sessionOf(cookies, { ...found, realUser: undefined, authMethod: 'OIDC' });
     const refusal = beginSession(cookies, reply, SESSION_COOKIE, session);
-    return refusal === undefined ? reply.redirect(fields.get('next') ?? '/') : showRefusal(reply, refusal);
+    return refusal === undefined ? reply.redirect(fields.get('next') ?? '/') : showRefusal(cookies, reply, refusal);
   });
 }
 
@@ -120,9 +126,10 @@ function beginSession(cookies: SignedCookies, reply: FastifyReply, name: string,
   return undefined;
 }
 
-/** The login page shows the text. */
-function showRefusal(reply: FastifyReply, { message }: Failure): FastifyReply {
-  return reply.redirect(`/?${new URLSearchParams({ refused: message })}`);
+/** The login page shows the text. If it were in the URL, a link could put any words on that page. */
+function showRefusal(cookies: SignedCookies, reply: FastifyReply, { message }: Failure): FastifyReply {
+  cookies.set(reply.raw, REFUSAL_COOKIE, cookies.sign(REFUSAL_COOKIE, { message }, PENDING_MS));
+  return reply.redirect('/');
 }
 
 /** Only a path of this server may follow a login. Browsers take `//host` and `/\host` for other sites. */

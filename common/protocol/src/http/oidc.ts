@@ -46,7 +46,7 @@ const GROUP_NAME = /^[^\p{Cc},]{1,128}$/u;
 export class OidcProvider {
   readonly settings: OidcSettings;
   private readonly superusers: SuperuserRule;
-  private readonly groupsOf: (user: string) => Promise<readonly string[]>;
+  private readonly groupsOf: (user: string) => Promise<readonly string[] | Failure>;
   private readonly clock: Clock;
   private discovered: Promise<Discovered | Failure> | undefined;
   private retryAtMs = Number.POSITIVE_INFINITY;
@@ -128,7 +128,9 @@ export class OidcProvider {
     if (allowsSuperusers) return { user, groups: claimed };
     const { owner, supergroup } = this.superusers;
     // The user's groups at the namenode count too, because a check that knows only the name would find them.
-    if (user === owner || (await this.groupsOf(user)).includes(supergroup)) {
+    const known = await this.groupsOf(user);
+    if (isFailure(known)) return known;
+    if (user === owner || known.includes(supergroup)) {
       return refused(`${user} is a superuser, and rfs.oidc.allow-superusers is not set`);
     }
     return { user, groups: claimed?.filter((group) => group !== supergroup) };

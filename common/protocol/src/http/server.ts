@@ -113,7 +113,9 @@ async function admit(
   const login = await authenticator.login(request.raw, reply.raw);
   if (isFailure(login)) return login;
   const { isAdministrator } = authenticator.options;
-  if (access === 'user' || isAdministrator === undefined || (await isAdministrator(login.identity))) return undefined;
+  const isAllowed = access === 'user' || isAdministrator === undefined || (await isAdministrator(login.identity));
+  if (isAllowed === true) return undefined;
+  if (isFailure(isAllowed)) return isAllowed;
   const text = `User ${login.identity.user} is unauthorized to access this page; see dfs.cluster.administrators`;
   return failure('AccessControlException', text);
 }

@@ -8,7 +8,7 @@ import {
   webOptions,
 } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
-import { FailureError, isFailure, StartRefused } from '@rfs/base/failure';
+import { type Failure, isFailure, StartRefused } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { CertificateWatcher, clusterCertificate } from '@rfs/base/tls';
 import type { Credentials } from '../rpc/index.js';
@@ -47,12 +47,11 @@ export interface AuthenticatorDeps {
 export function openAuthenticator(config: Config, deps: AuthenticatorDeps): HttpAuthenticator {
   const rule = superuserRule(config, deps.user);
   const groupsOf = (user: string) =>
-    new Promise<readonly string[]>((resolve, reject) =>
-      deps.groups.resolve(user, (groups) => (isFailure(groups) ? reject(new FailureError(groups)) : resolve(groups))),
-    );
+    new Promise<readonly string[] | Failure>((done) => deps.groups.resolve(user, done));
   const administrators = new AccessList(config.get(options.administrators) ?? '');
-  const isAdministrator = async ({ user, groups: asserted }: Identity): Promise<boolean> => {
+  const isAdministrator = async ({ user, groups: asserted }: Identity): Promise<boolean | Failure> => {
     const groups = asserted ?? (await groupsOf(user));
+    if (isFailure(groups)) return groups;
     const isListed = administrators.names(user) || administrators.hasGroupOf(groups);
     return isListed || isSuperuser({ ...rule, permissionsEnabled: true }, user, groups);
   };

@@ -1,7 +1,11 @@
-import { type Config, httpSecurityOptions as options } from '@rfs/base/config';
+import { type Config, kerberosOptions, httpSecurityOptions as options } from '@rfs/base/config';
 import { isFailure, StartRefused } from '@rfs/base/failure';
+import { failure } from '../exceptions/index.js';
 import { acceptorFromKeytab, authToLocalFrom, withHost } from '../kerberos/index.js';
 import { type Negotiate, unauthenticated } from './authenticator.js';
+
+/** Tickets are checked one after the other. More than so many must try again later. */
+const MAX_WAITING = 1000;
 
 /**
  * SPNEGO with the principal that the settings name; undefined if they name none. Throws StartRefused.
@@ -10,11 +14,15 @@ import { type Negotiate, unauthenticated } from './authenticator.js';
 export function spnegoOf(config: Config, host: string): Negotiate | undefined {
   const principal = config.get(options.spnegoPrincipal) ?? config.get(options.filterPrincipal);
   if (principal === undefined) return undefined;
-  const keytab = config.get(options.spnegoKeytab) ?? config.get(options.filterKeytab);
+  const keytab =
+    config.get(options.spnegoKeytab) ?? config.get(options.filterKeytab) ?? config.get(kerberosOptions.namenodeKeytab);
   if (keytab === undefined) throw new StartRefused(`${principal} needs a keytab; set ${options.spnegoKeytab.key}`);
   const acceptor = acceptorFromKeytab(withHost(principal, host), keytab);
   const userOf = authToLocalFrom(config);
+  let waiting = 0;
   return async (token) => {
+    if (waiting >= MAX_WAITING) return failure('RetriableException', 'Too many logins at once');
+    waiting++;
     const context = acceptor.accept();
     try {
       const answer = await context.step(token);
@@ -26,6 +34,7 @@ export function spnegoOf(config: Config, host: string): Negotiate | undefined {
       const user = userOf(context.client);
       return isFailure(user) ? user : { user, principal: context.client, answer };
     } finally {
+      waiting--;
       context.dispose();
     }
   };

@@ -45,21 +45,21 @@ test('every namenode applies an order until it is withdrawn, even one that start
   const [leader, follower] = [node(harness), node(harness)];
   const give = leader.orders.set.bind(leader.orders);
   await Promise.all([
-    give(['10.0.0.1:9866'], { kind: 'decommission' }, 'root'),
-    give(['10.0.0.1:9867'], { kind: 'maintenance', untilMs: leader.clock.nowMs() + 1000 }, 'root'),
+    give(['10.0.0.1:9866'], { kind: 'decommission' }, { user: 'root' }),
+    give(['10.0.0.1:9867'], { kind: 'maintenance', untilMs: leader.clock.nowMs() + 1000 }, { user: 'root' }),
   ]);
   const requested = ['DECOMMISSION_INPROGRESS', 'ENTERING_MAINTENANCE'];
   assert.deepEqual(leader.states(), requested);
   assert.deepEqual(follower.states(), ['NORMAL', 'NORMAL']);
   follower.orders.refresh();
   assert.deepEqual(follower.states(), requested);
-  assert.equal(await give(['10.0.0.1:9866', '10.0.0.1:9867'], { kind: 'recommission' }, 'root'), undefined);
+  assert.equal(await give(['10.0.0.1:9866', '10.0.0.1:9867'], { kind: 'recommission' }, { user: 'root' }), undefined);
   assert.deepEqual(leader.states(), ['NORMAL', 'NORMAL']);
 });
 
 test('only superusers may give orders, and the files of hosts have priority over orders', async () => {
   const { admission, orders, states } = node(Harness.made());
-  const refusal = await orders.set(['10.0.0.1:9866'], { kind: 'decommission' }, 'alice');
+  const refusal = await orders.set(['10.0.0.1:9866'], { kind: 'decommission' }, { user: 'alice' });
   assert.equal(refusal?.code, 'AccessControlException');
   assert.deepEqual(states(), ['NORMAL', 'NORMAL']);
   admission.apply({ ...NO_HOSTS, excluded: new HostSet(['10.0.0.1:9866']) });
@@ -69,7 +69,7 @@ test('only superusers may give orders, and the files of hosts have priority over
 
 test('an order stays with its datanode when two datanodes swap their addresses', async () => {
   const { clock, blocks, admission, orders } = node(Harness.made());
-  await orders.set(['10.0.0.1:9866'], { kind: 'decommission' }, 'root');
+  await orders.set(['10.0.0.1:9866'], { kind: 'decommission' }, { user: 'root' });
   clock.advance(10_000);
   new TestDatanode(blocks, clock, 'dn9866', 9867);
   new TestDatanode(blocks, clock, 'dn9867', 9866);

@@ -1,7 +1,7 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { XAttrProto_XAttrNamespaceProto as XAttrNamespace, XAttrSetFlagProto } from '@rfs/protocol/messages';
-import type { ClientService } from '@rfs/protocol/service';
+import type { ClientService, Identity } from '@rfs/protocol/service';
 import type { BlockManager } from '../../blocks/index.js';
 import { callInternally } from '../../clients/index.js';
 import { Caller, getXAttrs, type StateMachine } from '../../namespace/index.js';
@@ -49,13 +49,21 @@ export class AdminStates {
   }
 
   /** Sets the admin state of the datanodes that are at these addresses ("ip:port") now. Only for superusers. */
-  set(names: readonly string[], action: DatanodeAction, user: string): Promise<Failure | undefined> {
-    const given = this.last.then(() => this.write(names, action, user));
+  set(
+    names: readonly string[],
+    action: DatanodeAction,
+    who: Pick<Identity, 'user' | 'groups'>,
+  ): Promise<Failure | undefined> {
+    const given = this.last.then(() => this.write(names, action, who));
     this.last = given;
     return given;
   }
 
-  private async write(names: readonly string[], action: DatanodeAction, user: string): Promise<Failure | undefined> {
+  private async write(
+    names: readonly string[],
+    action: DatanodeAction,
+    who: Pick<Identity, 'user' | 'groups'>,
+  ): Promise<Failure | undefined> {
     const orders = parsed(this.read());
     const uuids = new Map(this.blocks.datanodeReport('ALL').map(({ name, uuid }) => [name, uuid]));
     for (const name of names) {
@@ -67,7 +75,7 @@ export class AdminStates {
     const value = Buffer.from(JSON.stringify(Object.fromEntries(orders)));
     const flag = XAttrSetFlagProto.XATTR_CREATE | XAttrSetFlagProto.XATTR_REPLACE;
     const { service } = this;
-    const answer = await callInternally({ service, user }, 'setXAttr', {
+    const answer = await callInternally({ service, user: who.user, groups: who.groups }, 'setXAttr', {
       src: '/',
       xAttr: { ...ATTRIBUTE, value },
       flag,

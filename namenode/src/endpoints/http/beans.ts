@@ -46,7 +46,7 @@ function nameNodeStatus(from: NamenodeSnapshot): JmxObject {
     State: from.role,
     NNRole: 'NameNode',
     HostAndPort: from.hostAndPort,
-    SecurityEnabled: false,
+    SecurityEnabled: from.isSecure,
     LastHATransitionTime: from.lastTransitionMs,
     BytesWithFutureGenerationStamps: from.stats.bytesInFuture,
     SlowPeersReport: slowPeersReport(from.datanodes),

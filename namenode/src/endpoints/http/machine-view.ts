@@ -28,6 +28,7 @@ export interface MachineViewOptions {
   readonly hostAndPort: string;
   readonly hostName: string;
   readonly version: string;
+  readonly isSecure: boolean;
   readonly startedMs: number;
   readonly maxObjects: number;
   readonly nameDir: string;
@@ -65,6 +66,7 @@ export class MachineView implements NamenodeView {
       hostAndPort: fixed.hostAndPort,
       hostName: fixed.hostName,
       version: fixed.version,
+      isSecure: fixed.isSecure,
       nowMs: clock.nowMs(),
       startedMs: fixed.startedMs,
       lastTransitionMs: fixed.lastTransitionMs(),

@@ -43,6 +43,7 @@ export const SNAPSHOT: NamenodeSnapshot = {
   hostAndPort: 'localhost:58713',
   hostName: 'vm',
   version: '3.4.1',
+  isSecure: false,
   nowMs: 1795263640000,
   startedMs: 1795263601297,
   lastTransitionMs: 0,

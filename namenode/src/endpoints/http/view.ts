@@ -65,6 +65,7 @@ export interface NamenodeSnapshot {
   readonly hostName: string;
   /** The HDFS version that this namenode behaves like. */
   readonly version: string;
+  readonly isSecure: boolean;
   /** Wall clock, ms since the epoch. */
   readonly nowMs: number;
   readonly startedMs: number;

@@ -4,6 +4,8 @@ import { refuseBad } from './failure.js';
 /** The ways into a closed cluster that this page can offer. */
 export interface LoginMethods {
   readonly kerberos: boolean;
+  /** Why the last login at the provider has failed. */
+  readonly refusal?: string;
   readonly oidc?: { readonly issuer: string; readonly browser: boolean };
 }
 

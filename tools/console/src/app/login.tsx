@@ -5,8 +5,8 @@ import { type LoginMethods, logIn, loginMethods, textOf } from '../api/index.js'
 export function LoginPage() {
   const [methods, setMethods] = useState<LoginMethods>();
   const [token, setToken] = useState('');
-  // The namenode puts it into the address when it refuses the answer of the provider.
-  const [failure, setFailure] = useState(new URLSearchParams(location.search).get('refused'));
+  const [own, setFailure] = useState<string>();
+  const failure = own ?? methods?.refusal;
   const fail = (error: unknown) => setFailure(textOf(error));
   useEffect(() => void loginMethods().then(setMethods, fail), []);
   const submit = (event: Event) => {
@@ -20,7 +20,7 @@ export function LoginPage() {
       <form onSubmit={submit}>
         <h1>Log in to rfs</h1>
         <p>The cluster at {location.host} is closed.</p>
-        {failure !== null && (
+        {failure !== undefined && (
           <p class="failure" role="alert">
             {failure}
           </p>

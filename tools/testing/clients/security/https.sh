@@ -53,3 +53,6 @@ web -f "$WEB/metrics" | grep -E '^rfs_failed_logins_total\{protocol="http"\} [1-
 grep -q 'allowed=false.*proto=http' audit.log || wrong "no failed login is in the audit log"
 if grep -rlF "$token" audit.log "$CLUSTER/logs"; then wrong "the token is in a log"; fi
 ok "failed logins are counted and audited, without the token"
+
+stop_cluster
+run_tests "who may call which route" http-rights

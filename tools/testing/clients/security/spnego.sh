@@ -15,7 +15,7 @@ cd "$work"
 
 same "$(status negotiate "$root/?op=LISTSTATUS&user.name=hdfs")" 401 "no ticket, no entry"
 login hdfs
-negotiate -f -X PUT "$root/user/alice?op=MKDIRS&permission=700" > /dev/null
+for path in "user?op=MKDIRS" "user/alice?op=MKDIRS&permission=700"; do negotiate -f -X PUT "$root/$path" > /dev/null; done
 negotiate -f -X PUT "$root/user/alice?op=SETOWNER&owner=alice"
 login alice
 random_bytes 5 > data

@@ -1,5 +1,6 @@
 import type { Failure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
+import type { Identity } from '@rfs/protocol/service';
 import type { DatanodeAction } from '../../../datanodes/index.js';
 import { done } from '../contract/admin.js';
 import { datanodeRequest, datanodes } from '../contract/datanodes.js';
@@ -9,7 +10,7 @@ import { get, post, type Route } from '../route.js';
 
 /** Sets the admin state of datanodes, identified by their names. */
 export interface DatanodeAdmin {
-  set(names: readonly string[], action: DatanodeAction, user: string): Promise<Failure | undefined>;
+  set(names: readonly string[], action: DatanodeAction, who: Identity): Promise<Failure | undefined>;
   /** Why a request cannot take a datanode back into service; undefined when it can. */
   checkNotExcluded(name: string): Failure | undefined;
 }
@@ -30,12 +31,12 @@ export function datanodeRoutes(watcher: Watcher, desk: DatanodeAdmin, replicatio
       body: datanodeRequest,
       reply: done,
       warn: ({ body }) => strangerIn(body.datanodes) ?? consequences(body.action, body.datanodes),
-      run: async ({ caller, body }) => {
+      run: async ({ identity, body }) => {
         const stranger = strangerIn(body.datanodes);
         if (stranger !== undefined) return stranger;
         const held = body.action === 'recommission' ? body.datanodes.map((name) => desk.checkNotExcluded(name)) : [];
         const refusal = held.find((each) => each !== undefined);
-        return refusal ?? (await desk.set(body.datanodes, actionOf(body), caller.user)) ?? {};
+        return refusal ?? (await desk.set(body.datanodes, actionOf(body), identity)) ?? {};
       },
     }),
   ];
