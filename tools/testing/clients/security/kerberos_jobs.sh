@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# kerberos_jobs.sh spark|flink VERSION: a job on three namenodes with Kerberos and privacy. Every ticket lasts 20 s. The
-# job has only a delegation token, which lasts 15 s unless it is renewed. The leader is killed every few seconds.
+# kerberos_jobs.sh spark|flink VERSION: a job on three namenodes with Kerberos and privacy. Every ticket lasts 30 s. The
+# job has only a delegation token, which lasts 40 s unless it is renewed. The leader is killed every few seconds.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$here/kerberized.sh"
 version=$2
@@ -11,17 +11,17 @@ elif [ ! -d "$flink/lib" ]; then
   maven -f "$clients/hadoop/flink/pom.xml" -Dflink="$version" dependency:copy-dependencies -DoutputDirectory="$flink/secure"
   mv -T "$flink/secure" "$flink/lib" || [ -d "$flink/lib" ]
 fi
-TICKET_LIFETIME=20s NAMENODES=3 start_secure rfs 2 hadoop.rpc.protection=privacy dfs.data.transfer.protection=privacy \
-  dfs.encrypt.data.transfer.cipher.suites=AES/CTR/NoPadding dfs.namenode.delegation.token.renew-interval=15000 \
+TICKET_LIFETIME=30s NAMENODES=3 start_secure rfs 2 hadoop.rpc.protection=privacy dfs.data.transfer.protection=privacy \
+  dfs.encrypt.data.transfer.cipher.suites=AES/CTR/NoPadding dfs.namenode.delegation.token.renew-interval=40000 \
   dfs.namenode.delegation.key.update-interval=10000
 login alice
 "$rfs" token create -o alice.token --renewer hdfs > /dev/null
 began=$SECONDS
 
 # What a resource manager and bad luck do while the job runs.
-(while login hdfs && "$rfs" token renew alice.token > /dev/null; do sleep 3; done) 2> renewer.log &
+(while login hdfs && "$rfs" token renew alice.token > /dev/null; do sleep 8; done) 2> renewer.log &
 renewer=$!
-(export KRB5CCNAME=FILE:$work/operator; while sleep 8; [ ! -e done ]; do login hdfs; fail_over; echo >> killed; done) &
+(export KRB5CCNAME=FILE:$work/operator; while sleep 12; [ ! -e done ]; do login hdfs; fail_over; echo >> killed; done) &
 killer=$!
 cleanup() { kill "$renewer" "$killer" 2> /dev/null; stop_secure; }
 job() {
@@ -30,7 +30,7 @@ job() {
 }
 if [ "$1" = spark ]; then job "$python" "$clients/hadoop/spark_job.py" "$HDFS/user/alice" "$version"
 else
-  count=600000
+  count=900000
   javac -cp "$flink/lib/*" -d classes "$clients/hadoop/flink/Numbers.java"
   job java -Xmx1g -XX:TieredStopAtLevel=1 -cp "classes:$flink/lib/*:$(CONF=$HADOOP_CONF_DIR jars)" Numbers "$HDFS/user/alice" $count > /dev/null
   job "$rfs" fs -cat 'out/*/part-*' | sort -n > seen

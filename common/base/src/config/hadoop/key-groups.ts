@@ -146,14 +146,17 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
   ),
   group(
     'needless',
+    "The system's Kerberos library renews tickets and finds keys itself, and journal nodes use the principal of namenodes.",
+    '*kerberos* *keytab*',
+  ),
+  group(
+    'needless',
     'These keys matter only together with a setting that rfs refuses: Kerberos, tokens, TLS, encryption, ' +
       'service authorization.',
-    `*kerberos* *keytab* hadoop.security.auth_to_local* hadoop.security.authentication hadoop.security.authorization
-    security.service.authorization.*
-    hadoop.security.group.mapping.* hadoop.security.cred* hadoop.security.kms.* hadoop.security.crypto.*
+    `hadoop.security.group.mapping.* hadoop.security.cred* hadoop.security.kms.* hadoop.security.crypto.*
     hadoop.security.openssl.* hadoop.security.java.* hadoop.security.secure.* hadoop.security.random.*
     hadoop.security.key.* hadoop.security.saslproperties.* hadoop.security.token.* hadoop.security.service.*
-    hadoop.rpc.protection hadoop.token* hadoop.http.authentication.* hadoop.ssl.* hadoop.http.sni.* ssl.server.*
+    hadoop.token* hadoop.http.authentication.* hadoop.ssl.* hadoop.http.sni.* ssl.server.*
     *.https.* *https-* dfs.https.* datanode.https.port dfs.encrypt.data.overwrite.*
     dfs.data.transfer.saslproperties.* dfs.trustedchannel.* dfs.namenode.delegation.*
     dfs.web.authentication.* dfs.web.ugi dfs.namenode.send.qop.enabled dfs.namenode.*encrypt* dfs.namenode.edek*
