@@ -106,6 +106,8 @@ export class Credentials {
 
   /** The user name of a principal. If this side has no rule for it, the server may still have one. */
   shortName(principal: string): string {
+    // Who has only a token needs no Kerberos library, which the rules would load.
+    if (!/[/@]/.test(principal)) return principal;
     this.authToLocal ??= authToLocalFrom(this.config);
     const name = this.authToLocal(principal);
     return isFailure(name) ? principal.replace(/[/@].*/, '') : name;

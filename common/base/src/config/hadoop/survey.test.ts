@@ -25,7 +25,8 @@ const survey = (properties: Record<string, string>) =>
 describe('the table of HDFS keys', () => {
   test('has a group for every key of the default files that is not an option', () => {
     const current = Object.keys(HDFS_DEFAULTS).filter((key) => !DEPRECATED_KEYS.has(key));
-    const lost = current.filter((key) => !options.has(key) && groupOf(key) === undefined);
+    const isOption = (key: string) => [...options].some((pattern) => fits(key, pattern.replace(/<\w+>/, '*')));
+    const lost = current.filter((key) => !isOption(key) && groupOf(key) === undefined);
     assert.deepEqual(lost, [], 'declare an option, or say in key-groups.ts why there is none');
   });
 
