@@ -10,7 +10,7 @@ import { clientOf, ProcessCluster, rpcOf, until } from './cluster/index.js';
 
 const BLOCK_BYTES = 1024 * 1024;
 const DATA = Buffer.from(seededRandom(1).bytes(2.5 * BLOCK_BYTES));
-const LIFETIME_MS = 2000;
+const LIFETIME_MS = 4000;
 const SETTINGS = {
   'dfs.block.access.token.enable': 'true',
   'dfs.encrypt.data.transfer': 'true',
