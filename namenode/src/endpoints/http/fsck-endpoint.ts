@@ -30,6 +30,8 @@ const CHANGES = ['delete', 'move', 'replicate'];
  */
 export function fsckEndpoint({ start }: FsckEndpointOptions): HttpPlugin {
   return (scope) => {
+    // `hdfs fsck` logs in with this request (KerberosAuthenticator).
+    scope.options('/fsck', (_request, reply) => reply.header('Allow', 'GET, HEAD, OPTIONS').send());
     scope.get('/fsck', (request, reply) => {
       const mark = request.url.indexOf('?');
       const parameters = new URLSearchParams(mark < 0 ? '' : request.url.slice(mark + 1));

@@ -41,6 +41,6 @@ login alice
 hadoop $shell -cp "$swebhdfs/user/alice/data" "$swebhdfs/user/alice/copy"
 "$rfs" fs -cp "$swebhdfs/user/alice/copy" "$swebhdfs/user/alice/ours"
 same "$("$rfs" fs -cat "$swebhdfs/user/alice/ours" | digest)" "$(digest < data)" "Hadoop's shell and ours over swebhdfs://"
-hadoop org.apache.hadoop.hdfs.tools.DFSck /user/alice 2> /dev/null | grep 'is HEALTHY' > /dev/null || wrong "hdfs fsck"
+hadoop org.apache.hadoop.hdfs.tools.DFSck /user/alice 2> said | grep 'is HEALTHY' > /dev/null || wrong "hdfs fsck: $(head said)"
 "$rfs" fsck /user/alice 2> /dev/null | grep 'is HEALTHY' > /dev/null || wrong "rfs fsck"
 ok "hdfs fsck and rfs fsck"
