@@ -151,8 +151,7 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
   ),
   group(
     'needless',
-    'These keys matter only together with a setting that rfs refuses: Kerberos, tokens, TLS, encryption, ' +
-      'service authorization.',
+    "These keys tune Java's own code for logins, TLS and ciphers. rfs's settings for that are in docs/security.",
     `hadoop.security.group.mapping.* hadoop.security.cred* hadoop.security.kms.* hadoop.security.crypto.*
     hadoop.security.openssl.* hadoop.security.java.* hadoop.security.secure.* hadoop.security.random.*
     hadoop.security.key.* hadoop.security.saslproperties.* hadoop.security.token.* hadoop.security.service.*
