@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# kerberos_jobs.sh spark|flink VERSION: a job on three namenodes with Kerberos and privacy. Every ticket lasts 30 s. The
-# job has only a delegation token, which lasts 40 s unless it is renewed. The leader is killed every few seconds.
+# kerberos_jobs.sh spark|flink VERSION [SECONDS]: a job on three namenodes with Kerberos and privacy. Every ticket lasts
+# SECONDS (30). The job has only a delegation token, which lasts as long unless it is renewed. The leader is killed again and again.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$here/kerberized.sh"
-version=$2
+version=$2 seconds=${3:-30}
 flink=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/flink-$version
 if [ "$1" = spark ]; then python=$("$clients/venv.sh" "spark-$version" "pyspark==$version")
 elif [ ! -d "$flink/lib" ]; then
@@ -11,17 +11,17 @@ elif [ ! -d "$flink/lib" ]; then
   maven -f "$clients/hadoop/flink/pom.xml" -Dflink="$version" dependency:copy-dependencies -DoutputDirectory="$flink/secure"
   mv -T "$flink/secure" "$flink/lib" || [ -d "$flink/lib" ]
 fi
-TICKET_LIFETIME=30s NAMENODES=3 start_secure rfs 2 hadoop.rpc.protection=privacy dfs.data.transfer.protection=privacy \
-  dfs.encrypt.data.transfer.cipher.suites=AES/CTR/NoPadding dfs.namenode.delegation.token.renew-interval=40000 \
+TICKET_LIFETIME=${seconds}s NAMENODES=3 start_secure rfs 2 hadoop.rpc.protection=privacy dfs.data.transfer.protection=privacy \
+  dfs.encrypt.data.transfer.cipher.suites=AES/CTR/NoPadding "dfs.namenode.delegation.token.renew-interval=${seconds}s" \
   dfs.namenode.delegation.key.update-interval=10000
 login alice
 "$rfs" token create -o alice.token --renewer hdfs > /dev/null
 began=$SECONDS
 
 # What a resource manager and bad luck do while the job runs.
-(while login hdfs && "$rfs" token renew alice.token > /dev/null; do sleep 8; done) 2> renewer.log &
+(while login hdfs && "$rfs" token renew alice.token > /dev/null; do sleep $((seconds / 5)); done) 2> renewer.log &
 renewer=$!
-(export KRB5CCNAME=FILE:$work/operator; while sleep 12; [ ! -e done ]; do login hdfs; fail_over; echo >> killed; done) &
+(export KRB5CCNAME=FILE:$work/operator; while sleep $((seconds / 3)); [ ! -e done ]; do login hdfs; fail_over; echo >> killed; done) &
 killer=$!
 cleanup() { kill "$renewer" "$killer" 2> /dev/null; stop_secure; }
 job() {

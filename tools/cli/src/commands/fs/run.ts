@@ -1,6 +1,7 @@
 import type { Writable } from 'node:stream';
 import { ConfigError } from '@rfs/base/config';
 import type { Clock, Random } from '@rfs/base/env';
+import { StartRefused } from '@rfs/base/failure';
 import type { Tracer } from '@rfs/base/tracing';
 import { clientConfig, takeGeneric } from '../../hadoop/index.js';
 import type { CommandContext } from '../../terminal/index.js';
@@ -114,7 +115,7 @@ function explain(error: unknown, typed: string, name: string, err: Output): numb
     else printOverview(err);
     return FAILED;
   }
-  if (error instanceof ConfigError) {
+  if (error instanceof ConfigError || error instanceof StartRefused) {
     err.line(`${typed}: ${error.message}`);
     return FAILED;
   }
