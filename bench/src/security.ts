@@ -48,14 +48,14 @@ async function main(): Promise<void> {
   const floods = [['logins', 'logins/s', 'server CPU µs/login', 'other client p50 ms', 'p99 ms', 'longest ms']];
   for (const name of values.peers.split(',')) {
     await onEachPeer(
-      { peers: [name], datanodes: 0, properties: {}, cores: BOTH_CORES },
+      { peers: [name], datanodes: 1, properties: {}, cores: BOTH_CORES },
       async ({ rpc, conf, namenodePid }) => {
         rates.push([`${name} open`, ...(await child('calls', { rpc, conf, pid: `${namenodePid}` }))]);
       },
     );
     const directory = mkdtempSync(join(tmpdir(), 'rfs-bench-secure-'));
     try {
-      const line = await runProgram(SECURE, ['up', name, directory, '0', `hadoop.rpc.protection=${PROTECTIONS}`]);
+      const line = await runProgram(SECURE, ['up', name, directory, '1', `hadoop.rpc.protection=${PROTECTIONS}`]);
       const [, pid = ''] = readFileSync(join(directory, 'pids'), 'utf8').split('\n');
       const cluster = { rpc: /hdfs:\/\/(\S+)/.exec(line)?.[1] ?? '', conf: join(directory, 'conf'), pid };
       process.env.KRB5_CONFIG = join(directory, 'krb5.conf');
