@@ -10,7 +10,7 @@ import type { NamenodeEnv } from './env.js';
 export function openKeyProvider(config: Config, env: NamenodeEnv, lifecycle: Lifecycle): KeyProvider | undefined {
   const uri = config.get(options.keyProviderPath);
   if (uri === undefined) return undefined;
-  const kms = new KmsClient({ uri, config, user: env.user, clock: env.clock });
+  const kms = new KmsClient({ uri, config, user: env.user, credentials: env.credentials, clock: env.clock });
   lifecycle.add('KmsClient', () => kms.close());
   const settle = <T>(answer: Promise<T>, done: (result: T | Failure) => void): void => {
     const asFailure = (error: unknown): Failure =>

@@ -16,6 +16,7 @@ export { flightOptions } from './options/flight.js';
 export { httpSchemeOf, httpSecurityOptions, httpsOptions } from './options/http-security.js';
 export { kerberosOptions, serviceAclOptions } from './options/kerberos.js';
 export { LDAP_MAPPING } from './options/ldap.js';
+export { kmsOptions, kmsRules } from './options/kms.js';
 export { namenodeOptions, namenodeRules } from './options/namenode.js';
 export { securityOptions } from './options/security.js';
 export { tracingOptions } from './options/tracing.js';

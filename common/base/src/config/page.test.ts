@@ -2,14 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import {
-  balancerOptions,
-  clientOptions,
-  configurationPage,
-  datanodeOptions,
-  namenodeOptions,
-  otherSettingsPage,
-} from './index.js';
+import { balancerOptions, clientOptions, configurationPage, datanodeOptions, namenodeOptions, otherSettingsPage, kmsOptions } from './index.js';
 
 /** The path from dist/config to the page under the repository's root. */
 const PAGE = join(import.meta.dirname, ...Array<string>(4).fill('..'), 'docs', 'configuration.md');
@@ -35,6 +28,7 @@ test('docs/configuration.md is up to date with the tables', () => {
       { title: 'Datanode', intro: 'Read by `rfs datanode`.', table: datanodeOptions },
       { title: 'Client', intro: 'Read by `rfs fs` and the other commands.', table: clientOptions },
       { title: 'Balancer', intro: 'Read by `rfs balancer`, besides the keys of a client.', table: balancerOptions },
+      { title: 'KMS', intro: 'Read by `rfs kms`, besides the keys for logins, TLS and groups.', table: kmsOptions },
     ]) +
     `\n${otherSettingsPage()}`;
   if (process.env.UPDATE === '1') writeFileSync(PAGE, page);

@@ -1,4 +1,4 @@
-import { type Config, clientOptions, KMS_URI } from '@rfs/base/config';
+import { clientOptions, KMS_URI } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
@@ -6,15 +6,9 @@ import { CipherSuiteProto, CryptoProtocolVersionProto, type FileEncryptionInfoPr
 import { reasonOf, refusalIn } from '../http/index.js';
 import { type FileKey, OPENSSL_CIPHERS } from './cipher.js';
 import { type Edek, edekFromJson, edekToJson } from './json.js';
+import { type KmsCaller, type KmsFetch, kmsLogin } from './login.js';
 
-export interface KmsClientOptions {
-  /** `kms://https@host1;host2:9600/kms`, as in hadoop.security.key.provider.path. */
-  readonly uri: string;
-  /** Must be loaded with `clientOptions`. */
-  readonly config: Config;
-  readonly user: string;
-  /** The user who really makes the calls, when they act for `user`. */
-  readonly realUser?: string | undefined;
+export interface KmsClientOptions extends KmsCaller {
   readonly clock: Clock;
 }
 
@@ -50,9 +44,11 @@ const UNAVAILABLE = [502, 503, 504];
  * host has answered.
  */
 export class KmsClient {
+  readonly uri: string;
   /** The base address of each host, with a slash at its end. */
   readonly urls: readonly string[];
   private readonly options: KmsClientOptions;
+  private readonly fetch: KmsFetch;
   private readonly running = new Set<AbortController>();
   private current = 0;
   private isClosed = false;
@@ -65,7 +61,9 @@ export class KmsClient {
       const text = `The key provider ${options.uri} is not the address of a KMS, such as kms://https@host:9600/kms`;
       throw new FailureError(failure('IOException', text));
     }
+    this.uri = options.uri;
     this.options = options;
+    this.fetch = kmsLogin(options);
   }
 
   async keyNames(): Promise<string[]> {
@@ -143,7 +141,7 @@ export class KmsClient {
   }
 
   private malformed(expected: string): FailureError {
-    return new FailureError(failure('IOException', `The KMS ${this.options.uri} did not answer with ${expected}`));
+    return new FailureError(failure('IOException', `The KMS ${this.uri} did not answer with ${expected}`));
   }
 
   /** @param isIdempotent false: after a host may have got the call, no other one is asked */
@@ -166,10 +164,8 @@ export class KmsClient {
   }
 
   private async ask(base: string, method: Method, path: string, body: unknown): Promise<unknown> {
-    const { user, realUser, config, clock } = this.options;
+    const { config, clock } = this.options;
     const url = new URL(path, base);
-    url.searchParams.set('user.name', realUser ?? user);
-    if (realUser !== undefined) url.searchParams.set('doAs', user);
     const call = new AbortController();
     const timeoutMs = config.get(clientOptions.kmsTimeoutMs);
     const timer = clock.setTimer(timeoutMs, () => call.abort(new Error(`it took longer than ${timeoutMs} ms`)));
@@ -179,7 +175,7 @@ export class KmsClient {
     try {
       const content =
         body === undefined ? {} : { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } };
-      const response = await fetch(url, { method, ...content, redirect: 'error', signal: call.signal });
+      const response = await this.fetch(url, { method, ...content, signal: call.signal });
       status = response.status;
       text = await response.text();
     } catch (error) {
@@ -191,7 +187,8 @@ export class KmsClient {
     }
     const answered = `the KMS at ${url.host} answers ${status}`;
     if (UNAVAILABLE.includes(status)) throw new FailureError(failure('ConnectException', answered));
-    if (status >= 300) throw new FailureError(refusalIn(text, answered));
+    const advice = status === 401 ? ': it wants a login. Use kinit, or a token file from "rfs token create"' : '';
+    if (status >= 300) throw new FailureError(refusalIn(text, answered + advice));
     try {
       return text === '' ? undefined : JSON.parse(text);
     } catch {

@@ -17,7 +17,7 @@ const ROUTES: Readonly<Record<Access, string>> = {
     /api/v1/leader /api/v1/members /api/v1/members/new`,
   instrumentation: '/jmx /conf /api/v1/settings',
   metrics: '/metrics',
-  handler: '/webhdfs/v1 /webhdfs/v1/*',
+  handler: '/webhdfs/v1 /webhdfs/v1/* /kms/v1/*',
 };
 
 /** Every route of every daemon. A server with another route does not start. */

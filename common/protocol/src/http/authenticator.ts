@@ -192,7 +192,7 @@ export class HttpAuthenticator {
   }
 
   /** JspHelper.getRemoteAddr */
-  private addressOf({ socket, headers }: IncomingMessage): string {
+  addressOf({ socket, headers }: IncomingMessage): string {
     const address = plainAddress(socket.remoteAddress);
     const forwarded = headers['x-forwarded-for'];
     if (forwarded === undefined || this.options.proxyServers?.has(address) !== true) return address;

@@ -28,6 +28,8 @@ export interface Proofs {
   readonly tokens?: readonly TokenProto[];
   /** A token that is shown to any server, whatever its service is. */
   readonly onlyToken?: TokenProto;
+  /** The credentials of the daemon that was given `onlyToken`. */
+  readonly holder?: Credentials;
   readonly certificate?: CertificateWatcher | undefined;
   readonly kerberos?: (() => KerberosLogin | HdfsFailure) | undefined;
 }
@@ -87,7 +89,12 @@ export class Credentials {
 
   /** The same demands, but only this token as a proof. For calls on behalf of the token's owner. */
   withToken(token: TokenProto): Credentials {
-    return new Credentials(this.config, { onlyToken: token });
+    return new Credentials(this.config, { onlyToken: token, holder: this });
+  }
+
+  /** For credentials from `withToken`: those of the daemon itself. A KMS does not have to know the token. */
+  get holder(): Credentials | undefined {
+    return this.proofs.holder;
   }
 
   /** The Kerberos login, or why there is none; undefined when Kerberos is not used. */

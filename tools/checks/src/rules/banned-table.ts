@@ -171,6 +171,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     kinds: ['fs', 'net', 'process'],
     reason: 'the pipe, the watchdog and the temporary directory of a Flight worker',
   },
+  { path: 'gateways/kms/src/keys/', kinds: ['chance'], reason: 'makes keys, and encrypts them' },
   { path: 'gateways/flight/src/selection/filter-engine.ts', kinds: ['fs'], reason: 'DuckDB reads only files' },
   {
     path: 'gateways/flight/src/listener/listener.ts',

@@ -10,6 +10,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@rfs/datanode': ['@rfs/base', '@rfs/protocol', '@rfs/client'],
   '@rfs/webhdfs': ['@rfs/base', '@rfs/protocol', '@rfs/client'],
   '@rfs/flight': ['@rfs/base', '@rfs/protocol', '@rfs/client'],
+  '@rfs/kms': ['@rfs/base', '@rfs/protocol', '@rfs/client'],
   '@rfs/cli': [
     '@rfs/base',
     '@rfs/protocol',
@@ -18,6 +19,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
     '@rfs/datanode',
     '@rfs/webhdfs',
     '@rfs/flight',
+    '@rfs/kms',
   ],
   '@rfs/testing': ['@rfs/base', '@rfs/protocol', '@rfs/client', '@rfs/namenode', '@rfs/datanode', '@rfs/webhdfs'],
   '@rfs/bench': ['@rfs/base', '@rfs/protocol', '@rfs/client', '@rfs/namenode', '@rfs/datanode', '@rfs/testing'],

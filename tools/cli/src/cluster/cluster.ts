@@ -36,6 +36,7 @@ export interface ClusterDescription {
   readonly conf: string;
   /** Only a closed cluster has this. */
   readonly tls?: ClusterTls;
+  readonly kms?: { readonly pid: number; readonly uri: string; readonly dir: string };
   readonly namenodes: readonly {
     readonly id: string;
     readonly pid: number;
@@ -79,6 +80,8 @@ export class Cluster {
   private readonly descriptionFile: string;
   private readonly namenodes: readonly Daemon[];
   private readonly datanodes: readonly Daemon[];
+  /** One or none. */
+  private readonly kms: readonly Daemon[];
   private readonly states = new Map<Daemon, NamenodeState>();
   private described = '';
   /** The numbers of the newest reading of the namenodes' roles that has begun, and of the newest that has ended. */
@@ -108,6 +111,7 @@ export class Cluster {
     this.descriptionFile = join(directory, DESCRIPTION_FILE);
     this.namenodes = plan.namenodes.map(daemon);
     this.datanodes = plan.datanodes.map(daemon);
+    this.kms = plan.kms ? [daemon(plan.kms)] : [];
   }
 
   /**
@@ -131,7 +135,8 @@ export class Cluster {
       await makeCertificates(options.directory, [...new Set(['localhost', NAMENODE_HOST, ...hosts])], env.clock);
     }
     writeConf(plan.clientConfDirectory, plan.clientProperties);
-    for (const daemon of [...plan.namenodes, ...plan.datanodes]) writeConf(daemon.confDirectory, daemon.properties);
+    for (const daemon of [...plan.namenodes, ...plan.datanodes, ...(plan.kms ? [plan.kms] : [])])
+      writeConf(daemon.confDirectory, daemon.properties);
     return new Cluster(plan, options.directory, lock, env, restarts);
   }
 
@@ -140,7 +145,7 @@ export class Cluster {
    * votes.
    */
   async start(): Promise<void> {
-    await Promise.all([...this.namenodes, ...this.datanodes].map((daemon) => daemon.start()));
+    await Promise.all([...this.namenodes, ...this.datanodes, ...this.kms].map((daemon) => daemon.start()));
     const { clock } = this;
     const addresses = this.serving().map((daemon) => this.webPortOf(daemon));
     const wanted = (): boolean => !this.stopping;
@@ -154,7 +159,7 @@ export class Cluster {
   async stop(): Promise<void> {
     this.stopping = true;
     this.nextReading?.cancel();
-    await Promise.all(this.datanodes.map((daemon) => daemon.stop(DATANODE_TIMEOUT_MS)));
+    await Promise.all([...this.datanodes, ...this.kms].map((daemon) => daemon.stop(DATANODE_TIMEOUT_MS)));
     await Promise.all(this.namenodes.map((daemon) => daemon.stop(NAMENODE_TIMEOUT_MS)));
     await this.lock.release();
   }
@@ -164,11 +169,13 @@ export class Cluster {
     const address = (daemon: Daemon, name: string): string => daemon.plan.addresses[name] as string;
     const flight = ({ plan }: Daemon): { readonly flight?: string } =>
       plan.addresses.flight === undefined ? {} : { flight: `${tls ? 'grpc+tls' : 'grpc'}://${plan.addresses.flight}` };
+    const [kms] = this.kms;
     return {
       hdfs,
       webhdfs,
       conf: clientConfDirectory,
       ...(tls && { tls }),
+      ...(kms && { kms: { pid: kms.pid, uri: address(kms, 'uri'), dir: kms.plan.directory } }),
       namenodes: this.namenodes.map((daemon) => ({
         id: daemon.plan.id,
         pid: daemon.pid,
@@ -281,7 +288,7 @@ async function choosePorts(
       flight: await find(host, earlier?.flight),
     });
   }
-  return { namenodes, datanodes };
+  return { namenodes, datanodes, kms: options.kms ? await find(NAMENODE_HOST, before?.kms) : undefined };
 }
 
 function writeConf(directory: string, properties: Readonly<Record<string, string>>): void {

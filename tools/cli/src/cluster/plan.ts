@@ -18,12 +18,15 @@ export interface ClusterOptions {
   readonly flight: boolean;
   /** Refuse everybody who has neither a token nor the cluster's certificate, and encrypt all connections. */
   readonly secure: boolean;
+  /** Run a KMS for encryption zones. */
+  readonly kms: boolean;
   /** Properties for all daemons and for clients. They have priority over the ones that rfs up sets. */
   readonly properties: Readonly<Record<string, string>>;
 }
 
 /** The ports of a cluster. They are stored in its directory, so that it has the same addresses after a restart. */
 export interface ClusterPorts {
+  readonly kms?: number | undefined;
   readonly namenodes: readonly { readonly rpc: number; readonly http: number; readonly flight: number }[];
   readonly datanodes: readonly {
     readonly data: number;
@@ -36,7 +39,7 @@ export interface ClusterPorts {
 /** One daemon to run: its subcommand, directories and configuration. */
 export interface DaemonPlan {
   readonly id: string;
-  readonly command: 'namenode' | 'datanode';
+  readonly command: 'namenode' | 'datanode' | 'kms';
   readonly directory: string;
   readonly confDirectory: string;
   readonly logFile: string;
@@ -61,6 +64,7 @@ export interface ClusterPlan {
   /** The namenodes, followed by the journal nodes. */
   readonly namenodes: readonly DaemonPlan[];
   readonly datanodes: readonly DaemonPlan[];
+  readonly kms: DaemonPlan | undefined;
 }
 
 export const NAMENODE_HOST = '127.0.0.1';
@@ -88,7 +92,9 @@ export function planCluster(options: ClusterOptions, ports: ClusterPorts, isNew:
   const { directory, secure } = options;
   const scheme = secure ? 'https' : 'http';
   const namenodes = layOutNamenodes(options, ports);
+  const kmsUri = options.kms ? `kms://${scheme}@${NAMENODE_HOST}:${ports.kms}/kms` : undefined;
   const clientProperties: Record<string, string> = {
+    ...(kmsUri && { 'hadoop.security.key.provider.path': kmsUri }),
     ...addressProperties(namenodes, scheme),
     ...(secure && secureClientProperties(directory)),
     'dfs.replication': String(Math.max(1, Math.min(FULL_REPLICATION, options.datanodes))),
@@ -126,6 +132,20 @@ export function planCluster(options: ClusterOptions, ports: ClusterPorts, isNew:
     clientConfDirectory: join(directory, 'conf'),
     clientProperties,
     secretFile,
+    kms:
+      kmsUri === undefined
+        ? undefined
+        : daemon(
+            'kms',
+            'kms',
+            { uri: kmsUri },
+            {
+              'hadoop.kms.http.host': NAMENODE_HOST,
+              'hadoop.kms.http.port': String(ports.kms),
+              'rfs.kms.dir': join(directory, 'kms'),
+              'rfs.kms.secret.file': join(directory, 'kms-secret'),
+            },
+          ),
     namenodes: namenodes.map(({ id, rpc, http, flight, isJournal }, index) => {
       const own = {
         ...flightProperties(flight),

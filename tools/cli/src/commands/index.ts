@@ -24,6 +24,10 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
     summary: 'run a datanode in the foreground',
     load: async () => (await import('./datanode.js')).datanode,
   },
+  kms: {
+    summary: 'run a key management server for encryption zones in the foreground',
+    load: async () => (await import('./kms.js')).kms,
+  },
   fs: {
     summary: "HDFS's shell: ls, put, get, cat, mkdir, rm, mv, ...",
     load: async () => (await import('./fs/index.js')).fs,
@@ -79,6 +83,14 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
   storagepolicies: {
     summary: 'show and set the storage types for files',
     load: async () => (await import('./storagepolicies.js')).storagepolicies,
+  },
+  crypto: {
+    summary: 'create, list and re-encrypt encryption zones',
+    load: async () => (await import('./encryption/crypto.js')).crypto,
+  },
+  key: {
+    summary: 'create, roll, list and delete the keys of encryption zones',
+    load: async () => (await import('./encryption/key.js')).key,
   },
   debug: {
     summary: 'repair files manually: verifyMeta, computeMeta, recoverLease',

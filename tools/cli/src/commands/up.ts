@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { accessSync, constants, mkdirSync, mkdtempSync } from 'node:fs';
+import { accessSync, constants, existsSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -17,6 +17,7 @@ interface UpOptions {
   readonly hosts: boolean;
   readonly flight: boolean;
   readonly secure: boolean;
+  readonly kms: boolean;
   readonly port?: number | undefined;
   readonly httpPort?: number | undefined;
   readonly restart: boolean;
@@ -67,6 +68,7 @@ async function parse(args: readonly string[], { terminal }: CommandContext): Pro
       default: false,
       describe: 'Refuse strangers and encrypt all connections; a --dir stays so',
     })
+    .option('kms', { type: 'boolean', default: false, describe: 'Run a KMS for encryption zones; a --dir keeps it' })
     .option('port', { type: 'number', describe: "The namenode's RPC port; by default a free one" })
     .option('http-port', { type: 'number', describe: "The namenode's web port; by default a free one" })
     .option('restart', { type: 'boolean', default: true, describe: 'Restart a daemon one second after it has ended' })
@@ -128,6 +130,7 @@ function prepareCluster(
       ownHosts: options.hosts,
       flight: options.flight,
       secure: options.secure || wasSecure(directory),
+      kms: options.kms || existsSync(join(directory, 'kms')),
       properties: options.properties,
     },
     {
@@ -201,7 +204,7 @@ function runProgram(
 
 /** @param rfs how the user starts this program */
 function welcome(
-  { hdfs, webhdfs, conf, tls, namenodes, datanodes }: ClusterDescription,
+  { hdfs, webhdfs, conf, tls, kms, namenodes, datanodes }: ClusterDescription,
   tookMs: number,
   rfs: string,
 ): string {
@@ -219,7 +222,7 @@ The certificate in RFS_TLS_DIRECTORY makes you the administrator. Everybody else
 
   file system    ${hdfs}
   console        ${webhdfs}/${login}
-  configuration  ${conf}
+  configuration  ${conf}${kms ? `\n  KMS            ${kms.uri}` : ''}
 
 Try, in another terminal:
 

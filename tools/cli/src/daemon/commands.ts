@@ -1,4 +1,15 @@
-import { clientOptions, datanodeOptions, datanodeRules, namenodeOptions, namenodeRules } from '@rfs/base/config';
+import {
+  clientOptions,
+  datanodeOptions,
+  datanodeRules,
+  httpSecurityOptions,
+  kmsOptions,
+  kmsRules,
+  namenodeOptions,
+  namenodeRules,
+  userOptions,
+  webOptions,
+} from '@rfs/base/config';
 import type { DaemonCommand } from './configure.js';
 
 // The command lines of the daemons, apart from their code: `rfs completion` needs them too, and loads no daemon.
@@ -20,5 +31,13 @@ export const DATANODE = {
   name: 'datanode',
   table: { ...clientOptions, ...datanodeOptions },
   rules: datanodeRules,
+  switches: {},
+} satisfies DaemonCommand;
+
+/** The KMS shares the settings for logins, TLS, groups and the log with the namenodes, and is their client. */
+export const KMS = {
+  name: 'kms',
+  table: { ...clientOptions, ...httpSecurityOptions, ...userOptions, ...webOptions, ...kmsOptions },
+  rules: kmsRules,
   switches: {},
 } satisfies DaemonCommand;

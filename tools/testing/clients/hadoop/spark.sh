@@ -1,16 +1,23 @@
 #!/usr/bin/env bash
-# spark.sh VERSION [hdfs|webhdfs|failover|secure|swebhdfs]: Spark from PyPI, with its own Hadoop client, writes and reads with this
+# spark.sh VERSION [hdfs|webhdfs|failover|secure|swebhdfs|zone KMS]: Spark from PyPI, with its own Hadoop client, writes and reads with this
 # scheme. With failover it uses hdfs://nameservice, while the leader of three namenodes is killed again and again.
 # With secure and swebhdfs the cluster is closed, and the job has only a token.
+# With zone it works in an encryption zone, whose KMS is that of rfs or apache.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 version=$1
 scheme=${2:-hdfs}
 python=$("$clients/venv.sh" "spark-$version" "pyspark==$version")
 [ "$scheme" != failover ] || UP_OPTIONS="--namenodes 3"
 [[ $scheme != secure && $scheme != swebhdfs ]] || UP_OPTIONS=--secure
-start_cluster 3
+if [ "$scheme" = zone ]; then
+  source "$clients/security/kms_lib.sh"
+  start_cluster_with_kms "$3" 3
+  { "$rfs" key create spark; "$rfs" fs -mkdir /spark; "$rfs" fs -chown ann /spark; "$rfs" crypto -createZone -keyName spark -path /spark; } > /dev/null
+  export HADOOP_USER_NAME=ann
+else start_cluster 3
+fi
 case $scheme in
-  hdfs | failover) root=$HDFS ;;
+  hdfs | failover | zone) root=$HDFS ;;
   webhdfs) root=webhdfs://${WEB#http://} ;;
   secure | swebhdfs)
     root=$HDFS
@@ -35,7 +42,7 @@ if [ "$scheme" = failover ]; then
   [ "$kills" -ge 2 ] || { cat killer.log >&2; wrong "the leader was killed $kills times"; }
   ok "Spark $version: the leader was killed $kills times in the middle of the job"
 fi
-if [ "$scheme$TARGET" = hdfsrfs ]; then
+if [[ $scheme$TARGET =~ ^(hdfs|zone)rfs$ ]]; then
   python=$("$clients/venv.sh" web hdfs==2.7.3 requests==2.34.2 fsspec==2026.9.0 pyarrow==26.0.1 duckdb==2.0.0)
   "$python" "$clients/web/flight_table.py" "$DESCRIPTION" "/spark/$version/parquet" "$work/as-read"
 fi

@@ -1,3 +1,4 @@
+import { kmsOptions } from '../options/kms.js';
 import type { Config } from '../config.js';
 import type { Option } from '../option.js';
 import { balancerOptions } from '../options/balancer.js';
@@ -50,7 +51,7 @@ class KnownKeys {
   private readonly options: ReadonlyMap<string, Option<unknown>>;
 
   constructor() {
-    const tables = [namenodeOptions, datanodeOptions, clientOptions, balancerOptions];
+    const tables = [namenodeOptions, datanodeOptions, clientOptions, balancerOptions, kmsOptions];
     this.options = new Map(tables.flatMap((table) => Object.values(table).map((option) => [option.key, option])));
     this.names = new Set([...this.options.keys(), ...Object.keys(HDFS_DEFAULTS), ...Object.keys(UNLISTED_KEYS)]);
   }

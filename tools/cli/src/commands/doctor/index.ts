@@ -11,6 +11,7 @@ import { checkCertificate } from './certificate.js';
 import { checkCluster } from './cluster.js';
 import type { Finding } from './finding.js';
 import { checkKerberos } from './kerberos.js';
+import { checkKms } from './kms.js';
 import { checkMachine, DIRECTORIES } from './machine.js';
 import { checkNames } from './names.js';
 import { checkReplicaTrash } from './replica-trash.js';
@@ -46,7 +47,8 @@ export const doctor: Command = {
       const { found, usable } = checkSettings(generic, context);
       report(found);
       if (usable) {
-        const { config, user, defaultFs, credentials } = clientConfig(generic, context, DIRECTORIES);
+        const client = clientConfig(generic, context, DIRECTORIES);
+        const { config, user, defaultFs, credentials } = client;
         const { authority } = locate('/', defaultFs, '/');
         const hosts = namenodesOf(authority, config).map(({ host }) => host);
         report(await checkNames(hosts, dns));
@@ -62,6 +64,7 @@ export const doctor: Command = {
             checkDatanodes,
           ),
         );
+        report(await checkKms(new Admin(generic, context), client, systemClock));
       }
       if (isJson) terminal.out(`${JSON.stringify(all)}\n`);
       return all.some(({ level }) => level === 'error') ? 1 : 0;

@@ -1,7 +1,8 @@
 import { lookup } from 'node:dns/promises';
 import { formatAddress } from '@rfs/base/address';
-import type { Address, Config } from '@rfs/base/config';
+import { type Address, type Config, clientOptions } from '@rfs/base/config';
 import { everyHttpAddress } from '@rfs/client/http';
+import { KMS_TOKEN_KIND } from '@rfs/client/kms';
 import { isNameservice, namenodesOf } from '@rfs/client/namenodes';
 import type { TokenProto } from '@rfs/protocol/messages';
 import { DELEGATION_TOKEN_KIND, writeTokenFile } from '@rfs/protocol/tokens';
@@ -14,9 +15,12 @@ export async function saveToken(path: string, token: TokenProto, authority: stri
   const logical = (scheme: string): string[] => (isNameservice(authority, config) ? [`ha-${scheme}:${authority}`] : []);
   const rpc = [...logical('hdfs'), ...(await servicesOf(namenodesOf(authority, config)))];
   const web = [...logical('swebhdfs'), ...(await servicesOf(everyHttpAddress(authority, config, 'https')))];
+  const kms = config.get(clientOptions.keyProviderPath);
   writeTokenFile(path, [
     ...rpc.map((service) => ({ ...token, kind: DELEGATION_TOKEN_KIND, service })),
     ...web.map((service) => ({ ...token, kind: 'SWEBHDFS delegation', service })),
+    // Hadoop shows no other kind to a KMS. `rfs kms` has the namenodes check it.
+    ...(kms === undefined ? [] : [{ ...token, kind: KMS_TOKEN_KIND, service: kms }]),
   ]);
 }
 

@@ -1,0 +1,101 @@
+import { isLoopback } from '../../address/index.js';
+import type { ConfigRule } from '../config.js';
+import { option, optional } from '../option.js';
+import { isSecure } from '../secure.js';
+import { boolean, choice, duration, integer, text } from '../types.js';
+import { httpSecurityRules, httpsOptions } from './http-security.js';
+import { securityOptions } from './security.js';
+
+/** The settings of `rfs kms`. */
+export const kmsOptions = {
+  kmsDirectory: optional({
+    key: 'rfs.kms.dir',
+    type: text(),
+    flag: 'dir',
+    help: 'The directory with the encrypted keys. Whoever loses it loses all files in encryption zones.',
+  }),
+  kmsSecretFile: optional({
+    key: 'rfs.kms.secret.file',
+    type: text(),
+    flag: 'secret-file',
+    help: 'The file with the master secret that encrypts the keys. It is created at the first start. Keep it on another disk.',
+  }),
+  kmsAclsFile: optional({
+    key: 'rfs.kms.acls.file',
+    type: text(),
+    flag: 'acls',
+    help: 'The ACLs, in the format of kms-acls.xml; by default that file in rfs.kms.dir. Changes hold within seconds.',
+  }),
+  kmsAuditFile: optional({
+    key: 'rfs.kms.audit.file',
+    type: text(),
+    help: 'The audit log; by default kms-audit.log in rfs.kms.dir.',
+  }),
+  kmsHost: option({
+    key: 'hadoop.kms.http.host',
+    type: text(),
+    default: '0.0.0.0',
+    flag: 'host',
+    help: 'The address on which the KMS listens.',
+  }),
+  kmsPort: option({
+    key: 'hadoop.kms.http.port',
+    type: integer(0, 65_535),
+    default: '9600',
+    flag: 'port',
+    help: 'Its port. It speaks HTTPS unless dfs.http.policy is HTTP_ONLY.',
+  }),
+  kmsAuthentication: optional({
+    key: 'hadoop.kms.authentication.type',
+    type: choice('simple', 'kerberos', 'token'),
+    help: 'The KMS follows hadoop.security.authentication. It does not start if this key says something else.',
+  }),
+  kmsAcceptsHdfsTokens: optional({
+    key: 'rfs.kms.accept-hdfs-tokens',
+    type: boolean(),
+    help:
+      "Whether the namenode's delegation tokens are logins at the KMS; by default only without Kerberos. Whoever can " +
+      "get a user's token from the namenode can then use that user's keys.",
+  }),
+  kmsTokenRenewMs: option({
+    key: 'hadoop.kms.authentication.delegation-token.renew-interval.sec',
+    type: duration('s', 1),
+    default: '86400',
+    help: 'How long a delegation token of the KMS is valid after it was issued or renewed.',
+  }),
+  kmsTokenLifetimeMs: option({
+    key: 'hadoop.kms.authentication.delegation-token.max-lifetime.sec',
+    type: duration('s', 1),
+    default: '604800',
+    help: 'After this long it cannot be renewed.',
+  }),
+};
+
+const { kmsDirectory, kmsSecretFile, kmsAuthentication, kmsHost } = kmsOptions;
+
+/** Conditions that these settings must meet together. */
+export const kmsRules: readonly ConfigRule[] = [
+  ...httpSecurityRules,
+  {
+    options: [kmsDirectory, kmsSecretFile],
+    check: (config) =>
+      config.get(kmsDirectory) !== undefined && config.get(kmsSecretFile) !== undefined
+        ? undefined
+        : 'the KMS needs a directory for its keys and a file for its master secret: give --dir and --secret-file',
+  },
+  {
+    options: [kmsAuthentication, securityOptions.authentication],
+    check: (config) => {
+      const own = config.get(kmsAuthentication);
+      if (own === undefined || own === config.get(securityOptions.authentication)) return undefined;
+      return 'the KMS must check logins as its cluster does: remove the first key';
+    },
+  },
+  {
+    options: [httpsOptions.httpPolicy, kmsHost, securityOptions.authentication],
+    check: (config) =>
+      isSecure(config) && config.get(httpsOptions.httpPolicy) === 'HTTP_ONLY' && !isLoopback(config.get(kmsHost))
+        ? 'the keys of files would cross the network in plain text: set the policy to HTTPS_ONLY'
+        : undefined,
+  },
+];

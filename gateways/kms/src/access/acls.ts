@@ -1,0 +1,129 @@
+import { ConfigError, readConfigFile, type XmlProperty } from '@rfs/base/config';
+import { nodeDisk } from '@rfs/base/disk';
+import type { Clock } from '@rfs/base/env';
+import type { Logger } from '@rfs/base/log';
+import { AccessList } from '@rfs/protocol/users';
+
+/** What a user may do with any key (KMSACLs.Type). */
+export type Permission = (typeof PERMISSIONS)[number];
+/** What a user may do with one key (KeyOpType). */
+export type KeyPermission = (typeof KEY_PERMISSIONS)[number];
+
+const PERMISSIONS = [
+  ...['CREATE', 'DELETE', 'ROLLOVER', 'GET', 'GET_KEYS', 'GET_METADATA'],
+  ...['SET_KEY_MATERIAL', 'GENERATE_EEK', 'DECRYPT_EEK'],
+] as const;
+const KEY_PERMISSIONS = ['MANAGEMENT', 'READ', 'GENERATE_EEK', 'DECRYPT_EEK'] as const;
+
+const KNOWN_NAME = new RegExp(
+  `^(hadoop\\.kms\\.(acl|blacklist)\\.(${PERMISSIONS.join('|')})|` +
+    `(default|whitelist)\\.key\\.acl\\.(${KEY_PERMISSIONS.join('|')})|` +
+    `key\\.acl\\.(?<key>.+)\\.(ALL|${KEY_PERMISSIONS.join('|')}))$`,
+);
+
+export interface Caller {
+  readonly user: string;
+  readonly groups: readonly string[];
+}
+
+/** Whom the defaults name. */
+export interface Owners {
+  /** The user who runs the KMS. */
+  readonly owner: string;
+  /** dfs.permissions.superusergroup */
+  readonly supergroup: string;
+}
+
+/**
+ * The ACLs of kms-acls.xml. A call needs the permission for its operation, and that for its key. What the file does not
+ * set is stricter than in Hadoop: only the owner manages keys, nobody reads them, and HDFS's superusers cannot decrypt.
+ */
+export class KmsAcls {
+  private readonly lists: ReadonlyMap<string, AccessList>;
+  /** The keys that have ACLs of their own. The default ACLs do not hold for them. */
+  private readonly namedKeys = new Set<string>();
+
+  /** Throws ConfigError for an unknown name: a misspelt blacklist would allow too much. */
+  constructor(properties: readonly XmlProperty[], { owner, supergroup }: Owners) {
+    const superusers = `${[...new Set([owner, 'hdfs'])]} ${supergroup}`;
+    const texts = new Map<string, string>([
+      ...(['CREATE', 'DELETE', 'ROLLOVER'] as const).map((name) => [`hadoop.kms.acl.${name}`, owner] as const),
+      ...(['GET_KEYS', 'GET_METADATA', 'DECRYPT_EEK'] as const).map((name) => [`hadoop.kms.acl.${name}`, '*'] as const),
+      ['hadoop.kms.acl.GENERATE_EEK', superusers],
+      ['hadoop.kms.blacklist.DECRYPT_EEK', superusers],
+      ['whitelist.key.acl.MANAGEMENT', owner],
+      ['whitelist.key.acl.READ', superusers],
+      ['whitelist.key.acl.GENERATE_EEK', superusers],
+    ]);
+    // As in Hadoop, a file with ACLs for keys allows nothing that it does not name.
+    if (!properties.some(({ name }) => name.includes('key.acl.'))) {
+      for (const name of KEY_PERMISSIONS) texts.set(`default.key.acl.${name}`, '*');
+    }
+    for (const { name, value, source } of properties) {
+      const match = KNOWN_NAME.exec(name);
+      if (match === null) throw ConfigError.ofSource(source, `${name} is not the name of an ACL of the KMS`);
+      if (match.groups?.key !== undefined) this.namedKeys.add(match.groups.key);
+      texts.set(name, value);
+    }
+    this.lists = new Map([...texts].map(([name, text]) => [name, new AccessList(text)]));
+  }
+
+  /** The name of the ACL that refuses the operation; undefined when it is allowed. */
+  refusing(caller: Caller, permission: Permission): string | undefined {
+    const [acl, blacklist] = [`hadoop.kms.acl.${permission}`, `hadoop.kms.blacklist.${permission}`];
+    if (!this.has(acl, caller)) return acl;
+    return this.has(blacklist, caller) ? blacklist : undefined;
+  }
+
+  /** The same for a key. `aclName` is the key's name, unless its attribute key.acl.name has another one. */
+  refusingKey(caller: Caller, permission: KeyPermission, aclName: string): string | undefined {
+    const acls = this.namedKeys.has(aclName)
+      ? [`key.acl.${aclName}.${permission}`, `key.acl.${aclName}.ALL`]
+      : [`default.key.acl.${permission}`];
+    return [...acls, `whitelist.key.acl.${permission}`].some((name) => this.has(name, caller)) ? undefined : acls[0];
+  }
+
+  private has(name: string, { user, groups }: Caller): boolean {
+    const list = this.lists.get(name);
+    return list !== undefined && (list.names(user) || list.hasGroupOf(groups));
+  }
+}
+
+const RELOAD_MS = 1000;
+
+/**
+ * Follows the file of the ACLs. When it becomes invalid or disappears, the last valid ones stay. Throws ConfigError.
+ * @param isOptional without the file, the KMS starts with the defaults
+ */
+export function watchAcls(
+  path: string,
+  isOptional: boolean,
+  owners: Owners,
+  { clock, log }: { readonly clock: Clock; readonly log: Logger },
+): { current(): KmsAcls; close(): void } {
+  let isExpected = !isOptional;
+  const read = (): readonly XmlProperty[] => {
+    isExpected ||= nodeDisk.exists(path);
+    return isExpected ? readConfigFile(path) : [];
+  };
+  const first = read();
+  let acls = new KmsAcls(first, owners);
+  /** The content or the problem that was seen last. */
+  let seen = JSON.stringify(first);
+  const reload = (): void => {
+    const before = seen;
+    try {
+      const properties = read();
+      acls = new KmsAcls(properties, owners);
+      seen = JSON.stringify(properties);
+      if (seen !== before) log.info('the ACLs of the KMS have changed', { path });
+    } catch (error) {
+      if (!(error instanceof ConfigError)) throw error;
+      seen = error.message;
+      if (seen !== before) log.error('the ACLs of the KMS stay as they were', { reason: seen });
+    }
+    timer = clock.setTimer(RELOAD_MS, reload);
+  };
+  let timer = clock.setTimer(RELOAD_MS, reload);
+  return { current: () => acls, close: () => timer.cancel() };
+}

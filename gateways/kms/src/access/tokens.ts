@@ -1,0 +1,118 @@
+import type { Clock } from '@rfs/base/env';
+import { FailureError, isFailure } from '@rfs/base/failure';
+import { KMS_TOKEN_KIND } from '@rfs/client/kms';
+import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
+import type { TokenProto } from '@rfs/protocol/messages';
+import {
+  type DelegationToken,
+  delegationTokenOf,
+  encodeDelegationToken,
+  isSamePassword,
+  type TokenOwner,
+  tokenPassword,
+} from '@rfs/protocol/tokens';
+import type { MasterKey, SealedFile } from '../keys/index.js';
+
+interface Stored {
+  readonly lastNumber: number;
+  readonly tokens: readonly Row[];
+}
+
+interface Row {
+  readonly number: number;
+  readonly owner: string;
+  readonly expiryMs: number;
+}
+
+export interface TokenTimes {
+  readonly renewMs: number;
+  readonly lifetimeMs: number;
+}
+
+/** Every change writes the whole file. */
+const MAX_TOKENS = 20_000;
+const MAX_TOKENS_PER_USER = 2000;
+const MAX_RENEWER_LENGTH = 256;
+
+function refuse(code: ExceptionCode, text: string): never {
+  throw new FailureError(failure(code, text));
+}
+
+/**
+ * The delegation tokens of the KMS, with which the tasks of a job log in. They outlive a restart. The methods throw a
+ * FailureError.
+ */
+export class KmsTokens {
+  private readonly file: SealedFile<Stored>;
+  private readonly key: Uint8Array;
+  private readonly times: TokenTimes;
+  private readonly clock: Clock;
+  private rows: ReadonlyMap<number, Row>;
+  private lastNumber: number;
+
+  constructor(master: MasterKey, times: TokenTimes, clock: Clock) {
+    this.file = master.file('tokens');
+    this.key = master.derive('token passwords');
+    this.times = times;
+    this.clock = clock;
+    const stored = this.file.read();
+    this.rows = new Map(stored?.tokens.map((row) => [row.number, row]));
+    this.lastNumber = stored?.lastNumber ?? 0;
+  }
+
+  issue({ user: owner, realUser = '', groups }: TokenOwner, renewer: string): TokenProto {
+    const nowMs = this.clock.nowMs();
+    const live = this.live();
+    if (renewer.length > MAX_RENEWER_LENGTH) refuse('IllegalArgumentException', 'The name of the renewer is too long');
+    if (live.length >= MAX_TOKENS || live.filter((row) => row.owner === owner).length >= MAX_TOKENS_PER_USER) {
+      refuse('IOException', `There are too many delegation tokens for ${owner} to get another one. Cancel some`);
+    }
+    const sequenceNumber = ++this.lastNumber;
+    const dates = { issueDateMs: nowMs, maxDateMs: nowMs + this.times.lifetimeMs };
+    const identifier = encodeDelegationToken({ owner, renewer, realUser, ...dates, sequenceNumber, masterKeyId: 0, groups });
+    this.save([...live, { number: sequenceNumber, owner, expiryMs: Math.min(dates.maxDateMs, nowMs + this.times.renewMs) }]);
+    return { identifier, password: tokenPassword(this.key, identifier), kind: KMS_TOKEN_KIND, service: '' };
+  }
+
+  /** True for a token that this KMS has issued, whether it is still valid or not. */
+  isOwn({ identifier, password }: TokenProto): boolean {
+    return isSamePassword(password, tokenPassword(this.key, identifier));
+  }
+
+  ownerOf(token: TokenProto): TokenOwner {
+    const { owner, realUser, groups } = this.valid(token);
+    return { user: owner, realUser: realUser || undefined, groups };
+  }
+
+  /** Returns when the token expires now, in ms since 1970. */
+  renew(token: TokenProto, user: string): number {
+    const { owner, renewer, maxDateMs, sequenceNumber: number } = this.valid(token);
+    if (renewer !== user) refuse('AccessControlException', `${user} tries to renew a token with another renewer`);
+    const expiryMs = Math.min(maxDateMs, this.clock.nowMs() + this.times.renewMs);
+    this.save([...this.live().filter((row) => row.number !== number), { number, owner, expiryMs }]);
+    return expiryMs;
+  }
+
+  cancel(token: TokenProto, user: string): void {
+    const { owner, renewer, sequenceNumber } = this.valid(token);
+    if (user !== owner && user !== renewer) refuse('AccessControlException', `${user} is not authorized to cancel the token`);
+    this.save(this.live().filter(({ number }) => number !== sequenceNumber));
+  }
+
+  private valid(token: TokenProto): DelegationToken {
+    const content = delegationTokenOf(token);
+    if (isFailure(content) || !this.isOwn(token)) refuse('InvalidToken', 'This KMS has not issued the token');
+    if ((this.rows.get(content.sequenceNumber)?.expiryMs ?? 0) >= this.clock.nowMs()) return content;
+    return refuse('InvalidToken', `The token of ${content.owner} for the KMS has expired, or was cancelled`);
+  }
+
+  private live(): Row[] {
+    const nowMs = this.clock.nowMs();
+    return [...this.rows.values()].filter(({ expiryMs }) => expiryMs >= nowMs);
+  }
+
+  private save(tokens: readonly Row[]): void {
+    this.file.write({ lastNumber: this.lastNumber, tokens });
+    this.rows = new Map(tokens.map((row) => [row.number, row]));
+  }
+}

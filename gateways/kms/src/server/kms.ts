@@ -1,0 +1,142 @@
+import { hostname } from 'node:os';
+import { join, resolve } from 'node:path';
+import { hdfsAuthority } from '@rfs/base/address';
+import { type Config, clientOptions, isSecure, kmsOptions as options, securityOptions, userOptions } from '@rfs/base/config';
+import { lockDirectory, makeDurableDirectory } from '@rfs/base/disk';
+import type { Clock, Disk, Random, Timer } from '@rfs/base/env';
+import { StartRefused } from '@rfs/base/failure';
+import { sitePolicyOf } from '@rfs/base/http';
+import { Lifecycle } from '@rfs/base/lifecycle';
+import { type Logger, RollingFileAppender } from '@rfs/base/log';
+import { Metrics, openProcessMetrics } from '@rfs/base/metrics';
+import { httpPortsOf, openAuthenticator, openHttpServer } from '@rfs/protocol/http';
+import { Credentials } from '@rfs/protocol/rpc';
+import { Impersonation, openGroups } from '@rfs/protocol/users';
+import { HdfsLogins, KmsTokens, watchAcls } from '../access/index.js';
+import { KeyStore, MasterKey } from '../keys/index.js';
+import { kmsRoutes } from './routes.js';
+
+/** What the KMS needs from outside. */
+export interface KmsEnv {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly disk: Disk;
+  readonly log: Logger;
+  /** The user that runs the KMS. */
+  readonly user: string;
+  /** The KMS cannot continue. */
+  readonly fatal: (error: Error) => void;
+}
+
+export interface RunningKms {
+  readonly port: number;
+  close(): Promise<void>;
+}
+
+const CLOSE_TIMEOUT_MS = 5000;
+const AUDIT_FILE_BYTES = 256 << 20;
+const AUDIT_OLD_FILES = 20;
+/** How long the start of an open KMS waits for a namenode, and how often it asks again later. */
+const FIRST_PROBE_MS = 1000;
+const PROBE_MS = 60_000;
+
+/** Starts a KMS. Throws StartRefused and ConfigError. */
+export async function startKms(config: Config, env: KmsEnv): Promise<RunningKms> {
+  const lifecycle = new Lifecycle(env.clock, env.log, CLOSE_TIMEOUT_MS);
+  try {
+    return { port: await build(config, env, lifecycle), close: async () => void (await lifecycle.close()) };
+  } catch (error) {
+    await lifecycle.close();
+    throw error;
+  }
+}
+
+async function build(config: Config, env: KmsEnv, lifecycle: Lifecycle): Promise<number> {
+  const { clock, random, log, user } = env;
+  const directory = resolve(config.get(options.kmsDirectory) as string);
+  makeDurableDirectory(env.disk, directory);
+  await lifecycle.open('lock', () => lockDirectory(directory), (lock) => lock.release());
+  const master = new MasterKey(directory, resolve(config.get(options.kmsSecretFile) as string));
+  const keys = new KeyStore(master.file('keys'));
+  const times = { renewMs: config.get(options.kmsTokenRenewMs), lifetimeMs: config.get(options.kmsTokenLifetimeMs) };
+  const tokens = new KmsTokens(master, times, clock);
+  const aclsFile = config.get(options.kmsAclsFile);
+  const owners = { owner: user, supergroup: config.get(userOptions.supergroup) };
+  const acls = watchAcls(aclsFile ?? join(directory, 'kms-acls.xml'), aclsFile === undefined, owners, env);
+  lifecycle.add('ACLs', () => acls.close());
+
+  const authority = hdfsAuthority(config.get(clientOptions.defaultFs));
+  const hdfs = authority === undefined ? undefined : new HdfsLogins({ config, authority, clock, random });
+  lifecycle.add('logins at namenodes', () => hdfs?.close());
+  if (hdfs !== undefined && !isSecure(config)) await refuseBesideClosedCluster(hdfs, env, lifecycle);
+  const acceptsHdfsTokens = config.get(options.kmsAcceptsHdfsTokens) ?? config.get(securityOptions.authentication) === 'token';
+
+  const metrics = new Metrics();
+  await openProcessMetrics(metrics, lifecycle, clock);
+  const path = resolve(config.get(options.kmsAuditFile) ?? join(directory, 'kms-audit.log'));
+  const auditFile = await lifecycle.open(
+    'audit log',
+    () => RollingFileAppender.open({ path, maxBytes: AUDIT_FILE_BYTES, oldFiles: AUDIT_OLD_FILES, logger: log }),
+    (opened) => opened.close(),
+  );
+  metrics.measureTotal('rfs_audit_lines_lost_total', 'Lines of the audit log that could not be written', () => auditFile.lost);
+  const audit = (line: string): void => auditFile.write(line);
+  const groups = openGroups(config, clock, log);
+  const authenticator = openAuthenticator(config, {
+    user,
+    host: hostname(),
+    clock,
+    metrics,
+    groups,
+    authorize: (await Impersonation.open(config, groups, log)).authorize,
+    cookieKeyOf: (interval) => master.derive(`cookies ${interval}`),
+    audit: (method, address, reason) =>
+      audit(`${new Date(clock.nowMs()).toISOString()} UNAUTHENTICATED[auth=${method}, ip=${address}] ${JSON.stringify(reason)}\n`),
+  });
+  const names = new Credentials(config, {});
+  const routes = kmsRoutes({
+    ...{ keys, tokens, clock, groups, metrics, audit, authenticator },
+    acls: acls.current,
+    hdfs: acceptsHdfsTokens && isSecure(config) ? hdfs : undefined,
+    shortName: (principal) => names.shortName(principal),
+  });
+  const address = { host: config.get(options.kmsHost), port: config.get(options.kmsPort) };
+  const { http, https } = httpPortsOf(config, { http: address, https: address }, env, lifecycle);
+  const sites = sitePolicyOf(config, [hostname(), address.host]);
+  const { port } = await lifecycle.open(
+    'http server',
+    () => openHttpServer({ ...(https ? { https } : { http }), authenticator, logger: log, sites, plugins: [routes] }),
+    (opened) => opened.close(),
+  );
+  log.info('kms is listening', { uri: `kms://${https ? 'https' : 'http'}@${address.host}:${port}/kms`, keys: keys.names().length });
+  return port;
+}
+
+/**
+ * An open KMS gives keys to anybody who names a user, which would undo a closed cluster's encryption. The settings here
+ * may not be those of the namenodes, so they are asked: at the start, and later again, because they may start or close later.
+ */
+async function refuseBesideClosedCluster(hdfs: HdfsLogins, { clock, user, fatal }: KmsEnv, lifecycle: Lifecycle): Promise<void> {
+  const refusal = new StartRefused(
+    'the cluster in fs.defaultFS is closed, but this KMS would believe every user name. Start it with the settings of ' +
+      `the namenodes (${securityOptions.authentication.key})`,
+  );
+  let timer: Timer | undefined;
+  let isStopped = false;
+  lifecycle.add('check of the cluster', () => {
+    isStopped = true;
+    timer?.cancel();
+  });
+  const watch = (isClosed: boolean | undefined): void => {
+    if (isStopped) return;
+    if (isClosed) fatal(refusal);
+    else timer = clock.setTimer(isClosed === false ? PROBE_MS : FIRST_PROBE_MS, () => void hdfs.isClosed(user).then(watch));
+  };
+  const first = hdfs.isClosed(user);
+  const late = new Promise<undefined>((done) => {
+    timer = clock.setTimer(FIRST_PROBE_MS, () => done(undefined));
+  });
+  if (await Promise.race([first, late])) throw refusal;
+  timer?.cancel();
+  void first.then(watch);
+}

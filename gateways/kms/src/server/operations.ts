@@ -1,0 +1,262 @@
+import type { Clock } from '@rfs/base/env';
+import { FailureError, isFailure } from '@rfs/base/failure';
+import { type Edek, edekFromJson, edekToJson } from '@rfs/client/kms';
+import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
+import type { Identity } from '@rfs/protocol/service';
+import { tokenFromUrlString, tokenUrlString } from '@rfs/protocol/tokens';
+import type { Caller, KeyPermission, KmsAcls, KmsTokens, Permission } from '../access/index.js';
+import type { Key, KeyStore, KeyVersion } from '../keys/index.js';
+
+/** A request whose caller is known, and what answers it. */
+export interface Call {
+  readonly keys: KeyStore;
+  readonly tokens: KmsTokens;
+  readonly acls: KmsAcls;
+  readonly clock: Clock;
+  /** The user name of a principal. */
+  readonly shortName: (principal: string) => string;
+  readonly caller: Caller;
+  readonly identity: Identity;
+  /** The name of the operation. */
+  readonly operation: string;
+  /** The key or the version of a key that the request is about; empty when there is none. */
+  readonly name: string;
+  readonly query: URLSearchParams;
+  readonly body: unknown;
+}
+
+export interface Operation {
+  /** Its name in the audit log and in refusals (KMS.KMSOp). */
+  readonly name: string;
+  /** The method and the path below /kms/v1/, with `*` for a name. After a `?`, the parameter `op` or `eek_op`. */
+  readonly route: string;
+  /** The caller needs one of these. Without any, `run` decides. */
+  readonly needs: readonly Permission[];
+  readonly status?: number;
+  /** Returns the JSON of the answer. Throws FailureError. */
+  run(call: Call): unknown;
+}
+
+/** The most EDEKs in one call (KMS.MAX_NUM_PER_BATCH). */
+const MAX_BATCH = 10_000;
+/** The attribute of a key that names its ACLs. */
+const ACL_NAME = 'key.acl.name';
+
+function refuse(code: ExceptionCode, text: string): never {
+  throw new FailureError(failure(code, text));
+}
+
+/** Throws unless the caller has one of the permissions. */
+export function checkPermission({ acls, caller, operation, name }: Call, needs: readonly Permission[]): void {
+  const refusing = needs.map((permission) => acls.refusing(caller, permission));
+  if (needs.length === 0 || refusing.includes(undefined)) return;
+  const why = refusing[0]?.endsWith('blacklist.DECRYPT_EEK') ? ", which has HDFS's superusers by default" : '';
+  const text = `User:${caller.user} not allowed to do '${operation}'${name && ` on '${name}'`}`;
+  refuse('AuthorizationException', `${text}. See ${refusing[0]} in kms-acls.xml${why}`);
+}
+
+/** Throws unless the caller may do this with the key. Returns the key, if it exists. */
+function allowed({ acls, caller, keys }: Call, permission: KeyPermission, name: string, aclName?: string): Key | undefined {
+  const key = keys.get(name);
+  const named = aclName ?? key?.attributes?.[ACL_NAME] ?? name;
+  const refusing = acls.refusingKey(caller, permission, named);
+  if (refusing === undefined) return key;
+  const text = `User [${caller.user}] is not authorized to perform [${permission}] on key with ACL name [${named}]!!`;
+  return refuse('AuthorizationException', `${text} See ${refusing} in kms-acls.xml`);
+}
+
+/** A field of the request's JSON object, which may be missing. */
+function textIn({ body }: Call, field: string): string | undefined {
+  const value: unknown = Object(body)[field] ?? undefined;
+  if (value === undefined || typeof value === 'string') return value;
+  return refuse('IllegalArgumentException', `Parameter '${field}' must be a text`);
+}
+
+/** The bytes that the caller has chosen for a new version. */
+function materialIn(call: Call): Buffer | undefined {
+  const material = textIn(call, 'material');
+  if (material !== undefined) checkPermission(call, ['SET_KEY_MATERIAL']);
+  return material === undefined ? undefined : Buffer.from(material, 'base64');
+}
+
+function attributesIn({ body }: Call): Record<string, string> {
+  const entries = Object.entries(Object(Object(body).attributes));
+  if (entries.every(([, value]) => typeof value === 'string')) return Object.fromEntries(entries) as Record<string, string>;
+  return refuse('IllegalArgumentException', 'The attributes of a key must be texts');
+}
+
+function validEdek(keyName: string, json: unknown): Edek {
+  return edekFromJson(keyName, json) ?? refuse('IllegalArgumentException', `This is not an encrypted key of '${keyName}'`);
+}
+
+/** The EDEK of a call about a version, if the caller may do this with its key. */
+function edekIn(call: Call, permission: KeyPermission): [keyName: string, edek: Edek] {
+  const keyName = textIn(call, 'name') ?? '';
+  allowed(call, permission, keyName);
+  const encryptedKeyVersion = { material: textIn(call, 'material') };
+  return [keyName, validEdek(keyName, { versionName: call.name, iv: textIn(call, 'iv'), encryptedKeyVersion })];
+}
+
+/** Only those who may GET keys see their bytes. What does not exist is an empty object. */
+function versionJson({ acls, caller }: Call, version: KeyVersion | undefined): object {
+  if (version === undefined) return {};
+  const material = acls.refusing(caller, 'GET') === undefined ? version.material.toString('base64url') : null;
+  return { name: version.key.name, versionName: version.versionName, material };
+}
+
+function metadataJson(call: Call, name: string): object {
+  const key = allowed(call, 'READ', name);
+  if (key === undefined) return {};
+  const { cipher, length, description = null, attributes, created, materials } = key;
+  return { name, cipher, length, description, attributes, created, versions: materials.length };
+}
+
+function tokenIn({ query }: Call) {
+  const token = tokenFromUrlString(query.get('token') ?? '');
+  return isFailure(token) ? refuse('IllegalArgumentException', 'The parameter token is not a delegation token') : token;
+}
+
+/** With a token, nobody gets a longer life than it has. */
+function checkNotByToken({ identity }: Call): void {
+  if (identity.authMethod !== 'TOKEN') return;
+  refuse('AccessControlException', 'A delegation token cannot be issued or renewed for a login with a token');
+}
+
+function createKey(call: Call): object {
+  const { keys, name, clock } = call;
+  const attributes = attributesIn(call);
+  attributes[ACL_NAME] ||= name;
+  allowed(call, 'MANAGEMENT', name, attributes[ACL_NAME]);
+  const cipher = textIn(call, 'cipher') ?? 'AES/CTR/NoPadding';
+  const wanted = { name, cipher, length: Object(call.body).length || 128, description: textIn(call, 'description'), attributes };
+  return versionJson(call, keys.create(wanted, materialIn(call), clock.nowMs()));
+}
+
+function generate(call: Call): object[] {
+  const { keys, name, query } = call;
+  const count = Number(query.get('num_keys') ?? 1);
+  if (!Number.isInteger(count) || count < 0 || count > MAX_BATCH) {
+    refuse('IllegalArgumentException', `num_keys must be between 0 and ${MAX_BATCH}`);
+  }
+  allowed(call, 'GENERATE_EEK', name);
+  return Array.from({ length: count }, () => edekToJson(name, keys.generate(name)));
+}
+
+function reencryptBatch(call: Call): object[] {
+  const { keys, name, body } = call;
+  if (!Array.isArray(body) || body.length > MAX_BATCH) {
+    refuse('IllegalArgumentException', `A list of up to ${MAX_BATCH} encrypted keys is expected`);
+  }
+  allowed(call, 'GENERATE_EEK', name);
+  return body.map((json) => edekToJson(name, keys.reencrypt(name, validEdek(name, json))));
+}
+
+/** The REST protocol of Hadoop's KMS. */
+export const OPERATIONS: readonly Operation[] = [
+  { name: 'CREATE_KEY', route: 'POST keys', needs: ['CREATE'], status: 201, run: createKey },
+  {
+    name: 'ROLL_NEW_VERSION',
+    route: 'POST key/*',
+    needs: ['ROLLOVER'],
+    run(call) {
+      allowed(call, 'MANAGEMENT', call.name);
+      return versionJson(call, call.keys.roll(call.name, materialIn(call)));
+    },
+  },
+  {
+    name: 'DELETE_KEY',
+    route: 'DELETE key/*',
+    needs: ['DELETE'],
+    run(call) {
+      allowed(call, 'MANAGEMENT', call.name);
+      call.keys.delete(call.name);
+    },
+  },
+  {
+    // Clients send it after every roll. This KMS has no cache.
+    name: 'INVALIDATE_CACHE',
+    route: 'POST key/*/_invalidatecache',
+    needs: ['ROLLOVER', 'DELETE'],
+    run: (call) => void allowed(call, 'MANAGEMENT', call.name),
+  },
+  { name: 'GET_KEYS', route: 'GET keys/names', needs: ['GET_KEYS'], run: ({ keys }) => keys.names() },
+  {
+    name: 'GET_KEYS_METADATA',
+    route: 'GET keys/metadata',
+    needs: ['GET_METADATA'],
+    run: (call) => call.query.getAll('key').map((name) => metadataJson(call, name)),
+  },
+  ...['GET key/*', 'GET key/*/_metadata'].map(
+    (route): Operation => ({ name: 'GET_METADATA', route, needs: ['GET_METADATA'], run: (call) => metadataJson(call, call.name) }),
+  ),
+  {
+    name: 'GET_CURRENT_KEY',
+    route: 'GET key/*/_currentversion',
+    needs: ['GET'],
+    run: (call) => versionJson(call, allowed(call, 'READ', call.name) && call.keys.current(call.name)),
+  },
+  {
+    name: 'GET_KEY_VERSIONS',
+    route: 'GET key/*/_versions',
+    needs: ['GET'],
+    run(call) {
+      allowed(call, 'READ', call.name);
+      return call.keys.versionsOf(call.name).map((version) => versionJson(call, version));
+    },
+  },
+  {
+    name: 'GET_KEY_VERSION',
+    route: 'GET keyversion/*',
+    needs: ['GET'],
+    run(call) {
+      const version = call.keys.version(call.name);
+      if (version !== undefined) allowed(call, 'READ', version.key.name);
+      return versionJson(call, version);
+    },
+  },
+  { name: 'GENERATE_EEK', route: 'GET key/*/_eek?generate', needs: ['GENERATE_EEK'], run: generate },
+  { name: 'REENCRYPT_EEK_BATCH', route: 'POST key/*/_reencryptbatch', needs: ['GENERATE_EEK'], run: reencryptBatch },
+  {
+    name: 'REENCRYPT_EEK',
+    route: 'POST keyversion/*/_eek?reencrypt',
+    needs: ['GENERATE_EEK'],
+    run(call) {
+      const [name, edek] = edekIn(call, 'GENERATE_EEK');
+      return edekToJson(name, call.keys.reencrypt(name, edek));
+    },
+  },
+  {
+    name: 'DECRYPT_EEK',
+    route: 'POST keyversion/*/_eek?decrypt',
+    needs: ['DECRYPT_EEK'],
+    run(call) {
+      const [name, edek] = edekIn(call, 'DECRYPT_EEK');
+      return { name, versionName: 'EK', material: Buffer.from(call.keys.decrypt(name, edek)).toString('base64url') };
+    },
+  },
+  {
+    name: 'GET_DELEGATION_TOKEN',
+    route: 'GET ?getdelegationtoken',
+    needs: [],
+    run(call) {
+      checkNotByToken(call);
+      const renewer = call.shortName(call.query.get('renewer') ?? call.caller.user);
+      return { Token: { urlString: tokenUrlString(call.tokens.issue(call.identity, renewer)) } };
+    },
+  },
+  {
+    name: 'RENEW_DELEGATION_TOKEN',
+    route: 'PUT ?renewdelegationtoken',
+    needs: [],
+    run(call) {
+      checkNotByToken(call);
+      return { long: call.tokens.renew(tokenIn(call), call.caller.user) };
+    },
+  },
+  {
+    name: 'CANCEL_DELEGATION_TOKEN',
+    route: 'PUT ?canceldelegationtoken',
+    needs: [],
+    run: (call) => call.tokens.cancel(tokenIn(call), call.caller.user),
+  },
+];

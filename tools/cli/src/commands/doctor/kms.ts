@@ -1,0 +1,65 @@
+import { clientOptions } from '@rfs/base/config';
+import type { Clock } from '@rfs/base/env';
+import { FailureError } from '@rfs/base/failure';
+import { KmsClient } from '@rfs/client/kms';
+import type { EncryptionZoneProto } from '@rfs/protocol/messages';
+import type { ClientConfig } from '../../hadoop/index.js';
+import type { Admin } from '../dfsadmin/index.js';
+import { advice, type Finding, failed, fine } from './finding.js';
+
+const TIMEOUT_MS = 5000;
+const PATH = clientOptions.keyProviderPath.key;
+
+/** Checks that the KMS answers, and that it has the key of each encryption zone. It closes `admin`. */
+export async function checkKms(admin: Admin, client: ClientConfig, clock: Clock): Promise<Finding[]> {
+  let kms: KmsClient | undefined;
+  const zones: EncryptionZoneProto[] = [];
+  let told: string | undefined;
+  let timer = clock.setTimer(TIMEOUT_MS, () => admin.close());
+  try {
+    told = (await admin.namenodes.call('getServerDefaults', {})).serverDefaults.keyProviderUri;
+    for (let more = true; more; ) {
+      const page = await admin.namenodes.call('listEncryptionZones', { id: zones.at(-1)?.id ?? 0 });
+      for (const zone of page.zones) zones.push(zone);
+      more = page.hasMore && page.zones.length > 0;
+    }
+  } catch (error) {
+    // The check of the cluster tells about namenodes that do not answer. Only superusers may list zones.
+    if (!(error instanceof FailureError)) throw error;
+  } finally {
+    timer.cancel();
+    admin.close();
+  }
+  if (!told && zones.length > 0) {
+    return [failed('There are encryption zones, but the namenode has no KMS.', `Set ${PATH} for the namenodes.`)];
+  }
+  const uri = told || client.config.get(clientOptions.keyProviderPath);
+  if (uri === undefined) return [];
+  timer = clock.setTimer(TIMEOUT_MS, () => kms?.close());
+  try {
+    kms = new KmsClient({ ...client, uri, clock });
+    return findingsOf(uri, new Set(await kms.keyNames()), zones);
+  } catch (error) {
+    if (!(error instanceof FailureError)) throw error;
+    const { code, message } = error.failure;
+    if (code === 'AuthorizationException')
+      return [advice(`The keys of the KMS were not checked: ${message}`, 'Ask as a user who may list them.')];
+    const next = `Files in encryption zones cannot be read without it. Start it ("rfs kms"), or correct ${PATH}.`;
+    return [failed(`The KMS ${uri} cannot be used: ${message}`, next)];
+  } finally {
+    timer.cancel();
+  }
+}
+
+function findingsOf(uri: string, keys: ReadonlySet<string>, zones: readonly EncryptionZoneProto[]): Finding[] {
+  const lost = zones.filter(({ keyName }) => !keys.has(keyName));
+  return [
+    fine(`The KMS ${uri} answers. Keys: ${keys.size}.`),
+    ...lost.map(({ path, keyName }) =>
+      failed(
+        `The KMS does not have the key ${keyName} of the encryption zone ${path}.`,
+        "Its files cannot be read. Restore the KMS's keys from a backup, or delete the zone.",
+      ),
+    ),
+  ];
+}

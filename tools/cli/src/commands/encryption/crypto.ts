@@ -1,0 +1,255 @@
+import { FailureError } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
+import {
+  CipherSuiteProto,
+  HdfsFileStatusProto_FileType as FileType,
+  ReencryptActionProto,
+  ReencryptionStateProto,
+  trashWithin,
+  type ZoneReencryptionStatusProto,
+} from '@rfs/protocol/messages';
+import { takeGeneric } from '../../hadoop/index.js';
+import { refuse, UsageError } from '../../options/index.js';
+import type { Command } from '../../terminal/index.js';
+import { Admin } from '../dfsadmin/connection.js';
+import { EXIT_REFUSED } from '../dfsadmin/subcommand.js';
+import { popFlag, popValue } from '../dfsadmin/text/args.js';
+
+/** What a command prints: the text of `hdfs crypto`, or the value for --json. */
+interface Output {
+  readonly text: string;
+  readonly json: unknown;
+}
+
+/** A mistake in the arguments, with the exit code that HDFS has for it. */
+class Mistake extends Error {
+  readonly exitCode: number;
+
+  constructor(message: string, exitCode = 1) {
+    super(message);
+    this.exitCode = exitCode;
+  }
+}
+
+interface Verb {
+  readonly usage: string;
+  readonly help: string;
+  /** The exit code when the namenode refuses. */
+  readonly refused: number;
+  /** Takes its options out of `words`, and returns the work. Throws Mistake. */
+  parse(words: string[]): (admin: Admin) => Promise<Output>;
+}
+
+function required(words: string[], option: string, what: string): string {
+  const value = popValue(words, option);
+  if (value === undefined) throw new Mistake(`You must specify a ${what} with ${option}.`);
+  return value;
+}
+
+const VERBS: Readonly<Record<string, Verb>> = {
+  '-createZone': {
+    usage: '-keyName <keyName> -path <path>',
+    help: 'Makes an empty directory an encryption zone, with a trash directory. "rfs key create" makes a key.',
+    refused: 2,
+    parse(words) {
+      const [path, keyName] = [required(words, '-path', 'path'), required(words, '-keyName', 'key name')];
+      return async (admin) => {
+        const at = admin.at(path);
+        await at.calls.call('createEncryptionZone', { src: at.path, keyName });
+        await provisionTrash(admin, path);
+        return { text: `Added encryption zone ${path}\n`, json: { path: at.path, keyName } };
+      };
+    },
+  },
+  '-listZones': { usage: '', help: 'Lists all encryption zones and their keys.', refused: 2, parse: () => listZones },
+  '-provisionTrash': {
+    usage: '-path <path>',
+    help: 'Creates the trash directory of an encryption zone. Files cannot be moved to a trash outside of it.',
+    refused: 2,
+    parse(words) {
+      const path = required(words, '-path', 'path');
+      return async (admin) => ({ json: { trash: await provisionTrash(admin, path) }, text: `Created a trash directory for ${path}\n` });
+    },
+  },
+  '-getFileEncryptionInfo': {
+    usage: '-path <path>',
+    help: 'Shows the encrypted key of a file, and the version of the key of its zone.',
+    refused: 3,
+    parse(words) {
+      const path = required(words, '-path', 'path');
+      return (admin) => encryptionInfo(admin, path);
+    },
+  },
+  '-reencryptZone': {
+    usage: '-start|-cancel -path <zone>',
+    help: 'After "rfs key roll": encrypts the keys of all files of a zone with the new version, in the background.',
+    refused: 4,
+    parse(words) {
+      const [path, start, cancel] = [popValue(words, '-path'), popFlag(words, '-start'), popFlag(words, '-cancel')];
+      if (start === cancel) throw new Mistake('You must specify either [-start] or [-cancel]. ', 2);
+      if (path === undefined) throw new Mistake('You must specify a zone directory with [-path]. ', 3);
+      const action = start ? 'START' : 'CANCEL';
+      return async (admin) => {
+        const at = admin.at(path);
+        await at.calls.call('reencryptEncryptionZone', { zone: at.path, action: ReencryptActionProto[`${action}_REENCRYPT`] });
+        const text = `re-encrypt command successfully submitted for zone: ${path} action: ${action}\n`;
+        return { text, json: { path: at.path, action } };
+      };
+    },
+  },
+  '-listReencryptionStatus': {
+    usage: '',
+    help: 'Shows how far the last re-encryption of each zone is.',
+    refused: 2,
+    parse: () => listReencryptions,
+  },
+};
+
+async function listZones({ namenodes }: Admin): Promise<Output> {
+  const json: { path: string; keyName: string }[] = [];
+  for (let id = 0, more = true; more; ) {
+    const { zones, hasMore } = await namenodes.call('listEncryptionZones', { id });
+    for (const { path, keyName } of zones) json.push({ path, keyName });
+    [id, more] = [zones.at(-1)?.id ?? id, hasMore && zones.length > 0];
+  }
+  return { json, text: tableText(json.map(({ path, keyName }) => [path, keyName])) };
+}
+
+/** Everybody may make a directory there, and only its owner may remove it (DistributedFileSystem.provisionEZTrash). */
+async function provisionTrash(admin: Admin, word: string): Promise<string> {
+  const { calls, path } = admin.at(word);
+  const { zone } = await calls.call('getEZForPath', { src: path });
+  if (zone === undefined) throw new UsageError(`${word} is not an encryption zone.`);
+  if (zone.path !== path) {
+    throw new UsageError(`${word} is not the root of an encryption zone. Do you mean ${zone.path}?`);
+  }
+  const src = trashWithin(path);
+  const permission = { perm: 0o1777 };
+  const { fs } = await calls.call('getFileInfo', { src });
+  if (fs !== undefined) {
+    const isRight = fs.fileType === FileType.IS_DIR && (fs.permission.perm & 0o1777) === permission.perm;
+    const text = `Will not provision new trash directory for encryption zone ${path}. Path already exists.`;
+    const warning = isRight ? '' : ` Warning: ${src} is not a directory with the permission rwxrwxrwt`;
+    throw new FailureError(failure('FileAlreadyExistsException', text + warning));
+  }
+  await calls.call('mkdirs', { src, masked: permission, createParent: false });
+  await calls.call('setPermission', { src, permission });
+  return src;
+}
+
+async function encryptionInfo(admin: Admin, word: string): Promise<Output> {
+  const { calls, path } = admin.at(word);
+  const { fs } = await calls.call('getFileInfo', { src: path });
+  if (fs === undefined) throw new FailureError(failure('FileNotFoundException', `File does not exist: ${word}`));
+  const info = fs.fileEncryptionInfo;
+  if (info === undefined) throw new Mistake(`No FileEncryptionInfo found for path ${word}`, 2);
+  const { keyName, ezKeyVersionName } = info;
+  const cipherSuite = `${info.suite === CipherSuiteProto.SM4_CTR_NOPADDING ? 'SM4' : 'AES'}/CTR/NoPadding`;
+  const [edek, iv] = [info.key, info.iv].map((bytes) => Buffer.from(bytes).toString('hex'));
+  return {
+    json: { cipherSuite, edek, iv, keyName, ezKeyVersionName },
+    text:
+      `{cipherSuite: {name: ${cipherSuite}, algorithmBlockSize: 16}, cryptoProtocolVersion: CryptoProtocolVersion{` +
+      `description='Encryption zones', version=2, unknownValue=null}, edek: ${edek}, iv: ${iv}, keyName: ${keyName}, ` +
+      `ezKeyVersionName: ${ezKeyVersionName}}\n`,
+  };
+}
+
+const STATES = {
+  [ReencryptionStateProto.SUBMITTED]: 'Submitted',
+  [ReencryptionStateProto.PROCESSING]: 'Processing',
+  [ReencryptionStateProto.COMPLETED]: 'Completed',
+};
+const STATUS_HEADERS = [
+  ...['Zone Name', 'Status', 'EZKey Version Name', 'Submission Time', 'Is Canceled?', 'Completion Time'],
+  ...['Number of files re-encrypted', 'Number of failures', 'Last File Checkpointed'],
+];
+const FAILURES =
+  'There are re-encryption failures. These files still have their old keys. The log of the namenode has the reason: ' +
+  'remove it, and start the re-encryption again.\n';
+
+async function listReencryptions({ namenodes }: Admin): Promise<Output> {
+  const all: ZoneReencryptionStatusProto[] = [];
+  for (let more = true; more; ) {
+    const { statuses, hasMore } = await namenodes.call('listReencryptionStatus', { id: all.at(-1)?.id ?? 0 });
+    for (const status of statuses) all.push(status);
+    more = hasMore && statuses.length > 0;
+  }
+  const rows = all.map((status) => [
+    ...[status.path, STATES[status.state], status.ezKeyVersionName, timeText(status.submissionTime)],
+    ...[String(status.canceled), status.completionTime ? timeText(status.completionTime) : 'N/A'],
+    ...[String(status.numReencrypted), String(status.numFailures), status.lastFile ?? ''],
+  ]);
+  return {
+    json: all.map((status) => ({ ...status, state: STATES[status.state] })),
+    text: tableText([STATUS_HEADERS, ...rows]) + (all.some(({ numFailures }) => numFailures > 0) ? FAILURES : ''),
+  };
+}
+
+/** Time.formatTime: the local time as in "2026-12-26 19:05:01,042+0100". */
+function timeText(ms: number): string {
+  const offset = -new Date(ms).getTimezoneOffset();
+  const local = new Date(ms + offset * 60_000).toISOString().slice(0, -1).replace('T', ' ').replace('.', ',');
+  const zone = String(Math.floor(Math.abs(offset) / 60) * 100 + (Math.abs(offset) % 60)).padStart(4, '0');
+  return `${local}${offset < 0 ? '-' : '+'}${zone}`;
+}
+
+/** TableListing: each cell is one character wider than the widest of its column. An empty line follows. */
+function tableText(rows: readonly (readonly string[])[]): string {
+  const widths = rows[0]?.map((_, at) => rows.reduce((width, row) => Math.max(width, row[at]!.length), 0)) ?? [];
+  return `${rows.map((row) => `${row.map((cell, at) => cell.padEnd(widths[at]! + 1)).join(' ')}\n`).join('')}\n`;
+}
+
+function helpText(names: readonly string[]): string {
+  const lines = names.map((name) => `  ${`${name} ${VERBS[name]!.usage}`.trim()}\n        ${VERBS[name]!.help}\n`);
+  return `Usage: rfs crypto [-fs hdfs://host:port] [--json] COMMAND\n\n${lines.join('')}`;
+}
+
+/** Refusals that Hadoop's client shows with their own class. All others are shown as a RemoteException. */
+const UNWRAPPED = ['AccessControlException', 'FileAlreadyExistsException', 'SafeModeException', 'UnresolvedPathException'];
+
+/** `rfs crypto`: with the arguments, output and exit codes of HDFS's CryptoAdmin. */
+export const crypto: Command = {
+  async run(args, context) {
+    const { terminal } = context;
+    let admin: Admin | undefined;
+    let verb: Verb | undefined;
+    try {
+      const generic = takeGeneric(args);
+      const rest = [...generic.rest];
+      const isJson = popFlag(rest, '--json') || generic.json;
+      const [name = '', ...words] = rest;
+      if (['-h', '-help', '--help'].includes(name)) {
+        const asked = `-${words[0]?.replace(/^-/, '')}`;
+        terminal.out(helpText(Object.hasOwn(VERBS, asked) ? [asked] : Object.keys(VERBS)));
+        return 0;
+      }
+      verb = Object.hasOwn(VERBS, name) ? VERBS[name] : undefined;
+      if (verb === undefined) {
+        throw new Mistake(`${name && `Can't understand command '${name}'\n`}${helpText(Object.keys(VERBS)).trimEnd()}`);
+      }
+      const work = verb.parse(words);
+      if (words.length > 0) throw new Mistake(`Can't understand argument: ${words[0]}`);
+      admin = new Admin(generic, context);
+      const { text, json } = await work(admin);
+      terminal.out(isJson ? `${JSON.stringify(json)}\n` : text);
+      return 0;
+    } catch (error) {
+      if (error instanceof Mistake) {
+        terminal.err(`${error.message}\n`);
+        return error.exitCode;
+      }
+      if (verb !== undefined && error instanceof UsageError) {
+        terminal.err(`IllegalArgumentException: ${error.message}\n`);
+        return EXIT_REFUSED;
+      }
+      if (verb === undefined || !(error instanceof FailureError)) return refuse('rfs crypto', error, terminal);
+      const { code, message } = error.failure;
+      const isOwn = UNWRAPPED.includes(code) || (code === 'FileNotFoundException' && verb.refused === 3);
+      terminal.err(`${isOwn ? code : 'RemoteException'}: ${message.split('\n')[0]}\n`);
+      return verb.refused;
+    } finally {
+      admin?.close();
+    }
+  },
+};

@@ -1,0 +1,188 @@
+import { FailureError } from '@rfs/base/failure';
+import { javaDate } from '@rfs/base/java-text';
+import type { KeyMetadata, KmsClient } from '@rfs/client/kms';
+import { takeGeneric } from '../../hadoop/index.js';
+import { refuse, UsageError } from '../../options/index.js';
+import { type Command, StandardInput, type Terminal } from '../../terminal/index.js';
+import { popFlag, popValue } from '../dfsadmin/text/args.js';
+import { openKms } from './provider.js';
+
+const USAGE = `Usage: rfs key COMMAND [-provider kms://https@host:9600/kms] [--json]
+
+  create <keyname> [-cipher <cipher>] [-size <bits>] [-description <text>] [-attr <attribute=value>]...
+        Creates a key; by default for AES/CTR/NoPadding with 128 bits.
+  roll <keyname>
+        Adds a version to a key. "rfs crypto -reencryptZone" then gives it to the files of a zone.
+  delete <keyname> [-f]
+        Deletes all versions of a key. The files that have it can never be read again. Without -f it asks first.
+  list [-metadata]
+        Lists the keys.
+  invalidateCache <keyname>
+        Tells each host of the KMS to forget what it has cached of a key.
+
+Without -provider, the KMS is that of hadoop.security.key.provider.path, or else that of the namenode.
+`;
+
+/** What a command needs. */
+interface Job {
+  readonly kms: KmsClient;
+  /** How Hadoop's texts name the KMS. */
+  readonly provider: string;
+  readonly terminal: Terminal;
+  /** Prints a line, unless JSON is wanted. */
+  readonly say: (line: string) => void;
+}
+
+/** Takes its options out of `words`, and returns the work. That returns the value for --json; undefined if it was not done. */
+type Verb = (words: string[]) => (job: Job) => Promise<unknown>;
+
+function keyName(words: string[]): string {
+  if (words[0] === undefined || words[0].startsWith('-')) throw new UsageError('Please provide a <keyname>.');
+  return words.shift() as string;
+}
+
+function attributesIn(words: string[]): Record<string, string> | undefined {
+  const attributes = new Map<string, string>();
+  for (let pair = popValue(words, '-attr'); pair !== undefined; pair = popValue(words, '-attr')) {
+    const [, name, value] = /^\s*([^=]*?)\s*=\s*(.*?)\s*$/.exec(pair) ?? [];
+    if (!name || !value) throw new UsageError('Attributes must be in attribute=value form');
+    if (attributes.has(name)) throw new UsageError(`Each attribute must have only one value: "${name}" was repeated`);
+    attributes.set(name, value);
+  }
+  return attributes.size === 0 ? undefined : Object.fromEntries(attributes);
+}
+
+const create: Verb = (words) => {
+  const cipher = popValue(words, '-cipher') ?? 'AES/CTR/NoPadding';
+  const length = Number(popValue(words, '-size') ?? 128);
+  if (!Number.isInteger(length) || length <= 0) throw new UsageError('-size is a number of bits, such as 256');
+  const [description, attributes] = [popValue(words, '-description'), attributesIn(words)];
+  const key = { name: keyName(words), cipher, length, description, attributes };
+  return async ({ kms, provider, say }) => {
+    await kms.createKey(key);
+    const pairs =
+      attributes &&
+      `{${Object.entries(attributes)
+        .map((pair) => pair.join('='))
+        .join(', ')}}`;
+    const options = `cipher='${cipher}', bitLength=${length}, description='${description ?? null}', attributes=${pairs ?? null}`;
+    say(`${key.name} has been successfully created with options Options{${options}}.\n${provider} has been updated.`);
+    return key;
+  };
+};
+
+const roll: Verb = (words) => {
+  const name = keyName(words);
+  return async ({ kms, provider, say }) => {
+    say(`Rolling key version from KeyProvider: ${provider}\n  for key name: ${name}`);
+    const versionName = await kms.rollKey(name);
+    say(`${name} has been successfully rolled.\n${provider} has been updated.`);
+    return { name, versionName };
+  };
+};
+
+const remove: Verb = (words) => {
+  const isForced = [popFlag(words, '-f'), popFlag(words, '-force')].includes(true);
+  const name = keyName(words);
+  return async ({ kms, provider, terminal, say }) => {
+    const question = `You are about to DELETE all versions of key ${name} from KeyProvider ${provider}. Continue?`;
+    if (!isForced && !(await confirm(question, terminal))) {
+      say(`${name} has not been deleted.`);
+      return undefined;
+    }
+    say(`Deleting key: ${name} from KeyProvider: ${provider}`);
+    await kms.deleteKey(name);
+    say(`${name} has been successfully deleted.\n${provider} has been updated.`);
+    return { name };
+  };
+};
+
+const list: Verb = (words) => {
+  const withMetadata = popFlag(words, '-metadata');
+  return async ({ kms, provider, say }) => {
+    const names = await kms.keyNames();
+    say(`Listing keys for KeyProvider: ${provider}`);
+    const keys: unknown[] = [];
+    for (const name of names) {
+      const metadata = withMetadata ? await kms.metadata(name) : undefined;
+      say(metadata === undefined ? name : `${name} : ${metadataText(metadata)}`);
+      keys.push(metadata ?? { name });
+    }
+    return keys;
+  };
+};
+
+const invalidateCache: Verb = (words) => {
+  const name = keyName(words);
+  return async ({ kms, provider, say }) => {
+    say(`Invalidating cache on KeyProvider: ${provider}\n  for key name: ${name}`);
+    await kms.invalidateCache(name);
+    say(`Cached keyversions of ${name} has been successfully invalidated.\n${provider} has been updated.`);
+    return { name };
+  };
+};
+
+const VERBS: ReadonlyMap<string, Verb> = new Map(
+  Object.entries({ create, roll, delete: remove, list, invalidateCache }),
+);
+
+/** KeyProvider.Metadata.toString */
+function metadataText({ cipher, length, description, created, versions, attributes }: KeyMetadata): string {
+  const pairs = Object.entries(attributes ?? {}).map(([name, value]) => `[${name}=${value}]`);
+  return (
+    `cipher: ${cipher}, length: ${length}, description: ${description ?? null}, created: ${javaDate(created)}, ` +
+    `version: ${versions}, attributes: ${pairs.length === 0 ? null : `${pairs.join(', ')} `}`
+  );
+}
+
+async function confirm(question: string, terminal: Terminal): Promise<boolean> {
+  terminal.err(`${question} (Y or N) `);
+  let answer = '';
+  const input = new StandardInput();
+  for await (const piece of input) {
+    answer += Buffer.from(piece).toString();
+    if (answer.includes('\n')) break;
+  }
+  input.close();
+  return /^y(es)?$/i.test(answer.split('\n')[0]!.trim());
+}
+
+/** `rfs key`: with the arguments and the output of Hadoop's KeyShell. */
+export const key: Command = {
+  async run(args, context) {
+    const { terminal } = context;
+    let kms: KmsClient | undefined;
+    try {
+      const generic = takeGeneric(args);
+      const words = [...generic.rest];
+      if (words.some((word) => ['-h', '-help', '--help'].includes(word))) {
+        terminal.out(USAGE);
+        return 0;
+      }
+      const isJson = popFlag(words, '--json') || generic.json;
+      const uri = popValue(words, '-provider');
+      // It is about the passwords of Java's key stores.
+      popFlag(words, '-strict');
+      const work = VERBS.get(words.shift() ?? '')?.(words);
+      if (work === undefined || words.length > 0) {
+        terminal.err(USAGE);
+        return 1;
+      }
+      kms = await openKms(generic, context, uri);
+      if (kms === undefined) {
+        throw new UsageError('no KMS is configured. Give -provider, or set hadoop.security.key.provider.path');
+      }
+      const say = (line: string): void => void (isJson || terminal.out(`${line}\n`));
+      const result = await work({ kms, provider: kms.uri, terminal, say });
+      if (isJson && result !== undefined) terminal.out(`${JSON.stringify(result)}\n`);
+      return result === undefined ? 1 : 0;
+    } catch (error) {
+      if (!(error instanceof FailureError)) return refuse('rfs key', error, terminal);
+      const { code, message } = error.failure;
+      terminal.err(`Executing command failed with the following exception: ${code}: ${message.split('\n')[0]}\n`);
+      return 1;
+    } finally {
+      kms?.close();
+    }
+  },
+};

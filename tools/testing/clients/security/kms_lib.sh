@@ -1,0 +1,50 @@
+# What the scripts about encryption zones share. They source it after ../lib.sh.
+
+xml() { echo '<configuration>'; for each in "$@"; do echo "<property><name>${each%%=*}</name><value>${each#*=}</value></property>"; done; echo '</configuration>'; }
+
+# refused NAME TEXT COMMAND...: the command fails, and says TEXT
+refused() {
+  if "${@:3}" > "$work/said" 2>&1; then wrong "$1: it has worked"; fi
+  grep -qE "$2" "$work/said" || wrong "$1: $(head -c 600 "$work/said")"
+  ok "$1"
+}
+
+# hadoop_jar NAME: the path of a jar of Hadoop 3.4.1 that the kit does not have
+hadoop_jar() {
+  local jar=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/$1-3.4.1.jar
+  [ -f "$jar" ] || maven dependency:copy "-Dartifact=org.apache.hadoop:$1:3.4.1" -DoutputDirectory="$(dirname "$jar")"
+  echo "$jar"
+}
+
+# start_apache_kms PORT [NAME=VALUE...]: Apache's KMS, which lets everybody do everything but the superuser decrypt. Sets kms_pid.
+start_apache_kms() {
+  local dir=$work/apache-kms cache jar; cache=$("$compat/setup.sh"); jar=$(hadoop_jar hadoop-kms)
+  mkdir -p "$dir"
+  xml "hadoop.kms.http.port=$1" hadoop.kms.http.host=127.0.0.1 "hadoop.kms.key.provider.uri=jceks://file@$dir/keys.jceks" \
+    "hadoop.http.temp.dir=$dir/tmp" "${@:2}" > "$dir/kms-site.xml"
+  xml "${@:2}" > "$dir/core-site.xml"
+  xml default.key.acl.{MANAGEMENT,READ,GENERATE_EEK,DECRYPT_EEK}='*' "hadoop.kms.blacklist.DECRYPT_EEK=$(id -un),hdfs" > "$dir/kms-acls.xml"
+  java --add-opens java.base/java.lang=ALL-UNNAMED -Xmx400m -XX:TieredStopAtLevel=1 ${JAVA_SETTINGS:-} "-Dkms.config.dir=$dir" "-Dkms.log.dir=$dir" \
+    -cp "$dir:$jar:$cache/conf:$cache/lib/*" org.apache.hadoop.crypto.key.kms.server.KMSWebServer > "$dir/log" 2>&1 &
+  kms_pid=$!
+  answers() { kill -0 $kms_pid 2> /dev/null || { tail -n 30 "$dir/log" >&2; wrong "Apache's KMS has ended"; }; curl -so /dev/null "http://127.0.0.1:$1/kms/v1/keys/names"; }
+  wait_for answers "$1"
+}
+
+# start_cluster_with_kms rfs|apache DATANODES [NAME=VALUE...]: like start_cluster. Sets KMS (its address) and kms_pid.
+start_cluster_with_kms() {
+  if [ "$1" = apache ]; then
+    local port; port=$(free_port)
+    cleanup() { kill -9 "$kms_pid" 2> /dev/null; }
+    start_apache_kms "$port"
+    # The first host is down, so every client has to fail over.
+    KMS="kms://http@127.0.0.2;127.0.0.1:$port/kms"
+    start_cluster "${@:2}" "hadoop.security.key.provider.path=$KMS"
+  else
+    UP_OPTIONS="${UP_OPTIONS:-} --kms" start_cluster "${@:2}"
+    KMS=$(describe "d['kms']['uri']") kms_pid=$(describe "d['kms']['pid']")
+  fi
+}
+
+hadoop_key() { hadoop org.apache.hadoop.crypto.key.KeyShell "$@"; }
+hadoop_crypto() { hadoop org.apache.hadoop.hdfs.tools.CryptoAdmin "$@"; }
