@@ -44,8 +44,10 @@ const create: Handler<'create', NamespaceChangeDeps> = (deps, request, context, 
     (request.storagePolicy ? checkPolicyName(request.storagePolicy) : undefined) ??
     deps.checkStartup(() => `Cannot create file${request.src}`);
   if (refusal !== undefined) return sink.fail(refusal);
-  withEdek(deps, request, caller, (edek) => {
-    if (isFailure(edek)) return sink.fail(edek);
+  withEdek(deps, request, caller, (fetched) => {
+    // A repeated call goes on without an EDEK, because the retry cache may have its answer.
+    if (isFailure(fetched) && context.retryCount <= 0 && !context.resendCount) return sink.fail(fetched);
+    const edek = isFailure(fetched) ? undefined : fetched;
     const arrivedMs = edek === undefined ? context.receivedMs : undefined;
     deps.leases.renew(request.clientName, arrivedMs ?? deps.clock.monotonicMs());
     const command = {

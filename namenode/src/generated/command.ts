@@ -806,14 +806,16 @@ export const CreateEncryptionZoneCommand: Codec<CreateEncryptionZoneCommand> = {
 
 export interface StartReencryptionCommand {
   path: string;
-  ezKeyVersionName: string;
+  ezKeyVersionName?: string | undefined;
 }
 
 export function encodeStartReencryptionCommand(w: ByteWriter, m: StartReencryptionCommand): void {
   w.uint8(10);
   w.string(m.path);
-  w.uint8(18);
-  w.string(m.ezKeyVersionName);
+  if (m.ezKeyVersionName !== undefined) {
+    w.uint8(18);
+    w.string(m.ezKeyVersionName);
+  }
 }
 
 export function decodeStartReencryptionCommand(r: ByteReader, end: number): StartReencryptionCommand {
@@ -834,7 +836,6 @@ export function decodeStartReencryptionCommand(r: ByteReader, end: number): Star
   }
   if (r.offset !== end) throw new MalformedBytes('StartReencryptionCommand runs past its end');
   if ($path === undefined) throw new MalformedBytes('StartReencryptionCommand without its required path');
-  if ($ezKeyVersionName === undefined) throw new MalformedBytes('StartReencryptionCommand without its required ezKeyVersionName');
   return { path: $path, ezKeyVersionName: $ezKeyVersionName };
 }
 

@@ -47,6 +47,7 @@ export {
 } from './reads/blocks.js';
 export { type ContentSummary, getContentSummary, getQuotaUsage } from './reads/content-summary.js';
 export {
+  countZones,
   firstReencryption,
   getZoneForCreate,
   getZoneForPath,

@@ -41,13 +41,22 @@ const NAMENODE: readonly Row[] = [
 /** Datanodes and journal nodes cannot check a token, so only the certificate of the superuser is left. */
 const JOURNAL_NODE: readonly Row[] = [...gets('stranger', '/health'), ...gets('superuser', '/metrics')];
 const DATANODE: readonly Row[] = [...JOURNAL_NODE, ...gets('stranger', '/flight'), ...gets('superuser', '/jmx /conf')];
+const KMS: readonly Row[] = [...JOURNAL_NODE, ['/kms/v1/*', 'user', 'GET /kms/v1/keys/names']];
 
 let cluster: ProcessCluster;
 let callers: Record<Who, HttpClient>;
 
 before(async () => {
   const settings = ['hadoop.security.instrumentation.requires.admin=true', 'dfs.cluster.administrators=bob'];
-  const words = ['--secure', '--namenodes', '2+1', '--datanodes', '1', ...settings.flatMap((each) => ['-D', each])];
+  const words = [
+    '--secure',
+    '--kms',
+    '--namenodes',
+    '2+1',
+    '--datanodes',
+    '1',
+    ...settings.flatMap((each) => ['-D', each]),
+  ];
   cluster = await ProcessCluster.start(...words);
   const { conf, tls = assert.fail('it is open') } = cluster.description;
   const config = loadConfig(clientOptions, { properties: { 'ssl.client.truststore.location': tls.ca } });
@@ -91,7 +100,7 @@ async function check(address: string, rows: readonly Row[]): Promise<void> {
 }
 
 test('the table has every route', () => {
-  const listed = new Set([...NAMENODE, ...DATANODE].map(([route]) => route));
+  const listed = new Set([...NAMENODE, ...DATANODE, ...KMS].map(([route]) => route));
   assert.deepEqual([...listed].sort(), [...ROUTE_ACCESS.keys()].sort());
 });
 
@@ -100,6 +109,7 @@ test('each daemon admits the callers of the table, and no others', async () => {
   assert.deepEqual(namenodes.map(({ state }) => state).sort(), ['active', 'journal', 'observer']);
   for (const { http, state } of namenodes) await check(http, state === 'journal' ? JOURNAL_NODE : NAMENODE);
   for (const { http } of datanodes) await check(http, DATANODE);
+  await check(new URL(cluster.description.kms?.uri ?? '').host, KMS);
 });
 
 test('a datanode acts only with the token of a request, and takes it only to its own namenodes', async () => {

@@ -2,7 +2,15 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { balancerOptions, clientOptions, configurationPage, datanodeOptions, namenodeOptions, otherSettingsPage, kmsOptions } from './index.js';
+import {
+  balancerOptions,
+  clientOptions,
+  configurationPage,
+  datanodeOptions,
+  kmsOptions,
+  namenodeOptions,
+  otherSettingsPage,
+} from './index.js';
 
 /** The path from dist/config to the page under the repository's root. */
 const PAGE = join(import.meta.dirname, ...Array<string>(4).fill('..'), 'docs', 'configuration.md');

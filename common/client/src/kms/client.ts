@@ -87,7 +87,8 @@ export class KmsClient {
   /** Makes a new version of the key, and returns its name. */
   async rollKey(name: string): Promise<string> {
     const { versionName } = Object(await this.call('POST', keyPath(name), {}, false));
-    await this.invalidateCache(name);
+    // A host that is down loses its cache anyway.
+    await this.invalidateCache(name, true);
     return String(versionName);
   }
 
@@ -96,8 +97,15 @@ export class KmsClient {
   }
 
   /** Tells every host to forget what it has cached of the key. */
-  async invalidateCache(name: string): Promise<void> {
-    for (const url of this.urls) await this.ask(url, 'POST', `${keyPath(name)}/_invalidatecache`, undefined);
+  async invalidateCache(name: string, skipsSilentHosts = false): Promise<void> {
+    const path = `${keyPath(name)}/_invalidatecache`;
+    await Promise.all(
+      this.urls.map((url) =>
+        this.ask(url, 'POST', path, undefined).catch((error: unknown) => {
+          if (!skipsSilentHosts || !isSilence(error)) throw error;
+        }),
+      ),
+    );
   }
 
   /** `count` new EDEKs, encrypted with the newest version of the key. */
@@ -155,7 +163,7 @@ export class KmsClient {
         this.current = host;
         return answer;
       } catch (error) {
-        if (!(error instanceof FailureError) || error.failure.code !== 'ConnectException') throw error;
+        if (!isSilence(error)) throw error;
         reasons.push(error.failure.message);
         if (!isIdempotent && !/ECONNREFUSED|ENOTFOUND|EHOSTUNREACH/.test(error.failure.message)) break;
       }
@@ -203,4 +211,8 @@ function keyPath(name: string): string {
   if (/^\.{0,2}$/.test(name))
     throw new FailureError(failure('IllegalArgumentException', `"${name}" is not the name of a key`));
   return `key/${encodeURIComponent(name)}`;
+}
+
+function isSilence(error: unknown): error is FailureError {
+  return error instanceof FailureError && error.failure.code === 'ConnectException';
 }

@@ -2,7 +2,15 @@
 export { ROUTE_ACCESS } from './access.js';
 export { CSRF_HEADER, HttpAuthenticator, type Login, loginOf, missingCsrfHeader } from './authenticator.js';
 export { isOverTls, TlsPort } from './connection.js';
-export { authorizationOf, bearerOf, cookieOf, type NamedUser, namedUser, parametersOf, withoutSecrets } from './credentials.js';
+export {
+  authorizationOf,
+  bearerOf,
+  cookieOf,
+  type NamedUser,
+  namedUser,
+  parametersOf,
+  withoutSecrets,
+} from './credentials.js';
 export { loginOnDevice } from './device-flow.js';
 export type { LoginMethods, TokenAnswer } from './login-routes.js';
 export { refuse } from './refusals.js';

@@ -47,11 +47,15 @@ export class HdfsLogins {
     if ((this.trusted.get(key) ?? -1) < clock.monotonicMs()) {
       if (!this.running.has(key)) {
         if (this.running.size >= MAX_RUNNING) return failure('RetriableException', 'Too many tokens are being checked');
-        this.running.set(key, this.logIn(user, credentials).finally(() => this.running.delete(key)));
+        this.running.set(
+          key,
+          this.logIn(user, credentials).finally(() => this.running.delete(key)),
+        );
       }
       const refusal = await this.running.get(key);
       if (refusal?.code === 'InvalidToken') return refusal;
-      if (refusal !== undefined) return failure('IOException', `The KMS cannot have a token checked: ${refusal.message}`);
+      if (refusal !== undefined)
+        return failure('IOException', `The KMS cannot have a token checked: ${refusal.message}`);
       this.trusted.set(key, clock.monotonicMs() + TRUSTED_MS);
     }
     return { user, realUser: content.realUser || undefined, groups: content.groups };
@@ -70,7 +74,14 @@ export class HdfsLogins {
 
   private async logIn(user: string, credentials: Credentials): Promise<Failure | undefined> {
     const { config, authority, clock, random } = this.deps;
-    const client = new DfsClient({ authority, config, user, credentials, clock, random: random.fork(`login ${this.made++}`) });
+    const client = new DfsClient({
+      authority,
+      config,
+      user,
+      credentials,
+      clock,
+      random: random.fork(`login ${this.made++}`),
+    });
     const timer = clock.setTimer(TIMEOUT_MS, () => client.close());
     this.clients.add(client);
     try {

@@ -1,3 +1,3 @@
-export { type Caller, KmsAcls, type KeyPermission, type Permission, watchAcls } from './acls.js';
+export { type Caller, type KeyPermission, KmsAcls, type Permission, watchAcls } from './acls.js';
 export { HdfsLogins } from './hdfs-logins.js';
 export { KmsTokens } from './tokens.js';

@@ -69,8 +69,19 @@ export class KmsTokens {
     }
     const sequenceNumber = ++this.lastNumber;
     const dates = { issueDateMs: nowMs, maxDateMs: nowMs + this.times.lifetimeMs };
-    const identifier = encodeDelegationToken({ owner, renewer, realUser, ...dates, sequenceNumber, masterKeyId: 0, groups });
-    this.save([...live, { number: sequenceNumber, owner, expiryMs: Math.min(dates.maxDateMs, nowMs + this.times.renewMs) }]);
+    const identifier = encodeDelegationToken({
+      owner,
+      renewer,
+      realUser,
+      ...dates,
+      sequenceNumber,
+      masterKeyId: 0,
+      groups,
+    });
+    this.save([
+      ...live,
+      { number: sequenceNumber, owner, expiryMs: Math.min(dates.maxDateMs, nowMs + this.times.renewMs) },
+    ]);
     return { identifier, password: tokenPassword(this.key, identifier), kind: KMS_TOKEN_KIND, service: '' };
   }
 
@@ -95,7 +106,8 @@ export class KmsTokens {
 
   cancel(token: TokenProto, user: string): void {
     const { owner, renewer, sequenceNumber } = this.valid(token);
-    if (user !== owner && user !== renewer) refuse('AccessControlException', `${user} is not authorized to cancel the token`);
+    if (user !== owner && user !== renewer)
+      refuse('AccessControlException', `${user} is not authorized to cancel the token`);
     this.save(this.live().filter(({ number }) => number !== sequenceNumber));
   }
 

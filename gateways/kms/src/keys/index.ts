@@ -1,2 +1,2 @@
-export { type Key, type KeyVersion, KeyStore } from './key-store.js';
+export { type Key, KeyStore, type KeyVersion } from './key-store.js';
 export { MasterKey, type SealedFile } from './master-key.js';

@@ -122,7 +122,8 @@ export class KeyStore {
 
   /** The key of a file in plain text. The version in the EDEK must be one of the key `name`. */
   decrypt(name: string, { key, iv, ezKeyVersionName }: Edek): Uint8Array {
-    const version = this.version(ezKeyVersionName) ?? refuse('IllegalArgumentException', `'${ezKeyVersionName}' not found`);
+    const version =
+      this.version(ezKeyVersionName) ?? refuse('IllegalArgumentException', `'${ezKeyVersionName}' not found`);
     if (version.key.name !== name) {
       refuse('IllegalArgumentException', `KeyVersion '${ezKeyVersionName}' does not belong to the key '${name}'`);
     }
@@ -146,7 +147,8 @@ export class KeyStore {
     }
     let count = this.deleted.size;
     for (const { materials } of this.keys.values()) count += materials.length;
-    if (count >= MAX_VERSIONS) refuse('IOException', `This KMS has ${MAX_VERSIONS} versions of keys, which is its limit`);
+    if (count >= MAX_VERSIONS)
+      refuse('IOException', `This KMS has ${MAX_VERSIONS} versions of keys, which is its limit`);
     this.save(new Map(this.keys).set(key.name, { ...key, materials: [...key.materials, material.toString('base64')] }));
     return this.newest(key.name);
   }

@@ -86,7 +86,9 @@ export class MasterKey {
     const envelope = this.envelopeOf(name);
     if (envelope === undefined) return undefined;
     try {
-      const decipher = createDecipheriv(CIPHER, key, Buffer.from(envelope.nonce, 'base64'), { authTagLength: TAG_BYTES });
+      const decipher = createDecipheriv(CIPHER, key, Buffer.from(envelope.nonce, 'base64'), {
+        authTagLength: TAG_BYTES,
+      });
       decipher.setAuthTag(Buffer.from(envelope.tag, 'base64'));
       const plain = decipher.update(Buffer.from(envelope.data, 'base64'));
       decipher.final();

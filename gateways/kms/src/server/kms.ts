@@ -1,7 +1,14 @@
 import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 import { hdfsAuthority } from '@rfs/base/address';
-import { type Config, clientOptions, isSecure, kmsOptions as options, securityOptions, userOptions } from '@rfs/base/config';
+import {
+  type Config,
+  clientOptions,
+  isSecure,
+  kmsOptions as options,
+  securityOptions,
+  userOptions,
+} from '@rfs/base/config';
 import { lockDirectory, makeDurableDirectory } from '@rfs/base/disk';
 import type { Clock, Disk, Random, Timer } from '@rfs/base/env';
 import { StartRefused } from '@rfs/base/failure';
@@ -9,11 +16,13 @@ import { sitePolicyOf } from '@rfs/base/http';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { type Logger, RollingFileAppender } from '@rfs/base/log';
 import { Metrics, openProcessMetrics } from '@rfs/base/metrics';
+import { clusterCertificate } from '@rfs/base/tls';
 import { httpPortsOf, openAuthenticator, openHttpServer } from '@rfs/protocol/http';
 import { Credentials } from '@rfs/protocol/rpc';
-import { Impersonation, openGroups } from '@rfs/protocol/users';
+import { FailedLogins, Impersonation, openGroups } from '@rfs/protocol/users';
 import { HdfsLogins, KmsTokens, watchAcls } from '../access/index.js';
 import { KeyStore, MasterKey } from '../keys/index.js';
+import { failedLoginLine } from './audit.js';
 import { kmsRoutes } from './routes.js';
 
 /** What the KMS needs from outside. */
@@ -53,9 +62,18 @@ export async function startKms(config: Config, env: KmsEnv): Promise<RunningKms>
 
 async function build(config: Config, env: KmsEnv, lifecycle: Lifecycle): Promise<number> {
   const { clock, random, log, user } = env;
+  const { authentication } = securityOptions;
+  if ((config.get(options.kmsAuthentication) ?? config.get(authentication)) !== config.get(authentication)) {
+    const { key } = options.kmsAuthentication;
+    throw new StartRefused(`the KMS must check logins as its cluster does (${authentication.key}). Remove ${key}`);
+  }
   const directory = resolve(config.get(options.kmsDirectory) as string);
   makeDurableDirectory(env.disk, directory);
-  await lifecycle.open('lock', () => lockDirectory(directory), (lock) => lock.release());
+  await lifecycle.open(
+    'lock',
+    () => lockDirectory(join(directory, 'in_use.lock')),
+    (lock) => lock.release(),
+  );
   const master = new MasterKey(directory, resolve(config.get(options.kmsSecretFile) as string));
   const keys = new KeyStore(master.file('keys'));
   const times = { renewMs: config.get(options.kmsTokenRenewMs), lifetimeMs: config.get(options.kmsTokenLifetimeMs) };
@@ -69,7 +87,8 @@ async function build(config: Config, env: KmsEnv, lifecycle: Lifecycle): Promise
   const hdfs = authority === undefined ? undefined : new HdfsLogins({ config, authority, clock, random });
   lifecycle.add('logins at namenodes', () => hdfs?.close());
   if (hdfs !== undefined && !isSecure(config)) await refuseBesideClosedCluster(hdfs, env, lifecycle);
-  const acceptsHdfsTokens = config.get(options.kmsAcceptsHdfsTokens) ?? config.get(securityOptions.authentication) === 'token';
+  const acceptsHdfsTokens =
+    config.get(options.kmsAcceptsHdfsTokens) ?? config.get(securityOptions.authentication) === 'token';
 
   const metrics = new Metrics();
   await openProcessMetrics(metrics, lifecycle, clock);
@@ -79,36 +98,50 @@ async function build(config: Config, env: KmsEnv, lifecycle: Lifecycle): Promise
     () => RollingFileAppender.open({ path, maxBytes: AUDIT_FILE_BYTES, oldFiles: AUDIT_OLD_FILES, logger: log }),
     (opened) => opened.close(),
   );
-  metrics.measureTotal('rfs_audit_lines_lost_total', 'Lines of the audit log that could not be written', () => auditFile.lost);
+  metrics.measureTotal(
+    'rfs_audit_lines_lost_total',
+    'Lines of the audit log that could not be written',
+    () => auditFile.lost,
+  );
   const audit = (line: string): void => auditFile.write(line);
   const groups = openGroups(config, clock, log);
   const authenticator = openAuthenticator(config, {
     user,
     host: hostname(),
     clock,
-    metrics,
+    failedLogins: new FailedLogins(metrics, log, clock, (login) => audit(failedLoginLine(login, clock.nowMs()))),
     groups,
     authorize: (await Impersonation.open(config, groups, log)).authorize,
     cookieKeyOf: (interval) => master.derive(`cookies ${interval}`),
-    audit: (method, address, reason) =>
-      audit(`${new Date(clock.nowMs()).toISOString()} UNAUTHENTICATED[auth=${method}, ip=${address}] ${JSON.stringify(reason)}\n`),
   });
-  const names = new Credentials(config, {});
+  const tls = config.get(securityOptions.tlsDirectory);
+  const certificate = tls === undefined ? undefined : clusterCertificate(tls);
+  certificate?.start(clock, log);
+  lifecycle.add('cluster certificate', () => certificate?.close());
+  const credentials = new Credentials(config, { certificate });
   const routes = kmsRoutes({
     ...{ keys, tokens, clock, groups, metrics, audit, authenticator },
     acls: acls.current,
     hdfs: acceptsHdfsTokens && isSecure(config) ? hdfs : undefined,
-    shortName: (principal) => names.shortName(principal),
+    shortName: (principal) => credentials.shortName(principal),
   });
   const address = { host: config.get(options.kmsHost), port: config.get(options.kmsPort) };
-  const { http, https } = httpPortsOf(config, { http: address, https: address }, env, lifecycle);
+  const { http, https } = httpPortsOf(
+    config,
+    { http: address, https: address },
+    { clock, log, credentials },
+    lifecycle,
+  );
   const sites = sitePolicyOf(config, [hostname(), address.host]);
   const { port } = await lifecycle.open(
     'http server',
     () => openHttpServer({ ...(https ? { https } : { http }), authenticator, logger: log, sites, plugins: [routes] }),
     (opened) => opened.close(),
   );
-  log.info('kms is listening', { uri: `kms://${https ? 'https' : 'http'}@${address.host}:${port}/kms`, keys: keys.names().length });
+  log.info('kms is listening', {
+    uri: `kms://${https ? 'https' : 'http'}@${address.host}:${port}/kms`,
+    keys: keys.names().length,
+  });
   return port;
 }
 
@@ -116,7 +149,11 @@ async function build(config: Config, env: KmsEnv, lifecycle: Lifecycle): Promise
  * An open KMS gives keys to anybody who names a user, which would undo a closed cluster's encryption. The settings here
  * may not be those of the namenodes, so they are asked: at the start, and later again, because they may start or close later.
  */
-async function refuseBesideClosedCluster(hdfs: HdfsLogins, { clock, user, fatal }: KmsEnv, lifecycle: Lifecycle): Promise<void> {
+async function refuseBesideClosedCluster(
+  hdfs: HdfsLogins,
+  { clock, user, fatal }: KmsEnv,
+  lifecycle: Lifecycle,
+): Promise<void> {
   const refusal = new StartRefused(
     'the cluster in fs.defaultFS is closed, but this KMS would believe every user name. Start it with the settings of ' +
       `the namenodes (${securityOptions.authentication.key})`,
@@ -130,7 +167,11 @@ async function refuseBesideClosedCluster(hdfs: HdfsLogins, { clock, user, fatal 
   const watch = (isClosed: boolean | undefined): void => {
     if (isStopped) return;
     if (isClosed) fatal(refusal);
-    else timer = clock.setTimer(isClosed === false ? PROBE_MS : FIRST_PROBE_MS, () => void hdfs.isClosed(user).then(watch));
+    else
+      timer = clock.setTimer(
+        isClosed === false ? PROBE_MS : FIRST_PROBE_MS,
+        () => void hdfs.isClosed(user).then(watch),
+      );
   };
   const first = hdfs.isClosed(user);
   const late = new Promise<undefined>((done) => {

@@ -17,7 +17,11 @@ export interface LoginDeps {
 const COOKIE = 'hadoop.auth';
 
 /** Who sends a request. Delegation tokens are checked here, and all other logins as on every HTTP port. */
-export async function identityOf(deps: LoginDeps, request: IncomingMessage, response: ServerResponse): Promise<Identity | Failure> {
+export async function identityOf(
+  deps: LoginDeps,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<Identity | Failure> {
   const { authenticator } = deps;
   const { headers } = request;
   const given = parametersOf(request.url ?? '');
@@ -43,7 +47,11 @@ export async function identityOf(deps: LoginDeps, request: IncomingMessage, resp
  * Hadoop's client names its user only in a first request, and then expects to be known by a cookie. A signature would add
  * nothing, because an open KMS believes every name.
  */
-function simpleUser({ headers }: IncomingMessage, response: ServerResponse, named: string | undefined): string | undefined {
+function simpleUser(
+  { headers }: IncomingMessage,
+  response: ServerResponse,
+  named: string | undefined,
+): string | undefined {
   if (named === undefined) return new URLSearchParams(cookieOf(headers, COOKIE)).get('u') || undefined;
   const fields = new URLSearchParams({ u: named, p: named, t: 'simple' });
   response.setHeader('Set-Cookie', `${COOKIE}="${fields}"; Path=/kms; HttpOnly; SameSite=Strict`);

@@ -56,7 +56,12 @@ export function checkPermission({ acls, caller, operation, name }: Call, needs: 
 }
 
 /** Throws unless the caller may do this with the key. Returns the key, if it exists. */
-function allowed({ acls, caller, keys }: Call, permission: KeyPermission, name: string, aclName?: string): Key | undefined {
+function allowed(
+  { acls, caller, keys }: Call,
+  permission: KeyPermission,
+  name: string,
+  aclName?: string,
+): Key | undefined {
   const key = keys.get(name);
   const named = aclName ?? key?.attributes?.[ACL_NAME] ?? name;
   const refusing = acls.refusingKey(caller, permission, named);
@@ -81,12 +86,15 @@ function materialIn(call: Call): Buffer | undefined {
 
 function attributesIn({ body }: Call): Record<string, string> {
   const entries = Object.entries(Object(Object(body).attributes));
-  if (entries.every(([, value]) => typeof value === 'string')) return Object.fromEntries(entries) as Record<string, string>;
+  if (entries.every(([, value]) => typeof value === 'string'))
+    return Object.fromEntries(entries) as Record<string, string>;
   return refuse('IllegalArgumentException', 'The attributes of a key must be texts');
 }
 
 function validEdek(keyName: string, json: unknown): Edek {
-  return edekFromJson(keyName, json) ?? refuse('IllegalArgumentException', `This is not an encrypted key of '${keyName}'`);
+  return (
+    edekFromJson(keyName, json) ?? refuse('IllegalArgumentException', `This is not an encrypted key of '${keyName}'`)
+  );
 }
 
 /** The EDEK of a call about a version, if the caller may do this with its key. */
@@ -128,7 +136,13 @@ function createKey(call: Call): object {
   attributes[ACL_NAME] ||= name;
   allowed(call, 'MANAGEMENT', name, attributes[ACL_NAME]);
   const cipher = textIn(call, 'cipher') ?? 'AES/CTR/NoPadding';
-  const wanted = { name, cipher, length: Object(call.body).length || 128, description: textIn(call, 'description'), attributes };
+  const wanted = {
+    name,
+    cipher,
+    length: Object(call.body).length || 128,
+    description: textIn(call, 'description'),
+    attributes,
+  };
   return versionJson(call, keys.create(wanted, materialIn(call), clock.nowMs()));
 }
 
@@ -187,7 +201,12 @@ export const OPERATIONS: readonly Operation[] = [
     run: (call) => call.query.getAll('key').map((name) => metadataJson(call, name)),
   },
   ...['GET key/*', 'GET key/*/_metadata'].map(
-    (route): Operation => ({ name: 'GET_METADATA', route, needs: ['GET_METADATA'], run: (call) => metadataJson(call, call.name) }),
+    (route): Operation => ({
+      name: 'GET_METADATA',
+      route,
+      needs: ['GET_METADATA'],
+      run: (call) => metadataJson(call, call.name),
+    }),
   ),
   {
     name: 'GET_CURRENT_KEY',

@@ -5,6 +5,7 @@ import { type HttpPlugin, refuse } from '@rfs/protocol/http';
 import type { Identity } from '@rfs/protocol/service';
 import type { GroupMapping } from '@rfs/protocol/users';
 import type { KmsAcls } from '../access/index.js';
+import { auditLine } from './audit.js';
 import { identityOf, type LoginDeps } from './logins.js';
 import { type Call, checkPermission, OPERATIONS, type Operation } from './operations.js';
 
@@ -25,7 +26,11 @@ const BY_ROUTE: ReadonlyMap<string, Operation> = new Map(OPERATIONS.map((operati
 export function kmsRoutes(deps: RouteDeps): HttpPlugin {
   const { metrics } = deps;
   const calls = metrics.counters('rfs_kms_calls_total', 'Calls of the KMS that were answered', 'operation');
-  const refusals = metrics.counters('rfs_kms_refusals_total', 'Calls of the KMS that were refused or failed', 'operation');
+  const refusals = metrics.counters(
+    'rfs_kms_refusals_total',
+    'Calls of the KMS that were refused or failed',
+    'operation',
+  );
   metrics.measure('rfs_kms_keys', 'Keys of the KMS', () => deps.keys.names().length);
   const identities = new WeakMap<object, Identity>();
   return (app) => {
@@ -54,8 +59,19 @@ export function kmsRoutes(deps: RouteDeps): HttpPlugin {
         if (isFailure(found)) return refuse(reply, found);
         const { operation, ...asked } = found;
         const { user } = identity;
-        const groups = identity.groups ?? (await new Promise<readonly string[]>((done) => deps.groups.resolve(user, done)));
-        const call: Call = { ...deps, ...asked, acls: deps.acls(), caller: { user, groups }, identity, operation: operation.name };
+        const groups =
+          identity.groups ??
+          (await new Promise<readonly string[] | Failure>((done) => deps.groups.resolve(user, done)));
+        // Without them, a blacklist of a group would not hold.
+        if (isFailure(groups)) return refuse(reply, groups);
+        const call: Call = {
+          ...deps,
+          ...asked,
+          acls: deps.acls(),
+          caller: { user, groups },
+          identity,
+          operation: operation.name,
+        };
         try {
           checkPermission(call, operation.needs);
           const answer = operation.run(call);
@@ -75,7 +91,11 @@ export function kmsRoutes(deps: RouteDeps): HttpPlugin {
 }
 
 /** The operation of a request, and its arguments. */
-function find(method: string, url: string, text: unknown): ({ operation: Operation } & Pick<Call, 'name' | 'query' | 'body'>) | Failure {
+function find(
+  method: string,
+  url: string,
+  text: unknown,
+): ({ operation: Operation } & Pick<Call, 'name' | 'query' | 'body'>) | Failure {
   const [path = '', ...rest] = url.slice(PREFIX.length).split('?');
   const query = new URLSearchParams(rest.join('?'));
   const [, collection, encoded, resource = ''] = /^(key|keyversion)\/([^/]+)(\/_\w+)?$/.exec(path) ?? [];
@@ -91,17 +111,4 @@ function find(method: string, url: string, text: unknown): ({ operation: Operati
     // The parser's message would quote the body, which may have a key.
   }
   return failure('IllegalArgumentException', 'The request has an invalid name, or a body that is not JSON');
-}
-
-/** The form of Hadoop's KMSAudit. Every call has its own line. */
-function auditLine(status: string, { operation, name, identity, clock }: Call): string {
-  const { user, realUser, authMethod, clientAddress } = identity;
-  const fields = { op: operation, key: name.slice(0, 300), user, realUser, auth: authMethod, ip: clientAddress };
-  const texts = Object.entries(fields).flatMap(([field, value]) => (value ? `${field}=${auditText(value)}` : []));
-  return `${new Date(clock.nowMs()).toISOString()} ${status}[${texts.join(', ')}]\n`;
-}
-
-/** A name that cannot be taken for another field or another line. */
-function auditText(text: string): string {
-  return text.replace(/[^\w@.:+ -]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }

@@ -120,7 +120,8 @@ const reencryptEncryptionZone: Handler<'reencryptEncryptionZone', EncryptionDeps
     return proposer.propose(CommandKind.CANCEL_REENCRYPTION, { path }, caller, context, answer);
   }
   const zone = getZoneRoot(deps.machine.tree, caller, path);
-  if (isFailure(zone)) return sink.fail(zone);
+  // The log refuses it too, unless this repeats a call that has succeeded.
+  if (isFailure(zone)) return proposer.propose(CommandKind.START_REENCRYPTION, { path }, caller, context, answer);
   // A fresh EDEK tells the newest version without the right to read keys. Later creates get that version too.
   edeks.drain(zone.info.keyName);
   edeks.take(zone.info.keyName, (edek) => {

@@ -20,7 +20,7 @@ const GIB = 1024 ** 3;
 /**
  * The namenode's beans, with the names, types and order of the attributes in Apache 3.4.1. Things that do not exist in
  * rfs (edit log streams, locks of the namespace) are left out. Numbers of HDFS features that rfs does not have
- * (encryption zones, striped files) are 0. The namespace on disk counts as the last checkpoint.
+ * (striped files) are 0. The namespace on disk counts as the last checkpoint.
  */
 export const namenodeBeans = ({ rpc, hostName, nowMs }: NamenodeSnapshot): readonly Bean<NamenodeSnapshot>[] => [
   bean('NameNodeStatus', 'org.apache.hadoop.hdfs.server.namenode.NameNode', nameNodeStatus),
@@ -124,7 +124,7 @@ function fsNamesystem(from: NamenodeSnapshot): JmxObject {
     TotalLoad: stats.xceiverCount,
     SnapshottableDirectories: from.snapshottableDirectories,
     Snapshots: from.snapshots,
-    NumEncryptionZones: 0,
+    NumEncryptionZones: from.encryptionZones,
     CurrentTokensCount: 0,
     PendingSPSPaths: 0,
     BlocksTotal: stats.blocks,
@@ -174,7 +174,7 @@ function fsNamesystemState(from: NamenodeSnapshot): JmxObject {
       SnapshottableDirectories: from.snapshottableDirectories,
       Snapshots: from.snapshots,
     }),
-    NumEncryptionZones: 0,
+    NumEncryptionZones: from.encryptionZones,
     CurrentTokensCount: 0,
     PendingSPSPaths: 0,
     FsLockQueueLength: 0,

@@ -1,6 +1,6 @@
 import type { Clock } from '@rfs/base/env';
 import { type BlockManager, type Datanode, StorageType } from '../../blocks/index.js';
-import type { StateMachine } from '../../namespace/index.js';
+import { countZones, type StateMachine } from '../../namespace/index.js';
 import type { MethodTotals } from '../metrics.js';
 import { percentUsed } from './percents.js';
 import { RecentAverage } from './recent-average.js';
@@ -80,6 +80,7 @@ export class MachineView implements NamenodeView {
       directories: root === undefined ? 0 : root.directoryCount + 1,
       openFiles: machine.leases.fileCount,
       writers: machine.leases.holderCount,
+      encryptionZones: countZones(machine.tree),
       snapshottableDirectories: snapshots.rootCount,
       snapshots: snapshots.count,
       rpc: this.rpc(monotonicMs),

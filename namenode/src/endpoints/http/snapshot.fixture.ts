@@ -57,6 +57,7 @@ export const SNAPSHOT: NamenodeSnapshot = {
   directories: 1,
   openFiles: 0,
   writers: 0,
+  encryptionZones: 0,
   snapshottableDirectories: 0,
   snapshots: 0,
   rpc: {

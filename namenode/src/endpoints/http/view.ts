@@ -89,6 +89,7 @@ export interface NamenodeSnapshot {
   readonly openFiles: number;
   /** The number of clients that hold leases. */
   readonly writers: number;
+  readonly encryptionZones: number;
   readonly snapshottableDirectories: number;
   /** Snapshots of all directories together. */
   readonly snapshots: number;

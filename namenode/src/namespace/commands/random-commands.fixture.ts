@@ -151,7 +151,7 @@ const messages: Messages = {
     edek: maybe(edek),
   }),
   [CommandKind.CREATE_ENCRYPTION_ZONE]: fc.record({ path: zonePath, keyName, suite: mostly(fc.constant(2), small) }),
-  [CommandKind.START_REENCRYPTION]: fc.record({ path: zonePath, ezKeyVersionName }),
+  [CommandKind.START_REENCRYPTION]: fc.record({ path: zonePath, ezKeyVersionName: maybe(ezKeyVersionName) }),
   [CommandKind.CANCEL_REENCRYPTION]: fc.record({ path: zonePath }),
   [CommandKind.REENCRYPT_FILES]: fc.record({
     zoneId: mostly(fc.constant(ZONE_ID), inodeId, 4),

@@ -99,7 +99,7 @@ const checks: Checks = {
     within(clientName, c.clientName.length) ??
     (c.edek && checkEdek(c.edek)),
   [CommandKind.CREATE_ENCRYPTION_ZONE]: (c) => within(cipherSuite, c.suite) ?? within(keyName, c.keyName.length),
-  [CommandKind.START_REENCRYPTION]: (c) => within(keyVersion, c.ezKeyVersionName.length),
+  [CommandKind.START_REENCRYPTION]: (c) => within(keyVersion, c.ezKeyVersionName?.length ?? keyVersion.least),
   [CommandKind.REENCRYPT_FILES]: (c) =>
     within(inodeId, c.zoneId) ??
     within(reencrypted, c.files.length + c.failures) ??

@@ -59,6 +59,13 @@ export function listZones(
   return { zones, hasMore: false };
 }
 
+/** The number of zones, with those in deleted trees that are not purged yet. */
+export function countZones({ store }: Tree): number {
+  let count = 0;
+  store.range(...tableBounds(Table.ENCRYPTION_ZONES), () => ++count > 0);
+  return count;
+}
+
 /** The inode id of a zone whose re-encryption has not ended. The zone may have been deleted since. */
 export function firstReencryption(tree: Tree): number | undefined {
   return idAfter(tree, Table.REENCRYPTIONS, 0);

@@ -52,10 +52,11 @@ done << END
 -reencryptZone -cancel -path /zone
 END
 
-distcp=$(hadoop_jar hadoop-distcp)
-java -Xmx600m -cp "$(jars):$distcp" org.apache.hadoop.tools.DistCp "-Dhadoop.tmp.dir=$work/tmp" -px /.reserved/raw/zone /.reserved/raw/copy > distcp.log 2>&1 ||
+"$rfs" crypto -createZone -keyName sales -path /copy > /dev/null
+distcp=$(maven_jar org.apache.hadoop hadoop-distcp 3.4.1)
+java -Xmx600m -cp "$(jars):$distcp" org.apache.hadoop.tools.DistCp "-Dhadoop.tmp.dir=$work/tmp" -px -update /.reserved/raw/zone /.reserved/raw/copy > distcp.log 2>&1 ||
   { tail -n 30 distcp.log >&2; wrong "DistCp"; }
-same "$(ann "$rfs" fs -cat /copy/zone/by-rfs | digest)" "$twice" "DistCp -px copies a zone without its keys, and the copy can be read"
+same "$(ann "$rfs" fs -cat /copy/by-rfs | digest)" "$twice" "DistCp -px copies from zone to zone without decrypting, and the copy can be read"
 
 mkdir many
 for i in $(seq 400); do echo "$i" > "many/$i"; done

@@ -9,25 +9,25 @@ refused() {
   ok "$1"
 }
 
-# hadoop_jar NAME: the path of a jar of Hadoop 3.4.1 that the kit does not have
-hadoop_jar() {
-  local jar=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/$1-3.4.1.jar
-  [ -f "$jar" ] || maven dependency:copy "-Dartifact=org.apache.hadoop:$1:3.4.1" -DoutputDirectory="$(dirname "$jar")"
+# maven_jar GROUP NAME VERSION: the path of a jar that the kit does not have
+maven_jar() {
+  local jar=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/$2-$3.jar
+  [ -f "$jar" ] || maven dependency:copy "-Dartifact=$1:$2:$3" -DoutputDirectory="$(dirname "$jar")"
   echo "$jar"
 }
 
 # start_apache_kms PORT [NAME=VALUE...]: Apache's KMS, which lets everybody do everything but the superuser decrypt. Sets kms_pid.
 start_apache_kms() {
-  local dir=$work/apache-kms cache jar; cache=$("$compat/setup.sh"); jar=$(hadoop_jar hadoop-kms)
+  local dir=$work/apache-kms cache jar; cache=$("$compat/setup.sh"); jar=$(maven_jar org.apache.hadoop hadoop-kms 3.4.1):$(maven_jar org.slf4j jul-to-slf4j 1.7.36)
   mkdir -p "$dir"
   xml "hadoop.kms.http.port=$1" hadoop.kms.http.host=127.0.0.1 "hadoop.kms.key.provider.uri=jceks://file@$dir/keys.jceks" \
     "hadoop.http.temp.dir=$dir/tmp" "${@:2}" > "$dir/kms-site.xml"
   xml "${@:2}" > "$dir/core-site.xml"
   xml default.key.acl.{MANAGEMENT,READ,GENERATE_EEK,DECRYPT_EEK}='*' "hadoop.kms.blacklist.DECRYPT_EEK=$(id -un),hdfs" > "$dir/kms-acls.xml"
-  java --add-opens java.base/java.lang=ALL-UNNAMED -Xmx400m -XX:TieredStopAtLevel=1 ${JAVA_SETTINGS:-} "-Dkms.config.dir=$dir" "-Dkms.log.dir=$dir" \
+  java -Xmx400m -XX:TieredStopAtLevel=1 ${JAVA_SETTINGS:-} "-Dkms.config.dir=$dir" "-Dkms.log.dir=$dir" -Dlog4j.configuration=log4j.properties \
     -cp "$dir:$jar:$cache/conf:$cache/lib/*" org.apache.hadoop.crypto.key.kms.server.KMSWebServer > "$dir/log" 2>&1 &
   kms_pid=$!
-  answers() { kill -0 $kms_pid 2> /dev/null || { tail -n 30 "$dir/log" >&2; wrong "Apache's KMS has ended"; }; curl -so /dev/null "http://127.0.0.1:$1/kms/v1/keys/names"; }
+  answers() { kill -0 $kms_pid 2> /dev/null || { tail -n 30 "$dir/log" >&2; wrong "Apache's KMS has ended"; }; curl -sm 5 -o /dev/null "http://127.0.0.1:$1/kms/v1/keys/names"; }
   wait_for answers "$1"
 }
 

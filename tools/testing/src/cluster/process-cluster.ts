@@ -21,6 +21,7 @@ function timeoutError(message: string): Error {
 
 /** What `rfs up --json` prints. */
 export interface ClusterDescription {
+  readonly kms?: { readonly uri: string };
   readonly hdfs: string;
   readonly webhdfs: string;
   readonly conf: string;

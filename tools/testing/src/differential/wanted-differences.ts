@@ -67,12 +67,6 @@ const WANTED_DIFFERENCES: readonly WantedDifference[] = [
     why: 'Both the quota and the path are wrong. rfs checks the quota first, and Apache the path.',
   },
   {
-    calls: /^getEZForPath$/,
-    here: /^{}$/,
-    there: /^FileNotFoundException: File for given inode path/,
-    why: 'rfs has no encryption zones, so it does not look whether the path exists.',
-  },
-  {
     calls: /^getSnapshotDiffReport/,
     here: /^FileNotFoundException: Directory does not exist/,
     there: /^FileNotFoundException: Invalid inode path/,

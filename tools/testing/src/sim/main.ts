@@ -15,6 +15,7 @@ Runs whole clusters in one process, with faults; the same seed does the same.
   --think MS   between two wishes of a client, on average [as the seed says]
   --datanodes N  0 for files without blocks [as the seed says]
   --upgrades   the members are upgraded one by one; then there are no snapshots
+  --zones      clients make encryption zones [as the seed says]
   --starts N   instead of a cluster: N starts of one datanode's real store, with an operator who makes mistakes
   --bug NAME   look for the planted bugs whose names contain this; "all" for each
 `;
@@ -28,6 +29,7 @@ const { values } = parseArgs({
     think: { type: 'string' },
     datanodes: { type: 'string' },
     upgrades: { type: 'boolean', default: false },
+    zones: { type: 'boolean' },
     starts: { type: 'string' },
     bug: { type: 'string' },
     help: { type: 'boolean', default: false },
@@ -53,6 +55,7 @@ function simulateAll(): void {
     ...(think !== undefined && { thinkMs: Number(think) }),
     ...(datanodes !== undefined && { datanodes: Number(datanodes) }),
     ...(values.upgrades && UPGRADES),
+    ...(values.zones && { zones: true }),
   };
   for (let seed = first; seed < first + runs; seed++) {
     const report = simulate({ seed, ...options });
@@ -82,6 +85,7 @@ function again(seed: number): string {
     seed,
     ...given.map((name) => `--${name} ${values[name]}`),
     ...(values.upgrades ? ['--upgrades'] : []),
+    ...(values.zones ? ['--zones'] : []),
   ].join(' ');
 }
 

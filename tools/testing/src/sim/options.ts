@@ -18,6 +18,8 @@ export interface SimOptions {
   readonly datanodes?: number;
   /** Clients make snapshots. Then they set no quotas in bytes, except in runs without datanodes. */
   readonly snapshots?: boolean;
+  /** Clients make encryption zones. */
+  readonly zones?: boolean;
   /** Many files ask for more replicas than there are datanodes, so their blocks can never be repaired. */
   readonly unsatisfiable?: boolean;
   /** The members begin with an older release, and the operator installs the new one on one machine after another. */

@@ -15,8 +15,10 @@ export const UPGRADES: Partial<SimOptions> = { upgrades: true };
  * then clients do more of everything else.
  */
 export function findPlantedBug({ events, options, bugHooks }: PlantedBug, seed: number): SimReport['violation'] {
-  return simulate({ seed, events, snapshots: options.datanodes === 0, unsatisfiable: false, ...options }, bugHooks)
-    .violation;
+  return simulate(
+    { seed, events, snapshots: options.datanodes === 0, unsatisfiable: false, zones: false, ...options },
+    bugHooks,
+  ).violation;
 }
 
 /**

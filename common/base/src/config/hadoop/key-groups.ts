@@ -37,7 +37,8 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
     `dfs.client.* dfs.http.client.* dfs.webhdfs.socket.* dfs.webhdfs.oauth2.* dfs.balancer.* ipc.client.connect.*
     ipc.client.tcpnodelay ipc.client.low-latency ipc.client.ping ipc.client.bind.*
     ipc.client.async.* hadoop.rpc.socket.* hadoop.socks.server hadoop.security.resolver.impl hadoop.domainname.*
-    hadoop.shell.* fs.client.* fs.automatic.close fs.iostatistics.* fs.creation.parallel.count`,
+    hadoop.shell.* fs.client.* fs.automatic.close fs.iostatistics.* fs.creation.parallel.count hadoop.security.kms.*
+    hadoop.security.crypto.* hadoop.security.key.*`,
   ),
   group(
     'missing',
@@ -65,6 +66,11 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
     'missing',
     'rfs deletes any snapshot at once, also if there are older ones. It never only marks one as deleted.',
     'dfs.namenode.snapshot.deletion.ordered*',
+  ),
+  group(
+    'needless',
+    'Encrypted keys are fetched when a zone needs them, and a re-encryption runs in short slices between other calls.',
+    'dfs.namenode.reencrypt.* dfs.namenode.edek*',
   ),
   group(
     'needless',
@@ -154,11 +160,11 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
     "These keys tune Java's own code for logins, TLS and ciphers. rfs's settings for that are in docs/security.",
     `hadoop.security.group.mapping.* hadoop.security.cred* hadoop.security.kms.* hadoop.security.crypto.*
     hadoop.security.openssl.* hadoop.security.java.* hadoop.security.secure.* hadoop.security.random.*
-    hadoop.security.key.* hadoop.security.saslproperties.* hadoop.security.token.* hadoop.security.service.*
+    hadoop.security.saslproperties.* hadoop.security.token.* hadoop.security.service.*
     hadoop.token* hadoop.http.authentication.* hadoop.ssl.* hadoop.http.sni.* ssl.server.*
     *.https.* *https-* dfs.https.* datanode.https.port dfs.encrypt.data.overwrite.*
     dfs.data.transfer.saslproperties.* dfs.trustedchannel.* dfs.namenode.delegation.*
-    dfs.web.authentication.* dfs.web.ugi dfs.namenode.send.qop.enabled dfs.namenode.*encrypt* dfs.namenode.edek*
+    dfs.web.authentication.* dfs.web.ugi dfs.namenode.send.qop.enabled
     hadoop.security.dns.*`,
   ),
   group(

@@ -1,9 +1,9 @@
-import { kmsOptions } from '../options/kms.js';
 import type { Config } from '../config.js';
 import type { Option } from '../option.js';
 import { balancerOptions } from '../options/balancer.js';
 import { clientOptions } from '../options/client.js';
 import { datanodeOptions } from '../options/datanode.js';
+import { kmsOptions } from '../options/kms.js';
 import { namenodeOptions } from '../options/namenode.js';
 import { HDFS_DEFAULTS } from './generated/defaults.js';
 import { groupOf, UNLISTED_KEYS } from './key-groups.js';

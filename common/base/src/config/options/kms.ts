@@ -4,6 +4,7 @@ import { option, optional } from '../option.js';
 import { isSecure } from '../secure.js';
 import { boolean, choice, duration, integer, text } from '../types.js';
 import { httpSecurityRules, httpsOptions } from './http-security.js';
+import { ldapIsComplete } from './ldap.js';
 import { securityOptions } from './security.js';
 
 /** The settings of `rfs kms`. */
@@ -71,25 +72,18 @@ export const kmsOptions = {
   }),
 };
 
-const { kmsDirectory, kmsSecretFile, kmsAuthentication, kmsHost } = kmsOptions;
+const { kmsDirectory, kmsSecretFile, kmsHost } = kmsOptions;
 
 /** Conditions that these settings must meet together. */
 export const kmsRules: readonly ConfigRule[] = [
   ...httpSecurityRules,
+  ldapIsComplete,
   {
     options: [kmsDirectory, kmsSecretFile],
     check: (config) =>
       config.get(kmsDirectory) !== undefined && config.get(kmsSecretFile) !== undefined
         ? undefined
         : 'the KMS needs a directory for its keys and a file for its master secret: give --dir and --secret-file',
-  },
-  {
-    options: [kmsAuthentication, securityOptions.authentication],
-    check: (config) => {
-      const own = config.get(kmsAuthentication);
-      if (own === undefined || own === config.get(securityOptions.authentication)) return undefined;
-      return 'the KMS must check logins as its cluster does: remove the first key';
-    },
   },
   {
     options: [httpsOptions.httpPolicy, kmsHost, securityOptions.authentication],

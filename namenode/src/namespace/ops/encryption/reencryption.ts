@@ -41,6 +41,8 @@ export function startReencryption(context: OpContext, command: StartReencryption
   if (isBeingReencrypted(zone)) {
     return failure('IOException', `Zone ${pathOf(zone.root)} is already submitted for re-encryption.`);
   }
+  if (ezKeyVersionName === undefined)
+    return failure('RetriableException', `The zone ${command.path} has just been made`);
   const foreign = checkVersionOfKey(ezKeyVersionName, zone.info.keyName);
   if (foreign !== undefined) return foreign;
   const submissionTime = context.view.state.timeMs;

@@ -68,7 +68,10 @@ const VERBS: Readonly<Record<string, Verb>> = {
     refused: 2,
     parse(words) {
       const path = required(words, '-path', 'path');
-      return async (admin) => ({ json: { trash: await provisionTrash(admin, path) }, text: `Created a trash directory for ${path}\n` });
+      return async (admin) => ({
+        json: { trash: await provisionTrash(admin, path) },
+        text: `Created a trash directory for ${path}\n`,
+      });
     },
   },
   '-getFileEncryptionInfo': {
@@ -91,7 +94,10 @@ const VERBS: Readonly<Record<string, Verb>> = {
       const action = start ? 'START' : 'CANCEL';
       return async (admin) => {
         const at = admin.at(path);
-        await at.calls.call('reencryptEncryptionZone', { zone: at.path, action: ReencryptActionProto[`${action}_REENCRYPT`] });
+        await at.calls.call('reencryptEncryptionZone', {
+          zone: at.path,
+          action: ReencryptActionProto[`${action}_REENCRYPT`],
+        });
         const text = `re-encrypt command successfully submitted for zone: ${path} action: ${action}\n`;
         return { text, json: { path: at.path, action } };
       };
@@ -206,7 +212,12 @@ function helpText(names: readonly string[]): string {
 }
 
 /** Refusals that Hadoop's client shows with their own class. All others are shown as a RemoteException. */
-const UNWRAPPED = ['AccessControlException', 'FileAlreadyExistsException', 'SafeModeException', 'UnresolvedPathException'];
+const UNWRAPPED = [
+  'AccessControlException',
+  'FileAlreadyExistsException',
+  'SafeModeException',
+  'UnresolvedPathException',
+];
 
 /** `rfs crypto`: with the arguments, output and exit codes of HDFS's CryptoAdmin. */
 export const crypto: Command = {

@@ -6,9 +6,14 @@ import type { CommandContext } from '../../terminal/index.js';
 import { Admin } from '../dfsadmin/connection.js';
 
 /** A client of the KMS: the named one, the configured one, or that of the namenode. Undefined when there is none. */
-export async function openKms(generic: GenericOptions, context: CommandContext, named?: string): Promise<KmsClient | undefined> {
+export async function openKms(
+  generic: GenericOptions,
+  context: CommandContext,
+  named?: string,
+): Promise<KmsClient | undefined> {
   const found = clientConfig(generic, context);
-  const uri = named ?? found.config.get(clientOptions.keyProviderPath) ?? (await ofNamenode(new Admin(generic, context)));
+  const uri =
+    named ?? found.config.get(clientOptions.keyProviderPath) ?? (await ofNamenode(new Admin(generic, context)));
   return uri ? new KmsClient({ ...found, uri, clock: systemClock }) : undefined;
 }
 

@@ -25,6 +25,7 @@ import {
   keepNothing,
   limitAllTypes,
   protectByFile,
+  skipReencryption,
 } from './states.js';
 
 /** A bug that the simulator must find within `events` events, with any seed. */
@@ -227,6 +228,12 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     events: 200_000,
     options: { clients: 12 },
     bugHooks: { apply: hideRenames },
+  },
+  {
+    name: 'a re-encryption leaves out files',
+    events: 200_000,
+    options: { zones: true, snapshots: false, datanodes: 0, clients: 12, faultMs: 10_000 },
+    bugHooks: { apply: skipReencryption },
   },
   {
     name: 'a snapshot shows later changes',

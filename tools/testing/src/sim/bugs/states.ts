@@ -106,3 +106,14 @@ export function hideRenames(entries: readonly LogEntry[], { running }: SimMember
   if (running !== undefined) feedOf(running.machine).renamed = () => {};
   return entries;
 }
+
+/** Records the progress of a re-encryption, but gives its files no new EDEKs. */
+export function skipReencryption(entries: readonly LogEntry[]): readonly LogEntry[] {
+  return entries.map((entry) => {
+    if (entry.kind !== EntryKind.normal) return entry;
+    const { command } = decodeChange(entry.data);
+    if (command.kind !== CommandKind.REENCRYPT_FILES) return entry;
+    const message = command.message as CommandMessage<typeof CommandKind.REENCRYPT_FILES>;
+    return { ...entry, data: encodeAgain(command, { ...message, files: [] }) };
+  });
+}

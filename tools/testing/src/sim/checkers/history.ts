@@ -72,6 +72,9 @@ const REMEMBERED: readonly number[] = [
   CommandKind.RENAME_SNAPSHOT,
   CommandKind.DELETE_SNAPSHOT,
   CommandKind.CANCEL_TOKEN,
+  CommandKind.CREATE_ENCRYPTION_ZONE,
+  CommandKind.START_REENCRYPTION,
+  CommandKind.CANCEL_REENCRYPTION,
 ];
 /** For these kinds, the answer false is remembered too, because it means that the work has begun. */
 const ALSO_FALSE: readonly number[] = [CommandKind.TRUNCATE, CommandKind.RELEASE_LEASE];

@@ -4,7 +4,7 @@ import { HdfsFileStatusProto_FileType as FileType } from '@rfs/protocol/messages
 import { type ClientMethod, methodTable } from '@rfs/protocol/service';
 import { blockText } from '../model/commands.js';
 import { REFUSED } from '../model/model-blocks.js';
-import { statusText } from '../model/model-files.js';
+import { edekText, statusText } from '../model/model-files.js';
 
 const POOL = 'BP-sim';
 
@@ -76,5 +76,6 @@ function fileText({ fs }: GetFileInfoResponseProto): string {
     mtimeMs: fs.modification_time,
     lengthBytes: fs.length,
     replication: fs.block_replication ?? 0,
+    edek: fs.fileEncryptionInfo && edekText(fs.fileEncryptionInfo),
   });
 }

@@ -1,10 +1,11 @@
 import type { Random } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
-import type {
-  DatanodeInfoProto,
-  GetFileInfoResponseProto,
-  LocatedBlockProto,
-  LocatedBlocksProto,
+import {
+  CryptoProtocolVersionProto,
+  type DatanodeInfoProto,
+  type GetFileInfoResponseProto,
+  type LocatedBlockProto,
+  type LocatedBlocksProto,
 } from '@rfs/protocol/messages';
 import type { ClientMethod } from '@rfs/protocol/service';
 import { blocksText } from '../model/model-files.js';
@@ -79,7 +80,7 @@ export function* writeFile(worker: Worker, path: string, replication: number, ov
     createParent: true,
     replication,
     blockSize: 1 << 20,
-    cryptoProtocolVersion: [],
+    cryptoProtocolVersion: [CryptoProtocolVersionProto.ENCRYPTION_ZONES],
   };
   const created = yield* ask<{ fs: { fileId: number } }>('create', request);
   if (isFailure(created)) return;

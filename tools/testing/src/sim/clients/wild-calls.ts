@@ -1,5 +1,6 @@
 import { ByteReader, type Codec, encoded } from '@rfs/base/bytes';
 import type { Random } from '@rfs/base/env';
+import { CryptoProtocolVersionProto } from '@rfs/protocol/messages';
 import { protocols } from '@rfs/protocol/rpc';
 import type { ClientMethod } from '@rfs/protocol/service';
 import type { Asked } from './calls.js';
@@ -34,7 +35,7 @@ const CALLS: readonly Draw[] = [
       createParent: true,
       replication: int(),
       blockSize: long(),
-      cryptoProtocolVersion: [],
+      cryptoProtocolVersion: [CryptoProtocolVersionProto.ENCRYPTION_ZONES],
     },
   }),
 ];

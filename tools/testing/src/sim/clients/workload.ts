@@ -1,6 +1,6 @@
 import type { Random } from '@rfs/base/env';
 import { AclScope, AclType, aclToProto } from '@rfs/protocol/attributes';
-import { StorageTypeProto, XAttrProto_XAttrNamespaceProto } from '@rfs/protocol/messages';
+import { ReencryptActionProto, StorageTypeProto, XAttrProto_XAttrNamespaceProto } from '@rfs/protocol/messages';
 import type { ClientMethod } from '@rfs/protocol/service';
 import type { Asked } from './calls.js';
 import { drawInvalidCall } from './wild-calls.js';
@@ -45,6 +45,8 @@ export interface Bounds {
   readonly writes: boolean;
   /** Clients make snapshots and read what is in them. */
   readonly snapshots: boolean;
+  /** Clients make encryption zones and re-encrypt them. */
+  readonly zones: boolean;
   /** The lowest and the highest replication factor of files. */
   readonly replication: readonly [number, number];
   /** Every second file instead asks for more replicas than there are datanodes. */
@@ -89,6 +91,7 @@ export function drawOperation(
   const file = files.pick(random) ?? hot;
   const path = pick(random, [hot, file, pick(random, PATHS)]);
   if (bounds.snapshots && random.below(bounds.writes ? 5 : 3) === 0) return drawOfSnapshots(random, bounds);
+  if (bounds.zones && random.below(8) === 0) return { type: 'call', call: drawOfZones(random) };
   if (draw < 18) return { type: 'status', path, coordinated: true };
   if (draw < 33) return { type: 'status', path, coordinated: false };
   if (draw < 35) return { type: 'sync' };
@@ -113,6 +116,17 @@ function drawOfSnapshots(random: Random, { writes }: Bounds): Operation {
   if (draw < 8) return call('createSnapshot', { snapshotRoot, snapshotName: name });
   if (draw < 9) return call('renameSnapshot', { snapshotRoot, snapshotOldName: name, snapshotNewName: other });
   return call('deleteSnapshot', { snapshotRoot, snapshotName: name });
+}
+
+/** Only an empty directory can become a zone, so some are made and emptied for it. */
+function drawOfZones(random: Random): Asked {
+  const src = pick(random, random.below(3) > 0 ? TOPS : DIRECTORIES);
+  const draw = random.below(20);
+  if (draw < 1) return { method: 'delete', request: { src, recursive: true } };
+  if (draw < 4) return { method: 'mkdirs', request: { src, masked: { perm: 0o777 }, createParent: true } };
+  if (draw < 12) return { method: 'createEncryptionZone', request: { src, keyName: pick(random, ['k', 'l']) } };
+  const action = draw < 19 ? ReencryptActionProto.START_REENCRYPT : ReencryptActionProto.CANCEL_REENCRYPT;
+  return { method: 'reencryptEncryptionZone', request: { zone: src, action } };
 }
 
 /** What a change may refer to. */

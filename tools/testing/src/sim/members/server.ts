@@ -88,6 +88,7 @@ export class NamenodeProcess implements SimServer {
       hostName: this.name,
       callers: new Callers(groups, { owner: SUPERUSER, supergroup: 'supergroup', permissionsEnabled: true }),
       hosts: this.hosts,
+      keyProvider: world.kms?.seenBy(process),
       metaFiles: new MetaFiles(member.disk, '/logs'),
       forwarder: this.forwarder,
       sendAccessTimes: () => {},

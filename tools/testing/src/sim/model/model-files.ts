@@ -1,3 +1,5 @@
+import type { Edek } from '@rfs/namenode/namespace';
+
 /** A block of a file in the model. */
 export interface ModelBlock {
   readonly id: number;
@@ -45,6 +47,12 @@ export interface ModelNode {
   readonly typeQuotas: Map<number, number>;
   /** Id of the node's own storage policy; 0 if it inherits the policy of its parent. */
   policy: number;
+  /** For the root of an encryption zone: its key, and how far its re-encryption is. */
+  zone:
+    | { readonly keyName: string; readonly running: { readonly version: string; readonly after: string } | undefined }
+    | undefined;
+  /** For a file in an encryption zone: see `edekText`. */
+  edek: string | undefined;
   /** The snapshots that saw the node at its present place, and for a directory the entries that only snapshots have. */
   seen: ReadonlySet<ModelSnapshot>;
   readonly gone: GoneEntry[];
@@ -104,6 +112,8 @@ function newNode(
     spaceQuotaBytes: -1,
     typeQuotas: new Map(),
     policy: 0,
+    zone: undefined,
+    edek: undefined,
     seen: new Set(),
     gone: [],
     followers: new Map(),
@@ -115,6 +125,16 @@ export function put(parent: ModelNode, name: string, node: ModelNode): void {
   node.parent = parent;
 }
 
+/** The root of the innermost encryption zone that has the node. */
+export function zoneOf(node: ModelNode | undefined): ModelNode | undefined {
+  return node === undefined || node.zone !== undefined ? node : zoneOf(node.parent);
+}
+
+/** The text with which the encrypted keys of files are compared. */
+export function edekText({ key, iv, ezKeyVersionName }: Edek): string {
+  return `${ezKeyVersionName} ${Buffer.from(key).toString('hex')} ${Buffer.from(iv).toString('hex')}`;
+}
+
 /** What a read of a path returns. */
 export interface NodeStatus extends Ownership {
   /** True when the path leads over a symbolic link, which the reader must follow. */
@@ -124,18 +144,19 @@ export interface NodeStatus extends Ownership {
   readonly mtimeMs: number;
   readonly lengthBytes: number;
   readonly replication: number;
+  readonly edek: string | undefined;
 }
 
 export function statusOf(node: ModelNode): NodeStatus {
-  const { id, owner, group, mode, mtimeMs, replication } = node;
+  const { id, owner, group, mode, mtimeMs, replication, edek } = node;
   const [isLink, isDirectory] = [node.target !== undefined, node.children !== undefined];
-  return { isLink, isDirectory, id, owner, group, mode, mtimeMs, lengthBytes: statusLengthOf(node), replication };
+  return { isLink, isDirectory, id, owner, group, mode, mtimeMs, lengthBytes: statusLengthOf(node), replication, edek };
 }
 
 /** Returns true when a read of `node` now returns the same as `status`. */
 export function isStatusOf(status: NodeStatus, node: ModelNode): boolean {
   const { id, owner, group, mode, mtimeMs, replication } = node;
-  const isSame = status.id === id && status.mode === mode && status.mtimeMs === mtimeMs;
+  const isSame = status.id === id && status.mode === mode && status.mtimeMs === mtimeMs && status.edek === node.edek;
   const isOwned = status.owner === owner && status.group === group;
   return isSame && isOwned && status.replication === replication && status.lengthBytes === statusLengthOf(node);
 }
@@ -166,8 +187,8 @@ export function statusText(status: NodeStatus | undefined): string {
   const { id, owner, group, mode } = status;
   const whose = `${owner}:${group}`;
   if (status.isDirectory) return `directory ${id} ${whose} ${mode}`;
-  const { mtimeMs, lengthBytes, replication } = status;
-  return `file ${id} ${whose} ${mode} ${mtimeMs} ${lengthBytes}*${replication}`;
+  const { mtimeMs, lengthBytes, replication, edek } = status;
+  return `file ${id} ${whose} ${mode} ${mtimeMs} ${lengthBytes}*${replication}${edek ? ` ${edek}` : ''}`;
 }
 
 export function namesOf(path: string): string[] {

@@ -1,12 +1,13 @@
 import type { CommandKind, CommandMessage } from '@rfs/namenode/namespace';
 import { type ModelCaller, may, mayMake, mayRemoveBelow, mayTake, mayWalk, READ, WRITE } from './model-access.js';
 import { REFUSED } from './model-blocks.js';
-import { type ModelNode, put } from './model-files.js';
+import { type ModelNode, put, zoneOf } from './model-files.js';
 import { leaveMoved } from './model-gone.js';
 import { type ModelPath, textOf, walk, walkTo } from './model-path.js';
 import type { ModelProtection } from './model-protection.js';
 import { Growth, hasRoom, hasRoomForMove, policyOf, reservedOf } from './model-quotas.js';
 import { freeze, type ModelSnapshots } from './model-snapshots.js';
+import { staysInZone } from './model-zones.js';
 
 type Message<K extends CommandKind> = CommandMessage<K>;
 
@@ -30,7 +31,7 @@ export function rename(
   if (textOf(source) === textOf(target)) return 'true';
   if (isBelow(target, source) || source.last.target === textOf(target)) return 'false';
   if (target.parent === undefined || target.last !== undefined) return 'false';
-  if (snapshots.nest(source.last, target.parent)) return REFUSED;
+  if (snapshots.nest(source.last, target.parent) || !staysInZone(source.parent!, target.parent)) return REFUSED;
   if (!hasRoomForMove(source.last, target.parent, undefined, snapshots.countsTwice)) return REFUSED;
   move(source, target);
   return 'true';
@@ -55,7 +56,7 @@ export function rename2(
   if (moved === undefined || parent === undefined) return REFUSED;
   if (snapshots.hold(moved) || snapshots.hold(replaced) || snapshots.nest(moved, parent)) return REFUSED;
   if (textOf(source) === textOf(target) || isBelow(target, source)) return REFUSED;
-  if (moved.target === textOf(target)) return REFUSED;
+  if (moved.target === textOf(target) || !staysInZone(source.parent!, parent)) return REFUSED;
   if (replaced !== undefined) {
     const isAlike = (replaced.children === undefined) === (moved.children === undefined);
     if (!isAlike || m.overwrite !== true || (replaced.children?.size ?? 0) > 0) return REFUSED;
@@ -81,7 +82,7 @@ export function concat(
   const { last: file, parent } = target;
   if (!mayWalk(caller, target) || file === undefined || parent === undefined || !may(caller, file, WRITE))
     return undefined;
-  if (file.children !== undefined || file.holder !== undefined) return undefined;
+  if (file.children !== undefined || file.holder !== undefined || zoneOf(file) !== undefined) return undefined;
   const sources = m.sources.map((path) => walkTo(root, path));
   if (new Set(sources.map(({ last }) => last)).size < sources.length || sources.length === 0) return undefined;
   const growth = new Growth();

@@ -2,7 +2,7 @@ import { CommandKind, type CommandMessage, type DecodedCommand } from '@rfs/name
 import { type ModelCaller, may, mayMake, mayMark, mayRemoveBelow, mayTake, mayWalk, WRITE } from './model-access.js';
 import { changeList, inherit, setXAttr } from './model-attributes.js';
 import { ModelBlocks, REFUSED } from './model-blocks.js';
-import { type ModelNode, newDirectory, newFile, newLink, put } from './model-files.js';
+import { edekText, type ModelNode, newDirectory, newFile, newLink, put, zoneOf } from './model-files.js';
 import { leaveDeleted } from './model-gone.js';
 import { concat, rename, rename2 } from './model-moves.js';
 import { type ModelPath, walkTo } from './model-path.js';
@@ -10,6 +10,7 @@ import { ModelProtection } from './model-protection.js';
 import { Growth, hasRoom, policyOf, reservedOf } from './model-quotas.js';
 import { DOT_SNAPSHOT, followWriter, freeze, ModelSnapshots } from './model-snapshots.js';
 import { ModelTokens } from './model-tokens.js';
+import { changeZone, fitsZone, reencrypt } from './model-zones.js';
 
 const FIRST_INODE = 16385;
 /** Limits for what clients may request (dfs.replication.max, dfs.namenode.fs-limits.min-block-size). */
@@ -105,6 +106,14 @@ export class ModelFiles {
         for (const { id } of gone ?? []) this.files.delete(id);
         return gone === undefined ? REFUSED : 'true';
       }
+      case CommandKind.CREATE_ENCRYPTION_ZONE:
+      case CommandKind.START_REENCRYPTION:
+      case CommandKind.CANCEL_REENCRYPTION: {
+        const to = walkTo(root, (message as Message<typeof kind>).path);
+        return caller.superuser && mayWalk(caller, to) ? changeZone(to.last, kind, message) : REFUSED;
+      }
+      case CommandKind.REENCRYPT_FILES:
+        return reencrypt(root, message as Message<typeof kind>);
       case CommandKind.CREATE_SYMLINK:
         return this.link(caller, message as Message<typeof kind>);
       case CommandKind.DELETE:
@@ -229,12 +238,14 @@ export class ModelFiles {
     if (!mayWalk(caller, to) || !mayMake(caller, to)) return REFUSED;
     if (replaced === undefined ? !this.mayAdd(caller, to) : !this.mayReplace(caller, replaced, flags)) return REFUSED;
     if (replication < 1 || replication > MAX_REPLICAS || blockSizeBytes < MIN_BLOCK_BYTES) return REFUSED;
+    if (!fitsZone(to.above.at(-1)!, command)) return REFUSED;
     if (replaced !== undefined) this.removeNode(replaced);
     const parent = this.makeAbove(caller, to, to.above.at(-1)!.mode);
     const ownership = { owner: caller.user, group: parent.group, mode: mode & 0o1777 };
     const file = inherit(newFile(++this.lastId, ownership, blockSizeBytes), parent, command.unmaskedMode ?? mode);
     file.mtimeMs = this.timeMs;
     file.holder = clientName;
+    file.edek = zoneOf(parent) && edekText(command.edek!);
     file.replication = replication;
     put(parent, to.names.at(-1)!, file);
     this.files.set(file.id, file);

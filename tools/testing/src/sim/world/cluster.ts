@@ -19,6 +19,7 @@ import { MemberMachine } from '../members/member.js';
 import type { SimOptions } from '../options.js';
 import { DatanodeAdmin, DatanodeMachine } from '../storage/index.js';
 import { must } from './failure.js';
+import { SimKms } from './kms.js';
 import { FAIR, SimNetwork } from './network.js';
 import { Scheduler } from './scheduler.js';
 import type { BugHooks, Call, ForwardedCall, Reply, Running, SimDatanode, SimMember, World } from './types.js';
@@ -58,6 +59,7 @@ export class SimCluster implements World {
   readonly losesDisks: boolean;
   readonly files = new RecentFiles();
   readonly capturesOpenFiles: boolean;
+  readonly kms: SimKms | undefined;
   readonly bounds: Bounds;
   isEnding = false;
   quietMs = 0;
@@ -85,7 +87,9 @@ export class SimCluster implements World {
     const snapshots = options.snapshots ?? (datanodes === 0 || this.random.fork('snapshots').below(2) === 0);
     const unsatisfiable = options.unsatisfiable ?? this.random.fork('unsatisfiable').below(4) === 0;
     this.capturesOpenFiles = this.random.fork('open files').below(4) === 0;
-    this.bounds = { writes: datanodes > 0, snapshots, replication, unsatisfiable };
+    const zones = options.zones ?? this.random.fork('zones').below(3) === 0;
+    this.kms = zones ? new SimKms(this.random.fork('kms')) : undefined;
+    this.bounds = { writes: datanodes > 0, snapshots, zones, replication, unsatisfiable };
     this.blockChecker = new BlockChecker(this);
     const all = this.members.map(({ member }) => member);
     const initialMembers = (options.beginsAlone ?? shape.below(5) === 0) ? all.slice(0, 1) : all;

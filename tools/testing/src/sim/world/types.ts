@@ -31,6 +31,7 @@ import type { ImageStore } from '../members/image-store.js';
 import type { ModelBlock } from '../model/model-files.js';
 import type { SimReplica } from '../storage/replica.js';
 import type { ReplicaWork } from '../storage/replica-work.js';
+import type { SimKms } from './kms.js';
 import type { SimNetwork } from './network.js';
 import type { SimProcess } from './process.js';
 import type { Scheduler } from './scheduler.js';
@@ -57,6 +58,8 @@ export interface World {
   /** Limits for what clients do. */
   readonly capturesOpenFiles: boolean;
   readonly bounds: Bounds;
+  /** Undefined in runs without encryption zones. */
+  readonly kms: SimKms | undefined;
   /** Clients begin nothing new. */
   isEnding: boolean;
   /** Clients begin nothing new before this time. */
