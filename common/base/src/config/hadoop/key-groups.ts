@@ -158,7 +158,7 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
   group(
     'needless',
     "These keys tune Java's own code for logins, TLS and ciphers. rfs's settings for that are in docs/security.",
-    `hadoop.security.group.mapping.* hadoop.security.cred* hadoop.security.kms.* hadoop.security.crypto.*
+    `hadoop.security.group.mapping.* hadoop.security.cred*
     hadoop.security.openssl.* hadoop.security.java.* hadoop.security.secure.* hadoop.security.random.*
     hadoop.security.saslproperties.* hadoop.security.token.* hadoop.security.service.*
     hadoop.token* hadoop.http.authentication.* hadoop.ssl.* hadoop.http.sni.* ssl.server.*
