@@ -14,13 +14,14 @@ import type { DatanodeEnv } from './env.js';
  */
 export function openWebHdfs(
   config: Config,
-  { clock, random, log, tracer }: DatanodeEnv,
+  { clock, random, log, tracer, credentials }: DatanodeEnv,
   lifecycle: Lifecycle,
   localReplicas: LocalReads,
   dataHost: string,
 ): HttpPlugin {
   const callFrom = (host: string): string | undefined => callingAddress(dataHost, host);
   const fileSystems = new ClientPool({
+    credentials,
     config,
     clock,
     random: random.fork('webhdfs'),

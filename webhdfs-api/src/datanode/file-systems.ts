@@ -12,6 +12,8 @@ import { UserFiles } from './user-files.js';
 export interface ClientPoolOptions {
   /** Must be loaded with `clientOptions`. */
   readonly config: Config;
+  /** Those of the datanode. They are only shown to a KMS, to act for the owner of a token. */
+  readonly credentials?: Credentials | undefined;
   readonly clock: Clock;
   readonly random: Random;
   /** Undefined when traces are off. */
@@ -103,7 +105,7 @@ export class ClientPool implements FileSystems {
       config,
       ...user,
       // The datanode's own keytab and certificate would make every caller a superuser.
-      credentials: token && new Credentials(config, {}).withToken(token),
+      credentials: token && (this.options.credentials ?? new Credentials(config, {})).withToken(token),
       clock,
       random: own,
       tracer,
