@@ -61,7 +61,8 @@ same "$(ann "$rfs" fs -cat /copy/by-rfs | digest)" "$twice" "DistCp -px copies f
 mkdir many
 for i in $(seq 400); do echo "$i" > "many/$i"; done
 ann "$rfs" fs -put many /zone
-hadoop_key roll sales > /dev/null
+# Hadoop fails after a roll if one of the hosts is down.
+hadoop_key roll sales -provider "${KMS/127.0.0.2;/}" > /dev/null
 status() { "$rfs" crypto -listReencryptionStatus --json | python3 -c "import json,sys; print(json.load(sys.stdin)[0]['$1'])"; }
 leader=$(describe "[n['pid'] for n in d['namenodes'] if n['state'] == 'active'][0]")
 "$rfs" crypto -reencryptZone -start -path /zone > /dev/null
