@@ -1,6 +1,7 @@
-import { createHmac, timingSafeEqual } from 'node:crypto';
+import { createHmac } from 'node:crypto';
 import type { ServerResponse } from 'node:http';
 import type { Clock } from '@rfs/base/env';
+import { isSamePassword } from '../tokens/index.js';
 import { isOverTls } from './connection.js';
 
 /** The signed cookie of a login, with the name and the format of Hadoop's AuthenticationFilter. */
@@ -40,7 +41,7 @@ export class SignedCookies {
     const [, text = '', expiry, signature = ''] = /^(.*&e=(\d{1,15}))&s=(.*)$/.exec(value) ?? [];
     if (expiry === undefined || Number(expiry) <= this.options.clock.nowMs()) return undefined;
     const [given, right] = [Buffer.from(signature), Buffer.from(this.signatureOf(name, text, Number(expiry)))];
-    return given.length === right.length && timingSafeEqual(given, right) ? new URLSearchParams(text) : undefined;
+    return isSamePassword(given, right) ? new URLSearchParams(text) : undefined;
   }
 
   /** Sets a cookie until the browser ends, or removes it. Scripts cannot read it, and other sites cannot use it. */

@@ -1,4 +1,4 @@
-import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import type { Clock } from '@rfs/base/env';
 import type {
   AccessModeProto,
@@ -15,6 +15,7 @@ import {
   decodeBlockIdentifier,
   encodeBlockIdentifier,
 } from './block-identifier.js';
+import { isSamePassword, tokenPassword } from './password.js';
 
 const BLOCK_TOKEN_KIND = 'HDFS_BLOCK_TOKEN';
 const NONCE_BYTES = 8;
@@ -50,8 +51,6 @@ export class BlockTokenRefusal {
 const NO_TOKEN = new BlockTokenRefusal('missing', 'The request has no block token. Get one from a namenode');
 const FORGED = new BlockTokenRefusal('invalid', "Block token doesn't have the correct token password");
 
-const sign = (key: Uint8Array, data: Uint8Array): Buffer => createHmac('sha1', key).update(data).digest();
-
 /**
  * The keys of a block pool, with which block tokens and data encryption keys are made and checked
  * (BlockTokenSecretManager). Namenodes give them to datanodes and to the balancer.
@@ -84,7 +83,7 @@ export class BlockKeys {
     const { keyId, key, expiryMs } = this.current();
     const id = { expiryMs, keyId, user, poolId, blockId, modes, storageTypes: [], storageIds: [] };
     const identifier = encodeBlockIdentifier(id, this.format);
-    return { identifier, password: sign(key, identifier), kind: BLOCK_TOKEN_KIND, service: '' };
+    return { identifier, password: tokenPassword(key, identifier), kind: BLOCK_TOKEN_KIND, service: '' };
   }
 
   /** Undefined when the token is authentic, has not expired, and allows the access. */
@@ -93,7 +92,7 @@ export class BlockKeys {
     const found = this.lookUp(token.identifier);
     if (found instanceof BlockTokenRefusal) return found;
     const { id, password } = found;
-    if (password.length !== token.password.length || !timingSafeEqual(password, token.password)) return FORGED;
+    if (!isSamePassword(token.password, password)) return FORGED;
     const problem = whyNotAllowed(id, access);
     return problem === undefined ? undefined : new BlockTokenRefusal('not_allowed', `Block token ${problem}`);
   }
@@ -109,7 +108,7 @@ export class BlockKeys {
       return new BlockTokenRefusal('expired', `Block token is expired since ${lateMs} ms. ${advice}`);
     }
     const key = this.validKey(id.keyId);
-    if (key !== undefined) return { id, password: sign(key, identifier) };
+    if (key !== undefined) return { id, password: tokenPassword(key, identifier) };
     const advice = 'It may be from another cluster, or this datanode cannot reach its namenodes';
     return new BlockTokenRefusal('unknown_key', `Block token has the unknown key ${id.keyId}. ${advice}`);
   }
@@ -118,14 +117,21 @@ export class BlockKeys {
   newEncryptionKey(blockPoolId: string, encryptionAlgorithm?: string): DataEncryptionKeyProto {
     const { keyId, key, expiryMs: expiryDate } = this.current();
     const nonce = randomBytes(NONCE_BYTES);
-    return { keyId: keyId >>> 0, blockPoolId, nonce, encryptionKey: sign(key, nonce), expiryDate, encryptionAlgorithm };
+    return {
+      keyId: keyId >>> 0,
+      blockPoolId,
+      nonce,
+      encryptionKey: tokenPassword(key, nonce),
+      expiryDate,
+      encryptionAlgorithm,
+    };
   }
 
   /** Computes a key of {@link newEncryptionKey} again. Undefined when the block key is unknown or has expired. */
   encryptionKeyOf(keyId: number, nonce: Uint8Array): Uint8Array | undefined {
     // A longer nonce could be the identifier of a token, and the result would be its password.
     const key = nonce.length === NONCE_BYTES ? this.validKey(keyId) : undefined;
-    return key && sign(key, nonce);
+    return key && tokenPassword(key, nonce);
   }
 
   private current(): { keyId: number; key: Uint8Array; expiryMs: number } {

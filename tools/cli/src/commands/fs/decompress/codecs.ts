@@ -85,8 +85,8 @@ async function* throughZlib(
   format: string,
 ): AsyncGenerator<Uint8Array, void> {
   async function* copies(): AsyncGenerator<Uint8Array> {
-    // The decompressor stores pieces for later, so it gets copies.
-    for await (const piece of compressed) yield piece.slice();
+    // The decompressor stores pieces for later, so it gets copies. The `slice` of a Buffer is no copy.
+    for await (const piece of compressed) yield new Uint8Array(piece);
   }
   const source = Readable.from(copies(), { objectMode: false });
   // An error of the source is passed on to the reader of the decompressed data.
