@@ -25,6 +25,7 @@ export {
 export { spaceOf } from './inodes/usage.js';
 export { type XAttr, xattrSize } from './inodes/xattr.js';
 export type { Leases } from './leases/leases.js';
+export { openFileRow } from './leases/open-file-row.js';
 export { checkMaySetQuota } from './ops/attributes/set-quota.js';
 export type { AllocatedBlock } from './ops/files/add-block.js';
 export type { AppendedFile } from './ops/files/append.js';
@@ -43,7 +44,6 @@ export {
   type FileBlocks,
   getBlocksOfInode,
   getFileBlocks,
-  openFileRow,
 } from './reads/blocks.js';
 export { type ContentSummary, getContentSummary, getQuotaUsage } from './reads/content-summary.js';
 export {
@@ -84,7 +84,13 @@ export { pathInSnapshot } from './reads/snapshots/tree-version.js';
 export { type Space, type SpaceOrder, SpaceScan, spaceOfInode } from './reads/space.js';
 export { openStored, type StoredNamespace } from './reads/stored-namespace.js';
 export { TreeWalk } from './reads/tree-walk.js';
-export { type FileForWriting, getBlockBefore, getFileForWriting, getFileOfHolder } from './reads/writing.js';
+export {
+  type FileForWriting,
+  getBlockBefore,
+  getFileForWriting,
+  getFileOfHolder,
+  mayUseBlocks,
+} from './reads/writing.js';
 export { accessListText, getXAttrs, readableXAttrs } from './reads/xattrs.js';
 export type { Refusal } from './refusal.js';
 export { safeModeText } from './refusal.js';
@@ -92,6 +98,7 @@ export { usesRetryCache } from './retry-cache/replies.js';
 export { stateHash } from './rows/hash.js';
 export type { Limits } from './rows/limits.js';
 export { BlockState, type IdentityRow } from './rows/records.js';
+export { MAX_NAME_LENGTH } from './rows/string-table.js';
 export { NEWEST_VERSION, RELEASE, type Release } from './rows/versions.js';
 export type { MappedBlock } from './snapshots/snapshot-blocks.js';
 export type { Snapshot } from './snapshots/snapshot-manager.js';

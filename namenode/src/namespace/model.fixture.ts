@@ -24,7 +24,8 @@ export interface Node {
   replication: number;
   /** Null for files. */
   children: Map<string, Node> | null;
-  open: boolean;
+  /** The user who writes the file; undefined when it is closed. */
+  writer?: User | undefined;
 }
 
 /** An answer of the model. For a refusal it is only the code. */
@@ -56,7 +57,7 @@ export class ModelFs {
     if (names.length > 0 && !may(user, parent as Node, 2)) return 'AccessControlException';
     if (node !== undefined) {
       if (node.kind === 'dir') return 'FileAlreadyExistsException';
-      if (!overwrite) return node.open ? 'AlreadyBeingCreatedException' : 'FileAlreadyExistsException';
+      if (!overwrite) return node.writer ? 'AlreadyBeingCreatedException' : 'FileAlreadyExistsException';
       if (!may(user, node, 2)) return 'AccessControlException';
     } else if (!createParent && chain.length < names.length) return 'FileNotFoundException';
     const last = names.at(-1) as string;
@@ -70,7 +71,7 @@ export class ModelFs {
       xattrs: new Map(),
       replication: 2,
       children: null,
-      open: true,
+      writer: user,
     });
     return {};
   }
@@ -81,7 +82,8 @@ export class ModelFs {
     const { node } = walked;
     if (node === undefined) return 'FileNotFoundException';
     if (node.kind === 'dir') return 'LeaseExpiredException';
-    node.open = false;
+    if (node.writer && ![node.writer, node.owner, 'root'].includes(user)) return 'LeaseExpiredException';
+    node.writer = undefined;
     return true;
   }
 
@@ -300,7 +302,7 @@ function directory(owner: string, group: string, mode: number, parent: ModelAcl 
   const acl = inheritModelAcl(parent, mode, true) ?? aclOfMode(mode);
   const sticky = (mode & 0o1000) !== 0;
   const xattrs: ModelXAttrs = new Map();
-  return { kind: 'dir', owner, group, sticky, acl, xattrs, replication: 0, children: new Map(), open: false };
+  return { kind: 'dir', owner, group, sticky, acl, xattrs, replication: 0, children: new Map() };
 }
 
 function may(user: User, node: Node, access: number): boolean {

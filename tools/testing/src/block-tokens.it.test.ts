@@ -121,3 +121,38 @@ test('nobody gets a token for a block of a file that they may not read', async (
   const keys = await callAsync(stranger, protocols.namenode, 'getBlockKeys', {});
   assert.equal(isFailure(keys) && keys.code, 'AccessControlException');
 });
+
+test("the name of a client is not enough to use its lease, and ids tell nothing about another user's files", async () => {
+  const alice = rpcOf(cluster, cluster.rpc, 'alice');
+  const [src, clientName] = ['/home/hidden/open', 'DFSClient_1'];
+  await client.setPermission('/', 0o777);
+  const create = { createFlag: 1, createParent: true, replication: 1, blockSize: BLOCK_BYTES };
+  const request = { src, clientName, masked: { perm: 0o600 }, cryptoProtocolVersion: [], ...create };
+  const { fileId } = must(await callAsync(alice, protocols.client, 'create', request)).fs!;
+  const file = { src: '/guess', fileId, clientName };
+  const nodes = { excludeNodes: [], favoredNodes: [], flags: [] };
+  const { block } = must(await callAsync(alice, protocols.client, 'addBlock', { ...file, ...nodes }));
+  await client.setPermission('/home', 0o700);
+  const more = { existings: [], excludes: [], existingStorageUuids: [], numAdditionalNodes: 1 };
+  const refusals = await Promise.all([
+    callAsync(stranger, protocols.client, 'updateBlockForPipeline', { block: block.b, clientName }),
+    callAsync(stranger, protocols.client, 'getAdditionalDatanode', { ...file, blk: block.b, ...more }),
+    callAsync(stranger, protocols.client, 'addBlock', { ...file, ...nodes, previous: block.b }),
+    callAsync(stranger, protocols.client, 'abandonBlock', { ...file, holder: clientName, b: block.b }),
+    callAsync(stranger, protocols.client, 'fsync', { ...file, client: clientName, lastBlockLength: 9 }),
+    callAsync(stranger, protocols.client, 'complete', { ...file, last: block.b }),
+  ]);
+  for (const refusal of refusals) {
+    assert.ok(isFailure(refusal) && refusal.code === 'LeaseExpiredException', JSON.stringify(refusal));
+    assert.doesNotMatch(refusal.message, /hidden/);
+  }
+  const report = await callAsync(stranger, protocols.client, 'reportBadBlocks', { blocks: [block] });
+  assert.equal(isFailure(report) && report.code, 'AccessControlException');
+  // The writer keeps the lease, also when the file is no longer hers and she cannot reach it.
+  await client.setOwner(src, 'bob', '');
+  await client.setOwner('/home', 'bob', '');
+  must(await callAsync(alice, protocols.client, 'updateBlockForPipeline', { block: block.b, clientName }));
+  must(await callAsync(alice, protocols.client, 'abandonBlock', { ...file, holder: clientName, b: block.b }));
+  assert.equal(must(await callAsync(alice, protocols.client, 'complete', file)).result, true);
+  alice.close();
+});

@@ -49,3 +49,8 @@ test('bytes returns the requested number of bytes, and every value occurs', () =
   assert.equal(new Set(random.bytes(20_000)).size, 256);
   assert.notDeepEqual(systemRandom().bytes(16), systemRandom().bytes(16));
 });
+
+test('the streams of the system do not follow from each other', () => {
+  const random = systemRandom();
+  assert.notDeepEqual(random.fork('client').bytes(16), random.fork('client').bytes(16));
+});

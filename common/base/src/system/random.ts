@@ -1,4 +1,4 @@
-import { randomBytes } from 'node:crypto';
+import { randomFillSync } from 'node:crypto';
 import type { Random } from '../env/index.js';
 
 const TWO_32 = 4294967296;
@@ -106,10 +106,23 @@ export function seededRandom(seed: number | string): Random {
 }
 
 /**
+ * Ids of clients are made of `bytes`, and who knows one can forge answers in the retry cache. So they must not follow
+ * from the numbers that callers see.
+ */
+class SystemRandom extends Sfc32 {
+  override bytes(length: number): Uint8Array {
+    return randomFillSync(new Uint8Array(length));
+  }
+
+  override fork(): Random {
+    return systemRandom();
+  }
+}
+
+/**
  * A stream with a random seed from the operating system. Each process creates one, and its components fork theirs from
- * it.
+ * it. Its `bytes` cannot be predicted.
  */
 export function systemRandom(): Random {
-  const bytes = randomBytes(16);
-  return new Sfc32(new Uint32Array(bytes.buffer.slice(bytes.byteOffset, bytes.byteOffset + 16)));
+  return new SystemRandom(randomFillSync(new Uint32Array(4)));
 }

@@ -4,7 +4,7 @@ import { createServer, type TLSSocket, type Server as TlsServer } from 'node:tls
 import { type CertificateWatcher, isIssuedBy } from '@rfs/base/tls';
 
 const HANDSHAKE_TIMEOUT_MS = 10_000;
-/** More connections that have not finished their handshake are closed at once. */
+/** With more unfinished handshakes the oldest is ended, so silent strangers cannot keep clients out. */
 const MAX_HANDSHAKES = 4096;
 
 /** The connections whose client has shown a certificate of the cluster. */
@@ -47,7 +47,11 @@ export class TlsPort {
       ALPNProtocols: [protocol],
     });
     this.server.on('connection', (socket: Socket) => {
-      if (this.handshakes.size >= MAX_HANDSHAKES) return void socket.destroy();
+      for (const [oldest, silent] of this.handshakes) {
+        if (this.handshakes.size < MAX_HANDSHAKES) break;
+        this.handshakes.delete(oldest);
+        silent.destroy();
+      }
       const client = clientOf(socket);
       this.handshakes.set(client, socket);
       socket.once('close', () => this.handshakes.get(client) === socket && this.handshakes.delete(client));

@@ -42,6 +42,7 @@ export async function openClosed(t: TestContext, more: Record<string, string> = 
   const config = loadConfig(namenodeOptions, { properties, system: { 'user.name': 'hdfs' } });
   const cancelled = new Set<string>();
   const tokens: TokenAuthority = {
+    hasEnded: () => false,
     verify: (identifier, done) => {
       const user = Buffer.from(identifier).toString();
       if (cancelled.has(user)) done(failure('InvalidToken', 'it was cancelled'));

@@ -19,6 +19,11 @@ export interface TokenAuthority {
    */
   verify(identifier: Uint8Array, done: (result: ValidToken | Failure) => void): void;
   /**
+   * True when a token that was valid has since been cancelled or revoked, or has expired, as far as this namenode knows.
+   * A stateless token ends only by a revocation, because a transfer may take longer than it lives.
+   */
+  hasEnded(identifier: Uint8Array): boolean;
+  /**
    * Makes a short-lived token that costs no log entry, for a WebHDFS redirect. It cannot be renewed or cancelled. It must
    * not be given to a caller who came with a token, because they could then go on forever.
    */

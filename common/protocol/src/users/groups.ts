@@ -16,6 +16,8 @@ interface Entry {
 type Answer = (groups: readonly string[] | Failure) => void;
 
 const MAX_CACHED_USERS = 100_000;
+/** No user has a longer name. Anybody may ask for the groups of any name, and it would stay in memory. */
+const MAX_USER_LENGTH = 1024;
 /** While look-ups fail, old groups are used for this many times the time of the cache, as in Hadoop. */
 const STALE_FACTOR = 10;
 
@@ -51,7 +53,7 @@ export class GroupMapping {
    * failure must not be taken for no groups: a group can also take permissions away.
    */
   resolve(user: string, done: Answer): void {
-    const known = this.cached(user);
+    const known = user.length > MAX_USER_LENGTH ? [] : this.cached(user);
     if (known) {
       done(known);
       return;

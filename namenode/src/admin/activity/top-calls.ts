@@ -26,6 +26,8 @@ const COUNTED_PER_STEP = 1000;
 /** The number of names that are kept for each minute. Rare ones are dropped. */
 const KEPT = 500;
 const SHOWN = 10;
+/** A caller can send a path of many megabytes, and it would stay in memory. */
+const MAX_COUNTED_PATH_LENGTH = 2000;
 
 /** The calls of one minute. */
 class Minute {
@@ -117,7 +119,7 @@ function count(minute: Minute, method: string, request: object, user: string, ca
   }
   add(methods, method, calls);
   const { src } = request as { readonly src?: unknown };
-  if (typeof src !== 'string') return;
+  if (typeof src !== 'string' || src.length > MAX_COUNTED_PATH_LENGTH) return;
   add(minute.directories, src.slice(0, Math.max(1, src.lastIndexOf('/'))), calls);
   if (minute.directories.size > 2 * KEPT) thin(minute.directories, (each) => each);
 }

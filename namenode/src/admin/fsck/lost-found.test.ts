@@ -21,6 +21,7 @@ function setUp(existing: Readonly<Record<string, string>> = {}) {
       },
       open: async () => ({
         async *stream(position, lengthBytes) {
+          assert.equal(user, 'alice', 'the namenode must not read for a user');
           yield BYTES.subarray(position, position + lengthBytes / 2);
           if (position === 20) throw new Error('all replicas are bad');
           yield BYTES.subarray(position + lengthBytes / 2, position + lengthBytes);

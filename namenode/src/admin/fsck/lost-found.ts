@@ -67,7 +67,7 @@ export class LostFound {
         return true;
       }
       await asked.mkdirs(target, file.mode);
-      return await this.copy(own, file, target);
+      return await this.copy(asked, file, target);
     } catch (error) {
       this.log.error('the remains of a file cannot be copied', { path, target, error });
       return false;
@@ -77,17 +77,20 @@ export class LostFound {
     }
   }
 
-  /** Copies block after block. A block that cannot be read, or without a known replica, ends the current run. */
-  private async copy(own: RescueFileSystem, { path, blocks }: LossyFile, target: string): Promise<boolean> {
+  /**
+   * Copies block after block, with the user's own permissions. A block that cannot be read, or without a known replica,
+   * ends the current run.
+   */
+  private async copy(files: RescueFileSystem, { path, blocks }: LossyFile, target: string): Promise<boolean> {
     // The remains leave their encryption zone, so they must stay encrypted.
-    const isEncrypted = (await own.getFileInfo(path))?.isEncrypted === true;
-    const file = await own.open(isEncrypted ? `/.reserved/raw${path}` : path);
+    const isEncrypted = (await files.getFileInfo(path))?.isEncrypted === true;
+    const file = await files.open(isEncrypted ? `/.reserved/raw${path}` : path);
     let out: RescueOutput | undefined;
     let rows = 0;
     let whole = true;
     for (const { offsetBytes, lengthBytes, known } of blocks) {
       if (known) {
-        out ??= await own.create(`${target}/${rows++}`, { overwrite: true });
+        out ??= await files.create(`${target}/${rows++}`, { overwrite: true });
         try {
           for await (const piece of file.stream(offsetBytes, lengthBytes)) await out.write(piece);
           continue;

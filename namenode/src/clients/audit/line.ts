@@ -24,10 +24,17 @@ export function auditLine(call: AuditedCall): string {
   const trace = context.span === undefined ? '' : `\ttrace_id=${context.span.traceId}`;
   return (
     `allowed=${call.allowed}\tugi=${userText(context)}\tip=${address === '' ? 'null' : `/${address}`}` +
-    `\tcmd=${call.command}\tsrc=${source === undefined ? 'null' : escapeJava(source)}` +
-    `\tdst=${destination === undefined ? 'null' : escapeJava(destination)}\tperm=${call.attributes ?? 'null'}` +
+    `\tcmd=${call.command}\tsrc=${pathText(source)}` +
+    `\tdst=${pathText(destination)}\tperm=${call.attributes ?? 'null'}` +
     `\tproto=${context.protocol ?? 'rpc'}${said}${trace}\n`
   );
+}
+
+/** Twice the longest path that can be created. With megabytes in a line, a few calls would push all others out. */
+const MAX_PATH_LENGTH = 16_000;
+
+function pathText(path: string | undefined): string {
+  return path === undefined ? 'null' : escapeJava(path.slice(0, MAX_PATH_LENGTH));
 }
 
 /** UserGroupInformation.toString. The names are escaped too, because callers choose them. */

@@ -29,3 +29,10 @@ test('only idle holders are removed', () => {
   assert.equal(leases.hardExpired('open', 2_000_000), true);
   assert.equal(leases.hardExpired('idle', 2_000_000), false);
 });
+
+test('a name that no holder can have is not kept', () => {
+  const leases = new LeaseTable(limits);
+  const name = 'x'.repeat(100_000);
+  leases.renew(name, 0);
+  assert.equal(leases.hardExpired(name, 2_000_000), false);
+});

@@ -1,3 +1,8 @@
+import { MAX_NAME_LENGTH } from '../../namespace/index.js';
+
+/** Callers can make up any number of names. Beyond this, a holder is added only when it is asked about. */
+const MAX_HOLDERS = 200_000;
+
 /** Limits in ms (HdfsConstants.LEASE_SOFTLIMIT_PERIOD, dfs.namenode.lease-hard-limit-sec). */
 export interface LeaseLimits {
   readonly softMs: number;
@@ -21,7 +26,9 @@ export class LeaseTable {
 
   /** The holder is alive: it has called renewLease, create or append. */
   renew(holder: string, nowMs: number): void {
-    this.renewedMs.set(holder, nowMs);
+    const { renewedMs } = this;
+    const fits = renewedMs.size < MAX_HOLDERS && holder.length <= MAX_NAME_LENGTH;
+    if (fits || renewedMs.has(holder)) renewedMs.set(holder, nowMs);
   }
 
   /** After the soft limit, another client may take over the file. */

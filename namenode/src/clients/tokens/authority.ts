@@ -54,6 +54,13 @@ export class DelegationTokenAuthority implements TokenAuthority {
     });
   }
 
+  hasEnded(identifier: Uint8Array): boolean {
+    const token = delegationTokenOf({ identifier });
+    if (isFailure(token)) return true;
+    const expiryMs = this.expiryOf(token);
+    return expiryMs === undefined || (token.sequenceNumber !== STATELESS && expiryMs < this.deps.clock.nowMs());
+  }
+
   issueStateless(owner: TokenOwner, kind: string, service: string): TokenProto | Failure {
     const { user, realUser = '', groups } = owner;
     const issueDateMs = Math.floor(this.deps.clock.nowMs());

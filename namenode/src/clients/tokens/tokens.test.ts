@@ -133,6 +133,20 @@ test('a stateless token costs no log entry, and expires', () => {
   assert.equal(holder(group, token), 'InvalidToken');
 });
 
+test('open connections end with their token, but a stateless one must be revoked for that', () => {
+  const group = new TestGroup();
+  const node = group.node(2);
+  const stateless = node.services.tokens.issueStateless({ user: 'alice', realUser: undefined }, '', '') as TokenProto;
+  const [token, expiring] = [issue(group), issue(group)];
+  const ended = () => [token, expiring, stateless].map(({ identifier }) => node.services.tokens.hasEnded(identifier));
+  node.call('cancelDelegationToken', { token });
+  assert.deepEqual(ended(), [true, false, false]);
+  group.clock.advance(Math.max(renewIntervalMs, statelessLifetimeMs) + 1);
+  assert.deepEqual(ended(), [true, true, false]);
+  node.call('cancelDelegationToken', { token: NO_TOKEN, rfsOwner: 'alice' }, { user: 'root' });
+  assert.deepEqual(ended(), [true, true, true]);
+});
+
 test('only a superuser makes tokens for others and revokes them, even without permissions', () => {
   const group = new TestGroup(0, undefined, false);
   const node = group.node(2);

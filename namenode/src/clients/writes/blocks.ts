@@ -1,4 +1,5 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
 import { AccessModeProto, type LocatedBlockProto } from '@rfs/protocol/messages';
 import type { BlockRef } from '../../blocks/index.js';
 import {
@@ -6,6 +7,7 @@ import {
   type Caller,
   CommandKind,
   getFileOfHolder,
+  mayUseBlocks,
   type StampedBlock,
 } from '../../namespace/index.js';
 import { ReplyingSink } from '../../runtime/index.js';
@@ -223,9 +225,18 @@ const reportBadBlocks: Handler<'reportBadBlocks', BlockWriteDeps> = (
   deps,
   request,
   { clientAddress },
-  _caller,
+  caller,
   sink,
 ) => {
+  // HDFS believes everybody here, so any user can make any file unreadable there.
+  const foreign = request.blocks.find(({ b }) => {
+    const fileId = deps.blocks.ownerOf(blockRef(b).id);
+    return fileId !== undefined && !mayUseBlocks(deps.machine.tree, caller, fileId);
+  });
+  if (foreign !== undefined) {
+    sink.fail(failure('AccessControlException', `${caller.user} may not read the file of blk_${foreign.b.blockId}`));
+    return;
+  }
   markBad(deps, request.blocks, `a reader at ${clientAddress}`);
   sink.reply(NOTHING);
 };

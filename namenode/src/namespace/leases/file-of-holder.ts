@@ -1,17 +1,36 @@
 import { failure } from '@rfs/protocol/exceptions';
 import { type File, InodeKind } from '../inodes/inode.js';
+import type { Caller } from '../permissions/permissions.js';
 import type { Refusal } from '../refusal.js';
 import type { ResolvedPath } from '../tree/resolved-path.js';
+import type { Tree } from '../tree/tree.js';
 import type { Leases } from './leases.js';
+import { openFileRow } from './open-file-row.js';
 
-/** The open file at the path, if `holder` is writing it (FSNamesystem.checkLease). */
-export function fileOfHolder(leases: Leases, path: ResolvedPath, holder: string, fileId: number): File | Refusal {
+/**
+ * True for the user who has opened the file, for its owner and for superusers. HDFS asks only for the name of the
+ * client, which is no secret, so anybody can get tokens for the blocks of an open file there.
+ */
+export function mayUseLease(tree: Tree, caller: Caller, file: File): boolean {
+  return caller.superuser || caller.owns(file, tree.names) || openFileRow(tree, file.id)?.user === caller.user;
+}
+
+/** The open file at the path, if `holder` is writing it for the caller (FSNamesystem.checkLease). */
+export function fileOfHolder(
+  { tree, leases }: { readonly tree: Tree; readonly leases: Leases },
+  caller: Caller,
+  path: ResolvedPath,
+  holder: string,
+  fileId: number,
+): File | Refusal {
   const { last } = path;
   const owner = last?.kind === InodeKind.FILE && last.underConstruction ? leases.holderOf(last.id) : undefined;
-  if (owner === holder) return last as File;
+  const isForeign = owner !== undefined && !mayUseLease(tree, caller, last as File);
+  if (owner === holder && !isForeign) return last as File;
   const where = `${path.text} (inode ${fileId}) ${leases.describe(holder)}`;
   if (owner !== undefined) {
-    return failure('LeaseExpiredException', `Client (=${holder}) is not the lease owner (=${owner}: ${where}`);
+    const shown = isForeign ? 'another user' : owner;
+    return failure('LeaseExpiredException', `Client (=${holder}) is not the lease owner (=${shown}: ${where}`);
   }
   if (last === undefined) return failure('FileNotFoundException', `File does not exist: ${where}`);
   if (last.kind !== InodeKind.FILE) return failure('LeaseExpiredException', `INode is not a regular file: ${where}`);

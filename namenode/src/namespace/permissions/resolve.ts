@@ -99,6 +99,7 @@ function walkPath(tree: Tree, path: string, creates: boolean): ResolvedPath | Fa
 
 /**
  * Resolves the inode id if the client has sent one, without a permission check (FSDirectory.resolvePath with fileId).
+ * A caller who may not pass through the inode's directories does not learn its path: the result has the given one.
  */
 export function resolveFile(
   tree: Tree,
@@ -108,11 +109,13 @@ export function resolveFile(
 ): ResolvedPath | Failure<ExceptionCode> {
   if (fileId === 0) return resolvePath(tree, caller, path, PathUse.CHANGE);
   const inode = tree.byId(fileId);
-  return inode === undefined ? new ResolvedPath(splitPath(path), [], undefined) : resolvedOf(inode);
+  const resolved = inode && resolvedOf(inode);
+  const isVisible = resolved !== undefined && checkTraverse(tree, caller, resolved) === undefined;
+  return isVisible ? resolved : new ResolvedPath(splitPath(path), [], inode);
 }
 
 /** The resolved path of an attached inode. */
-function resolvedOf(inode: Inode): ResolvedPath {
+export function resolvedOf(inode: Inode): ResolvedPath {
   const components: string[] = [];
   const dirs: Directory[] = [];
   for (let at: Inode = inode; at.parent !== null; at = at.parent) {

@@ -4,12 +4,13 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
 import type { StorageRef } from '../block-events/events.js';
 import { type File, InodeKind } from '../inodes/inode.js';
+import { openFileRow } from '../leases/open-file-row.js';
 import { Access } from '../permissions/access.js';
 import { type Caller, checkAccess } from '../permissions/permissions.js';
 import { PathUse, resolvePath } from '../permissions/resolve.js';
 import { checkReadableBySuperuser } from '../permissions/xattr-filter.js';
 import { Table } from '../rows/keys.js';
-import { type BlockRow, BlockState, decodeBlock, decodeOpenFile, type OpenFileRow } from '../rows/records.js';
+import { type BlockRow, BlockState, decodeBlock } from '../rows/records.js';
 import { type FileStatus, statusAt, statusOf } from '../tree/file-status.js';
 import type { Tree } from '../tree/tree.js';
 
@@ -103,12 +104,6 @@ export function blocksOfFile(tree: Tree, file: File, offsetBytes: number, length
     last,
     expected: unfinished ? expectedOf(tree, file.id) : [],
   };
-}
-
-/** The row of an open file. */
-export function openFileRow(tree: Tree, id: number): OpenFileRow | undefined {
-  const value = tree.store.get(tree.keys.ofInode(Table.OPEN_FILES, id));
-  return value === undefined ? undefined : decodeOpenFile(new ByteReader(value));
 }
 
 /** The storages in the log for the last block of an open file. */

@@ -1,13 +1,13 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
 import { type Inode, InodeKind } from '../inodes/inode.js';
+import { openFileRow } from '../leases/open-file-row.js';
 import { Access } from '../permissions/access.js';
 import { type Caller, checkAccess } from '../permissions/permissions.js';
 import { PathUse, resolvePath } from '../permissions/resolve.js';
 import { type FileStatus, statusAt, statusOf } from '../tree/file-status.js';
 import { isExactReserved, isReservedText, splitPath } from '../tree/path.js';
 import type { Tree } from '../tree/tree.js';
-import { openFileRow } from './blocks.js';
 import { DOT_SNAPSHOT_ID } from './snapshots/snapshot-tree.js';
 
 /** The status of `/.reserved`, which is not an inode (FSDirectory.DOT_RESERVED_STATUS). */

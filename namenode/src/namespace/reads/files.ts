@@ -3,13 +3,13 @@ import type { StoreReader } from '@rfs/base/store';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
 import { type File, InodeKind, pathOf } from '../inodes/inode.js';
 import type { Leases } from '../leases/leases.js';
+import { openFileRow } from '../leases/open-file-row.js';
 import { Access } from '../permissions/access.js';
 import { type Caller, checkAccess, checkParentForRemoval } from '../permissions/permissions.js';
 import { PathUse, resolvePath } from '../permissions/resolve.js';
 import { needsScanBefore } from '../permissions/subtree-check.js';
 import { SubtreeAccessScan } from '../permissions/subtree-scan.js';
 import type { Tree } from '../tree/tree.js';
-import { openFileRow } from './blocks.js';
 import { getFileInfo } from './file-info.js';
 
 type Refusal = Failure<ExceptionCode>;

@@ -4,13 +4,14 @@ import type { ExceptionCode } from '@rfs/protocol/exceptions';
 import type { StorageRef } from '../block-events/events.js';
 import { type File, InodeKind } from '../inodes/inode.js';
 import { storagePolicyOf } from '../inodes/storage-policies.js';
-import { fileOfHolder } from '../leases/file-of-holder.js';
+import { fileOfHolder, mayUseLease } from '../leases/file-of-holder.js';
 import type { Leases } from '../leases/leases.js';
-import type { Caller } from '../permissions/permissions.js';
-import { resolveFile } from '../permissions/resolve.js';
+import { openFileRow } from '../leases/open-file-row.js';
+import { Access } from '../permissions/access.js';
+import { type Caller, checkTraverse } from '../permissions/permissions.js';
+import { resolvedOf, resolveFile } from '../permissions/resolve.js';
 import { type BlockRow, decodeBlock } from '../rows/records.js';
 import type { Tree } from '../tree/tree.js';
-import { openFileRow } from './blocks.js';
 
 /**
  * The facts that the leader checks before it proposes a change of a file's blocks. They are checked again when it is
@@ -58,8 +59,17 @@ export function getFileOfHolder(
 ): FileForWriting | Failure<ExceptionCode> {
   const resolved = resolveFile(tree, caller, path, fileId);
   if (isFailure(resolved)) return resolved;
-  const file = fileOfHolder(leases, resolved, holder, fileId);
+  const file = fileOfHolder({ tree, leases }, caller, resolved, holder, fileId);
   return isFailure(file) ? file : forWriting(tree, file);
+}
+
+/** True when the caller may read the file with this id, or is writing it. */
+export function mayUseBlocks(tree: Tree, caller: Caller, fileId: number): boolean {
+  if (caller.superuser) return true;
+  const file = tree.byId(fileId);
+  if (file?.kind !== InodeKind.FILE) return false;
+  if (file.underConstruction && mayUseLease(tree, caller, file)) return true;
+  return caller.may(file, Access.READ, tree) && checkTraverse(tree, caller, resolvedOf(file)) === undefined;
 }
 
 function forWriting(tree: Tree, file: File): FileForWriting {

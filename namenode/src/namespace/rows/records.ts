@@ -21,6 +21,8 @@ export interface BlockRow {
 /** Information about a file that is being written. */
 export interface OpenFileRow {
   holder: string;
+  /** The user whom the lease belongs to. */
+  user: string;
   clientMachine: string;
   /** The expected storages of the last block, as numbers (see Names). */
   expected: number[];
@@ -315,9 +317,9 @@ export function encodeOpenFile(writer: ByteWriter, open: StoredOpenFile): void {
   writer.varint64(open.recoveryStamp);
   writer.varint64(open.truncateBytes + 1);
   if (open.truncateBytes >= 0) writer.varint64(open.excessBytes);
-  if (open.copyId === 0 && open.frozenUpTo === 0) return;
   writer.varint64(open.copyId);
   writer.varint32(open.frozenUpTo);
+  writer.string(open.user);
 }
 
 /** The holder in the row of an open file. */
@@ -335,7 +337,8 @@ export function decodeOpenFile(reader: ByteReader): StoredOpenFile {
   const excessBytes = truncateBytes >= 0 ? reader.varint64() : 0;
   const copyId = reader.remaining > 0 ? reader.varint64() : 0;
   const frozenUpTo = reader.remaining > 0 ? reader.varint32() : 0;
-  return { holder, clientMachine, expected, recoveryStamp, truncateBytes, excessBytes, copyId, frozenUpTo };
+  const user = reader.remaining > 0 ? reader.utf8(reader.varint32()) : '';
+  return { holder, user, clientMachine, expected, recoveryStamp, truncateBytes, excessBytes, copyId, frozenUpTo };
 }
 
 export function encodeState(writer: ByteWriter, state: StateRow): void {

@@ -5,7 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { type Config, loadConfig, namenodeOptions } from '@rfs/base/config';
 import { isFailure } from '@rfs/base/failure';
 import { silentLogger } from '@rfs/base/log';
-import { seededRandom, systemClock } from '@rfs/base/system';
+import { seededRandom, systemClock, VirtualClock } from '@rfs/base/system';
 import { failure, type HdfsFailure } from '../../exceptions/index.js';
 import { encodeRpcSaslProto, type RpcSaslProto, RpcSaslProto_SaslState as SaslState } from '../../messages/index.js';
 import { DELEGATION_TOKEN_KIND, type TokenAuthority } from '../../tokens/index.js';
@@ -40,7 +40,8 @@ const tokenOf = (owner: string, password = PASSWORD, service = '') => ({
 });
 
 /** The identifier of a token is its owner, or the refusal for it. */
-const tokens: Pick<TokenAuthority, 'verify'> = {
+const tokens: Pick<TokenAuthority, 'verify' | 'hasEnded'> = {
+  hasEnded: (identifier) => Buffer.from(identifier).toString() === 'revoked',
   verify: (identifier, done) => {
     const user = Buffer.from(identifier).toString();
     if (user === 'InvalidToken' || user === 'StandbyException') done(failure(user, 'not now'));
@@ -49,7 +50,7 @@ const tokens: Pick<TokenAuthority, 'verify'> = {
 };
 
 /** A server that answers with the caller and the request. */
-async function serve(t: TestContext, settings: Settings, offersTokens = true) {
+async function serve(t: TestContext, settings: Settings, offersTokens = true, clock = systemClock) {
   const config = configOf(settings);
   const failed: FailedLogin[] = [];
   const acls = await ServiceAcls.open(
@@ -72,7 +73,7 @@ async function serve(t: TestContext, settings: Settings, offersTokens = true) {
     failedLogins: { record: (login) => void failed.push(login) },
   });
   const server = await new Promise<RpcServer | Error>((resolve) =>
-    RpcServer.listen({ host: '127.0.0.1', port: 0, table, clock: systemClock, ...security }, resolve),
+    RpcServer.listen({ host: '127.0.0.1', port: 0, table, clock, ...security }, resolve),
   );
   assert.ok(server instanceof RpcServer);
   t.after(() => new Promise<void>((done) => server.close(done)));
@@ -143,6 +144,20 @@ for (const protection of ['authentication', 'integrity', 'privacy']) {
     );
   });
 }
+
+test('a connection ends with its token', async (t) => {
+  const [settings, clock] = [secure('privacy'), new VirtualClock()];
+  const { port } = await serve(t, settings, true, clock);
+  const [bob, revoked] = await Promise.all(
+    ['bob', 'revoked'].map((owner) => connect(port, holding(tokenOf(owner), settings))),
+  );
+  assert.ok(bob instanceof RpcClient && revoked instanceof RpcClient);
+  await Promise.all([call(bob), call(revoked)]);
+  clock.advance(10_000);
+  assert.match(await call(revoked), /^\w+Exception: /);
+  assert.match(await call(bob), /^bob /);
+  bob.close();
+});
 
 test('a client without proof is refused with the cause, which is recorded', async (t) => {
   const settings = secure('privacy');

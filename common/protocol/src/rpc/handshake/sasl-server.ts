@@ -14,7 +14,7 @@ import { KERBEROS_AUTH, SIMPLE_AUTH, TOKEN_AUTH, TOKEN_DIGEST, unauthorized } fr
 export interface RpcAuthentication {
   readonly qops: readonly Qop[];
   /** Without it, TOKEN is not offered. */
-  readonly tokens: Pick<TokenAuthority, 'verify'> | undefined;
+  readonly tokens: (Pick<TokenAuthority, 'verify'> & Partial<TokenAuthority>) | undefined;
   /** Without it, KERBEROS is not offered. */
   readonly kerberos: KerberosAcceptor | undefined;
   /** True when clients without a login are believed. */

@@ -313,13 +313,16 @@ export class RpcServer implements ConnectionHost {
 
   private sweepConnections(): void {
     const now = this.clock.monotonicMs();
+    const tokens = this.options.authentication?.tokens;
     const crowded = this.connections.size > this.limits.idleThreshold;
     for (const connection of this.connections) {
       const quietMs = now - connection.lastActiveMs;
       const stalled = connection.sendBuffer.pendingBytes > 0 && quietMs > this.limits.stalledMs;
       const idle = crowded && connection.inFlight === 0 && quietMs > this.limits.idleMs;
       const lingers = connection.gone && quietMs > SWEEP_MS;
-      if (stalled || idle || lingers) connection.destroy();
+      const { tokenIdentifier } = connection;
+      const hasEnded = tokenIdentifier !== undefined && tokens?.hasEnded?.(tokenIdentifier) === true;
+      if (stalled || idle || lingers || hasEnded) connection.destroy();
     }
     for (const connection of this.handshaking) {
       if (now - connection.openedMs <= ARRIVAL_MS) break;

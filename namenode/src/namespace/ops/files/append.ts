@@ -69,6 +69,7 @@ export function append(context: OpContext, command: AppendCommand): AppendedFile
   view.feed.appended(file, inNewBlock);
   view.putOpenFile(file.id, {
     holder: clientName,
+    user: context.caller.user,
     clientMachine: context.clientMachine,
     expected,
     recoveryStamp: 0,

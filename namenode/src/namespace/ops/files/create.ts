@@ -76,6 +76,7 @@ export function create(context: OpContext, command: CreateCommand): FileStatus |
   if (inherited !== undefined) view.feed.aclSet(file, inherited.stored, FeedFlag.INHERITED);
   view.putOpenFile(file.id, {
     holder: command.clientName,
+    user: context.caller.user,
     clientMachine: context.clientMachine,
     expected: [],
     recoveryStamp: 0,

@@ -13,8 +13,13 @@ import { BlockState } from '../../rows/records.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
 
 /** The open file at the path, if `holder` is writing it. */
-export function checkLease({ view }: OpContext, path: ResolvedPath, holder: string, fileId: number): File | Refusal {
-  return fileOfHolder(view.leases, path, holder, fileId);
+export function checkLease(
+  { view, caller }: OpContext,
+  path: ResolvedPath,
+  holder: string,
+  fileId: number,
+): File | Refusal {
+  return fileOfHolder(view, caller, path, holder, fileId);
 }
 
 /** The row of open files for a file whose lease was checked. */

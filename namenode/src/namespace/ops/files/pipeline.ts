@@ -5,6 +5,7 @@ import type { LoggedBlock, UpdateBlockForPipelineCommand, UpdatePipelineCommand 
 import type { OpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
 import { type File, InodeKind } from '../../inodes/inode.js';
+import { mayUseLease } from '../../leases/file-of-holder.js';
 import type { Refusal } from '../../refusal.js';
 import { type BlockRow, BlockState, type OpenFileRow } from '../../rows/records.js';
 import { blockFromEnd, FileEdit } from './file-edit.js';
@@ -99,7 +100,7 @@ function checkBlockBeingWritten(
       `The file ${blockText(last)} belonged to does not exist or it is not under construction.`,
     );
   }
-  if (open.holder !== clientName) {
+  if (open.holder !== clientName || !mayUseLease(view.tree, context.caller, file)) {
     return failure('LeaseExpiredException', `Lease mismatch: ${text} is accessed by a non lease holder ${clientName}`);
   }
   return { file, open, last };

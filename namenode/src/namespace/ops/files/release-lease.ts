@@ -58,7 +58,7 @@ export function releaseLease(context: OpContext, command: ReleaseLeaseCommand): 
  * Then the result is true.
  */
 function recover(
-  { view }: OpContext,
+  { view, caller }: OpContext,
   command: ReleaseLeaseCommand,
   file: File,
   open: OpenFileRow,
@@ -72,14 +72,15 @@ function recover(
     return true;
   }
   const holder = command.newHolder ?? open.holder;
+  const user = holder === open.holder ? open.user : caller.user;
   if (command.startRecovery === false) {
-    if (holder !== open.holder) view.putOpenFile(file.id, { ...open, holder });
+    if (holder !== open.holder) view.putOpenFile(file.id, { ...open, holder, user });
     return false;
   }
   const copy = orderCopyAgain(view, file, open);
   const recoveryStamp = copy?.stamp ?? view.newStamp();
   edit.replace(file.blockCount - 1, last, { ...last, state: BlockState.UNDER_RECOVERY });
-  view.putOpenFile(file.id, { ...open, holder, expected, recoveryStamp, copyId: copy?.id ?? 0 });
+  view.putOpenFile(file.id, { ...open, holder, user, expected, recoveryStamp, copyId: copy?.id ?? 0 });
   const { id, stamp, lengthBytes } = last;
   const storages = view.storages(expected);
   const { truncateBytes } = open;

@@ -118,7 +118,7 @@ function checkCutBlock(
 }
 
 function startCut(
-  { view, clientMachine }: OpContext,
+  { view, caller, clientMachine }: OpContext,
   command: TruncateCommand,
   file: File,
   edit: FileEdit,
@@ -133,6 +133,7 @@ function startCut(
   file.flags |= InodeFlag.UNDER_CONSTRUCTION;
   view.putOpenFile(file.id, {
     holder: command.clientName,
+    user: caller.user,
     clientMachine,
     expected: view.internStorages(command.storages),
     recoveryStamp,
