@@ -80,7 +80,7 @@ export const SERVICE_CONFIG = {
   eventsPerCall: 1000,
   snapshots: { perDirectory: 100, inAll: 100, diffPageEntries: 3, ownTrash: false, captureOpenFiles: false },
   tokens: {
-    enabled: true,
+    enabled: false,
     keyIntervalMs: 4000,
     renewIntervalMs: 4000,
     maxLifetimeMs: 10_000,
@@ -111,13 +111,21 @@ export class TestGroup {
   flows = true;
   /** dfs.permissions.enabled */
   readonly permissionsEnabled: boolean;
+  readonly config: typeof SERVICE_CONFIG;
   readonly keyProvider: KeyProvider | undefined;
 
   /**
    * @param starting the node that is in startup safe mode because it has no datanodes
    * @param release what the namenodes run. The log begins with today's version, and they say that they know no other
    */
-  constructor(starting = 0, release = RELEASE, permissionsEnabled = true, keyProvider?: KeyProvider) {
+  constructor(
+    starting = 0,
+    release = RELEASE,
+    permissionsEnabled = true,
+    keyProvider?: KeyProvider,
+    config = SERVICE_CONFIG,
+  ) {
+    this.config = config;
     this.keyProvider = keyProvider;
     this.permissionsEnabled = permissionsEnabled;
     for (let id = 1; id <= 3; id++) this.nodes.push(new TestNode(this, id, id === starting, release));
@@ -231,7 +239,7 @@ export class TestNode implements Group, LeaderForwarder {
       logger: silentLogger,
       clock,
       defer: (action) => action(),
-      config: SERVICE_CONFIG,
+      config: cluster.config,
       limits: machine.limits,
       hostName: `nn${self}`,
       callers: new Callers(groups, { owner: 'root', supergroup: 'supergroup', permissionsEnabled }),

@@ -9,6 +9,11 @@ import { SERVICE_CONFIG, TestGroup } from '../../node/group.fixture.js';
 const { renewIntervalMs, maxLifetimeMs, statelessLifetimeMs, maxPerUser } = SERVICE_CONFIG.tokens;
 const NO_TOKEN = { identifier: new Uint8Array(0), password: new Uint8Array(0), kind: '', service: '' };
 
+function closedGroup(permissionsEnabled = true): TestGroup {
+  const config = { ...SERVICE_CONFIG, tokens: { ...SERVICE_CONFIG.tokens, enabled: true } };
+  return new TestGroup(0, undefined, permissionsEnabled, undefined, config);
+}
+
 function issue(group: TestGroup, context: Partial<CallContext> = {}, more = {}): TokenProto {
   const { response, refusal } = group.node(2).call('getDelegationToken', { renewer: 'yarn', ...more }, context);
   assert.equal(refusal, undefined);
@@ -33,7 +38,7 @@ function holder(group: TestGroup, token: TokenProto, at = 3): string | undefined
 const fieldsOf = (token: TokenProto): DelegationToken => delegationTokenOf(token) as DelegationToken;
 
 test('a token works at every namenode and after a failover, and its password is in no log entry', () => {
-  const group = new TestGroup();
+  const group = closedGroup();
   const token = issue(group, { realUser: 'oozie', groups: ['analysts'] });
   assert.deepEqual(
     [1, 2, 3].map((at) => holder(group, token, at)),
@@ -50,7 +55,7 @@ test('a token works at every namenode and after a failover, and its password is 
 });
 
 test('a namenode that is behind neither rejects a new token nor accepts a cancelled one', () => {
-  const group = new TestGroup();
+  const group = closedGroup();
   const old = issue(group);
   group.node(3).lags = true;
   const fresh = issue(group);
@@ -65,7 +70,7 @@ test('a namenode that is behind neither rejects a new token nor accepts a cancel
 });
 
 test('a changed identifier has another password', () => {
-  const group = new TestGroup();
+  const group = closedGroup();
   const token = issue(group);
   for (const change of [{ owner: 'root' }, { groups: ['supergroup'] }, { sequenceNumber: 0 }, { masterKeyId: 1 }]) {
     const identifier = encodeDelegationToken({ ...fieldsOf(token), ...change });
@@ -79,7 +84,7 @@ test('a changed identifier has another password', () => {
 });
 
 test('only the renewer renews, with the password, not by a token, and up to the maximum date', () => {
-  const group = new TestGroup();
+  const group = closedGroup();
   const token = issue(group);
   const renew = (context: Partial<CallContext>, given = token) => {
     const { response, refusal } = group.node(3).call('renewDelegationToken', { token: given }, context);
@@ -98,7 +103,7 @@ test('only the renewer renews, with the password, not by a token, and up to the 
 });
 
 test('the owner and the renewer cancel, and nobody else', () => {
-  const group = new TestGroup();
+  const group = closedGroup();
   const cancel = (token: TokenProto, user: string) =>
     group.node(2).call('cancelDelegationToken', { token }, { user }).refusal?.code;
   const [first, second] = [issue(group), issue(group)];
@@ -109,7 +114,7 @@ test('the owner and the renewer cancel, and nobody else', () => {
 });
 
 test('no token is issued for a token, in safe mode, or above the limit; expired ones make room', () => {
-  const group = new TestGroup();
+  const group = closedGroup();
   const refusal = (context = {}) => group.node(2).call('getDelegationToken', { renewer: '' }, context).refusal;
   assert.match(refusal({ authMethod: 'TOKEN' })?.message ?? '', /only with kerberos or web authentication/);
   const first = issue(group);
@@ -123,7 +128,7 @@ test('no token is issued for a token, in safe mode, or above the limit; expired 
 });
 
 test('a stateless token costs no log entry, and expires', () => {
-  const group = new TestGroup();
+  const group = closedGroup();
   const entries = group.log.length;
   const token = group
     .node(2)
@@ -134,7 +139,7 @@ test('a stateless token costs no log entry, and expires', () => {
 });
 
 test('open connections end with their token, but a stateless one must be revoked for that', () => {
-  const group = new TestGroup();
+  const group = closedGroup();
   const node = group.node(2);
   const stateless = node.services.tokens.issueStateless({ user: 'alice', realUser: undefined }, '', '') as TokenProto;
   const [token, expiring] = [issue(group), issue(group)];
@@ -148,7 +153,7 @@ test('open connections end with their token, but a stateless one must be revoked
 });
 
 test('only a superuser makes tokens for others and revokes them, even without permissions', () => {
-  const group = new TestGroup(0, undefined, false);
+  const group = closedGroup(false);
   const node = group.node(2);
   const revoke = (user: string) => node.call('cancelDelegationToken', { token: NO_TOKEN, rfsOwner: 'bob' }, { user });
   for (const more of [{ rfsOwner: 'bob' }, { rfsLifetimeMs: 1e9 }]) {
