@@ -35,7 +35,8 @@ secure:
   # cluster, and it must be for the pods' names and 127.0.0.1.
   # By default the chart makes one for ten years, and keeps it in upgrades; `helm template` makes a new one each time.
   existingSecret: ""
-  # More names for the certificate that the chart makes, such as that of an ingress.
+  # More names and addresses for the certificate that the chart makes: an ingress, and with `outside` the addresses of all
+  # nodes. After a change, delete the Secret RELEASE-tls before the upgrade. That makes a new CA.
   hosts: []
 
 # The label of nodes that names the rack of a datanode. Empty means that all datanodes are in one rack. The namenodes then

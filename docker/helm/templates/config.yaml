@@ -77,13 +77,20 @@ data:
   {{- if $old }}
   {{- toYaml $old.data | nindent 2 }}
   {{- else }}
-  {{- $hosts := append .Values.secure.hosts "localhost" }}
+  {{- $hosts := list "localhost" }}
+  {{- $addresses := list "127.0.0.1" }}
+  {{- range .Values.secure.hosts }}
+  {{- if regexMatch "^[0-9.]+$|:" . }}{{ $addresses = append $addresses . }}{{ else }}{{ $hosts = append $hosts . }}{{ end }}
+  {{- end }}
+  {{- if and .Values.outside.enabled (eq (len $addresses) 1) }}
+  {{- fail "With outside.enabled, HTTPS clients reach datanodes by the IP addresses of their nodes. List these in secure.hosts, or set secure.existingSecret" }}
+  {{- end }}
   {{- range $role := list "namenode" "datanode" }}
   {{- $domain := printf "%s-%s.%s.svc" $name $role $.Release.Namespace }}
   {{- $hosts = concat $hosts (list $domain (printf "*.%s" $domain)) }}
   {{- end }}
   {{- $ca := genCA (printf "rfs cluster CA %s" $name) 3650 }}
-  {{- $member := genSignedCert $name (list "127.0.0.1") $hosts 3650 $ca }}
+  {{- $member := genSignedCert $name $addresses $hosts 3650 $ca }}
   ca.crt: {{ $ca.Cert | b64enc }}
   tls.crt: {{ $member.Cert | b64enc }}
   tls.key: {{ $member.Key | b64enc }}

@@ -38,7 +38,9 @@ export class CertificateAuthority {
       writeFileSync(certificateFile, `${certificate.toString('pem')}\n`);
     }
     if (!existsSync(keyFile)) {
-      throw new StartRefused(`${keyFile} is missing, so this CA cannot sign. Use the directory where it was made`);
+      throw new StartRefused(
+        `${keyFile} is missing, so this CA cannot sign. Use the directory where it was made. If the key is lost, make a new CA in an empty directory, and new certificates for all members`,
+      );
     }
     const der = createPrivateKey(readFileSync(keyFile)).export({ type: 'pkcs8', format: 'der' });
     const key = await webcrypto.subtle.importKey('pkcs8', der, ALGORITHM, false, ['sign']);

@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -7,6 +8,7 @@ import type { Clock, Timer } from '../env/index.js';
 import { StartRefused } from '../failure/index.js';
 import type { Lifecycle } from '../lifecycle/index.js';
 import type { Logger } from '../log/index.js';
+import { certificatesInPem } from './trust-store.js';
 
 /** The paths of a certificate and its key, as PEM (`cert`, `key`) or PKCS12 (`pfx`), and of the CAs that are trusted. */
 export type TlsFiles = { readonly [Part in 'cert' | 'key' | 'pfx' | 'ca']?: string };
@@ -94,6 +96,24 @@ export function clusterCertificate(directory: string): CertificateWatcher {
   return new CertificateWatcher({ ca, cert, key });
 }
 
+/**
+ * The same, for a process that is about to show it. A server closes the connection of a bad certificate without a reason,
+ * so only its owner can tell. Throws StartRefused when it has expired at `nowMs`, or is not from the CA in ca.crt.
+ */
+export function validClusterCertificate(directory: string, nowMs: number): CertificateWatcher {
+  const certificate = clusterCertificate(directory);
+  const { files, options } = certificate;
+  const parse = (pems: unknown) => certificatesInPem(String(pems)).map((pem) => new X509Certificate(pem));
+  const [chain, authorities] = [parse(options.cert), parse(options.ca)];
+  const next = 'Run "rfs cert" again where the CA is, and copy all three files here';
+  const { validTo } = new X509Certificate(options.cert as Buffer);
+  if (Date.parse(validTo) <= nowMs) throw new StartRefused(`${files.cert} has expired on ${validTo}. ${next}`);
+  if (!chain.some((link) => authorities.some(({ publicKey }) => link.verify(publicKey)))) {
+    throw new StartRefused(`${files.cert} is not from the CA in ${files.ca}. ${next}`);
+  }
+  return certificate;
+}
+
 /** The certificate of a daemon, which is watched until it stops; undefined when it has none. Throws StartRefused. */
 export function openClusterCertificate(
   config: Config,
@@ -102,7 +122,7 @@ export function openClusterCertificate(
 ): CertificateWatcher | undefined {
   const directory = config.get(securityOptions.tlsDirectory);
   if (directory === undefined) return undefined;
-  const certificate = clusterCertificate(directory);
+  const certificate = validClusterCertificate(directory, clock.nowMs());
   certificate.start(clock, log);
   lifecycle.add('certificate', () => certificate.close());
   return certificate;

@@ -3,6 +3,7 @@ export {
   clusterCertificate,
   openClusterCertificate,
   type TlsFiles,
+  validClusterCertificate,
 } from './certificate-watcher.js';
 export { isIssuedBy } from './issuers.js';
 export { trustedCertificatesOf } from './trust-store.js';

@@ -7,7 +7,8 @@ import {
   securityOptions,
 } from '@rfs/base/config';
 import { isFailure } from '@rfs/base/failure';
-import { type CertificateWatcher, clusterCertificate } from '@rfs/base/tls';
+import { systemClock } from '@rfs/base/system';
+import { type CertificateWatcher, validClusterCertificate } from '@rfs/base/tls';
 import type { HdfsFailure } from '../exceptions/index.js';
 import {
   type AuthToLocal,
@@ -153,7 +154,7 @@ export function rpcQops(config: Config): Qop[] {
 
 function certificateOf(config: Config): CertificateWatcher | undefined {
   const directory = config.get(securityOptions.tlsDirectory);
-  return directory === undefined ? undefined : clusterCertificate(directory);
+  return directory === undefined ? undefined : validClusterCertificate(directory, systemClock.nowMs());
 }
 
 function tokensOf(config: Config): TokenProto[] {

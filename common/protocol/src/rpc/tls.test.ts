@@ -9,7 +9,7 @@ import { CertificateAuthority } from '@rfs/base/certificates';
 import { clientOptions, loadConfig } from '@rfs/base/config';
 import { isFailure } from '@rfs/base/failure';
 import { seededRandom, systemClock, VirtualClock } from '@rfs/base/system';
-import { type CertificateWatcher, clusterCertificate } from '@rfs/base/tls';
+import { type CertificateWatcher, clusterCertificate, validClusterCertificate } from '@rfs/base/tls';
 import type { HdfsFailure } from '../exceptions/index.js';
 import { ClientIdentity, Credentials, callAsync, ProtocolTable, protocols, RpcClient, RpcServer } from './index.js';
 
@@ -48,7 +48,8 @@ async function cluster(t: TestContext) {
         resolve,
       ),
     );
-    if (isFailure(client)) return 'refused';
+    if (isFailure(client))
+      return /TLS has failed.*valid certificate of the CA/.test(client.message) ? 'distrusted' : 'refused';
     const answer = await callAsync(client, protocols.client, 'getLinkTarget', { path: '/' });
     client.close();
     return isFailure(answer) ? 'refused' : answer.targetPath;
@@ -62,10 +63,21 @@ test('only a valid certificate of the cluster makes a caller a member', async (t
   assert.equal(await ask(), 'SIMPLE');
   assert.equal(await ask(await issue('ours', 'expired', 0.5)), 'refused');
   const stranger = await issue('theirs', 'stranger');
-  assert.equal(await ask(stranger), 'refused');
+  assert.equal(await ask(stranger), 'distrusted');
   // This one believes the server, so it is the server that refuses.
   writeFileSync(join(directory, 'stranger', 'ca.crt'), (await issue('ours', 'member')).options.ca as Buffer);
   assert.equal(await ask(clusterCertificate(join(directory, 'stranger'))), 'refused');
+});
+
+test('a process refuses its own certificate when it has expired, or is not from its CA', async (t) => {
+  const { issue, directory } = await cluster(t);
+  const open = (member: string) => () => validClusterCertificate(join(directory, member), systemClock.nowMs());
+  assert.doesNotThrow(open('server'));
+  const { options } = await issue('ours', 'expired', 0.5);
+  assert.throws(open('expired'), /tls.crt has expired on .*rfs cert/);
+  await issue('theirs', 'stranger');
+  writeFileSync(join(directory, 'stranger', 'ca.crt'), options.ca as Buffer);
+  assert.throws(open('stranger'), /tls.crt is not from the CA in .*ca.crt/);
 });
 
 test('TLS without a certificate is closed, and leaves no connection behind', async (t) => {
@@ -94,6 +106,6 @@ test('a renewed certificate is used without a restart, and a damaged one is not'
   await poll('info');
   assert.deepEqual(
     [await ask(await issue('ours', 'old')), await ask(await issue('next', 'new'))],
-    ['refused', 'CERTIFICATE'],
+    ['distrusted', 'CERTIFICATE'],
   );
 });

@@ -9,6 +9,8 @@ export interface MemberTls {
   /** Makes the server's side. It does not listen: it gets connections by `emit('connection')`. */
   createServer(): tls.Server;
   connectOptions(): tls.ConnectionOptions;
+  /** What the operator should check after a handshake has failed. */
+  readonly advice: string;
 }
 
 const minVersion = 'TLSv1.3';
@@ -19,6 +21,7 @@ const checkServerIdentity = (): undefined => undefined;
 export function certificateTls(certificate: CertificateWatcher): MemberTls {
   return {
     isRequired: false,
+    advice: `Both sides need a valid certificate of the CA in ${certificate.files.ca}`,
     createServer: () => {
       const options = (): tls.TlsOptions => ({ ...certificate.options, minVersion });
       const server = tls.createServer({ ...options(), requestCert: true, rejectUnauthorized: true });
@@ -38,13 +41,24 @@ export function preSharedKeyTls(psk: Uint8Array): MemberTls {
   const pskCallback = () => ({ psk, identity: 'rfs member' });
   return {
     isRequired: true,
+    advice: 'Both sides need the same cluster secret',
     createServer: () => tls.createServer({ minVersion, pskCallback: () => psk }),
     connectOptions: () => ({ secureContext, pskCallback, rejectUnauthorized: true, checkServerIdentity }),
   };
 }
 
+/** Replaces an error of OpenSSL with its cause and the next step. Other errors stay as they are. */
+export function explainTlsError(error: NodeJS.ErrnoException, { advice }: MemberTls): Error {
+  if (error.code === 'ERR_SSL_WRONG_VERSION_NUMBER') {
+    return new Error('the server does not speak TLS. Give it the same security settings as the other members');
+  }
+  if (!/^ERR_SSL_|CERT|SIGNATURE/.test(error.code ?? '')) return error;
+  const { reason = error.message } = error as { reason?: string };
+  return new Error(`TLS has failed (${reason}). ${advice}`);
+}
+
 /** The first byte of a TLS connection (ContentType.handshake). Hadoop RPC begins with "h". */
-const TLS_HANDSHAKE = 0x16;
+export const TLS_HANDSHAKE = 0x16;
 
 /** Lets one port take connections with and without TLS. */
 export class TlsAcceptor {

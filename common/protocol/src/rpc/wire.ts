@@ -1,7 +1,7 @@
 import net from 'node:net';
 import { connect as connectTls, TLSSocket } from 'node:tls';
 import { plainAddress } from '@rfs/base/address';
-import { type MemberTls, TlsAcceptor } from './tls.js';
+import { explainTlsError, type MemberTls, TlsAcceptor } from './tls.js';
 
 /** One TCP connection. This interface is all that the rest of this directory knows about the network. */
 export interface Wire {
@@ -105,7 +105,7 @@ export function dial({ host, port, bindAddress, tls }: Dialling, events: WireEve
   const socket = tls ? connectTls({ ...options, ...tls.connectOptions() }, opened) : net.connect(options, opened);
   socket.setNoDelay(true);
   wire.use(socket);
-  wire.attach(events);
+  wire.attach(events, tls);
   // Nobody listens for 'data' events, but only a socket that is read from notices that the other end has closed.
   wire.resume();
   return wire;
@@ -152,11 +152,12 @@ class TcpWire implements Wire {
     this.socket = socket;
   }
 
-  attach(events: WireEvents): void {
+  /** @param tls what the connection was dialled with */
+  attach(events: WireEvents, tls?: MemberTls): void {
     let failed: Error | null = null;
     this.events = events;
     this.socket.on('error', (error) => {
-      failed = error;
+      failed = tls ? explainTlsError(error, tls) : error;
     });
     this.socket.once('close', () => events.closed(failed));
   }

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { CertificateAuthority } from '@rfs/base/certificates';
 import { systemClock } from '@rfs/base/system';
@@ -31,7 +32,10 @@ export const cert: Command = {
       const all = members.map((member) => member.split(','));
       const wrong = all.find((hosts) => hosts[0] === 'ca' || !hosts.every((host) => HOST.test(host)));
       if (wrong !== undefined) throw new UsageError(`"${wrong}" cannot be the names of a member`);
-      const authority = await CertificateAuthority.open(resolve(workingDirectory, base, 'ca'), systemClock);
+      const ca = resolve(workingDirectory, base, 'ca');
+      const isNew = !existsSync(join(ca, 'ca.crt'));
+      const authority = await CertificateAuthority.open(ca, systemClock);
+      if (isNew) terminal.err(`${ca} is a new CA. Members with a certificate of an older one will refuse these.\n`);
       for (const hosts of all) {
         const directory = join(resolve(workingDirectory, base), hosts[0] as string);
         const expires = (await authority.issue(directory, hosts)).toISOString();
@@ -40,7 +44,9 @@ export const cert: Command = {
       }
       return 0;
     } catch (error) {
-      return refuse('cert', error, terminal);
+      const { path, message } = error as NodeJS.ErrnoException;
+      const next = 'Use a DIRECTORY that you may read and write';
+      return refuse('cert', path === undefined ? error : new UsageError(`${message}. ${next}`), terminal);
     }
   },
 };

@@ -23,7 +23,7 @@ for user in alice bob; do admin token create $user > /dev/null; done
 as alice fs -put data /user/alice/data
 same "$(as alice "$rfs" fs -cat /user/alice/data | digest)" "$(digest < data)" "Hadoop writes with a token, and rfs reads"
 refused "a token is no key to the files of others" 'Permission denied: user=bob' as bob "$rfs" fs -cat /user/alice/data
-refused "a token makes no further token" 'only with kerberos or web' as bob "$rfs" token create
+refused "a token makes no further token" 'nobody gets a token with a token' as bob "$rfs" token create
 refused "Hadoop without a token is refused" 'SIMPLE authentication is not enabled' fs -ls /
 refused "rfs without a token is told what to do" 'token' "$rfs" fs -ls /
 "$rfs" cert other intruder > /dev/null

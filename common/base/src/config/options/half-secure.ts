@@ -26,7 +26,7 @@ export const halfSecureRules: readonly ConfigRule[] = [
     check: (config) =>
       isSecure(config) || config.get(rpcProtection).includes('authentication')
         ? undefined
-        : `calls can be protected only after a login: set ${authentication.key} too`,
+        : `calls can be protected only after a login: set ${authentication.key} too, or the variable RFS_AUTHENTICATION`,
   },
   whenClosed(
     [tlsDirectory],

@@ -19,6 +19,7 @@ import {
   RPC_VERSION,
 } from '../constants.js';
 import { writeResponseHeader } from '../headers.js';
+import { TLS_HANDSHAKE } from '../tls.js';
 
 const HTTP_ANSWER =
   'HTTP/1.1 404 Not Found\r\nContent-type: text/plain\r\n\r\nThis port speaks Hadoop RPC, not HTTP.\r\n';
@@ -63,6 +64,10 @@ export function checkConnectionHeader(header: Buffer, writer: ByteWriter): boole
   if (magic === MAGIC_HTTP_GET) {
     writer.utf8(HTTP_ANSWER);
     throw new Refusal('RpcServerException', 'an HTTP request', ErrorCode.FATAL_INVALID_RPC_HEADER, true);
+  }
+  if (header[0] === TLS_HANDSHAKE) {
+    const message = 'the client speaks TLS, but this port does not. Give all members the same security settings';
+    throw new Refusal('VersionMismatch', message, ErrorCode.FATAL_VERSION_MISMATCH);
   }
   if (magic !== MAGIC || version !== RPC_VERSION) {
     throw new Refusal(

@@ -145,7 +145,8 @@ export class SaslClient implements ClientLogin {
   }
 }
 
-const NO_TOKEN = 'There is no token for this server: set HADOOP_TOKEN_FILE_LOCATION to a file with one';
+const NO_TOKEN =
+  'There is no token for this server: set HADOOP_TOKEN_FILE_LOCATION to a file with one (administrators: RFS_TLS_DIRECTORY)';
 const NO_KERBEROS = `${NO_TOKEN}, or set hadoop.security.authentication to kerberos and run kinit`;
 
 /** A SUCCESS that comes too early would skip the server's proof. */

@@ -7,6 +7,7 @@ import {
   clientRules,
   datanodeOptions,
   datanodeRules,
+  kerberosOptions,
   namenodeOptions,
   namenodeRules,
   type Option,
@@ -22,7 +23,7 @@ import { isReadable } from './kerberos.js';
 /**
  * Who reads which settings. Each of them refuses to start with a wrong value, or with values that contradict. A
  * configuration for clients lacks the keys and certificates of daemons, so their rules about
- * security apply only where they have a directory.
+ * security apply only where they have a directory, and not to a user with a token.
  */
 const READERS: readonly (readonly [OptionTable, readonly ConfigRule[]])[] = [
   [{}, clientRules],
@@ -33,7 +34,9 @@ const READERS: readonly (readonly [OptionTable, readonly ConfigRule[]])[] = [
 function ifDaemon(rule: ConfigRule, directories: Option<unknown>): ConfigRule {
   const isAboutSecurity = rule.options.some((option) => Object.values<unknown>(securityOptions).includes(option));
   if (!isAboutSecurity) return rule;
-  return { ...rule, check: (config) => (config.sourceOf(directories) === 'default' ? undefined : rule.check(config)) };
+  const isClient = (config: Config): boolean =>
+    config.sourceOf(directories) === 'default' || config.get(kerberosOptions.tokenFiles) !== undefined;
+  return { ...rule, check: (config) => (isClient(config) ? undefined : rule.check(config)) };
 }
 
 /**

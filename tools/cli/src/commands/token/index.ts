@@ -27,6 +27,8 @@ that USER has now, and only a superuser may do that.`;
 
 /** How long a token for somebody else is valid, unless --lifetime says it. */
 const LIFETIME = '30d';
+/** How HDFS words it, also in a cluster without Kerberos. */
+const REFUSAL_OF_TOKEN_LOGIN = 'Delegation Token can be issued only with';
 const NO_TOKEN: TokenProto = { identifier: new Uint8Array(0), password: new Uint8Array(0), kind: '', service: '' };
 
 interface TokenOptions {
@@ -48,7 +50,14 @@ type Action = (
 const ACTIONS: Readonly<Record<string, Action>> = {
   async create(user, { out, lifetime, renewer }, admin, { workingDirectory }) {
     const rfsLifetimeMs = lifetimeOf(lifetime ?? (user === undefined ? undefined : LIFETIME));
-    const { token } = await admin.namenodes.call('getDelegationToken', { renewer, rfsOwner: user, rfsLifetimeMs });
+    const { token } = await admin.namenodes
+      .call('getDelegationToken', { renewer, rfsOwner: user, rfsLifetimeMs })
+      .catch((error: Error) => {
+        if (!error.message.startsWith(REFUSAL_OF_TOKEN_LOGIN)) throw error;
+        const next =
+          'Set RFS_TLS_DIRECTORY to a certificate of the cluster, or log in with Kerberos and without a token';
+        throw new FailureError({ code: 'IOException', message: `nobody gets a token with a token. ${next}` });
+      });
     if (token === undefined) throw new UsageError(`${admin.uri} is open to everybody, so it has no tokens`);
     const facts = factsOf(token);
     // Apache's namenode does not know these fields, and answers with a token of the caller.
