@@ -47,14 +47,17 @@ export function preSharedKeyTls(psk: Uint8Array): MemberTls {
   };
 }
 
+/** The other side answers, but TLS with it is not possible. */
+export class TlsFailed extends Error {}
+
 /** Replaces an error of OpenSSL with its cause and the next step. Other errors stay as they are. */
 export function explainTlsError(error: NodeJS.ErrnoException, { advice }: MemberTls): Error {
   if (error.code === 'ERR_SSL_WRONG_VERSION_NUMBER') {
-    return new Error('the server does not speak TLS. Give it the same security settings as the other members');
+    return new TlsFailed('the server does not speak TLS. Give it the same security settings as the other members');
   }
   if (!/^ERR_SSL_|CERT|SIGNATURE/.test(error.code ?? '')) return error;
   const { reason = error.message } = error as { reason?: string };
-  return new Error(`TLS has failed (${reason}). ${advice}`);
+  return new TlsFailed(`TLS has failed (${reason}). ${advice}`);
 }
 
 /** The first byte of a TLS connection (ContentType.handshake). Hadoop RPC begins with "h". */

@@ -10,6 +10,7 @@ import { FrameReader } from '../frames.js';
 import {
   ClientAuthenticator,
   type ClientLogin,
+  NOT_A_MEMBER,
   protect,
   readSasl,
   SaslClient,
@@ -20,7 +21,7 @@ import {
 import { ResponseHeaderView, writeRequestHeader } from '../headers.js';
 import type { MessageOf, MethodSet, Protocol } from '../protocol.js';
 import { SendBuffer } from '../send-buffer.js';
-import { certificateTls } from '../tls.js';
+import { certificateTls, TlsFailed } from '../tls.js';
 import { atEndOfTurn, dial, type Wire, type WireEvents } from '../wire.js';
 import { MethodHeaders } from './method-headers.js';
 import type { CallDone, CallOptions, RpcCaller, RpcClientOptions } from './options.js';
@@ -164,7 +165,8 @@ export class RpcClient implements RpcCaller, WireEvents {
   }
 
   closed(error: Error | null): void {
-    const code = this.onConnected === null ? 'EOFException' : 'ConnectException';
+    const isStranger = error instanceof TlsFailed && this.options.secret !== undefined;
+    const code = this.onConnected === null ? 'EOFException' : isStranger ? NOT_A_MEMBER : 'ConnectException';
     this.end(failure(code, `${this.name}: ${error === null ? 'the server closed the connection' : error.message}`));
   }
 
