@@ -174,7 +174,12 @@ test('unknown clients can send anything: no call is executed, and members are st
 test('in a closed cluster, members talk by TLS, and the port takes nothing else', async (t) => {
   const encrypted = (digit: string) => new ClusterSecret(digit.repeat(32), { encrypts: true });
   const { server, called } = await port(t, undefined, {}, encrypted('1'));
-  for (const stranger of [encrypted('2'), SECRET]) assert.ok(isFailure(await member(server, stranger)));
+  assert.ok(isFailure(await member(server, SECRET)));
+  // By this code a node knows that it must not create a second group.
+  const refusal = await member(server, encrypted('2'));
+  assert.ok(isFailure(refusal));
+  assert.equal(refusal.code, 'AuthorizationException');
+  assert.match(refusal.message, /same cluster secret/);
   const client = await member(server, encrypted('1'));
   assert.ok(client instanceof RpcClient);
   const src = `/${'a'.repeat(100_000)}`;

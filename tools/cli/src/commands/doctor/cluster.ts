@@ -30,13 +30,13 @@ export interface Overview {
 
 /**
  * Asks each namenode for the state of the cluster, and compares its clock with the one of this machine.
- * @param checkDatanodes called only when there is a leader, which can list the datanodes
+ * @param askLeader the checks that need a leader; called only when there is one
  */
 export async function checkCluster(
   authority: string,
   client: HttpClient,
   clock: Clock,
-  checkDatanodes: () => Promise<readonly Finding[]>,
+  askLeader: () => Promise<readonly Finding[]>,
 ): Promise<readonly Finding[]> {
   const found: Finding[] = [];
   let overview: Overview | undefined;
@@ -64,7 +64,7 @@ export async function checkCluster(
     unreachable.map(({ name, reason }) => unreachableFinding(name, reason, overview?.namenodes)),
   );
   if (overview === undefined) return found;
-  return [...found, ...sentencesOf(overview), ...(overview.leader === null ? [] : await checkDatanodes())];
+  return [...found, ...sentencesOf(overview), ...(overview.leader === null ? [] : await askLeader())];
 }
 
 /**

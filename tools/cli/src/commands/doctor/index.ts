@@ -55,16 +55,18 @@ export const doctor: Command = {
         report(await checkMachine(config, systemClock));
         if (credentials.certificate) report(checkCertificate(credentials.certificate, systemClock.nowMs()));
         report(await checkKerberos(clientConfig(generic, context), namenodesOf(authority, config)));
-        const checkDatanodes = () => checkReplicaTrash(new Admin(generic, context), systemClock);
+        const askLeader = async () => [
+          ...(await checkReplicaTrash(new Admin(generic, context), systemClock)),
+          ...(await checkKms(new Admin(generic, context), client, systemClock)),
+        ];
         report(
           await checkCluster(
             authority,
             new HttpClient({ authority, config, user, credentials }),
             systemClock,
-            checkDatanodes,
+            askLeader,
           ),
         );
-        report(await checkKms(new Admin(generic, context), client, systemClock));
       }
       if (isJson) terminal.out(`${JSON.stringify(all)}\n`);
       return all.some(({ level }) => level === 'error') ? 1 : 0;
