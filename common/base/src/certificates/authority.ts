@@ -17,11 +17,14 @@ const MEMBER_DAYS = 825;
 
 /** The CA of one cluster. Its directory has ca.key, ca.crt, and truststore.jks for Java. */
 export class CertificateAuthority {
+  /** True when `open` has just made it. */
+  readonly isNew: boolean;
   private readonly certificate: x509.X509Certificate;
   private readonly key: webcrypto.CryptoKey;
   private readonly clock: Clock;
 
-  private constructor(certificate: x509.X509Certificate, key: webcrypto.CryptoKey, clock: Clock) {
+  private constructor(certificate: x509.X509Certificate, key: webcrypto.CryptoKey, clock: Clock, isNew: boolean) {
+    this.isNew = isNew;
     this.certificate = certificate;
     this.key = key;
     this.clock = clock;
@@ -30,7 +33,8 @@ export class CertificateAuthority {
   /** Opens the CA in `directory`, and makes one if there is none. Throws StartRefused when only its key is missing. */
   static async open(directory: string, clock: Clock): Promise<CertificateAuthority> {
     const [certificateFile, keyFile] = [join(directory, 'ca.crt'), join(directory, 'ca.key')];
-    if (!existsSync(certificateFile)) {
+    const isNew = !existsSync(certificateFile);
+    if (isNew) {
       const { certificate, key } = await makeAuthority(clock);
       mkdirSync(directory, { recursive: true });
       writePrivateFile(keyFile, pemOf(key));
@@ -44,7 +48,7 @@ export class CertificateAuthority {
     }
     const der = createPrivateKey(readFileSync(keyFile)).export({ type: 'pkcs8', format: 'der' });
     const key = await webcrypto.subtle.importKey('pkcs8', der, ALGORITHM, false, ['sign']);
-    return new CertificateAuthority(new x509.X509Certificate(readFileSync(certificateFile, 'utf8')), key, clock);
+    return new CertificateAuthority(new x509.X509Certificate(readFileSync(certificateFile, 'utf8')), key, clock, isNew);
   }
 
   /**

@@ -1,4 +1,3 @@
-import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -8,7 +7,7 @@ import type { Clock, Timer } from '../env/index.js';
 import { StartRefused } from '../failure/index.js';
 import type { Lifecycle } from '../lifecycle/index.js';
 import type { Logger } from '../log/index.js';
-import { certificatesInPem } from './trust-store.js';
+import { faultOf } from './issuers.js';
 
 /** The paths of a certificate and its key, as PEM (`cert`, `key`) or PKCS12 (`pfx`), and of the CAs that are trusted. */
 export type TlsFiles = { readonly [Part in 'cert' | 'key' | 'pfx' | 'ca']?: string };
@@ -102,14 +101,10 @@ export function clusterCertificate(directory: string): CertificateWatcher {
  */
 export function validClusterCertificate(directory: string, nowMs: number): CertificateWatcher {
   const certificate = clusterCertificate(directory);
-  const { files, options } = certificate;
-  const parse = (pems: unknown) => certificatesInPem(String(pems)).map((pem) => new X509Certificate(pem));
-  const [chain, authorities] = [parse(options.cert), parse(options.ca)];
-  const next = 'Run "rfs cert" again where the CA is, and copy all three files here';
-  const { validTo } = new X509Certificate(options.cert as Buffer);
-  if (Date.parse(validTo) <= nowMs) throw new StartRefused(`${files.cert} has expired on ${validTo}. ${next}`);
-  if (!chain.some((link) => authorities.some(({ publicKey }) => link.verify(publicKey)))) {
-    throw new StartRefused(`${files.cert} is not from the CA in ${files.ca}. ${next}`);
+  const fault = faultOf(String(certificate.options.cert), String(certificate.options.ca), nowMs);
+  if (fault !== undefined) {
+    const next = 'Run "rfs cert" again where the CA is, and copy all three files here';
+    throw new StartRefused(`${certificate.files.cert} ${fault}. ${next}`);
   }
   return certificate;
 }

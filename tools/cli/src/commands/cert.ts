@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { CertificateAuthority } from '@rfs/base/certificates';
 import { systemClock } from '@rfs/base/system';
@@ -33,9 +32,9 @@ export const cert: Command = {
       const wrong = all.find((hosts) => hosts[0] === 'ca' || !hosts.every((host) => HOST.test(host)));
       if (wrong !== undefined) throw new UsageError(`"${wrong}" cannot be the names of a member`);
       const ca = resolve(workingDirectory, base, 'ca');
-      const isNew = !existsSync(join(ca, 'ca.crt'));
       const authority = await CertificateAuthority.open(ca, systemClock);
-      if (isNew) terminal.err(`${ca} is a new CA. Members with a certificate of an older one will refuse these.\n`);
+      if (authority.isNew)
+        terminal.err(`${ca} is a new CA. Members with a certificate of an older one will refuse these.\n`);
       for (const hosts of all) {
         const directory = join(resolve(workingDirectory, base), hosts[0] as string);
         const expires = (await authority.issue(directory, hosts)).toISOString();
