@@ -27,7 +27,7 @@ import {
 import { SnapshotFetcher, SnapshotSource, type StateEngine } from '../consensus/state-transfer/index.js';
 import type { NamenodeEnv } from './env.js';
 import { type BoundPorts, electionClock, type NodeConfig, nodeOf } from './node-config.js';
-import { openSecret } from './secret.js';
+import { openSecret, staysClosed } from './secret.js';
 import { settled } from './storage.js';
 
 /** A node's part in its group. */
@@ -80,6 +80,7 @@ export async function openGroup(
 ): Promise<RaftMember> {
   const { clock, random, disk, defer, log, user } = env;
   const clusterId = (): string => group.roster.clusterId || base.stateClusterId();
+  staysClosed(config, base.directory);
   const secret = openSecret(config, base.directory, base.bootstraps);
   const callerFor = (part: string): MemberCaller => ({
     user,

@@ -3,9 +3,9 @@ import { chmodSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { loadConfig, namenodeOptions } from '@rfs/base/config';
+import { loadConfig, namenodeOptions, securityOptions } from '@rfs/base/config';
 import type { ClusterSecret } from '@rfs/protocol/rpc';
-import { openSecret, secretPath } from './secret.js';
+import { openSecret, secretPath, staysClosed } from './secret.js';
 
 function scratch(t: TestContext): string {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-secret-'));
@@ -45,4 +45,15 @@ test('the secret may be in another file', (t) => {
   const path = join(scratch(t), 'shared');
   const elsewhere = config({ 'rfs.cluster.secret-file': path });
   assert.ok(knowSame(openSecret(elsewhere, scratch(t), true), openSecret(elsewhere, scratch(t), false)));
+});
+
+test('a node that has run closed starts open only on purpose', (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'rfs-closed-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const start = (value: string): void =>
+    staysClosed(loadConfig(securityOptions, { properties: { 'hadoop.security.authentication': value } }), directory);
+  for (const value of ['simple', 'token', 'kerberos']) start(value);
+  assert.throws(() => start('simple'), /belongs to a closed cluster.*delete .*closed/);
+  rmSync(join(directory, 'closed'));
+  start('simple');
 });

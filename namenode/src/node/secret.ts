@@ -5,6 +5,8 @@ import { StartRefused } from '@rfs/base/failure';
 import { ClusterSecret } from '@rfs/protocol/rpc';
 
 const FILE = 'cluster-secret';
+/** Is in the directory of a node that has run in a closed cluster. */
+const CLOSED_FILE = 'closed';
 /** The shortest secret that is accepted. Secrets that are made here have twice as many characters. */
 const MIN_CHARACTERS = 32;
 
@@ -34,4 +36,17 @@ export function openSecret(config: Config, directory: string, bootstraps: boolea
     writePrivateFile(path, `${text}\n`);
   }
   return new ClusterSecret(text, { encrypts: isSecure(config) });
+}
+
+/** Throws StartRefused when a node of a closed cluster would start open, for example with a forgotten variable. */
+export function staysClosed(config: Config, directory: string): void {
+  const path = join(directory, CLOSED_FILE);
+  const wasClosed = readPrivateText(path) !== undefined;
+  if (wasClosed && !isSecure(config)) {
+    throw new StartRefused(
+      `this node belongs to a closed cluster, but ${options.authentication.key} is simple, so it would believe ` +
+        `everybody. Correct the configuration. To open the cluster on purpose, delete ${path} on all members`,
+    );
+  }
+  if (!wasClosed && isSecure(config)) writePrivateFile(path, 'This node does not start without authentication.\n');
 }

@@ -249,6 +249,8 @@ function volumes({ snapshot }: Condition): Finding[] {
 
 function space({ snapshot: { stats, datanodes } }: Condition): Finding[] {
   const { capacityBytes, remainingBytes } = stats;
+  // A datanode that shuts down reports no space.
+  if (datanodes.length > 0 && datanodes.every(({ alive, stops }) => !alive || stops)) return [];
   // If more space is reserved for other programs than there is, the disks have no capacity.
   const nothing = capacityBytes === 0 && datanodes.some(({ alive, storages }) => alive && storages.length > 0);
   const left = nothing ? 0 : remainingBytes / capacityBytes;
