@@ -29,6 +29,7 @@ outside:
 
 # Refuse strangers and encrypt all connections, without Kerberos (docs/security/README.md). Users get tokens:
 #   kubectl exec RELEASE-namenode-0 -- rfs token create alice --out /tmp/alice.token
+# Prometheus can then read /metrics only with the setting rfs.http.metrics.anonymous: "true".
 secure:
   enabled: false
   # A Secret with ca.crt, tls.crt and tls.key, from cert-manager or `rfs cert`. Its CA must sign for nothing but this
