@@ -232,7 +232,16 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
     name: 'a re-encryption leaves out files',
     events: 200_000,
-    options: { zones: true, snapshots: false, datanodes: 0, clients: 12, faultMs: 10_000 },
+    options: {
+      zones: true,
+      snapshots: false,
+      datanodes: 0,
+      clients: 12,
+      faultMs: 0,
+      thinkMs: 20,
+      voters: 1,
+      journalNodes: 0,
+    },
     bugHooks: { apply: skipReencryption },
   },
   {

@@ -91,7 +91,7 @@ export function drawOperation(
   const file = files.pick(random) ?? hot;
   const path = pick(random, [hot, file, pick(random, PATHS)]);
   if (bounds.snapshots && random.below(bounds.writes ? 5 : 3) === 0) return drawOfSnapshots(random, bounds);
-  if (bounds.zones && random.below(8) === 0) return { type: 'call', call: drawOfZones(random) };
+  if (bounds.zones && random.below(4) === 0) return { type: 'call', call: drawOfZones(random) };
   if (draw < 18) return { type: 'status', path, coordinated: true };
   if (draw < 33) return { type: 'status', path, coordinated: false };
   if (draw < 35) return { type: 'sync' };
@@ -122,9 +122,9 @@ function drawOfSnapshots(random: Random, { writes }: Bounds): Operation {
 function drawOfZones(random: Random): Asked {
   const src = pick(random, random.below(3) > 0 ? TOPS : DIRECTORIES);
   const draw = random.below(20);
-  if (draw < 1) return { method: 'delete', request: { src, recursive: true } };
-  if (draw < 4) return { method: 'mkdirs', request: { src, masked: { perm: 0o777 }, createParent: true } };
-  if (draw < 12) return { method: 'createEncryptionZone', request: { src, keyName: pick(random, ['k', 'l']) } };
+  if (draw < 2) return { method: 'delete', request: { src, recursive: true } };
+  if (draw < 6) return { method: 'mkdirs', request: { src, masked: { perm: 0o777 }, createParent: true } };
+  if (draw < 13) return { method: 'createEncryptionZone', request: { src, keyName: pick(random, ['k', 'l']) } };
   const action = draw < 19 ? ReencryptActionProto.START_REENCRYPT : ReencryptActionProto.CANCEL_REENCRYPT;
   return { method: 'reencryptEncryptionZone', request: { zone: src, action } };
 }

@@ -5,7 +5,7 @@ import { failure } from '@rfs/protocol/exceptions';
 
 const MAX_DELAY_MS = 40;
 
-/** A KMS that has every key. It answers late, rolls its keys now and then, and sometimes misses a re-encryption. */
+/** A KMS that has every key. It answers late, rolls its keys all the time, and sometimes misses a re-encryption. */
 export class SimKms {
   private readonly random: Random;
   private version = 0;
@@ -24,7 +24,7 @@ export class SimKms {
       uri: 'kms://http@kms:9600/kms',
       cipherOf: (_keyName, done) => later(done, 'AES/CTR/NoPadding'),
       generate: (keyName, count, done) => {
-        if (random.below(2) === 0) this.version++;
+        this.version++;
         later(
           done,
           Array.from({ length: count }, () => this.edekOf(keyName, random.bytes(16))),
