@@ -1,5 +1,5 @@
 import type { Config } from './config.js';
-import { securityOptions } from './options/security.js';
+import { securityOptions } from './options/security/security.js';
 
 /** True when callers must prove who they are. */
 export function isSecure(config: Config): boolean {

@@ -1,12 +1,12 @@
 import { option, optional } from '../option.js';
 import { address, boolean, choice, duration, integer, list, size, text, timeout } from '../types.js';
-import { dataTransferOptions } from './data-transfer.js';
-import { keyProviderOptions } from './encryption.js';
-import { httpsOptions } from './http-security.js';
-import { kerberosOptions } from './kerberos.js';
-import { securityOptions } from './security.js';
+import { trashOptions } from './namespace/trash.js';
+import { dataTransferOptions } from './security/data-transfer.js';
+import { keyProviderOptions } from './security/encryption.js';
+import { httpsOptions } from './security/http-security.js';
+import { kerberosOptions } from './security/kerberos.js';
+import { securityOptions } from './security/security.js';
 import { tracingOptions } from './tracing.js';
-import { trashOptions } from './trash.js';
 
 /**
  * Settings that both clients and daemons read. Keys, defaults and units are HDFS's (core-default.xml,

@@ -14,13 +14,13 @@ import {
   text,
 } from '../types.js';
 import { commonOptions } from './common.js';
-import { dataPortOptions, dataPortRules } from './data-transfer.js';
 import { flightOptions } from './flight.js';
-import { halfSecureRules } from './half-secure.js';
-import { httpSecurityOptions, httpSecurityRules } from './http-security.js';
-import { ldapIsComplete } from './ldap.js';
 import { distinctDirectories } from './rules.js';
-import { userOptions } from './users.js';
+import { dataPortOptions, dataPortRules } from './security/data-transfer.js';
+import { halfSecureRules } from './security/half-secure.js';
+import { httpSecurityOptions, httpSecurityRules } from './security/http-security.js';
+import { ldapIsComplete } from './security/ldap.js';
+import { userOptions } from './security/users.js';
 import { webOptions } from './web.js';
 
 /** Settings of the datanode. */

@@ -1,5 +1,5 @@
-import { option } from '../option.js';
-import { boolean, integer, size } from '../types.js';
+import { option } from '../../option.js';
+import { boolean, integer, size } from '../../types.js';
 
 /** Settings for ACLs, extended attributes and symbolic links. */
 export const attributeOptions = {

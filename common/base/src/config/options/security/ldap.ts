@@ -1,6 +1,6 @@
-import type { ConfigRule } from '../config.js';
-import { option, optional } from '../option.js';
-import { boolean, choice, integer, list, text, timeout } from '../types.js';
+import type { ConfigRule } from '../../config.js';
+import { option, optional } from '../../option.js';
+import { boolean, choice, integer, list, text, timeout } from '../../types.js';
 
 /** The value of hadoop.security.group.mapping for groups from LDAP. */
 export const LDAP_MAPPING = 'org.apache.hadoop.security.LdapGroupsMapping';

@@ -1,6 +1,6 @@
-import type { ConfigRule } from '../config.js';
-import { option, optional } from '../option.js';
-import { boolean, decimal, duration, integer, text } from '../types.js';
+import type { ConfigRule } from '../../config.js';
+import { option, optional } from '../../option.js';
+import { boolean, decimal, duration, integer, text } from '../../types.js';
 
 /** How clients and namenodes reach the KMS that has the keys of encryption zones. */
 export const keyProviderOptions = {

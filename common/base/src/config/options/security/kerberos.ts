@@ -1,5 +1,5 @@
-import { option, optional } from '../option.js';
-import { boolean, choice, list, machines, protections, text } from '../types.js';
+import { option, optional } from '../../option.js';
+import { boolean, choice, list, machines, protections, text } from '../../types.js';
 
 /** Settings of Kerberos and of SASL in Hadoop RPC. Clients and daemons read them. */
 export const kerberosOptions = {

@@ -1,7 +1,7 @@
-import type { ConfigRule } from '../config.js';
-import { option, optional } from '../option.js';
-import { isSecure } from '../secure.js';
-import { boolean, choice, duration, protections } from '../types.js';
+import type { ConfigRule } from '../../config.js';
+import { option, optional } from '../../option.js';
+import { isSecure } from '../../secure.js';
+import { boolean, choice, duration, protections } from '../../types.js';
 
 /** Datanodes get every key that a valid token can have. */
 const MAX_BLOCK_KEYS = 1000;

@@ -1,8 +1,8 @@
-import { isLoopback } from '../../address/index.js';
-import type { ConfigRule } from '../config.js';
-import { option, optional } from '../option.js';
-import { isSecure } from '../secure.js';
-import { boolean, choice, duration, integer, text } from '../types.js';
+import { isLoopback } from '../../../address/index.js';
+import type { ConfigRule } from '../../config.js';
+import { option, optional } from '../../option.js';
+import { isSecure } from '../../secure.js';
+import { boolean, choice, duration, integer, text } from '../../types.js';
 import { httpSecurityRules, httpsOptions } from './http-security.js';
 import { ldapIsComplete } from './ldap.js';
 import { securityOptions } from './security.js';

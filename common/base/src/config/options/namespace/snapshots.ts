@@ -1,5 +1,5 @@
-import { option } from '../option.js';
-import { boolean, integer } from '../types.js';
+import { option } from '../../option.js';
+import { boolean, integer } from '../../types.js';
 
 /** Settings of snapshots. */
 export const snapshotOptions = {

@@ -1,5 +1,5 @@
-import { option, optional } from '../option.js';
-import { choice, duration, integer, text } from '../types.js';
+import { option, optional } from '../../option.js';
+import { choice, duration, integer, text } from '../../types.js';
 
 /** Settings that close a cluster. Clients and daemons read them. */
 export const securityOptions = {

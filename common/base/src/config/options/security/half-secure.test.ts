@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { loadConfig } from '../config.js';
-import { datanodeOptions, datanodeRules } from './datanode.js';
-import { namenodeOptions, namenodeRules } from './namenode.js';
+import { loadConfig } from '../../config.js';
+import { datanodeOptions, datanodeRules } from '../datanode.js';
+import { namenodeOptions, namenodeRules } from '../namenode.js';
 
 const CLOSED = {
   'hadoop.security.authentication': 'token',

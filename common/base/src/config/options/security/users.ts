@@ -1,5 +1,5 @@
-import { option, optional } from '../option.js';
-import { boolean, duration, list, machines, text } from '../types.js';
+import { option, optional } from '../../option.js';
+import { boolean, duration, list, machines, text } from '../../types.js';
 import { serviceAclOptions } from './kerberos.js';
 import { ldapOptions } from './ldap.js';
 

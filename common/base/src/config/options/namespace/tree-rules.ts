@@ -1,5 +1,5 @@
-import { option } from '../option.js';
-import { boolean, choice, list } from '../types.js';
+import { option } from '../../option.js';
+import { boolean, choice, list } from '../../types.js';
 
 /** What the namenode allows or forbids in the file tree, besides permissions. */
 export const treeRuleOptions = {

@@ -1,6 +1,6 @@
-import type { Config, ConfigRule } from '../config.js';
-import type { Option } from '../option.js';
-import { isSecure } from '../secure.js';
+import type { Config, ConfigRule } from '../../config.js';
+import type { Option } from '../../option.js';
+import { isSecure } from '../../secure.js';
 import { dataPortOptions, dataTransferOptions } from './data-transfer.js';
 import { httpsOptions } from './http-security.js';
 import { kerberosOptions } from './kerberos.js';

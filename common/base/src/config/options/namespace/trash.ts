@@ -1,5 +1,5 @@
-import { option } from '../option.js';
-import { boolean, decimal, text } from '../types.js';
+import { option } from '../../option.js';
+import { boolean, decimal, text } from '../../types.js';
 
 /** Settings of the trash, for `-rm` and the namenode (TrashPolicyDefault). */
 export const trashOptions = {

@@ -1,5 +1,5 @@
-import { option } from '../option.js';
-import { duration, integer, size } from '../types.js';
+import { option } from '../../option.js';
+import { duration, integer, size } from '../../types.js';
 
 /** Settings of the events about changes of the namespace. */
 export const eventOptions = {

@@ -1,8 +1,8 @@
-import { isLoopback } from '../../address/index.js';
-import type { Config, ConfigRule } from '../config.js';
-import { option, optional } from '../option.js';
-import { isSecure } from '../secure.js';
-import { address, boolean, choice, duration, list, text, webAddress } from '../types.js';
+import { isLoopback } from '../../../address/index.js';
+import type { Config, ConfigRule } from '../../config.js';
+import { option, optional } from '../../option.js';
+import { isSecure } from '../../secure.js';
+import { address, boolean, choice, duration, list, text, webAddress } from '../../types.js';
 import { securityOptions } from './security.js';
 
 /** Settings of HTTPS that clients and daemons read. */
