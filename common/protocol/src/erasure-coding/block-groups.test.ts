@@ -1,0 +1,33 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type BlockId, idToText } from '@rfs/base/ids';
+import { groupId, owningBlockId, storedBytes, unitBytes, unitId, unitIndex, usedDataUnits } from './block-groups.js';
+
+const policy = { id: 64, name: 'RS-3-2-1k', codec: 'rs', dataUnits: 3, parityUnits: 2, cellSizeBytes: 4 };
+
+test('groups and units have the ids that Apache HDFS gives them', () => {
+  assert.equal(idToText(groupId(1)), '-9223372036854775792');
+  assert.equal(idToText(unitId(groupId(2), 4)), '-9223372036854775772');
+  for (let index = 0; index < 16; index++) {
+    const unit = unitId(groupId(7), index);
+    assert.deepEqual([owningBlockId(unit), unitIndex(unit)], [groupId(7), index]);
+  }
+  assert.equal(owningBlockId(1073741825 as BlockId), 1073741825);
+});
+
+test('the lengths of the units are those of dealing out the bytes one by one', () => {
+  const dealt = [0, 0, 0];
+  for (let length = 0; length < 40; length++) {
+    const expected = [...dealt, dealt[0] as number, dealt[0] as number];
+    assert.deepEqual(
+      expected.map((_, index) => unitBytes(policy, length, index)),
+      expected,
+    );
+    assert.equal(
+      storedBytes(policy, length),
+      expected.reduce((sum, bytes) => sum + bytes),
+    );
+    assert.equal(usedDataUnits(policy, length), dealt.filter((bytes) => bytes > 0).length);
+    (dealt[Math.floor(length / 4) % 3] as number)++;
+  }
+});

@@ -1,0 +1,72 @@
+import type { BlockId } from '@rfs/base/ids';
+import type { ErasureCodingPolicy } from './policies.js';
+
+/**
+ * A block of a striped file is a block group. Its bytes are cut into cells, which go round-robin to the data units. Each
+ * stripe of cells has one more cell in each parity unit. A unit is HDFS's internal block: an ordinary replica for the
+ * datanode that stores it. Its index counts the data units first (StripedBlockUtil, HDFS-7285).
+ */
+
+/** A group reserves this many ids, so no policy has more units (HdfsServerConstants.MAX_BLOCKS_IN_GROUP). */
+export const MAX_UNITS = 16;
+
+/** How a block is protected against loss: by a replication factor, or by the policy of a block group. */
+export type Redundancy = number | ErasureCodingPolicy;
+
+export function isStriped(redundancy: Redundancy): redundancy is ErasureCodingPolicy {
+  return typeof redundancy !== 'number';
+}
+
+/** The number of datanodes that hold a part of the block. */
+export function widthOf(redundancy: Redundancy): number {
+  return isStriped(redundancy) ? redundancy.dataUnits + redundancy.parityUnits : redundancy;
+}
+
+/** True for the id of a block group or of one of its units (BlockIdManager.isStripedBlockID). */
+export function isStripedId(id: BlockId): boolean {
+  return id < 0;
+}
+
+/** The id of the group with this number, counted from 1 (SequentialBlockGroupIdGenerator). */
+export function groupId(groupNumber: number): BlockId {
+  return -(groupNumber * MAX_UNITS + 1) as BlockId;
+}
+
+/** The id of a unit. Unit 0 has the id of its group. Ids count down in memory where they count up on the wire. */
+export function unitId(group: BlockId, index: number): BlockId {
+  return (group - index) as BlockId;
+}
+
+/** The index of the unit with this id in its group. */
+export function unitIndex(unit: BlockId): number {
+  return (-unit - 1) % MAX_UNITS;
+}
+
+/** The id by which the namespace knows a replica: that of its group for a unit, and its own otherwise. */
+export function owningBlockId(replica: BlockId): BlockId {
+  return isStripedId(replica) ? ((replica + unitIndex(replica)) as BlockId) : replica;
+}
+
+/** The length of one unit of a group of `groupBytes` (StripedBlockUtil.getInternalBlockLength). */
+export function unitBytes(policy: ErasureCodingPolicy, groupBytes: number, index: number): number {
+  const { dataUnits, cellSizeBytes } = policy;
+  const lastStripeBytes = groupBytes % (dataUnits * cellSizeBytes);
+  // A parity unit is as long as the first data unit.
+  const cellStart = index < dataUnits ? index * cellSizeBytes : 0;
+  const lastCellBytes = Math.min(Math.max(lastStripeBytes - cellStart, 0), cellSizeBytes);
+  return (groupBytes - lastStripeBytes) / dataUnits + lastCellBytes;
+}
+
+/**
+ * The number of data units that are not empty, which is the number of units that a reader needs. A group that is shorter
+ * than a stripe has no replicas of its empty data units (BlockInfoStriped.getRealDataBlockNum).
+ */
+export function usedDataUnits(policy: ErasureCodingPolicy, groupBytes: number): number {
+  return Math.min(policy.dataUnits, Math.ceil(groupBytes / policy.cellSizeBytes));
+}
+
+/** The bytes that a block of `lengthBytes` takes on all disks (StripedBlockUtil.spaceConsumedByStripedBlock). */
+export function storedBytes(redundancy: Redundancy, lengthBytes: number): number {
+  if (!isStriped(redundancy)) return lengthBytes * redundancy;
+  return lengthBytes + redundancy.parityUnits * unitBytes(redundancy, lengthBytes, 0);
+}

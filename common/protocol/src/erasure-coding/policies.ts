@@ -1,0 +1,35 @@
+import type { ErasureCodingPolicyProto } from '../messages/index.js';
+
+/** How a file is divided into cells, and how many blocks hold its data and parity. */
+export interface ErasureCodingPolicy {
+  readonly id: number;
+  readonly name: string;
+  readonly codec: string;
+  readonly dataUnits: number;
+  readonly parityUnits: number;
+  readonly cellSizeBytes: number;
+}
+
+function system(id: number, name: string, codec: string, dataUnits: number, parityUnits: number): ErasureCodingPolicy {
+  return { id, name, codec, dataUnits, parityUnits, cellSizeBytes: 1024 * 1024 };
+}
+
+/** The policy of a directory whose files are replicated, even if a parent directory has an erasure coding policy. */
+export const REPLICATION_POLICY = system(0, 'replication', 'replication', 1, 2);
+
+/** HDFS's built-in policies, sorted by name. Messages contain only their ids (SystemErasureCodingPolicies). */
+export const SYSTEM_POLICIES: readonly ErasureCodingPolicy[] = [
+  system(5, 'RS-10-4-1024k', 'rs', 10, 4),
+  system(2, 'RS-3-2-1024k', 'rs', 3, 2),
+  system(1, 'RS-6-3-1024k', 'rs', 6, 3),
+  system(3, 'RS-LEGACY-6-3-1024k', 'rs-legacy', 6, 3),
+  system(4, 'XOR-2-1-1024k', 'xor', 2, 1),
+];
+
+/** The policy in a message (PBHelperClient.convertErasureCodingPolicy). */
+export function policyFromMessage({ id, name, schema, cellSize }: ErasureCodingPolicyProto): ErasureCodingPolicy {
+  const known = [REPLICATION_POLICY, ...SYSTEM_POLICIES].find((policy) => policy.id === id);
+  if (known !== undefined) return known;
+  const { codecName = '', dataUnits = 0, parityUnits = 0 } = schema ?? {};
+  return { id, name: name ?? '', codec: codecName, dataUnits, parityUnits, cellSizeBytes: cellSize ?? 0 };
+}
