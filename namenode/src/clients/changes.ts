@@ -12,7 +12,6 @@ import type { LeaseTable } from './leases/lease-table.js';
 import { type RemovalDeps, remove, rename2 } from './removals.js';
 import { handle, nothing, type SimpleChange, verdict } from './simple-change.js';
 import { checkPolicyName } from './storage-policies.js';
-import { checkReplicated } from './unsupported/erasure-coding.js';
 
 export interface NamespaceChangeDeps extends RemovalDeps, EncryptionDeps {
   readonly leases: LeaseTable;
@@ -40,7 +39,6 @@ const created = (status: FileStatus) => ({ fs: statusMessage(status) });
 const create: Handler<'create', NamespaceChangeDeps> = (deps, request, context, caller, sink) => {
   const refusal =
     checkPathLength(request.src, 'create') ??
-    (request.ecPolicyName ? checkReplicated(request.ecPolicyName) : undefined) ??
     (request.storagePolicy ? checkPolicyName(request.storagePolicy) : undefined) ??
     deps.checkStartup(() => `Cannot create file${request.src}`);
   if (refusal !== undefined) return sink.fail(refusal);
@@ -62,6 +60,7 @@ const create: Handler<'create', NamespaceChangeDeps> = (deps, request, context, 
       storagePolicy: request.storagePolicy ? storagePolicyByName(request.storagePolicy)?.id : undefined,
       unmaskedMode: unmaskedMode(request, deps),
       edek,
+      ecPolicyName: request.ecPolicyName || undefined,
     };
     deps.proposer.propose(CommandKind.CREATE, command, caller, context, new ReplyingSink(sink, created));
   });

@@ -26,6 +26,8 @@ export interface ClientsConfig {
   readonly storagePolicies: 'off' | 'superusers' | 'on';
   /** The policy of files without a storage policy. */
   readonly defaultStoragePolicy: StoragePolicy;
+  /** Whether superusers may add erasure coding policies. */
+  readonly userEcPolicies: boolean;
   /** Whether quotas by storage type can be set. */
   readonly typeQuotas: boolean;
   /** After this many events, an answer for Hadoop's inotify client ends. */

@@ -49,8 +49,7 @@ export function summaryMessage({ present, kept }: Summary) {
       snapshotFileCount: kept.fileCount,
       snapshotDirectoryCount: kept.directoryCount,
       snapshotSpaceConsumed: kept.spaceBytes,
-      // HDFS reports this for a file that is not erasure coded. For a directory without a policy it reports nothing.
-      erasureCodingPolicy: present.directoryCount === 0 && present.fileCount === 1 ? 'Replicated' : '',
+      erasureCodingPolicy: present.ecPolicyName,
     },
   };
 }

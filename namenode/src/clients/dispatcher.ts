@@ -9,6 +9,7 @@ import type { AuditLog } from './audit/audit-log.js';
 import type { Callers } from './callers.js';
 import { namespaceChanges } from './changes.js';
 import { encryptionZones } from './encryption/calls.js';
+import { erasureCoding } from './erasure-coding/policies.js';
 import { inotifyCalls } from './events/calls.js';
 import type { Handler, Handlers } from './handler.js';
 import { quotas } from './quotas.js';
@@ -19,7 +20,6 @@ import { storagePolicies } from './storage-policies.js';
 import { symlinks } from './symlinks.js';
 import { tokens } from './tokens/calls.js';
 import { caching } from './unsupported/caching.js';
-import { erasureCoding } from './unsupported/erasure-coding.js';
 import { blockWrites } from './writes/blocks.js';
 import { reopening } from './writes/reopening.js';
 import { xattrs } from './xattrs.js';
@@ -40,8 +40,8 @@ export const clientHandlers = [
   inotifyCalls,
   tokens,
   encryptionZones,
-  // Features that rfs does not have. They are answered like an HDFS in which the feature is switched off.
   erasureCoding,
+  // rfs does not have this feature. It is answered like an HDFS in which it is switched off.
   caching,
 ] as const;
 

@@ -1,4 +1,5 @@
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
+import { widthOf } from '@rfs/protocol/erasure-coding';
 import { type BlockManager, type EarlyChanges, BlockState as MapState } from '../blocks/index.js';
 import {
   type BlockScan,
@@ -80,9 +81,9 @@ export class BlockMapLoader implements SlicedWork {
   private stepFiles(): boolean {
     const { blocks } = this;
     const changed = this.early.blocks;
-    for (const { row, inode, replication } of this.scan.next(this.stepRows)) {
-      if (replication > 0 && (changed.size === 0 || !changed.has(row.id))) {
-        blocks.restore(row.id, inode, row.stamp, row.lengthBytes, replication, MapState.COMPLETE, NOWHERE);
+    for (const { row, inode, redundancy } of this.scan.next(this.stepRows)) {
+      if (redundancy !== 0 && (changed.size === 0 || !changed.has(row.id))) {
+        blocks.restore(row.id, inode, row.stamp, row.lengthBytes, widthOf(redundancy), MapState.COMPLETE, NOWHERE);
       } else if (inode !== this.lastRead) this.readAgain(inode);
     }
     if (!this.scan.isDone) return false;
@@ -107,13 +108,13 @@ export class BlockMapLoader implements SlicedWork {
     const { blocks } = this;
     const expected = block.expected ?? NOWHERE;
     const state = mapStates[block.state];
-    blocks.restore(block.id, block.inode, block.stamp, block.lengthBytes, block.replication, state, expected);
+    blocks.restore(block.id, block.inode, block.stamp, block.lengthBytes, widthOf(block.redundancy), state, expected);
     if (block.state !== BlockState.UNDER_RECOVERY) return;
     const open = openFileRow(this.machine.tree, block.inode);
     if (open === undefined || open.recoveryStamp === 0) return;
     const recoveryStamp = open.recoveryStamp as GenerationStamp;
     const copy = open.copyId as BlockId;
-    if (copy > 0) blocks.events.blockAllocated(copy, recoveryStamp, block.inode, block.replication, []);
+    if (copy > 0) blocks.events.blockAllocated(copy, recoveryStamp, block.inode, block.redundancy, []);
     blocks.events.blockRecoveryStarted(
       block.id,
       block.stamp,

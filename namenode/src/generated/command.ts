@@ -48,10 +48,13 @@ export const CommandKind = {
   START_REENCRYPTION: 61,
   CANCEL_REENCRYPTION: 62,
   REENCRYPT_FILES: 63,
+  ADD_EC_POLICIES: 70,
+  SET_EC_POLICY_STATE: 71,
+  SET_EC_POLICY: 72,
 } as const;
 export type CommandKind = (typeof CommandKind)[keyof typeof CommandKind];
 export function isCommandKind(value: number): value is CommandKind {
-  return value >= 1 && value <= 6 || value >= 10 && value <= 28 || value >= 30 && value <= 37 || value >= 40 && value <= 44 || value >= 50 && value <= 53 || value >= 60 && value <= 63;
+  return value >= 1 && value <= 6 || value >= 10 && value <= 28 || value >= 30 && value <= 37 || value >= 40 && value <= 44 || value >= 50 && value <= 53 || value >= 60 && value <= 63 || value >= 70 && value <= 72;
 }
 
 export const AclChange = {
@@ -376,6 +379,7 @@ export interface ConfigureCommand {
   ownersSetQuota?: boolean | undefined;
   eventBytes?: number | undefined;
   eventMs?: number | undefined;
+  defaultEcPolicy?: string | undefined;
 }
 
 export function encodeConfigureCommand(w: ByteWriter, m: ConfigureCommand): void {
@@ -415,6 +419,10 @@ export function encodeConfigureCommand(w: ByteWriter, m: ConfigureCommand): void
     w.uint8(104);
     w.varint64(m.eventMs);
   }
+  if (m.defaultEcPolicy !== undefined) {
+    w.uint8(114);
+    w.string(m.defaultEcPolicy);
+  }
 }
 
 export function decodeConfigureCommand(r: ByteReader, end: number): ConfigureCommand {
@@ -431,6 +439,7 @@ export function decodeConfigureCommand(r: ByteReader, end: number): ConfigureCom
   let $ownersSetQuota: boolean | undefined = false;
   let $eventBytes: number | undefined;
   let $eventMs: number | undefined;
+  let $defaultEcPolicy: string | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -473,6 +482,9 @@ export function decodeConfigureCommand(r: ByteReader, end: number): ConfigureCom
       case 104:
         $eventMs = r.varint64();
         break;
+      case 114:
+        $defaultEcPolicy = r.utf8(r.varint32());
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -486,7 +498,7 @@ export function decodeConfigureCommand(r: ByteReader, end: number): ConfigureCom
   if ($minReplication === undefined) throw new MalformedBytes('ConfigureCommand without its required minReplication');
   if ($maxReplication === undefined) throw new MalformedBytes('ConfigureCommand without its required maxReplication');
   if ($accessTimePrecisionMs === undefined) throw new MalformedBytes('ConfigureCommand without its required accessTimePrecisionMs');
-  return { permissionsEnabled: $permissionsEnabled, maxComponentLengthBytes: $maxComponentLengthBytes, maxDirectoryItems: $maxDirectoryItems, minBlockSizeBytes: $minBlockSizeBytes, maxBlocksPerFile: $maxBlocksPerFile, minReplication: $minReplication, maxReplication: $maxReplication, accessTimePrecisionMs: $accessTimePrecisionMs, protectedDirectories: $protectedDirectories, protectedSubdirectories: $protectedSubdirectories, ownersSetQuota: $ownersSetQuota, eventBytes: $eventBytes, eventMs: $eventMs };
+  return { permissionsEnabled: $permissionsEnabled, maxComponentLengthBytes: $maxComponentLengthBytes, maxDirectoryItems: $maxDirectoryItems, minBlockSizeBytes: $minBlockSizeBytes, maxBlocksPerFile: $maxBlocksPerFile, minReplication: $minReplication, maxReplication: $maxReplication, accessTimePrecisionMs: $accessTimePrecisionMs, protectedDirectories: $protectedDirectories, protectedSubdirectories: $protectedSubdirectories, ownersSetQuota: $ownersSetQuota, eventBytes: $eventBytes, eventMs: $eventMs, defaultEcPolicy: $defaultEcPolicy };
 }
 
 export const ConfigureCommand: Codec<ConfigureCommand> = { name: 'ConfigureCommand', encode: encodeConfigureCommand, decode: decodeConfigureCommand };
@@ -613,6 +625,7 @@ export interface CreateCommand {
   storagePolicy?: number | undefined;
   unmaskedMode?: number | undefined;
   edek?: LoggedEdek | undefined;
+  ecPolicyName?: string | undefined;
 }
 
 export function encodeCreateCommand(w: ByteWriter, m: CreateCommand): void {
@@ -649,6 +662,10 @@ export function encodeCreateCommand(w: ByteWriter, m: CreateCommand): void {
     encodeLoggedEdek(w, m.edek);
     w.endDelimited(at);
   }
+  if (m.ecPolicyName !== undefined) {
+    w.uint8(98);
+    w.string(m.ecPolicyName);
+  }
 }
 
 export function decodeCreateCommand(r: ByteReader, end: number): CreateCommand {
@@ -663,6 +680,7 @@ export function decodeCreateCommand(r: ByteReader, end: number): CreateCommand {
   let $storagePolicy: number | undefined = 0;
   let $unmaskedMode: number | undefined;
   let $edek: LoggedEdek | undefined;
+  let $ecPolicyName: string | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -699,6 +717,9 @@ export function decodeCreateCommand(r: ByteReader, end: number): CreateCommand {
       case 90:
         $edek = decodeLoggedEdek(r, r.delimitedEnd());
         break;
+      case 98:
+        $ecPolicyName = r.utf8(r.varint32());
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -711,10 +732,184 @@ export function decodeCreateCommand(r: ByteReader, end: number): CreateCommand {
   if ($createParent === undefined) throw new MalformedBytes('CreateCommand without its required createParent');
   if ($replication === undefined) throw new MalformedBytes('CreateCommand without its required replication');
   if ($blockSizeBytes === undefined) throw new MalformedBytes('CreateCommand without its required blockSizeBytes');
-  return { path: $path, mode: $mode, clientName: $clientName, flags: $flags, createParent: $createParent, replication: $replication, blockSizeBytes: $blockSizeBytes, expiredHolder: $expiredHolder, storagePolicy: $storagePolicy, unmaskedMode: $unmaskedMode, edek: $edek };
+  return { path: $path, mode: $mode, clientName: $clientName, flags: $flags, createParent: $createParent, replication: $replication, blockSizeBytes: $blockSizeBytes, expiredHolder: $expiredHolder, storagePolicy: $storagePolicy, unmaskedMode: $unmaskedMode, edek: $edek, ecPolicyName: $ecPolicyName };
 }
 
 export const CreateCommand: Codec<CreateCommand> = { name: 'CreateCommand', encode: encodeCreateCommand, decode: decodeCreateCommand };
+
+export interface LoggedEcPolicy {
+  id: number;
+  name: string;
+  codec: string;
+  dataUnits: number;
+  parityUnits: number;
+  cellSizeBytes: number;
+}
+
+export function encodeLoggedEcPolicy(w: ByteWriter, m: LoggedEcPolicy): void {
+  w.uint8(8);
+  w.varint32(m.id);
+  w.uint8(18);
+  w.string(m.name);
+  w.uint8(26);
+  w.string(m.codec);
+  w.uint8(32);
+  w.varint32(m.dataUnits);
+  w.uint8(40);
+  w.varint32(m.parityUnits);
+  w.uint8(48);
+  w.varint32(m.cellSizeBytes);
+}
+
+export function decodeLoggedEcPolicy(r: ByteReader, end: number): LoggedEcPolicy {
+  let $id: number | undefined;
+  let $name: string | undefined;
+  let $codec: string | undefined;
+  let $dataUnits: number | undefined;
+  let $parityUnits: number | undefined;
+  let $cellSizeBytes: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $id = r.varint32();
+        break;
+      case 18:
+        $name = r.utf8(r.varint32());
+        break;
+      case 26:
+        $codec = r.utf8(r.varint32());
+        break;
+      case 32:
+        $dataUnits = r.varint32();
+        break;
+      case 40:
+        $parityUnits = r.varint32();
+        break;
+      case 48:
+        $cellSizeBytes = r.varint32();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('LoggedEcPolicy runs past its end');
+  if ($id === undefined) throw new MalformedBytes('LoggedEcPolicy without its required id');
+  if ($name === undefined) throw new MalformedBytes('LoggedEcPolicy without its required name');
+  if ($codec === undefined) throw new MalformedBytes('LoggedEcPolicy without its required codec');
+  if ($dataUnits === undefined) throw new MalformedBytes('LoggedEcPolicy without its required dataUnits');
+  if ($parityUnits === undefined) throw new MalformedBytes('LoggedEcPolicy without its required parityUnits');
+  if ($cellSizeBytes === undefined) throw new MalformedBytes('LoggedEcPolicy without its required cellSizeBytes');
+  return { id: $id, name: $name, codec: $codec, dataUnits: $dataUnits, parityUnits: $parityUnits, cellSizeBytes: $cellSizeBytes };
+}
+
+export const LoggedEcPolicy: Codec<LoggedEcPolicy> = { name: 'LoggedEcPolicy', encode: encodeLoggedEcPolicy, decode: decodeLoggedEcPolicy };
+
+export interface AddEcPoliciesCommand {
+  policies: LoggedEcPolicy[];
+}
+
+export function encodeAddEcPoliciesCommand(w: ByteWriter, m: AddEcPoliciesCommand): void {
+  let at = 0;
+  for (const item of m.policies) {
+    w.uint8(10);
+    at = w.beginDelimited();
+    encodeLoggedEcPolicy(w, item);
+    w.endDelimited(at);
+  }
+}
+
+export function decodeAddEcPoliciesCommand(r: ByteReader, end: number): AddEcPoliciesCommand {
+  const $policies: LoggedEcPolicy[] = [];
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $policies.push(decodeLoggedEcPolicy(r, r.delimitedEnd()));
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('AddEcPoliciesCommand runs past its end');
+
+  return { policies: $policies };
+}
+
+export const AddEcPoliciesCommand: Codec<AddEcPoliciesCommand> = { name: 'AddEcPoliciesCommand', encode: encodeAddEcPoliciesCommand, decode: decodeAddEcPoliciesCommand };
+
+export interface SetEcPolicyStateCommand {
+  name: string;
+  state: number;
+}
+
+export function encodeSetEcPolicyStateCommand(w: ByteWriter, m: SetEcPolicyStateCommand): void {
+  w.uint8(10);
+  w.string(m.name);
+  w.uint8(16);
+  w.varint32(m.state);
+}
+
+export function decodeSetEcPolicyStateCommand(r: ByteReader, end: number): SetEcPolicyStateCommand {
+  let $name: string | undefined;
+  let $state: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $name = r.utf8(r.varint32());
+        break;
+      case 16:
+        $state = r.varint32();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('SetEcPolicyStateCommand runs past its end');
+  if ($name === undefined) throw new MalformedBytes('SetEcPolicyStateCommand without its required name');
+  if ($state === undefined) throw new MalformedBytes('SetEcPolicyStateCommand without its required state');
+  return { name: $name, state: $state };
+}
+
+export const SetEcPolicyStateCommand: Codec<SetEcPolicyStateCommand> = { name: 'SetEcPolicyStateCommand', encode: encodeSetEcPolicyStateCommand, decode: decodeSetEcPolicyStateCommand };
+
+export interface SetEcPolicyCommand {
+  path: string;
+  name?: string | undefined;
+}
+
+export function encodeSetEcPolicyCommand(w: ByteWriter, m: SetEcPolicyCommand): void {
+  w.uint8(10);
+  w.string(m.path);
+  if (m.name !== undefined) {
+    w.uint8(18);
+    w.string(m.name);
+  }
+}
+
+export function decodeSetEcPolicyCommand(r: ByteReader, end: number): SetEcPolicyCommand {
+  let $path: string | undefined;
+  let $name: string | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $path = r.utf8(r.varint32());
+        break;
+      case 18:
+        $name = r.utf8(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('SetEcPolicyCommand runs past its end');
+  if ($path === undefined) throw new MalformedBytes('SetEcPolicyCommand without its required path');
+  return { path: $path, name: $name };
+}
+
+export const SetEcPolicyCommand: Codec<SetEcPolicyCommand> = { name: 'SetEcPolicyCommand', encode: encodeSetEcPolicyCommand, decode: decodeSetEcPolicyCommand };
 
 export interface LoggedEdek {
   key: Uint8Array;
@@ -2940,6 +3135,7 @@ export interface FileStatusRecord {
   flags: number;
   storagePolicy: number;
   encryption?: FileEncryptionRecord | undefined;
+  ecPolicy?: LoggedEcPolicy | undefined;
 }
 
 export function encodeFileStatusRecord(w: ByteWriter, m: FileStatusRecord): void {
@@ -2974,6 +3170,12 @@ export function encodeFileStatusRecord(w: ByteWriter, m: FileStatusRecord): void
     encodeFileEncryptionRecord(w, m.encryption);
     w.endDelimited(at);
   }
+  if (m.ecPolicy !== undefined) {
+    w.uint8(114);
+    at = w.beginDelimited();
+    encodeLoggedEcPolicy(w, m.ecPolicy);
+    w.endDelimited(at);
+  }
 }
 
 export function decodeFileStatusRecord(r: ByteReader, end: number): FileStatusRecord {
@@ -2990,6 +3192,7 @@ export function decodeFileStatusRecord(r: ByteReader, end: number): FileStatusRe
   let $flags: number | undefined;
   let $storagePolicy: number | undefined;
   let $encryption: FileEncryptionRecord | undefined;
+  let $ecPolicy: LoggedEcPolicy | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -3032,6 +3235,9 @@ export function decodeFileStatusRecord(r: ByteReader, end: number): FileStatusRe
       case 106:
         $encryption = decodeFileEncryptionRecord(r, r.delimitedEnd());
         break;
+      case 114:
+        $ecPolicy = decodeLoggedEcPolicy(r, r.delimitedEnd());
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -3049,7 +3255,7 @@ export function decodeFileStatusRecord(r: ByteReader, end: number): FileStatusRe
   if ($blockSizeBytes === undefined) throw new MalformedBytes('FileStatusRecord without its required blockSizeBytes');
   if ($flags === undefined) throw new MalformedBytes('FileStatusRecord without its required flags');
   if ($storagePolicy === undefined) throw new MalformedBytes('FileStatusRecord without its required storagePolicy');
-  return { kind: $kind, id: $id, lengthBytes: $lengthBytes, mode: $mode, owner: $owner, group: $group, mtimeMs: $mtimeMs, atimeMs: $atimeMs, replication: $replication, blockSizeBytes: $blockSizeBytes, flags: $flags, storagePolicy: $storagePolicy, encryption: $encryption };
+  return { kind: $kind, id: $id, lengthBytes: $lengthBytes, mode: $mode, owner: $owner, group: $group, mtimeMs: $mtimeMs, atimeMs: $atimeMs, replication: $replication, blockSizeBytes: $blockSizeBytes, flags: $flags, storagePolicy: $storagePolicy, encryption: $encryption, ecPolicy: $ecPolicy };
 }
 
 export const FileStatusRecord: Codec<FileStatusRecord> = { name: 'FileStatusRecord', encode: encodeFileStatusRecord, decode: decodeFileStatusRecord };

@@ -183,7 +183,7 @@ describe('writing a file', () => {
       inodeId: first.inode,
       clientName: 'client',
     });
-    assert.deepEqual(stamped, { id: first.id, stamp: 1002, lengthBytes: 30 });
+    assert.deepEqual(stamped, { id: first.id, stamp: 1002, lengthBytes: 30, redundancy: 3 });
     const update = { clientName: 'client', oldBlock, inodeId: first.inode, storages: on('2', '4') };
     const lower = { ...oldBlock, stamp: 1001 };
     assert.equal(

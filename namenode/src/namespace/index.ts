@@ -14,6 +14,7 @@ export {
 } from './commands/commands.js';
 export { checkRanges, MAX_REENCRYPTED_FILES } from './commands/ranges.js';
 export { Directory, type File, type Inode, InodeFlag, InodeKind, pathOf } from './inodes/inode.js';
+export { ecPolicyOf } from './inodes/redundancy.js';
 export {
   HOT,
   STORAGE_POLICIES,
@@ -27,6 +28,7 @@ export { type XAttr, xattrSize } from './inodes/xattr.js';
 export type { Leases } from './leases/leases.js';
 export { openFileRow } from './leases/open-file-row.js';
 export { checkMaySetQuota } from './ops/attributes/set-quota.js';
+export type { AddedEcPolicies } from './ops/erasure-coding/policies.js';
 export type { AllocatedBlock } from './ops/files/add-block.js';
 export type { AppendedFile } from './ops/files/append.js';
 export type { StampedBlock } from './ops/files/pipeline.js';
@@ -110,6 +112,7 @@ export {
   type StateMachineOptions,
 } from './state-machine.js';
 export { findToken, isRevoked, MAX_TOKEN_NAME_LENGTH } from './tokens/delegation-tokens.js';
+export { enabledEcPolicies, listEcPolicies } from './tree/ec-policies.js';
 export { type Edek, type EncryptionZone, zoneAt } from './tree/encryption.js';
 export { type FileStatus, statusAt } from './tree/file-status.js';
 export { checkPathLength, isRawText, isValidName } from './tree/path.js';

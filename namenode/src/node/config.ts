@@ -61,6 +61,7 @@ export function serviceConfig(config: Config): ServiceConfig {
     purgeEntries: config.get(options.purgeBatchEntries),
     storagePolicies: storagePolicyRule(config),
     defaultStoragePolicy: defaultStoragePolicy(config),
+    userEcPolicies: config.get(options.userEcPolicies),
     typeQuotas: config.get(options.typeQuotas),
     eventsPerCall: Math.min(config.get(options.eventsPerCall), MAX_EVENTS_PER_CALL),
     tokens: {
@@ -124,6 +125,7 @@ export function limitsFrom(config: Config): Limits {
     ownersSetQuota: config.get(options.ownersSetQuota),
     eventBytes: config.get(options.retainedEventBytes),
     eventMs: config.get(options.retainedEventMs),
+    defaultEcPolicy: config.get(options.defaultEcPolicy),
   };
 }
 

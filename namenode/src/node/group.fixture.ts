@@ -77,6 +77,7 @@ export const SERVICE_CONFIG = {
   storagePolicies: 'on' as const,
   defaultStoragePolicy: HOT,
   typeQuotas: true,
+  userEcPolicies: true,
   eventsPerCall: 1000,
   snapshots: { perDirectory: 100, inAll: 100, diffPageEntries: 3, ownTrash: false, captureOpenFiles: false },
   tokens: {

@@ -17,6 +17,11 @@ export function isStriped(redundancy: Redundancy): redundancy is ErasureCodingPo
   return typeof redundancy !== 'number';
 }
 
+/** True when blocks are laid out in the same way: replicated, by any factor, or striped by the same policy. */
+export function isSameLayout(a: Redundancy, b: Redundancy): boolean {
+  return isStriped(a) && isStriped(b) ? a.id === b.id : isStriped(a) === isStriped(b);
+}
+
 /** The number of datanodes that hold a part of the block. */
 export function widthOf(redundancy: Redundancy): number {
   return isStriped(redundancy) ? redundancy.dataUnits + redundancy.parityUnits : redundancy;

@@ -26,10 +26,32 @@ export const SYSTEM_POLICIES: readonly ErasureCodingPolicy[] = [
   system(4, 'XOR-2-1-1024k', 'xor', 2, 1),
 ];
 
+/** The policy that every Hadoop client knows by this id. */
+export function builtInPolicy(id: number): ErasureCodingPolicy | undefined {
+  return id === REPLICATION_POLICY.id ? REPLICATION_POLICY : SYSTEM_POLICIES.find((policy) => policy.id === id);
+}
+
 /** The policy in a message (PBHelperClient.convertErasureCodingPolicy). */
 export function policyFromMessage({ id, name, schema, cellSize }: ErasureCodingPolicyProto): ErasureCodingPolicy {
-  const known = [REPLICATION_POLICY, ...SYSTEM_POLICIES].find((policy) => policy.id === id);
+  const known = builtInPolicy(id);
   if (known !== undefined) return known;
   const { codecName = '', dataUnits = 0, parityUnits = 0 } = schema ?? {};
   return { id, name: name ?? '', codec: codecName, dataUnits, parityUnits, cellSizeBytes: cellSize ?? 0 };
+}
+
+/** The message for a policy. Clients know the built-in ones by their ids (PBHelperClient.createECPolicyProtoBuilder). */
+export function policyMessage(policy: ErasureCodingPolicy): ErasureCodingPolicyProto {
+  const { id, name, codec: codecName, dataUnits, parityUnits, cellSizeBytes: cellSize } = policy;
+  if (id < FIRST_USER_POLICY_ID) return { id };
+  return { id, name, schema: { codecName, dataUnits, parityUnits, options: [] }, cellSize };
+}
+
+/** The ids of user-defined policies start here (ErasureCodeConstants.USER_DEFINED_POLICY_START_ID). */
+export const FIRST_USER_POLICY_ID = 64;
+
+/** A policy with the name that follows from its numbers, such as RS-6-3-1024k (composePolicyName). */
+export function namedPolicy(policy: Omit<ErasureCodingPolicy, 'name'>): ErasureCodingPolicy {
+  const { id, codec, dataUnits, parityUnits, cellSizeBytes } = policy;
+  const name = `${codec.toUpperCase()}-${dataUnits}-${parityUnits}-${cellSizeBytes / 1024}k`;
+  return { id, name, codec, dataUnits, parityUnits, cellSizeBytes };
 }

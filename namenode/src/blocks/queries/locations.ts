@@ -12,6 +12,8 @@ import { BlockState } from '../types.js';
 export interface BlockLocations {
   /** The nearest storage is first. Replicas on stale or decommissioning datanodes are last. */
   readonly storages: readonly Storage[];
+  /** For a block group: the index of the unit on each storage. */
+  readonly units?: readonly number[];
   /** All known replicas are corrupt. They are still listed. */
   readonly corrupt: boolean;
 }

@@ -38,6 +38,7 @@ export interface AuditRule<Request, Response> {
 
 type AuditRules = { readonly [M in ClientMethod]?: AuditRule<RequestOf<M>, ResponseOf<M>> };
 
+const ecPolicyName = (request: { readonly ecPolicyName: string }): string => request.ecPolicyName;
 const src = ({ src }: { readonly src?: string | undefined }): string | undefined => src;
 const path = ({ path }: { readonly path?: string | undefined }): string | undefined => path;
 const snapshotRoot = ({ snapshotRoot }: { readonly snapshotRoot: string }): string => snapshotRoot;
@@ -213,6 +214,12 @@ export const auditRules: AuditRules = {
   reencryptEncryptionZone: { command: 'reencryptEncryptionZone', source: ({ zone }) => zone },
   listReencryptionStatus: { command: 'listReencryptionStatus' },
   listEncryptionZones: { command: 'listEncryptionZones' },
+  setErasureCodingPolicy: change('setErasureCodingPolicy'),
+  unsetErasureCodingPolicy: change('unsetErasureCodingPolicy'),
+  addErasureCodingPolicies: { command: 'addErasureCodingPolicies' },
+  enableErasureCodingPolicy: { command: 'enableErasureCodingPolicy', source: ecPolicyName },
+  disableErasureCodingPolicy: { command: 'disableErasureCodingPolicy', source: ecPolicyName },
+  removeErasureCodingPolicy: { command: 'removeErasureCodingPolicy', source: ecPolicyName },
   getErasureCodingPolicies: { command: 'getErasureCodingPolicies' },
   getErasureCodingPolicy: { command: 'getErasureCodingPolicy', source: src },
   getErasureCodingCodecs: { command: 'getErasureCodingCodecs' },

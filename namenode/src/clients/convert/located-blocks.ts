@@ -1,9 +1,10 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { BlockId } from '@rfs/base/ids';
+import { policyMessage, unitId, usedDataUnits } from '@rfs/protocol/erasure-coding';
 import { failure, retriable } from '@rfs/protocol/exceptions';
 import type { LocatedBlockProto, LocatedBlocksProto } from '@rfs/protocol/messages';
 import { type BlockManager, type ReaderLocation, type Storage, StorageType } from '../../blocks/index.js';
-import { type BlockAtOffset, BlockState, type FileBlocks } from '../../namespace/index.js';
+import { type BlockAtOffset, BlockState, type FileBlocks, type FileStatus } from '../../namespace/index.js';
 import type { TokenSource } from '../block-tokens.js';
 import { type ClockOffset, datanodeInfoMessage } from './datanodes.js';
 
@@ -49,6 +50,17 @@ export function locatedBlock(
   };
 }
 
+/** Makes a located block a block group. The storage at each position has the unit with the index at that position. */
+export function locatedGroup(
+  { tokens }: Pick<LocationSource, 'tokens'>,
+  located: LocatedBlockProto,
+  indices: readonly number[],
+): LocatedBlockProto {
+  const { poolId, blockId } = located.b;
+  const blockTokens = indices.map((index) => tokens({ poolId, blockId: unitId(blockId as BlockId, index) }));
+  return { ...located, blockIndices: Uint8Array.from(indices), blockTokens };
+}
+
 /**
  * Adds the locations to a file's blocks. If this node has just started and knows no replica of a complete block yet,
  * the client must ask again: an empty list would cause a BlockMissingException in the user's code. A follower leaves a
@@ -59,13 +71,13 @@ export function locatedBlocks(source: LocationSource, found: FileBlocks): Locate
   const blocks: LocatedBlockProto[] = [];
   let last: LocatedBlockProto | undefined;
   for (const placed of found.blocks) {
-    const located = locate(source, placed);
+    const located = locate(source, placed, found.file);
     if (isFailure(located)) return located;
     blocks.push(located);
     if (placed.index === found.last?.index) last = located;
   }
   if (last === undefined && found.last !== undefined) {
-    const located = locate(source, found.last);
+    const located = locate(source, found.last, found.file);
     if (isFailure(located)) return located;
     last = located;
   }
@@ -76,26 +88,32 @@ export function locatedBlocks(source: LocationSource, found: FileBlocks): Locate
     lastBlock: last,
     isLastBlockComplete: found.last?.state === BlockState.COMPLETE,
     fileEncryptionInfo: found.file.encryption,
-    ecPolicy: undefined,
+    ecPolicy: found.file.ecPolicy && policyMessage(found.file.ecPolicy),
   };
 }
 
-function locate(source: LocationSource, placed: BlockAtOffset): LocatedBlockProto | Failure {
+function locate(source: LocationSource, placed: BlockAtOffset, { ecPolicy }: FileStatus): LocatedBlockProto | Failure {
   const locations = source.blocks.locations(placed.id, source.reader);
   const isComplete = placed.state === BlockState.COMPLETE;
   const live = locations?.storages ?? [];
   // Datanodes that will stop come last, so if the first one stops, all of them do.
   if (source.mayWait && live[0]?.datanode.isShuttingDown === true) return RESTARTING;
-  const storages = isComplete ? live : [...live, ...silentWriters(source, placed)];
-  if (storages.length === 0 && !source.leads) {
+  const storages = isComplete || ecPolicy ? live : [...live, ...silentWriters(source, placed)];
+  // A group with too few units is as unreadable as a block without a replica.
+  const isUnreadable =
+    isComplete && ecPolicy
+      ? new Set(locations?.units).size < usedDataUnits(ecPolicy, placed.lengthBytes)
+      : storages.length === 0;
+  if (isUnreadable && !source.leads) {
     return failure('ObserverRetryOnActiveException', `Zero blocklocations for block ${placed.id} at this observer.`);
   }
-  if (storages.length === 0 && (isComplete || isSomewhere(source, placed.id)) && source.blocks.safeMode.startup) {
+  if (isUnreadable && (isComplete || isSomewhere(source, placed.id)) && source.blocks.safeMode.startup) {
     return retriable(
       failure('SafeModeException', `Zero blocklocations for block ${placed.id}. Name node is in safe mode.`),
     );
   }
-  return locatedBlock(source, placed, placed.offsetBytes, storages, locations?.corrupt ?? false);
+  const located = locatedBlock(source, placed, placed.offsetBytes, storages, locations?.corrupt ?? false);
+  return ecPolicy ? locatedGroup(source, located, locations?.units ?? []) : located;
 }
 
 /**

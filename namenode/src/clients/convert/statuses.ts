@@ -1,4 +1,5 @@
 import { ROOT_INODE_ID } from '@rfs/base/ids';
+import { policyMessage } from '@rfs/protocol/erasure-coding';
 import type { DirectoryListingProto, HdfsFileStatusProto, LocatedBlocksProto } from '@rfs/protocol/messages';
 import { HdfsFileStatusProto_Flags as StatusFlag } from '@rfs/protocol/messages';
 import { type FileStatus, InodeFlag, InodeKind, type Listing } from '../../namespace/index.js';
@@ -6,11 +7,11 @@ import { type FileStatus, InodeFlag, InodeKind, type Listing } from '../../names
 const NO_BYTES = new Uint8Array(0);
 
 /** In HDFS the root is the only directory that may have snapshots from the start (FSDirectory.createRoot). */
-function flagsOf({ id, flags }: FileStatus): number {
+function flagsOf({ id, flags, ecPolicy }: FileStatus): number {
   const acl = (flags & InodeFlag.HAS_ACL) === 0 ? 0 : StatusFlag.HAS_ACL;
   const crypt = (flags & InodeFlag.ENCRYPTED) === 0 ? 0 : StatusFlag.HAS_CRYPT;
   const snapshots = id === ROOT_INODE_ID || (flags & InodeFlag.SNAPSHOTTABLE) !== 0 ? StatusFlag.SNAPSHOT_ENABLED : 0;
-  return acl | crypt | snapshots;
+  return acl | crypt | snapshots | (ecPolicy === undefined ? 0 : StatusFlag.HAS_EC);
 }
 
 /** A status without any flags, as in listings of snapshots. */
@@ -42,7 +43,7 @@ export function statusMessage(status: FileStatus, locations?: LocatedBlocksProto
     childrenNum: status.childCount,
     fileEncryptionInfo: status.encryption,
     storagePolicy: status.storagePolicy,
-    ecPolicy: undefined,
+    ecPolicy: status.ecPolicy && policyMessage(status.ecPolicy),
     flags: flagsOf(status),
     namespace: undefined,
   };

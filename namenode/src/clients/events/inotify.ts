@@ -48,7 +48,7 @@ function inotifyEvent({ kind, flags, path, timeMs, details }: FeedEvent): EventP
         symlinkTarget: target,
         overwrite: (flags & FeedFlag.OVERWRITE) !== 0,
         defaultBlockSize: blockSizeBytes,
-        erasureCoded: kind === FeedKind.CREATE ? false : undefined,
+        erasureCoded: kind === FeedKind.CREATE ? (flags & FeedFlag.STRIPED) !== 0 : undefined,
       });
     case FeedKind.CLOSE: {
       // HDFS does not tell the length after a concat.

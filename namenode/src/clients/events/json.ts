@@ -45,7 +45,8 @@ function fieldsOf({ kind, flags, details }: FeedEvent, digest: string | undefine
       return accessOf(details);
     case FeedKind.CREATE: {
       const replaced = (flags & FeedFlag.REPLACED) !== 0 ? OVERWRITE : '';
-      return `${accessOf(details)},"replication":${replication},"blockSize":${blockSizeBytes}${replaced}`;
+      const striped = (flags & FeedFlag.STRIPED) !== 0 ? ',"erasureCoded":true' : '';
+      return `${accessOf(details)},"replication":${replication},"blockSize":${blockSizeBytes}${striped}${replaced}`;
     }
     case FeedKind.SYMLINK:
       return `${accessOf(details)},"target":${quote(target)}`;
@@ -90,6 +91,8 @@ function attributesOf(kind: FeedKind, flags: number, details: FeedEvent['details
       const { storagePolicy = 0 } = details;
       return { storagePolicy: storagePolicy === 0 ? null : storagePolicyById(storagePolicy).name };
     }
+    case FeedKind.EC_POLICY:
+      return { erasureCodingPolicy: details.ecPolicy || null };
     case FeedKind.QUOTA: {
       const { namespaceQuota, spaceQuotaBytes, storageType } = details;
       const type = storageType ? storageTypeName(storageType) : undefined;

@@ -1,5 +1,6 @@
 import type { Clock } from '@rfs/base/env';
 import { isFailure } from '@rfs/base/failure';
+import { isStripedId } from '@rfs/protocol/erasure-coding';
 import type { BlockManager, BlockRef } from '../../blocks/index.js';
 import {
   BlockState,
@@ -70,7 +71,9 @@ export class LeaseManager {
       return { minimal: waits.minimal(candidates).map(loggedBlock), reported: [], startRecovery: true };
     if (last.state === BlockState.COMMITTED) candidates.push(last);
     const minimal = waits.minimal(candidates).map(loggedBlock);
-    const reported = file?.expected.length === 0 ? blocks.recoveryLocations(last.id).map(loggedStorage) : [];
+    // The storages of a group must be in the order of its units, which only the log knows.
+    const isUnplaced = file?.expected.length === 0 && !isStripedId(last.id);
+    const reported = isUnplaced ? blocks.recoveryLocations(last.id).map(loggedStorage) : [];
     return { minimal, reported, startRecovery: !blocks.isRecovering(last.id, clock.monotonicMs()) };
   }
 

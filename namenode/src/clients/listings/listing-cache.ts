@@ -1,7 +1,7 @@
 import { ByteWriter } from '@rfs/base/bytes';
 import { RingBuffer } from '@rfs/base/collections';
 import { encodeGetListingResponseProto } from '@rfs/protocol/messages';
-import { type Directory, InodeFlag, type Listing, storagePolicyOf } from '../../namespace/index.js';
+import { type Directory, ecPolicyOf, InodeFlag, type Listing, storagePolicyOf } from '../../namespace/index.js';
 import { listingMessage } from '../convert/statuses.js';
 
 /** The maximum number of bytes of all pages together. An entry needs about 70. */
@@ -13,24 +13,15 @@ const PAGE_BYTES = 500;
 interface ListingPage {
   /** GetListingResponseProto */
   readonly bytes: Uint8Array;
-  /**
-   * The storage policy of the directory when the page was made. Entries inherit it, and it may change in a directory
-   * far above without any notice here.
-   */
-  readonly storagePolicy: number;
-  /** The same holds for being in an encryption zone. */
-  readonly isEncrypted: boolean;
+  /** What the entries inherited when the page was made. It may change in a directory far above without any notice here. */
+  readonly inherited: number;
 }
 
 /** Encodes a page. The writer's content is lost. */
 function encodePage(writer: ByteWriter, directory: Directory, listing: Listing): ListingPage {
   writer.reset();
   encodeGetListingResponseProto(writer, { dirList: listingMessage(listing) });
-  return {
-    bytes: writer.copy(),
-    storagePolicy: storagePolicyOf(directory),
-    isEncrypted: isEncrypted(directory),
-  };
+  return { bytes: writer.copy(), inherited: inheritedIn(directory) };
 }
 
 /** The pages of one directory by the name after which they start. */
@@ -54,9 +45,7 @@ export class ListingCache {
   /** The directory's page that starts after the name `after`, if nothing has changed since it was stored. */
   get(directory: Directory, after: string): ListingPage | undefined {
     const page = (directory.pages as Pages | null)?.get(after);
-    return page?.storagePolicy === storagePolicyOf(directory) && page.isEncrypted === isEncrypted(directory)
-      ? page
-      : undefined;
+    return page?.inherited === inheritedIn(directory) ? page : undefined;
   }
 
   /** Encodes and stores the page that starts after the name `after`. */
@@ -83,6 +72,11 @@ export class ListingCache {
 
 function sizeOf(after: string, { bytes }: ListingPage): number {
   return PAGE_BYTES + after.length * 2 + bytes.length;
+}
+
+/** The storage policy, the erasure coding policy and being in an encryption zone, as one number. */
+function inheritedIn(directory: Directory): number {
+  return storagePolicyOf(directory) | ((ecPolicyOf(directory)?.id ?? 0) << 8) | (Number(isEncrypted(directory)) << 16);
 }
 
 function isEncrypted(directory: Directory): boolean {

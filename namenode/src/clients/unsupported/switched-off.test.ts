@@ -43,23 +43,7 @@ function withBytes(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, withBytes(inner)]));
 }
 
-test('features that cannot be switched on say so', () => {
-  const node = new TestGroup().node(1);
-  const root = { user: 'root' };
-  const refused = [
-    node.call('enableErasureCodingPolicy', { ecPolicyName: 'RS-6-3-1024k' }, root),
-    node.call('addCachePool', { info: { poolName: 'p' } }, root),
-  ];
-  for (const { refusal } of refused) assert.equal(refusal?.code, 'UnsupportedActionException');
-
-  const schema = { codecName: 'rs', dataUnits: 4, parityUnits: 2, options: [] };
-  const policy = { name: '', schema, cellSize: 1024, id: 0 };
-  const added = node.call('addErasureCodingPolicies', { ecPolicies: [policy] }, root).response;
-  assert.deepEqual(added?.responses[0]?.succeed, false);
-});
-
-test('a directory accepts the policy for replicated files, because they are replicated anyway', () => {
-  const node = new TestGroup().node(1);
-  const { refusal } = node.call('setErasureCodingPolicy', { src: '/', ecPolicyName: 'replication' }, { user: 'root' });
-  assert.equal(refusal, undefined);
+test('no cache pool can be made', () => {
+  const { refusal } = new TestGroup().node(1).call('addCachePool', { info: { poolName: 'p' } }, { user: 'root' });
+  assert.equal(refusal?.code, 'UnsupportedActionException');
 });

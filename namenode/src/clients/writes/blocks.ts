@@ -1,4 +1,5 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
+import { isStriped, isStripedId, MAX_UNITS, widthOf } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import { AccessModeProto, type LocatedBlockProto } from '@rfs/protocol/messages';
 import type { BlockRef } from '../../blocks/index.js';
@@ -9,12 +10,13 @@ import {
   getFileOfHolder,
   mayUseBlocks,
   type StampedBlock,
+  type StorageRef,
 } from '../../namespace/index.js';
 import { ReplyingSink } from '../../runtime/index.js';
 import { type BlockTokens, NO_TOKENS, type TokenSource } from '../block-tokens.js';
-import { locatedBlock } from '../convert/located-blocks.js';
+import { locatedBlock, locatedGroup } from '../convert/located-blocks.js';
 import type { Handler, Handlers } from '../handler.js';
-import type { ChangeDeps } from '../simple-change.js';
+import { type ChangeDeps, nothing, verdict } from '../simple-change.js';
 import type { DatanodeWaits } from './datanode-waits.js';
 import {
   blockRef,
@@ -37,9 +39,8 @@ export interface BlockWriteDeps extends ChangeDeps, PlacementDeps {
   readonly poolId: () => string;
 }
 
-const NOTHING = {};
-const nothing = (): typeof NOTHING => NOTHING;
-const verdict = (result: boolean): { result: boolean } => ({ result });
+/** The storage of a unit whose datanode has failed while the group was written. */
+const FAILED_UNIT: StorageRef = { datanodeUuid: '', storageId: '' };
 
 /** What is needed for the locations of blocks that are being written. */
 function writing(deps: BlockWriteDeps, tokens: TokenSource) {
@@ -56,7 +57,10 @@ const writeTokens = ({ blockTokens }: BlockWriteDeps, { user }: Caller): TokenSo
 /** The message for a block that the log has placed. It contains those of its storages that are still registered. */
 export function allocatedMessage(deps: BlockWriteDeps, caller: Caller, block: AllocatedBlock): LocatedBlockProto {
   const source = writing(deps, writeTokens(deps, caller));
-  return locatedBlock(source, block, block.offsetBytes, knownStorages(deps.blocks, block.storages));
+  const located = locatedBlock(source, block, block.offsetBytes, knownStorages(deps.blocks, block.storages));
+  if (!isStripedId(block.id)) return located;
+  const indices = block.storages.flatMap((ref, index) => (knownStorages(deps.blocks, [ref]).length > 0 ? [index] : []));
+  return locatedGroup(source, located, indices);
 }
 
 const addBlock: Handler<'addBlock', BlockWriteDeps> = (deps, request, context, caller, sink) => {
@@ -155,9 +159,13 @@ const updateBlockForPipeline: Handler<'updateBlockForPipeline', BlockWriteDeps> 
     return;
   }
   const command = { block: loggedBlock(block), inodeId, clientName: request.clientName };
-  const respond = (stamped: StampedBlock) => ({
-    block: locatedBlock(writing(deps, writeTokens(deps, caller)), stamped, -1, []),
-  });
+  const respond = (stamped: StampedBlock) => {
+    const source = writing(deps, writeTokens(deps, caller));
+    const located = locatedBlock(source, stamped, -1, []);
+    if (!isStriped(stamped.redundancy)) return { block: located };
+    // The client needs no locations here, but a token for each unit.
+    return { block: locatedGroup(source, located, [...Array(widthOf(stamped.redundancy)).keys()]) };
+  };
   const outcome = new ReplyingSink(sink, respond);
   deps.proposer.propose(CommandKind.UPDATE_BLOCK_FOR_PIPELINE, command, caller, context, outcome);
 };
@@ -171,13 +179,14 @@ const updatePipeline: Handler<'updatePipeline', BlockWriteDeps> = (deps, request
     return;
   }
   // The namespace remembers a storage for ever, so those that a client has invented must not reach the log.
-  const storages = newNodes
-    .map((node, i) => ({ datanodeUuid: node.datanodeUuid, storageId: storageIDs[i] ?? '' }))
-    .filter(
-      (ref) =>
-        deps.machine.tree.names.hasStorage(ref) ||
-        deps.blocks.datanodes.storage(ref.datanodeUuid, ref.storageId) !== undefined,
-    );
+  const isKnown = (ref: StorageRef): boolean =>
+    deps.machine.tree.names.hasStorage(ref) ||
+    deps.blocks.datanodes.storage(ref.datanodeUuid, ref.storageId) !== undefined;
+  const named = newNodes.map((node, i) => ({ datanodeUuid: node.datanodeUuid, storageId: storageIDs[i] ?? '' }));
+  // In a block group, the position of a storage is the index of its unit.
+  const storages = isStripedId(oldBlock.id)
+    ? named.slice(0, MAX_UNITS).map((ref) => (isKnown(ref) ? ref : FAILED_UNIT))
+    : named.filter(isKnown);
   const command = {
     clientName,
     oldBlock: loggedBlock(oldBlock),
@@ -238,7 +247,7 @@ const reportBadBlocks: Handler<'reportBadBlocks', BlockWriteDeps> = (
     return;
   }
   markBad(deps, request.blocks, `a reader at ${clientAddress}`);
-  sink.reply(NOTHING);
+  sink.reply({});
 };
 
 /** Marks replicas whose data was found to be wrong. `by` tells operators who found it. */

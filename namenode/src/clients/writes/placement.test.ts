@@ -13,7 +13,7 @@ test('who gets no datanode for a new block is told why', () => {
   const space = { capacityBytes: 1e12, usedBytes: 1e12, remainingBytes: 5, blockPoolUsedBytes: 0, nonDfsUsedBytes: 0 };
   full.beat({ reports: [{ storage: full.storage, failed: false, ...space }] });
   new TestDatanode(node.blocks, group.clock, 'broken', 9002);
-  const file = { replication: 1, clientMachine: '', blockSizeBytes: 1 << 20, storagePolicy: 7 } as FileForWriting;
+  const file = { redundancy: 1, clientMachine: '', blockSizeBytes: 1 << 20, storagePolicy: 7 } as FileForWriting;
   const id = {
     ipAddr: '10.0.0.1',
     hostName: 'broken',

@@ -1,5 +1,6 @@
 import type { Clock } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
+import { isStriped, widthOf } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import { AddBlockFlagProto as AddBlockFlag, type DatanodeInfoProto } from '@rfs/protocol/messages';
 import type { BlockManager, Datanode, PlacementRequest, Storage } from '../../blocks/index.js';
@@ -35,7 +36,7 @@ export function chooseForNewBlock(
   const { blocks, clock } = deps;
   const excluded = knownDatanodes(blocks, hints.excludeNodes);
   const request: PlacementRequest = {
-    replicas: file.replication,
+    replicas: widthOf(file.redundancy),
     writer: hints.flags.includes(AddBlockFlag.IGNORE_CLIENT_LOCALITY)
       ? undefined
       : blocks.locate(file.clientMachine, file.clientMachine),
@@ -50,18 +51,23 @@ export function chooseForNewBlock(
     avoidLocalRack: false,
   };
   const targets = blocks.chooseTargets(request, clock.monotonicMs());
-  const least = deps.machine.limits.minReplication;
+  const { redundancy } = file;
+  const least = isStriped(redundancy) ? redundancy.dataUnits : deps.machine.limits.minReplication;
   if (targets.length >= least) return targets;
   const live = blocks.datanodeReport('LIVE');
   const full = live.filter((node) => !excluded.includes(node) && node.remainingBytes < file.blockSizeBytes).length;
   const excludedText = excluded.length === 0 ? 'no' : String(excluded.length);
+  const nodes = isStriped(redundancy) ? `required nodes for ${redundancy.name}` : 'minReplication nodes';
   return failure(
     'IOException',
-    `File ${path} could only be written to ${targets.length} of the ${least} minReplication nodes. ` +
+    `File ${path} could only be written to ${targets.length} of the ${least} ${nodes}. ` +
       `There are ${live.length} datanode(s) running and ${excludedText} node(s) are excluded in this operation.` +
       // HDFS's message ends here, and leaves the reader to guess.
       (excluded.length === 0 ? '' : ' The client excludes those that it could not write to.') +
-      (full === 0 ? '' : ` ${full} datanode(s) have no space for one more block.`),
+      (full === 0 ? '' : ` ${full} datanode(s) have no space for one more block.`) +
+      (isStriped(redundancy) && live.length < least
+        ? ' Add datanodes, or set a policy with fewer units (rfs ec).'
+        : ''),
   );
 }
 

@@ -1,4 +1,5 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
+import { isStriped } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import type { BlockRef } from '../../blocks/index.js';
 import { type AppendedFile, type BlockAtOffset, CommandKind, getFileBlocks, NOBODY } from '../../namespace/index.js';
@@ -47,8 +48,8 @@ const append: Handler<'append', ReopenDeps> = (deps, request, context, caller, s
     });
     deps.proposer.propose(CommandKind.APPEND, command, caller, context, new ReplyingSink(sink, respond));
   };
-  if (file === undefined || last === undefined) propose();
-  else deps.waits.untilReplicas(last, Math.min(file.replication, deps.blocks.datanodes.liveCount), propose);
+  if (file === undefined || last === undefined || isStriped(file.redundancy)) propose();
+  else deps.waits.untilReplicas(last, Math.min(file.redundancy, deps.blocks.datanodes.liveCount), propose);
 };
 
 /**

@@ -1,7 +1,8 @@
 import { assert } from '@rfs/base/assert';
 import { ByteReader, ByteWriter } from '@rfs/base/bytes';
-import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
+import { type BlockId, type GenerationStamp, type InodeId, LAST_RESERVED_BLOCK_ID } from '@rfs/base/ids';
 import type { StoreWriter } from '@rfs/base/store';
+import { groupId, isStriped, type Redundancy } from '@rfs/protocol/erasure-coding';
 import type { EventBuffer } from '../block-events/event-buffer.js';
 import type { StorageRef } from '../block-events/events.js';
 import { ChangeFeed } from '../change-feed/change-feed.js';
@@ -158,12 +159,12 @@ export class BatchView {
     index: number,
     block: BlockRow,
     seen: readonly Span[],
-    replication: number,
+    redundancy: Redundancy,
     quotaOwner: QuotaOwner,
   ): boolean {
     this.changes++;
     const key = this.tree.keys.block(inode, index);
-    const isKept = this.copyOnWrite.preserveRemovedBlock(this.writer, key, inode, replication, block, seen, quotaOwner);
+    const isKept = this.copyOnWrite.preserveRemovedBlock(this.writer, key, inode, redundancy, block, seen, quotaOwner);
     this.writer.delete(key);
     if (!isKept) this.freeBlock(block.id);
     else if (block.state === BlockState.COMMITTED) this.events.blockCompleted(block.id, block.stamp, block.lengthBytes);
@@ -183,10 +184,12 @@ export class BatchView {
     this.events.blockRemoved(block);
   }
 
-  /** The id and stamp of a new block. */
-  newBlock(): BlockRow {
+  /** The id and stamp of a new block or block group. Both are numbered by the same counter. */
+  newBlock(redundancy: Redundancy): BlockRow {
     this.state.blockCount++;
-    return this.reserveBlock();
+    const block = this.reserveBlock();
+    if (isStriped(redundancy)) block.id = groupId(block.id - LAST_RESERVED_BLOCK_ID);
+    return block;
   }
 
   /** The id and stamp of a block that is not counted until it belongs to a file. */
@@ -308,12 +311,12 @@ export class BatchView {
     mode: number,
     owner: number,
     group: number,
-    replication: number,
+    redundancy: Redundancy,
     blockSizeBytes: number,
   ): File {
     const id = ++this.state.lastInodeId as InodeId;
     const now = this.state.timeMs;
-    const file = new File(id, parent, name, mode, owner, group, now, now, replication, blockSizeBytes);
+    const file = new File(id, parent, name, mode, owner, group, now, now, redundancy, blockSizeBytes);
     this.putInodeIndex(id, parent, name);
     this.entryAdded(parent);
     this.addUsage(parent, 1, 0, 0, 0);
@@ -419,14 +422,14 @@ export class BatchView {
   }
 
   /**
-   * `seen` are the snapshots for which its blocks or entries must be kept. In that case `replication` is stored for its
+   * `seen` are the snapshots for which its blocks or entries must be kept. In that case `redundancy` is stored for its
    * blocks too.
    */
-  putDetached(id: InodeId, kind: number, seen: readonly Span[], replication = 0): void {
+  putDetached(id: InodeId, kind: number, seen: readonly Span[], redundancy: Redundancy = 0): void {
     this.changes++;
     this.state.detachedCount++;
     this.row.reset();
-    encodeDetached(this.row, { kind, seen, replication });
+    encodeDetached(this.row, { kind, seen, redundancy });
     this.writer.put(this.tree.keys.ofInode(Table.DETACHED, id), this.row.written());
   }
 

@@ -1,5 +1,6 @@
 import { ByteReader, ByteWriter } from '@rfs/base/bytes';
 import type { StoreWriter } from '@rfs/base/store';
+import type { Redundancy } from '@rfs/protocol/erasure-coding';
 import { type Directory, type Inode, InodeFlag, InodeKind } from '../inodes/inode.js';
 import {
   decodeSpans,
@@ -158,7 +159,7 @@ export class CopyOnWrite {
     writer: StoreWriter,
     key: Uint8Array,
     inode: number,
-    replication: number,
+    redundancy: Redundancy,
     block: BlockRow,
     seen: readonly Span[],
     quotaOwner: QuotaOwner,
@@ -171,7 +172,7 @@ export class CopyOnWrite {
     if (!isWritten || !isKept) return false;
     // All data of a committed block was sent. No client completes it any more.
     const state = block.state === BlockState.COMMITTED ? BlockState.COMPLETE : block.state;
-    putSnapshotBlock(writer, this.tree.keys, { ...block, state, inode, replication, quotaOwner });
+    putSnapshotBlock(writer, this.tree.keys, { ...block, state, inode, redundancy, quotaOwner });
     return true;
   }
 

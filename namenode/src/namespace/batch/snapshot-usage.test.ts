@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { storedBytes } from '@rfs/protocol/erasure-coding';
 import fc from 'fast-check';
 import { callerOf, type Harness } from '../harness.fixture.js';
 import {
@@ -43,8 +44,8 @@ function spaceOfKeptBlocks({ store }: Tree): number {
   let space = 0;
   const scan = new SnapshotBlockScan();
   while (
-    scan.step(store, 100, ({ lengthBytes, replication }) => {
-      space += lengthBytes * replication;
+    scan.step(store, 100, ({ lengthBytes, redundancy }) => {
+      space += storedBytes(redundancy, lengthBytes);
     })
   );
   return space;

@@ -1,4 +1,5 @@
 import type { StoreWriter } from '@rfs/base/store';
+import { type Redundancy, storedBytes } from '@rfs/protocol/erasure-coding';
 import { addAll, addBytes, LOW_BYTES } from '../inodes/byte-counts.js';
 import { type Directory, type File, InodeKind } from '../inodes/inode.js';
 import { commonSpans, type Span, spansAfter } from '../inodes/snapshot-spans.js';
@@ -22,7 +23,7 @@ interface UsageHost {
 /** The quota owner of a deleted or changed inode with an entry. `seen` are the snapshots that see it at this location. */
 export function quotaOwnerOf(view: UsageHost, inode: Directory | File, seen: readonly Span[]): QuotaOwner {
   if (view.tree.snapshots.newestIn(seen) === 0) return NO_QUOTA_OWNER;
-  const blockBytes = inode.kind === InodeKind.FILE ? inode.blockSizeBytes : 0;
+  const blockBytes = inode.kind === InodeKind.FILE ? inode.blockCapacityBytes : 0;
   return { directory: (inode.parent as Directory).id, policy: storagePolicyOf(inode), blockBytes };
 }
 
@@ -46,12 +47,12 @@ export function countBlock(
   view: UsageHost,
   quotaOwner: QuotaOwner,
   { state, lengthBytes: written }: BlockRow,
-  replication: number,
+  redundancy: Redundancy,
   sign: 1 | -1,
 ): void {
   const isFinal = state === BlockState.COMMITTED || state === BlockState.COMPLETE;
   const lengthBytes = isFinal ? written : Math.max(quotaOwner.blockBytes, written);
-  const space = Math.min(lengthBytes * replication, LOW_BYTES - 1);
+  const space = Math.min(storedBytes(redundancy, lengthBytes), LOW_BYTES - 1);
   for (let at = existing(view, quotaOwner); at !== null; at = at.parent) {
     addBytes(usageOf(at, SNAPSHOT_ONLY + quotaOwner.policy), sign * lengthBytes, sign * space);
     view.touch(at);
@@ -70,7 +71,7 @@ function countTree(view: UsageHost, quotaOwner: QuotaOwner, row: Uint8Array, sig
     if (inode.kind !== InodeKind.DIRECTORY) {
       addBytes(usageOf(at, SNAPSHOT_ONLY_INODES), sign, 0);
       if (inode.kind !== InodeKind.FILE) continue;
-      const space = Math.min(inode.lengthBytes * inode.replication, LOW_BYTES - 1);
+      const space = Math.min(storedBytes(inode.redundancy, inode.lengthBytes), LOW_BYTES - 1);
       addBytes(usageOf(at, policy), sign * inode.lengthBytes, sign * space);
       continue;
     }
@@ -101,7 +102,7 @@ export function countSnapshotUsage(view: UsageHost, quotaOwner: QuotaOwner, dire
 export function dropSnapshotBlock(view: UsageHost, block: number): boolean {
   const kept = deleteSnapshotBlock(view.writer, view.tree.keys, block);
   if (kept === undefined) return false;
-  countBlock(view, kept.quotaOwner, kept, kept.replication, -1);
+  countBlock(view, kept.quotaOwner, kept, kept.redundancy, -1);
   return true;
 }
 
@@ -118,9 +119,9 @@ export function moveSnapshotBlocks(view: UsageHost, file: number, quotaOwner: Qu
   for (const block of blocks) {
     const kept = deleteSnapshotBlock(rows, tree.keys, block);
     if (kept === undefined) continue;
-    countBlock(view, kept.quotaOwner, kept, kept.replication, -1);
+    countBlock(view, kept.quotaOwner, kept, kept.redundancy, -1);
     putSnapshotBlock(rows, tree.keys, { ...kept, quotaOwner });
-    countBlock(view, quotaOwner, kept, kept.replication, 1);
+    countBlock(view, quotaOwner, kept, kept.redundancy, 1);
   }
 }
 

@@ -1,5 +1,6 @@
 import { unreachable } from '@rfs/base/assert';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
+import type { Redundancy } from '@rfs/protocol/erasure-coding';
 import type { NamespaceEvents, StorageRef } from './events.js';
 
 type EventKind = keyof NamespaceEvents;
@@ -11,7 +12,7 @@ interface KeptEvent {
   readonly stamp: GenerationStamp;
   readonly lengthBytes: number;
   readonly inode: InodeId;
-  readonly replication: number;
+  readonly redundancy: Redundancy;
   readonly recoveryStamp: GenerationStamp;
   readonly truncateBytes: number;
   readonly copy: BlockId;
@@ -21,7 +22,7 @@ interface KeptEvent {
 const NO_INODE = 0 as InodeId;
 const NO_STAMP = 0 as GenerationStamp;
 const NO_ORDER = { recoveryStamp: NO_STAMP, truncateBytes: 0, copy: 0 as BlockId };
-const NO_QUOTA_OWNER: readonly StorageRef[] = [];
+const NO_STORAGES: readonly StorageRef[] = [];
 
 /** Collects the events of a batch for the block manager until the batch's transaction is committed. */
 export class EventBuffer implements NamespaceEvents {
@@ -44,10 +45,10 @@ export class EventBuffer implements NamespaceEvents {
     block: BlockId,
     stamp: GenerationStamp,
     inode: InodeId,
-    replication: number,
+    redundancy: Redundancy,
     expected: readonly StorageRef[],
   ): void {
-    this.keep('blockAllocated', block, stamp, 0, expected, inode, replication);
+    this.keep('blockAllocated', block, stamp, 0, expected, inode, redundancy);
   }
 
   blockReopened(block: BlockId, stamp: GenerationStamp, lengthBytes: number, expected: readonly StorageRef[]): void {
@@ -80,11 +81,11 @@ export class EventBuffer implements NamespaceEvents {
   }
 
   replicationChanged(block: BlockId, replication: number): void {
-    this.keep('replicationChanged', block, NO_STAMP, 0, NO_QUOTA_OWNER, NO_INODE, replication);
+    this.keep('replicationChanged', block, NO_STAMP, 0, NO_STORAGES, NO_INODE, replication);
   }
 
-  blockMoved(block: BlockId, inode: InodeId, replication: number): void {
-    this.keep('blockMoved', block, NO_STAMP, 0, NO_QUOTA_OWNER, inode, replication);
+  blockMoved(block: BlockId, inode: InodeId, redundancy: Redundancy): void {
+    this.keep('blockMoved', block, NO_STAMP, 0, NO_STORAGES, inode, redundancy);
   }
 
   private keep(
@@ -92,22 +93,22 @@ export class EventBuffer implements NamespaceEvents {
     block: BlockId,
     stamp: GenerationStamp,
     lengthBytes: number,
-    expected = NO_QUOTA_OWNER,
+    expected = NO_STORAGES,
     inode = NO_INODE,
-    replication = 0,
+    redundancy: Redundancy = 0,
     order = NO_ORDER,
   ): void {
     const { recoveryStamp, truncateBytes, copy } = order;
-    const where = { inode, replication, recoveryStamp, truncateBytes, copy, expected };
+    const where = { inode, redundancy, recoveryStamp, truncateBytes, copy, expected };
     this.events.push({ kind, block, stamp, lengthBytes, ...where });
   }
 }
 
 function tellOne(target: NamespaceEvents, event: KeptEvent): void {
-  const { kind, block, stamp, lengthBytes, inode, replication, expected } = event;
+  const { kind, block, stamp, lengthBytes, inode, redundancy, expected } = event;
   switch (kind) {
     case 'blockAllocated':
-      target.blockAllocated(block, stamp, inode, replication, expected);
+      target.blockAllocated(block, stamp, inode, redundancy, expected);
       return;
     case 'blockReopened':
       target.blockReopened(block, stamp, lengthBytes, expected);
@@ -127,10 +128,10 @@ function tellOne(target: NamespaceEvents, event: KeptEvent): void {
       target.blockRemoved(block);
       return;
     case 'replicationChanged':
-      target.replicationChanged(block, replication);
+      target.replicationChanged(block, redundancy as number);
       return;
     case 'blockMoved':
-      target.blockMoved(block, inode, replication);
+      target.blockMoved(block, inode, redundancy);
       return;
     default:
       unreachable(kind);

@@ -1,4 +1,5 @@
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
+import type { Redundancy } from '@rfs/protocol/erasure-coding';
 
 /**
  * One storage of one datanode, as in the log: the `uuid` of the datanode, and the `storageId` ("DS-...") of its volume.
@@ -21,7 +22,7 @@ export interface NamespaceEvents {
     block: BlockId,
     stamp: GenerationStamp,
     inode: InodeId,
-    replication: number,
+    redundancy: Redundancy,
     expected: readonly StorageRef[],
   ): void;
   /** The stamp or the expected storages of a block under construction changed (pipeline update, append). */
@@ -50,5 +51,5 @@ export interface NamespaceEvents {
   /** The number of replicas of the block's file has changed (setReplication). */
   replicationChanged(block: BlockId, replication: number): void;
   /** The block now belongs to another file (concat). */
-  blockMoved(block: BlockId, inode: InodeId, replication: number): void;
+  blockMoved(block: BlockId, inode: InodeId, redundancy: Redundancy): void;
 }

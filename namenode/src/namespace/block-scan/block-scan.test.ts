@@ -59,7 +59,7 @@ test('the scan gives no replication for a block that is being written, or whose 
   const scan = harness.machine.blockScan();
   for (let step = 0; step < 2; step++) assert.equal(scan.next(3).length, 0);
   harness.run('alice', CommandKind.RENAME, { source: '/b/moved', destination: '/a/a' });
-  const found: number[] = [];
-  while (!scan.isDone) for (const { replication } of scan.next(3)) found.push(replication);
+  const found: unknown[] = [];
+  while (!scan.isDone) for (const { redundancy } of scan.next(3)) found.push(redundancy);
   assert.deepEqual(found, [0, 2, 2, 2, 2, 2, 0]);
 });

@@ -1,36 +1,37 @@
 import { ByteReader } from '@rfs/base/bytes';
 import type { InodeId } from '@rfs/base/ids';
 import type { StoreReader } from '@rfs/base/store';
+import type { Redundancy } from '@rfs/protocol/erasure-coding';
 import { InodeKind } from '../inodes/inode.js';
 import { openStored } from '../reads/stored-namespace.js';
 import { idInKey, Table } from '../rows/keys.js';
 import { type BlockRow, BlockState, decodeBlock, decodeFile, type FoundFile } from '../rows/records.js';
 import type { Tree } from '../tree/tree.js';
-import { FileReplications } from './file-replications.js';
+import { FileRedundancies } from './file-redundancies.js';
 
 /** A block of a file, as a scan has read it. */
 export interface ScannedBlock {
   readonly row: BlockRow;
   readonly inode: InodeId;
   /** 0 when the block is not complete, or the scan has not found its file in the tree. Then the file must be read again. */
-  readonly replication: number;
+  readonly redundancy: Redundancy;
 }
 
 /**
  * Reads all blocks of all files with a cursor, ordered by inode and index, a batch at a time. At a start, the block map is
  * rebuilt from this. The store may change between two batches.
  *
- * The replication of a file is in its directory entry. The entries are in another order than the blocks, and looking up
- * each of them would take most of the time. So the scan first reads all entries in their own order and remembers these
- * numbers.
+ * The redundancy of a file is in its directory entry. The entries are in another order than the blocks, and looking up
+ * each of them would take most of the time. So the scan first reads all entries in their own order and remembers it
+ * for each file.
  */
 export class BlockScan {
   private readonly store: StoreReader;
   /** Undefined when no deleted directory has entries. */
   private readonly tree: Tree | undefined;
   private readonly reader = new ByteReader(new Uint8Array(0));
-  private readonly replications = new FileReplications();
-  private readonly found: FoundFile = { inode: 0, replication: 0 };
+  private readonly redundancies = new FileRedundancies();
+  private readonly found: FoundFile = { inode: 0, redundancy: 0 };
   /** The key at which the next batch begins; undefined after the last one. */
   private from: Uint8Array | undefined;
   private parent = -1;
@@ -72,15 +73,15 @@ export class BlockScan {
   private readEntry(key: Uint8Array): void {
     const { found, tree } = this;
     decodeFile(this.reader, found);
-    if (found.replication > 0 && (tree === undefined || this.isInTree(tree, idInKey(key)))) {
-      this.replications.set(found.inode, found.replication);
+    if (found.redundancy !== 0 && (tree === undefined || this.isInTree(tree, idInKey(key)))) {
+      this.redundancies.set(found.inode, found.redundancy);
     }
   }
 
   private readBlock(key: Uint8Array): ScannedBlock {
     const row = decodeBlock(this.reader);
     const inode = idInKey(key) as InodeId;
-    return { row, inode, replication: row.state === BlockState.COMPLETE ? this.replications.get(inode) : 0 };
+    return { row, inode, redundancy: row.state === BlockState.COMPLETE ? this.redundancies.get(inode) : 0 };
   }
 
   private isInTree(tree: Tree, directory: number): boolean {

@@ -1,6 +1,7 @@
 import { ByteReader } from '@rfs/base/bytes';
 import type { InodeId } from '@rfs/base/ids';
 import type { StoreReader } from '@rfs/base/store';
+import type { Redundancy } from '@rfs/protocol/erasure-coding';
 import { InodeKind } from '../inodes/inode.js';
 import { expectedOf } from '../reads/blocks.js';
 import { HARD_NAME_BYTES, idInKey, NAME_IN_KEY, Table } from '../rows/keys.js';
@@ -15,7 +16,7 @@ export class CurrentBlocks {
   private readonly tree: Tree;
   private readonly store: StoreReader;
   private readonly reader = new ByteReader(new Uint8Array(0));
-  private readonly found: FoundFile = { inode: 0, replication: 0 };
+  private readonly found: FoundFile = { inode: 0, redundancy: 0 };
   private readonly entryKey = Buffer.alloc(NAME_IN_KEY + HARD_NAME_BYTES * 3);
   private readonly kept = new SnapshotBlockScan();
 
@@ -27,8 +28,8 @@ export class CurrentBlocks {
   /** All blocks of one file. A deleted file has none, except if there are snapshots, because these may have them. */
   ofFile(inode: InodeId): MappedBlock[] {
     const { reader, store, tree } = this;
-    const replication = this.replicationOf(inode);
-    if (replication === 0) return [];
+    const redundancy = this.redundancyOf(inode);
+    if (redundancy === 0) return [];
     const rows: BlockRow[] = [];
     store.range(tree.keys.from(Table.BLOCKS, inode), tree.keys.to(Table.BLOCKS, inode), (_key, value) => {
       reader.reset(value);
@@ -36,7 +37,7 @@ export class CurrentBlocks {
     });
     return rows.map((row) => {
       const expected = row.state === BlockState.COMPLETE ? null : expectedOf(tree, inode);
-      return { ...row, inode, replication, expected };
+      return { ...row, inode, redundancy, expected };
     });
   }
 
@@ -46,7 +47,7 @@ export class CurrentBlocks {
   }
 
   /** 0 for a file whose blocks nobody has. */
-  private replicationOf(inode: InodeId): number {
+  private redundancyOf(inode: InodeId): Redundancy {
     const { tree, store, reader, found, entryKey } = this;
     const place = store.get(tree.keys.ofInode(Table.INODES, inode));
     const { idle } = tree.snapshots;
@@ -60,10 +61,10 @@ export class CurrentBlocks {
     if (entry !== undefined) {
       reader.reset(entry);
       decodeFile(reader, found);
-      if (found.inode === inode && found.replication > 0) return found.replication;
+      if (found.inode === inode && found.redundancy !== 0) return found.redundancy;
     }
     // A deleted file whose blocks are in a snapshot has this row until the purge has stored them.
     const detached = idle ? undefined : store.get(tree.keys.ofInode(Table.DETACHED, inode));
-    return detached === undefined ? 0 : decodeDetached(detached).replication;
+    return detached === undefined ? 0 : decodeDetached(detached).redundancy;
   }
 }

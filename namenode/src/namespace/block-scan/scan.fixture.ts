@@ -1,14 +1,15 @@
+import type { Redundancy } from '@rfs/protocol/erasure-coding';
 import type { Harness } from '../harness.fixture.js';
 
-/** The replication of each block that a start would find, by the block's id. It reads `rows` at a time. */
-export function scanned({ machine }: Harness, rows: number): Map<number, number> {
-  const found = new Map<number, number>();
-  const note = ({ id, replication }: { id: number; replication: number }): void => void found.set(id, replication);
+/** The redundancy of each block that a start would find, by the block's id. It reads `rows` at a time. */
+export function scanned({ machine }: Harness, rows: number): Map<number, Redundancy> {
+  const found = new Map<number, Redundancy>();
+  const note = ({ id, redundancy }: { id: number; redundancy: Redundancy }): void => void found.set(id, redundancy);
   const scan = machine.blockScan();
   const present = machine.currentBlocks();
   while (!scan.isDone) {
-    for (const { row, inode, replication } of scan.next(rows)) {
-      if (replication > 0) note({ id: row.id, replication });
+    for (const { row, inode, redundancy } of scan.next(rows)) {
+      if (redundancy !== 0) note({ id: row.id, redundancy });
       else present.ofFile(inode).forEach(note);
     }
   }

@@ -1,6 +1,7 @@
 import { ByteWriter } from '@rfs/base/bytes';
 import type { StoreReader, StoreWriter } from '@rfs/base/store';
 import type { AclEntry } from '@rfs/protocol/attributes';
+import { isStriped } from '@rfs/protocol/erasure-coding';
 import { type Directory, type File, type Inode, InodeKind, pathOf, type Symlink } from '../inodes/inode.js';
 import { encodeAcl } from '../inodes/stored-acl.js';
 import type { XAttr } from '../inodes/xattr.js';
@@ -109,7 +110,8 @@ export class ChangeFeed {
 
   created(file: File, overwrites: boolean, replaced: boolean): void {
     const flags = (overwrites ? FeedFlag.OVERWRITE : 0) | (replaced ? FeedFlag.REPLACED : 0);
-    this.begin(FeedKind.CREATE | flags, file.parent, file.name);
+    const striped = isStriped(file.redundancy) ? FeedFlag.STRIPED : 0;
+    this.begin(FeedKind.CREATE | flags | striped, file.parent, file.name);
     this.access(file.mode, file.owner, file.group);
     this.open.varint32(file.replication);
     this.open.varint64(file.blockSizeBytes);
@@ -197,6 +199,12 @@ export class ChangeFeed {
   storagePolicySet(inode: Directory | File): void {
     this.begin(FeedKind.STORAGE_POLICY, inode.parent, inode.name);
     this.open.uint8(inode.storagePolicy);
+  }
+
+  /** `name` is empty for no policy. */
+  ecPolicySet(inode: Directory | File, name: string): void {
+    this.begin(FeedKind.EC_POLICY, inode.parent, inode.name);
+    this.open.string(name);
   }
 
   /** `storageType` is 0 for the quota of all types together. */

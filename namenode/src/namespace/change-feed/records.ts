@@ -19,6 +19,7 @@ export const FeedKind = {
   XATTR: 14,
   STORAGE_POLICY: 15,
   QUOTA: 16,
+  EC_POLICY: 17,
 } as const;
 export type FeedKind = (typeof FeedKind)[keyof typeof FeedKind];
 
@@ -30,6 +31,8 @@ export const FeedFlag = {
   REPLACED: 0x20,
   /** CREATE: the client asked to overwrite what is there. */
   OVERWRITE: 0x40,
+  /** CREATE: the file is erasure coded. */
+  STRIPED: 0x80,
   /** RENAME, DELETE: it is a directory. */
   DIRECTORY: 0x80,
   /** CLOSE: the file got the blocks of others (concat). */
@@ -72,6 +75,8 @@ export interface FeedDetails {
   readonly replication?: number;
   readonly blockSizeBytes?: number;
   readonly target?: string;
+  /** EC_POLICY: the name of the policy; empty for none. */
+  readonly ecPolicy?: string;
   /** CLOSE, TRUNCATE */
   readonly lengthBytes?: number;
   /** CLOSE: the only block of the file; 0 if that is not known or if there are several. */

@@ -161,6 +161,8 @@ export class FeedRow {
         const namespace = reader.uint8();
         return { xattr: { namespace, name: this.text(), value: reader.bytesCopy(reader.varint32()) } };
       }
+      case FeedKind.EC_POLICY:
+        return { ecPolicy: this.text() };
       case FeedKind.STORAGE_POLICY:
         return { storagePolicy: reader.uint8() };
       default:

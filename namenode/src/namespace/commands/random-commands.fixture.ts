@@ -110,6 +110,15 @@ const keyBytes = mostly(
 const edek = fc.record({ key: keyBytes, iv: keyBytes, ezKeyVersionName });
 /** The zone /z and its file /z/f, as `writeFiles` makes them. */
 const [ZONE_ID, ZONE_FILE_ID] = [ROOT_INODE_ID + 8, ROOT_INODE_ID + 9];
+const ecPolicyName = mostly(fc.constantFrom('RS-6-3-1024k', 'XOR-2-1-1k', 'XOR-2-1-1k', 'replication'), text);
+const ecPolicy = fc.record({
+  id: small,
+  name: text,
+  codec: mostly(fc.constant('xor'), fc.constantFrom('rs', 'rs-legacy', '')),
+  dataUnits: mostly(fc.constant(2), small),
+  parityUnits: mostly(fc.constant(1), small),
+  cellSizeBytes: mostly(fc.constant(1024), small),
+});
 
 type Messages = { readonly [K in CommandKind]?: fc.Arbitrary<CommandMessage<K>> };
 
@@ -144,12 +153,19 @@ const messages: Messages = {
     flags,
     createParent: fc.constantFrom(true, true, false),
     replication,
-    blockSizeBytes: mostly(fc.constant(100), edge),
+    blockSizeBytes: mostly(fc.constantFrom(100, 100, 1024), edge),
     unmaskedMode: maybe(mode),
     expiredHolder: maybe(text),
     storagePolicy: maybe(fc.constantFrom(0, 7, 15, 16, 255, 256)),
     edek: maybe(edek),
+    ecPolicyName: mostly(fc.constant(undefined), ecPolicyName),
   }),
+  [CommandKind.ADD_EC_POLICIES]: fc.record({ policies: fc.array(ecPolicy, { maxLength: 3 }) }),
+  [CommandKind.SET_EC_POLICY_STATE]: fc.record({
+    name: ecPolicyName,
+    state: mostly(fc.constantFrom(1, 2, 2, 3), small),
+  }),
+  [CommandKind.SET_EC_POLICY]: fc.record({ path, name: maybe(ecPolicyName) }),
   [CommandKind.CREATE_ENCRYPTION_ZONE]: fc.record({ path: zonePath, keyName, suite: mostly(fc.constant(2), small) }),
   [CommandKind.START_REENCRYPTION]: fc.record({ path: zonePath, ezKeyVersionName: maybe(ezKeyVersionName) }),
   [CommandKind.CANCEL_REENCRYPTION]: fc.record({ path: zonePath }),

@@ -43,8 +43,8 @@ const lastLength = range('length of the last block', -1, MAX_BLOCK_BYTES);
 const fileLength = range('file size', 0, EXACT);
 const blockId = range('block id', -EXACT, EXACT, 'IOException');
 const stamp = range('generation stamp', 0, EXACT, 'IOException');
-/** Leaves enough numbers for all blocks to come. */
-const skipped = range('number of skipped ids', 0, 2 ** 52);
+/** Leaves enough numbers for all blocks to come, also for groups, which take 16 ids each. */
+const skipped = range('number of skipped ids', 0, 2 ** 48);
 const time = range('time', 0, EXACT);
 /** -1 removes a quota. Above 2^53 not every number is exact, but a quota is always stored exactly as it is written. */
 const quota = range('quota', -1, LARGEST_LIMIT, 'IllegalArgumentException');
@@ -73,6 +73,9 @@ const edekBytes = range('length of an encrypted key', 16, 32, 'IOException');
 const ivBytes = range('length of an initialization vector', 16, 16, 'IOException');
 const inodeId = range('inode id', 0, EXACT - 1);
 const reencrypted = range('number of files in a slice', 0, MAX_REENCRYPTED_FILES);
+const newEcPolicies = range('number of new erasure coding policies', 0, 64);
+const ecPolicyState = range('state of an erasure coding policy', 1, 3);
+const ecPolicyName = range('length of the name of an erasure coding policy', 0, MAX_NAME_LENGTH);
 
 type Checks = { readonly [K in CommandKind]?: (command: CommandMessage<K>) => Refusal | undefined };
 
@@ -91,13 +94,18 @@ const checks: Checks = {
     within(count, c.maxReplication) ??
     within(size, c.accessTimePrecisionMs) ??
     within(size, c.eventBytes ?? 0) ??
-    within(size, c.eventMs ?? 0),
+    within(size, c.eventMs ?? 0) ??
+    within(ecPolicyName, c.defaultEcPolicy?.length ?? 0),
   [CommandKind.SKIP_IDS]: (c) => within(skipped, c.lastBlockId) ?? within(skipped, c.lastStamp),
   [CommandKind.CREATE]: (c) =>
     within(blockSize, c.blockSizeBytes) ??
     within(policy, c.storagePolicy ?? 0) ??
     within(clientName, c.clientName.length) ??
+    within(ecPolicyName, c.ecPolicyName?.length ?? 0) ??
     (c.edek && checkEdek(c.edek)),
+  [CommandKind.ADD_EC_POLICIES]: (c) => within(newEcPolicies, c.policies.length),
+  [CommandKind.SET_EC_POLICY_STATE]: (c) => within(ecPolicyName, c.name.length) ?? within(ecPolicyState, c.state),
+  [CommandKind.SET_EC_POLICY]: (c) => within(ecPolicyName, c.name?.length ?? 0),
   [CommandKind.CREATE_ENCRYPTION_ZONE]: (c) => within(cipherSuite, c.suite) ?? within(keyName, c.keyName.length),
   [CommandKind.START_REENCRYPTION]: (c) => within(keyVersion, c.ezKeyVersionName?.length ?? keyVersion.least),
   [CommandKind.REENCRYPT_FILES]: (c) =>

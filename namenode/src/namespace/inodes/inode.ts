@@ -1,4 +1,5 @@
 import type { InodeId } from '@rfs/base/ids';
+import { type ErasureCodingPolicy, isStriped, type Redundancy } from '@rfs/protocol/erasure-coding';
 import type { PolicyUsage } from './byte-counts.js';
 import { NO_SPANS, type Span } from './snapshot-spans.js';
 import type { StoredAcl } from './stored-acl.js';
@@ -22,6 +23,8 @@ export const InodeFlag = {
   ENCRYPTION_ZONE: 32,
   /** Only in a status, never in an inode's row: the inode is in an encryption zone, or is its root. */
   ENCRYPTED: 64,
+  /** The directory has an erasure coding policy of its own. */
+  HAS_EC_POLICY: 128,
 } as const;
 
 /** The sticky bit of a mode: only owners may remove entries. */
@@ -63,7 +66,7 @@ export class Directory {
   directoryCount = 0;
   lengthBytes = 0;
   /**
-   * The bytes multiplied by the replicas. An incomplete block counts with the full preferred block size (INodeFile).
+   * The bytes with all replicas or parity. An incomplete block counts with the full preferred block size (INodeFile).
    */
   spaceBytes = 0;
   /** The high parts of both totals; see byte-counts.ts. */
@@ -74,6 +77,8 @@ export class Directory {
   /** Sorted by type. */
   typeQuotas = NO_TYPE_QUOTAS;
   storagePolicy = 0;
+  /** For new files below it. It can be REPLICATION_POLICY; null: that of the directory above. */
+  ecPolicy: ErasureCodingPolicy | null = null;
   /** Parts of the totals by storage policy, see usage.ts. Sorted by policy; some may be zero. */
   byPolicy = NO_POLICIES;
   /** The index of the last log entry that may have changed who can delete this tree; see subtree-check.ts. */
@@ -151,16 +156,16 @@ export class File {
   group: number;
   mtimeMs: number;
   atimeMs: number;
-  replication: number;
+  redundancy: Redundancy;
+  /** The preferred size of a block, or of each unit of a block group. */
   blockSizeBytes: number;
   blockCount = 0;
   /** The sum of the blocks' stored lengths. */
   lengthBytes = 0;
-  /**
-   * The same sum, but an incomplete block counts with the full preferred block size. Multiplied by the replication, it
-   * is the used space.
-   */
+  /** The same sum, but an incomplete block counts with its full capacity. */
   reservedBytes = 0;
+  /** The parity of these bytes; 0 for a replicated file. */
+  parityBytes = 0;
   storagePolicy = 0;
 
   constructor(
@@ -172,7 +177,7 @@ export class File {
     group: number,
     mtimeMs: number,
     atimeMs: number,
-    replication: number,
+    redundancy: Redundancy,
     blockSizeBytes: number,
   ) {
     this.id = id;
@@ -184,8 +189,18 @@ export class File {
     this.group = group;
     this.mtimeMs = mtimeMs;
     this.atimeMs = atimeMs;
-    this.replication = replication;
+    this.redundancy = redundancy;
     this.blockSizeBytes = blockSizeBytes;
+  }
+
+  /** The replication that clients see. It is 1 for a striped file (INodeFile.getFileReplication). */
+  get replication(): number {
+    return isStriped(this.redundancy) ? 1 : this.redundancy;
+  }
+
+  /** The bytes of the file that a full block has. */
+  get blockCapacityBytes(): number {
+    return this.blockSizeBytes * (isStriped(this.redundancy) ? this.redundancy.dataUnits : 1);
   }
 
   get underConstruction(): boolean {

@@ -1,3 +1,4 @@
+import { isStriped } from '@rfs/protocol/erasure-coding';
 import { StorageTypeProto as StorageType } from '@rfs/protocol/messages';
 import type { Inode } from './inode.js';
 import { InodeKind } from './inode.js';
@@ -57,10 +58,17 @@ export function storagePolicyByName(name: string): StoragePolicy | undefined {
 /** The id of LAZY_PERSIST. A file can only get it when it is created (BlockStoragePolicy.isCopyOnCreateFile). */
 export const LAZY_PERSIST_POLICY = 15;
 
-/** The valid policy of an inode: its own, or that of the nearest directory above with one; 0 when there is none. */
+/** HOT, COLD and ALL_SSD. The others treat the first replica differently, and a block group has none. */
+const POLICIES_FOR_GROUPS = [7, 2, 12];
+
+/**
+ * The valid policy of an inode: its own, or that of the nearest directory above with one. It is 0 when there is none, or
+ * when it does not suit a striped file (INodeFile.getStoragePolicyID).
+ */
 export function storagePolicyOf(inode: Inode): number {
   if (inode.kind === InodeKind.SYMLINK) return 0;
-  if (inode.storagePolicy !== 0) return inode.storagePolicy;
-  for (let at = inode.parent; at !== null; at = at.parent) if (at.storagePolicy !== 0) return at.storagePolicy;
-  return 0;
+  let policy = inode.storagePolicy;
+  for (let at = inode.parent; policy === 0 && at !== null; at = at.parent) policy = at.storagePolicy;
+  const isGroups = inode.kind === InodeKind.FILE && isStriped(inode.redundancy);
+  return isGroups && !POLICIES_FOR_GROUPS.includes(policy) ? 0 : policy;
 }

@@ -1,3 +1,4 @@
+import { isStriped } from '@rfs/protocol/erasure-coding';
 import { addAll, addBytes, type ByteCounts, LOW_BYTES, PolicyUsage, totalLength, totalSpace } from './byte-counts.js';
 import type { Directory, File } from './inode.js';
 
@@ -16,11 +17,12 @@ export const SNAPSHOT_ONLY = 0x80;
 export const SNAPSHOT_ONLY_INODES = 0xff;
 
 /**
- * The space of a file's blocks with all replicas, as quotas count it. It is limited to the largest value that can be
+ * The space of a file's blocks with all replicas or parity, as quotas count it. It is limited to the largest value that can be
  * added to a sum.
  */
 export function spaceOf(file: File): number {
-  return Math.min(file.reservedBytes * file.replication, LOW_BYTES - 1);
+  const { redundancy, reservedBytes, parityBytes } = file;
+  return Math.min(isStriped(redundancy) ? reservedBytes + parityBytes : reservedBytes * redundancy, LOW_BYTES - 1);
 }
 
 /** What a file adds to the totals of the directories above it. */

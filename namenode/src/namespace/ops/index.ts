@@ -11,6 +11,7 @@ import { setStoragePolicy } from './attributes/set-storage-policy.js';
 import { bootstrap, configure, raiseVersion, setSafeMode, skipIds } from './bootstrap.js';
 import { cancelReencryption, reencryptFiles, startReencryption } from './encryption/reencryption.js';
 import { createEncryptionZone } from './encryption/zones.js';
+import { addEcPolicies, setEcPolicy, setEcPolicyState } from './erasure-coding/policies.js';
 import { abandonBlock } from './files/abandon-block.js';
 import { addBlock } from './files/add-block.js';
 import { append } from './files/append.js';
@@ -77,6 +78,9 @@ export const operations: { readonly [K in CommandKind]: Operation<CommandMessage
   [CommandKind.START_REENCRYPTION]: startReencryption,
   [CommandKind.CANCEL_REENCRYPTION]: cancelReencryption,
   [CommandKind.REENCRYPT_FILES]: reencryptFiles,
+  [CommandKind.ADD_EC_POLICIES]: addEcPolicies,
+  [CommandKind.SET_EC_POLICY_STATE]: setEcPolicyState,
+  [CommandKind.SET_EC_POLICY]: setEcPolicy,
   [CommandKind.ADD_BLOCK]: addBlock,
   [CommandKind.ABANDON_BLOCK]: abandonBlock,
   [CommandKind.COMPLETE]: complete,

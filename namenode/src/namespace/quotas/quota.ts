@@ -1,3 +1,4 @@
+import { storedBytes } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import { storageTypeName } from '@rfs/protocol/messages';
 import { totalSpace } from '../inodes/byte-counts.js';
@@ -56,9 +57,9 @@ export function checkNewInodes(from: Directory, inodes: number): Refusal | undef
   }
 }
 
-/** Checks the quotas for more bytes in every replica of a file. */
+/** Checks the quotas for more bytes in a file, with their replicas or parity. */
 export function checkFileGrowth(file: File, bytes: number): Refusal | undefined {
-  const space = bytes * file.replication;
+  const space = bytes > 0 ? storedBytes(file.redundancy, bytes) : 0;
   return checkQuota(file.parent, 0, space, null, growthByType(file, bytes, space));
 }
 

@@ -5,6 +5,7 @@ import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
 import type { StorageTypeProto } from '@rfs/protocol/messages';
 import { totalLength, totalSpace } from '../inodes/byte-counts.js';
 import { type Directory, type File, type Inode, InodeKind, NO_QUOTA } from '../inodes/inode.js';
+import { ecPolicyOf, inheritedEcPolicy } from '../inodes/redundancy.js';
 import { snapshotOnlyInodes, snapshotOnlySpace, spaceOf } from '../inodes/usage.js';
 import { Access } from '../permissions/access.js';
 import { type Caller, checkAccess } from '../permissions/permissions.js';
@@ -28,6 +29,8 @@ export interface ContentSummary {
   readonly namespaceQuota: number;
   readonly spaceQuota: number;
   readonly types: readonly TypeUsage[];
+  /** "Replicated" for such a file, and empty for a directory without a policy (getErasureCodingPolicyName). */
+  readonly ecPolicyName: string;
   /** Snapshots that may contain more of it, for SnapshotSummary. Undefined for a path that is itself in a snapshot. */
   readonly snapshots: SnapshotScopes | undefined;
 }
@@ -106,6 +109,7 @@ function summaryOf(tree: Tree, inode: Inode): ContentSummary {
         spaceBytes: totalSpace(inode),
         namespaceQuota: inode.parent === null && inode.namespaceQuota === NO_QUOTA ? ROOT_QUOTA : inode.namespaceQuota,
         spaceQuota: inode.spaceQuota,
+        ecPolicyName: inheritedEcPolicy(inode)?.name ?? '',
         types: typesOf(inode, !tree.isSnapshot),
         snapshots: snapshotScopes(tree, inode),
       };
@@ -115,6 +119,7 @@ function summaryOf(tree: Tree, inode: Inode): ContentSummary {
         fileCount: 1,
         directoryCount: 0,
         spaceBytes: spaceOf(inode),
+        ecPolicyName: ecPolicyOf(inode)?.name ?? 'Replicated',
         namespaceQuota: NO_QUOTA,
         spaceQuota: NO_QUOTA,
         types: typesOf(inode, !tree.isSnapshot),
@@ -129,6 +134,7 @@ function summaryOf(tree: Tree, inode: Inode): ContentSummary {
         namespaceQuota: NO_QUOTA,
         spaceQuota: NO_QUOTA,
         types: [],
+        ecPolicyName: '',
         snapshots: undefined,
       };
   }

@@ -1,4 +1,5 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
+import { widthOf } from '@rfs/protocol/erasure-coding';
 import type { ExceptionCode } from '@rfs/protocol/exceptions';
 import { Directory, InodeKind } from '../inodes/inode.js';
 import { Access } from '../permissions/access.js';
@@ -69,7 +70,7 @@ export function listEntries(
       }
       const name = nameInKey(key);
       const inode = tree.peek(directory, name, value);
-      if (inode.kind === InodeKind.FILE) budget -= inode.blockCount * inode.replication;
+      if (inode.kind === InodeKind.FILE) budget -= inode.blockCount * widthOf(inode.redundancy);
       entries.push(statusOf(inode, tree, name));
       return true;
     },

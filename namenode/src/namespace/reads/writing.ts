@@ -1,5 +1,6 @@
 import { ByteReader } from '@rfs/base/bytes';
 import { type Failure, isFailure } from '@rfs/base/failure';
+import type { Redundancy } from '@rfs/protocol/erasure-coding';
 import type { ExceptionCode } from '@rfs/protocol/exceptions';
 import type { StorageRef } from '../block-events/events.js';
 import { type File, InodeKind } from '../inodes/inode.js';
@@ -19,7 +20,7 @@ import type { Tree } from '../tree/tree.js';
  */
 export interface FileForWriting {
   readonly id: number;
-  readonly replication: number;
+  readonly redundancy: Redundancy;
   readonly blockSizeBytes: number;
   readonly storagePolicy: number;
   /** The client that writes the file; empty for a closed file. */
@@ -76,7 +77,7 @@ function forWriting(tree: Tree, file: File): FileForWriting {
   const open = file.underConstruction ? openFileRow(tree, file.id) : undefined;
   return {
     id: file.id,
-    replication: file.replication,
+    redundancy: file.redundancy,
     blockSizeBytes: file.blockSizeBytes,
     storagePolicy: storagePolicyOf(file),
     holder: open?.holder ?? '',

@@ -102,6 +102,8 @@ export const cachedReplies: { readonly [K in CommandKind]?: CachedReply } = {
   [CommandKind.SET_TIMES]: once,
   [CommandKind.SET_QUOTA]: once,
   [CommandKind.SET_STORAGE_POLICY]: once,
+  [CommandKind.SET_EC_POLICY]: once,
+  [CommandKind.SET_EC_POLICY_STATE]: once,
   [CommandKind.CHANGE_ACL]: once,
   [CommandKind.SET_XATTR]: once,
   [CommandKind.REMOVE_XATTR]: once,

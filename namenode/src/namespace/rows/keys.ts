@@ -47,6 +47,8 @@ export const Table = {
   ENCRYPTION_ZONES: 0x40,
   /** root of an encryption zone that is being re-encrypted → nothing. */
   REENCRYPTIONS: 0x41,
+  /** id → an erasure coding policy and its state. A built-in policy has no row until its state is set. */
+  EC_POLICIES: 0x50,
 } as const;
 
 /** The rows of the META table, by their second byte. */

@@ -32,6 +32,8 @@ export interface Limits {
   readonly eventBytes: number;
   /** rfs.events.retained.age */
   readonly eventMs: number;
+  /** dfs.namenode.ec.system.default.policy */
+  readonly defaultEcPolicy: string;
 }
 
 export const DEFAULT_LIMITS: Limits = {
@@ -48,13 +50,16 @@ export const DEFAULT_LIMITS: Limits = {
   ownersSetQuota: false,
   eventBytes: 512 * 1024 * 1024,
   eventMs: 7 * 24 * 3_600_000,
+  defaultEcPolicy: 'RS-6-3-1024k',
 };
 
 /** The limits that a command sets. */
 export function limitsOf(command: ConfigureCommand): Limits {
   const { protectedDirectories = '', protectedSubdirectories = false, ownersSetQuota = false } = command;
   const { eventBytes = DEFAULT_LIMITS.eventBytes, eventMs = DEFAULT_LIMITS.eventMs } = command;
-  return { ...command, protectedDirectories, protectedSubdirectories, ownersSetQuota, eventBytes, eventMs };
+  const { defaultEcPolicy = DEFAULT_LIMITS.defaultEcPolicy } = command;
+  const optional = { protectedDirectories, protectedSubdirectories, ownersSetQuota, eventBytes, eventMs };
+  return { ...command, ...optional, defaultEcPolicy };
 }
 
 export function encodeLimits(writer: ByteWriter, limits: Limits): void {
@@ -70,6 +75,7 @@ export function encodeLimits(writer: ByteWriter, limits: Limits): void {
   writer.uint8(limits.ownersSetQuota ? 1 : 0);
   writer.int64(limits.eventBytes);
   writer.int64(limits.eventMs);
+  writer.string(limits.defaultEcPolicy);
   writer.utf8(limits.protectedDirectories);
 }
 
@@ -87,6 +93,7 @@ export function decodeLimits(reader: ByteReader): Limits {
     ownersSetQuota: reader.uint8() !== 0,
     eventBytes: reader.int64(),
     eventMs: reader.int64(),
+    defaultEcPolicy: reader.utf8(reader.varint32()),
     protectedDirectories: reader.utf8(reader.remaining),
   };
 }

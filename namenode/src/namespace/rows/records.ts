@@ -1,8 +1,10 @@
 import { assert } from '@rfs/base/assert';
 import { ByteReader, type ByteWriter } from '@rfs/base/bytes';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
+import { isStriped, type Redundancy } from '@rfs/protocol/erasure-coding';
 import { addBytes, isZero, PolicyUsage } from '../inodes/byte-counts.js';
-import { Directory, File, type Inode, InodeKind, Symlink, type TypeQuota } from '../inodes/inode.js';
+import { Directory, File, type Inode, InodeFlag, InodeKind, Symlink, type TypeQuota } from '../inodes/inode.js';
+import { decodeEcPolicy, decodeRedundancy, encodeEcPolicy, encodeRedundancy } from '../inodes/redundancy.js';
 import { decodeSpans, encodeSpans, NO_SPANS, type Span } from '../inodes/snapshot-spans.js';
 import { FIRST_VERSION } from './versions.js';
 
@@ -105,6 +107,7 @@ export function encodeInode(writer: ByteWriter, inode: Inode): void {
   switch (inode.kind) {
     case InodeKind.DIRECTORY:
       writer.uint8(inode.storagePolicy);
+      if (inode.ecPolicy !== null) encodeEcPolicy(writer, inode.ecPolicy);
       writer.varint32(inode.childCount);
       writer.varint64(inode.fileCount);
       writer.varint64(inode.directoryCount);
@@ -121,11 +124,12 @@ export function encodeInode(writer: ByteWriter, inode: Inode): void {
       return;
     case InodeKind.FILE:
       writer.uint8(inode.storagePolicy);
-      writer.varint32(inode.replication);
+      encodeRedundancy(writer, inode.redundancy);
       writer.varint64(inode.blockSizeBytes);
       writer.varint32(inode.blockCount);
       writer.varint64(inode.lengthBytes);
       writer.varint64(inode.reservedBytes);
+      if (isStriped(inode.redundancy)) writer.varint64(inode.parityBytes);
       return;
     case InodeKind.SYMLINK:
       writer.utf8(inode.target);
@@ -203,14 +207,15 @@ export function decodeInode(reader: ByteReader, parent: Directory | null, name: 
   const atimeMs = reader.varint64();
   if (kind === InodeKind.FILE) {
     const storagePolicy = reader.uint8();
-    const replication = reader.varint32();
+    const redundancy = decodeRedundancy(reader);
     const blockSize = reader.varint64();
-    const file = new File(id, parent as Directory, name, mode, owner, group, mtimeMs, atimeMs, replication, blockSize);
+    const file = new File(id, parent as Directory, name, mode, owner, group, mtimeMs, atimeMs, redundancy, blockSize);
     file.flags = flags;
     file.storagePolicy = storagePolicy;
     file.blockCount = reader.varint32();
     file.lengthBytes = reader.varint64();
     file.reservedBytes = reader.varint64();
+    if (isStriped(redundancy)) file.parityBytes = reader.varint64();
     return file;
   }
   if (kind === InodeKind.DIRECTORY) {
@@ -218,6 +223,7 @@ export function decodeInode(reader: ByteReader, parent: Directory | null, name: 
     directory.flags = flags;
     directory.atimeMs = atimeMs;
     directory.storagePolicy = reader.uint8();
+    if ((flags & InodeFlag.HAS_EC_POLICY) !== 0) directory.ecPolicy = decodeEcPolicy(reader);
     directory.childCount = reader.varint32();
     directory.fileCount = reader.varint64();
     directory.directoryCount = reader.varint64();
@@ -245,23 +251,23 @@ export function decodeInodeId(reader: ByteReader): number {
   return reader.varint64();
 }
 
-/** The id of a file, and the number of replicas of its blocks. */
+/** The id of a file, and the redundancy of its blocks. */
 export interface FoundFile {
   inode: number;
-  replication: number;
+  redundancy: Redundancy;
 }
 
-/** Reads the row of an inode into `found`. The number of replicas is 0 if the inode is not a file. */
+/** Reads the row of an inode into `found`. The redundancy is 0 if the inode is not a file. */
 export function decodeFile(reader: ByteReader, found: FoundFile): void {
   const kind = reader.uint8();
   reader.skip(3);
   found.inode = reader.varint64();
-  found.replication = 0;
+  found.redundancy = 0;
   if (kind !== InodeKind.FILE) return;
   // Owner, group and two times.
   reader.skipVarints(4);
   reader.skip(1);
-  found.replication = reader.varint32();
+  found.redundancy = decodeRedundancy(reader);
 }
 
 /** A deleted inode that still has rows. */
@@ -269,22 +275,22 @@ export interface DetachedRow {
   readonly kind: number;
   /** The snapshots for which its blocks or entries must be kept. */
   readonly seen: readonly Span[];
-  /** The number of replicas of a file's blocks; 0 when nothing is kept. */
-  readonly replication: number;
+  /** That of a file's blocks; 0 when no block is kept. */
+  readonly redundancy: Redundancy;
 }
 
-export function encodeDetached(writer: ByteWriter, { kind, seen, replication }: DetachedRow): void {
+export function encodeDetached(writer: ByteWriter, { kind, seen, redundancy }: DetachedRow): void {
   writer.uint8(kind);
   if (seen.length === 0) return;
   encodeSpans(writer, seen);
-  writer.varint32(replication);
+  if (redundancy !== 0) encodeRedundancy(writer, redundancy);
 }
 
 export function decodeDetached(value: Uint8Array): DetachedRow {
   const reader = new ByteReader(value);
   const kind = reader.uint8();
-  if (reader.remaining === 0) return { kind, seen: NO_SPANS, replication: 0 };
-  return { kind, seen: decodeSpans(reader), replication: reader.varint32() };
+  if (reader.remaining === 0) return { kind, seen: NO_SPANS, redundancy: 0 };
+  return { kind, seen: decodeSpans(reader), redundancy: reader.remaining === 0 ? 0 : decodeRedundancy(reader) };
 }
 
 /** The row in the INODES table: the place of the inode's entry. */

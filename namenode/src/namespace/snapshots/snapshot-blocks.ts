@@ -1,7 +1,9 @@
 import { ByteReader, ByteWriter } from '@rfs/base/bytes';
 import type { InodeId } from '@rfs/base/ids';
 import type { StoreReader, StoreWriter } from '@rfs/base/store';
+import type { Redundancy } from '@rfs/protocol/erasure-coding';
 import type { StorageRef } from '../block-events/events.js';
+import { decodeRedundancy, encodeRedundancy } from '../inodes/redundancy.js';
 import type { Keys } from '../rows/keys.js';
 import { Table } from '../rows/keys.js';
 import type { BlockRow } from '../rows/records.js';
@@ -12,7 +14,7 @@ import { decodeQuotaOwner, encodeQuotaOwner, NO_QUOTA_OWNER } from './quota-owne
 /** One block that will be added to the block map. */
 export interface MappedBlock extends BlockRow {
   readonly inode: InodeId;
-  readonly replication: number;
+  readonly redundancy: Redundancy;
   /** The storages in the log for an incomplete block; null for other blocks. */
   readonly expected: readonly StorageRef[] | null;
 }
@@ -20,7 +22,7 @@ export interface MappedBlock extends BlockRow {
 /** A block that only snapshots have. */
 export interface SnapshotBlock extends BlockRow {
   readonly inode: number;
-  readonly replication: number;
+  readonly redundancy: Redundancy;
   /** Which quotas count the block. */
   readonly quotaOwner: QuotaOwner;
 }
@@ -35,7 +37,7 @@ export function putSnapshotBlock(writer: StoreWriter, keys: Keys, block: Snapsho
   const { quotaOwner: home } = block;
   row.reset();
   row.varint64(block.inode);
-  row.varint32(block.replication);
+  encodeRedundancy(row, block.redundancy);
   encodeBlock(row, block);
   if (home.directory !== 0) encodeQuotaOwner(row, home);
   writer.put(keys.ofInode(Table.SNAPSHOT_BLOCKS, block.id), row.written());
@@ -66,10 +68,10 @@ export function quotaOwnerOfBlock(store: StoreReader, keys: Keys, block: number)
 function decodeSnapshotBlock(value: Uint8Array): SnapshotBlock {
   const reader = new ByteReader(value);
   const inode = reader.varint64();
-  const replication = reader.varint32();
+  const redundancy = decodeRedundancy(reader);
   const block = decodeBlock(reader);
   const quotaOwner = reader.remaining === 0 ? NO_QUOTA_OWNER : decodeQuotaOwner(reader);
-  return { ...block, inode, replication, quotaOwner };
+  return { ...block, inode, redundancy, quotaOwner };
 }
 
 function mapped({ quotaOwner: _home, ...block }: SnapshotBlock): MappedBlock {

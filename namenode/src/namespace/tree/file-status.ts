@@ -1,5 +1,7 @@
+import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import type { FileEncryptionInfoProto } from '@rfs/protocol/messages';
 import { type Inode, InodeFlag, InodeKind } from '../inodes/inode.js';
+import { ecPolicyOf } from '../inodes/redundancy.js';
 import { encryptionOf, zoneOf } from './encryption.js';
 import { isRawText } from './path.js';
 import type { Tree } from './tree.js';
@@ -27,6 +29,8 @@ export interface FileStatus {
   readonly target: string;
   /** For a file in an encryption zone. */
   readonly encryption?: FileEncryptionInfoProto | undefined;
+  /** For a striped file, and for a directory whose new files are striped. */
+  readonly ecPolicy?: ErasureCodingPolicy | undefined;
 }
 
 export function statusOf(inode: Inode, tree: Tree, name: string): FileStatus {
@@ -51,6 +55,7 @@ export function statusOf(inode: Inode, tree: Tree, name: string): FileStatus {
     flags: zone === undefined ? inode.flags : inode.flags | InodeFlag.ENCRYPTED,
     target: inode.kind === InodeKind.SYMLINK ? inode.target : '',
     encryption: zone && encryptionOf(tree, inode, zone),
+    ecPolicy: ecPolicyOf(inode),
   };
 }
 

@@ -52,6 +52,7 @@ export const PURE_MAY_IMPORT: readonly string[] = [
   '@rfs/base/ids',
   '@rfs/base/store',
   '@rfs/protocol/attributes',
+  '@rfs/protocol/erasure-coding',
   '@rfs/protocol/exceptions',
   '@rfs/protocol/messages',
   '@rfs/protocol/types',

@@ -59,6 +59,7 @@ export const SERVICE: ServiceConfig = {
   storagePolicies: 'on',
   defaultStoragePolicy: HOT,
   typeQuotas: true,
+  userEcPolicies: true,
   eventsPerCall: 1000,
   snapshots: { perDirectory: 100, inAll: 100, diffPageEntries: 3, ownTrash: false, captureOpenFiles: false },
   encryption: { zonesPerPage: 2, statusesPerPage: 2 },

@@ -1,4 +1,5 @@
 import { isFailure } from '@rfs/base/failure';
+import { isStriped } from '@rfs/protocol/erasure-coding';
 import type { SetReplicationCommand } from '../../../generated/command.js';
 import type { OpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
@@ -14,7 +15,7 @@ import type { BlockRow } from '../../rows/records.js';
 import { checkReplication } from '../files/create.js';
 
 /**
- * Sets the number of replicas of a file's blocks. Returns false when the path is not a file
+ * Sets the number of replicas of a file's blocks. Returns false when the path is not a replicated file
  * (FSDirAttrOp.setReplication).
  */
 export function setReplication(context: OpContext, command: SetReplicationCommand): boolean | Refusal {
@@ -29,18 +30,18 @@ export function setReplication(context: OpContext, command: SetReplicationComman
   const denied = checkAccess(view.tree, caller, path, Access.WRITE);
   if (denied !== undefined) return denied;
   const file = path.last;
-  if (file?.kind !== InodeKind.FILE) return false;
-  if (file.replication === replication) {
+  if (file?.kind !== InodeKind.FILE || isStriped(file.redundancy)) return false;
+  if (file.redundancy === replication) {
     // HDFS tells this too.
     view.feed.replicationSet(file);
     return true;
   }
-  const space = file.reservedBytes * (replication - file.replication);
+  const space = file.reservedBytes * (replication - file.redundancy);
   const full = checkQuota(file.parent, 0, space, null, growthByType(file, 0, space));
   if (full !== undefined) return full;
 
   const before = new FileUsage(file);
-  file.replication = replication;
+  file.redundancy = replication;
   view.saveFileUsage(file, before);
   view.feed.replicationSet(file);
   for (let index = 0; index < file.blockCount; index++) {

@@ -1,4 +1,5 @@
 import { isFailure } from '@rfs/base/failure';
+import { isStriped } from '@rfs/protocol/erasure-coding';
 import type { AbandonBlockCommand } from '../../../generated/command.js';
 import type { OpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
@@ -18,6 +19,8 @@ export function abandonBlock(context: OpContext, command: AbandonBlockCommand): 
   if (isFailure(path)) return path;
   const file = checkLease(context, path, command.clientName, command.fileId);
   if (isFailure(file)) return file;
+  // The writer of one unit cannot give up the whole group.
+  if (isStriped(file.redundancy)) return true;
   const last = blockFromEnd(view, file, 1);
   const open = openRow(view, file);
   // While a block is being copied, it belongs only to snapshots.

@@ -42,7 +42,7 @@ export function addBlock(context: OpContext, command: AddBlockCommand): Allocate
   const { previous } = command;
   if (!sameBlock(previous, last)) {
     const boundary =
-      previous === undefined && last?.state === BlockState.COMPLETE && last.lengthBytes >= file.blockSizeBytes;
+      previous === undefined && last?.state === BlockState.COMPLETE && last.lengthBytes >= file.blockCapacityBytes;
     if (!boundary) {
       if (!sameBlock(previous, before) && !repeatsFirst(command, file, last, before)) {
         return failure(
@@ -64,12 +64,12 @@ export function addBlock(context: OpContext, command: AddBlockCommand): Allocate
     edit.commit(file.blockCount - 1, last, length, isMinimal(command.minimal, last, length));
   }
   const offsetBytes = file.lengthBytes;
-  const block = view.newBlock();
+  const block = view.newBlock(file.redundancy);
   edit.append(block);
   edit.finish();
   const expected = view.internStorages(command.targets);
   view.putOpenFile(file.id, { ...openRow(view, file), expected, recoveryStamp: 0 });
-  view.events.blockAllocated(block.id, block.stamp, file.id, file.replication, command.targets);
+  view.events.blockAllocated(block.id, block.stamp, file.id, file.redundancy, command.targets);
   return allocated(file, block, offsetBytes, command.targets);
 }
 
@@ -85,7 +85,7 @@ function repeatsFirst(
 ): boolean {
   if (previous !== undefined) return false;
   const emptyLast = last?.state === BlockState.UNDER_CONSTRUCTION && last.lengthBytes === 0;
-  return emptyLast && before?.state === BlockState.COMPLETE && before.lengthBytes >= file.blockSizeBytes;
+  return emptyLast && before?.state === BlockState.COMPLETE && before.lengthBytes >= file.blockCapacityBytes;
 }
 
 /** Returns the last block again. It gets the new storages if the first call found none. */
@@ -123,10 +123,10 @@ function checkProgress(
         `${file.blockCount} >= ${maxBlocksPerFile}`,
     );
   }
-  if (file.reservedBytes + file.blockSizeBytes > MAX_FILE_BYTES) {
+  if (file.reservedBytes + file.blockCapacityBytes > MAX_FILE_BYTES) {
     return failure('IOException', `The file ${path} would have more than ${MAX_FILE_BYTES} bytes`);
   }
-  let bytes = file.blockSizeBytes;
+  let bytes = file.blockCapacityBytes;
   if (command.previous !== undefined && last !== undefined && !isFinal(last)) {
     if (last.state === BlockState.UNDER_RECOVERY) {
       return failure('IOException', `Commit or complete block ${blockText(last)}, whereas it is under recovery.`);

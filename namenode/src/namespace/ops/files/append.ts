@@ -1,4 +1,5 @@
 import { isFailure } from '@rfs/base/failure';
+import { isStriped } from '@rfs/protocol/erasure-coding';
 import { failure, retriable } from '@rfs/protocol/exceptions';
 import type { AppendCommand } from '../../../generated/command.js';
 import type { OpContext } from '../../batch/context.js';
@@ -45,15 +46,21 @@ export function append(context: OpContext, command: AppendCommand): AppendedFile
     );
   }
   if (file.kind !== InodeKind.FILE) return failure('FileNotFoundException', `Path is not a file: ${path.text}`);
+  const inNewBlock = (command.flags & CreateFlag.NEW_BLOCK) !== 0;
+  if (isStriped(file.redundancy) && !inNewBlock) {
+    return failure(
+      'UnsupportedOperationException',
+      'Append on EC file without new block is not supported. Use NEW_BLOCK create flag while appending file.',
+    );
+  }
   const last = blockFromEnd(view, file, 1);
   const { clientName, expiredHolder } = command;
   const unfit =
     checkNotOpen(context, 'APPEND_FILE', file, path.text, clientName, expiredHolder) ??
     checkLastBlock(command, path.text, last) ??
-    checkFileGrowth(file, last === undefined ? 0 : file.blockSizeBytes - last.lengthBytes);
+    checkFileGrowth(file, last === undefined ? 0 : file.blockCapacityBytes - last.lengthBytes);
   if (unfit !== undefined) return unfit;
 
-  const inNewBlock = (command.flags & CreateFlag.NEW_BLOCK) !== 0;
   const edit = new FileEdit(view, file);
   let lastBlock: AllocatedBlock | undefined;
   let expected: number[] = [];

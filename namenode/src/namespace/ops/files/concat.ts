@@ -1,4 +1,5 @@
 import { isFailure } from '@rfs/base/failure';
+import { isSameLayout } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import type { ConcatCommand } from '../../../generated/command.js';
 import { deleteAttributes } from '../../batch/attribute-rows.js';
@@ -9,7 +10,7 @@ import { FeedFlag } from '../../change-feed/records.js';
 import { type File, InodeKind } from '../../inodes/inode.js';
 import { NO_SPANS } from '../../inodes/snapshot-spans.js';
 import { storagePolicyOf } from '../../inodes/storage-policies.js';
-import { FileUsage, MAX_FILE_BYTES } from '../../inodes/usage.js';
+import { FileUsage, MAX_FILE_BYTES, spaceOf } from '../../inodes/usage.js';
 import { Access } from '../../permissions/access.js';
 import { checkAccess, checkParentForRemoval } from '../../permissions/permissions.js';
 import { PathUse, resolvePath } from '../../permissions/resolve.js';
@@ -51,7 +52,7 @@ export function concat(context: OpContext, command: ConcatCommand): true | Refus
   let blocks = file.blockCount;
   for (const source of sources) {
     blocks += source.blockCount;
-    space += source.reservedBytes * (file.replication - source.replication);
+    space += growthOf(source, file);
     bytes += source.reservedBytes;
   }
   if (bytes > MAX_FILE_BYTES) return illegal(`concat: ${target.text} would have more than ${MAX_FILE_BYTES} bytes`);
@@ -70,13 +71,18 @@ export function concat(context: OpContext, command: ConcatCommand): true | Refus
   return true;
 }
 
+/** The bytes by which the source's blocks grow when they get the target's replication. */
+function growthOf(source: File, target: File): number {
+  return source.reservedBytes * (target.replication - source.replication);
+}
+
 /** Afterwards all blocks follow the target's policy and replication. */
 function growthByJoining(target: File, sources: readonly File[]): TypeSpaces | undefined {
   if (!hasTypeQuota(target.parent)) return undefined;
   const growth = new TypeSpaces();
   const policy = storagePolicyOf(target);
   for (const source of sources) {
-    growth.add(policy, source.reservedBytes, source.reservedBytes * target.replication);
+    growth.add(policy, source.reservedBytes, spaceOf(source) + growthOf(source, target));
     growth.addTree(source, storagePolicyOf(source), -1);
   }
   return growth;
@@ -132,6 +138,9 @@ function checkSource({ view, caller }: OpContext, text: string, target: Resolved
         `target file's preferred block size ${file.blockSizeBytes}`,
     );
   }
+  if (!isSameLayout(source.redundancy, file.redundancy)) {
+    return illegal(`Source file ${text} and target file ${target.text} have different erasure coding policy`);
+  }
   return source;
 }
 
@@ -157,7 +166,7 @@ function fileAt(path: ResolvedPath, text: string): File | Refusal {
 }
 
 function moveBlocks(view: BatchView, target: File, source: File): void {
-  const { blockCount, lengthBytes, reservedBytes } = source;
+  const { blockCount, lengthBytes, reservedBytes, parityBytes } = source;
   view.unlink(source);
   for (let index = 0; index < blockCount; index++) {
     const block = view.block(source.id, index);
@@ -169,10 +178,11 @@ function moveBlocks(view: BatchView, target: File, source: File): void {
       { ...block, state: BlockState.COMPLETE },
       view.copyOnWrite.visibilityOf(target).anywhere,
     );
-    view.events.blockMoved(block.id, target.id, target.replication);
+    view.events.blockMoved(block.id, target.id, target.redundancy);
   }
   deleteAttributes(view, source, NO_SPANS);
   view.deleteInodeIndex(source.id);
   target.lengthBytes += lengthBytes;
   target.reservedBytes += reservedBytes;
+  target.parityBytes += parityBytes;
 }

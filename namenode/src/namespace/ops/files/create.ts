@@ -1,4 +1,5 @@
 import { isFailure } from '@rfs/base/failure';
+import { REPLICATION_POLICY, type Redundancy } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import type { CreateCommand } from '../../../generated/command.js';
 import { putAcl, putXAttrs } from '../../batch/attribute-rows.js';
@@ -6,6 +7,7 @@ import type { OpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
 import { FeedFlag } from '../../change-feed/records.js';
 import { type Directory, InodeFlag, InodeKind } from '../../inodes/inode.js';
+import { inheritedEcPolicy } from '../../inodes/redundancy.js';
 import { LAZY_PERSIST_POLICY, storagePolicyOf } from '../../inodes/storage-policies.js';
 import { Access } from '../../permissions/access.js';
 import { inheritAcl } from '../../permissions/inherited-acl.js';
@@ -13,6 +15,7 @@ import { checkAccess, checkAncestor } from '../../permissions/permissions.js';
 import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import { checkNewInodes } from '../../quotas/quota.js';
 import type { Refusal } from '../../refusal.js';
+import { enabledEcPolicy } from '../../tree/ec-policies.js';
 import { edekXAttr } from '../../tree/encryption.js';
 import { type FileStatus, statusOf } from '../../tree/file-status.js';
 import {
@@ -48,25 +51,23 @@ export function create(context: OpContext, command: CreateCommand): FileStatus |
   const refusal = checkName(command.path, path) ?? checkSafeMode(context, 'Cannot create file', command.path);
   if (refusal !== undefined) return refusal;
   if (isFailure(path)) return path;
-  const denied =
-    checkTarget(context, command, path) ??
-    checkBlockSize(context, command.blockSizeBytes) ??
-    checkReplication(context, command.path, command.replication) ??
-    checkOverwrite(context, command, path) ??
-    checkRoom(context, path);
+  const unfit = checkTarget(context, command, path) ?? checkBlockSize(context, command.blockSizeBytes);
+  if (unfit !== undefined) return unfit;
+  const ancestor = path.dirs.at(-1) as Directory;
+  const redundancy = redundancyAtCreation(context, command, ancestor);
+  if (isFailure(redundancy)) return redundancy;
+  const denied = checkOverwrite(context, command, path) ?? checkRoom(context, path);
   if (denied !== undefined) return denied;
   const edek = edekForCreate(view.tree, command, path);
   if (isFailure(edek)) return edek;
 
   if (path.last !== undefined) removeInode(view, path.last);
-  const ancestor = path.dirs.at(-1) as Directory;
   const parent = makeAncestors(context, path, ancestor.mode);
   const { owner, group } = ownersOf(context, parent);
-  const { replication, blockSizeBytes } = command;
   const asked = command.mode & 0o1777;
   const inherited = inheritAcl(view.tree, parent, asked, command.unmaskedMode, false);
   const mode = inherited?.mode ?? asked;
-  const file = view.makeFile(parent, path.name, mode, owner, group, replication, blockSizeBytes);
+  const file = view.makeFile(parent, path.name, mode, owner, group, redundancy, command.blockSizeBytes);
   if (inherited !== undefined) putAcl(view, file, inherited.stored);
   if (edek !== undefined) putXAttrs(view, file, [edekXAttr(edek)]);
   file.flags |= InodeFlag.UNDER_CONSTRUCTION;
@@ -85,6 +86,28 @@ export function create(context: OpContext, command: CreateCommand): FileStatus |
     copyId: 0,
   });
   return statusOf(file, view.tree, '');
+}
+
+/** The erasure coding policy that the client names or the directory has, or else the replication. */
+function redundancyAtCreation(context: OpContext, command: CreateCommand, directory: Directory): Redundancy | Refusal {
+  const { path, replication, blockSizeBytes, ecPolicyName } = command;
+  const shouldReplicate = (command.flags & CreateFlag.SHOULD_REPLICATE) !== 0;
+  if (shouldReplicate && ecPolicyName !== undefined) {
+    const text = 'SHOULD_REPLICATE flag and ecPolicyName are exclusive parameters. Set both is not allowed!';
+    return failure('HadoopIllegalArgumentException', text);
+  }
+  const policy =
+    ecPolicyName === undefined ? inheritedEcPolicy(directory) : enabledEcPolicy(context.view, ecPolicyName);
+  if (isFailure(policy)) return policy;
+  if (shouldReplicate || policy === undefined || policy === REPLICATION_POLICY) {
+    return checkReplication(context, path, replication) ?? replication;
+  }
+  if (blockSizeBytes >= policy.cellSizeBytes) return policy;
+  return failure(
+    'IOException',
+    `Specified block size (${blockSizeBytes}) is less than the cell size (${policy.cellSizeBytes}) of the erasure ` +
+      `coding policy (${policy.name}).`,
+  );
 }
 
 /**
@@ -151,7 +174,7 @@ export function checkReplication(
   const asked = replication | 0;
   let why = '';
   if (asked > maxReplication) why = ` exceeds maximum of ${maxReplication}`;
-  else if (asked < minReplication) why = ` is less than the required minimum of ${minReplication}`;
+  else if (asked < Math.max(minReplication, 1)) why = ` is less than the required minimum of ${minReplication}`;
   else return undefined;
   const client = withClient ? `, clientName=${clientMachine}` : '';
   return failure('IOException', `Requested replication factor of ${asked}${why} for ${path}${client}`);

@@ -1,3 +1,4 @@
+import { isStriped, storedBytes } from '@rfs/protocol/erasure-coding';
 import type { LoggedBlock } from '../../../generated/command.js';
 import type { BatchView } from '../../batch/batch-view.js';
 import { countBlock, quotaOwnerOf } from '../../batch/snapshot-usage.js';
@@ -28,26 +29,24 @@ export class FileEdit {
 
   /** Replaces block `index`. `before` is its old row. */
   replace(index: number, before: BlockRow, after: BlockRow): void {
-    this.file.lengthBytes += after.lengthBytes - before.lengthBytes;
-    this.file.reservedBytes += reservedBy(this.file, after) - reservedBy(this.file, before);
+    this.count(before, -1);
+    this.count(after, 1);
     this.newest = after.id;
     this.view.putBlock(this.file, index, after, this.frozen);
   }
 
   append(block: BlockRow): void {
-    this.file.lengthBytes += block.lengthBytes;
-    this.file.reservedBytes += reservedBy(this.file, block);
+    this.count(block, 1);
     this.view.putBlock(this.file, this.file.blockCount++, block, this.frozen);
   }
 
   /** Removes the last block. `block` is its row. */
   removeLast(block: BlockRow): void {
-    this.file.lengthBytes -= block.lengthBytes;
-    this.file.reservedBytes -= reservedBy(this.file, block);
+    this.count(block, -1);
     const { view, file, frozen: seen } = this;
     const quotaOwner = quotaOwnerOf(view, file, seen);
-    const isKept = view.removeBlock(file.id, --file.blockCount, block, seen, file.replication, quotaOwner);
-    if (isKept) countBlock(view, quotaOwner, block, file.replication, 1);
+    const isKept = view.removeBlock(file.id, --file.blockCount, block, seen, file.redundancy, quotaOwner);
+    if (isKept) countBlock(view, quotaOwner, block, file.redundancy, 1);
   }
 
   /**
@@ -75,11 +74,20 @@ export class FileEdit {
     view.saveFileUsage(file, this.before, this.frozenUpTo);
     if (this.closed) view.feed.closed(file, file.blockCount === 1 ? this.newest : 0);
   }
+
+  /** Adds a block to the file's totals (1), or subtracts it (-1). */
+  private count(block: BlockRow, sign: 1 | -1): void {
+    const { file } = this;
+    const reserved = reservedBy(file, block);
+    file.lengthBytes += sign * block.lengthBytes;
+    file.reservedBytes += sign * reserved;
+    if (isStriped(file.redundancy)) file.parityBytes += sign * (storedBytes(file.redundancy, reserved) - reserved);
+  }
 }
 
-/** The bytes that a block counts for in the file's space: the whole preferred block size while more data may come. */
+/** The bytes that a block counts for in the file's space: its whole capacity while more data may come. */
 export function reservedBy(file: File, block: BlockRow): number {
-  return isFinal(block) ? block.lengthBytes : Math.max(file.blockSizeBytes, block.lengthBytes);
+  return isFinal(block) ? block.lengthBytes : Math.max(file.blockCapacityBytes, block.lengthBytes);
 }
 
 /** True when the block gets no more data. */

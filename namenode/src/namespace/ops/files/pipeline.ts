@@ -1,5 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import type { Redundancy } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import type { LoggedBlock, UpdateBlockForPipelineCommand, UpdatePipelineCommand } from '../../../generated/command.js';
 import type { OpContext } from '../../batch/context.js';
@@ -16,6 +17,7 @@ export interface StampedBlock {
   readonly id: BlockId;
   readonly stamp: GenerationStamp;
   readonly lengthBytes: number;
+  readonly redundancy: Redundancy;
 }
 
 /** Takes a new stamp for a pipeline that must be set up again (FSNamesystem.bumpBlockGenerationStamp). */
@@ -26,7 +28,8 @@ export function updateBlockForPipeline(
   const found = checkBlockBeingWritten(context, command.block, command.inodeId, command.clientName);
   if (isFailure(found)) return found;
   const { blockId, lengthBytes } = command.block;
-  return { id: blockId as BlockId, stamp: context.view.newStamp(), lengthBytes: lengthBytes ?? 0 };
+  const { redundancy } = found.file;
+  return { id: blockId as BlockId, stamp: context.view.newStamp(), lengthBytes: lengthBytes ?? 0, redundancy };
 }
 
 /** The pipeline is running again, with a new stamp and on these storages (FSNamesystem.updatePipelineInternal). */

@@ -1,4 +1,5 @@
 import { isFailure } from '@rfs/base/failure';
+import { isStriped } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import type { TruncateCommand } from '../../../generated/command.js';
 import type { OpContext } from '../../batch/context.js';
@@ -30,6 +31,9 @@ export function truncate(context: OpContext, command: TruncateCommand): boolean 
   const file = path.last;
   if (file === undefined) return failure('FileNotFoundException', `File does not exist: ${path.text}`);
   if (file.kind !== InodeKind.FILE) return failure('FileNotFoundException', `Path is not a file: ${path.text}`);
+  if (isStriped(file.redundancy)) {
+    return failure('UnsupportedOperationException', `Cannot truncate file with striped block ${path.text}`);
+  }
   const going = alreadyCutting(context, command, file, path.text);
   if (going !== undefined) return going;
   const { clientName, expiredHolder, newLengthBytes } = command;

@@ -65,7 +65,7 @@ function firstDetached(view: BatchView): Detached | undefined {
 }
 
 /** Removes the blocks of a deleted file, starting with the last one. Returns the cost. */
-function purgeBlocks(view: BatchView, { id, seen, replication }: Detached, limit: number): number {
+function purgeBlocks(view: BatchView, { id, seen, redundancy }: Detached, limit: number): number {
   const indexes: number[] = [];
   const { keys } = view.tree;
   view.writer.range(
@@ -78,7 +78,7 @@ function purgeBlocks(view: BatchView, { id, seen, replication }: Detached, limit
     true,
   );
   const quotaOwner = seen.length === 0 ? NO_QUOTA_OWNER : findQuotaOwner(view.writer, keys, id).quotaOwner;
-  for (const index of indexes) removeBlock(view, id, index, seen, replication, quotaOwner);
+  for (const index of indexes) removeBlock(view, id, index, seen, redundancy, quotaOwner);
   if (indexes.length < limit) {
     view.deleteDetached(id);
     view.deleteInodeIndex(id, seen);
@@ -136,6 +136,6 @@ function purgeEntries(view: BatchView, { id, seen }: Detached, limit: number, fo
 
 /** The quota owner of what is in an entry of a deleted directory. The entry may have its own storage policy. */
 function quotaOwnerBelow({ directory, policy }: QuotaOwner, inode: Inode): QuotaOwner {
-  const blockBytes = inode.kind === InodeKind.FILE ? inode.blockSizeBytes : 0;
+  const blockBytes = inode.kind === InodeKind.FILE ? inode.blockCapacityBytes : 0;
   return { directory, policy: (inode.kind !== InodeKind.SYMLINK && inode.storagePolicy) || policy, blockBytes };
 }

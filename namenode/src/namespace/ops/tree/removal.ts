@@ -1,3 +1,4 @@
+import type { Redundancy } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import type { SubtreeCheck } from '../../../generated/command.js';
 import { deleteAttributes } from '../../batch/attribute-rows.js';
@@ -81,12 +82,12 @@ export function removeFileRows(view: BatchView, file: File, seen: readonly Span[
   }
   if (quotaOwner === NO_QUOTA_OWNER && seen.length > 0) moveSnapshotBlocks(view, file.id, NO_QUOTA_OWNER);
   if (file.blockCount > BLOCKS_AT_ONCE) {
-    view.putDetached(file.id, InodeKind.FILE, seen, file.replication);
+    view.putDetached(file.id, InodeKind.FILE, seen, file.redundancy);
     view.copyOnWrite.recordQuotaOwner(view.writer, file.id, quotaOwner, seen);
     return;
   }
   for (let index = 0; index < file.blockCount; index++) {
-    removeBlock(view, file.id, index, seen, file.replication, quotaOwner);
+    removeBlock(view, file.id, index, seen, file.redundancy, quotaOwner);
   }
   view.deleteInodeIndex(file.id, seen, file.flags);
 }
@@ -97,13 +98,13 @@ export function removeBlock(
   inode: number,
   index: number,
   seen: readonly Span[],
-  replication: number,
+  redundancy: Redundancy,
   quotaOwner: QuotaOwner,
 ): void {
   const block = view.block(inode, index);
   if (block === undefined) return;
-  const isKept = view.removeBlock(inode, index, block, seen, replication, quotaOwner);
-  if (isKept) countBlock(view, quotaOwner, block, replication, 1);
+  const isKept = view.removeBlock(inode, index, block, seen, redundancy, quotaOwner);
+  if (isKept) countBlock(view, quotaOwner, block, redundancy, 1);
 }
 
 /**

@@ -268,6 +268,7 @@ function isSame(a: Inode, b: Inode): boolean {
       a.namespaceQuota === b.namespaceQuota &&
       a.spaceQuota === b.spaceQuota &&
       a.storagePolicy === b.storagePolicy &&
+      a.ecPolicy?.id === b.ecPolicy?.id &&
       JSON.stringify(a.typeQuotas) === JSON.stringify(b.typeQuotas)
     );
   }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Failure } from '@rfs/base/failure';
 import { isFailure } from '@rfs/base/failure';
+import { storedBytes } from '@rfs/protocol/erasure-coding';
 import fc from 'fast-check';
 import { callerOf, Harness } from '../../harness.fixture.js';
 import {
@@ -114,7 +115,9 @@ function keptBelow(tree: Tree, path: string): Sums {
 function spacesOfKeptBlocks({ store }: Tree): Map<number, number> {
   const spaces = new Map<number, number>();
   const scan = new SnapshotBlockScan();
-  while (scan.step(store, 100, ({ id, lengthBytes, replication }) => spaces.set(id, lengthBytes * replication)));
+  while (
+    scan.step(store, 100, ({ id, lengthBytes, redundancy }) => spaces.set(id, storedBytes(redundancy, lengthBytes)))
+  );
   return spaces;
 }
 

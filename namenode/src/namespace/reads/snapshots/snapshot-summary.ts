@@ -1,5 +1,6 @@
 import { ByteReader } from '@rfs/base/bytes';
 import type { StoreReader } from '@rfs/base/store';
+import { storedBytes } from '@rfs/protocol/erasure-coding';
 import { totalLength, totalSpace } from '../../inodes/byte-counts.js';
 import { type Directory, type File, InodeKind } from '../../inodes/inode.js';
 import { spaceOf } from '../../inodes/usage.js';
@@ -181,7 +182,7 @@ export class SnapshotSummary {
     if (!this.versionAfter(root, Number.POSITIVE_INFINITY).contains(idInKey(key))) return;
     const block = findSnapshotBlock(this.store, this.keys, id);
     // A block without any data is not kept.
-    if (block !== undefined) this.truncatedSpaceBytes += block.lengthBytes * block.replication;
+    if (block !== undefined) this.truncatedSpaceBytes += storedBytes(block.redundancy, block.lengthBytes);
   }
 
   /** The state of the directory's next snapshot, or the present state. */

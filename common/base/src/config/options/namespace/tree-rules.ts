@@ -39,6 +39,18 @@ export const treeRuleOptions = {
     default: 'HOT',
     help: 'Storage policy of files when none is set for them or for a directory above them.',
   }),
+  defaultEcPolicy: option({
+    key: 'dfs.namenode.ec.system.default.policy',
+    type: choice('RS-3-2-1024k', 'RS-6-3-1024k', 'RS-10-4-1024k', 'XOR-2-1-1024k'),
+    default: 'RS-6-3-1024k',
+    help: 'Erasure coding policy that is enabled from the start, and that `rfs ec -setPolicy` sets if it names none.',
+  }),
+  userEcPolicies: option({
+    key: 'dfs.namenode.ec.userdefined.policy.allowed',
+    type: boolean(),
+    default: 'true',
+    help: 'Whether superusers may add erasure coding policies.',
+  }),
   storagePoliciesBySuperusers: option({
     key: 'dfs.storage.policy.permissions.superuser-only',
     type: boolean(),

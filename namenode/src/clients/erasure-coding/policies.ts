@@ -1,0 +1,146 @@
+import { maxOf } from '@rfs/base/collections';
+import { isFailure } from '@rfs/base/failure';
+import {
+  type ErasureCodingPolicy,
+  policyFromMessage,
+  policyMessage,
+  REPLICATION_POLICY,
+  widthOf,
+} from '@rfs/protocol/erasure-coding';
+import { failure } from '@rfs/protocol/exceptions';
+import { type ECTopologyVerifierResultProto, ErasureCodingPolicyState as State } from '@rfs/protocol/messages';
+import type { BlockManager, Datanode } from '../../blocks/index.js';
+import {
+  type AddedEcPolicies,
+  CommandKind,
+  checkSuperuser,
+  ecPolicyOf,
+  enabledEcPolicies,
+  getReadable,
+  listEcPolicies,
+  type StateMachine,
+} from '../../namespace/index.js';
+import { ReplyingSink } from '../../runtime/index.js';
+import type { ClientsConfig } from '../config.js';
+import { type Handler, type Handlers, treeFor } from '../handler.js';
+import { type ChangeDeps, handle, nothing, type SimpleChange } from '../simple-change.js';
+
+export interface ErasureCodingDeps extends ChangeDeps {
+  readonly machine: StateMachine;
+  readonly blocks: BlockManager;
+  readonly config: ClientsConfig;
+}
+
+/** Hadoop's codecs and their implementations. Clients run them, not the namenode (CodecRegistry). */
+const CODECS = [
+  { codec: 'rs', coders: 'rs_native, rs_java' },
+  { codec: 'rs-legacy', coders: 'rs-legacy_java' },
+  { codec: 'xor', coders: 'xor_native, xor_java' },
+];
+
+type StateMethod = `${'enable' | 'disable' | 'remove'}ErasureCodingPolicy`;
+
+/** A superuser's call that gives a policy this state. */
+function toState(
+  verb: string,
+  state: State,
+): SimpleChange<StateMethod, typeof CommandKind.SET_EC_POLICY_STATE, unknown> {
+  return {
+    kind: CommandKind.SET_EC_POLICY_STATE,
+    what: ({ ecPolicyName }) => `Cannot ${verb} erasure coding policy ${ecPolicyName}`,
+    check: (_request, _deps, caller) => checkSuperuser(caller, `${verb}ErasureCodingPolicy`),
+    command: ({ ecPolicyName }) => ({ name: ecPolicyName, state }),
+    respond: nothing,
+  };
+}
+
+const addPolicies: Handler<'addErasureCodingPolicies', ErasureCodingDeps> = (deps, request, context, caller, sink) => {
+  const refusal =
+    checkSuperuser(caller, 'addErasureCodingPolicies') ?? deps.checkStartup(() => 'Cannot add erasure coding policy');
+  if (refusal !== undefined) return sink.fail(refusal);
+  const respond = (added: AddedEcPolicies) => ({
+    responses: request.ecPolicies.map((policy, i) => {
+      const result = added[i] ?? 'Addition of user defined erasure coding policy is disabled.';
+      if (typeof result === 'string') return { policy, succeed: false, errorMsg: result };
+      return { policy: policyMessage(result), succeed: true };
+    }),
+  });
+  if (!deps.config.userEcPolicies) return sink.reply(respond([]));
+  const command = { policies: request.ecPolicies.map(policyFromMessage) };
+  deps.proposer.propose(CommandKind.ADD_EC_POLICIES, command, caller, context, new ReplyingSink(sink, respond));
+};
+
+/** ECTopologyVerifier: whether there are enough datanodes and racks for each of the policies. */
+function verify(
+  datanodes: readonly Datanode[],
+  policies: readonly ErasureCodingPolicy[],
+): ECTopologyVerifierResultProto {
+  if (policies.length === 0) return { resultMessage: 'No erasure coding policy is given.', isSupported: true };
+  const racks = new Set(datanodes.map(({ rack }) => rack)).size;
+  const neededNodes = maxOf(policies.map(widthOf));
+  const neededRacks = maxOf(policies.map((policy) => Math.ceil(widthOf(policy) / policy.parityUnits)));
+  const all = policies.map(({ name }) => name).join(', ');
+  const short = (needed: number, what: string, there: number): string =>
+    `${needed} ${what} are required for the erasure coding policies: ${all}. The number of ${what} is only ${there}.`;
+  if (datanodes.length < neededNodes) {
+    return { resultMessage: short(neededNodes, 'DataNodes', datanodes.length), isSupported: false };
+  }
+  if (racks < neededRacks) return { resultMessage: short(neededRacks, 'racks', racks), isSupported: false };
+  return { resultMessage: `The cluster setup can support EC policies: ${all}`, isSupported: true };
+}
+
+/** Calls about erasure coding policies (hdfs ec). */
+export const erasureCoding: Handlers<ErasureCodingDeps> = {
+  addErasureCodingPolicies: addPolicies,
+  enableErasureCodingPolicy: handle(toState('enable', State.ENABLED)),
+  disableErasureCodingPolicy: handle(toState('disable', State.DISABLED)),
+  removeErasureCodingPolicy: handle(toState('remove', State.REMOVED)),
+
+  setErasureCodingPolicy: handle({
+    kind: CommandKind.SET_EC_POLICY,
+    what: ({ src }) => `Cannot set erasure coding policy on ${src}`,
+    command: ({ src, ecPolicyName }, { machine }) => ({
+      path: src,
+      name: ecPolicyName ?? machine.limits.defaultEcPolicy,
+    }),
+    respond: nothing,
+  }),
+
+  unsetErasureCodingPolicy: handle({
+    kind: CommandKind.SET_EC_POLICY,
+    what: ({ src }) => `Cannot unset erasure coding policy on ${src}`,
+    command: ({ src }) => ({ path: src }),
+    respond: nothing,
+  }),
+
+  getErasureCodingPolicies: ({ machine }, _request, _context, _caller, sink) =>
+    sink.reply({
+      ecPolicies: listEcPolicies(machine).map(({ policy, state }) => ({ ...policyMessage(policy), state })),
+    }),
+
+  getErasureCodingCodecs: (_deps, _request, _context, _caller, sink) => sink.reply({ codec: CODECS }),
+
+  getErasureCodingPolicy: (deps, { src }, _context, caller, sink) => {
+    const inode = getReadable(treeFor(deps, src), caller, src, 'Path not found: ', src);
+    if (isFailure(inode)) return sink.fail(inode);
+    const policy = ecPolicyOf(inode);
+    sink.reply({ ecPolicy: policy && policyMessage(policy) });
+  },
+
+  getECTopologyResultForPolicies: ({ machine, blocks }, { policies: names }, _context, caller, sink) => {
+    const denied = checkSuperuser(caller, 'getECTopologyResultForPolicies');
+    if (denied !== undefined) return sink.fail(denied);
+    const known = [REPLICATION_POLICY, ...listEcPolicies(machine).map(({ policy }) => policy)];
+    const policies = names.length === 0 ? enabledEcPolicies(machine) : [];
+    for (const name of names) {
+      const policy = known.find((candidate) => candidate.name === name);
+      if (policy === undefined) {
+        return sink.fail(
+          failure('HadoopIllegalArgumentException', `The given erasure coding policy ${name} does not exist.`),
+        );
+      }
+      policies.push(policy);
+    }
+    sink.reply({ response: verify(blocks.datanodeReport('LIVE'), policies) });
+  },
+};

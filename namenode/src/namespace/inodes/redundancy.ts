@@ -1,0 +1,67 @@
+import { assert } from '@rfs/base/assert';
+import type { ByteReader, ByteWriter } from '@rfs/base/bytes';
+import {
+  builtInPolicy,
+  type ErasureCodingPolicy,
+  FIRST_USER_POLICY_ID,
+  isStriped,
+  namedPolicy,
+  REPLICATION_POLICY,
+  type Redundancy,
+} from '@rfs/protocol/erasure-coding';
+import { type Directory, type Inode, InodeKind } from './inode.js';
+
+/** The policy that a directory has or inherits. It can be REPLICATION_POLICY. */
+export function inheritedEcPolicy(directory: Directory): ErasureCodingPolicy | undefined {
+  for (let at: Directory | null = directory; at !== null; at = at.parent) if (at.ecPolicy !== null) return at.ecPolicy;
+  return undefined;
+}
+
+/**
+ * The policy of a striped file, or the one that new files get in a directory. Undefined for replication
+ * (FSDirErasureCodingOp.getErasureCodingPolicy).
+ */
+export function ecPolicyOf(inode: Inode): ErasureCodingPolicy | undefined {
+  if (inode.kind === InodeKind.FILE) return isStriped(inode.redundancy) ? inode.redundancy : undefined;
+  const policy = inode.kind === InodeKind.DIRECTORY ? inheritedEcPolicy(inode) : undefined;
+  return policy === REPLICATION_POLICY ? undefined : policy;
+}
+
+/** A user-defined policy never changes, so each row has its numbers, and can be read without any other row. */
+export function encodeEcPolicy(writer: ByteWriter, policy: ErasureCodingPolicy): void {
+  writer.uint8(policy.id);
+  if (policy.id < FIRST_USER_POLICY_ID) return;
+  writer.string(policy.codec);
+  writer.uint8(policy.dataUnits);
+  writer.uint8(policy.parityUnits);
+  writer.varint32(policy.cellSizeBytes);
+}
+
+export function decodeEcPolicy(reader: ByteReader): ErasureCodingPolicy {
+  const id = reader.uint8();
+  if (id >= FIRST_USER_POLICY_ID) {
+    const codec = reader.utf8(reader.varint32());
+    return namedPolicy({
+      id,
+      codec,
+      dataUnits: reader.uint8(),
+      parityUnits: reader.uint8(),
+      cellSizeBytes: reader.varint32(),
+    });
+  }
+  const policy = builtInPolicy(id);
+  assert(policy !== undefined, 'a row has an unknown erasure coding policy');
+  return policy;
+}
+
+/** Writes the replication, or 0 and a policy. */
+export function encodeRedundancy(writer: ByteWriter, redundancy: Redundancy): void {
+  if (isStriped(redundancy)) {
+    writer.varint32(0);
+    encodeEcPolicy(writer, redundancy);
+  } else writer.varint32(redundancy);
+}
+
+export function decodeRedundancy(reader: ByteReader): Redundancy {
+  return reader.varint32() || decodeEcPolicy(reader);
+}

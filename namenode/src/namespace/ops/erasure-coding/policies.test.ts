@@ -1,0 +1,100 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { idToText } from '@rfs/base/ids';
+import { scanned } from '../../block-scan/scan.fixture.js';
+import { callerOf, type Harness } from '../../harness.fixture.js';
+import { CommandKind, type FileStatus, getFileInfo, listEcPolicies } from '../../index.js';
+import { FILE, POLICY, RS_3_2, usedSpace, withPolicy, write } from './striped.fixture.js';
+
+const statusOf = ({ machine }: Harness, path: string) =>
+  getFileInfo(machine.tree, callerOf('root'), path) as FileStatus;
+const policyOf = (harness: Harness, path: string) => statusOf(harness, path).ecPolicy?.name;
+
+test('a new file gets the policy of the nearest directory, and keeps it', () => {
+  const harness = withPolicy();
+  harness.run('alice', CommandKind.MKDIRS, { path: '/ec/plain', mode: 0o755 });
+  harness.run('alice', CommandKind.SET_EC_POLICY, { path: '/ec/plain', name: 'replication' });
+  write(harness, '/ec/d/f', [10]);
+  write(harness, '/ec/plain/f', [10]);
+  write(harness, '/named', [10], POLICY);
+  harness.restart();
+  const paths = ['/ec/d', '/ec/d/f', '/ec/plain', '/ec/plain/f', '/named'];
+  assert.deepEqual(
+    paths.map((path) => policyOf(harness, path)),
+    [POLICY, POLICY, undefined, undefined, POLICY],
+  );
+  harness.run('alice', CommandKind.SET_EC_POLICY, { path: '/ec' });
+  harness.run('root', CommandKind.SET_EC_POLICY_STATE, { name: POLICY, state: 3 });
+  assert.deepEqual([policyOf(harness, '/ec/d'), policyOf(harness, '/ec/d/f')], [undefined, POLICY]);
+  assert.equal(harness.outcome('alice', CommandKind.SET_EC_POLICY, { path: '/ec' }), 'NoECPolicySetException');
+  const removed = { path: '/ec', name: POLICY };
+  assert.equal(harness.outcome('alice', CommandKind.SET_EC_POLICY, removed), 'HadoopIllegalArgumentException');
+});
+
+test('policies that no coder can use are not added, and a policy is added only once', () => {
+  const harness = withPolicy();
+  const wrong = [
+    { codec: 'rs-legacy' },
+    { codec: 'hhxor' },
+    { codec: 'xor' },
+    { dataUnits: 0 },
+    { dataUnits: 15 },
+    { cellSizeBytes: 0 },
+    { cellSizeBytes: 1000 },
+    { cellSizeBytes: 8 << 20 },
+  ];
+  const policies = [...wrong.map((change) => ({ ...RS_3_2, ...change })), RS_3_2];
+  const added = harness.run('root', CommandKind.ADD_EC_POLICIES, { policies }) as unknown[];
+  assert.deepEqual(added.pop(), { ...RS_3_2, id: 64, name: POLICY });
+  assert.ok(added.every((answer) => typeof answer === 'string'));
+  assert.equal(listEcPolicies(harness.machine).length, 6);
+  const legacy = { name: 'RS-LEGACY-6-3-1024k', state: 2 };
+  assert.equal(harness.outcome('root', CommandKind.SET_EC_POLICY_STATE, legacy), 'HadoopIllegalArgumentException');
+});
+
+test('quotas count the parity of each group, and all units of a group that is being written', () => {
+  const harness = withPolicy();
+  const ids = write(harness, '/ec/f', [6144, 1030]);
+  assert.deepEqual(ids.map(idToText), ['-9223372036854775792', '-9223372036854775776']);
+  const closed = 5 * 2048 + 1030 + 2 * 1024;
+  assert.equal(usedSpace(harness), closed);
+
+  harness.run('alice', CommandKind.CREATE, { ...FILE, path: '/ec/open' });
+  const next = { path: '/ec/open', fileId: 0, clientName: 'c', targets: [], minimal: [] };
+  harness.run('root', CommandKind.SET_QUOTA, { path: '/ec', spaceQuotaBytes: closed + 5 * 2048 - 1 });
+  assert.equal(harness.outcome('alice', CommandKind.ADD_BLOCK, next), 'DSQuotaExceededException');
+  harness.run('root', CommandKind.SET_QUOTA, { path: '/ec', spaceQuotaBytes: closed + 5 * 2048 });
+  harness.run('alice', CommandKind.ADD_BLOCK, next);
+  assert.equal(usedSpace(harness), closed + 5 * 2048);
+});
+
+test('a snapshot keeps the groups of a deleted file, with their policy and their space', () => {
+  const harness = withPolicy();
+  const [id] = write(harness, '/ec/f', [1030]);
+  harness.run('root', CommandKind.ALLOW_SNAPSHOT, { path: '/ec' });
+  harness.run('root', CommandKind.CREATE_SNAPSHOT, { path: '/ec', name: 's' });
+  const policy = { ...RS_3_2, id: 64, name: POLICY };
+  assert.deepEqual([...scanned(harness, 10)], [[id, policy]]);
+  harness.run('alice', CommandKind.DELETE, { path: '/ec/f', recursive: false });
+  harness.restart();
+  assert.deepEqual([...scanned(harness, 10)], [[id, policy]]);
+  assert.equal(usedSpace(harness), 1030 + 2 * 1024);
+  harness.run('root', CommandKind.DELETE_SNAPSHOT, { path: '/ec', name: 's' });
+  harness.run('root', CommandKind.PURGE, { limit: 100 });
+  assert.deepEqual([scanned(harness, 10).size, usedSpace(harness)], [0, 0]);
+});
+
+test('a striped file grows only by new groups, and is joined only with files of its policy', () => {
+  const harness = withPolicy();
+  for (const path of ['/ec/a', '/ec/b']) write(harness, path, [10]);
+  write(harness, '/ec/plain', [10], 'replication');
+  const file = { path: '/ec/a', clientName: 'c', storages: [] };
+  assert.equal(harness.outcome('alice', CommandKind.APPEND, { ...file, flags: 4 }), 'UnsupportedOperationException');
+  const cut = { ...file, newLengthBytes: 0 };
+  assert.equal(harness.outcome('alice', CommandKind.TRUNCATE, cut), 'UnsupportedOperationException');
+  assert.equal(harness.outcome('alice', CommandKind.SET_REPLICATION, { path: '/ec/a', replication: 2 }), false);
+  const mixed = { target: '/ec/a', sources: ['/ec/plain'] };
+  assert.equal(harness.outcome('alice', CommandKind.CONCAT, mixed), 'HadoopIllegalArgumentException');
+  assert.equal(harness.outcome('alice', CommandKind.CONCAT, { target: '/ec/a', sources: ['/ec/b'] }), true);
+  assert.equal(usedSpace(harness), 3 * 30);
+});

@@ -1,0 +1,124 @@
+import { ByteWriter } from '@rfs/base/bytes';
+import { isFailure } from '@rfs/base/failure';
+import { type ErasureCodingPolicy, FIRST_USER_POLICY_ID, MAX_UNITS, namedPolicy } from '@rfs/protocol/erasure-coding';
+import { failure } from '@rfs/protocol/exceptions';
+import { ErasureCodingPolicyState as State } from '@rfs/protocol/messages';
+import type { AddEcPoliciesCommand, SetEcPolicyCommand, SetEcPolicyStateCommand } from '../../../generated/command.js';
+import type { BatchView } from '../../batch/batch-view.js';
+import { checkSafeMode, type OpContext } from '../../batch/context.js';
+import { InodeFlag, InodeKind } from '../../inodes/inode.js';
+import { encodeEcPolicy } from '../../inodes/redundancy.js';
+import { NO_SPANS } from '../../inodes/snapshot-spans.js';
+import { Access } from '../../permissions/access.js';
+import { checkAccess } from '../../permissions/permissions.js';
+import { PathUse, resolvePath } from '../../permissions/resolve.js';
+import type { Refusal } from '../../refusal.js';
+import { Table } from '../../rows/keys.js';
+import { enabledEcPolicy, listEcPolicies } from '../../tree/ec-policies.js';
+
+/** ErasureCodeConstants.MAX_POLICY_ID */
+const MAX_POLICY_ID = 127;
+/** The default of dfs.namenode.ec.policies.max.cellsize. Readers and writers keep a stripe of such cells in memory. */
+const MAX_CELL_BYTES = 4 * 1024 * 1024;
+
+/** For each policy of the command: the policy with its id and name, or why it was not added. */
+export type AddedEcPolicies = readonly (ErasureCodingPolicy | string)[];
+
+/** Adds disabled policies. One that exists already is returned as it is (ErasureCodingPolicyManager.addPolicy). */
+export function addEcPolicies(context: OpContext, command: AddEcPoliciesCommand): AddedEcPolicies | Refusal {
+  const { view } = context;
+  const refusal = checkSafeMode(context, 'Cannot add erasure coding policy');
+  if (refusal !== undefined) return refusal;
+  return command.policies.map((asked) => {
+    const known = listEcPolicies(view).map(({ policy }) => policy);
+    const id = known.reduce((next, policy) => Math.max(next, policy.id + 1), FIRST_USER_POLICY_ID);
+    const policy = namedPolicy({ ...asked, id });
+    const answer = whyInvalid(policy) ?? known.find(({ name }) => name === policy.name);
+    if (answer !== undefined) return answer;
+    if (id > MAX_POLICY_ID) {
+      return (
+        'Adding erasure coding policy failed because the number of policies stored in the system already reached ' +
+        `the threshold, which is ${MAX_POLICY_ID}`
+      );
+    }
+    putPolicy(view, policy, State.DISABLED);
+    return policy;
+  });
+}
+
+function whyInvalid({ codec, dataUnits, parityUnits, cellSizeBytes }: ErasureCodingPolicy): string | undefined {
+  if (codec === 'rs-legacy') return LEGACY_CODEC;
+  if (codec !== 'rs' && codec !== 'xor') return `Codec name ${codec} is not supported`;
+  if (dataUnits < 1 || parityUnits < 1) return 'A policy needs at least one data unit and one parity unit';
+  if (codec === 'xor' && parityUnits > 1) return 'The codec xor has only one parity unit. Use rs for more';
+  const units = dataUnits + parityUnits;
+  if (units > MAX_UNITS) {
+    return `Number of data and parity blocks in an EC group ${units} should not exceed maximum ${MAX_UNITS}`;
+  }
+  if (cellSizeBytes > MAX_CELL_BYTES) {
+    return `Cell size ${cellSizeBytes} should not exceed maximum ${MAX_CELL_BYTES} bytes`;
+  }
+  return cellSizeBytes === 0 || cellSizeBytes % 1024 !== 0 ? 'cellSize must be 1024 aligned' : undefined;
+}
+
+const LEGACY_CODEC = 'rfs does not have the codec rs-legacy. Use the codec rs, as in RS-6-3-1024k';
+
+const VERBS = { [State.DISABLED]: 'disable', [State.ENABLED]: 'enable', [State.REMOVED]: 'remove' };
+
+/** Enables, disables or removes a policy. Files and directories that have it keep it in each case. */
+export function setEcPolicyState(context: OpContext, command: SetEcPolicyStateCommand): true | Refusal {
+  const { name } = command;
+  const state = command.state as State;
+  const refusal = checkSafeMode(context, `Cannot ${VERBS[state]} erasure coding policy ${name}`);
+  if (refusal !== undefined) return refusal;
+  const known = listEcPolicies(context.view).find(({ policy }) => policy.name === name);
+  if (known === undefined) return illegal(`The policy name ${name} does not exist`);
+  const { policy } = known;
+  if (state === State.REMOVED && policy.id < FIRST_USER_POLICY_ID) {
+    return illegal(`System erasure coding policy ${name} cannot be removed`);
+  }
+  if (state === State.ENABLED && policy.codec === 'rs-legacy') return illegal(LEGACY_CODEC);
+  if (state !== State.DISABLED || known.state === State.ENABLED) putPolicy(context.view, policy, state);
+  return true;
+}
+
+/** Sets or removes the policy that new files get below a directory (FSDirErasureCodingOp). */
+export function setEcPolicy(context: OpContext, command: SetEcPolicyCommand): true | Refusal {
+  const { view, caller } = context;
+  const verb = command.name === undefined ? 'unset' : 'set';
+  const refusal = checkSafeMode(context, `Cannot ${verb} erasure coding policy on `, command.path);
+  if (refusal !== undefined) return refusal;
+  const policy = command.name === undefined ? null : enabledEcPolicy(view, command.name);
+  if (isFailure(policy)) return policy;
+  const path = resolvePath(view.tree, caller, command.path, PathUse.CHANGE_LINK);
+  if (isFailure(path)) return path;
+  const denied = checkAccess(view.tree, caller, path, Access.WRITE);
+  if (denied !== undefined) return denied;
+  const directory = path.last;
+  if (directory === undefined) return failure('FileNotFoundException', `Path not found: ${path.text}`);
+  if (directory.kind !== InodeKind.DIRECTORY) {
+    const what = policy ? 'Attempt to set an erasure coding policy for' : 'Cannot unset an erasure coding policy on';
+    return failure('IOException', `${what} a file ${path.text}`);
+  }
+  if (policy === null && directory.ecPolicy === null) {
+    return failure('NoECPolicySetException', `No erasure coding policy explicitly set on ${path.text}`);
+  }
+
+  directory.ecPolicy = policy;
+  if (policy === null) directory.flags &= ~InodeFlag.HAS_EC_POLICY;
+  else directory.flags |= InodeFlag.HAS_EC_POLICY;
+  view.touch(directory);
+  view.feed.ecPolicySet(directory, policy?.name ?? '');
+  return true;
+}
+
+function putPolicy(view: BatchView, policy: ErasureCodingPolicy, state: State): void {
+  const row = new ByteWriter(32);
+  encodeEcPolicy(row, policy);
+  row.uint8(state);
+  view.setRow(view.tree.keys.small(Table.EC_POLICIES, policy.id), row.written(), NO_SPANS);
+}
+
+function illegal(text: string): Refusal {
+  return failure('HadoopIllegalArgumentException', text);
+}

@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { isFailure } from '@rfs/base/failure';
+import type { LoggedBlock } from '../../../generated/command.js';
+import { callerOf, Harness } from '../../harness.fixture.js';
+import { type AllocatedBlock, CommandKind, getQuotaUsage } from '../../index.js';
+
+export const POLICY = 'RS-3-2-1k';
+/** A block has two cells, so a group has 6,144 bytes. */
+export const FILE = {
+  mode: 0o644,
+  clientName: 'c',
+  flags: 1,
+  createParent: true,
+  replication: 3,
+  blockSizeBytes: 2048,
+};
+export const RS_3_2 = { id: 0, name: '', codec: 'rs', dataUnits: 3, parityUnits: 2, cellSizeBytes: 1024 };
+
+/** A filesystem whose directory /ec has POLICY. */
+export function withPolicy(): Harness {
+  const harness = Harness.made();
+  harness.run('root', CommandKind.ADD_EC_POLICIES, { policies: [RS_3_2] });
+  harness.run('root', CommandKind.SET_EC_POLICY_STATE, { name: POLICY, state: 2 });
+  harness.run('alice', CommandKind.MKDIRS, { path: '/ec', mode: 0o755 });
+  assert.equal(harness.run('alice', CommandKind.SET_EC_POLICY, { path: '/ec', name: POLICY }), true);
+  return harness;
+}
+
+/** Writes and closes a file with blocks of these lengths. Returns their ids. */
+export function write(harness: Harness, path: string, lengths: readonly number[], ecPolicyName?: string): number[] {
+  assert.ok(!isFailure(harness.run('alice', CommandKind.CREATE, { ...FILE, path, ecPolicyName })));
+  const file = { path, fileId: 0, clientName: 'c' };
+  let minimal: LoggedBlock[] = [];
+  const ids = lengths.map((lengthBytes) => {
+    const command = { ...file, previous: minimal[0], minimal, targets: [] };
+    const { id, stamp } = harness.run('alice', CommandKind.ADD_BLOCK, command) as AllocatedBlock;
+    minimal = [{ blockId: id, stamp, lengthBytes }];
+    return id;
+  });
+  assert.equal(harness.run('alice', CommandKind.COMPLETE, { ...file, last: minimal[0], minimal }), true);
+  return ids;
+}
+
+/** The bytes that a space quota at the root would count. */
+export function usedSpace({ machine: { tree } }: Harness): number {
+  return (getQuotaUsage(tree, tree.store, callerOf('root'), '/') as { spaceBytes: number }).spaceBytes;
+}

@@ -1,0 +1,54 @@
+import { ByteReader } from '@rfs/base/bytes';
+import { type ErasureCodingPolicy, REPLICATION_POLICY, SYSTEM_POLICIES } from '@rfs/protocol/erasure-coding';
+import { failure } from '@rfs/protocol/exceptions';
+import { ErasureCodingPolicyState as State } from '@rfs/protocol/messages';
+import { decodeEcPolicy } from '../inodes/redundancy.js';
+import type { Refusal } from '../refusal.js';
+import { Table, tableBounds } from '../rows/keys.js';
+import type { Limits } from '../rows/limits.js';
+import type { Tree } from './tree.js';
+
+/** A policy that the filesystem knows (ErasureCodingPolicyInfo). */
+export interface EcPolicyInfo {
+  readonly policy: ErasureCodingPolicy;
+  readonly state: State;
+}
+
+interface Source {
+  readonly tree: Tree;
+  readonly limits: Limits;
+}
+
+/** The built-in policies and at most 64 user-defined ones, sorted by name (ErasureCodingPolicyManager). */
+export function listEcPolicies({ tree, limits }: Source): EcPolicyInfo[] {
+  const byId = new Map<number, EcPolicyInfo>();
+  for (const policy of SYSTEM_POLICIES) {
+    byId.set(policy.id, { policy, state: policy.name === limits.defaultEcPolicy ? State.ENABLED : State.DISABLED });
+  }
+  tree.store.range(...tableBounds(Table.EC_POLICIES), (_key, value) => {
+    const reader = new ByteReader(value);
+    const policy = decodeEcPolicy(reader);
+    byId.set(policy.id, { policy, state: reader.uint8() as State });
+    return true;
+  });
+  return [...byId.values()].sort((a, b) => (a.policy.name < b.policy.name ? -1 : 1));
+}
+
+export function enabledEcPolicies(source: Source): ErasureCodingPolicy[] {
+  return listEcPolicies(source).flatMap(({ policy, state }) => (state === State.ENABLED ? [policy] : []));
+}
+
+/** The enabled policy with this name. "replication" is always enabled, and gives REPLICATION_POLICY. */
+export function enabledEcPolicy(source: Source, name: string): ErasureCodingPolicy | Refusal {
+  if (name.toLowerCase() === REPLICATION_POLICY.name) return REPLICATION_POLICY;
+  const enabled = enabledEcPolicies(source);
+  return (
+    enabled.find((policy) => policy.name === name) ??
+    failure(
+      'HadoopIllegalArgumentException',
+      `Policy '${name}' does not match any enabled erasure coding policies: ` +
+        `[${enabled.map((policy) => policy.name).join(', ')}]. ` +
+        'An erasure coding policy can be enabled by enableErasureCodingPolicy API.',
+    )
+  );
+}
