@@ -1,21 +1,19 @@
-import { ByteReader, ByteWriter, MalformedBytes } from '@rfs/base/bytes';
+import { ByteReader, ByteWriter } from '@rfs/base/bytes';
 import { CRC32_POLYNOMIAL, CRC32C_POLYNOMIAL, combineCrcs } from '@rfs/base/checksum';
 import { FailureError } from '@rfs/base/failure';
+import { idToText } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import {
   BlockChecksumTypeProto,
-  BlockOpResponseProto,
   ChecksumTypeProto,
-  type DatanodeIDProto,
   type LocatedBlockProto,
-  OpBlockChecksumProto,
+  type LocatedBlocksProto,
   type OpBlockChecksumResponseProto,
-  Status,
 } from '@rfs/protocol/messages';
-import { Op, TransferReader, writeOp } from '@rfs/protocol/transfer';
 import type { DatanodeDialer } from '../network/index.js';
 import type { ClientSettings } from '../settings/index.js';
-import { md5 } from './md5.js';
+import { md5OfChecksums } from './md5.js';
+import { askChecksum, blockChecksumRequest, groupChecksumRequest } from './requests.js';
 
 /** A file checksum in HDFS's format. */
 export interface FileChecksum {
@@ -32,32 +30,26 @@ export interface ChecksumOptions {
   readonly mode?: ClientSettings['checksumCombineMode'];
 }
 
+const BLOCK_TYPES = {
+  MD5MD5CRC: BlockChecksumTypeProto.MD5CRC,
+  COMPOSITE_CRC: BlockChecksumTypeProto.COMPOSITE_CRC,
+} as const;
 const TYPE_NAMES: Record<number, string> = {
   [ChecksumTypeProto.CHECKSUM_NULL]: 'NULL',
   [ChecksumTypeProto.CHECKSUM_CRC32]: 'CRC32',
   [ChecksumTypeProto.CHECKSUM_CRC32C]: 'CRC32C',
 };
-const BLOCK_TYPES = {
-  MD5MD5CRC: BlockChecksumTypeProto.MD5CRC,
-  COMPOSITE_CRC: BlockChecksumTypeProto.COMPOSITE_CRC,
-} as const;
-/**
- * The MD5 is taken of a buffer with at least this length. The buffer doubles until the MD5s of all blocks fit
- * (FileChecksumHelper's buffer).
- */
-const MIN_SUMMED_BYTES = 32;
 
 /**
  * The checksum of a file, computed from the checksums of its blocks (FileChecksumHelper). Each block's checksum comes
  * from a datanode that has the block. There are two modes. In the first, the result is the MD5 of the MD5s of the
  * blocks' CRCs; it is equal for files with the same bytes, block lengths and checksum type. In the second, it is the
  * CRC of the whole file, which depends only on the bytes.
- *
- * @param blocks the blocks that contain the first `options.lengthBytes` bytes
+ * The blocks must be those that contain the first `options.lengthBytes` bytes.
  */
 export async function fileChecksum(
   path: string,
-  blocks: readonly LocatedBlockProto[],
+  { blocks, ecPolicy }: Pick<LocatedBlocksProto, 'blocks' | 'ecPolicy'>,
   options: ChecksumOptions,
   settings: ClientSettings,
   dialer: DatanodeDialer,
@@ -67,13 +59,17 @@ export async function fileChecksum(
   let first: OpBlockChecksumResponseProto | undefined;
   let crc = 0;
   for (const block of blocks) {
-    const { numBytes = 0 } = block.b;
-    const counted = { ...block, b: { ...block.b, numBytes: Math.min(numBytes, lengthBytes - block.offset) } };
-    const answer = await blockChecksum(path, counted, mode, settings, dialer);
+    const countedBytes = Math.min(block.b.numBytes ?? 0, lengthBytes - block.offset);
+    const how = { blockChecksumType: BLOCK_TYPES[mode], stripeLength: 0 };
+    const request =
+      ecPolicy === undefined
+        ? blockChecksumRequest(block, countedBytes, how)
+        : groupChecksumRequest(block, ecPolicy, countedBytes, how);
+    const answer = await askAny(path, block, request, settings, dialer);
     first ??= answer;
     checkAlike(first, answer, mode);
     if (mode === 'MD5MD5CRC') checksums.push(answer.blockChecksum);
-    else crc = combineCrcs(crc, readCrc(answer.blockChecksum), counted.b.numBytes, polynomialOf(first));
+    else crc = combineCrcs(crc, readCrc(answer.blockChecksum), countedBytes, polynomialOf(first));
   }
   // A file without blocks always gets HDFS's oldest checksum type, whatever mode is requested.
   if (mode === 'MD5MD5CRC' || first === undefined) return md5OfMd5s(checksums, first);
@@ -103,7 +99,7 @@ function md5OfMd5s(checksums: readonly Uint8Array[], first: OpBlockChecksumRespo
   const perBlock = checksums.length > 1 ? (first?.crcPerBlock ?? 0) : 0;
   writer.int32(perCrc);
   writer.int64(perBlock);
-  writer.bytes(md5([...checksums, zerosBehind(checksums)]));
+  writer.bytes(md5OfChecksums(checksums));
   return { algorithm: `MD5-of-${perBlock}MD5-of-${perCrc}${typeName(first)}`, bytes: writer.copy() };
 }
 
@@ -119,71 +115,19 @@ function readCrc(bytes: Uint8Array): number {
   return new ByteReader(bytes).uint32();
 }
 
-/** The MD5 covers Java's whole buffer, with the zeros after the MD5s of the blocks. */
-function zerosBehind(checksums: readonly Uint8Array[]): Uint8Array {
-  const used = checksums.reduce((length, sum) => length + sum.length, 0);
-  let length = MIN_SUMMED_BYTES;
-  while (length < used) length *= 2;
-  return new Uint8Array(length - used);
-}
-
-async function blockChecksum(
+async function askAny(
   path: string,
   block: LocatedBlockProto,
-  mode: ClientSettings['checksumCombineMode'],
+  request: Uint8Array,
   settings: ClientSettings,
   dialer: DatanodeDialer,
 ): Promise<OpBlockChecksumResponseProto> {
   const failures: string[] = [];
   for (const { id } of block.locs) {
-    const answer = await ask(id, block, mode, settings, dialer);
+    const answer = await askChecksum(id, block.blockToken, request, settings.socketTimeoutMs, dialer);
     if (typeof answer !== 'string') return answer;
     failures.push(`${id.ipAddr}:${id.xferPort}: ${answer}`);
   }
-  const text = `Fail to get block checksum for block ${block.b.blockId} of ${path} (${failures.join('; ') || 'no replica'})`;
-  throw new FailureError(failure('IOException', text));
-}
-
-/** Asks one datanode. Returns its answer, or the reason why there is none. */
-async function ask(
-  node: DatanodeIDProto,
-  block: LocatedBlockProto,
-  mode: ClientSettings['checksumCombineMode'],
-  settings: ClientSettings,
-  dialer: DatanodeDialer,
-): Promise<OpBlockChecksumResponseProto | string> {
-  const transfer = new TransferReader();
-  let done: (outcome: OpBlockChecksumResponseProto | string) => void = () => {};
-  const outcome = new Promise<OpBlockChecksumResponseProto | string>((resolve) => {
-    done = resolve;
-  });
-  const socket = await dialer.dial(node, block.blockToken, {
-    bytes: (chunk, lent) => {
-      try {
-        transfer.push(chunk, lent);
-        const answer = transfer.nextMessage(BlockOpResponseProto);
-        if (answer === null) return true;
-        const sum = answer.status === Status.SUCCESS ? answer.checksumResponse : undefined;
-        done(sum ?? answer.message ?? `status ${answer.status}`);
-      } catch (error) {
-        if (!(error instanceof MalformedBytes)) throw error;
-        done(error.message);
-      }
-      return true;
-    },
-    closed: (error) => done(error?.message ?? 'the datanode closed the connection'),
-  });
-  if (socket instanceof Error) return socket.message;
-  const writer = new ByteWriter(512);
-  writeOp(writer, Op.BLOCK_CHECKSUM, OpBlockChecksumProto, {
-    header: { block: block.b, token: block.blockToken },
-    blockChecksumOptions: { blockChecksumType: BLOCK_TYPES[mode], stripeLength: 0 },
-  });
-  socket.expect(settings.socketTimeoutMs);
-  socket.send([writer.written()]);
-  try {
-    return await outcome;
-  } finally {
-    socket.destroy();
-  }
+  const text = `Fail to get block checksum for block ${idToText(block.b.blockId)} of ${path}`;
+  throw new FailureError(failure('IOException', `${text} (${failures.join('; ') || 'no replica'})`));
 }

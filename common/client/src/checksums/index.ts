@@ -1,2 +1,2 @@
 export { type ChecksumOptions, type FileChecksum, fileChecksum } from './file-checksum.js';
-export { md5, md5OfStream } from './md5.js';
+export { md5OfStream } from './md5.js';

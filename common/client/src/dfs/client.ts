@@ -324,12 +324,12 @@ export class DfsClient {
    */
   async fileChecksum(path: string, options: ChecksumOptions = {}): Promise<FileChecksum> {
     const lengthBytes = options.lengthBytes ?? Number.MAX_SAFE_INTEGER;
-    const { blocks, underConstruction } = await this.blockLocations(path, 0, lengthBytes);
+    const { blocks, underConstruction, ecPolicy } = await this.blockLocations(path, 0, lengthBytes);
     if (lengthBytes > 0 && underConstruction) {
       const text = `Fail to get checksum, since file ${path} is under construction.`;
       throw new FailureError(failure('IOException', text));
     }
-    return fileChecksum(path, lengthBytes > 0 ? blocks : [], options, this.settings, this.dialer);
+    return fileChecksum(path, { blocks: lengthBytes > 0 ? blocks : [], ecPolicy }, options, this.settings, this.dialer);
   }
 
   /** The defaults of the namenode. They are cached for dfs.client.server-defaults.validity.period.ms. */

@@ -1,6 +1,7 @@
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { Tracer } from '@rfs/base/tracing';
+import { policyFromMessage, REPLICATION_POLICY } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import { CreateFlagProto, CryptoProtocolVersionProto, type HdfsFileStatusProto } from '@rfs/protocol/messages';
 import type { RequestOf, ResponseOf } from '@rfs/protocol/service';
@@ -26,14 +27,18 @@ export interface CreateFileOptions extends Placement {
   readonly unmaskedMode?: number;
   readonly replication?: number;
   readonly blockSizeBytes?: number;
+  /** The name of an erasure coding policy, or `replication` for none. By default the file has that of its directory. */
+  readonly ecPolicyName?: string;
   /** Allows datanodes to keep the file in memory at first. */
   readonly lazyPersist?: boolean;
 }
 
 export interface AppendOptions extends Placement {
-  /** The appended data begins a new block. */
+  /** The appended data begins a new block. An erasure-coded file can only be appended to in this way. */
   readonly newBlock?: boolean;
 }
+
+type Opening = Pick<OutputStreamOptions, 'appendTo' | 'previous' | 'lazyPersist' | 'placement'>;
 
 /** The mode of new files before the umask is applied. */
 const FILE_MODE = 0o666;
@@ -81,12 +86,14 @@ export class Writers {
     const perm = options.mode ?? FILE_MODE & ~settings.umask;
     const overwrite = options.overwrite ? CreateFlagProto.OVERWRITE : 0;
     const lazy = options.lazyPersist ? CreateFlagProto.LAZY_PERSIST : 0;
+    const replicate = options.ecPolicyName === REPLICATION_POLICY.name ? CreateFlagProto.SHOULD_REPLICATE : 0;
     const holder = this.nextHolder();
     const { fs } = await this.createWithRetries({
       src: path,
       masked: { perm },
       clientName: holder,
-      createFlag: (options.mustExist ? 0 : CreateFlagProto.CREATE) | overwrite | lazy,
+      createFlag: (options.mustExist ? 0 : CreateFlagProto.CREATE) | overwrite | lazy | replicate,
+      ecPolicyName: replicate ? undefined : options.ecPolicyName,
       createParent: options.createParent ?? true,
       replication: options.replication ?? settings.replication,
       blockSize: options.blockSizeBytes ?? settings.blockSizeBytes,
@@ -133,20 +140,6 @@ export class Writers {
     }
   }
 
-  /** Encrypts what is written at the end of the file. Without its key, the file is closed again as it is. */
-  private async cipherFor(
-    path: string,
-    clientName: string,
-    { fileEncryptionInfo, length }: HdfsFileStatusProto,
-  ): Promise<OutputStreamOptions['encrypt']> {
-    try {
-      return fileEncryptionInfo && cipherAt(await this.encryption.keyOf(path, fileEncryptionInfo), length);
-    } catch (error) {
-      await this.release(path, clientName);
-      throw error;
-    }
-  }
-
   /** HDFS's tools recognize lease holders by the form of the name. */
   private nextHolder(): string {
     return `${this.clientName}_${++this.files}`;
@@ -160,18 +153,29 @@ export class Writers {
     await this.namenodes.attempt('recoverLease', { src: path, clientName, rfsHolder: clientName });
   }
 
+  /** A file that cannot be written, for lack of its key or its codec, is closed again as it is. */
   private async start(
     path: string,
     clientName: string,
     status: HdfsFileStatusProto,
-    how: Pick<OutputStreamOptions, 'appendTo' | 'previous' | 'lazyPersist' | 'placement'>,
+    how: Opening,
   ): Promise<DfsOutputStream> {
-    if (status.ecPolicy !== undefined) {
-      throw new FailureError(
-        failure('UnsupportedOperationException', `${path} is erasure coded, which cannot be written yet`),
-      );
+    try {
+      return await this.streamFor(path, clientName, status, how);
+    } catch (error) {
+      await this.release(path, clientName);
+      throw error;
     }
-    const encrypt = await this.cipherFor(path, clientName, status);
+  }
+
+  private async streamFor(
+    path: string,
+    clientName: string,
+    status: HdfsFileStatusProto,
+    how: Opening,
+  ): Promise<DfsOutputStream> {
+    const { fileEncryptionInfo, length } = status;
+    const encrypt = fileEncryptionInfo && cipherAt(await this.encryption.keyOf(path, fileEncryptionInfo), length);
     const lease = new LeaseRenewer(clientName, this.namenodes, this.clock);
     const stream = new DfsOutputStream({
       path,
@@ -183,6 +187,7 @@ export class Writers {
       writePacketBytes: this.settings.writePacketBytes,
       ...how,
       encrypt,
+      policy: status.ecPolicy && policyFromMessage(status.ecPolicy),
       isAppend: how.appendTo !== undefined,
       namenodes: this.namenodes,
       dialer: this.dialer,

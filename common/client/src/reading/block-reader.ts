@@ -2,6 +2,7 @@ import { ByteWriter, MalformedBytes } from '@rfs/base/bytes';
 import type { Span } from '@rfs/base/tracing';
 import {
   BlockOpResponseProto,
+  type ChecksumProto,
   ChecksumTypeProto,
   ClientReadStatusProto,
   type DatanodeIDProto,
@@ -59,24 +60,39 @@ export class BlockReader implements DataEvents {
     this.connections = connections;
   }
 
-  /** Asks `node` for the range and waits until it accepts. Throws ReplicaReadError. */
-  static async open(range: BlockRange, node: DatanodeIDProto, connections: DatanodeConnections): Promise<BlockReader> {
+  /**
+   * Asks `node` for the range and waits until it accepts. Throws ReplicaReadError.
+   * @param signal closes the reader, also while it waits for the datanode's answer
+   */
+  static async open(
+    range: BlockRange,
+    node: DatanodeIDProto,
+    connections: DatanodeConnections,
+    signal?: AbortSignal,
+  ): Promise<BlockReader> {
     for (;;) {
       const reader = new BlockReader(range, node, connections);
       const { socket, reused } = await connections.take(node, range.block.blockToken, reader);
       reader.socket = socket;
       socket.receiveAhead(Math.min(range.readAheadBytes, range.lengthBytes));
       socket.send([reader.request()]);
+      if (signal?.aborted) reader.close();
+      signal?.addEventListener('abort', () => reader.close());
       await reader.settled(() => reader.state !== 'asked');
       // The datanode may have closed an idle connection at any moment. That does not mean that the replica has a
       // problem.
-      if (reused && reader.problem?.kind === 'lost') continue;
+      if (reused && reader.problem?.kind === 'lost' && !signal?.aborted) continue;
       if (reader.problem !== undefined) {
         reader.close();
         throw reader.problem;
       }
       return reader;
     }
+  }
+
+  /** The kind of checksums that the replica has. */
+  get checksum(): ChecksumProto {
+    return { type: this.checksumType, bytesPerChecksum: this.bytesPerChecksum };
   }
 
   /** The next bytes of the range, in order; undefined at the end. Throws ReplicaReadError. */

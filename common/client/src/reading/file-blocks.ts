@@ -1,5 +1,6 @@
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
+import { type ErasureCodingPolicy, policyFromMessage } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import type { FileEncryptionInfoProto, LocatedBlockProto, LocatedBlocksProto } from '@rfs/protocol/messages';
 import type { NamenodeCalls } from '../namenodes/index.js';
@@ -14,6 +15,10 @@ export interface FileBlock {
   readonly offset: number;
   readonly lengthBytes: number;
   readonly located: LocatedBlockProto;
+  /** Undefined for a replicated block. */
+  readonly policy: ErasureCodingPolicy | undefined;
+  /** The inode that has the block. Apache's namenode does not tell it. */
+  readonly fileId: number | undefined;
 }
 
 /**
@@ -109,12 +114,6 @@ export class FileBlocks {
     if (locations === undefined) {
       throw new FailureError(failure('FileNotFoundException', `File does not exist: ${this.path}`));
     }
-    if (locations.ecPolicy !== undefined) {
-      const name = locations.ecPolicy.name ?? locations.ecPolicy.id;
-      throw new FailureError(
-        failure('UnsupportedOperationException', `${this.path} is erasure coded (${name}), which cannot be read yet`),
-      );
-    }
     const { fileEncryptionInfo: encryption } = locations;
     // Each file has its own IV, which a re-encryption keeps. The key of the old file would turn the new one into garbage.
     if (this.first !== undefined && Buffer.compare(this.encryption?.iv ?? NO_IV, encryption?.iv ?? NO_IV) !== 0) {
@@ -131,15 +130,16 @@ export class FileBlocks {
   private async record(located: LocatedBlocksProto): Promise<LastBlockLength> {
     for (const block of located.blocks) {
       // The datanodes are asked below how much of the last block is written.
-      if (block.offset < located.fileLength) this.insert(toFileBlock(block, block.b.numBytes ?? 0));
+      if (block.offset < located.fileLength) this.insert(toFileBlock(located, block, block.b.numBytes ?? 0));
     }
     const last = located.lastBlock;
     const growing = located.isLastBlockComplete ? undefined : last;
     let answer: LastBlockLength = { kind: 'known', lengthBytes: 0 };
-    if (growing !== undefined) {
+    // A block group can only be read when it is complete. Until then, its units have different lengths.
+    if (growing !== undefined && located.ecPolicy === undefined) {
       answer = await visibleLength(growing, this.caller, this.settings, this.clock);
       if (answer.kind === 'unknown') return answer;
-      this.insert(toFileBlock(growing, answer.lengthBytes));
+      this.insert(toFileBlock(located, growing, answer.lengthBytes));
     }
     this.length = growing === undefined ? located.fileLength : growing.offset + answer.lengthBytes;
     this.closed = !located.underConstruction;
@@ -156,7 +156,17 @@ export class FileBlocks {
   }
 }
 
-function toFileBlock(located: LocatedBlockProto, lengthBytes: number): FileBlock {
+function toFileBlock(
+  { ecPolicy, rfsFileId }: LocatedBlocksProto,
+  located: LocatedBlockProto,
+  lengthBytes: number,
+): FileBlock {
   const b = { ...located.b, numBytes: lengthBytes };
-  return { offset: located.offset, lengthBytes, located: { ...located, b } };
+  return {
+    offset: located.offset,
+    lengthBytes,
+    located: { ...located, b },
+    policy: ecPolicy && policyFromMessage(ecPolicy),
+    fileId: rfsFileId,
+  };
 }

@@ -1,8 +1,14 @@
 import type { Clock, Random } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
+import { idToText } from '@rfs/base/ids';
 import { type Span, SpanKind, type Tracer } from '@rfs/base/tracing';
 import { failure } from '@rfs/protocol/exceptions';
-import type { DatanodeIDProto, DatanodeInfoProto, FileEncryptionInfoProto } from '@rfs/protocol/messages';
+import type {
+  DatanodeIDProto,
+  DatanodeInfoProto,
+  FileEncryptionInfoProto,
+  LocatedBlockProto,
+} from '@rfs/protocol/messages';
 import { cipherAt, type FileKey } from '../kms/index.js';
 import type { NamenodeCalls } from '../namenodes/index.js';
 import { isThisHost } from '../network/index.js';
@@ -10,9 +16,11 @@ import type { ClientSettings } from '../settings/index.js';
 import { BlockReader, READ_AHEAD_BYTES } from './block-reader.js';
 import type { DatanodeConnections } from './connections.js';
 import { type FileBlock, FileBlocks } from './file-blocks.js';
+import { groupRange } from './group-range.js';
 import type { LocalReplicas } from './local-replicas.js';
 import { ReplicaReadError } from './problem.js';
 import { ReadSizer } from './read-sizer.js';
+import { StripeReader, type StripeReaderOptions, TooFewUnitsError } from './stripe-reader.js';
 import type { DatanodeCaller } from './visible-length.js';
 
 export interface InputStreamOptions {
@@ -49,6 +57,16 @@ class Attempts {
   rounds = 0;
   /** True when nothing was read since the last token was fetched, so another one would not help. */
   hasFreshToken = false;
+}
+
+/** The file has got other blocks with the same bytes, in another layout. Reading goes on with them. */
+class FileConverted extends Error {
+  readonly position: number;
+
+  constructor(position: number) {
+    super();
+    this.position = position;
+  }
 }
 
 /** A file that is open for reading. It has no current position, so several readers may use it at the same time. */
@@ -97,18 +115,82 @@ export class DfsInputStream {
    * When a replica fails, the stream continues with another one. Corrupt replicas are reported to the namenode. When no
    * replica is left, it throws a FailureError (BlockMissingException) that names the file, the block and the replicas.
    */
-  async *stream(position = 0, lengthBytes = Number.MAX_SAFE_INTEGER): AsyncGenerator<Uint8Array, void> {
-    const end = Math.min(this.lengthBytes, position + lengthBytes);
-    for (let at = Math.max(0, position); at < end; ) {
+  stream(position = 0, lengthBytes = Number.MAX_SAFE_INTEGER): AsyncGenerator<Uint8Array, void> {
+    const from = Math.max(0, position);
+    const pieces = this.storedRange(from, Math.min(this.lengthBytes, position + lengthBytes));
+    return this.key === undefined ? pieces : decrypted(pieces, cipherAt(this.key, from));
+  }
+
+  private async *storedRange(from: number, end: number): AsyncGenerator<Uint8Array, void> {
+    for (let at = from; at < end; ) {
       const block = await this.blocks.at(at);
       if (block === undefined) throw this.missing(at, undefined);
       const to = Math.min(end, block.offset + block.lengthBytes);
-      const pieces = this.blockRange(block, at, to);
-      const decrypt = this.key && cipherAt(this.key, at);
-      if (decrypt === undefined) yield* pieces;
-      else for await (const piece of pieces) yield decrypt(piece);
-      at = to;
+      try {
+        yield* block.policy === undefined ? this.blockRange(block, at, to) : this.stripedRange(block, at, to);
+        at = to;
+      } catch (error) {
+        if (!(error instanceof FileConverted)) throw error;
+        at = error.position;
+      }
     }
+  }
+
+  /** Like blockRange, for a block group. */
+  private async *stripedRange(block: FileBlock, from: number, to: number): AsyncGenerator<Uint8Array, void> {
+    const { namenodes, localReplicas, readAheadBytes = READ_AHEAD_BYTES } = this.options;
+    const attempts = new Attempts();
+    for (let current = block, at = from; at < to; ) {
+      const corrupt: LocatedBlockProto[] = [];
+      let hasOldToken = false;
+      const span = this.options.tracer?.active?.child('read block group', SpanKind.CLIENT);
+      const reader = this.stripeReader(current, to, span, (replica, problem) => {
+        this.record(replica.locs[0]!, problem, attempts);
+        if (problem.kind === 'checksum') corrupt.push(replica);
+        hasOldToken ||= problem.kind === 'token' && !attempts.hasFreshToken;
+      });
+      try {
+        for await (const piece of groupRange(reader, at - block.offset, to - block.offset, readAheadBytes)) {
+          at += piece.length;
+          attempts.rounds = 0;
+          attempts.hasFreshToken = false;
+          localReplicas?.countRemote(piece.length);
+          yield piece;
+        }
+      } catch (error) {
+        if (!(error instanceof TooFewUnitsError)) throw error;
+        span?.end(error.message);
+      } finally {
+        reader.close();
+        span?.end();
+        if (corrupt.length > 0) await namenodes.attempt('reportBadBlocks', { blocks: corrupt });
+      }
+      if (at < to)
+        current = await (hasOldToken
+          ? this.locateAgain(current, at, attempts)
+          : this.anotherRound(current, at, attempts));
+    }
+  }
+
+  private stripeReader(
+    { located, policy, offset }: FileBlock,
+    to: number,
+    span: Span | undefined,
+    onFailure: StripeReaderOptions['onFailure'],
+  ): StripeReader {
+    const { clientName, verifyChecksum: verify, connections, settings, clock } = this.options;
+    const readAheadBytes = Math.ceil((this.options.readAheadBytes ?? READ_AHEAD_BYTES) / 2);
+    const options = {
+      clientName,
+      verify,
+      readAheadBytes,
+      span,
+      connections,
+      onFailure,
+      clock,
+      slowMs: settings.slowUnitMs,
+    };
+    return new StripeReader(located, policy!, options, to - offset);
   }
 
   /** The bytes of the file from `from` to `to`. Both are in the same block. */
@@ -232,9 +314,10 @@ export class DfsInputStream {
   private async locateAgain(block: FileBlock, at: number, attempts: Attempts): Promise<FileBlock> {
     attempts.hasFreshToken = true;
     const fresh = await this.blocks.refresh(at);
-    if (fresh === undefined || fresh.located.b.blockId !== block.located.b.blockId)
-      throw this.missing(at, block, attempts);
-    return fresh;
+    if (fresh?.located.b.blockId === block.located.b.blockId) return fresh;
+    const isSameFile = block.fileId !== undefined && fresh?.fileId === block.fileId;
+    if (isSameFile && fresh?.policy?.id !== block.policy?.id) throw new FileConverted(at);
+    throw this.missing(at, block, attempts);
   }
 
   private missing(at: number, block: FileBlock | undefined, attempts?: Attempts): FailureError {
@@ -243,7 +326,7 @@ export class DfsInputStream {
       return new FailureError(failure('BlockMissingException', `Could not obtain block at byte ${at} of file ${path}`));
     }
     const { poolId, blockId, generationStamp } = block.located.b;
-    const name = `${poolId}:blk_${blockId}_${generationStamp}`;
+    const name = `${poolId}:blk_${idToText(blockId)}_${generationStamp}`;
     const replicas = block.located.locs.map(({ id }) => `${id.ipAddr}:${id.xferPort}`).join(', ') || 'none';
     const failures =
       attempts === undefined || attempts.failures.length === 0 ? '' : ` (${attempts.failures.join('; ')})`;
@@ -274,4 +357,11 @@ export class DfsInputStream {
       ],
     });
   }
+}
+
+async function* decrypted(
+  pieces: AsyncIterable<Uint8Array>,
+  decrypt: (piece: Uint8Array) => Uint8Array,
+): AsyncGenerator<Uint8Array, void> {
+  for await (const piece of pieces) yield decrypt(piece);
 }

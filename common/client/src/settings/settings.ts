@@ -34,6 +34,7 @@ export interface ClientSettings {
   readonly checksumCombineMode: 'MD5MD5CRC' | 'COMPOSITE_CRC';
   readonly readPrefetchBytes: number;
   readonly blockAcquireFailures: number;
+  readonly slowUnitMs: number;
   readonly retryWindowBaseMs: number;
   readonly lastBlockLengthRetries: number;
   readonly lastBlockLengthRetryMs: number;
@@ -84,6 +85,7 @@ export function clientSettings(config: Config): ClientSettings {
     checksumCombineMode: config.get(o.checksumCombineMode),
     readPrefetchBytes: config.get(o.readPrefetchBytes) ?? PREFETCHED_BLOCKS * config.get(o.blockSizeBytes),
     blockAcquireFailures: config.get(o.blockAcquireFailures),
+    slowUnitMs: config.get(o.slowUnitMs),
     retryWindowBaseMs: config.get(o.retryWindowBaseMs),
     lastBlockLengthRetries: config.get(o.lastBlockLengthRetries),
     lastBlockLengthRetryMs: config.get(o.lastBlockLengthRetryMs),

@@ -1,3 +1,4 @@
+import { type Span, SpanKind } from '@rfs/base/tracing';
 import type {
   DatanodeInfoProto,
   ExtendedBlockProto,
@@ -5,7 +6,8 @@ import type {
   OpWriteBlockProto_BlockConstructionStage as Stage,
   TokenProto,
 } from '@rfs/protocol/messages';
-import type { Targets } from './pipeline.js';
+import type { StreamerOptions } from './options.js';
+import { Pipeline, type PipelineEvents, type PipelineFailure, type PipelineSetup, type Targets } from './pipeline.js';
 
 /** The block that is being written: how much of it is acknowledged, and by which datanodes. */
 export class BlockInProgress {
@@ -44,6 +46,32 @@ export class BlockInProgress {
     this.current.numBytes = endInBlock;
   }
 
+  /** Sets up a pipeline to the block's datanodes. `newGenerationStamp` is 0 for a new this. */
+  connect(
+    options: StreamerOptions,
+    events: PipelineEvents,
+    stage: Stage,
+    newGenerationStamp: number,
+  ): Promise<Pipeline | PipelineFailure> {
+    const { clientName, blockSizeBytes, bytesPerChecksum, lazyPersist, settings, dialer, localReplicas, tracer } =
+      options;
+    const setup: PipelineSetup = {
+      targets: this.targets,
+      block: this.current,
+      token: this.token,
+      clientName,
+      stage,
+      ackedBytes: this.ackedBytes,
+      sentBytes: this.sentBytes,
+      newGenerationStamp,
+      blockSizeBytes,
+      bytesPerChecksum,
+      lazyPersist,
+      span: tracer?.active && spanOf(tracer.active, this),
+    };
+    return Pipeline.open(setup, events, settings, dialer, localReplicas);
+  }
+
   /** Removes a datanode from the pipeline. */
   dropNode(index: number, what: string): void {
     const { nodes, storageTypes, storageIds } = this.targets;
@@ -53,6 +81,16 @@ export class BlockInProgress {
     const others = <T>(list: readonly T[]): T[] => list.filter((_, at) => at !== index);
     this.targets = { nodes: others(nodes), storageTypes: others(storageTypes), storageIds: others(storageIds) };
   }
+}
+
+/** The span of a pipeline for `block`. */
+function spanOf(writer: Span, { current, targets }: BlockInProgress): Span {
+  const span = writer.child('pipeline', SpanKind.CLIENT).set('rfs.block', current.blockId);
+  return span.set('rfs.datanodes', targets.nodes.map(nameOf).join(', '));
+}
+
+export function nameOf(node: DatanodeInfoProto): string {
+  return `${node.id.ipAddr}:${node.id.xferPort}`;
 }
 
 /** The datanodes of a located block. */

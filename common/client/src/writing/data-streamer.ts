@@ -9,6 +9,7 @@ import {
 import { BlockInProgress } from './block-in-progress.js';
 import { Condition } from './condition.js';
 import { ExcludedNodes } from './excluded.js';
+import { completeFile } from './namenode-calls.js';
 import type { StreamerOptions } from './options.js';
 import { heartbeat, type OutPacket, type PacketMemory } from './out-packet.js';
 import type { Pipeline, PipelineEvents, PipelineFailure } from './pipeline.js';
@@ -85,21 +86,9 @@ export class DataStreamer implements PipelineEvents {
     await namenodes.call('fsync', { src, client, lastBlockLength, fileId });
   }
 
-  /** Asks the namenode to close the file. Repeats this while the last block has not been reported yet. */
-  async complete(): Promise<void> {
-    const { path: src, clientName, fileId, namenodes, settings } = this.options;
-    const last = this.block?.current ?? this.previous;
-    let pauseMs = settings.locateDelayMs;
-    for (let retries = settings.locateRetries; ; retries--) {
-      const { result } = await namenodes.call('complete', { src, clientName, last, fileId });
-      if (result) return;
-      if (retries <= 0) {
-        const text = `Unable to close file because the last block ${last?.blockId} does not have enough number of replicas.`;
-        throw new FailureError(failure('IOException', text));
-      }
-      await this.pause(pauseMs);
-      pauseMs = Math.min(pauseMs * 2, settings.locateMaximumDelayMs);
-    }
+  /** Asks the namenode to close the file. */
+  complete(): Promise<void> {
+    return completeFile(this.options, this.block?.current ?? this.previous);
   }
 
   /** Throws if writing has failed. */
@@ -270,12 +259,6 @@ export class DataStreamer implements PipelineEvents {
         this.sentMs = clock.monotonicMs();
       }
       this.sendHeartbeat();
-    });
-  }
-
-  private pause(ms: number): Promise<void> {
-    return new Promise((resolve) => {
-      this.options.clock.setTimer(ms, resolve);
     });
   }
 }

@@ -1,23 +1,11 @@
 import { FailureError, isFailure } from '@rfs/base/failure';
-import { type Span, SpanKind } from '@rfs/base/tracing';
 import { failure } from '@rfs/protocol/exceptions';
-import {
-  AddBlockFlagProto,
-  type DatanodeInfoProto,
-  type ExtendedBlockProto,
-  type LocatedBlockProto,
-  OpWriteBlockProto_BlockConstructionStage as Stage,
-} from '@rfs/protocol/messages';
-import { BlockInProgress, targetsOf } from './block-in-progress.js';
+import { type ExtendedBlockProto, OpWriteBlockProto_BlockConstructionStage as Stage } from '@rfs/protocol/messages';
+import { BlockInProgress, nameOf, targetsOf } from './block-in-progress.js';
 import type { ExcludedNodes } from './excluded.js';
+import { addBlock } from './namenode-calls.js';
 import type { StreamerOptions } from './options.js';
-import {
-  Pipeline,
-  type PipelineEvents,
-  type PipelineFailure,
-  type PipelineSetup,
-  transferReplica,
-} from './pipeline.js';
+import { Pipeline, type PipelineEvents, type PipelineFailure, transferReplica } from './pipeline.js';
 
 /** The pause between attempts to reach a datanode that restarts. */
 const RESTART_PAUSE_MS = 4000;
@@ -46,11 +34,14 @@ export class PipelineRecovery {
     const { path, fileId, clientName, namenodes, settings } = this.options;
     const failures: string[] = [];
     for (let retries = settings.blockWriteRetries; retries >= 0 && !this.stopped(); retries--) {
-      const block = new BlockInProgress(await this.addBlock(previous, excluded.list()), Stage.PIPELINE_SETUP_CREATE);
+      const block = new BlockInProgress(
+        await addBlock(this.options, previous, excluded.list()),
+        Stage.PIPELINE_SETUP_CREATE,
+      );
       block.current.numBytes = 0;
       const { nodes } = block.targets;
       if (nodes.length === 0) throw fault(`the namenode gave no datanodes for a block of ${path}`);
-      const pipeline = await this.connect(block, Stage.PIPELINE_SETUP_CREATE, 0);
+      const pipeline = await block.connect(this.options, this.events, Stage.PIPELINE_SETUP_CREATE, 0);
       if (pipeline instanceof Pipeline) return { block, pipeline };
       const bad = nodes[pipeline.badIndex]!;
       failures.push(`${nameOf(bad)}: ${pipeline.message}`);
@@ -85,7 +76,7 @@ export class PipelineRecovery {
       const { generationStamp } = fresh.block.b;
       // The recovery stage is also needed when only the set-up failed, because some datanodes may already have done it.
       const stage = current === undefined ? block.stage : recoveryStage(block.stage);
-      const pipeline = await this.connect(block, stage, generationStamp);
+      const pipeline = await block.connect(this.options, this.events, stage, generationStamp);
       if (!(pipeline instanceof Pipeline)) {
         // A datanode that restarts refuses connections at first.
         current = { ...pipeline, restarting: pipeline.restarting || (current?.restarting ?? false) };
@@ -119,51 +110,6 @@ export class PipelineRecovery {
       throw fault(`All datanodes [${all}] are bad. Aborting... (${nameOf(nodes[0]!)}: ${message})`);
     }
     block.dropNode(Math.min(badIndex, nodes.length - 1), message);
-  }
-
-  private connect(
-    block: BlockInProgress,
-    stage: Stage,
-    newGenerationStamp: number,
-  ): Promise<Pipeline | PipelineFailure> {
-    const { clientName, blockSizeBytes, bytesPerChecksum, lazyPersist, settings, dialer, localReplicas, tracer } =
-      this.options;
-    const setup: PipelineSetup = {
-      targets: block.targets,
-      block: block.current,
-      token: block.token,
-      clientName,
-      stage,
-      ackedBytes: block.ackedBytes,
-      sentBytes: block.sentBytes,
-      newGenerationStamp,
-      blockSizeBytes,
-      bytesPerChecksum,
-      lazyPersist,
-      span: tracer?.active && spanOf(tracer.active, block),
-    };
-    return Pipeline.open(setup, this.events, settings, dialer, localReplicas);
-  }
-
-  /** Asks for the next block. Repeats this while the previous block has not been reported yet. */
-  private async addBlock(
-    previous: ExtendedBlockProto | undefined,
-    excludeNodes: DatanodeInfoProto[],
-  ): Promise<LocatedBlockProto> {
-    const { path: src, clientName, fileId, placement, namenodes, settings } = this.options;
-    const favoredNodes = [...(placement.favoredNodes ?? [])];
-    const flags: AddBlockFlagProto[] = [];
-    if (placement.avoidLocalNode) flags.push(AddBlockFlagProto.NO_LOCAL_WRITE);
-    if (placement.ignoreLocality) flags.push(AddBlockFlagProto.IGNORE_CLIENT_LOCALITY);
-    let pauseMs = settings.locateDelayMs;
-    for (let retries = settings.locateRetries; ; retries--) {
-      const request = { src, clientName, previous, excludeNodes, fileId, favoredNodes, flags };
-      const answer = await namenodes.attempt('addBlock', request);
-      if (!isFailure(answer)) return answer.block;
-      if (answer.code !== 'NotReplicatedYetException' || retries <= 0) throw new FailureError(answer);
-      await this.pause(pauseMs);
-      pauseMs = Math.min(pauseMs * 2, settings.locateMaximumDelayMs);
-    }
   }
 
   /** Adds a datanode if the policy requires it (ReplaceDatanodeOnFailure). */
@@ -245,16 +191,6 @@ function recoveryStage(stage: Stage): Stage {
     default:
       return Stage.PIPELINE_SETUP_STREAMING_RECOVERY;
   }
-}
-
-/** The span of a pipeline for `block`. */
-function spanOf(writer: Span, { current, targets }: BlockInProgress): Span {
-  const span = writer.child('pipeline', SpanKind.CLIENT).set('rfs.block', current.blockId);
-  return span.set('rfs.datanodes', targets.nodes.map(nameOf).join(', '));
-}
-
-function nameOf(node: DatanodeInfoProto): string {
-  return `${node.id.ipAddr}:${node.id.xferPort}`;
 }
 
 function fault(message: string): FailureError {

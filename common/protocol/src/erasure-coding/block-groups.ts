@@ -1,4 +1,5 @@
 import type { BlockId } from '@rfs/base/ids';
+import type { DatanodeIDProto } from '../messages/index.js';
 import type { ErasureCodingPolicy } from './policies.js';
 
 /**
@@ -9,6 +10,16 @@ import type { ErasureCodingPolicy } from './policies.js';
 
 /** A group reserves this many ids, so no policy has more units (HdfsServerConstants.MAX_BLOCKS_IN_GROUP). */
 export const MAX_UNITS = 16;
+
+/** In a list with one datanode for each unit, this stands for none. Its storage id is empty (DatanodeID.EMPTY_DATANODE_ID). */
+export const NO_DATANODE: DatanodeIDProto = {
+  ipAddr: 'null',
+  hostName: 'null',
+  datanodeUuid: 'null',
+  xferPort: 0,
+  infoPort: 0,
+  ipcPort: 0,
+};
 
 /** How a block is protected against loss: by a replication factor, or by the policy of a block group. */
 export type Redundancy = number | ErasureCodingPolicy;

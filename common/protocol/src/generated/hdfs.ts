@@ -1434,6 +1434,7 @@ export interface LocatedBlocksProto {
   isLastBlockComplete: boolean;
   fileEncryptionInfo?: FileEncryptionInfoProto | undefined;
   ecPolicy?: ErasureCodingPolicyProto | undefined;
+  rfsFileId?: number | undefined;
 }
 
 export function encodeLocatedBlocksProto(w: ByteWriter, m: LocatedBlocksProto): void {
@@ -1468,6 +1469,10 @@ export function encodeLocatedBlocksProto(w: ByteWriter, m: LocatedBlocksProto): 
     encodeErasureCodingPolicyProto(w, m.ecPolicy);
     w.endDelimited(at);
   }
+  if (m.rfsFileId !== undefined) {
+    w.varint32(8008);
+    w.varint64(m.rfsFileId);
+  }
 }
 
 export function decodeLocatedBlocksProto(r: ByteReader, end: number): LocatedBlocksProto {
@@ -1478,6 +1483,7 @@ export function decodeLocatedBlocksProto(r: ByteReader, end: number): LocatedBlo
   let $isLastBlockComplete: boolean | undefined;
   let $fileEncryptionInfo: FileEncryptionInfoProto | undefined;
   let $ecPolicy: ErasureCodingPolicyProto | undefined;
+  let $rfsFileId: number | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -1502,6 +1508,9 @@ export function decodeLocatedBlocksProto(r: ByteReader, end: number): LocatedBlo
       case 58:
         $ecPolicy = decodeErasureCodingPolicyProto(r, r.delimitedEnd());
         break;
+      case 8008:
+        $rfsFileId = r.varint64Signed();
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -1510,7 +1519,7 @@ export function decodeLocatedBlocksProto(r: ByteReader, end: number): LocatedBlo
   if ($fileLength === undefined) throw new MalformedBytes('LocatedBlocksProto without its required fileLength');
   if ($underConstruction === undefined) throw new MalformedBytes('LocatedBlocksProto without its required underConstruction');
   if ($isLastBlockComplete === undefined) throw new MalformedBytes('LocatedBlocksProto without its required isLastBlockComplete');
-  return { fileLength: $fileLength, blocks: $blocks, underConstruction: $underConstruction, lastBlock: $lastBlock, isLastBlockComplete: $isLastBlockComplete, fileEncryptionInfo: $fileEncryptionInfo, ecPolicy: $ecPolicy };
+  return { fileLength: $fileLength, blocks: $blocks, underConstruction: $underConstruction, lastBlock: $lastBlock, isLastBlockComplete: $isLastBlockComplete, fileEncryptionInfo: $fileEncryptionInfo, ecPolicy: $ecPolicy, rfsFileId: $rfsFileId };
 }
 
 export const LocatedBlocksProto: Codec<LocatedBlocksProto> = { name: 'LocatedBlocksProto', encode: encodeLocatedBlocksProto, decode: decodeLocatedBlocksProto };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { crc32c } from '@rfs/base/checksum';
-import { md5 } from '@rfs/client/checksums';
+import { md5OfStream } from '@rfs/client/checksums';
 import { BlockChecksumTypeProto, BlockOpResponseProto, OpBlockChecksumProto } from '@rfs/protocol/messages';
 import { Op } from '@rfs/protocol/transfer';
 import { checksumsOf } from '../../store/index.js';
@@ -38,7 +38,7 @@ for (const [bytesPerChecksum, lengths] of LENGTHS) {
         return Buffer.from(reply.checksumResponse!.blockChecksum);
       };
       const part = data.subarray(0, length);
-      assert.deepEqual(await ask(BlockChecksumTypeProto.MD5CRC), Buffer.from(md5([checksumsOf(format, part)])));
+      assert.deepEqual(await ask(BlockChecksumTypeProto.MD5CRC), await md5OfStream([checksumsOf(format, part)]));
       assert.equal((await ask(BlockChecksumTypeProto.COMPOSITE_CRC)).readUInt32BE(), crc32c(part));
     }
   });

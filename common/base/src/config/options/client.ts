@@ -124,6 +124,12 @@ export const clientOptions = {
     default: '3',
     help: 'How often all replicas of a block may fail before the read fails.',
   }),
+  slowUnitMs: option({
+    key: 'dfs.client.hedged.read.threshold.millis',
+    type: duration('ms'),
+    default: '500',
+    help: 'When a unit of an erasure-coded file takes longer than this for a cell, the cell is decoded from other units.',
+  }),
   retryWindowBaseMs: option({
     key: 'dfs.client.retry.window.base',
     type: duration('ms'),

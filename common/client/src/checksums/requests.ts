@@ -1,0 +1,86 @@
+import { ByteWriter, MalformedBytes } from '@rfs/base/bytes';
+import {
+  type BlockChecksumOptionsProto,
+  BlockOpResponseProto,
+  type DatanodeIDProto,
+  type ErasureCodingPolicyProto,
+  type LocatedBlockProto,
+  OpBlockChecksumProto,
+  type OpBlockChecksumResponseProto,
+  OpBlockGroupChecksumProto,
+  Status,
+  type TokenProto,
+} from '@rfs/protocol/messages';
+import { Op, TransferReader, writeOp } from '@rfs/protocol/transfer';
+import type { DatanodeDialer } from '../network/index.js';
+
+/** Asks for the checksum of the first `numBytes` bytes of a replica. */
+export function blockChecksumRequest(
+  { b, blockToken }: LocatedBlockProto,
+  numBytes: number,
+  blockChecksumOptions: BlockChecksumOptionsProto,
+): Uint8Array {
+  const writer = new ByteWriter(512);
+  const header = { block: { ...b, numBytes }, token: blockToken };
+  writeOp(writer, Op.BLOCK_CHECKSUM, OpBlockChecksumProto, { header, blockChecksumOptions });
+  return writer.written();
+}
+
+/** Asks for the checksum of the first bytes of a block group. The datanode then asks those of the other units. */
+export function groupChecksumRequest(
+  group: LocatedBlockProto,
+  ecPolicy: ErasureCodingPolicyProto,
+  requestedNumBytes: number,
+  blockChecksumOptions: BlockChecksumOptionsProto,
+): Uint8Array {
+  const writer = new ByteWriter(4096);
+  writeOp(writer, Op.BLOCK_GROUP_CHECKSUM, OpBlockGroupChecksumProto, {
+    header: { block: group.b, token: group.blockToken },
+    datanodes: { datanodes: group.locs },
+    blockTokens: group.blockTokens,
+    ecPolicy,
+    blockIndices: [...(group.blockIndices ?? [])],
+    requestedNumBytes,
+    blockChecksumOptions,
+  });
+  return writer.written();
+}
+
+/** Asks one datanode. Returns its answer, or the reason why there is none. */
+export async function askChecksum(
+  node: DatanodeIDProto,
+  token: TokenProto,
+  request: Uint8Array,
+  timeoutMs: number,
+  dialer: DatanodeDialer,
+): Promise<OpBlockChecksumResponseProto | string> {
+  const transfer = new TransferReader();
+  let done: (outcome: OpBlockChecksumResponseProto | string) => void = () => {};
+  const outcome = new Promise<OpBlockChecksumResponseProto | string>((resolve) => {
+    done = resolve;
+  });
+  const socket = await dialer.dial(node, token, {
+    bytes: (chunk, lent) => {
+      try {
+        transfer.push(chunk, lent);
+        const answer = transfer.nextMessage(BlockOpResponseProto);
+        if (answer === null) return true;
+        const sum = answer.status === Status.SUCCESS ? answer.checksumResponse : undefined;
+        done(sum ?? answer.message ?? `status ${answer.status}`);
+      } catch (error) {
+        if (!(error instanceof MalformedBytes)) throw error;
+        done(error.message);
+      }
+      return true;
+    },
+    closed: (error) => done(error?.message ?? 'the datanode closed the connection'),
+  });
+  if (socket instanceof Error) return socket.message;
+  socket.expect(timeoutMs);
+  socket.send([request]);
+  try {
+    return await outcome;
+  } finally {
+    socket.destroy();
+  }
+}

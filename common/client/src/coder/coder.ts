@@ -1,0 +1,64 @@
+import { assert } from '@rfs/base/assert';
+import { FailureError } from '@rfs/base/failure';
+import { type ErasureCodingPolicy, MAX_UNITS } from '@rfs/protocol/erasure-coding';
+import { failure } from '@rfs/protocol/exceptions';
+import { identity, inverse, type Matrix, product, reciprocal } from './galois.js';
+import { type Cell, CellMultiplier } from './kernel.js';
+
+/** The cells of one stripe, by the index of their unit. */
+export type Stripe = ReadonlyMap<number, Cell>;
+
+/** The largest cell that is accepted from a peer. It limits the memory of a stripe. */
+const MAX_CELL_BYTES = 64 * 1024 * 1024;
+
+/** Encodes and decodes the stripes of one policy, with the same bytes as Hadoop's RSRawEncoder and XORRawEncoder. */
+export class ErasureCoder {
+  private readonly dataUnits: number;
+  /** Row i gives unit i from the data units. */
+  private readonly generator: Matrix;
+  /** By the indices of sources and targets. */
+  private readonly multipliers = new Map<string, CellMultiplier>();
+
+  /** Throws UnsupportedOperationException for a policy that it has no code for. */
+  constructor(policy: ErasureCodingPolicy) {
+    this.dataUnits = policy.dataUnits;
+    const parity = parityRows(policy);
+    this.generator = [...identity(policy.dataUnits), ...parity];
+  }
+
+  /**
+   * Computes the cells of the units `targets` from those of any other `dataUnits` units. So it both encodes and decodes.
+   * Each result has `lengthBytes` bytes, in new memory.
+   */
+  compute(sources: Stripe, targets: readonly number[], lengthBytes: number): Buffer[] {
+    assert(sources.size === this.dataUnits, 'a stripe is computed from as many units as it has data units');
+    const indices = [...sources.keys()].sort((a, b) => a - b);
+    const key = `${indices}>${targets}`;
+    const rowsOf = (units: readonly number[]) => units.map((index) => this.generator[index]!);
+    const multiplier =
+      this.multipliers.get(key) ?? new CellMultiplier(product(rowsOf(targets), inverse(rowsOf(indices))));
+    this.multipliers.set(key, multiplier);
+    const cells = indices.map((index) => sources.get(index)!);
+    return multiplier.apply(cells, lengthBytes);
+  }
+}
+
+function parityRows({ name, codec, dataUnits, parityUnits, cellSizeBytes }: ErasureCodingPolicy): Matrix {
+  const refuse = (reason: string) =>
+    new FailureError(failure('UnsupportedOperationException', `The erasure coding policy ${name} ${reason}`));
+  if (dataUnits < 1 || parityUnits < 1 || dataUnits + parityUnits > MAX_UNITS) {
+    throw refuse(`has ${dataUnits} data units and ${parityUnits} parity units, which is no block group.`);
+  }
+  if (cellSizeBytes < 1 || cellSizeBytes > MAX_CELL_BYTES) throw refuse(`has cells of ${cellSizeBytes} bytes.`);
+  if (codec === 'xor' && parityUnits === 1) return [new Array(dataUnits).fill(1)];
+  if (codec !== 'rs') {
+    throw refuse(
+      `has the codec ${codec}. rfs has only rs, and xor with one parity unit. ` +
+        "Copy the file with Hadoop's client into a directory that has such a policy.",
+    );
+  }
+  // ISA-L's gf_gen_cauchy1_matrix. Any `dataUnits` rows of the generator are then independent.
+  return Array.from({ length: parityUnits }, (_, row) =>
+    Array.from({ length: dataUnits }, (_, column) => reciprocal((dataUnits + row) ^ column)),
+  );
+}

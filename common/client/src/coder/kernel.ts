@@ -1,0 +1,113 @@
+import { MAX_UNITS } from '@rfs/protocol/erasure-coding';
+import { type Code, compile, doWhile, i32, local, type Memory, newMemory, v128 } from './assembler.js';
+import { type Matrix, multiply } from './galois.js';
+
+/** Bytes of one unit, in pieces. Where a cell is shorter than the others of its stripe, it counts as zeros. */
+export type Cell = readonly Uint8Array[];
+
+const VECTOR_BYTES = 16;
+/** PERF: cells are copied in and out in slices that stay in the processor's cache. */
+const SLICE_BYTES = 16 * 1024;
+/** The memory has two tables for each factor of the matrix, and then a slice for each input and output. */
+const TABLES_BYTES = MAX_UNITS * MAX_UNITS * 2 * VECTOR_BYTES;
+/** PERF: slices whose distance is a power of two would compete for the same lines of the cache. */
+const sliceAt = (slot: number): number => TABLES_BYTES + slot * (SLICE_BYTES + 192);
+
+let memory: Memory | undefined;
+/** By the size of the matrix. */
+const kernels = new Map<string, (lengthBytes: number) => void>();
+
+/**
+ * Multiplies cells by a matrix: byte n of output r is the sum of matrix[r][j] times byte n of input j. A product is
+ * looked up in two tables, one for each half of the byte, for 16 bytes at once (Plank, Greenan and Miller, "Screaming
+ * Fast Galois Field Arithmetic Using Intel SIMD Instructions", FAST 2013).
+ */
+export class CellMultiplier {
+  private readonly rows: number;
+  private readonly tables: Uint8Array;
+  private readonly heap: Uint8Array;
+  private readonly kernel: (lengthBytes: number) => void;
+
+  /** @param matrix has at most MAX_UNITS rows and columns */
+  constructor(matrix: Matrix) {
+    memory ??= newMemory(sliceAt(2 * MAX_UNITS));
+    this.heap = new Uint8Array(memory.buffer);
+    this.rows = matrix.length;
+    const table = (factor: number, shift: number) => Array.from({ length: 16 }, (_, n) => multiply(factor, n << shift));
+    this.tables = Uint8Array.from(matrix.flat().flatMap((factor) => [...table(factor, 0), ...table(factor, 4)]));
+    const columns = matrix[0]!.length;
+    const size = `${this.rows}x${columns}`;
+    this.kernel = kernels.get(size) ?? compileKernel(memory, this.rows, columns);
+    kernels.set(size, this.kernel);
+  }
+
+  /** Returns `lengthBytes` bytes for each row of the matrix, in new memory. */
+  apply(inputs: readonly Cell[], lengthBytes: number): Buffer[] {
+    const { heap } = this;
+    heap.set(this.tables);
+    const cursors = inputs.map((cell) => new CellCursor(cell));
+    const outputs = Array.from({ length: this.rows }, () => Buffer.allocUnsafeSlow(lengthBytes));
+    for (let done = 0; done < lengthBytes; done += SLICE_BYTES) {
+      const bytes = Math.min(SLICE_BYTES, lengthBytes - done);
+      for (let column = 0; column < cursors.length; column++) cursors[column]!.copyTo(heap, sliceAt(column), bytes);
+      this.kernel(bytes);
+      for (let row = 0; row < outputs.length; row++) {
+        const at = sliceAt(cursors.length + row);
+        outputs[row]!.set(heap.subarray(at, at + bytes), done);
+      }
+    }
+    return outputs;
+  }
+}
+
+class CellCursor {
+  private readonly cell: Cell;
+  private index = 0;
+  private offset = 0;
+
+  constructor(cell: Cell) {
+    this.cell = cell;
+  }
+
+  /** Copies the next bytes of the cell, and zeros after its end. */
+  copyTo(target: Uint8Array, start: number, lengthBytes: number): void {
+    const end = start + lengthBytes;
+    let at = start;
+    while (at < end && this.index < this.cell.length) {
+      const piece = this.cell[this.index]!;
+      const bytes = Math.min(end - at, piece.length - this.offset);
+      target.set(new Uint8Array(piece.buffer, piece.byteOffset + this.offset, bytes), at);
+      at += bytes;
+      this.offset += bytes;
+      if (this.offset < piece.length) continue;
+      this.index++;
+      this.offset = 0;
+    }
+    if (at < end) target.fill(0, at, end);
+  }
+}
+
+/** The loop over one slice, without loops over rows and columns in it. */
+function compileKernel(heap: Memory, rows: number, columns: number): (lengthBytes: number) => void {
+  const [length, at, mask, low, high, firstSum] = [0, 1, 2, 3, 4, 5];
+  const { get, set } = local;
+  const lookUp = (table: number, half: number) =>
+    v128.swizzle(v128.load(i32.const(0), table * VECTOR_BYTES), get(half));
+  const step: Code[] = [];
+  for (let column = 0; column < columns; column++) {
+    step.push(
+      set(low, v128.load(get(at), sliceAt(column))),
+      set(high, v128.and(v128.shiftRight16(get(low), i32.const(4)), get(mask))),
+      set(low, v128.and(get(low), get(mask))),
+    );
+    for (let row = 0; row < rows; row++) {
+      const table = 2 * (row * columns + column);
+      const term = v128.xor(lookUp(table, low), lookUp(table + 1, high));
+      step.push(set(firstSum + row, column === 0 ? term : v128.xor(get(firstSum + row), term)));
+    }
+  }
+  for (let row = 0; row < rows; row++) step.push(v128.store(get(at), sliceAt(columns + row), get(firstSum + row)));
+  step.push(set(at, i32.add(get(at), i32.const(VECTOR_BYTES))));
+  const body = [set(mask, v128.splatByte(i32.const(0x0f))), doWhile(step, i32.lessThan(get(at), get(length)))];
+  return compile(heap, firstSum - mask + rows, body);
+}

@@ -1,0 +1,142 @@
+import type { Clock } from '@rfs/base/env';
+import { type ErasureCodingPolicy, unitBytes } from '@rfs/protocol/erasure-coding';
+import type { ChecksumProto, LocatedBlockProto } from '@rfs/protocol/messages';
+import { type Cell, ErasureCoder, type Stripe } from '../coder/index.js';
+import { UnitReader, type UnitReaderOptions } from './unit-reader.js';
+import { unitsOf } from './units.js';
+
+export interface StripeReaderOptions extends UnitReaderOptions {
+  readonly clock: Clock;
+  /** When a unit has not delivered its range after this time, other units are asked too. */
+  readonly slowMs: number;
+}
+
+/** So many units of a block group could not be read that the others cannot be decoded. */
+export class TooFewUnitsError extends Error {
+  override readonly name = 'TooFewUnitsError';
+}
+
+/**
+ * Reads the same range of several units of a block group, and decodes the units that are missing, corrupt or slow
+ * (StripeReader). Clients and datanodes use it. Positions count within a unit. One read may run at a time.
+ */
+export class StripeReader {
+  readonly policy: ErasureCodingPolicy;
+  readonly coder: ErasureCoder;
+  private readonly groupBytes: number;
+  private readonly options: StripeReaderOptions;
+  private readonly units: readonly UnitReader[];
+  /** Units that others have overtaken. They are only read again when nothing else is left. */
+  private readonly slow = new Set<number>();
+
+  /** @param plannedBytes up to where in the group the caller expects to read */
+  constructor(
+    group: LocatedBlockProto,
+    policy: ErasureCodingPolicy,
+    options: StripeReaderOptions,
+    plannedBytes = group.b.numBytes ?? 0,
+  ) {
+    this.policy = policy;
+    this.coder = new ErasureCoder(policy);
+    this.groupBytes = group.b.numBytes ?? 0;
+    this.options = options;
+    this.units = unitsOf(group, policy).map(
+      (replicas, index) => new UnitReader(replicas, unitBytes(policy, plannedBytes, index), options),
+    );
+  }
+
+  /** The checksums of the units, once one was read. */
+  get checksum(): ChecksumProto | undefined {
+    return this.units.find((unit) => unit.checksum !== undefined)?.checksum;
+  }
+
+  /** True when the unit is read from a datanode, as far as is known. Otherwise it is decoded. */
+  isHealthy(index: number): boolean {
+    return this.units[index]!.hasReplica && !this.slow.has(index);
+  }
+
+  /** How many bytes a unit has from `from` to `to`. */
+  cellBytes(index: number, from: number, to: number): number {
+    return Math.max(0, Math.min(to, unitBytes(this.policy, this.groupBytes, index)) - from);
+  }
+
+  /**
+   * Returns the cells of the units `wanted`, and those that they were decoded from. A cell ends where its unit ends.
+   * Throws TooFewUnitsError.
+   */
+  async read(wanted: readonly number[], from: number, to: number): Promise<Stripe> {
+    const cells = await this.fetch(wanted, from, to);
+    const missing = wanted.filter((index) => !cells.has(index));
+    if (missing.length === 0) return cells;
+    const sources = new Map([...cells].slice(0, this.policy.dataUnits));
+    const decoded = this.coder.compute(sources, missing, to - from);
+    for (const [at, index] of missing.entries()) {
+      cells.set(index, [decoded[at]!.subarray(0, this.cellBytes(index, from, to))]);
+    }
+    return cells;
+  }
+
+  /** The cells of all units that can be read, as they are stored. Nothing is decoded. */
+  async readStored(from: number, to: number): Promise<Stripe> {
+    const cells = await Promise.all(this.units.map((_, index) => this.readUnit(index, from, to)));
+    return new Map(cells.flatMap((cell, index) => (cell === undefined ? [] : [[index, cell]])));
+  }
+
+  close(): void {
+    for (const unit of this.units) unit.stop();
+  }
+
+  private async readUnit(index: number, from: number, to: number): Promise<Cell | undefined> {
+    const bytes = this.cellBytes(index, from, to);
+    return bytes === 0 ? [] : this.units[index]!.read(from, from + bytes);
+  }
+
+  /** Reads until it has all wanted cells, or enough cells to decode them. */
+  private async fetch(wanted: readonly number[], from: number, to: number): Promise<Map<number, Cell>> {
+    const { dataUnits } = this.policy;
+    const cells = new Map<number, Cell>();
+    const running = new Map<number, Promise<void>>();
+    const overdue = new Set<number>();
+    const start = (index: number): void => {
+      const reading = this.readUnit(index, from, to).then((cell) => {
+        running.delete(index);
+        overdue.delete(index);
+        if (cell !== undefined) cells.set(index, cell);
+      });
+      running.set(index, reading);
+    };
+    const isEmpty = (index: number) => this.cellBytes(index, from, to) === 0;
+    const isIdle = (index: number) => !cells.has(index) && !running.has(index);
+    const isComing = (index: number) => cells.has(index) || (this.isHealthy(index) && !overdue.has(index));
+    const cost = (index: number) => (isEmpty(index) ? 0 : this.slow.has(index) ? 3 : wanted.includes(index) ? 1 : 2);
+    try {
+      while (cells.size < dataUnits && !wanted.every((index) => cells.has(index))) {
+        if (wanted.every((index) => isEmpty(index) || isComing(index))) wanted.filter(isIdle).forEach(start);
+        else {
+          const lacking = dataUnits - cells.size - running.size + overdue.size;
+          const spares = [...this.units.keys()].filter(
+            (at) => isIdle(at) && (isEmpty(at) || this.units[at]!.hasReplica),
+          );
+          spares.sort((a, b) => cost(a) - cost(b));
+          spares.slice(0, Math.max(0, lacking)).forEach(start);
+        }
+        if (running.size === 0) throw new TooFewUnitsError(`only ${cells.size} of ${dataUnits} units can be read`);
+        if (!(await this.anyInTime(running.values()))) for (const index of running.keys()) overdue.add(index);
+      }
+      for (const index of overdue) this.slow.add(index);
+      return new Map(cells);
+    } finally {
+      for (const index of running.keys()) this.units[index]!.stop();
+    }
+  }
+
+  /** False when none of the reads has ended after `slowMs`. */
+  private anyInTime(reads: Iterable<Promise<void>>): Promise<boolean> {
+    return new Promise((resolve, reject) => {
+      const timer = this.options.clock.setTimer(this.options.slowMs, () => resolve(false));
+      Promise.race(reads)
+        .then(() => resolve(true), reject)
+        .finally(() => timer.cancel());
+    });
+  }
+}

@@ -1,0 +1,95 @@
+import type { ChecksumProto, LocatedBlockProto } from '@rfs/protocol/messages';
+import type { Cell } from '../coder/index.js';
+import { type BlockRange, BlockReader } from './block-reader.js';
+import type { DatanodeConnections } from './connections.js';
+import { ReplicaReadError } from './problem.js';
+
+export interface UnitReaderOptions extends Pick<BlockRange, 'clientName' | 'verify' | 'readAheadBytes' | 'span'> {
+  readonly connections: DatanodeConnections;
+  /** Is told of each replica that could not be read. */
+  readonly onFailure: (replica: LocatedBlockProto, problem: ReplicaReadError) => void;
+}
+
+/** One request to a datanode, and how much of its answer was taken. */
+interface Transfer {
+  readonly abort: AbortController;
+  readonly reader: Promise<BlockReader>;
+  readonly end: number;
+  position: number;
+  /** What is left of the latest piece. */
+  rest: Uint8Array | undefined;
+}
+
+/** Reads ranges of one unit of a block group. Ranges that follow each other come from one request. */
+export class UnitReader {
+  /** The checksums of the replica, once some of it was read. */
+  checksum: ChecksumProto | undefined;
+  /** Those that have not failed. */
+  private readonly replicas: LocatedBlockProto[];
+  private readonly plannedEnd: number;
+  private readonly options: UnitReaderOptions;
+  private transfer: Transfer | undefined;
+
+  /** @param plannedEnd up to where in the unit the caller expects to read */
+  constructor(replicas: readonly LocatedBlockProto[], plannedEnd: number, options: UnitReaderOptions) {
+    this.replicas = [...replicas];
+    this.plannedEnd = plannedEnd;
+    this.options = options;
+  }
+
+  get hasReplica(): boolean {
+    return this.replicas.length > 0;
+  }
+
+  /** The verified bytes from `from` to `to`. Undefined when all replicas have failed, or after `stop`. */
+  async read(from: number, to: number): Promise<Cell | undefined> {
+    for (let replica = this.replicas[0]; replica !== undefined; replica = this.replicas[0]) {
+      const transfer = this.transferFor(replica, from, to);
+      try {
+        return await this.take(transfer, to);
+      } catch (error) {
+        if (transfer.abort.signal.aborted) return undefined;
+        if (!(error instanceof ReplicaReadError)) throw error;
+        this.stop();
+        this.replicas.shift();
+        this.options.onFailure(replica, error);
+      }
+    }
+    return undefined;
+  }
+
+  /** Ends the current request. The next read makes another one. */
+  stop(): void {
+    this.transfer?.abort.abort();
+    this.transfer = undefined;
+  }
+
+  private transferFor(block: LocatedBlockProto, from: number, to: number): Transfer {
+    if (this.transfer?.position === from && this.transfer.end >= to) return this.transfer;
+    this.stop();
+    const { connections, clientName, verify, readAheadBytes, span } = this.options;
+    const end = Math.max(to, this.plannedEnd);
+    const range = { block, offset: from, lengthBytes: end - from, clientName, verify, readAheadBytes, span };
+    const abort = new AbortController();
+    const reader = BlockReader.open(range, block.locs[0]!.id, connections, abort.signal);
+    this.transfer = { abort, reader, end, position: from, rest: undefined };
+    return this.transfer;
+  }
+
+  private async take(transfer: Transfer, to: number): Promise<Cell> {
+    const reader = await transfer.reader;
+    this.checksum = reader.checksum;
+    const pieces: Uint8Array[] = [];
+    while (transfer.position < to) {
+      const piece = transfer.rest ?? (await reader.next());
+      if (piece === undefined) throw new ReplicaReadError('lost', `the replica ends at byte ${transfer.position}`);
+      const bytes = Math.min(piece.length, to - transfer.position);
+      pieces.push(bytes === piece.length ? piece : piece.subarray(0, bytes));
+      transfer.rest = bytes === piece.length ? undefined : piece.subarray(bytes);
+      transfer.position += bytes;
+    }
+    // After its end marker the connection can be used again.
+    if (to === transfer.end) await reader.next();
+    return pieces;
+  }
+}

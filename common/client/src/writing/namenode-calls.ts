@@ -1,0 +1,54 @@
+import { FailureError, isFailure } from '@rfs/base/failure';
+import { idToText } from '@rfs/base/ids';
+import { failure } from '@rfs/protocol/exceptions';
+import {
+  AddBlockFlagProto,
+  type DatanodeInfoProto,
+  type ExtendedBlockProto,
+  type LocatedBlockProto,
+} from '@rfs/protocol/messages';
+import type { StreamerOptions } from './options.js';
+
+/** Asks for the next block. Repeats this while the previous block has not been reported yet. */
+export async function addBlock(
+  options: StreamerOptions,
+  previous: ExtendedBlockProto | undefined,
+  excludeNodes: DatanodeInfoProto[],
+): Promise<LocatedBlockProto> {
+  const { path: src, clientName, fileId, placement, namenodes, settings } = options;
+  const favoredNodes = [...(placement.favoredNodes ?? [])];
+  const flags: AddBlockFlagProto[] = [];
+  if (placement.avoidLocalNode) flags.push(AddBlockFlagProto.NO_LOCAL_WRITE);
+  if (placement.ignoreLocality) flags.push(AddBlockFlagProto.IGNORE_CLIENT_LOCALITY);
+  let pauseMs = settings.locateDelayMs;
+  for (let retries = settings.locateRetries; ; retries--) {
+    const request = { src, clientName, previous, excludeNodes, fileId, favoredNodes, flags };
+    const answer = await namenodes.attempt('addBlock', request);
+    if (!isFailure(answer)) return answer.block;
+    if (answer.code !== 'NotReplicatedYetException' || retries <= 0) throw new FailureError(answer);
+    await pause(options, pauseMs);
+    pauseMs = Math.min(pauseMs * 2, settings.locateMaximumDelayMs);
+  }
+}
+
+/** Asks the namenode to close the file. Repeats this while the last block has not been reported yet. */
+export async function completeFile(options: StreamerOptions, last: ExtendedBlockProto | undefined): Promise<void> {
+  const { path: src, clientName, fileId, namenodes, settings } = options;
+  let pauseMs = settings.locateDelayMs;
+  for (let retries = settings.locateRetries; ; retries--) {
+    const { result } = await namenodes.call('complete', { src, clientName, last, fileId });
+    if (result) return;
+    if (retries <= 0) {
+      const text = `Unable to close file because the last block ${last && idToText(last.blockId)} does not have enough number of replicas.`;
+      throw new FailureError(failure('IOException', text));
+    }
+    await pause(options, pauseMs);
+    pauseMs = Math.min(pauseMs * 2, settings.locateMaximumDelayMs);
+  }
+}
+
+function pause({ clock }: StreamerOptions, ms: number): Promise<void> {
+  return new Promise((resolve) => {
+    clock.setTimer(ms, resolve);
+  });
+}

@@ -1,0 +1,147 @@
+import type { BlockWriter, SyncOptions, WriterOptions } from './block-writer.js';
+import { DataStreamer } from './data-streamer.js';
+import { OutPacket, PacketMemory, type PacketShape, packetShape } from './out-packet.js';
+
+/**
+ * Writes a replicated file. The data is divided into packets, and their chunks get checksums. Packets are sent to the
+ * pipeline of the current block while earlier ones are still being acknowledged. dfs.client.write.max-packets-in-flight
+ * limits how many there may be.
+ */
+export class ReplicatedWriter implements BlockWriter {
+  private readonly options: WriterOptions;
+  private readonly streamer: DataStreamer;
+  private readonly shape: PacketShape;
+  private readonly memory: PacketMemory;
+  private current: OutPacket | undefined;
+  private seqno = 0;
+  /** Bytes written to the current block, whether flushed or not. */
+  private bytesInBlock = 0;
+  /**
+   * Bytes of the current block that a flush has sent. If they end within a chunk, that part is sent again with the
+   * following data.
+   */
+  private flushedInBlock = 0;
+
+  constructor(options: WriterOptions) {
+    this.options = options;
+    this.shape = packetShape(options.writePacketBytes, options.bytesPerChecksum);
+    this.memory = new PacketMemory(this.shape);
+    this.streamer = new DataStreamer(options, this.memory, options.appendTo, options.previous);
+    this.bytesInBlock = options.appendTo?.b.numBytes ?? 0;
+    this.flushedInBlock = this.bytesInBlock;
+  }
+
+  async write(bytes: Uint8Array): Promise<void> {
+    for (let at = 0; at < bytes.length; ) {
+      this.current ??= this.nextPacket();
+      const taken = this.current.fill(bytes, at);
+      at += taken;
+      this.bytesInBlock += taken;
+      if (this.current.isFull) {
+        await this.sendCurrent();
+        if (this.bytesInBlock === this.options.blockSizeBytes) await this.endBlock();
+      }
+    }
+  }
+
+  async finish(): Promise<void> {
+    if (this.hasNews) await this.sendCurrent();
+    if (this.bytesInBlock > 0) await this.endBlock();
+    await this.streamer.waitForAll();
+    await this.streamer.complete();
+  }
+
+  check(): void {
+    this.streamer.check();
+  }
+
+  fail(error: Error): void {
+    this.streamer.fail(error);
+  }
+
+  close(): void {
+    this.streamer.close();
+  }
+
+  /** True when the current packet has bytes that were not sent by a flush. */
+  private get hasNews(): boolean {
+    return this.current !== undefined && this.current.endInBlock > this.flushedInBlock;
+  }
+
+  async flush(sync: boolean, { updateLength = false, endBlock = false }: SyncOptions): Promise<void> {
+    const news = this.hasNews;
+    if (endBlock && this.bytesInBlock > 0) {
+      if (news) await this.sendCurrent();
+      await this.endBlock(sync);
+    } else if (news || (sync && this.bytesInBlock > 0)) {
+      // There is no new data, but the old data may not be on disk yet. An empty packet asks for the sync.
+      const packet = news ? this.current! : this.packetAt(this.bytesInBlock, 0, false);
+      packet.sync = sync;
+      const kept = news ? this.partialChunk(packet) : undefined;
+      this.current = undefined;
+      await this.send(packet);
+      this.flushedInBlock = this.bytesInBlock;
+      if (kept !== undefined) this.current = this.packetWith(kept);
+    }
+    await this.streamer.waitForAll();
+    await this.streamer.persist(updateLength);
+  }
+
+  /**
+   * The bytes of an incomplete chunk at the end of the packet, and their position. The next packet must send them
+   * again.
+   */
+  private partialChunk(packet: OutPacket): { bytes: Buffer; offset: number } | undefined {
+    const end = packet.endInBlock;
+    const over = end % this.shape.bytesPerChecksum;
+    if (over === 0 || end === this.options.blockSizeBytes) return undefined;
+    const offset = Math.max(end - over, packet.offsetInBlock);
+    return { bytes: Buffer.from(packet.tail(end - offset)), offset };
+  }
+
+  private packetWith({ bytes, offset }: { bytes: Buffer; offset: number }): OutPacket {
+    const packet = this.packetAt(offset, this.capacityAt(offset), false);
+    packet.fill(bytes, 0);
+    return packet;
+  }
+
+  private nextPacket(): OutPacket {
+    return this.packetAt(this.bytesInBlock, this.capacityAt(this.bytesInBlock), false);
+  }
+
+  /**
+   * How many bytes a packet that starts at `offset` of the block may have: whole chunks, up to the end of the block.
+   * After an append, the first packet may start within a chunk. Then it only completes that chunk.
+   */
+  private capacityAt(offset: number): number {
+    const { bytesPerChecksum, chunks } = this.shape;
+    const over = offset % bytesPerChecksum;
+    const room = this.options.blockSizeBytes - offset;
+    return Math.min(over === 0 ? bytesPerChecksum * chunks : bytesPerChecksum - over, room);
+  }
+
+  private packetAt(offset: number, capacity: number, last: boolean): OutPacket {
+    return new OutPacket(this.memory.take(), this.shape, offset, capacity, last);
+  }
+
+  private async sendCurrent(): Promise<void> {
+    const packet = this.current;
+    this.current = undefined;
+    if (packet !== undefined) await this.send(packet);
+  }
+
+  private send(packet: OutPacket): Promise<void> {
+    packet.seqno = this.seqno++;
+    return this.streamer.enqueue(packet);
+  }
+
+  /** Ends the current block with an empty packet. The next byte begins a new block. */
+  private async endBlock(sync = false): Promise<void> {
+    const packet = this.packetAt(this.bytesInBlock, 0, true);
+    packet.sync = sync;
+    this.current = undefined;
+    this.bytesInBlock = 0;
+    this.flushedInBlock = 0;
+    await this.send(packet);
+  }
+}
