@@ -1,7 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type BlockId, idToText } from '@rfs/base/ids';
-import { groupId, owningBlockId, storedBytes, unitBytes, unitId, unitIndex, usedDataUnits } from './block-groups.js';
+import {
+  groupId,
+  isStriped,
+  owningBlockId,
+  storedBytes,
+  unitBytes,
+  unitId,
+  unitIndex,
+  usedDataUnits,
+} from './block-groups.js';
+import { SYSTEM_POLICIES } from './policies.js';
 
 const policy = { id: 64, name: 'RS-3-2-1k', codec: 'rs', dataUnits: 3, parityUnits: 2, cellSizeBytes: 4 };
 
@@ -30,4 +40,8 @@ test('the lengths of the units are those of dealing out the bytes one by one', (
     assert.equal(usedDataUnits(policy, length), dealt.filter((bytes) => bytes > 0).length);
     (dealt[Math.floor(length / 4) % 3] as number)++;
   }
+});
+
+test('a policy is striped, and a replication factor is not', () => {
+  assert.deepEqual([SYSTEM_POLICIES[0]!, 3].map(isStriped), [true, false]);
 });
