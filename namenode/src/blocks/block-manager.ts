@@ -1,5 +1,6 @@
 import { IdMap } from '@rfs/base/collections';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
+import { owningBlockId, type Redundancy, usedDataUnits } from '@rfs/protocol/erasure-coding';
 import type { NamespaceEvents, StorageRef } from '../namespace/index.js';
 import type { EarlyChanges } from './block-map-updater.js';
 import { BlockMapUpdater } from './block-map-updater.js';
@@ -9,6 +10,7 @@ import { BlockContext } from './context.js';
 import type { Datanode, Storage } from './datanodes/datanode.js';
 import { DatanodeManager } from './datanodes/datanode-manager.js';
 import type { ReaderLocation, Topology } from './datanodes/topology.js';
+import { countUnits, UnitCounts } from './groups/unit-counts.js';
 import { NOT_GOOD } from './map/block-map.js';
 import { PeriodicTasks } from './periodic-tasks.js';
 import type { PlacementPolicy, PlacementRequest } from './placement/index.js';
@@ -66,6 +68,7 @@ export class BlockManager {
   private readonly tasks: PeriodicTasks;
   private readonly updater: BlockMapUpdater;
   private readonly counts = new ReplicaCounts();
+  private readonly units = new UnitCounts();
 
   /** @param policyOf returns the storage policy of a file; by default all files are HOT */
   constructor(config: BlockManagerConfig, random: RandomSource, policyOf?: PolicyOf, placement?: PlacementPolicy) {
@@ -119,11 +122,11 @@ export class BlockManager {
     inode: InodeId,
     stamp: GenerationStamp,
     lengthBytes: number,
-    replication: number,
+    redundancy: Redundancy,
     state: BlockState,
     expected: readonly StorageRef[],
   ): void {
-    this.updater.restore(block, inode, stamp, lengthBytes, replication, state, expected);
+    this.updater.restore(block, inode, stamp, lengthBytes, redundancy, state, expected);
   }
 
   endRestoring(): void {
@@ -209,7 +212,7 @@ export class BlockManager {
     this.datanodes.expel(datanode);
   }
 
-  /** A client or datanode found wrong data in a replica. `by` is its address. Unknown replicas are ignored. */
+  /** A client or datanode found wrong data in a replica. `by` is its address. A unit has its own id. Unknown replicas are ignored. */
   reportBadBlock(block: BlockRef, uuid: string, storageId: string, by = ''): void {
     const datanode = this.datanodes.get(uuid);
     const storage = datanode?.storage(storageId);
@@ -235,27 +238,30 @@ export class BlockManager {
 
   /**
    * True when enough finalized replicas with exactly this stamp and length are known. Used by complete() and
-   * addBlock().
+   * addBlock(). A block group needs as many different units as a reader does.
    */
   isMinimallyReplicated(block: BlockId, stamp: GenerationStamp, lengthBytes: number): boolean {
-    const { context, counts } = this;
-    const { map, open, table, config } = context;
+    const { context } = this;
+    const { map, open, config } = context;
     const slot = map.slotOf(block);
     if (slot < 0) return false;
+    const policy = map.codingOf(slot);
+    const minimum = policy === undefined ? config.minReplication : usedDataUnits(policy, lengthBytes);
     const construction = open.get(slot);
     if (construction === undefined) {
-      if (map.stampOf(slot) !== stamp || map.lengthOf(slot) !== lengthBytes) return false;
-      counts.count(map, table, slot);
-      return counts.live >= config.minReplication;
+      return map.stampOf(slot) === stamp && map.lengthOf(slot) === lengthBytes && this.liveReplicas(block) >= minimum;
     }
     let good = 0;
+    let units = 0;
     for (const replica of construction.reported) {
-      if (!replica.finalized || replica.stamp !== stamp || replica.lengthBytes !== lengthBytes) continue;
-      if (!replica.storage.datanode.alive) continue;
-      const ref = context.refOf(slot, replica.storage);
-      if (ref >= 0 && (map.flagsAt(slot, ref) & NOT_GOOD) === 0) good++;
+      if (!replica.finalized || replica.stamp !== stamp || !replica.storage.datanode.alive) continue;
+      if (replica.lengthBytes !== map.unitLength(slot, replica.unit, lengthBytes)) continue;
+      const ref = context.refOf(slot, replica.storage, replica.unit);
+      if (ref < 0 || (map.flagsAt(slot, ref) & NOT_GOOD) !== 0) continue;
+      good++;
+      if (replica.lengthBytes > 0) units |= 1 << replica.unit;
     }
-    return good >= config.minReplication;
+    return (policy === undefined ? good : countUnits(units)) >= minimum;
   }
 
   /**
@@ -286,10 +292,10 @@ export class BlockManager {
     return new BlockListing(this.context, request);
   }
 
-  /** The file that the block belongs to; undefined for a block that is not in the map. */
+  /** The file that the block or unit belongs to; undefined for a block that is not in the map. */
   ownerOf(block: BlockId): InodeId | undefined {
     const { map } = this.context;
-    const slot = map.slotOf(block);
+    const slot = map.slotOf(owningBlockId(block));
     return slot < 0 ? undefined : map.inodeOf(slot);
   }
 
@@ -331,10 +337,12 @@ export class BlockManager {
     return scanForMetaSave(this.context, this.redundancy.postponed, from, count, visit);
   }
 
+  /** For a block group, the number of different units. */
   liveReplicas(block: BlockId): number {
     const { map, table } = this.context;
     const slot = map.slotOf(block);
     if (slot < 0) return 0;
+    if (map.isGroup(slot)) return countUnits(this.units.count(this.context, slot).live);
     this.counts.count(map, table, slot);
     return this.counts.live;
   }

@@ -1,11 +1,12 @@
 import type { IdMap } from '@rfs/base/collections';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
+import { isStriped, type Redundancy } from '@rfs/protocol/erasure-coding';
 import type { NamespaceEvents, StorageRef } from '../namespace/index.js';
 import type { BlockContext } from './context.js';
 import type { Storage } from './datanodes/datanode.js';
 import type { DatanodeManager } from './datanodes/datanode-manager.js';
 import { CORRUPT, MISMATCHED, NOT_GOOD, OTHER_DIGEST, RBW, SAME_DIGEST } from './map/block-map.js';
-import { UnderConstruction } from './map/under-construction.js';
+import { type ReportedReplica, UnderConstruction } from './map/under-construction.js';
 import type { BlockRecovery } from './redundancy/block-recovery.js';
 import type { RedundancyMonitor } from './redundancy/redundancy-monitor.js';
 import type { ReportProcessor } from './reports/report-processor.js';
@@ -51,15 +52,15 @@ export class BlockMapUpdater implements NamespaceEvents {
     inode: InodeId,
     stamp: GenerationStamp,
     lengthBytes: number,
-    replication: number,
+    redundancy: Redundancy,
     state: BlockState,
     expected: readonly StorageRef[],
   ): void {
     const { map, open } = this.context;
     if (map.slotOf(block) >= 0) return;
     this.observeStamp(stamp);
-    const slot = map.insert(block, inode, stamp, lengthBytes, replication, state);
-    if (state !== BlockState.COMPLETE) open.set(slot, new UnderConstruction(expected));
+    const slot = map.insert(block, inode, stamp, lengthBytes, redundancy, state);
+    if (state !== BlockState.COMPLETE) open.set(slot, new UnderConstruction(expected, isStriped(redundancy)));
     this.reportProcessor.reprocess(block);
   }
 
@@ -85,14 +86,14 @@ export class BlockMapUpdater implements NamespaceEvents {
     block: BlockId,
     stamp: GenerationStamp,
     inode: InodeId,
-    replication: number,
+    redundancy: Redundancy,
     expected: readonly StorageRef[],
   ): void {
     const { map, open } = this.context;
     this.observeStamp(stamp);
     if (map.slotOf(block) >= 0) return;
-    const slot = map.insert(block, inode, stamp, 0, replication, BlockState.UNDER_CONSTRUCTION);
-    open.set(slot, new UnderConstruction(expected));
+    const slot = map.insert(block, inode, stamp, 0, redundancy, BlockState.UNDER_CONSTRUCTION);
+    open.set(slot, new UnderConstruction(expected, isStriped(redundancy)));
     if (this.context.leader) this.schedule(expected);
     this.reportProcessor.reprocess(block);
   }
@@ -107,20 +108,19 @@ export class BlockMapUpdater implements NamespaceEvents {
     const slot = this.slotToChange(block);
     if (slot < 0) return;
     const oldStamp = map.stampOf(slot);
-    const oldLength = map.lengthOf(slot);
-    const construction = open.get(slot) ?? new UnderConstruction(expected);
+    const construction = open.get(slot) ?? new UnderConstruction(expected, map.isGroup(slot));
     construction.expected = expected;
     open.set(slot, construction);
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       const storage = table.get(map.storageAt(slot, ref));
       if (storage === undefined) continue;
-      this.reopenReplica(slot, ref, storage, construction, oldStamp, oldLength, stamp);
+      this.reopenReplica(slot, ref, storage, construction, oldStamp, stamp);
     }
     // The pipeline may have recovered while the block was being closed. Then a datanode may have reported its replica
     // before the client reported the recovery.
     this.context.digests.reset(slot, (ref) => {
       const storage = table.get(map.storageAt(slot, ref));
-      const reported = storage === undefined ? undefined : construction.of(storage);
+      const reported = storage === undefined ? undefined : construction.of(storage, map.unitAt(slot, ref));
       return reported?.finalized === true && reported.stamp >= stamp;
     });
     map.setContent(slot, stamp, lengthBytes);
@@ -181,7 +181,7 @@ export class BlockMapUpdater implements NamespaceEvents {
     for (let ref = map.first(slot); ref >= 0; ref = map.first(slot)) {
       const storage = table.get(map.storageAt(slot, ref));
       if (storage !== undefined && this.context.populating) {
-        storage.datanode.invalidates.push(block, replicas.stampAt(slot, ref));
+        storage.datanode.invalidates.push(map.replicaIdAt(slot, ref), replicas.stampAt(slot, ref));
       }
       replicas.drop(slot, ref);
     }
@@ -198,13 +198,14 @@ export class BlockMapUpdater implements NamespaceEvents {
     this.redundancy.refresh(slot);
   }
 
-  blockMoved(block: BlockId, inode: InodeId, replication: number): void {
+  blockMoved(block: BlockId, inode: InodeId, redundancy: Redundancy): void {
     const slot = this.slotToChange(block);
     if (slot < 0) {
       this.early?.receivers.add(inode);
       return;
     }
-    this.context.map.setOwner(slot, inode, replication);
+    this.context.map.setOwner(slot, inode);
+    if (!isStriped(redundancy)) this.context.map.setReplication(slot, redundancy);
     this.redundancy.refresh(slot);
   }
 
@@ -231,9 +232,9 @@ export class BlockMapUpdater implements NamespaceEvents {
    * (FSDirWriteFileOp.unprotectedRemoveBlock).
    */
   private unschedule(construction: UnderConstruction): void {
-    for (const { datanodeUuid, storageId } of construction.expected) {
+    for (const [at, { datanodeUuid, storageId }] of construction.expected.entries()) {
       const storage = this.datanodes.storage(datanodeUuid, storageId);
-      if (storage !== undefined && construction.of(storage)?.finalized !== true) {
+      if (storage !== undefined && construction.of(storage, construction.unitAt(at))?.finalized !== true) {
         storage.datanode.dropScheduled(storage.type);
       }
     }
@@ -245,31 +246,35 @@ export class BlockMapUpdater implements NamespaceEvents {
     storage: Storage,
     construction: UnderConstruction,
     oldStamp: GenerationStamp,
-    oldLength: number,
     stamp: GenerationStamp,
   ): void {
     const { map, replicas } = this.context;
     const flags = map.flagsAt(slot, ref);
-    const reported = construction.of(storage) ?? { stamp: oldStamp, lengthBytes: oldLength, finalized: true };
+    const unit = map.unitAt(slot, ref);
+    const reported = construction.of(storage, unit) ?? {
+      stamp: oldStamp,
+      lengthBytes: map.unitLength(slot, unit),
+      finalized: true,
+    };
     if ((flags & CORRUPT) !== 0) {
       // A damaged replica that stays behind must be deleted with the stamp that it has.
-      if ((flags & MISMATCHED) !== 0 || reported.stamp >= stamp || construction.expects(storage)) return;
+      if ((flags & MISMATCHED) !== 0 || reported.stamp >= stamp || construction.expects(storage, unit)) return;
       replicas.setFlags(slot, ref, flags | MISMATCHED);
-      replicas.setMismatch(slot, storage.index, reported.stamp, reported.lengthBytes);
+      replicas.setMismatch(slot, ref, reported.stamp, reported.lengthBytes);
       return;
     }
     if (reported.stamp >= stamp) {
-      construction.addReported(storage, reported.stamp, reported.lengthBytes, reported.finalized);
+      construction.addReported(storage, unit, reported.stamp, reported.lengthBytes, reported.finalized);
       return;
     }
-    if (construction.expects(storage)) {
-      construction.addReported(storage, stamp, reported.lengthBytes, false);
+    if (construction.expects(storage, unit)) {
+      construction.addReported(storage, unit, stamp, reported.lengthBytes, false);
       replicas.setFlags(slot, ref, RBW);
       return;
     }
-    construction.addReported(storage, reported.stamp, reported.lengthBytes, reported.finalized);
+    construction.addReported(storage, unit, reported.stamp, reported.lengthBytes, reported.finalized);
     replicas.setFlags(slot, ref, flags | MISMATCHED);
-    replicas.setMismatch(slot, map.storageAt(slot, ref), reported.stamp, reported.lengthBytes);
+    replicas.setMismatch(slot, ref, reported.stamp, reported.lengthBytes);
   }
 
   /** Checks for each replica whether it is what the client committed (BlockManager.commitBlock). */
@@ -280,32 +285,25 @@ export class BlockMapUpdater implements NamespaceEvents {
     const construction = open.get(slot);
     if (construction === undefined) return;
     for (const reported of [...construction.reported]) {
-      const ref = this.context.refOf(slot, reported.storage);
-      if (ref >= 0) this.commitReplica(slot, ref, construction, reported.storage, stamp, lengthBytes);
+      const ref = this.context.refOf(slot, reported.storage, reported.unit);
+      if (ref >= 0) this.commitReplica(slot, ref, construction, reported);
     }
   }
 
-  private commitReplica(
-    slot: number,
-    ref: number,
-    construction: UnderConstruction,
-    storage: Storage,
-    stamp: GenerationStamp,
-    lengthBytes: number,
-  ): void {
+  private commitReplica(slot: number, ref: number, construction: UnderConstruction, reported: ReportedReplica): void {
     const { map, replicas } = this.context;
     const flags = map.flagsAt(slot, ref);
-    const reported = construction.of(storage);
-    if (reported === undefined || ((flags & CORRUPT) !== 0 && (flags & MISMATCHED) === 0)) return;
+    const stamp = map.stampOf(slot);
+    if ((flags & CORRUPT) !== 0 && (flags & MISMATCHED) === 0) return;
     if (!reported.finalized) {
       if (reported.stamp >= stamp) return;
-      construction.forget(storage);
+      construction.forget(reported.storage, reported.unit);
       replicas.drop(slot, ref);
-    } else if (reported.stamp === stamp && reported.lengthBytes === lengthBytes) {
+    } else if (reported.stamp === stamp && reported.lengthBytes === map.unitLength(slot, reported.unit)) {
       replicas.setFlags(slot, ref, flags & (SAME_DIGEST | OTHER_DIGEST));
     } else {
       replicas.setFlags(slot, ref, flags | CORRUPT | MISMATCHED);
-      replicas.setMismatch(slot, storage.index, reported.stamp, reported.lengthBytes);
+      replicas.setMismatch(slot, ref, reported.stamp, reported.lengthBytes);
     }
   }
 
@@ -316,11 +314,16 @@ export class BlockMapUpdater implements NamespaceEvents {
   private expectRest(slot: number, construction: UnderConstruction): void {
     const { map, pending } = this.context;
     const rest: Storage[] = [];
-    for (const expected of construction.expected) {
+    for (const [at, expected] of construction.expected.entries()) {
       const storage = this.datanodes.storage(expected.datanodeUuid, expected.storageId);
       if (storage === undefined || !storage.datanode.alive) continue;
-      const reported = construction.reported.find((replica) => replica.storage.datanode === storage.datanode);
-      const ref = reported === undefined ? -1 : this.context.refOf(slot, reported.storage);
+      const unit = construction.unitAt(at);
+      // Clients do not write the empty units of a short block group.
+      if (map.isGroup(slot) && map.unitLength(slot, unit) === 0) continue;
+      const reported = construction.reported.find(
+        (one) => one.storage.datanode === storage.datanode && one.unit === unit,
+      );
+      const ref = reported === undefined ? -1 : this.context.refOf(slot, reported.storage, unit);
       if (ref < 0 || (map.flagsAt(slot, ref) & NOT_GOOD) === RBW) rest.push(storage);
     }
     if (rest.length > 0) pending.add(slot, rest, this.context.nowMs);

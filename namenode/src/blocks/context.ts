@@ -73,10 +73,10 @@ export class BlockContext {
   }
 
   /**
-   * The ref of a storage's replica in the list of the block at `slot`; -1 when it has none. Use this for storages that
+   * The ref of a storage's replica of `unit` in the list of the block at `slot`; -1 when it has none. Use this for storages that
    * were remembered, because they may have been lost since.
    */
-  refOf(slot: number, storage: Storage): number {
-    return this.table.has(storage) ? this.map.find(slot, storage.index) : -1;
+  refOf(slot: number, storage: Storage, unit: number): number {
+    return this.table.has(storage) ? this.map.find(slot, storage.index, unit) : -1;
   }
 }

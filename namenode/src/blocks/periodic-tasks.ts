@@ -1,4 +1,5 @@
 import type { BlockId } from '@rfs/base/ids';
+import { MAX_UNITS } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from './context.js';
 import type { DatanodeManager } from './datanodes/datanode-manager.js';
 import type { DatanodeAdminManager } from './redundancy/datanode-admin-manager.js';
@@ -30,7 +31,7 @@ export class PeriodicTasks {
   private redundancyMs = Number.NEGATIVE_INFINITY;
   private toReprocess: BlockId[] = [];
   /** The topology when the last scan of all blocks began (DatanodeManager.checkIfClusterIsNowMultiRack). */
-  private scanned = { rackChanges: 0, isMultiRack: false };
+  private scanned = { rackChanges: 0, rackCount: 0 };
 
   constructor(
     context: BlockContext,
@@ -131,7 +132,7 @@ export class PeriodicTasks {
     const { redundancy: audit } = this;
     // A running scan is finished first. Otherwise racks that keep changing would keep it from the last blocks.
     if (populating && audit.scan === Number.POSITIVE_INFINITY && this.racksHaveChanged()) audit.scan = 0;
-    if (audit.scan === 0) this.scanned = { rackChanges: topology.rackChanges, isMultiRack: topology.rackCount > 1 };
+    if (audit.scan === 0) this.scanned = { rackChanges: topology.rackChanges, rackCount: topology.rackCount };
     let left = budget;
     while (left > 0 && audit.scan < map.highSlot) {
       const slot = audit.scan++;
@@ -145,7 +146,11 @@ export class PeriodicTasks {
   /** True when blocks that were spread well enough at the last scan may not be now, or the other way round. */
   private racksHaveChanged(): boolean {
     const { rackChanges, rackCount } = this.context.topology;
-    return rackChanges !== this.scanned.rackChanges || rackCount > 1 !== this.scanned.isMultiRack;
+    if (rackChanges !== this.scanned.rackChanges) return true;
+    const before = this.scanned.rackCount;
+    if (this.context.map.groupCount === 0) return rackCount > 1 !== before > 1;
+    // A block group wants a rack for each unit.
+    return Math.min(rackCount, MAX_UNITS) !== Math.min(before, MAX_UNITS);
   }
 
   private repair(): void {

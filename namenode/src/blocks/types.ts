@@ -175,7 +175,21 @@ export interface ClusterStats {
   readonly bytesInFuture: number;
   /** The number of blocks whose good replicas differ. */
   readonly disputedBlocks: number;
+  /** The share of block groups in the totals above. */
+  readonly groups: BlockStats;
 }
+
+/** The counters that HDFS has once for replicated blocks and once for block groups. */
+export type BlockStats = Pick<
+  ClusterStats,
+  | 'blocks'
+  | 'lowRedundancyBlocks'
+  | 'highestPriorityLowRedundancyBlocks'
+  | 'corruptReplicaBlocks'
+  | 'missingBlocks'
+  | 'pendingDeletionBlocks'
+  | 'bytesInFuture'
+>;
 
 /** The halves of the first eight bytes of a replica's BLAKE3 digest. They are never both zero. */
 export interface Fingerprint {

@@ -1,5 +1,4 @@
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
-import { widthOf } from '@rfs/protocol/erasure-coding';
 import { type BlockManager, type EarlyChanges, BlockState as MapState } from '../blocks/index.js';
 import {
   type BlockScan,
@@ -83,7 +82,7 @@ export class BlockMapLoader implements SlicedWork {
     const changed = this.early.blocks;
     for (const { row, inode, redundancy } of this.scan.next(this.stepRows)) {
       if (redundancy !== 0 && (changed.size === 0 || !changed.has(row.id))) {
-        blocks.restore(row.id, inode, row.stamp, row.lengthBytes, widthOf(redundancy), MapState.COMPLETE, NOWHERE);
+        blocks.restore(row.id, inode, row.stamp, row.lengthBytes, redundancy, MapState.COMPLETE, NOWHERE);
       } else if (inode !== this.lastRead) this.readAgain(inode);
     }
     if (!this.scan.isDone) return false;
@@ -108,7 +107,7 @@ export class BlockMapLoader implements SlicedWork {
     const { blocks } = this;
     const expected = block.expected ?? NOWHERE;
     const state = mapStates[block.state];
-    blocks.restore(block.id, block.inode, block.stamp, block.lengthBytes, widthOf(block.redundancy), state, expected);
+    blocks.restore(block.id, block.inode, block.stamp, block.lengthBytes, block.redundancy, state, expected);
     if (block.state !== BlockState.UNDER_RECOVERY) return;
     const open = openFileRow(this.machine.tree, block.inode);
     if (open === undefined || open.recoveryStamp === 0) return;

@@ -1,5 +1,7 @@
 import { unreachable } from '@rfs/base/assert';
+import { policyMessage, widthOf } from '@rfs/protocol/erasure-coding';
 import type {
+  BlockECReconstructionInfoProto,
   BlockProto,
   DatanodeCommandProto,
   DatanodeInfosProto,
@@ -7,7 +9,14 @@ import type {
 } from '@rfs/protocol/messages';
 import { BlockCommandProto_Action as Action, DatanodeCommandProto_Type as CommandType } from '@rfs/protocol/messages';
 import { EMPTY_TOKEN } from '@rfs/protocol/tokens';
-import type { BlockRef, DatanodeCommand, RecoveryItem, Storage, TransferItem } from '../blocks/index.js';
+import type {
+  BlockRef,
+  DatanodeCommand,
+  ReconstructionItem,
+  RecoveryItem,
+  Storage,
+  TransferItem,
+} from '../blocks/index.js';
 import { type ClockOffset, datanodeInfoMessage } from '../clients/index.js';
 
 /** Encodes a command to a datanode as a message of DatanodeProtocol. */
@@ -17,6 +26,13 @@ export function commandMessage(command: DatanodeCommand, poolId: string, clock: 
       return { cmdType: CommandType.RegisterCommand, registerCmd: {} };
     case 'transfer':
       return transferMessage(command.items, poolId, clock);
+    case 'reconstruct':
+      return {
+        cmdType: CommandType.BlockECReconstructionCommand,
+        blkECReconstructionCmd: {
+          blockECReconstructioninfo: command.items.map((item) => reconstructionMessage(item, poolId, clock)),
+        },
+      };
     case 'invalidate':
       return {
         cmdType: CommandType.BlockCommand,
@@ -56,6 +72,33 @@ function transferMessage(items: readonly TransferItem[], poolId: string, clock: 
   };
 }
 
+/**
+ * The message does not name the units of the targets. A datanode gives them the lowest units that are neither live nor
+ * excluded, so all other units are excluded (HDFS-14768, HDFS-16566).
+ */
+function reconstructionMessage(
+  { block, policy, sources, targets }: ReconstructionItem,
+  poolId: string,
+  clock: ClockOffset,
+): BlockECReconstructionInfoProto {
+  const named = new Set([...sources, ...targets].map(({ unit }) => unit));
+  const others = Array.from({ length: widthOf(policy) }, (_, unit) => unit).filter((unit) => !named.has(unit));
+  const storages = targets.map(({ storage }) => storage);
+  return {
+    block: { poolId, blockId: block.id, generationStamp: block.stamp, numBytes: block.lengthBytes },
+    sourceDnInfos: datanodes(
+      sources.map(({ storage }) => storage),
+      clock,
+    ),
+    targetDnInfos: datanodes(storages, clock),
+    targetStorageUuids: { storageUuids: storages.map(({ id }) => id) },
+    targetStorageTypes: { storageTypes: storages.map(({ type }) => type) },
+    liveBlockIndices: Uint8Array.from(sources, ({ unit }) => unit),
+    ecPolicy: policyMessage(policy),
+    excludeReconstructedIndices: Uint8Array.from(others),
+  };
+}
+
 function recoveringBlock(item: RecoveryItem, poolId: string, clock: ClockOffset): RecoveringBlockProto {
   return {
     newGenStamp: item.newStamp,
@@ -76,6 +119,8 @@ function recoveringBlock(item: RecoveryItem, poolId: string, clock: ClockOffset)
       blockTokens: [],
     },
     truncateBlock: item.truncateTo && blockMessage(item.truncateTo),
+    ecPolicy: item.group && policyMessage(item.group.policy),
+    blockIndices: item.group && Uint8Array.from(item.group.units),
   };
 }
 

@@ -48,6 +48,11 @@ export function groupId(groupNumber: number): BlockId {
   return -(groupNumber * MAX_UNITS + 1) as BlockId;
 }
 
+/** The number of the group with this id, or with a unit of this id. */
+export function groupNumberOf(id: BlockId): number {
+  return Math.floor((-id - 1) / MAX_UNITS);
+}
+
 /** The id of a unit. Unit 0 has the id of its group. Ids count down in memory where they count up on the wire. */
 export function unitId(group: BlockId, index: number): BlockId {
   return (group - index) as BlockId;

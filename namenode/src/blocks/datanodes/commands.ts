@@ -1,13 +1,16 @@
 import type { Failure } from '@rfs/base/failure';
 import type { GenerationStamp } from '@rfs/base/ids';
+import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import type { BlockRef } from '../types.js';
-import type { Storage, TransferItem } from './datanode.js';
+import type { ReconstructionItem, Storage, TransferItem } from './datanode.js';
 
 /** One RecoveringBlock: the primary makes the replicas at `locations` agree, and they get `newStamp`. */
 export interface RecoveryItem {
   readonly block: BlockRef;
   readonly newStamp: GenerationStamp;
   readonly locations: readonly Storage[];
+  /** For a block group: its policy, and the unit at each location. */
+  readonly group: { readonly policy: ErasureCodingPolicy; readonly units: readonly number[] } | undefined;
   /** The block after a truncate. Its length is the new one, and its id may be different (copy on truncate). */
   readonly truncateTo: BlockRef | undefined;
 }
@@ -16,6 +19,7 @@ export interface RecoveryItem {
 export type DatanodeCommand =
   | { readonly kind: 'register' }
   | { readonly kind: 'transfer'; readonly items: readonly TransferItem[] }
+  | { readonly kind: 'reconstruct'; readonly items: readonly ReconstructionItem[] }
   // With `unknown`, the namespace does not know the blocks. It may be wrong, so the replicas go to the datanode's trash.
   | { readonly kind: 'invalidate'; readonly blocks: readonly BlockRef[]; readonly unknown: boolean }
   | { readonly kind: 'recover'; readonly items: readonly RecoveryItem[] }

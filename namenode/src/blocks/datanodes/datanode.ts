@@ -1,4 +1,5 @@
 import type { BlockId, InodeId } from '@rfs/base/ids';
+import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import type {
   AdminState,
   BlockRef,
@@ -15,6 +16,22 @@ import { Traffic } from './traffic.js';
 export interface TransferItem {
   readonly block: BlockRef;
   readonly targets: readonly Storage[];
+}
+
+/** A storage, and the unit that it has. All replicas of a replicated block have unit 0. */
+export interface UnitLocation {
+  readonly storage: Storage;
+  readonly unit: number;
+}
+
+/** A block group, and the units that one datanode must decode and send (BlockECReconstructionInfo). */
+export interface ReconstructionItem {
+  readonly block: BlockRef;
+  readonly policy: ErasureCodingPolicy;
+  /** One for each unit that can be read. */
+  readonly sources: readonly UnitLocation[];
+  /** In ascending order of their units. */
+  readonly targets: readonly UnitLocation[];
 }
 
 /**
@@ -60,6 +77,8 @@ export class Datanode {
   balancerBandwidth = 0;
   /** The copies that this datanode must make, oldest first. */
   readonly transfers: TransferItem[] = [];
+  /** The units that this datanode must reconstruct, oldest first. */
+  readonly reconstructions: ReconstructionItem[] = [];
   /** The blocks whose recovery this datanode must lead. */
   readonly recoveries: BlockId[] = [];
   /** The encoded form of this datanode, cached here by the code that sends it to clients. */
@@ -160,6 +179,7 @@ export class Datanode {
     this.scheduledNow.fill(0);
     this.scheduledBefore.fill(0);
     this.transfers.length = 0;
+    this.reconstructions.length = 0;
     this.recoveries.length = 0;
     this.invalidates.clear();
     this.verifies.length = 0;

@@ -1,4 +1,5 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import { isStripedId } from '@rfs/protocol/erasure-coding';
 
 const CHUNK = 1024;
 
@@ -15,6 +16,8 @@ interface Chunk {
  */
 export class InvalidateBlocks {
   size = 0;
+  /** How many of the entries are units of block groups. */
+  units = 0;
   private head: Chunk = chunk();
   private tail: Chunk = this.head;
   private first = 0;
@@ -37,6 +40,7 @@ export class InvalidateBlocks {
     this.tail.unknown[this.end] = Number(unknown);
     this.end++;
     this.size++;
+    if (isStripedId(id)) this.units++;
   }
 
   /** The oldest `limit` entries. They stay in the queue. */
@@ -62,6 +66,7 @@ export class InvalidateBlocks {
     this.unknown = this.head.unknown[this.first] === 1;
     this.first++;
     this.size--;
+    if (isStripedId(this.id)) this.units--;
     if (this.size === 0) {
       this.head = this.tail;
       this.first = 0;
@@ -79,6 +84,7 @@ export class InvalidateBlocks {
     this.first = 0;
     this.end = 0;
     this.size = 0;
+    this.units = 0;
   }
 }
 

@@ -25,7 +25,7 @@ const ROUND_LIMIT = 1000;
  * More data is only kept for blocks whose good replicas differ. A majority does not decide which replica is wrong.
  * Instead, the datanodes are asked to check their replicas. A replica that does not match its checksums is reported and
  * replaced, like any other damage. If all of them match their checksums, nothing is deleted, because it is unknown
- * which one is wrong.
+ * which one is wrong. Block groups have no digests here, because their units differ by design.
  */
 export class Digests {
   private readonly replicas: Replicas;
@@ -58,13 +58,13 @@ export class Digests {
   /** A finalized replica was reported with this digest. `compare` must be called afterwards. */
   record(slot: number, ref: number, high: number, low: number): void {
     const { map, replicas } = this;
-    const index = map.storageAt(slot, ref);
+    if (map.isGroup(slot)) return;
     const flags = map.flagsAt(slot, ref);
     const known = map.printHighOf(slot) !== 0 || map.printLowOf(slot) !== 0;
     const equal = map.printHighOf(slot) === high && map.printLowOf(slot) === low;
     if (known && !equal && this.anotherHas(slot, ref, SAME_DIGEST)) {
       replicas.setFlags(slot, ref, (flags & ~SAME_DIGEST) | OTHER_DIGEST);
-      replicas.setOther(slot, index, { high, low });
+      replicas.setOther(slot, ref, { high, low });
       return;
     }
     replicas.setFlags(slot, ref, (flags & ~OTHER_DIGEST) | SAME_DIGEST);
@@ -159,7 +159,7 @@ export class Digests {
   private printOf(slot: number, ref: number): Fingerprint {
     const { map, replicas } = this;
     const other = (map.flagsAt(slot, ref) & OTHER_DIGEST) !== 0;
-    const kept = other ? replicas.otherAt(slot, map.storageAt(slot, ref)) : undefined;
+    const kept = other ? replicas.otherAt(slot, ref) : undefined;
     return kept ?? { high: map.printHighOf(slot), low: map.printLowOf(slot) };
   }
 
@@ -198,7 +198,7 @@ export class Digests {
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       const flags = map.flagsAt(slot, ref);
       if ((flags & OTHER_DIGEST) === 0) continue;
-      const other = replicas.otherAt(slot, map.storageAt(slot, ref));
+      const other = replicas.otherAt(slot, ref);
       if (other?.high !== high || other.low !== low) continue;
       replicas.setFlags(slot, ref, (flags & ~OTHER_DIGEST) | SAME_DIGEST);
     }

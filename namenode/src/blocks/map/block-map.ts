@@ -1,5 +1,14 @@
 import { assert } from '@rfs/base/assert';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
+import {
+  type ErasureCodingPolicy,
+  isStriped,
+  isStripedId,
+  type Redundancy,
+  unitBytes,
+  unitId,
+  unitIndex,
+} from '@rfs/protocol/erasure-coding';
 import type { BlockState } from '../types.js';
 import { IdIndex } from './id-index.js';
 import { NO_NODE, OverflowNodes } from './overflow.js';
@@ -28,17 +37,28 @@ export const NOT_GOOD = CORRUPT | RBW | EXCESS | MISMATCHED;
 export const STATE_MASK = 3;
 export const SAFE = 4;
 export const HAS_CORRUPT = 8;
+/** The block is a block group. This never changes. */
+export const GROUP = 16;
+
+const UNIT_SHIFT = 8;
+const FLAGS_MASK = (1 << UNIT_SHIFT) - 1;
 
 /**
- * All blocks and their replicas in typed arrays. A block with up to three replicas needs about 64 bytes, including the
+ * All blocks and their replicas in typed arrays. A block with up to three replicas needs about 67 bytes, including the
  * index. A block has a slot. Its replicas are identified by refs: 0 to 2 are inline, and higher ones are overflow
  * nodes. A slot is valid until `remove`. A ref is only valid until the next change of the same block's replicas.
+ *
+ * A block group is one block, and each of its replicas is a copy of one unit. All replicas of a replicated block count as
+ * copies of unit 0. A datanode has at most one replica of each unit.
  */
 export class BlockMap {
   private readonly segments: Segment[] = [];
   private readonly overflow = new OverflowNodes();
   private readonly index = new IdIndex(this);
   private readonly counts = [0, 0, 0, 0];
+  private readonly policies = new Map<number, ErasureCodingPolicy>();
+  /** The number of blocks that are block groups. */
+  groupCount = 0;
   private free = -1;
   /** The number of slots that were ever used. Scans go from 0 to this number. */
   highSlot = 0;
@@ -71,7 +91,7 @@ export class BlockMap {
     inode: InodeId,
     stamp: GenerationStamp,
     lengthBytes: number,
-    replication: number,
+    redundancy: Redundancy,
     state: BlockState,
   ): number {
     let slot = this.free;
@@ -88,8 +108,15 @@ export class BlockMap {
     segment.inodes[i] = inode;
     segment.stamps[i] = stamp;
     segment.lengths[i] = lengthBytes;
-    segment.replications[i] = replication;
-    segment.marks[i] = state;
+    if (isStriped(redundancy)) {
+      this.policies.set(redundancy.id, redundancy);
+      this.groupCount++;
+      segment.replications[i] = redundancy.id;
+      segment.marks[i] = state | GROUP;
+    } else {
+      segment.replications[i] = redundancy;
+      segment.marks[i] = state;
+    }
     segment.storages[i * INLINE] = NO_STORAGE;
     segment.storages[i * INLINE + 1] = NO_STORAGE;
     segment.storages[i * INLINE + 2] = NO_STORAGE;
@@ -107,6 +134,7 @@ export class BlockMap {
     const i = slot & SLOT_MASK;
     this.index.delete(segment.ids[i] as number);
     this.counts[this.stateOf(slot)]!--;
+    if (this.isGroup(slot)) this.groupCount--;
     segment.marks[i] = 0;
     segment.chains[i] = this.free;
     this.free = slot;
@@ -133,6 +161,22 @@ export class BlockMap {
     return this.at(slot).lengths[slot & SLOT_MASK] as number;
   }
 
+  isGroup(slot: number): boolean {
+    return (this.marksOf(slot) & GROUP) !== 0;
+  }
+
+  /** The policy of a block group; undefined for a replicated block. */
+  codingOf(slot: number): ErasureCodingPolicy | undefined {
+    return this.isGroup(slot) ? this.policies.get(this.replicationOf(slot)) : undefined;
+  }
+
+  /** The length of a replica of `unit`, when the block has `lengthBytes`. */
+  unitLength(slot: number, unit: number, lengthBytes = this.lengthOf(slot)): number {
+    const policy = this.codingOf(slot);
+    return policy === undefined ? lengthBytes : unitBytes(policy, lengthBytes, unit);
+  }
+
+  /** Only for a replicated block. */
   replicationOf(slot: number): number {
     return this.at(slot).replications[slot & SLOT_MASK] as number;
   }
@@ -149,13 +193,12 @@ export class BlockMap {
     return this.at(slot).queues[slot & SLOT_MASK] as number;
   }
 
-  setOwner(slot: number, inode: InodeId, replication: number): void {
-    const segment = this.at(slot);
-    segment.inodes[slot & SLOT_MASK] = inode;
-    segment.replications[slot & SLOT_MASK] = replication;
+  setOwner(slot: number, inode: InodeId): void {
+    this.at(slot).inodes[slot & SLOT_MASK] = inode;
   }
 
   setReplication(slot: number, replication: number): void {
+    assert(!this.isGroup(slot), 'a block group gets a replication factor');
     this.at(slot).replications[slot & SLOT_MASK] = replication;
   }
 
@@ -216,45 +259,48 @@ export class BlockMap {
   }
 
   flagsAt(slot: number, ref: number): number {
-    return ref < INLINE
-      ? (this.at(slot).flags[(slot & SLOT_MASK) * INLINE + ref] as number)
-      : this.overflow.flagsOf(ref - INLINE);
+    return this.cellAt(slot, ref) & FLAGS_MASK;
+  }
+
+  /** The index of the unit that the replica is a copy of. */
+  unitAt(slot: number, ref: number): number {
+    return this.cellAt(slot, ref) >>> UNIT_SHIFT;
+  }
+
+  /** The id that the replica has on its datanode. */
+  replicaIdAt(slot: number, ref: number): BlockId {
+    return unitId(this.idOf(slot), this.unitAt(slot, ref));
   }
 
   setFlagsAt(slot: number, ref: number, flags: number): void {
-    if (ref < INLINE) this.at(slot).flags[(slot & SLOT_MASK) * INLINE + ref] = flags;
-    else this.overflow.setFlags(ref - INLINE, flags);
+    this.setCellAt(slot, ref, (this.cellAt(slot, ref) & ~FLAGS_MASK) | flags);
   }
 
-  setStorageAt(slot: number, ref: number, storage: number): void {
-    if (ref < INLINE) this.at(slot).storages[(slot & SLOT_MASK) * INLINE + ref] = storage;
-    else this.overflow.setStorage(ref - INLINE, storage);
-  }
-
-  /** The ref of the replica on `storage`, or -1. */
-  find(slot: number, storage: number): number {
+  /** The ref of the replica of `unit` on `storage`, or -1. */
+  find(slot: number, storage: number, unit = 0): number {
     const segment = this.at(slot);
     const base = (slot & SLOT_MASK) * INLINE;
-    if (segment.storages[base] === storage) return 0;
-    if (segment.storages[base + 1] === storage) return 1;
-    if (segment.storages[base + 2] === storage) return 2;
+    for (let ref = 0; ref < INLINE; ref++) {
+      if (segment.storages[base + ref] === storage && this.unitAt(slot, ref) === unit) return ref;
+    }
     for (let node = segment.chains[slot & SLOT_MASK] as number; node !== NO_NODE; node = this.overflow.next(node)) {
-      if (this.overflow.storage(node) === storage) return node + INLINE;
+      if (this.overflow.storage(node) === storage && this.unitAt(slot, node + INLINE) === unit) return node + INLINE;
     }
     return -1;
   }
 
-  /** Adds a replica on a storage that has no replica of this block yet. Returns its ref. */
-  addReplica(slot: number, storage: number, flags: number): number {
+  /** Adds a replica on a storage that has no replica of this unit yet. Returns its ref. */
+  addReplica(slot: number, storage: number, flags: number, unit = 0): number {
     const segment = this.at(slot);
     const i = slot & SLOT_MASK;
+    const cell = flags | (unit << UNIT_SHIFT);
     for (let k = 0; k < INLINE; k++) {
       if (segment.storages[i * INLINE + k] !== NO_STORAGE) continue;
       segment.storages[i * INLINE + k] = storage;
-      segment.flags[i * INLINE + k] = flags;
+      segment.flags[i * INLINE + k] = cell;
       return k;
     }
-    const node = this.overflow.allocate(storage, flags, segment.chains[i] as number);
+    const node = this.overflow.allocate(storage, cell, segment.chains[i] as number);
     segment.chains[i] = node;
     return node + INLINE;
   }
@@ -267,7 +313,7 @@ export class BlockMap {
     if (head !== NO_NODE) {
       if (ref !== head + INLINE) {
         this.setStorageAt(slot, ref, this.overflow.storage(head));
-        this.setFlagsAt(slot, ref, this.overflow.flagsOf(head));
+        this.setCellAt(slot, ref, this.overflow.flagsOf(head));
       }
       segment.chains[i] = this.overflow.next(head);
       this.overflow.release(head);
@@ -285,7 +331,29 @@ export class BlockMap {
     return this.segments.length * SEGMENT_BYTES + this.index.byteLength() + this.overflow.byteLength();
   }
 
+  /** The flags of a replica together with its unit. */
+  private cellAt(slot: number, ref: number): number {
+    return ref < INLINE
+      ? (this.at(slot).flags[(slot & SLOT_MASK) * INLINE + ref] as number)
+      : this.overflow.flagsOf(ref - INLINE);
+  }
+
+  private setCellAt(slot: number, ref: number, cell: number): void {
+    if (ref < INLINE) this.at(slot).flags[(slot & SLOT_MASK) * INLINE + ref] = cell;
+    else this.overflow.setFlags(ref - INLINE, cell);
+  }
+
+  private setStorageAt(slot: number, ref: number, storage: number): void {
+    if (ref < INLINE) this.at(slot).storages[(slot & SLOT_MASK) * INLINE + ref] = storage;
+    else this.overflow.setStorage(ref - INLINE, storage);
+  }
+
   private at(slot: number): Segment {
     return this.segments[slot >>> SEGMENT_BITS] as Segment;
   }
+}
+
+/** The unit that the replica with this id is a copy of. */
+export function unitOf(replica: BlockId): number {
+  return isStripedId(replica) ? unitIndex(replica) : 0;
 }

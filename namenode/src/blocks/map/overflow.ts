@@ -11,7 +11,7 @@ export const NO_NODE = 0;
  */
 export class OverflowNodes {
   private readonly storages: Uint16Array[] = [];
-  private readonly flags: Uint8Array[] = [];
+  private readonly flags: Uint16Array[] = [];
   private readonly nexts: Int32Array[] = [];
   private free = NO_NODE;
   private high = NO_NODE + 1;
@@ -24,7 +24,7 @@ export class OverflowNodes {
       node = this.high++;
       if (node >>> CHUNK_BITS === this.storages.length) {
         this.storages.push(new Uint16Array(CHUNK));
-        this.flags.push(new Uint8Array(CHUNK));
+        this.flags.push(new Uint16Array(CHUNK));
         this.nexts.push(new Int32Array(CHUNK));
       }
     }
@@ -64,6 +64,6 @@ export class OverflowNodes {
   }
 
   byteLength(): number {
-    return this.storages.length * CHUNK * 7;
+    return this.storages.length * CHUNK * 8;
   }
 }

@@ -1,5 +1,6 @@
 import { assert } from '@rfs/base/assert';
 import type { GenerationStamp } from '@rfs/base/ids';
+import { MAX_UNITS } from '@rfs/protocol/erasure-coding';
 import type { Storage } from '../datanodes/datanode.js';
 import type { StorageTable } from '../datanodes/storage-table.js';
 import type { Fingerprint } from '../types.js';
@@ -32,21 +33,21 @@ export class Replicas {
   }
 
   /**
-   * Adds a replica on `storage`, which has no replica of this block yet. If another storage of the same datanode has
-   * one, that replica has moved, because a datanode has each block only once (DatanodeStorageInfo.addBlock). Returns
+   * Adds a replica on `storage`, which has no replica of this unit yet. If another storage of the same datanode has
+   * one, that replica has moved, because a datanode has each unit only once (DatanodeStorageInfo.addBlock). Returns
    * true when there is now one replica more.
    */
-  add(slot: number, storage: Storage, flags: number, epoch = storage.epoch): boolean {
+  add(slot: number, storage: Storage, unit: number, flags: number, epoch: number): boolean {
     const owners = this.table.owners;
     const owner = storage.datanode.index;
     let added = true;
     for (let ref = this.map.first(slot); ref >= 0; ref = this.map.next(slot, ref)) {
-      if (owners[this.map.storageAt(slot, ref)] !== owner) continue;
+      if (owners[this.map.storageAt(slot, ref)] !== owner || this.map.unitAt(slot, ref) !== unit) continue;
       this.drop(slot, ref);
       added = false;
       break;
     }
-    this.map.addReplica(slot, storage.index, (flags & ~EPOCH_MASK) | epoch);
+    this.map.addReplica(slot, storage.index, (flags & ~EPOCH_MASK) | epoch, unit);
     storage.replicaCount++;
     count(storage, epoch, 1);
     return added;
@@ -62,8 +63,8 @@ export class Replicas {
       storage.replicaCount--;
       count(storage, flags & EPOCH_MASK, -1);
     }
-    if ((flags & MISMATCHED) !== 0) this.odd.delete(slot * STORAGE_SPAN + index);
-    if ((flags & OTHER_DIGEST) !== 0) this.others.delete(slot * STORAGE_SPAN + index);
+    if ((flags & MISMATCHED) !== 0) this.odd.delete(this.keyOf(slot, ref));
+    if ((flags & OTHER_DIGEST) !== 0) this.others.delete(this.keyOf(slot, ref));
     if ((flags & EXCESS) !== 0) this.excessCount--;
     this.map.removeReplica(slot, ref);
   }
@@ -79,20 +80,20 @@ export class Replicas {
       count(storage, beforeEpoch, -1);
       count(storage, epoch, 1);
     }
-    if ((before & ~EPOCH_MASK) !== (flags & ~EPOCH_MASK)) this.settle(slot, storage.index, before, flags);
+    if ((before & ~EPOCH_MASK) !== (flags & ~EPOCH_MASK)) this.settle(slot, ref, before, flags);
     this.map.setFlagsAt(slot, ref, (flags & ~EPOCH_MASK) | epoch);
   }
 
   /** Changes the flags of a replica that was not reported. */
   setFlags(slot: number, ref: number, flags: number): void {
     const before = this.map.flagsAt(slot, ref);
-    this.settle(slot, this.map.storageAt(slot, ref), before, flags);
+    this.settle(slot, ref, before, flags);
     this.map.setFlagsAt(slot, ref, (flags & ~EPOCH_MASK) | (before & EPOCH_MASK));
   }
 
   /** Records the real stamp and length of an ODD replica. */
-  setMismatch(slot: number, storageIndex: number, stamp: GenerationStamp, lengthBytes: number): void {
-    this.odd.set(slot * STORAGE_SPAN + storageIndex, { stamp, lengthBytes });
+  setMismatch(slot: number, ref: number, stamp: GenerationStamp, lengthBytes: number): void {
+    this.odd.set(this.keyOf(slot, ref), { stamp, lengthBytes });
   }
 
   /** The number of replicas with the flag OTHER_DIGEST. */
@@ -101,28 +102,32 @@ export class Replicas {
   }
 
   /** Records the digest of a replica with the flag OTHER_DIGEST. */
-  setOther(slot: number, storageIndex: number, print: Fingerprint): void {
-    this.others.set(slot * STORAGE_SPAN + storageIndex, print);
+  setOther(slot: number, ref: number, print: Fingerprint): void {
+    this.others.set(this.keyOf(slot, ref), print);
   }
 
   /** The digest of a replica with the flag OTHER_DIGEST. */
-  otherAt(slot: number, storageIndex: number): Fingerprint | undefined {
-    return this.others.get(slot * STORAGE_SPAN + storageIndex);
+  otherAt(slot: number, ref: number): Fingerprint | undefined {
+    return this.others.get(this.keyOf(slot, ref));
   }
 
   /** The stamp that the replica has on its datanode. */
   stampAt(slot: number, ref: number): GenerationStamp {
     if ((this.map.flagsAt(slot, ref) & MISMATCHED) !== 0) {
-      const odd = this.odd.get(slot * STORAGE_SPAN + this.map.storageAt(slot, ref));
+      const odd = this.odd.get(this.keyOf(slot, ref));
       if (odd !== undefined) return odd.stamp;
     }
     return this.map.stampOf(slot);
   }
 
+  private keyOf(slot: number, ref: number): number {
+    return (slot * STORAGE_SPAN + this.map.storageAt(slot, ref)) * MAX_UNITS + this.map.unitAt(slot, ref);
+  }
+
   /** Updates everything else that depends on the flags of a replica. */
-  private settle(slot: number, index: number, before: number, after: number): void {
-    if ((before & MISMATCHED) !== 0 && (after & MISMATCHED) === 0) this.odd.delete(slot * STORAGE_SPAN + index);
-    if ((before & OTHER_DIGEST) !== 0 && (after & OTHER_DIGEST) === 0) this.others.delete(slot * STORAGE_SPAN + index);
+  private settle(slot: number, ref: number, before: number, after: number): void {
+    if ((before & MISMATCHED) !== 0 && (after & MISMATCHED) === 0) this.odd.delete(this.keyOf(slot, ref));
+    if ((before & OTHER_DIGEST) !== 0 && (after & OTHER_DIGEST) === 0) this.others.delete(this.keyOf(slot, ref));
     this.excessCount += ((after & EXCESS) === 0 ? 0 : 1) - ((before & EXCESS) === 0 ? 0 : 1);
   }
 }

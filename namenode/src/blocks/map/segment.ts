@@ -17,9 +17,11 @@ export class Segment {
   readonly printsLow: Uint32Array;
   /** The first node of the overflow chain. For a free slot, the next free slot. */
   readonly chains: Int32Array;
+  /** The replication factor, or the id of a block group's policy. */
   readonly replications: Uint16Array;
   readonly storages: Uint16Array;
-  readonly flags: Uint8Array;
+  /** The flags of a replica in the low byte, and its unit in the high byte. */
+  readonly flags: Uint16Array;
   readonly marks: Uint8Array;
   /** The bits of the redundancy queues, see LowRedundancyBlocks. */
   readonly queues: Uint8Array;
@@ -44,10 +46,10 @@ export class Segment {
     this.chains = next(Int32Array);
     this.replications = next(Uint16Array);
     this.storages = next(Uint16Array, INLINE);
-    this.flags = next(Uint8Array, INLINE);
+    this.flags = next(Uint16Array, INLINE);
     this.marks = next(Uint8Array);
     this.queues = next(Uint8Array);
   }
 }
 
-export const SEGMENT_BYTES = SEGMENT * (4 * 8 + 2 + 1 + 1 + INLINE * 3 + 8 + 4);
+export const SEGMENT_BYTES = SEGMENT * (4 * 8 + 2 + 1 + 1 + INLINE * 4 + 8 + 4);

@@ -13,18 +13,18 @@ const NEW = 1002 as GenerationStamp;
 type Report = Parameters<UnderConstruction['addReported']>;
 
 test('if a datanode reports two replicas, the newer one counts, whichever volume reports first', () => {
-  const newer: Report = [second, NEW, 700, true];
+  const newer: Report = [second, 0, NEW, 700, true];
   const olderOnes: Report[] = [
-    [first, OLD, 900, true],
-    [first, OLD, 900, false],
-    [first, NEW, 900, false],
+    [first, 0, OLD, 900, true],
+    [first, 0, OLD, 900, false],
+    [first, 0, NEW, 900, false],
   ];
   for (const older of olderOnes) {
     for (const reports of [
       [older, newer],
       [newer, older],
     ]) {
-      const block = new UnderConstruction([]);
+      const block = new UnderConstruction([], false);
       for (const report of reports) block.addReported(...report);
       assert.deepEqual(
         block.reported.map(({ storage, stamp, lengthBytes }) => [storage === second, stamp, lengthBytes]),
@@ -35,8 +35,8 @@ test('if a datanode reports two replicas, the newer one counts, whichever volume
 });
 
 test('a new report of a volume replaces its earlier one', () => {
-  const block = new UnderConstruction([]);
-  block.addReported(first, OLD, 900, true);
-  block.addReported(first, NEW, 900, false);
-  assert.deepEqual([block.of(first)?.stamp, block.of(first)?.finalized], [NEW, false]);
+  const block = new UnderConstruction([], false);
+  block.addReported(first, 0, OLD, 900, true);
+  block.addReported(first, 0, NEW, 900, false);
+  assert.deepEqual([block.of(first, 0)?.stamp, block.of(first, 0)?.finalized], [NEW, false]);
 });

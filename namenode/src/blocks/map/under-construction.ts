@@ -6,6 +6,7 @@ import type { BlockRef, DatanodeRegistration } from '../types.js';
 /** What a storage has reported about its replica of an incomplete block (ReplicaUnderConstruction). */
 export interface ReportedReplica {
   storage: Storage;
+  readonly unit: number;
   stamp: GenerationStamp;
   lengthBytes: number;
   finalized: boolean;
@@ -25,7 +26,10 @@ export interface OrderedRecovery {
 
 /** Additional information about a block until it is complete (BlockUnderConstructionFeature). */
 export class UnderConstruction {
-  /** The storages that the client writes to, according to the log. */
+  /**
+   * The storages that the client writes to, according to the log. In a block group the position is the unit, and a unit
+   * that has failed has an empty uuid.
+   */
   expected: readonly StorageRef[];
   readonly reported: ReportedReplica[] = [];
   recovery: OrderedRecovery | undefined = undefined;
@@ -33,20 +37,24 @@ export class UnderConstruction {
   readonly tried: Datanode[] = [];
   /** The datanodes that are named in the latest recovery order. They are asked what data they have. */
   asked: readonly Datanode[] = [];
+  private readonly isGroup: boolean;
 
-  constructor(expected: readonly StorageRef[]) {
+  constructor(expected: readonly StorageRef[], isGroup: boolean) {
     this.expected = expected;
+    this.isGroup = isGroup;
   }
 
-  expects(storage: Storage): boolean {
-    for (const ref of this.expected) {
-      if (ref.datanodeUuid === storage.datanode.uuid) return true;
-    }
-    return false;
+  /** The unit that is written to this position of `expected`. */
+  unitAt(position: number): number {
+    return this.isGroup ? position : 0;
   }
 
-  of(storage: Storage): ReportedReplica | undefined {
-    for (const replica of this.reported) if (replica.storage === storage) return replica;
+  expects(storage: Storage, unit: number): boolean {
+    return this.expected.some((ref, at) => ref.datanodeUuid === storage.datanode.uuid && this.unitAt(at) === unit);
+  }
+
+  of(storage: Storage, unit: number): ReportedReplica | undefined {
+    for (const replica of this.reported) if (replica.storage === storage && replica.unit === unit) return replica;
     return undefined;
   }
 
@@ -55,9 +63,9 @@ export class UnderConstruction {
    * about a newer replica. This is necessary because volumes report in any order, and a volume that was missing for a
    * while still has its old data.
    */
-  addReported(storage: Storage, stamp: GenerationStamp, lengthBytes: number, finalized: boolean): void {
+  addReported(storage: Storage, unit: number, stamp: GenerationStamp, lengthBytes: number, finalized: boolean): void {
     for (const replica of this.reported) {
-      if (replica.storage.datanode !== storage.datanode) continue;
+      if (replica.storage.datanode !== storage.datanode || replica.unit !== unit) continue;
       const isOlder = stamp < replica.stamp || (stamp === replica.stamp && replica.finalized && !finalized);
       if (replica.storage !== storage && isOlder) return;
       replica.storage = storage;
@@ -66,11 +74,11 @@ export class UnderConstruction {
       replica.finalized = finalized;
       return;
     }
-    this.reported.push({ storage, stamp, lengthBytes, finalized });
+    this.reported.push({ storage, unit, stamp, lengthBytes, finalized });
   }
 
-  forget(storage: Storage): void {
-    const at = this.reported.findIndex((replica) => replica.storage === storage);
+  forget(storage: Storage, unit: number): void {
+    const at = this.reported.findIndex((replica) => replica.storage === storage && replica.unit === unit);
     if (at >= 0) this.reported.splice(at, 1);
   }
 }

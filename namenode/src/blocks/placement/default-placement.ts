@@ -1,3 +1,4 @@
+import { isStriped, type Redundancy } from '@rfs/protocol/erasure-coding';
 import type { BlockManagerConfig } from '../config.js';
 import type { Datanode, Storage } from '../datanodes/datanode.js';
 import type { ReaderLocation } from '../datanodes/topology.js';
@@ -14,7 +15,7 @@ const TOLERATED_HEARTBEATS = 4;
 /**
  * The rule of HDFS (BlockPlacementPolicyDefault): the first replica is on the writer's own datanode, or near it. The
  * second is on another rack. The third is on the same rack as the second. More replicas go anywhere, with a limit per
- * rack. This is the default block placement.
+ * rack. The units of a block group are spread evenly over the racks (BlockPlacementPolicyRackFaultTolerant).
  */
 export class DefaultPlacement implements PlacementPolicy {
   private readonly topology: Topology;
@@ -36,13 +37,13 @@ export class DefaultPlacement implements PlacementPolicy {
     const limit = rackLimit(this.topology, request.chosen.length, request.replicas);
     if (limit.replicas <= 0) return [];
     const results = this.choose(request, limit.replicas, limit.perRack, nowMs);
-    return this.pipeline(request.writer, results);
+    return request.striped === true ? results : this.pipeline(request.writer, results);
   }
 
-  missingRacks(storages: readonly Storage[], replication: number): number {
+  missingRacks(storages: readonly Storage[], redundancy: Redundancy): number {
     if (!this.topology.everMultiRack) return 0;
     const racks = distinctRacks(storages);
-    const wanted = Math.min(2, replication);
+    const wanted = isStriped(redundancy) ? Math.min(storages.length, this.topology.rackCount) : Math.min(2, redundancy);
     return wanted <= racks || racks >= this.topology.rackCount ? 0 : wanted - racks;
   }
 

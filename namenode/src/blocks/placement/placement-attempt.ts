@@ -23,7 +23,8 @@ const QUICK_DRAWS = 8;
 export class PlacementAttempt {
   private readonly world: PlacementWorld;
   private readonly request: PlacementRequest;
-  private readonly perRack: number;
+  /** The most storages on one rack. */
+  private perRack: number;
   private readonly nowMs: number;
   private readonly maxLoad: number;
   /** `request.chosen`, followed by the storages that this attempt adds. */
@@ -53,7 +54,8 @@ export class PlacementAttempt {
     this.types = this.typesLeft(wanted, unavailable);
     this.chooseFavored(wanted);
     for (;;) {
-      if (this.types.length > 0) this.inOrder(wanted);
+      if (this.types.length > 0 && request.striped === true) this.acrossRacks(wanted);
+      else if (this.types.length > 0) this.inOrder(wanted);
       if (this.results.length >= wanted) break;
       this.world.exclusions.rollBack(base);
       for (const storage of this.results) this.world.exclusions.add(storage.datanode);
@@ -107,6 +109,15 @@ export class PlacementAttempt {
     while (results.length < wanted && this.random(undefined, undefined));
   }
 
+  /** Uses every rack once before it uses any rack twice, and so on. */
+  private acrossRacks(wanted: number): void {
+    const results = this.results;
+    if (results.length === 0 && !this.first()) return;
+    for (this.perRack = 1; this.perRack <= wanted; this.perRack++) {
+      while (results.length < wanted && this.random(undefined, undefined));
+    }
+  }
+
   /** Chooses the writer's own datanode, else its rack, else any datanode (chooseLocalStorage). */
   private first(): boolean {
     const writer = this.request.writer;
@@ -158,6 +169,8 @@ export class PlacementAttempt {
 
   private eligible(datanode: Datanode, outside: Rack | undefined): boolean {
     if (datanode.rack === outside || this.world.exclusions.has(datanode)) return false;
+    // The limit of a block group rises, so the datanode must not be tried and excluded now.
+    if (this.request.striped === true && !this.rackHasRoom(datanode)) return false;
     return this.types.some((type) => datanode.hasType(type));
   }
 
@@ -182,6 +195,10 @@ export class PlacementAttempt {
     if (!datanode.inService) return false;
     if (this.avoidStale && this.refusesAsStale(datanode)) return false;
     if (considerLoad && this.avoidBusy && this.maxLoad > 0 && datanode.xceiverCount > this.maxLoad) return false;
+    return this.rackHasRoom(datanode);
+  }
+
+  private rackHasRoom(datanode: Datanode): boolean {
     let onRack = 1;
     for (const storage of this.results) if (storage.datanode.rack === datanode.rack) onRack++;
     return onRack <= this.perRack;

@@ -1,3 +1,4 @@
+import type { Redundancy } from '@rfs/protocol/erasure-coding';
 import type { StoragePolicy } from '../../namespace/index.js';
 import type { Datanode, Storage } from '../datanodes/datanode.js';
 import type { ReaderLocation } from '../datanodes/topology.js';
@@ -25,6 +26,8 @@ export interface PlacementRequest {
   readonly avoidLocalNode: boolean;
   /** AddBlockFlag.NO_LOCAL_RACK. */
   readonly avoidLocalRack: boolean;
+  /** The storages are for units of a block group, so they are spread evenly over the racks. They are no pipeline. */
+  readonly striped?: boolean;
 }
 
 /** A request to choose replicas of a block for deletion. */
@@ -50,7 +53,10 @@ export interface DeleteRequest {
 export interface PlacementPolicy {
   /** Returns storages of different datanodes in pipeline order; fewer than requested when there are no more. */
   chooseTargets(request: PlacementRequest, nowMs: number): Storage[];
-  /** On how many more racks a block on these storages needs a replica; 0 when it is well placed. */
-  missingRacks(storages: readonly Storage[], replication: number): number;
+  /**
+   * On how many more racks a block on these storages needs a replica; 0 when it is well placed. A block group wants a
+   * rack for each of the storages, as far as there are racks.
+   */
+  missingRacks(storages: readonly Storage[], redundancy: Redundancy): number;
   chooseToDelete(request: DeleteRequest, nowMs: number): Storage[];
 }

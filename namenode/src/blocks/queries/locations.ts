@@ -1,9 +1,10 @@
 import type { BlockId } from '@rfs/base/ids';
 import type { BlockContext } from '../context.js';
-import type { Storage } from '../datanodes/datanode.js';
+import type { Storage, UnitLocation } from '../datanodes/datanode.js';
 import { ALIVE, DECOMMISSIONED, DECOMMISSIONING, IN_MAINTENANCE, MAINTENANCE } from '../datanodes/storage-table.js';
 import type { ReaderLocation } from '../datanodes/topology.js';
 import { distance, rackDistance } from '../datanodes/topology.js';
+import { readableUnits } from '../groups/group-locations.js';
 import { CORRUPT, MISMATCHED, NOT_GOOD, RBW } from '../map/block-map.js';
 import type { BlockRecovery } from '../redundancy/block-recovery.js';
 import { BlockState } from '../types.js';
@@ -12,9 +13,9 @@ import { BlockState } from '../types.js';
 export interface BlockLocations {
   /** The nearest storage is first. Replicas on stale or decommissioning datanodes are last. */
   readonly storages: readonly Storage[];
-  /** For a block group: the index of the unit on each storage. */
+  /** For a block group: the unit on each storage. They ascend, and the better one of two copies is first. */
   readonly units?: readonly number[];
-  /** All known replicas are corrupt. They are still listed. */
+  /** All known replicas are corrupt, or so many units that the others are not enough. They are still listed. */
   readonly corrupt: boolean;
 }
 
@@ -37,6 +38,11 @@ export class Locations {
     const slot = this.context.map.slotOf(block);
     if (slot < 0) return undefined;
     const open = this.context.map.stateOf(slot) === BlockState.COMPLETE ? undefined : this.context.open.get(slot);
+    if (this.context.map.isGroup(slot)) {
+      if (open !== undefined) return this.ofGroup(this.recovery.units(slot, open), false);
+      const { found, corrupt } = readableUnits(this.context, slot);
+      return this.ofGroup(found, corrupt);
+    }
     if (open !== undefined) {
       const storages = this.recovery.locations(slot, open);
       return { storages: this.sort(storages, reader), corrupt: false };
@@ -48,6 +54,11 @@ export class Locations {
     if (surplus.length > 0) return { storages: this.sort(surplus, reader), corrupt: false };
     const bad = this.readable(slot, RBW);
     return { storages: this.sort(bad, reader), corrupt: bad.length > 0 };
+  }
+
+  private ofGroup(found: UnitLocation[], corrupt: boolean): BlockLocations {
+    found.sort((a, b) => a.unit - b.unit || this.weight(a.storage, undefined) - this.weight(b.storage, undefined));
+    return { storages: found.map(({ storage }) => storage), units: found.map(({ unit }) => unit), corrupt };
   }
 
   /** The replicas that have none of the flags in `without`, on living storages that are not in maintenance. */

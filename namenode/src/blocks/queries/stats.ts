@@ -22,6 +22,7 @@ export function clusterStats(
   let writtenBytesPerSecond = 0;
   let deadDatanodes = 0;
   let pendingDeletionBlocks = 0;
+  let pendingDeletionUnits = 0;
   for (const datanode of datanodes.all()) {
     if (!datanode.alive) {
       deadDatanodes++;
@@ -31,6 +32,7 @@ export function clusterStats(
     readBytesPerSecond += datanode.traffic.readBytesPerSecond ?? 0;
     writtenBytesPerSecond += datanode.traffic.writtenBytesPerSecond ?? 0;
     pendingDeletionBlocks += datanode.invalidates.size;
+    pendingDeletionUnits += datanode.invalidates.units;
     // Space on datanodes that are not in service, or that cannot be written to, does not count (DatanodeStats.add).
     if (datanode.adminState !== 'NORMAL') continue;
     capacityBytes += datanode.capacityBytes;
@@ -67,5 +69,14 @@ export function clusterStats(
     queuedMessages,
     bytesInFuture: context.future.bytes,
     disputedBlocks: context.digests.disputedCount,
+    groups: {
+      blocks: context.map.groupCount,
+      lowRedundancyBlocks: low.groupCounts.subarray(0, Priority.MISSING).reduce((sum, count) => sum + count),
+      highestPriorityLowRedundancyBlocks: low.groupCounts[Priority.HIGHEST] as number,
+      corruptReplicaBlocks: redundancy.corruptUnitGroups,
+      missingBlocks: low.groupCounts[Priority.MISSING] as number,
+      pendingDeletionBlocks: pendingDeletionUnits,
+      bytesInFuture: context.future.unitBytes,
+    },
   };
 }

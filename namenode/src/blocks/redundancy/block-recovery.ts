@@ -1,7 +1,7 @@
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import type { BlockContext } from '../context.js';
 import type { RecoveryItem } from '../datanodes/commands.js';
-import type { Datanode, Storage } from '../datanodes/datanode.js';
+import type { Datanode, Storage, UnitLocation } from '../datanodes/datanode.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
 import type { UnderConstruction } from '../map/under-construction.js';
 import type { BlockRef } from '../types.js';
@@ -112,41 +112,53 @@ export class BlockRecovery {
   /** Returns the recoveries that the datanode must lead, without those that have ended in the meantime. */
   pollCommands(datanode: Datanode): RecoveryItem[] {
     const items: RecoveryItem[] = [];
-    const { map } = this.context;
+    const { map, config, nowMs } = this.context;
     for (const id of datanode.recoveries.splice(0)) {
       const construction = this.find(id);
       const recovery = construction?.recovery;
       if (construction === undefined || recovery === undefined) continue;
       const slot = map.slotOf(id);
-      const all = this.locations(slot, construction);
-      const fresh = all.filter((at) => !at.datanode.isStale(this.context.nowMs, this.context.config.staleIntervalMs));
-      const locations = fresh.length > 1 ? fresh : all;
+      const policy = map.codingOf(slot);
+      const all = this.units(slot, construction);
+      const fresh = all.filter(({ storage }) => !storage.datanode.isStale(nowMs, config.staleIntervalMs));
+      // Each unit that is left out could make the recovered block group shorter.
+      const asked = fresh.length > 1 && policy === undefined ? fresh : all;
+      const locations = asked.map(({ storage }) => storage);
       construction.asked = locations.map((at) => at.datanode);
       recovery.sentTo = datanode.registration;
       items.push({
         block: { id, stamp: map.stampOf(slot), lengthBytes: map.lengthOf(slot) },
         newStamp: recovery.newStamp,
         locations,
+        group: policy && { policy, units: asked.map(({ unit }) => unit) },
         truncateTo: recovery.truncateTo,
       });
     }
     return items;
   }
 
-  /** The live storages that should have a replica with the current stamp, or have reported one. One per datanode. */
+  /** The live storages that should have a replica with the current stamp, or have reported one. */
   locations(slot: number, construction: UnderConstruction): Storage[] {
+    return this.units(slot, construction).map(({ storage }) => storage);
+  }
+
+  /** The same with their units. One for each datanode and unit. */
+  units(slot: number, construction: UnderConstruction): UnitLocation[] {
     const stamp = this.context.map.stampOf(slot);
-    const storages: Storage[] = [];
+    const found: UnitLocation[] = [];
     for (const replica of construction.reported) {
-      if (replica.stamp < stamp && !construction.expects(replica.storage)) continue;
-      if (this.context.table.has(replica.storage)) storages.push(replica.storage);
+      if (replica.stamp < stamp && !construction.expects(replica.storage, replica.unit)) continue;
+      if (this.context.table.has(replica.storage)) found.push(replica);
     }
-    for (const ref of construction.expected) {
+    for (const [at, ref] of construction.expected.entries()) {
       const storage = this.datanodes.storage(ref.datanodeUuid, ref.storageId);
-      if (storage !== undefined && !storages.some((other) => other.datanode === storage.datanode))
-        storages.push(storage);
+      const unit = construction.unitAt(at);
+      if (storage === undefined) continue;
+      if (!found.some((other) => other.storage.datanode === storage.datanode && other.unit === unit)) {
+        found.push({ storage, unit });
+      }
     }
-    return storages.filter((storage) => storage.datanode.alive && storage.health !== 'FAILED');
+    return found.filter(({ storage }) => storage.datanode.alive && storage.health !== 'FAILED');
   }
 
   /** What is known about the datanodes that may have data of an incomplete block. */

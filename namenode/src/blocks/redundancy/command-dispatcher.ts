@@ -1,9 +1,10 @@
 import { assert } from '@rfs/base/assert';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from '../context.js';
 import type { DatanodeCommand } from '../datanodes/commands.js';
 import type { Datanode } from '../datanodes/datanode.js';
-import { EXCESS } from '../map/block-map.js';
+import { EXCESS, unitOf } from '../map/block-map.js';
 import type { BlockRef } from '../types.js';
 import type { BlockRecovery } from './block-recovery.js';
 import { isDispensable } from './deletion.js';
@@ -42,6 +43,9 @@ export class CommandDispatcher {
     const streams = Math.max(0, limit - xmitsInProgress);
     const items = datanode.transfers.splice(0, streams);
     if (items.length > 0) commands.push({ kind: 'transfer', items });
+    // One reconstruction is sent even if the copies take all free streams, so that they never keep it out.
+    const groups = datanode.reconstructions.splice(0, Math.max(streams - items.length, Math.min(streams, 1)));
+    if (groups.length > 0) commands.push({ kind: 'reconstruct', items: groups });
     const { known, unknown } = this.invalidates(datanode);
     if (known.length > 0) commands.push({ kind: 'invalidate', blocks: known, unknown: false });
     if (unknown.length > 0) commands.push({ kind: 'invalidate', blocks: unknown, unknown: true });
@@ -57,8 +61,8 @@ export class CommandDispatcher {
     const { map } = this.context;
     const blocks: BlockRef[] = [];
     for (const id of datanode.verifies.splice(0, this.context.config.invalidateLimit)) {
-      const slot = map.slotOf(id);
-      if (slot >= 0) blocks.push({ id, stamp: map.stampOf(slot), lengthBytes: map.lengthOf(slot) });
+      const slot = map.slotOf(owningBlockId(id));
+      if (slot >= 0) blocks.push({ id, stamp: map.stampOf(slot), lengthBytes: map.unitLength(slot, unitOf(id)) });
     }
     return blocks;
   }
@@ -83,10 +87,10 @@ export class CommandDispatcher {
   /** Checks a deletion again at the last moment. An excess replica that is needed again stays. */
   private isStillInvalid(datanode: Datanode, id: BlockId): boolean {
     const { map, table, replicas } = this.context;
-    const slot = map.slotOf(id);
+    const slot = map.slotOf(owningBlockId(id));
     if (slot < 0) return true;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      if (table.owners[map.storageAt(slot, ref)] !== datanode.index) continue;
+      if (table.owners[map.storageAt(slot, ref)] !== datanode.index || map.replicaIdAt(slot, ref) !== id) continue;
       const flags = map.flagsAt(slot, ref);
       if ((flags & EXCESS) === 0) return false;
       if (isDispensable(this.context, slot, ref)) return true;

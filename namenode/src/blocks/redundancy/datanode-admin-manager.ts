@@ -1,9 +1,10 @@
 import { assert } from '@rfs/base/assert';
 import type { BlockContext } from '../context.js';
-import type { Datanode, Storage } from '../datanodes/datanode.js';
+import type { Datanode, UnitLocation } from '../datanodes/datanode.js';
 import { LeavingServiceStatus } from '../datanodes/datanode.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
 import { DECOMMISSIONING, ENTERING_MAINTENANCE } from '../datanodes/storage-table.js';
+import { groupAllowsLeaving } from '../groups/group-redundancy.js';
 import { type AdminState, BlockState } from '../types.js';
 import type { BlockRecovery } from './block-recovery.js';
 import { ReplicaCounts } from './counts.js';
@@ -227,10 +228,11 @@ export class DatanodeAdminManager {
       const index = map.storageAt(slot, ref);
       if (((table.bits[index] as number) & LEAVING) === 0) continue;
       const datanode = table.get(index)?.datanode;
-      if (datanode !== undefined) holders = [...holders, datanode];
+      if (datanode !== undefined && !holders.includes(datanode)) holders = [...holders, datanode];
     }
     if (map.stateOf(slot) === BlockState.COMPLETE) return holders;
-    for (const { datanode } of this.writtenAt(slot)) {
+    for (const { storage } of this.writtenAt(slot)) {
+      const { datanode } = storage;
       if (!leaves(datanode) || holders.includes(datanode)) continue;
       holders = [...holders, datanode];
     }
@@ -257,12 +259,13 @@ export class DatanodeAdminManager {
    */
   private isSufficient(slot: number, leaving: Datanode): boolean {
     const { map, config, placement, topology } = this.context;
+    if (map.isGroup(slot)) return groupAllowsLeaving(this.context, slot, leaving, this.writtenAt(slot));
     const { counts } = this;
     const live = counts.live - counts.liveStale;
     const state = map.stateOf(slot);
     const maintenance = leaving.underMaintenance;
     if (state === BlockState.UNDER_CONSTRUCTION) {
-      const serving = this.writtenAt(slot).filter(({ datanode }) => datanode.inService);
+      const serving = this.writtenAt(slot).filter(({ storage }) => storage.datanode.inService);
       return serving.length >= config.minReplication;
     }
     if (state === BlockState.COMMITTED) return live >= config.minReplication;
@@ -275,9 +278,9 @@ export class DatanodeAdminManager {
     return placement.missingRacks(this.redundancy.spread(slot), expected) === 0;
   }
 
-  private writtenAt(slot: number): Storage[] {
+  private writtenAt(slot: number): UnitLocation[] {
     const construction = this.context.open.get(slot);
-    return construction === undefined ? [] : this.recovery.locations(slot, construction);
+    return construction === undefined ? [] : this.recovery.units(slot, construction);
   }
 }
 

@@ -1,7 +1,9 @@
 import { assert } from '@rfs/base/assert';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from '../context.js';
 import type { Datanode } from '../datanodes/datanode.js';
+import { isUnitDispensable } from '../groups/surplus-units.js';
 import { CORRUPT, EXCESS } from '../map/block-map.js';
 import { BlockState } from '../types.js';
 import { ReplicaCounts } from './counts.js';
@@ -14,7 +16,7 @@ const counts = new ReplicaCounts();
  */
 export function orderDeletion(context: BlockContext, slot: number, ref: number, datanode: Datanode): void {
   const { map, replicas } = context;
-  const id = map.idOf(slot);
+  const id = map.replicaIdAt(slot, ref);
   replicas.setFlags(slot, ref, map.flagsAt(slot, ref) | EXCESS);
   assert(context.populating, `a namenode that does not know all replicas deletes one of blk_${id}`);
   assert(isDispensable(context, slot, ref), `the replica of blk_${id} on ${datanode.name} is needed`);
@@ -32,7 +34,10 @@ export function orderOrphanDeletion(
   datanode: Datanode,
 ): void {
   assert(context.populating && !context.rebuilding, `a namenode that does not know all blocks deletes blk_${id}`);
-  assert(context.map.slotOf(id) < 0 && !(stamp > context.maxStamp), `blk_${id}_${stamp} is not an orphan`);
+  assert(
+    context.map.slotOf(owningBlockId(id)) < 0 && !(stamp > context.maxStamp),
+    `blk_${id}_${stamp} is not an orphan`,
+  );
   datanode.invalidates.push(id, stamp, true);
 }
 
@@ -42,6 +47,7 @@ export function orderOrphanDeletion(
  */
 export function isDispensable(context: BlockContext, slot: number, ref: number): boolean {
   const { map, table, digests } = context;
+  if (map.isGroup(slot)) return isUnitDispensable(context, slot, ref);
   if ((map.flagsAt(slot, ref) & CORRUPT) !== 0) return mayDeleteCorrupt(context, slot);
   if (map.stateOf(slot) !== BlockState.COMPLETE || digests.disputeOf(slot) !== undefined) return false;
   counts.count(map, table, slot);

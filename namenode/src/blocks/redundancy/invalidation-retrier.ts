@@ -56,7 +56,7 @@ export class InvalidationRetrier {
       if ((map.flagsAt(slot, ref) & EXCESS) === 0) continue;
       const datanode = table.get(map.storageAt(slot, ref))?.datanode;
       if (datanode === undefined || !this.told.has(datanode)) continue;
-      datanode.invalidates.push(map.idOf(slot), replicas.stampAt(slot, ref));
+      datanode.invalidates.push(map.replicaIdAt(slot, ref), replicas.stampAt(slot, ref));
     }
   }
 }

@@ -12,6 +12,9 @@ export const Priority = {
 } as const;
 export type Priority = (typeof Priority)[keyof typeof Priority];
 
+/** What became of a block that was taken from a queue. */
+export type Outcome = 'ordered' | 'waits' | 'no target';
+
 const WORKED_LEVELS = 4;
 const LEVEL_SHIFT = 4;
 
@@ -39,6 +42,8 @@ export function priorityOf(live: number, outOfService: number, expected: number)
  */
 export class LowRedundancyBlocks {
   readonly counts = new Int32Array(6);
+  /** The part of `counts` that is block groups. */
+  readonly groupCounts = new Int32Array(6);
   private readonly map: BlockMap;
   private readonly rings: SlotRing[] = [];
 
@@ -51,7 +56,7 @@ export class LowRedundancyBlocks {
     return ((this.map.queuesOf(slot) >>> LEVEL_SHIFT) - 1) as Priority;
   }
 
-  /** True when no good replica of the block is left. */
+  /** True when no good replica of the block is left, or too few units of a block group. */
   isMissing(slot: number): boolean {
     return this.priorityAt(slot) >= Priority.MISSING;
   }
@@ -60,8 +65,8 @@ export class LowRedundancyBlocks {
     const bits = this.map.queuesOf(slot);
     const before = (bits >>> LEVEL_SHIFT) - 1;
     if (before === level) return;
-    if (before >= 0) this.counts[before] = (this.counts[before] as number) - 1;
-    if (level >= 0) this.counts[level] = (this.counts[level] as number) + 1;
+    recount(this.counts, before, level);
+    if (this.map.isGroup(slot)) recount(this.groupCounts, before, level);
     const rings = bits & ((1 << LEVEL_SHIFT) - 1);
     this.map.setQueues(slot, rings | ((level + 1) << LEVEL_SHIFT));
     this.enqueue(slot);
@@ -106,6 +111,11 @@ export class LowRedundancyBlocks {
   private at(level: number): number {
     return this.counts[level] as number;
   }
+}
+
+function recount(counts: Int32Array, before: number, after: number): void {
+  if (before >= 0) counts[before] = (counts[before] as number) - 1;
+  if (after >= 0) counts[after] = (counts[after] as number) + 1;
 }
 
 /** A first-in, first-out queue of slots, in a buffer whose size is a power of two. */

@@ -2,11 +2,12 @@ import { assert } from '@rfs/base/assert';
 import type { BlockContext } from '../context.js';
 import type { Datanode, Storage } from '../datanodes/datanode.js';
 import { ALIVE, DECOMMISSIONED, IN_MAINTENANCE, SERVICE_MASK } from '../datanodes/storage-table.js';
+import { GroupReconstruction } from '../groups/group-reconstruction.js';
 import { CORRUPT, EXCESS, NOT_GOOD } from '../map/block-map.js';
 import { BlockState } from '../types.js';
 import { ReplicaCounts } from './counts.js';
 import { mayDeleteCorrupt, orderDeletion } from './deletion.js';
-import { Priority, QUEUES } from './low-redundancy-blocks.js';
+import { type Outcome, Priority, QUEUES } from './low-redundancy-blocks.js';
 import type { RedundancyMonitor } from './redundancy-monitor.js';
 import { isSuspect } from './suspect-replicas.js';
 
@@ -26,6 +27,7 @@ const SPARE_REPLICAS = 2;
 export class ReconstructionScheduler {
   private readonly context: BlockContext;
   private readonly redundancy: RedundancyMonitor;
+  private readonly groups: GroupReconstruction;
   private readonly counts = new ReplicaCounts();
   /** The queue that the running round has reached; QUEUES when none is running. */
   private queue = QUEUES;
@@ -38,6 +40,7 @@ export class ReconstructionScheduler {
   constructor(context: BlockContext, redundancy: RedundancyMonitor) {
     this.context = context;
     this.redundancy = redundancy;
+    this.groups = new GroupReconstruction(context);
   }
 
   /** True while a round is running. */
@@ -53,7 +56,7 @@ export class ReconstructionScheduler {
 
   /** Continues the round for about `budget` entries. */
   step(budget: number): void {
-    const { low, populating } = this.context;
+    const { map, low, populating } = this.context;
     for (let left = budget; left > 0 && this.active; left--) {
       if (this.blocksLeft <= 0 || !populating) this.queue = QUEUES;
       else if (this.entriesLeft === 0 || this.skipsLeft === 0) this.enter(this.queue + 1);
@@ -61,7 +64,7 @@ export class ReconstructionScheduler {
         this.entriesLeft--;
         const slot = low.poll(this.queue);
         if (slot < 0) continue;
-        const outcome = this.orderFor(slot);
+        const outcome = map.isGroup(slot) ? this.groups.orderFor(slot) : this.orderFor(slot);
         if (outcome === 'ordered') this.blocksLeft--;
         else this.skipsLeft--;
         low.enqueue(slot, outcome === 'no target');
@@ -90,7 +93,7 @@ export class ReconstructionScheduler {
     for (const slot of pending.abandon(datanode)) if (map.inUse(slot)) this.redundancy.refresh(slot);
   }
 
-  private orderFor(slot: number): 'ordered' | 'waits' | 'no target' {
+  private orderFor(slot: number): Outcome {
     const { map, pending, placement, low, table, config } = this.context;
     const source = map.stateOf(slot) === BlockState.COMPLETE ? this.source(slot, low.priorityAt(slot)) : undefined;
     if (source === undefined) return 'waits';

@@ -1,7 +1,10 @@
 import type { BlockContext } from '../context.js';
 import type { Datanode, Storage } from '../datanodes/datanode.js';
 import { ALIVE, MAINTENANCE, SERVICE_MASK, STALE_CONTENTS } from '../datanodes/storage-table.js';
-import { CORRUPT, EXCESS, HAS_CORRUPT, MISMATCHED, NOT_GOOD, SAFE, STATE_MASK } from '../map/block-map.js';
+import { priorityOfGroup } from '../groups/group-redundancy.js';
+import { surplusUnit } from '../groups/surplus-units.js';
+import { UnitCounts } from '../groups/unit-counts.js';
+import { CORRUPT, EXCESS, GROUP, HAS_CORRUPT, MISMATCHED, NOT_GOOD, SAFE, STATE_MASK } from '../map/block-map.js';
 import { excessTypes } from '../placement/index.js';
 import { BlockState } from '../types.js';
 import { ReplicaCounts } from './counts.js';
@@ -17,6 +20,8 @@ export class RedundancyMonitor {
   /** The number of complete blocks with at least the minimum of readable replicas, for the safe mode. */
   safeBlocks = 0;
   corruptReplicaBlocks = 0;
+  /** How many of them are block groups. */
+  corruptUnitGroups = 0;
   /**
    * Slots with excess or corrupt replicas that cannot be deleted yet, because a storage with stale contents must
    * report first.
@@ -31,6 +36,7 @@ export class RedundancyMonitor {
   changed: ((slot: number) => void) | undefined = undefined;
   private readonly context: BlockContext;
   private readonly counts = new ReplicaCounts();
+  private readonly units = new UnitCounts();
 
   constructor(context: BlockContext) {
     this.context = context;
@@ -39,7 +45,8 @@ export class RedundancyMonitor {
   /** `added` is the datanode whose report is the reason. `hint` is the datanode that should lose its replica first. */
   refresh(slot: number, added?: Datanode, hint?: Datanode): void {
     this.context.digests.compare(slot);
-    this.evaluate(slot, added, hint);
+    if (this.context.map.isGroup(slot)) this.evaluateGroup(slot, hint);
+    else this.evaluate(slot, added, hint);
     this.changed?.(slot);
   }
 
@@ -51,7 +58,7 @@ export class RedundancyMonitor {
     const { map, config } = this.context;
     const marks = map.marksOf(slot);
     const ordinary =
-      (marks & (STATE_MASK | HAS_CORRUPT)) === BlockState.COMPLETE &&
+      (marks & (STATE_MASK | HAS_CORRUPT | GROUP)) === BlockState.COMPLETE &&
       ((marks & SAFE) !== 0 || config.safeModeMinReplication === 1) &&
       slot >= this.fastPathFrom(storage);
     if (!ordinary) this.refresh(slot, storage.datanode, hint);
@@ -84,9 +91,9 @@ export class RedundancyMonitor {
       this.cancelDeletions(slot);
       counts.count(map, this.context.table, slot);
     }
-    const marks = map.marksOf(slot);
-    const complete = (marks & STATE_MASK) === BlockState.COMPLETE;
-    this.updateCounters(slot, marks, complete);
+    const complete = map.stateOf(slot) === BlockState.COMPLETE;
+    const hasMinimum = counts.live + counts.outOfService >= this.context.config.safeModeMinReplication;
+    this.updateCounters(slot, complete && hasMinimum, counts.corrupt > 0);
     if (!this.context.populating || !complete) {
       low.set(slot, Priority.NONE);
       return;
@@ -107,6 +114,27 @@ export class RedundancyMonitor {
     else if (this.postponed.size > 0) this.postponed.delete(slot);
   }
 
+  private evaluateGroup(slot: number, hint: Datanode | undefined): void {
+    const { context, units } = this;
+    const { map, low, table, history, populating } = context;
+    if (!populating) this.cancelDeletions(slot);
+    units.count(context, slot);
+    const complete = map.stateOf(slot) === BlockState.COMPLETE;
+    this.updateCounters(slot, complete && !units.isLost, units.corruptReplicas > 0);
+    if (!populating || !complete) {
+      low.set(slot, Priority.NONE);
+      return;
+    }
+    for (let ref = surplusUnit(context, slot, units, hint); ref >= 0; ref = surplusUnit(context, slot, units, hint)) {
+      orderDeletion(context, slot, ref, (table.get(map.storageAt(slot, ref)) as Storage).datanode);
+      units.count(context, slot);
+    }
+    low.set(slot, priorityOfGroup(context, slot, units));
+    if (units.live === units.wanted && units.corruptReplicas === 0) history.forget(map.idOf(slot));
+    if (units.hasStale && (units.duplicated !== 0 || units.corruptReplicas > 0)) this.postponed.add(slot);
+    else if (this.postponed.size > 0) this.postponed.delete(slot);
+  }
+
   /**
    * True when no good replica of a complete block is left. Only the leader has such blocks in a queue; other nodes look
    * in the map.
@@ -118,9 +146,7 @@ export class RedundancyMonitor {
 
   /** Must be called before the block is removed from the map. Its replicas are already removed. */
   forget(slot: number): void {
-    const marks = this.context.map.marksOf(slot);
-    if ((marks & SAFE) !== 0) this.safeBlocks--;
-    if ((marks & HAS_CORRUPT) !== 0) this.corruptReplicaBlocks--;
+    this.updateCounters(slot, false, false);
     this.context.low.set(slot, Priority.NONE);
     this.context.digests.forget(slot);
     this.context.suspects.forget(slot);
@@ -128,13 +154,14 @@ export class RedundancyMonitor {
     this.postponed.delete(slot);
   }
 
-  private updateCounters(slot: number, marks: number, complete: boolean): void {
-    const counts = this.counts;
-    const safe = complete && counts.live + counts.outOfService >= this.context.config.safeModeMinReplication;
-    const wanted = (marks & STATE_MASK) | (safe ? SAFE : 0) | (counts.corrupt > 0 ? HAS_CORRUPT : 0);
+  private updateCounters(slot: number, safe: boolean, hasCorrupt: boolean): void {
+    const marks = this.context.map.marksOf(slot);
+    const wanted = (marks & ~(SAFE | HAS_CORRUPT)) | (safe ? SAFE : 0) | (hasCorrupt ? HAS_CORRUPT : 0);
     if (wanted === marks) return;
     this.safeBlocks += (safe ? 1 : 0) - ((marks & SAFE) === 0 ? 0 : 1);
-    this.corruptReplicaBlocks += (counts.corrupt > 0 ? 1 : 0) - ((marks & HAS_CORRUPT) === 0 ? 0 : 1);
+    const moreCorrupt = (hasCorrupt ? 1 : 0) - ((marks & HAS_CORRUPT) === 0 ? 0 : 1);
+    this.corruptReplicaBlocks += moreCorrupt;
+    if ((marks & GROUP) !== 0) this.corruptUnitGroups += moreCorrupt;
     this.context.map.setMarks(slot, wanted);
   }
 

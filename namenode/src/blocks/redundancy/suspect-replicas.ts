@@ -83,7 +83,7 @@ export class SuspectReplicas {
     let found = false;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       if (!isSuspect(map.flagsAt(slot, ref))) continue;
-      table.get(map.storageAt(slot, ref))?.datanode.verifies.push(map.idOf(slot));
+      table.get(map.storageAt(slot, ref))?.datanode.verifies.push(map.replicaIdAt(slot, ref));
       found = true;
     }
     return found;

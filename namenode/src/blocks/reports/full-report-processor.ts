@@ -1,9 +1,10 @@
 import { MalformedBytes } from '@rfs/base/bytes';
 import { Failure } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from '../context.js';
 import type { Storage } from '../datanodes/datanode.js';
-import { EPOCH_MASK, RBW } from '../map/block-map.js';
+import { EPOCH_MASK, RBW, unitOf } from '../map/block-map.js';
 import { type FullReport, ReplicaState } from '../types.js';
 import { ReportCursor, ReportEntries } from './report-cursor.js';
 import type { ReportProcessor } from './report-processor.js';
@@ -116,13 +117,13 @@ export class FullReportProcessor {
     const { storage, epoch } = job;
     const { map, leader, maxStamp } = this.context;
     if (Number.isNaN(id)) return;
-    const slot = map.slotOf(id);
+    const slot = map.slotOf(owningBlockId(id));
     const deleted = storage.deletedSinceMark;
     if (deleted !== undefined && deleted.size > 0 && deleted.has(id)) return;
-    if (!storage.hasReported) this.context.future.check(stamp, lengthBytes);
+    if (!storage.hasReported) this.context.future.check(id, stamp, lengthBytes);
     if (slot < 0 && storage.reportCount === 0 && leader && stamp <= maxStamp) return;
     if (slot >= 0) {
-      const ref = map.find(slot, storage.index);
+      const ref = map.find(slot, storage.index, unitOf(id));
       const isNewer = ref >= 0 && isRecent(map.flagsAt(slot, ref) & EPOCH_MASK, epoch);
       if (isNewer && !this.isFinished(storage, slot, ref, stamp, state)) return;
     }
@@ -137,7 +138,7 @@ export class FullReportProcessor {
   private isFinished(storage: Storage, slot: number, ref: number, stamp: number, state: ReplicaState): boolean {
     const { map, open } = this.context;
     if (state !== ReplicaState.FINALIZED || (map.flagsAt(slot, ref) & RBW) === 0) return false;
-    return stamp >= (open.get(slot)?.of(storage)?.stamp ?? map.stampOf(slot));
+    return stamp >= (open.get(slot)?.of(storage, map.unitAt(slot, ref))?.stamp ?? map.stampOf(slot));
   }
 
   /** Removes replicas that are missing in the report. Scans the map only if there are any. */
@@ -149,10 +150,10 @@ export class FullReportProcessor {
       const slot = job.sweep++;
       left -= 0.25;
       if (!map.inUse(slot)) continue;
-      const ref = map.find(slot, storage.index);
-      if (ref < 0 || isRecent(map.flagsAt(slot, ref) & EPOCH_MASK, epoch)) continue;
-      this.reportProcessor.removeReplica(slot, ref, storage);
-      left -= 0.75;
+      for (let ref = this.firstUnreported(slot, job); ref >= 0; ref = this.firstUnreported(slot, job)) {
+        this.reportProcessor.removeReplica(slot, ref, storage);
+        left -= 0.75;
+      }
     }
     if (left > 0) {
       storage.reportCount++;
@@ -165,6 +166,15 @@ export class FullReportProcessor {
       this.finish(job, undefined);
     }
     return left;
+  }
+
+  /** The ref of a replica that is missing in the report, or -1. A storage may have several units of a block group. */
+  private firstUnreported(slot: number, { index, epoch }: Job): number {
+    const { map } = this.context;
+    for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
+      if (map.storageAt(slot, ref) === index && !isRecent(map.flagsAt(slot, ref) & EPOCH_MASK, epoch)) return ref;
+    }
+    return -1;
   }
 
   private finish(job: Job, failure: Failure | undefined): void {

@@ -1,3 +1,6 @@
+import type { BlockId } from '@rfs/base/ids';
+import { isStripedId } from '@rfs/protocol/erasure-coding';
+
 /**
  * No log gives out so many block ids or generation stamps while a datanode is away. Numbers that are still higher come
  * from damaged names of files.
@@ -22,6 +25,7 @@ export class FutureReplicas {
   private readonly log: AppliedLog;
   private highestStamp = 0;
   private lengthBytes = 0;
+  private unitLengthBytes = 0;
 
   constructor(log: AppliedLog) {
     this.log = log;
@@ -37,12 +41,21 @@ export class FutureReplicas {
     return this.exist ? this.lengthBytes : 0;
   }
 
+  /** The part of `bytes` that is in units of block groups. */
+  get unitBytes(): number {
+    return this.exist ? this.unitLengthBytes : 0;
+  }
+
   /** Checks a replica in the first full report of its storage. */
-  check(stamp: number, lengthBytes: number): void {
+  check(id: BlockId, stamp: number, lengthBytes: number): void {
     const { maxStamp } = this.log;
     if (!(stamp > maxStamp && stamp < maxStamp + MAX_LEAD)) return;
-    if (this.highestStamp <= maxStamp) this.lengthBytes = 0;
+    if (this.highestStamp <= maxStamp) {
+      this.lengthBytes = 0;
+      this.unitLengthBytes = 0;
+    }
     this.highestStamp = Math.max(this.highestStamp, stamp);
     this.lengthBytes += lengthBytes;
+    if (isStripedId(id)) this.unitLengthBytes += lengthBytes;
   }
 }

@@ -1,9 +1,12 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { Storage } from '../datanodes/datanode.js';
 import type { Fingerprint, ReplicaState } from '../types.js';
 
 /** A report that arrived before the log contained its block. If `state` is undefined, the replica was deleted. */
 export interface QueuedMessage {
+  /** The id of the replica. For a unit it differs from that of the block. */
+  readonly id: BlockId;
   readonly storage: Storage;
   /**
    * The storage's number when it reported. If the storage was lost since then, it has another number, and the message
@@ -34,9 +37,10 @@ export class PendingDatanodeMessages {
    * Returns false when the limit is reached and the message was dropped. A message that repeats the storage's last one
    * is not stored again.
    */
-  add(block: BlockId, message: QueuedMessage): boolean {
+  add(message: QueuedMessage): boolean {
+    const block = owningBlockId(message.id);
     const queue = this.byBlock.get(block);
-    const last = queue?.findLast(({ storage }) => storage === message.storage);
+    const last = queue?.findLast(({ id, storage }) => id === message.id && storage === message.storage);
     if (last !== undefined && saysTheSame(last, message)) return true;
     if (this.count >= this.limit) return false;
     if (queue === undefined) this.byBlock.set(block, [message]);
@@ -56,11 +60,12 @@ export class PendingDatanodeMessages {
   }
 
   /** The storage has sent a newer report about its replica. Its older messages up to that stamp are removed. */
-  supersede(block: BlockId, storage: Storage, stamp: GenerationStamp): void {
+  supersede(id: BlockId, storage: Storage, stamp: GenerationStamp): void {
     if (this.count === 0) return;
+    const block = owningBlockId(id);
     const queue = this.byBlock.get(block);
     if (queue === undefined) return;
-    const rest = queue.filter((message) => message.storage !== storage || message.stamp > stamp);
+    const rest = queue.filter((message) => message.id !== id || message.storage !== storage || message.stamp > stamp);
     this.count -= queue.length - rest.length;
     if (rest.length > 0) this.byBlock.set(block, rest);
     else this.byBlock.delete(block);

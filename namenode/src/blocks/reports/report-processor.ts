@@ -1,7 +1,8 @@
-import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import { type BlockId, type GenerationStamp, LAST_RESERVED_BLOCK_ID } from '@rfs/base/ids';
+import { groupNumberOf, isStripedId, owningBlockId, widthOf } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from '../context.js';
 import type { Datanode, Storage } from '../datanodes/datanode.js';
-import { CORRUPT, EPOCH_MASK, EXCESS, MISMATCHED, RBW } from '../map/block-map.js';
+import { CORRUPT, EPOCH_MASK, EXCESS, MISMATCHED, RBW, unitOf } from '../map/block-map.js';
 import { orderOrphanDeletion } from '../redundancy/deletion.js';
 import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
 import { isSuspect } from '../redundancy/suspect-replicas.js';
@@ -49,15 +50,20 @@ export class ReportProcessor {
       this.unknown(storage, id, stamp, lengthBytes, state, print);
       return;
     }
-    const ref = map.find(slot, storage.index);
+    const unit = unitOf(id);
+    const ref = map.find(slot, storage.index, unit);
     if (this.isAhead(stamp)) {
       if (ref >= 0) replicas.touch(slot, ref, storage, map.flagsAt(slot, ref), epoch);
       this.enqueue(storage, id, stamp, lengthBytes, state, print);
       return;
     }
     this.messages.supersede(id, storage, stamp);
-    const blockState = map.stateOf(slot);
-    switch (checkReplica(blockState, map.stampOf(slot), map.lengthOf(slot), state, stamp, lengthBytes)) {
+    const policy = map.codingOf(slot);
+    const verdict =
+      policy !== undefined && unit >= widthOf(policy)
+        ? 'corrupt'
+        : checkReplica(map.stateOf(slot), map.stampOf(slot), map.unitLength(slot, unit), state, stamp, lengthBytes);
+    switch (verdict) {
       case 'ignore':
         if (ref >= 0) replicas.touch(slot, ref, storage, map.flagsAt(slot, ref), epoch);
         return;
@@ -67,13 +73,13 @@ export class ReportProcessor {
           this.enqueue(storage, id, stamp, lengthBytes, state, print);
           return;
         }
-        this.corrupt(slot, storage, ref, stamp, lengthBytes, epoch);
+        this.corrupt(slot, storage, unit, ref, stamp, lengthBytes, epoch);
         return;
       case 'writing':
-        this.writing(slot, storage, ref, stamp, lengthBytes, epoch);
+        this.writing(slot, storage, unit, ref, stamp, lengthBytes, epoch);
         return;
       case 'finalized':
-        this.finalized(slot, storage, ref, stamp, lengthBytes, epoch, hint, print);
+        this.finalized(slot, storage, unit, ref, stamp, lengthBytes, epoch, hint, print);
     }
   }
 
@@ -85,7 +91,7 @@ export class ReportProcessor {
       return;
     }
     storage.deletedSinceMark?.delete(id);
-    const slot = this.context.map.slotOf(id);
+    const slot = this.context.map.slotOf(owningBlockId(id));
     if (entry.status === 'RECEIVING') {
       this.processReplica(slot, storage, id, stamp, lengthBytes, ReplicaState.RBW, storage.epoch);
       return;
@@ -109,23 +115,23 @@ export class ReportProcessor {
   deleted(storage: Storage, id: BlockId, stamp: GenerationStamp): void {
     const { map } = this.context;
     storage.deletedSinceMark?.add(id);
-    const slot = map.slotOf(id);
+    const slot = map.slotOf(owningBlockId(id));
     if (slot < 0) {
       if (this.mayStillCome(stamp)) this.enqueue(storage, id, stamp, 0, undefined, undefined);
       else this.messages.supersede(id, storage, stamp);
       return;
     }
     this.messages.supersede(id, storage, stamp);
-    const ref = map.find(slot, storage.index);
+    const ref = map.find(slot, storage.index, unitOf(id));
     if (ref >= 0) this.removeReplica(slot, ref, storage);
   }
 
   /** Removes a replica from the map. */
   removeReplica(slot: number, ref: number, storage: Storage | undefined): void {
-    this.context.replicas.drop(slot, ref);
-    if (storage !== undefined) this.context.open.get(slot)?.forget(storage);
+    const { history, map, open, replicas, nowMs } = this.context;
+    if (storage !== undefined) open.get(slot)?.forget(storage, map.unitAt(slot, ref));
+    replicas.drop(slot, ref);
     this.redundancy.refresh(slot);
-    const { history, map, nowMs } = this.context;
     if (storage !== undefined && this.redundancy.hasNone(slot))
       history.record(map.idOf(slot), 'GONE', storage.datanode, nowMs);
   }
@@ -136,13 +142,13 @@ export class ReportProcessor {
    */
   markCorrupt(storage: Storage, block: BlockRef, by: string): void {
     const { map, replicas, history, suspects, nowMs } = this.context;
-    const slot = map.slotOf(block.id);
+    const slot = map.slotOf(owningBlockId(block.id));
     if (slot < 0) return;
-    const ref = map.find(slot, storage.index);
+    const ref = map.find(slot, storage.index, unitOf(block.id));
     if (ref < 0 || replicas.stampAt(slot, ref) !== block.stamp) return;
     const flags = map.flagsAt(slot, ref);
     replicas.setFlags(slot, ref, flags | CORRUPT);
-    history.record(block.id, 'REPORTED_CORRUPT', storage.datanode, nowMs, by);
+    history.record(map.idOf(slot), 'REPORTED_CORRUPT', storage.datanode, nowMs, by);
     if (isSuspect(flags)) suspects.addIfAbsent(slot);
     else suspects.add(slot);
     this.redundancy.refresh(slot);
@@ -151,31 +157,33 @@ export class ReportProcessor {
   /** The datanode has checked the replica that it has just reported, and it is good. */
   private verified(storage: Storage, id: BlockId, stamp: GenerationStamp): void {
     const { map, digests, suspects } = this.context;
-    const slot = map.slotOf(id);
+    const slot = map.slotOf(owningBlockId(id));
     if (slot < 0 || map.stampOf(slot) !== stamp) return;
     digests.verified(slot, storage);
-    const ref = map.find(slot, storage.index);
+    const ref = map.find(slot, storage.index, unitOf(id));
     if (ref < 0 || !suspects.clearSuspicion(slot, ref)) return;
     this.redundancy.refresh(slot);
-    this.watchers.wake(id);
+    this.watchers.wake(map.idOf(slot));
   }
 
   /** Processes the messages that are queued for a block, after the log has added or changed it. */
-  reprocess(id: BlockId): void {
-    const queue = this.messages.poll(id);
+  reprocess(block: BlockId): void {
+    const queue = this.messages.poll(block);
     if (queue === undefined) return;
     const { map, table } = this.context;
     for (const message of queue) {
       if (table.get(message.storageIndex) !== message.storage) continue;
-      const { storage, stamp, lengthBytes, state, print } = message;
+      const { id, storage, stamp, lengthBytes, state, print } = message;
       if (state === undefined) this.deleted(storage, id, stamp);
-      else this.processReplica(map.slotOf(id), storage, id, stamp, lengthBytes, state, storage.epoch, undefined, print);
+      else
+        this.processReplica(map.slotOf(block), storage, id, stamp, lengthBytes, state, storage.epoch, undefined, print);
     }
   }
 
   private writing(
     slot: number,
     storage: Storage,
+    unit: number,
     ref: number,
     stamp: GenerationStamp,
     lengthBytes: number,
@@ -183,20 +191,21 @@ export class ReportProcessor {
   ): void {
     const { map, open, replicas } = this.context;
     const construction = open.get(slot);
-    const before = construction?.of(storage);
+    const before = construction?.of(storage, unit);
     const late = before?.finalized === true && before.stamp >= stamp;
     if (ref >= 0 && late) {
       replicas.touch(slot, ref, storage, map.flagsAt(slot, ref), epoch);
       return;
     }
-    construction?.addReported(storage, stamp, lengthBytes, false);
-    if (ref < 0) replicas.add(slot, storage, RBW, epoch);
+    construction?.addReported(storage, unit, stamp, lengthBytes, false);
+    if (ref < 0) replicas.add(slot, storage, unit, RBW, epoch);
     else replicas.touch(slot, ref, storage, RBW, epoch);
   }
 
   private finalized(
     slot: number,
     storage: Storage,
+    unit: number,
     ref: number,
     stamp: GenerationStamp,
     lengthBytes: number,
@@ -205,11 +214,11 @@ export class ReportProcessor {
     print: Fingerprint | undefined,
   ): void {
     const { map, open, pending, replicas, digests, suspects } = this.context;
-    if (open.size > 0) open.get(slot)?.addReported(storage, stamp, lengthBytes, true);
+    if (open.size > 0) open.get(slot)?.addReported(storage, unit, stamp, lengthBytes, true);
     if (pending.size > 0) pending.arrived(slot, storage.datanode);
     if (ref < 0) {
-      replicas.add(slot, storage, 0, epoch);
-      if (print !== undefined) digests.record(slot, map.find(slot, storage.index), print.high, print.low);
+      replicas.add(slot, storage, unit, 0, epoch);
+      if (print !== undefined) digests.record(slot, map.find(slot, storage.index, unit), print.high, print.low);
       this.redundancy.replicaAdded(slot, storage, hint);
     } else {
       const before = map.flagsAt(slot, ref);
@@ -220,7 +229,7 @@ export class ReportProcessor {
       if ((before & RBW) !== 0 && isSuspect(healed)) suspects.add(slot);
       if ((healed & ~EPOCH_MASK) === (before & ~EPOCH_MASK)) {
         if ((healed & EXCESS) !== 0 && this.context.populating)
-          storage.datanode.invalidates.push(map.idOf(slot), stamp);
+          storage.datanode.invalidates.push(map.replicaIdAt(slot, ref), stamp);
         digests.compare(slot);
         return;
       }
@@ -232,6 +241,7 @@ export class ReportProcessor {
   private corrupt(
     slot: number,
     storage: Storage,
+    unit: number,
     ref: number,
     stamp: GenerationStamp,
     lengthBytes: number,
@@ -239,10 +249,10 @@ export class ReportProcessor {
   ): void {
     const { open, replicas, history, map, nowMs } = this.context;
     history.record(map.idOf(slot), 'ODD', storage.datanode, nowMs);
-    open.get(slot)?.forget(storage);
-    if (ref < 0) replicas.add(slot, storage, CORRUPT | MISMATCHED, epoch);
+    open.get(slot)?.forget(storage, unit);
+    if (ref < 0) replicas.add(slot, storage, unit, CORRUPT | MISMATCHED, epoch);
     else replicas.touch(slot, ref, storage, CORRUPT | MISMATCHED, epoch);
-    replicas.setMismatch(slot, storage.index, stamp, lengthBytes);
+    replicas.setMismatch(slot, map.find(slot, storage.index, unit), stamp, lengthBytes);
     this.redundancy.refresh(slot);
   }
 
@@ -285,9 +295,11 @@ export class ReportProcessor {
   ): void {
     const { highest } = this.messages;
     if (stamp > highest.stamp && stamp < this.context.maxStamp + MAX_LEAD) highest.stamp = stamp;
-    if (id > highest.id && id < MAX_LEAD) highest.id = id;
-    const message = { storage, storageIndex: storage.index, stamp, lengthBytes, state, print };
-    if (this.messages.add(id, message)) return;
+    // Block groups take their numbers from the counter of block ids.
+    const counted = isStripedId(id) ? LAST_RESERVED_BLOCK_ID + groupNumberOf(id) : id;
+    if (counted > highest.id && counted < MAX_LEAD) highest.id = counted;
+    const message = { id, storage, storageIndex: storage.index, stamp, lengthBytes, state, print };
+    if (this.messages.add(message)) return;
     storage.contentsStale = true;
     this.context.table.refresh(storage);
   }

@@ -37,6 +37,7 @@ export function chooseForNewBlock(
   const excluded = knownDatanodes(blocks, hints.excludeNodes);
   const request: PlacementRequest = {
     replicas: widthOf(file.redundancy),
+    striped: isStriped(file.redundancy),
     writer: hints.flags.includes(AddBlockFlag.IGNORE_CLIENT_LOCALITY)
       ? undefined
       : blocks.locate(file.clientMachine, file.clientMachine),

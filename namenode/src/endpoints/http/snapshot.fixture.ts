@@ -100,6 +100,15 @@ export const SNAPSHOT: NamenodeSnapshot = {
     queuedMessages: 0,
     bytesInFuture: 0,
     disputedBlocks: 0,
+    groups: {
+      blocks: 0,
+      lowRedundancyBlocks: 0,
+      highestPriorityLowRedundancyBlocks: 0,
+      corruptReplicaBlocks: 0,
+      missingBlocks: 0,
+      pendingDeletionBlocks: 0,
+      bytesInFuture: 0,
+    },
   },
   datanodes: [DATANODE],
 };

@@ -16,7 +16,7 @@ export interface StorageRef {
 export interface NamespaceEvents {
   /**
    * A block under construction was added to a file (addBlock, or an append with a new block). `expected` are the
-   * storages in the log.
+   * storages in the log. In a block group, position i has unit i, and a unit that has failed has empty ids.
    */
   blockAllocated(
     block: BlockId,
@@ -48,7 +48,7 @@ export interface NamespaceEvents {
   blockCompleted(block: BlockId, stamp: GenerationStamp, lengthBytes: number): void;
   /** The block was removed from the namespace, so its replicas must be deleted. */
   blockRemoved(block: BlockId): void;
-  /** The number of replicas of the block's file has changed (setReplication). */
+  /** The number of replicas of the block's file has changed (setReplication). Never sent for a block group. */
   replicationChanged(block: BlockId, replication: number): void;
   /** The block now belongs to another file (concat). */
   blockMoved(block: BlockId, inode: InodeId, redundancy: Redundancy): void;

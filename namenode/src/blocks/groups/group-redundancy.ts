@@ -1,0 +1,104 @@
+import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
+import type { BlockContext } from '../context.js';
+import type { Datanode, UnitLocation } from '../datanodes/datanode.js';
+import { MAINTENANCE } from '../datanodes/storage-table.js';
+import { Priority } from '../redundancy/low-redundancy-blocks.js';
+import { BlockState } from '../types.js';
+import {
+  countUnits,
+  hasUnit,
+  isGood,
+  isInService,
+  replicasOf,
+  UnitCounts,
+  type UnitReplica,
+  type UnitSet,
+} from './unit-counts.js';
+
+/**
+ * The priority of a complete block group: the fewer units it can still lose, the higher
+ * (LowRedundancyBlocks.getPriorityStriped). `units` must be those of the group.
+ */
+export function priorityOfGroup(context: BlockContext, slot: number, units: UnitCounts): Priority {
+  if (units.isLost) return Priority.MISSING;
+  const ordered = context.pending.size === 0 ? 0 : context.pending.countOf(slot);
+  if (countUnits(units.lacking) <= ordered) {
+    const isSettled = ordered === 0 && units.duplicated === 0;
+    return isSettled && misplacedUnit(context, slot, units) !== undefined ? Priority.BADLY_DISTRIBUTED : Priority.NONE;
+  }
+  const spare = countUnits(units.live) - units.minimum;
+  if (spare <= 0) return Priority.HIGHEST;
+  const parityUnits = countUnits(units.wanted) - units.minimum;
+  return spare * 3 <= parityUnits ? Priority.VERY_LOW : Priority.LOW;
+}
+
+/** The good replicas that count for the distribution over racks: those in service or under maintenance. */
+export function placedUnits(context: BlockContext, slot: number, { wanted }: UnitCounts): UnitReplica[] {
+  return replicasOf(context, slot).filter(
+    (replica) =>
+      isGood(replica) &&
+      hasUnit(wanted, replica.unit) &&
+      (isInService(replica.bits) || (replica.bits & MAINTENANCE) !== 0),
+  );
+}
+
+/** How many of the replicas are on the same datanode as `one`, and how many on the same rack, including itself. */
+export function crowding(replicas: readonly UnitLocation[], one: UnitLocation): { onDatanode: number; onRack: number } {
+  const { datanode } = one.storage;
+  let onDatanode = 0;
+  let onRack = 0;
+  for (const { storage } of replicas) {
+    if (storage.datanode === datanode) onDatanode++;
+    if (storage.datanode.rack === datanode.rack) onRack++;
+  }
+  return { onDatanode, onRack };
+}
+
+/**
+ * A live replica that should move: one that shares its datanode with another unit, or else one from the fullest rack
+ * while a rack is unused. Undefined when the group is well placed.
+ */
+export function misplacedUnit(context: BlockContext, slot: number, units: UnitCounts): UnitReplica | undefined {
+  const placed = placedUnits(context, slot, units);
+  const storages = placed.map(({ storage }) => storage);
+  const lacksRacks = context.placement.missingRacks(storages, context.map.codingOf(slot) as ErasureCodingPolicy) > 0;
+  let worst: UnitReplica | undefined;
+  let most = 1;
+  for (const replica of placed) {
+    if (!isInService(replica.bits)) continue;
+    const { onDatanode, onRack } = crowding(placed, replica);
+    if (onDatanode > 1) return replica;
+    if (!lacksRacks || onRack <= most) continue;
+    worst = replica;
+    most = onRack;
+  }
+  return worst;
+}
+
+const counted = new UnitCounts();
+
+/**
+ * True when a block group does not keep `leaving` in service. For decommissioning, each of the datanode's units must be
+ * in service elsewhere. For maintenance, and while the group is not complete, it must be readable without the datanode.
+ * `written` are the locations of a group that is not complete.
+ */
+export function groupAllowsLeaving(
+  context: BlockContext,
+  slot: number,
+  leaving: Datanode,
+  written: readonly UnitLocation[],
+): boolean {
+  const { map } = context;
+  if (map.stateOf(slot) === BlockState.UNDER_CONSTRUCTION) {
+    const serving = setOf(written.filter(({ storage }) => storage.datanode.inService));
+    return countUnits(serving) >= (map.codingOf(slot) as ErasureCodingPolicy).dataUnits;
+  }
+  const { wanted, confirmed, minimum } = counted.count(context, slot);
+  if (leaving.underMaintenance || map.stateOf(slot) === BlockState.COMMITTED) return countUnits(confirmed) >= minimum;
+  const own = setOf(replicasOf(context, slot).filter(({ storage }) => storage.datanode === leaving));
+  return (own & wanted & ~confirmed) === 0;
+}
+
+function setOf(locations: readonly UnitLocation[]): UnitSet {
+  return locations.reduce((units, { unit }) => units | (1 << unit), 0);
+}

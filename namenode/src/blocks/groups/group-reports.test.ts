@@ -1,0 +1,159 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type GenerationStamp, type InodeId, LAST_RESERVED_BLOCK_ID } from '@rfs/base/ids';
+import { groupId } from '@rfs/protocol/erasure-coding';
+import { HOT } from '../../namespace/index.js';
+import { storageId, TestCluster, uuid } from '../cluster.fixture.js';
+import { BlockMap } from '../map/block-map.js';
+import { BlockState } from '../types.js';
+import { RS_3_2, STAMP, TestGroup } from './group.fixture.js';
+
+const NEXT_STAMP = 1002 as GenerationStamp;
+const FAILED = { datanodeUuid: '', storageId: '' };
+const at = (i: number) => ({ datanodeUuid: uuid(i), storageId: storageId(i) });
+
+test('a block group has its minimum with as many different units as a reader needs', () => {
+  const cluster = new TestCluster().start(6).lead();
+  const group = new TestGroup(cluster).allocate([4, 3, 2, 1, 0]);
+  const hasMinimum = () => cluster.blocks.isMinimallyReplicated(group.id, STAMP, group.lengthBytes);
+  assert.equal(group.where(), '0@4 1@3 2@2 3@1 4@0');
+  group.receive(0, 4);
+  group.receive(0, 5);
+  group.receive(4, 0);
+  cluster.incremental(3, 'RECEIVED', { ...group.unit(1), lengthBytes: group.unit(0).lengthBytes });
+  assert.equal(hasMinimum(), false);
+  group.receive(2, 2);
+  assert.equal(hasMinimum(), true);
+  cluster.blocks.events.blockCompleted(group.id, STAMP, group.lengthBytes);
+  assert.equal(cluster.blocks.liveReplicas(group.id), 3);
+  assert.match(group.where(), /^0@[45] 2@2 4@0$/);
+});
+
+test('a group shorter than a stripe needs no replicas of its empty units', () => {
+  const cluster = new TestCluster().start(6).lead();
+  const group = new TestGroup(cluster, 1, 10).write();
+  assert.equal(group.where(), '0@0 3@3 4@4');
+  assert.deepEqual(group.orders(), { decoded: [], copied: [], deleted: [] });
+  group.receive(1, 1);
+  assert.deepEqual(group.orders().deleted, [[1, 1]]);
+});
+
+test('a unit with an index beyond the policy is never read, and is deleted', () => {
+  const cluster = new TestCluster().start(6).lead();
+  const group = new TestGroup(cluster).write();
+  group.receive(7, 5);
+  assert.equal(group.where(), '0@0 1@1 2@2 3@3 4@4');
+  assert.deepEqual(group.orders().deleted, [[7, 5]]);
+});
+
+test('two units on one storage are two replicas, in incremental and in full reports', () => {
+  const cluster = new TestCluster().start(5).lead();
+  const group = new TestGroup(cluster).write([0, 1, 2, 3]);
+  group.receive(4, 0);
+  assert.equal(group.where(), '0@0 1@1 2@2 3@3 4@0');
+  cluster.fullReport(0, [group.unit(4)]);
+  cluster.settle();
+  assert.equal(group.where(), '1@1 2@2 3@3 4@0');
+  group.receive(0, 0);
+  cluster.fullReport(0, []);
+  cluster.settle();
+  assert.equal(group.where(), '1@1 2@2 3@3');
+});
+
+test('reports of units wait until the log has their group', () => {
+  const cluster = new TestCluster().start(5).lead();
+  const group = new TestGroup(cluster, 9);
+  for (const unit of [0, 2, 4]) group.receive(unit, 1);
+  assert.equal(cluster.blocks.highestPending.id, LAST_RESERVED_BLOCK_ID + 9);
+  group.allocate([]);
+  assert.equal(group.where(), '0@1 2@1 4@1');
+});
+
+test('a unit that failed during the write is not listed, and its old replica is deleted later', () => {
+  const cluster = new TestCluster().start(5).lead();
+  const group = new TestGroup(cluster).allocate([0, 1, 2, 3, 4]);
+  const { events } = cluster.blocks;
+  group.receive(1, 1);
+  events.blockReopened(group.id, NEXT_STAMP, 0, [at(0), FAILED, at(2), at(3), at(4)]);
+  assert.equal(group.where(), '0@0 2@2 3@3 4@4');
+  assert.deepEqual(cluster.blocks.expectedLocations(group.id).gone, []);
+  for (const i of [0, 2, 3, 4]) cluster.incremental(i, 'RECEIVED', { ...group.unit(i), stamp: NEXT_STAMP });
+  events.blockCompleted(group.id, NEXT_STAMP, group.lengthBytes);
+  assert.deepEqual(group.orders().deleted, [[1, 1]]);
+  group.lose(1, 1);
+  assert.deepEqual(group.orders().decoded, [[1, 1]]);
+});
+
+test('the recovery of a group names the unit of each location', () => {
+  const cluster = new TestCluster().start(5).lead();
+  const group = new TestGroup(cluster).allocate([0, 1, 2, 3, 4]);
+  const expected = [at(4), FAILED, at(2), at(1), at(0)];
+  cluster.blocks.events.blockRecoveryStarted(group.id, STAMP, 0, NEXT_STAMP, -1, expected, 0 as never);
+  const items = [...cluster.heartbeats().values()].flat().flatMap((one) => (one.kind === 'recover' ? one.items : []));
+  assert.deepEqual(
+    items.map(({ locations, group }) => [locations.map(({ id }) => id), group]),
+    [[['DS-4', 'DS-2', 'DS-1', 'DS-0'], { policy: RS_3_2, units: [0, 2, 3, 4] }]],
+  );
+});
+
+test('safe mode counts a group once it can be decoded', () => {
+  const cluster = new TestCluster().start(5);
+  const group = new TestGroup(cluster);
+  cluster.blocks.restore(group.id, 1 as InodeId, STAMP, group.lengthBytes, RS_3_2, BlockState.COMPLETE, []);
+  cluster.blocks.endRebuild(STAMP);
+  const safeBlocks = [0, 0, 1, 4].map((unit, i) => {
+    cluster.fullReport(i, [group.unit(unit)]);
+    cluster.settle();
+    return cluster.blocks.stats(cluster.nowMs).safeBlocks;
+  });
+  assert.deepEqual(safeBlocks, [0, 0, 0, 1]);
+});
+
+test('units that were reported as damaged are only listed when the others are too few', () => {
+  const cluster = new TestCluster().start(5).lead();
+  const group = new TestGroup(cluster).write();
+  const corrupt = () => cluster.blocks.locations(group.id, undefined)?.corrupt;
+  group.spoil(1, 1);
+  group.spoil(3, 3);
+  assert.deepEqual([group.where(), corrupt()], ['0@0 2@2 4@4', false]);
+  group.spoil(4, 4);
+  assert.deepEqual([group.where(), corrupt()], ['0@0 1@1 2@2 3@3 4@4', true]);
+  assert.equal(cluster.blocks.stats(cluster.nowMs).groups.missingBlocks, 1);
+  cluster.advance(3000);
+  assert.deepEqual(cluster.beat(1).verify, [group.unit(1)]);
+  cluster.incremental(1, 'RECEIVED', group.unit(1), '', true);
+  assert.deepEqual([group.where(), corrupt()], ['0@0 1@1 2@2', false]);
+});
+
+test('all units of a removed group are deleted under their own ids', () => {
+  const cluster = new TestCluster().start(5).lead();
+  const group = new TestGroup(cluster).write([4, 3, 2, 1, 0]);
+  cluster.blocks.events.blockRemoved(group.id);
+  assert.equal(cluster.blocks.stats(cluster.nowMs).groups.pendingDeletionBlocks, 5);
+  assert.deepEqual(group.orders().deleted.map(String), ['4,0', '3,1', '2,2', '1,3', '0,4']);
+});
+
+test('the units of a new group are spread evenly over the racks', () => {
+  for (const [datanodes, racks, wanted] of [
+    [12, 3, [3, 3, 3]],
+    [20, 10, [1, 1, 1, 1, 1, 1, 1, 1, 1]],
+    [9, 2, [4, 5]],
+    [7, 1, [7]],
+  ] as const) {
+    const cluster = new TestCluster().start(datanodes, racks).lead();
+    const request = { replicas: 9, striped: true, writer: undefined, chosen: [], excluded: [], favored: [] };
+    const rest = { blockSizeBytes: 1024, policy: HOT, newBlock: true, avoidLocalNode: false, avoidLocalRack: false };
+    const used = cluster.blocks.chooseTargets({ ...request, ...rest }, cluster.nowMs).map(({ datanode }) => datanode);
+    const perRack = [...new Set(used.map(({ rack }) => rack))].map((rack) => used.filter((one) => one.rack === rack));
+    assert.deepEqual(perRack.map((all) => new Set(all).size).sort(), wanted);
+  }
+});
+
+test('a block group of nine units takes less than 150 bytes', () => {
+  const map = new BlockMap();
+  for (let number = 1; number <= 65_536; number++) {
+    const slot = map.insert(groupId(number), 1 as InodeId, STAMP, 6144, RS_3_2, BlockState.COMPLETE);
+    for (let unit = 0; unit < 9; unit++) map.addReplica(slot, unit, 0, unit);
+  }
+  assert.ok(map.byteLength() / map.size < 150);
+});

@@ -1,0 +1,91 @@
+import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
+import { type ErasureCodingPolicy, groupId, unitBytes, unitId } from '@rfs/protocol/erasure-coding';
+import { indexOf, storageId, type TestCluster, type TestReplica, uuid } from '../cluster.fixture.js';
+
+export const RS_3_2: ErasureCodingPolicy = {
+  id: 64,
+  name: 'RS-3-2-1k',
+  codec: 'rs',
+  dataUnits: 3,
+  parityUnits: 2,
+  cellSizeBytes: 1024,
+};
+export const STAMP = 1001 as GenerationStamp;
+
+/** What the datanodes were told in one round of heartbeats. Each entry is [unit, datanode]. */
+export interface Orders {
+  readonly decoded: [number, number][];
+  readonly copied: [number, number][];
+  readonly deleted: [number, number][];
+}
+
+/** One RS-3-2 block group in a test cluster. By default its data units have three different lengths. */
+export class TestGroup {
+  readonly id: BlockId;
+  readonly lengthBytes: number;
+  private readonly cluster: TestCluster;
+
+  constructor(cluster: TestCluster, groupNumber = 1, lengthBytes = 4 * 1024 + 100) {
+    this.cluster = cluster;
+    this.id = groupId(groupNumber);
+    this.lengthBytes = lengthBytes;
+  }
+
+  unit(index: number): TestReplica & { readonly id: BlockId; readonly stamp: GenerationStamp } {
+    return { id: unitId(this.id, index), stamp: STAMP, lengthBytes: unitBytes(RS_3_2, this.lengthBytes, index) };
+  }
+
+  /** Unit i is to be written to `datanodes[i]`. */
+  allocate(datanodes: readonly number[], inode = 1): this {
+    const expected = datanodes.map((i) => ({ datanodeUuid: uuid(i), storageId: storageId(i) }));
+    this.cluster.blocks.events.blockAllocated(this.id, STAMP, inode as InodeId, RS_3_2, expected);
+    return this;
+  }
+
+  /** Writes the group as a client does: without its empty units. */
+  write(datanodes: readonly number[] = [0, 1, 2, 3, 4], inode = 1): this {
+    this.allocate(datanodes, inode);
+    for (const [unit, i] of datanodes.entries()) if (this.unit(unit).lengthBytes > 0) this.receive(unit, i);
+    this.cluster.blocks.events.blockCompleted(this.id, STAMP, this.lengthBytes);
+    return this;
+  }
+
+  receive(unit: number, datanode: number, deleteHint = ''): void {
+    this.cluster.incremental(datanode, 'RECEIVED', this.unit(unit), deleteHint);
+  }
+
+  lose(unit: number, datanode: number): void {
+    this.cluster.incremental(datanode, 'DELETED', this.unit(unit));
+  }
+
+  spoil(unit: number, datanode: number): void {
+    this.cluster.blocks.reportBadBlock(this.unit(unit), uuid(datanode), storageId(datanode));
+  }
+
+  /** What a reader is told, as "unit@datanode ...". */
+  where(): string {
+    const found = this.cluster.blocks.locations(this.id, undefined);
+    return found?.storages.map(({ datanode }, i) => `${found.units?.[i]}@${indexOf(datanode)}`).join(' ') ?? '';
+  }
+
+  /** Lets a round of repairs pass, and collects the orders for all groups. */
+  orders(): Orders {
+    this.cluster.advance(3000);
+    const orders: Orders = { decoded: [], copied: [], deleted: [] };
+    for (const [i, commands] of this.cluster.heartbeats()) {
+      for (const command of commands) {
+        if (command.kind === 'invalidate') for (const { id } of command.blocks) orders.deleted.push([this.id - id, i]);
+        if (command.kind === 'transfer') {
+          for (const { block, targets } of command.items) {
+            for (const { datanode } of targets) orders.copied.push([this.id - block.id, indexOf(datanode)]);
+          }
+        }
+        if (command.kind !== 'reconstruct') continue;
+        for (const { unit, storage } of command.items.flatMap(({ targets }) => targets)) {
+          orders.decoded.push([unit, indexOf(storage.datanode)]);
+        }
+      }
+    }
+    return orders;
+  }
+}
