@@ -80,7 +80,12 @@ export function addClientDatanodeProtocol(table: ProtocolTable, node: IpcNode): 
         return { length: visibleLength(store, block) };
       }),
     getBlockLocalPathInfo: (call) =>
-      call.fail(failure('UnsupportedOperationException', 'short-circuit reads are not supported')),
+      call.fail(
+        failure(
+          'UnsupportedOperationException',
+          'legacy short-circuit reads are not supported. Set dfs.domain.socket.path instead',
+        ),
+      ),
     getDatanodeInfo: (call) =>
       call.reply({
         localInfo: {

@@ -102,6 +102,7 @@ export class BlockPool {
     });
     const reportBad: TransferService['reportBad'] = (block, volume) => {
       log.warn('a replica is damaged', { block: blockText(block), directory: volume.directory });
+      store.revokeFiles(block.blockId);
       events.reportBad(block, volume);
     };
     const reportRemoteBad: TransferService['reportRemoteBad'] = (block, holder) => {

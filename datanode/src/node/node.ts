@@ -38,11 +38,13 @@ import {
   AccessControl,
   type Connection,
   Connections,
+  DomainServer,
   LocalReads,
   LoopbackConnection,
   nodeNetwork,
   PeerLatencies,
   SegmentPool,
+  ShortCircuitRegistry,
   Throttle,
   type TransferCounters,
   TransferServer,
@@ -61,6 +63,7 @@ import {
   transferSettings,
   volumeChoice,
 } from './settings.js';
+import { openShortCircuit } from './short-circuit.js';
 import { announceShutdown } from './shutdown.js';
 import { openWebHdfs } from './webhdfs.js';
 
@@ -119,6 +122,7 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
   const failedAtMs = clock.nowMs();
   const failedDirectories = directories.failed.map(({ location }) => ({ directory: location.directory, failedAtMs }));
 
+  const slots = new ShortCircuitRegistry(random.fork('segments'));
   let pool: BlockPool | null = null;
   let address: DatanodeAddress | null = null;
   const remote = {
@@ -149,6 +153,7 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
         recover: recoverWith({ datanodeUuid, namenodes, remote, log }),
         fatal: env.fatal,
       });
+      pool.store.onRevoked = (blockId) => slots.invalidate(blockId);
       files.serve();
       return pool.store;
     },
@@ -175,6 +180,8 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
     () => transfers.listen(dataAddress.host, dataAddress.port),
     () => transfers.close(),
   );
+  const localServer = new DomainServer(context, settings, slots, () => pool?.service ?? null);
+  await openShortCircuit(config, localServer, dataPort, metrics, lifecycle);
   const ipcAddress = config.get(options.ipcAddress);
   const groups = openGroups(config, clock, log);
   const superusers = superuserRule(config, user);

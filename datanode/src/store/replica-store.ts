@@ -71,6 +71,8 @@ export class ReplicaStore {
   /** Blocks whose replica is being moved to another volume. */
   readonly moving = new Set<BlockId>();
   readonly fileCache: ReplicaFileCache;
+  /** Is told of {@link revokeFiles}, for readers in other processes. */
+  onRevoked: ((blockId: BlockId) => void) | null = null;
   readonly checks: VolumeChecker;
   private readonly choice: VolumeChoosingPolicy;
   private readonly finalized = new ReplicaMap();
@@ -209,7 +211,7 @@ export class ReplicaStore {
 
   /** Records a new generation stamp for a finalized replica whose meta file already has the new name. */
   restamp(view: ReplicaView, generationStamp: GenerationStamp): void {
-    this.fileCache.forget(view.blockId);
+    this.revokeFiles(view.blockId);
     this.finalized.set(view.blockId, generationStamp, view.lengthBytes, view.volume.index);
   }
 
@@ -222,7 +224,7 @@ export class ReplicaStore {
   /** Records the real length of a finalized replica whose file has another length. Call it only within `serialized`. */
   relength(view: ReplicaView, lengthBytes: number): void {
     view.volume.usedBytes += spaceOf(lengthBytes) - spaceOf(view.lengthBytes);
-    this.fileCache.forget(view.blockId);
+    this.revokeFiles(view.blockId);
     this.finalized.set(view.blockId, view.generationStamp, lengthBytes, view.volume.index);
   }
 
@@ -258,6 +260,12 @@ export class ReplicaStore {
     }
     this.dropFinalized(view.blockId);
     view.volume.usedBytes -= spaceOf(view.onDiskBytes);
+  }
+
+  /** A finalized replica has changed, is gone or may be damaged. No new read may use files of it that are open already. */
+  revokeFiles(blockId: BlockId): void {
+    this.fileCache.forget(blockId);
+    this.onRevoked?.(blockId);
   }
 
   /** The paths of a replica's files. */
@@ -323,7 +331,7 @@ export class ReplicaStore {
   private dropFinalized(blockId: BlockId): void {
     const found = this.finalized.find(blockId);
     if (found === null) return;
-    this.fileCache.forget(blockId);
+    this.revokeFiles(blockId);
     this.volumes[found.volume]!.catalog.countLive(subdirOf(blockId), -1);
     this.finalized.delete(blockId);
   }

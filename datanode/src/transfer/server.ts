@@ -133,7 +133,7 @@ export class TransferServer {
         await connection.nextMessage(OpRequestShortCircuitAccessProto);
         connection.sendMessage(BlockOpResponseProto, {
           status: Status.ERROR_UNSUPPORTED,
-          message: 'short-circuit reads are not supported',
+          message: 'descriptors can be passed only through dfs.domain.socket.path',
         });
         return connection.end();
       default:

@@ -123,6 +123,13 @@ run_tests() {
 # The class path of Hadoop 3.4.1's clients. The first call fetches the jars.
 jars() { local cache; cache=$("$compat/setup.sh"); echo "$CONF:$cache/conf:$cache/lib/*"; }
 
+# use_libhadoop: Java programs load Hadoop's native library from now on. Short-circuit reads need it.
+use_libhadoop() {
+  local native; native=$("$compat/setup.sh")/native
+  [ -f "$native/libhadoop.so" ] || wrong "there is no libhadoop.so for $(uname -m)"
+  export LD_LIBRARY_PATH=$native${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}
+}
+
 # maven ARGUMENTS...: runs Maven, for one script at a time, because its local repository has no locks
 # Maven ends with colour codes and no line break, which would hide the "ok" of the next check.
 maven() { mkdir -p "$HOME/.m2"; flock "$HOME/.m2/rfs.lock" mvn -q -B "$@" >&2 && echo >&2; }

@@ -1,8 +1,8 @@
 import { constants } from 'node:fs';
 import fsp, { type FileHandle } from 'node:fs/promises';
-import { createRequire } from 'node:module';
 import { hostname, constants as system } from 'node:os';
 import { StartRefused } from '../failure/index.js';
+import { loadKoffi } from '../system/index.js';
 import { hasCode } from './absent.js';
 
 /** A lock on a directory. It is held until it is released or its process ends. Releasing it twice is harmless. */
@@ -50,9 +50,9 @@ export async function lockDirectory(path: string): Promise<DirectoryLock> {
   return { release: () => file.close() };
 }
 
-/** Returns 0 or an errno. Node.js has no `fcntl`. PERF: koffi is loaded here, because only daemons need it. */
+/** Returns 0 or an errno. Node.js has no `fcntl`. */
 function tryLock(descriptor: number): number {
-  const koffi = createRequire(import.meta.url)('koffi') as typeof import('koffi');
+  const koffi = loadKoffi();
   const fcntl = koffi.load(null).func('int fcntl(int, int, ...)');
   const flock = new Int16Array(FLOCK_BYTES / Int16Array.BYTES_PER_ELEMENT);
   flock[FCNTL.typeOffset / Int16Array.BYTES_PER_ELEMENT] = FCNTL.writeLock;

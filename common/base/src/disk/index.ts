@@ -7,3 +7,4 @@ export { nodeDisk } from './node-disk.js';
 export { setPermissions } from './permissions.js';
 export { readPrivateText, writePrivateFile } from './private-file.js';
 export { SimulatedDisk, type SimulatedDiskOptions } from './simulated-disk.js';
+export { socketPathProblem } from './socket-path.js';

@@ -980,6 +980,155 @@ export function decodeOpRequestShortCircuitAccessProto(r: ByteReader, end: numbe
 
 export const OpRequestShortCircuitAccessProto: Codec<OpRequestShortCircuitAccessProto> = { name: 'OpRequestShortCircuitAccessProto', encode: encodeOpRequestShortCircuitAccessProto, decode: decodeOpRequestShortCircuitAccessProto };
 
+export interface ReleaseShortCircuitAccessRequestProto {
+  slotId: ShortCircuitShmSlotProto;
+}
+
+export function encodeReleaseShortCircuitAccessRequestProto(w: ByteWriter, m: ReleaseShortCircuitAccessRequestProto): void {
+  let at = 0;
+  w.uint8(10);
+  at = w.beginDelimited();
+    encodeShortCircuitShmSlotProto(w, m.slotId);
+    w.endDelimited(at);
+}
+
+export function decodeReleaseShortCircuitAccessRequestProto(r: ByteReader, end: number): ReleaseShortCircuitAccessRequestProto {
+  let $slotId: ShortCircuitShmSlotProto | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $slotId = decodeShortCircuitShmSlotProto(r, r.delimitedEnd());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('ReleaseShortCircuitAccessRequestProto runs past its end');
+  if ($slotId === undefined) throw new MalformedBytes('ReleaseShortCircuitAccessRequestProto without its required slotId');
+  return { slotId: $slotId };
+}
+
+export const ReleaseShortCircuitAccessRequestProto: Codec<ReleaseShortCircuitAccessRequestProto> = { name: 'ReleaseShortCircuitAccessRequestProto', encode: encodeReleaseShortCircuitAccessRequestProto, decode: decodeReleaseShortCircuitAccessRequestProto };
+
+export interface ReleaseShortCircuitAccessResponseProto {
+  status: Status;
+  error?: string | undefined;
+}
+
+export function encodeReleaseShortCircuitAccessResponseProto(w: ByteWriter, m: ReleaseShortCircuitAccessResponseProto): void {
+  w.uint8(8);
+  w.varint32(m.status);
+  if (m.error !== undefined) {
+    w.uint8(18);
+    w.string(m.error);
+  }
+}
+
+export function decodeReleaseShortCircuitAccessResponseProto(r: ByteReader, end: number): ReleaseShortCircuitAccessResponseProto {
+  let $status: Status | undefined;
+  let $error: string | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8: {
+        const value = r.varint32();
+        if (isStatus(value)) $status = value;
+        break;
+      }
+      case 18:
+        $error = r.utf8(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('ReleaseShortCircuitAccessResponseProto runs past its end');
+  if ($status === undefined) throw new MalformedBytes('ReleaseShortCircuitAccessResponseProto without its required status');
+  return { status: $status, error: $error };
+}
+
+export const ReleaseShortCircuitAccessResponseProto: Codec<ReleaseShortCircuitAccessResponseProto> = { name: 'ReleaseShortCircuitAccessResponseProto', encode: encodeReleaseShortCircuitAccessResponseProto, decode: decodeReleaseShortCircuitAccessResponseProto };
+
+export interface ShortCircuitShmRequestProto {
+  clientName: string;
+}
+
+export function encodeShortCircuitShmRequestProto(w: ByteWriter, m: ShortCircuitShmRequestProto): void {
+  w.uint8(10);
+  w.string(m.clientName);
+}
+
+export function decodeShortCircuitShmRequestProto(r: ByteReader, end: number): ShortCircuitShmRequestProto {
+  let $clientName: string | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $clientName = r.utf8(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('ShortCircuitShmRequestProto runs past its end');
+  if ($clientName === undefined) throw new MalformedBytes('ShortCircuitShmRequestProto without its required clientName');
+  return { clientName: $clientName };
+}
+
+export const ShortCircuitShmRequestProto: Codec<ShortCircuitShmRequestProto> = { name: 'ShortCircuitShmRequestProto', encode: encodeShortCircuitShmRequestProto, decode: decodeShortCircuitShmRequestProto };
+
+export interface ShortCircuitShmResponseProto {
+  status: Status;
+  error?: string | undefined;
+  id?: ShortCircuitShmIdProto | undefined;
+}
+
+export function encodeShortCircuitShmResponseProto(w: ByteWriter, m: ShortCircuitShmResponseProto): void {
+  let at = 0;
+  w.uint8(8);
+  w.varint32(m.status);
+  if (m.error !== undefined) {
+    w.uint8(18);
+    w.string(m.error);
+  }
+  if (m.id !== undefined) {
+    w.uint8(26);
+    at = w.beginDelimited();
+    encodeShortCircuitShmIdProto(w, m.id);
+    w.endDelimited(at);
+  }
+}
+
+export function decodeShortCircuitShmResponseProto(r: ByteReader, end: number): ShortCircuitShmResponseProto {
+  let $status: Status | undefined;
+  let $error: string | undefined;
+  let $id: ShortCircuitShmIdProto | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8: {
+        const value = r.varint32();
+        if (isStatus(value)) $status = value;
+        break;
+      }
+      case 18:
+        $error = r.utf8(r.varint32());
+        break;
+      case 26:
+        $id = decodeShortCircuitShmIdProto(r, r.delimitedEnd());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('ShortCircuitShmResponseProto runs past its end');
+  if ($status === undefined) throw new MalformedBytes('ShortCircuitShmResponseProto without its required status');
+  return { status: $status, error: $error, id: $id };
+}
+
+export const ShortCircuitShmResponseProto: Codec<ShortCircuitShmResponseProto> = { name: 'ShortCircuitShmResponseProto', encode: encodeShortCircuitShmResponseProto, decode: decodeShortCircuitShmResponseProto };
+
 export interface PacketHeaderProto {
   offsetInBlock: number;
   seqno: number;

@@ -21,7 +21,7 @@ export function reportIfDamaged(
   const code = (error as NodeJS.ErrnoException).code ?? '';
   if (error instanceof ConnectionLost || SOCKET_ERRORS.has(code)) return;
   // Somebody may have put a good file in the place of the damaged one. The next reader must get that.
-  store.fileCache.forget(block.blockId);
+  store.revokeFiles(block.blockId);
   void store.serialized(block.blockId, async () => {
     const now = store.view(block.blockId);
     store.diskError(view.volume, error as Error);

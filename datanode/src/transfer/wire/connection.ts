@@ -206,6 +206,10 @@ export class Connection implements SocketHandler {
     }
   }
 
+  nextByte(): Promise<number> {
+    return this.next(() => this.inbound.nextByte());
+  }
+
   nextInt32(): Promise<number> {
     return this.next(() => this.inbound.nextInt32());
   }

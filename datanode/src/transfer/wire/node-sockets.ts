@@ -8,14 +8,15 @@ import type { SocketHandler, TransferListener, TransferNetwork, TransferSocket }
  * types. Receiving into our own memory (`onread`) takes a third of the CPU time of `data` events, but Node offers it
  * only for outgoing sockets.
  */
-interface WithHandle {
+export interface WithHandle {
   readonly _handle: { readonly fd: number };
 }
 
 /** After this much data from one connection, the others get their turn. */
 const TURN_BYTES = 1024 * 1024;
 
-class NodeTransferSocket implements TransferSocket {
+/** A socket of Node.js that receives into the memory of its user. */
+export class NodeTransferSocket implements TransferSocket {
   readonly inProcess = false;
   private readonly user: SocketHandler;
   private socket: net.Socket | null = null;
@@ -25,12 +26,12 @@ class NodeTransferSocket implements TransferSocket {
   private dropped = false;
   private failure: Error | null = null;
 
-  constructor(use: (socket: TransferSocket) => SocketHandler) {
+  constructor(use: (socket: NodeTransferSocket) => SocketHandler) {
     this.user = use(this);
   }
 
   /** Takes over an accepted connection. */
-  static over(accepted: net.Socket, use: (socket: TransferSocket) => SocketHandler): void {
+  static over(accepted: net.Socket, use: (socket: NodeTransferSocket) => SocketHandler): void {
     const wrapper = new NodeTransferSocket(use);
     const options: object = {
       handle: (accepted as unknown as WithHandle)._handle,
@@ -146,7 +147,7 @@ class NodeTransferSocket implements TransferSocket {
   }
 
   /** The descriptor, if one may write to it directly: the socket is open, and Node has nothing left to send. */
-  private get idleDescriptor(): number | null {
+  get idleDescriptor(): number | null {
     const { socket } = this;
     if (socket === null || socket.destroyed || socket.writableEnded || socket.writableLength > 0) return null;
     return (socket as unknown as WithHandle)._handle.fd;

@@ -103,6 +103,11 @@ export class ReceiveBuffer {
     return op;
   }
 
+  /** Null until a byte has arrived. */
+  nextByte(): number | null {
+    return this.buffered < 1 ? null : this.segment.memory[this.start++]!;
+  }
+
   /** Null until four bytes have arrived. */
   nextInt32(): number | null {
     if (this.buffered < 4) return null;

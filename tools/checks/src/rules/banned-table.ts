@@ -88,6 +88,7 @@ export const BANNED_IN_PURE: Banned = {
 export const SEAMS: readonly { readonly path: string; readonly kinds: readonly Kind[]; readonly reason: string }[] = [
   { path: 'common/base/src/system/', kinds: ['clock', 'timer', 'chance'], reason: 'the real Clock and Random' },
   { path: 'common/base/src/system/memory.ts', kinds: ['process'], reason: 'frees memory with a message to nobody' },
+  { path: 'common/base/src/system/local-ipc.ts', kinds: ['fs'], reason: 'the descriptor of shared memory' },
   { path: 'common/base/src/disk/', kinds: ['fs'], reason: 'the real Disk' },
   { path: 'common/base/src/config/', kinds: ['fs'], reason: 'reads configuration files' },
   { path: 'common/base/src/log/', kinds: ['fs'], reason: 'opens the log file' },
@@ -127,6 +128,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   { path: 'datanode/src/store/disk/node-files.ts', kinds: ['fs', 'timer'], reason: 'the files of the volumes' },
   { path: 'datanode/src/node/unlisted.ts', kinds: ['net'], reason: 'resolves the names of namenodes' },
   { path: 'datanode/src/transfer/wire/node-sockets.ts', kinds: ['net', 'timer'], reason: 'the TCP of the data port' },
+  { path: 'datanode/src/transfer/wire/domain-socket.ts', kinds: ['net', 'fs'], reason: 'the socket for local clients' },
   { path: 'webhdfs-api/src/http/long-body.ts', kinds: ['net'], reason: 'the TCP of long uploads' },
   { path: 'tools/cli/src/commands/fs/files/local/', kinds: ['fs'], reason: 'the files of this machine' },
   {

@@ -118,7 +118,7 @@ export const LIBRARIES: Readonly<Record<string, { readonly homes: readonly strin
   'fast-xml-parser': { homes: ['common/base/src/config'], instead: 'use @rfs/base/config' },
   '@node-rs/crc32': { homes: ['common/base/src/checksum'], instead: 'use @rfs/base/checksum' },
   '@napi-rs/blake-hash': { homes: ['common/base/src/checksum'], instead: 'use @rfs/base/checksum' },
-  koffi: { homes: ['common/base/src/disk', 'common/protocol/src/kerberos'], instead: 'use one of these' },
+  koffi: { homes: ['common/base/src/system', 'common/protocol/src/kerberos'], instead: 'use one of these' },
   yargs: { homes: ['tools/cli/src'], instead: 'add a subcommand to tools/cli' },
   protobufjs: {
     homes: ['tools/protogen/src', 'common/protocol/src/random'],

@@ -20,6 +20,8 @@ export interface ClusterOptions {
   readonly secure: boolean;
   /** Run a KMS for encryption zones. */
   readonly kms: boolean;
+  /** Offer short-circuit reads to clients. */
+  readonly shortCircuit: boolean;
   /** Properties for all daemons and for clients. They have priority over the ones that rfs up sets. */
   readonly properties: Readonly<Record<string, string>>;
 }
@@ -97,6 +99,10 @@ export function planCluster(options: ClusterOptions, ports: ClusterPorts, isNew:
     ...(kmsUri && { 'hadoop.security.key.provider.path': kmsUri }),
     ...addressProperties(namenodes, scheme),
     ...(secure && secureClientProperties(directory)),
+    ...(options.shortCircuit && {
+      'dfs.client.read.shortcircuit': 'true',
+      'dfs.domain.socket.path': join(directory, 'socket._PORT'),
+    }),
     'dfs.replication': String(Math.max(1, Math.min(FULL_REPLICATION, options.datanodes))),
     ...options.properties,
   };

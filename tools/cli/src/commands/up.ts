@@ -18,6 +18,7 @@ interface UpOptions {
   readonly flight: boolean;
   readonly secure: boolean;
   readonly kms: boolean;
+  readonly shortCircuit: boolean;
   readonly port?: number | undefined;
   readonly httpPort?: number | undefined;
   readonly restart: boolean;
@@ -69,6 +70,11 @@ async function parse(args: readonly string[], { terminal }: CommandContext): Pro
       describe: 'Refuse strangers and encrypt all connections; a --dir stays so',
     })
     .option('kms', { type: 'boolean', default: false, describe: 'Run a KMS for encryption zones; a --dir keeps it' })
+    .option('short-circuit', {
+      type: 'boolean',
+      default: false,
+      describe: "Let Hadoop's clients read block files directly; they need libhadoop.so",
+    })
     .option('port', { type: 'number', describe: "The namenode's RPC port; by default a free one" })
     .option('http-port', { type: 'number', describe: "The namenode's web port; by default a free one" })
     .option('restart', { type: 'boolean', default: true, describe: 'Restart a daemon one second after it has ended' })
@@ -80,7 +86,7 @@ async function parse(args: readonly string[], { terminal }: CommandContext): Pro
   try {
     if (!Number.isInteger(found.datanodes) || found.datanodes < 0) throw new UsageError('--datanodes must be a number');
     const program = ((found as Record<string, unknown>)['--'] as string[] | undefined) ?? [];
-    return { ...found, properties: propertiesOf(found.D ?? []), program };
+    return { ...found, shortCircuit: found['short-circuit'], properties: propertiesOf(found.D ?? []), program };
   } catch (error) {
     return refuse('rfs up', error, terminal);
   }
@@ -131,6 +137,7 @@ function prepareCluster(
       flight: options.flight,
       secure: options.secure || wasSecure(directory),
       kms: options.kms || existsSync(join(directory, 'kms')),
+      shortCircuit: options.shortCircuit,
       properties: options.properties,
     },
     {

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # hbase.sh VERSION: HBase keeps its tables and its write-ahead logs in rfs. Its process is killed, and the next one
-# takes over the open logs. No row may be missing.
+# takes over the open logs. No row may be missing. As in production, it uses short-circuit reads.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 version=$1
 cache=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/hbase-$version
@@ -10,7 +10,10 @@ cache=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/hbase-$version
     -DoutputDirectory="$cache/new"
   mv "$cache/new" "$cache/lib"
 }
-start_cluster 3
+use_libhadoop
+socket=$work/socket._PORT
+start_cluster 3 "dfs.domain.socket.path=$socket"
+info_port=$(free_port)
 cd "$work"
 mkdir classes
 {
@@ -27,7 +30,10 @@ hbase.master.port $(free_port)
 hbase.master.info.port -1
 hbase.regionserver.hostname localhost
 hbase.regionserver.port $(free_port)
-hbase.regionserver.info.port -1
+hbase.regionserver.info.port $info_port
+hbase.regionserver.info.bindAddress 127.0.0.1
+dfs.client.read.shortcircuit true
+dfs.domain.socket.path $socket
 SETTINGS
   echo '</configuration>'
 } > classes/hbase-site.xml
@@ -55,3 +61,6 @@ wait "$hbase" 2>/dev/null || true
 start_hbase second.log
 found=$("${java[@]}" Rows check 2> client.log) || { grep Exception client.log | head -20 >&2; wrong "reading from HBase $version"; }
 same "$found" "8000 rows, 5000 in the snapshot" "HBase $version: all rows are there after its process was killed"
+direct=$(curl -s "http://127.0.0.1:$info_port/jmx?qry=Hadoop:service=HBase,name=RegionServer,sub=Server" | sed -n 's/.*"shortCircuitBytesRead" *: *\([0-9]*\).*/\1/p')
+[ "${direct:-0}" -gt 1000000 ] || wrong "HBase $version counts ${direct:-no} short-circuit bytes"
+ok "HBase $version counts $direct short-circuit bytes"

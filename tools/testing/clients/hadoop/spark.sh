@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# spark.sh VERSION [hdfs|webhdfs|failover|secure|swebhdfs|zone KMS]: Spark from PyPI, with its own Hadoop client, writes and reads with this
+# spark.sh VERSION [hdfs|local|webhdfs|failover|secure|swebhdfs|zone KMS]: Spark from PyPI, with its own Hadoop client, writes and reads with this
 # scheme. With failover it uses hdfs://nameservice, while the leader of three namenodes is killed again and again.
+# With local it uses short-circuit reads.
 # With secure and swebhdfs the cluster is closed, and the job has only a token.
 # With zone it works in an encryption zone, whose KMS is that of rfs or apache.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
@@ -9,6 +10,7 @@ scheme=${2:-hdfs}
 python=$("$clients/venv.sh" "spark-$version" "pyspark==$version")
 [ "$scheme" != failover ] || UP_OPTIONS="--namenodes 3"
 [[ $scheme != secure && $scheme != swebhdfs ]] || UP_OPTIONS=--secure
+[ "$scheme" != local ] || { UP_OPTIONS=--short-circuit; use_libhadoop; }
 if [ "$scheme" = zone ]; then
   source "$clients/security/kms_lib.sh"
   start_cluster_with_kms "$3" 3
@@ -17,7 +19,7 @@ if [ "$scheme" = zone ]; then
 else start_cluster 3
 fi
 case $scheme in
-  hdfs | failover | zone) root=$HDFS ;;
+  hdfs | local | failover | zone) root=$HDFS ;;
   webhdfs) root=webhdfs://${WEB#http://} ;;
   secure | swebhdfs)
     root=$HDFS
@@ -42,7 +44,13 @@ if [ "$scheme" = failover ]; then
   [ "$kills" -ge 2 ] || { cat killer.log >&2; wrong "the leader was killed $kills times"; }
   ok "Spark $version: the leader was killed $kills times in the middle of the job"
 fi
-if [[ $scheme$TARGET =~ ^(hdfs|zone)rfs$ ]]; then
+if [ "$scheme" = local ]; then
+  total() { for http in $(describe "' '.join(n['http'] for n in d['datanodes'])"); do curl -s "$http/metrics"; done | awk -v name="$1" '$1 == name { sum += $2 } END { print sum }'; }
+  opens=$(total rfs_datanode_short_circuit_opens_total)
+  [ "$opens" -gt 20 ] || wrong "Spark $version has opened only $opens replicas directly"
+  same "$(total rfs_datanode_read_bytes_total)" 0 "Spark $version has opened $opens replicas directly, and no datanode has sent a byte"
+fi
+if [[ $scheme$TARGET =~ ^(hdfs|local|zone)rfs$ ]]; then
   python=$("$clients/venv.sh" web hdfs==2.7.3 requests==2.34.2 fsspec==2026.9.0 pyarrow==26.0.1 duckdb==2.0.0)
   "$python" "$clients/web/flight_table.py" "$DESCRIPTION" "/spark/$version/parquet" "$work/as-read"
 fi

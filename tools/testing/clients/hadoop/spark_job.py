@@ -56,4 +56,8 @@ ok("no temporary directories left", [s.getPath().getName() for s in fs.listStatu
                                  if s.getPath().getName().startswith("_temporary") or s.getPath().getName().startswith(".spark")], [])
 rows(30_000).repartition(7).write.saveAsTable("kept", path=f"{path}/table")
 ok("a table joined with itself", spark.sql("select count(*) from kept a join kept b on a.id = b.id + 1").first()[0], 29_999)
+if spark._jsc.hadoopConfiguration().getBoolean("dfs.client.read.shortcircuit", False):
+    stream = fs.open(fs.globStatus(hadoop.Path(f"{path}/json/part-*"))[0].getPath())
+    length = len(stream.readAllBytes())
+    ok("Hadoop counts all bytes of a file as short-circuit bytes", stream.getReadStatistics().getTotalShortCircuitBytesRead(), length)
 spark.stop()

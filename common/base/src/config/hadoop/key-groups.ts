@@ -36,7 +36,7 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
     "Hadoop's own clients and tools read these keys. They work with rfs as with HDFS.",
     `dfs.client.* dfs.http.client.* dfs.webhdfs.socket.* dfs.webhdfs.oauth2.* dfs.balancer.* ipc.client.connect.*
     ipc.client.tcpnodelay ipc.client.low-latency ipc.client.ping ipc.client.bind.*
-    ipc.client.async.* hadoop.rpc.socket.* hadoop.socks.server hadoop.security.resolver.impl hadoop.domainname.*
+    ipc.client.async.* dfs.domain.socket.disable.* hadoop.rpc.socket.* hadoop.socks.server hadoop.security.resolver.impl hadoop.domainname.*
     hadoop.shell.* fs.client.* fs.automatic.close fs.iostatistics.* fs.creation.parallel.count hadoop.security.kms.*
     hadoop.security.crypto.* hadoop.security.key.*`,
   ),
@@ -86,8 +86,8 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
   ),
   group(
     'missing',
-    'Clients always read through the data port, even on the same machine.',
-    `dfs.domain.socket.* dfs.datanode.shared.file.descriptor.paths dfs.short.circuit.* dfs.block.local-path-access.user`,
+    'Short-circuit reads use shared memory that needs no directory and no watcher. Their legacy form is not offered.',
+    `dfs.datanode.shared.file.descriptor.paths dfs.short.circuit.* dfs.block.local-path-access.user`,
   ),
   group(
     'missing',

@@ -60,6 +60,12 @@ export const datanodeOptions = {
     help: 'Address of the data transfer protocol.',
     flag: 'address',
   }),
+  domainSocketPath: option({
+    key: 'dfs.domain.socket.path',
+    type: text(),
+    default: '',
+    help: 'A UNIX domain socket for short-circuit reads by clients on this machine. _PORT stands for the data port.',
+  }),
   httpAddress: option({
     key: 'dfs.datanode.http.address',
     type: address(9864),

@@ -1,8 +1,9 @@
 import { open, readFile, rm, stat, statfs } from 'node:fs/promises';
 import { hostname } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { pushAll } from '@rfs/base/collections';
 import { type Config, datanodeOptions, namenodeOptions } from '@rfs/base/config';
+import { socketPathProblem } from '@rfs/base/disk';
 import type { Clock } from '@rfs/base/env';
 import { advice, type Finding, failed, fine } from './finding.js';
 
@@ -19,7 +20,11 @@ const MORE_FOR_BLOCKS =
   'Run rfs balancer to move blocks to other datanodes, or add a disk. Delete nothing in this directory.';
 
 /** The settings of directories that this command reads. */
-export const DIRECTORIES = { nameDirs: namenodeOptions.nameDirs, dataDirs: datanodeOptions.dataDirs };
+export const DIRECTORIES = {
+  nameDirs: namenodeOptions.nameDirs,
+  dataDirs: datanodeOptions.dataDirs,
+  domainSocketPath: datanodeOptions.domainSocketPath,
+};
 
 /** The limit of open files, and the disks of the daemons' directories that exist here. */
 export async function checkMachine(config: Config, clock: Clock): Promise<readonly Finding[]> {
@@ -34,7 +39,25 @@ export async function checkMachine(config: Config, clock: Clock): Promise<readon
   if (found.length === count) {
     found.push(fine(`The settings name no directory of a daemon on ${hostname()}, so no disk was checked.`));
   }
-  return found;
+  return [...found, ...(await shortCircuit(config))];
+}
+
+/** Checks the settings for short-circuit reads, and the place of the socket if this machine has it. */
+async function shortCircuit(config: Config): Promise<readonly Finding[]> {
+  const { key } = DIRECTORIES.domainSocketPath;
+  const path = config.get(DIRECTORIES.domainSocketPath);
+  if (path === '') {
+    if (config.raw('dfs.client.read.shortcircuit')?.trim() !== 'true') return [];
+    const text = `dfs.client.read.shortcircuit is true, but ${key} is not set. Hadoop's clients cannot start so.`;
+    return [failed(text, `Give ${key} the same value for datanodes and clients, such as /var/lib/rfs/dn_socket.`)];
+  }
+  if (!(await exists(dirname(path)))) {
+    const text = `The directory of ${key} does not exist here, so this machine has no short-circuit reads.`;
+    return [advice(text, `If a datanode is to run here, create ${dirname(path)} for its user, with mode 755.`)];
+  }
+  const problem = await socketPathProblem(path, undefined);
+  if (problem === undefined) return [fine(`${path} is a safe place for the socket of short-circuit reads.`)];
+  return [failed(`A datanode refuses to start with ${key} ${path}.`, `The cause: ${problem}.`)];
 }
 
 /** @param limits the text of /proc/self/limits; empty where there is no such file */

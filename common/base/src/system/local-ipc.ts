@@ -1,0 +1,113 @@
+import { closeSync, ftruncateSync } from 'node:fs';
+import { getSystemErrorName } from 'node:util';
+import { loadKoffi } from './koffi.js';
+
+// The constants of Linux on x86-64 and arm64.
+const SOL_SOCKET = 1;
+const SCM_RIGHTS = 1;
+const SO_PEERCRED = 17;
+const MSG_DONTWAIT_NOSIGNAL = 0x40 | 0x4000;
+const MFD_CLOEXEC_ALLOW_SEALING = 1 | 2;
+const F_ADD_SEALS = 1033;
+const F_SEAL_SEAL_SHRINK_GROW = 1 | 2 | 4;
+const PROT_READ_WRITE = 1 | 2;
+const MAP_SHARED = 1;
+/** `struct cmsghdr` in 32-bit words: the length in two, the level, the type. */
+const CMSG_HEADER_WORDS = 4;
+
+function bind() {
+  const koffi = loadKoffi();
+  const libc = koffi.load(null);
+  const iovec = koffi.struct({ base: 'void *', length: 'size_t' });
+  const msghdr = koffi.struct({
+    name: 'void *',
+    nameLength: 'uint32_t',
+    pieces: koffi.pointer(iovec),
+    pieceCount: 'size_t',
+    control: 'void *',
+    controlLength: 'size_t',
+    flags: 'int',
+  });
+  return {
+    koffi,
+    sendmsg: libc.func('sendmsg', 'intptr_t', ['int', koffi.pointer(msghdr), 'int']),
+    getsockopt: libc.func('int getsockopt(int, int, int, void *, void *)'),
+    memfdCreate: libc.func('int memfd_create(const char *, unsigned int)'),
+    fcntl: libc.func('int fcntl(int, int, ...)'),
+    mmap: libc.func('void *mmap(void *, size_t, int, int, int, int64_t)'),
+    munmap: libc.func('int munmap(void *, size_t)'),
+  };
+}
+
+let bound: ReturnType<typeof bind> | undefined;
+
+function system(): ReturnType<typeof bind> {
+  bound ??= bind();
+  return bound;
+}
+
+function lastError(call: string): Error {
+  return new Error(`${call} failed with ${getSystemErrorName(-system().koffi.errno())}`);
+}
+
+/**
+ * Sends one byte through a UNIX domain socket, and with it copies of open descriptors (SCM_RIGHTS). Never waits. Throws
+ * when the socket is full or closed. Linux only.
+ */
+export function sendDescriptors(socket: number, byte: number, descriptors: readonly number[]): void {
+  const control = Int32Array.from([
+    (CMSG_HEADER_WORDS + descriptors.length) * 4,
+    0,
+    SOL_SOCKET,
+    SCM_RIGHTS,
+    ...descriptors,
+  ]);
+  const pieces = { base: Uint8Array.of(byte), length: 1 };
+  const message = {
+    name: null,
+    nameLength: 0,
+    pieces,
+    pieceCount: 1,
+    control,
+    controlLength: control.byteLength,
+    flags: 0,
+  };
+  if (system().sendmsg(socket, message, MSG_DONTWAIT_NOSIGNAL) !== 1) throw lastError('sendmsg');
+}
+
+/** The user id of the process that has connected to a UNIX domain socket, as the kernel knows it. Linux only. */
+export function peerUserId(socket: number): number {
+  const pidUidGid = new Uint32Array(3);
+  const length = Uint32Array.of(pidUidGid.byteLength);
+  if (system().getsockopt(socket, SOL_SOCKET, SO_PEERCRED, pidUidGid, length) !== 0) throw lastError('getsockopt');
+  return pidUidGid[1]!;
+}
+
+/** Memory that another process can map too. */
+export interface SharedMemory {
+  /** Must not be used after `unmap`. */
+  readonly bytes: Uint8Array;
+  unmap(): void;
+}
+
+/**
+ * Creates memory that is filled with zeros. Its size is sealed, so the other process cannot crash this one by shrinking
+ * it (SIGBUS). Linux only.
+ * @param name is shown in /proc/PID/maps
+ * @param share gets a descriptor of the memory, which is closed when it returns
+ */
+export function createSharedMemory(name: string, length: number, share: (descriptor: number) => void): SharedMemory {
+  const { koffi, memfdCreate, fcntl, mmap, munmap } = system();
+  const descriptor = memfdCreate(name, MFD_CLOEXEC_ALLOW_SEALING) as number;
+  if (descriptor < 0) throw lastError('memfd_create');
+  try {
+    ftruncateSync(descriptor, length);
+    if (fcntl(descriptor, F_ADD_SEALS, 'int', F_SEAL_SEAL_SHRINK_GROW) !== 0) throw lastError('fcntl');
+    share(descriptor);
+    const address: unknown = mmap(null, length, PROT_READ_WRITE, MAP_SHARED, descriptor, 0);
+    if (BigInt.asIntN(64, koffi.address(address)) === -1n) throw lastError('mmap');
+    return { bytes: new Uint8Array(koffi.view(address, length)), unmap: () => void munmap(address, length) };
+  } finally {
+    closeSync(descriptor);
+  }
+}

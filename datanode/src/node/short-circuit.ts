@@ -1,0 +1,53 @@
+import { type Config, datanodeOptions as options } from '@rfs/base/config';
+import type { Lifecycle } from '@rfs/base/lifecycle';
+import type { Metrics } from '@rfs/base/metrics';
+import { type DomainServer, listenOnDomainSocket } from '../transfer/index.js';
+
+/** Lets `server` serve dfs.domain.socket.path, if that is set. Throws StartRefused when the path cannot be used. */
+export async function openShortCircuit(
+  config: Config,
+  server: DomainServer,
+  dataPort: number,
+  metrics: Metrics,
+  lifecycle: Lifecycle,
+): Promise<void> {
+  publish(metrics, server);
+  const path = config.get(options.domainSocketPath).replaceAll('_PORT', String(dataPort));
+  if (path === '') return;
+  await lifecycle.open(
+    'domain socket',
+    () => listenOnDomainSocket(path, (peer) => server.accept(peer)),
+    (listener) => {
+      listener.close();
+      return server.close();
+    },
+  );
+}
+
+function publish(metrics: Metrics, { counters, registry }: DomainServer): void {
+  metrics.measureTotal(
+    'rfs_datanode_short_circuit_opens_total',
+    'Replicas whose files were passed to a client on this machine.',
+    () => counters.passed,
+  );
+  metrics.measureTotal(
+    'rfs_datanode_short_circuit_refused_total',
+    'Requests for the files of a replica that were refused.',
+    () => counters.refused,
+  );
+  metrics.measureTotal(
+    'rfs_datanode_short_circuit_dropped_total',
+    'Connections to the UNIX domain socket that were closed because there were too many.',
+    () => counters.dropped,
+  );
+  metrics.measure(
+    'rfs_datanode_short_circuit_segments',
+    'Segments of memory that are shared with clients.',
+    () => registry.segmentCount,
+  );
+  metrics.measure(
+    'rfs_datanode_short_circuit_replicas',
+    'Replicas whose files clients hold and may use.',
+    () => registry.replicaCount,
+  );
+}

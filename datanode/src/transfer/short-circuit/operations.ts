@@ -1,0 +1,127 @@
+import {
+  BlockOpResponseProto,
+  type OpRequestShortCircuitAccessProto,
+  type ReleaseShortCircuitAccessRequestProto,
+  ReleaseShortCircuitAccessResponseProto,
+  ShortCircuitShmResponseProto,
+  Status,
+} from '@rfs/protocol/messages';
+import { type Block, blockText, openForRead, type ReadableReplica } from '../../store/index.js';
+import { blockFromProto } from '../peers.js';
+import { reportIfGone } from '../sending/damage.js';
+import type { TransferService } from '../service.js';
+import type { Connection } from '../wire/connection.js';
+import type { DomainPeer } from '../wire/domain-socket.js';
+import type { ShortCircuitRegistry } from './registry.js';
+
+/** The version of the format of block and meta files (DataNode.CURRENT_BLOCK_FORMAT_VERSION). */
+const BLOCK_FORMAT_VERSION = 1;
+
+/** One connection to the UNIX domain socket. */
+export interface LocalClient {
+  readonly connection: Connection;
+  readonly peer: DomainPeer;
+  readonly registry: ShortCircuitRegistry;
+}
+
+/**
+ * REQUEST_SHORT_CIRCUIT_FDS: passes the open files of a replica (DataXceiver.requestShortCircuitFds). Resolves to true
+ * when the client has them.
+ */
+export async function requestDescriptors(
+  service: TransferService,
+  client: LocalClient,
+  request: OpRequestShortCircuitAccessProto,
+): Promise<boolean> {
+  const { connection, peer, registry } = client;
+  const { slotId } = request;
+  const block = blockFromProto(request.header.block);
+  // The slot comes first. So no change of the replica can fall between opening its files and watching it.
+  const message = slotId && registry.register(peer.userId, slotId, block.blockId);
+  if (message !== undefined) {
+    connection.sendMessage(BlockOpResponseProto, { status: Status.ERROR, message });
+    return false;
+  }
+  let isPassed = false;
+  try {
+    const refusal = await passFiles(service, client, block, request);
+    isPassed = refusal === undefined;
+    // With a version in this answer, the client uses READ_BLOCK for this one read. After any other refusal it would give
+    // up short-circuit reads from this datanode for ten minutes (BlockReaderFactory.requestFileDescriptors).
+    if (!isPassed) answer(connection, Status.ERROR_UNSUPPORTED, `${blockText(block)}: ${refusal}`);
+  } finally {
+    if (!isPassed && slotId !== undefined) registry.unregister(peer.userId, slotId);
+  }
+  return isPassed;
+}
+
+/** Returns why the client must use READ_BLOCK instead, or undefined when it has the files. */
+async function passFiles(
+  service: TransferService,
+  { connection, peer }: LocalClient,
+  block: Block,
+  { maxVersion, supportsReceiptVerification: wantsReceipt }: OpRequestShortCircuitAccessProto,
+): Promise<string | undefined> {
+  if (maxVersion < BLOCK_FORMAT_VERSION) return `the client reads only format version ${maxVersion}`;
+  let replica: ReadableReplica;
+  try {
+    // Not the files of other readers, because the client can change the position and the flags of an open file.
+    replica = await openForRead(service.store, block, 0, true);
+  } catch (error) {
+    reportIfGone(service, block, error);
+    return String(error);
+  }
+  try {
+    const descriptors = plainFiles(replica, block);
+    if (typeof descriptors === 'string') return descriptors;
+    answer(connection, Status.SUCCESS);
+    peer.sendDescriptors(wantsReceipt ? 1 : 0, descriptors);
+  } finally {
+    await replica.close();
+  }
+  if (wantsReceipt) await connection.nextByte();
+  service.read(block.blockId, replica.view.volume);
+  return undefined;
+}
+
+/** The descriptors of data and checksums if a client can read the block from them by itself; otherwise why it cannot. */
+function plainFiles({ view, data, meta }: ReadableReplica, block: Block): readonly number[] | string {
+  if (view.state !== 'FINALIZED') return 'the replica is not finalized';
+  // This includes a client that takes a unit for its whole block group.
+  if (view.lengthBytes < block.lengthBytes) return `the replica has only ${view.lengthBytes} bytes`;
+  return meta === null ? 'the replica has no checksums' : [data.descriptor, meta.descriptor];
+}
+
+function answer(connection: Connection, status: Status, message?: string): void {
+  connection.sendMessage(BlockOpResponseProto, { status, message, shortCircuitAccessVersion: BLOCK_FORMAT_VERSION });
+}
+
+/** RELEASE_SHORT_CIRCUIT_FDS: the client has closed the files of a replica (DataXceiver.releaseShortCircuitFds). */
+export function releaseDescriptors(
+  { connection, peer, registry }: LocalClient,
+  { slotId }: ReleaseShortCircuitAccessRequestProto,
+): void {
+  connection.sendMessage(
+    ReleaseShortCircuitAccessResponseProto,
+    registry.unregister(peer.userId, slotId)
+      ? { status: Status.SUCCESS }
+      : { status: Status.ERROR_INVALID, error: `slot ${slotId.slotIdx} is not registered` },
+  );
+}
+
+/**
+ * REQUEST_SHORT_CIRCUIT_SHM: shares a segment of slots (DataXceiver.requestShortCircuitShm). The segment lasts as long as
+ * the connection, which has no other use from now on. So each side learns when the other one has ended.
+ */
+export async function shareSegment({ connection, peer, registry }: LocalClient): Promise<void> {
+  const segment = registry.createSegment(peer.userId, (id, descriptor) => {
+    connection.sendMessage(ShortCircuitShmResponseProto, { status: Status.SUCCESS, id });
+    peer.sendDescriptors(0, [descriptor]);
+  });
+  connection.idleLimitMs = 0;
+  try {
+    await connection.nextByte();
+  } finally {
+    registry.removeSegment(segment);
+  }
+}

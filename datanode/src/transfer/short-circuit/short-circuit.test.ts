@@ -1,0 +1,195 @@
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import net from 'node:net';
+import { type TestContext, test } from 'node:test';
+import type { BlockId } from '@rfs/base/ids';
+import { seededRandom, systemClock } from '@rfs/base/system';
+import * as messages from '@rfs/protocol/messages';
+import { Status } from '@rfs/protocol/messages';
+import { BlockKeys } from '@rfs/protocol/tokens';
+import { Op } from '@rfs/protocol/transfer';
+import { append, initReplicaRecovery, invalidate } from '../../store/index.js';
+import { block, bytes, create, stamp, stored, Writer } from '../../store/store.fixture.js';
+import { TEST_KEYS, type TestSecurity } from '../access.fixture.js';
+import { clientContext, readThrough } from '../client.fixture.js';
+import { TestNode } from '../node.fixture.js';
+import { blockToProto } from '../peers.js';
+import { Connection } from '../wire/connection.js';
+import { listenOnDomainSocket } from '../wire/domain-socket.js';
+import { NodeTransferSocket } from '../wire/node-sockets.js';
+import { DomainServer } from './domain-server.js';
+import { ShortCircuitRegistry } from './registry.js';
+
+const DATA = bytes(70_000);
+const BLOCK = block(1, 1001, DATA.length);
+const ID = BLOCK.blockId;
+type Request = Partial<messages.OpRequestShortCircuitAccessProto>;
+
+/**
+ * A datanode with one replica. Node.js cannot receive descriptors, so the test opens the files that are sent once more.
+ * tools/testing/clients/hadoop/short_circuit.sh receives them with Hadoop's client.
+ */
+async function start(t: TestContext, security: TestSecurity = {}) {
+  const node = await TestNode.start('node', ['DISK'], {}, security);
+  await stored(node.store, BLOCK, DATA);
+  const registry = new ShortCircuitRegistry(seededRandom(1));
+  node.store.onRevoked = (blockId) => registry.invalidate(blockId);
+  const server = new DomainServer(
+    node.context,
+    { ...node.service.settings, maxConnections: 12 },
+    registry,
+    () => node.service,
+  );
+  const path = `${node.root}/socket`;
+  const sent: number[] = [];
+  const users: number[] = [];
+  const listener = await listenOnDomainSocket(path, (peer) =>
+    server.accept({
+      ...peer,
+      userId: users.shift() ?? peer.userId,
+      sendDescriptors(byte, descriptors) {
+        for (const descriptor of descriptors) sent.push(fs.openSync(`/proc/self/fd/${descriptor}`, 'r+'));
+        peer.sendDescriptors(byte, descriptors);
+      },
+    }),
+  );
+  const client = clientContext();
+  t.after(async () => {
+    for (const connection of client.connections) connection.destroy();
+    for (const descriptor of sent) fs.closeSync(descriptor);
+    listener.close();
+    await server.close();
+    await node.end();
+  });
+  const connect = async (userId = 1000): Promise<Connection> => {
+    users.push(userId);
+    const connection = new Connection(client, 60_000);
+    const wrapper = new NodeTransferSocket((socket) => connection.attach(socket));
+    const socket = net.connect({ path, onread: wrapper.onread() } as net.NetConnectOpts);
+    await new Promise((resolve) => socket.once('connect', resolve));
+    wrapper.attach(socket);
+    return connection;
+  };
+  /** A segment in which the client has marked slot 3 as valid. */
+  const segment = async (userId?: number) => {
+    const connection = await connect(userId);
+    connection.sendOp(Op.REQUEST_SHORT_CIRCUIT_SHM, messages.ShortCircuitShmRequestProto, { clientName: 'test' });
+    const { id } = await connection.nextMessage(messages.ShortCircuitShmResponseProto);
+    await connection.nextByte();
+    const descriptor = sent.at(-1)!;
+    const flags = Buffer.of(0x80);
+    fs.writeSync(descriptor, flags, 0, 1, 3 * 64 + 7);
+    const isValid = () => fs.readSync(descriptor, flags, 0, 1, 3 * 64 + 7) === 1 && flags[0] === 0x80;
+    return { connection, descriptor, slotId: { shmId: id!, slotIdx: 3 }, isValid };
+  };
+  return { node, server, path, sent, connect, segment };
+}
+
+async function request(connection: Connection, more: Request = {}): Promise<messages.BlockOpResponseProto> {
+  const usual = { header: { block: blockToProto(BLOCK) }, maxVersion: 1, supportsReceiptVerification: true };
+  connection.sendOp(Op.REQUEST_SHORT_CIRCUIT_FDS, messages.OpRequestShortCircuitAccessProto, { ...usual, ...more });
+  const answer = await connection.nextMessage(messages.BlockOpResponseProto);
+  if (answer.status !== Status.SUCCESS) return answer;
+  assert.equal(await connection.nextByte(), 1);
+  connection.send(Buffer.of(0));
+  return answer;
+}
+
+async function release(connection: Connection, slotId: messages.ShortCircuitShmSlotProto): Promise<Status> {
+  connection.sendOp(Op.RELEASE_SHORT_CIRCUIT_FDS, messages.ReleaseShortCircuitAccessRequestProto, { slotId });
+  return (await connection.nextMessage(messages.ReleaseShortCircuitAccessResponseProto)).status;
+}
+
+test('a local client gets the files of a replica, releases them, and can also read through the socket', async (t) => {
+  const { sent, connect, segment } = await start(t);
+  const { slotId, isValid } = await segment();
+  const connection = await connect();
+  assert.equal((await request(connection, { slotId })).status, Status.SUCCESS);
+  assert.deepEqual(fs.readFileSync(sent[1]!), DATA);
+  assert.equal(fs.fstatSync(sent[2]!).size, 7 + Math.ceil(DATA.length / 512) * 4);
+  assert.ok(isValid());
+  assert.deepEqual([await release(connection, slotId), isValid()], [Status.SUCCESS, false]);
+  assert.equal(await release(connection, slotId), Status.ERROR_INVALID);
+  assert.deepEqual((await readThrough(connection, BLOCK, 0, DATA.length)).data, DATA);
+});
+
+const CHANGES: Readonly<Record<string, (node: TestNode) => unknown>> = {
+  'is deleted': ({ store }) => invalidate(store, ID, BLOCK.generationStamp),
+  'is appended to': ({ store }) => append(store, BLOCK, stamp(1002), DATA.length, new Writer()),
+  'is recovered or truncated': ({ store }) => initReplicaRecovery(store, BLOCK, stamp(1002)),
+  'is on a disk that fails': ({ store }) => store.failVolume(store.volumes[0]!, new Error('broken')),
+};
+for (const [what, change] of Object.entries(CHANGES)) {
+  test(`the slot becomes invalid when the replica ${what}`, async (t) => {
+    const { node, connect, segment } = await start(t);
+    const { slotId, isValid } = await segment();
+    const connection = await connect();
+    await request(connection, { slotId });
+    await stored(node.store, block(2), DATA);
+    await invalidate(node.store, 2 as BlockId, BLOCK.generationStamp);
+    assert.ok(isValid(), 'another block does not matter');
+    await change(node);
+    assert.deepEqual([isValid(), await release(connection, slotId)], [false, Status.SUCCESS]);
+  });
+}
+
+test('a replica that the client cannot read by itself is refused for this one read', async (t) => {
+  const { node, sent, connect, segment } = await start(t);
+  await create(node.store, block(2));
+  const { slotId } = await segment();
+  const connection = await connect();
+  const blocks = [block(2, 1001, 0), block(3), block(1, 1002, 1), block(1, 1001, DATA.length + 1)];
+  for (const more of [{ maxVersion: 0 }, ...blocks.map((one) => ({ header: { block: blockToProto(one) } }))]) {
+    const { status, shortCircuitAccessVersion } = await request(connection, { slotId, ...more });
+    assert.deepEqual([status, shortCircuitAccessVersion], [Status.ERROR_UNSUPPORTED, 1]);
+  }
+  assert.equal(sent.length, 1, 'only the segment was sent');
+});
+
+test('with block tokens, files are passed only for a token that allows reading the block', async (t) => {
+  const { sent, connect } = await start(t, { keys: TEST_KEYS, encrypts: true });
+  const keys = new BlockKeys(TEST_KEYS, 'legacy', systemClock);
+  const connection = await connect();
+  const own = blockToProto(BLOCK);
+  const { READ, WRITE } = messages.AccessModeProto;
+  for (const token of [undefined, keys.issue('ann', own, [WRITE]), keys.issue('ann', blockToProto(block(2)), [READ])]) {
+    assert.equal((await request(connection, { header: { block: own, token } })).status, Status.ERROR_ACCESS_TOKEN);
+  }
+  assert.equal((await readThrough(await connect(), BLOCK, 0, 1)).status, Status.ERROR_ACCESS_TOKEN);
+  assert.deepEqual(sent, []);
+  const token = keys.issue('ann', own, [READ]);
+  assert.equal((await request(connection, { header: { block: own, token } })).status, Status.SUCCESS);
+});
+
+test("a hostile user cannot touch another one's slots, resize a segment, or keep others out", async (t) => {
+  const { server, connect, segment } = await start(t);
+  const victim = await segment(1000);
+  await request(await connect(1000), { slotId: victim.slotId });
+  const own = await segment(666);
+  const hostile = await connect(666);
+  assert.equal(await release(hostile, victim.slotId), Status.ERROR_INVALID);
+  const outside = [-1, 128, 2 ** 31 - 1].map((slotIdx) => ({ ...own.slotId, slotIdx }));
+  for (const slotId of [{ ...victim.slotId, slotIdx: 4 }, ...outside]) {
+    assert.equal((await request(hostile, { slotId })).status, Status.ERROR);
+  }
+  assert.equal((await request(hostile, { slotId: own.slotId })).status, Status.SUCCESS);
+  assert.equal((await request(hostile, { slotId: own.slotId })).status, Status.ERROR, 'the slot is in use');
+  for (const length of [0, 1 << 30]) assert.throws(() => fs.ftruncateSync(own.descriptor, length), { code: 'EPERM' });
+  await segment(666);
+  await assert.rejects(segment(666));
+  assert.equal((await request(await connect(1000))).status, Status.SUCCESS);
+  hostile.send(Buffer.of(0, 28, Op.WRITE_BLOCK));
+  await assert.rejects(hostile.nextByte());
+  own.connection.send(Buffer.of(1));
+  await assert.rejects(own.connection.nextByte());
+  assert.deepEqual([server.registry.segmentCount, server.counters.dropped], [2, 1]);
+  assert.deepEqual([own.isValid(), victim.isValid()], [false, true]);
+});
+
+test('a path that is in use is left alone', async (t) => {
+  const { node, server, path } = await start(t);
+  const listen = (at: string) => listenOnDomainSocket(at, (peer) => server.accept(peer));
+  await assert.rejects(listen(path), /another process listens there/);
+  await assert.rejects(listen(`${node.root}/data0`), /it exists and is not a socket/);
+  assert.equal(fs.statSync(path).mode & 0o666, 0o666);
+});

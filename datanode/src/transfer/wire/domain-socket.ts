@@ -1,0 +1,73 @@
+import { lstat, unlink } from 'node:fs/promises';
+import net from 'node:net';
+import { socketPathProblem, unlessAbsent } from '@rfs/base/disk';
+import { StartRefused } from '@rfs/base/failure';
+import { peerUserId, sendDescriptors } from '@rfs/base/system';
+import { ConnectionLost } from './connection-lost.js';
+import { NodeTransferSocket, type WithHandle } from './node-sockets.js';
+import type { SocketHandler, TransferSocket } from './sockets.js';
+
+/** A process on this machine that has connected to the UNIX domain socket. */
+export interface DomainPeer {
+  readonly socket: TransferSocket;
+  readonly userId: number;
+  /** Sends one byte with copies of open descriptors. Throws when the peer is gone, or does not read what it is sent. */
+  sendDescriptors(byte: number, descriptors: readonly number[]): void;
+}
+
+/**
+ * Listens on a UNIX domain socket that every user may connect to. Throws StartRefused when the path is not safe, or is
+ * in use. Closing removes the socket.
+ */
+export async function listenOnDomainSocket(
+  path: string,
+  accept: (peer: DomainPeer) => SocketHandler,
+): Promise<{ close(): void }> {
+  const server = net.createServer({ pauseOnConnect: true, allowHalfOpen: true }, (accepted) => {
+    const userId = peerUserId((accepted as unknown as WithHandle)._handle.fd);
+    NodeTransferSocket.over(accepted, (socket) => accept(peerAt(socket, userId)));
+  });
+  try {
+    if (process.platform !== 'linux') throw new Error('short-circuit reads need Linux. Remove the setting');
+    const problem = await socketPathProblem(path, process.geteuid?.());
+    if (problem !== undefined) throw new Error(problem);
+    await removeStale(path);
+    await new Promise<void>((resolve, reject) => {
+      // This also takes later errors of accepting. Waiting connections are accepted when descriptors are free again.
+      server.on('error', reject);
+      server.listen({ path, backlog: 1024, readableAll: true, writableAll: true }, resolve);
+    });
+  } catch (error) {
+    throw new StartRefused(`dfs.domain.socket.path ${path} cannot be used: ${(error as Error).message}`);
+  }
+  return { close: () => server.close() };
+}
+
+function peerAt(socket: NodeTransferSocket, userId: number): DomainPeer {
+  return {
+    socket,
+    userId,
+    sendDescriptors(byte, descriptors) {
+      const own = socket.idleDescriptor;
+      if (own === null) throw new ConnectionLost(`user ${userId} does not read its answers`);
+      sendDescriptors(own, byte, descriptors);
+    },
+  };
+}
+
+/** Removes the socket that a killed datanode has left. */
+async function removeStale(path: string): Promise<void> {
+  const found = await unlessAbsent(lstat(path), undefined);
+  if (found === undefined) return;
+  if (!found.isSocket()) throw new Error('it exists and is not a socket. Use another path');
+  const isServed = await new Promise<boolean>((resolve) => {
+    const probe = net.connect(path, () => {
+      probe.destroy();
+      resolve(true);
+    });
+    probe.on('error', () => resolve(false));
+  });
+  if (isServed)
+    throw new Error('another process listens there. With several datanodes on a machine, put _PORT into it');
+  await unlink(path);
+}
