@@ -27,6 +27,12 @@ datanode:
 outside:
   enabled: false
 
+# Short-circuit reads (docs/short-circuit-reads.md): a directory of each node for the datanode's socket, such as
+# /var/lib/rfs. It must exist, belong to the user of the pods, and have mode 755. Clients mount it at the same path. They
+# need hostNetwork, and this needs `outside`, because a client reads directly only from a datanode with its own address.
+shortCircuit:
+  hostPath: ""
+
 # Refuse strangers and encrypt all connections, without Kerberos (docs/security/README.md). Users get tokens:
 #   kubectl exec RELEASE-namenode-0 -- rfs token create alice --out /tmp/alice.token
 # Prometheus can then read /metrics only with the setting rfs.http.metrics.anonymous: "true".

@@ -28,7 +28,7 @@ const SOURCE: BeanSource = {
     isActive: ({ name }: NamenodeActor) => name === 'nn1:8020',
     registration: () => ({ storageInfo: { clusterID: 'CID-1' } }),
   } as unknown as BlockPoolService,
-  failedDirectories: [{ directory: '/d3', failedAtMs: 5 }],
+  failedDirectories: () => [{ directory: '/d3', failedAtMs: 5 }],
   counters: { active: 1, copies: 0 } as BeanSource['counters'],
   scans: () => undefined,
   version: '3.4.1',

@@ -11,7 +11,7 @@ const MS_PER_SECOND = 1000;
 export interface BeanSource {
   readonly uuid: string;
   readonly namenodes: BlockPoolService;
-  readonly failedDirectories: readonly FailedDirectory[];
+  readonly failedDirectories: () => readonly FailedDirectory[];
   readonly counters: TransferCounters;
   /** Undefined until the replicas are open. */
   scans(): ScanCounters | undefined;
@@ -127,7 +127,7 @@ function datasetState(source: BeanSource) {
 }
 
 function failures({ namenodes, failedDirectories: lostDirectories }: BeanSource) {
-  return failureSummary(namenodes.store?.volumes ?? [], lostDirectories);
+  return failureSummary(namenodes.store?.volumes ?? [], lostDirectories());
 }
 
 function volumes({ namenodes }: BeanSource): readonly Volume[] {

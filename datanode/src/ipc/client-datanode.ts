@@ -13,6 +13,7 @@ import { blockFromProto, storageTypeToProto } from '../transfer/index.js';
 import { answer, readyStore } from './answer.js';
 import { privileged } from './guard.js';
 import type { IpcNode } from './ipc-node.js';
+import { Reconfiguration } from './reconfiguration.js';
 
 const NOTHING = {};
 /**
@@ -20,15 +21,18 @@ const NOTHING = {};
  */
 const CONFIG_VERSION = 'core-3.0.0,hdfs-1';
 
-/** The same answer as from HDFS with dfs.disk.balancer.enabled set to false. */
+/** A datanode balances its disks by itself, and takes no plans. This is HDFS's answer when its disk balancer is off. */
 const noDiskBalancer = (call: RpcCall<unknown>): void =>
   call.fail(failure('DiskBalancerException', 'Disk Balancer is not enabled.'));
 
 /** The calls that clients and `dfsadmin` make to a datanode (DataNode's part of ClientDatanodeProtocol). */
 export function addClientDatanodeProtocol(table: ProtocolTable, node: IpcNode): void {
   const orders = privileged<typeof protocols.clientDatanode.methods>(node.superusers, {
-    // A datanode reads the list of its namenodes only at start.
-    refreshNamenodes: (call) => call.reply(NOTHING),
+    refreshNamenodes: (call) =>
+      void answer(call, async () => {
+        await node.refreshNamenodes();
+        return NOTHING;
+      }),
     deleteBlockPool: (call) =>
       call.fail(
         failure(
@@ -50,10 +54,10 @@ export function addClientDatanodeProtocol(table: ProtocolTable, node: IpcNode): 
     rfsGetReplicaTrash: (call) => void answer(call, async () => trashReport(readyStore(node), 0)),
     rfsRestoreReplicaTrash: (call) =>
       void answer(call, async () => trashReport(readyStore(node), await restoreTrash(readyStore(node)))),
-    listReconfigurableProperties: (call) => call.reply({ name: [] }),
+    listReconfigurableProperties: (call) => call.reply({ name: [...Reconfiguration.properties] }),
     getReconfigurationStatus: (call) => call.reply(node.settings.status),
     startReconfiguration: (call) => {
-      const refusal = node.settings.find();
+      const refusal = node.settings.start();
       if (refusal === undefined) call.reply(NOTHING);
       else call.fail(refusal);
     },

@@ -14,6 +14,8 @@ export interface IpcNode {
   /** Decides who may run datanodes. Datanodes ask each other to recover blocks. */
   readonly datanodes: ServicePolicy;
   readonly settings: Reconfiguration;
+  /** Reads the list of namenodes again from the configuration. Rejects when that is invalid. */
+  refreshNamenodes(): Promise<void>;
   /** How long the datanode has been running. */
   uptimeMs(): number;
   /** Ends the current slice of a long task, so that other work can run. */

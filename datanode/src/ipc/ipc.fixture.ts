@@ -13,9 +13,9 @@ export const USER = 'hdfs';
 export const DATANODE_USER = 'dn';
 
 /** A configuration with this data directory. */
-export function configWith(dataDirectory: string): Config {
+export function configWith(dataDirectory: string, others: Readonly<Record<string, string>> = {}): Config {
   return loadConfig(datanodeOptions, {
-    properties: { 'dfs.datanode.data.dir': dataDirectory },
+    properties: { 'dfs.datanode.data.dir': dataDirectory, ...others },
     system: { 'user.name': USER },
   });
 }
@@ -35,6 +35,7 @@ export class IpcFixture {
   registered = true;
   /** The configuration that the datanode finds when it reads its files again. */
   configured = configWith('/a');
+  changeVolumes: (config: Config) => Promise<boolean> = async () => false;
   private readonly started = this.configured;
   private readonly uuid: string;
   private server!: RpcServer;
@@ -87,7 +88,13 @@ export class IpcFixture {
       access: testAccess({}, systemClock, () => undefined),
       superusers: gateFor(USER),
       datanodes: gateFor(USER, DATANODE_USER),
-      settings: new Reconfiguration(this.started, () => this.configured, systemClock),
+      settings: new Reconfiguration(
+        this.started,
+        () => this.configured,
+        systemClock,
+        (config) => this.changeVolumes(config),
+      ),
+      refreshNamenodes: async () => void this.orders.push('refresh'),
       uptimeMs: () => 61_999,
       pause: () => new Promise<void>(setImmediate),
       balancerBandwidth: () => 12_345,

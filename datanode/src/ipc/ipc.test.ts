@@ -55,15 +55,30 @@ test('operators can see the version and the volumes', async () => {
   await node.end();
 });
 
-test('an operator who changed a setting is told that it needs a restart', async () => {
+test('a reconfiguration changes the volumes, one at a time, and tells which settings need a restart', async () => {
   const node = await IpcFixture.start();
-  assert.deepEqual(await ask(node, 'getReconfigurationStatus', {}), { startTime: 0, endTime: undefined, changes: [] });
-  node.configured = configWith('/b');
+  const status = async () => {
+    const found = await ask(node, 'getReconfigurationStatus', {});
+    assert.ok(typeof found !== 'string');
+    return found;
+  };
+  assert.deepEqual(await status(), { startTime: 0, endTime: undefined, changes: [] });
+  node.configured = configWith('/b', { 'dfs.heartbeat.interval': '9' });
+  let refuse = (_: Error): void => undefined;
+  node.changeVolumes = () =>
+    new Promise((_, reject) => {
+      refuse = reject;
+    });
   assert.deepEqual(await ask(node, 'startReconfiguration', {}), {});
-  const status = await ask(node, 'getReconfigurationStatus', {});
-  assert.ok(typeof status !== 'string' && status.endTime !== undefined);
-  const errorMessage = 'The datanode must be restarted to use this value';
-  assert.deepEqual(status.changes, [{ name: 'dfs.datanode.data.dir', oldValue: '/a', newValue: '/b', errorMessage }]);
+  assert.deepEqual([await ask(node, 'startReconfiguration', {}), (await status()).endTime], ['IOException', undefined]);
+  refuse(new Error('/b: broken'));
+  const change = { name: 'dfs.datanode.data.dir', oldValue: '/a', newValue: '/b' };
+  const [first, second] = (await status()).changes;
+  assert.deepEqual(first, { ...change, errorMessage: '/b: broken' });
+  assert.equal(second?.errorMessage, 'The datanode must be restarted to use this value');
+  node.changeVolumes = async () => true;
+  await ask(node, 'startReconfiguration', {});
+  assert.deepEqual((await status()).changes[0], { ...change, errorMessage: undefined });
   await node.end();
 });
 
@@ -81,7 +96,7 @@ test('only superusers may give orders to the datanode', async () => {
   assert.deepEqual(await orders('joe'), Array(7).fill('AccessControlException'));
   assert.deepEqual(node.orders, []);
   assert.deepEqual((await orders()).slice(0, 6), [{}, 'IOException', {}, 'IOException', {}, {}]);
-  assert.deepEqual(node.orders, ['report false undefined', 'report true stranger:1', 'end true']);
+  assert.deepEqual(node.orders, ['report false undefined', 'report true stranger:1', 'refresh', 'end true']);
   await node.end();
 });
 

@@ -1,10 +1,12 @@
 import type { Clock, Random } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { DatanodeCommandProto, RecoveringBlockProto } from '@rfs/protocol/messages';
+import { DiskBalancer, type DiskBalancerSettings } from '../disk-balancer/index.js';
 import { AsyncDeleter, type BlockPoolService, CommandProcessor } from '../reports/index.js';
 import { Scanners, type ScanSettings } from '../scanner/index.js';
 import {
   blockText,
+  changeVolumes,
   DigestWorker,
   type FileSystem,
   type NamespaceIdentity,
@@ -13,7 +15,9 @@ import {
   type StorageDirectories,
   TrashEmptier,
   type Volume,
+  type VolumeChanges,
   type VolumeChoosingPolicy,
+  type VolumeLocation,
 } from '../store/index.js';
 import type { TransferService } from '../transfer/index.js';
 
@@ -24,7 +28,9 @@ export interface BlockPoolOptions {
   readonly files: FileSystem;
   readonly directories: StorageDirectories;
   readonly choice: VolumeChoosingPolicy;
+  /** How many volumes may fail; -1 for all but one. */
   readonly toleratedFailures: number;
+  readonly diskBalancer: DiskBalancerSettings;
   /** What transfers need in addition to the replicas. */
   readonly transfers: Omit<
     TransferService,
@@ -43,13 +49,24 @@ export class BlockPool {
   readonly service: TransferService;
   readonly deletions: AsyncDeleter;
   readonly scanners: Scanners;
+  readonly diskBalancer: DiskBalancer;
+  private readonly namespace: NamespaceIdentity;
+  private readonly options: BlockPoolOptions;
   private readonly digests: DigestWorker;
   private readonly commands: CommandProcessor;
   private readonly trashEmptier: TrashEmptier;
 
-  private constructor(service: TransferService, digests: DigestWorker, scanners: Scanners, options: BlockPoolOptions) {
+  private constructor(
+    namespace: NamespaceIdentity,
+    service: TransferService,
+    digests: DigestWorker,
+    scanners: Scanners,
+    options: BlockPoolOptions,
+  ) {
     const { log } = options;
     const { store } = service;
+    this.namespace = namespace;
+    this.options = options;
     this.store = store;
     this.service = service;
     this.digests = digests;
@@ -59,6 +76,8 @@ export class BlockPool {
     );
     this.trashEmptier = new TrashEmptier(store, options.trashIntervalMs, log);
     this.trashEmptier.start();
+    this.diskBalancer = new DiskBalancer(service, options.diskBalancer);
+    this.diskBalancer.start();
     this.commands = new CommandProcessor({
       service,
       deletions: this.deletions,
@@ -122,14 +141,29 @@ export class BlockPool {
     const filesMissing: TransferService['filesMissing'] = (blockId, volume) => scanners.filesMissing(blockId, volume);
     const read: TransferService['read'] = (blockId, volume) => scanners.read(blockId, volume);
     const service = { ...transfers, store, reportBad, reportRemoteBad, suspect, filesMissing, read };
-    return new BlockPool(service, digests, scanners, options);
+    return new BlockPool(namespace, service, digests, scanners, options);
   }
 
   execute(command: DatanodeCommandProto): void {
     this.commands.execute(command);
   }
 
+  /** Adds and removes volumes, so that they are those of `wanted`. Only one change may run at a time. */
+  async changeVolumes(wanted: readonly VolumeLocation[]): Promise<VolumeChanges> {
+    const { directories, log } = this.options;
+    const changes = await changeVolumes({ store: this.store, directories, namespace: this.namespace }, wanted);
+    for (const volume of changes.added) {
+      log.info('added a volume', { directory: volume.directory, storageId: volume.storageId });
+      this.scanners.add(volume);
+    }
+    for (const directory of changes.removed) log.info('removed a volume', { directory });
+    for (const problem of changes.problems) log.warn('a volume could not be changed', { problem });
+    this.diskBalancer.nudge();
+    return changes;
+  }
+
   async close(): Promise<void> {
+    await this.diskBalancer.stop();
     this.deletions.clear();
     await this.trashEmptier.stop();
     await this.scanners.stop();
@@ -149,14 +183,17 @@ function volumeFailed(
   options: BlockPoolOptions,
 ): void {
   const { log, directories, toleratedFailures, fatal } = options;
-  const lost = directories.failed.length + volumes.filter(({ failure }) => failure !== null).length;
+  const configured = volumes.filter(({ isRemoved }) => !isRemoved);
+  const lost = directories.failed.length + configured.filter(({ failure }) => failure !== null).length;
   log.error('a volume has failed', { directory: volume.directory, error: volume.failure });
   const left = volumes.some(({ failure }) => failure === null);
-  if (lost > toleratedFailures || !left) {
+  if ((toleratedFailures >= 0 && lost > toleratedFailures) || !left) {
     const more = left ? `, and dfs.datanode.failed.volumes.tolerated is only ${toleratedFailures}` : '';
     const next = 'Replace the disk, or remove its directory from dfs.datanode.data.dir';
     fatal(
-      new Error(`volumes that have failed: ${lost} of ${directories.failed.length + volumes.length}${more}. ${next}`),
+      new Error(
+        `volumes that have failed: ${lost} of ${directories.failed.length + configured.length}${more}. ${next}`,
+      ),
     );
     return;
   }

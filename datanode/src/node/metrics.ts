@@ -1,5 +1,6 @@
 import type { Metrics } from '@rfs/base/metrics';
 import type { FailedLogins } from '@rfs/protocol/users';
+import type { DiskBalancer } from '../disk-balancer/index.js';
 import type { AsyncDeleter } from '../reports/index.js';
 import type { ReplicaStore } from '../store/index.js';
 import type { LocalReads, RefusalListener, TransferCounters } from '../transfer/index.js';
@@ -8,7 +9,11 @@ import type { LocalReads, RefusalListener, TransferCounters } from '../transfer/
  * Publishes the space and the failures of the volumes.
  * @param lostAtStart how many data directories could not be opened
  */
-export function publishVolumeMetrics(metrics: Metrics, store: () => ReplicaStore | null, lostAtStart: number): void {
+export function publishVolumeMetrics(
+  metrics: Metrics,
+  store: () => ReplicaStore | null,
+  lostAtStart: () => number,
+): void {
   const volumes = () => store()?.volumes.filter((volume) => volume.failure === null) ?? [];
   const sum = (of: (volume: ReplicaStore['volumes'][number]) => number) => () =>
     volumes().reduce((total, volume) => total + of(volume), 0);
@@ -40,7 +45,21 @@ export function publishVolumeMetrics(metrics: Metrics, store: () => ReplicaStore
   metrics.measure(
     'rfs_datanode_volumes_failed',
     'Volumes that have failed.',
-    () => lostAtStart + (store()?.volumes.length ?? 0) - volumes().length,
+    () => lostAtStart() + (store()?.volumes.filter(({ isRemoved }) => !isRemoved).length ?? 0) - volumes().length,
+  );
+}
+
+/** Publishes the work of the disk balancer. */
+export function publishDiskBalancerMetrics(metrics: Metrics, balancer: () => DiskBalancer | undefined): void {
+  metrics.measure(
+    'rfs_datanode_volumes_uneven',
+    '1 while a volume is so much emptier than the others that it is filled from them.',
+    () => Number(balancer()?.hasWork ?? false),
+  );
+  metrics.measureTotal(
+    'rfs_datanode_disk_balancer_bytes_total',
+    'Bytes of replicas that were moved to emptier volumes.',
+    () => balancer()?.movedBytes ?? 0,
   );
 }
 

@@ -16,14 +16,24 @@ const NO_PAUSE = { firstMs: 0, maxMs: 0 };
  */
 const CONNECT_SILENCES = 2;
 
-/** Starts to report to all namenodes. The returned function stops that. */
+/** The connections of a datanode to its namenodes (BlockPoolManager). */
+export interface NamenodeConnections {
+  /**
+   * Connects to the namenodes that `newer` lists, and leaves those that neither it nor the namenodes themselves list.
+   * Throws ConfigError when it names none.
+   */
+  refresh(newer: Config): Promise<void>;
+  stop(): Promise<void>;
+}
+
+/** Starts to report to all namenodes. */
 export function reportToNamenodes(
   config: Config,
   env: DatanodeEnv,
   pool: BlockPoolService,
   counters: TransferCounters,
-  failedDirectories: readonly FailedDirectory[],
-): () => Promise<void> {
+  failedDirectories: () => readonly FailedDirectory[],
+): NamenodeConnections {
   const { clock, random, log, defer, user } = env;
   const dataHost = config.get(options.dataAddress).host;
   const stallMs = config.get(options.rpcSilenceMs);
@@ -34,9 +44,14 @@ export function reportToNamenodes(
     answerMs: stallMs,
     ask: (client, done, timeoutMs) => client.call(protocols.datanode, 'versionRequest', {}, done, { timeoutMs }),
   };
-  const clients: ReconnectingRpcClient[] = [];
+  /** By host:port, what ends the work for a namenode. */
+  const leaves = new Map<string, () => Promise<void>>();
+  let members: readonly string[] = [];
+  let noteNamenodes: (told: readonly string[]) => void;
+  let stopping = false;
   const reportTo = ({ host, port }: Address): void => {
     const name = formatAddress({ host, port });
+    if (stopping || leaves.has(name)) return;
     const client = new ReconnectingRpcClient(
       {
         host,
@@ -71,27 +86,44 @@ export function reportToNamenodes(
       }),
       failedDirectories,
       defer,
-      onNamenodeList: noteNamenodes,
+      onNamenodeList: (told) => {
+        members = told;
+        noteNamenodes(told);
+      },
     });
-    clients.push(client);
+    leaves.set(name, async () => {
+      leaves.delete(name);
+      const stopped = actor.stop();
+      // Closing the connection ends the calls on it.
+      client.close();
+      await stopped;
+      pool.remove(actor);
+    });
     pool.add(actor);
     actor.start();
   };
-  const listed = namenodeAddresses(config);
-  let stopping = false;
-  const noteNamenodes = unlistedNamenodes(listed, resolveHost, (address) => {
-    if (stopping) return;
-    log.info('connects also to an address of a namenode that is not in the settings', {
-      namenode: formatAddress(address),
+  const connect = (listed: readonly Address[]): void => {
+    noteNamenodes = unlistedNamenodes(listed, resolveHost, (address) => {
+      const namenode = formatAddress(address);
+      if (stopping || leaves.has(namenode)) return;
+      log.info('connects also to an address of a namenode that is not in the settings', { namenode });
+      reportTo(address);
     });
-    reportTo(address);
-  });
-  for (const address of listed) reportTo(address);
-  return async () => {
-    stopping = true;
-    const stopped = pool.namenodes.map((actor) => actor.stop());
-    // Closing the connections ends the calls on them.
-    for (const client of clients) client.close();
-    await Promise.all(stopped);
+    for (const address of listed) reportTo(address);
+  };
+  connect(namenodeAddresses(config));
+  return {
+    async refresh(newer) {
+      const listed = namenodeAddresses(newer);
+      connect(listed);
+      const wanted = new Set([...listed.map(formatAddress), ...members]);
+      const unwanted = [...leaves].filter(([name]) => !wanted.has(name));
+      await Promise.all(unwanted.map(([, leave]) => leave()));
+      log.info('read the list of namenodes again', { namenodes: [...leaves.keys()] });
+    },
+    async stop() {
+      stopping = true;
+      await Promise.all([...leaves.values()].map((leave) => leave()));
+    },
   };
 }

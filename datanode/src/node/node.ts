@@ -51,17 +51,19 @@ import {
 } from '../transfer/index.js';
 import { BlockPool } from './block-pool.js';
 import type { DatanodeEnv } from './env.js';
-import { publishMetrics, publishVolumeMetrics, recordRefusals } from './metrics.js';
-import { reportToNamenodes } from './namenodes.js';
+import { publishDiskBalancerMetrics, publishMetrics, publishVolumeMetrics, recordRefusals } from './metrics.js';
+import { type NamenodeConnections, reportToNamenodes } from './namenodes.js';
 import { recoverWith } from './recoveries.js';
 import { publishScanMetrics } from './scan-metrics.js';
 import {
   accessSettings,
+  diskBalancerSettings,
   scanSettings,
   slowPeerLimits,
   toleratedFailures,
   transferSettings,
   volumeChoice,
+  volumeLocations,
 } from './settings.js';
 import { openShortCircuit } from './short-circuit.js';
 import { announceShutdown } from './shutdown.js';
@@ -109,7 +111,7 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
       StorageDirectories.open({
         files,
         random: random.fork('storage'),
-        locations: config.get(options.dataDirs).map(({ type, path }) => ({ directory: path, storageType: type })),
+        locations: volumeLocations(config),
         reservation: { bytes: config.get(options.reservedBytes), percent: config.get(options.reservedPercent) },
         permissions: config.get(options.dataDirPermissions),
         toleratedFailures: toleratedFailures(config),
@@ -120,7 +122,8 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
   for (const { location, error } of directories.failed)
     log.error('a data directory failed', { directory: location.directory, error });
   const failedAtMs = clock.nowMs();
-  const failedDirectories = directories.failed.map(({ location }) => ({ directory: location.directory, failedAtMs }));
+  const failedDirectories = () =>
+    directories.failed.map(({ location }) => ({ directory: location.directory, failedAtMs }));
 
   const slots = new ShortCircuitRegistry(random.fork('segments'));
   let pool: BlockPool | null = null;
@@ -146,7 +149,8 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
         files,
         directories,
         choice: volumeChoice(config, random.fork('volumes')),
-        toleratedFailures: toleratedFailures(config),
+        toleratedFailures: config.get(options.failedVolumesTolerated),
+        diskBalancer: diskBalancerSettings(config),
         transfers: { access, context, clock, log, tracer: env.tracer, settings, counters, balancing, datanodeUuid },
         scan: scanSettings(config),
         trashIntervalMs: config.get(options.trashIntervalMs),
@@ -170,7 +174,8 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
     () => pool?.service ?? null,
     (events) => new LoopbackConnection((socket) => transfers.accept(socket), events, clock),
   );
-  publishVolumeMetrics(metrics, store, directories.failed.length);
+  publishVolumeMetrics(metrics, store, () => directories.failed.length);
+  publishDiskBalancerMetrics(metrics, () => pool?.diskBalancer);
   publishMetrics(metrics, store, counters, localReplicas, () => pool?.deletions);
   publishScanMetrics(metrics, () => pool?.scanners.counters);
 
@@ -185,6 +190,9 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
   const ipcAddress = config.get(options.ipcAddress);
   const groups = openGroups(config, clock, log);
   const superusers = superuserRule(config, user);
+  const reconfiguration = new Reconfiguration(config, env.reread, clock, (now) => useVolumes(now, pool, namenodes));
+  lifecycle.add('reconfiguration', () => reconfiguration.idle());
+  let connections: NamenodeConnections | null = null;
   const ipcNode: IpcNode = {
     access,
     store,
@@ -195,7 +203,8 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
       datanodeUsers(config, options.interDatanodeAccess),
       options.interDatanodeAccess.key,
     ),
-    settings: new Reconfiguration(config, env.reread, clock),
+    settings: reconfiguration,
+    refreshNamenodes: async () => connections?.refresh(env.reread()),
     uptimeMs: () => clock.monotonicMs() - startedMs,
     pause: () => new Promise(defer),
     balancerBandwidth: () => balancing.bytesPerSecond,
@@ -253,10 +262,10 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
     infoSecurePort: http.httpsPort,
     ipcPort: rpc.port,
   };
-  await lifecycle.open(
+  connections = await lifecycle.open(
     'namenodes',
     () => reportToNamenodes(config, env, namenodes, counters, failedDirectories),
-    (stop) => stop(),
+    (opened) => opened.stop(),
   );
   log.info('datanode serves', { uuid: datanodeUuid, data: dataPort, ipc: rpc.port, http: http.port });
   return {
@@ -318,6 +327,17 @@ async function listenRpc(
       result instanceof Error ? reject(result) : resolve(result),
     );
   });
+}
+
+/** Makes the volumes those of `config`. Resolves to false when they were so already. */
+async function useVolumes(config: Config, pool: BlockPool | null, namenodes: BlockPoolService): Promise<boolean> {
+  if (pool === null) throw new Error('This datanode has not reached a namenode yet. Try again then, or restart it');
+  const { added, removed, problems } = await pool.changeVolumes(volumeLocations(config));
+  const isChanged = added.length + removed.length > 0;
+  // Only after a registration does a namenode take a storage that a heartbeat leaves out for gone. A full report follows.
+  if (isChanged) for (const actor of namenodes.namenodes) actor.registerAgain();
+  if (problems.length > 0) throw new Error(problems.join('\n'));
+  return isChanged;
 }
 
 function triggerReport(namenodes: BlockPoolService, incremental: boolean, namenode: string | undefined): boolean {

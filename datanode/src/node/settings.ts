@@ -1,9 +1,15 @@
 import { type Config, datanodeOptions as options } from '@rfs/base/config';
 import type { Random } from '@rfs/base/env';
 import { QOP_OF_PROTECTION } from '@rfs/protocol/sasl';
+import type { DiskBalancerSettings } from '../disk-balancer/index.js';
 import type { ActorTimes } from '../reports/index.js';
 import type { ScanSettings } from '../scanner/index.js';
-import { AvailableSpacePolicy, RoundRobinPolicy, type VolumeChoosingPolicy } from '../store/index.js';
+import {
+  AvailableSpacePolicy,
+  RoundRobinPolicy,
+  type VolumeChoosingPolicy,
+  type VolumeLocation,
+} from '../store/index.js';
 import type { AccessSettings, SlowPeerLimits, TransferSettings } from '../transfer/index.js';
 
 export function transferSettings(config: Config): TransferSettings {
@@ -72,4 +78,17 @@ export function volumeChoice(config: Config, random: Random): VolumeChoosingPoli
 export function toleratedFailures(config: Config): number {
   const tolerated = config.get(options.failedVolumesTolerated);
   return tolerated < 0 ? config.get(options.dataDirs).length - 1 : tolerated;
+}
+
+/** dfs.datanode.data.dir */
+export function volumeLocations(config: Config): readonly VolumeLocation[] {
+  return config.get(options.dataDirs).map(({ type, path }) => ({ directory: path, storageType: type }));
+}
+
+export function diskBalancerSettings(config: Config): DiskBalancerSettings {
+  return {
+    enabled: config.get(options.diskBalancer),
+    bytesPerSecond: config.get(options.diskBalancerMegabytes) * 1024 * 1024,
+    threshold: config.get(options.diskBalancerThreshold) / 100,
+  };
 }

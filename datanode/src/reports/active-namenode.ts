@@ -37,6 +37,14 @@ export class ActiveNamenodeTracker<Namenode> {
     if (this.lastChosen === namenode) this.lastChosen = by;
   }
 
+  /** The namenode is no longer reached this way. It may go on at another address, with the same transaction id. */
+  forget(namenode: Namenode): void {
+    if (this.chosen === namenode) this.chosen = null;
+    if (this.lastChosen !== namenode) return;
+    this.lastChosen = null;
+    this.lastClaim--;
+  }
+
   /** Handles the role in the answer to a heartbeat. */
   onHeartbeatResponse(namenode: Namenode, claims: boolean, txid: number): ClaimVerdict {
     let verdict: ClaimVerdict = 'nothing new';

@@ -91,7 +91,7 @@ export interface Actor {
  */
 export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'fileSkipped'> {
   private readonly options: BlockPoolServiceOptions;
-  private readonly actors: Actor[] = [];
+  private actors: readonly Actor[] = [];
   private namespace: NamespaceIdentity | null = null;
   private opening: Promise<ReplicaStore> | null = null;
   private opened: ReplicaStore | null = null;
@@ -104,7 +104,13 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   }
 
   add(actor: Actor): void {
-    this.actors.push(actor);
+    this.actors = [...this.actors, actor];
+  }
+
+  /** Forgets an actor that has stopped. */
+  remove(actor: Actor): void {
+    this.actors = this.actors.filter((other) => other !== actor);
+    this.choice.forget(actor);
   }
 
   /** Null until a namenode has told which namespace it serves. */

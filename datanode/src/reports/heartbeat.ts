@@ -86,7 +86,7 @@ export function failureSummary(
   volumes: readonly Volume[],
   failedDirectories: readonly FailedDirectory[],
 ): VolumeFailureSummaryProto | undefined {
-  const failed = volumes.filter((volume) => volume.failure !== null);
+  const failed = volumes.filter((volume) => volume.failure !== null && !volume.isRemoved);
   if (failed.length + failedDirectories.length === 0) return undefined;
   const times = [...failed.map((volume) => volume.failedAtMs), ...failedDirectories.map((lost) => lost.failedAtMs)];
   return {

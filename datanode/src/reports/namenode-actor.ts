@@ -52,7 +52,7 @@ export interface ActorOptions {
   readonly log: Logger;
   readonly times: ActorTimes;
   readonly load: () => DatanodeLoad;
-  readonly failedDirectories: readonly FailedDirectory[];
+  readonly failedDirectories: () => readonly FailedDirectory[];
   readonly defer: (action: () => void) => void;
   /** Gets host:port of every namenode of the group, with each heartbeat. Apache's namenodes do not tell this. */
   readonly onNamenodeList: (addresses: readonly string[]) => void;
@@ -278,7 +278,7 @@ export class NamenodeActor implements Actor {
     const request = heartbeatRequest(
       this.registration!,
       volumes,
-      lostDirectories,
+      lostDirectories(),
       load(),
       wantsLease,
       digests,

@@ -32,8 +32,9 @@ export interface ScannersOptions {
 /** Everything that looks for damaged replicas of a datanode while nobody reads them. */
 export class Scanners {
   readonly counters: ScanCounters = newScanCounters();
-  /** By the index of the volume. Empty when the block scanner is off. */
-  private readonly volumes: readonly VolumeScanner[];
+  /** Empty when the block scanner is off. */
+  private readonly volumes = new Map<Volume, VolumeScanner>();
+  private readonly scannerOf: (volume: Volume) => VolumeScanner | null;
   private readonly directories: DirectoryScanner | null;
   private readonly ordered: RequestedChecks;
   private readonly store: ReplicaStore;
@@ -68,18 +69,9 @@ export class Scanners {
     });
     const on = settings.periodMs >= 0 && settings.bytesPerSecond > 0;
     const scan = { ...settings, periodMs: settings.periodMs === 0 ? USUAL_PERIOD_MS : settings.periodMs };
-    this.volumes = (on ? store.volumes : []).map(
-      (volume) =>
-        new VolumeScanner({
-          store,
-          volume,
-          clock,
-          log,
-          settings: scan,
-          counters,
-          check,
-        }),
-    );
+    this.scannerOf = (volume) =>
+      on ? new VolumeScanner({ store, volume, clock, log, settings: scan, counters, check }) : null;
+    for (const volume of store.volumes) this.prepare(volume);
     const { directoryIntervalMs: intervalMs } = settings;
     this.directories =
       intervalMs > 0
@@ -88,13 +80,18 @@ export class Scanners {
   }
 
   start(): void {
-    for (const scanner of this.volumes) scanner.start();
+    for (const scanner of this.volumes.values()) scanner.start();
     this.directories?.start();
+  }
+
+  /** Starts to scan a new volume. The scan ends by itself when the volume fails or is removed. */
+  add(volume: Volume): void {
+    this.prepare(volume)?.start();
   }
 
   /** A read of the replica failed, but this does not prove that the replica is bad. It is checked before others. */
   suspect(block: Block, volume: Volume): void {
-    this.volumes[volume.index]?.suspect(block);
+    this.volumes.get(volume)?.suspect(block);
   }
 
   /** A reader did not find a file of the replica. Compares memory and disk. */
@@ -104,7 +101,7 @@ export class Scanners {
 
   /** A client has read the replica. */
   read(blockId: BlockId, volume: Volume): void {
-    this.volumes[volume.index]?.read(blockId);
+    this.volumes.get(volume)?.read(blockId);
   }
 
   /** A namenode wants a check of the replica. It runs at once, and a good result is reported too. */
@@ -115,9 +112,15 @@ export class Scanners {
   /** Resolves when no read is running and the cursors are saved. */
   async stop(): Promise<void> {
     await Promise.all([
-      ...this.volumes.map((scanner) => scanner.stop()),
+      ...[...this.volumes.values()].map((scanner) => scanner.stop()),
       this.directories?.stop(),
       this.ordered.stop(),
     ]);
+  }
+
+  private prepare(volume: Volume): VolumeScanner | null {
+    const scanner = this.scannerOf(volume);
+    if (scanner !== null) this.volumes.set(volume, scanner);
+    return scanner;
   }
 }

@@ -12,4 +12,9 @@ export class BlockLocks {
     result.then(forget, forget);
     return result;
   }
+
+  /** Resolves when the operations that have been started so far have ended. */
+  async idle(): Promise<void> {
+    await Promise.allSettled(this.last.values());
+  }
 }

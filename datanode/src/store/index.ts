@@ -38,7 +38,8 @@ export {
 } from './replica-reader.js';
 export type { ReplicaEvents, ReplicaStore, ReplicaView } from './replica-store.js';
 export { replicasOf } from './scan.js';
-export { moveToVolume } from './volumes/move-volume.js';
+export { changeVolumes, type VolumeChanges } from './volumes/change-volumes.js';
+export { moveToVolume, type VolumeMove } from './volumes/move-volume.js';
 export { type NamespaceIdentity, StorageDirectories } from './volumes/storage-directories.js';
 export type { StorageType, Volume, VolumeLocation } from './volumes/volume.js';
 export { AvailableSpacePolicy, RoundRobinPolicy, type VolumeChoosingPolicy } from './volumes/volume-choice.js';

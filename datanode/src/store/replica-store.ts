@@ -67,6 +67,7 @@ export class ReplicaStore {
   readonly clock: Clock;
   readonly poolId: string;
   readonly events: ReplicaEvents;
+  /** By their index. Those that have failed or were removed stay in this list. */
   volumes: readonly Volume[] = [];
   /** Blocks whose replica is being moved to another volume. */
   readonly moving = new Set<BlockId>();
@@ -299,15 +300,27 @@ export class ReplicaStore {
     if (volume.failure !== null) return;
     volume.failure = error;
     volume.failedAtMs = this.clock.nowMs();
-    this.open.leave(volume);
-    const lost: BlockId[] = [];
-    for (let part = 0; part < this.finalized.partCount; part++) {
-      this.finalized.walk(part, (replica) => {
-        if (replica.volume === volume.index) lost.push(replica.blockId);
-      });
-    }
-    for (const blockId of lost) this.dropFinalized(blockId);
+    this.forgetVolume(volume);
     this.events.volumeFailed(volume, this.volumes);
+  }
+
+  /**
+   * Stops using a volume, and releases its directory (FsDatasetImpl.removeVolumes). Its files stay. Writers on it are
+   * stopped, so their pipelines go on without this datanode. Readers that have its files open finish.
+   */
+  async removeVolume(volume: Volume): Promise<void> {
+    volume.failure ??= new Error('it was removed from dfs.datanode.data.dir');
+    volume.isRemoved = true;
+    for (let part = 0; part < this.finalized.partCount; part++) {
+      this.forgetPart(volume, part);
+      await new Promise<void>(this.files.endOfTurn);
+    }
+    // Operations that are running may still open or finalize a replica there.
+    await this.locks.idle();
+    await this.open.stopAll(volume);
+    await this.locks.idle();
+    this.forgetVolume(volume);
+    await volume.unlock();
   }
 
   /** Stops all writers. */
@@ -321,6 +334,19 @@ export class ReplicaStore {
     await this.checks.idle();
     this.fileCache.close();
     await Promise.all(this.volumes.map((volume) => volume.unlock()));
+  }
+
+  private forgetVolume(volume: Volume): void {
+    this.open.leave(volume);
+    for (let part = 0; part < this.finalized.partCount; part++) this.forgetPart(volume, part);
+  }
+
+  private forgetPart(volume: Volume, part: number): void {
+    const lost: BlockId[] = [];
+    this.finalized.walk(part, (replica) => {
+      if (replica.volume === volume.index) lost.push(replica.blockId);
+    });
+    for (const blockId of lost) this.dropFinalized(blockId);
   }
 
   private keepFinalized(blockId: BlockId, stamp: GenerationStamp, lengthBytes: number, volume: Volume): void {

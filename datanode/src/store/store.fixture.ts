@@ -30,7 +30,7 @@ export class Fixture {
   readonly files: { -readonly [Name in keyof FileSystem]: FileSystem[Name] };
   store!: ReplicaStore;
   taker!: DigestWorker;
-  private directories!: StorageDirectories;
+  directories!: StorageDirectories;
   private readonly volumes: number;
 
   constructor(volumes = 2, files: FileSystem = nodeFiles) {

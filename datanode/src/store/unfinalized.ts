@@ -56,8 +56,10 @@ export class UnfinalizedReplicas {
     if (copyToo) await stopWriting(this.copies.get(blockId));
   }
 
-  async stopAll(): Promise<void> {
-    await Promise.all([...this.open.values(), ...this.copies.values()].map(stopWriting));
+  /** @param volume stops only the writers on this one */
+  async stopAll(volume?: Volume): Promise<void> {
+    const all = [...this.open.values(), ...this.copies.values()];
+    await Promise.all(all.filter((replica) => volume === undefined || replica.volume === volume).map(stopWriting));
   }
 }
 

@@ -1,4 +1,5 @@
 export { AccessControl, type AccessSettings, type RefusalListener } from './access.js';
+export { moveBetweenVolumes } from './move-operation.js';
 export { blockFromProto, blockToProto, storageTypeToProto } from './peers.js';
 export { PeerLatencies, type SlowPeerLimits } from './receiving/peer-latencies.js';
 export { LocalReads } from './sending/local-reads.js';

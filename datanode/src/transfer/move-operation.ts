@@ -7,14 +7,7 @@ import {
   Status,
 } from '@rfs/protocol/messages';
 import { Op } from '@rfs/protocol/transfer';
-import {
-  type Block,
-  blockText,
-  createTemporary,
-  moveToVolume,
-  openForRead,
-  type ReadableReplica,
-} from '../store/index.js';
+import { type Block, blockText, createTemporary, moveToVolume, openForRead, type VolumeMove } from '../store/index.js';
 import { connectToPeer } from './handshake.js';
 import { blockFromProto, checkStorable, formatFromProto, storageTypeFromProto } from './peers.js';
 import { BlockReceiver } from './receiving/block-receiver.js';
@@ -131,31 +124,41 @@ function sayInProgress(service: TransferService, connection: Connection): { canc
   return { cancel: () => timer.cancel() };
 }
 
-/** Moves a replica between volumes of this datanode, for a mover or when the volumes are not balanced. */
+/** Moves a replica between volumes of this datanode, for a mover. */
 async function moveHere(service: TransferService, block: Block, request: OpReplaceBlockProto): Promise<void> {
-  const { store, balancing } = service;
-  const readable = await openForRead(store, block, 0);
+  const { storageId, delHint: deleteHint } = request;
+  const storageType = storageTypeFromProto(request.storageType);
+  const throttle = (bytes: number) => service.balancing.wait(bytes);
+  await moveBetweenVolumes(service, block, { storageType, storageId, deleteHint, throttle });
+  service.log.info('moved a replica', { block: blockText(block), to: storageType });
+}
+
+/** Moves a replica to another volume of this datanode. If it turns out to be damaged, it stays and is reported. */
+export async function moveBetweenVolumes(
+  service: TransferService,
+  block: Block,
+  move: Omit<VolumeMove, 'fill'>,
+): Promise<void> {
+  const readable = await openForRead(service.store, block, 0);
+  // Only errors of reading say something about the replica and its volume.
+  const fill: VolumeMove['fill'] = async (position, data) => {
+    try {
+      await readVerified(
+        readable,
+        position,
+        data,
+        Buffer.allocUnsafe(checksumsToRead(readable, readable.format, data.length)),
+      );
+    } catch (error) {
+      reportIfDamaged(service, block, readable, error);
+      throw error;
+    }
+  };
   try {
-    const { storageId, delHint: deleteHint } = request;
-    const storageType = storageTypeFromProto(request.storageType);
-    await moveToVolume(store, readable, block.lengthBytes, {
-      storageType,
-      storageId,
-      deleteHint,
-      fill: (position, data) => readVerified(readable, position, data, sumsFor(readable, data.length)),
-      throttle: (bytes) => balancing.wait(bytes),
-    });
-    service.log.info('moved a replica', { block: blockText(block), to: storageType });
-  } catch (error) {
-    reportIfDamaged(service, block, readable, error);
-    throw error;
+    await moveToVolume(service.store, readable, block.lengthBytes, { ...move, fill });
   } finally {
     await readable.close();
   }
-}
-
-function sumsFor(readable: ReadableReplica, dataLength: number): Buffer {
-  return Buffer.allocUnsafe(checksumsToRead(readable, readable.format, dataLength));
 }
 
 async function receiveFrom(service: TransferService, block: Block, request: OpReplaceBlockProto): Promise<void> {

@@ -42,6 +42,13 @@ data:
       {{ include "rfs.property" (list "dfs.encrypt.data.transfer" "true") }}
       {{ include "rfs.property" (list "dfs.encrypt.data.transfer.cipher.suites" "AES/CTR/NoPadding") }}
       {{- end }}
+      {{- if .Values.shortCircuit.hostPath }}
+      {{- if not .Values.outside.enabled }}
+      {{- fail "Clients read directly only from a datanode that has the address of their own machine. Set outside.enabled with shortCircuit.hostPath" }}
+      {{- end }}
+      {{ include "rfs.property" (list "dfs.client.read.shortcircuit" "true") }}
+      {{ include "rfs.property" (list "dfs.domain.socket.path" (printf "%s/dn_socket" .Values.shortCircuit.hostPath)) }}
+      {{- end }}
       {{- if .Values.rackLabel }}
       {{ include "rfs.property" (list "net.topology.script.file.name" "/conf/racks.mjs") }}
       {{- end }}

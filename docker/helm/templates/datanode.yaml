@@ -77,12 +77,18 @@ spec:
             - { name: data, mountPath: /data }
             - { name: conf, mountPath: /conf, readOnly: true }
             - { name: tmp, mountPath: /tmp }
+            {{- with .Values.shortCircuit.hostPath }}
+            - { name: socket, mountPath: {{ quote . }} }
+            {{- end }}
             {{- if .Values.secure.enabled }}
             - { name: tls, mountPath: /tls, readOnly: true }
             {{- end }}
       volumes:
         - { name: conf, configMap: { name: {{ $name }}, defaultMode: 0555 } }
         - { name: tmp, emptyDir: {} }
+        {{- with .Values.shortCircuit.hostPath }}
+        - { name: socket, hostPath: { path: {{ quote . }}, type: Directory } }
+        {{- end }}
         {{- if .Values.secure.enabled }}
         - { name: tls, secret: { secretName: {{ include "rfs.tlsSecret" . }}, defaultMode: 0440 } }
         {{- end }}

@@ -193,10 +193,10 @@ describe('rfs dfsadmin on a cluster', () => {
     }
   });
 
-  test('a namenode reads its protected directories again; a datanode reads no setting while it runs', async () => {
+  test('a namenode reads its protected directories again, and a datanode its data directories', async () => {
     const properties = (type: string, address: string) => told('-reconfig', type, address, 'properties');
-    const none = `Node [${ipc(0)}] Reconfigurable properties:\n`;
-    assert.equal(await properties('datanode', ipc(0)), none);
+    const disks = `Node [${ipc(0)}] Reconfigurable properties:\ndfs.datanode.data.dir\n`;
+    assert.equal(await properties('datanode', ipc(0)), disks);
     assert.equal(
       await told('-reconfig', 'datanode', ipc(0), 'start'),
       `Started reconfiguration task on node [${ipc(0)}].\n`,

@@ -37,7 +37,8 @@ export class DiskQueue {
   readonly directory: string;
   private readonly clock: Clock;
   private readonly timeouts: DiskTimeouts;
-  private readonly threads: number;
+  /** The most calls that may run at the same time. */
+  threads = 1;
   private readonly running = new Set<AnyCall>();
   private readonly waiting = new RingBuffer<AnyCall>();
   /** How often the timer has fired. The duration of calls is counted in this unit. */
@@ -47,12 +48,10 @@ export class DiskQueue {
   private timer: Timer | null = null;
   private failed: Error | null = null;
 
-  /** @param threads the most calls that may run at the same time */
-  constructor(directory: string, clock: Clock, timeouts: DiskTimeouts, threads: number) {
+  constructor(directory: string, clock: Clock, timeouts: DiskTimeouts) {
     this.directory = directory;
     this.clock = clock;
     this.timeouts = timeouts;
-    this.threads = threads;
   }
 
   /** Set once, when a call has taken too long. The disk is not used again. */

@@ -91,6 +91,8 @@ export interface FileSystem {
   space(directory: string): Promise<FileSystemSpace>;
   /** False while the disk with the directory does not answer. */
   answers(directory: string): boolean;
+  /** Must be called before a data directory is used that was not there at the start, or whose disk was replaced. */
+  addDisk?(directory: string): void;
   /** Takes the lock file at `path`. Throws when it is held, also by this process. */
   lock(path: string): Promise<DirectoryLock>;
   /** A text that changes only when the machine restarts; undefined where the system does not provide it. */

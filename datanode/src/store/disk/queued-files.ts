@@ -36,7 +36,10 @@ export class QueuedFiles implements FileSystem {
   readonly descriptorLimit: FileSystem['descriptorLimit'];
   private readonly files: FileSystem;
   private readonly clock: Clock;
-  private readonly queues: readonly DiskQueue[];
+  private readonly diskTimeouts: DiskTimeouts;
+  private readonly threads: number;
+  /** The queue of a disk that is gone stays, because calls may still be in it. */
+  private readonly queues: DiskQueue[] = [];
   /** While the datanode starts, no work can be interrupted halfway. So it does not wait for a stalled disk. */
   private timeouts: CallTimeout = 'leaves';
 
@@ -46,9 +49,17 @@ export class QueuedFiles implements FileSystem {
     this.endOfTurn = files.endOfTurn;
     this.bootId = files.bootId;
     this.descriptorLimit = files.descriptorLimit;
-    const shared = threads - Math.ceil(threads / THREADS_PER_SPARE);
-    const each = Math.max(1, Math.min(MAX_THREADS_PER_DISK, Math.floor(shared / directories.length)));
-    this.queues = directories.map((directory) => new DiskQueue(directory, clock, timeouts, each));
+    this.diskTimeouts = timeouts;
+    this.threads = threads - Math.ceil(threads / THREADS_PER_SPARE);
+    for (const directory of directories) this.addDisk(directory);
+  }
+
+  addDisk(directory: string): void {
+    const { queues } = this;
+    if (queues.some((queue) => queue.directory === directory && queue.failure === null)) return;
+    queues.push(new DiskQueue(directory, this.clock, this.diskTimeouts));
+    const each = Math.max(1, Math.min(MAX_THREADS_PER_DISK, Math.floor(this.threads / queues.length)));
+    for (const queue of queues) queue.threads = each;
   }
 
   /** True while a thread waits for a disk that may never answer. Such a process cannot exit normally. */
@@ -162,8 +173,8 @@ export class QueuedFiles implements FileSystem {
     for (const queue of this.queues) {
       const { directory } = queue;
       if (!path.startsWith(directory) || (path.length > directory.length && path[directory.length] !== '/')) continue;
-      // One disk may be mounted below the directory of another.
-      if (found === undefined || found.directory.length < directory.length) found = queue;
+      // One disk may be mounted below the directory of another, or have replaced another.
+      if (found === undefined || found.directory.length <= directory.length) found = queue;
     }
     if (found === undefined) throw new Error(`${path} is not in any of the data directories`);
     return found;

@@ -1,9 +1,14 @@
+import { dirname } from 'node:path';
 import { Blake3 } from '@rfs/base/checksum';
+import { findBadChunk } from '../content/chunk-checksums.js';
+import { readBytes } from '../content/integrity.js';
+import { checksumsLength, META_HEADER_BYTES } from '../disk/meta-header.js';
 import { refusal } from '../refusal.js';
+import { closeFiles, openFiles } from '../replica-files.js';
 import type { ReadableReplica } from '../replica-reader.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
 import { announce } from '../writing/finalize.js';
-import { checkWorks } from '../writing/moving.js';
+import { checkWorks, moveIn } from '../writing/moving.js';
 import type { StorageType, Volume } from './volume.js';
 
 /** The amount that is read, hashed and written at a time. It takes about 0.2 ms of the event loop. */
@@ -29,7 +34,8 @@ interface Files {
 
 /**
  * Moves a finalized replica to another volume of this datanode (FsDatasetImpl.moveBlockAcrossStorage). During the copy,
- * clients can read the replica and even append to it. The copy replaces it only if it has not changed since. A crash
+ * clients can read the replica and even append to it. The copy is synced and read again, and replaces the replica only if
+ * that has not changed since. A crash
  * between the renames and the removal of the old files leaves two replicas. The next start keeps one of them.
  */
 export async function moveToVolume(
@@ -47,6 +53,7 @@ export async function moveToVolume(
   volume.claimedBytes += view.lengthBytes;
   try {
     const digest = await copy(store, readable, volume, staged, move);
+    await verify(store, staged, view);
     await store.serialized(view.blockId, () => settle(store, view, volume, staged, digest, move.deleteHint));
   } catch (error) {
     await Promise.all([store.files.remove(staged.data), store.files.remove(staged.meta)]);
@@ -84,7 +91,7 @@ async function copy(
   const { view, format } = readable;
   const { files } = store;
   const hasher = new Blake3();
-  const pieceBytes = Math.max(1, Math.floor(PIECE_BYTES / format.bytesPerChecksum)) * format.bytesPerChecksum;
+  const pieceBytes = pieceLength(format);
   // Errors of reading are not the fault of the target volume.
   const blame = (error: Error): never => {
     store.diskError(volume, error);
@@ -95,6 +102,8 @@ async function copy(
     for (let position = 0; position < view.lengthBytes; position += pieceBytes) {
       const data = Buffer.allocUnsafe(Math.min(pieceBytes, view.lengthBytes - position));
       await move.throttle(data.length);
+      checkWorks(view.volume);
+      checkWorks(volume);
       await move.fill(position, data);
       hasher.update(data);
       await done((told) => file.write([data], position, told)).catch(blame);
@@ -103,11 +112,37 @@ async function copy(
   } finally {
     await file.close();
   }
-  const checksums = await files.readAll(store.pathsAt(view.volume, view.blockId, view.generationStamp).meta);
+  const from = store.pathsAt(view.volume, view.blockId, view.generationStamp);
+  const checksums = await files.readAll(from.meta);
   if (checksums === null)
     throw refusal('ReplicaNotFoundException', `Replica ${describe(view)} has no checksums any more`);
-  await files.replace(staged.meta, checksums);
+  await files.replace(staged.meta, checksums).catch(blame);
+  if (await files.isSticky(from.data)) await files.setSticky(staged.data).catch(blame);
   return hasher.digest();
+}
+
+/** Throws unless the copied data has the replica's length and matches the copied checksums. */
+async function verify(store: ReplicaStore, staged: Files, view: ReplicaView): Promise<void> {
+  const copied = await openFiles(store.files, staged);
+  try {
+    const { data, meta, format } = copied;
+    const pieceBytes = pieceLength(format);
+    let isGood = (await data.sizeBytes()) === view.lengthBytes;
+    for (let position = 0; isGood && meta !== null && position < view.lengthBytes; position += pieceBytes) {
+      const piece = await readBytes(data, Math.min(pieceBytes, view.lengthBytes - position), position);
+      const length = checksumsLength(format, piece.length);
+      const checksums = await readBytes(meta, length, META_HEADER_BYTES + checksumsLength(format, position));
+      isGood = checksums.length === length && findBadChunk(format, piece, checksums) < 0;
+    }
+    if (!isGood)
+      throw refusal('IOException', `The copy ${staged.data} of ${describe(view)} does not match its checksums`);
+  } finally {
+    await closeFiles(copied);
+  }
+}
+
+function pieceLength({ bytesPerChecksum }: ReadableReplica['format']): number {
+  return Math.max(1, Math.floor(PIECE_BYTES / bytesPerChecksum)) * bytesPerChecksum;
 }
 
 async function settle(
@@ -130,15 +165,17 @@ async function settle(
   if ((await store.files.fileId(from.data)) === (await store.files.fileId(to.data))) {
     throw refusal('IOException', `${from.data} and ${to.data} are the same file`);
   }
-  // The checksums are moved first. If a crash happens in between, a scan can complete the move.
-  await store.files.rename(staged.meta, to.meta);
-  await store.files.rename(staged.data, to.data);
-  await store.files.syncDirectory(volume.finalizedPath(blockId));
+  // Checksums without data are no replica, so they are moved first. The directory scanner removes them after a crash.
+  await moveIn(store.files, staged, to);
+  // The directories above may be new too.
+  const directory = volume.finalizedPath(blockId);
+  for (const each of [directory, dirname(directory), volume.directories.finalized])
+    await store.files.syncDirectory(each);
+  checkWorks(before.volume);
   checkWorks(volume);
   store.relocate(before, volume);
   await announce(store, { ...before, volume }, digest, deleteHint);
-  await store.files.remove(from.data);
-  await store.files.remove(from.meta);
+  await store.removeFiles(from);
 }
 
 /**

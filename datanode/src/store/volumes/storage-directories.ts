@@ -38,6 +38,9 @@ interface OpenDirectory {
   readonly version: ReadonlyMap<string, string>;
 }
 
+/** Returns whether the volume with that index has the finalized replica. */
+type LivenessTest = (volume: number, record: CatalogRecord) => boolean;
+
 export interface DirectoryOptions {
   readonly files: FileSystem;
   readonly random: Random;
@@ -55,7 +58,8 @@ export interface DirectoryOptions {
  */
 export class StorageDirectories {
   readonly datanodeUuid: string;
-  readonly failed: readonly FailedDirectory[];
+  /** The directories that could not be opened at the start, and have not been replaced or removed since. */
+  failed: readonly FailedDirectory[];
   private readonly options: DirectoryOptions;
   private readonly directories: readonly OpenDirectory[];
 
@@ -87,7 +91,7 @@ export class StorageDirectories {
       const uuid = commonUuid(locked) ?? newUuid(options.random);
       const directories: OpenDirectory[] = [];
       for (const directory of locked) {
-        const error = identityError(directory, uuid, directories);
+        const error = identityError(directory, uuid, directories.map(storageOf));
         if (error === null) directories.push(directory);
         else {
           failed.push({ location: directory.location, error });
@@ -105,20 +109,13 @@ export class StorageDirectories {
   /**
    * Opens the directories as volumes of a namespace, and formats the empty ones. All are checked before anything is written.
    * Throws StartRefused when the namenode seems to be the wrong one, or when more directories fail than are tolerated.
-   * @param isLive returns whether the volume with that index has the finalized replica
    * @returns a volume for each directory, and the errors of those that must not be used
    */
   async attach(
     namespace: NamespaceIdentity,
-    isLive: (volume: number, record: CatalogRecord) => boolean,
+    isLive: LivenessTest,
   ): Promise<{ volumes: Volume[]; failures: ReadonlyMap<Volume, Error> }> {
-    const { files, random, reservation } = this.options;
-    const volumes = this.directories.map(({ location, lock: directoryLock, version }, index) => {
-      const storageId = version.get('storageID') ?? `DS-${newUuid(random)}`;
-      const directories = blockPoolDirectories(location.directory, namespace.blockPoolId);
-      const catalog = new DigestCatalog(files, directories.finalized, (record) => isLive(index, record));
-      return new Volume({ index, location, storageId, directories, catalog, files, directoryLock, reservation });
-    });
+    const volumes = this.directories.map((directory, index) => this.volumeOf(directory, index, namespace, isLive));
     const failures = new Map<Volume, Error>();
     const forEach = async (step: (volume: Volume, directory: OpenDirectory) => Promise<void>): Promise<void> => {
       for (const volume of volumes.filter((one) => !failures.has(one))) {
@@ -146,9 +143,52 @@ export class StorageDirectories {
     return { volumes, failures };
   }
 
+  /**
+   * Opens one more directory while the datanode runs, and formats it if it is empty. Throws when it cannot be used, is in
+   * use already, or belongs to another datanode or file system.
+   * @param volumes all volumes so far. The new one gets the next index
+   */
+  async add(
+    location: VolumeLocation,
+    namespace: NamespaceIdentity,
+    volumes: readonly Volume[],
+    isLive: LivenessTest,
+  ): Promise<Volume> {
+    if (volumes.length >= MAX_VOLUMES) {
+      throw new Error(`this datanode has had ${MAX_VOLUMES} volumes since its start. Restart it`);
+    }
+    const directory = await openDirectory(this.options, location);
+    try {
+      const working = volumes.filter(({ failure }) => failure === null);
+      const error = identityError(directory, this.datanodeUuid, working);
+      const volume = this.volumeOf(directory, volumes.length, namespace, isLive);
+      await this.check(volume, directory, namespace);
+      if (error !== null) throw error;
+      await this.prepare(volume, directory, namespace);
+      return volume;
+    } catch (error) {
+      await directory.lock.release();
+      throw error;
+    }
+  }
+
   /** Releases the locks of a datanode that stops before it has volumes. */
   async release(): Promise<void> {
     await Promise.all(this.directories.map(({ lock }) => lock.release()));
+  }
+
+  private volumeOf(
+    directory: OpenDirectory,
+    index: number,
+    namespace: NamespaceIdentity,
+    isLive: LivenessTest,
+  ): Volume {
+    const { files, random, reservation } = this.options;
+    const { location, lock: directoryLock, version } = directory;
+    const storageId = version.get('storageID') ?? `DS-${newUuid(random)}`;
+    const directories = blockPoolDirectories(location.directory, namespace.blockPoolId);
+    const catalog = new DigestCatalog(files, directories.finalized, (record) => isLive(index, record));
+    return new Volume({ index, location, storageId, directories, catalog, files, directoryLock, reservation });
   }
 
   /** Throws when the directory cannot be a volume of the namespace. Writes nothing. */
@@ -281,16 +321,25 @@ function commonUuid(directories: readonly OpenDirectory[]): string | undefined {
   );
 }
 
+interface Storage {
+  readonly directory: string;
+  readonly storageId: string | undefined;
+}
+
+function storageOf({ location, version }: OpenDirectory): Storage {
+  return { directory: location.directory, storageId: version.get('storageID') };
+}
+
 /** Why a directory cannot be used beside the `accepted` ones; null when it can (FsDatasetImpl.activateVolume). */
-function identityError({ version }: OpenDirectory, uuid: string, accepted: readonly OpenDirectory[]): Error | null {
+function identityError({ version }: OpenDirectory, uuid: string, accepted: readonly Storage[]): Error | null {
   if (version.size === 0) return null;
   const own = version.get('datanodeUuid') || uuid;
   if (own !== uuid) return new Error(`DatanodeUuid=${own}, does not match ${uuid} of the other volumes`);
   const storageId = version.get('storageID');
-  const twin = accepted.find((other) => other.version.get('storageID') === storageId);
+  const twin = accepted.find((other) => other.storageId === storageId);
   if (twin === undefined) return null;
   return new Error(
-    `Found duplicated storage UUID ${storageId}, which ${twin.location.directory} has too: one is a copy of the other, or ` +
+    `Found duplicated storage UUID ${storageId}, which ${twin.directory} has too: one is a copy of the other, or ` +
       'one disk is mounted twice',
   );
 }

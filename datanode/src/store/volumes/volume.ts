@@ -22,7 +22,7 @@ export interface Reservation {
 
 /** A volume in use: its directory, its identity and its free space. */
 export class Volume {
-  /** The position in the configuration. Replica maps store this index. */
+  /** The position among the volumes of the store, which no later volume gets. Replica maps store this index. */
   readonly index: number;
   readonly directory: string;
   readonly storageType: StorageType;
@@ -32,8 +32,10 @@ export class Volume {
   readonly catalog: DigestCatalog;
   /** Its files do not count as `usedBytes`. */
   readonly trash: ReplicaTrash;
-  /** Set once, when the disk cannot be used any more. */
+  /** Set once, when the disk cannot be used any more, or is removed. */
   failure: Error | null = null;
+  /** True after an operator has removed or replaced the volume. It does not count as failed then. */
+  isRemoved = false;
   failedAtMs = 0;
   /** The space that block and meta files use. */
   usedBytes = 0;

@@ -147,6 +147,24 @@ export const datanodeOptions = {
     default: 'org.apache.hadoop.hdfs.server.datanode.fsdataset.RoundRobinVolumeChoosingPolicy',
     help: 'How the volume for a new replica is chosen: one after another, or volumes with more free space more often.',
   }),
+  diskBalancer: option({
+    key: 'dfs.disk.balancer.enabled',
+    type: boolean(),
+    default: 'true',
+    help: 'Fill a volume that is much emptier than the others of its storage type, such as a new disk, from these.',
+  }),
+  diskBalancerThreshold: option({
+    key: 'dfs.disk.balancer.plan.threshold.percent',
+    type: decimal(0, 100),
+    default: '10',
+    help: 'A volume is filled while its used share is more than this many percentage points below the mean.',
+  }),
+  diskBalancerMegabytes: option({
+    key: 'dfs.disk.balancer.max.disk.throughputInMBperSec',
+    type: integer(1),
+    default: '10',
+    help: 'How fast a volume is filled, in MB per second.',
+  }),
   volumesBalancedWithin: option({
     key: 'dfs.datanode.available-space-volume-choosing-policy.balanced-space-threshold',
     type: size(0),

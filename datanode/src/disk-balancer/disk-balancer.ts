@@ -1,0 +1,115 @@
+import type { BlockId } from '@rfs/base/ids';
+import { ScanPacer } from '../scanner/index.js';
+import { blockText, type Volume } from '../store/index.js';
+import { moveBetweenVolumes, Throttle, type TransferService } from '../transfer/index.js';
+import { isUneven, targetFor } from './plan.js';
+
+/** The time between two looks at volumes that are even, or that could not be made so. */
+const REST_MS = 60_000;
+/** After this many failed moves, the balancer rests. */
+const MAX_ERRORS = 5;
+/** The syncs and renames of a move count as this many bytes, so that small replicas do not keep the disks busy. */
+const MOVE_COST_BYTES = 256 * 1024;
+
+export interface DiskBalancerSettings {
+  readonly enabled: boolean;
+  readonly bytesPerSecond: number;
+  /** A volume is filled while its used share, from 0 to 1, is more than this below the mean of its storage type. */
+  readonly threshold: number;
+}
+
+/**
+ * Fills a volume that is much emptier than the others of its storage type, one replica at a time. Unlike HDFS's
+ * DiskBalancer it needs no plan from an operator, and it has no state: after a restart it just goes on.
+ */
+export class DiskBalancer {
+  movedBytes = 0;
+  private readonly service: TransferService;
+  private readonly settings: DiskBalancerSettings;
+  private readonly pacer: ScanPacer;
+  private readonly throttle: Throttle;
+  /** The part of the replicas that is looked at next. So replicas that cannot be moved do not hold up the others. */
+  private part = 0;
+  private running: Promise<void> | null = null;
+
+  constructor(service: TransferService, settings: DiskBalancerSettings) {
+    this.service = service;
+    this.settings = settings;
+    this.pacer = new ScanPacer(service.clock);
+    this.throttle = new Throttle(service.clock, settings.bytesPerSecond);
+  }
+
+  /** True while a volume is to be filled. */
+  get hasWork(): boolean {
+    return this.settings.enabled && isUneven(this.service.store.volumes, this.settings.threshold);
+  }
+
+  start(): void {
+    this.running ??= this.run();
+  }
+
+  /** The volumes have changed. */
+  nudge(): void {
+    this.pacer.nudge();
+  }
+
+  /** Gives up the move that is running. */
+  async stop(): Promise<void> {
+    this.pacer.stop();
+    await this.running;
+  }
+
+  /** Looks at each replica at most once, and moves those that make the volumes more even. */
+  async balance(): Promise<void> {
+    const { store, log } = this.service;
+    const before = this.movedBytes;
+    let errors = 0;
+    for (let left = store.finalizedParts; left > 0 && errors < MAX_ERRORS && this.goesOn; left--) {
+      const blockIds: BlockId[] = [];
+      store.walkFinalized(this.part, ({ blockId }) => blockIds.push(blockId));
+      this.part = (this.part + 1) % store.finalizedParts;
+      for (const blockId of blockIds) {
+        const view = store.view(blockId);
+        const target =
+          view?.state === 'FINALIZED' ? targetFor(view, store.volumes, this.settings.threshold) : undefined;
+        if (target === undefined) continue;
+        if (!(await this.move(blockId, target))) errors++;
+        if (errors === MAX_ERRORS || !this.goesOn) break;
+      }
+      await new Promise<void>(store.files.endOfTurn);
+    }
+    const bytes = this.movedBytes - before;
+    if (bytes > 0) log.info('moved replicas to emptier volumes', { bytes, isDone: !this.hasWork });
+  }
+
+  private get goesOn(): boolean {
+    return !this.pacer.stopped && this.hasWork;
+  }
+
+  private async run(): Promise<void> {
+    while (!this.pacer.stopped) {
+      await this.pacer.rest(REST_MS);
+      await this.balance();
+    }
+  }
+
+  /** Resolves to false when the move has failed. */
+  private async move(blockId: BlockId, { storageType, storageId, directory }: Volume): Promise<boolean> {
+    const { store, log } = this.service;
+    const { generationStamp, lengthBytes } = store.view(blockId)!;
+    const block = { poolId: store.poolId, blockId, generationStamp, lengthBytes };
+    const throttle = async (bytes: number): Promise<void> => {
+      await this.pacer.sleep(this.throttle.take(bytes));
+      if (this.pacer.stopped) throw new Error('the datanode stops');
+    };
+    this.throttle.take(MOVE_COST_BYTES);
+    try {
+      await moveBetweenVolumes(this.service, block, { storageType, storageId, deleteHint: '', throttle });
+      this.movedBytes += lengthBytes;
+      return true;
+    } catch (error) {
+      log.info('a replica was not moved to an emptier volume', { block: blockText(block), directory, error });
+      return false;
+    }
+  }
+}

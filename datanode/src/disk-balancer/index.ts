@@ -1,0 +1,1 @@
+export { DiskBalancer, type DiskBalancerSettings } from './disk-balancer.js';

@@ -1,0 +1,43 @@
+import type { Volume } from '../store/index.js';
+
+/** What decides where replicas should be. */
+export type VolumeLoad = Pick<Volume, 'storageType' | 'failure' | 'usedBytes' | 'capacityBytes' | 'availableBytes'>;
+
+/** True when a volume's used share is more than `threshold` below the mean of its storage type. */
+export function isUneven(volumes: readonly VolumeLoad[], threshold: number): boolean {
+  return volumes.some((volume) => works(volume) && shareOf(volume) < meanShare(volume, volumes) - threshold);
+}
+
+/**
+ * The volume to which a replica should move; undefined when it should stay. It leaves a volume above the mean for the
+ * emptiest one, but only if that stays the emptier of the two. So no replica moves to and fro.
+ */
+export function targetFor<V extends VolumeLoad>(
+  { volume: source, lengthBytes }: { readonly volume: V; readonly lengthBytes: number },
+  volumes: readonly V[],
+  threshold: number,
+): V | undefined {
+  const mean = meanShare(source, volumes);
+  if (!works(source) || lengthBytes === 0 || shareOf(source) <= mean) return undefined;
+  const [target] = peersOf(source, volumes)
+    .filter((volume) => shareOf(volume) < mean - threshold && volume.availableBytes > lengthBytes)
+    .sort((a, b) => shareOf(a) - shareOf(b));
+  return target !== undefined && shareOf(target, lengthBytes) <= shareOf(source, -lengthBytes) ? target : undefined;
+}
+
+function works({ failure, capacityBytes }: VolumeLoad): boolean {
+  return failure === null && capacityBytes > 0;
+}
+
+function peersOf<V extends VolumeLoad>({ storageType }: V, volumes: readonly V[]): V[] {
+  return volumes.filter((volume) => works(volume) && volume.storageType === storageType);
+}
+
+function shareOf({ usedBytes, capacityBytes }: VolumeLoad, moreBytes = 0): number {
+  return (usedBytes + moreBytes) / capacityBytes;
+}
+
+function meanShare(volume: VolumeLoad, volumes: readonly VolumeLoad[]): number {
+  const peers = peersOf(volume, volumes);
+  return peers.reduce((sum, one) => sum + one.usedBytes, 0) / peers.reduce((sum, one) => sum + one.capacityBytes, 0);
+}

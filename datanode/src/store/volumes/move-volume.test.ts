@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { test } from 'node:test';
+import { FailingFiles } from '../disk/failing-files.fixture.js';
+import { isPinned, pinReplica } from '../pinning.js';
+import { openForRead } from '../replica-reader.js';
+import type { ReplicaStore } from '../replica-store.js';
+import { block, bytes, content, Fixture, stored } from '../store.fixture.js';
+import { moveToVolume } from './move-volume.js';
+
+const DATA = bytes(3000);
+const BLOCK = block(5);
+
+/** @param copied what the copy gets */
+async function move(store: ReplicaStore, copied = DATA): Promise<void> {
+  const replica = await openForRead(store, BLOCK, 0);
+  const { storageId } = store.volumes[1]!;
+  const fill = async (_: number, data: Buffer) => data.set(copied);
+  const throttle = () => Promise.resolve();
+  await moveToVolume(store, replica, DATA.length, {
+    storageType: 'DISK',
+    storageId,
+    deleteHint: '',
+    fill,
+    throttle,
+  }).finally(() => replica.close());
+}
+
+/** The files with data of the block, also unfinished copies. */
+function dataFiles({ volumes }: ReplicaStore): string[] {
+  const paths = volumes.flatMap((one) => [
+    `${one.finalizedPath(BLOCK.blockId)}/blk_5`,
+    `${one.directories.tmp}/moving_5`,
+  ]);
+  return paths.filter((path) => fs.existsSync(path));
+}
+
+test('a crash at any step of a move leaves exactly one replica, with all its bytes', async () => {
+  const places = new Set<number>();
+  for (let step = 0, isCut = true; isCut; step++) {
+    const disk = new FailingFiles();
+    const fixture = await new Fixture(2, disk.files).start();
+    await stored(fixture.store, BLOCK, DATA);
+    disk.failAt(step, true);
+    await move(fixture.store).catch(() => undefined);
+    isCut = disk.mend();
+    const { store } = await fixture.crash();
+    assert.deepEqual([await content(store, 5), dataFiles(store).length], [DATA, 1], `step ${step}`);
+    if (isCut) places.add(store.view(BLOCK.blockId)!.volume.index);
+    await fixture.end();
+  }
+  assert.equal(places.size, 2, 'some crashes are before the moment of decision, some after it');
+});
+
+test('a copy that differs is thrown away, and a good one stays pinned', async () => {
+  const fixture = await new Fixture(2).start();
+  const { store } = fixture;
+  await stored(store, BLOCK, DATA);
+  await pinReplica(store, store.view(BLOCK.blockId)!);
+  await assert.rejects(move(store, bytes(3000, 2)), /does not match its checksums/);
+  assert.deepEqual([store.view(BLOCK.blockId)!.volume.index, dataFiles(store).length], [0, 1]);
+  await move(store);
+  assert.deepEqual([store.view(BLOCK.blockId)!.volume.index, await isPinned(store, BLOCK)], [1, true]);
+  await fixture.end();
+});
