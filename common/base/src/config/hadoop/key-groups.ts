@@ -80,15 +80,16 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
   ),
   group(
     'missing',
-    'Storage policies are stored, but no replica is moved to follow them: there is no mover, no satisfier and ' +
-      'no disk balancer.',
-    'dfs.storage.policy.satisfier.* dfs.mover.* dfs.disk.balancer.*',
+    'Storage policies are stored, but no replica is moved to follow them: there is no mover and no satisfier.',
+    'dfs.storage.policy.satisfier.* dfs.mover.*',
   ),
   group(
-    'missing',
-    'Short-circuit reads use shared memory that needs no directory and no watcher. Their legacy form is not offered.',
-    `dfs.datanode.shared.file.descriptor.paths dfs.short.circuit.* dfs.block.local-path-access.user`,
+    'needless',
+    'The shared memory of short-circuit reads needs no directory and no thread that watches it.',
+    'dfs.datanode.shared.file.descriptor.paths dfs.short.circuit.*',
   ),
+  group('needless', 'A datanode balances its disks by itself, without plans.', 'dfs.disk.balancer.*'),
+  group('missing', 'Short-circuit reads work only through dfs.domain.socket.path.', 'dfs.block.local-path-access.user'),
   group(
     'missing',
     'Other websites may use the HTTP ports only if rfs.http.allowed-origins names them.',

@@ -1,0 +1,118 @@
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { seededRandom } from '@rfs/base/system';
+import type { DfsClient } from '@rfs/client/dfs';
+import { clientOf, ProcessCluster, runRfs, until } from '../cluster/index.js';
+
+const DATA = Buffer.from(seededRandom(7).bytes(300_000));
+const FILES = ['/0', '/1', '/2', '/3', '/4', '/5'];
+
+describe('a datanode is reconfigured while it runs', () => {
+  let cluster: ProcessCluster;
+  let client: DfsClient;
+  before(async () => {
+    cluster = await ProcessCluster.start(
+      '--datanodes',
+      '2',
+      '--no-flight',
+      '-D',
+      'dfs.disk.balancer.plan.threshold.percent=0',
+    );
+    client = clientOf(cluster);
+  });
+  after(async () => {
+    client.close();
+    await cluster.stop();
+  });
+
+  const datanode = () => cluster.description.datanodes[0]!;
+  const admin = async (...words: readonly string[]): Promise<string> => {
+    const { code, out, err } = await runRfs(['dfsadmin', ...words], { HADOOP_CONF_DIR: cluster.description.conf });
+    assert.equal(code, 0, err);
+    return out;
+  };
+  /** Sets properties in the datanode's hdfs-site.xml. A later one wins. */
+  const configure = (properties: Readonly<Record<string, string>>): void => {
+    const file = join(datanode().dir, 'conf/hdfs-site.xml');
+    const xml = Object.entries(properties).map(
+      ([name, value]) => `<property><name>${name}</name><value>${value}</value></property>`,
+    );
+    fs.writeFileSync(
+      file,
+      fs.readFileSync(file, 'utf8').replace('</configuration>', `${xml.join('')}</configuration>`),
+    );
+  };
+  const useDisks = async (...names: readonly string[]): Promise<string> => {
+    configure({ 'dfs.datanode.data.dir': names.map((name) => join(datanode().dir, name)).join(',') });
+    await admin('-reconfig', 'datanode', datanode().ipc, 'start');
+    let status = '';
+    await until('the end of the reconfiguration', async () => {
+      status = await admin('-reconfig', 'datanode', datanode().ipc, 'status');
+      return status.includes('finished');
+    });
+    return status;
+  };
+  const storageId = (name: string) =>
+    /storageID=(\S+)/.exec(fs.readFileSync(join(datanode().dir, name, 'current/VERSION'), 'utf8'))![1]!;
+  /** How many of the files the namenode knows on the volume. */
+  const filesOn = async (name: string): Promise<number> => {
+    const located = await Promise.all(FILES.map((src) => client.blockLocations(src, 0, 1)));
+    return located.filter(({ blocks }) => blocks[0]?.storageIDs.includes(storageId(name))).length;
+  };
+  const read = async (path: string): Promise<Buffer> => {
+    const pieces: Buffer[] = [];
+    for await (const piece of (await client.open(path)).stream()) pieces.push(Buffer.from(piece));
+    return Buffer.concat(pieces);
+  };
+
+  test('a new disk is filled, and the old one is removed, beside a reader and a writer', async () => {
+    for (const path of FILES) {
+      const out = await client.create(path);
+      await out.write(DATA);
+      await out.close();
+    }
+    const writer = await client.create('/open');
+    await writer.write(DATA.subarray(0, 100));
+    await writer.hflush();
+    let isChanging = true;
+    const reader = (async () => {
+      while (isChanging) for (const path of FILES) assert.ok(DATA.equals(await read(path)));
+    })();
+    try {
+      assert.match(await useDisks('data', 'new'), /SUCCESS: Changed property dfs.datanode.data.dir/);
+      await until('half of the replicas on the new disk', async () => (await filesOn('new')) === 3);
+      const foreign = join(cluster.description.datanodes[1]!.dir, 'data/current/VERSION');
+      fs.cpSync(foreign, join(datanode().dir, 'foreign/current/VERSION'));
+      assert.match(await useDisks('new', 'foreign'), /FAILED: .*foreign: DatanodeUuid=\S+ does not match/s);
+      await until('copies of the replicas of the removed disk', async () => (await filesOn('new')) === 6);
+    } finally {
+      isChanging = false;
+      await reader;
+    }
+    await writer.write(DATA.subarray(100));
+    await writer.close();
+    assert.ok(DATA.equals(await read('/open')));
+    assert.equal(await filesOn('data'), 0);
+    assert.match(await (await fetch(`http://${datanode().http}/metrics`)).text(), /^rfs_datanode_volumes_failed 0$/m);
+  });
+
+  test('-refreshNamenodes adds a namenode and removes it again', async () => {
+    const refresh = async (ids: string): Promise<string[]> => {
+      configure({ 'dfs.ha.namenodes.ns': ids });
+      await admin('-refreshNamenodes', datanode().ipc);
+      const beans = await (
+        await fetch(`http://${datanode().http}/jmx?qry=Hadoop:service=DataNode,name=DataNodeInfo`)
+      ).json();
+      const actors: { NamenodeAddress: string }[] = JSON.parse(
+        (beans as { beans: [{ BPServiceActorInfo: string }] }).beans[0].BPServiceActorInfo,
+      );
+      return actors.map((actor) => actor.NamenodeAddress);
+    };
+    const addresses = { 'dfs.namenode.rpc-address.ns.a': cluster.rpc, 'dfs.namenode.rpc-address.ns.b': '127.0.0.1:1' };
+    configure({ 'dfs.nameservices': 'ns', ...addresses });
+    assert.deepEqual(await refresh('a,b'), [cluster.rpc, '127.0.0.1:1']);
+    assert.deepEqual(await refresh('a'), [cluster.rpc]);
+  });
+});
