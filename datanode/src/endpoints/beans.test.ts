@@ -29,7 +29,7 @@ const SOURCE: BeanSource = {
     registration: () => ({ storageInfo: { clusterID: 'CID-1' } }),
   } as unknown as BlockPoolService,
   failedDirectories: () => [{ directory: '/d3', failedAtMs: 5 }],
-  counters: { active: 1, copies: 0 } as BeanSource['counters'],
+  counters: { active: 1, copies: 0, reconstructionXmits: 0 } as BeanSource['counters'],
   scans: () => undefined,
   version: '3.4.1',
   isSecure: false,

@@ -72,7 +72,7 @@ function dataNodeInfo(source: BeanSource): JmxObject {
   return {
     Version: version,
     XceiverCount: source.counters.active,
-    XmitsInProgress: source.counters.copies,
+    XmitsInProgress: source.counters.copies + source.counters.reconstructionXmits,
     SoftwareVersion: version,
     RpcPort: String(source.rpcPort),
     DataPort: String(source.dataPort),

@@ -19,7 +19,7 @@ import {
   type VolumeChoosingPolicy,
   type VolumeLocation,
 } from '../store/index.js';
-import type { TransferService } from '../transfer/index.js';
+import { type ReconstructionSettings, ReconstructionWorker, type TransferService } from '../transfer/index.js';
 
 export interface BlockPoolOptions {
   readonly clock: Clock;
@@ -37,6 +37,7 @@ export interface BlockPoolOptions {
     'store' | 'reportBad' | 'reportRemoteBad' | 'suspect' | 'filesMissing' | 'read'
   >;
   readonly scan: ScanSettings;
+  readonly reconstruction: ReconstructionSettings;
   /** How long replicas stay in the trash. */
   readonly trashIntervalMs: number;
   readonly recover: (order: RecoveringBlockProto, store: ReplicaStore) => Promise<void>;
@@ -52,6 +53,7 @@ export class BlockPool {
   readonly diskBalancer: DiskBalancer;
   private readonly namespace: NamespaceIdentity;
   private readonly options: BlockPoolOptions;
+  readonly reconstructions: ReconstructionWorker;
   private readonly digests: DigestWorker;
   private readonly commands: CommandProcessor;
   private readonly trashEmptier: TrashEmptier;
@@ -78,9 +80,11 @@ export class BlockPool {
     this.trashEmptier.start();
     this.diskBalancer = new DiskBalancer(service, options.diskBalancer);
     this.diskBalancer.start();
+    this.reconstructions = new ReconstructionWorker(service, options.reconstruction);
     this.commands = new CommandProcessor({
       service,
       deletions: this.deletions,
+      reconstructions: this.reconstructions,
       recover: (order) => options.recover(order, store),
       log,
     });
@@ -165,6 +169,8 @@ export class BlockPool {
   async close(): Promise<void> {
     await this.diskBalancer.stop();
     this.deletions.clear();
+    this.reconstructions.stop();
+    this.service.units.close();
     await this.trashEmptier.stop();
     await this.scanners.stop();
     await this.digests.stop();

@@ -3,7 +3,7 @@ import type { FailedLogins } from '@rfs/protocol/users';
 import type { DiskBalancer } from '../disk-balancer/index.js';
 import type { AsyncDeleter } from '../reports/index.js';
 import type { ReplicaStore } from '../store/index.js';
-import type { LocalReads, RefusalListener, TransferCounters } from '../transfer/index.js';
+import type { LocalReads, ReconstructionWorker, RefusalListener, TransferCounters } from '../transfer/index.js';
 
 /**
  * Publishes the space and the failures of the volumes.
@@ -120,5 +120,30 @@ export function publishMetrics(
     'rfs_datanode_corrupt_total',
     'Damaged replicas that readers have found.',
     () => counters.corruptFound,
+  );
+}
+
+/** Publishes the counters of the work on block groups. */
+export function publishReconstructionMetrics(metrics: Metrics, worker: () => ReconstructionWorker | undefined): void {
+  const total = (name: string, help: string, counter: keyof ReconstructionWorker['counters']) =>
+    metrics.measureTotal(name, help, () => worker()?.counters[counter] ?? 0);
+  metrics.measure(
+    'rfs_datanode_reconstructions',
+    'Reconstructions and parity checks that run or wait.',
+    () => worker()?.pending ?? 0,
+  );
+  total('rfs_datanode_reconstructed_units_total', 'Units of block groups that were reconstructed and sent.', 'units');
+  total('rfs_datanode_reconstructed_bytes_total', 'Bytes of these units.', 'bytes');
+  total('rfs_datanode_reconstructions_failed_total', 'Reconstructions that failed, for any reason.', 'failed');
+  total(
+    'rfs_datanode_reconstructions_invalid_total',
+    'Reconstructions whose result failed its verification.',
+    'invalid',
+  );
+  total('rfs_datanode_parity_checks_total', 'Block groups whose parity was checked.', 'parityChecks');
+  total(
+    'rfs_datanode_parity_mismatches_total',
+    'Block groups whose parity did not match their data.',
+    'parityMismatches',
   );
 }

@@ -78,7 +78,7 @@ export function reportToNamenodes(
       log,
       times: actorTimes(config),
       load: () => ({
-        copies: counters.copies,
+        copies: counters.copies + counters.reconstructionXmits,
         transfers: counters.active,
         readBytes: counters.bytesRead,
         writtenBytes: counters.bytesWritten,

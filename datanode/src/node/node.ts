@@ -43,6 +43,7 @@ import {
   LoopbackConnection,
   nodeNetwork,
   PeerLatencies,
+  RemoteUnits,
   SegmentPool,
   ShortCircuitRegistry,
   Throttle,
@@ -51,17 +52,25 @@ import {
 } from '../transfer/index.js';
 import { BlockPool } from './block-pool.js';
 import type { DatanodeEnv } from './env.js';
-import { publishDiskBalancerMetrics, publishMetrics, publishVolumeMetrics, recordRefusals } from './metrics.js';
+import {
+  publishDiskBalancerMetrics,
+  publishMetrics,
+  publishReconstructionMetrics,
+  publishVolumeMetrics,
+  recordRefusals,
+} from './metrics.js';
 import { type NamenodeConnections, reportToNamenodes } from './namenodes.js';
 import { recoverWith } from './recoveries.js';
 import { publishScanMetrics } from './scan-metrics.js';
 import {
   accessSettings,
   diskBalancerSettings,
+  reconstructionSettings,
   scanSettings,
   slowPeerLimits,
   toleratedFailures,
   transferSettings,
+  unitReadSettings,
   volumeChoice,
   volumeLocations,
 } from './settings.js';
@@ -142,6 +151,9 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
     // Only the actors use this, and they start when all ports are open.
     address: () => address as DatanodeAddress,
     open: async (namespace): Promise<ReplicaStore> => {
+      const units = new RemoteUnits(unitReadSettings(config), clock, () =>
+        access.newEncryptionKey(namespace.blockPoolId),
+      );
       pool = await BlockPool.open(namespace, namenodes, {
         clock,
         random: random.fork('scanners'),
@@ -151,8 +163,20 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
         choice: volumeChoice(config, random.fork('volumes')),
         toleratedFailures: config.get(options.failedVolumesTolerated),
         diskBalancer: diskBalancerSettings(config),
-        transfers: { access, context, clock, log, tracer: env.tracer, settings, counters, balancing, datanodeUuid },
+        transfers: {
+          access,
+          context,
+          clock,
+          log,
+          tracer: env.tracer,
+          settings,
+          counters,
+          balancing,
+          units,
+          datanodeUuid,
+        },
         scan: scanSettings(config),
+        reconstruction: reconstructionSettings(config),
         trashIntervalMs: config.get(options.trashIntervalMs),
         recover: recoverWith({ datanodeUuid, namenodes, remote, log }),
         fatal: env.fatal,
@@ -177,6 +201,7 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
   publishVolumeMetrics(metrics, store, () => directories.failed.length);
   publishDiskBalancerMetrics(metrics, () => pool?.diskBalancer);
   publishMetrics(metrics, store, counters, localReplicas, () => pool?.deletions);
+  publishReconstructionMetrics(metrics, () => pool?.reconstructions);
   publishScanMetrics(metrics, () => pool?.scanners.counters);
 
   const dataAddress = config.get(options.dataAddress);
@@ -359,6 +384,7 @@ function newCounters(config: Config): TransferCounters {
     active: 0,
     writers: 0,
     copies: 0,
+    reconstructionXmits: 0,
     moves: 0,
     bytesRead: 0,
     bytesWritten: 0,

@@ -1,5 +1,6 @@
 import { type Config, datanodeOptions as options } from '@rfs/base/config';
 import type { Random } from '@rfs/base/env';
+import { type ClientSettings, clientSettings } from '@rfs/client/settings';
 import { QOP_OF_PROTECTION } from '@rfs/protocol/sasl';
 import type { DiskBalancerSettings } from '../disk-balancer/index.js';
 import type { ActorTimes } from '../reports/index.js';
@@ -10,7 +11,7 @@ import {
   type VolumeChoosingPolicy,
   type VolumeLocation,
 } from '../store/index.js';
-import type { AccessSettings, SlowPeerLimits, TransferSettings } from '../transfer/index.js';
+import type { AccessSettings, ReconstructionSettings, SlowPeerLimits, TransferSettings } from '../transfer/index.js';
 
 export function transferSettings(config: Config): TransferSettings {
   return {
@@ -34,6 +35,21 @@ export function accessSettings(config: Config): AccessSettings {
     aesKeyBytes: Number(config.get(options.dataCipherBits)) / 8,
     allowsOldCiphers:
       config.get(options.dataCipherSuite) === undefined || config.get(options.dataCipherAlgorithm) !== undefined,
+  };
+}
+
+/** The settings with which the datanode reads units from others. */
+export function unitReadSettings(config: Config): ClientSettings {
+  const useDatanodeHostname = config.get(options.useHostname);
+  return { ...clientSettings(config), useDatanodeHostname, slowUnitMs: config.get(options.unitReadTimeoutMs) };
+}
+
+export function reconstructionSettings(config: Config): ReconstructionSettings {
+  return {
+    maxRunning: config.get(options.reconstructions),
+    xmitsWeight: config.get(options.reconstructionXmitsWeight),
+    readBytesPerSecond: config.get(options.reconstructionReadBandwidth) || Number.POSITIVE_INFINITY,
+    writeBytesPerSecond: config.get(options.reconstructionWriteBandwidth) || Number.POSITIVE_INFINITY,
   };
 }
 

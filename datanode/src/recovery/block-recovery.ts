@@ -1,22 +1,11 @@
 import { maxOf, minOf } from '@rfs/base/collections';
-import { FailureError } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import type { Logger } from '@rfs/base/log';
-import type {
-  CommitBlockSynchronizationRequestProto,
-  DatanodeIDProto,
-  RecoveringBlockProto,
-} from '@rfs/protocol/messages';
+import { policyFromMessage } from '@rfs/protocol/erasure-coding';
+import type { DatanodeIDProto, RecoveringBlockProto } from '@rfs/protocol/messages';
 import { type Block, blockText, type RecoveryInfo } from '../store/index.js';
 import { blockFromProto, blockToProto } from '../transfer/index.js';
-import type { ReplicaPeer } from './replica-peer.js';
-
-/** A replica that can take part in the recovery. */
-interface Candidate {
-  readonly id: DatanodeIDProto;
-  readonly peer: ReplicaPeer;
-  readonly info: RecoveryInfo;
-}
+import { recoverGroup } from './group-recovery.js';
+import { type Candidate, type Found, type RecoveryOptions, withReplicas } from './replicas.js';
 
 /** The decision of a recovery: which candidates take part, and the length that all of them get. */
 export interface RecoveryPlan<T> {
@@ -64,63 +53,32 @@ function isCertain(candidates: readonly Candidate[]): boolean {
   return candidates.some(({ info }) => info.originalState !== 'RWR');
 }
 
-export interface RecoveryOptions {
-  readonly log: Logger;
-  /** Returns the connection to a datanode of the order. */
-  readonly peerFor: (id: DatanodeIDProto) => ReplicaPeer;
-  /** Reports the result to the active namenode. */
-  readonly commit: (request: CommitBlockSynchronizationRequestProto) => Promise<void>;
-}
-
 /**
  * Recovers a block as its primary datanode (BlockRecoveryWorker.RecoveryTaskContiguous). Throws when the recovery
  * fails.
  */
 export async function recoverBlock(order: RecoveringBlockProto, options: RecoveryOptions): Promise<void> {
+  if (order.ecPolicy !== undefined) return recoverGroup(order, policyFromMessage(order.ecPolicy), options);
   const block = blockFromProto(order.block.b);
-  const peers = order.block.locs.map(({ id }) => ({ id, peer: options.peerFor(id) }));
-  try {
-    const candidates = await gather(order, block, peers, options.log);
-    if (candidates === null) return;
-    await synchronize(order, block, candidates, options);
-  } finally {
-    for (const { peer } of peers) peer.close();
-  }
+  const members = order.block.locs.map(({ id }) => ({ id, order }));
+  await withReplicas(members, options, (found) =>
+    synchronize(order, block, usable(found, members.length, block), options),
+  );
 }
 
-/** Stops all writers and asks each datanode for its replica. Returns null when a newer recovery is already running. */
-async function gather(
-  order: RecoveringBlockProto,
-  block: Block,
-  peers: readonly { id: DatanodeIDProto; peer: ReplicaPeer }[],
-  log: Logger,
-): Promise<Candidate[] | null> {
-  const candidates: Candidate[] = [];
-  let found = 0;
-  let failed = 0;
-  for (const { id, peer } of peers) {
-    try {
-      const info = await peer.init(order);
-      if (info === null || info.generationStamp < block.generationStamp || info.lengthBytes <= 0) continue;
-      found++;
-      if (info.originalState !== 'TEMPORARY') candidates.push({ id, peer, info });
-    } catch (error) {
-      if (error instanceof FailureError && error.failure.code === 'RecoveryInProgressException') {
-        log.info('a newer recovery is already running', { block: blockText(block), recoveryId: order.newGenStamp });
-        return null;
-      }
-      failed++;
-      log.warn('a datanode cannot take part in a recovery', { block: blockText(block), datanode: id.ipAddr, error });
-    }
-  }
-  if (failed === peers.length) throw new Error(`All datanodes failed: block=${blockText(block)}`);
-  if (found > 0 && candidates.length === 0) {
-    throw new Error(`Found ${found} replica(s) for block ${blockText(block)} but none is in RWR or better state.`);
+/** The replicas that can take part. Throws if they do not allow a decision. */
+function usable({ replicas, failed }: Found, asked: number, block: Block): Candidate[] {
+  const candidates = replicas.filter(({ info }) => info.originalState !== 'TEMPORARY');
+  if (failed === asked) throw new Error(`All datanodes failed: block=${blockText(block)}`);
+  if (replicas.length > 0 && candidates.length === 0) {
+    throw new Error(
+      `Found ${replicas.length} replica(s) for block ${blockText(block)} but none is in RWR or better state.`,
+    );
   }
   if (failed > 0 && !isCertain(candidates)) {
     // The unresponsive datanodes may have more data. The namenode will try again, without datanodes that are dead.
     throw new Error(
-      `${failed} of ${peers.length} datanodes do not answer, and the others may lack bytes of ${blockText(block)}`,
+      `${failed} of ${asked} datanodes do not answer, and the others may lack bytes of ${blockText(block)}`,
     );
   }
   return candidates;

@@ -9,7 +9,7 @@ import {
   OpWriteBlockProto_BlockConstructionStage as Stage,
 } from '@rfs/protocol/messages';
 import { type Block, blockText, settledState } from '../store/index.js';
-import { copyReplica, type TransferService } from '../transfer/index.js';
+import { copyReplica, type ReconstructionWorker, type TransferService } from '../transfer/index.js';
 import type { AsyncDeleter } from './deletions.js';
 
 /**
@@ -21,6 +21,7 @@ const MAX_COPIES = 64;
 export interface CommandOptions {
   readonly service: TransferService;
   readonly deletions: AsyncDeleter;
+  readonly reconstructions: ReconstructionWorker;
   readonly recover: (order: RecoveringBlockProto) => Promise<void>;
   readonly log: Logger;
 }
@@ -37,13 +38,16 @@ export class CommandProcessor {
   }
 
   execute(command: DatanodeCommandProto): void {
-    const { log, service } = this.options;
+    const { log, service, reconstructions } = this.options;
     switch (command.cmdType) {
       case CommandType.BlockCommand:
         if (command.blkCmd !== undefined) this.blockCommand(command.blkCmd);
         return;
       case CommandType.BlockRecoveryCommand:
         for (const order of command.recoveryCmd?.blocks ?? []) void this.recover(order);
+        return;
+      case CommandType.BlockECReconstructionCommand:
+        for (const order of command.blkECReconstructionCmd?.blockECReconstructioninfo ?? []) reconstructions.add(order);
         return;
       case CommandType.BalancerBandwidthCommand:
         if ((command.balancerCmd?.bandwidth ?? 0) > 0)

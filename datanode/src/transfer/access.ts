@@ -1,5 +1,10 @@
 import type { Clock } from '@rfs/base/env';
-import { AccessModeProto, type ExportedBlockKeysProto, type TokenProto } from '@rfs/protocol/messages';
+import {
+  AccessModeProto,
+  type DataEncryptionKeyProto,
+  type ExportedBlockKeysProto,
+  type TokenProto,
+} from '@rfs/protocol/messages';
 import {
   type DataLogin,
   type DataPortPolicy,
@@ -107,10 +112,21 @@ export class AccessControl {
     return this.keys?.issue(OWN_USER, block, [AccessModeProto.WRITE]) ?? EMPTY_TOKEN;
   }
 
+  /** A token with which this datanode reads a unit from another one. */
+  readToken(block: BlockAccess['block']): TokenProto {
+    return this.keys?.issue(OWN_USER, block, [AccessModeProto.READ]) ?? EMPTY_TOKEN;
+  }
+
+  /** A key for the handshake with other datanodes; undefined without dfs.encrypt.data.transfer. */
+  newEncryptionKey(poolId: string): DataEncryptionKeyProto | undefined {
+    return this.settings.encrypts ? this.keys?.newEncryptionKey(poolId) : undefined;
+  }
+
   /** How to log in at another datanode for a request with this token; undefined when there is no handshake. */
   loginFor(poolId: string, token: TokenProto | undefined): DataLogin | undefined {
     if (this.policy === undefined) return undefined;
-    if (this.settings.encrypts && this.keys !== undefined) return encryptedLogin(this.keys.newEncryptionKey(poolId));
+    const key = this.newEncryptionKey(poolId);
+    if (key !== undefined) return encryptedLogin(key);
     return { ...digestCredentials(token ?? EMPTY_TOKEN), qops: this.policy.qops };
   }
 

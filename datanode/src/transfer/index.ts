@@ -1,4 +1,6 @@
 export { AccessControl, type AccessSettings, type RefusalListener } from './access.js';
+export { type ReconstructionSettings, ReconstructionWorker } from './groups/reconstruction-worker.js';
+export { RemoteUnits } from './groups/remote-units.js';
 export { moveBetweenVolumes } from './move-operation.js';
 export { blockFromProto, blockToProto, storageTypeToProto } from './peers.js';
 export { PeerLatencies, type SlowPeerLimits } from './receiving/peer-latencies.js';

@@ -1,9 +1,11 @@
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { clientOptions, loadConfig } from '@rfs/base/config';
 import type { BlockId } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import { seededRandom, systemClock } from '@rfs/base/system';
+import { clientSettings } from '@rfs/client/settings';
 import type { DatanodeInfoProto } from '@rfs/protocol/messages';
 import {
   type Block,
@@ -17,6 +19,7 @@ import {
   type StorageType,
 } from '../store/index.js';
 import { type TestSecurity, testAccess } from './access.fixture.js';
+import { RemoteUnits } from './groups/remote-units.js';
 import { PeerLatencies } from './receiving/peer-latencies.js';
 import { TransferServer } from './server.js';
 import type { TransferCounters, TransferService } from './service.js';
@@ -29,6 +32,11 @@ import type { SocketHandler, TransferSocket } from './wire/sockets.js';
 
 export const POOL_ID = 'BP-1-127.0.0.1-1';
 const NAMESPACE = { namespaceId: 7, clusterId: 'CID-1', cTime: 0, blockPoolId: POOL_ID };
+
+const CLIENT_SETTINGS = {
+  ...clientSettings(loadConfig(clientOptions, { system: { 'user.name': 'dn' } })),
+  slowUnitMs: 60_000,
+};
 
 const quiet: Logger = {
   debug: () => undefined,
@@ -52,6 +60,7 @@ export class TestNode {
     active: 0,
     writers: 0,
     copies: 0,
+    reconstructionXmits: 0,
     moves: 0,
     bytesRead: 0,
     bytesWritten: 0,
@@ -137,6 +146,9 @@ export class TestNode {
       settings,
       counters: node.counters,
       balancing: new Throttle(clock, 1e9),
+      units: new RemoteUnits({ ...CLIENT_SETTINGS, dataTransferQops: security.qops ?? [] }, clock, () =>
+        access.newEncryptionKey(POOL_ID),
+      ),
       tracer: undefined,
       datanodeUuid: name,
       reportBad: (block: Block) => node.bad.push(blockText(block)),
@@ -184,6 +196,7 @@ export class TestNode {
 
   async end(): Promise<void> {
     await this.die();
+    this.service.units.close();
     await this.taker.stop();
     await this.store.close();
     fs.rmSync(this.root, { recursive: true });

@@ -3,6 +3,7 @@ import { FailureError } from '@rfs/base/failure';
 import {
   BlockOpResponseProto,
   OpBlockChecksumProto,
+  OpBlockGroupChecksumProto,
   OpCopyBlockProto,
   OpReadBlockProto,
   OpReplaceBlockProto,
@@ -12,6 +13,7 @@ import {
   Status,
 } from '@rfs/protocol/messages';
 import { Op } from '@rfs/protocol/transfer';
+import { checksumGroup } from './groups/group-checksum.js';
 import { Handshakes } from './handshake.js';
 import { replaceBlock, transferBlock } from './move-operation.js';
 import { writeBlock } from './receiving/write-operation.js';
@@ -129,6 +131,12 @@ export class TransferServer {
         return replaceBlock(service, connection, await read(OpReplaceBlockProto, toReplace));
       case Op.BLOCK_CHECKSUM:
         return checksumBlock(service, connection, await read(OpBlockChecksumProto, ({ header }) => toRead(header)));
+      case Op.BLOCK_GROUP_CHECKSUM:
+        return checksumGroup(
+          service,
+          connection,
+          await read(OpBlockGroupChecksumProto, ({ header }) => toRead(header)),
+        );
       case Op.REQUEST_SHORT_CIRCUIT_FDS:
         await connection.nextMessage(OpRequestShortCircuitAccessProto);
         connection.sendMessage(BlockOpResponseProto, {

@@ -5,6 +5,7 @@ import type { Tracer } from '@rfs/base/tracing';
 import type { DatanodeInfoProto } from '@rfs/protocol/messages';
 import type { Block, ReplicaStore, Volume } from '../store/index.js';
 import type { AccessControl } from './access.js';
+import type { RemoteUnits } from './groups/remote-units.js';
 import type { PeerLatencies } from './receiving/peer-latencies.js';
 import type { Throttle } from './throttle.js';
 import type { TransferContext } from './wire/connection.js';
@@ -33,6 +34,8 @@ export interface TransferCounters {
   writers: number;
   /** Copies that are being sent to other datanodes. */
   copies: number;
+  /** How many copies the reconstructions count as, which run or wait here. */
+  reconstructionXmits: number;
   /** Replicas that are being moved for the balancer. */
   moves: number;
   bytesRead: number;
@@ -57,6 +60,7 @@ export interface TransferService {
   readonly counters: TransferCounters;
   /** Limits the bandwidth of all moves of the balancer together. */
   readonly balancing: Throttle;
+  readonly units: RemoteUnits;
   /** The uuid by which other datanodes know this one. */
   readonly datanodeUuid: string;
   /** Called when a replica is damaged, to tell the namenodes. */

@@ -9,7 +9,7 @@ import { type Cell, CellMultiplier } from './kernel.js';
 export type Stripe = ReadonlyMap<number, Cell>;
 
 /** The largest cell that is accepted from a peer. It limits the memory of a stripe. */
-const MAX_CELL_BYTES = 64 * 1024 * 1024;
+const MAX_CELL_BYTES = 16 * 1024 * 1024;
 
 /** Encodes and decodes the stripes of one policy, with the same bytes as Hadoop's RSRawEncoder and XORRawEncoder. */
 export class ErasureCoder {
@@ -19,11 +19,11 @@ export class ErasureCoder {
   /** By the indices of sources and targets. */
   private readonly multipliers = new Map<string, CellMultiplier>();
 
-  /** Throws UnsupportedOperationException for a policy that it has no code for. */
+  /** Throws like requireCodec. */
   constructor(policy: ErasureCodingPolicy) {
+    requireCodec(policy);
     this.dataUnits = policy.dataUnits;
-    const parity = parityRows(policy);
-    this.generator = [...identity(policy.dataUnits), ...parity];
+    this.generator = [...identity(policy.dataUnits), ...parityRows(policy)];
   }
 
   /**
@@ -41,22 +41,41 @@ export class ErasureCoder {
     const cells = indices.map((index) => sources.get(index)!);
     return multiplier.apply(cells, lengthBytes);
   }
+
+  /** True when the cells `expected` are those that follow from `sources`. */
+  agrees(sources: Stripe, expected: Stripe, lengthBytes: number): boolean {
+    const computed = this.compute(sources, [...expected.keys()], lengthBytes);
+    return [...expected.values()].every((cell, at) => equalsPadded(computed[at]!, cell));
+  }
 }
 
-function parityRows({ name, codec, dataUnits, parityUnits, cellSizeBytes }: ErasureCodingPolicy): Matrix {
+function equalsPadded(bytes: Buffer, cell: Cell): boolean {
+  let at = 0;
+  for (const piece of cell) {
+    if (bytes.compare(piece, 0, piece.length, at, at + piece.length) !== 0) return false;
+    at += piece.length;
+  }
+  return bytes.subarray(at).equals(Buffer.alloc(bytes.length - at));
+}
+
+/** Throws UnsupportedOperationException for a policy that there is no code for. */
+export function requireCodec({ name, codec, dataUnits, parityUnits, cellSizeBytes }: ErasureCodingPolicy): void {
   const refuse = (reason: string) =>
     new FailureError(failure('UnsupportedOperationException', `The erasure coding policy ${name} ${reason}`));
   if (dataUnits < 1 || parityUnits < 1 || dataUnits + parityUnits > MAX_UNITS) {
     throw refuse(`has ${dataUnits} data units and ${parityUnits} parity units, which is no block group.`);
   }
   if (cellSizeBytes < 1 || cellSizeBytes > MAX_CELL_BYTES) throw refuse(`has cells of ${cellSizeBytes} bytes.`);
-  if (codec === 'xor' && parityUnits === 1) return [new Array(dataUnits).fill(1)];
-  if (codec !== 'rs') {
+  if (codec !== 'rs' && (codec !== 'xor' || parityUnits > 1)) {
     throw refuse(
       `has the codec ${codec}. rfs has only rs, and xor with one parity unit. ` +
         "Copy the file with Hadoop's client into a directory that has such a policy.",
     );
   }
+}
+
+function parityRows({ codec, dataUnits, parityUnits }: ErasureCodingPolicy): Matrix {
+  if (codec === 'xor') return [new Array(dataUnits).fill(1)];
   // ISA-L's gf_gen_cauchy1_matrix. Any `dataUnits` rows of the generator are then independent.
   return Array.from({ length: parityUnits }, (_, row) =>
     Array.from({ length: dataUnits }, (_, column) => reciprocal((dataUnits + row) ^ column)),

@@ -1,2 +1,2 @@
-export { ErasureCoder, type Stripe } from './coder.js';
+export { ErasureCoder, requireCodec, type Stripe } from './coder.js';
 export type { Cell } from './kernel.js';

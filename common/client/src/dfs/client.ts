@@ -2,10 +2,12 @@ import { type Address, type Config, clientOptions } from '@rfs/base/config';
 import type { Clock, Random } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { Tracer } from '@rfs/base/tracing';
+import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import {
   type DatanodeInfoProto,
   DatanodeReportTypeProto,
+  type LocatedBlockProto,
   type LocatedBlocksProto,
   type SafeModeActionProto,
 } from '@rfs/protocol/messages';
@@ -13,7 +15,15 @@ import { Credentials } from '@rfs/protocol/rpc';
 import { type ChecksumOptions, type FileChecksum, fileChecksum } from '../checksums/index.js';
 import { isNameservice, NamenodeGroup, namenodesOf } from '../namenodes/index.js';
 import { DatanodeDialer } from '../network/index.js';
-import { type DatanodeCaller, DatanodeConnections, DfsInputStream, type LocalReplicas } from '../reading/index.js';
+import {
+  checkParity,
+  type DatanodeCaller,
+  DatanodeConnections,
+  DfsInputStream,
+  type LocalReplicas,
+  type ParityResult,
+  StripeReader,
+} from '../reading/index.js';
 import { type ClientSettings, clientSettings, withPackets } from '../settings/index.js';
 import type { DfsOutputStream } from '../writing/index.js';
 import { DfsAttributes } from './attributes.js';
@@ -330,6 +340,15 @@ export class DfsClient {
       throw new FailureError(failure('IOException', text));
     }
     return fileChecksum(path, { blocks: lengthBytes > 0 ? blocks : [], ecPolicy }, options, this.settings, this.dialer);
+  }
+
+  /** Reads all units of a block group from `blockLocations`, and checks that its parity is that of its data. */
+  async checkParity(group: LocatedBlockProto, policy: ErasureCodingPolicy): Promise<ParityResult> {
+    const { clientName, connections, clock, settings } = this;
+    const reading = { clientName, verify: true, readAheadBytes: policy.cellSizeBytes, span: undefined, connections };
+    const options = { ...reading, clock, slowMs: settings.slowUnitMs, onFailure: () => {} };
+    const reader = new StripeReader(group, policy, options);
+    return checkParity(reader).finally(() => reader.close());
   }
 
   /** The defaults of the namenode. They are cached for dfs.client.server-defaults.validity.period.ms. */

@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { clientOptions, loadConfig } from '@rfs/base/config';
 import { seededRandom, systemClock } from '@rfs/base/system';
+import { groupId } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import {
   CreateFlagProto,
   type DatanodeInfoProto,
+  type ErasureCodingPolicyProto,
   type ExtendedBlockProto,
   type HdfsFileStatusProto,
   HdfsFileStatusProto_FileType,
@@ -20,15 +22,26 @@ const TOKEN = { identifier: new Uint8Array(0), password: new Uint8Array(0), kind
 
 interface FakeBlock {
   readonly block: ExtendedBlockProto;
-  nodes: DatanodeInfoProto[];
+  /** For a block group, by unit. */
+  nodes: (DatanodeInfoProto | undefined)[];
 }
 
 interface FakeFile {
   readonly blocks: FakeBlock[];
   readonly blockSize: number;
   readonly replication: number;
+  readonly ecPolicy: ErasureCodingPolicyProto | undefined;
+  id: number;
   closed: boolean;
 }
+
+/** The only policy of the fake namenode. */
+export const SMALL_CELLS = {
+  id: 64,
+  name: 'RS-3-2-8k',
+  schema: { codecName: 'rs', dataUnits: 3, parityUnits: 2, options: [] },
+  cellSize: 8192,
+};
 
 type ClientHandlers = Handlers<typeof protocols.client.methods>;
 
@@ -42,6 +55,7 @@ export class FakeCluster {
   notYet = 0;
   private server: RpcServer | undefined;
   private nextId = 1000;
+  private nextFileId = 1;
   private readonly clients: DfsClient[] = [];
 
   static async start(datanodes: number): Promise<FakeCluster> {
@@ -114,13 +128,14 @@ export class FakeCluster {
             fileBufferSize: 4096,
           },
         }),
-      create: (call, { src, createFlag, replication, blockSize }) => {
+      create: (call, { src, createFlag, replication, blockSize, ecPolicyName }) => {
         const overwrite = (createFlag & CreateFlagProto.OVERWRITE) !== 0;
         if (this.files.has(src) && !overwrite) {
           call.fail(failure('FileAlreadyExistsException', `${src} for client 127.0.0.1 already exists`));
           return;
         }
-        this.files.set(src, { blocks: [], blockSize, replication, closed: false });
+        const ecPolicy = ecPolicyName === undefined ? undefined : SMALL_CELLS;
+        this.files.set(src, { blocks: [], blockSize, replication, ecPolicy, id: this.nextFileId++, closed: false });
         call.reply({ fs: this.status(src) });
       },
       append: (call, { src, flag }) => {
@@ -140,8 +155,9 @@ export class FakeCluster {
         const nodes = [...this.nodes.values()]
           .map(({ info }) => info)
           .filter(({ id }) => !excluded.includes(id.hostName));
-        const block = { poolId: 'BP-1', blockId: this.nextId++, generationStamp: 1, numBytes: 0 };
-        file.blocks.push({ block, nodes: nodes.slice(0, file.replication) });
+        const blockId = file.ecPolicy ? groupId(this.nextId++) : this.nextId++;
+        const block = { poolId: 'BP-1', blockId, generationStamp: 1, numBytes: 0 };
+        file.blocks.push({ block, nodes: nodes.slice(0, file.ecPolicy ? 5 : file.replication) });
         call.reply({ block: this.located(src, file.blocks.length - 1) });
       },
       abandonBlock: (call, { src }) => {
@@ -170,7 +186,7 @@ export class FakeCluster {
         for (const { blocks } of this.files.values()) {
           const found = blocks.find(({ block }) => block.blockId === newBlock.blockId);
           if (found === undefined) continue;
-          found.nodes = newNodes.map(({ hostName }) => this.node(hostName).info);
+          found.nodes = newNodes.map(({ hostName }) => this.nodes.get(hostName)?.info);
           found.block.generationStamp = newBlock.generationStamp;
         }
         call.reply({});
@@ -209,7 +225,15 @@ export class FakeCluster {
           (block) => block.offset < offset + length && block.offset + block.b.numBytes! > offset,
         );
         call.reply({
-          locations: { fileLength, blocks, underConstruction: false, isLastBlockComplete: true, lastBlock: all.at(-1) },
+          locations: {
+            fileLength,
+            blocks,
+            underConstruction: false,
+            isLastBlockComplete: true,
+            lastBlock: all.at(-1),
+            ecPolicy: file.ecPolicy,
+            rfsFileId: file.id,
+          },
         });
       },
     };
@@ -223,7 +247,7 @@ export class FakeCluster {
   }
 
   private status(path: string): HdfsFileStatusProto {
-    const { blockSize, replication } = this.files.get(path)!;
+    const { blockSize, replication, ecPolicy } = this.files.get(path)!;
     return {
       fileType: HdfsFileStatusProto_FileType.IS_FILE,
       path: new Uint8Array(0),
@@ -236,13 +260,14 @@ export class FakeCluster {
       block_replication: replication,
       blocksize: blockSize,
       fileId: 1,
+      ecPolicy,
     };
   }
 
   private located(path: string, index: number, nodes?: DatanodeInfoProto[]): LocatedBlockProto {
     const { blocks } = this.files.get(path)!;
     const { block, nodes: own } = blocks[index]!;
-    const locs = nodes ?? own;
+    const locs = nodes ?? own.filter((node) => node !== undefined);
     const offset = blocks.slice(0, index).reduce((sum, { block: earlier }) => sum + (earlier.numBytes ?? 0), 0);
     return {
       b: { ...block },
@@ -253,6 +278,7 @@ export class FakeCluster {
       isCached: locs.map(() => false),
       storageTypes: locs.map(() => StorageTypeProto.DISK),
       storageIDs: locs.map(({ id }) => `DS-${id.hostName}`),
+      blockIndices: Uint8Array.from(locs, (node) => own.indexOf(node)),
       blockTokens: [],
     };
   }

@@ -40,6 +40,8 @@ export interface Faults {
   badLink?: string | undefined;
   /** Closes the connection of a reader after this many bytes. */
   cutReadAfter?: number | undefined;
+  /** Never answers a read. */
+  silent?: boolean;
   /** Flips a bit of this byte in every block that it sends. */
   corruptByte?: number | undefined;
 }
@@ -229,6 +231,7 @@ class Session {
   private serve(request: OpReadBlockProto): void {
     const { faults, blocks } = this.node;
     this.node.asked.push(request.len);
+    if (faults.silent) return;
     const stored = blocks.get(request.header.baseHeader.block.blockId);
     if (stored === undefined) {
       this.answer({ status: Status.ERROR, message: 'no such replica' });

@@ -1,5 +1,7 @@
 export { DatanodeConnections } from './connections.js';
 export { DfsInputStream } from './input-stream.js';
 export type { LocalReplicas } from './local-replicas.js';
+export { checkParity, type ParityResult } from './parity-check.js';
+export { StripeReader, type StripeReaderOptions } from './stripe-reader.js';
 export { unitsOf } from './units.js';
 export type { DatanodeCaller } from './visible-length.js';

@@ -1,3 +1,4 @@
+import { maxOf } from '@rfs/base/collections';
 import type { Clock } from '@rfs/base/env';
 import { type ErasureCodingPolicy, unitBytes } from '@rfs/protocol/erasure-coding';
 import type { ChecksumProto, LocatedBlockProto } from '@rfs/protocol/messages';
@@ -10,6 +11,8 @@ export interface StripeReaderOptions extends UnitReaderOptions {
   /** When a unit has not delivered its range after this time, other units are asked too. */
   readonly slowMs: number;
 }
+
+const MIN_PART_BYTES = 256 * 1024;
 
 /** So many units of a block group could not be read that the others cannot be decoded. */
 export class TooFewUnitsError extends Error {
@@ -55,8 +58,16 @@ export class StripeReader {
     return this.units[index]!.hasReplica && !this.slow.has(index);
   }
 
+  /** Cuts the length of the longest of these units into ranges of whole cells, to read them one after another. */
+  *parts(units: readonly number[]): Generator<{ from: number; to: number }> {
+    const { cellSizeBytes } = this.policy;
+    const partBytes = cellSizeBytes * Math.ceil(MIN_PART_BYTES / cellSizeBytes);
+    const end = maxOf(units.map((index) => unitBytes(this.policy, this.groupBytes, index)));
+    for (let from = 0; from < end; from += partBytes) yield { from, to: Math.min(end, from + partBytes) };
+  }
+
   /** How many bytes a unit has from `from` to `to`. */
-  cellBytes(index: number, from: number, to: number): number {
+  private cellBytes(index: number, from: number, to: number): number {
     return Math.max(0, Math.min(to, unitBytes(this.policy, this.groupBytes, index)) - from);
   }
 
@@ -83,7 +94,7 @@ export class StripeReader {
   }
 
   close(): void {
-    for (const unit of this.units) unit.stop();
+    for (const unit of this.units) unit.close();
   }
 
   private async readUnit(index: number, from: number, to: number): Promise<Cell | undefined> {

@@ -58,6 +58,12 @@ export class UnitReader {
     return undefined;
   }
 
+  /** Nothing can be read after this. */
+  close(): void {
+    this.stop();
+    this.replicas.length = 0;
+  }
+
   /** Ends the current request. The next read makes another one. */
   stop(): void {
     this.transfer?.abort.abort();

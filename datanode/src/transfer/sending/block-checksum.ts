@@ -1,6 +1,7 @@
 import { CRC32_POLYNOMIAL, CRC32C_POLYNOMIAL, CrcShift, combineCrcs } from '@rfs/base/checksum';
 import { md5OfStream } from '@rfs/client/checksums';
 import {
+  type BlockChecksumOptionsProto,
   BlockChecksumTypeProto,
   type ChecksumTypeProto,
   type OpBlockChecksumProto,
@@ -21,6 +22,8 @@ import { CorruptReplica } from './verified-read.js';
 
 /** A usual block has this many chunks. With small chunks, the checksums of a block may take gigabytes. */
 const CHUNKS_AT_ONCE = 256 * 1024;
+/** A unit of 1 GiB with the smallest cells has this many. */
+const MAX_CELLS = 1024 * 1024;
 
 /**
  * The checksum of a replica, computed from the CRCs of its chunks
@@ -37,11 +40,10 @@ export async function blockChecksum(
     const { format, view } = replica;
     const lengthBytes = Math.min(block.lengthBytes, replica.steadyBytes);
     const pieces = sumsUpTo(store, replica, lengthBytes);
-    const composite = request.blockChecksumOptions?.blockChecksumType === BlockChecksumTypeProto.COMPOSITE_CRC;
     return {
       bytesPerCrc: format.bytesPerChecksum,
       crcPerBlock: format.type === ChecksumType.NULL ? 0 : Math.ceil(view.onDiskBytes / format.bytesPerChecksum),
-      blockChecksum: await (composite ? compositeCrc(pieces, lengthBytes, format) : md5OfStream(pieces)),
+      blockChecksum: await summarize(pieces, lengthBytes, format, request.blockChecksumOptions),
       crcType: format.type as ChecksumTypeProto,
       blockChecksumOptions: request.blockChecksumOptions,
     };
@@ -76,28 +78,51 @@ async function* sumsUpTo(
   }
 }
 
-/** The CRC of the data, combined from the CRCs of its chunks (CrcComposer). */
-async function compositeCrc(
-  pieces: AsyncIterable<Buffer>,
+/** The checksum of `lengthBytes` bytes that `options` asks for. `pieces` are the CRCs of their chunks. */
+export function summarize(
+  pieces: AsyncIterable<Buffer> | Iterable<Buffer>,
+  lengthBytes: number,
+  format: ChecksumFormat,
+  options: BlockChecksumOptionsProto | undefined,
+): Promise<Uint8Array> {
+  if (options?.blockChecksumType !== BlockChecksumTypeProto.COMPOSITE_CRC) return md5OfStream(pieces);
+  return compositeCrcs(pieces, lengthBytes, format, options.stripeLength ?? 0);
+}
+
+/**
+ * The CRC of the data, combined from the CRCs of its chunks (CrcComposer). With `cellBytes` above 0, there is one CRC
+ * for each cell instead.
+ */
+async function compositeCrcs(
+  pieces: AsyncIterable<Buffer> | Iterable<Buffer>,
   lengthBytes: number,
   { type, bytesPerChecksum }: ChecksumFormat,
+  cellBytes: number,
 ): Promise<Uint8Array> {
   if (type === ChecksumType.NULL) throw new Error('the replica has no checksums to combine');
+  const partBytes = cellBytes > 0 && cellBytes < lengthBytes ? cellBytes : Math.max(1, lengthBytes);
+  if (partBytes < lengthBytes && (partBytes % bytesPerChecksum > 0 || lengthBytes / partBytes > MAX_CELLS)) {
+    throw new Error(`${lengthBytes} bytes in chunks of ${bytesPerChecksum} cannot be cut into cells of ${cellBytes}`);
+  }
   const polynomial = type === ChecksumType.CRC32 ? CRC32_POLYNOMIAL : CRC32C_POLYNOMIAL;
   const shift = new CrcShift(bytesPerChecksum, polynomial);
-  let crc = 0;
-  let leftBytes = lengthBytes;
+  const crcs = Buffer.alloc(4 * Math.max(1, Math.ceil(lengthBytes / partBytes)));
+  let doneBytes = 0;
   for await (const checksums of pieces) {
-    const pieceBytes = Math.min(leftBytes, CHUNKS_AT_ONCE * bytesPerChecksum);
-    leftBytes -= pieceBytes;
-    const whole = Math.floor(pieceBytes / bytesPerChecksum);
-    const rest = pieceBytes - whole * bytesPerChecksum;
-    crc = combineCrcs(crc, shift.fold(checksums, 0, whole), pieceBytes - rest, polynomial);
-    if (rest > 0) crc = combineCrcs(crc, checksums.readUInt32BE(whole * 4), rest, polynomial);
+    for (let at = 0; at < checksums.length && doneBytes < lengthBytes; ) {
+      const leftBytes = Math.min(lengthBytes - doneBytes, partBytes - (doneBytes % partBytes));
+      const whole = Math.min(Math.floor(leftBytes / bytesPerChecksum), (checksums.length - at) / 4);
+      // Only the last chunk of all may be partial.
+      const [chunks, bytes] = whole > 0 ? [whole, whole * bytesPerChecksum] : [1, leftBytes];
+      const slot = 4 * Math.floor(doneBytes / partBytes);
+      const crc = shift.fold(checksums, at, chunks);
+      const before = crcs.readUInt32BE(slot);
+      crcs.writeUInt32BE(before === 0 ? crc : combineCrcs(before, crc, bytes, polynomial), slot);
+      at += 4 * chunks;
+      doneBytes += bytes;
+    }
   }
-  const out = Buffer.alloc(4);
-  out.writeUInt32BE(crc);
-  return out;
+  return crcs;
 }
 
 async function readExactly(file: BlockFile, length: number, position: number): Promise<Buffer> {

@@ -53,10 +53,15 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
     dfs.namenode.reject-unresolved-dn-topology-mapping`,
   ),
   group(
+    'needless',
+    'rfs has one coder, needs no threads or buffer sizes to read units, and always verifies a reconstructed unit.',
+    'dfs.datanode.ec.* io.erasurecode.* dfs.checksum.ec.* dfs.client.read.striped.*',
+  ),
+  group(
     'missing',
     'rfs does not have erasure coding, cached blocks, provided storage, tiers on one disk or lazily persisted ' +
       'replicas yet.',
-    `dfs.namenode.ec.* dfs.datanode.ec.* io.erasurecode.* dfs.checksum.ec.* dfs.client.read.striped.*
+    `dfs.namenode.ec.*
     dfs.namenode.caching.enabled dfs.namenode.path.based.cache.* dfs.namenode.list.cache.* dfs.namenode.crm.*
     dfs.datanode.max.locked.memory dfs.datanode.pmem.* dfs.datanode.fsdatasetcache.* dfs.datanode.cache.*
     dfs.cachereport.intervalMsec dfs.namenode.provided.enabled dfs.provided.* dfs.datanode.same-disk-tiering.*

@@ -223,6 +223,36 @@ export const datanodeOptions = {
     default: '100',
     help: 'The most replicas that are moved for the balancer at the same time.',
   }),
+  reconstructions: option({
+    key: 'dfs.datanode.ec.reconstruction.threads',
+    type: integer(1),
+    default: '8',
+    help: 'The most block groups that are reconstructed at the same time. Each needs memory for about three stripes.',
+  }),
+  reconstructionXmitsWeight: option({
+    key: 'dfs.datanode.ec.reconstruction.xmits.weight',
+    type: decimal(0),
+    default: '0.5',
+    help: 'For dfs.namenode.replication.max-streams, a reconstruction counts as this many copies for each unit that it reads.',
+  }),
+  reconstructionReadBandwidth: option({
+    key: 'dfs.datanode.ec.reconstruct.read.bandwidthPerSec',
+    type: size(0),
+    default: '0',
+    help: 'Bytes per second that reconstructions and parity checks may read together; 0 means no limit.',
+  }),
+  reconstructionWriteBandwidth: option({
+    key: 'dfs.datanode.ec.reconstruct.write.bandwidthPerSec',
+    type: size(0),
+    default: '0',
+    help: 'Bytes per second that reconstructions may write together; 0 means no limit.',
+  }),
+  unitReadTimeoutMs: option({
+    key: 'dfs.datanode.ec.reconstruction.stripedread.timeout.millis',
+    type: duration('ms'),
+    default: '5000',
+    help: 'When a unit takes longer than this for a cell or its checksum, the datanode turns to other units.',
+  }),
   blockPinning: option({
     key: 'dfs.datanode.block-pinning.enabled',
     type: boolean(),

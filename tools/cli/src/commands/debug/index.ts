@@ -5,15 +5,7 @@ import { isExpected } from '../fs/command/errors.js';
 import type { DebugCommand } from './command.js';
 import { computeMeta, verifyMeta } from './meta-file.js';
 import { recoverLease } from './recover-lease.js';
-
-const verifyEC: DebugCommand = {
-  usage: 'verifyEC -file <file>',
-  help: '  Refused: rfs has no erasure coded files.',
-  async run(_words, { terminal }) {
-    terminal.err('verifyEC: rfs has no erasure coded files\n');
-    return 1;
-  },
-};
+import { verifyEC } from './verify-ec.js';
 
 const COMMANDS: Readonly<Record<string, DebugCommand>> = { verifyMeta, computeMeta, recoverLease, verifyEC };
 

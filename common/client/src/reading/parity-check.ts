@@ -1,0 +1,39 @@
+import { widthOf } from '@rfs/protocol/erasure-coding';
+import type { Stripe } from '../coder/index.js';
+import type { StripeReader } from './stripe-reader.js';
+
+export type ParityResult =
+  | { readonly kind: 'consistent' }
+  /** These units could not be read, so nothing is known. */
+  | { readonly kind: 'incomplete'; readonly units: readonly number[] }
+  /**
+   * The units contradict each other at this position in them, or a little after it. If all others agree without one
+   * unit, that one is the suspect. This is no proof: units that were reconstructed from a wrong one agree with it.
+   */
+  | { readonly kind: 'mismatch'; readonly offset: number; readonly suspect: number | undefined };
+
+/**
+ * Reads all units of a block group, and checks that the parity is that of the data (DebugAdmin.VerifyECCommand).
+ * @param pace is awaited after each part, with the number of bytes that it had
+ */
+export async function checkParity(
+  reader: StripeReader,
+  pace?: (bytes: number) => Promise<void>,
+): Promise<ParityResult> {
+  const { dataUnits } = reader.policy;
+  const all = Array.from({ length: widthOf(reader.policy) }, (_, index) => index);
+  for (const { from, to } of reader.parts([0])) {
+    const stripe = await reader.readStored(from, to);
+    if (stripe.size < all.length) return { kind: 'incomplete', units: all.filter((index) => !stripe.has(index)) };
+    const pick = (units: number[]): Stripe => new Map(units.map((index) => [index, stripe.get(index)!]));
+    const agree = (units: number[]) =>
+      reader.coder.agrees(pick(units.slice(0, dataUnits)), pick(units.slice(dataUnits)), to - from);
+    if (!agree(all)) {
+      const canTell = reader.policy.parityUnits > 1;
+      const suspect = canTell ? all.find((one) => agree(all.filter((index) => index !== one))) : undefined;
+      return { kind: 'mismatch', offset: from, suspect };
+    }
+    await pace?.(all.length * (to - from));
+  }
+  return { kind: 'consistent' };
+}

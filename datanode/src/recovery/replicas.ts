@@ -1,0 +1,66 @@
+import { FailureError } from '@rfs/base/failure';
+import type { Logger } from '@rfs/base/log';
+import type {
+  CommitBlockSynchronizationRequestProto,
+  DatanodeIDProto,
+  RecoveringBlockProto,
+} from '@rfs/protocol/messages';
+import { blockText, type RecoveryInfo } from '../store/index.js';
+import { blockFromProto } from '../transfer/index.js';
+import type { ReplicaPeer } from './replica-peer.js';
+
+export interface RecoveryOptions {
+  readonly log: Logger;
+  /** Returns the connection to a datanode of the order. */
+  readonly peerFor: (id: DatanodeIDProto) => ReplicaPeer;
+  /** Reports the result to the active namenode. */
+  readonly commit: (request: CommitBlockSynchronizationRequestProto) => Promise<void>;
+}
+
+/** A replica that can take part in the recovery. */
+export interface Candidate {
+  readonly id: DatanodeIDProto;
+  readonly peer: ReplicaPeer;
+  readonly info: RecoveryInfo;
+}
+
+export interface Found {
+  /** Those that are neither stale nor empty. */
+  readonly replicas: readonly Candidate[];
+  /** The number of datanodes that gave no answer. */
+  readonly failed: number;
+}
+
+/**
+ * Stops all writers, asks each datanode for the replica of its order, and lets `decide` go on with them. It is not
+ * called when a newer recovery is already running.
+ */
+export async function withReplicas(
+  members: readonly { readonly id: DatanodeIDProto; readonly order: RecoveringBlockProto }[],
+  { log, peerFor }: RecoveryOptions,
+  decide: (found: Found) => Promise<void>,
+): Promise<void> {
+  const peers = members.map((member) => ({ ...member, peer: peerFor(member.id) }));
+  const replicas: Candidate[] = [];
+  let failed = 0;
+  try {
+    for (const { id, order, peer } of peers) {
+      const block = blockFromProto(order.block.b);
+      try {
+        const info = await peer.init(order);
+        if (info !== null && info.generationStamp >= block.generationStamp && info.lengthBytes > 0)
+          replicas.push({ id, peer, info });
+      } catch (error) {
+        if (error instanceof FailureError && error.failure.code === 'RecoveryInProgressException') {
+          log.info('a newer recovery is already running', { block: blockText(block), recoveryId: order.newGenStamp });
+          return;
+        }
+        failed++;
+        log.warn('a datanode cannot take part in a recovery', { block: blockText(block), datanode: id.ipAddr, error });
+      }
+    }
+    await decide({ replicas, failed });
+  } finally {
+    for (const { peer } of peers) peer.close();
+  }
+}

@@ -1,0 +1,212 @@
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { type TestContext, test } from 'node:test';
+import { crc32c } from '@rfs/base/checksum';
+import { seededRandom } from '@rfs/base/system';
+import { ErasureCoder } from '@rfs/client/coder';
+import { groupId, policyFromMessage, unitId } from '@rfs/protocol/erasure-coding';
+import {
+  BlockChecksumTypeProto,
+  type BlockECReconstructionInfoProto,
+  BlockOpResponseProto,
+  OpBlockGroupChecksumProto,
+  StorageTypeProto,
+} from '@rfs/protocol/messages';
+import { Op } from '@rfs/protocol/transfer';
+import { openForRead } from '../../store/index.js';
+import { stored } from '../../store/store.fixture.js';
+import { TEST_KEYS, type TestSecurity } from '../access.fixture.js';
+import { connectToPeer } from '../handshake.js';
+import { POOL_ID, TestNode } from '../node.fixture.js';
+import { blockFromProto } from '../peers.js';
+import { ReconstructionWorker } from './reconstruction-worker.js';
+
+const CELL = 64 * 1024;
+const ecPolicy = {
+  id: 64,
+  name: 'RS-3-2-64k',
+  schema: { codecName: 'rs', dataUnits: 3, parityUnits: 2, options: [] },
+  cellSize: CELL,
+};
+const DATA = Buffer.from(seededRandom('groups').bytes(13 * CELL + 1000));
+const ID = groupId(1);
+const UNLIMITED = { readBytesPerSecond: Number.POSITIVE_INFINITY, writeBytesPerSecond: Number.POSITIVE_INFINITY };
+
+/** Unit i is on datanode i. Datanodes 5 and 6 are empty. */
+class Group {
+  readonly nodes: readonly TestNode[];
+  readonly units: Buffer[];
+  readonly worker: ReconstructionWorker;
+  private readonly block;
+
+  private constructor(nodes: readonly TestNode[], lengthBytes: number) {
+    this.nodes = nodes;
+    this.block = { poolId: POOL_ID, blockId: ID, generationStamp: 1001, numBytes: lengthBytes };
+    const data = [0, 1, 2].map((index) =>
+      DATA.subarray(0, lengthBytes).filter((_, at) => Math.floor(at / CELL) % 3 === index),
+    );
+    const coder = new ErasureCoder(policyFromMessage(ecPolicy));
+    const parity = coder.compute(new Map(data.map((unit, index) => [index, [unit]])), [3, 4], data[0]!.length);
+    this.units = [...data.map((unit) => Buffer.from(unit)), ...parity];
+    this.worker = new ReconstructionWorker(nodes[5]!.service, { maxRunning: 2, xmitsWeight: 1, ...UNLIMITED });
+  }
+
+  /** @param change may spoil the units before they are stored */
+  static async start(
+    t: TestContext,
+    lengthBytes: number,
+    security: TestSecurity = {},
+    change?: (units: Buffer[]) => void,
+  ): Promise<Group> {
+    const nodes = await Promise.all(
+      Array.from({ length: 7 }, (_, at) => TestNode.start(`dn${at}`, ['DISK'], {}, security)),
+    );
+    t.after(() => Promise.all(nodes.map((node) => node.end())));
+    const group = new Group(nodes, lengthBytes);
+    change?.(group.units);
+    for (const [index, unit] of group.units.entries()) {
+      if (unit.length > 0) await stored(nodes[index]!.store, group.unit(index), unit);
+    }
+    return group;
+  }
+
+  unit(index: number) {
+    return { ...blockFromProto(this.block), blockId: unitId(ID, index), lengthBytes: this.units[index]!.length };
+  }
+
+  fileOf(node: number, index: number): string {
+    const { store } = this.nodes[node]!;
+    const view = store.view(unitId(ID, index))!;
+    return store.pathsAt(view.volume, view.blockId, view.generationStamp).data;
+  }
+
+  /** Resolves when the worker has carried out the order. */
+  async order(sources: number[], targets: number[], excluded: number[] = []): Promise<void> {
+    const infos = (nodes: number[]) => ({ datanodes: nodes.map((at) => this.nodes[at]!.info) });
+    const order: BlockECReconstructionInfoProto = {
+      block: this.block,
+      ecPolicy,
+      sourceDnInfos: infos(sources),
+      liveBlockIndices: Uint8Array.from(sources),
+      excludeReconstructedIndices: Uint8Array.from(excluded),
+      targetDnInfos: infos(targets),
+      targetStorageTypes: { storageTypes: targets.map(() => StorageTypeProto.DISK) },
+      targetStorageUuids: { storageUuids: targets.map(() => '') },
+    };
+    this.worker.add(order);
+    assert.equal(this.nodes[5]!.counters.reconstructionXmits, targets.length === 0 ? 0 : 3);
+    while (this.worker.pending > 0) await fs.promises.stat('.');
+    assert.equal(this.nodes[5]!.counters.reconstructionXmits, 0);
+  }
+
+  async assertGets(node: number, index: number): Promise<void> {
+    await this.nodes[node]!.told(`received ${unitId(ID, index)}_1001 ${this.units[index]!.length}`);
+    assert.ok(fs.readFileSync(this.fileOf(node, index)).equals(this.units[index]!), `unit ${index}`);
+  }
+
+  async checksum(sources: number[], requestedNumBytes: number, blockChecksumType: BlockChecksumTypeProto) {
+    const { service } = this.nodes[6]!;
+    const token = service.access.readToken(this.block);
+    const connection = await connectToPeer(service, this.nodes[5]!.info.id, token, 60_000);
+    connection.sendOp(Op.BLOCK_GROUP_CHECKSUM, OpBlockGroupChecksumProto, {
+      header: { block: this.block, token },
+      datanodes: { datanodes: sources.map((at) => this.nodes[at]!.info) },
+      blockTokens: sources.map((index) => service.access.readToken(this.unit(index))),
+      ecPolicy,
+      blockIndices: sources,
+      requestedNumBytes,
+      blockChecksumOptions: { blockChecksumType },
+    });
+    return connection.nextMessage(BlockOpResponseProto);
+  }
+}
+
+const SECURITIES: Record<string, TestSecurity> = {
+  'an open cluster': {},
+  'a cluster with SASL': { keys: TEST_KEYS, qops: ['auth-conf'] },
+  'a cluster with encrypted transfers': { keys: TEST_KEYS, encrypts: true },
+};
+
+for (const [name, security] of Object.entries(SECURITIES)) {
+  test(`two lost units are reconstructed on their targets, in ${name}`, async (t) => {
+    const group = await Group.start(t, DATA.length, security);
+    await group.order([4, 0, 2], [5, 6]);
+    await group.assertGets(5, 1);
+    await group.assertGets(6, 3);
+    const { checksumResponse } = await group.checksum([0, 2, 3], DATA.length, BlockChecksumTypeProto.COMPOSITE_CRC);
+    assert.equal(Buffer.from(checksumResponse!.blockChecksum).readUInt32BE(), crc32c(DATA));
+  });
+}
+
+test('empty units and excluded units are not reconstructed', async (t) => {
+  const group = await Group.start(t, 700);
+  await group.order([4], [5, 6], [0]);
+  await group.assertGets(5, 3);
+  assert.deepEqual([group.worker.counters.units, group.nodes[6]!.heard], [1, []]);
+});
+
+test('a damaged source is replaced by another, and a dead target does not stop the other', async (t) => {
+  const group = await Group.start(t, DATA.length);
+  fs.writeFileSync(group.fileOf(0, 0), Buffer.from(group.units[0]!).fill(0, 4 * CELL));
+  await group.order([0, 1, 3, 4], [5]);
+  await group.assertGets(5, 2);
+  assert.equal(group.nodes[0]!.bad.length, 1);
+  await group.nodes[0]!.die();
+  await group.order([1, 2, 3], [0, 6]);
+  await group.assertGets(6, 4);
+  assert.equal(group.worker.counters.failed, 1);
+});
+
+test('a unit that was decoded wrongly, or only in part, never becomes a replica', async (t) => {
+  const group = await Group.start(t, DATA.length);
+  const { compute } = ErasureCoder.prototype;
+  const spoiled = t.mock.method(ErasureCoder.prototype, 'compute');
+  spoiled.mock.mockImplementationOnce(function (this: ErasureCoder, ...args) {
+    const cells = compute.apply(this, args);
+    cells[1]![77]! ^= 1;
+    return cells;
+  }, 2);
+  await group.order([1, 2, 3], [5, 6]);
+  fs.truncateSync(group.fileOf(1, 1), 4 * CELL);
+  await group.order([1, 2, 3], [0]);
+  assert.deepEqual(group.worker.counters, { ...group.worker.counters, units: 0, failed: 2, invalid: 1 });
+  assert.deepEqual(
+    [5, 6].map((at) => group.nodes[at]!.store.finalizedCount),
+    [0, 0],
+  );
+});
+
+test('an order without targets checks the parity, and a mismatch has nothing deleted', async (t) => {
+  for (const flip of [0, 1]) {
+    const group = await Group.start(t, DATA.length, {}, (units) => {
+      units[1]![4 * CELL + 999]! ^= flip;
+    });
+    await group.order([0, 1, 2, 3, 4], []);
+    assert.deepEqual(group.worker.counters, { ...group.worker.counters, parityChecks: 1, parityMismatches: flip });
+    assert.deepEqual(
+      group.nodes.flatMap(({ bad }) => bad),
+      [],
+    );
+  }
+});
+
+test('the checksums of a group and of its beginnings are the same when units are missing', async (t) => {
+  const group = await Group.start(t, DATA.length);
+  const { MD5CRC, COMPOSITE_CRC } = BlockChecksumTypeProto;
+  for (const length of [1, CELL, CELL + 513, 12 * CELL, DATA.length - 1, DATA.length]) {
+    for (const type of [MD5CRC, COMPOSITE_CRC]) {
+      const { checksumResponse: whole } = await group.checksum([0, 1, 2, 3, 4], length, type);
+      assert.deepEqual((await group.checksum([2, 3, 4], length, type)).checksumResponse, whole);
+      if (type === COMPOSITE_CRC)
+        assert.equal(Buffer.from(whole!.blockChecksum).readUInt32BE(), crc32c(DATA.subarray(0, length)));
+    }
+  }
+  assert.match((await group.checksum([3, 4], 5, MD5CRC)).message!, /only 2 of 3 units/);
+  assert.match((await group.checksum([0, 1, 2], DATA.length + 1, MD5CRC)).message!, /does not fit/);
+});
+
+test('a reader that takes the group for a replicated block gets no bytes of its first unit', async (t) => {
+  const group = await Group.start(t, CELL + 1);
+  const asReplicated = { ...group.unit(0), lengthBytes: CELL + 1 };
+  await assert.rejects(openForRead(group.nodes[0]!.store, asReplicated, 0), /is a unit of an erasure-coded file/);
+});

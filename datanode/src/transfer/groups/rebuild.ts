@@ -1,0 +1,44 @@
+import type { StripeReader } from '@rfs/client/reading';
+import type { ChecksumFormat } from '../../store/index.js';
+import { formatFromProto } from '../peers.js';
+
+/** What was decoded does not fit the units that it was decoded from. */
+export class InvalidDecodingError extends Error {
+  override readonly name = 'InvalidDecodingError';
+}
+
+export interface RebuiltPart {
+  /** The position in the units. A chunk begins there. */
+  readonly offset: number;
+  /** For each of the wanted units, its bytes. They end where the unit ends. */
+  readonly cells: readonly Uint8Array[];
+  /** The checksums that the other units have. */
+  readonly format: ChecksumFormat;
+  readonly readBytes: number;
+}
+
+/**
+ * Decodes units that `reader` has no replica of, from start to end. Each part is verified before it is returned: with
+ * its help, one of the sources is decoded again, and must be the same (HDFS-15759). Throws TooFewUnitsError and
+ * InvalidDecodingError.
+ */
+export async function* rebuild(reader: StripeReader, wanted: readonly number[]): AsyncGenerator<RebuiltPart, void> {
+  const { dataUnits, cellSizeBytes } = reader.policy;
+  for (const { from, to } of reader.parts(wanted)) {
+    const stripe = await reader.read(wanted, from, to);
+    const sources = [...stripe].filter(([index]) => !wanted.includes(index));
+    const rebuilt = [...stripe].filter(([index]) => wanted.includes(index));
+    for (let at = 0; at < rebuilt.length; at += dataUnits) {
+      const others = [...rebuilt.slice(at, at + dataUnits), ...sources.slice(1)].slice(0, dataUnits);
+      if (!reader.coder.agrees(new Map(others), new Map(sources.slice(0, 1)), to - from)) {
+        throw new InvalidDecodingError(`units ${wanted.join(', ')} were decoded wrongly from byte ${from} on`);
+      }
+    }
+    const format = reader.checksum && formatFromProto(reader.checksum);
+    if (!format || cellSizeBytes % format.bytesPerChecksum !== 0) {
+      throw new Error(`the checksums of the units do not fit cells of ${cellSizeBytes} bytes`);
+    }
+    const cells = wanted.map((index) => stripe.get(index)![0] ?? new Uint8Array(0));
+    yield { offset: from, cells, format, readBytes: dataUnits * (to - from) };
+  }
+}

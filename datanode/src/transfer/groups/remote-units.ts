@@ -1,0 +1,79 @@
+import type { Clock } from '@rfs/base/env';
+import { askChecksum, blockChecksumRequest } from '@rfs/client/checksums';
+import { DatanodeDialer } from '@rfs/client/network';
+import { DatanodeConnections, StripeReader, type StripeReaderOptions } from '@rfs/client/reading';
+import type { ClientSettings } from '@rfs/client/settings';
+import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
+import type {
+  BlockChecksumOptionsProto,
+  DataEncryptionKeyProto,
+  DatanodeInfoProto,
+  ExtendedBlockProto,
+  LocatedBlockProto,
+  OpBlockChecksumResponseProto,
+  TokenProto,
+} from '@rfs/protocol/messages';
+import { EMPTY_TOKEN } from '@rfs/protocol/tokens';
+
+const READ_AHEAD_BYTES = 1024 * 1024;
+
+/** Reaches the units of block groups on any datanode, in the same way as a client. */
+export class RemoteUnits {
+  /** The number of checksum requests for which a unit is being decoded. */
+  decodingForChecksums = 0;
+  private readonly settings: ClientSettings;
+  private readonly clock: Clock;
+  private readonly dialer: DatanodeDialer;
+  private readonly connections: DatanodeConnections;
+
+  /** @param encryptionKey returns undefined without dfs.encrypt.data.transfer */
+  constructor(settings: ClientSettings, clock: Clock, encryptionKey: () => DataEncryptionKeyProto | undefined) {
+    this.settings = settings;
+    this.clock = clock;
+    this.dialer = new DatanodeDialer(settings, clock, async () => encryptionKey());
+    this.connections = new DatanodeConnections(this.dialer, settings, clock);
+  }
+
+  /** The reader must be closed. */
+  reader(
+    group: LocatedBlockProto,
+    policy: ErasureCodingPolicy,
+    onFailure: StripeReaderOptions['onFailure'],
+  ): StripeReader {
+    return new StripeReader(group, policy, {
+      clientName: '',
+      verify: true,
+      readAheadBytes: READ_AHEAD_BYTES,
+      span: undefined,
+      connections: this.connections,
+      clock: this.clock,
+      slowMs: this.settings.slowUnitMs,
+      onFailure,
+    });
+  }
+
+  /** The checksum of the first bytes of a unit, or the reason why its datanode gives none. */
+  checksum(
+    unit: LocatedBlockProto,
+    lengthBytes: number,
+    options: BlockChecksumOptionsProto,
+  ): Promise<OpBlockChecksumResponseProto | string> {
+    const request = blockChecksumRequest(unit, lengthBytes, options);
+    return askChecksum(unit.locs[0]!.id, unit.blockToken, request, this.settings.slowUnitMs, this.dialer);
+  }
+
+  close(): void {
+    this.connections.close();
+  }
+}
+
+/** A group as the namenode would give it to a client. The three lists have the same order. */
+export function locatedGroup(
+  b: ExtendedBlockProto,
+  locs: DatanodeInfoProto[],
+  blockIndices: Uint8Array,
+  blockTokens: TokenProto[],
+): LocatedBlockProto {
+  const unused = { offset: 0, corrupt: false, blockToken: EMPTY_TOKEN, isCached: [], storageTypes: [], storageIDs: [] };
+  return { ...unused, b, locs, blockIndices, blockTokens };
+}

@@ -1,0 +1,99 @@
+import { assert } from '@rfs/base/assert';
+import {
+  type DatanodeInfoProto,
+  OpWriteBlockProto,
+  OpWriteBlockProto_BlockConstructionStage as Stage,
+  type StorageTypeProto,
+} from '@rfs/protocol/messages';
+import { Op, packetPieces } from '@rfs/protocol/transfer';
+import { type Block, type ChecksumFormat, checksumsOf } from '../../store/index.js';
+import { connectToPeer } from '../handshake.js';
+import { blockToProto, formatToProto } from '../peers.js';
+import type { TransferService } from '../service.js';
+import type { Connection } from '../wire/connection.js';
+
+const PACKET_BYTES = 256 * 1024;
+const NOTHING = new Uint8Array(0);
+
+/** A unit that is to be reconstructed, and where it goes. */
+export interface UnitTarget {
+  readonly index: number;
+  readonly unit: Block;
+  readonly node: DatanodeInfoProto;
+  readonly storageType: StorageTypeProto | undefined;
+  readonly storageId: string | undefined;
+}
+
+/**
+ * Sends a unit to its new datanode, like the copy of a replica (StripedBlockWriter). Until `finish`, it is a temporary
+ * replica there, which is dropped when the connection ends. Each method throws when the connection has failed.
+ */
+export class UnitSender {
+  readonly target: UnitTarget;
+  private readonly service: TransferService;
+  private connection: Connection | undefined;
+  private seqno = 0;
+  private sentBytes = 0;
+
+  constructor(service: TransferService, target: UnitTarget) {
+    this.service = service;
+    this.target = target;
+  }
+
+  /** Sends the next bytes. Only the last ones may end within a chunk. */
+  async send(bytes: Uint8Array, format: ChecksumFormat): Promise<void> {
+    this.connection ??= await this.connect(format);
+    const packetBytes = format.bytesPerChecksum * Math.ceil(PACKET_BYTES / format.bytesPerChecksum);
+    for (let at = 0; at < bytes.length; at += packetBytes) {
+      const data = bytes.subarray(at, at + packetBytes);
+      await this.sendPacket(checksumsOf(format, data), data);
+    }
+  }
+
+  async finish(): Promise<void> {
+    const { lengthBytes } = this.target.unit;
+    assert(this.sentBytes === lengthBytes, `a unit of ${lengthBytes} bytes ends after ${this.sentBytes}`);
+    await this.sendPacket(NOTHING, NOTHING);
+    this.connection!.end();
+    this.connection = undefined;
+  }
+
+  abort(): void {
+    this.connection?.destroy();
+  }
+
+  private async connect(format: ChecksumFormat): Promise<Connection> {
+    const { unit, node, storageType, storageId } = this.target;
+    const token = this.service.access.writeToken(unit);
+    const connection = await connectToPeer(this.service, node.id, token, this.service.settings.readTimeoutMs);
+    connection.sendOp(Op.WRITE_BLOCK, OpWriteBlockProto, {
+      header: { baseHeader: { block: blockToProto(unit), token }, clientName: '' },
+      targets: [],
+      stage: Stage.PIPELINE_SETUP_CREATE,
+      pipelineSize: 0,
+      minBytesRcvd: 0,
+      maxBytesRcvd: 0,
+      latestGenerationStamp: 0,
+      requestedChecksum: formatToProto(format),
+      storageType,
+      targetStorageTypes: [],
+      targetPinnings: [],
+      storageId,
+      targetStorageIds: [],
+    });
+    return connection;
+  }
+
+  /** A packet without data ends the unit. */
+  private sendPacket(checksums: Uint8Array, data: Uint8Array): Promise<void> {
+    const connection = this.connection!;
+    const pieces = packetPieces(this.seqno++, this.sentBytes, checksums, data, data.length === 0);
+    this.sentBytes += data.length;
+    return new Promise((resolve, reject) => {
+      connection.hold();
+      for (const piece of pieces.slice(0, -1)) connection.send(piece);
+      connection.send(pieces.at(-1)!, (error) => (error ? reject(error) : resolve()));
+      connection.flush();
+    });
+  }
+}

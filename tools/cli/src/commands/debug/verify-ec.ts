@@ -1,0 +1,87 @@
+import { idToText } from '@rfs/base/ids';
+import { systemClock, systemRandom } from '@rfs/base/system';
+import { DfsClient } from '@rfs/client/dfs';
+import type { ParityResult } from '@rfs/client/reading';
+import { policyFromMessage } from '@rfs/protocol/erasure-coding';
+import { clientConfig } from '../../hadoop/index.js';
+import { UsageError } from '../../options/index.js';
+import type { CommandContext } from '../../terminal/index.js';
+import { popFlag, popValue } from '../dfsadmin/text/args.js';
+import { absolute, parseName } from '../fs/model/name.js';
+import type { DebugCommand } from './command.js';
+
+interface Choice {
+  /** The name of the only group to check. */
+  readonly only: string | undefined;
+  readonly goesOn: boolean;
+}
+
+export const verifyEC: DebugCommand = {
+  usage: 'verifyEC -file <file> [-blockId <blk_Id>] [-skipFailureBlocks]',
+  help:
+    '  Read all units of an erasure coded file, and check that the parity matches the data.\n' +
+    '  -blockId checks only this block group.\n' +
+    '  -skipFailureBlocks goes on after a block group with a problem.',
+  async run(given, context) {
+    const args = [...given];
+    const file = popValue(args, '-file');
+    const choice = { only: popValue(args, '-blockId'), goesOn: popFlag(args, '-skipFailureBlocks') };
+    if (file === undefined) throw new UsageError('You must supply a -file argument to verifyEC.');
+    const { config, user, credentials, defaultFs } = clientConfig(context.generic, context);
+    const name = parseName(file);
+    const { scheme, authority } = name.authority ? name : parseName(defaultFs);
+    if ((name.scheme ?? scheme) !== 'hdfs' || !authority) throw new UsageError(`${file} is not in an HDFS file system`);
+    const client = new DfsClient({ authority, config, user, credentials, clock: systemClock, random: systemRandom() });
+    try {
+      const path = absolute(name.path, client.homeDirectory);
+      const problem = await whyNotCheckable(client, path);
+      if (problem === undefined) return (await checkGroups(client, path, choice, context)) ? 0 : 1;
+      context.terminal.err(`File ${file} ${problem}.\n`);
+      return 1;
+    } finally {
+      client.close();
+    }
+  },
+};
+
+async function whyNotCheckable(client: DfsClient, path: string): Promise<string | undefined> {
+  const status = await client.getFileInfo(path);
+  if (status === undefined) return 'does not exist';
+  if (status.kind !== 'file') return 'is not a regular file';
+  if (!(await client.isFileClosed(path))) return 'is not closed';
+  return status.isErasureCoded ? undefined : 'is not erasure coded';
+}
+
+/** True when all are healthy. Each group is located just before it is read, so that its tokens are fresh. */
+async function checkGroups(
+  client: DfsClient,
+  path: string,
+  { only, goesOn }: Choice,
+  { terminal }: CommandContext,
+): Promise<boolean> {
+  let isHealthy = true;
+  for (let offset = 0; isHealthy || goesOn; ) {
+    const { blocks, ecPolicy, fileLength } = await client.blockLocations(path, offset, 1);
+    const [group] = blocks;
+    if (offset >= fileLength || group === undefined || ecPolicy === undefined) break;
+    offset = group.offset + (group.b.numBytes || 1);
+    const name = `blk_${idToText(group.b.blockId)}`;
+    if (only !== undefined && only !== name) continue;
+    terminal.out(`Checking EC block group: ${name}\n`);
+    const result = await client.checkParity(group, policyFromMessage(ecPolicy));
+    if (result.kind === 'consistent') terminal.out('Status: OK\n');
+    else terminal.err(`Status: ERROR, message: ${explain(result)}\n`);
+    isHealthy &&= result.kind === 'consistent';
+    if (only !== undefined) return isHealthy;
+  }
+  if (only !== undefined) throw new UsageError(`${path} has no block group ${only}`);
+  if (isHealthy) terminal.out('\nAll EC block group status: OK\n');
+  return isHealthy;
+}
+
+function explain(result: Exclude<ParityResult, { kind: 'consistent' }>): string {
+  if (result.kind === 'incomplete')
+    return `Block group is under-erasure-coded. Units that cannot be read: ${result.units.join(', ')}.`;
+  const suspect = result.suspect === undefined ? '' : ` Without unit ${result.suspect}, the others agree.`;
+  return `EC compute result not match. The units differ after their byte ${result.offset}.${suspect}`;
+}
