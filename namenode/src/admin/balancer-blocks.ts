@@ -89,11 +89,15 @@ class Listing implements SlicedWork {
   }
 }
 
-function listedMessage({ id, stamp, lengthBytes, storages }: ListedBlock) {
+function listedMessage({ id, stamp, lengthBytes, policy, replicas }: ListedBlock) {
+  const storages = replicas.map(({ storage }) => storage);
   return {
     block: blockMessage({ id, stamp, lengthBytes }),
     datanodeUuids: storages.map(({ datanode }) => datanode.uuid),
     storageUuids: storages.map((storage) => storage.id),
     storageTypes: storages.map(({ type }) => type),
+    indices: policy && Uint8Array.from(replicas, ({ unit }) => unit),
+    dataBlockNum: policy?.dataUnits,
+    cellSize: policy?.cellSizeBytes,
   };
 }

@@ -6,7 +6,7 @@ import {
   RollingUpgradeActionProto as UpgradeAction,
 } from '@rfs/protocol/messages';
 import type { LostIds } from '../active/index.js';
-import type { BlockManager, DatanodeReportKind } from '../blocks/index.js';
+import { type BlockManager, type BlockStats, type DatanodeReportKind, replicatedStats } from '../blocks/index.js';
 import { type ClockOffset, datanodeInfoMessage, type Handlers, storageReportMessage } from '../clients/index.js';
 import { CommandKind, checkSuperuser } from '../namespace/index.js';
 import { ReplyingSink } from '../runtime/index.js';
@@ -63,27 +63,13 @@ export const clusterCalls: Handlers<ClusterDeps> = {
   getFsReplicatedBlockStats: (deps, _request, _context, _caller, sink) => {
     const stats = statsOf(deps.blocks, deps);
     sink.reply({
-      low_redundancy: stats.lowRedundancyBlocks,
-      corrupt_blocks: stats.corruptReplicaBlocks,
-      missing_blocks: stats.missingBlocks,
+      ...blockStatsMessage(replicatedStats(stats)),
       missing_repl_one_blocks: stats.missingBlocksReplicationOne,
-      blocks_in_future: stats.bytesInFuture,
-      pending_deletion_blocks: stats.pendingDeletionBlocks,
-      highest_prio_low_redundancy_blocks: stats.highestPriorityLowRedundancyBlocks,
     });
   },
 
-  // There are no erasure-coded blocks, so all counts are 0.
-  getFsECBlockGroupStats: (_parts, _request, _context, _caller, sink) => {
-    sink.reply({
-      low_redundancy: 0,
-      corrupt_blocks: 0,
-      missing_blocks: 0,
-      blocks_in_future: 0,
-      pending_deletion_blocks: 0,
-      highest_prio_low_redundancy_blocks: 0,
-    });
-  },
+  getFsECBlockGroupStats: (deps, _request, _context, _caller, sink) =>
+    sink.reply(blockStatsMessage(statsOf(deps.blocks, deps).groups)),
 
   getDatanodeReport: (deps, request, _context, caller, sink) => {
     const denied = checkSuperuser(caller, 'datanodeReport');
@@ -167,4 +153,15 @@ export const clusterCalls: Handlers<ClusterDeps> = {
 
 function statsOf(blocks: BlockManager, deps: ClusterDeps) {
   return blocks.stats(deps.clock.monotonicMs());
+}
+
+function blockStatsMessage(stats: BlockStats) {
+  return {
+    low_redundancy: stats.lowRedundancyBlocks,
+    corrupt_blocks: stats.corruptReplicaBlocks,
+    missing_blocks: stats.missingBlocks,
+    blocks_in_future: stats.bytesInFuture,
+    pending_deletion_blocks: stats.pendingDeletionBlocks,
+    highest_prio_low_redundancy_blocks: stats.highestPriorityLowRedundancyBlocks,
+  };
 }

@@ -1,6 +1,6 @@
 import type { Clock } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
-import type { BlockId } from '@rfs/base/ids';
+import { type BlockId, idToText } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import type { BlockManager, MetaSaveBlock } from '../blocks/index.js';
 import {
@@ -14,7 +14,7 @@ import {
 } from '../namespace/index.js';
 import type { ClientScheduler, SlicedWork } from '../runtime/index.js';
 import { type ExplainDeps, explain, explainOpen } from './fsck/explain.js';
-import { countReplicas } from './fsck/replicas.js';
+import { healthOf } from './fsck/replicas.js';
 
 export interface HealthDeps {
   readonly machine: StateMachine;
@@ -136,16 +136,12 @@ class HealthCheck implements SlicedWork {
     const block = blocks.inspect(id);
     const owner = block && machine.tree.byId(block.owner);
     if (block === undefined || owner === undefined || !mayFind(machine.tree, this.caller, owner)) return;
-    const { replication, replicas, incidents } = block;
     const path = pathOf(owner);
-    const name = `blk_${id}`;
-    const sound = replicas.filter(({ corrupt }) => !corrupt).map(({ storage }) => storage);
-    const missingRacks = blocks.placement.missingRacks(sound, replication);
-    const patient = { path, name, replication, numbers: countReplicas(replicas), block, missingRacks, incidents };
-    const explanation = explain(this.explaining, patient);
+    const health = healthOf(blocks, block.redundancy, block.lengthBytes, block.replicas);
+    const explanation = explain(this.explaining, { path, health, block });
     if (explanation === undefined) return;
     const [happened, next] = explanation;
-    this.problems.push({ kind, path, block: name, happened, next });
+    this.problems.push({ kind, path, block: `blk_${idToText(id)}`, happened, next });
   }
 
   /**
@@ -164,7 +160,7 @@ class HealthCheck implements SlicedWork {
       const file = machine.tree.byId(id);
       if (file === undefined || !mayFind(machine.tree, this.caller, file)) continue;
       const [happened, next] = explainOpen(blocks, path, last);
-      this.problems.push({ kind: 'open', path, block: `blk_${last.id}`, happened, next });
+      this.problems.push({ kind: 'open', path, block: `blk_${idToText(last.id)}`, happened, next });
     }
   }
 }

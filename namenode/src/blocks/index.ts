@@ -14,6 +14,7 @@ export type { BlockInspection, InspectedReplica } from './queries/inspection.js'
 export { REPLICA_STATES, type ReplicaLocations, type Volume } from './queries/location-scan.js';
 export type { BlockLocations } from './queries/locations.js';
 export type { MetaSaveBlock } from './queries/metasave-scan.js';
+export { replicatedStats } from './queries/stats.js';
 export type { ExpectedLocations } from './redundancy/expected-locations.js';
 export type { ReplicaIncident } from './redundancy/incident-history.js';
 export type { ReportDone } from './reports/full-report-processor.js';

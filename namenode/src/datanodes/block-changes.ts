@@ -1,6 +1,7 @@
 import type { Failure } from '@rfs/base/failure';
-import type { BlockId } from '@rfs/base/ids';
+import { type BlockId, idToText } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
+import { isStriped, NO_DATANODE } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import type {
   CommitBlockSynchronizationRequestProto,
@@ -9,7 +10,7 @@ import type {
   LocatedBlockProto,
 } from '@rfs/protocol/messages';
 import type { ReplySink } from '@rfs/protocol/service';
-import type { BlockManager, BlockRef } from '../blocks/index.js';
+import type { BlockInspection, BlockManager, BlockRef } from '../blocks/index.js';
 import { blockRef, loggedBlock, markBad } from '../clients/index.js';
 import { CommandKind } from '../namespace/index.js';
 import { type Proposer, ReplyingSink } from '../runtime/index.js';
@@ -58,7 +59,7 @@ export class BlockChanges {
       closeFile: request.closeFile,
       deleteBlock: request.deleteBlock,
       storages: request.newTaragets.map((node, i) => ({
-        datanodeUuid: node.datanodeUuid,
+        datanodeUuid: node.datanodeUuid === NO_DATANODE.datanodeUuid ? '' : node.datanodeUuid,
         storageId: request.newTargetStorages[i] ?? '',
       })),
     };
@@ -76,7 +77,7 @@ export class BlockChanges {
     const { awaited, dead } = blocks.expectedLocations(block.id);
     const absent = [...awaited, ...dead.map(({ datanode }) => datanode.name)];
     const facts = { block: block.id, writtenTo: absent };
-    const knownBytes = blocks.inspect(block.id)?.lengthBytes ?? 0;
+    const knownBytes = recoverableBytes(blocks.inspect(block.id));
     if (awaited.length === 0 && knownBytes === 0) {
       if (dead.length > 0) logger.warn('a block is given up, although its last bytes may be on dead datanodes', facts);
       return undefined;
@@ -85,7 +86,7 @@ export class BlockChanges {
     const known = knownBytes === 0 ? '' : ` ${knownBytes} bytes of it are known to have been written.`;
     return failure(
       'IOException',
-      `blk_${block.id} is kept, although no datanode that was asked has a byte of it.${known}` +
+      `blk_${idToText(block.id)} is kept, although no datanode that was asked has a byte of it.${known}` +
         (absent.length === 0 ? '' : ` Datanodes that may have some: ${absent.join(', ')}`),
     );
   }
@@ -95,4 +96,10 @@ export class BlockChanges {
     sink.fail(failure('StandbyException', 'Operation category WRITE is not supported in state standby'));
     return true;
   }
+}
+
+/** The bytes that a recovery must find. That of a block group only keeps whole stripes. */
+function recoverableBytes(block: BlockInspection | undefined): number {
+  const { redundancy = 1, lengthBytes = 0 } = block ?? {};
+  return lengthBytes - (isStriped(redundancy) ? lengthBytes % (redundancy.dataUnits * redundancy.cellSizeBytes) : 0);
 }

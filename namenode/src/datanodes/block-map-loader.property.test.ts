@@ -26,7 +26,7 @@ function fanOut(maps: readonly BlockManager[]): NamespaceEvents {
 function contentOf(blocks: BlockManager, ids: Iterable<number>): string[] {
   return [...ids].map((id) => {
     const found = blocks.inspect(id as BlockId);
-    return `${id}: ${found && [found.owner, found.stamp, found.lengthBytes, found.replication].join(' ')}`;
+    return `${id}: ${found && [found.owner, found.stamp, found.lengthBytes, JSON.stringify(found.redundancy)].join(' ')}`;
   });
 }
 

@@ -79,7 +79,7 @@ test('a block gets the number of replicas that its file has got while the map wa
   assert.equal(blocks.ownerOf(files[899] as BlockId), undefined);
   while (!rebuild.step());
   for (const [i, replication] of [5, 2, 5].entries()) {
-    assert.equal(blocks.inspect(files[[0, 1, 899][i] as number] as BlockId)?.replication, replication);
+    assert.equal(blocks.inspect(files[[0, 1, 899][i] as number] as BlockId)?.redundancy, replication);
   }
 });
 

@@ -195,12 +195,29 @@ const BLOCK_GAUGES: readonly Reading<ClusterStats>[] = [
     'Blocks in danger of being lost',
     (stats) => stats.highestPriorityLowRedundancyBlocks,
   ],
-  ['rfs_blocks_missing', 'Blocks without any good replica', (stats) => stats.missingBlocks],
+  [
+    'rfs_blocks_missing',
+    'Blocks without any good replica, and block groups with too few units',
+    (stats) => stats.missingBlocks,
+  ],
   [
     'rfs_blocks_missing_replication_one',
     'Missing blocks of files with one replica',
     (stats) => stats.missingBlocksReplicationOne,
   ],
+  ['rfs_block_groups', 'Blocks that are erasure-coded block groups', ({ groups }) => groups.blocks],
+  [
+    'rfs_block_groups_low_redundancy',
+    'Block groups that lack units or racks',
+    ({ groups }) => groups.lowRedundancyBlocks,
+  ],
+  [
+    'rfs_block_groups_highest_priority',
+    'Block groups that cannot lose another unit',
+    ({ groups }) => groups.highestPriorityLowRedundancyBlocks,
+  ],
+  ['rfs_block_groups_missing', 'Block groups with too few units to be read', ({ groups }) => groups.missingBlocks],
+  ['rfs_block_groups_corrupt', 'Block groups with corrupt units', ({ groups }) => groups.corruptReplicaBlocks],
   ['rfs_blocks_corrupt', 'Blocks with corrupt replicas', (stats) => stats.corruptReplicaBlocks],
   [
     'rfs_reconstructions_pending',

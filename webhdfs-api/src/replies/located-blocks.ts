@@ -1,3 +1,4 @@
+import { idToText } from '@rfs/base/ids';
 import {
   type DatanodeInfoProto,
   DatanodeInfoProto_AdminState,
@@ -88,7 +89,12 @@ const datanode = record<DatanodeJson>(
 );
 
 const locatedBlock = record<LocatedBlockJson>({
-  block: record<BlockJson>({ blockId: long, blockPoolId: string, generationStamp: long, numBytes: long }),
+  block: record<BlockJson>({
+    blockId: { ...long, write: idToText },
+    blockPoolId: string,
+    generationStamp: long,
+    numBytes: long,
+  }),
   blockToken: record({ urlString: string }),
   cachedLocations: array(datanode),
   isCorrupt: boolean,

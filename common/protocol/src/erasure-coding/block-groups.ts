@@ -69,7 +69,11 @@ export function owningBlockId(replica: BlockId): BlockId {
 }
 
 /** The length of one unit of a group of `groupBytes` (StripedBlockUtil.getInternalBlockLength). */
-export function unitBytes(policy: ErasureCodingPolicy, groupBytes: number, index: number): number {
+export function unitBytes(
+  policy: Pick<ErasureCodingPolicy, 'dataUnits' | 'cellSizeBytes'>,
+  groupBytes: number,
+  index: number,
+): number {
   const { dataUnits, cellSizeBytes } = policy;
   const lastStripeBytes = groupBytes % (dataUnits * cellSizeBytes);
   // A parity unit is as long as the first data unit.

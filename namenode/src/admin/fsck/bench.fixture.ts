@@ -2,8 +2,11 @@ import assert from 'node:assert/strict';
 import { Failure } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { VirtualClock } from '@rfs/base/system';
+import { groupNumberOf } from '@rfs/protocol/erasure-coding';
+import { ErasureCodingPolicyState } from '@rfs/protocol/messages';
 import type { ClientService } from '@rfs/protocol/service';
 import { storageId, TestCluster, uuid } from '../../blocks/cluster.fixture.js';
+import { RS_3_2, TestGroup } from '../../blocks/groups/group.fixture.js';
 import { manualLoader } from '../../datanodes/block-map-loader.fixture.js';
 import { callerOf, Harness, type User } from '../../namespace/harness.fixture.js';
 import { CommandKind, HOT } from '../../namespace/index.js';
@@ -51,6 +54,31 @@ export class Bench {
     harness.run('alice', CommandKind.CREATE, { ...base, mode: 0o644, flags: 1, createParent: true, ...sizes });
     const targets = [{ datanodeUuid: uuid(0), storageId: storageId(0) }];
     harness.run('alice', CommandKind.ADD_BLOCK, { ...base, targets, minimal: [] });
+  }
+
+  /** Creates a closed file with one RS-3-2 block group, and adds two datanodes so that each has a unit. */
+  writeGroup(path: string): TestGroup {
+    const { harness, cluster } = this;
+    harness.run('root', CommandKind.ADD_EC_POLICIES, { policies: [RS_3_2] });
+    harness.run('root', CommandKind.SET_EC_POLICY_STATE, {
+      name: RS_3_2.name,
+      state: ErasureCodingPolicyState.ENABLED,
+    });
+    const base = { path, fileId: 0, clientName: 'client' };
+    const layout = { replication: 1, blockSizeBytes: 2048, ecPolicyName: RS_3_2.name };
+    const file = harness.run('alice', CommandKind.CREATE, {
+      ...base,
+      mode: 0o644,
+      flags: 1,
+      createParent: true,
+      ...layout,
+    });
+    const block = harness.run('alice', CommandKind.ADD_BLOCK, { ...base, targets: [], minimal: [] }) as AllocatedBlock;
+    const group = new TestGroup(cluster.start(5), groupNumberOf(block.id));
+    const last = { blockId: block.id, stamp: block.stamp, lengthBytes: group.lengthBytes };
+    harness.run('alice', CommandKind.COMPLETE, { ...base, last, minimal: [last] });
+    group.stamp = block.stamp;
+    return group.write(undefined, (file as { id: number }).id);
   }
 
   /** The dependencies that checks need. */

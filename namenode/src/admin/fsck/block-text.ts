@@ -1,23 +1,24 @@
-import type { BlockId } from '@rfs/base/ids';
+import { type BlockId, idFromText, isId } from '@rfs/base/ids';
+import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { InspectedReplica } from '../../blocks/index.js';
 import { pathOf } from '../../namespace/index.js';
 import type { FsckDeps } from './deps.js';
 import type { FsckOptions } from './options.js';
-import { countReplicas, type StaleRule } from './replicas.js';
+import { healthOf, type StaleRule } from './replicas.js';
 
 /** Describes one block that is identified by its name (NamenodeFsck.blockIdCK). */
 export function blockText({ blocks, machine }: FsckDeps, name: string, options: FsckOptions, rule: StaleRule): string {
   if (!name.includes('blk_')) return `Incorrect blockId format: ${name}\n`;
-  const block = blocks.inspect(blockIdOf(name));
+  const block = blocks.inspect(owningBlockId(blockIdOf(name)));
   const owner = block === undefined ? undefined : machine.tree.byId(block.owner);
   if (block === undefined || owner === undefined) return `\nBlock ${name} does not exist\n`;
-  const numbers = countReplicas(block.replicas);
+  const { numbers, wanted } = healthOf(blocks, block.redundancy, block.lengthBytes, block.replicas);
   const { maintenance } = options;
   const lines = [
     '',
     `Block Id: ${name}`,
     `Block belongs to: ${pathOf(owner)}`,
-    `No. of Expected Replica: ${block.replication}`,
+    `No. of Expected Replica: ${wanted}`,
     `No. of live Replica: ${numbers.live}`,
     `No. of excess Replica: ${numbers.excess}`,
     `No. of stale Replica: ${numbers.stale}`,
@@ -33,8 +34,9 @@ export function blockText({ blocks, machine }: FsckDeps, name: string, options: 
 
 /** Block.getBlockId: the id in the name of a block or of its meta file; 0 for any other name. */
 function blockIdOf(name: string): BlockId {
-  const digits = /^blk_(-?\d{1,15})(?:_\d+\.meta)?$/.exec(name)?.[1];
-  return Number(digits ?? 0) as BlockId;
+  const digits = /^blk_(-?\d{1,19})(?:_\d+\.meta)?$/.exec(name)?.[1];
+  const id = idFromText(digits ?? '');
+  return (isId(id) ? id : 0) as BlockId;
 }
 
 function replicaLine(replica: InspectedReplica, maintenance: boolean, rule: StaleRule): string {

@@ -1,3 +1,4 @@
+import { idToText } from '@rfs/base/ids';
 import {
   type Caller,
   InodeKind,
@@ -74,7 +75,7 @@ export class CorruptList {
     const inode = this.deps.machine.tree.byId(owner);
     if (inode?.kind === InodeKind.FILE) {
       const path = pathOf(inode);
-      if (isWithin(path, this.under)) this.lines.push(`blk_${block}\t${inode.replication}\t${path}`);
+      if (isWithin(path, this.under)) this.lines.push(`blk_${idToText(block)}\t${inode.replication}\t${path}`);
     }
     if (this.searcher !== undefined) this.addPlaces(this.searcher, owner, block);
   }
@@ -92,7 +93,7 @@ export class CorruptList {
     for (const { top, snapshot, owner, block } of this.places.splice(0, SNAPSHOTS_AT_ONCE)) {
       const path = pathInSnapshot(tree, snapshot, owner);
       if (path === undefined || !isWithin(`${top}${path}`, this.under)) continue;
-      this.lines.push(`blk_${block}\t${top}/.snapshot/${snapshot.name}${path}`);
+      this.lines.push(`blk_${idToText(block)}\t${top}/.snapshot/${snapshot.name}${path}`);
     }
   }
 }

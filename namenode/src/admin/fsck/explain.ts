@@ -1,15 +1,10 @@
 import { unreachable } from '@rfs/base/assert';
 import { maxOf } from '@rfs/base/collections';
 import { literalGlob, shellWord } from '@rfs/base/text';
-import type {
-  BlockInspection,
-  BlockManager,
-  Datanode,
-  ExpectedLocations,
-  ReplicaIncident,
-} from '../../blocks/index.js';
+import { type ErasureCodingPolicy, isStriped } from '@rfs/protocol/erasure-coding';
+import type { BlockInspection, BlockManager, Datanode, ExpectedLocations } from '../../blocks/index.js';
 import { type BlockAtOffset, BlockState } from '../../namespace/index.js';
-import type { ReplicaNumbers, StaleRule } from './replicas.js';
+import type { BlockHealth, StaleRule } from './replicas.js';
 
 /** The maximum number of datanodes that an explanation names. */
 const NAMED = 5;
@@ -27,13 +22,9 @@ export interface ExplainDeps {
 /** A block with a problem. */
 export interface AffectedFile {
   readonly path: string;
-  readonly name: string;
-  readonly replication: number;
-  readonly numbers: ReplicaNumbers;
+  readonly health: BlockHealth;
   /** Undefined for a block that is not in the block map. */
   readonly block: BlockInspection | undefined;
-  readonly incidents: readonly ReplicaIncident[];
-  readonly missingRacks: number;
 }
 
 /** What happened to a block, and what to do next. */
@@ -78,16 +69,20 @@ function awaited({ awaited, dead, gone }: ExpectedLocations): string {
 
 /** What happened to a block, when it happened, and what to do next; undefined for a healthy block. */
 export function explain(deps: ExplainDeps, patient: AffectedFile): Explanation | undefined {
-  const { block, numbers, replication } = patient;
+  const { block, health } = patient;
+  const { numbers, total, wanted } = health;
   const replicas = block?.replicas ?? [];
-  if (replicas.length > 0 && numbers.corrupt === replicas.length) return corrupt(deps, patient, replicas);
-  const elsewhere = numbers.decommissioned + numbers.decommissioning + numbers.enteringMaintenance;
-  const total = numbers.live + elsewhere + numbers.inMaintenance;
-  if (total === 0) return missing(deps, patient);
+  if (health.isCorrupt)
+    return corrupt(
+      deps,
+      patient,
+      replicas.filter(({ corrupt }) => corrupt),
+    );
+  if (total < health.minimum) return missing(deps, patient);
   if (block?.dispute === 'undecided') return DISPUTE;
-  if (total < replication) return tooFew(deps, patient, total);
-  if (patient.missingRacks > 0) return misplaced(patient.missingRacks);
-  if (numbers.live > replication && numbers.stale > 0) return surplus(numbers.live - replication, replicas);
+  if (total < wanted) return tooFew(deps, patient);
+  if (health.missingRacks > 0) return misplaced(health.missingRacks);
+  if (numbers.live > wanted && numbers.stale > 0) return surplus(numbers.live - wanted, replicas);
   return silent(deps, replicas);
 }
 
@@ -99,14 +94,16 @@ function missing(deps: ExplainDeps, patient: AffectedFile): Explanation {
       : `Start the datanodes that are dead, with their old data directories: ${dead}.`;
   if (!deps.blocks.isPopulatingQueues) return ['no replica of it is known here.', `${back} ${ASK_ACTIVE}`];
   return [
-    `no good replica is left. ${told(deps, patient.incidents)}`,
+    `${shortage(patient.health) ?? 'no good replica is left'}. ${told(deps, patient)}`,
     `${back} If that is not possible, the block is lost: restore the file from a copy, or save what is left with ` +
       salvage(patient.path),
   ];
 }
 
 function corrupt(deps: ExplainDeps, patient: AffectedFile, replicas: BlockInspection['replicas']): Explanation {
-  const happened = `every replica is corrupt: ${reasons(replicas)}. ${told(deps, patient.incidents)}`;
+  const short = shortage(patient.health);
+  const what = short === undefined ? 'every replica is corrupt' : `${short}. These are corrupt`;
+  const happened = `${what}: ${reasons(replicas)}. ${told(deps, patient)}`;
   if (!deps.blocks.isPopulatingQueues) return [happened, ASK_ACTIVE];
   return [
     happened,
@@ -116,25 +113,33 @@ function corrupt(deps: ExplainDeps, patient: AffectedFile, replicas: BlockInspec
   ];
 }
 
+/** Says why a block group cannot be read; undefined for a replicated block. */
+function shortage({ redundancy, total, minimum }: BlockHealth): string | undefined {
+  return isStriped(redundancy) ? `only ${total} good units are left of the ${minimum} that a reader needs` : undefined;
+}
+
 function salvage(path: string): string {
   const word = shellWord(path);
   return `rfs fsck ${word} -move, then rfs fsck ${word} -delete.`;
 }
 
-function tooFew(deps: ExplainDeps, patient: AffectedFile, total: number): Explanation {
+function tooFew(deps: ExplainDeps, patient: AffectedFile): Explanation {
   const { blocks } = deps;
-  const { replication, block } = patient;
+  const { block } = patient;
+  const { redundancy, total, wanted } = patient.health;
   const able = blocks.datanodeReport('LIVE').filter((datanode) => datanode.inService).length;
   const dead = names(blocks.datanodeReport('DEAD'));
   const spoiled = block?.replicas.filter(({ corrupt }) => corrupt) ?? [];
   const happened =
-    `${total} of ${replication} replicas are known. ` +
+    `${total} of ${wanted} ${isStriped(redundancy) ? 'units' : 'replicas'} are known. ` +
     (dead === '' ? 'No datanode is dead.' : `These datanodes are dead: ${dead}.`) +
-    (spoiled.length === 0 ? '' : ` Corrupt: ${reasons(spoiled)}. ${told(deps, patient.incidents)}`);
+    (spoiled.length === 0 ? '' : ` Corrupt: ${reasons(spoiled)}. ${told(deps, patient)}`);
   const ordered = block?.ordered.map(({ datanode }) => datanode.name) ?? [];
   if (ordered.length > 0) return [happened, `Nothing: a copy is on its way to ${ordered.join(', ')}.`];
   if (!blocks.isPopulatingQueues) return [happened, ASK_ACTIVE];
-  if (able < replication) {
+  if (isStriped(redundancy) && able - spoiled.length < wanted)
+    return [happened, needsDatanodes(redundancy, able, wanted)];
+  if (able < wanted) {
     return [
       happened,
       `Only ${able} datanodes are in service. Start more, or reduce the number of replicas: ` +
@@ -146,6 +151,13 @@ function tooFew(deps: ExplainDeps, patient: AffectedFile, total: number): Explan
     'Nothing at first: it is in the queue for copying. If it is still there after some minutes, look for datanodes ' +
       'that are full or busy with rfs dfsadmin -report.',
   ];
+}
+
+function needsDatanodes({ name }: ErasureCodingPolicy, able: number, wanted: number): string {
+  return (
+    `${name} needs ${wanted} datanodes for it, and one more while it has a corrupt unit. ${able} are in service. ` +
+    'Start more, or write the file again with a policy of fewer units.'
+  );
 }
 
 function misplaced(racks: number): Explanation {
@@ -189,7 +201,8 @@ const DISPUTE: Explanation = [
     'from a copy. Nothing is deleted automatically.',
 ];
 
-function told({ wallMinusMonotonicMs }: ExplainDeps, incidents: readonly ReplicaIncident[]): string {
+function told({ wallMinusMonotonicMs }: ExplainDeps, { block }: AffectedFile): string {
+  const incidents = block?.incidents ?? [];
   const at = (ms: number): string => new Date(ms + wallMinusMonotonicMs).toISOString().replace(/\.\d+Z$/, 'Z');
   if (incidents.length === 0) return 'This namenode does not know when it happened: it was before its start.';
   return incidents

@@ -1,9 +1,11 @@
-import type { BlockInspection, BlockManager, DigestDispute, Storage } from '../../blocks/index.js';
+import { idToText } from '@rfs/base/ids';
+import { isStriped } from '@rfs/protocol/erasure-coding';
+import type { BlockInspection, BlockManager, DigestDispute } from '../../blocks/index.js';
 import { type BlockAtOffset, BlockState, type FileBlocks, type FileStatus } from '../../namespace/index.js';
 import { explain, explained, explainOpen } from './explain.js';
 import type { FsckOptions } from './options.js';
 import type { PolicySummary } from './policy-summary.js';
-import { countReplicas, type ReplicaNumbers, replicaList, type StaleRule } from './replicas.js';
+import { type BlockHealth, distinctGood, healthOf, replicaList, type StaleRule } from './replicas.js';
 import type { Tally } from './tally.js';
 
 /** What is needed to check a file. */
@@ -12,6 +14,7 @@ export interface FileCheckDeps {
   readonly options: FsckOptions;
   readonly poolId: string;
   readonly minReplication: number;
+  /** The totals for this kind of file: replicated or erasure-coded. */
   readonly tally: Tally;
   readonly policies: PolicySummary;
   readonly rule: StaleRule;
@@ -72,7 +75,9 @@ export function checkFile(deps: FileCheckDeps, path: string, status: FileStatus,
 }
 
 function headText({ options, tally }: FileCheckDeps, path: string, status: FileStatus, found: FileBlocks): string {
-  const facts = `${path} ${status.lengthBytes} bytes, replicated: replication=${status.replication}, ${found.blocks.length} block(s)`;
+  const { ecPolicy, replication } = status;
+  const layout = ecPolicy ? `erasure-coded: policy=${ecPolicy.name}` : `replicated: replication=${replication}`;
+  const facts = `${path} ${status.lengthBytes} bytes, ${layout}, ${found.blocks.length} block(s)`;
   if (options.openFiles && found.underConstruction) return `${facts}, OPENFORWRITE: `;
   if (options.files) return `${facts}: `;
   return tally.files % 100 === 0 ? '.' : '';
@@ -110,7 +115,7 @@ function checkBlocks(
   if (unfinished !== undefined) {
     report += underConstruction(deps, unfinished, number);
     if (deps.options.explain) {
-      problems.explanations += explained(`blk_${unfinished.id}`, explainOpen(deps.blocks, path, unfinished));
+      problems.explanations += explained(`blk_${idToText(unfinished.id)}`, explainOpen(deps.blocks, path, unfinished));
     }
   }
   return { text, report };
@@ -126,83 +131,71 @@ function underConstruction(deps: FileCheckDeps, placed: BlockAtOffset, number: n
 function checkBlock(
   deps: FileCheckDeps,
   path: string,
-  { replication, storagePolicy }: FileStatus,
+  { replication, ecPolicy, storagePolicy }: FileStatus,
   placed: BlockAtOffset,
   problems: Problems,
 ): { readonly text: string; readonly line: string } {
   const { tally, options, poolId } = deps;
   const block = deps.blocks.inspect(placed.id);
   const replicas = block?.replicas ?? [];
-  const numbers = countReplicas(replicas);
-  const total = addReplicas(tally, numbers);
-  tally.expectedReplicas += replication;
-  if (total < deps.minReplication) tally.underMinimum++;
+  const health = healthOf(deps.blocks, ecPolicy ?? replication, placed.lengthBytes, replicas);
+  const { numbers, total, wanted, minimum, isCorrupt } = health;
+  addReplicas(tally, health);
+  if (total < (ecPolicy ? minimum : deps.minReplication)) tally.underMinimum++;
   else tally.atMinimum++;
-  if (numbers.live > replication) tally.overReplicated++;
+  if (numbers.live > wanted) tally.overReplicated++;
 
   let text = '';
-  const corrupt = replicas.length > 0 && numbers.corrupt === replicas.length;
-  if (corrupt) {
+  if (isCorrupt) {
     tally.corruptBlocks++;
     tally.corruptBytes += placed.lengthBytes;
     problems.corrupt++;
     problems.corruptBytes += placed.lengthBytes;
-    text += `\n${path}: CORRUPT blockpool ${poolId} block blk_${placed.id}\n`;
+    text += `\n${path}: CORRUPT blockpool ${poolId} block blk_${idToText(placed.id)}\n`;
   }
-  if (total < replication && total > 0) {
-    tally.missingReplicas += replication - total;
+  if (total < wanted && total >= minimum) {
+    tally.missingReplicas += wanted - total;
     tally.underReplicated++;
     problems.underReplicated++;
-    text += `${options.files ? '' : `\n${path}: `}${underReplicatedText(deps, placed, replication, numbers)}`;
+    text += `${options.files ? '' : `\n${path}: `}${underReplicatedText(deps, placed, health)}`;
   }
-  const storages = block === undefined ? [] : locations(block);
-  text += misplacedText(deps, path, placed, storages, replication, problems);
+  text += misplacedText(deps, path, placed, health.missingRacks, problems);
   text += disputeText(deps, path, placed, block?.dispute);
-  text += staleText(deps, path, placed, replicas, problems);
-  if (options.storagePolicies) deps.policies.add(storages, storagePolicy);
+  text += staleText(deps, path, placed, replicas, health, problems);
+  if (options.storagePolicies) deps.policies.add(health.storages, storagePolicy);
 
   if (options.explain) {
-    const missingRacks = deps.blocks.placement.missingRacks(storages, replication);
-    const name = `blk_${placed.id}`;
-    const patient = { path, name, replication, numbers, block, missingRacks, incidents: block?.incidents ?? [] };
-    problems.explanations += explained(name, explain(deps, patient));
+    const name = `blk_${idToText(placed.id)}`;
+    problems.explanations += explained(name, explain(deps, { path, health, block }));
   }
 
   const line = `${fullName(deps, placed)} len=${placed.lengthBytes}`;
-  if (total > 0 || corrupt) {
-    return { text, line: `${line} Live_repl=${numbers.live}${replicaList(options, block, undefined, deps.rule)}` };
-  }
+  const found = ` Live_repl=${numbers.live}${replicaList(options, block, undefined, deps.rule)}`;
+  if (total >= minimum || isCorrupt) return { text, line: line + found };
   tally.missingBlocks++;
   tally.missingBytes += placed.lengthBytes;
   problems.missing++;
   problems.missingBytes += placed.lengthBytes;
-  return { text, line: `${line} MISSING!` };
+  return { text, line: `${line} MISSING!${ecPolicy ? found : ''}` };
 }
 
-/** Counts the replicas that have the data, in service or not. Returns their number. */
-function addReplicas(tally: Tally, numbers: ReplicaNumbers): number {
-  const { live, decommissioned, decommissioning, enteringMaintenance, inMaintenance } = numbers;
+function addReplicas(tally: Tally, { numbers, total, wanted }: BlockHealth): void {
+  const { decommissioned, decommissioning, enteringMaintenance, inMaintenance } = numbers;
   tally.decommissioned += decommissioned;
   tally.decommissioning += decommissioning;
   tally.enteringMaintenance += enteringMaintenance;
   tally.inMaintenance += inMaintenance;
-  const total = live + decommissioned + decommissioning + enteringMaintenance + inMaintenance;
   tally.replicas += total;
-  return total;
+  tally.expectedReplicas += wanted;
 }
 
-function underReplicatedText(
-  deps: FileCheckDeps,
-  placed: BlockAtOffset,
-  replication: number,
-  numbers: ReplicaNumbers,
-): string {
+function underReplicatedText(deps: FileCheckDeps, placed: BlockAtOffset, { wanted, numbers }: BlockHealth): string {
   // HDFS has the number of replicas entering maintenance before the comma.
   const end = deps.options.maintenance
     ? `${numbers.enteringMaintenance}, entering maintenance replica(s) and ${numbers.inMaintenance} in maintenance replica(s).`
     : '.';
   return (
-    ` Under replicated ${fullName(deps, placed)}. Target Replicas is ${replication} but found ` +
+    ` Under replicated ${fullName(deps, placed)}. Target Replicas is ${wanted} but found ` +
     `${numbers.live} live replica(s), ${numbers.decommissioned} decommissioned replica(s), ` +
     `${numbers.decommissioning} decommissioning replica(s)${end}\n`
   );
@@ -212,11 +205,9 @@ function misplacedText(
   { blocks, options, poolId, tally }: FileCheckDeps,
   path: string,
   placed: BlockAtOffset,
-  storages: readonly Storage[],
-  replication: number,
+  racks: number,
   problems: Problems,
 ): string {
-  const racks = blocks.placement.missingRacks(storages, replication);
   if (racks === 0) return '';
   tally.misplaced++;
   problems.misplaced++;
@@ -235,15 +226,19 @@ function staleText(
   path: string,
   placed: BlockAtOffset,
   replicas: BlockInspection['replicas'],
+  { redundancy, total, minimum }: BlockHealth,
   problems: Problems,
 ): string {
-  const holders = replicas.filter(({ good }) => good).map(({ storage }) => storage.datanode);
-  if (holders.length === 0 || !holders.every((each) => each.isStale(rule.nowMs, rule.staleIntervalMs))) return '';
+  const silent = replicas.filter(
+    ({ good, storage }) => good && storage.datanode.isStale(rule.nowMs, rule.staleIntervalMs),
+  );
+  if (total < minimum || distinctGood(replicas.filter((one) => !silent.includes(one))).length >= minimum) return '';
+  const which = isStriped(redundancy) ? 'Too many of its units' : 'All its replicas';
   tally.onlyStale++;
   problems.onlyStale++;
   return (
-    `${options.files ? '' : `\n${path}: `} STALE ${fullName({ poolId }, placed)}. All its replicas are on datanodes ` +
-    `that do not answer: ${holders.map(({ name }) => name).join(', ')}\n`
+    `${options.files ? '' : `\n${path}: `} STALE ${fullName({ poolId }, placed)}. ${which} are on datanodes ` +
+    `that do not answer: ${silent.map(({ storage }) => storage.datanode.name).join(', ')}\n`
   );
 }
 
@@ -264,17 +259,6 @@ function disputeText(
   return `${options.files ? '' : `\n${path}: `} Replicas of ${fullName({ poolId }, placed)} differ. ${end}\n`;
 }
 
-/**
- * The storages that a reader would get. Corrupt replicas are only included when there are no others
- * (BlockManager.createLocatedBlock).
- */
-function locations({ replicas }: BlockInspection): Storage[] {
-  const sound = replicas.filter(({ corrupt }) => !corrupt);
-  return (sound.length > 0 ? sound : replicas)
-    .map(({ storage }) => storage)
-    .filter(({ datanode }) => datanode.adminState !== 'IN_MAINTENANCE');
-}
-
 function fullName({ poolId }: Pick<FileCheckDeps, 'poolId'>, { id, stamp }: BlockAtOffset): string {
-  return `${poolId}:blk_${id}_${stamp}`;
+  return `${poolId}:blk_${idToText(id)}_${stamp}`;
 }

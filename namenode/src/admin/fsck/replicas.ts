@@ -1,9 +1,11 @@
+import { idToText } from '@rfs/base/ids';
+import { isStriped, type Redundancy, usedDataUnits } from '@rfs/protocol/erasure-coding';
 import { storageTypeName } from '@rfs/protocol/messages';
-import type { BlockInspection, InspectedReplica, Storage } from '../../blocks/index.js';
+import type { AdminState, BlockInspection, BlockManager, InspectedReplica, Storage } from '../../blocks/index.js';
 import type { FsckOptions } from './options.js';
 
 /** The numbers of a block's replicas by condition, as in NumberReplicas. */
-export interface ReplicaNumbers {
+interface ReplicaNumbers {
   readonly live: number;
   readonly excess: number;
   readonly corrupt: number;
@@ -15,10 +17,27 @@ export interface ReplicaNumbers {
   readonly inMaintenance: number;
 }
 
+/** A unit with several good replicas counts once, with the first of these states that one of them has. */
+const STATES: readonly AdminState[] = [
+  'NORMAL',
+  'DECOMMISSION_INPROGRESS',
+  'ENTERING_MAINTENANCE',
+  'IN_MAINTENANCE',
+  'DECOMMISSIONED',
+];
+
+/** The good replicas, but only one for each unit. */
+export function distinctGood(replicas: readonly InspectedReplica[]): InspectedReplica[] {
+  const rank = ({ storage }: InspectedReplica): number => STATES.indexOf(storage.datanode.adminState);
+  const good = replicas.filter(({ good }) => good).sort((a, b) => rank(a) - rank(b));
+  return good.filter((one) => one.unit === undefined || good.find(({ unit }) => unit === one.unit) === one);
+}
+
 /** Counts the replicas. All counts are 0 for a block that is not in the block map. */
-export function countReplicas(replicas: readonly InspectedReplica[]): ReplicaNumbers {
+function countReplicas(replicas: readonly InspectedReplica[]): ReplicaNumbers {
   const among = (fits: (replica: InspectedReplica) => boolean): number => replicas.filter(fits).length;
-  const good = (state: string) => among((replica) => replica.good && replica.storage.datanode.adminState === state);
+  const distinct = distinctGood(replicas);
+  const good = (state: AdminState) => distinct.filter(({ storage }) => storage.datanode.adminState === state).length;
   return {
     live: good('NORMAL'),
     excess: among(({ excess, corrupt }) => excess && !corrupt),
@@ -29,6 +48,46 @@ export function countReplicas(replicas: readonly InspectedReplica[]): ReplicaNum
     enteringMaintenance: good('ENTERING_MAINTENANCE'),
     inMaintenance: good('IN_MAINTENANCE'),
   };
+}
+
+/** What a complete block needs, and what it has. For a block group, the numbers are those of different units. */
+export interface BlockHealth {
+  readonly redundancy: Redundancy;
+  /** The number of replicas that it should have. */
+  readonly wanted: number;
+  /** With fewer than this it cannot be read. */
+  readonly minimum: number;
+  readonly numbers: ReplicaNumbers;
+  /** The good replicas, in service or not. */
+  readonly total: number;
+  /** It cannot be read because of corrupt replicas. */
+  readonly isCorrupt: boolean;
+  /** The storages that a reader would get. */
+  readonly storages: readonly Storage[];
+  readonly missingRacks: number;
+}
+
+/** `replicas` is empty for a block that is not in the block map. */
+export function healthOf(
+  { placement }: BlockManager,
+  redundancy: Redundancy,
+  lengthBytes: number,
+  replicas: readonly InspectedReplica[],
+): BlockHealth {
+  const numbers = countReplicas(replicas);
+  const total = distinctGood(replicas).length;
+  // Corrupt replicas are only included when there are no others (BlockManager.createLocatedBlock).
+  const sound = isStriped(redundancy) ? distinctGood(replicas) : replicas.filter(({ corrupt }) => !corrupt);
+  const storages = (sound.length > 0 ? sound : replicas)
+    .map(({ storage }) => storage)
+    .filter(({ datanode }) => datanode.adminState !== 'IN_MAINTENANCE');
+  const common = { redundancy, numbers, total, storages, missingRacks: placement.missingRacks(storages, redundancy) };
+  if (!isStriped(redundancy)) {
+    return { ...common, wanted: redundancy, minimum: 1, isCorrupt: replicas.length > 0 && sound.length === 0 };
+  }
+  const minimum = usedDataUnits(redundancy, lengthBytes);
+  const wanted = minimum === 0 ? 0 : minimum + redundancy.parityUnits;
+  return { ...common, wanted, minimum, isCorrupt: numbers.corrupt > 0 && total < minimum };
 }
 
 /** How old a datanode's last heartbeat may be before the datanode counts as stale. */
@@ -49,11 +108,13 @@ export function replicaList(
 ): string {
   const { locations, racks, replicaDetails, upgradeDomains } = options;
   if (!(locations || racks || replicaDetails || upgradeDomains)) return '';
-  const known = new Map((block?.replicas ?? []).map((replica) => [replica.storage, replica]));
-  const items = (expected ?? [...known.keys()]).map((storage) => {
+  const known = (block?.replicas ?? []).toSorted((a, b) => (a.unit ?? 0) - (b.unit ?? 0));
+  const items = (expected ?? known.map(({ storage }) => storage)).map((storage, i) => {
+    const replica = expected === undefined ? known[i] : known.find((one) => one.storage === storage);
+    const unit = expected === undefined && replica?.unit !== undefined ? `blk_${idToText(replica.id)}:` : '';
     const place = racks ? rackedName(storage) : storageName(storage);
     const domain = upgradeDomains ? '(ud=undefined)' : '';
-    return `${place}${domain}${replicaDetails ? `(${detail(storage, known.get(storage), options, rule)})` : ''}`;
+    return `${unit}${place}${domain}${replicaDetails ? `(${detail(storage, replica, options, rule)})` : ''}`;
   });
   return `  [${items.join(', ')}]`;
 }

@@ -1,5 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import { javaDate } from '@rfs/base/java-text';
+import { usedDataUnits } from '@rfs/protocol/erasure-coding';
 import {
   type Caller,
   checkSuperuser,
@@ -20,7 +21,7 @@ import { checkFile, type FileCheckDeps } from './file-check.js';
 import type { LossyBlock, LossyFile } from './lost-found.js';
 import type { FsckOptions } from './options.js';
 import { PolicySummary } from './policy-summary.js';
-import { ERASURE_CODED_TEXT, type ReportFactors, replicatedText, Tally } from './tally.js';
+import { erasureCodedText, type ReportFactors, replicatedText, statusOf, Tally } from './tally.js';
 import { Walk, type WalkedEntry } from './walk.js';
 
 /** The number of entries and blocks that one step checks. It takes about a millisecond. */
@@ -66,7 +67,11 @@ export class FsckRun implements SlicedWork {
   private readonly question: FsckJob;
   private readonly output: FsckOutput;
   private readonly walk: Walk;
-  private readonly check: FileCheckDeps;
+  private readonly check: Omit<FileCheckDeps, 'tally'>;
+  private readonly replicated = new Tally();
+  private readonly striped = new Tally();
+  private directories = 0;
+  private symlinks = 0;
   private readonly startedMs: number;
   /** The directories whose snapshots are checked too. */
   private readonly snapshottable = new Set<string>();
@@ -93,7 +98,6 @@ export class FsckRun implements SlicedWork {
       options: question.options,
       poolId: deps.poolId(),
       minReplication: settings.minReplication,
-      tally: new Tally(),
       policies: new PolicySummary(settings.defaultStoragePolicy),
       rule: { nowMs: clock.monotonicMs(), staleIntervalMs: settings.staleIntervalMs },
     };
@@ -204,21 +208,26 @@ export class FsckRun implements SlicedWork {
     }
   }
 
+  /** The number of entries so far. Files that are being written only count if they were requested. */
+  private get entries(): number {
+    return this.directories + this.symlinks + this.replicated.files + this.striped.files;
+  }
+
   /** Counts and checks one entry. Returns the amount of work. */
   private visit(entry: WalkedEntry): number {
     const { path, status, again } = entry;
-    const { tally, options } = this.check;
-    if (again === undefined && tally.entries % 1000 === 0) this.text += '\n';
+    const { options } = this.check;
+    if (again === undefined && this.entries % 1000 === 0) this.text += '\n';
     if (status.kind === InodeKind.DIRECTORY) {
       if (again === undefined && this.snapshottable.has(path)) return this.visitSnapshots(entry);
       if (options.files) this.text += `${path} <dir>\n`;
-      tally.directories++;
+      this.directories++;
       this.walk.enter(path);
       return 1;
     }
     if (status.kind === InodeKind.SYMLINK) {
       if (options.files) this.text += `${path} <symlink>\n`;
-      tally.symlinks++;
+      this.symlinks++;
       return 1;
     }
     return this.visitFile(path, status);
@@ -227,10 +236,10 @@ export class FsckRun implements SlicedWork {
   /** Like HDFS, checks the snapshots of a directory before the directory itself. */
   private visitSnapshots(entry: WalkedEntry): number {
     const path = joined(entry.path, '.snapshot');
-    const { tally, options } = this.check;
-    if (tally.entries % 1000 === 0) this.text += '\n';
+    const { options } = this.check;
+    if (this.entries % 1000 === 0) this.text += '\n';
     if (options.files) this.text += `${path} <dir>\n`;
-    tally.directories++;
+    this.directories++;
     this.walk.enterBefore(path, entry);
     return 1;
   }
@@ -242,7 +251,8 @@ export class FsckRun implements SlicedWork {
       if (found.code !== 'FileNotFoundException') this.fail(found.message);
       return 1;
     }
-    const { text, lost } = checkFile(this.check, path, status, found);
+    const tally = status.ecPolicy === undefined ? this.replicated : this.striped;
+    const { text, lost } = checkFile({ ...this.check, tally }, path, status, found);
     this.text += text;
     if (lost) this.handle(path, status, found);
     return 1 + found.blocks.length;
@@ -278,34 +288,38 @@ export class FsckRun implements SlicedWork {
     goOn();
   }
 
-  private lossyBlocks({ blocks }: FileBlocks): LossyBlock[] {
+  private lossyBlocks({ blocks, file }: FileBlocks): LossyBlock[] {
     return blocks.map(({ id, offsetBytes, lengthBytes }) => {
-      const known = (this.deps.blocks.locations(id, undefined)?.storages.length ?? 0) > 0;
+      const { storages = [], units } = this.deps.blocks.locations(id, undefined) ?? {};
+      const known = file.ecPolicy
+        ? new Set(units).size >= usedDataUnits(file.ecPolicy, lengthBytes)
+        : storages.length > 0;
       return { offsetBytes, lengthBytes, known };
     });
   }
 
   private summarize(): void {
     const { blocks } = this.deps;
-    const { tally, options, policies } = this.check;
+    const { options, policies } = this.check;
+    const status = statusOf([this.replicated, this.striped]);
     const { path } = options;
     const lines = [
-      `\nStatus: ${tally.status}`,
+      `\nStatus: ${status}`,
       ` Number of data-nodes:\t${blocks.datanodeReport('LIVE').length}`,
       ` Number of racks:\t\t${blocks.topology.rackCount}`,
-      ` Total dirs:\t\t\t${tally.directories}`,
-      ` Total symlinks:\t\t${tally.symlinks}`,
+      ` Total dirs:\t\t\t${this.directories}`,
+      ` Total symlinks:\t\t${this.symlinks}`,
       '\nReplicated Blocks:',
-      `${replicatedText(tally, this.settings)}\nErasure Coded Block Groups:`,
+      `${replicatedText(this.replicated, this.settings)}\nErasure Coded Block Groups:`,
     ];
-    this.text += `${lines.join('\n')}\n${ERASURE_CODED_TEXT}`;
+    this.text += `${lines.join('\n')}\n${erasureCodedText(this.striped)}`;
     if (options.storagePolicies) this.text += policies.text();
     this.text += this.endLine();
     if (this.failed) {
       this.fail('fsck encountered internal errors!');
       return;
     }
-    this.text += `\n\nThe filesystem under path '${path}' is ${tally.status}`;
+    this.text += `\n\nThe filesystem under path '${path}' is ${status}`;
     this.ended = true;
   }
 

@@ -2,8 +2,6 @@ import { javaFloat } from '@rfs/base/java-text';
 
 /** Totals over the files that were checked (NamenodeFsck.Result). Sizes in bytes. */
 export class Tally {
-  directories = 0;
-  symlinks = 0;
   files = 0;
   sizeBytes = 0;
   blocks = 0;
@@ -34,20 +32,15 @@ export class Tally {
   decommissioning = 0;
   enteringMaintenance = 0;
   inMaintenance = 0;
+}
 
-  /**
-   * CORRUPT when a block is lost, or has differing replicas of which the right one is not known. STALE when a block may
-   * be lost. HDFS says HEALTHY then, but its command knows the word from `-blockId` and exits with 6.
-   */
-  get status(): 'HEALTHY' | 'STALE' | 'CORRUPT' {
-    if (this.missingBlocks > 0 || this.corruptBlocks > 0 || this.undecided > 0) return 'CORRUPT';
-    return this.onlyStale > 0 ? 'STALE' : 'HEALTHY';
-  }
-
-  /** The number of entries so far. Files that are being written only count if they were requested. */
-  get entries(): number {
-    return this.directories + this.symlinks + this.files;
-  }
+/**
+ * CORRUPT when a block is lost, or has differing replicas of which the right one is not known. STALE when a block may be
+ * lost. HDFS says HEALTHY then, but its command knows the word from `-blockId` and exits with 6.
+ */
+export function statusOf(tallies: readonly Tally[]): 'HEALTHY' | 'STALE' | 'CORRUPT' {
+  if (tallies.some((tally) => tally.missingBlocks + tally.corruptBlocks + tally.undecided > 0)) return 'CORRUPT';
+  return tallies.some(({ onlyStale }) => onlyStale > 0) ? 'STALE' : 'HEALTHY';
 }
 
 /** The settings that a report contains. */
@@ -58,22 +51,21 @@ export interface ReportFactors {
 
 /** The section about replicated blocks (NamenodeFsck.ReplicationResult.toString). */
 export function replicatedText(tally: Tally, { defaultReplication, minReplication }: ReportFactors): string {
-  const { blocks } = tally;
-  const share = (count: number): string => (blocks > 0 ? ` (${percent(count, blocks)} %)` : '');
   const lines = [
-    ` Total size:\t${tally.sizeBytes} B${noted(tally.openSizeBytes, ` (Total open files size: ${tally.openSizeBytes} B)`)}`,
-    ` Total files:\t${tally.files}${noted(tally.openFiles, ` (Files currently being written: ${tally.openFiles})`)}`,
-    ` Total blocks (validated):\t${blocks}${noted(blocks, ` (avg. block size ${Math.trunc(tally.sizeBytes / blocks)} B)`)}${noted(tally.openBlocks, ` (Total open file blocks (not validated): ${tally.openBlocks})`)}`,
-    ...problemLines(tally, minReplication, share),
-    ` Minimally replicated blocks:\t${tally.atMinimum}${share(tally.atMinimum)}`,
-    ` Over-replicated blocks:\t${tally.overReplicated}${share(tally.overReplicated)}`,
-    ` Under-replicated blocks:\t${tally.underReplicated}${share(tally.underReplicated)}`,
-    ` Mis-replicated blocks:\t\t${tally.misplaced}${share(tally.misplaced)}`,
+    ...totalLines(tally, 'block'),
+    ...problemLines(tally, 'BLOCKS', [
+      `  UNDER MIN REPL'D BLOCKS:\t${share(tally, tally.underMinimum)}`,
+      `  MINIMAL BLOCK REPLICATION:\t${minReplication}`,
+    ]),
+    ` Minimally replicated blocks:\t${share(tally, tally.atMinimum)}`,
+    ` Over-replicated blocks:\t${share(tally, tally.overReplicated)}`,
+    ` Under-replicated blocks:\t${share(tally, tally.underReplicated)}`,
+    ` Mis-replicated blocks:\t\t${share(tally, tally.misplaced)}`,
     ` Default replication factor:\t${defaultReplication}`,
-    ` Average block replication:\t${javaFloat(blocks === 0 ? 0 : tally.replicas / blocks).text}`,
+    ` Average block replication:\t${averageReplicas(tally)}`,
     ` Missing blocks:\t\t${tally.missingBlocks}`,
     ` Corrupt blocks:\t\t${tally.corruptBlocks}`,
-    ` Missing replicas:\t\t${tally.missingReplicas}${noted(tally.replicas, ` (${percent(tally.missingReplicas, tally.expectedReplicas)} %)`)}`,
+    ` Missing replicas:\t\t${missingReplicas(tally)}`,
     ...counted('DecommissionedReplicas', tally.decommissioned),
     ...counted('DecommissioningReplicas', tally.decommissioning),
     ...counted('EnteringMaintenanceReplicas', tally.enteringMaintenance),
@@ -85,38 +77,67 @@ export function replicatedText(tally: Tally, { defaultReplication, minReplicatio
   return `${lines.join('\n')}\n`;
 }
 
-/** The section about erasure-coded files. rfs has none. */
-export const ERASURE_CODED_TEXT = `${[
-  ' Total size:\t0 B',
-  ' Total files:\t0',
-  ' Total block groups (validated):\t0',
-  ' Minimally erasure-coded block groups:\t0',
-  ' Over-erasure-coded block groups:\t0',
-  ' Under-erasure-coded block groups:\t0',
-  ' Unsatisfactory placement block groups:\t0',
-  ' Average block group size:\t0.0',
-  ' Missing block groups:\t\t0',
-  ' Corrupt block groups:\t\t0',
-  ' Missing internal blocks:\t0',
-  ' Blocks queued for replication:\t0',
-].join('\n')}\n`;
+/** The section about erasure-coded files (NamenodeFsck.ErasureCodingResult.toString). */
+export function erasureCodedText(tally: Tally): string {
+  const { underMinimum } = tally;
+  const lines = [
+    ...totalLines(tally, 'block group'),
+    ...problemLines(tally, 'BLOCK GROUPS', [`  UNRECOVERABLE BLOCK GROUPS:\t${share(tally, underMinimum)}`]),
+    ` Minimally erasure-coded block groups:\t${share(tally, tally.atMinimum)}`,
+    ` Over-erasure-coded block groups:\t${share(tally, tally.overReplicated)}`,
+    ` Under-erasure-coded block groups:\t${share(tally, tally.underReplicated)}`,
+    ` Unsatisfactory placement block groups:\t${share(tally, tally.misplaced)}`,
+    ` Average block group size:\t${averageReplicas(tally)}`,
+    ` Missing block groups:\t\t${tally.missingBlocks}`,
+    ` Corrupt block groups:\t\t${tally.corruptBlocks}`,
+    ` Missing internal blocks:\t${missingReplicas(tally)}`,
+    ...counted('Decommissioned internal blocks', tally.decommissioned),
+    ...counted('Decommissioning internal blocks', tally.decommissioning),
+    ...counted('EnteringMaintenanceReplicas', tally.enteringMaintenance),
+    ...counted('InMaintenanceReplicas', tally.inMaintenance),
+    ...counted('Block groups that need stale datanodes', tally.onlyStale),
+    ` Blocks queued for replication:\t${tally.queued}`,
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+function totalLines(tally: Tally, what: 'block' | 'block group'): string[] {
+  const { blocks, sizeBytes, openBlocks, openFiles, openSizeBytes } = tally;
+  const average = noted(blocks, ` (avg. ${what} size ${Math.trunc(sizeBytes / blocks)} B)`);
+  const open = noted(openBlocks, ` (Total open file ${what}s (not validated): ${openBlocks})`);
+  return [
+    ` Total size:\t${sizeBytes} B${noted(openSizeBytes, ` (Total open files size: ${openSizeBytes} B)`)}`,
+    ` Total files:\t${tally.files}${noted(openFiles, ` (Files currently being written: ${openFiles})`)}`,
+    ` Total ${what}s (validated):\t${blocks}${average}${open}`,
+  ];
+}
 
 const STARS = `  ${'*'.repeat(32)}`;
 
-function problemLines(tally: Tally, minReplication: number, share: (count: number) => string): string[] {
+/** `underMinimumLines` are only printed if there are such blocks. */
+function problemLines(tally: Tally, what: 'BLOCKS' | 'BLOCK GROUPS', underMinimumLines: readonly string[]): string[] {
   const { underMinimum, corruptFiles, missingBlocks, missingBytes, corruptBlocks, corruptBytes } = tally;
   if (corruptFiles === 0 && underMinimum === 0) return [];
-  const lines = [STARS];
-  if (underMinimum > 0) {
-    lines.push(`  UNDER MIN REPL'D BLOCKS:\t${underMinimum}${share(underMinimum)}`);
-    lines.push(`  MINIMAL BLOCK REPLICATION:\t${minReplication}`);
-  }
+  const lines = underMinimum > 0 ? [STARS, ...underMinimumLines] : [STARS];
   if (corruptFiles > 0) {
     lines.push(`  CORRUPT FILES:\t${corruptFiles}`);
-    if (missingBytes > 0) lines.push(`  MISSING BLOCKS:\t${missingBlocks}`, `  MISSING SIZE:\t\t${missingBytes} B`);
-    if (corruptBlocks > 0) lines.push(`  CORRUPT BLOCKS: \t${corruptBlocks}`, `  CORRUPT SIZE:\t\t${corruptBytes} B`);
+    if (missingBytes > 0) lines.push(`  MISSING ${what}:\t${missingBlocks}`, `  MISSING SIZE:\t\t${missingBytes} B`);
+    if (corruptBlocks > 0) lines.push(`  CORRUPT ${what}: \t${corruptBlocks}`, `  CORRUPT SIZE:\t\t${corruptBytes} B`);
   }
   return [...lines, STARS];
+}
+
+/** A number of blocks, and their share of all. */
+function share({ blocks }: Tally, count: number): string {
+  return `${count}${noted(blocks, ` (${percent(count, blocks)} %)`)}`;
+}
+
+function averageReplicas({ blocks, replicas }: Tally): string {
+  return javaFloat(blocks === 0 ? 0 : replicas / blocks).text;
+}
+
+function missingReplicas({ missingReplicas: missing, replicas, expectedReplicas }: Tally): string {
+  return `${missing}${noted(replicas, ` (${percent(missing, expectedReplicas)} %)`)}`;
 }
 
 /** Java divides these numbers as floats. */

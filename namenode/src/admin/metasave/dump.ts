@@ -1,8 +1,8 @@
-import type { BlockId } from '@rfs/base/ids';
+import { type BlockId, idToText } from '@rfs/base/ids';
 import type { BlockInspection, BlockManager, Datanode, InspectedReplica, MetaSaveBlock } from '../../blocks/index.js';
 import { pathOf, type StateMachine } from '../../namespace/index.js';
 import type { SlicedWork } from '../../runtime/index.js';
-import { countReplicas } from '../fsck/replicas.js';
+import { healthOf } from '../fsck/replicas.js';
 import { datanodeLine } from './datanode-line.js';
 
 /**
@@ -91,9 +91,9 @@ export class MetaDump implements SlicedWork {
   private blockLine(id: BlockId, block: BlockInspection): string {
     const owner = this.deps.machine.tree.byId(block.owner);
     const file = owner === undefined ? '[orphaned]' : pathOf(owner);
-    const numbers = countReplicas(block.replicas);
+    const { numbers, minimum } = healthOf(this.deps.blocks, block.redundancy, block.lengthBytes, block.replicas);
     const leaving = numbers.decommissioned + numbers.decommissioning;
-    const missing = numbers.live + leaving > 0 ? '' : ' MISSING';
+    const missing = numbers.live + leaving >= minimum ? '' : ' MISSING';
     const counts =
       `(replicas: live: ${numbers.live} decommissioning and decommissioned: ${leaving} corrupt: ${numbers.corrupt} ` +
       `in excess: ${numbers.excess} maintenance mode: ${numbers.enteringMaintenance + numbers.inMaintenance})`;
@@ -108,7 +108,7 @@ function deletionLines(datanodes: readonly Datanode[]): string[] {
   const count = deleting.reduce((sum, { invalidates }) => sum + invalidates.size, 0);
   const lists = deleting.flatMap((datanode) => {
     const { invalidates } = datanode;
-    const named = invalidates.peek(NAMED_DELETIONS).map(({ id, stamp }) => `blk_${id}_${stamp}`);
+    const named = invalidates.peek(NAMED_DELETIONS).map(({ id, stamp }) => `blk_${idToText(id)}_${stamp}`);
     const rest = invalidates.size - named.length;
     return [datanode.name, `${named.join(',')}${rest > 0 ? `,and ${rest} more` : ''}`];
   });
@@ -128,7 +128,7 @@ function corruptLine(id: BlockId, block: BlockInspection, { storage, reason }: I
 }
 
 function nameOf(id: BlockId, { stamp }: BlockInspection): string {
-  return `blk_${id}_${stamp}`;
+  return `blk_${idToText(id)}_${stamp}`;
 }
 
 function stateOf({ corrupt, storage }: InspectedReplica): string {

@@ -23,6 +23,7 @@ export interface Orders {
 export class TestGroup {
   readonly id: BlockId;
   readonly lengthBytes: number;
+  stamp = STAMP;
   private readonly cluster: TestCluster;
 
   constructor(cluster: TestCluster, groupNumber = 1, lengthBytes = 4 * 1024 + 100) {
@@ -32,13 +33,13 @@ export class TestGroup {
   }
 
   unit(index: number): TestReplica & { readonly id: BlockId; readonly stamp: GenerationStamp } {
-    return { id: unitId(this.id, index), stamp: STAMP, lengthBytes: unitBytes(RS_3_2, this.lengthBytes, index) };
+    return { id: unitId(this.id, index), stamp: this.stamp, lengthBytes: unitBytes(RS_3_2, this.lengthBytes, index) };
   }
 
   /** Unit i is to be written to `datanodes[i]`. */
   allocate(datanodes: readonly number[], inode = 1): this {
     const expected = datanodes.map((i) => ({ datanodeUuid: uuid(i), storageId: storageId(i) }));
-    this.cluster.blocks.events.blockAllocated(this.id, STAMP, inode as InodeId, RS_3_2, expected);
+    this.cluster.blocks.events.blockAllocated(this.id, this.stamp, inode as InodeId, RS_3_2, expected);
     return this;
   }
 
@@ -46,7 +47,7 @@ export class TestGroup {
   write(datanodes: readonly number[] = [0, 1, 2, 3, 4], inode = 1): this {
     this.allocate(datanodes, inode);
     for (const [unit, i] of datanodes.entries()) if (this.unit(unit).lengthBytes > 0) this.receive(unit, i);
-    this.cluster.blocks.events.blockCompleted(this.id, STAMP, this.lengthBytes);
+    this.cluster.blocks.events.blockCompleted(this.id, this.stamp, this.lengthBytes);
     return this;
   }
 

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { indexOf, storageId, TestCluster, uuid } from '../cluster.fixture.js';
+import { RS_3_2, TestGroup } from '../groups/group.fixture.js';
 import { StorageType } from '../types.js';
 import type { ListedBlock, ListingRequest } from './block-listing.js';
 
@@ -37,8 +38,8 @@ test('a listing has each block of the datanode once, with all places of the bloc
   for (let seed = 1; seed <= 10; seed++) {
     const blocks = list(nine(seed), 0);
     assert.deepEqual(ids(blocks), [1, 3, 5, 7, 9]);
-    for (const { storages, lengthBytes, stamp } of blocks) {
-      assert.deepEqual(storages.map(({ datanode }) => indexOf(datanode)).sort(), [0, 1]);
+    for (const { replicas, lengthBytes, stamp } of blocks) {
+      assert.deepEqual(replicas.map(({ storage }) => indexOf(storage.datanode)).sort(), [0, 1]);
       assert.deepEqual([lengthBytes, stamp], [100, 1001]);
     }
   }
@@ -66,7 +67,7 @@ test('small blocks, other storage types, open, corrupt and surplus replicas are 
   assert.deepEqual(ids(list(cluster, 0)), [1, 5, 7, 9]);
   const third = list(cluster, 1).find(({ id }) => id === 3);
   assert.deepEqual(
-    third?.storages.map(({ datanode }) => indexOf(datanode)),
+    third?.replicas.map(({ storage }) => indexOf(storage.datanode)),
     [1],
   );
 });
@@ -85,4 +86,16 @@ test('recently used blocks are only listed when the others are not enough', () =
   const isHot = (): boolean => true;
   assert.deepEqual(ids(list(cluster, 0, { isHot })), [1, 3, 5, 7, 9]);
   assert.equal(list(cluster, 0, { isHot, sizeBytes: 150 }).length, 2);
+});
+
+test('a block group is listed with the unit of each replica, and counts with the length of the own one', () => {
+  const cluster = new TestCluster().start(5).lead();
+  const group = new TestGroup(cluster).write([4, 3, 2, 1, 0]);
+  const [listed] = list(cluster, 3);
+  assert.deepEqual([listed?.id, listed?.lengthBytes, listed?.policy], [group.id, group.lengthBytes, RS_3_2]);
+  assert.equal(listed?.replicaBytes, group.unit(1).lengthBytes);
+  assert.deepEqual(
+    listed.replicas.map(({ storage, unit }) => unit + indexOf(storage.datanode)),
+    [4, 4, 4, 4, 4],
+  );
 });

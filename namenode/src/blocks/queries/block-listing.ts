@@ -1,6 +1,7 @@
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
+import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from '../context.js';
-import type { Datanode, Storage } from '../datanodes/datanode.js';
+import type { Datanode, Storage, UnitLocation } from '../datanodes/datanode.js';
 import { ALIVE, STALE_CONTENTS } from '../datanodes/storage-table.js';
 import { CORRUPT, EXCESS, NOT_GOOD } from '../map/block-map.js';
 import { BlockState, type StorageType } from '../types.js';
@@ -26,7 +27,11 @@ export interface ListedBlock {
   readonly id: BlockId;
   readonly stamp: GenerationStamp;
   readonly lengthBytes: number;
-  readonly storages: readonly Storage[];
+  /** Undefined for a replicated block. */
+  readonly policy: ErasureCodingPolicy | undefined;
+  readonly replicas: readonly UnitLocation[];
+  /** The length of the datanode's own replica. */
+  readonly replicaBytes: number;
 }
 
 /**
@@ -89,7 +94,9 @@ export class BlockListing {
       id: map.idOf(slot),
       stamp: map.stampOf(slot),
       lengthBytes: map.lengthOf(slot),
-      storages: this.usable(slot),
+      policy: map.codingOf(slot),
+      replicas: this.usable(slot),
+      replicaBytes: map.unitLength(slot, map.unitAt(slot, ref)),
     };
     if (this.request.isHot(map.inodeOf(slot))) this.hot.push(block);
     else this.add(block);
@@ -116,20 +123,21 @@ export class BlockListing {
     return type === undefined || table.get(index)?.type === type;
   }
 
-  /** The storages whose replica is neither corrupt nor chosen for deletion (BlockManager.getValidLocations). */
-  private usable(slot: number): Storage[] {
+  /** The replicas that are neither corrupt nor chosen for deletion (BlockManager.getValidLocations). */
+  private usable(slot: number): UnitLocation[] {
     const { map, table } = this.context;
-    const storages: Storage[] = [];
+    const replicas: UnitLocation[] = [];
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       if ((map.flagsAt(slot, ref) & (CORRUPT | EXCESS)) !== 0) continue;
       const index = map.storageAt(slot, ref);
-      if (((table.bits[index] as number) & ALIVE) !== 0) storages.push(table.get(index) as Storage);
+      if (((table.bits[index] as number) & ALIVE) === 0) continue;
+      replicas.push({ storage: table.get(index) as Storage, unit: map.unitAt(slot, ref) });
     }
-    return storages;
+    return replicas;
   }
 
   private add(block: ListedBlock): void {
     this.blocks.push(block);
-    this.foundBytes += block.lengthBytes;
+    this.foundBytes += block.replicaBytes;
   }
 }

@@ -1,4 +1,5 @@
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
+import type { Redundancy } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from '../context.js';
 import type { Storage } from '../datanodes/datanode.js';
 import { ALIVE, MAINTENANCE } from '../datanodes/storage-table.js';
@@ -9,6 +10,10 @@ import type { ReplicaIncident } from '../redundancy/incident-history.js';
 /** One replica of a block, on a storage that is alive or expected back from maintenance. */
 export interface InspectedReplica {
   readonly storage: Storage;
+  /** The unit that it is a copy of; undefined for a replicated block. */
+  readonly unit: number | undefined;
+  /** Its id on its datanode. */
+  readonly id: BlockId;
   readonly corrupt: boolean;
   /** Why it is corrupt, with the names of CorruptReplicasMap.Reason. */
   readonly reason: 'NONE' | 'GENSTAMP_MISMATCH' | 'SIZE_MISMATCH' | 'CORRUPTION_REPORTED';
@@ -28,8 +33,7 @@ export interface BlockInspection {
    * be decided.
    */
   readonly dispute: DigestDispute | undefined;
-  /** The number of replicas that the file wants. */
-  readonly replication: number;
+  readonly redundancy: Redundancy;
   /** The storages that are about to receive copies. */
   readonly ordered: readonly Storage[];
   /** What happened to its replicas, oldest first, as far as this namenode has seen and still remembers it. */
@@ -56,12 +60,16 @@ export function inspect(context: BlockContext, block: BlockId): BlockInspection 
     const excess = (flags & EXCESS) !== 0;
     const odd = (flags & MISMATCHED) !== 0;
     const otherStamp = odd && replicas.stampAt(slot, ref) !== stamp;
+    const unit = map.isGroup(slot) ? map.unitAt(slot, ref) : undefined;
+    const isEmptyUnit = unit !== undefined && map.unitLength(slot, unit) === 0;
     found.push({
       storage,
+      unit,
+      id: map.replicaIdAt(slot, ref),
       corrupt,
       reason: reasonOf(corrupt, odd, otherStamp),
       excess,
-      good: !corrupt && !excess && !odd,
+      good: !corrupt && !excess && !odd && !isEmptyUnit,
     });
   }
   return {
@@ -71,7 +79,7 @@ export function inspect(context: BlockContext, block: BlockId): BlockInspection 
     dispute: digests.disputeOf(slot),
     ordered: context.pending.targetsOf(slot),
     incidents: context.history.of(block),
-    replication: map.replicationOf(slot),
+    redundancy: map.codingOf(slot) ?? map.replicationOf(slot),
     replicas: found,
   };
 }

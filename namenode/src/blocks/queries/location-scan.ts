@@ -27,6 +27,8 @@ export interface ReplicaLocations {
   readonly volumes: Uint16Array;
   /** For each replica, the index of its state in REPLICA_STATES. */
   readonly states: Uint8Array;
+  /** For each replica of a block group, its unit. Otherwise 0. */
+  readonly units: Uint8Array;
   /** For each block, the first eight bytes of its BLAKE3 digest as two numbers; 0 and 0 when it is unknown. */
   readonly digests: Uint32Array;
   /** For each block, the generation stamp that its digest belongs to. */
@@ -47,6 +49,7 @@ export class LocationScan {
   private readonly stamps: Float64Array;
   private volumes = new Uint16Array(64);
   private states = new Uint8Array(64);
+  private units = new Uint8Array(64);
   private readonly newVolumes = new Map<number, Volume>();
   private next = 0;
   private found = 0;
@@ -78,6 +81,7 @@ export class LocationScan {
       newVolumes,
       volumes: this.volumes.slice(0, found),
       states: this.states.slice(0, found),
+      units: this.units.slice(0, found),
     };
   }
 
@@ -92,20 +96,20 @@ export class LocationScan {
         const index = map.storageAt(slot, ref);
         const storage = table.get(index);
         if (storage === undefined || ((table.bits[index] as number) & (ALIVE | MAINTENANCE)) === 0) continue;
-        this.add(index, storage, stateOf(map.flagsAt(slot, ref)));
+        this.add(index, storage, stateOf(map.flagsAt(slot, ref)), map.unitAt(slot, ref));
       }
     }
     this.starts[at + 1] = this.found;
   }
 
-  private add(index: number, storage: Storage, state: number): void {
+  private add(index: number, storage: Storage, state: number, unit: number): void {
     if (this.found === this.volumes.length) {
-      const [volumes, states] = [new Uint16Array(this.found * 2), new Uint8Array(this.found * 2)];
-      volumes.set(this.volumes);
-      states.set(this.states);
-      [this.volumes, this.states] = [volumes, states];
+      this.volumes = copied(this.volumes, new Uint16Array(this.found * 2));
+      this.states = copied(this.states, new Uint8Array(this.found * 2));
+      this.units = copied(this.units, new Uint8Array(this.found * 2));
     }
     this.volumes[this.found] = index;
+    this.units[this.found] = unit;
     this.states[this.found++] = state;
     if (this.known.get(index) === storage) return;
     this.known.set(index, storage);
@@ -113,6 +117,11 @@ export class LocationScan {
     const volume = { datanode: datanode.name, rack: datanode.rack.path, storage: id, type: TYPE_NAMES.get(type) ?? '' };
     this.newVolumes.set(index, volume);
   }
+}
+
+function copied<T extends Uint8Array | Uint16Array>(from: T, to: T): T {
+  to.set(from);
+  return to;
 }
 
 function stateOf(flags: number): number {

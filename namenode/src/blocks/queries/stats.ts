@@ -2,7 +2,7 @@ import type { BlockContext } from '../context.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
 import { Priority } from '../redundancy/low-redundancy-blocks.js';
 import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
-import { BlockState, type ClusterStats } from '../types.js';
+import { BlockState, type BlockStats, type ClusterStats } from '../types.js';
 
 /** Totals over the live datanodes, and the redundancy counters. Sizes only include datanodes in service. */
 export function clusterStats(
@@ -78,5 +78,19 @@ export function clusterStats(
       pendingDeletionBlocks: pendingDeletionUnits,
       bytesInFuture: context.future.unitBytes,
     },
+  };
+}
+
+/** The share of replicated blocks in the totals. */
+export function replicatedStats(stats: ClusterStats): BlockStats {
+  const rest = (name: keyof BlockStats): number => stats[name] - stats.groups[name];
+  return {
+    blocks: rest('blocks'),
+    lowRedundancyBlocks: rest('lowRedundancyBlocks'),
+    highestPriorityLowRedundancyBlocks: rest('highestPriorityLowRedundancyBlocks'),
+    corruptReplicaBlocks: rest('corruptReplicaBlocks'),
+    missingBlocks: rest('missingBlocks'),
+    pendingDeletionBlocks: rest('pendingDeletionBlocks'),
+    bytesInFuture: rest('bytesInFuture'),
   };
 }

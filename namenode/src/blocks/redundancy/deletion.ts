@@ -1,5 +1,5 @@
 import { assert } from '@rfs/base/assert';
-import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import { type BlockId, type GenerationStamp, idToText } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from '../context.js';
 import type { Datanode } from '../datanodes/datanode.js';
@@ -18,8 +18,8 @@ export function orderDeletion(context: BlockContext, slot: number, ref: number, 
   const { map, replicas } = context;
   const id = map.replicaIdAt(slot, ref);
   replicas.setFlags(slot, ref, map.flagsAt(slot, ref) | EXCESS);
-  assert(context.populating, `a namenode that does not know all replicas deletes one of blk_${id}`);
-  assert(isDispensable(context, slot, ref), `the replica of blk_${id} on ${datanode.name} is needed`);
+  assert(context.populating, `a namenode that does not know all replicas deletes one of blk_${idToText(id)}`);
+  assert(isDispensable(context, slot, ref), `the replica of blk_${idToText(id)} on ${datanode.name} is needed`);
   datanode.invalidates.push(id, replicas.stampAt(slot, ref));
 }
 
@@ -33,10 +33,13 @@ export function orderOrphanDeletion(
   stamp: GenerationStamp,
   datanode: Datanode,
 ): void {
-  assert(context.populating && !context.rebuilding, `a namenode that does not know all blocks deletes blk_${id}`);
+  assert(
+    context.populating && !context.rebuilding,
+    `a namenode that does not know all blocks deletes blk_${idToText(id)}`,
+  );
   assert(
     context.map.slotOf(owningBlockId(id)) < 0 && !(stamp > context.maxStamp),
-    `blk_${id}_${stamp} is not an orphan`,
+    `blk_${idToText(id)}_${stamp} is not an orphan`,
   );
   datanode.invalidates.push(id, stamp, true);
 }

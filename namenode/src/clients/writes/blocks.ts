@@ -1,4 +1,5 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
+import { idToText } from '@rfs/base/ids';
 import { isStriped, isStripedId, MAX_UNITS, widthOf } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import { AccessModeProto, type LocatedBlockProto } from '@rfs/protocol/messages';
@@ -139,7 +140,7 @@ const fsync: Handler<'fsync', BlockWriteDeps> = (deps, request, context, caller,
 
 /** The file of a block, or 0 if there is none. After a start, the block may only be missing in the map so far. */
 function ownerOf(deps: BlockWriteDeps, { id }: BlockRef): number | Failure {
-  const what = (): string => `Cannot get a new generation stamp and an access token for block blk_${id}`;
+  const what = (): string => `Cannot get a new generation stamp and an access token for block blk_${idToText(id)}`;
   // New stamps would catch up with those in the future, and hide that the namespace is old.
   const owner = deps.blocks.safeMode.needsForceExit ? undefined : deps.blocks.ownerOf(id);
   return owner ?? deps.checkStartup(what) ?? 0;
@@ -243,7 +244,9 @@ const reportBadBlocks: Handler<'reportBadBlocks', BlockWriteDeps> = (
     return fileId !== undefined && !mayUseBlocks(deps.machine.tree, caller, fileId);
   });
   if (foreign !== undefined) {
-    sink.fail(failure('AccessControlException', `${caller.user} may not read the file of blk_${foreign.b.blockId}`));
+    sink.fail(
+      failure('AccessControlException', `${caller.user} may not read the file of blk_${idToText(foreign.b.blockId)}`),
+    );
     return;
   }
   markBad(deps, request.blocks, `a reader at ${clientAddress}`);

@@ -1,5 +1,6 @@
 import { javaFloat } from '@rfs/base/java-text';
 import { type Bean, compactJson, type JmxObject, makeBean, processBeans } from '@rfs/base/jmx';
+import { replicatedStats } from '../../blocks/index.js';
 import { nameNodeActivity, rpcActivity, rpcDetailedActivity } from './activity.js';
 import { countDatanodes, datanodeCountAttributes, maintenanceAttributes } from './counts.js';
 import {
@@ -18,15 +19,17 @@ const FS_NAMESYSTEM = 'org.apache.hadoop.hdfs.server.namenode.FSNamesystem';
 const GIB = 1024 ** 3;
 
 /**
- * The namenode's beans, with the names, types and order of the attributes in Apache 3.4.1. Things that do not exist in
+ * The namenode's beans, with the names and types of the attributes in Apache 3.4.1. Things that do not exist in
  * rfs (edit log streams, locks of the namespace) are left out. Numbers of HDFS features that rfs does not have
- * (striped files) are 0. The namespace on disk counts as the last checkpoint.
+ * (provided storage) are 0. The namespace on disk counts as the last checkpoint.
  */
 export const namenodeBeans = ({ rpc, hostName, nowMs }: NamenodeSnapshot): readonly Bean<NamenodeSnapshot>[] => [
   bean('NameNodeStatus', 'org.apache.hadoop.hdfs.server.namenode.NameNode', nameNodeStatus),
   bean('NameNodeInfo', FS_NAMESYSTEM, nameNodeInfo),
   bean('FSNamesystem', 'FSNamesystem', fsNamesystem),
   bean('FSNamesystemState', FS_NAMESYSTEM, fsNamesystemState),
+  bean('ReplicatedBlocksState', FS_NAMESYSTEM, replicatedBlocksState),
+  bean('ECBlockGroupsState', FS_NAMESYSTEM, ecBlockGroupsState),
   bean('NameNodeActivity', 'NameNodeActivity', nameNodeActivity),
   bean(`RpcActivityForPort${rpc.port}`, `RpcActivityForPort${rpc.port}`, rpcActivity),
   bean(`RpcDetailedActivityForPort${rpc.port}`, `RpcDetailedActivityForPort${rpc.port}`, rpcDetailedActivity),
@@ -56,6 +59,7 @@ function nameNodeStatus(from: NamenodeSnapshot): JmxObject {
 
 function nameNodeInfo(from: NamenodeSnapshot): JmxObject {
   const { stats, datanodes } = from;
+  const replicated = replicatedStats(stats);
   const versions = distinctVersions(datanodes);
   const sum = (of: (node: DatanodeFacts) => number): number =>
     datanodes.reduce((total, node) => (node.alive ? total + of(node) : total), 0);
@@ -64,8 +68,8 @@ function nameNodeInfo(from: NamenodeSnapshot): JmxObject {
     BlockPoolId: from.filesystem?.blockPoolId ?? '',
     ClusterId: from.filesystem?.clusterId ?? '',
     UpgradeFinalized: true,
-    HighestPriorityLowRedundancyReplicatedBlocks: stats.highestPriorityLowRedundancyBlocks,
-    HighestPriorityLowRedundancyECBlocks: 0,
+    HighestPriorityLowRedundancyReplicatedBlocks: replicated.highestPriorityLowRedundancyBlocks,
+    HighestPriorityLowRedundancyECBlocks: stats.groups.highestPriorityLowRedundancyBlocks,
     Used: stats.usedBytes,
     Free: stats.remainingBytes,
     Total: stats.capacityBytes,
@@ -138,21 +142,10 @@ function fsNamesystem(from: NamenodeSnapshot): JmxObject {
     CorruptBlocks: stats.corruptReplicaBlocks,
     ScheduledReplicationBlocks: stats.pendingReconstructionBlocks,
     PendingDeletionBlocks: stats.pendingDeletionBlocks,
-    LowRedundancyReplicatedBlocks: stats.lowRedundancyBlocks,
-    CorruptReplicatedBlocks: stats.corruptReplicaBlocks,
-    MissingReplicatedBlocks: stats.missingBlocks,
-    MissingReplicationOneBlocks: stats.missingBlocksReplicationOne,
-    HighestPriorityLowRedundancyReplicatedBlocks: stats.highestPriorityLowRedundancyBlocks,
-    HighestPriorityLowRedundancyECBlocks: 0,
-    BytesInFutureReplicatedBlocks: stats.bytesInFuture,
-    PendingDeletionReplicatedBlocks: stats.pendingDeletionBlocks,
-    TotalReplicatedBlocks: stats.blocks,
-    LowRedundancyECBlockGroups: 0,
-    CorruptECBlockGroups: 0,
-    MissingECBlockGroups: 0,
-    BytesInFutureECBlockGroups: 0,
-    PendingDeletionECBlocks: 0,
-    TotalECBlockGroups: 0,
+    ...replicatedBlocksState(from),
+    ...ecBlockGroupsState(from),
+    HighestPriorityLowRedundancyReplicatedBlocks: replicatedStats(stats).highestPriorityLowRedundancyBlocks,
+    HighestPriorityLowRedundancyECBlocks: stats.groups.highestPriorityLowRedundancyBlocks,
     ExcessBlocks: stats.excessReplicas,
     PostponedMisreplicatedBlocks: stats.postponedBlocks,
     PendingDataNodeMessageCount: stats.queuedMessages,
@@ -191,5 +184,29 @@ function fsNamesystemState(from: NamenodeSnapshot): JmxObject {
     FSState: from.safeMode === undefined ? 'Operational' : 'safeMode',
     ...datanodeCountAttributes(counts, 'NumStaleDataNodes'),
     ...maintenanceAttributes(counts),
+  };
+}
+
+function replicatedBlocksState({ stats }: NamenodeSnapshot): JmxObject {
+  const replicated = replicatedStats(stats);
+  return {
+    LowRedundancyReplicatedBlocks: replicated.lowRedundancyBlocks,
+    CorruptReplicatedBlocks: replicated.corruptReplicaBlocks,
+    MissingReplicatedBlocks: replicated.missingBlocks,
+    MissingReplicationOneBlocks: stats.missingBlocksReplicationOne,
+    BytesInFutureReplicatedBlocks: replicated.bytesInFuture,
+    PendingDeletionReplicatedBlocks: replicated.pendingDeletionBlocks,
+    TotalReplicatedBlocks: replicated.blocks,
+  };
+}
+
+function ecBlockGroupsState({ stats: { groups } }: NamenodeSnapshot): JmxObject {
+  return {
+    LowRedundancyECBlockGroups: groups.lowRedundancyBlocks,
+    CorruptECBlockGroups: groups.corruptReplicaBlocks,
+    MissingECBlockGroups: groups.missingBlocks,
+    BytesInFutureECBlockGroups: groups.bytesInFuture,
+    PendingDeletionECBlocks: groups.pendingDeletionBlocks,
+    TotalECBlockGroups: groups.blocks,
   };
 }

@@ -16,8 +16,17 @@ export interface FileStatus {
   readonly modificationTime: number;
   readonly accessTime: number;
   readonly childrenNum: number;
+  /** Of an erasure-coded file, or the one that new files get in a directory. */
+  readonly ecPolicyObj?: EcPolicy;
   readonly aclBit?: true;
   readonly snapshotEnabled?: true;
+}
+
+interface EcPolicy {
+  readonly name: string;
+  readonly numDataUnits: number;
+  readonly numParityUnits: number;
+  readonly cellSize: number;
 }
 
 type Values = Readonly<Record<string, string | number | boolean | undefined>>;

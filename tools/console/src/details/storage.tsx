@@ -10,7 +10,7 @@ interface Policy {
 
 /** How many replicas there are to be, and on which kinds of storage. */
 export function Storage({ path, status, changed }: SectionProps) {
-  const isFile = status.type === 'FILE';
+  const isReplicated = status.type === 'FILE' && status.ecPolicyObj === undefined;
   const found = useAnswer(async () => {
     const [all, own] = await Promise.all([
       hdfs<{ BlockStoragePolicies: { BlockStoragePolicy: Policy[] } }>('GET', 'GETALLSTORAGEPOLICY', path),
@@ -22,17 +22,19 @@ export function Storage({ path, status, changed }: SectionProps) {
   const [chosen, setChosen] = useState<string>();
   const own = found.value?.own;
   const policy = chosen ?? own;
-  const replicationChanged = isFile && replication !== String(status.replication);
+  const replicationChanged = isReplicated && replication !== String(status.replication);
   const save = async () => {
     if (replicationChanged) await hdfs('PUT', 'SETREPLICATION', path, { replication: replication });
     if (policy !== own) await hdfs('PUT', 'SETSTORAGEPOLICY', path, { storagepolicy: policy });
     changed();
   };
-  const summary = [isFile ? counted(status.replication, 'replica') : undefined, own].filter(Boolean).join(', ');
+  const summary = [isReplicated ? counted(status.replication, 'replica') : status.ecPolicyObj?.name, own]
+    .filter(Boolean)
+    .join(', ');
   return (
     <Section title="Storage" summary={summary}>
       <SmallForm action="Save" disabled={!replicationChanged && policy === own} run={save}>
-        {isFile && (
+        {isReplicated && (
           <label>
             Replication
             <input

@@ -1,4 +1,4 @@
-import { hdfs, overview } from '../api/index.js';
+import { type FileStatus, hdfs, overview } from '../api/index.js';
 import { counted, sizeText, useAnswer } from '../parts/index.js';
 
 interface Location {
@@ -10,6 +10,7 @@ interface Location {
 
 interface LocatedBlock {
   readonly block: { readonly blockId: number; readonly numBytes: number };
+  readonly startOffset: number;
   readonly isCorrupt: boolean;
   readonly locations: readonly Location[];
 }
@@ -18,11 +19,12 @@ interface LocatedBlock {
 const SHOWN_BLOCKS = 300;
 
 /** Which datanodes have which block of a file, by rack. */
-export function Blocks({ path, replication }: { readonly path: string; readonly replication: number }) {
+export function Blocks({ path, status }: { readonly path: string; readonly status: FileStatus }) {
+  const isStriped = status.ecPolicyObj !== undefined;
   const found = useAnswer(async () => {
     type Answer = { LocatedBlocks: { locatedBlocks: readonly LocatedBlock[] } };
     return (await hdfs<Answer>('GET', 'GET_BLOCK_LOCATIONS', path)).LocatedBlocks.locatedBlocks;
-  }, [path, replication]);
+  }, [path, status.replication, status.ecPolicyObj?.name]);
   if (found.failure !== undefined) return <p class="failure">{found.failure}</p>;
   if (found.value === undefined) return null;
   const blocks = found.value;
@@ -32,8 +34,8 @@ export function Blocks({ path, replication }: { readonly path: string; readonly 
   return (
     <div class="blocks">
       <p class="preview-note">
-        {counted(blocks.length, 'block')} on {counted(nodes.length, 'datanode')} in {counted(racks.length, 'rack')}.{' '}
-        {verdictOn(blocks, replication)}
+        {counted(blocks.length, isStriped ? 'block group' : 'block')} on {counted(nodes.length, 'datanode')} in{' '}
+        {counted(racks.length, 'rack')}. {verdictOn(blocks, status)}
       </p>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must be reached by keyboard */}
       <section class="block-map" tabIndex={0} aria-label="Blocks and datanodes">
@@ -62,7 +64,7 @@ export function Blocks({ path, replication }: { readonly path: string; readonly 
           </thead>
           <tbody>
             {blocks.slice(0, SHOWN_BLOCKS).map((block, index) => (
-              <BlockRow key={block.block.blockId} block={block} number={index + 1} nodes={nodes} />
+              <BlockRow key={block.startOffset} block={block} status={status} number={index + 1} nodes={nodes} />
             ))}
           </tbody>
         </table>
@@ -72,27 +74,46 @@ export function Blocks({ path, replication }: { readonly path: string; readonly 
   );
 }
 
-function verdictOn(blocks: readonly LocatedBlock[], replication: number): string {
-  // A block without a good replica comes with the locations of its corrupt ones.
-  const lost = blocks.filter(({ isCorrupt, locations }) => isCorrupt || locations.length === 0).length;
+/** How many locations a block needs to be read, and how many it should have. A short group has no empty units. */
+function needsOf({ block }: LocatedBlock, { replication, ecPolicyObj: policy }: FileStatus) {
+  if (policy === undefined) return { minimum: 1, wanted: replication };
+  const minimum = Math.min(policy.numDataUnits, Math.ceil(block.numBytes / policy.cellSize));
+  return { minimum, wanted: minimum + policy.numParityUnits };
+}
+
+/** A block without a good replica comes with the locations of its corrupt ones. */
+function isLost(block: LocatedBlock, status: FileStatus): boolean {
+  return block.isCorrupt || block.locations.length < needsOf(block, status).minimum;
+}
+
+function verdictOn(blocks: readonly LocatedBlock[], status: FileStatus): string {
+  const lost = blocks.filter((block) => isLost(block, status)).length;
+  const lacking = blocks.filter((block) => block.locations.length < needsOf(block, status).wanted).length;
+  if (status.ecPolicyObj !== undefined) {
+    if (lost > 0) return `${counted(lost, 'block group')} with too few units to be read.`;
+    if (lacking > 0) return `${counted(lacking, 'block group')} without all units.`;
+    return `The policy is ${status.ecPolicyObj.name}.`;
+  }
   if (lost > 0) return `${counted(lost, 'block')} without a good replica.`;
-  const lacking = blocks.filter(({ locations }) => locations.length < replication).length;
-  if (lacking > 0) return `${counted(lacking, 'block')} with fewer than ${replication} replicas.`;
+  if (lacking > 0) return `${counted(lacking, 'block')} with fewer than ${status.replication} replicas.`;
   return overview.value?.blocksKnown ? 'All replicas are there.' : 'It is not known whether all replicas are there.';
 }
 
 interface BlockRowProps {
   readonly block: LocatedBlock;
+  readonly status: FileStatus;
   readonly number: number;
   readonly nodes: readonly string[];
 }
 
-function BlockRow({ block: { block, isCorrupt, locations }, number, nodes }: BlockRowProps) {
+function BlockRow({ block: located, status, number, nodes }: BlockRowProps) {
+  const { block, locations } = located;
   const on = new Set(locations.map(({ name }) => name));
   return (
-    <tr class={isCorrupt || on.size === 0 ? 'lost' : undefined}>
+    <tr class={isLost(located, status) ? 'lost' : undefined}>
       <th scope="row">{number}</th>
-      <td>blk_{block.blockId}</td>
+      {/* The id of a group is rounded when JSON is parsed. */}
+      <td>{status.ecPolicyObj === undefined ? `blk_${block.blockId}` : 'group'}</td>
       <td class="number">{sizeText(block.numBytes)}</td>
       {nodes.map((name) => (
         <td key={name} class="cell">

@@ -62,7 +62,7 @@ export function FileView({ path, status }: FileProps) {
         {view === 'Content' ? (
           <Preview key={path} path={path} status={status} />
         ) : (
-          <Blocks path={path} replication={status.replication} />
+          <Blocks path={path} status={status} />
         )}
       </div>
     </section>

@@ -160,7 +160,7 @@ function Row({ row, path, entry, selection }: RowProps) {
         {entry.aclBit ? '+' : ''}
       </span>
       <span role="gridcell" class="replication">
-        {isDirectory ? '' : entry.replication}
+        {isDirectory ? '' : redundancyText(entry)}
       </span>
     </div>
   );
@@ -168,4 +168,9 @@ function Row({ row, path, entry, selection }: RowProps) {
 
 function linkTo(directory: string, entry: FileStatus): string {
   return `/files${encodePath(join(directory, entry.pathSuffix))}`;
+}
+
+/** The number of replicas, or the data and parity units of an erasure-coded file. */
+function redundancyText({ replication, ecPolicyObj: policy }: FileStatus): string {
+  return policy === undefined ? String(replication) : `${policy.numDataUnits}+${policy.numParityUnits}`;
 }

@@ -1,3 +1,5 @@
+import { idToText } from '@rfs/base/ids';
+import { type ErasureCodingPolicy, isStriped, unitBytes, usedDataUnits } from '@rfs/protocol/erasure-coding';
 import { REPLICA_STATES, type ReplicaLocations, type Volume } from '../../../blocks/index.js';
 import {
   Access,
@@ -22,6 +24,8 @@ class BlockColumns {
   readonly path = new TextColumn(column('path', 'text'));
   readonly position = new NumberColumn(column('position', 'integer'));
   readonly block = new NumberColumn(column('block', 'long'));
+  /** The name of a block group in fsck. No JavaScript number can hold its id, so `block` has a small negative one. */
+  readonly group = new WordColumn(column('block_group', 'word', true));
   readonly stamp = new NumberColumn(column('stamp', 'long'));
   readonly length = new NumberColumn(column('length', 'long'));
   readonly digest = new WordColumn(column('digest', 'word', true));
@@ -31,6 +35,8 @@ class BlockColumns {
 export class BlocksTable implements Table {
   readonly columns: readonly Column[];
   readonly common = new BlockColumns();
+  /** The policy of each row's block; undefined for a replicated one. */
+  readonly policies: (ErasureCodingPolicy | undefined)[] = [];
   private readonly source: TableSource;
   /** The id of each row's block. The columns cannot tell it, because one that is not exported keeps no values. */
   private readonly ids: number[] = [];
@@ -43,9 +49,10 @@ export class BlocksTable implements Table {
 
   constructor(source: TableSource) {
     this.source = source;
-    const { path, position, block, stamp, length, digest } = this.common;
+    const { path, position, block, group, stamp, length, digest } = this.common;
     this.columns = [
       ...[path, position, block, stamp, this.offset, length, this.state, this.wanted, this.replicas, digest],
+      group,
     ];
   }
 
@@ -61,21 +68,30 @@ export class BlocksTable implements Table {
     if (inode.kind !== InodeKind.FILE || inode.blockCount === 0) return;
     const { tree, walk, caller } = this.source;
     const mayRead = caller.superuser || caller.may(inode, Access.READ, tree);
+    const policy = isStriped(inode.redundancy) ? inode.redundancy : undefined;
     for (const placed of blocksOfFile(tree, inode, 0, Number.MAX_SAFE_INTEGER).blocks) {
       this.common.path.add(walk.bytes, 0, walk.end);
       this.addBlock(placed);
-      this.wanted.add(inode.replication);
+      this.wanted.add(policy ? usedDataUnits(policy, placed.lengthBytes) + policy.parityUnits : inode.replication);
       this.ids.push(placed.id);
+      this.policies.push(policy);
+      this.common.group.add(this.groupAt(this.ids.length - 1));
       this.readableStamps.push(mayRead ? placed.stamp : Number.NaN);
     }
   }
 
-  /** Good replicas count, as in `rfs fsck`. */
+  /** Good replicas count, as in `rfs fsck`. The copies of one unit count once. */
   place(places: ReplicaLocations): void {
-    const { starts, states } = places;
+    const { starts, states, units } = places;
     for (let row = 0; row < this.offset.rows; row++) {
       let good = 0;
-      for (let at = starts[row] as number; at < (starts[row + 1] as number); at++) if (states[at] === 0) good++;
+      let seen = 0;
+      for (let at = starts[row] as number; at < (starts[row + 1] as number); at++) {
+        const unit = this.policies[row] ? 1 << (units[at] as number) : 0;
+        if (states[at] !== 0 || (seen & unit) !== 0) continue;
+        seen |= unit;
+        good++;
+      }
       this.replicas.add(good);
       this.common.digest.add(this.digestAt(places, row));
     }
@@ -89,8 +105,13 @@ export class BlocksTable implements Table {
     return stamps[row] === this.readableStamps[row] ? digestText(digests, row) : null;
   }
 
+  groupAt(row: number): string | null {
+    return this.policies[row] ? `blk_${idToText(this.ids[row] as number)}` : null;
+  }
+
   clear(): void {
     this.ids.length = 0;
+    this.policies.length = 0;
     this.readableStamps.length = 0;
     for (const each of this.columns) each.clear();
   }
@@ -116,13 +137,15 @@ export class ReplicasTable implements Table {
   private readonly volume = new WordColumn(column('volume', 'word'));
   private readonly type = new WordColumn(column('storage_type', 'word'));
   private readonly state = new WordColumn(column('state', 'word'));
+  private readonly unit = new NumberColumn(column('unit', 'integer', true));
   private readonly volumes = new Map<number, Volume>();
 
   constructor(source: TableSource) {
     this.blocks = new BlocksTable(source);
-    const { path, position, block, stamp, length, digest } = this.common;
+    const { path, position, block, group, stamp, length, digest } = this.common;
     this.columns = [
       ...[path, position, block, this.datanode, this.rack, this.volume, this.type, this.state, length, stamp, digest],
+      ...[group, this.unit],
     ];
   }
 
@@ -141,15 +164,20 @@ export class ReplicasTable implements Table {
   place(places: ReplicaLocations): void {
     for (const [number, volume] of places.newVolumes) this.volumes.set(number, volume);
     const { path, position, block, stamp, length } = this.blocks.common;
-    const { starts, volumes, states } = places;
+    const { starts, volumes, states, units } = places;
     for (let row = 0; row < path.rows; row++) {
+      const policy = this.blocks.policies[row];
+      const group = this.blocks.groupAt(row);
       for (let at = starts[row] as number; at < (starts[row + 1] as number); at++) {
         const volume = this.volumes.get(volumes[at] as number) as Volume;
         this.common.path.add(path.bytes, path.ends[row] as number, path.ends[row + 1] as number);
         this.common.position.add(position.values[row] as number);
         this.common.block.add(block.values[row] as number);
         this.common.stamp.add(stamp.values[row] as number);
-        this.common.length.add(length.values[row] as number);
+        const [bytes, unit] = [length.values[row] as number, units[at] as number];
+        this.common.length.add(policy ? unitBytes(policy, bytes, unit) : bytes);
+        this.common.group.add(group);
+        this.unit.add(policy ? unit : Number.NaN);
         this.common.digest.add(this.blocks.digestAt(places, row));
         this.datanode.add(volume.datanode);
         this.rack.add(volume.rack);

@@ -1,3 +1,4 @@
+import { isStriped } from '@rfs/protocol/erasure-coding';
 import { type Inode, InodeKind, spaceOf } from '../../../namespace/index.js';
 import { type Column, NumberColumn, WordColumn } from '../columns/column.js';
 import { EntryColumns } from './entry-columns.js';
@@ -15,6 +16,7 @@ export class FilesTable implements Table {
   private readonly length = new NumberColumn(column('length', 'long'));
   private readonly space = new NumberColumn(column('space', 'long'));
   private readonly replication = new NumberColumn(column('replication', 'integer'));
+  private readonly ecPolicy = new WordColumn(column('ec_policy', 'word', true));
   private readonly blockSize = new NumberColumn(column('block_size', 'long'));
   private readonly blocks = new NumberColumn(column('blocks', 'integer'));
   private readonly accessed = new NumberColumn(column('accessed', 'time'));
@@ -32,6 +34,7 @@ export class FilesTable implements Table {
     this.columns = [
       ...[path, parent, name, depth, this.extension, owner, group, mode, this.length, this.space, this.replication],
       ...[this.blockSize, this.blocks, modified, this.accessed, policy, acl, attributes, this.isOpen, this.target, id],
+      this.ecPolicy,
     ];
   }
 
@@ -48,6 +51,7 @@ export class FilesTable implements Table {
     this.length.add(file?.lengthBytes ?? 0);
     this.space.add(file === undefined ? 0 : spaceOf(file));
     this.replication.add(file?.replication ?? 0);
+    this.ecPolicy.add(file !== undefined && isStriped(file.redundancy) ? file.redundancy.name : null);
     this.blockSize.add(file?.blockSizeBytes ?? 0);
     this.blocks.add(file?.blockCount ?? 0);
     this.isOpen.add(file?.underConstruction ? 1 : 0);

@@ -2,7 +2,7 @@ import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { BlocksWithLocationsProto, DatanodeStorageReportProto } from '@rfs/protocol/messages';
 import {
-  type Block,
+  blockOf,
   classify,
   type Location,
   type Move,
@@ -139,7 +139,7 @@ export class Iteration {
     const { source, wantedBytes } = sourceNode;
     await this.turnToList();
     const listed = await this.env.blocksOf(source.node, source.type, Math.min(this.options.listBytes, wantedBytes));
-    const blocks = listed.map((each) => this.blockOf(each));
+    const blocks = listed.map((each) => blockOf(each, source.node, this.nodes));
     const bytes = blocks.reduce((sum, block) => sum + block.bytes, 0);
     sourceNode.wantedBytes -= bytes;
     this.moves.offer(sourceNode, blocks);
@@ -151,15 +151,6 @@ export class Iteration {
     const atMs = Math.max(nowMs, this.nextListMs);
     this.nextListMs = atMs + 1000 / BLOCK_LISTS_PER_SECOND;
     if (atMs > nowMs) await new Promise<void>((resolve) => void this.env.clock.setTimer(atMs - nowMs, resolve));
-  }
-
-  private blockOf({ block, datanodeUuids, storageTypes }: BlocksWithLocationsProto['blocks'][number]): Block {
-    const locations = datanodeUuids.flatMap((uuid, i): Location[] => {
-      const node = this.nodes.get(uuid);
-      const type = storageTypes[i];
-      return node === undefined || type === undefined ? [] : [{ node, type }];
-    });
-    return { id: block.blockId, stamp: block.genStamp, bytes: block.numBytes ?? 0, locations };
   }
 
   private async carryOut(move: Move): Promise<void> {

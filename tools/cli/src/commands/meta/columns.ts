@@ -23,6 +23,7 @@ export const TABLES: Readonly<Record<string, Columns>> = {
     open: 'boolean',
     target: 'varchar',
     id: 'bigint',
+    ec_policy: 'varchar',
   },
   directories: {
     ...ENTRY,
@@ -48,6 +49,7 @@ export const TABLES: Readonly<Record<string, Columns>> = {
     replication: 'integer',
     replicas: 'integer',
     digest: 'varchar',
+    block_group: 'varchar',
   },
   replicas: {
     ...BLOCK,
@@ -59,6 +61,8 @@ export const TABLES: Readonly<Record<string, Columns>> = {
     length: 'bigint',
     stamp: 'bigint',
     digest: 'varchar',
+    block_group: 'varchar',
+    unit: 'integer',
   },
 };
 

@@ -52,12 +52,14 @@ export interface Location {
   readonly type: StorageTypeProto;
 }
 
-/** A block that a source may give away. */
+/** A block, or a unit of a block group, that a source may give away. */
 export interface Block {
   readonly id: number;
   readonly stamp: number;
   readonly bytes: number;
   readonly locations: readonly Location[];
+  /** For a unit: where the other units of its group are. */
+  readonly siblings?: readonly Location[];
 }
 
 /** The move of one replica: the target copies it from the proxy, and then the source deletes its replica. */

@@ -1,4 +1,6 @@
-import type { Block, Move, Node, StorageGroup, Task } from './model.js';
+import type { BlockId } from '@rfs/base/ids';
+import { owningBlockId } from '@rfs/protocol/erasure-coding';
+import type { Block, Location, Move, Node, StorageGroup, Task } from './model.js';
 
 export interface MoveLimits {
   /** The most simultaneous moves of one datanode. */
@@ -43,7 +45,10 @@ export function sourceNodesOf(tasks: readonly Task[]): SourceNode[] {
 /** Chooses moves one by one (Dispatcher.PendingMove), and records which ones are running. Times are in monotonic ms. */
 export class Moves {
   private readonly limits: MoveLimits;
-  /** Blocks that were moved or are being moved. They are not moved again in this iteration. */
+  /**
+   * Blocks that were moved or are being moved. They are not moved again in this iteration. Neither is another unit of the
+   * same block group, because its listed locations are outdated.
+   */
   private readonly moved = new Set<number>();
   private readonly busy = new Map<Node, number>();
   private readonly backoffUntil = new Map<Node, number>();
@@ -78,7 +83,7 @@ export class Moves {
     this.count(move.target.node, -1);
     this.count(move.proxy, -1);
     if (!failed) return;
-    this.moved.delete(move.block.id);
+    this.moved.delete(keyOf(move.block));
     this.backoffUntil.set(move.target.node, restUntilMs);
     this.backoffUntil.set(move.proxy, restUntilMs);
   }
@@ -94,7 +99,7 @@ export class Moves {
 
   /** Removes blocks that other moves have used in the meantime. */
   sweep(sourceNode: SourceNode): void {
-    sourceNode.blocks = sourceNode.blocks.filter(({ id }) => !this.moved.has(id));
+    sourceNode.blocks = sourceNode.blocks.filter((block) => !this.moved.has(keyOf(block)));
   }
 
   private choose(sourceNode: SourceNode, task: Task, nowMs: number): Move | undefined {
@@ -111,10 +116,11 @@ export class Moves {
 
   /** Dispatcher.isGoodBlockCandidate. */
   private isGood(block: Block, { source, target }: Task): boolean {
-    if (this.moved.has(block.id)) return false;
+    if (this.moved.has(keyOf(block))) return false;
     if (block.locations.some(({ node }) => node === target.node)) return false;
     if (!block.locations.some(({ node }) => node === source.node)) return false;
-    return keepsRacks(block, source.node, target.node);
+    if (block.siblings === undefined) return keepsRacks(block, source.node, target.node);
+    return keepsSpread(block.siblings, source.node, target.node);
   }
 
   /**
@@ -136,7 +142,7 @@ export class Moves {
   }
 
   private begin(move: Move): void {
-    this.moved.add(move.block.id);
+    this.moved.add(keyOf(move.block));
     this.running++;
     this.count(move.target.node, 1);
     this.count(move.proxy, 1);
@@ -145,6 +151,19 @@ export class Moves {
   private count(node: Node, change: 1 | -1): void {
     this.busy.set(node, (this.busy.get(node) ?? 0) + change);
   }
+}
+
+function keyOf({ id }: Block): number {
+  return owningBlockId(id as BlockId);
+}
+
+/**
+ * True if a unit may move: the target has no other unit of the group, and its rack does not get more than the source's
+ * has now. HDFS only keeps the number of racks, so its balancer can put more units on a rack than the group can lose.
+ */
+function keepsSpread(siblings: readonly Location[], source: Node, target: Node): boolean {
+  const on = (rack: string): number => siblings.filter(({ node }) => node.rack === rack).length;
+  return !siblings.some(({ node }) => node === target) && on(target.rack) <= on(source.rack);
 }
 
 /** True if the block is on as many racks after the move as before (BlockPlacementPolicyDefault.isMovable). */

@@ -1,0 +1,63 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Bench } from './bench.fixture.js';
+
+const NAME = 'BP-1:blk_-9223372036854775776_1002';
+
+function section(text: string): string[] {
+  return text.slice(text.indexOf('Erasure Coded Block Groups:'), text.indexOf('\nFSCK ended')).split('\n').slice(1);
+}
+
+test('a block group is listed with its units, and counted in a section of its own', () => {
+  const bench = new Bench([0, 1]);
+  const group = bench.writeGroup('/d/coded');
+  group.lose(1, 1);
+  group.receive(0, 1);
+  const text = bench.ask('path=/d&files=1&blocks=1&racks=1&explain=1');
+  assert.ok(text.includes('/d/coded 4196 bytes, erasure-coded: policy=RS-3-2-1k, 1 block(s):  Under replicated'), text);
+  assert.ok(text.includes(`${NAME}. Target Replicas is 5 but found 4 live replica(s)`), text);
+  assert.ok(text.includes('what happened: 4 of 5 units are known.'), text);
+  assert.ok(text.includes('blk_-9223372036854775774:/r0/10.0.0.2:9866, blk_-9223372036854775773:'), text);
+  assert.match(text, /Replicated Blocks:\n Total size:\t60 B\n Total files:\t2\n/);
+  assert.deepEqual(section(text), [
+    ' Total size:\t4196 B',
+    ' Total files:\t1',
+    ' Total block groups (validated):\t1 (avg. block group size 4196 B)',
+    ' Minimally erasure-coded block groups:\t1 (100.0 %)',
+    ' Over-erasure-coded block groups:\t0 (0.0 %)',
+    ' Under-erasure-coded block groups:\t1 (100.0 %)',
+    ' Unsatisfactory placement block groups:\t0 (0.0 %)',
+    ' Average block group size:\t4.0',
+    ' Missing block groups:\t\t0',
+    ' Corrupt block groups:\t\t0',
+    ' Missing internal blocks:\t1 (20.0 %)',
+    ' Blocks queued for replication:\t0',
+  ]);
+  assert.match(text, /is HEALTHY$/);
+});
+
+test('a group with too few units is missing, or corrupt if one of the others is', () => {
+  const bench = new Bench([0, 1]);
+  const group = bench.writeGroup('/d/coded');
+  for (const unit of [0, 3, 4]) group.lose(unit, unit);
+  const missing = bench.ask('path=/d/coded&files=1&blocks=1&explain=1&move=1');
+  assert.ok(missing.includes(`0. ${NAME} len=4196 MISSING! Live_repl=2\n`), missing);
+  assert.ok(missing.includes('only 2 good units are left of the 3 that a reader needs'), missing);
+  assert.deepEqual(section(missing).slice(4, 7), [
+    '  UNRECOVERABLE BLOCK GROUPS:\t1 (100.0 %)',
+    '  CORRUPT FILES:\t1',
+    '  MISSING BLOCK GROUPS:\t1',
+  ]);
+  assert.match(missing, /is CORRUPT$/);
+  assert.equal(bench.rescued[0]?.blocks[0]?.known, false);
+  assert.ok(bench.ask('path=/&listcorruptfileblocks=1').includes('blk_-9223372036854775776\t'));
+  group.spoil(1, 1);
+  assert.ok(section(bench.ask('path=/d/coded')).includes('  CORRUPT BLOCK GROUPS: \t1'));
+});
+
+test('a group is found by the name of one of its units', () => {
+  const bench = new Bench([0, 1]);
+  bench.writeGroup('/d/coded');
+  const text = bench.ask('path=/&blockId=blk_-9223372036854775773');
+  assert.ok(text.includes('Block belongs to: /d/coded\nNo. of Expected Replica: 5\nNo. of live Replica: 5\n'), text);
+});

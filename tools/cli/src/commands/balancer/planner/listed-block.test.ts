@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { groupId, unitId } from '@rfs/protocol/erasure-coding';
+import { type DatanodeInfoProto, StorageTypeProto } from '@rfs/protocol/messages';
+import { blockOf } from './listed-block.js';
+import { type Node, StorageGroup } from './model.js';
+import { Moves, SourceNode } from './moves.js';
+
+const { DISK } = StorageTypeProto;
+/** The letter is the rack. */
+const NODES = new Map(
+  ['a1', 'a2', 'a3', 'b1', 'b2', 'b3', 'c1', 'c2'].map((uuid): [string, Node] => [
+    uuid,
+    { uuid, rack: uuid[0]!, info: {} as DatanodeInfoProto },
+  ]),
+);
+const LISTED = {
+  block: { blockId: groupId(1), genStamp: 1, numBytes: 1024 + 7 },
+  datanodeUuids: ['a1', 'a2', 'b1', 'b2', 'c1'],
+  storageUuids: [],
+  storageTypes: [DISK, DISK, DISK, DISK, DISK],
+  indices: Uint8Array.of(1, 0, 2, 3, 4),
+  dataBlockNum: 2,
+  cellSize: 1024,
+};
+
+function move(from: string, to: string, moves = new Moves({ perNode: 9, all: 9 })) {
+  const [source, target] = [from, to].map((uuid) => new StorageGroup(NODES.get(uuid)!, DISK, 0, 1e9));
+  const giver = new SourceNode(source!, [{ source: source!, target: target!, leftBytes: 1e9 }]);
+  moves.offer(giver, [blockOf(LISTED, source!.node, NODES)]);
+  return moves.next(giver, 0);
+}
+
+test('of a block group, the source gives its own unit, and only it can be the proxy', () => {
+  const { block, proxy } = move('a1', 'c2')!;
+  assert.deepEqual([block.id, block.bytes, proxy.uuid], [unitId(groupId(1), 1), 7, 'a1']);
+});
+
+test('a unit does not move to another unit, or to a rack that would have more than its own has now', () => {
+  assert.deepEqual(
+    ['a2', 'a3', 'b3', 'c1', 'c2'].filter((to) => move('a1', to)),
+    ['a3', 'c2'],
+  );
+  assert.equal(move('c1', 'a3'), undefined);
+});
+
+test('only one unit of a group moves in an iteration', () => {
+  const moves = new Moves({ perNode: 9, all: 9 });
+  assert.ok(move('a1', 'c2', moves));
+  assert.equal(move('b1', 'c2', moves), undefined);
+});

@@ -1,0 +1,28 @@
+import type { BlockId } from '@rfs/base/ids';
+import { unitBytes, unitId } from '@rfs/protocol/erasure-coding';
+import type { BlocksWithLocationsProto } from '@rfs/protocol/messages';
+import type { Block, Node } from './model.js';
+
+/** What `source` can give away of a block that the namenode has listed. Of a block group, this is its own unit. */
+export function blockOf(
+  listed: BlocksWithLocationsProto['blocks'][number],
+  source: Node,
+  nodes: ReadonlyMap<string, Node>,
+): Block {
+  const { block, datanodeUuids, storageTypes, indices, dataBlockNum: dataUnits, cellSize: cellSizeBytes } = listed;
+  const { blockId: id, genStamp: stamp, numBytes: bytes = 0 } = block;
+  const locations = datanodeUuids.flatMap((uuid, i) => {
+    const node = nodes.get(uuid);
+    const type = storageTypes[i];
+    return node === undefined || type === undefined ? [] : [{ node, type, unit: indices?.[i] }];
+  });
+  if (!dataUnits || !cellSizeBytes) return { id, stamp, bytes, locations };
+  const own = indices?.[datanodeUuids.indexOf(source.uuid)] ?? 0;
+  return {
+    id: unitId(id as BlockId, own),
+    stamp,
+    bytes: unitBytes({ dataUnits, cellSizeBytes }, bytes, own),
+    locations: locations.filter(({ unit }) => unit === own),
+    siblings: locations.filter(({ unit }) => unit !== own),
+  };
+}
