@@ -16,6 +16,7 @@ Runs whole clusters in one process, with faults; the same seed does the same.
   --datanodes N  0 for files without blocks [as the seed says]
   --upgrades   the members are upgraded one by one; then there are no snapshots
   --zones      clients make encryption zones [as the seed says]
+  --groups     most files are erasure-coded
   --starts N   instead of a cluster: N starts of one datanode's real store, with an operator who makes mistakes
   --bug NAME   look for the planted bugs whose names contain this; "all" for each
 `;
@@ -30,6 +31,7 @@ const { values } = parseArgs({
     datanodes: { type: 'string' },
     upgrades: { type: 'boolean', default: false },
     zones: { type: 'boolean' },
+    groups: { type: 'boolean' },
     starts: { type: 'string' },
     bug: { type: 'string' },
     help: { type: 'boolean', default: false },
@@ -55,6 +57,7 @@ function simulateAll(): void {
     ...(think !== undefined && { thinkMs: Number(think) }),
     ...(datanodes !== undefined && { datanodes: Number(datanodes) }),
     ...(values.upgrades && UPGRADES),
+    ...(values.groups && { groups: true }),
     ...(values.zones && { zones: true }),
   };
   for (let seed = first; seed < first + runs; seed++) {
@@ -85,6 +88,7 @@ function again(seed: number): string {
     seed,
     ...given.map((name) => `--${name} ${values[name]}`),
     ...(values.upgrades ? ['--upgrades'] : []),
+    ...(values.groups ? ['--groups'] : []),
     ...(values.zones ? ['--zones'] : []),
   ].join(' ');
 }
@@ -103,10 +107,10 @@ function tryAll(bug: PlantedBug): void {
 
 function lineOf(report: SimReport): string {
   const { seed, events, simulatedMs, committed, changes, reads, blocks, blockReads, keptBlocks, emptied } = report;
-  const { leaders, trace, violation } = report;
+  const { groups, decodedUnits, leaders, trace, violation } = report;
   const outcome = violation === undefined ? 'well' : `${violation.check} at event ${violation.atEvent}`;
   return (
     `seed ${seed}: ${outcome}; ${events} events, ${Math.round(simulatedMs / 1000)} s simulated, ${committed} entries, ` +
-    `${changes} changes and ${reads} reads answered, ${blocks} blocks written, ${blockReads} read, ${keptBlocks} kept, ${emptied} datanodes emptied, ${leaders} leaders, trace ${trace}`
+    `${changes} changes and ${reads} reads answered, ${blocks} blocks written, ${blockReads} read, ${keptBlocks} kept, ${groups} groups written, ${decodedUnits} units decoded, ${emptied} datanodes emptied, ${leaders} leaders, trace ${trace}`
   );
 }

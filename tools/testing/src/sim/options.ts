@@ -20,6 +20,8 @@ export interface SimOptions {
   readonly snapshots?: boolean;
   /** Clients make encryption zones. */
   readonly zones?: boolean;
+  /** Most files are erasure-coded, with five units. Then there are no quotas in bytes. Not drawn from the seed. */
+  readonly groups?: boolean;
   /** Many files ask for more replicas than there are datanodes, so their blocks can never be repaired. */
   readonly unsatisfiable?: boolean;
   /** The members begin with an older release, and the operator installs the new one on one machine after another. */
@@ -46,6 +48,9 @@ export interface SimReport {
   /** Number of completed blocks that are not empty, and number of blocks that clients have read. */
   readonly blocks: number;
   readonly blockReads: number;
+  /** Number of block groups that were completed, and of units that datanodes have decoded. */
+  readonly groups: number;
+  readonly decodedUnits: number;
   /** Number of blocks that only snapshots had for some time. */
   readonly keptBlocks: number;
   /** How often a leader reported that a datanode is decommissioned. */

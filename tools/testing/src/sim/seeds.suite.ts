@@ -16,12 +16,18 @@ export function testSeeds(first: number, last: number): void {
   for (let seed = first; seed <= last; seed++) test(`seed ${seed}`, () => void runsWell(seed, EVENTS));
 }
 
-/** The same for runs without datanodes, which have snapshots, and for runs with a rolling upgrade. */
+/** The same for runs without datanodes, which have snapshots, and for runs with block groups or a rolling upgrade. */
 export function testSeedsOfVariants(first: number, last: number): void {
   for (let seed = first; seed <= last; seed++) {
     test(`seed ${seed} with snapshots`, () => {
       const { violation } = simulate({ seed, events: EVENTS, datanodes: 0 });
       assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --datanodes 0`);
+    });
+
+    test(`seed ${seed} with block groups`, () => {
+      const { violation, groups } = simulate({ seed, events: EVENTS, groups: true });
+      assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --groups`);
+      assert.ok(groups > 0);
     });
 
     test(`seed ${seed} with an upgrade`, () => {

@@ -50,6 +50,8 @@ export function simulate(options: SimOptions, bugHooks: BugHooks = {}): SimRepor
     reads: world.clients.reduce((sum, { reads }) => sum + reads, 0),
     blocks: world.blockChecker.completedCount,
     blockReads: world.blockChecker.readCount,
+    groups: world.groupChecker.completedCount,
+    decodedUnits: world.groupChecker.decodedCount,
     keptBlocks: world.history.blocks.keptCount,
     emptied: world.leaving.emptied,
     leaders: leaders ?? world.raftChecker.leadersSeen,

@@ -1,5 +1,6 @@
 import type { SimOptions } from '../options.js';
 import type { BugHooks } from '../world/types.js';
+import { countUnitTwice, deleteAnyUnit, leaveOutSource, swapDecodedUnits } from './block-groups.js';
 import { dropEarlyReports, spareNothing, stopAtHopelessBlock, trustReports } from './block-maps.js';
 import { concatCached, trustUncached } from './caches.js';
 import {
@@ -36,6 +37,9 @@ export interface PlantedBug {
   readonly options: Partial<SimOptions>;
   readonly bugHooks: BugHooks;
 }
+
+/** Units get lost and come back. */
+const GROUP_FAULTS: Partial<SimOptions> = { groups: true, datanodes: 7, clients: 8, focus: ['crash a datanode'] };
 
 /** The bugs are planted from outside, between the parts of the product. The product itself has no switches for them. */
 export const PLANTED_BUGS: readonly PlantedBug[] = [
@@ -222,6 +226,30 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
       faultMs: 700,
     },
     bugHooks: { inside: stopAtHopelessBlock },
+  },
+  {
+    name: 'a unit is rebuilt under the wrong index by its datanode',
+    events: 200_000,
+    options: GROUP_FAULTS,
+    bugHooks: { decoded: swapDecodedUnits },
+  },
+  {
+    name: 'a unit is rebuilt under the wrong index because the order lacks a source',
+    events: 100_000,
+    options: GROUP_FAULTS,
+    bugHooks: { inside: leaveOutSource },
+  },
+  {
+    name: 'a unit with two copies is counted twice',
+    events: 100_000,
+    options: GROUP_FAULTS,
+    bugHooks: { inside: countUnitTwice },
+  },
+  {
+    name: 'the last copy of a unit is deleted as surplus',
+    events: 100_000,
+    options: GROUP_FAULTS,
+    bugHooks: { inside: deleteAnyUnit },
   },
   {
     name: 'renames are missing in the events',

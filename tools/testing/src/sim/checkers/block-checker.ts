@@ -1,14 +1,16 @@
 import type { BlockId } from '@rfs/base/ids';
+import { isStripedId } from '@rfs/protocol/erasure-coding';
 import { BlockCommandProto_Action as Action, type DatanodeCommandProto } from '@rfs/protocol/messages';
 import type { ModelBlock } from '../model/model-files.js';
 import { type SimReplica, settledState } from '../storage/replica.js';
 import { must } from '../world/failure.js';
 import type { Running, SimDatanode, SimServer, World } from '../world/types.js';
+import type { GroupChecker } from './group-checker.js';
 
 /** A disk may be lost only if each of its replicas has this many good copies on other datanodes. */
 const SPARE_REPLICAS = 2;
 
-/** Compares the blocks in the log with the bytes on the disks, whatever the namenodes assume. */
+/** Compares the blocks in the log with the bytes on the disks, whatever the namenodes assume. It leaves block groups to `GroupChecker`. */
 export class BlockChecker {
   /** The content of blocks that were complete at least once, up to the length that they had then. */
   private readonly contents = new Map<number, string>();
@@ -19,13 +21,15 @@ export class BlockChecker {
   /** What the writers have sent, by block and stamp. */
   private readonly sent = new Map<string, string>();
   private readonly world: World;
+  private readonly groups: GroupChecker;
   completedCount = 0;
   readCount = 0;
 
-  constructor(world: World) {
+  constructor(world: World, groups: GroupChecker) {
     this.world = world;
+    this.groups = groups;
     const { blocks } = world.history;
-    blocks.completed = (block) => this.completed(block);
+    blocks.completed = (block) => (block.file.isStriped ? groups.completed(block) : this.completed(block));
     blocks.cut = (block, keepBytes) => this.cut(block, keepBytes);
     blocks.copied = (block, copyId, keepBytes) => {
       this.cuts.set(copyId, keepBytes);
@@ -37,6 +41,10 @@ export class BlockChecker {
         'durability',
         () => `${blockText(block)} is given up; ${this.locationsOf(block.id)}`,
       );
+  }
+
+  private get replicated(): ModelBlock[] {
+    return [...this.world.history.blocks.byId.values()].filter(({ file }) => !file.isStriped);
   }
 
   /** The first bytes of a block that was complete at least once; undefined for other blocks. */
@@ -86,7 +94,8 @@ export class BlockChecker {
   /** A datanode is about to delete a replica, by order of a namenode. */
   deleting(node: SimDatanode, id: number, replica: SimReplica): void {
     const block = this.world.history.blocks.byId.get(id);
-    if (block === undefined || !isRight(block, replica)) return;
+    if (isStripedId(id as BlockId)) this.groups.deleting(node, id);
+    if (block === undefined || block.file.isStriped || !isRight(block, replica)) return;
     // While a block is being written, replicas may be newer than the log’s information about the block.
     const ahead = isOpen(block) ? this.countAhead(block, replica) : 0;
     must(
@@ -98,7 +107,8 @@ export class BlockChecker {
 
   /** Every acknowledged byte must be on at least one disk. */
   check(): void {
-    for (const block of this.world.history.blocks.byId.values()) {
+    this.groups.check();
+    for (const block of this.replicated) {
       if (isOpen(block)) this.checkOpen(block);
       else if (block.state === 'complete') this.checkRight(block);
     }
@@ -108,7 +118,7 @@ export class BlockChecker {
   checkKnown(server: SimServer): void {
     if (!server.isCurrent) return;
     this.checkCount(server);
-    for (const block of this.world.history.blocks.byId.values()) {
+    for (const block of this.replicated) {
       if (block.state !== 'complete') continue;
       const known = server.blocks.inspect(block.id as BlockId);
       must(
@@ -144,9 +154,9 @@ export class BlockChecker {
   /** Returns true when all replicas on the disk have enough copies elsewhere, so that the disk may be lost. */
   mayLose(node: SimDatanode): boolean {
     const { blocks } = this.world.history;
-    if (this.isLastExpectedLocation(node)) return false;
+    if (this.isLastExpectedLocation(node) || !this.groups.mayLose(node)) return false;
     for (const [id, replica] of node.replicas) {
-      if (!blocks.byId.has(id) || settledState(replica) === 'TEMPORARY') continue;
+      if (isStripedId(id as BlockId) || !blocks.byId.has(id) || settledState(replica) === 'TEMPORARY') continue;
       let others = 0;
       for (const other of this.world.datanodes) {
         const same = other === node || this.world.leaving.has(other) ? undefined : other.replicas.get(id);
@@ -162,6 +172,7 @@ export class BlockChecker {
    * HDFS, its file stays open without the datanode.
    */
   isLastExpectedLocation({ id: { datanodeUuid } }: SimDatanode): boolean {
+    if (this.groups.isWrittenTo(datanodeUuid)) return true;
     const exists = new Set(this.world.datanodes.map(({ id }) => id.datanodeUuid));
     for (const block of this.world.history.blocks.byId.values()) {
       if (!isOpen(block)) continue;
@@ -179,6 +190,7 @@ export class BlockChecker {
 
   /** Returns true when the datanode has the only current replica of a block that nobody completes. It cannot leave. */
   isTied(node: SimDatanode): boolean {
+    if (this.groups.isWrittenTo(node.id.datanodeUuid)) return true;
     const others = this.serving;
     return [...node.replicas.keys()].some((id) => {
       const block = this.world.history.blocks.byId.get(id);
@@ -191,10 +203,9 @@ export class BlockChecker {
    * Describes something that is still wrong when the cluster should have recovered; undefined when everything is right.
    */
   disorder(): string | undefined {
-    const { byId } = this.world.history.blocks;
     const { leaving } = this.world;
     const { serving } = this;
-    for (const block of byId.values()) {
+    for (const block of this.replicated) {
       if (this.isUnfinished(block)) continue;
       if (block.state !== 'complete') return `${blockText(block)} is ${block.state}: ${this.locationsOf(block.id)}`;
       const wanted = Math.min(block.file.replication, serving.length);
@@ -203,7 +214,11 @@ export class BlockChecker {
         return `${blockText(block)} has ${right} replicas, not ${wanted}: ${this.locationsOf(block.id)}`;
     }
     const leader = this.world.leader()?.running;
-    return this.mistaken() ?? (leader && (this.undone(leader) ?? leaving.unfinished(leader.server!)));
+    return (
+      this.groups.disorder(serving) ??
+      this.mistaken() ??
+      (leader && (this.undone(leader) ?? leaving.unfinished(leader.server!)))
+    );
   }
 
   /** Replicas that should not exist. Some of them are only found with the regular full reports. */
@@ -211,6 +226,7 @@ export class BlockChecker {
     const { byId } = this.world.history.blocks;
     for (const node of this.world.datanodes) {
       for (const [id, replica] of node.replicas) {
+        if (isStripedId(id as BlockId)) continue;
         const block = byId.get(id);
         if (block !== undefined && this.isUnfinished(block)) continue;
         if (block === undefined || !isRight(block, replica)) {
@@ -221,7 +237,7 @@ export class BlockChecker {
         must(replica.text === content, 'bytes', () => `${blockText(block)} is "${content}"; ${this.locationsOf(id)}`);
       }
     }
-    return undefined;
+    return this.groups.strays();
   }
 
   /** Where a namenode’s information about the replicas of complete blocks is wrong. */
@@ -233,7 +249,10 @@ export class BlockChecker {
       for (const block of history.blocks.byId.values()) {
         const { id } = block;
         if (this.isUnfinished(block)) continue;
-        const real = datanodes.filter((node) => this.isRightAt(block, node)).map((node) => node.id.datanodeUuid);
+        const holders = block.file.isStriped
+          ? this.groups.holdersOf(block)
+          : datanodes.filter((node) => this.isRightAt(block, node));
+        const real = holders.map((node) => node.id.datanodeUuid);
         const known = server.locationsOf(id);
         if (real.sort().join() !== known.sort().join()) {
           return `${server.name} knows block ${id} at ${known.join()}, and it is at ${real.join()}`;

@@ -75,6 +75,8 @@ const REMEMBERED: readonly number[] = [
   CommandKind.CREATE_ENCRYPTION_ZONE,
   CommandKind.START_REENCRYPTION,
   CommandKind.CANCEL_REENCRYPTION,
+  CommandKind.ADD_EC_POLICIES,
+  CommandKind.SET_EC_POLICY_STATE,
 ];
 /** For these kinds, the answer false is remembered too, because it means that the work has begun. */
 const ALSO_FALSE: readonly number[] = [CommandKind.TRUNCATE, CommandKind.RELEASE_LEASE];

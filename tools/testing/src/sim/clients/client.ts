@@ -7,16 +7,8 @@ import { must } from '../world/failure.js';
 import { SimProcess } from '../world/process.js';
 import type { Call, Reply, SimDatanode, World } from '../world/types.js';
 import { answerText, isChange, isKept, SUPERUSER, userOf } from './calls.js';
-import {
-  appendFile,
-  type Job,
-  joinFiles,
-  readFile,
-  readOldFile,
-  type Step,
-  truncateFile,
-  writeFile,
-} from './file-jobs.js';
+import { appendFile, joinFiles, readFile, readOldFile, truncateFile, writeFile } from './file-jobs.js';
+import type { Job, Step } from './steps.js';
 import { useToken } from './token-jobs.js';
 import { drawOperation, drawReplication, type Operation, PATHS } from './workload.js';
 

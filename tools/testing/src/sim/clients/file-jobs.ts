@@ -1,5 +1,5 @@
 import type { Random } from '@rfs/base/env';
-import { type Failure, isFailure } from '@rfs/base/failure';
+import { isFailure } from '@rfs/base/failure';
 import {
   CryptoProtocolVersionProto,
   type DatanodeInfoProto,
@@ -7,42 +7,12 @@ import {
   type LocatedBlockProto,
   type LocatedBlocksProto,
 } from '@rfs/protocol/messages';
-import type { ClientMethod } from '@rfs/protocol/service';
 import { blocksText } from '../model/model-files.js';
-import type { SimDatanode, World } from '../world/types.js';
-import { named } from './calls.js';
+import { SIM_POLICY } from '../model/model-groups.js';
+import type { SimDatanode } from '../world/types.js';
+import { enablePolicy, readGroup, writeGroup } from './group-jobs.js';
+import { ask, atDatanodes, type Block, blockOf, type Job, nodesOf, proto, type Worker } from './steps.js';
 import { drawLong } from './wild-calls.js';
-
-/** The next step of a client in a job that takes several steps. */
-export type Step =
-  | { readonly type: 'ask'; readonly method: ClientMethod; readonly request: unknown }
-  /** A read whose result is compared with what the log has for the path. */
-  | { readonly type: 'status'; readonly path: string; readonly coordinated: boolean }
-  | {
-      readonly type: 'datanodes';
-      readonly nodes: readonly SimDatanode[];
-      readonly work: (node: SimDatanode) => unknown;
-    }
-  /** Any namenode is asked to verify a delegation token. The result is undefined if it does not answer. */
-  | { readonly type: 'login'; readonly identifier: Uint8Array }
-  | { readonly type: 'pause'; readonly ms: number };
-export type Job<T = void> = Generator<Step, T, unknown>;
-
-/** The client that writes or reads. */
-export interface Worker {
-  readonly world: World;
-  readonly random: Random;
-  /** The client name that holds the leases. */
-  readonly holder: string;
-  /** The client with this name never sends anything again. */
-  die(): void;
-}
-
-interface Block {
-  readonly id: number;
-  readonly stamp: number;
-  readonly length: number;
-}
 
 /** The pipeline of a block that is being written. */
 interface Pipeline {
@@ -72,6 +42,7 @@ const APPEND_FLAG = 4;
 
 /** Creates a file and writes it (DFSOutputStream). */
 export function* writeFile(worker: Worker, path: string, replication: number, overwrites: boolean): Job {
+  const isStriped = worker.world.bounds.groups && worker.random.below(4) > 0;
   const request = {
     src: path,
     masked: { perm: 0o644 },
@@ -80,10 +51,14 @@ export function* writeFile(worker: Worker, path: string, replication: number, ov
     createParent: true,
     replication,
     blockSize: 1 << 20,
+    ...(isStriped && { ecPolicyName: SIM_POLICY.name }),
     cryptoProtocolVersion: [CryptoProtocolVersionProto.ENCRYPTION_ZONES],
   };
   const created = yield* ask<{ fs: { fileId: number } }>('create', request);
-  if (isFailure(created)) return;
+  if (isFailure(created)) {
+    if (isStriped && created.code === 'HadoopIllegalArgumentException') yield* enablePolicy();
+    return;
+  }
   worker.world.files.add(path);
   const blocks = worker.world.datanodes.length === 0 ? 0 : worker.random.below(3);
   yield* writeBlocks(worker, path, created.fs.fileId, undefined, blocks);
@@ -148,6 +123,10 @@ function* locate(src: string): Job<readonly LocatedBlockProto[] | undefined> {
 
 function* readBlocks(worker: Worker, blocks: readonly LocatedBlockProto[], beganMs: number): Job {
   for (const located of blocks) {
+    if (located.blockIndices !== undefined) {
+      yield* readGroup(worker, located);
+      continue;
+    }
     const { id, stamp, length } = blockOf(located);
     for (const node of nodesOf(worker.world, located.locs)) {
       const [text] = (yield* atDatanodes([node], ({ work }) => work.read({ id, stamp }, length))) as [
@@ -195,6 +174,7 @@ function* newBlock(worker: Worker, src: string, fileId: number, previous: Block 
       yield { type: 'pause', ms: PAUSE_MS };
       continue;
     }
+    if (added.block.blockIndices !== undefined) return yield* writeGroup(worker, added.block);
     const block = blockOf(added.block);
     const nodes = nodesOf(worker.world, added.block.locs);
     const made = yield* atDatanodes(nodes, ({ work }) => work.create(block));
@@ -309,26 +289,6 @@ function* renew(
     return true;
   }
   return false;
-}
-
-function* ask<T>(method: ClientMethod, request: unknown): Job<T | Failure> {
-  return (yield { type: 'ask', method, request }) as T | Failure;
-}
-
-function* atDatanodes(nodes: readonly SimDatanode[], work: (node: SimDatanode) => unknown): Job<readonly unknown[]> {
-  return (yield { type: 'datanodes', nodes, work }) as readonly unknown[];
-}
-
-function blockOf({ b }: LocatedBlockProto): Block {
-  return { id: b.blockId, stamp: b.generationStamp, length: b.numBytes ?? 0 };
-}
-
-function nodesOf(world: World, locs: readonly DatanodeInfoProto[]): SimDatanode[] {
-  return locs.map(({ id }) => world.datanodeAt(id.ipAddr));
-}
-
-function proto({ id, stamp, length }: Block) {
-  return named(id, stamp, length);
 }
 
 function bytes(random: Random): string {

@@ -3,7 +3,7 @@ import type { TokenProto } from '@rfs/protocol/messages';
 import type { ValidToken } from '@rfs/protocol/tokens';
 import { must } from '../world/failure.js';
 import { SUPERUSER } from './calls.js';
-import type { Job } from './file-jobs.js';
+import type { Job } from './steps.js';
 
 /** Gets a delegation token, renews it and cancels it. Any namenode must know at once of each step. */
 export function* useToken(): Job {

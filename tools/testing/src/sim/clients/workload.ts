@@ -47,6 +47,8 @@ export interface Bounds {
   readonly snapshots: boolean;
   /** Clients make encryption zones and re-encrypt them. */
   readonly zones: boolean;
+  /** Most files are erasure-coded. */
+  readonly groups: boolean;
   /** The lowest and the highest replication factor of files. */
   readonly replication: readonly [number, number];
   /** Every second file instead asks for more replicas than there are datanodes. */
@@ -239,9 +241,9 @@ function drawPolicy(random: Random, { path }: Subject): Asked {
   return { method: 'setStoragePolicy', request: { src, policyName: pick(random, POLICIES) } };
 }
 
-/** The model does not know how many bytes quotas count for blocks that only snapshots have. */
-function limitsBytes({ writes, snapshots }: Bounds): boolean {
-  return !writes || !snapshots;
+/** The model does not know how many bytes quotas count for blocks that only snapshots have, and for parity. */
+function limitsBytes({ writes, snapshots, groups }: Bounds): boolean {
+  return !groups && (!writes || !snapshots);
 }
 
 /** Usually removes the quota, so that there is room for other changes. */

@@ -150,6 +150,7 @@ export class Nemesis {
     if (node === undefined || server === undefined || node.replicas.size === 0) return;
     const [id, { stamp, text }] = [...node.replicas][this.random.below(node.replicas.size)]!;
     const block = { id: id as BlockId, stamp: stamp as GenerationStamp, lengthBytes: text.length };
+    this.world.groupChecker.excuse(id);
     server.blocks.reportBadBlock(block, node.id.datanodeUuid, '');
   }
 

@@ -1,5 +1,5 @@
 import type { LogIndex, Term } from '@rfs/base/ids';
-import type { BlockManager } from '@rfs/namenode/blocks';
+import type { BlockManager, Datanode } from '@rfs/namenode/blocks';
 import type { Journal } from '@rfs/namenode/consensus/journal';
 import type { LogEntry, Membership, PeerId, RaftCore } from '@rfs/namenode/consensus/raft';
 import type { Replicator } from '@rfs/namenode/consensus/replicator';
@@ -80,4 +80,14 @@ export function copyOnWriteOf(machine: StateMachine): InnerCopyOnWrite {
 interface InnerCopyOnWrite {
   preserve: () => undefined;
   preserveRemovedBlock: () => boolean;
+}
+
+/** The part of a block manager that adds a good replica to the sets of a block group's units. */
+export function unitCountsOf(blocks: BlockManager): { live: number; add: (unit: number, bits: number) => void } {
+  return (blocks as unknown as { redundancy: { units: ReturnType<typeof unitCountsOf> } }).redundancy.units;
+}
+
+/** The part of a block manager that checks a deletion again before it is sent. */
+export function dispatcherOf(blocks: BlockManager): { isStillInvalid: (datanode: Datanode, id: number) => boolean } {
+  return (blocks.datanodeHandler as unknown as { dispatcher: ReturnType<typeof dispatcherOf> }).dispatcher;
 }

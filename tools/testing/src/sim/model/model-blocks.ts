@@ -1,4 +1,5 @@
 import type { CommandKind, CommandMessage, CommandKind as Kind } from '@rfs/namenode/namespace';
+import { groupId } from '@rfs/protocol/erasure-coding';
 import { lengthOf, type ModelBlock, type ModelNode } from './model-files.js';
 import { hasRoomFor, reservedBy } from './model-quotas.js';
 
@@ -57,7 +58,9 @@ export class ModelBlocks {
       const length = last.state === 'committed' ? last.lengthBytes : (m.previous.lengthBytes ?? 0);
       this.commit(last, length, isMinimal(m.minimal, last, length));
     }
-    const block: ModelBlock = { id: this.nextBlock++, stamp: this.nextStamp++, lengthBytes: 0, state: 'open', file };
+    const next = this.nextBlock++;
+    const id = file.isStriped ? groupId(next - FIRST_BLOCK + 1) : next;
+    const block: ModelBlock = { id, stamp: this.nextStamp++, lengthBytes: 0, state: 'open', file };
     file.blocks.push(block);
     this.byId.set(block.id, block);
     file.expected = m.targets;
@@ -98,7 +101,7 @@ export class ModelBlocks {
 
   abandonBlock(file: ModelNode | undefined, m: Message<typeof Kind.ABANDON_BLOCK>): string {
     if (file === undefined || file.holder !== m.clientName) return REFUSED;
-    if (ends(file).last?.id !== m.block.blockId || file.copyId > 0) return 'true';
+    if (ends(file).last?.id !== m.block.blockId || file.copyId > 0 || file.isStriped) return 'true';
     this.removeLast(file);
     file.expected = [];
     file.recoveryStamp = 0;
@@ -121,6 +124,7 @@ export class ModelBlocks {
 
   append(file: ModelNode | undefined, m: Message<typeof Kind.APPEND>): string {
     if (file === undefined || file.children !== undefined || file.holder !== undefined) return REFUSED;
+    if (file.isStriped && (m.flags & NEW_BLOCK) === 0) return REFUSED;
     const { last } = ends(file);
     if (last !== undefined) {
       if (last.state !== 'complete' || !same(m.lastBlock, last) || m.sufficientlyReplicated !== true) return REFUSED;
@@ -134,7 +138,7 @@ export class ModelBlocks {
   }
 
   truncate(file: ModelNode | undefined, m: Message<typeof Kind.TRUNCATE>, nowMs: number): string {
-    if (file === undefined || file.children !== undefined) return REFUSED;
+    if (file === undefined || file.children !== undefined || file.isStriped) return REFUSED;
     const { last } = ends(file);
     const wanted = m.newLengthBytes;
     let end = lengthOf(file);

@@ -26,6 +26,8 @@ export interface ModelNode {
   /** The client that writes the file; undefined for closed files and for directories. */
   holder: string | undefined;
   replication: number;
+  /** The file has block groups. Its replication is 1. */
+  isStriped: boolean;
   readonly blockSizeBytes: number;
   readonly blocks: ModelBlock[];
   /** For an open file: the storages where the last block is expected, and the stamp of its recovery. */
@@ -99,6 +101,7 @@ function newNode(
     mtimeMs: 0,
     holder: undefined,
     replication: 0,
+    isStriped: false,
     blockSizeBytes,
     blocks: [],
     expected: [],

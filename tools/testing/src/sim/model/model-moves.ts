@@ -92,6 +92,7 @@ export function concat(
     if (!may(caller, last, READ) || !mayTake(caller, source)) return undefined;
     if (last.children !== undefined || last.holder !== undefined || last.blocks.length === 0) return undefined;
     if (last.blockSizeBytes > file.blockSizeBytes || isHeldBack(last)) return undefined;
+    if (last.isStriped !== file.isStriped) return undefined;
     growth.add(policyOf(file), reservedOf(last), file.replication);
     growth.add(policyOf(last), -reservedOf(last), last.replication);
   }

@@ -37,6 +37,8 @@ export class ModelFiles {
   readonly blocks = new ModelBlocks(this.snapshots.hasBlock);
   /** The owner of a directory may set quotas on its subdirectories (dfs.permissions.allow.owner.set.quota). */
   private ownersSetQuota = false;
+  /** The state of the one erasure coding policy that clients add. */
+  private ecPolicy: 'unknown' | 'added' | 'enabled' = 'unknown';
   /** Safe mode is on: changes are refused. */
   isSafe = false;
 
@@ -161,6 +163,13 @@ export class ModelFiles {
         node.policy = policyId;
         return saved(node);
       }
+      case CommandKind.ADD_EC_POLICIES:
+        if (this.ecPolicy === 'unknown') this.ecPolicy = 'added';
+        return 'true';
+      case CommandKind.SET_EC_POLICY_STATE:
+        if (this.ecPolicy === 'unknown') return REFUSED;
+        this.ecPolicy = 'enabled';
+        return 'true';
       case CommandKind.SET_REPLICATION:
         return this.setReplication(caller, message as Message<typeof kind>);
       default: {
@@ -238,6 +247,8 @@ export class ModelFiles {
     if (!mayWalk(caller, to) || !mayMake(caller, to)) return REFUSED;
     if (replaced === undefined ? !this.mayAdd(caller, to) : !this.mayReplace(caller, replaced, flags)) return REFUSED;
     if (replication < 1 || replication > MAX_REPLICAS || blockSizeBytes < MIN_BLOCK_BYTES) return REFUSED;
+    const isStriped = command.ecPolicyName !== undefined;
+    if (isStriped && this.ecPolicy !== 'enabled') return REFUSED;
     if (!fitsZone(to.above.at(-1)!, command)) return REFUSED;
     if (replaced !== undefined) this.removeNode(replaced);
     const parent = this.makeAbove(caller, to, to.above.at(-1)!.mode);
@@ -246,7 +257,8 @@ export class ModelFiles {
     file.mtimeMs = this.timeMs;
     file.holder = clientName;
     file.edek = zoneOf(parent) && edekText(command.edek!);
-    file.replication = replication;
+    file.isStriped = isStriped;
+    file.replication = isStriped ? 1 : replication;
     put(parent, to.names.at(-1)!, file);
     this.files.set(file.id, file);
     return `file ${file.id}`;
@@ -334,7 +346,7 @@ export class ModelFiles {
     const { last, parent } = to;
     if (replication < 1 || replication > MAX_REPLICAS || !mayWalk(caller, to)) return REFUSED;
     if (last !== undefined && !may(caller, last, WRITE)) return REFUSED;
-    if (last === undefined || last.children !== undefined) return 'false';
+    if (last === undefined || last.children !== undefined || last.isStriped) return 'false';
     const [policy, bytes] = [policyOf(last), reservedOf(last)];
     const growth = new Growth().add(policy, bytes, replication).add(policy, -bytes, last.replication);
     if (!hasRoom(parent!, growth)) return REFUSED;

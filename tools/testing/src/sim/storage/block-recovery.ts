@@ -1,10 +1,13 @@
 import { isFailure } from '@rfs/base/failure';
+import type { BlockId } from '@rfs/base/ids';
 import { planRecovery } from '@rfs/datanode/recovery';
+import { NO_DATANODE, unitBytes, unitId, widthOf } from '@rfs/protocol/erasure-coding';
 import type {
   CommitBlockSynchronizationRequestProto,
   DatanodeIDProto,
   RecoveringBlockProto,
 } from '@rfs/protocol/messages';
+import { SIM_POLICY, STRIPE_BYTES } from '../model/model-groups.js';
 import type { SimDatanode, SimMember, World } from '../world/types.js';
 import type { RecoveryAnswer } from './replica-work.js';
 import { call } from './rpc.js';
@@ -36,12 +39,13 @@ export class SimBlockRecovery {
   run(): void {
     const { b, locs } = this.order.block;
     const nodes = locs.map(({ id }) => this.world.datanodeAt(id.ipAddr));
+    const ids = nodes.map((_node, i) => unitId(b.blockId as BlockId, this.order.blockIndices?.[i] ?? 0));
     const answers: (RecoveryAnswer | undefined)[] = [];
     let left = nodes.length;
     for (const [i, node] of nodes.entries()) {
       this.ask<RecoveryAnswer>(
         node,
-        ({ work }) => work.beginRecovery({ id: b.blockId, stamp: b.generationStamp }, this.order.newGenStamp),
+        ({ work }) => work.beginRecovery({ id: ids[i]!, stamp: b.generationStamp }, this.order.newGenStamp),
         (answer) => {
           answers[i] = answer;
           if (--left === 0) this.judge(nodes, answers);
@@ -64,7 +68,8 @@ export class SimBlockRecovery {
     }
     if (failed === nodes.length || (found > 0 && candidates.length === 0)) return;
     if (failed > 0 && candidates.every(({ info }) => info.originalState === 'RWR')) return;
-    if (candidates.length === 0) this.commit([], 0);
+    if (this.order.blockIndices !== undefined) this.updateGroup(candidates, failed);
+    else if (candidates.length === 0) this.commit([], 0);
     else this.update(candidates);
   }
 
@@ -87,7 +92,35 @@ export class SimBlockRecovery {
     }
   }
 
-  private commit(nodes: readonly SimDatanode[], newLength: number): void {
+  /** Keeps the whole stripes that enough units have (StripedBlockUtil.getSafeLength). */
+  private updateGroup(candidates: readonly Candidate[], failed: number): void {
+    const { newGenStamp, block } = this.order;
+    const { dataUnits, cellSizeBytes } = SIM_POLICY;
+    // The units that have not answered may make the group readable.
+    if (candidates.length < dataUnits && candidates.length + failed >= dataUnits) return;
+    const lengths = candidates.map(({ info }) => info.lengthBytes).sort((a, b) => b - a);
+    const groupBytes = Math.floor((lengths[dataUnits - 1] ?? 0) / cellSizeBytes) * STRIPE_BYTES;
+    if (groupBytes === 0) {
+      this.commit([], 0);
+      return;
+    }
+    const lengthBytes = unitBytes(SIM_POLICY, groupBytes, 0);
+    const participants = candidates.filter(({ info }) => info.lengthBytes >= lengthBytes);
+    const byUnit = new Array<SimDatanode | undefined>(widthOf(SIM_POLICY)).fill(undefined);
+    let left = participants.length;
+    for (const { node, info } of participants) {
+      this.ask<boolean>(
+        node,
+        ({ work }) => work.endRecovery(info.blockId, newGenStamp, info.lengthBytes, lengthBytes, info.blockId),
+        (done) => {
+          if (done === true) byUnit[block.b.blockId - info.blockId] = node;
+          if (--left === 0 && byUnit.filter(Boolean).length >= dataUnits) this.commit(byUnit, groupBytes);
+        },
+      );
+    }
+  }
+
+  private commit(nodes: readonly (SimDatanode | undefined)[], newLength: number): void {
     const active = this.active();
     if (active === undefined) return;
     const request: CommitBlockSynchronizationRequestProto = {
@@ -96,8 +129,8 @@ export class SimBlockRecovery {
       newLength,
       closeFile: true,
       deleteBlock: nodes.length === 0,
-      newTaragets: nodes.map((node): DatanodeIDProto => node.id),
-      newTargetStorages: nodes.map(({ volume }) => volume.storageId),
+      newTaragets: nodes.map((node): DatanodeIDProto => node?.id ?? NO_DATANODE),
+      newTargetStorages: nodes.map((node) => node?.volume.storageId ?? ''),
     };
     const { primary } = this;
     const process = primary.process!;

@@ -1,5 +1,7 @@
 import type { Datanode } from '@rfs/namenode/blocks';
 import { HostSet, NO_HOSTS } from '@rfs/namenode/datanodes';
+import { widthOf } from '@rfs/protocol/erasure-coding';
+import { SIM_POLICY } from '../model/model-groups.js';
 import { BLOCKS } from '../settings.js';
 import { must } from '../world/failure.js';
 import type { SimDatanode, SimMember, SimServer, World } from '../world/types.js';
@@ -31,7 +33,8 @@ export class DatanodeAdmin {
   begin(node: SimDatanode): void {
     const { world, excluded } = this;
     const serving = world.datanodes.length - excluded.size;
-    if (excluded.has(node) || serving <= world.bounds.replication[1]) return;
+    const { groups, replication } = world.bounds;
+    if (excluded.has(node) || serving <= (groups ? widthOf(SIM_POLICY) : replication[1])) return;
     this.list(node, true);
     world.scheduler.after(world.random.below(BACK_MS), () => this.haveBack(node));
   }
@@ -117,7 +120,9 @@ export class DatanodeAdmin {
     const others = datanodes.filter(({ id }) => serving.has(id.datanodeUuid));
     // Replicas that were lost with a disk still count until the namenode notices that their datanode is gone.
     const unnoticed = serving.size - others.length;
+    if (unnoticed === 0) this.world.groupChecker.checkSpared(node, others);
     for (const block of history.blocks.byId.values()) {
+      if (block.file.isStriped) continue;
       if (block.state !== 'complete' || !blockChecker.isRightAt(block, node)) continue;
       const count = others.filter((other) => blockChecker.isRightAt(block, other)).length;
       const wanted = Math.min(block.file.replication, BLOCKS.defaultReplication) - unnoticed;

@@ -17,6 +17,7 @@ import { must, Violation } from '../world/failure.js';
 import { type ClockFaults, SimProcess } from '../world/process.js';
 import type { HeartbeatStatus, SimDatanode, World } from '../world/types.js';
 import { SimBlockRecovery } from './block-recovery.js';
+import { decodeUnits } from './group-reconstruction.js';
 import { NamenodeLink, replicaInfo } from './namenode-link.js';
 import { afterRestart, type BlockName, type SimReplica, settledState } from './replica.js';
 import { type ReplicaListener, ReplicaWork } from './replica-work.js';
@@ -102,6 +103,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
 
   loseDisk(): void {
     this.crash();
+    for (const id of this.replicas.keys()) this.world.groupChecker.excuse(id);
     this.replicas.clear();
     this.uuid = `${this.uuid.split('.')[0]}.${++this.disks}`;
     this.volume = { storageId: `DS-${this.uuid}`, storageType: 'DISK' };
@@ -183,6 +185,10 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
     if (command.cmdType === CommandType.BlockRecoveryCommand) {
       for (const order of command.recoveryCmd?.blocks ?? []) {
         new SimBlockRecovery(this.world, this, order, () => this.choice.active?.member).run();
+      }
+    } else if (command.cmdType === CommandType.BlockECReconstructionCommand) {
+      for (const order of command.blkECReconstructionCmd?.blockECReconstructioninfo ?? []) {
+        decodeUnits(this.world, this, order, (unit, text, to) => this.copy(unit, text, to));
       }
     } else if (command.cmdType === CommandType.BlockCommand && command.blkCmd !== undefined) {
       this.blockCommand(command.blkCmd);

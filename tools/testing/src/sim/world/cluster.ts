@@ -6,6 +6,7 @@ import { failure } from '@rfs/protocol/exceptions';
 import { NO_STATE_ID } from '@rfs/protocol/service';
 import { BlockChecker } from '../checkers/block-checker.js';
 import { EventChecker } from '../checkers/event-checker.js';
+import { GroupChecker } from '../checkers/group-checker.js';
 import { History } from '../checkers/history.js';
 import { LeaseChecker } from '../checkers/lease-checker.js';
 import { RaftChecker } from '../checkers/raft-checker.js';
@@ -50,6 +51,7 @@ export class SimCluster implements World {
   readonly datanodes: SimDatanode[] = [];
   readonly clients: SimClient[] = [];
   readonly blockChecker: BlockChecker;
+  readonly groupChecker = new GroupChecker(this);
   private readonly eventChecker = new EventChecker();
   readonly operator: Operator;
   readonly upgrade: Upgrade;
@@ -81,7 +83,8 @@ export class SimCluster implements World {
       this.members.push(new MemberMachine(this, endpoint, endpoint >= count - journalNodes));
     }
     this.upgrade = new Upgrade(this, options.upgrades === true);
-    const datanodes = options.datanodes ?? 3 + shape.below(4);
+    const groups = options.groups === true;
+    const datanodes = options.datanodes ?? (groups ? 5 : 3) + shape.below(4);
     // If disks may be lost, every block needs two replicas in addition to the one that is lost.
     const replication: Bounds['replication'] = this.losesDisks ? [3, 4] : [1, 3];
     const snapshots = options.snapshots ?? (datanodes === 0 || this.random.fork('snapshots').below(2) === 0);
@@ -89,8 +92,8 @@ export class SimCluster implements World {
     this.capturesOpenFiles = this.random.fork('open files').below(4) === 0;
     const zones = options.zones ?? this.random.fork('zones').below(3) === 0;
     this.kms = zones ? new SimKms(this.random.fork('kms')) : undefined;
-    this.bounds = { writes: datanodes > 0, snapshots, zones, replication, unsatisfiable };
-    this.blockChecker = new BlockChecker(this);
+    this.bounds = { writes: datanodes > 0, snapshots, zones, groups, replication, unsatisfiable };
+    this.blockChecker = new BlockChecker(this, this.groupChecker);
     const all = this.members.map(({ member }) => member);
     const initialMembers = (options.beginsAlone ?? shape.below(5) === 0) ? all.slice(0, 1) : all;
     this.operator = new Operator(this, initialMembers);

@@ -47,6 +47,7 @@ export interface World {
   readonly leases: LeaseCheckerView;
   readonly datanodes: SimDatanode[];
   readonly blockChecker: BlockCheckerView;
+  readonly groupChecker: GroupCheckerView;
   readonly operator: OperatorView;
   readonly upgrade: UpgradeView;
   readonly leaving: DatanodeAdminView;
@@ -228,6 +229,13 @@ interface BlockCheckerView {
   isRightAt(block: ModelBlock, node: SimDatanode): boolean;
 }
 
+/** What the other parts use of `GroupChecker`. */
+interface GroupCheckerView {
+  decoded(): void;
+  excuse(id: number): void;
+  checkSpared(node: SimDatanode, others: readonly SimDatanode[]): void;
+}
+
 /** What the other parts use of `LeaseChecker`. */
 interface LeaseCheckerView {
   inspect(leader: SimMember, term: number): void;
@@ -297,6 +305,8 @@ export interface BugHooks {
   readonly copied?: (store: ImageStore) => ImageStore;
   /** A read returns the state id from when the call arrived, not from when it was carried out. */
   readonly stateIdOnArrival?: boolean;
+  /** Changes the order of the units that a datanode has decoded, before it sends them to their targets. */
+  readonly decoded?: (texts: string[]) => void;
   /** A member that lost its disk comes back with its old Raft id. */
   readonly keepsName?: boolean;
 }

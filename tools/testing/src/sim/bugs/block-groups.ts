@@ -1,0 +1,55 @@
+import { isFailure } from '@rfs/base/failure';
+import type { BlockId } from '@rfs/base/ids';
+import { owningBlockId } from '@rfs/protocol/erasure-coding';
+import { dispatcherOf, unitCountsOf } from '../members/inside.js';
+import type { SimMember } from '../world/types.js';
+
+/** A datanode sends each decoded unit to the target of another one. */
+export function swapDecodedUnits(texts: string[]): void {
+  texts.reverse();
+}
+
+/** Leaves a source out of each order, as HDFS did with busy ones. The datanode takes its unit for lost (HDFS-14768). */
+export function leaveOutSource({ running }: SimMember): void {
+  const service = running?.server?.services.datanodes;
+  if (service === undefined) return;
+  const heartbeat = service.heartbeat.bind(service);
+  service.heartbeat = (request, address) => {
+    const answer = heartbeat(request, address);
+    for (const { blkECReconstructionCmd: command } of isFailure(answer) ? [] : answer.cmds) {
+      for (const order of command?.blockECReconstructioninfo ?? []) {
+        const sourceDnInfos = { datanodes: order.sourceDnInfos.datanodes.slice(1) };
+        Object.assign(order, { sourceDnInfos, liveBlockIndices: order.liveBlockIndices.slice(1) });
+      }
+    }
+    return answer;
+  };
+}
+
+/** Takes the second copy of a unit for another unit. */
+export function countUnitTwice({ running }: SimMember): void {
+  const blocks = running?.server?.blocks;
+  if (blocks === undefined) return;
+  const counts = unitCountsOf(blocks);
+  const add = counts.add.bind(counts);
+  counts.add = (unit, bits) => add((counts.live & unit) === 0 ? unit : unit === 1 ? 2 : unit >> 1, bits);
+}
+
+/** When a group has too many replicas, deletes any of them, as if they were copies of each other. */
+export function deleteAnyUnit({ running }: SimMember): void {
+  const blocks = running?.server?.blocks;
+  if (blocks === undefined) return;
+  const dispatcher = dispatcherOf(blocks);
+  const isStillInvalid = dispatcher.isStillInvalid.bind(dispatcher);
+  const chosen = new Set<number>();
+  dispatcher.isStillInvalid = (datanode, id) => {
+    if (chosen.delete(id)) return true;
+    if (!isStillInvalid(datanode, id)) return false;
+    const group = blocks.inspect(owningBlockId(id as BlockId));
+    const other = group?.replicas.find((replica) => replica.good && replica.id !== id);
+    if (group === undefined || other === undefined) return true;
+    chosen.add(other.id);
+    other.storage.datanode.invalidates.push(other.id, group.stamp);
+    return false;
+  };
+}

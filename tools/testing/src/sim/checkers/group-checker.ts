@@ -1,0 +1,175 @@
+import type { BlockId } from '@rfs/base/ids';
+import { isStripedId, owningBlockId, usedDataUnits } from '@rfs/protocol/erasure-coding';
+import type { ModelBlock } from '../model/model-files.js';
+import { type ModelUnit, SIM_POLICY, unitsOf, unitText } from '../model/model-groups.js';
+import { settledState } from '../storage/replica.js';
+import { must } from '../world/failure.js';
+import type { SimDatanode, World } from '../world/types.js';
+
+/** Compares the block groups in the log with the units on the disks, whatever the namenodes assume. */
+export class GroupChecker {
+  completedCount = 0;
+  decodedCount = 0;
+  private readonly world: World;
+  /** Units whose last copy may be deleted: one copy was reported as damaged, or was lost with a disk. */
+  private readonly excused = new Set<number>();
+
+  constructor(world: World) {
+    this.world = world;
+  }
+
+  completed(group: ModelBlock): void {
+    this.completedCount++;
+    this.checkReadable(group);
+  }
+
+  decoded(): void {
+    this.decodedCount++;
+  }
+
+  excuse(id: number): void {
+    this.excused.add(id);
+  }
+
+  /** Every complete group can be decoded, and each of its units has the right bytes. */
+  check(): void {
+    for (const group of this.groups) if (group.state === 'complete') this.checkReadable(group);
+  }
+
+  /** A datanode is about to delete a unit, by order of a namenode. Other units are no substitute for it. */
+  deleting(node: SimDatanode, id: number): void {
+    const group = this.groupOf(id);
+    const unit = group?.state === 'complete' ? unitIn(group, id) : undefined;
+    if (unit === undefined || !isRightAt(group!, unit, node) || this.excused.has(id)) return;
+    must(
+      this.world.datanodes.some((other) => other !== node && isRightAt(group!, unit, other)),
+      'last replica',
+      () => `${node.id.datanodeUuid} deletes the last copy of unit ${unit.index} of ${this.describe(group!)}`,
+    );
+  }
+
+  /** A leader says that `node` is decommissioned, so each of its units must be on one of `others`. */
+  checkSpared(node: SimDatanode, others: readonly SimDatanode[]): void {
+    for (const group of this.groups) {
+      if (group.state !== 'complete') continue;
+      const left = rightUnits(group, others).map(({ id }) => id);
+      const lost = rightUnits(group, [node]).find(({ id }) => !left.includes(id) && !this.excused.has(id));
+      must(
+        !lost,
+        'decommission',
+        () => `only ${node.id.datanodeUuid} has unit ${lost?.index} of ${this.describe(group)}`,
+      );
+    }
+  }
+
+  /** True when each group on the disk can do without it, and without one more unit. */
+  mayLose(node: SimDatanode): boolean {
+    const others = this.world.datanodes.filter((other) => other !== node && !this.world.leaving.has(other));
+    return this.groups.every(
+      (group) => rightUnits(group, [node]).length === 0 || rightUnits(group, others).length > minimumOf(group),
+    );
+  }
+
+  /** True when a group that is not complete was sent to the datanode. Its recovery may need the datanode. */
+  isWrittenTo(uuid: string): boolean {
+    const node = this.world.datanodes.find(({ id }) => id.datanodeUuid === uuid);
+    return this.groups.some(
+      ({ id, state, file }) =>
+        state !== 'complete' &&
+        (file.expected.some(({ datanodeUuid }) => datanodeUuid === uuid) ||
+          [...(node?.replicas.keys() ?? [])].some((unit) => owningBlockId(unit as BlockId) === id)),
+    );
+  }
+
+  /** The datanode of each right copy of a unit. */
+  holdersOf(group: ModelBlock): SimDatanode[] {
+    return this.world.datanodes.flatMap((node) => rightUnits(group, [node]).map(() => node));
+  }
+
+  /** After the faults, each unit must be on exactly one of the `serving` datanodes, and each on another one. */
+  disorder(serving: readonly SimDatanode[]): string | undefined {
+    for (const group of this.groups) {
+      if (this.isUnfinished(group)) continue;
+      const wanted = unitsOf(group.id, group.lengthBytes).length;
+      const holders = this.holdersOf(group).filter((node) => serving.includes(node));
+      const counts = [rightUnits(group, serving).length, holders.length, new Set(holders).size];
+      if (group.state !== 'complete' || counts.some((count) => count !== wanted)) return this.describe(group);
+    }
+    return undefined;
+  }
+
+  /** Units that should not exist. */
+  strays(): string | undefined {
+    for (const node of this.world.datanodes) {
+      for (const [id, { state, stamp }] of node.replicas) {
+        const group = this.groupOf(id);
+        if (!isStripedId(id as BlockId) || (group !== undefined && this.isUnfinished(group))) continue;
+        const unit = group && unitIn(group, id);
+        if (unit !== undefined && isRightAt(group!, unit, node)) continue;
+        return `${node.id.datanodeUuid} keeps ${state} ${id}_${stamp} of ${group ? this.describe(group) : 'no group'}`;
+      }
+    }
+    return undefined;
+  }
+
+  private get groups(): ModelBlock[] {
+    const { bounds, history } = this.world;
+    return bounds.groups ? [...history.blocks.byId.values()].filter(({ file }) => file.isStriped) : [];
+  }
+
+  private groupOf(unit: number): ModelBlock | undefined {
+    return this.world.history.blocks.byId.get(owningBlockId(unit as BlockId));
+  }
+
+  /** Its file was deleted while it was being written, and only snapshots have it. Nobody completes it. */
+  private isUnfinished({ id, state }: ModelBlock): boolean {
+    return state !== 'complete' && this.world.history.blocks.kept.has(id);
+  }
+
+  private checkReadable(group: ModelBlock): void {
+    const { datanodes } = this.world;
+    must(
+      rightUnits(group, datanodes).length >= minimumOf(group),
+      'durability',
+      () => `too few units: ${this.describe(group)}`,
+    );
+    for (const node of datanodes) {
+      for (const { id, lengthBytes } of rightUnits(group, [node])) {
+        const { text } = node.replicas.get(id)!;
+        must(
+          text === unitText(id, lengthBytes),
+          'bytes',
+          () => `unit ${id} at ${node.id.datanodeUuid} is "${text.slice(0, 20)}"`,
+        );
+      }
+    }
+  }
+
+  private describe({ id, stamp, lengthBytes, state }: ModelBlock): string {
+    const places = this.world.datanodes.map((node) => {
+      const units = [...node.replicas]
+        .filter(([unit]) => owningBlockId(unit as BlockId) === id)
+        .map(([unit, replica]) => `unit ${id - unit} ${replica.state} ${replica.stamp} ${replica.text.length}`);
+      return `${node.id.datanodeUuid}${node.isOn ? '' : ' (down)'} [${units.join(', ')}]`;
+    });
+    return `${state} group ${id}_${stamp} of ${lengthBytes} bytes: ${places.join(', ')}`;
+  }
+}
+
+function minimumOf({ lengthBytes }: ModelBlock): number {
+  return usedDataUnits(SIM_POLICY, lengthBytes);
+}
+
+function unitIn(group: ModelBlock, id: number): ModelUnit | undefined {
+  return unitsOf(group.id, group.lengthBytes).find((unit) => unit.id === id);
+}
+
+/** The units of which at least one of the datanodes has a right copy. */
+function rightUnits(group: ModelBlock, nodes: readonly SimDatanode[]): ModelUnit[] {
+  return unitsOf(group.id, group.lengthBytes).filter((unit) => nodes.some((node) => isRightAt(group, unit, node)));
+}
+
+function isRightAt({ stamp }: ModelBlock, { id, lengthBytes }: ModelUnit, { replicas }: SimDatanode): boolean {
+  const replica = replicas.get(id);
+  return replica?.stamp === stamp && replica.text.length === lengthBytes && settledState(replica) === 'FINALIZED';
+}

@@ -1,0 +1,60 @@
+import type { Random } from '@rfs/base/env';
+import type { Failure } from '@rfs/base/failure';
+import type { DatanodeInfoProto, LocatedBlockProto } from '@rfs/protocol/messages';
+import type { ClientMethod } from '@rfs/protocol/service';
+import type { SimDatanode, World } from '../world/types.js';
+import { named } from './calls.js';
+
+/** The next step of a client in a job that takes several steps. */
+export type Step =
+  | { readonly type: 'ask'; readonly method: ClientMethod; readonly request: unknown }
+  /** A read whose result is compared with what the log has for the path. */
+  | { readonly type: 'status'; readonly path: string; readonly coordinated: boolean }
+  | {
+      readonly type: 'datanodes';
+      readonly nodes: readonly SimDatanode[];
+      readonly work: (node: SimDatanode) => unknown;
+    }
+  /** Any namenode is asked to verify a delegation token. The result is undefined if it does not answer. */
+  | { readonly type: 'login'; readonly identifier: Uint8Array }
+  | { readonly type: 'pause'; readonly ms: number };
+export type Job<T = void> = Generator<Step, T, unknown>;
+
+/** The client that writes or reads. */
+export interface Worker {
+  readonly world: World;
+  readonly random: Random;
+  /** The client name that holds the leases. */
+  readonly holder: string;
+  /** The client with this name never sends anything again. */
+  die(): void;
+}
+
+export interface Block {
+  readonly id: number;
+  readonly stamp: number;
+  readonly length: number;
+}
+
+export function* ask<T>(method: ClientMethod, request: unknown): Job<T | Failure> {
+  return (yield { type: 'ask', method, request }) as T | Failure;
+}
+
+export function* atDatanodes(
+  nodes: readonly SimDatanode[],
+  work: (node: SimDatanode) => unknown,
+): Job<readonly unknown[]> {
+  return (yield { type: 'datanodes', nodes, work }) as readonly unknown[];
+}
+
+export function blockOf({ b }: LocatedBlockProto): Block {
+  return { id: b.blockId, stamp: b.generationStamp, length: b.numBytes ?? 0 };
+}
+
+export function nodesOf(world: World, locs: readonly DatanodeInfoProto[]): SimDatanode[] {
+  return locs.map(({ id }) => world.datanodeAt(id.ipAddr));
+}
+
+export function proto({ id, stamp, length }: Block) {
+  return named(id, stamp, length);
+}
