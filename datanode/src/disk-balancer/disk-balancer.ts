@@ -1,7 +1,8 @@
+import { Throttle } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
 import { ScanPacer } from '../scanner/index.js';
 import { blockText, type Volume } from '../store/index.js';
-import { moveBetweenVolumes, Throttle, type TransferService } from '../transfer/index.js';
+import { moveBetweenVolumes, type TransferService } from '../transfer/index.js';
 import { isUneven, targetFor } from './plan.js';
 
 /** The time between two looks at volumes that are even, or that could not be made so. */

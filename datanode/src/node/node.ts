@@ -8,6 +8,7 @@ import {
   datanodeOptions as options,
   settingsOf,
 } from '@rfs/base/config';
+import { Throttle } from '@rfs/base/env';
 import { sitePolicyOf } from '@rfs/base/http';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { Metrics, openProcessMetrics } from '@rfs/base/metrics';
@@ -46,7 +47,6 @@ import {
   RemoteUnits,
   SegmentPool,
   ShortCircuitRegistry,
-  Throttle,
   type TransferCounters,
   TransferServer,
 } from '../transfer/index.js';

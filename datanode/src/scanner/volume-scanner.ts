@@ -1,8 +1,8 @@
 import type { Clock } from '@rfs/base/env';
+import { Throttle } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import type { Block, ReplicaStore, Volume } from '../store/index.js';
-import { Throttle } from '../transfer/index.js';
 import type { ScanCounters } from './counters.js';
 import { type Cursor, newCursor, readCursor, writeCursor } from './cursor.js';
 import { ScanPacer } from './pacer.js';

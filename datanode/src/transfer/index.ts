@@ -10,7 +10,6 @@ export { TransferServer } from './server.js';
 export type { TransferCounters, TransferService, TransferSettings } from './service.js';
 export { DomainServer } from './short-circuit/domain-server.js';
 export { ShortCircuitRegistry } from './short-circuit/registry.js';
-export { Throttle } from './throttle.js';
 export { Connection, type TransferContext } from './wire/connection.js';
 export { Connections } from './wire/connections.js';
 export { listenOnDomainSocket } from './wire/domain-socket.js';

@@ -1,4 +1,4 @@
-import type { Clock } from '@rfs/base/env';
+import type { Clock, Throttle } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import type { Tracer } from '@rfs/base/tracing';
@@ -7,7 +7,6 @@ import type { Block, ReplicaStore, Volume } from '../store/index.js';
 import type { AccessControl } from './access.js';
 import type { RemoteUnits } from './groups/remote-units.js';
 import type { PeerLatencies } from './receiving/peer-latencies.js';
-import type { Throttle } from './throttle.js';
 import type { TransferContext } from './wire/connection.js';
 
 export interface TransferSettings {

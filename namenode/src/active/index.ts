@@ -5,5 +5,6 @@ export { LeaseMonitor } from './lease-monitor.js';
 export { LostIds } from './lost-ids.js';
 export { Purger } from './purger.js';
 export { Reencrypter } from './reencrypter.js';
+export { TieringService } from './tiering.js';
 export { TrashEmptier, type TrashSettings } from './trash/trash-emptier.js';
 export { TrashProvisioner } from './trash/trash-provisioner.js';

@@ -9,6 +9,7 @@ import type { AuditLog } from './audit/audit-log.js';
 import type { Callers } from './callers.js';
 import { namespaceChanges } from './changes.js';
 import { encryptionZones } from './encryption/calls.js';
+import { conversion } from './erasure-coding/conversion.js';
 import { erasureCoding } from './erasure-coding/policies.js';
 import { inotifyCalls } from './events/calls.js';
 import type { Handler, Handlers } from './handler.js';
@@ -41,6 +42,7 @@ export const clientHandlers = [
   tokens,
   encryptionZones,
   erasureCoding,
+  conversion,
   // rfs does not have this feature. It is answered like an HDFS in which it is switched off.
   caching,
 ] as const;

@@ -15,6 +15,7 @@ import type { CallContext, ReplySink, RequestOf } from '@rfs/protocol/service';
 import type { BlockManager } from '../blocks/index.js';
 import {
   type Access,
+  blocksForStream,
   type Caller,
   checkSuperuser,
   Directory,
@@ -99,7 +100,7 @@ function answerLocations(
   heldSinceMs?: number,
 ): void {
   const tree = treeFor(deps, request.src);
-  const found = getFileBlocks(tree, caller, request.src, request.offset, request.length);
+  const found = getFileBlocks(tree, caller, request.src, request.offset, request.length, blocksForStream);
   if (isFailure(found)) {
     sink.fail(found);
     return;

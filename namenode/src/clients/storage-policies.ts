@@ -1,6 +1,7 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
+import { SATISFY_XATTR } from '@rfs/protocol/attributes';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
-import type { StorageTypeProto as StorageType } from '@rfs/protocol/messages';
+import { type StorageTypeProto as StorageType, XAttrSetFlagProto } from '@rfs/protocol/messages';
 import {
   type Caller,
   CommandKind,
@@ -38,7 +39,25 @@ const unsetStoragePolicy: SimpleChange<'unsetStoragePolicy', typeof CommandKind.
     respond: nothing,
   };
 
-function mayChange(verb: 'set' | 'unset', deps: StoragePolicyDeps, caller: Caller): Failure | undefined {
+/**
+ * Marks the inode, as HDFS does, and the leader's TieringService does the work. The value differs for each request, so
+ * the end of the work for an earlier one does not take the mark away.
+ */
+const satisfyStoragePolicy: SimpleChange<'satisfyStoragePolicy', typeof CommandKind.SET_XATTR, StoragePolicyDeps> = {
+  kind: CommandKind.SET_XATTR,
+  what: ({ src }) => `Cannot satisfy storage policy for ${src}`,
+  check: (_request, deps, caller) => mayChange('satisfy', deps, caller),
+  command: ({ src }, { machine, config }) => ({
+    path: src,
+    ...SATISFY_XATTR,
+    value: Buffer.from(String(machine.appliedIndex)),
+    flags: XAttrSetFlagProto.XATTR_CREATE | XAttrSetFlagProto.XATTR_REPLACE,
+    limit: config.maxXAttrs + 1,
+  }),
+  respond: nothing,
+};
+
+function mayChange(verb: 'set' | 'unset' | 'satisfy', deps: StoragePolicyDeps, caller: Caller): Failure | undefined {
   return (
     checkSwitchedOn(verb, deps) ??
     (deps.config.storagePolicies === 'superusers' ? checkSuperuser(caller, `${verb}StoragePolicy`) : undefined)
@@ -87,12 +106,5 @@ export const storagePolicies: Handlers<StoragePolicyDeps> = {
 
   setStoragePolicy: handle(setStoragePolicy),
   unsetStoragePolicy: handle(unsetStoragePolicy),
-
-  // The same answer as with dfs.storage.policy.satisfier.mode=none, which is the default.
-  satisfyStoragePolicy: (deps, _request, _context, _caller, sink) => {
-    const text =
-      'Cannot request to satisfy storage policy when storage policy satisfier feature has been disabled by admin. ' +
-      'Seek for an admin help to enable it or use Mover tool.';
-    sink.fail(checkSwitchedOn('satisfy', deps) ?? failure('UnsupportedActionException', text));
-  },
+  satisfyStoragePolicy: handle(satisfyStoragePolicy),
 };

@@ -51,10 +51,11 @@ export const CommandKind = {
   ADD_EC_POLICIES: 70,
   SET_EC_POLICY_STATE: 71,
   SET_EC_POLICY: 72,
+  SWAP_BLOCKS: 73,
 } as const;
 export type CommandKind = (typeof CommandKind)[keyof typeof CommandKind];
 export function isCommandKind(value: number): value is CommandKind {
-  return value >= 1 && value <= 6 || value >= 10 && value <= 28 || value >= 30 && value <= 37 || value >= 40 && value <= 44 || value >= 50 && value <= 53 || value >= 60 && value <= 63 || value >= 70 && value <= 72;
+  return value >= 1 && value <= 6 || value >= 10 && value <= 28 || value >= 30 && value <= 37 || value >= 40 && value <= 44 || value >= 50 && value <= 53 || value >= 60 && value <= 63 || value >= 70 && value <= 73;
 }
 
 export const AclChange = {
@@ -873,6 +874,54 @@ export function decodeSetEcPolicyStateCommand(r: ByteReader, end: number): SetEc
 }
 
 export const SetEcPolicyStateCommand: Codec<SetEcPolicyStateCommand> = { name: 'SetEcPolicyStateCommand', encode: encodeSetEcPolicyStateCommand, decode: decodeSetEcPolicyStateCommand };
+
+export interface SwapBlocksCommand {
+  fileId: number;
+  last?: LoggedBlock | undefined;
+  copyId: number;
+}
+
+export function encodeSwapBlocksCommand(w: ByteWriter, m: SwapBlocksCommand): void {
+  let at = 0;
+  w.uint8(8);
+  w.varint64(m.fileId);
+  if (m.last !== undefined) {
+    w.uint8(18);
+    at = w.beginDelimited();
+    encodeLoggedBlock(w, m.last);
+    w.endDelimited(at);
+  }
+  w.uint8(24);
+  w.varint64(m.copyId);
+}
+
+export function decodeSwapBlocksCommand(r: ByteReader, end: number): SwapBlocksCommand {
+  let $fileId: number | undefined;
+  let $last: LoggedBlock | undefined;
+  let $copyId: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $fileId = r.varint64();
+        break;
+      case 18:
+        $last = decodeLoggedBlock(r, r.delimitedEnd());
+        break;
+      case 24:
+        $copyId = r.varint64();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('SwapBlocksCommand runs past its end');
+  if ($fileId === undefined) throw new MalformedBytes('SwapBlocksCommand without its required fileId');
+  if ($copyId === undefined) throw new MalformedBytes('SwapBlocksCommand without its required copyId');
+  return { fileId: $fileId, last: $last, copyId: $copyId };
+}
+
+export const SwapBlocksCommand: Codec<SwapBlocksCommand> = { name: 'SwapBlocksCommand', encode: encodeSwapBlocksCommand, decode: decodeSwapBlocksCommand };
 
 export interface SetEcPolicyCommand {
   path: string;

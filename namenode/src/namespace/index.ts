@@ -29,6 +29,7 @@ export type { Leases } from './leases/leases.js';
 export { openFileRow } from './leases/open-file-row.js';
 export { checkMaySetQuota } from './ops/attributes/set-quota.js';
 export type { AddedEcPolicies } from './ops/erasure-coding/policies.js';
+export { convertibleFile } from './ops/erasure-coding/swap-blocks.js';
 export type { AllocatedBlock } from './ops/files/add-block.js';
 export type { AppendedFile } from './ops/files/append.js';
 export type { StampedBlock } from './ops/files/pipeline.js';
@@ -42,6 +43,7 @@ export { appliedIn, PreparedState } from './prepared-state.js';
 export { type AclStatus, getAclStatus } from './reads/acl-status.js';
 export {
   type BlockAtOffset,
+  blocksForStream,
   blocksOfFile,
   type FileBlocks,
   getBlocksOfInode,
@@ -85,6 +87,7 @@ export { treeAt } from './reads/snapshots/snapshot-tree.js';
 export { pathInSnapshot } from './reads/snapshots/tree-version.js';
 export { type Space, type SpaceOrder, SpaceScan, spaceOfInode } from './reads/space.js';
 export { openStored, type StoredNamespace } from './reads/stored-namespace.js';
+export { type Tiered, tieredAfter } from './reads/tiering.js';
 export { TreeWalk } from './reads/tree-walk.js';
 export {
   type FileForWriting,
@@ -112,8 +115,9 @@ export {
   type StateMachineOptions,
 } from './state-machine.js';
 export { findToken, isRevoked, MAX_TOKEN_NAME_LENGTH } from './tokens/delegation-tokens.js';
-export { enabledEcPolicies, listEcPolicies } from './tree/ec-policies.js';
+export { enabledEcPolicies, enabledEcPolicy, listEcPolicies } from './tree/ec-policies.js';
 export { type Edek, type EncryptionZone, zoneAt } from './tree/encryption.js';
 export { type FileStatus, statusAt } from './tree/file-status.js';
+export { hasConversions } from './tree/former-blocks.js';
 export { checkPathLength, isRawText, isValidName } from './tree/path.js';
 export type { Tree } from './tree/tree.js';

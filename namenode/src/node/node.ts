@@ -14,6 +14,7 @@ import { openServices } from './open-services.js';
 import { openPeerServer } from './peer-server.js';
 import { secretPath } from './secret.js';
 import { type ListenAddress, openHttpServer, openRpcServer } from './servers.js';
+import { startTiering } from './tiering.js';
 
 export interface RunningNamenode {
   readonly rpc: ListenAddress;
@@ -78,6 +79,7 @@ export async function startNamenode(config: Config, system: NamenodeEnv, bootstr
   }
   core.membershipManager.start();
   joining.start();
+  startTiering(config, env, core, formatAddress(rpc), lifecycle);
   log.info('namenode serves', {
     rpc: formatAddress(rpc),
     http: formatAddress(http),

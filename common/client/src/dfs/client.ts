@@ -75,6 +75,8 @@ export interface OpenOptions {
   readonly verifyChecksum?: boolean;
   /** How many verified bytes may wait for the reader. The default of 2 MiB is for fast readers. */
   readonly readAheadBytes?: number;
+  /** Returns the stored bytes of an encrypted file, without its key. */
+  readonly raw?: boolean;
 }
 
 export interface RenameOptions {
@@ -217,14 +219,14 @@ export class DfsClient {
   }
 
   /** Opens a file for reading. */
-  async open(path: string, { verifyChecksum = true, readAheadBytes }: OpenOptions = {}): Promise<DfsInputStream> {
+  async open(path: string, { verifyChecksum = true, readAheadBytes, raw }: OpenOptions = {}): Promise<DfsInputStream> {
     return DfsInputStream.open({
       path,
       clientName: this.clientName,
       caller: this.datanodeCaller,
       verifyChecksum,
       readAheadBytes,
-      keyOf: (info) => this.encryption.keyOf(path, info),
+      keyOf: raw ? undefined : (info) => this.encryption.keyOf(path, info),
       localReplicas: this.localReplicas,
       namenodes: this.namenodes,
       connections: this.connections,

@@ -33,7 +33,7 @@ export interface InputStreamOptions {
   /** For each block, these are tried before a datanode. */
   readonly localReplicas?: LocalReplicas | undefined;
   /** Fetches the key of a file in an encryption zone. */
-  readonly keyOf: (info: FileEncryptionInfoProto) => Promise<FileKey>;
+  readonly keyOf: ((info: FileEncryptionInfoProto) => Promise<FileKey>) | undefined;
   readonly namenodes: NamenodeCalls;
   readonly connections: DatanodeConnections;
   readonly settings: ClientSettings;
@@ -85,7 +85,7 @@ export class DfsInputStream {
     const stream = new DfsInputStream(options);
     await stream.blocks.open();
     const { encryption } = stream.blocks;
-    if (encryption !== undefined) stream.key = await options.keyOf(encryption);
+    if (encryption !== undefined) stream.key = await options.keyOf?.(encryption);
     return stream;
   }
 

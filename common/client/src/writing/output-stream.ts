@@ -32,6 +32,11 @@ export class DfsOutputStream {
       options.policy === undefined ? new ReplicatedWriter(options) : new StripedWriter(options, options.policy);
   }
 
+  /** The inode id of the file. */
+  get fileId(): number {
+    return this.options.fileId;
+  }
+
   /**
    * Writes the bytes. The caller may reuse their memory when the promise is done. May also throw the error of an
    * earlier write.

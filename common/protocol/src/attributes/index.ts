@@ -9,6 +9,7 @@ export {
   wholeAcl,
 } from './acl.js';
 export { aclEntryText, parseAclSpec } from './acl-text.js';
+export { CONVERSIONS_DIRECTORY, parseTieringRule, RULE_XATTR, SATISFY_XATTR, type TieringRule } from './tiering.js';
 export {
   decodeXAttrValue,
   encodeXAttrValue,

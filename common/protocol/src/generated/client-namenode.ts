@@ -6045,6 +6045,75 @@ export function decodeHAServiceStateResponseProto(r: ByteReader, end: number): H
 
 export const HAServiceStateResponseProto: Codec<HAServiceStateResponseProto> = { name: 'HAServiceStateResponseProto', encode: encodeHAServiceStateResponseProto, decode: decodeHAServiceStateResponseProto };
 
+export interface RfsSwapBlocksRequestProto {
+  fileId: number;
+  last?: ExtendedBlockProto | undefined;
+  copyId?: number | undefined;
+}
+
+export function encodeRfsSwapBlocksRequestProto(w: ByteWriter, m: RfsSwapBlocksRequestProto): void {
+  let at = 0;
+  w.uint8(8);
+  w.varint64(m.fileId);
+  if (m.last !== undefined) {
+    w.uint8(18);
+    at = w.beginDelimited();
+    encodeExtendedBlockProto(w, m.last);
+    w.endDelimited(at);
+  }
+  if (m.copyId !== undefined) {
+    w.uint8(24);
+    w.varint64(m.copyId);
+  }
+}
+
+export function decodeRfsSwapBlocksRequestProto(r: ByteReader, end: number): RfsSwapBlocksRequestProto {
+  let $fileId: number | undefined;
+  let $last: ExtendedBlockProto | undefined;
+  let $copyId: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $fileId = r.varint64();
+        break;
+      case 18:
+        $last = decodeExtendedBlockProto(r, r.delimitedEnd());
+        break;
+      case 24:
+        $copyId = r.varint64();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsSwapBlocksRequestProto runs past its end');
+  if ($fileId === undefined) throw new MalformedBytes('RfsSwapBlocksRequestProto without its required fileId');
+  return { fileId: $fileId, last: $last, copyId: $copyId };
+}
+
+export const RfsSwapBlocksRequestProto: Codec<RfsSwapBlocksRequestProto> = { name: 'RfsSwapBlocksRequestProto', encode: encodeRfsSwapBlocksRequestProto, decode: decodeRfsSwapBlocksRequestProto };
+
+export type RfsSwapBlocksResponseProto = Record<never, never>;
+
+export function encodeRfsSwapBlocksResponseProto(_w: ByteWriter, _m: RfsSwapBlocksResponseProto): void {}
+
+export function decodeRfsSwapBlocksResponseProto(r: ByteReader, end: number): RfsSwapBlocksResponseProto {
+
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsSwapBlocksResponseProto runs past its end');
+
+  return {};
+}
+
+export const RfsSwapBlocksResponseProto: Codec<RfsSwapBlocksResponseProto> = { name: 'RfsSwapBlocksResponseProto', encode: encodeRfsSwapBlocksResponseProto, decode: decodeRfsSwapBlocksResponseProto };
+
 /** The calls of ClientNamenodeProtocol: wire name, request and response. */
 export const ClientNamenodeProtocolMethods = {
   getBlockLocations: { request: GetBlockLocationsRequestProto, response: GetBlockLocationsResponseProto },
@@ -6158,4 +6227,5 @@ export const ClientNamenodeProtocolMethods = {
   getHAServiceState: { request: HAServiceStateRequestProto, response: HAServiceStateResponseProto },
   getSlowDatanodeReport: { request: GetSlowDatanodeReportRequestProto, response: GetSlowDatanodeReportResponseProto },
   getEnclosingRoot: { request: GetEnclosingRootRequestProto, response: GetEnclosingRootResponseProto },
+  rfsSwapBlocks: { request: RfsSwapBlocksRequestProto, response: RfsSwapBlocksResponseProto },
 } as const;

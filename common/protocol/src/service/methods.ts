@@ -151,4 +151,5 @@ export const methodTable: Readonly<Record<ClientMethod, MethodTraits>> = {
   getHAServiceState: uncoordinated,
   getSlowDatanodeReport: uncoordinated,
   getEnclosingRoot: read,
+  rfsSwapBlocks: once,
 };

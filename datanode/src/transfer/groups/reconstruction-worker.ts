@@ -1,10 +1,10 @@
+import { Throttle } from '@rfs/base/env';
 import { checkParity, type StripeReader } from '@rfs/client/reading';
 import { policyFromMessage } from '@rfs/protocol/erasure-coding';
 import type { BlockECReconstructionInfoProto } from '@rfs/protocol/messages';
 import { blockText } from '../../store/index.js';
 import { blockFromProto, transferAddress } from '../peers.js';
 import type { TransferService } from '../service.js';
-import { Throttle } from '../throttle.js';
 import { InvalidDecodingError, rebuild } from './rebuild.js';
 import { type ReconstructionOrder, readOrder } from './reconstruction-order.js';
 import { UnitSender } from './unit-sender.js';

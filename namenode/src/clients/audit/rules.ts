@@ -220,6 +220,8 @@ export const auditRules: AuditRules = {
   enableErasureCodingPolicy: { command: 'enableErasureCodingPolicy', source: ecPolicyName },
   disableErasureCodingPolicy: { command: 'disableErasureCodingPolicy', source: ecPolicyName },
   removeErasureCodingPolicy: { command: 'removeErasureCodingPolicy', source: ecPolicyName },
+  satisfyStoragePolicy: change('satisfyStoragePolicy'),
+  rfsSwapBlocks: { command: 'swapBlocks', source: ({ fileId }) => `/.reserved/.inodes/${fileId}` },
   getErasureCodingPolicies: { command: 'getErasureCodingPolicies' },
   getErasureCodingPolicy: { command: 'getErasureCodingPolicy', source: src },
   getErasureCodingCodecs: { command: 'getErasureCodingCodecs' },

@@ -87,6 +87,7 @@ export function locatedBlocks(source: LocationSource, found: FileBlocks): Locate
     underConstruction: found.underConstruction,
     lastBlock: last,
     isLastBlockComplete: found.last?.state === BlockState.COMPLETE,
+    rfsFileId: found.file.id,
     fileEncryptionInfo: found.file.encryption,
     ecPolicy: found.file.ecPolicy && policyMessage(found.file.ecPolicy),
   };

@@ -1,11 +1,11 @@
 import { ByteWriter } from '@rfs/base/bytes';
-import type { AclEntry } from '@rfs/protocol/attributes';
+import { type AclEntry, RULE_XATTR, SATISFY_XATTR } from '@rfs/protocol/attributes';
 import { encodeZoneEncryptionInfoProto, type ZoneEncryptionInfoProto } from '@rfs/protocol/messages';
 import { type Directory, type Inode, InodeFlag, InodeKind } from '../inodes/inode.js';
-import type { Span } from '../inodes/snapshot-spans.js';
+import { NO_SPANS, type Span } from '../inodes/snapshot-spans.js';
 import { encodeAcl } from '../inodes/stored-acl.js';
 import type { XAttr } from '../inodes/xattr.js';
-import { encodeXAttrs } from '../inodes/xattr.js';
+import { encodeXAttrs, isSameXAttr } from '../inodes/xattr.js';
 import { Table } from '../rows/keys.js';
 import type { BatchView } from './batch-view.js';
 
@@ -29,8 +29,10 @@ export function putAcl(view: BatchView, inode: Inode, entries: readonly AclEntry
   putRow(view, inode, Table.ACLS, InodeFlag.HAS_ACL);
 }
 
-/** Replaces all extended attributes of an inode. */
+/** Replaces all extended attributes of an inode. The leader finds those about tiering by an index. */
 export function putXAttrs(view: BatchView, inode: Inode, xattrs: readonly XAttr[]): void {
+  const isTiered = xattrs.some((xattr) => isSameXAttr(xattr, RULE_XATTR) || isSameXAttr(xattr, SATISFY_XATTR));
+  setTiered(view, inode, isTiered);
   row.reset();
   encodeXAttrs(row, xattrs);
   putRow(view, inode, Table.XATTRS, InodeFlag.HAS_XATTRS);
@@ -48,6 +50,7 @@ export function putZone(view: BatchView, root: Directory, info: ZoneEncryptionIn
  */
 export function deleteAttributes(view: BatchView, inode: Inode, seen: readonly Span[]): void {
   if ((inode.flags & (InodeFlag.HAS_ACL | InodeFlag.HAS_XATTRS | InodeFlag.ENCRYPTION_ZONE)) === 0) return;
+  setTiered(view, inode, false);
   for (const [table, flag] of FLAGS) {
     if ((inode.flags & flag) !== 0) view.setRow(view.tree.keys.ofInode(table, inode.id), undefined, seen);
   }
@@ -60,6 +63,11 @@ export function attributeBytes({ writer, tree }: BatchView, inode: Inode): numbe
     if ((inode.flags & flag) !== 0) bytes += writer.get(tree.keys.ofInode(table, inode.id))?.length ?? 0;
   }
   return bytes;
+}
+
+function setTiered(view: BatchView, inode: Inode, isTiered: boolean): void {
+  if (!isTiered && (inode.flags & InodeFlag.HAS_XATTRS) === 0) return;
+  view.setRow(view.tree.keys.ofInode(Table.TIERED, inode.id), isTiered ? new Uint8Array(0) : undefined, NO_SPANS);
 }
 
 /** Writes the row that was just encoded, or deletes it if it is empty. */

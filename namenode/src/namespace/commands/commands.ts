@@ -50,6 +50,7 @@ const commandCodecs = {
   [CommandKind.ADD_EC_POLICIES]: messages.AddEcPoliciesCommand,
   [CommandKind.SET_EC_POLICY_STATE]: messages.SetEcPolicyStateCommand,
   [CommandKind.SET_EC_POLICY]: messages.SetEcPolicyCommand,
+  [CommandKind.SWAP_BLOCKS]: messages.SwapBlocksCommand,
   [CommandKind.ADD_BLOCK]: messages.AddBlockCommand,
   [CommandKind.ABANDON_BLOCK]: messages.AbandonBlockCommand,
   [CommandKind.COMPLETE]: messages.CompleteCommand,

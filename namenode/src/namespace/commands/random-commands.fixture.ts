@@ -165,6 +165,7 @@ const messages: Messages = {
     name: ecPolicyName,
     state: mostly(fc.constantFrom(1, 2, 2, 3), small),
   }),
+  [CommandKind.SWAP_BLOCKS]: fc.record({ fileId: inodeId, copyId: inodeId, last: maybe(block) }),
   [CommandKind.SET_EC_POLICY]: fc.record({ path, name: maybe(ecPolicyName) }),
   [CommandKind.CREATE_ENCRYPTION_ZONE]: fc.record({ path: zonePath, keyName, suite: mostly(fc.constant(2), small) }),
   [CommandKind.START_REENCRYPTION]: fc.record({ path: zonePath, ezKeyVersionName: maybe(ezKeyVersionName) }),

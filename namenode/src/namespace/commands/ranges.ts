@@ -132,6 +132,7 @@ const checks: Checks = {
     within(tokenNumber, c.sequenceNumber) ?? within(time, c.issueDateMs) ?? within(tokenLife, c.intervalMs),
   [CommandKind.CANCEL_TOKEN]: (c) => within(tokenNumber, c.sequenceNumber) ?? within(time, c.issueDateMs),
   [CommandKind.REVOKE_TOKENS]: (c) => within(tokenName, c.owner.length),
+  [CommandKind.SWAP_BLOCKS]: (c) => within(inodeId, c.fileId) ?? within(inodeId, c.copyId) ?? block(c.last),
   [CommandKind.ADD_BLOCK]: (c) => block(c.previous),
   [CommandKind.ABANDON_BLOCK]: (c) => block(c.block),
   [CommandKind.COMPLETE]: (c) => block(c.last),

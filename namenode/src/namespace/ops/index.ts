@@ -12,6 +12,7 @@ import { bootstrap, configure, raiseVersion, setSafeMode, skipIds } from './boot
 import { cancelReencryption, reencryptFiles, startReencryption } from './encryption/reencryption.js';
 import { createEncryptionZone } from './encryption/zones.js';
 import { addEcPolicies, setEcPolicy, setEcPolicyState } from './erasure-coding/policies.js';
+import { swapBlocks } from './erasure-coding/swap-blocks.js';
 import { abandonBlock } from './files/abandon-block.js';
 import { addBlock } from './files/add-block.js';
 import { append } from './files/append.js';
@@ -81,6 +82,7 @@ export const operations: { readonly [K in CommandKind]: Operation<CommandMessage
   [CommandKind.ADD_EC_POLICIES]: addEcPolicies,
   [CommandKind.SET_EC_POLICY_STATE]: setEcPolicyState,
   [CommandKind.SET_EC_POLICY]: setEcPolicy,
+  [CommandKind.SWAP_BLOCKS]: swapBlocks,
   [CommandKind.ADD_BLOCK]: addBlock,
   [CommandKind.ABANDON_BLOCK]: abandonBlock,
   [CommandKind.COMPLETE]: complete,

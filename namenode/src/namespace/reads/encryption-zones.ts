@@ -71,7 +71,8 @@ export function firstReencryption(tree: Tree): number | undefined {
   return idAfter(tree, Table.REENCRYPTIONS, 0);
 }
 
-function idAfter({ store, keys }: Tree, table: number, afterId: number): number | undefined {
+/** The next id in a table whose keys are inodes. */
+export function idAfter({ store, keys }: Tree, table: number, afterId: number): number | undefined {
   let found: number | undefined;
   store.range(keys.to(table, Math.max(0, afterId)), tableBounds(table)[1], (key) => {
     found = idInKey(key);

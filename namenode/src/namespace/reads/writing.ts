@@ -1,4 +1,3 @@
-import { ByteReader } from '@rfs/base/bytes';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Redundancy } from '@rfs/protocol/erasure-coding';
 import type { ExceptionCode } from '@rfs/protocol/exceptions';
@@ -11,7 +10,8 @@ import { openFileRow } from '../leases/open-file-row.js';
 import { Access } from '../permissions/access.js';
 import { type Caller, checkTraverse } from '../permissions/permissions.js';
 import { resolvedOf, resolveFile } from '../permissions/resolve.js';
-import { type BlockRow, decodeBlock } from '../rows/records.js';
+import type { BlockRow } from '../rows/records.js';
+import { blockFromEnd } from '../tree/former-blocks.js';
 import type { Tree } from '../tree/tree.js';
 
 /**
@@ -82,8 +82,8 @@ function forWriting(tree: Tree, file: File): FileForWriting {
     storagePolicy: storagePolicyOf(file),
     holder: open?.holder ?? '',
     clientMachine: open?.clientMachine ?? '',
-    last: fromEnd(tree, file, 1),
-    before: fromEnd(tree, file, 2),
+    last: blockFromEnd(tree, file, 1),
+    before: blockFromEnd(tree, file, 2),
     expected: (open?.expected ?? []).map((number) => tree.names.storage(number)),
   };
 }
@@ -92,11 +92,5 @@ function forWriting(tree: Tree, file: File): FileForWriting {
 export function getBlockBefore(tree: Tree, caller: Caller, path: string, fileId: number): BlockRow | undefined {
   const resolved = resolveFile(tree, caller, path, fileId);
   if (isFailure(resolved) || resolved.last?.kind !== InodeKind.FILE) return undefined;
-  return fromEnd(tree, resolved.last, 2);
-}
-
-function fromEnd(tree: Tree, file: File, place: number): BlockRow | undefined {
-  if (file.blockCount < place) return undefined;
-  const row = tree.store.get(tree.keys.block(file.id, file.blockCount - place));
-  return row === undefined ? undefined : decodeBlock(new ByteReader(row));
+  return blockFromEnd(tree, resolved.last, 2);
 }

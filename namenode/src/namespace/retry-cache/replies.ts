@@ -104,6 +104,7 @@ export const cachedReplies: { readonly [K in CommandKind]?: CachedReply } = {
   [CommandKind.SET_STORAGE_POLICY]: once,
   [CommandKind.SET_EC_POLICY]: once,
   [CommandKind.SET_EC_POLICY_STATE]: once,
+  [CommandKind.SWAP_BLOCKS]: once,
   [CommandKind.CHANGE_ACL]: once,
   [CommandKind.SET_XATTR]: once,
   [CommandKind.REMOVE_XATTR]: once,

@@ -49,6 +49,8 @@ export const Table = {
   REENCRYPTIONS: 0x41,
   /** id → an erasure coding policy and its state. A built-in policy has no row until its state is set. */
   EC_POLICIES: 0x50,
+  /** inode with a tiering rule, or with a request to satisfy its storage policy → nothing. */
+  TIERED: 0x51,
 } as const;
 
 /** The rows of the META table, by their second byte. */

@@ -206,6 +206,11 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     kinds: ['fs'],
     reason: 'reads the lists of datanodes that the user names',
   },
+  {
+    path: 'tools/cli/src/commands/storage/',
+    kinds: ['fs'],
+    reason: 'the lists of policies and paths that the user names',
+  },
   { path: 'tools/cli/src/commands/debug/meta-file.ts', kinds: ['fs'], reason: 'the replica that the user names' },
   { path: 'tools/cli/src/commands/dfsadmin/text/host-names.ts', kinds: ['net'], reason: 'finds names of addresses' },
   {

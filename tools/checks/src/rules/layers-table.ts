@@ -115,7 +115,10 @@ export const LIBRARIES: Readonly<Record<string, { readonly homes: readonly strin
   jose: { homes: ['common/protocol/src/http'], instead: 'use @rfs/protocol/http' },
   pino: { homes: ['common/base/src/log'], instead: 'take a Logger of @rfs/base/log' },
   'prom-client': { homes: ['common/base/src/metrics'], instead: 'use @rfs/base/metrics' },
-  'fast-xml-parser': { homes: ['common/base/src/config'], instead: 'use @rfs/base/config' },
+  'fast-xml-parser': {
+    homes: ['common/base/src/config', 'tools/cli/src/commands/storage'],
+    instead: 'use @rfs/base/config',
+  },
   '@node-rs/crc32': { homes: ['common/base/src/checksum'], instead: 'use @rfs/base/checksum' },
   '@napi-rs/blake-hash': { homes: ['common/base/src/checksum'], instead: 'use @rfs/base/checksum' },
   koffi: { homes: ['common/base/src/system', 'common/protocol/src/kerberos'], instead: 'use one of these' },

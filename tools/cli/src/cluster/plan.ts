@@ -20,6 +20,8 @@ export interface ClusterOptions {
   readonly secure: boolean;
   /** Run a KMS for encryption zones. */
   readonly kms: boolean;
+  /** Each datanode has a second directory, of the storage type ARCHIVE. */
+  readonly archive?: boolean;
   /** Offer short-circuit reads to clients. */
   readonly shortCircuit: boolean;
   /** Properties for all daemons and for clients. They have priority over the ones that rfs up sets. */
@@ -169,9 +171,10 @@ export function planCluster(options: ClusterOptions, ports: ClusterPorts, isNew:
       const host = datanodeHost(index, options.ownHosts);
       const addresses = { data: `${host}:${own.data}`, http: `${host}:${own.http}`, ipc: `${host}:${own.ipc}` };
       const flight = options.flight ? `${host}:${own.flight}` : undefined;
+      const archive = options.archive ? `,[ARCHIVE]${fileUrl(directory, `${id}/archive`)}` : '';
       return daemon(id, 'datanode', flight === undefined ? addresses : { ...addresses, flight }, {
         ...flightProperties(flight),
-        'dfs.datanode.data.dir': fileUrl(directory, `${id}/data`),
+        'dfs.datanode.data.dir': fileUrl(directory, `${id}/data`) + archive,
         'dfs.datanode.address': addresses.data,
         [`dfs.datanode.${scheme}.address`]: addresses.http,
         'dfs.datanode.ipc.address': addresses.ipc,

@@ -81,8 +81,16 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
     load: async () => (await import('./groups.js')).groups,
   },
   storagepolicies: {
-    summary: 'show and set the storage types for files',
-    load: async () => (await import('./storagepolicies.js')).storagepolicies,
+    summary: 'show and set the storage types for files, and tiering rules',
+    load: async () => (await import('./storage/storagepolicies.js')).storagepolicies,
+  },
+  mover: {
+    summary: 'move replicas to the storage types of their policies',
+    load: async () => (await import('./storage/mover.js')).mover,
+  },
+  ec: {
+    summary: 'erasure coding: show and set policies, convert files in place',
+    load: async () => (await import('./storage/ec.js')).ec,
   },
   crypto: {
     summary: 'create, list and re-encrypt encryption zones',

@@ -18,6 +18,7 @@ interface UpOptions {
   readonly flight: boolean;
   readonly secure: boolean;
   readonly kms: boolean;
+  readonly archive: boolean;
   readonly shortCircuit: boolean;
   readonly port?: number | undefined;
   readonly httpPort?: number | undefined;
@@ -68,6 +69,11 @@ async function parse(args: readonly string[], { terminal }: CommandContext): Pro
       type: 'boolean',
       default: false,
       describe: 'Refuse strangers and encrypt all connections; a --dir stays so',
+    })
+    .option('archive', {
+      type: 'boolean',
+      default: false,
+      describe: 'Give each datanode an ARCHIVE disk too; a --dir keeps them',
     })
     .option('kms', { type: 'boolean', default: false, describe: 'Run a KMS for encryption zones; a --dir keeps it' })
     .option('short-circuit', {
@@ -136,6 +142,7 @@ function prepareCluster(
       ownHosts: options.hosts,
       flight: options.flight,
       secure: options.secure || wasSecure(directory),
+      archive: options.archive || existsSync(join(directory, 'datanode1', 'archive')),
       kms: options.kms || existsSync(join(directory, 'kms')),
       shortCircuit: options.shortCircuit,
       properties: options.properties,

@@ -145,6 +145,7 @@ const client: Rights<typeof protocols.client.methods> = {
   getHAServiceState: ANYBODY,
   getSlowDatanodeReport: ANYBODY,
   getEnclosingRoot: ANYBODY,
+  rfsSwapBlocks: { fileId: 0 },
 };
 
 /** HDFS without service authorization accepts these calls from everybody. */

@@ -84,8 +84,8 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
     dfs.namenode.snapshotdiff.*`,
   ),
   group(
-    'missing',
-    'Storage policies are stored, but no replica is moved to follow them: there is no mover and no satisfier.',
+    'needless',
+    'The leader always satisfies storage policies when it is asked. It and the mover move few replicas at a time.',
     'dfs.storage.policy.satisfier.* dfs.mover.*',
   ),
   group(

@@ -8,6 +8,7 @@ import { flightOptions } from './flight.js';
 import { attributeOptions } from './namespace/attributes.js';
 import { eventOptions } from './namespace/events.js';
 import { snapshotOptions } from './namespace/snapshots.js';
+import { tieringOptions } from './namespace/tiering.js';
 import { treeRuleOptions } from './namespace/tree-rules.js';
 import { replicatorOptions } from './replicator.js';
 import { distinctDirectories } from './rules.js';
@@ -32,6 +33,7 @@ export const namenodeOptions = {
   ...tokenOptions,
   ...topologyOptions,
   ...treeRuleOptions,
+  ...tieringOptions,
   ...replicatorOptions,
   ...userOptions,
   ...webOptions,

@@ -1,11 +1,13 @@
 import { isFailure } from '@rfs/base/failure';
-import { xattrText } from '@rfs/protocol/attributes';
+import { parseTieringRule, RULE_XATTR, xattrText } from '@rfs/protocol/attributes';
 import { failure } from '@rfs/protocol/exceptions';
 import type { RemoveXAttrCommand, SetXAttrCommand } from '../../../generated/command.js';
 import { putXAttrs } from '../../batch/attribute-rows.js';
+import type { BatchView } from '../../batch/batch-view.js';
 import type { OpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
 import { type Inode, InodeKind, STICKY_BIT } from '../../inodes/inode.js';
+import { LAZY_PERSIST_POLICY, storagePolicyByName } from '../../inodes/storage-policies.js';
 import {
   isSameXAttr,
   MAX_XATTRS_BYTES,
@@ -21,9 +23,9 @@ import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import { checkVisible } from '../../permissions/xattr-filter.js';
 import type { Refusal } from '../../refusal.js';
 import { xattrsOf } from '../../tree/attributes.js';
+import { enabledEcPolicy } from '../../tree/ec-policies.js';
 import { EDEK_XATTR, edekIn, ZONE_XATTR, zoneAt } from '../../tree/encryption.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
-import type { Tree } from '../../tree/tree.js';
 import { checkEdekXAttr, setZoneXAttr } from '../encryption/zones.js';
 
 /** XAttrSetFlagProto */
@@ -51,7 +53,7 @@ export function setXAttr(context: OpContext, command: SetXAttrCommand): true | R
     checkFlags(command, others.length < existing.length) ??
     checkCount(xattrs, command.limit) ??
     checkTotalSize(xattrs) ??
-    checkMeaning(view.tree, inode, xattr);
+    checkMeaning(view, inode, xattr);
   if (denied !== undefined) return denied;
   putXAttrs(view, inode, xattrs);
   view.save(inode);
@@ -132,8 +134,25 @@ function checkTotalSize(xattrs: readonly XAttr[]): Refusal | undefined {
 }
 
 /** Checks attributes that have a meaning for HDFS itself (FSDirXAttrOp.unprotectedSetXAttrs). */
-function checkMeaning(tree: Tree, inode: Inode, xattr: XAttr): Refusal | undefined {
-  if (isSameXAttr(xattr, EDEK_XATTR)) return checkEdekXAttr(tree, inode, xattr.value);
+function checkMeaning(view: BatchView, inode: Inode, xattr: XAttr): Refusal | undefined {
+  if (isSameXAttr(xattr, EDEK_XATTR)) return checkEdekXAttr(view.tree, inode, xattr.value);
+  if (isSameXAttr(xattr, RULE_XATTR)) return checkRule(view, inode, xattr.value);
   if (xattrText(xattr) !== UNREADABLE_BY_SUPERUSER || inode.kind === InodeKind.FILE) return undefined;
   return failure('IOException', `Can only set '${UNREADABLE_BY_SUPERUSER}' on a file.`);
+}
+
+function checkRule(view: BatchView, inode: Inode, value: Uint8Array): Refusal | undefined {
+  const illegal = (text: string): Refusal => failure('HadoopIllegalArgumentException', text);
+  if (inode.kind !== InodeKind.DIRECTORY) return illegal('Only a directory can have a tiering rule.');
+  const rule = parseTieringRule(value);
+  if (rule === undefined) return illegal('This is not a tiering rule. "rfs storagepolicies -setRule" sets one.');
+  const { storagePolicy, ecPolicy } = rule;
+  if (
+    storagePolicy !== undefined &&
+    (storagePolicyByName(storagePolicy)?.id ?? LAZY_PERSIST_POLICY) === LAZY_PERSIST_POLICY
+  ) {
+    return illegal(`Existing files cannot get a storage policy with the name ${storagePolicy}`);
+  }
+  const policy = ecPolicy === undefined ? undefined : enabledEcPolicy(view, ecPolicy);
+  return isFailure(policy) ? policy : undefined;
 }

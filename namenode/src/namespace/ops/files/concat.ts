@@ -18,10 +18,10 @@ import { checkQuota } from '../../quotas/quota.js';
 import { hasTypeQuota, TypeSpaces } from '../../quotas/type-spaces.js';
 import type { Refusal } from '../../refusal.js';
 import { BlockState } from '../../rows/records.js';
-import { newestRowVersion } from '../../snapshots/row-versions.js';
 import { zoneOf } from '../../tree/encryption.js';
 import { isReservedInodes, isReservedRaw, splitPath } from '../../tree/path.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
+import { checkNotInSnapshot } from './snapshot-check.js';
 
 /**
  * The most blocks of a file after concat, unless the limit for written files is higher. HDFS has no limit here. But concat,
@@ -130,7 +130,7 @@ function checkSource({ view, caller }: OpContext, text: string, target: Resolved
   if (source.underConstruction || source.blockCount === 0) {
     return illegal(`concat: source file ${text} is invalid or empty or underConstruction`);
   }
-  const kept = checkNotKept(view, source, text);
+  const kept = checkNotInSnapshot(view.tree, source, `Concat: the source file ${text}`);
   if (kept !== undefined) return kept;
   if (source.blockSizeBytes > file.blockSizeBytes) {
     return illegal(
@@ -142,20 +142,6 @@ function checkSource({ view, caller }: OpContext, text: string, target: Resolved
     return illegal(`Source file ${text} and target file ${target.text} have different erasure coding policy`);
   }
   return source;
-}
-
-/** Blocks that a snapshot has must stay in their file. */
-function checkNotKept(view: BatchView, source: File, text: string): Refusal | undefined {
-  const { snapshots, keys } = view.tree;
-  if (snapshots.idle) return undefined;
-  if (snapshots.newestIn(view.copyOnWrite.visibilityOf(source).anywhere) > 0) {
-    return failure('SnapshotException', `Concat: the source file ${text} is in snapshot`);
-  }
-  for (let index = 0; index < source.blockCount; index++) {
-    if (newestRowVersion(view.writer, keys.block(source.id, index)) === undefined) continue;
-    return failure('RetriableException', `Concat: the source file ${text} is being taken out of a deleted snapshot`);
-  }
-  return undefined;
 }
 
 function fileAt(path: ResolvedPath, text: string): File | Refusal {

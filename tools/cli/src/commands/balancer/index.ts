@@ -4,13 +4,13 @@ import { hdfsAuthority } from '@rfs/base/address';
 import { balancerOptions } from '@rfs/base/config';
 import { FailureError } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
+import { NamenodeConnector } from '@rfs/client/moving';
 import { usesKerberos, withHost } from '@rfs/protocol/kerberos';
 import { Credentials } from '@rfs/protocol/rpc';
 import { type ClientConfig, clientConfig, type GenericOptions, takeGeneric } from '../../hadoop/index.js';
 import { refuse, UsageError } from '../../options/index.js';
 import type { Command, CommandContext } from '../../terminal/index.js';
 import { ArgumentError, BALANCER_USAGE, type BalancerArgs, parseBalancerArgs } from './args.js';
-import { BalancedCluster } from './cluster.js';
 import { namedNodes } from './host-args.js';
 import { BalancerLock } from './lock.js';
 import { Balancer, exitText } from './run.js';
@@ -49,7 +49,7 @@ async function balanced(parsed: BalancerArgs, generic: GenericOptions, context: 
   const authority = hdfsAuthority(config.defaultFs);
   if (authority === undefined) throw new UsageError(`FileSystem ${config.defaultFs} is not an HDFS file system`);
   const random = systemRandom();
-  const cluster = new BalancedCluster(authority, config, systemClock, random.fork('cluster'));
+  const cluster = new NamenodeConnector(authority, config, systemClock, random.fork('cluster'));
   const interrupt = new AbortController();
   // Every running move adds a listener, and there may be a thousand.
   setMaxListeners(0, interrupt.signal);

@@ -1,5 +1,6 @@
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
+import { BlockPinned } from '@rfs/client/moving';
 import type { BlocksWithLocationsProto, DatanodeStorageReportProto } from '@rfs/protocol/messages';
 import {
   blockOf,
@@ -13,7 +14,6 @@ import {
   type SourceNode,
   sourceNodesOf,
 } from './planner/index.js';
-import { BlockPinned } from './replace-block.js';
 
 /** After a failed move, its datanodes get no other moves for this long (Dispatcher.delayAfterErrors). */
 const REST_MS = 10_000;

@@ -1,24 +1,17 @@
 import { balancerOptions, clientOptions } from '@rfs/base/config';
 import type { Clock, Random } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
+import type { NamenodeConnector } from '@rfs/client/moving';
 import { rowOf } from '@rfs/protocol/exceptions';
 import type { ClientConfig } from '../../hadoop/index.js';
 import type { Terminal } from '../../terminal/index.js';
 import type { BalancerArgs } from './args.js';
-import type { BalancedCluster } from './cluster.js';
 import { isNamed, type NodeSet } from './host-args.js';
 import { Iteration, type IterationEnv, type IterationOptions, type IterationPlan, plan } from './iteration.js';
 import type { Move, Node } from './planner/index.js';
 import { Progress } from './progress.js';
-import { type ReplaceOptions, replaceBlock } from './replace-block.js';
 import type { StatusName } from './statuses.js';
 import { type IterationResult, TABLE_HEAD, tableRow } from './table.js';
-
-/**
- * HdfsConstants.READ_TIMEOUT times five. Within each READ_TIMEOUT, a datanode reports twice that a move is still
- * running.
- */
-const IDLE_TIMEOUT_MS = 300_000;
 
 /** The datanodes that the user has included or excluded; undefined when they named none. */
 export interface NamedNodes {
@@ -31,7 +24,7 @@ export interface BalancerRun {
   readonly args: BalancerArgs;
   readonly named: NamedNodes;
   readonly config: ClientConfig;
-  readonly cluster: BalancedCluster;
+  readonly cluster: NamenodeConnector;
   readonly poolId: string;
   readonly terminal: Terminal;
   readonly clock: Clock;
@@ -110,21 +103,18 @@ export class Balancer {
     const { terminal, clock, args: words, cluster, config, stop, poolId } = this.run;
     const hotBlockMs = words.hotBlockMs || config.config.get(balancerOptions.hotBlockMs);
     const minBlockBytes = config.config.get(balancerOptions.minBlockBytes);
-    const replacing: ReplaceOptions = {
-      poolId,
-      dialer: cluster.dialer,
-      tokenFor: (block) => cluster.moveToken(block),
-      idleTimeoutMs: IDLE_TIMEOUT_MS,
-      moveTimeoutMs: config.config.get(balancerOptions.moveTimeoutMs),
-      stop,
-    };
+    const replacing = { moveTimeoutMs: config.config.get(balancerOptions.moveTimeoutMs), stop };
     const progress = new Progress(terminal, clock, `iteration ${iteration}`, planned.bytesPlanned);
     let failures = 0;
     let lastFailure = '';
     const env: IterationEnv = {
       clock,
-      blocksOf: (node, type, bytes) => cluster.blocksOf(node, type, bytes, minBlockBytes, hotBlockMs),
-      replace: (move) => replaceBlock(move, replacing, clock),
+      blocksOf: (node, type, bytes) => cluster.blocksOf(node.info.id, type, bytes, minBlockBytes, hotBlockMs),
+      replace: ({ block: { id: blockId, stamp: generationStamp, bytes: numBytes }, source, proxy, target }) => {
+        const nodes = { source: source.node.info, proxy: proxy.info, target: target.node.info };
+        const block = { poolId, blockId, generationStamp, numBytes };
+        return cluster.replace({ block, ...nodes, storageType: target.type }, replacing);
+      },
       stopped: () => stop.aborted,
       moved: ({ block }: Move) => {
         this.movedBytes += block.bytes;

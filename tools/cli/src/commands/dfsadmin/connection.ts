@@ -2,6 +2,7 @@ import { hdfsAuthority } from '@rfs/base/address';
 import type { Address, Config } from '@rfs/base/config';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
+import { NamenodeConnector } from '@rfs/client/moving';
 import { isNameservice, NamenodeGroup, namenodesOf } from '@rfs/client/namenodes';
 import { type ClientSettings, clientSettings } from '@rfs/client/settings';
 import type { Credentials } from '@rfs/protocol/rpc';
@@ -41,6 +42,7 @@ export class Admin {
   readonly config: Config;
   /** The URI of the filesystem, such as hdfs://host:port. */
   readonly uri: string;
+  private readonly authority: string;
   private readonly user: string;
   private readonly credentials: Credentials;
   private readonly settings: ClientSettings;
@@ -58,6 +60,7 @@ export class Admin {
     if (authority === undefined) throw new UsageError(`FileSystem ${defaultFs} is not an HDFS file system`);
     this.config = config;
     this.uri = `hdfs://${authority}`;
+    this.authority = authority;
     this.user = user;
     this.credentials = credentials;
     this.settings = clientSettings(config);
@@ -98,6 +101,15 @@ export class Admin {
     if (scheme !== 'hdfs') throw new UsageError(`FileSystem ${scheme}:/// is not an HDFS file system`);
     const calls = authority ? this.namenodesOf(authority) : this.namenodes;
     return { path: absolute(path, `/user/${this.user}`), calls };
+  }
+
+  /** For moving the data below a path that the user has typed. Throws UsageError. */
+  connector(word: string): NamenodeConnector {
+    const { config, user, credentials } = this;
+    const authority = parseName(word).authority || this.authority;
+    const connector = new NamenodeConnector(authority, { config, user, credentials }, systemClock, systemRandom());
+    this.open.push(connector);
+    return connector;
   }
 
   /**

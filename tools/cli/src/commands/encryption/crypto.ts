@@ -8,51 +8,22 @@ import {
   trashWithin,
   type ZoneReencryptionStatusProto,
 } from '@rfs/protocol/messages';
-import { takeGeneric } from '../../hadoop/index.js';
-import { refuse, UsageError } from '../../options/index.js';
-import type { Command } from '../../terminal/index.js';
-import { Admin } from '../dfsadmin/connection.js';
-import { EXIT_REFUSED } from '../dfsadmin/subcommand.js';
+import { UsageError } from '../../options/index.js';
+import type { Admin } from '../dfsadmin/connection.js';
 import { popFlag, popValue } from '../dfsadmin/text/args.js';
+import { Mistake, type Output, required, type Verb, verbCommand } from '../dfsadmin/verbs.js';
 
-/** What a command prints: the text of `hdfs crypto`, or the value for --json. */
-interface Output {
-  readonly text: string;
-  readonly json: unknown;
-}
-
-/** A mistake in the arguments, with the exit code that HDFS has for it. */
-class Mistake extends Error {
-  readonly exitCode: number;
-
-  constructor(message: string, exitCode = 1) {
-    super(message);
-    this.exitCode = exitCode;
-  }
-}
-
-interface Verb {
-  readonly usage: string;
-  readonly help: string;
-  /** The exit code when the namenode refuses. */
-  readonly refused: number;
-  /** Takes its options out of `words`, and returns the work. Throws Mistake. */
-  parse(words: string[]): (admin: Admin) => Promise<Output>;
-}
-
-function required(words: string[], option: string, what: string): string {
-  const value = popValue(words, option);
-  if (value === undefined) throw new Mistake(`You must specify a ${what} with ${option}.`);
-  return value;
-}
+const requiredPath = (words: string[]): string => required(words, '-path', 'You must specify a path with -path.');
 
 const VERBS: Readonly<Record<string, Verb>> = {
   '-createZone': {
     usage: '-keyName <keyName> -path <path>',
     help: 'Makes an empty directory an encryption zone, with a trash directory. "rfs key create" makes a key.',
-    refused: 2,
     parse(words) {
-      const [path, keyName] = [required(words, '-path', 'path'), required(words, '-keyName', 'key name')];
+      const [path, keyName] = [
+        requiredPath(words),
+        required(words, '-keyName', 'You must specify a key name with -keyName.'),
+      ];
       return async (admin) => {
         const at = admin.at(path);
         await at.calls.call('createEncryptionZone', { src: at.path, keyName });
@@ -61,13 +32,12 @@ const VERBS: Readonly<Record<string, Verb>> = {
       };
     },
   },
-  '-listZones': { usage: '', help: 'Lists all encryption zones and their keys.', refused: 2, parse: () => listZones },
+  '-listZones': { usage: '', help: 'Lists all encryption zones and their keys.', parse: () => listZones },
   '-provisionTrash': {
     usage: '-path <path>',
     help: 'Creates the trash directory of an encryption zone. Files cannot be moved to a trash outside of it.',
-    refused: 2,
     parse(words) {
-      const path = required(words, '-path', 'path');
+      const path = requiredPath(words);
       return async (admin) => ({
         json: { trash: await provisionTrash(admin, path) },
         text: `Created a trash directory for ${path}\n`,
@@ -78,8 +48,9 @@ const VERBS: Readonly<Record<string, Verb>> = {
     usage: '-path <path>',
     help: 'Shows the encrypted key of a file, and the version of the key of its zone.',
     refused: 3,
+    unwrapped: ['FileNotFoundException'],
     parse(words) {
-      const path = required(words, '-path', 'path');
+      const path = requiredPath(words);
       return (admin) => encryptionInfo(admin, path);
     },
   },
@@ -106,7 +77,6 @@ const VERBS: Readonly<Record<string, Verb>> = {
   '-listReencryptionStatus': {
     usage: '',
     help: 'Shows how far the last re-encryption of each zone is.',
-    refused: 2,
     parse: () => listReencryptions,
   },
 };
@@ -206,61 +176,5 @@ function tableText(rows: readonly (readonly string[])[]): string {
   return `${rows.map((row) => `${row.map((cell, at) => cell.padEnd(widths[at]! + 1)).join(' ')}\n`).join('')}\n`;
 }
 
-function helpText(names: readonly string[]): string {
-  const lines = names.map((name) => `  ${`${name} ${VERBS[name]!.usage}`.trim()}\n        ${VERBS[name]!.help}\n`);
-  return `Usage: rfs crypto [-fs hdfs://host:port] [--json] COMMAND\n\n${lines.join('')}`;
-}
-
-/** Refusals that Hadoop's client shows with their own class. All others are shown as a RemoteException. */
-const UNWRAPPED = [
-  'AccessControlException',
-  'FileAlreadyExistsException',
-  'SafeModeException',
-  'UnresolvedPathException',
-];
-
 /** `rfs crypto`: with the arguments, output and exit codes of HDFS's CryptoAdmin. */
-export const crypto: Command = {
-  async run(args, context) {
-    const { terminal } = context;
-    let admin: Admin | undefined;
-    let verb: Verb | undefined;
-    try {
-      const generic = takeGeneric(args);
-      const rest = [...generic.rest];
-      const isJson = popFlag(rest, '--json') || generic.json;
-      const [name = '', ...words] = rest;
-      if (['-h', '-help', '--help'].includes(name)) {
-        const asked = `-${words[0]?.replace(/^-/, '')}`;
-        terminal.out(helpText(Object.hasOwn(VERBS, asked) ? [asked] : Object.keys(VERBS)));
-        return 0;
-      }
-      verb = Object.hasOwn(VERBS, name) ? VERBS[name] : undefined;
-      if (verb === undefined) {
-        throw new Mistake(`${name && `Can't understand command '${name}'\n`}${helpText(Object.keys(VERBS)).trimEnd()}`);
-      }
-      const work = verb.parse(words);
-      if (words.length > 0) throw new Mistake(`Can't understand argument: ${words[0]}`);
-      admin = new Admin(generic, context);
-      const { text, json } = await work(admin);
-      terminal.out(isJson ? `${JSON.stringify(json)}\n` : text);
-      return 0;
-    } catch (error) {
-      if (error instanceof Mistake) {
-        terminal.err(`${error.message}\n`);
-        return error.exitCode;
-      }
-      if (verb !== undefined && error instanceof UsageError) {
-        terminal.err(`IllegalArgumentException: ${error.message}\n`);
-        return EXIT_REFUSED;
-      }
-      if (verb === undefined || !(error instanceof FailureError)) return refuse('rfs crypto', error, terminal);
-      const { code, message } = error.failure;
-      const isOwn = UNWRAPPED.includes(code) || (code === 'FileNotFoundException' && verb.refused === 3);
-      terminal.err(`${isOwn ? code : 'RemoteException'}: ${message.split('\n')[0]}\n`);
-      return verb.refused;
-    } finally {
-      admin?.close();
-    }
-  },
-};
+export const crypto = verbCommand('crypto', VERBS, ['FileAlreadyExistsException']);

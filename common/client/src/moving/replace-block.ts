@@ -1,21 +1,37 @@
 import { ByteWriter, MalformedBytes } from '@rfs/base/bytes';
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
-import type { DatanodeDialer } from '@rfs/client/network';
 import { failure } from '@rfs/protocol/exceptions';
-import { BlockOpResponseProto, OpReplaceBlockProto, Status, type TokenProto } from '@rfs/protocol/messages';
+import {
+  BlockOpResponseProto,
+  type DatanodeInfoProto,
+  type ExtendedBlockProto,
+  OpReplaceBlockProto,
+  Status,
+  type StorageTypeProto,
+  type TokenProto,
+} from '@rfs/protocol/messages';
 import { Op, TransferReader, writeOp } from '@rfs/protocol/transfer';
-import type { Move } from './planner/index.js';
+import type { DatanodeDialer } from '../network/index.js';
+
+/**
+ * HdfsConstants.READ_TIMEOUT times five. Within each READ_TIMEOUT, a datanode reports twice that a move is still
+ * running.
+ */
+const IDLE_TIMEOUT_MS = 300_000;
+
+/** The move of a replica, or of a unit of a block group, to another datanode or to another storage type of its own. */
+export interface ReplicaMove {
+  readonly block: ExtendedBlockProto;
+  /** The datanode that loses its replica. */
+  readonly source: DatanodeInfoProto;
+  /** The datanode that sends the data. */
+  readonly proxy: DatanodeInfoProto;
+  readonly target: DatanodeInfoProto;
+  readonly storageType: StorageTypeProto;
+}
 
 export interface ReplaceOptions {
-  readonly poolId: string;
-  readonly dialer: DatanodeDialer;
-  /** Makes the token that allows to move a block. */
-  readonly tokenFor: (block: { poolId: string; blockId: number }) => Promise<TokenProto>;
-  /**
-   * The wait ends after this time without any message. Datanodes report every half minute that a move is still running.
-   */
-  readonly idleTimeoutMs: number;
   /** The wait for a move ends after this time, although the datanode may still finish it; 0 for no limit. */
   readonly moveTimeoutMs: number;
   /** Ends the wait. The datanodes finish the moves that they have started. */
@@ -31,16 +47,20 @@ export class BlockPinned extends Error {
  * Tells the target of a move to fetch the block from the proxy, and waits until it has the block
  * (PendingMove.dispatch). Throws FailureError or BlockPinned.
  */
-export async function replaceBlock(move: Move, options: ReplaceOptions, clock: Clock): Promise<void> {
-  const { id } = move.target.node.info;
-  const token = await options.tokenFor({ poolId: options.poolId, blockId: move.block.id });
+export async function replaceBlock(
+  { dialer, clock }: { readonly dialer: DatanodeDialer; readonly clock: Clock },
+  move: ReplicaMove,
+  token: TokenProto,
+  options: ReplaceOptions,
+): Promise<void> {
+  const { id } = move.target;
   const reader = new TransferReader();
   let settle: (result: Error | null) => void = () => undefined;
   const ended = new Promise<Error | null>((resolve) => {
     settle = resolve;
   });
   const startedMs = clock.monotonicMs();
-  const socket = await options.dialer.dial(id, token, {
+  const socket = await dialer.dial(id, token, {
     bytes: (chunk) => {
       reader.push(chunk);
       const late = options.moveTimeoutMs > 0 && clock.monotonicMs() - startedMs > options.moveTimeoutMs;
@@ -51,11 +71,11 @@ export async function replaceBlock(move: Move, options: ReplaceOptions, clock: C
     closed: (error) => settle(error ?? new Error(`datanode ${id.ipAddr}:${id.xferPort} closed the connection`)),
   });
   if (socket instanceof Error) throw refused(socket);
-  const stopped = (): void => settle(new Error('the balancer was stopped'));
+  const stopped = (): void => settle(new Error('the move was stopped'));
   options.stop.addEventListener('abort', stopped);
   if (options.stop.aborted) stopped();
-  socket.expect(options.idleTimeoutMs);
-  socket.send([request(move, options.poolId, token)]);
+  socket.expect(IDLE_TIMEOUT_MS);
+  socket.send([request(move, token)]);
   const result = await ended;
   options.stop.removeEventListener('abort', stopped);
   socket.destroy();
@@ -79,13 +99,13 @@ function outcome(reader: TransferReader, late: boolean): Error | null | undefine
   }
 }
 
-function request({ block, source, target, proxy }: Move, poolId: string, token: TokenProto): Uint8Array {
+function request({ block, source, proxy, storageType }: ReplicaMove, token: TokenProto): Uint8Array {
   const writer = new ByteWriter(512);
   writeOp(writer, Op.REPLACE_BLOCK, OpReplaceBlockProto, {
-    header: { block: { poolId, blockId: block.id, generationStamp: block.stamp, numBytes: block.bytes }, token },
-    delHint: source.node.uuid,
-    source: proxy.info,
-    storageType: target.type,
+    header: { block, token },
+    delHint: source.id.datanodeUuid,
+    source: proxy,
+    storageType,
   });
   return writer.copy();
 }

@@ -1,10 +1,10 @@
-import type { Clock } from '@rfs/base/env';
+import type { Clock } from './clock.js';
 
 /** Unused bandwidth can be used later, but only within this time. */
 const BURST_MS = 500;
 
 /**
- * Limits the bandwidth for all its users together, in bytes per second. The balancer's moves use it
+ * Limits the bandwidth for all its users together, in bytes per second.
  * (DataTransferThrottler).
  */
 export class Throttle {

@@ -1,36 +1,50 @@
-import type { Address } from '@rfs/base/config';
+import type { Address, Config } from '@rfs/base/config';
 import type { Clock, Random } from '@rfs/base/env';
 import { FailureError, isFailure } from '@rfs/base/failure';
-import { DfsClient } from '@rfs/client/dfs';
-import { NamenodeGroup, namenodesOf } from '@rfs/client/namenodes';
-import { DatanodeDialer } from '@rfs/client/network';
-import { clientSettings } from '@rfs/client/settings';
 import { rowOf } from '@rfs/protocol/exceptions';
 import type {
   BlocksWithLocationsProto,
+  DatanodeIDProto,
   DatanodeStorageReportProto,
   StorageTypeProto,
   TokenProto,
 } from '@rfs/protocol/messages';
 import { AccessModeProto, DatanodeReportTypeProto, RollingUpgradeActionProto } from '@rfs/protocol/messages';
-import { ClientIdentity, callAsync, type MessageOf, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
+import {
+  ClientIdentity,
+  type Credentials,
+  callAsync,
+  type MessageOf,
+  protocols,
+  ReconnectingRpcClient,
+} from '@rfs/protocol/rpc';
 import { type BlockAccess, BlockKeys, EMPTY_TOKEN } from '@rfs/protocol/tokens';
-import type { ClientConfig } from '../../hadoop/index.js';
-import type { Node } from './planner/index.js';
+import { DfsClient } from '../dfs/index.js';
+import { NamenodeGroup, namenodesOf } from '../namenodes/index.js';
+import { DatanodeDialer } from '../network/index.js';
+import { clientSettings } from '../settings/index.js';
+import { type ReplaceOptions, type ReplicaMove, replaceBlock } from './replace-block.js';
 
 type Methods = typeof protocols.namenode.methods;
 
-/** The filesystem that is being balanced, with the calls that the balancer needs (NameNodeConnector). */
-export class BalancedCluster {
+/** The superuser who moves data. `config` must be loaded with `clientOptions`. */
+interface Operator {
+  readonly config: Config;
+  readonly user: string;
+  readonly credentials: Credentials | undefined;
+}
+
+/** A filesystem with the calls that the balancer, the mover and conversions need (NameNodeConnector). */
+export class NamenodeConnector {
   readonly files: DfsClient;
-  readonly dialer: DatanodeDialer;
-  private readonly clock: Clock;
+  readonly namenodes: NamenodeGroup;
+  readonly clock: Clock;
+  private readonly dialer: DatanodeDialer;
   private keys: { readonly value: BlockKeys | undefined; readonly untilMs: number } | undefined;
-  private readonly namenodes: NamenodeGroup;
   private readonly servers: readonly ReconnectingRpcClient[];
   private current = 0;
 
-  constructor(authority: string, { config, user, credentials }: ClientConfig, clock: Clock, random: Random) {
+  constructor(authority: string, { config, user, credentials }: Operator, clock: Clock, random: Random) {
     const settings = clientSettings(config);
     const addresses: readonly Address[] = namenodesOf(authority, config);
     const { connectTimeoutMs, callTimeoutMs, pingMs, maxResponseBytes: maxFrameBytes } = settings;
@@ -79,18 +93,23 @@ export class BalancedCluster {
 
   /** Up to about `sizeBytes` of blocks that have a replica on a datanode's storages of this type. */
   async blocksOf(
-    node: Node,
+    datanode: DatanodeIDProto,
     storageType: StorageTypeProto,
     sizeBytes: number,
     minBlockBytes: number,
     hotBlockMs: number,
   ): Promise<BlocksWithLocationsProto['blocks']> {
     const request = { size: sizeBytes, minBlockSize: minBlockBytes, timeInterval: hotBlockMs, storageType };
-    return (await this.ask('getBlocks', { datanode: node.info.id, ...request })).blocks.blocks;
+    return (await this.ask('getBlocks', { datanode, ...request })).blocks.blocks;
+  }
+
+  /** Resolves when the target has the replica. Throws FailureError or BlockPinned. */
+  async replace(move: ReplicaMove, options: ReplaceOptions): Promise<void> {
+    await replaceBlock({ dialer: this.dialer, clock: this.clock }, move, await this.moveToken(move.block), options);
   }
 
   /** A token with which one datanode takes a block from another (KeyManager). */
-  async moveToken(block: BlockAccess['block']): Promise<TokenProto> {
+  private async moveToken(block: BlockAccess['block']): Promise<TokenProto> {
     const nowMs = this.clock.monotonicMs();
     if (this.keys === undefined || nowMs >= this.keys.untilMs) {
       const { keys } = await this.ask('getBlockKeys', {});

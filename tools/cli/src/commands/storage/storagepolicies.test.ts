@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { StorageTypeProto } from '@rfs/protocol/messages';
+import { told } from '../told.fixture.js';
 import { policyText, storagepolicies } from './storagepolicies.js';
-import { told } from './told.fixture.js';
 
 test('a policy is shown in HDFS’s format', () => {
   const { DISK, SSD } = StorageTypeProto;

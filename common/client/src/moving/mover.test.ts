@@ -1,0 +1,38 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type DatanodeInfoProto, StorageTypeProto } from '@rfs/protocol/messages';
+import { chooseTarget, misplaced } from './mover.js';
+
+const { DISK, ARCHIVE, SSD } = StorageTypeProto;
+
+test('only as many replicas move as types are missing', () => {
+  const moves = (types: StorageTypeProto[], policy: StorageTypeProto[]) =>
+    misplaced([types.map((type) => ({ type }))], policy, 3).map(([{ type }, to]) => [type, to]);
+  assert.deepEqual(moves([DISK, ARCHIVE, ARCHIVE], [DISK, ARCHIVE]), []);
+  assert.deepEqual(moves([DISK, DISK, DISK], [SSD, DISK]), [[DISK, SSD]]);
+  assert.deepEqual(moves([DISK, ARCHIVE], [ARCHIVE]), [[DISK, ARCHIVE]]);
+  assert.deepEqual(moves([DISK, ARCHIVE, ARCHIVE, ARCHIVE], [ARCHIVE]), [], 'the namenode deletes the excess replica');
+});
+
+/** "a1" is the first datanode in rack a. */
+const node = (name: string) => ({ id: { datanodeUuid: name }, location: name[0] }) as DatanodeInfoProto;
+
+/** The target for the replica on the first holder. */
+function targetOf(candidates: string, holders: string, isGroup = false): string | undefined {
+  const held = holders.split(' ').map(node);
+  const all = candidates.split(' ').map((name) => ({ info: node(name) }));
+  return chooseTarget(all, held[0]!, held, isGroup)?.info.id.datanodeUuid;
+}
+
+test('a replica stays on its datanode or in its rack if it can, and never joins another', () => {
+  assert.equal(targetOf('c1 a2 a1', 'a1 b1 b2'), 'a1');
+  assert.equal(targetOf('c1 a2', 'a1 b1 b2'), 'a2');
+  assert.equal(targetOf('b1 b2', 'a1 b1 b2'), undefined);
+});
+
+test('a move does not make a block easier to lose with a rack', () => {
+  assert.equal(targetOf('b3', 'a1 b1 b2'), undefined);
+  assert.equal(targetOf('b3', 'a1 a2 b1'), 'b3');
+  assert.equal(targetOf('b2', 'a1 b1 c1', true), undefined);
+  assert.equal(targetOf('b2', 'a1 a2 b1 c1', true), 'b2');
+});

@@ -1,0 +1,36 @@
+import { XAttrProto_XAttrNamespaceProto as Namespace } from '../messages/index.js';
+
+/** A request to move the replicas at and below an inode to their storage types (XATTR_SATISFY_STORAGE_POLICY). */
+export const SATISFY_XATTR = { namespace: Namespace.USER, name: 'hdfs.sps' } as const;
+/** The tiering rule of a directory. The leader carries it out as the superuser, so only superusers may set it. */
+export const RULE_XATTR = { namespace: Namespace.TRUSTED, name: 'rfs.tiering' } as const;
+
+/** Has the copies that conversions write. After the swap, a copy has the former blocks of its file. */
+export const CONVERSIONS_DIRECTORY = '/system/conversions';
+
+/** What the files below a directory get when they have not been modified for `afterMs`. At least one of the two. */
+export interface TieringRule {
+  readonly afterMs: number;
+  readonly storagePolicy?: string | undefined;
+  readonly ecPolicy?: string | undefined;
+}
+
+/** The rule in the value of RULE_XATTR, which is JSON; undefined for any other value. */
+export function parseTieringRule(value: Uint8Array | undefined): TieringRule | undefined {
+  let parsed: Record<string, unknown>;
+  try {
+    parsed = Object(JSON.parse(Buffer.from(value ?? []).toString()));
+  } catch (error) {
+    if (error instanceof SyntaxError) return undefined;
+    throw error;
+  }
+  const { afterMs, storagePolicy, ecPolicy, ...rest } = parsed;
+  const names = [storagePolicy, ecPolicy].filter((name) => name !== undefined);
+  const isValid =
+    Number.isSafeInteger(afterMs) &&
+    (afterMs as number) >= 0 &&
+    names.length > 0 &&
+    names.every((name) => typeof name === 'string') &&
+    Object.keys(rest).length === 0;
+  return isValid ? (parsed as unknown as TieringRule) : undefined;
+}

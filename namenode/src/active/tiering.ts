@@ -1,0 +1,222 @@
+import { type Clock, Throttle, type Timer } from '@rfs/base/env';
+import { FailureError, isFailure } from '@rfs/base/failure';
+import type { Logger } from '@rfs/base/log';
+import type { Metrics } from '@rfs/base/metrics';
+import {
+  convertFile,
+  deleteOldCopies,
+  type FoundFile,
+  filesBelow,
+  inodePath,
+  Mover,
+  type NamenodeConnector,
+  needsConversion,
+} from '@rfs/client/moving';
+import { SATISFY_XATTR, type TieringRule } from '@rfs/protocol/attributes';
+import {
+  enabledEcPolicy,
+  hasConversions,
+  type StateMachine,
+  storagePolicyByName,
+  type Tiered,
+  tieredAfter,
+} from '../namespace/index.js';
+
+export interface TieringSettings {
+  /** The time between two passes over the files of a rule. */
+  readonly intervalMs: number;
+  /** The limit for the bytes that conversions read. */
+  readonly bytesPerSecond: number;
+  /** How long a converted file's former blocks are kept for its readers. */
+  readonly graceMs: number;
+  /** For files that a rule makes replicated. */
+  readonly replication: number;
+}
+
+export interface TieringDeps {
+  readonly machine: StateMachine;
+  /** True while this node leads and is not in safe mode. */
+  readonly isActive: () => boolean;
+  /** A superuser's connection to this namenode. The caller closes it. */
+  readonly connect: () => NamenodeConnector;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly metrics: Metrics;
+}
+
+const CHECK_MS = 1000;
+/** The marks that one check looks at. The next one goes on behind them. */
+const MARKS_PER_CHECK = 100;
+/** The default of dfs.storage.policy.satisfier.retry.max.attempts. */
+const MAX_PASSES = 3;
+
+const METRICS = {
+  converted: { kind: 'counter', name: 'rfs_tiering_converted_files_total', help: 'Files that rules have converted' },
+  moved: { kind: 'counter', name: 'rfs_tiering_moved_bytes_total', help: 'Bytes moved to other storage types' },
+  failed: { kind: 'counter', name: 'rfs_tiering_failures_total', help: 'Files and replicas that could not be moved' },
+} as const;
+
+/** What a job works with. `stop` is aborted when the job is no longer wanted. */
+interface Job {
+  readonly connector: NamenodeConnector;
+  readonly stop: AbortSignal;
+}
+
+/**
+ * Moves data in the background while this node leads: for satisfyStoragePolicy (HDFS's StoragePolicySatisfier), and for
+ * the tiering rules of directories. It also deletes what conversions leave behind. One job of each kind runs at a time.
+ * It is a client of the filesystem, and all its state is in the namespace, so the next leader starts where data is still
+ * misplaced.
+ */
+export class TieringService {
+  private readonly deps: TieringDeps;
+  private readonly settings: TieringSettings;
+  private readonly throttle: Throttle;
+  private readonly counters;
+  private readonly running = new Map<string, AbortController>();
+  /** For each directory with a rule: the rule of its last pass, and when the next pass is due. */
+  private readonly passes = new Map<number, { readonly rule: string; readonly dueMs: number }>();
+  private cleanUpMs = 0;
+  private afterId = 0;
+  private timer: Timer | undefined;
+
+  constructor(deps: TieringDeps, settings: TieringSettings) {
+    this.deps = deps;
+    this.settings = settings;
+    this.throttle = new Throttle(deps.clock, settings.bytesPerSecond);
+    this.counters = deps.metrics.declare(METRICS);
+  }
+
+  start(): void {
+    this.timer = this.deps.clock.setTimer(CHECK_MS, () => {
+      if (this.deps.isActive()) this.check();
+      else this.stopJobs();
+      this.start();
+    });
+  }
+
+  close(): void {
+    this.timer?.cancel();
+    this.stopJobs();
+  }
+
+  private stopJobs(): void {
+    for (const job of this.running.values()) job.abort();
+    this.passes.clear();
+  }
+
+  private check(): void {
+    const { machine, clock } = this.deps;
+    const { graceMs } = this.settings;
+    if (clock.monotonicMs() >= this.cleanUpMs && hasConversions(machine.tree)) {
+      this.cleanUpMs = clock.monotonicMs() + graceMs / 10;
+      this.run('clean-up', ({ connector }) => deleteOldCopies(connector, graceMs));
+    }
+    for (let marks = 0; marks < MARKS_PER_CHECK; marks++) {
+      const tiered = tieredAfter(machine.tree, this.afterId);
+      this.afterId = tiered?.id ?? 0;
+      if (tiered === undefined) return;
+      if (tiered.request !== undefined) this.run('satisfier', (job) => this.satisfy(job, tiered));
+      if (this.isDue(tiered)) this.run('rule', (job) => this.applyRule(job, tiered));
+    }
+  }
+
+  private isDue({ id, rule }: Tiered): boolean {
+    const last = this.passes.get(id);
+    if (rule === undefined || last?.rule !== JSON.stringify(rule)) return rule !== undefined;
+    return this.deps.clock.monotonicMs() >= last.dueMs;
+  }
+
+  /** Starts a job, unless one of its kind is running. */
+  private run(kind: string, work: (job: Job) => Promise<void>): void {
+    if (this.running.has(kind)) return;
+    const controller = new AbortController();
+    const connector = this.deps.connect();
+    this.running.set(kind, controller);
+    void work({ connector, stop: controller.signal })
+      .catch((error: unknown) => {
+        if (!controller.signal.aborted) this.deps.log.warn('a tiering job has failed', { kind, reason: String(error) });
+      })
+      .finally(() => {
+        connector.close();
+        this.running.delete(kind);
+      });
+  }
+
+  /** The marks of the inode as they are now. */
+  private current(id: number): Tiered | undefined {
+    const tiered = tieredAfter(this.deps.machine.tree, id - 1);
+    return tiered?.id === id ? tiered : undefined;
+  }
+
+  private async satisfy(job: Job, tiered: Tiered): Promise<void> {
+    const { id, request } = tiered;
+    const isWanted = (): boolean => this.current(id)?.request !== undefined;
+    for (let pass = 0; pass < MAX_PASSES; pass++) {
+      const files = filesBelow(job.connector.namenodes, tiered.path);
+      if ((await this.pass(job, tiered, files, isWanted, (file, mover) => mover.satisfy(file))) === 0) break;
+    }
+    if (this.current(id)?.request === request)
+      await job.connector.files.attributes.removeXAttr(inodePath(id), SATISFY_XATTR);
+  }
+
+  private async applyRule(job: Job, tiered: Tiered): Promise<void> {
+    const { clock } = this.deps;
+    const { id, path } = tiered;
+    const rule = tiered.rule as TieringRule;
+    const text = JSON.stringify(rule);
+    const schedule = () => this.passes.set(id, { rule: text, dueMs: clock.monotonicMs() + this.settings.intervalMs });
+    // The nearest rule counts.
+    const files = filesBelow(job.connector.namenodes, path, (below) => this.current(below)?.rule !== undefined);
+    const isWanted = (): boolean => JSON.stringify(this.current(id)?.rule) === text;
+    await this.pass(job, tiered, files, isWanted, async (file, mover) => {
+      if (clock.nowMs() - file.status.modification_time >= rule.afterMs) await this.tier(job, rule, file, mover);
+    }).finally(schedule);
+  }
+
+  private async tier({ connector, stop }: Job, rule: TieringRule, file: FoundFile, mover: Mover): Promise<void> {
+    const { storagePolicy: policyName, ecPolicy } = rule;
+    const src = inodePath(file.status.fileId);
+    // The policy comes first, so that a conversion writes to the right storages at once.
+    if (policyName !== undefined && storagePolicyByName(policyName)?.id !== file.status.storagePolicy) {
+      await connector.namenodes.call('setStoragePolicy', { src, policyName });
+    }
+    const policy = ecPolicy === undefined ? undefined : enabledEcPolicy(this.deps.machine, ecPolicy);
+    if (isFailure(policy)) throw new FailureError(policy);
+    if (policy !== undefined && needsConversion(file, policy)) {
+      const advance = (bytes: number) => this.throttle.wait(bytes);
+      await convertFile(connector, file, { policy, replication: this.settings.replication, stop, advance });
+      this.counters.converted.inc();
+    } else if (policyName !== undefined) await mover.satisfy(file);
+  }
+
+  /** Works on one file after another, and logs what has failed in one line. Returns the number of failures. */
+  private async pass(
+    { connector, stop }: Job,
+    { path }: Tiered,
+    files: AsyncIterable<FoundFile>,
+    isWanted: () => boolean,
+    work: (file: FoundFile, mover: Mover) => Promise<void>,
+  ): Promise<number> {
+    const mover = new Mover(connector, stop);
+    const { counts } = mover;
+    let failedFiles = 0;
+    for await (const file of files) {
+      stop.throwIfAborted();
+      if (!isWanted()) break;
+      const before = counts.movedBytes;
+      try {
+        await work(file, mover);
+      } catch (error) {
+        if (!(error instanceof FailureError)) throw error;
+        failedFiles++;
+        counts.lastProblem = `${file.path}: ${error.message}`;
+      }
+      this.counters.moved.inc(counts.movedBytes - before);
+    }
+    const failures = failedFiles + counts.failedMoves + counts.withoutTarget;
+    this.counters.failed.inc(failures);
+    if (failures > 0) this.deps.log.warn('some data stays where it is', { path, failures, last: counts.lastProblem });
+    return failures;
+  }
+}

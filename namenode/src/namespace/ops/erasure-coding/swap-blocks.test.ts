@@ -1,0 +1,92 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { scanned } from '../../block-scan/scan.fixture.js';
+import { callerOf, type Harness } from '../../harness.fixture.js';
+import { blocksForStream, CommandKind, type FileBlocks, getFileBlocks } from '../../index.js';
+import { POLICY, usedSpace, withPolicy, write } from './striped.fixture.js';
+
+const blocksOf = ({ machine }: Harness, path: string, offset = 0, length = 1e9) =>
+  getFileBlocks(machine.tree, callerOf('root'), path, offset, length, blocksForStream) as FileBlocks;
+const idsOf = ({ blocks }: FileBlocks) => blocks.map(({ id }) => id);
+
+/** A replicated file /f of four blocks, a striped copy of two groups, and the command that swaps them. */
+function beforeSwap(copyLengths = [6144, 100]) {
+  const harness = withPolicy();
+  const replicas = write(harness, '/f', [2048, 2048, 2048, 100]);
+  const { file, last } = blocksOf(harness, '/f');
+  const copy = `/system/conversions/${file.id}.1`;
+  const groups = write(harness, copy, copyLengths, POLICY);
+  const swap = {
+    fileId: file.id,
+    last: { blockId: last!.id, stamp: last!.stamp },
+    copyId: blocksOf(harness, copy).file.id,
+  };
+  return { harness, replicas, groups, file, copy, swap };
+}
+
+test('a swap changes only the blocks and the redundancy of the file', () => {
+  const { harness, replicas, groups, file, copy, swap } = beforeSwap();
+  assert.equal(harness.run('root', CommandKind.SWAP_BLOCKS, swap), true);
+  harness.restart();
+  const after = blocksOf(harness, '/f');
+  assert.deepEqual([idsOf(after), idsOf(blocksOf(harness, copy))], [groups, replicas]);
+  assert.deepEqual(
+    { ...after.file, ecPolicy: after.file.ecPolicy?.name },
+    { ...file, replication: 1, ecPolicy: POLICY },
+  );
+  harness.run('root', CommandKind.DELETE, { path: copy, recursive: false });
+  assert.deepEqual([...scanned(harness, 3).keys()], groups);
+  assert.equal(usedSpace(harness), 5 * 2048 + 3 * 100);
+});
+
+test('a stream from before the swap gets former blocks while they are kept, and a new one gets all blocks at once', () => {
+  const { harness, replicas, groups, copy, swap } = beforeSwap();
+  assert.deepEqual(idsOf(blocksOf(harness, '/f', 0, 1)), [replicas[0]], 'a copy counts only after its swap');
+  harness.run('root', CommandKind.SWAP_BLOCKS, swap);
+  const later = blocksOf(harness, '/f', 4096, 1);
+  assert.deepEqual([idsOf(later), later.file.ecPolicy, later.file.id], [[replicas[2]], undefined, swap.fileId]);
+  assert.deepEqual(idsOf(blocksOf(harness, '/f', 0, 1)), groups);
+  harness.run('root', CommandKind.DELETE, { path: copy, recursive: false });
+  assert.deepEqual(idsOf(blocksOf(harness, '/f', 4096, 1)), [groups[0]]);
+});
+
+test('the swap is refused if the file has changed, is open or in a snapshot, or the quota has no room', () => {
+  const file = { path: '/f', clientName: 'c', storages: [] };
+  const changes: readonly (readonly [string, (harness: Harness) => unknown])[] = [
+    ['IOException', (harness) => harness.run('alice', CommandKind.TRUNCATE, { ...file, newLengthBytes: 2048 })],
+    ['FileNotFoundException', (harness) => harness.run('alice', CommandKind.DELETE, { path: '/f', recursive: false })],
+    [
+      'IOException',
+      (harness) => {
+        const { id: blockId, stamp } = blocksOf(harness, '/f').last!;
+        harness.run('alice', CommandKind.APPEND, {
+          ...file,
+          flags: 32,
+          lastBlock: { blockId, stamp },
+          sufficientlyReplicated: true,
+        });
+      },
+    ],
+    [
+      'SnapshotException',
+      (harness) => {
+        harness.run('root', CommandKind.ALLOW_SNAPSHOT, { path: '/' });
+        harness.run('root', CommandKind.CREATE_SNAPSHOT, { path: '/', name: 's' });
+      },
+    ],
+    [
+      'DSQuotaExceededException',
+      (harness) => {
+        harness.run('root', CommandKind.SET_REPLICATION, { path: '/f', replication: 1 });
+        harness.run('root', CommandKind.SET_QUOTA, { path: '/', spaceQuotaBytes: usedSpace(harness) });
+      },
+    ],
+  ];
+  for (const [code, change] of changes) {
+    const { harness, swap } = beforeSwap();
+    change(harness);
+    assert.equal(harness.outcome('root', CommandKind.SWAP_BLOCKS, swap), code);
+  }
+  const { harness, swap } = beforeSwap([6144, 99]);
+  assert.equal(harness.outcome('root', CommandKind.SWAP_BLOCKS, swap), 'IOException');
+});

@@ -1,0 +1,32 @@
+import { parseTieringRule, RULE_XATTR, SATISFY_XATTR, type TieringRule } from '@rfs/protocol/attributes';
+import { pathOf } from '../inodes/inode.js';
+import { isSameXAttr } from '../inodes/xattr.js';
+import { Table } from '../rows/keys.js';
+import { xattrsOf } from '../tree/attributes.js';
+import type { Tree } from '../tree/tree.js';
+import { idAfter } from './encryption-zones.js';
+
+/** An inode for which the leader moves data. It has neither a rule nor a request if it waits for its purge. */
+export interface Tiered {
+  readonly id: number;
+  readonly path: string;
+  readonly rule: TieringRule | undefined;
+  /** Tells one request to satisfy the storage policy from the next; undefined without a request. */
+  readonly request: string | undefined;
+}
+
+/** The next such inode, in the order of the ids. */
+export function tieredAfter(tree: Tree, afterId: number): Tiered | undefined {
+  const id = idAfter(tree, Table.TIERED, afterId);
+  if (id === undefined) return undefined;
+  const inode = tree.byId(id);
+  const xattrs = inode === undefined ? [] : xattrsOf(tree, inode);
+  const rule = xattrs.find((xattr) => isSameXAttr(xattr, RULE_XATTR));
+  const request = xattrs.find((xattr) => isSameXAttr(xattr, SATISFY_XATTR));
+  return {
+    id,
+    path: inode === undefined ? '' : pathOf(inode),
+    rule: rule && parseTieringRule(rule.value),
+    request: request && Buffer.from(request.value).toString('hex'),
+  };
+}

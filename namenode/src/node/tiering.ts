@@ -1,0 +1,32 @@
+import { type Config, namenodeOptions as options } from '@rfs/base/config';
+import type { Lifecycle } from '@rfs/base/lifecycle';
+import { NamenodeConnector } from '@rfs/client/moving';
+import { TieringService } from '../active/index.js';
+import type { NamenodeCore } from './core.js';
+import type { NamenodeEnv } from './env.js';
+
+/** Starts the background moves of data. They call this namenode at `rpcAddress`, as its own user. */
+export function startTiering(
+  config: Config,
+  { clock, random, log, user, credentials }: NamenodeEnv,
+  { machine, blocks, group, metrics }: NamenodeCore,
+  rpcAddress: string,
+  lifecycle: Lifecycle,
+): void {
+  const tieringRandom = random.fork('tiering');
+  const tiering = new TieringService(
+    {
+      ...{ machine, clock, log, metrics },
+      isActive: () => group.leading && !blocks.safeMode.startup && !machine.state.safeMode,
+      connect: () => new NamenodeConnector(rpcAddress, { config, user, credentials }, clock, tieringRandom),
+    },
+    {
+      intervalMs: config.get(options.tieringIntervalMs),
+      bytesPerSecond: config.get(options.tieringBytesPerSecond),
+      graceMs: config.get(options.conversionGraceMs),
+      replication: config.get(options.replication),
+    },
+  );
+  lifecycle.add('TieringService', () => tiering.close());
+  tiering.start();
+}

@@ -1,0 +1,76 @@
+import { FailureError } from '@rfs/base/failure';
+import { printable } from '@rfs/base/text';
+import { convertFile, type FoundFile, filesBelow, type NamenodeConnector, needsConversion } from '@rfs/client/moving';
+import { type ErasureCodingPolicy, policyFromMessage, REPLICATION_POLICY } from '@rfs/protocol/erasure-coding';
+import { failure } from '@rfs/protocol/exceptions';
+import { ErasureCodingPolicyState as State } from '@rfs/protocol/messages';
+import type { Terminal } from '../../terminal/index.js';
+import { Progress } from '../balancer/progress.js';
+import type { Admin } from '../dfsadmin/connection.js';
+import type { Output } from '../dfsadmin/verbs.js';
+import { eachFile, interruptible } from './each-file.js';
+
+/** The files that are converted at a time. Each has a few stripes in memory. */
+const WIDTH = 4;
+/** The exit code of a command that SIGINT has ended. */
+const EXIT_INTERRUPTED = 130;
+
+/** `rfs ec -convert`. Running it again goes on with the files that are left. */
+export async function convert(admin: Admin, terminal: Terminal, word: string, name: string): Promise<Output> {
+  const { path } = admin.at(word);
+  const connector = admin.connector(word);
+  const { files, namenodes, clock } = connector;
+  const { replication } = await files.serverDefaults();
+  const policy = await usablePolicy(connector, name, replication);
+  const before = await files.getContentSummary(path);
+  const progress = new Progress(terminal, clock, word, before.lengthBytes);
+  const counts = { converted: 0, convertedBytes: 0, unchanged: 0, failed: 0 };
+  const failed = (file: FoundFile, reason: string): void => {
+    counts.failed++;
+    terminal.err(`${terminal.interactive ? '\r\x1b[K' : ''}${printable(`Not converted: ${file.path}: ${reason}`)}\n`);
+  };
+  const isComplete = await interruptible(async (stop) => {
+    const conversion = { policy, replication, stop, advance: (bytes: number) => progress.advance(bytes / 2) };
+    const work = async (file: FoundFile): Promise<void> => {
+      stop.throwIfAborted();
+      if (needsConversion(file, policy)) {
+        await convertFile(connector, file, conversion);
+        counts.converted++;
+        counts.convertedBytes += file.status.length;
+      } else {
+        counts.unchanged++;
+        progress.advance(file.status.length);
+      }
+    };
+    await eachFile(filesBelow(namenodes, path), WIDTH, work, failed);
+    return true;
+  }).finally(() => progress.end());
+  const text =
+    `Converted ${counts.converted} file(s) with ${counts.convertedBytes} bytes to ${policy.name}. ` +
+    `${counts.unchanged} had it already, ${counts.failed} failed.\n` +
+    (isComplete ? '' : 'Stopped. Run the command again to go on.\n');
+  const exitCode = isComplete ? (counts.failed > 0 ? 2 : 0) : EXIT_INTERRUPTED;
+  return { text, json: { path, policy: policy.name, ...counts, stopped: !isComplete }, exitCode };
+}
+
+/** The policy with this name, if it is enabled and the cluster has a datanode for each unit or replica. */
+async function usablePolicy(
+  connector: NamenodeConnector,
+  name: string,
+  replication: number,
+): Promise<ErasureCodingPolicy> {
+  const { ecPolicies } = await connector.namenodes.call('getErasureCodingPolicies', {});
+  const enabled = ecPolicies.filter(({ state }) => state === State.ENABLED).map(policyFromMessage);
+  const policy = [REPLICATION_POLICY, ...enabled].find((candidate) => candidate.name === name);
+  if (policy === undefined) {
+    throw illegal(`The policy ${name} is not enabled. See "rfs ec -listPolicies" and "rfs ec -enablePolicy".`);
+  }
+  const needed = policy === REPLICATION_POLICY ? replication : policy.dataUnits + policy.parityUnits;
+  const inService = (await connector.reports()).filter(({ datanodeInfo }) => !datanodeInfo.adminState).length;
+  if (inService >= needed) return policy;
+  throw illegal(
+    `${name} needs ${needed} datanodes, and ${inService} are in service. Add some, or choose another policy.`,
+  );
+}
+
+const illegal = (text: string): FailureError => new FailureError(failure('HadoopIllegalArgumentException', text));

@@ -1,0 +1,44 @@
+import { FailureError } from '@rfs/base/failure';
+import type { FoundFile } from '@rfs/client/moving';
+
+/** Runs `work` with a signal that SIGINT and SIGTERM abort. The result is undefined if it ends for that reason. */
+export async function interruptible<T>(work: (stop: AbortSignal) => Promise<T>): Promise<T | undefined> {
+  const interrupt = new AbortController();
+  const stop = (): void => interrupt.abort();
+  process.once('SIGINT', stop).once('SIGTERM', stop);
+  try {
+    return await work(interrupt.signal);
+  } catch (error) {
+    if (error === interrupt.signal.reason) return undefined;
+    throw error;
+  } finally {
+    process.removeListener('SIGINT', stop).removeListener('SIGTERM', stop);
+  }
+}
+
+/** Refusals that every other file would get too. */
+const FATAL = ['AccessControlException', 'SafeModeException', 'RpcNoSuchMethodException'];
+
+/**
+ * Works on `width` files at a time. A file that is refused goes to `failed`, and the others go on. It returns or throws
+ * only when no work is running any more.
+ */
+export async function eachFile(
+  files: AsyncGenerator<FoundFile, void>,
+  width: number,
+  work: (file: FoundFile) => Promise<void>,
+  failed: (file: FoundFile, reason: string) => void,
+): Promise<void> {
+  const worker = async (): Promise<void> => {
+    for await (const file of files) {
+      try {
+        await work(file);
+      } catch (error) {
+        if (!(error instanceof FailureError) || FATAL.includes(error.failure.code)) throw error;
+        failed(file, error.message.split('\n')[0] as string);
+      }
+    }
+  };
+  const ends = await Promise.allSettled(Array.from({ length: width }, worker));
+  for (const end of ends) if (end.status === 'rejected') throw end.reason;
+}
