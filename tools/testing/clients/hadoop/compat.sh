@@ -4,5 +4,6 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 cd "$project"
 export RFS_NAMENODE=${RFS_NAMENODE:-$rfs namenode}
 list=$compat/classes/${1:-first.txt}
+[ "${1:-}" != short-circuit.txt ] || use_libhadoop
 RFS_COMPAT_DIR=$work/compat "$compat/check.sh" "$TARGET" "$list" | tee "$work/compat.out" || wrong "$(tail -1 "$work/compat.out")"
 ok "Apache's test classes: $(tail -1 "$work/compat.out")"
