@@ -7,7 +7,7 @@ import * as x509 from '@peculiar/x509';
 import { writePrivateFile } from '../disk/index.js';
 import type { Clock } from '../env/index.js';
 import { StartRefused } from '../failure/index.js';
-import { javaTrustStore } from './trust-store.js';
+import { jksTrustStore } from '../tls/index.js';
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const DAY_MS = 86_400_000;
@@ -38,7 +38,7 @@ export class CertificateAuthority {
       const { certificate, key } = await makeAuthority(clock);
       mkdirSync(directory, { recursive: true });
       writePrivateFile(keyFile, pemOf(key));
-      writeFileSync(join(directory, 'truststore.jks'), javaTrustStore(new Uint8Array(certificate.rawData)));
+      writeFileSync(join(directory, 'truststore.jks'), jksTrustStore(new Uint8Array(certificate.rawData)));
       writeFileSync(certificateFile, `${certificate.toString('pem')}\n`);
     }
     if (!existsSync(keyFile)) {

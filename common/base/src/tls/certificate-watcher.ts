@@ -8,8 +8,9 @@ import { StartRefused } from '../failure/index.js';
 import type { Lifecycle } from '../lifecycle/index.js';
 import type { Logger } from '../log/index.js';
 import { faultOf } from './issuers.js';
+import { isJks, keyInJks } from './jks.js';
 
-/** The paths of a certificate and its key, as PEM (`cert`, `key`) or PKCS12 (`pfx`), and of the CAs that are trusted. */
+/** The paths of a certificate and its key, as PEM (`cert`, `key`) or a keystore (`pfx`: PKCS12 or JKS), and of trusted CAs. */
 export type TlsFiles = { readonly [Part in 'cert' | 'key' | 'pfx' | 'ca']?: string };
 
 const POLL_MS = 2000;
@@ -22,13 +23,18 @@ export class CertificateWatcher {
   /** The same for `tls.connect`. */
   context: SecureContext;
   private readonly passphrase: string | undefined;
+  private readonly keyPassphrase: string;
   private readonly listeners = new Set<() => void>();
   private contents: readonly Buffer[] = [];
   private timer: Timer | undefined;
   private lastError = '';
 
-  /** Reads the files. Throws StartRefused when one is missing, or when they do not fit together. */
-  constructor(files: TlsFiles, passphrase?: string) {
+  /**
+   * Reads the files. Throws StartRefused when one is missing, or when they do not fit together.
+   * @param keyPassphrase in JKS, the key can have a password of its own
+   */
+  constructor(files: TlsFiles, passphrase?: string, keyPassphrase = passphrase ?? '') {
+    this.keyPassphrase = keyPassphrase;
     this.files = files;
     this.passphrase = passphrase;
     try {
@@ -77,7 +83,8 @@ export class CertificateWatcher {
     const parts = Object.fromEntries(Object.keys(this.files).map((part, i) => [part, contents[i]]));
     const empty = contents.findIndex(({ length }) => length === 0);
     if (empty >= 0) throw new Error(`${Object.values(this.files)[empty]} is empty`);
-    const options = this.passphrase === undefined ? parts : { ...parts, passphrase: this.passphrase };
+    const usable = parts.pfx !== undefined && isJks(parts.pfx) ? keyInJks(parts.pfx, this.keyPassphrase) : parts;
+    const options = this.passphrase === undefined ? usable : { ...usable, passphrase: this.passphrase };
     const context = createSecureContext(options);
     this.options = options;
     this.contents = contents;

@@ -6,4 +6,5 @@ export {
   validClusterCertificate,
 } from './certificate-watcher.js';
 export { isIssuedBy } from './issuers.js';
+export { jksTrustStore } from './jks.js';
 export { trustedCertificatesOf } from './trust-store.js';

@@ -1,20 +1,13 @@
 import { createDecipheriv, pbkdf2Sync, X509Certificate } from 'node:crypto';
+import { type Der, memberOf, valuesOf } from './der.js';
+import { certificatesInJks, isJks } from './jks.js';
 
-const JKS_MAGIC = 'feedfeed';
-/** In a JKS file, the type of a certificate stands before its length and its bytes. */
-const JKS_CERTIFICATE = Buffer.from('\0\x05X.509', 'latin1');
 /** Object identifiers of RFC 7292 and RFC 8018, as they are encoded. */
 const X509_BAG = '2a864886f70d01091601';
 const PBES2 = '2a864886f70d01050d';
 const DATA = '2a864886f70d010701';
 const SEQUENCE = 0x30;
 const CONSTRUCTED = 0x20;
-
-/** A value of DER. */
-interface Der {
-  readonly tag: number;
-  readonly bytes: Buffer;
-}
 
 /**
  * The certificates in a trust store, as PEM. It may be PEM, JKS, or PKCS12 with AES-256, which keytool has written since
@@ -25,7 +18,7 @@ export function trustedCertificatesOf(file: Buffer, password = ''): string[] {
   const advice = 'Check its password, or export its certificates as PEM (keytool -list -rfc)';
   let found: string[];
   try {
-    if (file.toString('hex', 0, 4) === JKS_MAGIC) found = fromJks(file);
+    if (isJks(file)) found = certificatesInJks(file);
     else found = file[0] === SEQUENCE ? fromPkcs12(valuesOf(file), password) : certificatesInPem(String(file));
   } catch (error) {
     throw new Error(`the trust store cannot be read: ${(error as Error).message}. ${advice}`);
@@ -36,16 +29,6 @@ export function trustedCertificatesOf(file: Buffer, password = ''): string[] {
 
 export function certificatesInPem(text: string): string[] {
   return text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
-}
-
-function fromJks(file: Buffer): string[] {
-  const found: string[] = [];
-  for (let at = file.indexOf(JKS_CERTIFICATE); at >= 0; at = file.indexOf(JKS_CERTIFICATE, at)) {
-    const start = at + JKS_CERTIFICATE.length + 4;
-    at = start + file.readUInt32BE(start - 4);
-    found.push(String(new X509Certificate(file.subarray(start, at))));
-  }
-  return found;
 }
 
 /** Looks for bags with certificates in the members of a sequence, and in what they contain or encrypt. */
@@ -65,24 +48,4 @@ function decrypt(algorithm: Der | undefined, encrypted: Buffer, password: string
   const key = pbkdf2Sync(password, salt, rounds.readUIntBE(0, rounds.length), 32, 'sha256');
   const cipher = createDecipheriv('aes-256-cbc', key, memberOf(algorithm, 1, 1, 1).bytes);
   return Buffer.from(cipher.update(encrypted, undefined, 'hex') + cipher.final('hex'), 'hex');
-}
-
-/** The value that is reached by taking the member at each of the positions in turn. */
-function memberOf(value: Der | undefined, ...positions: readonly number[]): Der {
-  const found = positions.reduce((outer, at) => outer && valuesOf(outer.bytes)[at], value);
-  if (found === undefined) throw new Error('it is not PKCS12');
-  return found;
-}
-
-function valuesOf(bytes: Buffer): Der[] {
-  const values: Der[] = [];
-  for (let at = 0; at < bytes.length; ) {
-    const first = bytes.readUInt8(at + 1);
-    const more = first < 0x80 ? 0 : first - 0x80;
-    const start = at + 2 + more;
-    const end = start + (more === 0 ? first : bytes.readUIntBE(at + 2, more));
-    values.push({ tag: bytes.readUInt8(at), bytes: bytes.subarray(start, end) });
-    at = end;
-  }
-  return values;
 }

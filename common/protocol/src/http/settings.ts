@@ -8,7 +8,7 @@ import {
   webOptions,
 } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
-import { type Failure, isFailure, StartRefused } from '@rfs/base/failure';
+import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { CertificateWatcher, clusterCertificate } from '@rfs/base/tls';
 import type { Credentials } from '../rpc/index.js';
@@ -109,13 +109,7 @@ export function serverCertificate(config: Config): CertificateWatcher {
   if (path === undefined) return clusterCertificate(config.get(securityOptions.tlsDirectory) as string);
   const type = config.get(options.keystoreType);
   const files = type === 'pem' ? { cert: path, key: config.get(options.keystoreKey) ?? path } : { pfx: path };
-  try {
-    return new CertificateWatcher(files, config.get(options.keystorePassword));
-  } catch (error) {
-    if (type !== 'jks' || !(error instanceof StartRefused)) throw error;
-    const convert = `keytool -importkeystore -srckeystore ${path} -destkeystore keystore.p12 -deststoretype pkcs12`;
-    throw new StartRefused(`${error.message}. Check ${options.keystoreType.key}; JKS must be converted: ${convert}`);
-  }
+  return new CertificateWatcher(files, config.get(options.keystorePassword), config.get(options.keystoreKeyPassword));
 }
 
 /**

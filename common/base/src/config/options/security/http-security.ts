@@ -49,13 +49,18 @@ export const httpSecurityOptions = {
     key: 'ssl.server.keystore.type',
     type: choice('pkcs12', 'pem', 'jks'),
     default: 'jks',
-    help: 'The format of the keystore. jks works only if the file is really PKCS12, as keytool has made it since Java 9.',
+    help: 'The format of the keystore. As in Java, jks and pkcs12 read both of these formats.',
   }),
   keystorePassword: optional({
     key: 'ssl.server.keystore.password',
     type: text(),
     variable: 'RFS_KEYSTORE_PASSWORD',
     help: 'The password of the keystore.',
+  }),
+  keystoreKeyPassword: optional({
+    key: 'ssl.server.keystore.keypassword',
+    type: text(),
+    help: 'The password of the key in a JKS keystore, if it is another one.',
   }),
   keystoreKey: optional({
     key: 'rfs.ssl.server.key.location',

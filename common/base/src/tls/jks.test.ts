@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { test } from 'node:test';
+import { certificatesInJks, jksTrustStore, keyInJks } from './jks.js';
+
+/** keytool -genkeypair -keyalg EC -dname CN=localhost -storetype jks -storepass storepw -keypass keypass */
+const OF_KEYTOOL = Buffer.from(
+  `
+  /u3+7QAAAAIAAAABAAAAAQABYQAAAaK0oeYpAAAAfzB9MA4GCisGAQQBKgIRAQEFAARrjHUC2i/61LIz91Ul/yMEK0XgCEtGt7ND2pkjFFr+E11T
+  nNVZnEF/EppBWG4c1vOTfHLwJa2pF929OSD7lj+hJbH9qNIX5hLJPmDobAZEiQTANOyx0dXL3XRCIp2C6vpjhDABGq2mznazvPwAAAABAAVYLjUw
+  OQAAAUQwggFAMIHnoAMCAQICCDxtyeiekk9CMAoGCCqGSM49BAMCMBQxEjAQBgNVBAMTCWxvY2FsaG9zdDAgFw0yNjEyMjYyMzEzNTVaGA8yMTI2
+  MTIwMjIzMTM1NVowFDESMBAGA1UEAxMJbG9jYWxob3N0MFkwEwYHKoZIzj0CAQYIKoZIzj0DAQcDQgAEcJ+NZxp+cJXY8BlxSOnzZAWCp6p+yauN
+  eNAauBVn8FSH41IEPkuk/J86GTR7rpT3XFUh6KGMgzI7JgTl1wPkHqMhMB8wHQYDVR0OBBYEFLZUoarbLmYaASMar/6NMpbhXfvfMAoGCCqGSM49
+  BAMCA0gAMEUCIF/V6Be0odwph1mOgdsRgUMkn5kfJgwuHiUgCzByC38QAiEAsdt+fAQcVl8PGkK+0LTcwtHSCJvMXwgRXvVYJv9d1eGRXqrCTyjX
+  Wu5GUSdyhhevH4uu5A==`,
+  'base64',
+);
+
+test("the key in a keystore of Java's keytool is read, but only with its password", () => {
+  const { cert, key } = keyInJks(OF_KEYTOOL, 'keypass');
+  assert.ok(new X509Certificate(cert).checkPrivateKey(createPrivateKey(key)));
+  assert.throws(() => keyInJks(OF_KEYTOOL, 'storepw'), /password of its key is wrong/);
+  assert.throws(() => keyInJks(OF_KEYTOOL.subarray(0, 300), 'keypass'));
+});
+
+test('a trust store has its certificate, and no key', () => {
+  const certificates = certificatesInJks(OF_KEYTOOL);
+  const store = Buffer.from(jksTrustStore(new X509Certificate(certificates[0] as string).raw));
+  assert.deepEqual(certificatesInJks(store), certificates);
+  assert.throws(() => keyInJks(store, ''), /0 keys instead of one/);
+});
