@@ -17,6 +17,7 @@ import {
   type Release,
   usesRetryCache,
 } from '../namespace/index.js';
+import { retryIdOf } from './client-ids.js';
 import { SteadyClock } from './steady-clock.js';
 
 /** The replicated log, which receives the changes. */
@@ -88,7 +89,7 @@ export class Proposer {
       user: caller.user,
       groups: caller.groups as string[],
       superuser: caller.superuserByRight,
-      clientId: remembered ? context.clientId : undefined,
+      clientId: remembered ? retryIdOf(context) : undefined,
       callId: remembered ? context.callId : NO_CALL,
       clientMachine: context.clientAddress,
       attempt: remembered ? attemptOf(context) : undefined,

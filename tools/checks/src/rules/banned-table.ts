@@ -112,6 +112,8 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   { path: 'common/protocol/src/http/', kinds: ['net', 'chance'], reason: 'the HTTPS port, and signatures of cookies' },
   { path: 'common/client/src/http/https.ts', kinds: ['net', 'fs'], reason: 'HTTPS with the configured CAs' },
   { path: 'common/base/src/tls/issuers.ts', kinds: ['chance'], reason: 'checks the signatures of certificates' },
+  { path: 'common/base/src/tls/jks.ts', kinds: ['chance'], reason: 'decrypts a keystore' },
+  { path: 'namenode/src/runtime/client-ids.ts', kinds: ['chance'], reason: 'a hash that nobody can reverse' },
   { path: 'common/base/src/tls/trust-store.ts', kinds: ['chance'], reason: 'decrypts a trust store' },
   { path: 'common/protocol/src/kerberos/principals.ts', kinds: ['net'], reason: 'finds the host name of a server' },
   { path: 'common/protocol/src/random/', kinds: ['fs'], reason: 'reads the declared messages, for tests' },
