@@ -3,7 +3,7 @@ import { plainAddress } from '@rfs/base/address';
 import { assert } from '@rfs/base/assert';
 import { LruCache } from '@rfs/base/collections';
 import type { Clock } from '@rfs/base/env';
-import { type Failure, isFailure } from '@rfs/base/failure';
+import { type Failure, isFailure, orThrow } from '@rfs/base/failure';
 import { isFromBrowser } from '@rfs/base/http';
 import { failure } from '../exceptions/index.js';
 import type { AuthMethod, Identity } from '../service/index.js';
@@ -68,6 +68,8 @@ export const CSRF_HEADER = 'x-xsrf-header';
 /** A stateless token is given out again for this long, so that a datanode can use one connection for many requests. */
 const TOKEN_REUSE_MS = 10_000;
 const MAX_REUSED_TOKENS = 10_000;
+/** How often a long answer is checked for the end of its login. */
+const RECHECK_MS = 10_000;
 
 const logins = new WeakMap<IncomingMessage, Login>();
 
@@ -113,6 +115,20 @@ export class HttpAuthenticator {
     return login;
   }
 
+  /** Breaks a long answer off, such as a stream of events, when its token ends or the tokens of its user are revoked. */
+  endWithLogin({ identity: { user }, token }: Login, response: ServerResponse): void {
+    const { tokens, clock } = this.options.ways ?? {};
+    if (tokens === undefined || clock === undefined || response.destroyed) return;
+    const sinceMs = clock.nowMs();
+    const check = (): void => {
+      const shown = token === undefined ? undefined : orThrow(tokenFromUrlString(token));
+      if (shown === undefined ? tokens.isRevoked(user, sinceMs) : tokens.hasEnded(shown.identifier)) response.destroy();
+      else timer = clock.setTimer(RECHECK_MS, check);
+    };
+    let timer = clock.setTimer(RECHECK_MS, check);
+    response.once('close', () => timer.cancel());
+  }
+
   /**
    * The token with which another daemon acts for a caller; undefined in an open cluster. A caller who came with a token
    * gets no other one, because the new one would outlive it.
@@ -135,7 +151,7 @@ export class HttpAuthenticator {
   async verifyBearer(ways: LoginWays, request: IncomingMessage, text: string): Promise<Proven | Failure> {
     // The alphabet of delegation tokens has no dot.
     if (!text.includes('.')) return this.counted('TOKEN', request, await verifyToken(ways.tokens, text));
-    const found = await (ways.oidc?.verify(text) ??
+    const found = await (ways.oidc?.verify(text, (user, issuedMs) => ways.tokens?.isRevoked(user, issuedMs) === true) ??
       unauthenticated('rfs.oidc.issuer is not set, so no JWT is accepted'));
     return this.counted(
       'OIDC',
@@ -169,8 +185,8 @@ export class HttpAuthenticator {
     if (negotiation !== undefined)
       return this.counted('KERBEROS', request, await negotiate(ways, negotiation, response));
     if (isFromMember(request)) return named(parameters, ways.owner, 'CERTIFICATE');
-    const session = ways.cookies?.verify(SESSION_COOKIE, cookieOf(headers, SESSION_COOKIE));
-    if (session !== undefined) return provenBy(session);
+    const session = sessionIn(ways, cookieOf(headers, SESSION_COOKIE));
+    if (session !== undefined) return session;
     const token = ways.cookies && cookieOf(headers, TOKEN_COOKIE);
     if (token === undefined) return unauthenticated(adviceFor(ways));
     const found = await this.verifyBearer(ways, request, token);
@@ -206,8 +222,12 @@ export function sessionOf(cookies: SignedCookies, { user, principal, authMethod,
   return cookies.sign(SESSION_COOKIE, groups === undefined ? fields : { ...fields, g: groups.join() });
 }
 
-function provenBy(session: URLSearchParams): Proven {
+/** A revocation ends older cookies too. Otherwise their holder would just get a new token. */
+function sessionIn({ cookies, tokens }: LoginWays, cookie: string | undefined): Proven | undefined {
+  const session = cookies?.verify(SESSION_COOKIE, cookie);
+  if (cookies === undefined || session === undefined) return undefined;
   const user = session.get('u') as string;
+  if (tokens?.isRevoked(user, cookies.issuedMsOf(session))) return undefined;
   if (session.get('t') === 'kerberos') {
     return { user, realUser: undefined, authMethod: 'KERBEROS', principal: session.get('p') as string };
   }

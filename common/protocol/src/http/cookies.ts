@@ -44,6 +44,11 @@ export class SignedCookies {
     return isSamePassword(given, right) ? new URLSearchParams(text) : undefined;
   }
 
+  /** When the cookie of a login was made. */
+  issuedMsOf(fields: URLSearchParams): number {
+    return Number(fields.get('e')) - this.options.validityMs;
+  }
+
   /** Sets a cookie until the browser ends, or removes it. Scripts cannot read it, and other sites cannot use it. */
   set(response: ServerResponse, name: string, value: string | undefined): void {
     const { domain } = this.options;

@@ -118,6 +118,32 @@ test('the session of a pasted token ends with the token', async (t) => {
   assert.deepEqual([ended.status, cookieIn(ended)], [401, 'rfs.token=']);
 });
 
+test('a revocation ends the older cookies and JWTs of a user, with which they could get a new token', async (t) => {
+  const { settings, sign } = await startProvider(t);
+  const { ask, clock, revokedAtMs } = await openClosed(t, settings);
+  const logIn = async () => {
+    const token = await sign({ iat: Math.floor(clock.nowMs() / 1000) });
+    return [bearer(token), { cookie: cookieIn(await ask('/auth/session', CHANGE, POST, { token })) }];
+  };
+  const old = [...(await logIn()), bearer(await sign())];
+  revokedAtMs.set('ann', clock.nowMs());
+  clock.advance(2000);
+  const statuses = [...old, ...(await logIn())].map(async (headers) => (await ask('/auth/token', headers)).status);
+  assert.deepEqual(await Promise.all(statuses), [401, 401, 401, 200, 200]);
+});
+
+test('a stream ends with its token, and with a revocation', async (t) => {
+  const { settings, sign } = await startProvider(t);
+  const { clock, cancelled, revokedAtMs, port } = await openClosed(t, settings);
+  const open = async (text: string) => fetch(`http://127.0.0.1:${port}/events`, { headers: bearer(text) });
+  const [ofToken, ofJwt] = [await open(tokenOf('bob')), await open(await sign())];
+  clock.advance(10_000);
+  cancelled.add('bob');
+  revokedAtMs.set('ann', clock.nowMs());
+  clock.advance(10_000);
+  for (const stream of [ofToken, ofJwt]) await assert.rejects(stream.text(), /terminated/);
+});
+
 test('instrumentation can be kept for administrators', async (t) => {
   const { ask } = await openClosed(t, {
     'hadoop.security.instrumentation.requires.admin': 'true',

@@ -36,6 +36,8 @@ interface Discovered {
 /** Only public-key algorithms. With `none` or HMAC, a caller could sign a token themselves. */
 const ALGORITHMS = ['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512', 'ES256', 'ES384', 'ES512', 'EdDSA'];
 const CLOCK_TOLERANCE_S = 30;
+/** A token that does not say when it was issued counts as older than any revocation. */
+const OLDEST_S = 1;
 const TIMEOUT_S = 5;
 /** A provider that has not answered is not asked again for this long. */
 const RETRY_MS = 2000;
@@ -58,8 +60,8 @@ export class OidcProvider {
     this.clock = clock;
   }
 
-  /** Checks a bearer token: its signature, issuer, audience and expiry. RetriableException while the provider is away. */
-  async verify(jwt: string): Promise<OidcUser | Failure> {
+  /** Checks a bearer token: its signature, issuer, audience, expiry and age. RetriableException while the provider is away. */
+  async verify(jwt: string, isRevoked: (user: string, issuedMs: number) => boolean): Promise<OidcUser | Failure> {
     const provider = await this.discover();
     if (isFailure(provider)) return provider;
     const { jwtVerify, errors } = await import('jose');
@@ -72,7 +74,9 @@ export class OidcProvider {
         clockTolerance: CLOCK_TOLERANCE_S,
         currentDate: new Date(this.clock.nowMs()),
       });
-      return await this.userIn(payload);
+      const found = await this.userIn(payload);
+      if (isFailure(found) || !isRevoked(found.user, (payload.iat ?? OLDEST_S) * 1000)) return found;
+      return refused(`the tokens of ${found.user} were revoked, and this one is not newer. Log in again`);
     } catch (error) {
       const isOurs = error instanceof errors.JOSEError && error.code !== 'ERR_JOSE_GENERIC';
       if (!isOurs || error instanceof errors.JWKSTimeout) return this.unreachable(error);

@@ -41,8 +41,10 @@ export async function openClosed(t: TestContext, more: Record<string, string> = 
   };
   const config = loadConfig(namenodeOptions, { properties, system: { 'user.name': 'hdfs' } });
   const cancelled = new Set<string>();
+  const revokedAtMs = new Map<string, number>();
   const tokens: TokenAuthority = {
-    hasEnded: () => false,
+    hasEnded: (identifier) => cancelled.has(Buffer.from(identifier).toString()),
+    isRevoked: (user, sinceMs) => sinceMs <= (revokedAtMs.get(user) ?? 0),
     verify: (identifier, done) => {
       const user = Buffer.from(identifier).toString();
       if (cancelled.has(user)) done(failure('InvalidToken', 'it was cancelled'));
@@ -60,6 +62,7 @@ export async function openClosed(t: TestContext, more: Record<string, string> = 
   });
   const plugin: HttpPlugin = (scope) => {
     for (const url of ['/api/v1/me', '/jmx', '/metrics']) scope.all(url, (each) => loginOf(each).identity);
+    scope.get('/events', (_request, reply) => void reply.hijack().raw.write('more follows'));
   };
   const where = ports ?? { http: { host: '127.0.0.1', port: 0 } };
   const server = await openHttpServer({ ...where, authenticator, logger: silentLogger, plugins: [plugin] });
@@ -79,7 +82,7 @@ export async function openClosed(t: TestContext, more: Record<string, string> = 
     const text = (await answer.toArray()).join('');
     return { status: answer.statusCode, headers: answer.headers, body: text && JSON.parse(text) } as Answer;
   };
-  return { ask, clock, failed, cancelled, port: server.port };
+  return { ask, clock, failed, cancelled, revokedAtMs, port: server.port };
 }
 
 /** A provider that only publishes its key. `sign` makes a good token for ann, with other claims if they are given. */

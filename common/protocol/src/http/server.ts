@@ -112,6 +112,7 @@ async function admit(
 ): Promise<Failure | undefined> {
   const login = await authenticator.login(request.raw, reply.raw);
   if (isFailure(login)) return login;
+  authenticator.endWithLogin(login, reply.raw);
   const { isAdministrator } = authenticator.options;
   const isAllowed = access === 'user' || isAdministrator === undefined || (await isAdministrator(login.identity));
   if (isAllowed === true) return undefined;

@@ -61,6 +61,10 @@ export class DelegationTokenAuthority implements TokenAuthority {
     return expiryMs === undefined || (token.sequenceNumber !== STATELESS && expiryMs < this.deps.clock.nowMs());
   }
 
+  isRevoked(user: string, sinceMs: number): boolean {
+    return isRevoked(this.deps.machine.tree.store, user, sinceMs);
+  }
+
   issueStateless(owner: TokenOwner, kind: string, service: string): TokenProto | Failure {
     const { user, realUser = '', groups } = owner;
     const issueDateMs = Math.floor(this.deps.clock.nowMs());
@@ -88,6 +92,6 @@ export class DelegationTokenAuthority implements TokenAuthority {
   private expiryOf(token: DelegationToken): number | undefined {
     const { store } = this.deps.machine.tree;
     if (token.sequenceNumber !== STATELESS) return findToken(store, token)?.expiryMs;
-    return isRevoked(store, token.owner, token.issueDateMs) ? undefined : token.maxDateMs;
+    return this.isRevoked(token.owner, token.issueDateMs) ? undefined : token.maxDateMs;
   }
 }

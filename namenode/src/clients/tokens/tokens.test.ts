@@ -150,6 +150,8 @@ test('open connections end with their token, but a stateless one must be revoked
   assert.deepEqual(ended(), [true, true, false]);
   node.call('cancelDelegationToken', { token: NO_TOKEN, rfsOwner: 'alice' }, { user: 'root' });
   assert.deepEqual(ended(), [true, true, true]);
+  const revoked = [-1, 1].map((ms) => node.services.tokens.isRevoked('alice', group.clock.nowMs() + ms));
+  assert.deepEqual(revoked, [true, false]);
 });
 
 test('only a superuser makes tokens for others and revokes them, even without permissions', () => {
@@ -170,4 +172,26 @@ test('only a superuser makes tokens for others and revokes them, even without pe
   assert.deepEqual(holders, ['InvalidToken', 'InvalidToken', 'root', 'bob']);
   revoke('root');
   assert.equal(holder(group, next), 'InvalidToken');
+});
+
+test("a user who knows the id of another one's client neither gets its answers nor plants any", () => {
+  const group = closedGroup();
+  const node = group.node(2);
+  const remove = (src: string, user: string, callId: number) =>
+    node.call('delete', { src, recursive: true }, { user, callId, authMethod: 'KERBEROS' });
+  const make = (src: string, user: string, perm: number) =>
+    node.call('mkdirs', { src, masked: { perm }, createParent: true }, { user });
+  make('/a', 'root', 0o755);
+  make('/a/b', 'root', 0o755);
+  make('/a/c', 'root', 0o755);
+  make('/open', 'root', 0o777);
+  make('/open/d', 'eve', 0o777);
+  assert.deepEqual(
+    [1, 2].map(() => remove('/a/b', 'root', 1000).response),
+    [{ result: true }, { result: true }],
+  );
+  assert.equal(remove('/a/c', 'eve', 1000).refusal?.code, 'AccessControlException');
+  assert.deepEqual(remove('/open/d', 'eve', 1001).response, { result: true });
+  remove('/a/c', 'root', 1001);
+  assert.equal(node.call('getFileInfo', { src: '/a/c' }).response?.fs, undefined);
 });
