@@ -43,17 +43,22 @@ test('an unknown user has no groups, and a name is never used as an option', asy
   assert.equal(noted.length, 1);
 });
 
-test('a look-up that fails or hangs finds no groups', async (t) => {
+test('a look-up that hangs is not taken for a user without groups', async (t) => {
   const { noted, logger } = setUp();
   assert.deepEqual(await ask(osGroups({ logger, command: script(t, 'exit 1') }), 'eve'), []);
   assert.deepEqual(await ask(osGroups({ logger, command: '/no/such/program' }), 'eve'), []);
-  assert.deepEqual(await ask(osGroups({ logger, command: script(t, 'exec sleep 60'), timeoutMs: 20 }), 'eve'), []);
-  assert.equal(noted.length, 3);
-  assert.deepEqual(await ask(osGroups({ logger, command: script(t, 'echo staff ops "$3"') }), 'eve'), [
-    'staff',
-    'ops',
-    'eve',
-  ]);
+  assert.equal(noted.length, 2);
+  const hanging = osGroups({ logger, command: script(t, 'exec sleep 60'), timeoutMs: 20 });
+  await assert.rejects(ask(hanging, 'eve'), { code: 'IOException' });
+});
+
+test('nobody gets a group by a space in a name, or by a name that is the uid of another user', async (t) => {
+  const { logger } = setUp();
+  const command = script(t, 'echo "uid=7($2) gid=2(staff) groups=3(not supergroup),2(staff),4,5(a (b)) context=c:s0"');
+  for (const user of ['eve', '1001']) {
+    assert.deepEqual(await ask(osGroups({ logger, command }), user), ['staff', 'not supergroup', '4', 'a (b)']);
+  }
+  for (const user of ['0', '+0', ' 0']) assert.deepEqual(await ask(osGroups({ logger }), user), []);
 });
 
 test('for many new users, only a few look-ups run at a time, and all get their answer', async (t) => {
@@ -61,7 +66,7 @@ test('for many new users, only a few look-ups run at a time, and all get their a
   // Each process creates a file while it runs, and prints how many such files there are.
   const marks = mkdtempSync(join(tmpdir(), 'rfs-groups-'));
   t.after(() => rmSync(marks, { recursive: true }));
-  const command = script(t, `touch ${marks}/$$; ls ${marks} | wc -l; rm ${marks}/$$`);
+  const command = script(t, `touch ${marks}/$$; echo uid=1 gid=$(ls ${marks} | wc -l); rm ${marks}/$$`);
   const lookup = osGroups({ logger, command });
   const answers = await Promise.all(Array.from({ length: 40 }, (_, i) => ask(lookup, `user${i}`)));
   const running = answers.map(([count]) => Number(count));

@@ -1,10 +1,11 @@
 import { execFile } from 'node:child_process';
 import type { Logger } from '@rfs/base/log';
+import { failure } from '../exceptions/index.js';
 import { type GroupLookup, queued } from './group-lookup.js';
 
 export interface OsGroupsOptions {
   readonly logger: Logger;
-  /** A look-up that takes longer than this returns no groups: hadoop.security.groups.shell.command.timeout. */
+  /** A look-up that takes longer than this fails: hadoop.security.groups.shell.command.timeout. */
   readonly timeoutMs?: number;
   /** The program to run, for tests. */
   readonly command?: string;
@@ -14,23 +15,38 @@ const MAX_OUTPUT_BYTES = 1 << 20;
 const DEFAULT_TIMEOUT_MS = 10_000;
 
 /**
- * The groups from the operating system, with the primary group first: the output of `id -Gn user`
+ * The groups from the operating system, with the primary group first: the output of `id user`
  * (ShellBasedUnixGroupsMapping). The program runs without a shell. A name that it could read as an option has no
- * groups.
+ * groups. Neither has anybody on a machine without the program.
  */
 export function osGroups(options: OsGroupsOptions): GroupLookup {
   const { logger, timeoutMs = DEFAULT_TIMEOUT_MS, command = 'id' } = options;
   const ask = queued((user, done) => {
     const settings = { timeout: timeoutMs, maxBuffer: MAX_OUTPUT_BYTES, killSignal: 'SIGKILL' } as const;
-    execFile(command, ['-Gn', '--', user], settings, (error, output) => {
-      if (error !== null) {
+    execFile(command, ['--', user], settings, (error, output) => {
+      if (error === null) done(groupsIn(output, user));
+      else if (typeof error.code === 'number' || error.code === 'ENOENT') {
         logger.debug('no groups found', { user, error });
         done([]);
-      } else done(output.split(/\s+/).filter((group) => group !== ''));
+      } else {
+        logger.warn('the operating system has not told the groups of a user', { user, error });
+        done(failure('IOException', `The groups of ${user} are unknown, because "id" fails. See the server's log`));
+      }
     });
   });
   return (user, done) => {
     if (user === '' || user.startsWith('-') || user.includes('\0')) done([]);
     else ask(user, done);
   };
+}
+
+/**
+ * Reads `uid=1(ann) gid=2(staff) groups=2(staff),3(domain users),4`. The output of `id -Gn` would make two groups of a name
+ * with a space. For a number that is no name, `id` answers with the user who has this uid, who is somebody else.
+ */
+function groupsIn(output: string, user: string): string[] {
+  const [name, ...groups] = [...output.matchAll(/[=,](\d+)(?:\((.*?)\)(?=,\d| \S+=|\n|$))?/g)].map(
+    ([, id, text]) => text ?? (id as string),
+  );
+  return /^\s*\+?\d+$/.test(user) && name !== user ? [] : [...new Set(groups)];
 }
