@@ -65,7 +65,7 @@ export function serviceConfig(config: Config): ServiceConfig {
     typeQuotas: config.get(options.typeQuotas),
     eventsPerCall: Math.min(config.get(options.eventsPerCall), MAX_EVENTS_PER_CALL),
     tokens: {
-      enabled: isSecure(config),
+      enabled: isSecure(config) || config.get(options.tokensAlways),
       keyIntervalMs: config.get(options.tokenKeyIntervalMs),
       renewIntervalMs: config.get(options.tokenRenewIntervalMs),
       maxLifetimeMs: config.get(options.tokenMaxLifetimeMs),

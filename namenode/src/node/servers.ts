@@ -91,7 +91,7 @@ export async function openRpcServer(
   const settings = new Reconfiguration(running.services.activeServices, config, env.reread, clock);
   addRefreshProtocols(table, { callers, impersonation, acls, settings, clock, reread: env.reread });
   const listening = rpcAddress(config);
-  const tokens = isSecure(config) ? running.services.tokens : undefined;
+  const tokens = serviceConfig(config).tokens.enabled ? running.services.tokens : undefined;
   const security = rpcSecurity(config, {
     kind: 'namenode',
     host: listening.host,

@@ -1,5 +1,6 @@
 import type { Config, ConfigRule } from '../config.js';
 import { optional } from '../option.js';
+import { httpsOptions } from '../options/security/http-security.js';
 import { isSecure } from '../secure.js';
 import { text } from '../types.js';
 
@@ -49,6 +50,23 @@ export const PROTECTIONS: readonly Protection[] = [
     reason:
       'WebHDFS does not require this header from browsers yet; remove this setting, and keep browsers away from ' +
       'the port',
+  },
+  ...['dfs.client.https.need-auth', 'hadoop.ssl.require.client.cert'].map(
+    (key): Protection => ({
+      key,
+      harmless: /^false$/i,
+      asksNothing: (config) => config.get(httpsOptions.httpPolicy) === 'HTTP_ONLY',
+      reason:
+        'HTTPS does not require certificates from clients; remove this setting, and set hadoop.security.authentication',
+    }),
+  ),
+  {
+    key: 'hadoop.security.saslproperties.resolver.class',
+    harmless: /^org\.apache\.hadoop\.security\.SaslPropertiesResolver$/,
+    asksNothing: (config) => !isSecure(config),
+    reason:
+      'hadoop.rpc.protection applies to all clients, whatever their address and port; set it to the strongest level ' +
+      'that you need, and remove this setting',
   },
   {
     key: 'dfs.data.transfer.saslproperties.resolver.class',

@@ -21,6 +21,13 @@ for (const [daemon, table, rules] of [
     const load = (properties: Record<string, string>) =>
       loadConfig(table, { properties, system: { 'user.name': 'u' } }, rules);
     load(CLOSED);
+    for (const [key, value] of [
+      ['hadoop.security.saslproperties.resolver.class', 'org.apache.hadoop.security.WhitelistBasedResolver'],
+      ['dfs.client.https.need-auth', 'true'],
+      ['hadoop.ssl.require.client.cert', 'true'],
+    ] as const) {
+      assert.throws(() => load({ ...CLOSED, [key]: value }), new RegExp(`${key}.*remove this setting`, 's'));
+    }
     for (const key of Object.keys(CLOSED).filter((name) => name !== 'hadoop.rpc.protection')) {
       const rest = Object.entries(CLOSED).filter(([name]) => name !== key);
       assert.throws(() => load(Object.fromEntries(rest)), new RegExp(`set ${key}`));

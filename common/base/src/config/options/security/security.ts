@@ -1,5 +1,5 @@
 import { option, optional } from '../../option.js';
-import { choice, duration, integer, text } from '../../types.js';
+import { boolean, choice, duration, integer, text } from '../../types.js';
 
 /** Settings that close a cluster. Clients and daemons read them. */
 export const securityOptions = {
@@ -24,6 +24,12 @@ export const securityOptions = {
 
 /** Settings of namenodes for delegation tokens (DelegationTokenSecretManager). */
 export const tokenOptions = {
+  tokensAlways: option({
+    key: 'dfs.namenode.delegation.token.always-use',
+    type: boolean(),
+    default: 'false',
+    help: 'Gives out delegation tokens in an open cluster too, to test programs that use them. It protects nothing.',
+  }),
   tokenKeyIntervalMs: option({
     key: 'dfs.namenode.delegation.key.update-interval',
     type: duration('ms', 1),
