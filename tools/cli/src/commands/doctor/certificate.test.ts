@@ -1,12 +1,15 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { createServer } from 'node:tls';
 import { CertificateAuthority } from '@rfs/base/certificates';
 import { VirtualClock } from '@rfs/base/system';
 import { clusterCertificate } from '@rfs/base/tls';
-import { checkCertificate } from './certificate.js';
+import { checkCertificate, checkShownCertificates } from './certificate.js';
 
 test('a certificate is advice in its last month, and an error before and after its time', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-doctor-'));
@@ -22,4 +25,22 @@ test('a certificate is advice in its last month, and an error before and after i
     ),
     ['error,error', 'fine,fine', 'advice,fine', 'error,fine'],
   );
+});
+
+test('the certificate that a daemon shows must have its name, and last a month', async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'rfs-doctor-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const clock = new VirtualClock();
+  await (await CertificateAuthority.open(join(directory, 'ca'), clock)).issue(directory, ['node1', '10.0.0.1'], 100);
+  const server = createServer(clusterCertificate(directory).options, (socket) => socket.end());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close());
+  const at = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
+  const check = async (name: string, days = 0) => {
+    const found = await checkShownCertificates([{ ...at, name }], clock.nowMs() + days * 86_400_000);
+    return found.map(({ level, text }) => `${level}: ${text}`).join();
+  };
+  for (const name of ['node1', '10.0.0.1']) assert.match(await check(name), /^fine/);
+  assert.match(await check('node2'), /^error: .* is for DNS:node1.*but not for node2/);
+  assert.match(await check('node1', 80), /^advice: .* expires/);
 });

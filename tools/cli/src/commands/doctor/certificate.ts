@@ -1,9 +1,21 @@
 import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { isIP } from 'node:net';
+import { connect } from 'node:tls';
+import { type Address, formatAddress } from '@rfs/base/address';
 import type { CertificateWatcher } from '@rfs/base/tls';
 import { advice, type Finding, failed, fine } from './finding.js';
 
 const DAY_MS = 86_400_000;
 const WARN_DAYS = 30;
+const TIMEOUT_MS = 3000;
+const CONCURRENT_CONNECTIONS = 50;
+const RENEW = 'Run "rfs cert" again with all names of that machine, or replace the keystore in its ssl-server.xml.';
+
+/** The HTTPS port of a daemon. `name` is the host in the URLs that clients get. */
+export interface HttpsPort extends Address {
+  readonly name: string;
+}
 
 /** Checks that this machine's certificate and its CA are valid now, and for a month. */
 export function checkCertificate({ files, options }: CertificateWatcher, nowMs: number): Finding[] {
@@ -12,6 +24,43 @@ export function checkCertificate({ files, options }: CertificateWatcher, nowMs: 
     checkExpiry(files.cert as string, own, nowMs, 'Run "rfs cert" again where the CA is, and copy the new files here.'),
     checkExpiry(files.ca as string, authority, nowMs, 'Make a new CA and new certificates for all members.'),
   ];
+}
+
+/**
+ * Checks the names and dates of the certificates that daemons show. Members accept each other under any name, so only
+ * clients would notice a wrong one. Daemons that do not answer are left to the other checks.
+ */
+export async function checkShownCertificates(ports: readonly HttpsPort[], nowMs: number): Promise<Finding[]> {
+  const found: Finding[] = [];
+  for (let at = 0; at < ports.length; at += CONCURRENT_CONNECTIONS) {
+    const checks = ports.slice(at, at + CONCURRENT_CONNECTIONS).map(async (port) => {
+      const certificate = await certificateAt(port);
+      if (certificate !== undefined) found.push(checkShown(port, certificate, nowMs));
+    });
+    await Promise.all(checks);
+  }
+  const problems = found.filter(({ level }) => level !== 'fine');
+  if (problems.length > 0 || found.length === 0) return problems;
+  return [fine(`The certificates of ${found.length} HTTPS ports have the right names, and are valid for a month.`)];
+}
+
+function checkShown({ name, ...address }: HttpsPort, certificate: X509Certificate, nowMs: number): Finding {
+  const what = `The certificate at ${formatAddress(address)}`;
+  const match = isIP(name) === 0 ? certificate.checkHost(name) : certificate.checkIP(name);
+  if (match !== undefined) return checkExpiry(what, certificate, nowMs, RENEW);
+  const names = certificate.subjectAltName ?? certificate.subject.replaceAll('\n', ', ');
+  return failed(`${what} is for ${names}, but not for ${name}. HTTPS clients refuse it.`, RENEW);
+}
+
+/** Nothing is sent on this connection, so the other side need not be trusted. */
+async function certificateAt({ host, port }: Address): Promise<X509Certificate | undefined> {
+  const socket = connect({ host, port, rejectUnauthorized: false });
+  return once(socket, 'secureConnect', { signal: AbortSignal.timeout(TIMEOUT_MS) })
+    .then(
+      () => socket.getPeerX509Certificate(),
+      () => undefined,
+    )
+    .finally(() => socket.destroy());
 }
 
 function checkExpiry(file: string, { validFrom, validTo }: X509Certificate, nowMs: number, next: string): Finding {

@@ -1,6 +1,8 @@
+import { isLoopback, parseAuthority } from '@rfs/base/address';
 import { pushAll } from '@rfs/base/collections';
 import type { Clock } from '@rfs/base/env';
 import { everyHttpAddress, type HttpClient, reasonOf, refusalIn } from '@rfs/client/http';
+import type { HttpsPort } from './certificate.js';
 import { advice, type Finding, failed, fine } from './finding.js';
 import { REMEDIES } from './remedies.js';
 
@@ -28,6 +30,11 @@ export interface Overview {
   };
 }
 
+/** The parts of `GET /api/v1/datanodes` that are read here. */
+interface Datanodes {
+  readonly datanodes: readonly { readonly state: string; readonly url: string; readonly hostName: string }[];
+}
+
 /**
  * Asks each namenode for the state of the cluster, and compares its clock with the one of this machine.
  * @param askLeader the checks that need a leader; called only when there is one
@@ -44,7 +51,7 @@ export async function checkCluster(
     everyHttpAddress(authority, client.options.config).map(async (address) => {
       const beganMs = clock.nowMs();
       const url = client.urlOf(address, '/api/v1/overview');
-      const answer = await ask(client, url);
+      const answer = await ask<Overview>(client, url);
       const endedMs = clock.nowMs();
       return { name: url.origin, answer, middleMs: (beganMs + endedMs) / 2, doubtMs: (endedMs - beganMs) / 2 };
     }),
@@ -65,6 +72,25 @@ export async function checkCluster(
   );
   if (overview === undefined) return found;
   return [...found, ...sentencesOf(overview), ...(overview.leader === null ? [] : await askLeader())];
+}
+
+/** The HTTPS ports of the namenodes, and of the live datanodes if a namenode tells them. */
+export async function httpsPortsOf(authority: string, client: HttpClient): Promise<HttpsPort[]> {
+  if (client.scheme !== 'https') return [];
+  const namenodes = everyHttpAddress(authority, client.options.config);
+  const answers = await Promise.all(
+    namenodes.map((at) => ask<Datanodes>(client, client.urlOf(at, '/api/v1/datanodes'))),
+  );
+  const datanodes = answers.find((answer) => typeof answer !== 'string')?.datanodes ?? [];
+  return [
+    ...namenodes.map(({ host, port }) => ({ host, port, name: host })),
+    ...datanodes.flatMap(({ state, url, hostName }) => {
+      const { host, port } = parseAuthority(new URL(url).host) ?? {};
+      if (state !== 'live' || host === undefined || port === undefined) return [];
+      // On one machine, WebHDFS redirects to the address.
+      return [{ host, port, name: isLoopback(host) && hostName !== 'localhost' ? host : hostName }];
+    }),
+  ];
 }
 
 /**
@@ -107,10 +133,10 @@ export function sentencesOf({ state: { sentences } }: Overview): readonly Findin
 }
 
 /** The reason as a text when there is no answer. */
-async function ask(client: HttpClient, url: URL): Promise<Overview | string> {
+async function ask<Answer>(client: HttpClient, url: URL): Promise<Answer | string> {
   try {
     const response = await client.fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
-    if (response.ok) return (await response.json()) as Overview;
+    if (response.ok) return (await response.json()) as Answer;
     return refusalIn(await response.text(), `${url.host} answers ${response.status}`).message;
   } catch (error) {
     return reasonOf(error as Error);

@@ -7,8 +7,8 @@ import { clientConfig, locate, takeGeneric } from '../../hadoop/index.js';
 import { refuse, UsageError } from '../../options/index.js';
 import type { Command } from '../../terminal/index.js';
 import { Admin } from '../dfsadmin/index.js';
-import { checkCertificate } from './certificate.js';
-import { checkCluster } from './cluster.js';
+import { checkCertificate, checkShownCertificates } from './certificate.js';
+import { checkCluster, httpsPortsOf } from './cluster.js';
 import type { Finding } from './finding.js';
 import { checkKerberos } from './kerberos.js';
 import { checkKms } from './kms.js';
@@ -59,14 +59,9 @@ export const doctor: Command = {
           ...(await checkReplicaTrash(new Admin(generic, context), systemClock)),
           ...(await checkKms(new Admin(generic, context), client, systemClock)),
         ];
-        report(
-          await checkCluster(
-            authority,
-            new HttpClient({ authority, config, user, credentials }),
-            systemClock,
-            askLeader,
-          ),
-        );
+        const http = new HttpClient({ authority, config, user, credentials });
+        report(await checkCluster(authority, http, systemClock, askLeader));
+        report(await checkShownCertificates(await httpsPortsOf(authority, http), systemClock.nowMs()));
       }
       if (isJson) terminal.out(`${JSON.stringify(all)}\n`);
       return all.some(({ level }) => level === 'error') ? 1 : 0;
