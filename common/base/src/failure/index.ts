@@ -30,6 +30,12 @@ export class FailureError extends Error {
   }
 }
 
+/** The result of an operation, in code that may throw. Throws FailureError for a refusal. */
+export function orThrow<T>(result: T | Failure): T {
+  if (isFailure(result)) throw new FailureError(result);
+  return result;
+}
+
 /** A daemon must not start like this. The message tells the operator the reason and the next step. */
 export class StartRefused extends Error {
   override readonly name = 'StartRefused';

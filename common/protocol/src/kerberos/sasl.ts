@@ -28,7 +28,7 @@ export class GssSaslServer {
   async evaluate(response: Uint8Array): Promise<Buffer | undefined> {
     const { context, qops } = this;
     if (this.hasOffered) {
-      const choice = orThrow(context.unwrap(response, false));
+      const choice = orSaslError(context.unwrap(response, false));
       const authorizationId = choice.subarray(4).toString();
       if (authorizationId !== '' && authorizationId !== context.client) {
         throw new SaslError(`GSSAPI: ${context.client} asks to be authorized as somebody else`);
@@ -38,12 +38,12 @@ export class GssSaslServer {
       return undefined;
     }
     if (!context.established) {
-      const next = orThrow(await context.step(response));
+      const next = orSaslError(await context.step(response));
       // A client that has not asked for mutual authentication gets the offer at once.
       if (next.length > 0 || !context.established) return next;
     }
     this.hasOffered = true;
-    return orThrow(context.wrap(layerMessage(qops), false));
+    return orSaslError(context.wrap(layerMessage(qops), false));
   }
 }
 
@@ -62,10 +62,10 @@ export class GssSaslClient {
   /** Returns the response to a challenge, or the first message without one. Throws SaslError. */
   async evaluate(challenge?: Uint8Array): Promise<Buffer> {
     const { context } = this;
-    if (!context.established) return orThrow(await context.step(challenge));
-    const qop = strongest(orThrow(context.unwrap(challenge ?? new Uint8Array(0), false)), this.qops);
+    if (!context.established) return orSaslError(await context.step(challenge));
+    const qop = strongest(orSaslError(context.unwrap(challenge ?? new Uint8Array(0), false)), this.qops);
     this.layer = layerOf(context, qop);
-    return orThrow(context.wrap(layerMessage([qop]), false));
+    return orSaslError(context.wrap(layerMessage([qop]), false));
   }
 }
 
@@ -92,12 +92,12 @@ function layerOf(context: GssContext, qop: Qop): SecurityLayer | null {
   const encrypts = qop === 'auth-conf';
   return {
     maxPlainBytes: BUFFER_BYTES - OVERHEAD_BYTES,
-    wrap: (plain) => orThrow(context.wrap(plain, encrypts)),
-    unwrap: (wrapped) => orThrow(context.unwrap(wrapped, encrypts)),
+    wrap: (plain) => orSaslError(context.wrap(plain, encrypts)),
+    unwrap: (wrapped) => orSaslError(context.unwrap(wrapped, encrypts)),
   };
 }
 
-function orThrow(result: Buffer | HdfsFailure): Buffer {
+function orSaslError(result: Buffer | HdfsFailure): Buffer {
   if (isFailure(result)) throw new SaslError(result.message);
   return result;
 }

@@ -23,6 +23,7 @@ import {
 import type { TokenProto } from '../messages/index.js';
 import { QOP_OF_PROTECTION, type Qop } from '../sasl/index.js';
 import { DELEGATION_TOKEN_KIND, delegationTokenOf, readTokenFile } from '../tokens/index.js';
+import { shortUserName } from './handshake/index.js';
 
 /** The ways in which a process can prove who it is. */
 export interface Proofs {
@@ -118,7 +119,7 @@ export class Credentials {
     if (!/[/@]/.test(principal)) return principal;
     this.authToLocal ??= authToLocalFrom(this.config);
     const name = this.authToLocal(principal);
-    return isFailure(name) ? principal.replace(/[/@].*/, '') : name;
+    return isFailure(name) ? shortUserName(principal) : name;
   }
 
   /**

@@ -1,9 +1,8 @@
 import { once } from 'node:events';
 import net from 'node:net';
 import { clientOptions, loadConfig, readConfigDirectory } from '@rfs/base/config';
-import { FailureError, isFailure } from '@rfs/base/failure';
+import { isFailure, orThrow } from '@rfs/base/failure';
 import { seededRandom, systemClock } from '@rfs/base/system';
-import type { HdfsFailure } from '@rfs/protocol/exceptions';
 import { ClientIdentity, Credentials, callAsync, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
 import { mutate } from './mutate.js';
 import type { Port } from './talk.js';
@@ -87,9 +86,4 @@ async function damagingProxy(target: Port, seed: string): Promise<net.Server> {
   });
   await once(proxy.listen(0, target.host), 'listening');
   return proxy;
-}
-
-function orThrow<T>(answer: T | HdfsFailure): T {
-  if (isFailure(answer)) throw new FailureError(answer);
-  return answer;
 }

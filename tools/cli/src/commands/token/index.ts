@@ -1,7 +1,8 @@
 import { resolve } from 'node:path';
 import { types } from '@rfs/base/config';
-import { type Failure, FailureError, isFailure } from '@rfs/base/failure';
+import { FailureError, orThrow } from '@rfs/base/failure';
 import type { TokenProto } from '@rfs/protocol/messages';
+import { shortUserName } from '@rfs/protocol/rpc';
 import {
   DELEGATION_TOKEN_KIND,
   type DelegationToken,
@@ -62,7 +63,7 @@ const ACTIONS: Readonly<Record<string, Action>> = {
     const facts = factsOf(token);
     // Apache's namenode does not know these fields, and answers with a token of the caller.
     if (user !== undefined && facts.owner !== user) throw new UsageError(`${admin.uri} makes no tokens for others`);
-    const file = resolve(workingDirectory, out ?? `${facts.owner.replace(/[/@].*/, '')}.token`);
+    const file = resolve(workingDirectory, out ?? `${shortUserName(facts.owner)}.token`);
     await saveToken(file, token, new URL(admin.uri).host, admin.config).catch((error: Error) => {
       throw new UsageError(`the token cannot be saved: ${error.message}`);
     });
@@ -135,9 +136,11 @@ function lifetimeOf(text: string | undefined): number | undefined {
 function tokenIn(file: string | undefined, { workingDirectory, environment }: CommandContext): TokenProto {
   const path = file ?? environment.HADOOP_TOKEN_FILE_LOCATION;
   if (path === undefined) throw new UsageError('name a token file, or set HADOOP_TOKEN_FILE_LOCATION');
-  const found = orThrow(readTokenFile(resolve(workingDirectory, path))).find(
-    ({ kind }) => kind === DELEGATION_TOKEN_KIND,
-  );
+  const tokens = orThrow(readTokenFile(resolve(workingDirectory, path)));
+  // A token that was fetched over WebHDFS differs only in its kind.
+  const found =
+    tokens.find(({ kind }) => kind === DELEGATION_TOKEN_KIND) ??
+    tokens.find(({ kind }) => /^S?WEBHDFS delegation$/.test(kind));
   if (found === undefined) throw new UsageError(`${path} has no ${DELEGATION_TOKEN_KIND}`);
   return found;
 }
@@ -154,9 +157,4 @@ function factsOf(token: TokenProto) {
   } = orThrow<DelegationToken>(delegationTokenOf(token));
   const [issueDate, maxDate] = [new Date(issueDateMs).toISOString(), new Date(maxDateMs).toISOString()];
   return { owner, renewer, realUser, groups, issueDate, maxDate, sequenceNumber };
-}
-
-function orThrow<T>(result: T | Failure): T {
-  if (isFailure(result)) throw new FailureError(result);
-  return result;
 }

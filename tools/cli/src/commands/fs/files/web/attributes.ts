@@ -1,4 +1,4 @@
-import { type Failure, FailureError, isFailure } from '@rfs/base/failure';
+import { orThrow } from '@rfs/base/failure';
 import {
   type AclEntry,
   aclEntryText,
@@ -71,9 +71,4 @@ export class WebAttributes implements ShellAttributes {
   async removeXAttr(path: string, xattr: XAttrProto): Promise<void> {
     await this.calls.json('PUT', 'REMOVEXATTR', path, { 'xattr.name': xattrText(xattr) });
   }
-}
-
-function orThrow<T>(value: T | Failure): T {
-  if (isFailure(value)) throw new FailureError(value);
-  return value;
 }
