@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# kerberos_jobs.sh spark|flink VERSION [SECONDS]: a job on three namenodes with Kerberos and privacy. Every ticket lasts
-# SECONDS (30). The job has only a delegation token, which lasts as long unless it is renewed. The leader is killed again and again.
+# kerberos_jobs.sh spark|flink VERSION authentication|integrity|privacy [hdfs|swebhdfs]: a job on three namenodes with Kerberos.
+# Every ticket lasts 30 s. The job has only a delegation token, which lasts as long unless it is renewed. The leader is killed
+# again and again.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$here/kerberized.sh"
-version=$2 seconds=${3:-30}
+version=$2 level=$3 scheme=${4:-hdfs} seconds=30
 flink=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/flink-$version
 if [ "$1" = spark ]; then python=$("$clients/venv.sh" "spark-$version" "pyspark==$version")
 elif [ ! -d "$flink/lib" ]; then
@@ -11,28 +12,31 @@ elif [ ! -d "$flink/lib" ]; then
   maven -f "$clients/hadoop/flink/pom.xml" -Dflink="$version" dependency:copy-dependencies -DoutputDirectory="$flink/secure"
   mv -T "$flink/secure" "$flink/lib" || [ -d "$flink/lib" ]
 fi
-TICKET_LIFETIME=${seconds}s NAMENODES=3 start_secure rfs 2 hadoop.rpc.protection=privacy dfs.data.transfer.protection=privacy \
+TICKET_LIFETIME=${seconds}s NAMENODES=3 start_secure rfs 2 "hadoop.rpc.protection=$level" "dfs.data.transfer.protection=$level" \
   dfs.encrypt.data.transfer.cipher.suites=AES/CTR/NoPadding "dfs.namenode.delegation.token.renew-interval=${seconds}s" \
   dfs.namenode.delegation.key.update-interval=10000
 login alice
-"$rfs" token create -o alice.token --renewer hdfs > /dev/null
+home=$scheme://${HDFS#hdfs://}/user/alice
+if [ "$scheme" = hdfs ]; then "$rfs" token create -o alice.token --renewer hdfs
+else hadoop org.apache.hadoop.security.token.DtUtilShell get "$home" -renewer hdfs alice.token
+fi > /dev/null
 began=$SECONDS
 
 # What a resource manager and bad luck do while the job runs.
 (while login hdfs && "$rfs" token renew alice.token > /dev/null; do sleep $((seconds / 5)); done) 2> renewer.log &
 renewer=$!
-(export KRB5CCNAME=FILE:$work/operator; while sleep $((seconds / 3)); [ ! -e done ]; do login hdfs; fail_over; echo >> killed; done) &
+(while sleep $((seconds / 3)); [ ! -e done ]; do fail_over; echo >> killed; done) &
 killer=$!
 cleanup() { kill "$renewer" "$killer" 2> /dev/null; stop_secure; }
 job() {
   KRB5CCNAME=FILE:$work/none HADOOP_TOKEN_FILE_LOCATION=$work/alice.token JAVA_TOOL_OPTIONS=-Djava.security.krb5.conf=$KRB5_CONFIG "$@" \
     2> job.log || { cat renewer.log >&2; grep -E "Error|Exception|Caused" job.log | head -20 >&2; wrong "the job has failed"; }
 }
-if [ "$1" = spark ]; then job "$python" "$clients/hadoop/spark_job.py" "$HDFS/user/alice" "$version"
+if [ "$1" = spark ]; then job "$python" "$clients/hadoop/spark_job.py" "$home" "$version"
 else
   count=900000
   javac -cp "$flink/lib/*" -d classes "$clients/hadoop/flink/Numbers.java"
-  job java -Xmx1g -XX:TieredStopAtLevel=1 -cp "classes:$flink/lib/*:$(CONF=$HADOOP_CONF_DIR jars)" Numbers "$HDFS/user/alice" $count > /dev/null
+  job java -Xmx1g -XX:TieredStopAtLevel=1 -cp "classes:$flink/lib/*:$(CONF=$HADOOP_CONF_DIR jars)" Numbers "$home" $count > /dev/null
   job "$rfs" fs -cat 'out/*/part-*' | sort -n > seen
   same "$(uniq seen | wc -l) $(wc -l < seen)" "$count $count" "Flink $version: each number is there once"
 fi
@@ -43,12 +47,11 @@ ok "the job took $((SECONDS - began)) s, and the leader was killed $(wc -l < kil
 
 kill "$renewer"
 login alice
-expired() { ! HADOOP_TOKEN_FILE_LOCATION=alice.token "$rfs" fs -ls > /dev/null 2>&1; }
+expired() { ! HADOOP_TOKEN_FILE_LOCATION=alice.token "$rfs" fs -ls "$home" > /dev/null 2>&1; }
 wait_for expired
-refused "a token that is not renewed expires" 'expired|found in cache' env HADOOP_TOKEN_FILE_LOCATION=alice.token "$rfs" fs -ls
+refused "a token that is not renewed expires" 'expired|found in cache' env HADOOP_TOKEN_FILE_LOCATION=alice.token "$rfs" fs -ls "$home"
 wait_for eval '! klist -s'
 refused "so does a ticket" 'kinit' "$rfs" fs -ls
-login hdfs
 fail_over
 login alice
 echo late | "$rfs" fs -put - late
