@@ -115,7 +115,8 @@ function naming<Response>(token: DelegationToken, sink: ReplySink<Response>): Re
     fail: (refusal, stateId) => {
       const { code, message } = refusal;
       const isAboutToken = code === 'InvalidToken' || code === 'AccessControlException';
-      sink.fail(isAboutToken ? new Failure(code, `${message} (${describeDelegationToken(token)})`) : refusal, stateId);
+      const named = message.replace(/ a token(?= with)|$/, (words) => `${words} (${describeDelegationToken(token)})`);
+      sink.fail(isAboutToken ? new Failure(code, named) : refusal, stateId);
     },
   };
 }

@@ -69,6 +69,16 @@ test('a namenode that is behind neither rejects a new token nor accepts a cancel
   assert.deepEqual([holder(group, fresh), holder(group, old)], ['alice', 'InvalidToken']);
 });
 
+test('tokens are numbered from 1, also after a cancellation, and refusals name them as HDFS does', () => {
+  const group = closedGroup();
+  const first = issue(group);
+  group.node(1).call('cancelDelegationToken', { token: first });
+  const token = issue(group, {}, { renewer: '' });
+  assert.deepEqual([fieldsOf(first).sequenceNumber, fieldsOf(token).sequenceNumber], [1, 2]);
+  const { refusal } = group.node(1).call('renewDelegationToken', { token });
+  assert.match(String(refusal?.message), /tried to renew a token \(token for alice: .*\) without a renewer$/);
+});
+
 test('a changed identifier has another password', () => {
   const group = closedGroup();
   const token = issue(group);

@@ -15,11 +15,10 @@ import {
   ownerRow,
   putOwner,
   removeToken,
+  takeSequenceNumber,
   tokenRow,
 } from '../tokens/delegation-tokens.js';
 
-/** Sequence numbers are positive Java ints. 0 is for tokens that are in no table. */
-const MAX_SEQUENCE_NUMBER = 2 ** 31 - 1;
 /** Each new token removes up to this many expired ones, so the table needs no cleaner. */
 const EXPIRED_PER_ISSUE = 16;
 
@@ -44,11 +43,8 @@ export function issueToken(context: OpContext, command: IssueTokenCommand): Issu
     const next = 'Cancel those of finished jobs, or raise rfs.namenode.delegation.token.max-per-user';
     return failure('IOException', `${owner} has ${count} delegation tokens already. ${next}`);
   }
-  const sequenceNumber = 1 + (state.appliedIndex % MAX_SEQUENCE_NUMBER);
-  if (tokenRow(writer, sequenceNumber) !== undefined) {
-    return failure('RetriableException', `The sequence number ${sequenceNumber} still belongs to an old token`);
-  }
   view.changes++;
+  const sequenceNumber = takeSequenceNumber(writer);
   for (const number of expired) removeToken(writer, number, tokenRow(writer, number) as TokenRecord);
   const issueDateMs = Math.max(state.timeMs, revokedAtMs + 1);
   const maxDateMs = issueDateMs + lifetimeMs;

@@ -37,7 +37,7 @@ export const Table = {
   SNAPSHOT_BLOCKS: 0x25,
   /** deleted inode → the directory that counts what snapshots still have of it. Only in row versions; see snapshot-usage.ts. */
   QUOTA_OWNERS: 0x26,
-  /** sequence number → delegation token. */
+  /** sequence number → delegation token. The empty key has the last number. */
   TOKENS: 0x30,
   /** (expiry, sequence number) → nothing. */
   TOKENS_BY_EXPIRY: 0x31,

@@ -12,6 +12,10 @@ export interface TokenName {
   readonly issueDateMs: number;
 }
 
+/** Sequence numbers are positive Java ints. 0 is for tokens that are in no table. */
+const MAX_SEQUENCE_NUMBER = 2 ** 31 - 1;
+/** The row with the number of the newest token. */
+const LAST_NUMBER_KEY = Uint8Array.of(Table.TOKENS);
 const NO_OWNER: TokenOwnerRecord = { count: 0, revokedAtMs: 0 };
 
 /** The row of a token that was issued, and neither cancelled nor revoked. It may have expired. */
@@ -36,6 +40,18 @@ export function ownerRow(store: StoreReader, owner: string): TokenOwnerRecord {
 export function putOwner(writer: StoreWriter, owner: string, row: TokenOwnerRecord): void {
   if (row.count === 0 && row.revokedAtMs === 0) writer.delete(ownerKey(owner));
   else writer.put(ownerKey(owner), encoded(TokenOwnerRecord, row));
+}
+
+/** The number for a new token. As in HDFS they count from 1. After the highest, those still in use are left out. */
+export function takeSequenceNumber(writer: StoreWriter): number {
+  const last = writer.get(LAST_NUMBER_KEY);
+  let number = last === undefined ? 0 : new ByteReader(last).uint32();
+  do number = 1 + (number % MAX_SEQUENCE_NUMBER);
+  while (tokenRow(writer, number) !== undefined);
+  const value = Buffer.alloc(4);
+  value.writeUInt32BE(number);
+  writer.put(LAST_NUMBER_KEY, value);
+  return number;
 }
 
 export function addToken(writer: StoreWriter, sequenceNumber: number, row: TokenRecord): void {

@@ -279,7 +279,7 @@ export class History {
         return;
       }
     }
-    const predicted = this.model.apply(command, index, outcome);
+    const predicted = this.model.apply(command, outcome);
     must(
       predicted === outcome,
       'model',

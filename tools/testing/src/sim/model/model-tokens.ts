@@ -4,11 +4,12 @@ import { REFUSED } from './model-blocks.js';
 /** The delegation tokens that are valid. None expires within a run. */
 export class ModelTokens {
   private readonly byNumber = new Map<number, CommandMessage<typeof CommandKind.ISSUE_TOKEN>>();
+  private lastNumber = 0;
 
-  /** Carries out the entry `index` if it is about tokens, and returns the outcome. */
-  change(kind: CommandKind, user: string, message: unknown, index: number): string | undefined {
+  /** Carries out an entry if it is about tokens, and returns the outcome. */
+  change(kind: CommandKind, user: string, message: unknown): string | undefined {
     if (kind === CommandKind.ISSUE_TOKEN) {
-      this.byNumber.set(index + 1, message as CommandMessage<typeof kind>);
+      this.byNumber.set(++this.lastNumber, message as CommandMessage<typeof kind>);
       return 'true';
     }
     if (kind !== CommandKind.RENEW_TOKEN && kind !== CommandKind.CANCEL_TOKEN) return undefined;

@@ -51,10 +51,10 @@ export class ModelFiles {
   }
 
   /**
-   * Carries out the command of entry `index`. Returns the outcome, in the same form as `outcomeOf` returns that of the namenode, which is
+   * Carries out a command. Returns the outcome, in the same form as `outcomeOf` returns that of the namenode, which is
    * `told`. It only matters where both outcomes are right.
    */
-  apply({ kind, header, message }: DecodedCommand, index: number, told: string): string {
+  apply({ kind, header, message }: DecodedCommand, told: string): string {
     const caller = { user: header.user ?? '', groups: header.groups, superuser: header.superuser === true };
     switch (kind) {
       case CommandKind.SET_SAFE_MODE:
@@ -74,7 +74,7 @@ export class ModelFiles {
         return 'true';
       default:
         if (this.isSafe) return REFUSED;
-        return this.tokens.change(kind, caller.user, message, index) ?? this.change(kind, caller, message, told);
+        return this.tokens.change(kind, caller.user, message) ?? this.change(kind, caller, message, told);
     }
   }
 
