@@ -19,6 +19,12 @@ export function usesKerberos(config: Config): boolean {
   return config.get(securityOptions.authentication) === 'kerberos';
 }
 
+/** The first part of a name such as "user/host@REALM". It proves nothing: for that there are the rules of auth_to_local. */
+export function shortUserName(principal: string): string {
+  const cut = principal.search(/[/@]/);
+  return cut < 0 ? principal : principal.slice(0, cut);
+}
+
 /**
  * Replaces `_HOST` in a principal by `host` in lower case (SecurityUtil.getServerPrincipal). An address that stands for
  * all interfaces means this machine.

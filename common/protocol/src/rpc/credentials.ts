@@ -18,12 +18,12 @@ import {
   type KerberosLogin,
   loginFromKeytab,
   loginFromTicketCache,
+  shortUserName,
   usesKerberos,
 } from '../kerberos/index.js';
 import type { TokenProto } from '../messages/index.js';
 import { QOP_OF_PROTECTION, type Qop } from '../sasl/index.js';
 import { DELEGATION_TOKEN_KIND, delegationTokenOf, readTokenFile } from '../tokens/index.js';
-import { shortUserName } from './handshake/index.js';
 
 /** The ways in which a process can prove who it is. */
 export interface Proofs {

@@ -1,5 +1,5 @@
 export { type ClientLogin, writeConnectionHeader, writeContext, writeSasl } from './client-handshake.js';
-export { Refusal, readSasl, shortUserName, unauthorized, writeSaslAnswer } from './negotiation.js';
+export { Refusal, readSasl, unauthorized, writeSaslAnswer } from './negotiation.js';
 export { ClientAuthenticator, NOT_A_MEMBER } from './proof.js';
 export { SaslClient } from './sasl-client.js';
 export type { Login, RpcAuthentication } from './sasl-server.js';

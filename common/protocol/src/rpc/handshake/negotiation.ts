@@ -112,9 +112,3 @@ export function writeSaslAnswer(writer: ByteWriter, message: RpcSaslProto): void
   writer.endDelimited(at);
   writer.setUint32(start, writer.offset - start - 4);
 }
-
-/** The first part of a name such as "user/host@REALM". It proves nothing: for that there are the rules of auth_to_local. */
-export function shortUserName(principal: string): string {
-  const cut = principal.search(/[/@]/);
-  return cut < 0 ? principal : principal.slice(0, cut);
-}

@@ -1,5 +1,6 @@
 import { type ByteReader, type ByteWriter, MalformedBytes } from '@rfs/base/bytes';
 import { isFailure } from '@rfs/base/failure';
+import { shortUserName } from '../../kerberos/index.js';
 import {
   decodeIpcConnectionContextProto,
   RpcResponseHeaderProto_RpcErrorCodeProto as ErrorCode,
@@ -8,7 +9,7 @@ import {
 } from '../../messages/index.js';
 import type { AuthMethod } from '../../service/index.js';
 import { CONNECTION_HEADER_BYTES } from '../constants.js';
-import { answerSasl, checkConnectionHeader, Refusal, readSasl, shortUserName, unauthorized } from './negotiation.js';
+import { answerSasl, checkConnectionHeader, Refusal, readSasl, unauthorized } from './negotiation.js';
 import { notAMember, ServerAuthenticator } from './proof.js';
 import { type Login, methodsText, type RpcAuthentication, SaslServer } from './sasl-server.js';
 import type { ClusterSecret } from './secret.js';

@@ -1,8 +1,8 @@
 import { resolve } from 'node:path';
 import { types } from '@rfs/base/config';
 import { FailureError, orThrow } from '@rfs/base/failure';
+import { shortUserName } from '@rfs/protocol/kerberos';
 import type { TokenProto } from '@rfs/protocol/messages';
-import { shortUserName } from '@rfs/protocol/rpc';
 import {
   DELEGATION_TOKEN_KIND,
   type DelegationToken,
