@@ -17,6 +17,7 @@ public class GenericTestUtils$LogCapturer {
   }
 
   public static GenericTestUtils$LogCapturer captureLogs(org.slf4j.Logger logger) { return new GenericTestUtils$LogCapturer(logger.getName()); }
+  public static GenericTestUtils$LogCapturer captureLogs(Logger logger) { return new GenericTestUtils$LogCapturer(logger.getName()); }
 
   public String getOutput() {
     if (logger.getName().equals(AuditLog.NAME)) AuditLog.replay();
