@@ -1,3 +1,5 @@
+import type { BlockId } from '@rfs/base/ids';
+import { unitId } from '@rfs/protocol/erasure-coding';
 import { AddBlockResponseProto, type BlockProto, type ExtendedBlockProto } from '@rfs/protocol/messages';
 import type { FakeDatanode } from '../fake-datanodes/index.js';
 import type { Load } from '../load/index.js';
@@ -9,13 +11,15 @@ const REPORT_BATCH = 500;
 /** How many files are made at a time: the encoded calls must fit into memory. */
 const CHUNK = 20_000;
 const REPLICAS = 3;
+const DATA_UNITS = 6;
+const UNITS = 9;
 
 /** The datanodes with their UUIDs. */
 type Datanodes = ReadonlyMap<string, FakeDatanode>;
 
 /**
  * Makes `count` files of `blocks` blocks each. The datanodes that the namenode chooses report the replicas, three for
- * each block, or one on each datanode if there are fewer.
+ * each block, or one on each datanode if there are fewer. In a directory with RS-6-3, the blocks are full block groups.
  */
 export async function makeFilesWithBlocks(
   load: Load,
@@ -58,15 +62,16 @@ async function addBlocks(
     count,
     make: (index) => addBlock(path(index), last[index]),
     check: (reader, end, index) => {
-      const { b, locs } = AddBlockResponseProto.decode(reader, end).block;
-      last[index] = { ...b, numBytes: BLOCK_BYTES };
-      const replica = { blockId: b.blockId, genStamp: b.generationStamp, numBytes: BLOCK_BYTES };
-      for (const { id } of locs) {
+      const { b, locs, blockIndices } = AddBlockResponseProto.decode(reader, end).block;
+      last[index] = { ...b, numBytes: blockIndices ? DATA_UNITS * BLOCK_BYTES : BLOCK_BYTES };
+      for (const [i, { id }] of locs.entries()) {
+        const blockId = unitId(b.blockId as BlockId, blockIndices?.[i] ?? 0);
+        const replica = { blockId, genStamp: b.generationStamp, numBytes: BLOCK_BYTES };
         const replicas = received.get(id.datanodeUuid);
         if (replicas === undefined) received.set(id.datanodeUuid, [replica]);
         else replicas.push(replica);
       }
-      return locs.length === expected ? null : `${locs.length} targets`;
+      return locs.length === (blockIndices ? UNITS : expected) ? null : `${locs.length} targets`;
     },
   });
   await Promise.all([...received].map(([uuid, replicas]) => report(datanodes.get(uuid) as FakeDatanode, replicas)));
