@@ -4,7 +4,7 @@ import { protocols } from '@rfs/protocol/rpc';
 import { startFakeDatanodes } from './fake-datanodes/index.js';
 import { Load, LoadConnection } from './load/index.js';
 import { makeFilesWithBlocks, makeHome } from './operations/index.js';
-import { anonymousMb, BOTH_CORES, NamenodeProcess } from './peers/index.js';
+import { anonymousMb, BOTH_CORES, NamenodeProcess, readMetrics } from './peers/index.js';
 
 /**
  * How much of the namenode's memory does a block group of RS-6-3 take? The block map is all that grows with the groups:
@@ -27,12 +27,13 @@ try {
   const load = await Load.open(namenode.rpc, protocols.client, { connections: 8, clients: 32, user: USER });
   await makeFilesWithBlocks(load, datanodes, files, (i) => `/bench/d${Math.floor(i / 1000)}/f${i}`, GROUPS_PER_FILE);
   load.close();
-  const metrics = await (await fetch(`http://${namenode.http}/metrics`)).text();
-  const metric = (name: string): number => Number(new RegExp(`^${name} (.*)$`, 'm').exec(metrics)?.[1]);
+  const metric = await readMetrics(namenode.http);
   const groups = metric('rfs_block_groups');
   const each = metric('rfs_block_map_bytes') / groups;
   const all = anonymousMb(namenode.pid).toFixed(0);
-  process.stdout.write(`${groups} groups, ${each.toFixed(0)} bytes each in the block map; the namenode has ${all} MB\n`);
+  process.stdout.write(
+    `${groups} groups, ${each.toFixed(0)} bytes each in the block map; the namenode has ${all} MB\n`,
+  );
   for (const datanode of datanodes) datanode.stop();
 } finally {
   await namenode.stop();

@@ -42,7 +42,7 @@ whole() {
   settled() { [ "$(units "$@")" = "$all_units" ] && is ECBlockGroupsState LowRedundancyECBlockGroups 0; }
   wait_for settled "$@" || { diff <(units "$@") <(echo "$all_units") >&2; wrong "$name: each unit once"; }
   same "$("$rfs" fs -cat /coded/file | digest)" "$want" "$name: each unit is there once, and the file is the same"
-  same "$("$rfs" fsck /coded | sed -n 's/^ Average block group size:\t//p; s/^The filesystem .* is //p' | xargs)" "5.0 HEALTHY" "$name: fsck"
+  same "$("$rfs" fsck /coded 2> /dev/null | sed -n 's/^ Average block group size:\t//p; s/^The filesystem .* is //p' | xargs)" "5.0 HEALTHY" "$name: fsck"
 }
 
 "$rfs" fs -mkdir /coded
@@ -71,7 +71,7 @@ describe "d['datanodes'][0]['data']" > "$work/exclude"
 wait_for is FSNamesystemState NumDecomLiveDataNodes 1 || wrong "decommissioning does not end"
 whole "decommissioning" 2 3 4 5 6 7
 
-kill -9 "${added[0]}"
+kill -9 "${added[0]}"; wait "${added[0]}" 2> /dev/null || true
 wait_for is FSNamesystemState NumDeadDataNodes 1 || wrong "the datanode is not dead"
 whole "a dead datanode" 2 3 4 5 7
 

@@ -26,13 +26,19 @@ export function leaveOutSource({ running }: SimMember): void {
   };
 }
 
-/** Takes the second copy of a unit for another unit. */
+/** Takes the second copy of a unit for one that is lost. */
 export function countUnitTwice({ running }: SimMember): void {
   const blocks = running?.server?.blocks;
   if (blocks === undefined) return;
   const counts = unitCountsOf(blocks);
-  const add = counts.add.bind(counts);
-  counts.add = (unit, bits) => add((counts.live & unit) === 0 ? unit : unit === 1 ? 2 : unit >> 1, bits);
+  const count = counts.count.bind(counts);
+  counts.count = (context, slot) => {
+    count(context, slot);
+    const lost = counts.wanted & ~counts.live;
+    if (counts.duplicated === 0 || lost === 0) return;
+    counts.live |= lost & -lost;
+    counts.duplicated = 0;
+  };
 }
 
 /** When a group has too many replicas, deletes any of them, as if they were copies of each other. */

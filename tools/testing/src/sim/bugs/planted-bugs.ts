@@ -39,7 +39,13 @@ export interface PlantedBug {
 }
 
 /** Units get lost and come back. */
-const GROUP_FAULTS: Partial<SimOptions> = { groups: true, datanodes: 7, clients: 8, focus: ['crash a datanode'] };
+const GROUP_FAULTS: Partial<SimOptions> = {
+  groups: true,
+  datanodes: 7,
+  clients: 4,
+  thinkMs: 600,
+  focus: ['crash a datanode'],
+};
 
 /** The bugs are planted from outside, between the parts of the product. The product itself has no switches for them. */
 export const PLANTED_BUGS: readonly PlantedBug[] = [
@@ -229,25 +235,25 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'a unit is rebuilt under the wrong index by its datanode',
-    events: 200_000,
+    events: 60_000,
     options: GROUP_FAULTS,
     bugHooks: { decoded: swapDecodedUnits },
   },
   {
     name: 'a unit is rebuilt under the wrong index because the order lacks a source',
-    events: 100_000,
+    events: 60_000,
     options: GROUP_FAULTS,
     bugHooks: { inside: leaveOutSource },
   },
   {
     name: 'a unit with two copies is counted twice',
-    events: 100_000,
+    events: 200_000,
     options: GROUP_FAULTS,
     bugHooks: { inside: countUnitTwice },
   },
   {
     name: 'the last copy of a unit is deleted as surplus',
-    events: 100_000,
+    events: 60_000,
     options: GROUP_FAULTS,
     bugHooks: { inside: deleteAnyUnit },
   },

@@ -118,6 +118,7 @@ export class BlockChecker {
   checkKnown(server: SimServer): void {
     if (!server.isCurrent) return;
     this.checkCount(server);
+    this.groups.checkNoticed(server);
     for (const block of this.replicated) {
       if (block.state !== 'complete') continue;
       const known = server.blocks.inspect(block.id as BlockId);

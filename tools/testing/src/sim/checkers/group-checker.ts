@@ -1,10 +1,11 @@
 import type { BlockId } from '@rfs/base/ids';
 import { isStripedId, owningBlockId, usedDataUnits } from '@rfs/protocol/erasure-coding';
+import { sweeperOf } from '../members/inside.js';
 import type { ModelBlock } from '../model/model-files.js';
 import { type ModelUnit, SIM_POLICY, unitsOf, unitText } from '../model/model-groups.js';
 import { settledState } from '../storage/replica.js';
 import { must } from '../world/failure.js';
-import type { SimDatanode, World } from '../world/types.js';
+import type { SimDatanode, SimServer, World } from '../world/types.js';
 
 /** Compares the block groups in the log with the units on the disks, whatever the namenodes assume. */
 export class GroupChecker {
@@ -46,6 +47,22 @@ export class GroupChecker {
       'last replica',
       () => `${node.id.datanodeUuid} deletes the last copy of unit ${unit.index} of ${this.describe(group!)}`,
     );
+  }
+
+  /** A leader that knows no good replica of a unit must have its group in a queue, or have ordered its repair. */
+  checkNoticed({ blocks, name }: SimServer): void {
+    const { groups } = this;
+    if (groups.length === 0 || !blocks.hasCheckedAllBlocks || sweeperOf(blocks).active) return;
+    const noticed = new Set<number>();
+    blocks.scanForMetaSave(0, Number.POSITIVE_INFINITY, ({ id, level, ordered }) => {
+      if (level !== undefined || ordered > 0) noticed.add(id);
+    });
+    for (const group of groups) {
+      if (group.state !== 'complete' || noticed.has(group.id)) continue;
+      const known = blocks.inspect(group.id as BlockId)?.replicas.filter(({ good }) => good) ?? [];
+      const lost = unitsOf(group.id, group.lengthBytes).find(({ id }) => !known.some((replica) => replica.id === id));
+      must(!lost, 'redundancy', () => `${name} does not miss unit ${lost?.index} of ${this.describe(group)}`);
+    }
   }
 
   /** A leader says that `node` is decommissioned, so each of its units must be on one of `others`. */

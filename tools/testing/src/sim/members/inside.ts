@@ -82,12 +82,24 @@ interface InnerCopyOnWrite {
   preserveRemovedBlock: () => boolean;
 }
 
-/** The part of a block manager that adds a good replica to the sets of a block group's units. */
-export function unitCountsOf(blocks: BlockManager): { live: number; add: (unit: number, bits: number) => void } {
-  return (blocks as unknown as { redundancy: { units: ReturnType<typeof unitCountsOf> } }).redundancy.units;
+/** The part of a block manager that counts the units of a block group, in sets of bits. */
+export function unitCountsOf(blocks: BlockManager): InnerUnitCounts {
+  return (blocks as unknown as { redundancy: { units: InnerUnitCounts } }).redundancy.units;
+}
+
+interface InnerUnitCounts {
+  readonly wanted: number;
+  live: number;
+  duplicated: number;
+  count(context: unknown, slot: number): void;
 }
 
 /** The part of a block manager that checks a deletion again before it is sent. */
 export function dispatcherOf(blocks: BlockManager): { isStillInvalid: (datanode: Datanode, id: number) => boolean } {
   return (blocks.datanodeHandler as unknown as { dispatcher: ReturnType<typeof dispatcherOf> }).dispatcher;
+}
+
+/** The part of a block manager that removes the replicas of lost storages. Their blocks are not checked before. */
+export function sweeperOf(blocks: BlockManager): { readonly active: boolean } {
+  return (blocks as unknown as { sweeper: { active: boolean } }).sweeper;
 }
