@@ -1,4 +1,5 @@
 import { ByteReader, ByteWriter, MalformedBytes } from '@rfs/base/bytes';
+import { idFromHalves, idHigh, idLow } from '@rfs/base/ids';
 import { AccessModeProto, BlockTokenSecretProto, StorageTypeProto } from '../messages/index.js';
 import { readSized, readVariableLong, writeVariableLong } from './writable.js';
 
@@ -43,7 +44,7 @@ export function encodeBlockIdentifier(id: BlockTokenIdentifier, format: BlockTok
   writeVariableLong(writer, id.keyId);
   writeString(writer, id.user);
   writeString(writer, id.poolId);
-  writeVariableLong(writer, id.blockId);
+  writeBlockId(writer, id.blockId);
   writeEnums(writer, AccessModeProto, id.modes);
   writeEnums(writer, StorageTypeProto, id.storageTypes);
   writeVariableLong(writer, id.storageIds.length);
@@ -76,12 +77,32 @@ function readLegacy(reader: ByteReader): BlockTokenIdentifier {
     keyId: readVariableLong(reader),
     user: readString(reader),
     poolId: readString(reader),
-    blockId: readVariableLong(reader),
+    blockId: readBlockId(reader),
     modes: readList(reader, () => readEnum(reader, AccessModeProto)),
     // Hadoop 2 ends here.
     storageTypes: reader.remaining === 0 ? [] : readList(reader, () => readEnum(reader, StorageTypeProto)),
     storageIds: reader.remaining === 0 ? [] : readList(reader, () => readString(reader)),
   };
+}
+
+/** The first byte of a variable long that is negative and takes eight more bytes. They hold its complement. */
+const LONGEST_NEGATIVE = 0x80;
+
+/** The id of a unit or block group is near -2^63 on the wire, which no number can hold. */
+function writeBlockId(writer: ByteWriter, id: number): void {
+  if (id >= 0) {
+    writeVariableLong(writer, id);
+    return;
+  }
+  writer.uint8(LONGEST_NEGATIVE);
+  writer.int32(~idHigh(id));
+  writer.int32(~idLow(id));
+}
+
+function readBlockId(reader: ByteReader): number {
+  if (reader.buffer[reader.offset] !== LONGEST_NEGATIVE) return readVariableLong(reader);
+  reader.uint8();
+  return idFromHalves(~reader.int32() >>> 0, ~reader.int32() >>> 0);
 }
 
 /** WritableUtils.writeString */

@@ -46,7 +46,7 @@ whole() {
 }
 
 "$rfs" fs -mkdir /coded
-"$rfs" ec -enablePolicy -policy RS-3-2-1024k > /dev/null
+"$rfs" ec -enablePolicy -policy RS-3-2-1024k &> /dev/null
 "$rfs" ec -setPolicy -path /coded -policy RS-3-2-1024k > /dev/null
 random_bytes 71 > "$work/data"
 want=$(digest < "$work/data")
