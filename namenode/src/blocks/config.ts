@@ -28,6 +28,10 @@ export interface BlockManagerConfig {
   readonly redundancyIntervalMs: number;
   /** dfs.namenode.reconstruction.pending.timeout-sec */
   readonly pendingTimeoutMs: number;
+  /** rfs.namenode.parity-scan.bytes-per-second, for each datanode; 0 means no scan. */
+  readonly parityScanBytesPerSecond: number;
+  /** rfs.namenode.parity-scan.period */
+  readonly parityScanPeriodMs: number;
   /** dfs.namenode.decommission.interval: the time between two passes that check the progress of decommissioning datanodes. */
   readonly decommissionIntervalMs: number;
   /**
@@ -78,6 +82,8 @@ export const DEFAULT_BLOCK_MANAGER_CONFIG: BlockManagerConfig = {
   replicationWorkMultiplier: 2,
   redundancyIntervalMs: 3000,
   pendingTimeoutMs: 300_000,
+  parityScanBytesPerSecond: 0,
+  parityScanPeriodMs: 0,
   decommissionIntervalMs: 30_000,
   maintenanceMinReplication: 1,
   defaultReplication: 3,

@@ -2,6 +2,7 @@ import type { BlockId } from '@rfs/base/ids';
 import { MAX_UNITS } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from './context.js';
 import type { DatanodeManager } from './datanodes/datanode-manager.js';
+import { ParityScan } from './groups/parity-scan.js';
 import type { DatanodeAdminManager } from './redundancy/datanode-admin-manager.js';
 import { InvalidationRetrier } from './redundancy/invalidation-retrier.js';
 import type { LostStorageSweeper } from './redundancy/lost-storage-sweeper.js';
@@ -27,6 +28,7 @@ export class PeriodicTasks {
   private readonly reportProcessor: ReportProcessor;
   private readonly safeMode: SafeMode;
   private readonly invalidationRetrier: InvalidationRetrier;
+  private readonly parityScan: ParityScan;
   private livenessMs = Number.NEGATIVE_INFINITY;
   private redundancyMs = Number.NEGATIVE_INFINITY;
   private toReprocess: BlockId[] = [];
@@ -56,6 +58,7 @@ export class PeriodicTasks {
     this.reportProcessor = parts.reportProcessor;
     this.safeMode = parts.safeMode;
     this.invalidationRetrier = new InvalidationRetrier(context, datanodes);
+    this.parityScan = new ParityScan(context);
   }
 
   facts(): SafeModeFacts {
@@ -160,6 +163,7 @@ export class PeriodicTasks {
     this.work.expire();
     this.work.begin(this.datanodes.liveCount * this.context.config.replicationWorkMultiplier);
     this.rescanPostponed();
+    this.parityScan.order(this.datanodes.liveCount);
   }
 
   /** Checks postponed blocks, the oldest first. Those that still have to wait go to the end. */

@@ -153,6 +153,8 @@ export function blockManagerConfig(config: Config): BlockManagerConfig {
     avoidStaleForWrite: config.get(options.avoidStaleForWrite),
     staleRatioForWrite: config.get(options.staleRatioForWrite),
     minReplication: config.get(options.replicationMinimum),
+    parityScanBytesPerSecond: config.get(options.parityScanBytesPerSecond),
+    parityScanPeriodMs: config.get(options.parityScanPeriodMs),
     maxReplicationStreams: config.get(options.replicationStreams),
     replicationStreamsHardLimit: config.get(options.replicationStreamsHardLimit),
     replicationWorkMultiplier: config.get(options.replicationWorkMultiplier),

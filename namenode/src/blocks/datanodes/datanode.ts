@@ -30,7 +30,7 @@ export interface ReconstructionItem {
   readonly policy: ErasureCodingPolicy;
   /** One for each unit that can be read. */
   readonly sources: readonly UnitLocation[];
-  /** In ascending order of their units. */
+  /** In ascending order of their units. Without any, the datanode checks the group's parity. */
   readonly targets: readonly UnitLocation[];
 }
 

@@ -133,6 +133,18 @@ export const namenodeOptions = {
     default: '512',
     help: 'The highest replication that a file may have.',
   }),
+  parityScanBytesPerSecond: option({
+    key: 'rfs.namenode.parity-scan.bytes-per-second',
+    type: size(0),
+    default: '1m',
+    help: 'Bytes per second that each datanode reads on average to check the parity of block groups; 0 switches this off.',
+  }),
+  parityScanPeriodMs: option({
+    key: 'rfs.namenode.parity-scan.period',
+    type: duration('h'),
+    default: '504',
+    help: 'A pass that checks the parity of all block groups begins at most once in this time.',
+  }),
   replicationStreams: option({
     key: 'dfs.namenode.replication.max-streams',
     type: integer(0),

@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { TestCluster } from '../cluster.fixture.js';
+import { TestGroup } from './group.fixture.js';
+
+test('the parity of each whole group is checked once in a period, at the allowed speed', () => {
+  // Five datanodes get through one small group in six seconds.
+  const config = { parityScanBytesPerSecond: (1024 * 1024) / 30, parityScanPeriodMs: 60_000 };
+  const cluster = new TestCluster(config).start(5).lead();
+  const whole = [1, 2, 3].map((number) => new TestGroup(cluster, number).write().id);
+  new TestGroup(cluster, 4).allocate([0, 1, 2, 3, 4]);
+  new TestGroup(cluster, 5).write([0, 1, 2, 3]);
+  const rounds = Array.from({ length: 30 }, () => {
+    cluster.advance(3000);
+    const commands = [...cluster.heartbeats().values()].flat();
+    const items = commands.flatMap((command) => (command.kind === 'reconstruct' ? command.items : []));
+    return items.filter(({ targets }) => targets.length === 0);
+  });
+  const checked = (from: number, to: number) =>
+    rounds
+      .slice(from, to)
+      .flat()
+      .map(({ block }) => block.id);
+  assert.equal(checked(0, 2).length, 1);
+  assert.deepEqual([checked(0, 20).sort(), checked(20, 30).sort()], [whole, whole]);
+  assert.ok(rounds.flat().every(({ sources }) => sources.length === 5));
+});
