@@ -63,8 +63,13 @@ export function newMemory(bytes: number): Memory {
   return new WebAssembly.Memory({ initial: Math.ceil(bytes / PAGE_BYTES) });
 }
 
-/** Compiles a function that works on `memory`. Local 0 is its argument, local 1 an integer, and the others are vectors. */
-export function compile(memory: Memory, vectors: number, body: readonly Code[]): (argument: number) => void {
+/** Compiles a function that works on `memory`. Its locals are its argument, the integers, and then the vectors. */
+export function compile(
+  memory: Memory,
+  integers: number,
+  vectors: number,
+  body: readonly Code[],
+): (argument: number) => void {
   const section = (id: number, entry: Code): Code => [id, ...sized([1, ...entry])];
   const bytes = [
     [0, ...Buffer.from('asm'), 1, 0, 0, 0],
@@ -72,7 +77,7 @@ export function compile(memory: Memory, vectors: number, body: readonly Code[]):
     section(2, [...name('coder'), ...name('memory'), 2, 0, 1]), // the import
     section(3, [0]), // the function has that type
     section(7, [...name('run'), 0, 0]), // the export
-    section(10, sized([2, 1, I32, vectors, V128, ...body.flat(), END])), // its locals and code
+    section(10, sized([2, integers, I32, vectors, V128, ...body.flat(), END])), // its locals and code
   ].flat();
   return new WebAssembly.Instance(new WebAssembly.Module(Uint8Array.from(bytes)), { coder: { memory } }).exports.run;
 }

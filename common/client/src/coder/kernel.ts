@@ -1,5 +1,5 @@
 import { MAX_UNITS } from '@rfs/protocol/erasure-coding';
-import { type Code, compile, doWhile, i32, local, type Memory, newMemory, v128 } from './assembler.js';
+import { compile, doWhile, i32, local, type Memory, newMemory, v128 } from './assembler.js';
 import { type Matrix, multiply } from './galois.js';
 
 /** Bytes of one unit, in pieces. Where a cell is shorter than the others of its stripe, it counts as zeros. */
@@ -34,7 +34,8 @@ export class CellMultiplier {
     this.heap = new Uint8Array(memory.buffer);
     this.rows = matrix.length;
     const table = (factor: number, shift: number) => Array.from({ length: 16 }, (_, n) => multiply(factor, n << shift));
-    this.tables = Uint8Array.from(matrix.flat().flatMap((factor) => [...table(factor, 0), ...table(factor, 4)]));
+    const byColumn = matrix[0]!.flatMap((_, column) => matrix.map((row) => row[column]!));
+    this.tables = Uint8Array.from(byColumn.flatMap((factor) => [...table(factor, 0), ...table(factor, 4)]));
     const columns = matrix[0]!.length;
     const size = `${this.rows}x${columns}`;
     this.kernel = kernels.get(size) ?? compileKernel(memory, this.rows, columns);
@@ -87,27 +88,32 @@ class CellCursor {
   }
 }
 
-/** The loop over one slice, without loops over rows and columns in it. */
+/**
+ * For each vector of the slice, an inner loop goes over the inputs and adds their products to one sum for each row.
+ * PERF: V8 would do all loads of an unrolled loop first, and run out of registers.
+ */
 function compileKernel(heap: Memory, rows: number, columns: number): (lengthBytes: number) => void {
-  const [length, at, mask, low, high, firstSum] = [0, 1, 2, 3, 4, 5];
+  const [length, at, input, tables, mask, low, high, firstSum] = [0, 1, 2, 3, 4, 5, 6, 7];
   const { get, set } = local;
-  const lookUp = (table: number, half: number) =>
-    v128.swizzle(v128.load(i32.const(0), table * VECTOR_BYTES), get(half));
-  const step: Code[] = [];
-  for (let column = 0; column < columns; column++) {
-    step.push(
-      set(low, v128.load(get(at), sliceAt(column))),
-      set(high, v128.and(v128.shiftRight16(get(low), i32.const(4)), get(mask))),
-      set(low, v128.and(get(low), get(mask))),
-    );
-    for (let row = 0; row < rows; row++) {
-      const table = 2 * (row * columns + column);
-      const term = v128.xor(lookUp(table, low), lookUp(table + 1, high));
-      step.push(set(firstSum + row, column === 0 ? term : v128.xor(get(firstSum + row), term)));
-    }
-  }
-  for (let row = 0; row < rows; row++) step.push(v128.store(get(at), sliceAt(columns + row), get(firstSum + row)));
-  step.push(set(at, i32.add(get(at), i32.const(VECTOR_BYTES))));
-  const body = [set(mask, v128.splatByte(i32.const(0x0f))), doWhile(step, i32.lessThan(get(at), get(length)))];
-  return compile(heap, firstSum - mask + rows, body);
+  const sums = Array.from({ length: rows }, (_, row) => firstSum + row);
+  const advance = (pointer: number, bytes: number) => set(pointer, i32.add(get(pointer), i32.const(bytes)));
+  const lookUp = (table: number, half: number) => v128.swizzle(v128.load(get(tables), table * VECTOR_BYTES), get(half));
+  const addInput = [
+    set(low, v128.load(get(input), sliceAt(0))),
+    set(high, v128.and(v128.shiftRight16(get(low), i32.const(4)), get(mask))),
+    set(low, v128.and(get(low), get(mask))),
+    ...sums.map((sum, row) => set(sum, v128.xor(get(sum), v128.xor(lookUp(2 * row, low), lookUp(2 * row + 1, high))))),
+    advance(input, sliceAt(1) - sliceAt(0)),
+    advance(tables, 2 * rows * VECTOR_BYTES),
+  ];
+  const computeVector = [
+    set(input, get(at)),
+    set(tables, i32.const(0)),
+    ...sums.map((sum) => set(sum, v128.xor(get(mask), get(mask)))),
+    doWhile(addInput, i32.lessThan(get(tables), i32.const(2 * rows * columns * VECTOR_BYTES))),
+    ...sums.map((sum, row) => v128.store(get(at), sliceAt(columns + row), get(sum))),
+    advance(at, VECTOR_BYTES),
+  ];
+  const body = [set(mask, v128.splatByte(i32.const(0x0f))), doWhile(computeVector, i32.lessThan(get(at), get(length)))];
+  return compile(heap, mask - at, firstSum - mask + rows, body);
 }

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# spark.sh VERSION [hdfs|local|webhdfs|failover|secure|swebhdfs|zone KMS]: Spark from PyPI, with its own Hadoop client, writes and reads with this
+# spark.sh VERSION [hdfs|local|webhdfs|failover|secure|swebhdfs|striped|zone KMS]: Spark from PyPI, with its own Hadoop client, writes and reads with this
 # scheme. With failover it uses hdfs://nameservice, while the leader of three namenodes is killed again and again.
 # With local it uses short-circuit reads.
 # With secure and swebhdfs the cluster is closed, and the job has only a token.
+# With striped all files are erasure-coded on six datanodes, two of which die during the job.
 # With zone it works in an encryption zone, whose KMS is that of rfs or apache.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 version=$1
@@ -16,10 +17,13 @@ if [ "$scheme" = zone ]; then
   start_cluster_with_kms "$3" 3
   { "$rfs" key create spark; "$rfs" fs -mkdir /spark; "$rfs" fs -chown ann /spark; "$rfs" crypto -createZone -keyName spark -path /spark; } > /dev/null
   export HADOOP_USER_NAME=ann
+elif [ "$scheme" = striped ]; then
+  UP_OPTIONS=--no-restart start_cluster 6 dfs.namenode.ec.system.default.policy=RS-3-2-1024k
+  hadoop org.apache.hadoop.hdfs.tools.ECAdmin -setPolicy -path / > /dev/null
 else start_cluster 3
 fi
 case $scheme in
-  hdfs | local | failover | zone) root=$HDFS ;;
+  hdfs | local | failover | striped | zone) root=$HDFS ;;
   webhdfs) root=webhdfs://${WEB#http://} ;;
   secure | swebhdfs)
     root=$HDFS
@@ -38,6 +42,15 @@ if [ "$scheme" = failover ]; then
   killer=$!
   cleanup() { kill "$killer" 2>/dev/null; }
 fi
+if [ "$scheme" = striped ]; then
+  # The first datanode stays for Flight.
+  for each in 1 2; do
+    until [ "$(wc -l < said)" -ge $((2 * each - 1)) ]; do sleep 0.2; done
+    kill -9 "$(describe "d['datanodes'][$each]['pid']")"
+  done &
+  killer=$!
+  cleanup() { kill "$killer" 2>/dev/null; }
+fi
 "$python" "$here/spark_job.py" "$root" "$version" 2> spark.log > >(tee said) || { grep -E "Error|Exception|Caused" "$work/spark.log" | head -20 >&2; tail -20 "$work/spark.log" >&2; wrong "Spark $version"; }
 if [ "$scheme" = failover ]; then
   kills=$(wc -l < killed)
@@ -50,7 +63,7 @@ if [ "$scheme" = local ]; then
   [ "$opens" -gt 20 ] || wrong "Spark $version has opened only $opens replicas directly"
   same "$(total rfs_datanode_read_bytes_total)" 0 "Spark $version has opened $opens replicas directly, and no datanode has sent a byte"
 fi
-if [[ $scheme$TARGET =~ ^(hdfs|local|zone)rfs$ ]]; then
+if [[ $scheme$TARGET =~ ^(hdfs|local|striped|zone)rfs$ ]]; then
   python=$("$clients/venv.sh" web hdfs==2.7.3 requests==2.34.2 fsspec==2026.9.0 pyarrow==26.0.1 duckdb==2.0.0)
   "$python" "$clients/web/flight_table.py" "$DESCRIPTION" "/spark/$version/parquet" "$work/as-read"
 fi
