@@ -1,4 +1,4 @@
-import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import { type BlockId, type GenerationStamp, idToText } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import {
   BlockCommandProto_Action as Action,
@@ -128,7 +128,7 @@ export class CommandProcessor {
     try {
       await this.options.recover(order);
     } catch (error) {
-      this.options.log.warn('a block could not be recovered', { blockId: order.block.b.blockId, error });
+      this.options.log.warn('a block could not be recovered', { blockId: idToText(order.block.b.blockId), error });
     }
   }
 }

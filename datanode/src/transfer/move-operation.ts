@@ -1,3 +1,4 @@
+import { idToText } from '@rfs/base/ids';
 import {
   BlockOpResponseProto,
   OpCopyBlockProto,
@@ -71,7 +72,7 @@ export async function replaceBlock(
   connection.idleLimitMs = settings.writeTimeoutMs;
   if (counters.moves >= settings.maxMoves) {
     const message =
-      `Not able to receive block ${block.blockId} from ${peerText(connection)} because threads ` +
+      `Not able to receive block ${idToText(block.blockId)} from ${peerText(connection)} because threads ` +
       `quota=${settings.maxMoves} is exceeded.`;
     connection.sendMessage(BlockOpResponseProto, { status: Status.ERROR, message });
     connection.end();

@@ -1,5 +1,5 @@
 import { FailureError } from '@rfs/base/failure';
-import type { GenerationStamp } from '@rfs/base/ids';
+import { type GenerationStamp, idToText } from '@rfs/base/ids';
 import { type Block, blockText } from '../block.js';
 import { truncateToVerified } from '../content/integrity.js';
 import { type ReadyTail, truncateReplica } from '../content/tail.js';
@@ -239,7 +239,7 @@ function checkLength(view: ReplicaView, expectedBytes: number): void {
   if (view.lengthBytes === expectedBytes) return;
   throw refusal(
     'IOException',
-    `Corrupted replica blk_${view.blockId}_${view.generationStamp} with a length of ${view.lengthBytes} ` +
+    `Corrupted replica blk_${idToText(view.blockId)}_${view.generationStamp} with a length of ${view.lengthBytes} ` +
       `expected length is ${expectedBytes}`,
   );
 }

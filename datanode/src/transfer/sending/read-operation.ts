@@ -1,3 +1,4 @@
+import { idToText } from '@rfs/base/ids';
 import {
   BlockOpResponseProto,
   ClientReadStatusProto,
@@ -56,14 +57,14 @@ export async function copyBlock(
   const { counters, settings, balancing } = service;
   const block = blockFromProto(request.header.block);
   if (settings.pinning && (await isPinned(service.store, block))) {
-    const message = `Not able to copy block ${block.blockId} to ${peerText(connection)} because it's pinned `;
+    const message = `Not able to copy block ${idToText(block.blockId)} to ${peerText(connection)} because it's pinned `;
     connection.sendMessage(BlockOpResponseProto, { status: Status.ERROR_BLOCK_PINNED, message });
     connection.end();
     return;
   }
   if (counters.moves >= settings.maxMoves) {
     const message =
-      `Not able to copy block ${block.blockId} to ${peerText(connection)} because threads ` +
+      `Not able to copy block ${idToText(block.blockId)} to ${peerText(connection)} because threads ` +
       `quota=${settings.maxMoves} is exceeded.`;
     connection.sendMessage(BlockOpResponseProto, { status: Status.ERROR, message });
     connection.end();
