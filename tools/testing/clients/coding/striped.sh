@@ -44,9 +44,9 @@ read_back() { diff -r files "$1" || wrong "$2"; rm -r "$1"; ok "$2"; }
 COMPOSITE="-Ddfs.checksum.combine.mode=COMPOSITE_CRC"
 hadoop_checksums() { hdfs "$@" "dfs -checksum /ec/hadoop/*" "dfs $COMPOSITE -checksum /ec/hadoop/*" | grep '^/ec/'; }
 rfs_checksums() { "$rfs" fs -checksum '/ec/hadoop/*'; "$rfs" fs $COMPOSITE -checksum '/ec/hadoop/*'; }
-# being_written: the numbers of the datanodes that have received a whole cell of an open block group
-being_written() { find dn*/data -path '*/rbw/*' -name 'blk_*' -size +$((CELL - 1))c | cut -c3 | sort -u; }
-has_stripe() { [ "$(being_written | wc -l)" -ge 5 ]; }
+# being_written BYTES: the numbers of the datanodes that have at least this much of a unit of an open block group
+being_written() { find dn*/data -path '*/rbw/*' -name 'blk_*' -size +$(($1 - 1))c | cut -c3 | sort -u; }
+all_units_have() { [ "$(being_written "$1" | wc -l)" -ge 5 ]; }
 
 for each in 0 1 2 3 4 5; do start_datanode $each; done
 random_bytes 14 > all
@@ -71,7 +71,7 @@ mkfifo stopped
 "$rfs" fs -put -d - /ec/stopped < stopped & writer=$!
 exec 3> stopped
 head -c $((4 * CELL)) all >&3
-wait_for has_stripe
+wait_for all_units_have $CELL
 kill -9 $writer; wait $writer 2>/dev/null || true; exec 3>&-
 recovered() { "$rfs" debug recoverLease -path /ec/stopped > /dev/null 2>&1; }
 closed() { curl -s "$WEB/webhdfs/v1/ec/stopped?op=GETFILESTATUS&user.name=$(whoami)" | grep "\"length\":$((3 * CELL))," > /dev/null; }
@@ -82,8 +82,8 @@ mkfifo pipe
 hdfs "dfs -put -d - /ec/interrupted" < pipe & writer=$!
 exec 3> pipe
 head -c $((4 * CELL)) all >&3
-wait_for has_stripe
-victim=$(being_written | head -1)
+wait_for all_units_have $((CELL / 2))
+victim=$(being_written $((CELL / 2)) | sed -n 1p)
 kill_datanode "$victim"
 tail -c +$((4 * CELL + 1)) all >&3; exec 3>&-
 wait $writer || wrong "Hadoop's client could not write on"
