@@ -28,7 +28,7 @@ export class ErasureCoder {
 
   /**
    * Computes the cells of the units `targets` from those of any other `dataUnits` units. So it both encodes and decodes.
-   * Each result has `lengthBytes` bytes, in new memory.
+   * Each result has `lengthBytes` bytes, and is valid until the next call with the same sources and targets.
    */
   compute(sources: Stripe, targets: readonly number[], lengthBytes: number): Buffer[] {
     assert(sources.size === this.dataUnits, 'a stripe is computed from as many units as it has data units');

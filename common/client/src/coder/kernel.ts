@@ -27,6 +27,8 @@ export class CellMultiplier {
   private readonly tables: Uint8Array;
   private readonly heap: Uint8Array;
   private readonly kernel: (lengthBytes: number) => void;
+  /** PERF: new memory for each stripe would take as long as the multiplication. */
+  private results = Buffer.alloc(0);
 
   /** @param matrix has at most MAX_UNITS rows and columns */
   constructor(matrix: Matrix) {
@@ -42,12 +44,15 @@ export class CellMultiplier {
     kernels.set(size, this.kernel);
   }
 
-  /** Returns `lengthBytes` bytes for each row of the matrix, in new memory. */
+  /** Returns `lengthBytes` bytes for each row of the matrix. They are valid until the next call. */
   apply(inputs: readonly Cell[], lengthBytes: number): Buffer[] {
     const { heap } = this;
     heap.set(this.tables);
     const cursors = inputs.map((cell) => new CellCursor(cell));
-    const outputs = Array.from({ length: this.rows }, () => Buffer.allocUnsafeSlow(lengthBytes));
+    if (this.results.length < this.rows * lengthBytes) this.results = Buffer.allocUnsafeSlow(this.rows * lengthBytes);
+    const outputs = Array.from({ length: this.rows }, (_, row) =>
+      this.results.subarray(row * lengthBytes, (row + 1) * lengthBytes),
+    );
     for (let done = 0; done < lengthBytes; done += SLICE_BYTES) {
       const bytes = Math.min(SLICE_BYTES, lengthBytes - done);
       for (let column = 0; column < cursors.length; column++) cursors[column]!.copyTo(heap, sliceAt(column), bytes);

@@ -73,7 +73,7 @@ export class StripeReader {
 
   /**
    * Returns the cells of the units `wanted`, and those that they were decoded from. A cell ends where its unit ends.
-   * Throws TooFewUnitsError.
+   * They are valid until the next read. Throws TooFewUnitsError.
    */
   async read(wanted: readonly number[], from: number, to: number): Promise<Stripe> {
     const cells = await this.fetch(wanted, from, to);

@@ -10,7 +10,7 @@ export class InvalidDecodingError extends Error {
 export interface RebuiltPart {
   /** The position in the units. A chunk begins there. */
   readonly offset: number;
-  /** For each of the wanted units, its bytes. They end where the unit ends. */
+  /** For each of the wanted units, its bytes. They end where the unit ends, and are valid until the next part. */
   readonly cells: readonly Uint8Array[];
   /** The checksums that the other units have. */
   readonly format: ChecksumFormat;
