@@ -95,18 +95,18 @@ read_back got "Hadoop's client reads what rfs has written, with two dead datanod
 same "$(digest < interrupted)" "$(digest < all)" "and the file whose datanode died"
 "$rfs" fs -get /ec/hadoop got
 read_back got "rfs reads what Hadoop's client has written, with two dead datanodes"
+"$rfs" fs -get "webhdfs://${WEB#http://}/ec/hadoop" got
+read_back got "WebHDFS reads it too"
 
 start_datanode 6; start_datanode 7
 wait_for shows NumLiveDataNodes=6 NumDeadDataNodes=2
-"$python" "$here/native.py" "$HDFS" get got /ec/hadoop
-read_back got "hdfs-native reads them"
-"$rfs" fs -get "webhdfs://${WEB#http://}/ec/hadoop" got
-read_back got "WebHDFS reads them"
 fsck() { curl -s "$WEB/fsck?ugi=$(whoami)&path=/ec"; }
 whole() { fsck | grep -E 'Under-erasure-coded block groups:\s+0 ' > /dev/null && shows UnderReplicatedBlocks=0 PendingReplicationBlocks=0; }
 wait_for whole
 fsck | grep 'is HEALTHY' > /dev/null || wrong "fsck: $(fsck)"
 ok "the lost units are reconstructed, and fsck is healthy"
+"$python" "$here/native.py" "$HDFS" get got /ec/hadoop
+read_back got "hdfs-native reads the reconstructed files"
 for each in 6 7; do
   port=$(sed -n 's/.*http.address<\/name><value>\([^<]*\).*/\1/p' "dn$each/hdfs-site.xml")
   curl -s "http://$port/metrics" "http://$port/jmx" | grep -E '(reconstructed_units_total|"EcReconstructionTasks" :) [1-9]' > /dev/null ||
