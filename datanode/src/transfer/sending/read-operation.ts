@@ -21,7 +21,9 @@ export async function readBlock(
   connection: Connection,
   request: OpReadBlockProto,
 ): Promise<void> {
-  const block = blockFromProto(request.header.baseHeader.block);
+  const asked = blockFromProto(request.header.baseHeader.block);
+  // hdfs-native knows block groups, but gives each unit the length of its group. Other readers are refused for that.
+  const block = request.header.clientName.startsWith('hdfs_native') ? { ...asked, lengthBytes: 0 } : asked;
   const opened = await openRange(service, connection, block, request.offset, request.len);
   if (opened === null) return;
   const { replica, range } = opened;
