@@ -15,6 +15,9 @@ import { blockChecksum } from './block-checksum.js';
 import { BlockSender, rangeOf, type SendRange, sentFormat } from './block-sender.js';
 import { reportIfDamaged, reportIfGone } from './damage.js';
 
+/** On the data port, hdfs-native calls itself by a bare UUID. */
+const HDFS_NATIVE_NAME = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
+
 /** READ_BLOCK (DataXceiver.readBlock). The connection stays open for the next request. */
 export async function readBlock(
   service: TransferService,
@@ -23,7 +26,7 @@ export async function readBlock(
 ): Promise<void> {
   const asked = blockFromProto(request.header.baseHeader.block);
   // hdfs-native knows block groups, but gives each unit the length of its group. Other readers are refused for that.
-  const block = request.header.clientName.startsWith('hdfs_native') ? { ...asked, lengthBytes: 0 } : asked;
+  const block = HDFS_NATIVE_NAME.test(request.header.clientName) ? { ...asked, lengthBytes: 0 } : asked;
   const opened = await openRange(service, connection, block, request.offset, request.len);
   if (opened === null) return;
   const { replica, range } = opened;
