@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Files are converted to RS-3-2 and back while Hadoop's client reads them and the leader is killed. Then a rule and
-# Hadoop's own mover move them between the storage types.
+# the satisfier move them between the storage types.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 UP_OPTIONS="--namenodes 3 --archive --no-flight"
 start_cluster 5 dfs.blocksize=1048576 dfs.heartbeat.interval=1 dfs.namenode.redundancy.interval.seconds=1
@@ -65,8 +65,8 @@ same "$(facts)" "$before" "a rule converts the files, onto the ARCHIVE disks"
 "$rfs" storagepolicies -unsetRule -path /data > /dev/null
 "$rfs" fs -rm -r -skipTrash /system/conversions > /dev/null
 for file in $("$rfs" fs -ls -C /data); do curl -sSf -X POST "$WEB/webhdfs/v1$file?op=UNSETSTORAGEPOLICY&user.name=$(id -un)"; done
-hadoop org.apache.hadoop.hdfs.server.mover.Mover -p /data > mover.log 2>&1 || { tail -n 20 mover.log >&2; wrong "Hadoop's mover"; }
+hadoop org.apache.hadoop.hdfs.tools.StoragePolicyAdmin -satisfyStoragePolicy -path /data > /dev/null
 wait_for replicas_are 0 archive
-same "$(replicas) $(facts)" "71 $before" "Hadoop's mover brings the units back to DISK"
+same "$(replicas) $(facts)" "71 $before" "Hadoop's -satisfyStoragePolicy brings the units back to DISK"
 "$rfs" fsck / > fsck.out || wrong "fsck: $(cat fsck.out)"
 ok "fsck finds the filesystem healthy"
