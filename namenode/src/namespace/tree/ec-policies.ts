@@ -38,12 +38,19 @@ export function enabledEcPolicies(source: Source): ErasureCodingPolicy[] {
   return listEcPolicies(source).flatMap(({ policy, state }) => (state === State.ENABLED ? [policy] : []));
 }
 
-/** The enabled policy with this name. "replication" is always enabled, and gives REPLICATION_POLICY. */
+export const LEGACY_CODEC = 'rfs does not have the codec rs-legacy. Use the codec rs, as in RS-6-3-1024k';
+
+/**
+ * The enabled policy with this name, for a directory or a file. "replication" is always enabled, and gives
+ * REPLICATION_POLICY. The legacy policy is refused only here, because scripts enable all policies that are listed.
+ */
 export function enabledEcPolicy(source: Source, name: string): ErasureCodingPolicy | Refusal {
   if (name.toLowerCase() === REPLICATION_POLICY.name) return REPLICATION_POLICY;
   const enabled = enabledEcPolicies(source);
+  const found = enabled.find((policy) => policy.name === name);
+  if (found?.codec === 'rs-legacy') return failure('HadoopIllegalArgumentException', LEGACY_CODEC);
   return (
-    enabled.find((policy) => policy.name === name) ??
+    found ??
     failure(
       'HadoopIllegalArgumentException',
       `Policy '${name}' does not match any enabled erasure coding policies: ` +

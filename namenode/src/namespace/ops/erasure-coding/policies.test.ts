@@ -49,7 +49,11 @@ test('policies that no coder can use are not added, and a policy is added only o
   assert.ok(added.every((answer) => typeof answer === 'string'));
   assert.equal(listEcPolicies(harness.machine).length, 6);
   const legacy = { name: 'RS-LEGACY-6-3-1024k', state: 2 };
-  assert.equal(harness.outcome('root', CommandKind.SET_EC_POLICY_STATE, legacy), 'HadoopIllegalArgumentException');
+  harness.run('root', CommandKind.SET_EC_POLICY_STATE, legacy);
+  assert.equal(
+    harness.outcome('root', CommandKind.SET_EC_POLICY, { path: '/ec', name: legacy.name }),
+    'HadoopIllegalArgumentException',
+  );
 });
 
 test('quotas count the parity of each group, and all units of a group that is being written', () => {

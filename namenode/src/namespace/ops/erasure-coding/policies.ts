@@ -14,7 +14,7 @@ import { checkAccess } from '../../permissions/permissions.js';
 import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
 import { Table } from '../../rows/keys.js';
-import { enabledEcPolicy, listEcPolicies } from '../../tree/ec-policies.js';
+import { enabledEcPolicy, LEGACY_CODEC, listEcPolicies } from '../../tree/ec-policies.js';
 
 /** ErasureCodeConstants.MAX_POLICY_ID */
 const MAX_POLICY_ID = 127;
@@ -61,8 +61,6 @@ function whyInvalid({ codec, dataUnits, parityUnits, cellSizeBytes }: ErasureCod
   return cellSizeBytes === 0 || cellSizeBytes % 1024 !== 0 ? 'cellSize must be 1024 aligned' : undefined;
 }
 
-const LEGACY_CODEC = 'rfs does not have the codec rs-legacy. Use the codec rs, as in RS-6-3-1024k';
-
 const VERBS = { [State.DISABLED]: 'disable', [State.ENABLED]: 'enable', [State.REMOVED]: 'remove' };
 
 /** Enables, disables or removes a policy. Files and directories that have it keep it in each case. */
@@ -77,7 +75,6 @@ export function setEcPolicyState(context: OpContext, command: SetEcPolicyStateCo
   if (state === State.REMOVED && policy.id < FIRST_USER_POLICY_ID) {
     return illegal(`System erasure coding policy ${name} cannot be removed`);
   }
-  if (state === State.ENABLED && policy.codec === 'rs-legacy') return illegal(LEGACY_CODEC);
   if (state !== State.DISABLED || known.state === State.ENABLED) putPolicy(context.view, policy, state);
   return true;
 }
