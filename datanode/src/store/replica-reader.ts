@@ -1,4 +1,3 @@
-import { isStripedId } from '@rfs/protocol/erasure-coding';
 import type { Block } from './block.js';
 import { blockText } from './block.js';
 import { readLastChunk } from './content/tail.js';
@@ -67,14 +66,6 @@ async function openNow(store: ReplicaStore, block: Block, afresh: boolean): Prom
     throw refusal(
       'IOException',
       `Replica gen stamp < block genstamp, block=${blockText(block)}, replica stamp=${view.generationStamp}`,
-    );
-  }
-  // Such a reader takes the whole group for a replicated block. It would get wrong bytes with right checksums.
-  if (isStripedId(block.blockId) && view.state === 'FINALIZED' && block.lengthBytes > view.lengthBytes) {
-    throw refusal(
-      'IOException',
-      `${blockText(block)} is a unit of an erasure-coded file, and has ${view.lengthBytes} bytes, not ` +
-        `${block.lengthBytes}. Open the file again, with a client that knows erasure coding.`,
     );
   }
   const steadyBytes = view.visibleBytes;

@@ -1,2 +1,3 @@
 export * from './block-groups.js';
 export * from './policies.js';
+export * from './unit-tokens.js';

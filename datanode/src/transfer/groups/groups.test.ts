@@ -4,16 +4,18 @@ import { type TestContext, test } from 'node:test';
 import { crc32c } from '@rfs/base/checksum';
 import { seededRandom } from '@rfs/base/system';
 import { ErasureCoder } from '@rfs/client/coder';
-import { groupId, policyFromMessage, unitId } from '@rfs/protocol/erasure-coding';
+import { groupId, policyFromMessage, unitId, withGroupLength } from '@rfs/protocol/erasure-coding';
 import {
   BlockChecksumTypeProto,
   type BlockECReconstructionInfoProto,
   BlockOpResponseProto,
   OpBlockGroupChecksumProto,
+  OpReadBlockProto,
+  Status,
   StorageTypeProto,
 } from '@rfs/protocol/messages';
+import { EMPTY_TOKEN } from '@rfs/protocol/tokens';
 import { Op } from '@rfs/protocol/transfer';
-import { openForRead } from '../../store/index.js';
 import { stored } from '../../store/store.fixture.js';
 import { TEST_KEYS, type TestSecurity } from '../access.fixture.js';
 import { connectToPeer } from '../handshake.js';
@@ -205,8 +207,19 @@ test('the checksums of a group and of its beginnings are the same when units are
   assert.match((await group.checksum([0, 1, 2], DATA.length + 1, MD5CRC)).message!, /does not fit/);
 });
 
-test('a reader that takes the group for a replicated block gets no bytes of its first unit', async (t) => {
-  const group = await Group.start(t, CELL + 1);
-  const asReplicated = { ...group.unit(0), lengthBytes: CELL + 1 };
-  await assert.rejects(openForRead(group.nodes[0]!.store, asReplicated, 0), /is a unit of an erasure-coded file/);
+test('a unit is served only to a reader that knows the layout of its group', async (t) => {
+  const groupBytes = CELL + 1;
+  const { nodes } = await Group.start(t, groupBytes);
+  const ofUnit = withGroupLength(EMPTY_TOKEN, groupBytes);
+  const read = async (numBytes: number, token = ofUnit) => {
+    const connection = await connectToPeer(nodes[6]!.service, nodes[0]!.info.id, token, 60_000);
+    const block = { poolId: POOL_ID, blockId: ID, generationStamp: 1001, numBytes };
+    const header = { baseHeader: { block, token }, clientName: 'reader' };
+    connection.sendOp(Op.READ_BLOCK, OpReadBlockProto, { header, offset: 0, len: 1 });
+    return connection.nextMessage(BlockOpResponseProto).finally(() => connection.end());
+  };
+  assert.equal((await read(CELL)).status, Status.SUCCESS, "Hadoop's client names the length of the unit");
+  assert.equal((await read(groupBytes)).status, Status.SUCCESS, 'hdfs-native names the length of the group');
+  const [asReplicated, withMoreUnits] = [await read(groupBytes, EMPTY_TOKEN), await read(CELL / 2)];
+  for (const { message } of [asReplicated, withMoreUnits]) assert.match(message!, /is a unit of an erasure-coded file/);
 });

@@ -1,4 +1,5 @@
 import { idToText } from '@rfs/base/ids';
+import { isStripedId, knowsLayout } from '@rfs/protocol/erasure-coding';
 import {
   BlockOpResponseProto,
   ClientReadStatusProto,
@@ -15,18 +16,21 @@ import { blockChecksum } from './block-checksum.js';
 import { BlockSender, rangeOf, type SendRange, sentFormat } from './block-sender.js';
 import { reportIfDamaged, reportIfGone } from './damage.js';
 
-/** On the data port, hdfs-native calls itself by a bare UUID. */
-const HDFS_NATIVE_NAME = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
-
 /** READ_BLOCK (DataXceiver.readBlock). The connection stays open for the next request. */
 export async function readBlock(
   service: TransferService,
   connection: Connection,
   request: OpReadBlockProto,
 ): Promise<void> {
-  const asked = blockFromProto(request.header.baseHeader.block);
-  // hdfs-native knows block groups, but gives each unit the length of its group. Other readers are refused for that.
-  const block = HDFS_NATIVE_NAME.test(request.header.clientName) ? { ...asked, lengthBytes: 0 } : asked;
+  const { baseHeader } = request.header;
+  const block = blockFromProto(baseHeader.block);
+  const unit = isStripedId(block.blockId) ? service.store.view(block.blockId) : undefined;
+  if (unit?.state === 'FINALIZED' && !knowsLayout(baseHeader.token, block.lengthBytes, unit.lengthBytes)) {
+    const problem =
+      `it is a unit of an erasure-coded file, and has ${unit.lengthBytes} bytes, not ${block.lengthBytes}. ` +
+      'Open the file again, with a client that knows erasure coding.';
+    return refuseRead(service, connection, block, problem);
+  }
   const opened = await openRange(service, connection, block, request.offset, request.len);
   if (opened === null) return;
   const { replica, range } = opened;
@@ -126,11 +130,15 @@ async function openRange(
     problem = String(error);
     reportIfGone(service, block, error);
   }
+  refuseRead(service, connection, block, problem);
+  return null;
+}
+
+function refuseRead(service: TransferService, connection: Connection, block: Block, problem: string): void {
   service.log.info('a read was refused', { block: blockText(block), problem });
   const message = `opReadBlock ${blockText(block)} received exception ${problem}`;
   connection.sendMessage(BlockOpResponseProto, { status: Status.ERROR, message });
   connection.end();
-  return null;
 }
 
 /** Waits until the range is sent. Counts it, or reports the replica if it is damaged. */

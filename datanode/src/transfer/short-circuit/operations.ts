@@ -1,3 +1,4 @@
+import { isStripedId } from '@rfs/protocol/erasure-coding';
 import {
   BlockOpResponseProto,
   type OpRequestShortCircuitAccessProto,
@@ -87,7 +88,8 @@ async function passFiles(
 /** The descriptors of data and checksums if a client can read the block from them by itself; otherwise why it cannot. */
 function plainFiles({ view, data, meta }: ReadableReplica, block: Block): readonly number[] | string {
   if (view.state !== 'FINALIZED') return 'the replica is not finalized';
-  // This includes a client that takes a unit for its whole block group.
+  // READ_BLOCK decides whether such a client knows the layout of the block group.
+  if (isStripedId(block.blockId) && view.lengthBytes !== block.lengthBytes) return 'the unit has another length';
   if (view.lengthBytes < block.lengthBytes) return `the replica has only ${view.lengthBytes} bytes`;
   return meta === null ? 'the replica has no checksums' : [data.descriptor, meta.descriptor];
 }

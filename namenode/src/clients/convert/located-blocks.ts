@@ -1,6 +1,6 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
-import type { BlockId } from '@rfs/base/ids';
-import { policyMessage, unitId, usedDataUnits } from '@rfs/protocol/erasure-coding';
+import { type BlockId, idToText } from '@rfs/base/ids';
+import { policyMessage, unitId, usedDataUnits, withGroupLength } from '@rfs/protocol/erasure-coding';
 import { failure, retriable } from '@rfs/protocol/exceptions';
 import type { LocatedBlockProto, LocatedBlocksProto } from '@rfs/protocol/messages';
 import { type BlockManager, type ReaderLocation, type Storage, StorageType } from '../../blocks/index.js';
@@ -56,8 +56,10 @@ export function locatedGroup(
   located: LocatedBlockProto,
   indices: readonly number[],
 ): LocatedBlockProto {
-  const { poolId, blockId } = located.b;
-  const blockTokens = indices.map((index) => tokens({ poolId, blockId: unitId(blockId as BlockId, index) }));
+  const { poolId, blockId, numBytes = 0 } = located.b;
+  const blockTokens = indices.map((index) =>
+    withGroupLength(tokens({ poolId, blockId: unitId(blockId as BlockId, index) }), numBytes),
+  );
   return { ...located, blockIndices: Uint8Array.from(indices), blockTokens };
 }
 
@@ -106,11 +108,14 @@ function locate(source: LocationSource, placed: BlockAtOffset, { ecPolicy }: Fil
       ? new Set(locations?.units).size < usedDataUnits(ecPolicy, placed.lengthBytes)
       : storages.length === 0;
   if (isUnreadable && !source.leads) {
-    return failure('ObserverRetryOnActiveException', `Zero blocklocations for block ${placed.id} at this observer.`);
+    return failure(
+      'ObserverRetryOnActiveException',
+      `Zero blocklocations for block ${idToText(placed.id)} at this observer.`,
+    );
   }
   if (isUnreadable && (isComplete || isSomewhere(source, placed.id)) && source.blocks.safeMode.startup) {
     return retriable(
-      failure('SafeModeException', `Zero blocklocations for block ${placed.id}. Name node is in safe mode.`),
+      failure('SafeModeException', `Zero blocklocations for block ${idToText(placed.id)}. Name node is in safe mode.`),
     );
   }
   const located = locatedBlock(source, placed, placed.offsetBytes, storages, locations?.corrupt ?? false);
@@ -139,5 +144,5 @@ function isSomewhere({ blocks }: LocationSource, block: BlockId): boolean {
 export function lastBlockRefusal(source: LocationSource, { last }: FileBlocks, answer: LocatedBlocksProto) {
   if (last === undefined || answer.isLastBlockComplete || answer.lastBlock?.locs.length !== 0) return undefined;
   if (!isSomewhere(source, last.id)) return undefined;
-  return failure('IOException', `No datanode is known that has the last block of the file, blk_${last.id}`);
+  return failure('IOException', `No datanode is known that has the last block of the file, blk_${idToText(last.id)}`);
 }
