@@ -1,9 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { isFailure } from '@rfs/base/failure';
 import { idToText } from '@rfs/base/ids';
 import { scanned } from '../../block-scan/scan.fixture.js';
 import { callerOf, type Harness } from '../../harness.fixture.js';
-import { CommandKind, type FileStatus, getFileInfo, listEcPolicies } from '../../index.js';
+import {
+  type AllocatedBlock,
+  CommandKind,
+  type FileStatus,
+  getFileInfo,
+  listEcPolicies,
+  type StampedBlock,
+} from '../../index.js';
 import { FILE, POLICY, RS_3_2, usedSpace, withPolicy, write } from './striped.fixture.js';
 
 const statusOf = ({ machine }: Harness, path: string) =>
@@ -101,4 +109,23 @@ test('a striped file grows only by new groups, and is joined only with files of 
   assert.equal(harness.outcome('alice', CommandKind.CONCAT, mixed), 'HadoopIllegalArgumentException');
   assert.equal(harness.outcome('alice', CommandKind.CONCAT, { target: '/ec/a', sources: ['/ec/b'] }), true);
   assert.equal(usedSpace(harness), 3 * 30);
+});
+
+test('a group cannot get more datanodes than it has units', () => {
+  const harness = withPolicy();
+  harness.run('alice', CommandKind.CREATE, { ...FILE, path: '/ec/f' });
+  const add = { path: '/ec/f', fileId: 0, clientName: 'c', minimal: [], targets: [] };
+  const { id: blockId, stamp, inode: inodeId } = harness.run('alice', CommandKind.ADD_BLOCK, add) as AllocatedBlock;
+  const block = { blockId, stamp };
+  const writer = { inodeId, clientName: 'c' };
+  const bumped = harness.run('alice', CommandKind.UPDATE_BLOCK_FOR_PIPELINE, { ...writer, block }) as StampedBlock;
+  const update = (count: number) =>
+    harness.run('alice', CommandKind.UPDATE_PIPELINE, {
+      ...writer,
+      oldBlock: block,
+      newBlock: { blockId, stamp: bumped.stamp },
+      storages: Array.from({ length: count }, (_, at) => ({ datanodeUuid: `d${at}`, storageId: `s${at}` })),
+    });
+  assert.ok(isFailure(update(6)));
+  assert.equal(update(5), true);
 });

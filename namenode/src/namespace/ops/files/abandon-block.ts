@@ -1,4 +1,5 @@
 import { isFailure } from '@rfs/base/failure';
+import { idToText } from '@rfs/base/ids';
 import { isStriped } from '@rfs/protocol/erasure-coding';
 import type { AbandonBlockCommand } from '../../../generated/command.js';
 import type { OpContext } from '../../batch/context.js';
@@ -13,7 +14,10 @@ import { checkLease, openRow } from './lease.js';
  */
 export function abandonBlock(context: OpContext, command: AbandonBlockCommand): true | Refusal {
   const { view } = context;
-  const refusal = checkSafeMode(context, `Cannot abandon block blk_${command.block.blockId} for file ${command.path}`);
+  const refusal = checkSafeMode(
+    context,
+    `Cannot abandon block blk_${idToText(command.block.blockId)} for file ${command.path}`,
+  );
   if (refusal !== undefined) return refusal;
   const path = resolveFile(view.tree, context.caller, command.path, command.fileId);
   if (isFailure(path)) return path;

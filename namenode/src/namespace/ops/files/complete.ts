@@ -1,4 +1,5 @@
 import { isFailure } from '@rfs/base/failure';
+import { idToText } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import type { CompleteCommand } from '../../../generated/command.js';
 import type { OpContext } from '../../batch/context.js';
@@ -42,7 +43,7 @@ export function complete(context: OpContext, command: CompleteCommand): boolean 
     if (given.stamp !== last.stamp || given.blockId !== last.id) {
       return failure(
         'IOException',
-        `Commit block with mismatching GS. NN has ${blockText(last)}, client submits blk_${given.blockId}_${given.stamp}`,
+        `Commit block with mismatching GS. NN has ${blockText(last)}, client submits blk_${idToText(given.blockId)}_${given.stamp}`,
       );
     }
   }

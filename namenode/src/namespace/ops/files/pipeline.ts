@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import type { Redundancy } from '@rfs/protocol/erasure-coding';
+import { isStriped, type Redundancy, widthOf } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import type { LoggedBlock, UpdateBlockForPipelineCommand, UpdatePipelineCommand } from '../../../generated/command.js';
 import type { OpContext } from '../../batch/context.js';
@@ -60,6 +60,10 @@ export function updatePipeline(context: OpContext, command: UpdatePipelineComman
       'IOException',
       `Update ${oldText} (size=${oldBlock.lengthBytes ?? 0}) to a smaller size block ${newText} (size=${lengthBytes})`,
     );
+  }
+  // No datanode could recover a group with such a list.
+  if (isStriped(file.redundancy) && command.storages.length > widthOf(file.redundancy)) {
+    return failure('IOException', `Update ${oldText} with more datanodes than ${file.redundancy.name} has units`);
   }
 
   const edit = new FileEdit(view, file);
