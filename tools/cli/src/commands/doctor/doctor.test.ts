@@ -5,6 +5,7 @@ import { systemClock } from '@rfs/base/system';
 import { takeGeneric } from '../../hadoop/index.js';
 import type { CommandContext } from '../../terminal/index.js';
 import { clockOf, sentencesOf, unreachableFinding } from './cluster.js';
+import { policyFinding } from './erasure-coding.js';
 import type { Finding } from './finding.js';
 import { doctor } from './index.js';
 import { checkMachine, DIRECTORIES, openFiles } from './machine.js';
@@ -143,4 +144,12 @@ test('the replica trash is called empty only when all datanodes say so', () => {
   assert.deepEqual(levels(empty), ['fine']);
   assert.deepEqual(levels(empty, { datanode: 'b:1', error: 'refused' }), ['advice']);
   assert.match(trashFindings([empty, { ...empty, replicas: 3 }])[0]?.next ?? '', /-replicaTrash restore/);
+});
+
+test('a policy that needs more datanodes than there are gets advice, unless nobody has asked for it', () => {
+  const short = { isSupported: false, resultMessage: '9 DataNodes are required' };
+  const found = [policyFinding('RS-6-3-1024k', short, false), policyFinding('RS-6-3-1024k', short, true)];
+  assert.deepEqual(levels(found), ['advice', 'fine']);
+  assert.match(found[0]!.next!, /rfs ec -disablePolicy -policy RS-6-3-1024k/);
+  assert.match(found[1]!.text, /9 DataNodes are required/);
 });

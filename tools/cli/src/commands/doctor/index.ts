@@ -9,6 +9,7 @@ import type { Command } from '../../terminal/index.js';
 import { Admin } from '../dfsadmin/index.js';
 import { checkCertificate, checkShownCertificates } from './certificate.js';
 import { checkCluster, httpsPortsOf } from './cluster.js';
+import { checkErasureCoding, EC_OPTIONS } from './erasure-coding.js';
 import type { Finding } from './finding.js';
 import { checkKerberos } from './kerberos.js';
 import { checkKms } from './kms.js';
@@ -47,7 +48,7 @@ export const doctor: Command = {
       const { found, usable } = checkSettings(generic, context);
       report(found);
       if (usable) {
-        const client = clientConfig(generic, context, DIRECTORIES);
+        const client = clientConfig(generic, context, { ...DIRECTORIES, ...EC_OPTIONS });
         const { config, user, defaultFs, credentials } = client;
         const { authority } = locate('/', defaultFs, '/');
         const hosts = namenodesOf(authority, config).map(({ host }) => host);
@@ -57,6 +58,7 @@ export const doctor: Command = {
         report(await checkKerberos(clientConfig(generic, context), namenodesOf(authority, config)));
         const askLeader = async () => [
           ...(await checkReplicaTrash(new Admin(generic, context), systemClock)),
+          ...(await checkErasureCoding(new Admin(generic, context), config, systemClock)),
           ...(await checkKms(new Admin(generic, context), client, systemClock)),
         ];
         const http = new HttpClient({ authority, config, user, credentials });

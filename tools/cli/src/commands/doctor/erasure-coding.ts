@@ -1,0 +1,48 @@
+import { type Config, namenodeOptions } from '@rfs/base/config';
+import type { Clock } from '@rfs/base/env';
+import { FailureError } from '@rfs/base/failure';
+import { policyFromMessage } from '@rfs/protocol/erasure-coding';
+import { type ECTopologyVerifierResultProto, ErasureCodingPolicyState as State } from '@rfs/protocol/messages';
+import type { Admin } from '../dfsadmin/index.js';
+import { advice, type Finding, fine } from './finding.js';
+
+const TIMEOUT_MS = 3000;
+
+/** The settings that are read here. */
+export const EC_OPTIONS = { defaultEcPolicy: namenodeOptions.defaultEcPolicy };
+
+/** Asks whether there are enough datanodes and racks for each enabled policy, and closes `admin`. Only for superusers. */
+export async function checkErasureCoding(admin: Admin, config: Config, clock: Clock): Promise<readonly Finding[]> {
+  const { namenodes } = admin;
+  const timer = clock.setTimer(TIMEOUT_MS, () => admin.close());
+  try {
+    const { ecPolicies } = await namenodes.call('getErasureCodingPolicies', {});
+    const groups = await namenodes.call('getFsECBlockGroupStats', {});
+    const found: Finding[] = [];
+    for (const { name } of ecPolicies.filter(({ state }) => state === State.ENABLED).map(policyFromMessage)) {
+      const { response } = await namenodes.call('getECTopologyResultForPolicies', { policies: [name] });
+      // Every cluster starts with the default policy, and most small ones never use it.
+      const mayBeUnused = name === config.get(EC_OPTIONS.defaultEcPolicy) && groups.low_redundancy === 0;
+      found.push(policyFinding(name, response, mayBeUnused));
+    }
+    return found;
+  } catch (error) {
+    if (!(error instanceof FailureError)) throw error;
+    const text = `The erasure coding policies were not checked: ${error.message.split('\n')[0]}`;
+    return [advice(text, 'See rfs ec -verifyClusterSetup as a superuser.')];
+  } finally {
+    timer.cancel();
+    admin.close();
+  }
+}
+
+/** What the namenode's answer about one policy means. */
+export function policyFinding(name: string, answer: ECTopologyVerifierResultProto, mayBeUnused: boolean): Finding {
+  if (answer.isSupported) return fine(`There are enough datanodes and racks for ${name}.`);
+  if (mayBeUnused) return fine(`Before you use the default policy: ${answer.resultMessage}`);
+  return advice(
+    answer.resultMessage,
+    'With too few datanodes, its files have less protection or cannot be written. With too few racks, they may not ' +
+      `survive the loss of one. Add some, or use another policy and run rfs ec -disablePolicy -policy ${name}.`,
+  );
+}
