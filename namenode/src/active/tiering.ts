@@ -1,5 +1,5 @@
 import { type Clock, Throttle, type Timer } from '@rfs/base/env';
-import { FailureError, isFailure } from '@rfs/base/failure';
+import { FailureError } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import type { Metrics } from '@rfs/base/metrics';
 import {
@@ -11,10 +11,11 @@ import {
   Mover,
   type NamenodeConnector,
   needsConversion,
+  usablePolicy,
 } from '@rfs/client/moving';
 import { SATISFY_XATTR, type TieringRule } from '@rfs/protocol/attributes';
+import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import {
-  enabledEcPolicy,
   hasConversions,
   type StateMachine,
   storagePolicyByName,
@@ -49,6 +50,8 @@ const CHECK_MS = 1000;
 const MARKS_PER_CHECK = 100;
 /** The default of dfs.storage.policy.satisfier.retry.max.attempts. */
 const MAX_PASSES = 3;
+/** The pause after a round in which a request could not be ended. */
+const RETRY_MS = 60_000;
 
 const METRICS = {
   converted: { kind: 'counter', name: 'rfs_tiering_converted_files_total', help: 'Files that rules have converted' },
@@ -60,6 +63,13 @@ const METRICS = {
 interface Job {
   readonly connector: NamenodeConnector;
   readonly stop: AbortSignal;
+  readonly failures: Failures;
+}
+
+/** What a job could not do. */
+interface Failures {
+  count: number;
+  last: string | undefined;
 }
 
 /**
@@ -77,6 +87,7 @@ export class TieringService {
   /** For each directory with a rule: the rule of its last pass, and when the next pass is due. */
   private readonly passes = new Map<number, { readonly rule: string; readonly dueMs: number }>();
   private cleanUpMs = 0;
+  private satisfyMs = 0;
   private afterId = 0;
   private timer: Timer | undefined;
 
@@ -116,7 +127,9 @@ export class TieringService {
       const tiered = tieredAfter(machine.tree, this.afterId);
       this.afterId = tiered?.id ?? 0;
       if (tiered === undefined) return;
-      if (tiered.request !== undefined) this.run('satisfier', (job) => this.satisfy(job, tiered));
+      if (tiered.request !== undefined && clock.monotonicMs() >= this.satisfyMs) {
+        this.run('satisfier', (job) => this.satisfyAll(job));
+      }
       if (this.isDue(tiered)) this.run('rule', (job) => this.applyRule(job, tiered));
     }
   }
@@ -127,19 +140,22 @@ export class TieringService {
     return this.deps.clock.monotonicMs() >= last.dueMs;
   }
 
-  /** Starts a job, unless one of its kind is running. */
+  /** Starts a job, unless one of its kind is running. What has failed is logged in one line at its end. */
   private run(kind: string, work: (job: Job) => Promise<void>): void {
     if (this.running.has(kind)) return;
     const controller = new AbortController();
     const connector = this.deps.connect();
     this.running.set(kind, controller);
-    void work({ connector, stop: controller.signal })
+    const failures: Failures = { count: 0, last: undefined };
+    void work({ connector, stop: controller.signal, failures })
       .catch((error: unknown) => {
         if (!controller.signal.aborted) this.deps.log.warn('a tiering job has failed', { kind, reason: String(error) });
       })
       .finally(() => {
         connector.close();
         this.running.delete(kind);
+        if (failures.count > 0)
+          this.deps.log.warn('some data stays where it is', { kind, failures: failures.count, last: failures.last });
       });
   }
 
@@ -149,12 +165,36 @@ export class TieringService {
     return tiered?.id === id ? tiered : undefined;
   }
 
+  /** One round over all requests. So none waits for ever behind one that always fails, or that is made again and again. */
+  private async satisfyAll(job: Job): Promise<void> {
+    const { machine, clock } = this.deps;
+    for (let at = tieredAfter(machine.tree, 0); at !== undefined; at = tieredAfter(machine.tree, at.id)) {
+      job.stop.throwIfAborted();
+      if (at.request === undefined) continue;
+      try {
+        await this.satisfy(job, at);
+      } catch (error) {
+        if (!(error instanceof FailureError)) throw error;
+        // The inode was deleted or moved meanwhile.
+        if (this.current(at.id)?.path !== at.path) continue;
+        this.fail(job, 1, `${at.path}: ${error.message}`);
+        this.satisfyMs = clock.monotonicMs() + RETRY_MS;
+      }
+    }
+  }
+
+  private fail({ failures }: Job, count: number, reason: string | undefined): void {
+    this.counters.failed.inc(count);
+    failures.count += count;
+    failures.last = reason ?? failures.last;
+  }
+
   private async satisfy(job: Job, tiered: Tiered): Promise<void> {
     const { id, request } = tiered;
     const isWanted = (): boolean => this.current(id)?.request !== undefined;
     for (let pass = 0; pass < MAX_PASSES; pass++) {
       const files = filesBelow(job.connector.namenodes, tiered.path);
-      if ((await this.pass(job, tiered, files, isWanted, (file, mover) => mover.satisfy(file))) === 0) break;
+      if ((await this.pass(job, files, isWanted, (file, mover) => mover.satisfy(file))) === 0) break;
     }
     if (this.current(id)?.request === request)
       await job.connector.files.attributes.removeXAttr(inodePath(id), SATISFY_XATTR);
@@ -165,24 +205,38 @@ export class TieringService {
     const { id, path } = tiered;
     const rule = tiered.rule as TieringRule;
     const text = JSON.stringify(rule);
-    const schedule = () => this.passes.set(id, { rule: text, dueMs: clock.monotonicMs() + this.settings.intervalMs });
     // The nearest rule counts.
     const files = filesBelow(job.connector.namenodes, path, (below) => this.current(below)?.rule !== undefined);
     const isWanted = (): boolean => JSON.stringify(this.current(id)?.rule) === text;
-    await this.pass(job, tiered, files, isWanted, async (file, mover) => {
-      if (clock.nowMs() - file.status.modification_time >= rule.afterMs) await this.tier(job, rule, file, mover);
-    }).finally(schedule);
+    try {
+      // Without enough datanodes, each pass would copy all files in vain.
+      const { ecPolicy } = rule;
+      const policy =
+        ecPolicy === undefined ? undefined : await usablePolicy(job.connector, ecPolicy, this.settings.replication);
+      await this.pass(job, files, isWanted, async (file, mover) => {
+        if (clock.nowMs() - file.status.modification_time < rule.afterMs) return;
+        await this.tier(job, file, rule.storagePolicy, policy, mover);
+      });
+    } catch (error) {
+      if (!(error instanceof FailureError)) throw error;
+      this.fail(job, 1, `${path}: ${error.message}`);
+    } finally {
+      this.passes.set(id, { rule: text, dueMs: clock.monotonicMs() + this.settings.intervalMs });
+    }
   }
 
-  private async tier({ connector, stop }: Job, rule: TieringRule, file: FoundFile, mover: Mover): Promise<void> {
-    const { storagePolicy: policyName, ecPolicy } = rule;
+  private async tier(
+    { connector, stop }: Job,
+    file: FoundFile,
+    policyName: string | undefined,
+    policy: ErasureCodingPolicy | undefined,
+    mover: Mover,
+  ): Promise<void> {
     const src = inodePath(file.status.fileId);
     // The policy comes first, so that a conversion writes to the right storages at once.
     if (policyName !== undefined && storagePolicyByName(policyName)?.id !== file.status.storagePolicy) {
       await connector.namenodes.call('setStoragePolicy', { src, policyName });
     }
-    const policy = ecPolicy === undefined ? undefined : enabledEcPolicy(this.deps.machine, ecPolicy);
-    if (isFailure(policy)) throw new FailureError(policy);
     if (policy !== undefined && needsConversion(file, policy)) {
       const advance = (bytes: number) => this.throttle.wait(bytes);
       await convertFile(connector, file, { policy, replication: this.settings.replication, stop, advance });
@@ -190,14 +244,14 @@ export class TieringService {
     } else if (policyName !== undefined) await mover.satisfy(file);
   }
 
-  /** Works on one file after another, and logs what has failed in one line. Returns the number of failures. */
+  /** Works on one file after another. Returns the number of failures. */
   private async pass(
-    { connector, stop }: Job,
-    { path }: Tiered,
+    job: Job,
     files: AsyncIterable<FoundFile>,
     isWanted: () => boolean,
     work: (file: FoundFile, mover: Mover) => Promise<void>,
   ): Promise<number> {
+    const { connector, stop } = job;
     const mover = new Mover(connector, stop);
     const { counts } = mover;
     let failedFiles = 0;
@@ -215,8 +269,7 @@ export class TieringService {
       this.counters.moved.inc(counts.movedBytes - before);
     }
     const failures = failedFiles + counts.failedMoves + counts.withoutTarget;
-    this.counters.failed.inc(failures);
-    if (failures > 0) this.deps.log.warn('some data stays where it is', { path, failures, last: counts.lastProblem });
+    this.fail(job, failures, counts.lastProblem);
     return failures;
   }
 }

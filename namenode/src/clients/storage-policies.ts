@@ -46,7 +46,7 @@ const unsetStoragePolicy: SimpleChange<'unsetStoragePolicy', typeof CommandKind.
 const satisfyStoragePolicy: SimpleChange<'satisfyStoragePolicy', typeof CommandKind.SET_XATTR, StoragePolicyDeps> = {
   kind: CommandKind.SET_XATTR,
   what: ({ src }) => `Cannot satisfy storage policy for ${src}`,
-  check: (_request, deps, caller) => mayChange('satisfy', deps, caller),
+  check: (_request, deps, caller) => mayChange('satisfy', deps, caller) ?? checkMarks(deps),
   command: ({ src }, { machine, config }) => ({
     path: src,
     ...SATISFY_XATTR,
@@ -57,10 +57,24 @@ const satisfyStoragePolicy: SimpleChange<'satisfyStoragePolicy', typeof CommandK
   respond: nothing,
 };
 
-function mayChange(verb: 'set' | 'unset' | 'satisfy', deps: StoragePolicyDeps, caller: Caller): Failure | undefined {
+/** Refuses a caller whom the settings do not allow to do this with storage policies. */
+export function mayChange(
+  verb: 'set' | 'unset' | 'satisfy',
+  deps: StoragePolicyDeps,
+  caller: Caller,
+): Failure | undefined {
   return (
     checkSwitchedOn(verb, deps) ??
     (deps.config.storagePolicies === 'superusers' ? checkSuperuser(caller, `${verb}StoragePolicy`) : undefined)
+  );
+}
+
+/** Without extended attributes, the mark could never be removed. */
+function checkMarks({ config }: StoragePolicyDeps): Failure<ExceptionCode> | undefined {
+  if (config.xattrsEnabled) return undefined;
+  return failure(
+    'IOException',
+    'Failed to satisfy storage policy since dfs.namenode.xattrs.enabled is set to false. Use rfs mover.',
   );
 }
 

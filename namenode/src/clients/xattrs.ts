@@ -1,10 +1,20 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
+import { SATISFY_XATTR } from '@rfs/protocol/attributes';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
 import { XAttrProto_XAttrNamespaceProto as XAttrNamespace, type XAttrProto } from '@rfs/protocol/messages';
-import { CommandKind, getXAttrs, type StateMachine, type XAttr, xattrSize } from '../namespace/index.js';
+import {
+  type Caller,
+  CommandKind,
+  getXAttrs,
+  isSameXAttr,
+  type StateMachine,
+  type XAttr,
+  xattrSize,
+} from '../namespace/index.js';
 import type { ClientsConfig } from './config.js';
 import { type Handlers, treeFor } from './handler.js';
 import { type ChangeDeps, handle, nothing, type SimpleChange } from './simple-change.js';
+import { mayChange } from './storage-policies.js';
 
 export interface XAttrDeps extends ChangeDeps {
   readonly machine: StateMachine;
@@ -37,6 +47,11 @@ function checkSize({ name, value }: XAttrProto, { config }: XAttrDeps): Refusal 
   );
 }
 
+/** Setting this attribute has the same effect as satisfyStoragePolicy. */
+function checkSatisfy(xAttr: XAttrProto, deps: XAttrDeps, caller: Caller): Failure | undefined {
+  return isSameXAttr(xAttr, SATISFY_XATTR) ? mayChange('satisfy', deps, caller) : undefined;
+}
+
 /** An empty value is left out, as in HDFS. */
 function xattrMessage({ namespace, name, value }: XAttr): XAttrProto {
   return { namespace: namespace as XAttrProto['namespace'], name, value: value.length === 0 ? undefined : value };
@@ -45,7 +60,8 @@ function xattrMessage({ namespace, name, value }: XAttr): XAttrProto {
 const setXAttr: SimpleChange<'setXAttr', typeof CommandKind.SET_XATTR, XAttrDeps> = {
   kind: CommandKind.SET_XATTR,
   what: ({ src }) => `Cannot set XAttr on ${src}`,
-  check: ({ xAttr = UNNAMED }, deps) => checkEnabled(deps) ?? checkSize(xAttr, deps),
+  check: ({ xAttr = UNNAMED }, deps, caller) =>
+    checkEnabled(deps) ?? checkSize(xAttr, deps) ?? checkSatisfy(xAttr, deps, caller),
   command: ({ src, xAttr = UNNAMED, flag = 0 }, { config }) => ({
     path: src,
     namespace: xAttr.namespace,

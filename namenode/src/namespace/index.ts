@@ -24,7 +24,7 @@ export {
   storagePolicyOf,
 } from './inodes/storage-policies.js';
 export { spaceOf } from './inodes/usage.js';
-export { type XAttr, xattrSize } from './inodes/xattr.js';
+export { isSameXAttr, type XAttr, xattrSize } from './inodes/xattr.js';
 export type { Leases } from './leases/leases.js';
 export { openFileRow } from './leases/open-file-row.js';
 export { checkMaySetQuota } from './ops/attributes/set-quota.js';

@@ -9,7 +9,7 @@ import {
   usedDataUnits,
 } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
-import type { LocatedBlockProto } from '@rfs/protocol/messages';
+import { type LocatedBlockProto, ErasureCodingPolicyState as State } from '@rfs/protocol/messages';
 import type { NamenodeConnector } from './connector.js';
 import { type FoundFile, inodePath } from './files-below.js';
 
@@ -33,6 +33,26 @@ const COPY_MODE = 0o600;
 const TOUCH_MS = 60_000;
 const ABANDONED_MS = 10 * TOUCH_MS;
 
+/** The policy with this name, if it is enabled and the cluster has a datanode for each unit or replica. Throws FailureError. */
+export async function usablePolicy(
+  connector: NamenodeConnector,
+  name: string,
+  replication: number,
+): Promise<ErasureCodingPolicy> {
+  const { ecPolicies } = await connector.namenodes.call('getErasureCodingPolicies', {});
+  const enabled = ecPolicies.filter(({ state }) => state === State.ENABLED).map(policyFromMessage);
+  const policy = [REPLICATION_POLICY, ...enabled].find((candidate) => candidate.name === name);
+  if (policy === undefined) {
+    throw illegal(`The policy ${name} is not enabled. See "rfs ec -listPolicies" and "rfs ec -enablePolicy".`);
+  }
+  const needed = policy === REPLICATION_POLICY ? replication : policy.dataUnits + policy.parityUnits;
+  const inService = (await connector.reports()).filter(({ datanodeInfo }) => !datanodeInfo.adminState).length;
+  if (inService >= needed) return policy;
+  throw illegal(
+    `${name} needs ${needed} datanodes, and ${inService} are in service. Add some, or choose another policy.`,
+  );
+}
+
 export function needsConversion({ status }: FoundFile, policy: ErasureCodingPolicy): boolean {
   return (status.ecPolicy?.id ?? REPLICATION_POLICY.id) !== policy.id;
 }
@@ -51,8 +71,14 @@ export async function convertFile(
   const { policy, replication } = conversion;
   const { fileId = 0, blocksize = 0 } = file.status;
   const source = inodePath(fileId);
-  const { lastBlock, underConstruction } = await files.blockLocations(source, 0, 0);
+  const { lastBlock, underConstruction, ecPolicy } = await files.blockLocations(source, 0, 0);
   if (underConstruction) throw refused('it is being written');
+  if (ecPolicy !== undefined && isConfusable(policyFromMessage(ecPolicy), policy)) {
+    throw refused(
+      `a stream that is open could mistake the units of ${policy.name} for the present ones. Convert it with ` +
+        '-replicate first, and go on when no program has it open from before',
+    );
+  }
   const swap = { fileId, last: lastBlock?.b };
   await namenodes.call('rfsSwapBlocks', swap);
 
@@ -89,6 +115,12 @@ export async function convertFile(
   } finally {
     touching.cancel();
   }
+}
+
+/** True when groups of the two policies have units of the same lengths, but with other bytes. No datanode can notice that. */
+export function isConfusable(a: ErasureCodingPolicy, b: ErasureCodingPolicy): boolean {
+  if (a === REPLICATION_POLICY || b === REPLICATION_POLICY || a.dataUnits !== b.dataUnits) return false;
+  return a.cellSizeBytes !== b.cellSizeBytes || a.codec !== b.codec;
 }
 
 /** Gives the copy the storage policy of the file. Setting one can be switched off, so only if it makes a difference. */
@@ -147,6 +179,10 @@ export async function deleteOldCopies({ files, clock }: NamenodeConnector, grace
     const isOld = clock.nowMs() - modifiedMs >= (mode === COPY_MODE ? ABANDONED_MS : graceMs);
     if (isOld && kind === 'file' && /\/\d+\.\d+$/.test(path)) await files.delete(inodePath(fileId), false);
   }
+}
+
+function illegal(text: string): FailureError {
+  return new FailureError(failure('HadoopIllegalArgumentException', text));
 }
 
 function refused(why: string): FailureError {

@@ -1,9 +1,5 @@
-import { FailureError } from '@rfs/base/failure';
 import { printable } from '@rfs/base/text';
-import { convertFile, type FoundFile, filesBelow, type NamenodeConnector, needsConversion } from '@rfs/client/moving';
-import { type ErasureCodingPolicy, policyFromMessage, REPLICATION_POLICY } from '@rfs/protocol/erasure-coding';
-import { failure } from '@rfs/protocol/exceptions';
-import { ErasureCodingPolicyState as State } from '@rfs/protocol/messages';
+import { convertFile, type FoundFile, filesBelow, needsConversion, usablePolicy } from '@rfs/client/moving';
 import type { Terminal } from '../../terminal/index.js';
 import { Progress } from '../balancer/progress.js';
 import type { Admin } from '../dfsadmin/connection.js';
@@ -52,25 +48,3 @@ export async function convert(admin: Admin, terminal: Terminal, word: string, na
   const exitCode = isComplete ? (counts.failed > 0 ? 2 : 0) : EXIT_INTERRUPTED;
   return { text, json: { path, policy: policy.name, ...counts, stopped: !isComplete }, exitCode };
 }
-
-/** The policy with this name, if it is enabled and the cluster has a datanode for each unit or replica. */
-async function usablePolicy(
-  connector: NamenodeConnector,
-  name: string,
-  replication: number,
-): Promise<ErasureCodingPolicy> {
-  const { ecPolicies } = await connector.namenodes.call('getErasureCodingPolicies', {});
-  const enabled = ecPolicies.filter(({ state }) => state === State.ENABLED).map(policyFromMessage);
-  const policy = [REPLICATION_POLICY, ...enabled].find((candidate) => candidate.name === name);
-  if (policy === undefined) {
-    throw illegal(`The policy ${name} is not enabled. See "rfs ec -listPolicies" and "rfs ec -enablePolicy".`);
-  }
-  const needed = policy === REPLICATION_POLICY ? replication : policy.dataUnits + policy.parityUnits;
-  const inService = (await connector.reports()).filter(({ datanodeInfo }) => !datanodeInfo.adminState).length;
-  if (inService >= needed) return policy;
-  throw illegal(
-    `${name} needs ${needed} datanodes, and ${inService} are in service. Add some, or choose another policy.`,
-  );
-}
-
-const illegal = (text: string): FailureError => new FailureError(failure('HadoopIllegalArgumentException', text));
