@@ -1,0 +1,22 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { SATISFY_XATTR } from '@rfs/protocol/attributes';
+import { RELEASE } from '../namespace/index.js';
+import { SERVICE_CONFIG, TestGroup } from '../node/group.fixture.js';
+import type { ClientsConfig } from './config.js';
+
+const src = '/';
+const leaderWith = (settings: Partial<ClientsConfig>) =>
+  new TestGroup(0, RELEASE, true, undefined, { ...SERVICE_CONFIG, ...settings } as typeof SERVICE_CONFIG).node(1);
+
+test('setXAttr cannot make a request to satisfy a policy when storage policies are off', () => {
+  const set = (settings: Partial<ClientsConfig>) =>
+    leaderWith(settings).call('setXAttr', { src, xAttr: SATISFY_XATTR, flag: 1 }, { user: 'root' }).refusal;
+  assert.equal(set({}), undefined);
+  assert.match(set({ storagePolicies: 'off' })!.message, /dfs.storage.policy.enabled/);
+});
+
+test('no request is taken whose mark could not be removed', () => {
+  const { refusal } = leaderWith({ xattrsEnabled: false }).call('satisfyStoragePolicy', { src }, { user: 'root' });
+  assert.match(refusal!.message, /Use rfs mover/);
+});
