@@ -115,7 +115,7 @@ export {
   type StateMachineOptions,
 } from './state-machine.js';
 export { findToken, isRevoked, MAX_TOKEN_NAME_LENGTH } from './tokens/delegation-tokens.js';
-export { enabledEcPolicies, enabledEcPolicy, listEcPolicies } from './tree/ec-policies.js';
+export { enabledEcPolicies, listEcPolicies } from './tree/ec-policies.js';
 export { type Edek, type EncryptionZone, zoneAt } from './tree/encryption.js';
 export { type FileStatus, statusAt } from './tree/file-status.js';
 export { hasConversions } from './tree/former-blocks.js';
