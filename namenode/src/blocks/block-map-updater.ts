@@ -61,6 +61,8 @@ export class BlockMapUpdater implements NamespaceEvents {
     this.observeStamp(stamp);
     const slot = map.insert(block, inode, stamp, lengthBytes, redundancy, state);
     if (state !== BlockState.COMPLETE) open.set(slot, new UnderConstruction(expected, isStriped(redundancy)));
+    // An empty group has no units, so no report would ever make it count for the safe mode.
+    else if (lengthBytes === 0) this.redundancy.refresh(slot);
     this.reportProcessor.reprocess(block);
   }
 

@@ -109,6 +109,13 @@ test('safe mode counts a group once it can be decoded', () => {
   assert.deepEqual(safeBlocks, [0, 0, 0, 1]);
 });
 
+test('an empty group, which any writer can make, does not keep the safe mode on', () => {
+  const cluster = new TestCluster().start(5);
+  cluster.blocks.restore(new TestGroup(cluster).id, 1 as InodeId, STAMP, 0, RS_3_2, BlockState.COMPLETE, []);
+  cluster.blocks.endRebuild(STAMP);
+  assert.equal(cluster.blocks.stats(cluster.nowMs).safeBlocks, 1);
+});
+
 test('units that were reported as damaged are only listed when the others are too few', () => {
   const cluster = new TestCluster().start(5).lead();
   const group = new TestGroup(cluster).write();

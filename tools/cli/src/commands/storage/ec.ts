@@ -95,6 +95,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
   '-convert': {
     usage: '-path <path> -policy <policy>|-replicate',
     help: 'Recodes the closed files at and below a path in place. For superusers. Ctrl-C stops it without harm.',
+    unwrapped: ['HadoopIllegalArgumentException'],
     parse(words) {
       const [word, name] = [requiredPath(words), policyOption(words)];
       if (name === undefined) throw new Mistake('Please specify -policy or -replicate.');
