@@ -38,11 +38,11 @@ export function enabledEcPolicies(source: Source): ErasureCodingPolicy[] {
   return listEcPolicies(source).flatMap(({ policy, state }) => (state === State.ENABLED ? [policy] : []));
 }
 
-export const LEGACY_CODEC = 'rfs does not have the codec rs-legacy. Use the codec rs, as in RS-6-3-1024k';
+const LEGACY_CODEC = 'rfs does not have the codec rs-legacy. Use the codec rs, as in RS-6-3-1024k';
 
 /**
  * The enabled policy with this name, for a directory or a file. "replication" is always enabled, and gives
- * REPLICATION_POLICY. The legacy policy is refused only here, because scripts enable all policies that are listed.
+ * REPLICATION_POLICY. The legacy codec is refused only here, because scripts add and enable all of Hadoop's policies.
  */
 export function enabledEcPolicy(source: Source, name: string): ErasureCodingPolicy | Refusal {
   if (name.toLowerCase() === REPLICATION_POLICY.name) return REPLICATION_POLICY;

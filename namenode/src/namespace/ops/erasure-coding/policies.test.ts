@@ -42,7 +42,6 @@ test('a new file gets the policy of the nearest directory, and keeps it', () => 
 test('policies that no coder can use are not added, and a policy is added only once', () => {
   const harness = withPolicy();
   const wrong = [
-    { codec: 'rs-legacy' },
     { codec: 'hhxor' },
     { codec: 'xor' },
     { dataUnits: 0 },

@@ -14,7 +14,7 @@ import { checkAccess } from '../../permissions/permissions.js';
 import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
 import { Table } from '../../rows/keys.js';
-import { enabledEcPolicy, LEGACY_CODEC, listEcPolicies } from '../../tree/ec-policies.js';
+import { enabledEcPolicy, listEcPolicies } from '../../tree/ec-policies.js';
 
 /** ErasureCodeConstants.MAX_POLICY_ID */
 const MAX_POLICY_ID = 127;
@@ -47,8 +47,7 @@ export function addEcPolicies(context: OpContext, command: AddEcPoliciesCommand)
 }
 
 function whyInvalid({ codec, dataUnits, parityUnits, cellSizeBytes }: ErasureCodingPolicy): string | undefined {
-  if (codec === 'rs-legacy') return LEGACY_CODEC;
-  if (codec !== 'rs' && codec !== 'xor') return `Codec name ${codec} is not supported`;
+  if (!['rs', 'xor', 'rs-legacy'].includes(codec)) return `Codec name ${codec} is not supported`;
   if (dataUnits < 1 || parityUnits < 1) return 'A policy needs at least one data unit and one parity unit';
   if (codec === 'xor' && parityUnits > 1) return 'The codec xor has only one parity unit. Use rs for more';
   const units = dataUnits + parityUnits;
