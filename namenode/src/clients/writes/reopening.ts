@@ -1,5 +1,5 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
-import { isStriped } from '@rfs/protocol/erasure-coding';
+import { isStriped, isStripedId } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import type { BlockRef } from '../../blocks/index.js';
 import { type AppendedFile, type BlockAtOffset, CommandKind, getFileBlocks, NOBODY } from '../../namespace/index.js';
@@ -57,6 +57,8 @@ const append: Handler<'append', ReopenDeps> = (deps, request, context, caller, s
  * are fewer.
  */
 function isSufficient(deps: ReopenDeps, block: BlockRef): boolean {
+  // An empty block group has no units.
+  if (isStripedId(block.id) && block.lengthBytes === 0) return true;
   const { datanodes } = deps.blocks;
   return deps.blocks.liveReplicas(block.id) >= Math.min(deps.machine.limits.minReplication, datanodes.liveCount);
 }

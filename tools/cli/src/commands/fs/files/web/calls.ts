@@ -51,6 +51,24 @@ export class WebCalls {
     return new URL(response.headers.get('location') ?? response.url);
   }
 
+  /**
+   * Lets `read` ask a datanode. One that does not answer is excluded, and the namenode names another: it may not know yet
+   * that the datanode is dead (WebHdfsFileSystem.AbstractRunner.connect).
+   */
+  async fromDatanode<T>(op: string, path: string, read: (url: URL) => Promise<T>): Promise<T> {
+    const silent = new Map<string, FailureError>();
+    for (;;) {
+      const url = await this.dataUrl('GET', op, path, { excludedatanodes: [...silent.keys()].join() || undefined });
+      if (silent.has(url.host)) throw silent.get(url.host);
+      try {
+        return await read(url);
+      } catch (error) {
+        if (!(error instanceof FailureError) || error.failure.code !== 'ConnectException') throw error;
+        silent.set(url.host, error);
+      }
+    }
+  }
+
   /** Sends a request to the address from `dataUrl`. */
   askData(method: Method, url: URL, more: RequestInit = {}): Promise<Response> {
     return checked(url, this.options.client.fetchWithoutLogin(url, { method, ...more }));

@@ -101,8 +101,8 @@ export class WebFiles implements ShellFiles {
   }
 
   async checksum(path: string): Promise<FileChecksum | undefined> {
-    const url = await this.calls.dataUrl('GET', 'GETFILECHECKSUM', path);
-    const answer = (await (await this.calls.askData('GET', url)).json()) as {
+    const response = await this.calls.fromDatanode('GETFILECHECKSUM', path, (url) => this.calls.askData('GET', url));
+    const answer = (await response.json()) as {
       readonly FileChecksum: { readonly algorithm: string; readonly bytes: string; readonly length: number };
     };
     const { algorithm, bytes, length } = answer.FileChecksum;
@@ -129,13 +129,14 @@ export class WebFiles implements ShellFiles {
   }
 
   /** The datanode checks the checksums, whatever the options say. */
-  async open(path: string, { fromByte = 0, lengthBytes }: OpenOptions = {}): Promise<ByteSource> {
+  open(path: string, { fromByte = 0, lengthBytes }: OpenOptions = {}): Promise<ByteSource> {
     // A namenode refuses to start at the end, and does not know how long an open file is now. So only the datanode is
     // told where to start.
-    const url = await this.calls.dataUrl('GET', 'OPEN', path);
-    url.searchParams.set('offset', String(fromByte));
-    if (lengthBytes !== undefined) url.searchParams.set('length', String(lengthBytes));
-    return download(this.calls, url);
+    return this.calls.fromDatanode('OPEN', path, (url) => {
+      url.searchParams.set('offset', String(fromByte));
+      if (lengthBytes !== undefined) url.searchParams.set('length', String(lengthBytes));
+      return download(this.calls, url);
+    });
   }
 
   async create(path: string, { overwrite, lazyPersist = false }: CreateOptions): Promise<ByteSink> {
