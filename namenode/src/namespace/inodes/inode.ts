@@ -27,6 +27,8 @@ export const InodeFlag = {
   HAS_EC_POLICY: 128,
 } as const;
 
+/** The id for `.snapshot`, which is not an inode. No inode has this id. */
+export const DOT_SNAPSHOT_ID = 0 as InodeId;
 /** The sticky bit of a mode: only owners may remove entries. */
 export const STICKY_BIT = 0o1000;
 /** A quota that is not set. */

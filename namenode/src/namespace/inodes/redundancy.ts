@@ -9,11 +9,15 @@ import {
   REPLICATION_POLICY,
   type Redundancy,
 } from '@rfs/protocol/erasure-coding';
-import { type Directory, type Inode, InodeKind } from './inode.js';
+import { type Directory, DOT_SNAPSHOT_ID, type Inode, InodeKind } from './inode.js';
 
 /** The policy that a directory has or inherits. It can be REPLICATION_POLICY. */
 export function inheritedEcPolicy(directory: Directory): ErasureCodingPolicy | undefined {
-  for (let at: Directory | null = directory; at !== null; at = at.parent) if (at.ecPolicy !== null) return at.ecPolicy;
+  for (let at: Directory | null = directory; at !== null; at = at.parent) {
+    if (at.ecPolicy !== null) return at.ecPolicy;
+    // A snapshot has the policy that its directory had then, and not the present one.
+    if (at.id === DOT_SNAPSHOT_ID) at = at.parent as Directory;
+  }
   return undefined;
 }
 

@@ -4,7 +4,7 @@ import type { StoreReader } from '@rfs/base/store';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
 import type { StorageTypeProto } from '@rfs/protocol/messages';
 import { totalLength, totalSpace } from '../inodes/byte-counts.js';
-import { type Directory, type File, type Inode, InodeKind, NO_QUOTA } from '../inodes/inode.js';
+import { type Directory, DOT_SNAPSHOT_ID, type File, type Inode, InodeKind, NO_QUOTA } from '../inodes/inode.js';
 import { ecPolicyOf, inheritedEcPolicy } from '../inodes/redundancy.js';
 import { snapshotOnlyInodes, snapshotOnlySpace, spaceOf } from '../inodes/usage.js';
 import { Access } from '../permissions/access.js';
@@ -14,7 +14,6 @@ import { SubtreeAccessScan } from '../permissions/subtree-scan.js';
 import { QUOTA_TYPES, typeSpacesOf } from '../quotas/type-spaces.js';
 import type { Tree } from '../tree/tree.js';
 import { type SnapshotScopes, snapshotScopes } from './snapshots/snapshot-summary.js';
-import { DOT_SNAPSHOT_ID } from './snapshots/snapshot-tree.js';
 
 /** The namespace quota of the root until another one is set. */
 const ROOT_QUOTA = MAX_LONG;

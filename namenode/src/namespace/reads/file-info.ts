@@ -1,6 +1,6 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
-import { type Inode, InodeKind } from '../inodes/inode.js';
+import { DOT_SNAPSHOT_ID, type Inode, InodeKind } from '../inodes/inode.js';
 import { openFileRow } from '../leases/open-file-row.js';
 import { Access } from '../permissions/access.js';
 import { type Caller, checkAccess } from '../permissions/permissions.js';
@@ -8,7 +8,6 @@ import { PathUse, resolvePath } from '../permissions/resolve.js';
 import { type FileStatus, statusAt, statusOf } from '../tree/file-status.js';
 import { isExactReserved, isReservedText, splitPath } from '../tree/path.js';
 import type { Tree } from '../tree/tree.js';
-import { DOT_SNAPSHOT_ID } from './snapshots/snapshot-tree.js';
 
 /** The status of `/.reserved`, which is not an inode (FSDirectory.DOT_RESERVED_STATUS). */
 const RESERVED_STATUS: FileStatus = {

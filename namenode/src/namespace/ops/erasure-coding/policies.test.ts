@@ -11,11 +11,12 @@ import {
   getFileInfo,
   listEcPolicies,
   type StampedBlock,
+  treeAt,
 } from '../../index.js';
 import { FILE, POLICY, RS_3_2, usedSpace, withPolicy, write } from './striped.fixture.js';
 
 const statusOf = ({ machine }: Harness, path: string) =>
-  getFileInfo(machine.tree, callerOf('root'), path) as FileStatus;
+  getFileInfo(treeAt(machine.tree, path), callerOf('root'), path) as FileStatus;
 const policyOf = (harness: Harness, path: string) => statusOf(harness, path).ecPolicy?.name;
 
 test('a new file gets the policy of the nearest directory, and keeps it', () => {
@@ -93,6 +94,19 @@ test('a snapshot keeps the groups of a deleted file, with their policy and their
   harness.run('root', CommandKind.DELETE_SNAPSHOT, { path: '/ec', name: 's' });
   harness.run('root', CommandKind.PURGE, { limit: 100 });
   assert.deepEqual([scanned(harness, 10).size, usedSpace(harness)], [0, 0]);
+});
+
+test('a snapshot has the policy that its directory had', () => {
+  const harness = withPolicy();
+  harness.run('root', CommandKind.ALLOW_SNAPSHOT, { path: '/ec' });
+  harness.run('root', CommandKind.CREATE_SNAPSHOT, { path: '/ec', name: 'with' });
+  harness.run('alice', CommandKind.SET_EC_POLICY, { path: '/ec' });
+  harness.run('root', CommandKind.CREATE_SNAPSHOT, { path: '/ec', name: 'without' });
+  harness.run('alice', CommandKind.SET_EC_POLICY, { path: '/ec', name: 'RS-6-3-1024k' });
+  assert.deepEqual(
+    [policyOf(harness, '/ec/.snapshot/with'), policyOf(harness, '/ec/.snapshot/without')],
+    [POLICY, undefined],
+  );
 });
 
 test('a striped file grows only by new groups, and is joined only with files of its policy', () => {

@@ -1,8 +1,7 @@
 import { ByteReader } from '@rfs/base/bytes';
 import { isFailure } from '@rfs/base/failure';
-import type { InodeId } from '@rfs/base/ids';
 import type { StoreReader } from '@rfs/base/store';
-import { Directory, type Inode, InodeFlag, InodeKind } from '../../inodes/inode.js';
+import { Directory, DOT_SNAPSHOT_ID, type Inode, InodeFlag, InodeKind } from '../../inodes/inode.js';
 import { Keys, Table } from '../../rows/keys.js';
 import { decodeInode } from '../../rows/records.js';
 import { findQuotaOwner, NO_QUOTA_OWNER, type QuotaOwner } from '../../snapshots/quota-owner.js';
@@ -16,8 +15,6 @@ import { Tree } from '../../tree/tree.js';
 
 /** The name of the directory that contains a directory's snapshots. */
 export const DOT_SNAPSHOT = '.snapshot';
-/** The id for `.snapshot`, which is not an inode. No inode has this id. */
-export const DOT_SNAPSHOT_ID = 0 as InodeId;
 /** Enough for a page or two, because such a tree is only used for one call. */
 const MAX_DIRECTORIES = 1000;
 
