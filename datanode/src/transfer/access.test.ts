@@ -12,8 +12,9 @@ import {
   HANDSHAKE_MAGIC,
   logInAtDataPort,
   QOPS,
+  type Qop,
 } from '@rfs/protocol/sasl';
-import { BlockKeys, EMPTY_TOKEN } from '@rfs/protocol/tokens';
+import { BlockKeys, blockTokenLogin, EMPTY_TOKEN } from '@rfs/protocol/tokens';
 import { Op, writeMessage } from '@rfs/protocol/transfer';
 import { TEST_KEYS, type TestSecurity, testAccess } from './access.fixture.js';
 import { clientContext, dataPath, testBlock, testData, writeBlock } from './client.fixture.js';
@@ -173,6 +174,43 @@ test('a login is refused with its cause, and gives access to no block by itself'
     Status.ERROR_ACCESS_TOKEN,
   );
 });
+
+for (const format of ['legacy', 'protobuf'] as const) {
+  test(`a client gets the protection that its ${format} token names, and no weaker one`, async () => {
+    const tokenWith = (qop?: Qop) =>
+      new BlockKeys(TEST_KEYS, format, systemClock).issue('alice', block, ALL_MODES, qop);
+    const asking = (token: TokenProto, qop: Qop): DataLogin => ({
+      ...digestCredentials(token),
+      qops: [qop],
+      handshakeSecret: { secret: Buffer.from(qop), bpid: POOL_ID },
+    });
+    const strict = await start({ keys: TEST_KEYS, qops: ['auth-conf'] });
+    for (const qop of QOPS) {
+      const token = tokenWith(qop);
+      assert.deepEqual(blockTokenLogin(token, ['auth']), asking(token, qop));
+      await logIn(strict, asking(token, qop));
+    }
+    await assert.rejects(logIn(strict, asking(tokenWith(), 'auth')), /token names none/);
+    await assert.rejects(logIn(strict, asking(tokenWith('auth-conf'), 'auth')), /token names auth-conf/);
+    const forged = { ...tokenWith('auth'), password: tokenWith('auth-conf').password };
+    await assert.rejects(logIn(strict, asking(forged, 'auth')), /Mismatched response/);
+
+    // A client that requires more than its token does not ask for less.
+    const weak = tokenWith('auth');
+    const own = blockTokenLogin(weak, ['auth-conf']);
+    assert.deepEqual(own, { ...digestCredentials(weak), qops: ['auth-conf'] });
+    await logIn(strict, own);
+
+    const lenient = await start({ keys: TEST_KEYS, qops: QOPS });
+    const stripped = { ...asking(tokenWith('auth-conf'), 'auth'), handshakeSecret: undefined };
+    await assert.rejects(logIn(lenient, stripped), /requires the protection auth-conf/);
+
+    const encrypted = await start({ keys: TEST_KEYS, encrypts: true });
+    const login = { ...asking(tokenWith('auth'), 'auth'), ...encryptedLogin(keys.newEncryptionKey(POOL_ID)) };
+    await logIn(encrypted, login);
+    await assert.rejects(logIn(encrypted, { ...login, qops: ['auth'] }), /No common protection layer/);
+  });
+}
 
 test('silent strangers do not keep a client out', async () => {
   const node = await start({ keys: TEST_KEYS, encrypts: true });

@@ -8,7 +8,6 @@ import {
 import {
   type DataLogin,
   type DataPortPolicy,
-  digestCredentials,
   encryptedLogin,
   HandshakeRefused,
   parseEncryptedLogin,
@@ -19,11 +18,12 @@ import {
   BlockKeys,
   type BlockTokenFormat,
   BlockTokenRefusal,
+  blockTokenLogin,
   EMPTY_TOKEN,
 } from '@rfs/protocol/tokens';
 
 /** How a datanode protects its blocks. */
-export interface AccessSettings extends Omit<DataPortPolicy, 'passwordOf' | 'qops'> {
+export interface AccessSettings extends Omit<DataPortPolicy, 'lookUp' | 'followsTokens' | 'qops'> {
   /** True when namenodes without block tokens are refused. */
   readonly requiresTokens: boolean;
   readonly tokenFormat: BlockTokenFormat;
@@ -60,8 +60,9 @@ export class AccessControl {
     this.clock = clock;
     this.refused = refused;
     const qops: readonly Qop[] = settings.encrypts ? ['auth-conf'] : settings.qops;
-    const passwordOf = (name: string) => (settings.encrypts ? this.encryptionKeyOf(name) : this.tokenPasswordOf(name));
-    this.policy = qops.length === 0 ? undefined : { ...settings, qops, passwordOf };
+    const lookUp = (name: string) =>
+      settings.encrypts ? { password: this.encryptionKeyOf(name) } : this.tokenOf(name);
+    this.policy = qops.length === 0 ? undefined : { ...settings, qops, followsTokens: !settings.encrypts, lookUp };
   }
 
   /** True when requests need a block token. */
@@ -127,13 +128,13 @@ export class AccessControl {
     if (this.policy === undefined) return undefined;
     const key = this.newEncryptionKey(poolId);
     if (key !== undefined) return encryptedLogin(key);
-    return { ...digestCredentials(token ?? EMPTY_TOKEN), qops: this.policy.qops };
+    return blockTokenLogin(token ?? EMPTY_TOKEN, this.policy.qops);
   }
 
-  private tokenPasswordOf(username: string): Uint8Array {
+  private tokenOf(username: string): ReturnType<DataPortPolicy['lookUp']> {
     const found = this.lookUp(Buffer.from(username, 'base64'));
     if (found instanceof BlockTokenRefusal) throw new HandshakeRefused(found.message, 'token');
-    return found.password;
+    return { password: found.password, qop: found.id.qop };
   }
 
   private encryptionKeyOf(username: string): Uint8Array {

@@ -6,6 +6,7 @@ import type {
   ExportedBlockKeysProto,
   TokenProto,
 } from '@rfs/protocol/messages';
+import type { Identity } from '@rfs/protocol/service';
 import { BlockKeys, type BlockTokenFormat, EMPTY_TOKEN } from '@rfs/protocol/tokens';
 
 /** The settings for block tokens. They must be the same on all namenodes. */
@@ -58,11 +59,11 @@ export class BlockTokens {
     return this.settings?.encryption !== undefined;
   }
 
-  /** Tokens for `user`. The caller must have checked that the user may access the blocks in this mode. */
-  source(user: string, mode: AccessModeProto): TokenSource {
+  /** Tokens for a client. The caller must have checked that its user may access the blocks in this mode. */
+  source({ user, qop }: Pick<Identity, 'user' | 'qop'>, mode: AccessModeProto): TokenSource {
     if (this.settings === undefined) return NO_TOKENS;
     const { keys } = this.roll(this.settings);
-    return (block) => keys.issue(user, block, [mode]);
+    return (block) => keys.issue(user, block, [mode], qop);
   }
 
   /** A key for the handshake with datanodes; undefined without dfs.encrypt.data.transfer. */

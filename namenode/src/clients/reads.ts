@@ -105,7 +105,7 @@ function answerLocations(
     sink.fail(found);
     return;
   }
-  const source = locationSource(deps, context, deps.blockTokens.source(caller.user, AccessModeProto.READ), true);
+  const source = locationSource(deps, context, deps.blockTokens.source(context, AccessModeProto.READ), true);
   let located = locatedBlocks(source, found);
   if (located === RESTARTING) {
     const arrivedMs = heldSinceMs ?? deps.clock.monotonicMs();
@@ -199,7 +199,7 @@ export const reads: Handlers<ReadDeps> = {
     else if (status === undefined) sink.reply({ fs: undefined });
     else {
       const mayRead = request.needBlockToken === true && !isFailure(getFileBlocks(tree, caller, path, 0, 0));
-      const tokens = mayRead ? deps.blockTokens.source(caller.user, AccessModeProto.READ) : NO_TOKENS;
+      const tokens = mayRead ? deps.blockTokens.source(context, AccessModeProto.READ) : NO_TOKENS;
       answer(sink, locatedStatus(tree, locationSource(deps, context, tokens), status), (fs) => ({ fs }));
     }
   },

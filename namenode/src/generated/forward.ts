@@ -19,6 +19,7 @@ export interface ForwardedCallProto {
   authMethod?: string | undefined;
   principal?: string | undefined;
   groups?: AssertedGroupsProto | undefined;
+  qop?: string | undefined;
 }
 
 export function encodeForwardedCallProto(w: ByteWriter, m: ForwardedCallProto): void {
@@ -75,6 +76,10 @@ export function encodeForwardedCallProto(w: ByteWriter, m: ForwardedCallProto): 
     encodeAssertedGroupsProto(w, m.groups);
     w.endDelimited(at);
   }
+  if (m.qop !== undefined) {
+    w.varint32(146);
+    w.string(m.qop);
+  }
 }
 
 export function decodeForwardedCallProto(r: ByteReader, end: number): ForwardedCallProto {
@@ -95,6 +100,7 @@ export function decodeForwardedCallProto(r: ByteReader, end: number): ForwardedC
   let $authMethod: string | undefined;
   let $principal: string | undefined;
   let $groups: AssertedGroupsProto | undefined;
+  let $qop: string | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -149,6 +155,9 @@ export function decodeForwardedCallProto(r: ByteReader, end: number): ForwardedC
       case 138:
         $groups = decodeAssertedGroupsProto(r, r.delimitedEnd());
         break;
+      case 146:
+        $qop = r.utf8(r.varint32());
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -163,7 +172,7 @@ export function decodeForwardedCallProto(r: ByteReader, end: number): ForwardedC
   if ($callId === undefined) throw new MalformedBytes('ForwardedCallProto without its required callId');
   if ($retryCount === undefined) throw new MalformedBytes('ForwardedCallProto without its required retryCount');
   if ($clientAddress === undefined) throw new MalformedBytes('ForwardedCallProto without its required clientAddress');
-  return { clusterId: $clusterId, member: $member, method: $method, request: $request, user: $user, realUser: $realUser, clientId: $clientId, callId: $callId, retryCount: $retryCount, clientAddress: $clientAddress, callerContext: $callerContext, stateId: $stateId, protocol: $protocol, resendCount: $resendCount, authMethod: $authMethod, principal: $principal, groups: $groups };
+  return { clusterId: $clusterId, member: $member, method: $method, request: $request, user: $user, realUser: $realUser, clientId: $clientId, callId: $callId, retryCount: $retryCount, clientAddress: $clientAddress, callerContext: $callerContext, stateId: $stateId, protocol: $protocol, resendCount: $resendCount, authMethod: $authMethod, principal: $principal, groups: $groups, qop: $qop };
 }
 
 export const ForwardedCallProto: Codec<ForwardedCallProto> = { name: 'ForwardedCallProto', encode: encodeForwardedCallProto, decode: decodeForwardedCallProto };

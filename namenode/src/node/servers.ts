@@ -64,7 +64,7 @@ export interface RpcEndpoint extends ListenAddress {
 /** Clients that send nothing for this long are not waited for. The Go client renews its lease every second. */
 const RETIRE_MS = 1200;
 
-/** Opens the RPC port for every protocol that a namenode speaks. */
+/** Opens the RPC ports for every protocol that a namenode speaks. */
 export async function openRpcServer(
   config: Config,
   env: NamenodeEnv,
@@ -106,6 +106,8 @@ export async function openRpcServer(
       listen(log, {
         host: listening.bindHost,
         port: listening.port,
+        auxiliaryPorts: config.get(options.auxiliaryPorts),
+        sendsQop: config.get(options.sendQop),
         table,
         clock,
         ...security,

@@ -3,6 +3,7 @@ import type { Failure } from '@rfs/base/failure';
 import type { Span } from '@rfs/base/tracing';
 import { failure } from '@rfs/protocol/exceptions';
 import { protocols } from '@rfs/protocol/rpc';
+import { parseQop } from '@rfs/protocol/sasl';
 import {
   type AuthMethod,
   type CallContext,
@@ -66,6 +67,7 @@ export class ForwardedCalls {
       authMethod: (forwarded.authMethod ?? 'SIMPLE') as AuthMethod,
       principal: forwarded.principal,
       groups: forwarded.groups?.names,
+      qop: parseQop(forwarded.qop),
       clientId: forwarded.clientId,
       callId: forwarded.callId,
       retryCount: forwarded.retryCount,

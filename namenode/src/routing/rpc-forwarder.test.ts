@@ -8,8 +8,10 @@ import { encodeMkdirsResponseProto } from '@rfs/protocol/messages';
 import { ClientIdentity, ClusterSecret, ProtocolTable, RpcServer } from '@rfs/protocol/rpc';
 import type { Member } from '../consensus/replicator/index.js';
 import type { ForwardedAccessesProto, ForwardedCallProto } from '../generated/forward.js';
+import { ForwardedCalls } from './forwarded-calls.js';
 import { forwardProtocol } from './protocol.js';
 import { RoutedCall } from './routed-call.js';
+import type { Router } from './router.js';
 import { Route } from './routes.js';
 import { RpcForwarder } from './rpc-forwarder.js';
 
@@ -65,6 +67,7 @@ function mkdirs(src: string): RoutedCall {
     authMethod: 'KERBEROS' as const,
     principal: 'proxy@R',
     groups: ['g'],
+    qop: 'auth-int' as const,
     clientId: new Uint8Array(16).fill(4),
     callId: 11,
     retryCount: 2,
@@ -114,6 +117,7 @@ test('the leader gets the complete call, and its answer has the id of the state 
       authMethod: 'KERBEROS',
       principal: 'proxy@R',
       groups: { names: ['g'] },
+      qop: 'auth-int',
       clientId: Array.from({ length: 16 }, () => 4),
       callId: 11,
       retryCount: 2,
@@ -175,4 +179,15 @@ test('the leader is told about files that were read on other namenodes', async (
   way.touchAccessTimes(member, [16_386, 2 ** 40]);
   await forward(way, member, mkdirs('/a'));
   assert.deepEqual(accesses, [{ clusterId: 'CID-1', member: 9, inodeIds: [16_386, 2 ** 40] }]);
+});
+
+test('the leader serves a forwarded call with the protection of the connection of its client', async () => {
+  const { calls, member } = await leaderThat(yes);
+  await forward(link(), member, mkdirs('/a'));
+  const qops: unknown[] = [];
+  const admit: Router['admit'] = (_method, _request, context) => void qops.push(context.qop);
+  const group = { members: [{ ...member, id: 9 }] };
+  const leader = new ForwardedCalls(group, { admit } as Router, { addRemote: () => undefined }, () => 'CID-1');
+  leader.forward(calls[0]!, { reply: () => undefined, fail: ({ message }) => assert.fail(message) });
+  assert.deepEqual(qops, ['auth-int']);
 });

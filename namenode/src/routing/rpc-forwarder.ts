@@ -55,7 +55,7 @@ export class RpcForwarder implements LeaderForwarder {
     const { writer } = this;
     const { user, realUser, clientId, callId, retryCount, clientAddress, callerContext, stateId, protocol, span } =
       call.context;
-    const { authMethod, principal, groups } = call.context;
+    const { authMethod, principal, groups, qop } = call.context;
     writer.reset();
     (protocols.client.methods[call.method].request as Codec<unknown>).encode(writer, call.request);
     // If the connection is not open yet, the message is kept until it is, so it must be copied.
@@ -74,6 +74,7 @@ export class RpcForwarder implements LeaderForwarder {
         authMethod: authMethod === 'SIMPLE' ? undefined : authMethod,
         principal,
         groups: groups && { names: [...groups] },
+        qop,
         clientId,
         callId,
         retryCount,

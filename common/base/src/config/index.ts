@@ -18,6 +18,7 @@ export { httpSchemeOf, httpSecurityOptions, httpsOptions } from './options/secur
 export { kerberosOptions, serviceAclOptions } from './options/security/kerberos.js';
 export { kmsOptions, kmsRules } from './options/security/kms.js';
 export { LDAP_MAPPING } from './options/security/ldap.js';
+export { hasPortResolver, portProtectionOptions } from './options/security/port-protection.js';
 export { securityOptions } from './options/security/security.js';
 export { userOptions } from './options/security/users.js';
 export { tracingOptions } from './options/tracing.js';

@@ -128,6 +128,12 @@ export function list(): OptionType<readonly string[]> {
   return { expects: 'words separated by commas', parse: words };
 }
 
+/** TCP ports separated by commas. */
+export function ports(): OptionType<readonly number[]> {
+  const port = integer(1, 65535);
+  return { expects: 'ports separated by commas', parse: (value) => all(words(value).map(port.parse)) };
+}
+
 /** Levels of SASL protection, separated by commas (SaslRpcServer.QualityOfProtection). */
 export function protections(): OptionType<readonly ('authentication' | 'integrity' | 'privacy')[]> {
   const level = choice('authentication', 'integrity', 'privacy');

@@ -1,6 +1,7 @@
 import type { Clock } from '@rfs/base/env';
 import type { DataEncryptionKeyProto, DatanodeIDProto, TokenProto } from '@rfs/protocol/messages';
-import { type DataLogin, digestCredentials, encryptedLogin, HandshakeRefused } from '@rfs/protocol/sasl';
+import { type DataLogin, encryptedLogin, HandshakeRefused } from '@rfs/protocol/sasl';
+import { blockTokenLogin } from '@rfs/protocol/tokens';
 import type { ClientSettings } from '../settings/index.js';
 import { type DataEvents, type DataSocket, dialDatanode } from './data-socket.js';
 import { logIn } from './handshake.js';
@@ -62,7 +63,7 @@ export class DatanodeDialer {
     if (key !== undefined) return encryptedLogin(key);
     if (requiresEncryption) return new Error('this client has dfs.encrypt.data.transfer, but the namenode has not');
     if (qops.length === 0) return undefined;
-    if (hasToken) return { ...digestCredentials(token), qops };
+    if (hasToken) return blockTokenLogin(token, qops);
     return new Error('this client has dfs.data.transfer.protection, but the namenode issues no block tokens');
   }
 

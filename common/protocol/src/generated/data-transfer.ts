@@ -1537,11 +1537,48 @@ export function decodeOpCustomProto(r: ByteReader, end: number): OpCustomProto {
 
 export const OpCustomProto: Codec<OpCustomProto> = { name: 'OpCustomProto', encode: encodeOpCustomProto, decode: decodeOpCustomProto };
 
+export interface HandshakeSecretProto {
+  secret: Uint8Array;
+  bpid: string;
+}
+
+export function encodeHandshakeSecretProto(w: ByteWriter, m: HandshakeSecretProto): void {
+  w.uint8(10);
+  w.delimited(m.secret);
+  w.uint8(18);
+  w.string(m.bpid);
+}
+
+export function decodeHandshakeSecretProto(r: ByteReader, end: number): HandshakeSecretProto {
+  let $secret: Uint8Array | undefined;
+  let $bpid: string | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $secret = r.bytesCopy(r.varint32());
+        break;
+      case 18:
+        $bpid = r.utf8(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('HandshakeSecretProto runs past its end');
+  if ($secret === undefined) throw new MalformedBytes('HandshakeSecretProto without its required secret');
+  if ($bpid === undefined) throw new MalformedBytes('HandshakeSecretProto without its required bpid');
+  return { secret: $secret, bpid: $bpid };
+}
+
+export const HandshakeSecretProto: Codec<HandshakeSecretProto> = { name: 'HandshakeSecretProto', encode: encodeHandshakeSecretProto, decode: decodeHandshakeSecretProto };
+
 export interface DataTransferEncryptorMessageProto {
   status: DataTransferEncryptorMessageProto_DataTransferEncryptorStatus;
   payload?: Uint8Array | undefined;
   message?: string | undefined;
   cipherOption: CipherOptionProto[];
+  handshakeSecret?: HandshakeSecretProto | undefined;
   accessTokenError?: boolean | undefined;
 }
 
@@ -1563,6 +1600,12 @@ export function encodeDataTransferEncryptorMessageProto(w: ByteWriter, m: DataTr
     encodeCipherOptionProto(w, item);
     w.endDelimited(at);
   }
+  if (m.handshakeSecret !== undefined) {
+    w.uint8(42);
+    at = w.beginDelimited();
+    encodeHandshakeSecretProto(w, m.handshakeSecret);
+    w.endDelimited(at);
+  }
   if (m.accessTokenError !== undefined) {
     w.uint8(48);
     w.varint32(m.accessTokenError ? 1 : 0);
@@ -1574,6 +1617,7 @@ export function decodeDataTransferEncryptorMessageProto(r: ByteReader, end: numb
   let $payload: Uint8Array | undefined;
   let $message: string | undefined;
   const $cipherOption: CipherOptionProto[] = [];
+  let $handshakeSecret: HandshakeSecretProto | undefined;
   let $accessTokenError: boolean | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
@@ -1592,6 +1636,9 @@ export function decodeDataTransferEncryptorMessageProto(r: ByteReader, end: numb
       case 34:
         $cipherOption.push(decodeCipherOptionProto(r, r.delimitedEnd()));
         break;
+      case 42:
+        $handshakeSecret = decodeHandshakeSecretProto(r, r.delimitedEnd());
+        break;
       case 48:
         $accessTokenError = r.varint32() !== 0;
         break;
@@ -1601,7 +1648,7 @@ export function decodeDataTransferEncryptorMessageProto(r: ByteReader, end: numb
   }
   if (r.offset !== end) throw new MalformedBytes('DataTransferEncryptorMessageProto runs past its end');
   if ($status === undefined) throw new MalformedBytes('DataTransferEncryptorMessageProto without its required status');
-  return { status: $status, payload: $payload, message: $message, cipherOption: $cipherOption, accessTokenError: $accessTokenError };
+  return { status: $status, payload: $payload, message: $message, cipherOption: $cipherOption, handshakeSecret: $handshakeSecret, accessTokenError: $accessTokenError };
 }
 
 export const DataTransferEncryptorMessageProto: Codec<DataTransferEncryptorMessageProto> = { name: 'DataTransferEncryptorMessageProto', encode: encodeDataTransferEncryptorMessageProto, decode: decodeDataTransferEncryptorMessageProto };

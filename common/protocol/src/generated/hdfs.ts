@@ -2865,6 +2865,7 @@ export interface BlockTokenSecretProto {
   modes: AccessModeProto[];
   storageTypes: StorageTypeProto[];
   storageIds: string[];
+  handshakeSecret?: Uint8Array | undefined;
 }
 
 export function encodeBlockTokenSecretProto(w: ByteWriter, m: BlockTokenSecretProto): void {
@@ -2900,6 +2901,10 @@ export function encodeBlockTokenSecretProto(w: ByteWriter, m: BlockTokenSecretPr
     w.uint8(66);
     w.string(item);
   }
+  if (m.handshakeSecret !== undefined) {
+    w.uint8(74);
+    w.delimited(m.handshakeSecret);
+  }
 }
 
 export function decodeBlockTokenSecretProto(r: ByteReader, end: number): BlockTokenSecretProto {
@@ -2911,6 +2916,7 @@ export function decodeBlockTokenSecretProto(r: ByteReader, end: number): BlockTo
   const $modes: AccessModeProto[] = [];
   const $storageTypes: StorageTypeProto[] = [];
   const $storageIds: string[] = [];
+  let $handshakeSecret: Uint8Array | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -2958,13 +2964,16 @@ export function decodeBlockTokenSecretProto(r: ByteReader, end: number): BlockTo
       case 66:
         $storageIds.push(r.utf8(r.varint32()));
         break;
+      case 74:
+        $handshakeSecret = r.bytesCopy(r.varint32());
+        break;
       default:
         r.skipField(tag & 7);
     }
   }
   if (r.offset !== end) throw new MalformedBytes('BlockTokenSecretProto runs past its end');
 
-  return { expiryDate: $expiryDate, keyId: $keyId, userId: $userId, blockPoolId: $blockPoolId, blockId: $blockId, modes: $modes, storageTypes: $storageTypes, storageIds: $storageIds };
+  return { expiryDate: $expiryDate, keyId: $keyId, userId: $userId, blockPoolId: $blockPoolId, blockId: $blockId, modes: $modes, storageTypes: $storageTypes, storageIds: $storageIds, handshakeSecret: $handshakeSecret };
 }
 
 export const BlockTokenSecretProto: Codec<BlockTokenSecretProto> = { name: 'BlockTokenSecretProto', encode: encodeBlockTokenSecretProto, decode: decodeBlockTokenSecretProto };

@@ -15,6 +15,8 @@ const OVERHEAD_BYTES = 128;
 export class GssSaslServer {
   /** Null for `auth`; undefined until the login is complete. */
   layer: SecurityLayer | null | undefined;
+  /** What the client has chosen; undefined until the login is complete. */
+  qop: Qop | undefined;
   private readonly context: GssContext;
   private readonly qops: readonly Qop[];
   private hasOffered = false;
@@ -34,7 +36,8 @@ export class GssSaslServer {
         throw new SaslError(`GSSAPI: ${context.client} asks to be authorized as somebody else`);
       }
       // The Go client repeats the whole offer, and means its strongest quality.
-      this.layer = layerOf(context, strongest(choice, qops));
+      this.qop = strongest(choice, qops);
+      this.layer = layerOf(context, this.qop);
       return undefined;
     }
     if (!context.established) {

@@ -1,9 +1,16 @@
-import { type Config, isSecure, kerberosOptions as options } from '@rfs/base/config';
+import {
+  type Config,
+  hasPortResolver,
+  isSecure,
+  kerberosOptions as options,
+  portProtectionOptions,
+} from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Logger } from '@rfs/base/log';
 import { openClusterCertificate } from '@rfs/base/tls';
 import { acceptorFromKeytab, authToLocalFrom, type DaemonKind, daemonKeytab, usesKerberos } from '../kerberos/index.js';
+import { QOP_OF_PROTECTION, type Qop } from '../sasl/index.js';
 import type { FailedLogins, ServiceAcls } from '../users/index.js';
 import { Credentials, rpcQops } from './credentials.js';
 import type { RpcAuthentication } from './handshake/index.js';
@@ -43,7 +50,7 @@ export interface RpcSecurityParts {
 export function rpcSecurity(
   config: Config,
   { kind, host, credentials, tokens, acls, failedLogins }: RpcSecurityParts,
-): Pick<RpcServerOptions, 'authentication' | 'acls' | 'certificate' | 'failedLogins'> {
+): Pick<RpcServerOptions, 'authentication' | 'acls' | 'certificate' | 'failedLogins' | 'qopsByPort'> {
   const common = { acls, failedLogins, certificate: credentials?.certificate };
   if (!isSecure(config) && tokens === undefined) return common;
   const keytab = usesKerberos(config) ? daemonKeytab(config, kind, host) : undefined;
@@ -55,5 +62,14 @@ export function rpcSecurity(
     authToLocal: authToLocalFrom(config),
     takesUnwrapped: config.get(options.unwrappedRequests),
   };
-  return { ...common, authentication };
+  return { ...common, authentication, qopsByPort: qopsByPort(config) };
+}
+
+/** The qualities of the ports that have their own (IngressPortBasedResolver). */
+function qopsByPort(config: Config): ReadonlyMap<number, readonly Qop[]> {
+  const listed = (hasPortResolver(config) && config.get(portProtectionOptions.protectedPorts)) || [];
+  const levels = config.matching(portProtectionOptions.portProtection);
+  const qopsOf = (port: number): Qop[] =>
+    levels.get(String(port))?.map((name) => QOP_OF_PROTECTION[name]) ?? ['auth-conf'];
+  return new Map(listed.map((port) => [port, qopsOf(port)]));
 }

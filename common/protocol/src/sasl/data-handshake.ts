@@ -7,7 +7,7 @@ import {
   DataTransferEncryptorMessageProto_DataTransferEncryptorStatus as Status,
 } from '../messages/index.js';
 import { answerDigestChallenge, type DigestCredentials, DigestServer } from './digest-md5.js';
-import { type Qop, SaslError, type SecurityLayer } from './layer.js';
+import { isWeaker, parseQop, type Qop, SaslError, type SecurityLayer } from './layer.js';
 import { aesCounterStream, type CounterKey, type StreamProtection, WrappedStream } from './stream-protection.js';
 
 /** The int32 with which a client begins the handshake (SASL_TRANSFER_MAGIC_NUMBER). */
@@ -41,6 +41,8 @@ export class HandshakeRefused extends Error {
 /** How a client logs in at a data port. */
 export interface DataLogin extends DigestCredentials {
   readonly qops: readonly Qop[];
+  /** Asks for the quality that the block token names. */
+  readonly handshakeSecret?: Message['handshakeSecret'];
 }
 
 /** The login for the encrypted handshake (dfs.encrypt.data.transfer). */
@@ -67,9 +69,10 @@ const success = (payload: Uint8Array, cipherOption: CipherOptionProto[] = []): M
   cipherOption,
 });
 
-async function receive(channel: HandshakeChannel): Promise<{ payload: Uint8Array; ciphers: CipherOptionProto[] }> {
-  const { status, payload = new Uint8Array(0), message = '', cipherOption, accessTokenError } = await channel.next();
-  if (status === Status.SUCCESS) return { payload, ciphers: cipherOption };
+async function receive(channel: HandshakeChannel): Promise<Message & { payload: Uint8Array }> {
+  const received = await channel.next();
+  const { status, payload = new Uint8Array(0), message = '', accessTokenError } = received;
+  if (status === Status.SUCCESS) return { ...received, payload };
   const needs = status === Status.ERROR_UNKNOWN_KEY ? 'key' : accessTokenError ? 'token' : undefined;
   throw new HandshakeRefused(`the other side ended the SASL handshake: ${message}`, needs);
 }
@@ -79,11 +82,11 @@ async function receive(channel: HandshakeChannel): Promise<{ payload: Uint8Array
  * connection from now on: null for `auth`. Rejects with HandshakeRefused, SaslError, or the error of the channel.
  */
 export async function logInAtDataPort(channel: HandshakeChannel, login: DataLogin): Promise<StreamProtection | null> {
-  channel.send(success(new Uint8Array(0)));
+  channel.send({ ...success(new Uint8Array(0)), handshakeSecret: login.handshakeSecret });
   const answer = answerDigestChallenge((await receive(channel)).payload, login, { ...SERVICE, qops: login.qops });
   const isPrivate = answer.qop === 'auth-conf';
   channel.send(success(answer.response, isPrivate ? [{ suite: AES }] : []));
-  const { payload, ciphers } = await receive(channel);
+  const { payload, cipherOption: ciphers } = await receive(channel);
   const layer = answer.finish(payload);
   const [chosen] = ciphers;
   if (layer === null) return null;
@@ -106,8 +109,22 @@ export interface DataPortPolicy {
   readonly aesKeyBytes: number;
   /** Whether a client that does not offer AES may have its data encrypted with 3DES or RC4. */
   readonly allowsOldCiphers: boolean;
-  /** The password of a user name of the handshake. Throws HandshakeRefused or SaslError. */
-  passwordOf(username: string): Uint8Array;
+  /** Whether the quality that a block token names replaces `qops` (HDFS-13541). */
+  readonly followsTokens: boolean;
+  /** The password of a user name of the handshake, and the quality that its token names. Throws HandshakeRefused or SaslError. */
+  lookUp(username: string): { readonly password: Uint8Array; readonly qop?: Qop | undefined };
+}
+
+/** A client asks for a quality before it has proven anything, so its verified token must confirm that. Throws SaslError. */
+function checkQop(negotiated: Qop, requested: Qop | undefined, signed: Qop | undefined): void {
+  if (requested !== undefined && requested !== signed) {
+    throw new SaslError(
+      `The client asks for the protection ${requested}, but its block token names ${signed ?? 'none'}`,
+    );
+  }
+  if (signed !== undefined && isWeaker(negotiated, signed)) {
+    throw new SaslError(`The block token requires the protection ${signed}, but the client chose ${negotiated}`);
+  }
 }
 
 /**
@@ -118,13 +135,16 @@ export async function acceptAtDataPort(
   channel: HandshakeChannel,
   policy: DataPortPolicy,
 ): Promise<StreamProtection | null> {
-  await receive(channel);
-  const server = new DigestServer({ ...SERVICE, qops: policy.qops });
+  const { handshakeSecret } = await receive(channel);
+  const requested = policy.followsTokens ? parseQop(handshakeSecret?.secret) : undefined;
+  const server = new DigestServer({ ...SERVICE, qops: requested === undefined ? policy.qops : [requested] });
   channel.send(success(server.challenge));
-  const { payload, ciphers } = await receive(channel);
+  const { payload, cipherOption: ciphers } = await receive(channel);
   try {
     const { username, qop, verify } = server.readResponse(payload);
-    const { rspauth, layer } = verify(Buffer.from(policy.passwordOf(username)).toString('base64'));
+    const account = policy.lookUp(username);
+    const { rspauth, layer } = verify(Buffer.from(account.password).toString('base64'));
+    checkQop(qop, requested, account.qop);
     const isPrivate = qop === 'auth-conf';
     if (layer !== null && isPrivate && ciphers.some(({ suite }) => suite === AES)) {
       const newKey = (): CounterKey => ({ key: randomBytes(policy.aesKeyBytes), iv: randomBytes(IV_BYTES) });

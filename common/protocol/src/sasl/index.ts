@@ -20,5 +20,5 @@ export {
   DigestServer,
   digestCredentials,
 } from './digest-md5.js';
-export { QOP_OF_PROTECTION, QOPS, type Qop, SaslError, type SecurityLayer } from './layer.js';
+export { isWeaker, parseQop, QOP_OF_PROTECTION, QOPS, type Qop, SaslError, type SecurityLayer } from './layer.js';
 export type { StreamProtection } from './stream-protection.js';

@@ -4,6 +4,15 @@ export type Qop = 'auth' | 'auth-int' | 'auth-conf';
 /** All qualities of protection, the strongest first. */
 export const QOPS: readonly Qop[] = ['auth-conf', 'auth-int', 'auth'];
 
+/** The quality with this name; undefined for any other text. */
+export function parseQop(name: Uint8Array | string | undefined): Qop | undefined {
+  const text = name instanceof Uint8Array ? Buffer.from(name).toString('latin1') : name;
+  return QOPS.find((qop) => qop === text);
+}
+
+/** True when `qop` protects less than `other`. */
+export const isWeaker = (qop: Qop, other: Qop): boolean => QOPS.indexOf(qop) > QOPS.indexOf(other);
+
 /** The qualities by their names in `hadoop.rpc.protection` and `dfs.data.transfer.protection`. */
 export const QOP_OF_PROTECTION = {
   authentication: 'auth',

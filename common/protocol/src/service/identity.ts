@@ -1,3 +1,5 @@
+import type { Qop } from '../sasl/index.js';
+
 /**
  * How a caller has proven who they are. The first three are those of UserGroupInformation.AuthenticationMethod. SIMPLE
  * means not at all, and CERTIFICATE that a member of the cluster has named the user.
@@ -16,6 +18,8 @@ export interface Identity {
   readonly principal?: string | undefined;
   /** The groups of `user` that an identity provider has asserted. Without them, the namenode looks the groups up. */
   readonly groups?: readonly string[] | undefined;
+  /** The protection of the caller's connection, if their block tokens must name it (dfs.namenode.send.qop.enabled). */
+  readonly qop?: Qop | undefined;
   /** The numeric address of the client's host. It influences where replicas are placed and the order of locations. */
   readonly clientAddress: string;
 }

@@ -1,7 +1,8 @@
 import { ByteReader, ByteWriter, MalformedBytes } from '@rfs/base/bytes';
 import { idFromHalves, idHigh, idLow } from '@rfs/base/ids';
 import { AccessModeProto, BlockTokenSecretProto, StorageTypeProto } from '../messages/index.js';
-import { readSized, readVariableLong, writeVariableLong } from './writable.js';
+import { parseQop, type Qop } from '../sasl/index.js';
+import { readSized, readVariableLong, writeText, writeVariableLong } from './writable.js';
 
 /** What a block token allows (BlockTokenIdentifier). */
 export interface BlockTokenIdentifier {
@@ -15,6 +16,8 @@ export interface BlockTokenIdentifier {
   /** The storages that may be written to. Empty lists allow all. */
   readonly storageTypes: readonly StorageTypeProto[];
   readonly storageIds: readonly string[];
+  /** The protection that the holder uses at the data port (handshakeMsg). Without it, the datanode's settings decide. */
+  readonly qop?: Qop | undefined;
 }
 
 /** Hadoop's Writable, which all versions read, or BlockTokenSecretProto, which Hadoop 3 reads. */
@@ -37,6 +40,7 @@ export function encodeBlockIdentifier(id: BlockTokenIdentifier, format: BlockTok
       modes: [...id.modes],
       storageTypes: [...id.storageTypes],
       storageIds: [...id.storageIds],
+      handshakeSecret: id.qop && Buffer.from(id.qop),
     });
     return writer.written();
   }
@@ -49,6 +53,7 @@ export function encodeBlockIdentifier(id: BlockTokenIdentifier, format: BlockTok
   writeEnums(writer, StorageTypeProto, id.storageTypes);
   writeVariableLong(writer, id.storageIds.length);
   for (const storageId of id.storageIds) writeString(writer, storageId);
+  if (id.qop !== undefined) writeText(writer, id.qop);
   return writer.written();
 }
 
@@ -67,8 +72,16 @@ export function decodeBlockIdentifier(bytes: Uint8Array): BlockTokenIdentifier |
 
 function readProtobuf(reader: ByteReader): BlockTokenIdentifier {
   const proto = BlockTokenSecretProto.decode(reader, reader.remaining);
-  const { expiryDate = 0, keyId = 0, userId = '', blockPoolId = '', blockId = 0, ...lists } = proto;
-  return { expiryMs: expiryDate, keyId: keyId | 0, user: userId, poolId: blockPoolId, blockId, ...lists };
+  const { expiryDate = 0, keyId = 0, userId = '', blockPoolId = '', blockId = 0, handshakeSecret, ...lists } = proto;
+  return {
+    expiryMs: expiryDate,
+    keyId: keyId | 0,
+    user: userId,
+    poolId: blockPoolId,
+    blockId,
+    ...lists,
+    ...readQop(handshakeSecret),
+  };
 }
 
 function readLegacy(reader: ByteReader): BlockTokenIdentifier {
@@ -82,7 +95,14 @@ function readLegacy(reader: ByteReader): BlockTokenIdentifier {
     // Hadoop 2 ends here.
     storageTypes: reader.remaining === 0 ? [] : readList(reader, () => readEnum(reader, StorageTypeProto)),
     storageIds: reader.remaining === 0 ? [] : readList(reader, () => readString(reader)),
+    ...readQop(reader.remaining === 0 ? undefined : readSized(reader)),
   };
+}
+
+/** Older namenodes of Apache encrypt the message. Such a token names no quality. */
+function readQop(handshakeMessage: Uint8Array | undefined): { qop?: Qop } {
+  const qop = parseQop(handshakeMessage);
+  return qop === undefined ? {} : { qop };
 }
 
 /** The first byte of a variable long that is negative and takes eight more bytes. They hold its complement. */

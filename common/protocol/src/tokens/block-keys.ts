@@ -8,6 +8,7 @@ import type {
   StorageTypeProto,
   TokenProto,
 } from '../messages/index.js';
+import type { Qop } from '../sasl/index.js';
 import {
   accessModeName,
   type BlockTokenFormat,
@@ -78,10 +79,15 @@ export class BlockKeys {
     this.latest = exported;
   }
 
-  /** Makes a token that is valid for all storages. */
-  issue(user: string, { poolId, blockId }: BlockAccess['block'], modes: readonly AccessModeProto[]): TokenProto {
+  /** Makes a token that is valid for all storages. With `qop`, it names the protection at the data port. */
+  issue(
+    user: string,
+    { poolId, blockId }: BlockAccess['block'],
+    modes: readonly AccessModeProto[],
+    qop?: Qop,
+  ): TokenProto {
     const { keyId, key, expiryMs } = this.current();
-    const id = { expiryMs, keyId, user, poolId, blockId, modes, storageTypes: [], storageIds: [] };
+    const id = { expiryMs, keyId, user, poolId, blockId, modes, storageTypes: [], storageIds: [], qop };
     const identifier = encodeBlockIdentifier(id, this.format);
     return { identifier, password: tokenPassword(key, identifier), kind: BLOCK_TOKEN_KIND, service: '' };
   }

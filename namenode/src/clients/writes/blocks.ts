@@ -3,10 +3,10 @@ import { idToText } from '@rfs/base/ids';
 import { isStriped, isStripedId, MAX_UNITS, widthOf } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import { AccessModeProto, type LocatedBlockProto } from '@rfs/protocol/messages';
+import type { CallContext } from '@rfs/protocol/service';
 import type { BlockRef } from '../../blocks/index.js';
 import {
   type AllocatedBlock,
-  type Caller,
   CommandKind,
   getFileOfHolder,
   mayUseBlocks,
@@ -52,12 +52,12 @@ function writing(deps: BlockWriteDeps, tokens: TokenSource) {
   };
 }
 
-const writeTokens = ({ blockTokens }: BlockWriteDeps, { user }: Caller): TokenSource =>
-  blockTokens.source(user, AccessModeProto.WRITE);
+const writeTokens = ({ blockTokens }: BlockWriteDeps, context: CallContext): TokenSource =>
+  blockTokens.source(context, AccessModeProto.WRITE);
 
 /** The message for a block that the log has placed. It contains those of its storages that are still registered. */
-export function allocatedMessage(deps: BlockWriteDeps, caller: Caller, block: AllocatedBlock): LocatedBlockProto {
-  const source = writing(deps, writeTokens(deps, caller));
+export function allocatedMessage(deps: BlockWriteDeps, context: CallContext, block: AllocatedBlock): LocatedBlockProto {
+  const source = writing(deps, writeTokens(deps, context));
   const located = locatedBlock(source, block, block.offsetBytes, knownStorages(deps.blocks, block.storages));
   if (!isStripedId(block.id)) return located;
   const indices = block.storages.flatMap((ref, index) => (knownStorages(deps.blocks, [ref]).length > 0 ? [index] : []));
@@ -94,7 +94,7 @@ const addBlock: Handler<'addBlock', BlockWriteDeps> = (deps, request, context, c
       targets: targets.map(loggedStorage),
       minimal: deps.waits.minimal(candidates).map(loggedBlock),
     };
-    const respond = (block: AllocatedBlock) => ({ block: allocatedMessage(deps, caller, block) });
+    const respond = (block: AllocatedBlock) => ({ block: allocatedMessage(deps, context, block) });
     deps.proposer.propose(CommandKind.ADD_BLOCK, command, caller, context, new ReplyingSink(sink, respond));
   };
   deps.waits.until(waitFor, allocate);
@@ -161,7 +161,7 @@ const updateBlockForPipeline: Handler<'updateBlockForPipeline', BlockWriteDeps> 
   }
   const command = { block: loggedBlock(block), inodeId, clientName: request.clientName };
   const respond = (stamped: StampedBlock) => {
-    const source = writing(deps, writeTokens(deps, caller));
+    const source = writing(deps, writeTokens(deps, context));
     const located = locatedBlock(source, stamped, -1, []);
     if (!isStriped(stamped.redundancy)) return { block: located };
     // The client needs no locations here, but a token for each unit.
@@ -201,7 +201,7 @@ const updatePipeline: Handler<'updatePipeline', BlockWriteDeps> = (deps, request
 const getAdditionalDatanode: Handler<'getAdditionalDatanode', BlockWriteDeps> = (
   deps,
   request,
-  _context,
+  context,
   caller,
   sink,
 ) => {
@@ -227,7 +227,7 @@ const getAdditionalDatanode: Handler<'getAdditionalDatanode', BlockWriteDeps> = 
   const storages = chooseAdditional(deps, file, existing, excluded, request.numAdditionalNodes);
   // The caller can name any block here, and a token to copy it is as good as one to read it.
   const isOwn = request.blk.blockId === file.last?.id;
-  const tokens = isOwn ? deps.blockTokens.source(caller.user, AccessModeProto.COPY) : NO_TOKENS;
+  const tokens = isOwn ? deps.blockTokens.source(context, AccessModeProto.COPY) : NO_TOKENS;
   sink.reply({ block: locatedBlock(writing(deps, tokens), blockRef(request.blk), -1, storages) });
 };
 

@@ -43,7 +43,7 @@ const append: Handler<'append', ReopenDeps> = (deps, request, context, caller, s
       sufficientlyReplicated: last !== undefined && isSufficient(deps, last),
     };
     const respond = (appended: AppendedFile) => ({
-      block: appended.lastBlock && allocatedMessage(deps, caller, appended.lastBlock),
+      block: appended.lastBlock && allocatedMessage(deps, context, appended.lastBlock),
       stat: statusMessage(appended.status),
     });
     deps.proposer.propose(CommandKind.APPEND, command, caller, context, new ReplyingSink(sink, respond));

@@ -117,9 +117,8 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
   ),
   group(
     'missing',
-    'A namenode has one RPC port for clients, datanodes and operators.',
-    'dfs.namenode.servicerpc-* dfs.namenode.lifeline.* dfs.datanode.lifeline.* ' +
-      'dfs.namenode.rpc-address.auxiliary-ports',
+    'Clients, datanodes and operators share the RPC ports of a namenode.',
+    'dfs.namenode.servicerpc-* dfs.namenode.lifeline.* dfs.datanode.lifeline.*',
   ),
   group(
     'missing',
@@ -170,7 +169,7 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
     hadoop.token* hadoop.http.authentication.* hadoop.ssl.* hadoop.http.sni.* ssl.server.*
     *.https.* *https-* dfs.https.* datanode.https.port dfs.encrypt.data.overwrite.*
     dfs.data.transfer.saslproperties.* dfs.trustedchannel.* dfs.namenode.delegation.*
-    dfs.web.authentication.* dfs.web.ugi dfs.namenode.send.qop.enabled
+    dfs.web.authentication.* dfs.web.ugi
     hadoop.security.dns.*`,
   ),
   group(

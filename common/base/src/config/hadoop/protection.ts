@@ -1,6 +1,7 @@
 import type { Config, ConfigRule } from '../config.js';
 import { optional } from '../option.js';
 import { httpsOptions } from '../options/security/http-security.js';
+import { hasPortResolver, SASL_RESOLVER_KEY } from '../options/security/port-protection.js';
 import { isSecure } from '../secure.js';
 import { text } from '../types.js';
 
@@ -61,12 +62,20 @@ export const PROTECTIONS: readonly Protection[] = [
     }),
   ),
   {
-    key: 'hadoop.security.saslproperties.resolver.class',
+    key: SASL_RESOLVER_KEY,
     harmless: /^org\.apache\.hadoop\.security\.SaslPropertiesResolver$/,
-    asksNothing: (config) => !isSecure(config),
+    asksNothing: (config) => !isSecure(config) || hasPortResolver(config),
     reason:
-      'hadoop.rpc.protection applies to all clients, whatever their address and port; set it to the strongest level ' +
-      'that you need, and remove this setting',
+      'the protection can depend on the port (IngressPortBasedResolver), but not on the client; use that class, or set ' +
+      'hadoop.rpc.protection to the strongest level that you need and remove this setting',
+  },
+  {
+    key: 'dfs.encrypt.data.overwrite.downstream.new.qop',
+    harmless: /^auth$/,
+    asksNothing: (config) =>
+      !/^true$/i.test(config.raw('dfs.encrypt.data.overwrite.downstream.derived.qop')?.trim() ?? ''),
+    reason:
+      'a pipeline has no level of its own; set dfs.data.transfer.protection of the datanodes, and remove this setting',
   },
   {
     key: 'dfs.data.transfer.saslproperties.resolver.class',

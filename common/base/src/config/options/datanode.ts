@@ -20,6 +20,7 @@ import { dataPortOptions, dataPortRules } from './security/data-transfer.js';
 import { halfSecureRules } from './security/half-secure.js';
 import { httpSecurityOptions, httpSecurityRules } from './security/http-security.js';
 import { ldapIsComplete } from './security/ldap.js';
+import { portProtectionOptions } from './security/port-protection.js';
 import { userOptions } from './security/users.js';
 import { webOptions } from './web.js';
 
@@ -27,6 +28,7 @@ import { webOptions } from './web.js';
 export const datanodeOptions = {
   ...commonOptions,
   ...dataPortOptions,
+  ...portProtectionOptions,
   ...userOptions,
   ...webOptions,
   ...httpSecurityOptions,

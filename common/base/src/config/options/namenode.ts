@@ -17,6 +17,7 @@ import { encryptionZoneOptions, keyProviderIsKms } from './security/encryption.j
 import { halfSecureRules } from './security/half-secure.js';
 import { httpSecurityOptions, httpSecurityRules } from './security/http-security.js';
 import { ldapIsComplete } from './security/ldap.js';
+import { auxiliaryPortOptions, auxiliaryPortRules, portProtectionOptions } from './security/port-protection.js';
 import { tokenOptions } from './security/security.js';
 import { userOptions } from './security/users.js';
 import { topologyOptions } from './topology.js';
@@ -29,6 +30,8 @@ export const namenodeOptions = {
   ...commonOptions,
   ...encryptionZoneOptions,
   ...dataPortOptions,
+  ...portProtectionOptions,
+  ...auxiliaryPortOptions,
   ...eventOptions,
   ...tokenOptions,
   ...topologyOptions,
@@ -369,6 +372,7 @@ export const namenodeRules: readonly ConfigRule[] = [
   keyProviderIsKms,
   ...halfSecureRules,
   ...dataPortRules,
+  ...auxiliaryPortRules,
   ldapIsComplete,
   {
     options: [namenodeOptions.nameDirs],

@@ -61,7 +61,7 @@ async function serve(t: TestContext, settings: Settings, offersTokens = true, cl
   const table = new ProtocolTable()
     .add(protocols.client, {
       getLinkTarget: (call, { path }) =>
-        call.reply({ targetPath: `${call.user} ${call.realUser} ${call.authMethod} ${path}` }),
+        call.reply({ targetPath: `${call.user} ${call.realUser} ${call.authMethod} ${call.qop ?? path}` }),
     })
     .add(protocols.getUserMappings, { getGroupsForUser: (call) => call.reply({ groups: [] }) });
   const security = rpcSecurity(config, {
@@ -72,8 +72,12 @@ async function serve(t: TestContext, settings: Settings, offersTokens = true, cl
     acls,
     failedLogins: { record: (login) => void failed.push(login) },
   });
+  const auxiliary = {
+    auxiliaryPorts: config.get(namenodeOptions.auxiliaryPorts),
+    sendsQop: config.get(namenodeOptions.sendQop),
+  };
   const server = await new Promise<RpcServer | Error>((resolve) =>
-    RpcServer.listen({ host: '127.0.0.1', port: 0, table, clock, ...security }, resolve),
+    RpcServer.listen({ host: '127.0.0.1', port: 0, table, clock, ...auxiliary, ...security }, resolve),
   );
   assert.ok(server instanceof RpcServer);
   t.after(() => new Promise<void>((done) => server.close(done)));
@@ -263,4 +267,28 @@ test('a token is shown only to the servers of its service', () => {
   assert.equal(credentials.tokenFor(['first', '10.0.0.1'], 8020), byAddress);
   assert.equal(credentials.tokenFor(['second', '10.0.0.2'], 8020), byName);
   assert.equal(credentials.tokenFor(['second', '10.0.0.1'], 9867), undefined);
+});
+
+test('each auxiliary port has its own protection, which its calls report', async (t) => {
+  const probes = Array.from({ length: 3 }, () => net.createServer().listen(0, '127.0.0.1'));
+  await Promise.all(probes.map((probe) => once(probe, 'listening')));
+  const ports = probes.map((probe) => (probe.address() as net.AddressInfo).port);
+  await Promise.all(probes.map((probe) => once(probe.close(), 'close')));
+  const [signed, withoutLevel, unlisted] = ports as [number, number, number];
+  const { port } = await serve(t, {
+    ...secure('authentication'),
+    'dfs.namenode.rpc-address.auxiliary-ports': ports.join(),
+    'dfs.namenode.send.qop.enabled': 'true',
+    'hadoop.security.saslproperties.resolver.class': 'org.apache.hadoop.security.IngressPortBasedResolver',
+    'ingress.port.sasl.configured.ports': `${signed},${withoutLevel}`,
+    [`ingress.port.sasl.prop.${signed}`]: 'integrity',
+  });
+  const client = (protection: string) => holding(tokenOf('alice'), secure(protection));
+  const any = client('authentication,integrity,privacy');
+  assert.equal(await ask(port, any), `alice undefined TOKEN ${PATH}`);
+  assert.equal(await ask(signed, any), 'alice undefined TOKEN auth-int');
+  assert.equal(await ask(withoutLevel, any), 'alice undefined TOKEN auth-conf');
+  assert.equal(await ask(unlisted, any), 'alice undefined TOKEN auth');
+  assert.match(await ask(signed, client('authentication')), /No common protection layer/);
+  assert.match(await ask(signed, undefined), /SIMPLE authentication is not enabled/);
 });

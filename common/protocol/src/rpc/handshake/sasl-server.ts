@@ -13,6 +13,8 @@ import { KERBEROS_AUTH, SIMPLE_AUTH, TOKEN_AUTH, TOKEN_DIGEST, unauthorized } fr
 /** How the clients of a secure server log in. */
 export interface RpcAuthentication {
   readonly qops: readonly Qop[];
+  /** True when the identity of a caller includes the negotiated quality. */
+  readonly reportsQop?: boolean;
   /** Without it, TOKEN is not offered. */
   readonly tokens: (Pick<TokenAuthority, 'verify'> & Partial<TokenAuthority>) | undefined;
   /** Without it, KERBEROS is not offered. */
@@ -133,7 +135,8 @@ export class SaslServer {
     const user = this.settings.authToLocal(principal);
     if (isFailure(user)) throw unauthorized(user.code, user.message);
     if (layer === null) context.dispose();
-    this.login = { identity: { user, realUser: undefined, authMethod: 'KERBEROS', principal }, layer };
+    const qop = this.settings.reportsQop ? exchange.qop : undefined;
+    this.login = { identity: { user, realUser: undefined, authMethod: 'KERBEROS', principal, qop }, layer };
     return { state: SaslState.SUCCESS, auths: [] };
   }
 
@@ -145,7 +148,8 @@ export class SaslServer {
     );
     if (isFailure(valid)) throw unauthorized(valid.code, valid.message);
     const { rspauth, layer } = response.verify(Buffer.from(valid.password).toString('base64'));
-    this.login = { identity: { ...valid.owner, authMethod: 'TOKEN' }, tokenIdentifier, layer };
+    const qop = this.settings.reportsQop ? response.qop : undefined;
+    this.login = { identity: { ...valid.owner, authMethod: 'TOKEN', qop }, tokenIdentifier, layer };
     return { state: SaslState.SUCCESS, token: rspauth, auths: [] };
   }
 }

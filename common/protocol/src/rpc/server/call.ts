@@ -2,6 +2,7 @@ import { AssertionFailure } from '@rfs/base/assert';
 import type { Codec } from '@rfs/base/bytes';
 import type { Failure } from '@rfs/base/failure';
 import type { Span } from '@rfs/base/tracing';
+import type { Qop } from '../../sasl/index.js';
 import type { AuthMethod, CallContext, Identity, ReplySink } from '../../service/index.js';
 
 /** A method that a server can answer. */
@@ -38,6 +39,7 @@ export class RpcCall<Response> implements CallContext, ReplySink<Response> {
   readonly authMethod: AuthMethod;
   readonly principal: string | undefined;
   readonly groups: readonly string[] | undefined;
+  readonly qop: Qop | undefined;
   readonly clientId: Uint8Array;
   readonly callId: number;
   readonly retryCount: number;
@@ -71,6 +73,7 @@ export class RpcCall<Response> implements CallContext, ReplySink<Response> {
     this.authMethod = identity.authMethod;
     this.principal = identity.principal;
     this.groups = identity.groups;
+    this.qop = identity.qop;
     this.clientId = clientId;
     this.callId = callId;
     this.retryCount = retryCount;

@@ -74,7 +74,6 @@ export interface ConnectionHost {
   readonly traces: boolean;
   readonly stats: RpcServerStats;
   readonly reader: ByteReader;
-  readonly admission: Admission;
   readonly acls: ServiceAcls | undefined;
   authorize(identity: Identity, done: (refusal: Failure | undefined) => void): void;
   loginFailed(login: Omit<FailedLogin, 'protocol'>, connection: RpcConnection): void;
@@ -112,6 +111,7 @@ export class RpcConnection implements WireEvents {
   readonly sendBuffer: SendBuffer;
   private readonly server: ConnectionHost;
   private readonly wire: Wire;
+  private readonly admission: Admission;
   private readonly frames: FrameReader;
   private readonly header = new RequestHeaderView();
   private readonly handshake: ServerHandshake;
@@ -126,20 +126,19 @@ export class RpcConnection implements WireEvents {
   private bytesThisTurn = 0;
   private readonly last = new LastHeader();
 
-  constructor(server: ConnectionHost, wire: Wire) {
+  /** @param admission what the port of this connection asks of its clients */
+  constructor(server: ConnectionHost, wire: Wire, admission: Admission) {
     this.server = server;
     this.wire = wire;
+    this.admission = admission;
     this.clientAddress = wire.remoteAddress;
     this.clientPort = wire.remotePort;
     this.openedMs = server.clock.monotonicMs();
     this.lastActiveMs = this.openedMs;
     this.sendBuffer = new SendBuffer(wire, (bytes) => this.drained(bytes));
     this.identity = { user: '', realUser: undefined, authMethod: 'SIMPLE', clientAddress: this.clientAddress };
-    this.frames = new FrameReader(
-      this,
-      server.admission.authentication?.kerberos ? TICKET_FRAME_BYTES : ARRIVAL_FRAME_BYTES,
-    );
-    this.handshake = new ServerHandshake(server.admission);
+    this.frames = new FrameReader(this, admission.authentication?.kerberos ? TICKET_FRAME_BYTES : ARRIVAL_FRAME_BYTES);
+    this.handshake = new ServerHandshake(admission);
   }
 
   get tokenIdentifier(): Uint8Array | undefined {
@@ -330,12 +329,12 @@ export class RpcConnection implements WireEvents {
     if (!layer) return;
     // The first wrapped frame has the context and the first call.
     frames.maxBytes = server.limits.maxFrameBytes;
-    const takesUnwrapped = server.admission.authentication?.takesUnwrapped === true;
+    const takesUnwrapped = this.admission.authentication?.takesUnwrapped === true;
     protect(this, { side: 'server', layer, frames, sendBuffer, takesUnwrapped });
   }
 
-  private authorize({ user, realUser, authMethod, principal, groups }: Login['identity']): void {
-    const identity = { user, realUser, authMethod, principal, groups, clientAddress: this.clientAddress };
+  private authorize({ user, realUser, authMethod, principal, groups, qop }: Login['identity']): void {
+    const identity = { user, realUser, authMethod, principal, groups, qop, clientAddress: this.clientAddress };
     this.frames.maxBytes = this.server.limits.maxFrameBytes;
     this.server.arrived(this);
     let decided = false;

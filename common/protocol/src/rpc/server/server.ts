@@ -4,6 +4,7 @@ import { type Failure, isDefect } from '@rfs/base/failure';
 import type { CertificateWatcher } from '@rfs/base/tls';
 import type { Span, TraceParent, Tracer } from '@rfs/base/tracing';
 import { defectRefusal, failure } from '../../exceptions/index.js';
+import type { Qop } from '../../sasl/index.js';
 import { type Identity, NO_STATE_ID } from '../../service/index.js';
 import type { Authorize, FailedLogin, FailedLogins, ServiceAcls } from '../../users/index.js';
 import type { Admission } from '../handshake/index.js';
@@ -18,6 +19,12 @@ export interface RpcServerOptions extends Admission {
   readonly host: string;
   /** 0 means any free port. */
   readonly port: number;
+  /** More ports on the same host. They share the table, the limits and the statistics (Server.addAuxiliaryListener). */
+  readonly auxiliaryPorts?: readonly number[] | undefined;
+  /** True when the calls at auxiliary ports tell the protection of their connection: see Identity.qop. */
+  readonly sendsQop?: boolean;
+  /** The ports whose qualities of protection are not those of `authentication`. */
+  readonly qopsByPort?: ReadonlyMap<number, readonly Qop[]>;
   readonly table: ProtocolTable;
   readonly clock: Clock;
   readonly limits?: Partial<RpcLimits>;
@@ -68,7 +75,6 @@ export class RpcServer implements ConnectionHost {
   readonly table: ProtocolTable;
   readonly clock: Clock;
   readonly limits: RpcLimits;
-  readonly admission: Admission;
   readonly acls: ServiceAcls | undefined;
   /** True when calls may have spans. */
   readonly traces: boolean;
@@ -91,14 +97,14 @@ export class RpcServer implements ConnectionHost {
   private turn: RpcConnection[] = [];
   private answered: RpcCall<unknown>[] = [];
   private readonly runTurn: () => void;
-  private listener: Listener | null = null;
+  /** The main port first. */
+  private listeners: Listener[] = [];
   private sweep: Timer;
   private onAllGone: (() => void) | null = null;
   private retiring: Retirement | null = null;
 
   private constructor(options: RpcServerOptions) {
     this.options = options;
-    this.admission = options;
     this.acls = options.acls;
     this.table = options.table;
     this.clock = options.clock;
@@ -108,33 +114,48 @@ export class RpcServer implements ConnectionHost {
     this.sweep = this.clock.setTimer(SWEEP_MS, () => this.sweepConnections());
   }
 
-  /** Opens the port. The result is an Error if that fails. */
+  /** Opens the ports. The result is an Error if that fails for any of them, and then none stays open. */
   static listen(options: RpcServerOptions, done: (result: RpcServer | Error) => void): void {
     for (const protocol of options.table.protocols) options.acls?.assertKnown(protocol);
-    const server = new RpcServer(options);
-    const { host, port, secret, certificate } = options;
+    new RpcServer(options).openPorts([options.port, ...(options.auxiliaryPorts ?? [])], done);
+  }
+
+  private openPorts([port, ...rest]: readonly number[], done: (result: RpcServer | Error) => void): void {
+    if (port === undefined) {
+      done(this);
+      return;
+    }
+    const { host, secret, certificate, authentication, qopsByPort, sendsQop = false } = this.options;
     const tls = secret?.tls ?? (certificate && certificateTls(certificate));
+    const reportsQop = sendsQop && this.listeners.length > 0;
+    const admission = {
+      secret,
+      authentication: authentication && {
+        ...authentication,
+        qops: qopsByPort?.get(port) ?? authentication.qops,
+        reportsQop,
+      },
+    };
     listen(
-      { host, port, backlog: server.limits.listenBacklog, noDelay: server.limits.noDelay, tls },
-      (wire) => server.accept(wire),
+      { host, port, backlog: this.limits.listenBacklog, noDelay: this.limits.noDelay, tls },
+      (wire) => this.accept(wire, admission),
       (result) => {
         if (result instanceof Error) {
-          server.sweep.cancel();
-          done(result);
+          this.close(() => done(result));
           return;
         }
-        server.listener = result;
-        done(server);
+        this.listeners.push(result);
+        this.openPorts(rest, done);
       },
     );
   }
 
   get host(): string {
-    return this.listener?.host ?? this.options.host;
+    return this.listeners[0]?.host ?? this.options.host;
   }
 
   get port(): number {
-    return this.listener?.port ?? this.options.port;
+    return this.listeners[0]?.port ?? this.options.port;
   }
 
   /**
@@ -143,8 +164,8 @@ export class RpcServer implements ConnectionHost {
    */
   close(done: () => void): void {
     this.sweep.cancel();
-    this.listener?.close();
-    this.listener = null;
+    for (const listener of this.listeners) listener.close();
+    this.listeners = [];
     for (const connection of this.connections) connection.shutDown();
     if (this.connections.size === 0) {
       done();
@@ -167,7 +188,7 @@ export class RpcServer implements ConnectionHost {
    */
   retire(protocol: string, refusal: Failure, maxMs: number, done: () => void): void {
     this.retiring = { protocol, refusal };
-    this.listener?.close();
+    for (const listener of this.listeners) listener.close();
     const latestMs = this.clock.monotonicMs() + maxMs;
     const poll = (): void => {
       const waits = this.clock.monotonicMs() < latestMs && this.hasClientsOf(protocol);
@@ -273,8 +294,8 @@ export class RpcServer implements ConnectionHost {
     if (this.connections.size === 0) this.onAllGone?.();
   }
 
-  private accept(wire: Wire): WireEvents {
-    const connection = new RpcConnection(this, wire);
+  private accept(wire: Wire, admission: Admission): WireEvents {
+    const connection = new RpcConnection(this, wire, admission);
     if (this.connections.size >= this.limits.maxConnections) {
       this.stats.connectionsRefused++;
       wire.destroy();

@@ -21,12 +21,18 @@ for (const [daemon, table, rules] of [
     const load = (properties: Record<string, string>) =>
       loadConfig(table, { properties, system: { 'user.name': 'u' } }, rules);
     load(CLOSED);
+    load({
+      ...CLOSED,
+      'hadoop.security.saslproperties.resolver.class': 'org.apache.hadoop.security.IngressPortBasedResolver',
+    });
+    const overwriting = { ...CLOSED, 'dfs.encrypt.data.overwrite.downstream.derived.qop': 'true' };
     for (const [key, value] of [
       ['hadoop.security.saslproperties.resolver.class', 'org.apache.hadoop.security.WhitelistBasedResolver'],
+      ['dfs.encrypt.data.overwrite.downstream.new.qop', 'auth-conf'],
       ['dfs.client.https.need-auth', 'true'],
       ['hadoop.ssl.require.client.cert', 'true'],
     ] as const) {
-      assert.throws(() => load({ ...CLOSED, [key]: value }), new RegExp(`${key}.*remove this setting`, 's'));
+      assert.throws(() => load({ ...overwriting, [key]: value }), new RegExp(`${key}.*remove this setting`, 's'));
     }
     for (const key of Object.keys(CLOSED).filter((name) => name !== 'hadoop.rpc.protection')) {
       const rest = Object.entries(CLOSED).filter(([name]) => name !== key);
@@ -34,3 +40,8 @@ for (const [daemon, table, rules] of [
     }
   });
 }
+
+test('an open namenode cannot name a protection in its block tokens', () => {
+  const sources = { properties: { 'dfs.namenode.send.qop.enabled': 'true' }, system: { 'user.name': 'u' } };
+  assert.throws(() => loadConfig(namenodeOptions, sources, namenodeRules), /set hadoop.security.authentication/);
+});

@@ -1,0 +1,14 @@
+import type { TokenProto } from '../messages/index.js';
+import { type DataLogin, digestCredentials, isWeaker, type Qop } from '../sasl/index.js';
+import { decodeBlockIdentifier } from './block-identifier.js';
+
+/**
+ * The login at a data port with a block token. It asks for the quality that the token names (HDFS-13541), unless that
+ * is weaker than all of `qops`, the caller's own dfs.data.transfer.protection.
+ */
+export function blockTokenLogin(token: TokenProto, qops: readonly Qop[]): DataLogin {
+  const credentials = digestCredentials(token);
+  const { qop, poolId = '' } = decodeBlockIdentifier(token.identifier) ?? {};
+  if (qop === undefined || qops.every((own) => isWeaker(qop, own))) return { ...credentials, qops };
+  return { ...credentials, qops: [qop], handshakeSecret: { secret: Buffer.from(qop), bpid: poolId } };
+}
