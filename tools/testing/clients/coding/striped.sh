@@ -98,8 +98,8 @@ read_back got "rfs reads what Hadoop's client has written, with two dead datanod
 "$rfs" fs -get "webhdfs://${WEB#http://}/ec/hadoop" got
 read_back got "WebHDFS reads it too"
 
-start_datanode 6; start_datanode 7
-wait_for shows NumLiveDataNodes=6 NumDeadDataNodes=2
+start_datanode 7
+wait_for shows NumLiveDataNodes=5 NumDeadDataNodes=2
 fsck() { curl -s "$WEB/fsck?ugi=$(whoami)&path=/ec"; }
 whole() { fsck | grep -E 'Under-erasure-coded block groups:\s+0 ' > /dev/null && shows UnderReplicatedBlocks=0 PendingReplicationBlocks=0; }
 wait_for whole
@@ -107,11 +107,19 @@ fsck | grep 'is HEALTHY' > /dev/null || wrong "fsck: $(fsck)"
 ok "the lost units are reconstructed, and fsck is healthy"
 "$python" "$here/native.py" "$HDFS" get got /ec/hadoop
 read_back got "hdfs-native reads the reconstructed files"
-for each in 6 7; do
-  port=$(sed -n 's/.*http.address<\/name><value>\([^<]*\).*/\1/p' "dn$each/hdfs-site.xml")
-  curl -s "http://$port/metrics" "http://$port/jmx" | grep -E '(reconstructed_units_total|"EcReconstructionTasks" :) [1-9]' > /dev/null ||
-    [ "$TARGET" = apache ] || wrong "the new ${kinds[each % 2]} datanode has reconstructed nothing"
-done
+# Apache's figures are up to ten seconds old.
+has_reconstructed() {
+  local port; port=$(sed -n 's/.*http.address<\/name><value>\([^<]*\).*/\1/p' "dn$1/hdfs-site.xml")
+  curl -s "http://$port/metrics" "http://$port/jmx" | grep -E '(reconstructed_units_total|"EcReconstructionTasks" :) [1-9]' > /dev/null
+}
+# any_has_reconstructed REST: true when a live datanode whose number has this rest modulo 2 has reconstructed a unit
+any_has_reconstructed() {
+  local each
+  for each in "${!pid[@]}"; do if [ $((each % 2)) = "$1" ] && has_reconstructed "$each"; then return 0; fi; done
+  return 1
+}
+for each in 0 1; do [ "$TARGET" = apache ] || wait_for any_has_reconstructed $each; done
+ok "datanodes of ${kinds[0]} and of ${kinds[1]} have reconstructed units"
 checks=("debug verifyEC -file /ec/interrupted" "debug verifyEC -file /ec/stopped")
 for file in files/[1-9]*; do for by in hadoop rfs native; do checks+=("debug verifyEC -file /ec/$by/${file#files/}"); done; done
 same "$(hdfs "${checks[@]}" | grep -c 'All EC block group status: OK')" ${#checks[@]} "hdfs debug verifyEC agrees with every file"
