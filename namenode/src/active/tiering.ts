@@ -154,8 +154,8 @@ export class TieringService {
       .finally(() => {
         connector.close();
         this.running.delete(kind);
-        if (failures.count > 0)
-          this.deps.log.warn('some data stays where it is', { kind, failures: failures.count, last: failures.last });
+        const { count, last } = failures;
+        if (count > 0) this.deps.log.warn('some data stays where it is', { kind, failures: count, last });
       });
   }
 

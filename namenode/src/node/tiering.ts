@@ -16,7 +16,10 @@ export function startTiering(
   const tieringRandom = random.fork('tiering');
   const tiering = new TieringService(
     {
-      ...{ machine, clock, log, metrics },
+      machine,
+      clock,
+      log,
+      metrics,
       isActive: () => group.leading && !blocks.safeMode.startup && !machine.state.safeMode,
       connect: () => new NamenodeConnector(rpcAddress, { config, user, credentials }, clock, tieringRandom),
     },

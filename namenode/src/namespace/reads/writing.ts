@@ -11,7 +11,7 @@ import { Access } from '../permissions/access.js';
 import { type Caller, checkTraverse } from '../permissions/permissions.js';
 import { resolvedOf, resolveFile } from '../permissions/resolve.js';
 import type { BlockRow } from '../rows/records.js';
-import { blockFromEnd } from '../tree/former-blocks.js';
+import { blockFromEnd } from '../tree/last-blocks.js';
 import type { Tree } from '../tree/tree.js';
 
 /**

@@ -1,22 +1,15 @@
-import { ByteReader } from '@rfs/base/bytes';
 import { idToText } from '@rfs/base/ids';
 import { CONVERSIONS_DIRECTORY } from '@rfs/protocol/attributes';
 import { type Directory, type File, type Inode, InodeKind } from '../inodes/inode.js';
 import { isSameXAttr, type XAttr, XAttrNamespace } from '../inodes/xattr.js';
 import { nameInKey, Table } from '../rows/keys.js';
-import { type BlockRow, decodeBlock } from '../rows/records.js';
 import { xattrsOf } from './attributes.js';
+import { blockFromEnd } from './last-blocks.js';
 import { splitPath } from './path.js';
 import type { Tree } from './tree.js';
 
 /** The copies of one file that are looked at. It has more than one only after several conversions in a row. */
 const MAX_COPIES = 64;
-
-/** The block at a position that is counted from the end. 1 is the last one. */
-export function blockFromEnd({ store, keys }: Tree, file: File, place: number): BlockRow | undefined {
-  const row = file.blockCount < place ? undefined : store.get(keys.block(file.id, file.blockCount - place));
-  return row && decodeBlock(new ByteReader(row));
-}
 
 /**
  * The mark of a copy that has the former blocks of the file. It names the file's last block, so it is void once the file

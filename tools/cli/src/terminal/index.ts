@@ -1,5 +1,6 @@
 import type { Terminal } from './standard-terminal.js';
 
+export { interruptible } from './interrupt.js';
 export { isReaderGone, StandardInput, takeOutputs } from './standard-streams.js';
 export { StandardTerminal, type Terminal } from './standard-terminal.js';
 

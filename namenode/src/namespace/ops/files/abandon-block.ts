@@ -6,7 +6,8 @@ import type { OpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
 import { resolveFile } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
-import { blockFromEnd, FileEdit } from './file-edit.js';
+import { blockFromEnd } from '../../tree/last-blocks.js';
+import { FileEdit } from './file-edit.js';
 import { checkLease, openRow } from './lease.js';
 
 /**
@@ -25,7 +26,7 @@ export function abandonBlock(context: OpContext, command: AbandonBlockCommand): 
   if (isFailure(file)) return file;
   // The writer of one unit cannot give up the whole group.
   if (isStriped(file.redundancy)) return true;
-  const last = blockFromEnd(view, file, 1);
+  const last = blockFromEnd(view.tree, file, 1);
   const open = openRow(view, file);
   // While a block is being copied, it belongs only to snapshots.
   if (last === undefined || last.id !== command.block.blockId || open.copyId > 0) return true;

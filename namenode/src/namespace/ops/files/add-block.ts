@@ -11,7 +11,8 @@ import { resolveFile } from '../../permissions/resolve.js';
 import { checkFileGrowth } from '../../quotas/quota.js';
 import type { Refusal } from '../../refusal.js';
 import { type BlockRow, BlockState } from '../../rows/records.js';
-import { blockFromEnd, FileEdit, isFinal, isMinimal, reservedBy, sameBlock } from './file-edit.js';
+import { blockFromEnd } from '../../tree/last-blocks.js';
+import { FileEdit, isFinal, isMinimal, reservedBy, sameBlock } from './file-edit.js';
 import { blockText, checkLease, clientBlockText, openRow } from './lease.js';
 
 /** The next block that a client must write, and its storages. */
@@ -37,8 +38,8 @@ export function addBlock(context: OpContext, command: AddBlockCommand): Allocate
   if (refusal !== undefined) return refusal;
   const file = checkLease(context, path, command.clientName, command.fileId);
   if (isFailure(file)) return file;
-  const last = blockFromEnd(view, file, 1);
-  const before = blockFromEnd(view, file, 2);
+  const last = blockFromEnd(view.tree, file, 1);
+  const before = blockFromEnd(view.tree, file, 2);
   const { previous } = command;
   if (!sameBlock(previous, last)) {
     const boundary =

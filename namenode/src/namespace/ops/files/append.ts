@@ -12,9 +12,10 @@ import { checkFileGrowth } from '../../quotas/quota.js';
 import type { Refusal } from '../../refusal.js';
 import { type BlockRow, BlockState } from '../../rows/records.js';
 import { type FileStatus, statusAt, statusOf } from '../../tree/file-status.js';
+import { blockFromEnd } from '../../tree/last-blocks.js';
 import type { AllocatedBlock } from './add-block.js';
 import { CreateFlag } from './create.js';
-import { blockFromEnd, FileEdit, sameBlock } from './file-edit.js';
+import { FileEdit, sameBlock } from './file-edit.js';
 import { blockText, checkNotOpen } from './lease.js';
 
 /** A file that was opened for appending: its status, and its last block if the client must continue in it. */
@@ -53,7 +54,7 @@ export function append(context: OpContext, command: AppendCommand): AppendedFile
       'Append on EC file without new block is not supported. Use NEW_BLOCK create flag while appending file.',
     );
   }
-  const last = blockFromEnd(view, file, 1);
+  const last = blockFromEnd(view.tree, file, 1);
   const { clientName, expiredHolder } = command;
   const unfit =
     checkNotOpen(context, 'APPEND_FILE', file, path.text, clientName, expiredHolder) ??

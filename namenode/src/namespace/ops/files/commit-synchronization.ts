@@ -6,8 +6,9 @@ import { checkSafeMode } from '../../batch/context.js';
 import { InodeKind } from '../../inodes/inode.js';
 import type { Refusal } from '../../refusal.js';
 import { type BlockRow, BlockState } from '../../rows/records.js';
+import { blockFromEnd } from '../../tree/last-blocks.js';
 import { commitCopy } from './copy-on-truncate.js';
-import { blockFromEnd, FileEdit } from './file-edit.js';
+import { FileEdit } from './file-edit.js';
 import { clientBlockText } from './lease.js';
 
 /**
@@ -27,7 +28,7 @@ export function commitBlockSynchronization(
   if (file?.kind !== InodeKind.FILE) {
     return command.deleteBlock ? true : failure('IOException', `Block (=${text}) not found`);
   }
-  const last = blockFromEnd(view, file, 1);
+  const last = blockFromEnd(view.tree, file, 1);
   const open = file.underConstruction ? view.openFile(file.id) : undefined;
   if (open === undefined || last === undefined || last.state === BlockState.COMPLETE) return true;
   if (last.id !== command.block.blockId) {
@@ -56,7 +57,7 @@ export function commitBlockSynchronization(
     if (command.closeFile) edit.commit(file.blockCount - 1, recovered, lengthBytes, true);
   }
   if (command.closeFile) {
-    const before = blockFromEnd(view, file, command.deleteBlock ? 1 : 2);
+    const before = blockFromEnd(view.tree, file, command.deleteBlock ? 1 : 2);
     const place = file.blockCount - (command.deleteBlock ? 1 : 2);
     if (before?.state === BlockState.COMMITTED) edit.commit(place, before, before.lengthBytes, true);
     edit.close();

@@ -8,8 +8,9 @@ import { InodeKind } from '../../inodes/inode.js';
 import { resolveFile } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
 import { BlockState } from '../../rows/records.js';
+import { blockFromEnd } from '../../tree/last-blocks.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
-import { blockFromEnd, FileEdit, isFinal, isMinimal, sameBlock } from './file-edit.js';
+import { FileEdit, isFinal, isMinimal, sameBlock } from './file-edit.js';
 import { blockText, checkLease } from './lease.js';
 
 /**
@@ -28,8 +29,8 @@ export function complete(context: OpContext, command: CompleteCommand): boolean 
   if (isFailure(path)) return path;
   const file = checkLease(context, path, command.clientName, command.fileId);
   if (isFailure(file)) return isRepeated(context, command, path, file) ? true : file;
-  const last = blockFromEnd(view, file, 1);
-  const before = blockFromEnd(view, file, 2);
+  const last = blockFromEnd(view.tree, file, 1);
+  const before = blockFromEnd(view.tree, file, 2);
   const given = command.last;
   if (given === undefined && last !== undefined && !isFinal(last)) {
     return failure('IOException', `Cannot complete ${command.path} without its last block ${blockText(last)}`);
@@ -65,5 +66,5 @@ export function complete(context: OpContext, command: CompleteCommand): boolean 
 function isRepeated({ view }: OpContext, command: CompleteCommand, path: ResolvedPath, refusal: Refusal): boolean {
   const { last } = path;
   if (refusal.code !== 'LeaseExpiredException' || last?.kind !== InodeKind.FILE || last.underConstruction) return false;
-  return sameBlock(command.last, blockFromEnd(view, last, 1));
+  return sameBlock(command.last, blockFromEnd(view.tree, last, 1));
 }

@@ -95,11 +95,6 @@ export function isFinal(block: BlockRow): boolean {
   return block.state === BlockState.COMMITTED || block.state === BlockState.COMPLETE;
 }
 
-/** The block at a position that is counted from the end. 1 is the last one. */
-export function blockFromEnd(view: BatchView, file: File, place: number): BlockRow | undefined {
-  return file.blockCount >= place ? view.block(file.id, file.blockCount - place) : undefined;
-}
-
 /** True when the command's facts say that the block has its minimum of replicas with this stamp and length. */
 export function isMinimal(facts: readonly LoggedBlock[], block: BlockRow, lengthBytes = block.lengthBytes): boolean {
   return facts.some(

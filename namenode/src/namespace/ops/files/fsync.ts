@@ -4,7 +4,8 @@ import type { OpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
 import { resolveFile } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
-import { blockFromEnd, FileEdit, isFinal } from './file-edit.js';
+import { blockFromEnd } from '../../tree/last-blocks.js';
+import { FileEdit, isFinal } from './file-edit.js';
 import { checkLease, openRow } from './lease.js';
 
 /** Records the minimum length of the block that is being written (FSNamesystem.fsync). */
@@ -17,7 +18,7 @@ export function fsync(context: OpContext, command: FsyncCommand): true | Refusal
   const file = checkLease(context, path, command.clientName, command.fileId);
   if (isFailure(file)) return file;
   const lengthBytes = command.lastBlockLengthBytes ?? -1;
-  const last = blockFromEnd(view, file, 1);
+  const last = blockFromEnd(view.tree, file, 1);
   if (lengthBytes <= 0 || last === undefined || isFinal(last)) return true;
   // Flushed data is never removed. A shorter length belongs to an earlier call that came late or was repeated.
   if (last.lengthBytes >= lengthBytes) return true;

@@ -9,7 +9,8 @@ import { type File, InodeKind } from '../../inodes/inode.js';
 import { mayUseLease } from '../../leases/file-of-holder.js';
 import type { Refusal } from '../../refusal.js';
 import { type BlockRow, BlockState, type OpenFileRow } from '../../rows/records.js';
-import { blockFromEnd, FileEdit } from './file-edit.js';
+import { blockFromEnd } from '../../tree/last-blocks.js';
+import { FileEdit } from './file-edit.js';
 import { blockText, clientBlockText } from './lease.js';
 
 /** A block, and the stamp for setting up its pipeline again. */
@@ -94,7 +95,7 @@ function checkBlockBeingWritten(
   if (refusal !== undefined) return refusal;
   const file = view.tree.byId(inodeId);
   if (file?.kind !== InodeKind.FILE) return failure('IOException', `${text} does not exist.`);
-  const last = blockFromEnd(view, file, 1);
+  const last = blockFromEnd(view.tree, file, 1);
   if (last === undefined) return failure('IOException', `${text} does not exist.`);
   if (last.id !== block.blockId || last.state !== BlockState.UNDER_CONSTRUCTION) {
     const state = last.id === block.blockId ? STATE_NAMES[last.state] : 'COMPLETE';

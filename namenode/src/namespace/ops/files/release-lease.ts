@@ -9,8 +9,9 @@ import { checkAccess } from '../../permissions/permissions.js';
 import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
 import { type BlockRow, BlockState, type OpenFileRow } from '../../rows/records.js';
+import { blockFromEnd } from '../../tree/last-blocks.js';
 import { NO_COPY, orderCopyAgain } from './copy-on-truncate.js';
-import { blockFromEnd, FileEdit, isMinimal } from './file-edit.js';
+import { FileEdit, isMinimal } from './file-edit.js';
 
 /**
  * Closes a file whose writer is gone, or starts the recovery of its last block. Returns true when the file is closed.
@@ -24,8 +25,8 @@ export function releaseLease(context: OpContext, command: ReleaseLeaseCommand): 
   if (found === true || isFailure(found)) return found;
   const { file, open } = found;
   if (command.holder !== undefined && command.holder !== open.holder) return false;
-  const last = blockFromEnd(view, file, 1);
-  const before = blockFromEnd(view, file, 2);
+  const last = blockFromEnd(view.tree, file, 1);
+  const before = blockFromEnd(view.tree, file, 2);
   const beforeReady =
     before === undefined || before.state === BlockState.COMPLETE || isMinimal(command.minimal, before);
   const lastReady =

@@ -11,8 +11,9 @@ import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import { checkFileGrowth } from '../../quotas/quota.js';
 import type { Refusal } from '../../refusal.js';
 import { type BlockRow, BlockState } from '../../rows/records.js';
+import { blockFromEnd } from '../../tree/last-blocks.js';
 import { isInSnapshot, NO_COPY, orderCopy } from './copy-on-truncate.js';
-import { blockFromEnd, FileEdit, sameBlock } from './file-edit.js';
+import { FileEdit, sameBlock } from './file-edit.js';
 import { checkNotOpen, openingText } from './lease.js';
 
 /**
@@ -54,7 +55,7 @@ export function truncate(context: OpContext, command: TruncateCommand): boolean 
 
   const edit = new FileEdit(view, file);
   const kept = cut.index + (cut.keepBytes > 0 ? 1 : 0);
-  while (file.blockCount > kept) edit.removeLast(blockFromEnd(view, file, 1) as BlockRow);
+  while (file.blockCount > kept) edit.removeLast(blockFromEnd(view.tree, file, 1) as BlockRow);
   file.mtimeMs = view.state.timeMs;
   if (cut.keepBytes > 0) startCut(context, command, file, edit, cut.block as BlockRow, cut.keepBytes);
   edit.finish();
@@ -71,7 +72,7 @@ function alreadyCutting(
 ): false | Refusal | undefined {
   const { view } = context;
   if (!file.underConstruction) return undefined;
-  const last = blockFromEnd(view, file, 1);
+  const last = blockFromEnd(view.tree, file, 1);
   const open = view.openFile(file.id);
   if (last?.state !== BlockState.UNDER_RECOVERY || open === undefined || open.truncateBytes < 0) return undefined;
   if (command.newLengthBytes === file.lengthBytes - last.lengthBytes + open.truncateBytes) return false;

@@ -1,4 +1,3 @@
-import { setMaxListeners } from 'node:events';
 import { hostname } from 'node:os';
 import { hdfsAuthority } from '@rfs/base/address';
 import { balancerOptions } from '@rfs/base/config';
@@ -9,7 +8,7 @@ import { usesKerberos, withHost } from '@rfs/protocol/kerberos';
 import { Credentials } from '@rfs/protocol/rpc';
 import { type ClientConfig, clientConfig, type GenericOptions, takeGeneric } from '../../hadoop/index.js';
 import { refuse, UsageError } from '../../options/index.js';
-import type { Command, CommandContext } from '../../terminal/index.js';
+import { type Command, type CommandContext, interruptible } from '../../terminal/index.js';
 import { ArgumentError, BALANCER_USAGE, type BalancerArgs, parseBalancerArgs } from './args.js';
 import { namedNodes } from './host-args.js';
 import { BalancerLock } from './lock.js';
@@ -32,7 +31,7 @@ export const balancer: Command = {
         return 0;
       }
       const parsed = parseBalancerArgs(generic.json ? [...generic.rest, '--json'] : generic.rest);
-      const status = await balanced(parsed, generic, context);
+      const status = (await interruptible((stop) => balanced(parsed, generic, context, stop))) ?? 'INTERRUPTED';
       if (!parsed.json) terminal.out(tookLine(systemClock.nowMs(), Math.round(systemClock.monotonicMs() - startedMs)));
       return exitCodeOf(status);
     } catch (error) {
@@ -43,18 +42,18 @@ export const balancer: Command = {
   },
 };
 
-async function balanced(parsed: BalancerArgs, generic: GenericOptions, context: CommandContext): Promise<StatusName> {
+async function balanced(
+  parsed: BalancerArgs,
+  generic: GenericOptions,
+  context: CommandContext,
+  stop: AbortSignal,
+): Promise<StatusName> {
   const { terminal, workingDirectory } = context;
   const config = withKeytab(clientConfig(generic, context, balancerOptions));
   const authority = hdfsAuthority(config.defaultFs);
   if (authority === undefined) throw new UsageError(`FileSystem ${config.defaultFs} is not an HDFS file system`);
   const random = systemRandom();
   const cluster = new NamenodeConnector(authority, config, systemClock, random.fork('cluster'));
-  const interrupt = new AbortController();
-  // Every running move adds a listener, and there may be a thousand.
-  setMaxListeners(0, interrupt.signal);
-  const stop = (): void => interrupt.abort();
-  process.once('SIGINT', stop).once('SIGTERM', stop);
   let lock: BalancerLock | undefined;
   try {
     const named = {
@@ -68,7 +67,7 @@ async function balanced(parsed: BalancerArgs, generic: GenericOptions, context: 
       terminal.err(`Skipping blockpool ${poolId}\n`);
       return 'SUCCESS';
     }
-    const outside = { terminal, clock: systemClock, random, stop: interrupt.signal };
+    const outside = { terminal, clock: systemClock, random, stop };
     return await new Balancer({ args: parsed, named, config, cluster, poolId, ...outside }).balance();
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;
@@ -77,7 +76,6 @@ async function balanced(parsed: BalancerArgs, generic: GenericOptions, context: 
     else terminal.out(`${text}\n`);
     return 'IO_EXCEPTION';
   } finally {
-    process.removeListener('SIGINT', stop).removeListener('SIGTERM', stop);
     const problem = await lock?.release();
     if (problem !== undefined) terminal.err(`${problem}\n`);
     cluster.close();

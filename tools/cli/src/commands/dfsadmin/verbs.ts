@@ -42,6 +42,10 @@ export function required(words: string[], option: string, missing: string): stri
   return value;
 }
 
+export function requiredPath(words: string[]): string {
+  return required(words, '-path', 'Please specify the path with -path.');
+}
+
 /** Refusals that Hadoop's client shows with their own class. All others are shown as a RemoteException. */
 const UNWRAPPED = ['AccessControlException', 'SafeModeException', 'UnresolvedPathException'];
 

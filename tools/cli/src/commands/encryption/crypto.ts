@@ -13,7 +13,7 @@ import type { Admin } from '../dfsadmin/connection.js';
 import { popFlag, popValue } from '../dfsadmin/text/args.js';
 import { Mistake, type Output, required, type Verb, verbCommand } from '../dfsadmin/verbs.js';
 
-const requiredPath = (words: string[]): string => required(words, '-path', 'You must specify a path with -path.');
+const zonePath = (words: string[]): string => required(words, '-path', 'You must specify a path with -path.');
 
 const VERBS: Readonly<Record<string, Verb>> = {
   '-createZone': {
@@ -21,7 +21,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
     help: 'Makes an empty directory an encryption zone, with a trash directory. "rfs key create" makes a key.',
     parse(words) {
       const [path, keyName] = [
-        requiredPath(words),
+        zonePath(words),
         required(words, '-keyName', 'You must specify a key name with -keyName.'),
       ];
       return async (admin) => {
@@ -37,7 +37,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
     usage: '-path <path>',
     help: 'Creates the trash directory of an encryption zone. Files cannot be moved to a trash outside of it.',
     parse(words) {
-      const path = requiredPath(words);
+      const path = zonePath(words);
       return async (admin) => ({
         json: { trash: await provisionTrash(admin, path) },
         text: `Created a trash directory for ${path}\n`,
@@ -50,7 +50,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
     refused: 3,
     unwrapped: ['FileNotFoundException'],
     parse(words) {
-      const path = requiredPath(words);
+      const path = zonePath(words);
       return (admin) => encryptionInfo(admin, path);
     },
   },

@@ -1,10 +1,10 @@
 import { printable } from '@rfs/base/text';
 import { convertFile, type FoundFile, filesBelow, needsConversion, usablePolicy } from '@rfs/client/moving';
-import type { Terminal } from '../../terminal/index.js';
+import { interruptible, type Terminal } from '../../terminal/index.js';
 import { Progress } from '../balancer/progress.js';
 import type { Admin } from '../dfsadmin/connection.js';
 import type { Output } from '../dfsadmin/verbs.js';
-import { eachFile, interruptible } from './each-file.js';
+import { eachFile } from './each-file.js';
 
 /** The files that are converted at a time. Each has a few stripes in memory. */
 const WIDTH = 4;

@@ -1,21 +1,6 @@
 import { FailureError } from '@rfs/base/failure';
 import type { FoundFile } from '@rfs/client/moving';
 
-/** Runs `work` with a signal that SIGINT and SIGTERM abort. The result is undefined if it ends for that reason. */
-export async function interruptible<T>(work: (stop: AbortSignal) => Promise<T>): Promise<T | undefined> {
-  const interrupt = new AbortController();
-  const stop = (): void => interrupt.abort();
-  process.once('SIGINT', stop).once('SIGTERM', stop);
-  try {
-    return await work(interrupt.signal);
-  } catch (error) {
-    if (error === interrupt.signal.reason) return undefined;
-    throw error;
-  } finally {
-    process.removeListener('SIGINT', stop).removeListener('SIGTERM', stop);
-  }
-}
-
 /** Refusals that every other file would get too. */
 const FATAL = ['AccessControlException', 'SafeModeException', 'RpcNoSuchMethodException'];
 

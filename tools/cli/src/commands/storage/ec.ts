@@ -4,11 +4,9 @@ import { ErasureCodingPolicyState as State } from '@rfs/protocol/messages';
 import type { CommandContext } from '../../terminal/index.js';
 import type { Admin } from '../dfsadmin/connection.js';
 import { popFlag, popValue } from '../dfsadmin/text/args.js';
-import { Mistake, type Output, required, type Verb, verbCommand } from '../dfsadmin/verbs.js';
+import { Mistake, type Output, required, requiredPath, type Verb, verbCommand } from '../dfsadmin/verbs.js';
 import { convert } from './convert.js';
 import { readPolicyFile } from './policy-file.js';
-
-const requiredPath = (words: string[]): string => required(words, '-path', 'Please specify the path with -path.');
 
 /** The value of -policy, or `replication` for -replicate. */
 function policyOption(words: string[]): string | undefined {

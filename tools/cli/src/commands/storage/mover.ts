@@ -5,12 +5,12 @@ import { printable } from '@rfs/base/text';
 import { type FoundFile, filesBelow, Mover, type MoverCounts, noMoves } from '@rfs/client/moving';
 import { takeGeneric } from '../../hadoop/index.js';
 import { refuse, UsageError } from '../../options/index.js';
-import type { Command, Terminal } from '../../terminal/index.js';
+import { type Command, interruptible, type Terminal } from '../../terminal/index.js';
 import { Progress } from '../balancer/progress.js';
 import { exitCodeOf, type StatusName } from '../balancer/statuses.js';
 import { Admin } from '../dfsadmin/connection.js';
 import { popFlag } from '../dfsadmin/text/args.js';
-import { eachFile, interruptible } from './each-file.js';
+import { eachFile } from './each-file.js';
 
 const USAGE = `Usage: rfs mover [-fs hdfs://host:port] [--json] [-p <files/dirs> | -f <local file>]
 

@@ -9,10 +9,9 @@ import {
 } from '@rfs/protocol/messages';
 import type { Admin } from '../dfsadmin/connection.js';
 import { popValue } from '../dfsadmin/text/args.js';
-import { Mistake, type Output, required, type Verb, verbCommand } from '../dfsadmin/verbs.js';
+import { Mistake, type Output, required, requiredPath, type Verb, verbCommand } from '../dfsadmin/verbs.js';
 
 const PATH_TO_SET = 'Please specify the path for setting the storage policy.';
-const requiredPath = (words: string[]): string => required(words, '-path', 'Please specify the path with -path.');
 
 const VERBS: Readonly<Record<string, Verb>> = {
   '-listPolicies': {
