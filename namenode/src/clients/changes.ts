@@ -3,6 +3,7 @@ import { isFailure } from '@rfs/base/failure';
 import type { RequestOf } from '@rfs/protocol/service';
 import { CommandKind, checkPathLength, type FileStatus, storagePolicyByName } from '../namespace/index.js';
 import { ReplyingSink } from '../runtime/index.js';
+import { checkPolicyName } from './attributes/storage-policies.js';
 import type { ClientsConfig } from './config.js';
 import { statusMessage } from './convert/statuses.js';
 import { type EncryptionDeps, withEdek } from './encryption/calls.js';
@@ -11,7 +12,6 @@ import type { LeaseManager } from './leases/lease-manager.js';
 import type { LeaseTable } from './leases/lease-table.js';
 import { type RemovalDeps, remove, rename2 } from './removals.js';
 import { handle, nothing, type SimpleChange, verdict } from './simple-change.js';
-import { checkPolicyName } from './storage-policies.js';
 
 export interface NamespaceChangeDeps extends RemovalDeps, EncryptionDeps {
   readonly leases: LeaseTable;

@@ -4,7 +4,10 @@ import { failure, retriable } from '@rfs/protocol/exceptions';
 import type { CallContext, ClientMethod, ReplySink, RequestOf, ResponseOf } from '@rfs/protocol/service';
 import type { BlockManager } from '../blocks/index.js';
 import { safeModeText } from '../namespace/index.js';
-import { acls } from './acls.js';
+import { acls } from './attributes/acls.js';
+import { quotas } from './attributes/quotas.js';
+import { storagePolicies } from './attributes/storage-policies.js';
+import { xattrs } from './attributes/xattrs.js';
 import type { AuditLog } from './audit/audit-log.js';
 import type { Callers } from './callers.js';
 import { namespaceChanges } from './changes.js';
@@ -13,17 +16,14 @@ import { conversion } from './erasure-coding/conversion.js';
 import { erasureCoding } from './erasure-coding/policies.js';
 import { inotifyCalls } from './events/calls.js';
 import type { Handler, Handlers } from './handler.js';
-import { quotas } from './quotas.js';
 import { reads } from './reads.js';
 import { session } from './session.js';
 import { snapshots } from './snapshots/calls.js';
-import { storagePolicies } from './storage-policies.js';
 import { symlinks } from './symlinks.js';
 import { tokens } from './tokens/calls.js';
 import { caching } from './unsupported/caching.js';
 import { blockWrites } from './writes/blocks.js';
 import { reopening } from './writes/reopening.js';
-import { xattrs } from './xattrs.js';
 
 /** The handlers of all subjects in this directory. */
 export const clientHandlers = [

@@ -1,6 +1,6 @@
 // ClientProtocol: the handlers of calls about files, one file or directory for each subject.
 
-export { AccessTimes, type SendAccessTimes } from './access-times.js';
+export { AccessTimes, type SendAccessTimes } from './attributes/access-times.js';
 export { AuditLog } from './audit/audit-log.js';
 export { type BlockTokenSettings, BlockTokens } from './block-tokens.js';
 export { Callers } from './callers.js';

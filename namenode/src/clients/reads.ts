@@ -39,7 +39,7 @@ import {
   type Tree,
 } from '../namespace/index.js';
 import type { Proposer } from '../runtime/index.js';
-import type { AccessTimes } from './access-times.js';
+import type { AccessTimes } from './attributes/access-times.js';
 import { type BlockTokens, NO_TOKENS } from './block-tokens.js';
 import type { ClientsConfig } from './config.js';
 import { answerSummary, type SummaryDeps, summaryMessage, usageMessage } from './content-summary.js';

@@ -14,15 +14,15 @@ import {
   storagePolicyOf,
 } from '../namespace/index.js';
 import { type ExchangeableStore, LMDB_FILE, openLmdbStore, warmUp } from '../store/index.js';
-import { rpcAddress } from './addresses.js';
 import { blockManagerConfig, defaultStoragePolicy } from './config.js';
-import { lockNameDirectory } from './directory.js';
 import type { NamenodeEnv } from './env.js';
 import { openGroup, type RaftMember } from './group.js';
 import type { NodeConfig } from './node-config.js';
-import { openStateDirectory } from './state-directory.js';
-import { lmdbEngine } from './state-engine.js';
-import { applierOf, settled } from './storage.js';
+import { rpcAddress } from './ports/addresses.js';
+import { lockNameDirectory } from './storage/directory.js';
+import { openStateDirectory } from './storage/state-directory.js';
+import { lmdbEngine } from './storage/state-engine.js';
+import { applierOf, settled } from './storage/storage.js';
 
 /** The state that a namenode keeps, and its part in the group whose log changes that state. */
 export interface NamenodeCore extends RaftMember {

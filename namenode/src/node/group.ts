@@ -28,7 +28,7 @@ import { SnapshotFetcher, SnapshotSource, type StateEngine } from '../consensus/
 import type { NamenodeEnv } from './env.js';
 import { type BoundPorts, electionClock, type NodeConfig, nodeOf } from './node-config.js';
 import { openSecret, staysClosed } from './secret.js';
-import { settled } from './storage.js';
+import { settled } from './storage/storage.js';
 
 /** A node's part in its group. */
 export interface RaftMember {

@@ -1,6 +1,6 @@
 export type { ServiceConfig } from './config.js';
 export type { NamenodeEnv } from './env.js';
-export { forceNewClusterOffline } from './force-new-cluster.js';
 export { startJournalNode } from './journal-node.js';
 export { type RunningNamenode, startNamenode } from './node.js';
 export { Services } from './services.js';
+export { forceNewClusterOffline } from './storage/force-new-cluster.js';

@@ -13,16 +13,16 @@ import { addGroupProtocol } from '../consensus/peers/index.js';
 import { JournalNodeApplier } from '../consensus/replicator/index.js';
 import { addHaProtocol, NamenodeMetrics, openHttp } from '../endpoints/index.js';
 import { NEWEST_VERSION } from '../namespace/index.js';
-import { httpAddress, rpcAddress } from './addresses.js';
-import { lockNameDirectory } from './directory.js';
 import type { NamenodeEnv } from './env.js';
 import { openGroup, openJoining } from './group.js';
-import { httpHosts, httpPorts } from './http.js';
-import { listen } from './listening.js';
 import type { RunningNamenode } from './node.js';
 import { nodeConfigOf } from './node-config.js';
-import { openPeerServer } from './peer-server.js';
-import { settled } from './storage.js';
+import { httpAddress, rpcAddress } from './ports/addresses.js';
+import { httpHosts, httpPorts } from './ports/http.js';
+import { listen } from './ports/listening.js';
+import { openPeerServer } from './ports/peer-server.js';
+import { lockNameDirectory } from './storage/directory.js';
+import { settled } from './storage/storage.js';
 
 /**
  * Builds a journal node: a member that votes and keeps the journal but has no namespace. If it is elected, it leads

@@ -2,7 +2,7 @@ import { formatAddress, isWildcard } from '@rfs/base/address';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { ElectionTiming } from '../consensus/peers/index.js';
 import { type Member, peerAddress } from '../consensus/replicator/index.js';
-import { httpAddress, memberAddress, rpcAddress } from './addresses.js';
+import { httpAddress, memberAddress, rpcAddress } from './ports/addresses.js';
 
 /** What the configuration says about this node and the other members of its group. */
 export interface NodeConfig {

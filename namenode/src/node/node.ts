@@ -5,15 +5,15 @@ import { Lifecycle } from '@rfs/base/lifecycle';
 import { logIn } from '@rfs/protocol/rpc';
 import type { GroupJoiner } from '../consensus/peers/index.js';
 import { addForwardProtocol } from '../endpoints/index.js';
-import { rpcAddress } from './addresses.js';
 import { openCore, type StateListener } from './core.js';
 import type { NamenodeEnv } from './env.js';
 import { openJoining, transferLeadership } from './group.js';
 import { nodeConfigOf } from './node-config.js';
 import { openServices } from './open-services.js';
-import { openPeerServer } from './peer-server.js';
+import { rpcAddress } from './ports/addresses.js';
+import { openPeerServer } from './ports/peer-server.js';
+import { type ListenAddress, openHttpServer, openRpcServer } from './ports/servers.js';
 import { secretPath } from './secret.js';
-import { type ListenAddress, openHttpServer, openRpcServer } from './servers.js';
 import { startTiering } from './tiering.js';
 
 export interface RunningNamenode {

@@ -17,14 +17,14 @@ import { MetaFiles } from '../admin/index.js';
 import { type AuditLog, type BlockTokenSettings, Callers } from '../clients/index.js';
 import { ClusterTopology, HostManager, readHostFiles } from '../datanodes/index.js';
 import { ForwardedCalls, RpcForwarder } from '../routing/index.js';
-import { rpcAddress } from './addresses.js';
 import { openAudit } from './audit.js';
 import { limitsFrom, serviceConfig, trashSettings } from './config.js';
 import type { NamenodeCore } from './core.js';
 import type { NamenodeEnv } from './env.js';
 import { openKeyProvider } from './key-provider.js';
+import { rpcAddress } from './ports/addresses.js';
 import { Services } from './services.js';
-import { JournalTrimmer, type Stored } from './storage.js';
+import { JournalTrimmer, type Stored } from './storage/storage.js';
 
 /** The services between the core and the endpoints. */
 export interface NamenodeServices {

@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '@rfs/base/env';
-import { CommandKind, type FileStatus, type StateMachine } from '../namespace/index.js';
-import type { Proposer } from '../runtime/index.js';
+import { CommandKind, type FileStatus, type StateMachine } from '../../namespace/index.js';
+import type { Proposer } from '../../runtime/index.js';
 
 /** Reads are collected for this long before their access times become one command. */
 const COLLECT_MS = 1000;

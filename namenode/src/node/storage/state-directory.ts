@@ -6,9 +6,9 @@ import {
   recoverInstalledSnapshot,
   staleStates,
   stateDirectory,
-} from '../consensus/state-transfer/index.js';
-import { makeLmdbStore, removeLmdbStore } from '../store/index.js';
-import type { NamenodeEnv } from './env.js';
+} from '../../consensus/state-transfer/index.js';
+import { makeLmdbStore, removeLmdbStore } from '../../store/index.js';
+import type { NamenodeEnv } from '../env.js';
 
 /**
  * Returns the directory of the state to start from. First it finishes the installation of another member's state if a

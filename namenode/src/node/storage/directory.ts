@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { lockDirectory, makeDurableDirectory, setPermissions } from '@rfs/base/disk';
 import type { Lifecycle } from '@rfs/base/lifecycle';
-import type { NamenodeEnv } from './env.js';
+import type { NamenodeEnv } from '../env.js';
 
 /** Creates the node's directory, closes it to other users, and locks it against other processes. Returns its path. */
 export async function lockNameDirectory(config: Config, env: NamenodeEnv, lifecycle: Lifecycle): Promise<string> {

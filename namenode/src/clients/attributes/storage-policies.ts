@@ -12,10 +12,10 @@ import {
   type StoragePolicy,
   storagePolicyById,
   storagePolicyByName,
-} from '../namespace/index.js';
-import type { ClientsConfig } from './config.js';
-import { type Handlers, treeFor } from './handler.js';
-import { type ChangeDeps, handle, nothing, type SimpleChange } from './simple-change.js';
+} from '../../namespace/index.js';
+import type { ClientsConfig } from '../config.js';
+import { type Handlers, treeFor } from '../handler.js';
+import { type ChangeDeps, handle, nothing, type SimpleChange } from '../simple-change.js';
 
 export interface StoragePolicyDeps extends ChangeDeps {
   readonly machine: StateMachine;

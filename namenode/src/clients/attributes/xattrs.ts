@@ -10,10 +10,10 @@ import {
   type StateMachine,
   type XAttr,
   xattrSize,
-} from '../namespace/index.js';
-import type { ClientsConfig } from './config.js';
-import { type Handlers, treeFor } from './handler.js';
-import { type ChangeDeps, handle, nothing, type SimpleChange } from './simple-change.js';
+} from '../../namespace/index.js';
+import type { ClientsConfig } from '../config.js';
+import { type Handlers, treeFor } from '../handler.js';
+import { type ChangeDeps, handle, nothing, type SimpleChange } from '../simple-change.js';
 import { mayChange } from './storage-policies.js';
 
 export interface XAttrDeps extends ChangeDeps {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SATISFY_XATTR } from '@rfs/protocol/attributes';
-import { RELEASE } from '../namespace/index.js';
-import { SERVICE_CONFIG, TestGroup } from '../node/group.fixture.js';
-import type { ClientsConfig } from './config.js';
+import { RELEASE } from '../../namespace/index.js';
+import { SERVICE_CONFIG, TestGroup } from '../../node/group.fixture.js';
+import type { ClientsConfig } from '../config.js';
 
 const src = '/';
 const leaderWith = (settings: Partial<ClientsConfig>) =>

@@ -20,10 +20,10 @@ import {
   mayKnow,
   Reconfiguration,
   readUsage,
-} from '../admin/index.js';
-import { EventReader, internalContext } from '../clients/index.js';
-import { addGroupProtocol, describeGroup } from '../consensus/peers/index.js';
-import { checkNotExcluded, HDFS_VERSION } from '../datanodes/index.js';
+} from '../../admin/index.js';
+import { EventReader, internalContext } from '../../clients/index.js';
+import { addGroupProtocol, describeGroup } from '../../consensus/peers/index.js';
+import { checkNotExcluded, HDFS_VERSION } from '../../datanodes/index.js';
 import {
   addClientProtocol,
   addDatanodeProtocol,
@@ -36,16 +36,16 @@ import {
   openConsole,
   openHttp,
   Pages,
-} from '../endpoints/index.js';
-import { oldestEvent } from '../namespace/index.js';
+} from '../../endpoints/index.js';
+import { oldestEvent } from '../../namespace/index.js';
+import { defaultStoragePolicy, serviceConfig } from '../config.js';
+import type { NamenodeCore } from '../core.js';
+import type { NamenodeEnv } from '../env.js';
+import type { NamenodeServices } from '../open-services.js';
+import { settled } from '../storage/storage.js';
 import { httpAddress, rpcAddress } from './addresses.js';
-import { defaultStoragePolicy, serviceConfig } from './config.js';
-import type { NamenodeCore } from './core.js';
-import type { NamenodeEnv } from './env.js';
 import { httpHosts, httpPorts, peerRequests } from './http.js';
 import { listen } from './listening.js';
-import type { NamenodeServices } from './open-services.js';
-import { settled } from './storage.js';
 import { webHdfs } from './webhdfs.js';
 
 /** Where an open port can be reached. */

@@ -1,10 +1,10 @@
 import { dirname, join } from 'node:path';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
-import type { NextTurn } from '../consensus/replicator/index.js';
-import { removedName, type StateEngine } from '../consensus/state-transfer/index.js';
-import { appliedIn, PreparedState, type StateMachine } from '../namespace/index.js';
-import { discardLmdbStore, type ExchangeableStore, LMDB_FILE, openLmdbStore } from '../store/index.js';
+import type { NextTurn } from '../../consensus/replicator/index.js';
+import { removedName, type StateEngine } from '../../consensus/state-transfer/index.js';
+import { appliedIn, PreparedState, type StateMachine } from '../../namespace/index.js';
+import { discardLmdbStore, type ExchangeableStore, LMDB_FILE, openLmdbStore } from '../../store/index.js';
 
 /** The LMDB store under the namespace, as the code that installs snapshots uses it. */
 export function lmdbEngine(

@@ -4,9 +4,9 @@ import { FailureError, isFailure } from '@rfs/base/failure';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { HttpClient, reasonOf } from '@rfs/client/http';
 import { type HttpAuthenticator, type HttpPorts, httpPortsOf } from '@rfs/protocol/http';
-import type { AskPeer } from '../endpoints/index.js';
+import type { AskPeer } from '../../endpoints/index.js';
+import type { NamenodeEnv } from '../env.js';
 import { httpAddress, rpcAddress } from './addresses.js';
-import type { NamenodeEnv } from './env.js';
 
 /** The HTTP ports of a namenode or journal node. */
 export function httpPorts(config: Config, env: NamenodeEnv, lifecycle: Lifecycle): HttpPorts {

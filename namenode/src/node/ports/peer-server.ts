@@ -1,12 +1,12 @@
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { ProtocolTable, type RpcServerOptions, rpcLimitsFrom } from '@rfs/protocol/rpc';
-import { addMemberProtocols, addSnapshotProtocol } from '../consensus/peers/index.js';
+import { addMemberProtocols, addSnapshotProtocol } from '../../consensus/peers/index.js';
+import type { NamenodeEnv } from '../env.js';
+import type { RaftMember } from '../group.js';
+import { settled } from '../storage/storage.js';
 import { memberAddress } from './addresses.js';
-import type { NamenodeEnv } from './env.js';
-import type { RaftMember } from './group.js';
 import { listen } from './listening.js';
-import { settled } from './storage.js';
 
 /** What a namenode adds to its member port. */
 export interface PeerServerExtras extends Pick<RpcServerOptions, 'stateId' | 'onCall'> {

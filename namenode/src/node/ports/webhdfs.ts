@@ -2,8 +2,8 @@ import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { HttpAuthenticator, HttpPlugin } from '@rfs/protocol/http';
 import type { ClientService } from '@rfs/protocol/service';
 import { namenodeWebHdfs } from '@rfs/webhdfs/namenode';
-import type { BlockManager, DatanodeRegistration } from '../blocks/index.js';
-import type { NamenodeEnv } from './env.js';
+import type { BlockManager, DatanodeRegistration } from '../../blocks/index.js';
+import type { NamenodeEnv } from '../env.js';
 
 interface WebHdfsDeps {
   readonly service: ClientService;

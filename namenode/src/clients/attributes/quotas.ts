@@ -2,10 +2,10 @@ import { longOfNumber, MAX_LONG } from '@rfs/base/bytes';
 import type { Failure } from '@rfs/base/failure';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
 import type { RequestOf } from '@rfs/protocol/service';
-import { CommandKind, type CommandMessage, checkMaySetQuota, type StateMachine } from '../namespace/index.js';
-import type { ClientsConfig } from './config.js';
-import type { Handlers } from './handler.js';
-import { type ChangeDeps, handle, nothing, type SimpleChange } from './simple-change.js';
+import { CommandKind, type CommandMessage, checkMaySetQuota, type StateMachine } from '../../namespace/index.js';
+import type { ClientsConfig } from '../config.js';
+import type { Handlers } from '../handler.js';
+import { type ChangeDeps, handle, nothing, type SimpleChange } from '../simple-change.js';
 
 export interface QuotaDeps extends ChangeDeps {
   readonly machine: StateMachine;

@@ -3,10 +3,10 @@ import { aclFromProto, aclToProto } from '@rfs/protocol/attributes';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
 import type { AclEntryProto } from '@rfs/protocol/messages';
 import type { RequestOf, ResponseOf } from '@rfs/protocol/service';
-import { AclChange, CommandKind, getAclStatus, type StateMachine } from '../namespace/index.js';
-import type { ClientsConfig } from './config.js';
-import { type Handlers, treeFor } from './handler.js';
-import { type ChangeDeps, handle, type SimpleChange } from './simple-change.js';
+import { AclChange, CommandKind, getAclStatus, type StateMachine } from '../../namespace/index.js';
+import type { ClientsConfig } from '../config.js';
+import { type Handlers, treeFor } from '../handler.js';
+import { type ChangeDeps, handle, type SimpleChange } from '../simple-change.js';
 
 export interface AclDeps extends ChangeDeps {
   readonly machine: StateMachine;

@@ -2,9 +2,9 @@ import type { Clock, Timer } from '@rfs/base/env';
 import type { LogIndex } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import type { Store } from '@rfs/base/store';
-import type { Applier, Replicator } from '../consensus/replicator/index.js';
-import type { StateMachine } from '../namespace/index.js';
-import type { ExchangeableStore } from '../store/index.js';
+import type { Applier, Replicator } from '../../consensus/replicator/index.js';
+import type { StateMachine } from '../../namespace/index.js';
+import type { ExchangeableStore } from '../../store/index.js';
 
 /**
  * The most data that may wait in memory for the store's writer. Beyond it the disk is too slow, and applying pauses

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { TestGroup } from '../node/group.fixture.js';
+import { TestGroup } from '../../node/group.fixture.js';
 
 test('a repeated setQuota call gets its first answer after owners have lost the right to set quotas', () => {
   const leader = new TestGroup().node(1);

@@ -2,9 +2,9 @@ import { join } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { StartRefused } from '@rfs/base/failure';
 import { Lifecycle } from '@rfs/base/lifecycle';
-import { type ForcedCluster, forceNewCluster } from '../consensus/replicator/index.js';
+import { type ForcedCluster, forceNewCluster } from '../../consensus/replicator/index.js';
+import type { NamenodeEnv } from '../env.js';
 import { lockNameDirectory } from './directory.js';
-import type { NamenodeEnv } from './env.js';
 import { openStateDirectory } from './state-directory.js';
 
 /**
