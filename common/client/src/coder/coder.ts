@@ -1,15 +1,12 @@
 import { assert } from '@rfs/base/assert';
 import { FailureError } from '@rfs/base/failure';
-import { type ErasureCodingPolicy, MAX_UNITS } from '@rfs/protocol/erasure-coding';
+import { type ErasureCodingPolicy, MAX_CELL_BYTES, MAX_UNITS } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import { identity, inverse, type Matrix, product, reciprocal } from './galois.js';
 import { type Cell, CellMultiplier } from './kernel.js';
 
 /** The cells of one stripe, by the index of their unit. */
 export type Stripe = ReadonlyMap<number, Cell>;
-
-/** The largest cell that is accepted from a peer. It limits the memory of a stripe. */
-const MAX_CELL_BYTES = 16 * 1024 * 1024;
 
 /** Encodes and decodes the stripes of one policy, with the same bytes as Hadoop's RSRawEncoder and XORRawEncoder. */
 export class ErasureCoder {

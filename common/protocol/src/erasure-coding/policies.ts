@@ -55,3 +55,6 @@ export function namedPolicy(policy: Omit<ErasureCodingPolicy, 'name'>): ErasureC
   const name = `${codec.toUpperCase()}-${dataUnits}-${parityUnits}-${cellSizeBytes / 1024}k`;
   return { id, name, codec, dataUnits, parityUnits, cellSizeBytes };
 }
+
+/** It limits the memory of a stripe in clients and datanodes (the default of dfs.namenode.ec.policies.max.cellsize). */
+export const MAX_CELL_BYTES = 4 * 1024 * 1024;

@@ -1,6 +1,12 @@
 import { ByteWriter } from '@rfs/base/bytes';
 import { isFailure } from '@rfs/base/failure';
-import { type ErasureCodingPolicy, FIRST_USER_POLICY_ID, MAX_UNITS, namedPolicy } from '@rfs/protocol/erasure-coding';
+import {
+  type ErasureCodingPolicy,
+  FIRST_USER_POLICY_ID,
+  MAX_CELL_BYTES,
+  MAX_UNITS,
+  namedPolicy,
+} from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import { ErasureCodingPolicyState as State } from '@rfs/protocol/messages';
 import type { AddEcPoliciesCommand, SetEcPolicyCommand, SetEcPolicyStateCommand } from '../../../generated/command.js';
@@ -18,8 +24,6 @@ import { enabledEcPolicy, listEcPolicies } from '../../tree/ec-policies.js';
 
 /** ErasureCodeConstants.MAX_POLICY_ID */
 const MAX_POLICY_ID = 127;
-/** The default of dfs.namenode.ec.policies.max.cellsize. Readers and writers keep a stripe of such cells in memory. */
-const MAX_CELL_BYTES = 4 * 1024 * 1024;
 
 /** For each policy of the command: the policy with its id and name, or why it was not added. */
 export type AddedEcPolicies = readonly (ErasureCodingPolicy | string)[];
