@@ -49,15 +49,23 @@ export class BalancerBlocks {
       sink.fail(failure('HadoopIllegalArgumentException', `Datanode ${id.ipAddr}:${id.xferPort} not found.`));
       return;
     }
+    // An empty listing would say that nothing is misplaced.
+    if (request.rfsMisplaced && datanode.storages.some((each) => each.contentsStale && each.replicaCount > 0)) {
+      const text = `Datanode ${datanode.name} has not reported its blocks since the leader changed. Try again later`;
+      sink.fail(failure('IOException', text));
+      return;
+    }
     const hotSinceMs = clock.nowMs() - timeInterval;
     const listing = blocks.list({
       datanode,
       sizeBytes: size,
       minBlockBytes: minBlockSize,
       type: storageType,
+      misplaced: request.rfsMisplaced,
       isHot: (owner) => timeInterval > 0 && (machine.tree.byId(owner)?.atimeMs ?? 0) > hotSinceMs,
     });
-    scheduler.addForClient(new Listing(listing, sink), (refusal) => sink.fail(refusal));
+    const isRing = blocks.placement.nextMove !== undefined;
+    scheduler.addForClient(new Listing(listing, isRing, sink), (refusal) => sink.fail(refusal));
   }
 
   private refusal(size: number, minBlockSize: number): Failure | undefined {
@@ -74,22 +82,24 @@ export class BalancerBlocks {
 
 class Listing implements SlicedWork {
   private readonly listing: BlockListing;
+  private readonly isRing: boolean;
   private readonly sink: Sink;
 
-  constructor(listing: BlockListing, sink: Sink) {
+  constructor(listing: BlockListing, isRing: boolean, sink: Sink) {
     this.listing = listing;
+    this.isRing = isRing;
     this.sink = sink;
   }
 
   step(): boolean {
     if (!this.listing.step(SLOTS_PER_STEP)) return false;
     const blocks = this.listing.blocks.map(listedMessage);
-    this.sink.reply({ blocks: { blocks } });
+    this.sink.reply({ blocks: { blocks }, ...(this.isRing && { rfsRing: true }) });
     return true;
   }
 }
 
-function listedMessage({ id, stamp, lengthBytes, policy, replicas }: ListedBlock) {
+function listedMessage({ id, stamp, lengthBytes, policy, replicas, target }: ListedBlock) {
   const storages = replicas.map(({ storage }) => storage);
   return {
     block: blockMessage({ id, stamp, lengthBytes }),
@@ -99,5 +109,6 @@ function listedMessage({ id, stamp, lengthBytes, policy, replicas }: ListedBlock
     indices: policy && Uint8Array.from(replicas, ({ unit }) => unit),
     dataBlockNum: policy?.dataUnits,
     cellSize: policy?.cellSizeBytes,
+    rfsTarget: target?.uuid,
   };
 }

@@ -100,7 +100,7 @@ export const clusterCalls: Handlers<ClusterDeps> = {
 
   getSlowDatanodeReport: (deps, _request, _context, _caller, sink) => {
     const nowMs = deps.clock.monotonicMs();
-    const slow = deps.blocks.datanodeReport('ALL').filter(({ slowPeers }) => slowPeers.reports(nowMs).length > 0);
+    const slow = deps.blocks.datanodeReport('ALL').filter(({ slowPeers }) => slowPeers.isSlow(nowMs));
     const clock = clockOffset(deps);
     sink.reply({ datanodeInfoProto: slow.map((datanode) => datanodeInfoMessage(datanode, clock)) });
   },

@@ -20,6 +20,7 @@ const placement = {
   excluded: [],
   favored: [],
   policy: HOT,
+  blockId: 1 as BlockId,
   newBlock: true,
   avoidLocalNode: false,
   avoidLocalRack: false,

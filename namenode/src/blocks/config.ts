@@ -49,6 +49,8 @@ export interface BlockManagerConfig {
   readonly reportLeaseMs: number;
   /** dfs.namenode.redundancy.considerLoad and .factor; with a factor of 0 the load is ignored. */
   readonly considerLoadFactor: number;
+  /** rfs.namenode.placement.policy */
+  readonly placementPolicy: 'default' | 'ring';
   /** dfs.namenode.block-placement-policy.default.prefer-local-node */
   readonly preferLocalNode: boolean;
   /** dfs.namenode.block-placement.min-blocks-for.write */
@@ -91,6 +93,7 @@ export const DEFAULT_BLOCK_MANAGER_CONFIG: BlockManagerConfig = {
   maxReportLeases: 6,
   reportLeaseMs: 300_000,
   considerLoadFactor: 2,
+  placementPolicy: 'default',
   preferLocalNode: true,
   minBlocksForWrite: 1,
   safeModeThreshold: 0.999,

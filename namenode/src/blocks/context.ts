@@ -8,7 +8,7 @@ import { Digests } from './digests/digests.js';
 import { BlockMap } from './map/block-map.js';
 import { Replicas } from './map/replicas.js';
 import type { UnderConstruction } from './map/under-construction.js';
-import { DefaultPlacement, type PlacementPolicy } from './placement/index.js';
+import { PLACEMENT_POLICIES, type PlacementPolicy } from './placement/index.js';
 import { IncidentHistory } from './redundancy/incident-history.js';
 import { LowRedundancyBlocks } from './redundancy/low-redundancy-blocks.js';
 import { PendingReconstruction } from './redundancy/pending-reconstruction.js';
@@ -69,7 +69,8 @@ export class BlockContext {
     this.config = config;
     this.random = random;
     this.policyOf = policyOf;
-    this.placement = placement ?? new DefaultPlacement(this.topology, random.fork('placement'), config);
+    this.placement =
+      placement ?? new PLACEMENT_POLICIES[config.placementPolicy](this.topology, random.fork('placement'), config);
   }
 
   /**

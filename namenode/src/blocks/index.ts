@@ -8,7 +8,13 @@ export { DEFAULT_RACK } from './datanodes/datanode.js';
 export type { SlowReport } from './datanodes/slow-peer-tracker.js';
 export type { ReaderLocation, Topology } from './datanodes/topology.js';
 export type { DigestDispute } from './digests/digests.js';
-export type { PlacementPolicy, PlacementRequest } from './placement/index.js';
+export {
+  type PlacementOutcome,
+  type PlacementPolicy,
+  type PlacementRequest,
+  type PlacementScenario,
+  simulatePlacement,
+} from './placement/index.js';
 export type { BlockListing, ListedBlock, ListingRequest } from './queries/block-listing.js';
 export type { BlockInspection, InspectedReplica } from './queries/inspection.js';
 export { REPLICA_STATES, type ReplicaLocations, type Volume } from './queries/location-scan.js';

@@ -28,6 +28,7 @@ export { checkRequestSize } from './request-size.js';
 export { SnapshotDiffs } from './snapshots/snapshot-diffs.js';
 export { DelegationTokenAuthority } from './tokens/authority.js';
 export { TokenSigner } from './tokens/signer.js';
+export { BlockIdForecast } from './writes/block-id-forecast.js';
 export { markBad } from './writes/blocks.js';
 export { DatanodeWaits } from './writes/datanode-waits.js';
 export { blockRef, loggedBlock } from './writes/facts.js';

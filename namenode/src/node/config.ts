@@ -167,6 +167,7 @@ export function blockManagerConfig(config: Config): BlockManagerConfig {
     maxReportLeases: config.get(options.fullReportLeases),
     reportLeaseMs: config.get(options.fullReportLeaseMs),
     considerLoadFactor: config.get(options.considerLoad) ? config.get(options.considerLoadFactor) : 0,
+    placementPolicy: config.get(options.placementPolicy),
     preferLocalNode: config.get(options.preferLocalNode),
     safeModeThreshold: config.get(options.safemodeThreshold),
     safeModeMinReplication: config.get(options.safemodeReplicationMinimum) ?? config.get(options.replicationMinimum),

@@ -10,6 +10,7 @@ import type { BlockManager } from '../blocks/index.js';
 import {
   AccessTimes,
   type AuditLog,
+  BlockIdForecast,
   type BlockTokenSettings,
   BlockTokens,
   type Callers,
@@ -222,6 +223,7 @@ export class Services {
         leaseManager,
         waits,
         datanodeWaits,
+        blockIds: new BlockIdForecast(machine),
         accessTimes,
         hosts,
         lostIds,

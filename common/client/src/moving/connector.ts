@@ -103,6 +103,17 @@ export class NamenodeConnector {
     return (await this.ask('getBlocks', { datanode, ...request })).blocks.blocks;
   }
 
+  /** True if the namenode places blocks by a ring. It tells so with the blocks of any datanode. */
+  async usesRing(datanode: DatanodeIDProto): Promise<boolean> {
+    return (await this.ask('getBlocks', { datanode, size: 1, minBlockSize: 0 })).rfsRing === true;
+  }
+
+  /** Up to about `sizeBytes` of blocks whose replica on the datanode belongs on `rfsTarget`. Only under a ring. */
+  async misplacedOn(datanode: DatanodeIDProto, sizeBytes: number): Promise<BlocksWithLocationsProto['blocks']> {
+    return (await this.ask('getBlocks', { datanode, size: sizeBytes, minBlockSize: 0, rfsMisplaced: true })).blocks
+      .blocks;
+  }
+
   /** Resolves when the target has the replica. Throws FailureError or BlockPinned. */
   async replace(move: ReplicaMove, options: ReplaceOptions): Promise<void> {
     await replaceBlock({ dialer: this.dialer, clock: this.clock }, move, await this.moveToken(move.block), options);

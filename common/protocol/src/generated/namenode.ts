@@ -9,6 +9,7 @@ export interface GetBlocksRequestProto {
   minBlockSize?: number | undefined;
   timeInterval?: number | undefined;
   storageType?: StorageTypeProto | undefined;
+  rfsMisplaced?: boolean | undefined;
 }
 
 export function encodeGetBlocksRequestProto(w: ByteWriter, m: GetBlocksRequestProto): void {
@@ -31,6 +32,10 @@ export function encodeGetBlocksRequestProto(w: ByteWriter, m: GetBlocksRequestPr
     w.uint8(40);
     w.varint32(m.storageType);
   }
+  if (m.rfsMisplaced !== undefined) {
+    w.varint32(8008);
+    w.varint32(m.rfsMisplaced ? 1 : 0);
+  }
 }
 
 export function decodeGetBlocksRequestProto(r: ByteReader, end: number): GetBlocksRequestProto {
@@ -39,6 +44,7 @@ export function decodeGetBlocksRequestProto(r: ByteReader, end: number): GetBloc
   let $minBlockSize: number | undefined = 10485760;
   let $timeInterval: number | undefined = 0;
   let $storageType: StorageTypeProto | undefined;
+  let $rfsMisplaced: boolean | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -59,6 +65,9 @@ export function decodeGetBlocksRequestProto(r: ByteReader, end: number): GetBloc
         if (isStorageTypeProto(value)) $storageType = value;
         break;
       }
+      case 8008:
+        $rfsMisplaced = r.varint32() !== 0;
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -66,13 +75,14 @@ export function decodeGetBlocksRequestProto(r: ByteReader, end: number): GetBloc
   if (r.offset !== end) throw new MalformedBytes('GetBlocksRequestProto runs past its end');
   if ($datanode === undefined) throw new MalformedBytes('GetBlocksRequestProto without its required datanode');
   if ($size === undefined) throw new MalformedBytes('GetBlocksRequestProto without its required size');
-  return { datanode: $datanode, size: $size, minBlockSize: $minBlockSize, timeInterval: $timeInterval, storageType: $storageType };
+  return { datanode: $datanode, size: $size, minBlockSize: $minBlockSize, timeInterval: $timeInterval, storageType: $storageType, rfsMisplaced: $rfsMisplaced };
 }
 
 export const GetBlocksRequestProto: Codec<GetBlocksRequestProto> = { name: 'GetBlocksRequestProto', encode: encodeGetBlocksRequestProto, decode: decodeGetBlocksRequestProto };
 
 export interface GetBlocksResponseProto {
   blocks: BlocksWithLocationsProto;
+  rfsRing?: boolean | undefined;
 }
 
 export function encodeGetBlocksResponseProto(w: ByteWriter, m: GetBlocksResponseProto): void {
@@ -81,15 +91,23 @@ export function encodeGetBlocksResponseProto(w: ByteWriter, m: GetBlocksResponse
   at = w.beginDelimited();
     encodeBlocksWithLocationsProto(w, m.blocks);
     w.endDelimited(at);
+  if (m.rfsRing !== undefined) {
+    w.varint32(8008);
+    w.varint32(m.rfsRing ? 1 : 0);
+  }
 }
 
 export function decodeGetBlocksResponseProto(r: ByteReader, end: number): GetBlocksResponseProto {
   let $blocks: BlocksWithLocationsProto | undefined;
+  let $rfsRing: boolean | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
       case 10:
         $blocks = decodeBlocksWithLocationsProto(r, r.delimitedEnd());
+        break;
+      case 8008:
+        $rfsRing = r.varint32() !== 0;
         break;
       default:
         r.skipField(tag & 7);
@@ -97,7 +115,7 @@ export function decodeGetBlocksResponseProto(r: ByteReader, end: number): GetBlo
   }
   if (r.offset !== end) throw new MalformedBytes('GetBlocksResponseProto runs past its end');
   if ($blocks === undefined) throw new MalformedBytes('GetBlocksResponseProto without its required blocks');
-  return { blocks: $blocks };
+  return { blocks: $blocks, rfsRing: $rfsRing };
 }
 
 export const GetBlocksResponseProto: Codec<GetBlocksResponseProto> = { name: 'GetBlocksResponseProto', encode: encodeGetBlocksResponseProto, decode: decodeGetBlocksResponseProto };

@@ -153,6 +153,7 @@ export interface BlockWithLocationsProto {
   indices?: Uint8Array | undefined;
   dataBlockNum?: number | undefined;
   cellSize?: number | undefined;
+  rfsTarget?: string | undefined;
 }
 
 export function encodeBlockWithLocationsProto(w: ByteWriter, m: BlockWithLocationsProto): void {
@@ -185,6 +186,10 @@ export function encodeBlockWithLocationsProto(w: ByteWriter, m: BlockWithLocatio
     w.uint8(56);
     w.varint32(m.cellSize);
   }
+  if (m.rfsTarget !== undefined) {
+    w.varint32(8010);
+    w.string(m.rfsTarget);
+  }
 }
 
 export function decodeBlockWithLocationsProto(r: ByteReader, end: number): BlockWithLocationsProto {
@@ -195,6 +200,7 @@ export function decodeBlockWithLocationsProto(r: ByteReader, end: number): Block
   let $indices: Uint8Array | undefined;
   let $dataBlockNum: number | undefined;
   let $cellSize: number | undefined;
+  let $rfsTarget: string | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -229,13 +235,16 @@ export function decodeBlockWithLocationsProto(r: ByteReader, end: number): Block
       case 56:
         $cellSize = r.varint32();
         break;
+      case 8010:
+        $rfsTarget = r.utf8(r.varint32());
+        break;
       default:
         r.skipField(tag & 7);
     }
   }
   if (r.offset !== end) throw new MalformedBytes('BlockWithLocationsProto runs past its end');
   if ($block === undefined) throw new MalformedBytes('BlockWithLocationsProto without its required block');
-  return { block: $block, datanodeUuids: $datanodeUuids, storageUuids: $storageUuids, storageTypes: $storageTypes, indices: $indices, dataBlockNum: $dataBlockNum, cellSize: $cellSize };
+  return { block: $block, datanodeUuids: $datanodeUuids, storageUuids: $storageUuids, storageTypes: $storageTypes, indices: $indices, dataBlockNum: $dataBlockNum, cellSize: $cellSize, rfsTarget: $rfsTarget };
 }
 
 export const BlockWithLocationsProto: Codec<BlockWithLocationsProto> = { name: 'BlockWithLocationsProto', encode: encodeBlockWithLocationsProto, decode: decodeBlockWithLocationsProto };

@@ -21,6 +21,10 @@ export class SlowPeerTracker {
     this.byReporter.set(reporter, { times, untilMs });
   }
 
+  isSlow(nowMs: number): boolean {
+    return this.byReporter.size > 0 && this.reports(nowMs).length > 0;
+  }
+
   reports(nowMs: number): SlowReport[] {
     const reports: SlowReport[] = [];
     for (const [reporter, { times, untilMs }] of this.byReporter) {

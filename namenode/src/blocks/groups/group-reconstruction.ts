@@ -113,6 +113,7 @@ export class GroupReconstruction {
       .map(({ storage }) => storage)
       .filter((one, i, all) => one.datanode.alive && all.findIndex(({ datanode }) => datanode === one.datanode) === i);
     const request = {
+      blockId: map.idOf(slot),
       replicas: count,
       writer: undefined,
       chosen,

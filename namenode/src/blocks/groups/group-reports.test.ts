@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { BlockId } from '@rfs/base/ids';
 import { type GenerationStamp, type InodeId, LAST_RESERVED_BLOCK_ID } from '@rfs/base/ids';
 import { groupId } from '@rfs/protocol/erasure-coding';
 import { HOT } from '../../namespace/index.js';
@@ -149,7 +150,14 @@ test('the units of a new group are spread evenly over the racks', () => {
   ] as const) {
     const cluster = new TestCluster().start(datanodes, racks).lead();
     const request = { replicas: 9, striped: true, writer: undefined, chosen: [], excluded: [], favored: [] };
-    const rest = { blockSizeBytes: 1024, policy: HOT, newBlock: true, avoidLocalNode: false, avoidLocalRack: false };
+    const rest = {
+      blockSizeBytes: 1024,
+      policy: HOT,
+      blockId: 1 as BlockId,
+      newBlock: true,
+      avoidLocalNode: false,
+      avoidLocalRack: false,
+    };
     const used = cluster.blocks.chooseTargets({ ...request, ...rest }, cluster.nowMs).map(({ datanode }) => datanode);
     const perRack = [...new Set(used.map(({ rack }) => rack))].map((rack) => used.filter((one) => one.rack === rack));
     assert.deepEqual(perRack.map((all) => new Set(all).size).sort(), wanted);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { BlockId } from '@rfs/base/ids';
 import fc from 'fast-check';
 import { HOT } from '../../namespace/index.js';
 import { indexOf, TestCluster, uuid } from '../cluster.fixture.js';
@@ -17,6 +18,7 @@ function request(cluster: TestCluster, writer: number, change: Partial<Placement
     favored: [],
     blockSizeBytes: 128 * MB,
     policy: HOT,
+    blockId: 1 as BlockId,
     newBlock: true,
     avoidLocalNode: false,
     avoidLocalRack: false,

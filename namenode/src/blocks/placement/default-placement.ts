@@ -4,9 +4,9 @@ import type { Datanode, Storage } from '../datanodes/datanode.js';
 import type { ReaderLocation } from '../datanodes/topology.js';
 import { distance, rackDistance, type Topology } from '../datanodes/topology.js';
 import type { RandomSource } from '../types.js';
-import { chooseToDelete } from './delete-choice.js';
+import { chooseToDelete, stalestOrFullest } from './delete-choice.js';
 import { Exclusions } from './exclusions.js';
-import { PlacementAttempt } from './placement-attempt.js';
+import { PlacementAttempt, type PlacementWorld } from './placement-attempt.js';
 import type { DeleteRequest, PlacementPolicy, PlacementRequest } from './policy.js';
 
 /** HDFS allows this many missed heartbeats before it prefers to delete replicas on a stale datanode. */
@@ -19,14 +19,12 @@ const TOLERATED_HEARTBEATS = 4;
  */
 export class DefaultPlacement implements PlacementPolicy {
   private readonly topology: Topology;
-  private readonly random: RandomSource;
-  private readonly config: BlockManagerConfig;
   private readonly exclusions = new Exclusions();
+  protected readonly world: PlacementWorld;
 
   constructor(topology: Topology, random: RandomSource, config: BlockManagerConfig) {
     this.topology = topology;
-    this.random = random;
-    this.config = config;
+    this.world = { topology, random, config, exclusions: this.exclusions };
   }
 
   chooseTargets(request: PlacementRequest, nowMs: number): Storage[] {
@@ -48,7 +46,8 @@ export class DefaultPlacement implements PlacementPolicy {
   }
 
   chooseToDelete(request: DeleteRequest, nowMs: number): Storage[] {
-    return chooseToDelete(request, nowMs - this.config.heartbeatIntervalMs * TOLERATED_HEARTBEATS);
+    const silentSinceMs = nowMs - this.world.config.heartbeatIntervalMs * TOLERATED_HEARTBEATS;
+    return chooseToDelete(request, (deletable) => stalestOrFullest(deletable, silentSinceMs));
   }
 
   /** First tries to follow the request's flags. If that gives too few storages, tries again without them. */
@@ -70,14 +69,8 @@ export class DefaultPlacement implements PlacementPolicy {
     return this.attempt(request, replicas, perRack, nowMs);
   }
 
-  private attempt(request: PlacementRequest, replicas: number, perRack: number, nowMs: number): Storage[] {
-    const attempt = new PlacementAttempt(
-      { topology: this.topology, random: this.random, config: this.config, exclusions: this.exclusions },
-      request,
-      perRack,
-      nowMs,
-    );
-    return attempt.run(replicas);
+  protected attempt(request: PlacementRequest, replicas: number, perRack: number, nowMs: number): Storage[] {
+    return new PlacementAttempt(this.world, request, perRack, nowMs).run(replicas);
   }
 
   /** Sorts the storages so that each step goes to the nearest remaining one (getPipeline). */
@@ -120,7 +113,7 @@ function rackOf(storage: Storage | undefined): Datanode['rack'] | undefined {
 }
 
 /** How many replicas can be placed, and how many of them on one rack (getMaxNodesPerRack). */
-function rackLimit(topology: Topology, chosen: number, replicas: number): { replicas: number; perRack: number } {
+export function rackLimit(topology: Topology, chosen: number, replicas: number): { replicas: number; perRack: number } {
   const cluster = topology.datanodes.length;
   const total = Math.min(chosen + replicas, cluster);
   const placeable = total - chosen;

@@ -4,10 +4,13 @@ import type { DeleteRequest } from './policy.js';
 
 /**
  * Chooses replicas to delete. A rack only loses its last replica when the other racks also have only one. The order is:
- * the hint, if the number of racks stays the same; then stale datanodes; then the storage with the least space
+ * the hint, if the number of racks stays the same; then what `pick` chooses among the deletable ones of those that are left
  * (BlockPlacementPolicyDefault.chooseReplicasToDelete).
  */
-export function chooseToDelete(request: DeleteRequest, silentSinceMs: number): Storage[] {
+export function chooseToDelete(
+  request: DeleteRequest,
+  pick: (deletable: readonly Storage[], left: readonly Storage[]) => Storage | undefined,
+): Storage[] {
   const left = [...request.candidates];
   const types = [...request.excessTypes];
   const deleted: Storage[] = [];
@@ -17,7 +20,7 @@ export function chooseToDelete(request: DeleteRequest, silentSinceMs: number): S
     const choice =
       hinted !== undefined && types.includes(hinted.type) && keepsRacks(left, hinted, added)
         ? hinted
-        : pick(left, types, silentSinceMs);
+        : pick(deletable(left, types), left);
     hinted = undefined;
     if (choice === undefined) break;
     left.splice(left.indexOf(choice), 1);
@@ -31,7 +34,8 @@ function find(storages: readonly Storage[], datanode: Datanode): Storage | undef
   return storages.find((storage) => storage.datanode === datanode);
 }
 
-function onRack(storages: readonly Storage[], rack: Rack): number {
+/** How many of the storages are on the rack. */
+export function onRack(storages: readonly Storage[], rack: Rack): number {
   let count = 0;
   for (const storage of storages) if (storage.datanode.rack === rack) count++;
   return count;
@@ -42,15 +46,18 @@ function keepsRacks(left: readonly Storage[], hinted: Storage, added: Storage | 
   return added !== undefined && onRack(left, added.datanode.rack) === 1;
 }
 
-function pick(left: readonly Storage[], types: readonly StorageType[], silentSinceMs: number): Storage | undefined {
+function deletable(left: readonly Storage[], types: readonly StorageType[]): Storage[] {
   const racks = new Set(left.map((storage) => storage.datanode.rack));
   const shared = left.filter((storage) => onRack(left, storage.datanode.rack) > 1);
-  const set = racks.size === 2 && shared.length > 0 ? shared : left;
+  return (racks.size === 2 && shared.length > 0 ? shared : left).filter(({ type }) => types.includes(type));
+}
+
+/** HDFS's choice: the datanode that has been silent longest, if since `silentSinceMs`; else the storage with the least space. */
+export function stalestOrFullest(storages: readonly Storage[], silentSinceMs: number): Storage | undefined {
   let oldest: Storage | undefined;
   let oldestMs = silentSinceMs;
   let fullest: Storage | undefined;
-  for (const storage of set) {
-    if (!types.includes(storage.type)) continue;
+  for (const storage of storages) {
     if (storage.datanode.lastUpdateMs < oldestMs) {
       oldestMs = storage.datanode.lastUpdateMs;
       oldest = storage;

@@ -21,19 +21,22 @@ const QUICK_DRAWS = 8;
  * found.
  */
 export class PlacementAttempt {
-  private readonly world: PlacementWorld;
-  private readonly request: PlacementRequest;
+  protected readonly world: PlacementWorld;
+  protected readonly request: PlacementRequest;
   /** The most storages on one rack. */
-  private perRack: number;
+  protected perRack: number;
   private readonly nowMs: number;
   private readonly maxLoad: number;
   /** `request.chosen`, followed by the storages that this attempt adds. */
-  private readonly results: Storage[];
-  private types: StorageType[] = [];
+  protected readonly results: Storage[];
+  protected types: StorageType[] = [];
   private avoidStale: boolean;
   /** True when a datanode was refused because it is stale. */
   private refusedStale = false;
   private avoidBusy = true;
+  private avoidSlow = true;
+  /** True when a datanode was refused because others call it slow. */
+  private refusedSlow = false;
 
   constructor(world: PlacementWorld, request: PlacementRequest, perRack: number, nowMs: number) {
     this.world = world;
@@ -54,8 +57,7 @@ export class PlacementAttempt {
     this.types = this.typesLeft(wanted, unavailable);
     this.chooseFavored(wanted);
     for (;;) {
-      if (this.types.length > 0 && request.striped === true) this.acrossRacks(wanted);
-      else if (this.types.length > 0) this.inOrder(wanted);
+      if (this.types.length > 0) this.fill(wanted);
       if (this.results.length >= wanted) break;
       this.world.exclusions.rollBack(base);
       for (const storage of this.results) this.world.exclusions.add(storage.datanode);
@@ -65,16 +67,31 @@ export class PlacementAttempt {
         const before = unavailable.size;
         for (const type of this.types) unavailable.add(type);
         if (unavailable.size === before) {
-          if (!this.avoidBusy) break;
-          // HDFS would write fewer replicas in this case: with three idle datanodes, one with a single transfer is
-          // already far above the average.
-          this.avoidBusy = false;
+          if (!this.relax()) break;
           unavailable.clear();
         }
       }
       this.types = this.typesLeft(wanted, unavailable);
     }
     return this.results.slice(request.chosen.length);
+  }
+
+  /** Adds storages until there are `wanted`, or until no datanode fits. */
+  protected fill(wanted: number): void {
+    if (this.request.striped === true) this.acrossRacks(wanted);
+    else this.inOrder(wanted);
+  }
+
+  /**
+   * Accepts busy datanodes from now on, and the next time also slow ones. Returns false when both are accepted already.
+   * HDFS would write fewer replicas instead: with three idle datanodes, one with a single transfer is already far above
+   * the average.
+   */
+  private relax(): boolean {
+    if (this.avoidBusy) this.avoidBusy = false;
+    else if (this.avoidSlow && this.refusedSlow) this.avoidSlow = false;
+    else return false;
+    return true;
   }
 
   private typesLeft(wanted: number, unavailable: ReadonlySet<StorageType>): StorageType[] {
@@ -175,7 +192,7 @@ export class PlacementAttempt {
   }
 
   /** Uses a storage of the datanode if the datanode is good enough and the storage has space. */
-  private tryNode(datanode: Datanode, considerLoad: boolean): boolean {
+  protected tryNode(datanode: Datanode, considerLoad: boolean): boolean {
     if (!this.good(datanode, considerLoad)) return false;
     for (let i = 0; i < this.types.length; i++) {
       const storage = this.roomOn(datanode, this.types[i] as StorageType);
@@ -188,17 +205,21 @@ export class PlacementAttempt {
   }
 
   /**
-   * True if the datanode is in service, not stale and not too busy, and if its rack is not at its limit
+   * True if the datanode is in service, not stale, slow or too busy, and if its rack is not at its limit
    * (isGoodDatanode).
    */
   private good(datanode: Datanode, considerLoad: boolean): boolean {
     if (!datanode.inService) return false;
     if (this.avoidStale && this.refusesAsStale(datanode)) return false;
+    if (this.avoidSlow && datanode.slowPeers.isSlow(this.nowMs)) {
+      this.refusedSlow = true;
+      return false;
+    }
     if (considerLoad && this.avoidBusy && this.maxLoad > 0 && datanode.xceiverCount > this.maxLoad) return false;
     return this.rackHasRoom(datanode);
   }
 
-  private rackHasRoom(datanode: Datanode): boolean {
+  protected rackHasRoom(datanode: Datanode): boolean {
     let onRack = 1;
     for (const storage of this.results) if (storage.datanode.rack === datanode.rack) onRack++;
     return onRack <= this.perRack;

@@ -1,3 +1,4 @@
+import type { BlockId } from '@rfs/base/ids';
 import type { Redundancy } from '@rfs/protocol/erasure-coding';
 import type { StoragePolicy } from '../../namespace/index.js';
 import type { Datanode, Storage } from '../datanodes/datanode.js';
@@ -6,6 +7,8 @@ import type { StorageType } from '../types.js';
 
 /** A request to place replicas. */
 export interface PlacementRequest {
+  /** The block or block group. For a new one, this is the id that it will probably get. */
+  readonly blockId: BlockId;
   /** The number of storages that are wanted in addition to `chosen`. */
   readonly replicas: number;
   /** The location of the client, if it is known. For a host without a datanode only the rack counts. */
@@ -30,8 +33,20 @@ export interface PlacementRequest {
   readonly striped?: boolean;
 }
 
+/** The part of a request that has no writer, no hints and no replicas yet. */
+export const PLAIN_REQUEST = {
+  writer: undefined,
+  chosen: [],
+  excluded: [],
+  favored: [],
+  newBlock: false,
+  avoidLocalNode: false,
+  avoidLocalRack: false,
+} as const satisfies Partial<PlacementRequest>;
+
 /** A request to choose replicas of a block for deletion. */
 export interface DeleteRequest {
+  readonly blockId: BlockId;
   /** The good replicas on storages without stale contents. */
   readonly candidates: readonly Storage[];
   /** How many of them must stay. */
@@ -44,6 +59,18 @@ export interface DeleteRequest {
   readonly added: Datanode | undefined;
   /** The datanode whose replica should be deleted, because the replica was moved away from it. */
   readonly hint: Datanode | undefined;
+}
+
+/** A complete block or block group, and where it is now. */
+export interface PlacedBlock extends Pick<PlacementRequest, 'blockId' | 'blockSizeBytes' | 'policy'> {
+  readonly redundancy: Redundancy;
+  readonly storages: readonly Storage[];
+}
+
+/** A replica should move from one storage to another of the same type. */
+export interface ReplicaMove {
+  readonly source: Storage;
+  readonly target: Storage;
 }
 
 /**
@@ -59,4 +86,9 @@ export interface PlacementPolicy {
    */
   missingRacks(storages: readonly Storage[], redundancy: Redundancy): number;
   chooseToDelete(request: DeleteRequest, nowMs: number): Storage[];
+  /**
+   * The next move that brings a block closer to its position; undefined when there is none. Only a policy that gives each
+   * block a position has this method.
+   */
+  nextMove?(block: PlacedBlock, nowMs: number): ReplicaMove | undefined;
 }

@@ -8,6 +8,8 @@ import { BlockState, type StorageType } from '../types.js';
 
 /** The most blocks in one listing, whatever size was requested. So an answer stays well below the limit of a frame. */
 const MAX_BLOCKS = 50_000;
+/** The cost of finding a block's position on the ring, in slots for each datanode. */
+const RING_COST = 20;
 
 /** Selects blocks of a datanode (NamenodeProtocol.getBlocks). */
 export interface ListingRequest {
@@ -18,6 +20,8 @@ export interface ListingRequest {
   readonly minBlockBytes: number;
   /** Only replicas on storages of this type; undefined for all. */
   readonly type: StorageType | undefined;
+  /** Only replicas that the placement policy wants on another datanode. */
+  readonly misplaced?: boolean | undefined;
   /** Returns true for a block that was used recently. Such blocks are only listed when the others are not enough. */
   readonly isHot: (owner: InodeId) => boolean;
 }
@@ -32,6 +36,8 @@ export interface ListedBlock {
   readonly replicas: readonly UnitLocation[];
   /** The length of the datanode's own replica. */
   readonly replicaBytes: number;
+  /** In a listing of misplaced replicas: where the replica belongs. */
+  readonly target?: Datanode;
 }
 
 /**
@@ -50,6 +56,8 @@ export class BlockListing {
   /** The number of the datanode's replicas that were not found yet. */
   private unmet: number;
   private foundBytes = 0;
+  /** How many more slots this step may check. */
+  private budget = 0;
   private readonly hot: ListedBlock[] = [];
 
   constructor(context: BlockContext, request: ListingRequest) {
@@ -63,7 +71,7 @@ export class BlockListing {
   step(count: number): boolean {
     const { map } = this.context;
     const { highSlot } = map;
-    for (let i = 0; i < count; i++) {
+    for (this.budget = count; this.budget > 0; this.budget--) {
       if (this.passed >= highSlot || this.unmet <= 0 || this.isEnough()) return this.finish();
       this.visit((this.start + this.passed++) % highSlot);
     }
@@ -90,7 +98,7 @@ export class BlockListing {
     this.unmet--;
     if (map.stateOf(slot) !== BlockState.COMPLETE || map.lengthOf(slot) < this.request.minBlockBytes) return;
     if ((map.flagsAt(slot, ref) & NOT_GOOD) !== 0 || !this.isWanted(map.storageAt(slot, ref))) return;
-    const block = {
+    let block: ListedBlock = {
       id: map.idOf(slot),
       stamp: map.stampOf(slot),
       lengthBytes: map.lengthOf(slot),
@@ -98,8 +106,29 @@ export class BlockListing {
       replicas: this.usable(slot),
       replicaBytes: map.unitLength(slot, map.unitAt(slot, ref)),
     };
+    if (this.request.misplaced === true) {
+      const target = this.targetOf(slot, block);
+      if (target === undefined) return;
+      block = { ...block, target };
+    }
     if (this.request.isHot(map.inodeOf(slot))) this.hot.push(block);
     else this.add(block);
+  }
+
+  /** A block has one move at a time, so only the listing of one of its datanodes has it. */
+  private targetOf(slot: number, { id, policy, replicas, replicaBytes }: ListedBlock): Datanode | undefined {
+    const { map, placement, topology, policyOf, nowMs } = this.context;
+    if (replicaBytes === 0) return undefined;
+    this.budget -= RING_COST * topology.datanodes.length;
+    const block = {
+      blockId: id,
+      blockSizeBytes: replicaBytes,
+      policy: policyOf(map.inodeOf(slot)),
+      redundancy: policy ?? map.replicationOf(slot),
+      storages: replicas.map(({ storage }) => storage),
+    };
+    const move = placement.nextMove?.(block, nowMs);
+    return move?.source.datanode === this.request.datanode ? move.target.datanode : undefined;
   }
 
   /** The datanode's own replica of the block, or -1. */

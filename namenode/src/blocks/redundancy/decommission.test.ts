@@ -99,6 +99,7 @@ test('no new block is placed on a leaving datanode', () => {
     favored: [node(cluster, 2)],
     blockSizeBytes: 100,
     policy: { id: 7, name: 'HOT', types: [1], creationFallbacks: [], replicationFallbacks: [] },
+    blockId: 1 as BlockId,
     newBlock: true,
     avoidLocalNode: false,
     avoidLocalRack: false,

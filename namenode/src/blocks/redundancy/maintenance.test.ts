@@ -173,7 +173,7 @@ test('nothing new is written to a datanode under maintenance, and its space does
   const before = cluster.blocks.stats(cluster.nowMs).capacityBytes;
   maintain(cluster, 0);
   const request = { replicas: 3, writer: undefined, chosen: [], excluded: [], favored: [], blockSizeBytes: 100 };
-  const flags = { newBlock: true, avoidLocalNode: false, avoidLocalRack: false };
+  const flags = { blockId: 1 as BlockId, newBlock: true, avoidLocalNode: false, avoidLocalRack: false };
   const policy = { id: 7, name: 'HOT', types: [1], creationFallbacks: [], replicationFallbacks: [] } as const;
   const chosen = cluster.blocks.chooseTargets({ ...request, ...flags, policy }, cluster.nowMs);
   assert.deepEqual(chosen.map(({ datanode }) => indexOf(datanode)).sort(), [1, 2]);

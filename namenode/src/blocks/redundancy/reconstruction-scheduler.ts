@@ -158,6 +158,7 @@ export class ReconstructionScheduler {
       if (storage !== undefined) excluded.push(storage.datanode);
     }
     const request = {
+      blockId: map.idOf(slot),
       replicas: wanted,
       writer: { datanode: source, rackPath: source.rack.path },
       chosen: live,

@@ -220,7 +220,7 @@ export class RedundancyMonitor {
         expected,
         candidates.map((storage) => storage.type),
       );
-      const request = { candidates, keep: expected, excessTypes: types, added, hint };
+      const request = { blockId: map.idOf(slot), candidates, keep: expected, excessTypes: types, added, hint };
       for (const storage of placement.chooseToDelete(request, this.context.nowMs)) {
         orderDeletion(this.context, slot, map.find(slot, storage.index), storage.datanode);
       }

@@ -18,6 +18,7 @@ import { type BlockTokens, NO_TOKENS, type TokenSource } from '../block-tokens.j
 import { locatedBlock, locatedGroup } from '../convert/located-blocks.js';
 import type { Handler, Handlers } from '../handler.js';
 import { type ChangeDeps, nothing, verdict } from '../simple-change.js';
+import type { BlockIdForecast } from './block-id-forecast.js';
 import type { DatanodeWaits } from './datanode-waits.js';
 import {
   blockRef,
@@ -36,6 +37,7 @@ export interface BlockWriteDeps extends ChangeDeps, PlacementDeps {
   readonly blockTokens: BlockTokens;
   readonly waits: ReplicaWaits;
   readonly datanodeWaits: DatanodeWaits;
+  readonly blockIds: BlockIdForecast;
   readonly wakeBlocks: () => void;
   readonly poolId: () => string;
 }
@@ -76,7 +78,8 @@ const addBlock: Handler<'addBlock', BlockWriteDeps> = (deps, request, context, c
   const arrivedMs = deps.clock.monotonicMs();
   const allocate = (): void => {
     const file = fileForWriting(deps, caller, src, fileId);
-    const chosen = file === undefined ? [] : chooseForNewBlock(deps, src, file, request);
+    const chosen =
+      file === undefined ? [] : chooseForNewBlock(deps, src, file, deps.blockIds.next(file.redundancy), request);
     // A node that no longer leads must not refuse the call itself: the log sends it to the new leader.
     const refused = isFailure(chosen) && deps.proposer.leading ? chosen : undefined;
     if (refused !== undefined) {
@@ -95,7 +98,8 @@ const addBlock: Handler<'addBlock', BlockWriteDeps> = (deps, request, context, c
       minimal: deps.waits.minimal(candidates).map(loggedBlock),
     };
     const respond = (block: AllocatedBlock) => ({ block: allocatedMessage(deps, context, block) });
-    deps.proposer.propose(CommandKind.ADD_BLOCK, command, caller, context, new ReplyingSink(sink, respond));
+    const outcome = deps.blockIds.track(new ReplyingSink(sink, respond));
+    deps.proposer.propose(CommandKind.ADD_BLOCK, command, caller, context, outcome);
   };
   deps.waits.until(waitFor, allocate);
 };
@@ -224,7 +228,14 @@ const getAdditionalDatanode: Handler<'getAdditionalDatanode', BlockWriteDeps> = 
     })),
   );
   const excluded = knownDatanodes(blocks, request.excludes);
-  const storages = chooseAdditional(deps, file, existing, excluded, request.numAdditionalNodes);
+  const storages = chooseAdditional(
+    deps,
+    file,
+    blockRef(request.blk).id,
+    existing,
+    excluded,
+    request.numAdditionalNodes,
+  );
   // The caller can name any block here, and a token to copy it is as good as one to read it.
   const isOwn = request.blk.blockId === file.last?.id;
   const tokens = isOwn ? deps.blockTokens.source(context, AccessModeProto.COPY) : NO_TOKENS;

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
+import type { BlockId } from '@rfs/base/ids';
 import { TestDatanode } from '../../datanodes/datanode.fixture.js';
 import type { FileForWriting } from '../../namespace/index.js';
 import { SERVICE_CONFIG, TestGroup } from '../../node/group.fixture.js';
@@ -27,6 +28,7 @@ test('who gets no datanode for a new block is told why', () => {
     { machine: node.machine, blocks: node.blocks, clock: node.cluster.clock, config: SERVICE_CONFIG },
     '/f',
     file,
+    1 as BlockId,
     hints,
   );
   assert.ok(isFailure(refusal));

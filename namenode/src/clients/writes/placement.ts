@@ -1,5 +1,6 @@
 import type { Clock } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
+import type { BlockId } from '@rfs/base/ids';
 import { isStriped, widthOf } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import { AddBlockFlagProto as AddBlockFlag, type DatanodeInfoProto } from '@rfs/protocol/messages';
@@ -31,11 +32,13 @@ export function chooseForNewBlock(
   deps: PlacementDeps,
   path: string,
   file: FileForWriting,
+  blockId: BlockId,
   hints: PlacementHints,
 ): Storage[] | Failure {
   const { blocks, clock } = deps;
   const excluded = knownDatanodes(blocks, hints.excludeNodes);
   const request: PlacementRequest = {
+    blockId,
     replicas: widthOf(file.redundancy),
     striped: isStriped(file.redundancy),
     writer: hints.flags.includes(AddBlockFlag.IGNORE_CLIENT_LOCALITY)
@@ -79,6 +82,7 @@ export function chooseForNewBlock(
 export function chooseAdditional(
   deps: PlacementDeps,
   file: FileForWriting,
+  blockId: BlockId,
   existing: readonly Storage[],
   excluded: readonly Datanode[],
   count: number,
@@ -87,6 +91,7 @@ export function chooseAdditional(
   const machine = file.clientMachine;
   const added = blocks.chooseTargets(
     {
+      blockId,
       replicas: count,
       writer: machine === '' ? undefined : blocks.locate(machine, machine),
       chosen: existing,

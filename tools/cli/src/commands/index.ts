@@ -40,6 +40,10 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
     summary: 'move replicas from full datanodes to emptier ones',
     load: async () => (await import('./balancer/index.js')).balancer,
   },
+  placement: {
+    summary: 'compare the policies that place replicas, on a simulated cluster',
+    load: async () => (await import('./placement.js')).placement,
+  },
   haadmin: {
     summary: 'manage the group of namenodes: states, failover, status, members',
     load: async () => (await import('./haadmin/index.js')).haadmin,

@@ -17,6 +17,7 @@ Runs whole clusters in one process, with faults; the same seed does the same.
   --upgrades   the members are upgraded one by one; then there are no snapshots
   --zones      clients make encryption zones [as the seed says]
   --groups     most files are erasure-coded
+  --ring       blocks are placed by consistent hashing
   --starts N   instead of a cluster: N starts of one datanode's real store, with an operator who makes mistakes
   --bug NAME   look for the planted bugs whose names contain this; "all" for each
 `;
@@ -32,6 +33,7 @@ const { values } = parseArgs({
     upgrades: { type: 'boolean', default: false },
     zones: { type: 'boolean' },
     groups: { type: 'boolean' },
+    ring: { type: 'boolean' },
     starts: { type: 'string' },
     bug: { type: 'string' },
     help: { type: 'boolean', default: false },
@@ -58,6 +60,7 @@ function simulateAll(): void {
     ...(datanodes !== undefined && { datanodes: Number(datanodes) }),
     ...(values.upgrades && UPGRADES),
     ...(values.groups && { groups: true }),
+    ...(values.ring && { ring: true }),
     ...(values.zones && { zones: true }),
   };
   for (let seed = first; seed < first + runs; seed++) {
@@ -89,6 +92,7 @@ function again(seed: number): string {
     ...given.map((name) => `--${name} ${values[name]}`),
     ...(values.upgrades ? ['--upgrades'] : []),
     ...(values.groups ? ['--groups'] : []),
+    ...(values.ring ? ['--ring'] : []),
     ...(values.zones ? ['--zones'] : []),
   ].join(' ');
 }

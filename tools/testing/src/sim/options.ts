@@ -22,6 +22,8 @@ export interface SimOptions {
   readonly zones?: boolean;
   /** Most files are erasure-coded, with five units. Then there are no quotas in bytes. Not drawn from the seed. */
   readonly groups?: boolean;
+  /** Blocks are placed by consistent hashing. Not drawn from the seed. */
+  readonly ring?: boolean;
   /** Many files ask for more replicas than there are datanodes, so their blocks can never be repaired. */
   readonly unsatisfiable?: boolean;
   /** The members begin with an older release, and the operator installs the new one on one machine after another. */

@@ -16,7 +16,7 @@ export function testSeeds(first: number, last: number): void {
   for (let seed = first; seed <= last; seed++) test(`seed ${seed}`, () => void runsWell(seed, EVENTS));
 }
 
-/** The same for runs without datanodes, which have snapshots, and for runs with block groups or a rolling upgrade. */
+/** The same for runs without datanodes, which have snapshots, and for runs with block groups, the ring or a rolling upgrade. */
 export function testSeedsOfVariants(first: number, last: number): void {
   for (let seed = first; seed <= last; seed++) {
     test(`seed ${seed} with snapshots`, () => {
@@ -28,6 +28,11 @@ export function testSeedsOfVariants(first: number, last: number): void {
       const { violation, groups } = simulate({ seed, events: EVENTS, groups: true });
       assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --groups`);
       assert.ok(groups > 0);
+    });
+
+    test(`seed ${seed} with the ring`, () => {
+      const { violation } = simulate({ seed, events: EVENTS, ring: true });
+      assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --ring`);
     });
 
     test(`seed ${seed} with an upgrade`, () => {

@@ -42,7 +42,7 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
   ),
   group(
     'missing',
-    'rfs has only the default placement policy for replicas, and does not avoid slow datanodes or find slow disks.',
+    'rfs.namenode.placement.policy chooses the placement. New replicas always avoid slow datanodes; reads do not. Slow disks are not found.',
     `dfs.block.replicator.classname dfs.block.placement.ec.classname dfs.namenode.*block-placement-policy*
     dfs.namenode.block-placement.min-blocks-for.write dfs.namenode.redundancy.considerLoadBy*
     dfs.namenode.read.consider* dfs.namenode.avoid.read.slow.datanode dfs.namenode.upgrade.domain.factor

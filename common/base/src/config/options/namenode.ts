@@ -198,6 +198,12 @@ export const namenodeOptions = {
     default: '2.0',
     help: 'A datanode is too busy when it has this many times the average number of connections.',
   }),
+  placementPolicy: option({
+    key: 'rfs.namenode.placement.policy',
+    type: choice('default', 'ring'),
+    default: 'default',
+    help: "How datanodes are chosen for replicas: by HDFS's rule, or by consistent hashing. Use the same on all namenodes.",
+  }),
   preferLocalNode: option({
     key: 'dfs.namenode.block-placement-policy.default.prefer-local-node',
     type: boolean(),

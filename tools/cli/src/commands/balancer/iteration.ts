@@ -1,3 +1,4 @@
+import { pushAll } from '@rfs/base/collections';
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { BlockPinned } from '@rfs/client/moving';
@@ -11,6 +12,7 @@ import {
   match,
   type Node,
   type Policy,
+  ringSources,
   type SourceNode,
   sourceNodesOf,
 } from './planner/index.js';
@@ -78,6 +80,22 @@ export function plan(
   const sourceNodes = sourceNodesOf(match({ ...classes, over }));
   const bytesPlanned = sourceNodes.reduce((sum, sourceNode) => sum + sourceNode.leftBytes, 0);
   return { bytesLeft: classes.bytesLeft, bytesPlanned, sourceNodes, nodes };
+}
+
+/** Plans an iteration under a ring: the misplaced replicas move, up to `maxMovedBytes` from each datanode. */
+export async function planByRing(
+  reports: readonly DatanodeStorageReportProto[],
+  { takesPart, isSource, maxMovedBytes }: IterationOptions,
+  misplacedOn: (node: Node, bytes: number) => Promise<BlocksWithLocationsProto['blocks']>,
+): Promise<IterationPlan> {
+  const nodes = new Map(reports.map(nodeOf).map((node) => [node.uuid, node]));
+  const sourceNodes: SourceNode[] = [];
+  for (const node of nodes.values()) {
+    if (!takesPart(node) || !isSource(node)) continue;
+    pushAll(sourceNodes, ringSources(node, await misplacedOn(node, maxMovedBytes), nodes, takesPart));
+  }
+  const bytesPlanned = sourceNodes.reduce((sum, sourceNode) => sum + sourceNode.leftBytes, 0);
+  return { bytesLeft: bytesPlanned, bytesPlanned, sourceNodes, nodes };
 }
 
 function nodeOf({ datanodeInfo: info }: DatanodeStorageReportProto): Node {

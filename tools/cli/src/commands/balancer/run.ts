@@ -7,7 +7,14 @@ import type { ClientConfig } from '../../hadoop/index.js';
 import type { Terminal } from '../../terminal/index.js';
 import type { BalancerArgs } from './args.js';
 import { isNamed, type NodeSet } from './host-args.js';
-import { Iteration, type IterationEnv, type IterationOptions, type IterationPlan, plan } from './iteration.js';
+import {
+  Iteration,
+  type IterationEnv,
+  type IterationOptions,
+  type IterationPlan,
+  plan,
+  planByRing,
+} from './iteration.js';
 import type { Move, Node } from './planner/index.js';
 import { Progress } from './progress.js';
 import type { StatusName } from './statuses.js';
@@ -42,6 +49,7 @@ export class Balancer {
   private movedBytes = 0;
   private movedBlocks = 0;
   private idle = 0;
+  private usesRing: boolean | undefined;
 
   constructor(run: BalancerRun) {
     this.run = run;
@@ -74,7 +82,7 @@ export class Balancer {
     };
     const { cluster, args: words, stop } = this.run;
     try {
-      const planned = plan(await cluster.reports(), this.options, (items) => this.shuffle(items));
+      const planned = await this.plan();
       bytesLeftToMove = planned.bytesLeft;
       bytesBeingMoved = 0;
       if (stop.aborted) return ended('INTERRUPTED');
@@ -97,6 +105,14 @@ export class Balancer {
       this.printMessage(exitText(error));
       return ended('IO_EXCEPTION');
     }
+  }
+
+  private async plan(): Promise<IterationPlan> {
+    const { cluster } = this.run;
+    const reports = await cluster.reports();
+    if (reports[0] !== undefined) this.usesRing ??= await cluster.usesRing(reports[0].datanodeInfo.id);
+    if (!this.usesRing) return plan(reports, this.options, (items) => this.shuffle(items));
+    return planByRing(reports, this.options, (node, bytes) => cluster.misplacedOn(node.info.id, bytes));
   }
 
   private async carryOut(iteration: number, planned: IterationPlan): Promise<number> {

@@ -210,7 +210,8 @@ export class MemberMachine implements SimMember {
     if (directory !== this.imageDirectory)
       this.use(directory, installed === undefined ? new ImageStore() : readState(disk, directory));
     const store = this.image.image();
-    const blocks = new BlockManager(BLOCKS, this.random.fork('blocks'), undefined);
+    const placementPolicy = world.ring ? 'ring' : 'default';
+    const blocks = new BlockManager({ ...BLOCKS, placementPolicy }, this.random.fork('blocks'), undefined);
     const maxCachedDirectories = CACHED_DIRECTORIES[this.endpoint % CACHED_DIRECTORIES.length]!;
     const machine = new StateMachine(store, blocks.events, {
       maxCachedDirectories,

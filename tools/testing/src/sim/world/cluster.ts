@@ -58,6 +58,7 @@ export class SimCluster implements World {
   readonly leaving = new DatanodeAdmin(this);
   readonly bugHooks: BugHooks;
   readonly thinkMs: number;
+  readonly ring: boolean;
   readonly losesDisks: boolean;
   readonly files = new RecentFiles();
   readonly capturesOpenFiles: boolean;
@@ -74,6 +75,7 @@ export class SimCluster implements World {
     this.random = seededRandom(options.seed);
     this.bugHooks = bugHooks;
     this.thinkMs = options.thinkMs ?? 100;
+    this.ring = options.ring === true;
     this.network = new SimNetwork(this.scheduler, this.random.fork('network'));
     const shape = this.random.fork('shape');
     const count = options.voters ?? (shape.below(3) === 0 ? 5 : 3);

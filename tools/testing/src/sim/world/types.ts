@@ -58,6 +58,8 @@ export interface World {
   readonly files: RecentFiles;
   /** Limits for what clients do. */
   readonly capturesOpenFiles: boolean;
+  /** Blocks are placed by consistent hashing. */
+  readonly ring: boolean;
   readonly bounds: Bounds;
   /** Undefined in runs without encryption zones. */
   readonly kms: SimKms | undefined;

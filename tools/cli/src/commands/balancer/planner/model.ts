@@ -60,6 +60,8 @@ export interface Block {
   readonly locations: readonly Location[];
   /** For a unit: where the other units of its group are. */
   readonly siblings?: readonly Location[];
+  /** Under a ring: the datanode that the namenode has chosen for it. */
+  readonly target?: Node;
 }
 
 /** The move of one replica: the target copies it from the proxy, and then the source deletes its replica. */

@@ -119,6 +119,7 @@ export class Moves {
     if (this.moved.has(keyOf(block))) return false;
     if (block.locations.some(({ node }) => node === target.node)) return false;
     if (!block.locations.some(({ node }) => node === source.node)) return false;
+    if (block.target !== undefined) return block.target === target.node;
     if (block.siblings === undefined) return keepsRacks(block, source.node, target.node);
     return keepsSpread(block.siblings, source.node, target.node);
   }

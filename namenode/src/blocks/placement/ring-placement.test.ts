@@ -1,0 +1,113 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { BlockId } from '@rfs/base/ids';
+import { seededRandom } from '@rfs/base/system';
+import { HOT } from '../../namespace/index.js';
+import { indexOf, TestCluster, uuid } from '../cluster.fixture.js';
+import type { Datanode } from '../datanodes/datanode.js';
+import { StorageType } from '../types.js';
+import { PLAIN_REQUEST, type PlacementRequest } from './policy.js';
+import { simulatePlacement } from './simulation.js';
+
+const IDS = Array.from({ length: 40 }, (_, i) => i + 1);
+const ring = (): TestCluster => new TestCluster({ placementPolicy: 'ring' });
+const node = (cluster: TestCluster, i: number) => cluster.blocks.datanodes.get(uuid(i)) as Datanode;
+
+function targets(cluster: TestCluster, id: number, change: Partial<PlacementRequest> = {}): number[] {
+  const request = {
+    ...PLAIN_REQUEST,
+    blockId: id as BlockId,
+    replicas: 3,
+    blockSizeBytes: 100,
+    policy: HOT,
+    ...change,
+  };
+  const chosen = cluster.blocks.chooseTargets(request, cluster.nowMs);
+  return chosen.map(({ datanode }) => indexOf(datanode)).sort((a, b) => a - b);
+}
+
+function callSlow(cluster: TestCluster, i: number): void {
+  node(cluster, i).slowPeers.record('peer', { averageMs: 9, medianMs: 1, madMs: 1, limitMs: 5 }, cluster.nowMs + 10);
+}
+
+/** [block, source, target] of all misplaced replicas. */
+function misplaced(cluster: TestCluster): number[][] {
+  return cluster.blocks.datanodeReport('LIVE').flatMap((datanode) => {
+    const all = { sizeBytes: 1e9, minBlockBytes: 0, type: undefined, isHot: () => false };
+    const listing = cluster.blocks.list({ datanode, ...all, misplaced: true });
+    while (!listing.step(1000));
+    return listing.blocks.map(({ id, target }) => [id, indexOf(datanode), indexOf(target as Datanode)]);
+  });
+}
+
+test('the position depends on the id and not on the writer, and uses the racks evenly', () => {
+  const cluster = ring().start(12, 3);
+  for (const id of IDS) {
+    const position = targets(cluster, id);
+    assert.deepEqual(position.map((i) => i % 3).sort(), [0, 1, 2]);
+    assert.deepEqual(targets(cluster, id, { writer: cluster.blocks.locate('10.0.0.5', 'x') }), position);
+    const units = targets(cluster, id, { replicas: 9, striped: true });
+    assert.deepEqual(units.map((i) => i % 3).sort(), [0, 0, 0, 1, 1, 1, 2, 2, 2]);
+  }
+});
+
+test('excluded, full, stale and decommissioning datanodes and other storage types are passed over', () => {
+  const cluster = new TestCluster({ placementPolicy: 'ring', avoidStaleForWrite: true });
+  cluster.types.set(0, StorageType.ARCHIVE);
+  cluster.start(8).heartbeat(1, 0);
+  node(cluster, 2).lastUpdateMs -= 60_000;
+  cluster.blocks.setDecommissioning(node(cluster, 3), true, cluster.nowMs);
+  for (const id of IDS) assert.deepEqual(targets(cluster, id, { excluded: [node(cluster, 4)] }), [5, 6, 7]);
+});
+
+for (const placementPolicy of ['default', 'ring'] as const) {
+  test(`${placementPolicy}: a slow datanode gets a block only if there are no others, until the report expires`, () => {
+    const cluster = new TestCluster({ placementPolicy }).start(4);
+    callSlow(cluster, 0);
+    const writer = cluster.blocks.locate('10.0.0.0', 'x');
+    for (const id of IDS) assert.deepEqual(targets(cluster, id, { writer }), [1, 2, 3]);
+    assert.deepEqual(targets(cluster, 1, { replicas: 4 }), [0, 1, 2, 3]);
+    cluster.nowMs += 10;
+    assert.ok(IDS.some((id) => targets(cluster, id, { writer }).includes(0)));
+  });
+}
+
+test('re-replication and the deletion of excess replicas lead to the position', () => {
+  for (const id of IDS.slice(0, 10)) {
+    const [few, many] = [ring().start(6, 2).lead(), ring().start(6, 2).lead()];
+    const position = targets(few, id);
+    few.write(id, 3, position[0] as number);
+    few.advance(3000);
+    const copies = node(few, position[0] as number).transfers.flatMap((transfer) => transfer.targets);
+    assert.deepEqual(copies.map(({ datanode }) => indexOf(datanode)).sort(), position.slice(1));
+    many.write(id, 3, 0, 1, 2, 3, 4, 5);
+    const kept = [0, 1, 2, 3, 4, 5].filter((i) => !many.heartbeat(i).length);
+    assert.deepEqual(kept, position);
+  }
+});
+
+test('only the replicas that belong on a new datanode are misplaced, and a slow or full holder keeps its own', () => {
+  const cluster = ring().start(5).lead();
+  for (const id of IDS) cluster.write(id, 3, ...targets(cluster, id));
+  callSlow(cluster, 0);
+  cluster.heartbeat(1, 0);
+  assert.deepEqual(misplaced(cluster), []);
+  cluster.blocks.topology.setTable(new Map([['10.0.0.5', '/r0']]));
+  cluster.register(5);
+  cluster.heartbeat(5);
+  const grown = ring().start(6);
+  const expected = IDS.filter((id) => targets(grown, id).includes(5)).map((id) => {
+    return [id, cluster.where(id).find((i) => !targets(grown, id).includes(i)), 5];
+  });
+  assert.ok(expected.length > 10);
+  assert.deepEqual(misplaced(cluster).sort(), expected.sort());
+});
+
+test('the ring fills datanodes by their capacity, and a join moves about the share of the new one', () => {
+  const scenario = { datanodes: 24, racks: 3, capacities: [1, 2], blocks: 5000 };
+  const { fill, join } = simulatePlacement('ring', scenario, seededRandom(1));
+  assert.ok(fill.min > 0.8 && fill.max < 1.2, JSON.stringify(fill));
+  assert.ok(Math.abs(join.movedShare / join.capacityShare - 1) < 0.25, JSON.stringify(join));
+  assert.equal(join.movedElsewhereShare, 0);
+  assert.ok(simulatePlacement('default', scenario, seededRandom(1)).fill.max > 1.4);
+});

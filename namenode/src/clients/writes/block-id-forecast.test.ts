@@ -1,0 +1,20 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { LogIndex } from '@rfs/base/ids';
+import { failure } from '@rfs/protocol/exceptions';
+import { BlockIdForecast } from './block-id-forecast.js';
+
+test('the forecast counts the allocations under way, and is right again after one has failed', () => {
+  const state = { lastBlockId: 100 };
+  const forecast = new BlockIdForecast({ state });
+  const outcomes: string[] = [];
+  const sink = { applied: () => void outcomes.push('applied'), refused: () => void outcomes.push('refused') };
+  const [first, second] = [forecast.track(sink), forecast.track(sink)];
+  assert.equal(forecast.next(3), 103);
+  state.lastBlockId++;
+  first.applied(true, 1 as LogIndex);
+  assert.equal(forecast.next(3), 103);
+  second.refused(failure('IOException', 'no'));
+  assert.equal(forecast.next(3), 102);
+  assert.deepEqual(outcomes, ['applied', 'refused']);
+});

@@ -1,0 +1,39 @@
+import { type BlockId, LAST_RESERVED_BLOCK_ID } from '@rfs/base/ids';
+import { groupId, isStriped, type Redundancy } from '@rfs/protocol/erasure-coding';
+import type { ProposalSink } from '../../consensus/replicator/index.js';
+
+/**
+ * Predicts the id of a new block, because its targets are chosen before the log gives out the id. The log counts up, so
+ * the id follows those of the allocations that are proposed and not yet applied. The prediction is wrong if one of these
+ * fails or is a retry, or if a truncate takes an id in between. Only placement uses it, so such a block is only
+ * misplaced. An error does not outlast the allocations that were under way with it.
+ */
+export class BlockIdForecast {
+  private readonly machine: { readonly state: { readonly lastBlockId: number } };
+  private proposed = 0;
+
+  constructor(machine: BlockIdForecast['machine']) {
+    this.machine = machine;
+  }
+
+  /** The id that the next proposed allocation will probably get. */
+  next(redundancy: Redundancy): BlockId {
+    const id = this.machine.state.lastBlockId + this.proposed + 1;
+    return isStriped(redundancy) ? groupId(id - LAST_RESERVED_BLOCK_ID) : (id as BlockId);
+  }
+
+  /** Counts an allocation until the returned sink gets its outcome, which goes on to `sink`. */
+  track(sink: ProposalSink): ProposalSink {
+    this.proposed++;
+    return {
+      applied: (result, index) => {
+        this.proposed--;
+        sink.applied(result, index);
+      },
+      refused: (failure) => {
+        this.proposed--;
+        sink.refused(failure);
+      },
+    };
+  }
+}
