@@ -9,5 +9,7 @@ export {
 } from './lmdb.js';
 export { makeLmdbStore } from './make-store.js';
 export { MemoryStore } from './memory.js';
+export type { RangeRequest, RangeResult, ReadRequest, ReadResult, RemoteEngine, Row, Write } from './remote/engine.js';
+export { MemoryEngine } from './remote/memory-engine.js';
 export { readRowsFile, writeRowsFile } from './rows-file.js';
 export { warmUp } from './warm-up.js';
