@@ -71,8 +71,8 @@ export class DiskBalancer {
       this.part = (this.part + 1) % store.finalizedParts;
       for (const blockId of blockIds) {
         const view = store.view(blockId);
-        const target =
-          view?.state === 'FINALIZED' ? targetFor(view, store.volumes, this.settings.threshold) : undefined;
+        if (view?.state !== 'FINALIZED' || view.volume.savings.isShared(blockId)) continue;
+        const target = targetFor(view, store.volumes, this.settings.threshold);
         if (target === undefined) continue;
         if (!(await this.move(blockId, target))) errors++;
         if (errors === MAX_ERRORS || !this.goesOn) break;

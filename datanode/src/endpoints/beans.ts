@@ -114,6 +114,8 @@ function datasetState(source: BeanSource) {
     Capacity: total((volume) => volume.capacityBytes),
     DfsUsed: total((volume) => volume.usedBytes),
     Remaining: total((volume) => volume.availableBytes),
+    RfsCompressionSavedBytes: total((volume) => volume.savings.compressionBytes),
+    RfsSharingSavedBytes: total((volume) => volume.savings.sharingBytes),
     NumFailedVolumes: failed?.failedStorageLocations.length ?? 0,
     LastVolumeFailureDate: failed?.lastVolumeFailureDate ?? 0,
     EstimatedCapacityLostTotal: failed?.estimatedCapacityLostTotal ?? 0,

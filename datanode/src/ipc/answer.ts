@@ -22,7 +22,11 @@ function refusalOf(error: Error): Failure {
 
 /** The replicas. Throws while they are not known yet; the client then retries (DataNode.checkReadAccess). */
 export function readyStore(node: IpcNode): ReplicaStore {
-  const store = node.store();
-  if (store !== null) return store;
+  return ready(node.store());
+}
+
+/** The same for a part that exists only together with the replicas. */
+export function ready<Part>(part: Part | null): Part {
+  if (part !== null) return part;
   throw new FailureError(failure('RetriableException', 'Datanode not registered. Try again later.'));
 }

@@ -7,10 +7,11 @@ import {
   type RfsReplicaTrashResponseProto,
 } from '@rfs/protocol/messages';
 import { type ProtocolTable, protocols, type RpcCall } from '@rfs/protocol/rpc';
+import { describeReplicas } from '../reduction/index.js';
 import { SOFTWARE_VERSION } from '../reports/index.js';
 import { blockText, type FoundReplica, type ReplicaStore, restoreTrash } from '../store/index.js';
 import { blockFromProto, storageTypeToProto } from '../transfer/index.js';
-import { answer, readyStore } from './answer.js';
+import { answer, ready, readyStore } from './answer.js';
 import { privileged } from './guard.js';
 import type { IpcNode } from './ipc-node.js';
 import { Reconfiguration } from './reconfiguration.js';
@@ -54,6 +55,16 @@ export function addClientDatanodeProtocol(table: ProtocolTable, node: IpcNode): 
     rfsGetReplicaTrash: (call) => void answer(call, async () => trashReport(readyStore(node), 0)),
     rfsRestoreReplicaTrash: (call) =>
       void answer(call, async () => trashReport(readyStore(node), await restoreTrash(readyStore(node)))),
+    rfsDescribeReplicas: (call, { blocks }) =>
+      void answer(call, async () => ({
+        replicas: await describeReplicas(readyStore(node), blocks.map(blockFromProto)),
+      })),
+    rfsSetCodec: (call, { block, codec }) =>
+      void answer(call, async () => ({ outcome: await ready(node.rewriter()).setCodec(blockFromProto(block), codec) })),
+    rfsShareReplica: (call, { block, source }) =>
+      void answer(call, async () => ({
+        outcome: await ready(node.rewriter()).share(blockFromProto(block), blockFromProto(source)),
+      })),
     listReconfigurableProperties: (call) => call.reply({ name: [...Reconfiguration.properties] }),
     getReconfigurationStatus: (call) => call.reply(node.settings.status),
     startReconfiguration: (call) => {

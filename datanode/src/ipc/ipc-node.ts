@@ -1,4 +1,5 @@
 import type { ServicePolicy } from '@rfs/protocol/users';
+import type { Rewriter } from '../reduction/index.js';
 import type { ReplicaStore } from '../store/index.js';
 import type { AccessControl } from '../transfer/index.js';
 import type { Reconfiguration } from './reconfiguration.js';
@@ -7,6 +8,8 @@ import type { Reconfiguration } from './reconfiguration.js';
 export interface IpcNode {
   /** The replicas; null until a namenode has told which namespace it serves. */
   store(): ReplicaStore | null;
+  /** Null as long as {@link store} is. */
+  rewriter(): Rewriter | null;
   /** Decides who may ask about which block. */
   readonly access: AccessControl;
   /** Decides who may give orders to the datanode. */

@@ -4,6 +4,7 @@ import { superuserRefusal } from '@rfs/protocol/exceptions';
 import type { DatanodeIDProto } from '@rfs/protocol/messages';
 import { ClientIdentity, ProtocolTable, protocols, ReconnectingRpcClient, RpcServer } from '@rfs/protocol/rpc';
 import type { ServicePolicy } from '@rfs/protocol/users';
+import { Rewriter } from '../reduction/index.js';
 import { Fixture } from '../store/store.fixture.js';
 import { testAccess } from '../transfer/access.fixture.js';
 import { addClientDatanodeProtocol, addInterDatanodeProtocol, Reconfiguration } from './index.js';
@@ -83,7 +84,9 @@ export class IpcFixture {
 
   private listen(): Promise<void> {
     const table = new ProtocolTable();
+    const rewriter = new Rewriter(this.replicas.store, Number.POSITIVE_INFINITY, () => undefined);
     const node = {
+      rewriter: () => rewriter,
       store: () => (this.registered ? this.replicas.store : null),
       access: testAccess({}, systemClock, () => undefined),
       superusers: gateFor(USER),

@@ -2,6 +2,7 @@ import type { Clock, Random } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { DatanodeCommandProto, RecoveringBlockProto } from '@rfs/protocol/messages';
 import { DiskBalancer, type DiskBalancerSettings } from '../disk-balancer/index.js';
+import { Rewriter } from '../reduction/index.js';
 import { AsyncDeleter, type BlockPoolService, CommandProcessor } from '../reports/index.js';
 import { Scanners, type ScanSettings } from '../scanner/index.js';
 import {
@@ -38,6 +39,8 @@ export interface BlockPoolOptions {
   >;
   readonly scan: ScanSettings;
   readonly reconstruction: ReconstructionSettings;
+  /** The limit for compressing and sharing replicas. */
+  readonly rewriteBytesPerSecond: number;
   /** How long replicas stay in the trash. */
   readonly trashIntervalMs: number;
   readonly recover: (order: RecoveringBlockProto, store: ReplicaStore) => Promise<void>;
@@ -51,6 +54,7 @@ export class BlockPool {
   readonly deletions: AsyncDeleter;
   readonly scanners: Scanners;
   readonly diskBalancer: DiskBalancer;
+  readonly rewriter: Rewriter;
   private readonly namespace: NamespaceIdentity;
   private readonly options: BlockPoolOptions;
   readonly reconstructions: ReconstructionWorker;
@@ -80,6 +84,7 @@ export class BlockPool {
     this.trashEmptier.start();
     this.diskBalancer = new DiskBalancer(service, options.diskBalancer);
     this.diskBalancer.start();
+    this.rewriter = new Rewriter(store, options.rewriteBytesPerSecond, service.suspect);
     this.reconstructions = new ReconstructionWorker(service, options.reconstruction);
     this.commands = new CommandProcessor({
       service,
@@ -127,6 +132,7 @@ export class BlockPool {
       log.warn('a replica is damaged', { block: blockText(block), directory: volume.directory });
       store.revokeFiles(block.blockId);
       events.reportBad(block, volume);
+      scanners.suspectSharers(block, volume);
     };
     const reportRemoteBad: TransferService['reportRemoteBad'] = (block, holder) => {
       log.warn('another datanode sent a damaged copy', { block: blockText(block), datanode: holder.id.datanodeUuid });
@@ -134,7 +140,7 @@ export class BlockPool {
     };
     const { random, scan: settings } = options;
     const verified: BlockPoolService['verified'] = (block, volume, digest) => events.verified(block, volume, digest);
-    const scanners = new Scanners({ store, clock, random, log, settings, reportBad, verified });
+    const scanners: Scanners = new Scanners({ store, clock, random, log, settings, reportBad, verified });
     log.info('opened the replicas', {
       pool: namespace.blockPoolId,
       replicas: store.finalizedCount,
@@ -168,6 +174,7 @@ export class BlockPool {
 
   async close(): Promise<void> {
     await this.diskBalancer.stop();
+    await this.rewriter.stop();
     this.deletions.clear();
     this.reconstructions.stop();
     this.service.units.close();

@@ -28,6 +28,16 @@ export function publishVolumeMetrics(
     sum((volume) => volume.usedBytes),
   );
   metrics.measure(
+    'rfs_datanode_compression_saved_bytes',
+    'Space that compressed replicas save.',
+    sum((volume) => volume.savings.compressionBytes),
+  );
+  metrics.measure(
+    'rfs_datanode_sharing_saved_bytes',
+    'Space that replicas save because they share their data with others.',
+    sum((volume) => volume.savings.sharingBytes),
+  );
+  metrics.measure(
     'rfs_datanode_available_bytes',
     'Space available for new replicas.',
     sum((volume) => volume.availableBytes),

@@ -177,6 +177,7 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
         },
         scan: scanSettings(config),
         reconstruction: reconstructionSettings(config),
+        rewriteBytesPerSecond: config.get(options.rewriteBandwidth),
         trashIntervalMs: config.get(options.trashIntervalMs),
         recover: recoverWith({ datanodeUuid, namenodes, remote, log }),
         fatal: env.fatal,
@@ -221,6 +222,7 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
   const ipcNode: IpcNode = {
     access,
     store,
+    rewriter: () => pool?.rewriter ?? null,
     superusers: superuserPolicy(groups, superusers),
     datanodes: datanodePolicy(
       groups,

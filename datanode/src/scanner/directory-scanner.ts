@@ -125,7 +125,8 @@ export class DirectoryScanner {
     if (view === null || view.volume !== volume) return true;
     if (view.state !== 'FINALIZED') return false;
     const { data, meta } = store.pathsAt(volume, blockId, view.generationStamp);
-    if ((await store.files.sizeBytes(data)) !== view.lengthBytes) return true;
+    const sizeBytes = volume.savings.fileOf(blockId)?.sizeBytes ?? view.lengthBytes;
+    if ((await store.files.sizeBytes(data)) !== sizeBytes) return true;
     return (await store.files.sizeBytes(meta)) === null;
   }
 }

@@ -4,7 +4,9 @@ import type { Logger } from '@rfs/base/log';
 import {
   announce,
   type Block,
+  type DataFile,
   dropDuplicate,
+  inspectData,
   invalidate,
   type ReplicaStore,
   type ReplicaView,
@@ -56,40 +58,37 @@ export class Reconciler {
     const { store } = this.options;
     if (volume.failure !== null || store.openReplica(blockId) !== undefined) return null;
     const view = store.view(blockId);
-    const paths = store.pathsAt(volume, blockId, stamp ?? (0 as GenerationStamp));
-    const lengthBytes = await store.files.sizeBytes(paths.data);
-    if (lengthBytes === null) {
+    const paths = store.pathsAt(volume, blockId, stamp ?? view?.generationStamp ?? (0 as GenerationStamp));
+    const file = await inspectData(store.files, paths);
+    if (file === null) {
       // Checksums without data are useless. If the replica is in memory, they are removed together with it.
       if (stamp !== null && (view?.volume !== volume || view.generationStamp !== stamp)) await this.remove(paths.meta);
       if (view?.volume !== volume) return null;
       await checkThere(store, volume);
       return view;
     }
-    if (view === null) await this.adopt(volume, blockId, stamp, lengthBytes);
-    else if (view.volume === volume) await this.compare(view, stamp, lengthBytes);
-    else await this.chooseOne(view, volume, stamp, lengthBytes);
+    if (view === null) await this.adopt(volume, blockId, stamp, file);
+    else if (view.volume === volume) await this.compare(view, stamp, file);
+    else await this.chooseOne(view, volume, stamp, file);
     return null;
   }
 
-  private async adopt(
-    volume: Volume,
-    blockId: BlockId,
-    stamp: GenerationStamp | null,
-    lengthBytes: number,
-  ): Promise<void> {
+  private async adopt(volume: Volume, blockId: BlockId, stamp: GenerationStamp | null, file: DataFile): Promise<void> {
     const { store, counters, suspect } = this.options;
     this.warn('a replica on disk was not known', volume, blockId);
     counters.found++;
     // Without checksums it gets HDFS's oldest generation stamp, which no namenode accepts as a good replica.
-    store.adopt(volume, blockId, stamp ?? (0 as GenerationStamp), lengthBytes);
+    store.adopt(volume, blockId, stamp ?? (0 as GenerationStamp), file.lengthBytes, file);
     const view = store.view(blockId)!;
     await announce(store, view, null, '');
     suspect(blockOf(store, view), volume);
   }
 
-  private async compare(view: ReplicaView, stamp: GenerationStamp | null, lengthBytes: number): Promise<void> {
+  private async compare(view: ReplicaView, stamp: GenerationStamp | null, file: DataFile): Promise<void> {
     const { store, counters, reportBad, suspect } = this.options;
     const { blockId, volume } = view;
+    const { lengthBytes } = file;
+    volume.savings.set(blockId, file);
     const meta = store.pathsAt(volume, blockId, view.generationStamp).meta;
     const hasSums = (await store.files.sizeBytes(meta)) !== null;
     if (!hasSums && stamp !== null && stamp !== view.generationStamp) {
@@ -121,7 +120,7 @@ export class Reconciler {
     view: ReplicaView,
     volume: Volume,
     stamp: GenerationStamp | null,
-    lengthBytes: number,
+    file: DataFile,
   ): Promise<void> {
     const { store } = this.options;
     const { blockId } = view;
@@ -129,7 +128,7 @@ export class Reconciler {
     const inMemory = { ...view, isFinalized: true };
     const known = await store.files.sizeBytes(store.pathsAt(view.volume, blockId, view.generationStamp).data);
     const better =
-      stamp !== null && (known === null || (stamp - view.generationStamp || lengthBytes - view.lengthBytes) > 0);
+      stamp !== null && (known === null || (stamp - view.generationStamp || file.lengthBytes - view.lengthBytes) > 0);
     this.warn('two volumes have a replica of the same block', volume, blockId, {
       other: view.volume.directory,
       better,
@@ -141,7 +140,7 @@ export class Reconciler {
     store.forget(view);
     await dropDuplicate(store, inMemory, found);
     store.events.deleted(blockId, view.generationStamp, view.volume);
-    await this.adopt(volume, blockId, stamp, lengthBytes);
+    await this.adopt(volume, blockId, stamp, file);
   }
 
   private async remove(path: string): Promise<void> {

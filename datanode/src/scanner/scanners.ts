@@ -94,6 +94,14 @@ export class Scanners {
     this.volumes.get(volume)?.suspect(block);
   }
 
+  /** The replica is damaged. So are those that share its data file, unless the damage is in its checksums. */
+  suspectSharers({ poolId, blockId }: Block, volume: Volume): void {
+    for (const other of volume.savings.sharers(blockId)) {
+      const view = this.store.view(other);
+      if (view !== null && other !== blockId) this.suspect({ ...view, poolId }, volume);
+    }
+  }
+
   /** A reader did not find a file of the replica. Compares memory and disk. */
   filesMissing(blockId: BlockId, volume: Volume): void {
     this.reconciler.check(volume, blockId, null).catch((error) => this.store.diskError(volume, error));

@@ -22,7 +22,7 @@ export type Verdict =
  * @throws the disk's error
  */
 export async function verifyReplica(
-  replica: ReadableReplica,
+  replica: Pick<ReadableReplica, 'data' | 'meta' | 'format' | 'endBytes'>,
   recorded: Uint8Array | null,
   spend: (bytes: number) => Promise<boolean>,
 ): Promise<Verdict> {

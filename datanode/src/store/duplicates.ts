@@ -2,6 +2,7 @@ import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { dropDuplicate, type StoredReplica } from './deleting/deletion.js';
 import { spaceOf } from './disk/space.js';
 import type { OpenReplica } from './open-replica.js';
+import type { DataFile } from './reduction/data-file.js';
 import type { ReplicaStore, ReplicaView } from './replica-store.js';
 import type { Volume } from './volumes/volume.js';
 
@@ -11,6 +12,7 @@ export interface FinalizedReplica {
   readonly generationStamp: GenerationStamp;
   readonly lengthBytes: number;
   readonly volume: Volume;
+  readonly file: DataFile | undefined;
 }
 
 /**
@@ -33,7 +35,7 @@ export async function resolveDuplicateReplicas(
       continue;
     }
     if (other !== null) store.forget(other);
-    store.adopt(volume, blockId, generationStamp, lengthBytes);
+    store.adopt(volume, blockId, generationStamp, lengthBytes, found.file);
     if (other !== null) await dropDuplicate(store, storedOf(other), stored);
   }
   for (const replica of unfinished) await settleUnfinished(store, replica, store.view(replica.blockId));
@@ -47,7 +49,7 @@ async function settleUnfinished(store: ReplicaStore, replica: OpenReplica, other
   }
   const isFinalized = other.state === 'FINALIZED';
   if (isFinalized ? found.generationStamp <= other.generationStamp : !isNewer(found, other)) {
-    replica.volume.usedBytes -= spaceOf(found.lengthBytes);
+    replica.volume.plainBytes -= spaceOf(found.lengthBytes);
     await dropDuplicate(store, storedOf(replica), storedOf(other));
     return;
   }

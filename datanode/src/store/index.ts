@@ -29,7 +29,19 @@ export { nodeFiles } from './disk/node-files.js';
 export { QueuedFiles } from './disk/queued-files.js';
 export { OpenReplica, type ReplicaOwner, type ReplicaState, settledState } from './open-replica.js';
 export { openStore } from './open-store.js';
-export { isPinned, pinReplica } from './pinning.js';
+export { isPinned, isShared, pinReplica } from './pinning.js';
+export { type ReadContent, writeCompressed } from './reduction/compressed-file.js';
+export {
+  type DataFile,
+  inspectData,
+  PIECE_BYTES,
+  readerOf,
+  withContent,
+  withFile,
+  writePlain,
+} from './reduction/data-file.js';
+export { countData, replaceData } from './reduction/replace-data.js';
+export { closeFiles, openFiles } from './replica-files.js';
 export type { FoundReplica } from './replica-map.js';
 export {
   type LastChunk,
@@ -39,7 +51,7 @@ export {
 export type { ReplicaEvents, ReplicaStore, ReplicaView } from './replica-store.js';
 export { replicasOf } from './scan.js';
 export { changeVolumes, type VolumeChanges } from './volumes/change-volumes.js';
-export { moveToVolume, type VolumeMove } from './volumes/move-volume.js';
+export { copyChecksums, moveToVolume, settleMove, type VolumeMove } from './volumes/move-volume.js';
 export { type NamespaceIdentity, StorageDirectories } from './volumes/storage-directories.js';
 export type { StorageType, Volume, VolumeLocation } from './volumes/volume.js';
 export { AvailableSpacePolicy, RoundRobinPolicy, type VolumeChoosingPolicy } from './volumes/volume-choice.js';
@@ -47,5 +59,6 @@ export { append, recoverAppend, recoverClose, recoverRbw } from './writing/appen
 export { initReplicaRecovery, type RecoveryInfo, updateReplicaUnderRecovery } from './writing/block-recovery.js';
 export { convertTemporaryToRbw, createRbw, createTemporary, type Target } from './writing/creating.js';
 export { announce, finalizeReplica, recordDigest } from './writing/finalize.js';
+export { syncFile } from './writing/hard-links.js';
 export type { OpenForWrite, ReplicaWriteClient } from './writing/replica-user.js';
 export { ReplicaWriter, type WriteListener } from './writing/replica-writer.js';

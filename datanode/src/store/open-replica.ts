@@ -100,7 +100,7 @@ export class OpenReplica {
 
   /** The files were truncated. Everything that is left counts as acknowledged. */
   cut(lengthBytes: number): void {
-    this.volume.usedBytes += spaceOf(lengthBytes) - spaceOf(this.onDiskBytes);
+    this.volume.plainBytes += spaceOf(lengthBytes) - spaceOf(this.onDiskBytes);
     this.setLength(lengthBytes);
   }
 
@@ -122,7 +122,7 @@ export class OpenReplica {
   /** More data of the replica is on disk. */
   advance(onDiskBytes: number): void {
     this.claim(-Math.min(this.claimedBytes, onDiskBytes - this.onDiskBytes));
-    this.volume.usedBytes += spaceOf(onDiskBytes) - spaceOf(this.onDiskBytes);
+    this.volume.plainBytes += spaceOf(onDiskBytes) - spaceOf(this.onDiskBytes);
     this.onDiskBytes = onDiskBytes;
     for (let i = this.waiters.length - 1; i >= 0; i--) {
       if (this.waiters[i]!.untilBytes <= onDiskBytes) this.waiters.splice(i, 1)[0]!.resume();

@@ -37,9 +37,9 @@ async function load(store: ReplicaStore, failures: Map<Volume, Error>): Promise<
   const unfinished: OpenReplica[] = [];
   const doubts = new Map<Volume, Error>();
   const sink: ScanSink = {
-    finalized: (blockId, generationStamp, lengthBytes, volume) => {
-      if (store.view(blockId) !== null) duplicates.push({ blockId, generationStamp, lengthBytes, volume });
-      else store.adopt(volume, blockId, generationStamp, lengthBytes);
+    finalized: (blockId, generationStamp, lengthBytes, volume, file) => {
+      if (store.view(blockId) !== null) duplicates.push({ blockId, generationStamp, lengthBytes, volume, file });
+      else store.adopt(volume, blockId, generationStamp, lengthBytes, file);
     },
     open: (replica) => unfinished.push(replica),
     skipped: (path, error, volume) => {

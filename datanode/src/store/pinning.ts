@@ -16,4 +16,9 @@ export async function isPinned(store: ReplicaStore, block: Block): Promise<boole
   return store.files.isSticky(store.pathsAt(view.volume, view.blockId, view.generationStamp).data);
 }
 
+/** True when the replica shares its data file. It counts as pinned then, because it would need more space elsewhere. */
+export function isShared(store: ReplicaStore, block: Block): boolean {
+  return store.viewInPool(block)?.volume.savings.isShared(block.blockId) === true;
+}
+
 type Place = Pick<ReplicaView, 'volume' | 'blockId' | 'generationStamp'>;

@@ -1,9 +1,10 @@
 import type { Clock, Timer } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
 import { readBytes } from './content/integrity.js';
-import type { BlockFile, FileSystem } from './disk/files.js';
+import type { BlockFile, ContentFile, FileSystem } from './disk/files.js';
 import type { ReplicaPaths } from './disk/layout.js';
 import { type ChecksumFormat, ChecksumType, decodeMetaHeader, META_HEADER_BYTES } from './disk/meta-header.js';
+import { contentOf } from './reduction/data-file.js';
 import { refusal } from './refusal.js';
 
 /** The files of a replica that nobody has used for one to two times this long are closed. */
@@ -11,25 +12,32 @@ const IDLE_MS = 10_000;
 
 /** The files of one replica, open for reading. */
 export interface ReplicaFiles {
-  readonly data: BlockFile;
+  readonly data: ContentFile;
   /** Null when the replica has no checksums. */
   readonly meta: BlockFile | null;
   readonly format: ChecksumFormat;
 }
 
-/** Opens both files. Rejects when one of them does not exist, or when the header of the checksums is damaged. */
-export async function openFiles(files: FileSystem, paths: ReplicaPaths): Promise<ReplicaFiles> {
-  const data = await files.open(paths.data, 'read');
+/**
+ * Opens both files. Rejects when one of them does not exist, or has a damaged header.
+ * @param lengthBytes the length of the finalized replica; 0 for one that is known to be plain
+ */
+export async function openFiles(files: FileSystem, paths: ReplicaPaths, lengthBytes = 0): Promise<ReplicaFiles> {
+  const file = await files.open(paths.data, 'read');
   let meta: BlockFile | null = null;
   try {
     meta = await files.open(paths.meta, 'read');
-    const format = decodeMetaHeader(await readBytes(meta, META_HEADER_BYTES, 0));
+    const [data, header] = await Promise.all([
+      contentOf(file, paths.data, lengthBytes),
+      readBytes(meta, META_HEADER_BYTES, 0),
+    ]);
+    const format = decodeMetaHeader(header);
     if (format === null) throw refusal('IOException', `Corrupted meta file ${paths.meta}`);
     if (format.type !== ChecksumType.NULL) return { data, meta, format };
     await meta.close();
     return { data, meta: null, format };
   } catch (error) {
-    await data.close();
+    await file.close();
     await meta?.close();
     throw error;
   }

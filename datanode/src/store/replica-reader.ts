@@ -75,9 +75,10 @@ async function openNow(store: ReplicaStore, block: Block, afresh: boolean): Prom
   const { blockId, volume, generationStamp } = view;
   const open = store.openReplica(blockId);
   if (open !== undefined) {
-    return new OpenedReplica(store, view, steadyBytes, await openFiles(store.files, await open.paths()), null);
+    const files = await openFiles(store.files, await open.paths(), open.contentState === 'FINALIZED' ? steadyBytes : 0);
+    return new OpenedReplica(store, view, steadyBytes, files, null);
   }
-  const openFinalized = () => openFiles(store.files, store.pathsAt(volume, blockId, generationStamp));
+  const openFinalized = () => openFiles(store.files, store.pathsAt(volume, blockId, generationStamp), steadyBytes);
   if (afresh) return new OpenedReplica(store, view, steadyBytes, await openFinalized(), null);
   const shared = store.fileCache.acquire(blockId, openFinalized);
   try {

@@ -10,6 +10,7 @@ import type { ReplicaPaths } from './disk/layout.js';
 import { subdirOf } from './disk/layout.js';
 import { spaceOf } from './disk/space.js';
 import { OpenReplica, type ReplicaState, replicaPaths } from './open-replica.js';
+import type { DataFile } from './reduction/data-file.js';
 import { refusal } from './refusal.js';
 import { ReplicaFileCache } from './replica-files.js';
 import { type FoundReplica, ReplicaMap } from './replica-map.js';
@@ -148,6 +149,16 @@ export class ReplicaStore {
     return view;
   }
 
+  /** Throws ReplicaNotFoundException unless the finalized replica is still as in `before`. */
+  checkUnchanged(before: ReplicaView): void {
+    const { blockId, generationStamp, lengthBytes, volume } = before;
+    const now = this.view(blockId);
+    const isSame = now?.state === 'FINALIZED' && now.generationStamp === generationStamp && now.volume === volume;
+    if (isSame && now.lengthBytes === lengthBytes) return;
+    const block = blockText({ ...before, poolId: this.poolId });
+    throw refusal('ReplicaNotFoundException', `Replica ${block} has changed while it was copied`);
+  }
+
   /** The replica of the block with any generation stamp, if the block belongs to this pool. */
   viewInPool(block: Block): ReplicaView | null {
     return block.poolId === this.poolId ? this.view(block.blockId) : null;
@@ -191,7 +202,7 @@ export class ReplicaStore {
   allocate(block: Block, state: 'RBW' | 'TEMPORARY', storageType: StorageType): OpenReplica {
     const volume = this.chooseVolume(storageType, undefined, block.lengthBytes);
     const replica = new OpenReplica(block.blockId, block.generationStamp, volume, state);
-    volume.usedBytes += spaceOf(0);
+    volume.plainBytes += spaceOf(0);
     replica.reserve(block.lengthBytes);
     this.open.add(replica);
     return replica;
@@ -204,10 +215,8 @@ export class ReplicaStore {
 
   /** Records that a finalized replica and its files are now on another volume. Call it only within `serialized`. */
   relocate(view: ReplicaView, volume: Volume): void {
-    this.dropFinalized(view.blockId);
-    view.volume.usedBytes -= spaceOf(view.lengthBytes);
-    volume.usedBytes += spaceOf(view.lengthBytes);
-    this.keepFinalized(view.blockId, view.generationStamp, view.lengthBytes, volume);
+    this.forget(view);
+    this.adopt(volume, view.blockId, view.generationStamp, view.lengthBytes);
   }
 
   /** Records a new generation stamp for a finalized replica whose meta file already has the new name. */
@@ -216,15 +225,25 @@ export class ReplicaStore {
     this.finalized.set(view.blockId, generationStamp, view.lengthBytes, view.volume.index);
   }
 
-  /** Adds a finalized replica that a scan found, if the block has none in memory. Call it only within `serialized`. */
-  adopt(volume: Volume, blockId: BlockId, generationStamp: GenerationStamp, lengthBytes: number): void {
-    volume.usedBytes += spaceOf(lengthBytes);
+  /**
+   * Adds a finalized replica that a scan found, if the block has none in memory. Call it only within `serialized`.
+   * @param file may be left out if it is plain and has one link
+   */
+  adopt(
+    volume: Volume,
+    blockId: BlockId,
+    generationStamp: GenerationStamp,
+    lengthBytes: number,
+    file?: DataFile,
+  ): void {
+    if (file !== undefined) volume.savings.set(blockId, file);
+    volume.plainBytes += spaceOf(lengthBytes);
     this.keepFinalized(blockId, generationStamp, lengthBytes, volume);
   }
 
   /** Records the real length of a finalized replica whose file has another length. Call it only within `serialized`. */
   relength(view: ReplicaView, lengthBytes: number): void {
-    view.volume.usedBytes += spaceOf(lengthBytes) - spaceOf(view.lengthBytes);
+    view.volume.plainBytes += spaceOf(lengthBytes) - spaceOf(view.lengthBytes);
     this.revokeFiles(view.blockId);
     this.finalized.set(view.blockId, view.generationStamp, lengthBytes, view.volume.index);
   }
@@ -248,7 +267,7 @@ export class ReplicaStore {
     replica.leave();
     const paths = await replica.paths();
     this.open.drop(replica);
-    replica.volume.usedBytes -= spaceOf(replica.onDiskBytes);
+    replica.volume.plainBytes -= spaceOf(replica.onDiskBytes);
     await this.removeFiles(paths);
   }
 
@@ -260,7 +279,8 @@ export class ReplicaStore {
       this.open.drop(open);
     }
     this.dropFinalized(view.blockId);
-    view.volume.usedBytes -= spaceOf(view.onDiskBytes);
+    view.volume.plainBytes -= spaceOf(view.onDiskBytes);
+    view.volume.savings.delete(view.blockId);
   }
 
   /** A finalized replica has changed, is gone or may be damaged. No new read may use files of it that are open already. */

@@ -1,8 +1,9 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import type { CatalogRecord } from './content/catalog.js';
 import { truncateToVerified, type VerifiedPrefix } from './content/integrity.js';
 import { chooseMetaFile } from './content/meta-file-choice.js';
 import { isFileError } from './disk/disk-errors.js';
-import type { FileSystem } from './disk/files.js';
+import type { FileStats, FileSystem } from './disk/files.js';
 import type { ReplicaPaths } from './disk/layout.js';
 import {
   blockFileName,
@@ -15,6 +16,8 @@ import {
 import { isOutOfSpace } from './disk/shortage.js';
 import { spaceOf } from './disk/space.js';
 import { OpenReplica, replicaPaths } from './open-replica.js';
+import { hasCompressedSize } from './reduction/compressed-file.js';
+import { type DataFile, inspectData } from './reduction/data-file.js';
 import type { Volume } from './volumes/volume.js';
 import { breakHardLinks } from './writing/hard-links.js';
 
@@ -25,7 +28,14 @@ const BOOT_FILE = 'rfs-boot-id';
 
 /** Receives the replicas that a scan finds. */
 export interface ScanSink {
-  finalized(blockId: BlockId, generationStamp: GenerationStamp, lengthBytes: number, volume: Volume): void;
+  /** @param file is left out if it is plain and has one link */
+  finalized(
+    blockId: BlockId,
+    generationStamp: GenerationStamp,
+    lengthBytes: number,
+    volume: Volume,
+    file?: DataFile,
+  ): void;
   open(replica: OpenReplica): void;
   /** A file or directory could not be used. */
   skipped(path: string, error: Error, volume: Volume): void;
@@ -105,29 +115,42 @@ function scanFinalized(scan: Scan, subdir: number): Promise<void> {
     }
     // Readers look for a block in only one directory, so a file elsewhere is not a replica.
     const blocks = found.blocks.filter((blockId) => subdirOf(blockId) === subdir && !skipped.has(blockId));
-    const sizes = await sizesOf(scan, blocks.map(dataOf));
+    const allStats = await statsOf(scan, blocks.map(dataOf));
+    let records: Map<BlockId, CatalogRecord> | undefined;
     for (const [index, blockId] of blocks.entries()) {
       const stamp = found.stamps.get(blockId) ?? (0 as GenerationStamp);
-      const lengthBytes = sizes[index] ?? null;
-      if (lengthBytes !== null) sink.finalized(blockId, stamp, lengthBytes, volume);
+      const stats = allStats[index];
+      if (!stats) continue;
+      if (stats.links === 1 && !hasCompressedSize(stats.sizeBytes)) {
+        sink.finalized(blockId, stamp, stats.sizeBytes, volume);
+        continue;
+      }
+      await guard(dataOf(blockId), async () => {
+        // PERF: the catalog has the lengths of a whole directory. The header of each file would cost a seek.
+        records ??= new Map((await volume.catalog.load(subdir)).map((record) => [record.blockId, record]));
+        const record = records.get(blockId);
+        const recordedBytes = record?.generationStamp === stamp ? record.lengthBytes : 0;
+        const file = await inspectData(files, replicaPaths(directory, blockId, stamp), recordedBytes);
+        if (file !== null) sink.finalized(blockId, stamp, file.lengthBytes, volume, file);
+      });
     }
   });
 }
 
 /** Null for each file that is missing or bad. */
-async function sizesOf({ files, guard }: Scan, paths: readonly string[]): Promise<(number | null)[]> {
+async function statsOf({ files, guard }: Scan, paths: readonly string[]): Promise<(FileStats | null)[]> {
   try {
-    return await files.sizesBytes(paths);
+    return await files.stats(paths);
   } catch (error) {
     if (!isFileError(error)) throw error;
   }
-  const sizes: (number | null)[] = paths.map(() => null);
+  const found: (FileStats | null)[] = paths.map(() => null);
   for (const [index, path] of paths.entries()) {
     await guard(path, async () => {
-      sizes[index] = await files.sizeBytes(path);
+      found[index] = (await files.stats([path]))[0] ?? null;
     });
   }
-  return sizes;
+  return found;
 }
 
 /** Returns false when a replica was skipped. */
@@ -167,7 +190,7 @@ export async function loadUnfinalized(
   replica.setLength(survivor.lengthBytes);
   replica.format = survivor.format;
   replica.hasAllAcked = await hasAllAcked(files, paths, survivor, sameBoot);
-  volume.usedBytes += spaceOf(survivor.lengthBytes);
+  volume.plainBytes += spaceOf(survivor.lengthBytes);
   return replica;
 }
 

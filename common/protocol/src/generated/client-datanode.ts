@@ -4,6 +4,26 @@ import { type DatanodeLocalInfoProto, type DatanodeVolumeInfoProto, type Extende
 import { GetReconfigurationStatusRequestProto, GetReconfigurationStatusResponseProto, ListReconfigurablePropertiesRequestProto, ListReconfigurablePropertiesResponseProto, StartReconfigurationRequestProto, StartReconfigurationResponseProto } from './reconfiguration.js';
 import { type TokenProto, decodeTokenProto, encodeTokenProto } from './security.js';
 
+export const RfsCodecProto = {
+  NONE: 0,
+  LZ4: 1,
+} as const;
+export type RfsCodecProto = (typeof RfsCodecProto)[keyof typeof RfsCodecProto];
+export function isRfsCodecProto(value: number): value is RfsCodecProto {
+  return value >= 0 && value <= 1;
+}
+
+export const RfsRewriteOutcomeProto = {
+  DONE: 0,
+  RUNNING: 1,
+  INCOMPRESSIBLE: 2,
+  DIFFERENT: 3,
+} as const;
+export type RfsRewriteOutcomeProto = (typeof RfsRewriteOutcomeProto)[keyof typeof RfsRewriteOutcomeProto];
+export function isRfsRewriteOutcomeProto(value: number): value is RfsRewriteOutcomeProto {
+  return value >= 0 && value <= 3;
+}
+
 export interface GetReplicaVisibleLengthRequestProto {
   block: ExtendedBlockProto;
 }
@@ -871,6 +891,271 @@ export function decodeRfsReplicaTrashResponseProto(r: ByteReader, end: number): 
 
 export const RfsReplicaTrashResponseProto: Codec<RfsReplicaTrashResponseProto> = { name: 'RfsReplicaTrashResponseProto', encode: encodeRfsReplicaTrashResponseProto, decode: decodeRfsReplicaTrashResponseProto };
 
+export interface RfsDescribeReplicasRequestProto {
+  blocks: ExtendedBlockProto[];
+}
+
+export function encodeRfsDescribeReplicasRequestProto(w: ByteWriter, m: RfsDescribeReplicasRequestProto): void {
+  let at = 0;
+  for (const item of m.blocks) {
+    w.uint8(10);
+    at = w.beginDelimited();
+    encodeExtendedBlockProto(w, item);
+    w.endDelimited(at);
+  }
+}
+
+export function decodeRfsDescribeReplicasRequestProto(r: ByteReader, end: number): RfsDescribeReplicasRequestProto {
+  const $blocks: ExtendedBlockProto[] = [];
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $blocks.push(decodeExtendedBlockProto(r, r.delimitedEnd()));
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsDescribeReplicasRequestProto runs past its end');
+
+  return { blocks: $blocks };
+}
+
+export const RfsDescribeReplicasRequestProto: Codec<RfsDescribeReplicasRequestProto> = { name: 'RfsDescribeReplicasRequestProto', encode: encodeRfsDescribeReplicasRequestProto, decode: decodeRfsDescribeReplicasRequestProto };
+
+export interface RfsStoredReplicaProto {
+  index: number;
+  length: number;
+  codec: RfsCodecProto;
+  storedBytes: number;
+  links: number;
+  fileId: string;
+  digest?: Uint8Array | undefined;
+  incompressible: boolean;
+}
+
+export function encodeRfsStoredReplicaProto(w: ByteWriter, m: RfsStoredReplicaProto): void {
+  w.uint8(8);
+  w.varint32(m.index);
+  w.uint8(16);
+  w.varint64(m.length);
+  w.uint8(24);
+  w.varint32(m.codec);
+  w.uint8(32);
+  w.varint64(m.storedBytes);
+  w.uint8(40);
+  w.varint32(m.links);
+  w.uint8(50);
+  w.string(m.fileId);
+  if (m.digest !== undefined) {
+    w.uint8(58);
+    w.delimited(m.digest);
+  }
+  w.uint8(64);
+  w.varint32(m.incompressible ? 1 : 0);
+}
+
+export function decodeRfsStoredReplicaProto(r: ByteReader, end: number): RfsStoredReplicaProto {
+  let $index: number | undefined;
+  let $length: number | undefined;
+  let $codec: RfsCodecProto | undefined;
+  let $storedBytes: number | undefined;
+  let $links: number | undefined;
+  let $fileId: string | undefined;
+  let $digest: Uint8Array | undefined;
+  let $incompressible: boolean | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $index = r.varint32();
+        break;
+      case 16:
+        $length = r.varint64();
+        break;
+      case 24: {
+        const value = r.varint32();
+        if (isRfsCodecProto(value)) $codec = value;
+        break;
+      }
+      case 32:
+        $storedBytes = r.varint64();
+        break;
+      case 40:
+        $links = r.varint32();
+        break;
+      case 50:
+        $fileId = r.utf8(r.varint32());
+        break;
+      case 58:
+        $digest = r.bytesCopy(r.varint32());
+        break;
+      case 64:
+        $incompressible = r.varint32() !== 0;
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsStoredReplicaProto runs past its end');
+  if ($index === undefined) throw new MalformedBytes('RfsStoredReplicaProto without its required index');
+  if ($length === undefined) throw new MalformedBytes('RfsStoredReplicaProto without its required length');
+  if ($codec === undefined) throw new MalformedBytes('RfsStoredReplicaProto without its required codec');
+  if ($storedBytes === undefined) throw new MalformedBytes('RfsStoredReplicaProto without its required storedBytes');
+  if ($links === undefined) throw new MalformedBytes('RfsStoredReplicaProto without its required links');
+  if ($fileId === undefined) throw new MalformedBytes('RfsStoredReplicaProto without its required fileId');
+  if ($incompressible === undefined) throw new MalformedBytes('RfsStoredReplicaProto without its required incompressible');
+  return { index: $index, length: $length, codec: $codec, storedBytes: $storedBytes, links: $links, fileId: $fileId, digest: $digest, incompressible: $incompressible };
+}
+
+export const RfsStoredReplicaProto: Codec<RfsStoredReplicaProto> = { name: 'RfsStoredReplicaProto', encode: encodeRfsStoredReplicaProto, decode: decodeRfsStoredReplicaProto };
+
+export interface RfsDescribeReplicasResponseProto {
+  replicas: RfsStoredReplicaProto[];
+}
+
+export function encodeRfsDescribeReplicasResponseProto(w: ByteWriter, m: RfsDescribeReplicasResponseProto): void {
+  let at = 0;
+  for (const item of m.replicas) {
+    w.uint8(10);
+    at = w.beginDelimited();
+    encodeRfsStoredReplicaProto(w, item);
+    w.endDelimited(at);
+  }
+}
+
+export function decodeRfsDescribeReplicasResponseProto(r: ByteReader, end: number): RfsDescribeReplicasResponseProto {
+  const $replicas: RfsStoredReplicaProto[] = [];
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $replicas.push(decodeRfsStoredReplicaProto(r, r.delimitedEnd()));
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsDescribeReplicasResponseProto runs past its end');
+
+  return { replicas: $replicas };
+}
+
+export const RfsDescribeReplicasResponseProto: Codec<RfsDescribeReplicasResponseProto> = { name: 'RfsDescribeReplicasResponseProto', encode: encodeRfsDescribeReplicasResponseProto, decode: decodeRfsDescribeReplicasResponseProto };
+
+export interface RfsSetCodecRequestProto {
+  block: ExtendedBlockProto;
+  codec: RfsCodecProto;
+}
+
+export function encodeRfsSetCodecRequestProto(w: ByteWriter, m: RfsSetCodecRequestProto): void {
+  let at = 0;
+  w.uint8(10);
+  at = w.beginDelimited();
+    encodeExtendedBlockProto(w, m.block);
+    w.endDelimited(at);
+  w.uint8(16);
+  w.varint32(m.codec);
+}
+
+export function decodeRfsSetCodecRequestProto(r: ByteReader, end: number): RfsSetCodecRequestProto {
+  let $block: ExtendedBlockProto | undefined;
+  let $codec: RfsCodecProto | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $block = decodeExtendedBlockProto(r, r.delimitedEnd());
+        break;
+      case 16: {
+        const value = r.varint32();
+        if (isRfsCodecProto(value)) $codec = value;
+        break;
+      }
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsSetCodecRequestProto runs past its end');
+  if ($block === undefined) throw new MalformedBytes('RfsSetCodecRequestProto without its required block');
+  if ($codec === undefined) throw new MalformedBytes('RfsSetCodecRequestProto without its required codec');
+  return { block: $block, codec: $codec };
+}
+
+export const RfsSetCodecRequestProto: Codec<RfsSetCodecRequestProto> = { name: 'RfsSetCodecRequestProto', encode: encodeRfsSetCodecRequestProto, decode: decodeRfsSetCodecRequestProto };
+
+export interface RfsShareReplicaRequestProto {
+  block: ExtendedBlockProto;
+  source: ExtendedBlockProto;
+}
+
+export function encodeRfsShareReplicaRequestProto(w: ByteWriter, m: RfsShareReplicaRequestProto): void {
+  let at = 0;
+  w.uint8(10);
+  at = w.beginDelimited();
+    encodeExtendedBlockProto(w, m.block);
+    w.endDelimited(at);
+  w.uint8(18);
+  at = w.beginDelimited();
+    encodeExtendedBlockProto(w, m.source);
+    w.endDelimited(at);
+}
+
+export function decodeRfsShareReplicaRequestProto(r: ByteReader, end: number): RfsShareReplicaRequestProto {
+  let $block: ExtendedBlockProto | undefined;
+  let $source: ExtendedBlockProto | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $block = decodeExtendedBlockProto(r, r.delimitedEnd());
+        break;
+      case 18:
+        $source = decodeExtendedBlockProto(r, r.delimitedEnd());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsShareReplicaRequestProto runs past its end');
+  if ($block === undefined) throw new MalformedBytes('RfsShareReplicaRequestProto without its required block');
+  if ($source === undefined) throw new MalformedBytes('RfsShareReplicaRequestProto without its required source');
+  return { block: $block, source: $source };
+}
+
+export const RfsShareReplicaRequestProto: Codec<RfsShareReplicaRequestProto> = { name: 'RfsShareReplicaRequestProto', encode: encodeRfsShareReplicaRequestProto, decode: decodeRfsShareReplicaRequestProto };
+
+export interface RfsRewriteResponseProto {
+  outcome: RfsRewriteOutcomeProto;
+}
+
+export function encodeRfsRewriteResponseProto(w: ByteWriter, m: RfsRewriteResponseProto): void {
+  w.uint8(8);
+  w.varint32(m.outcome);
+}
+
+export function decodeRfsRewriteResponseProto(r: ByteReader, end: number): RfsRewriteResponseProto {
+  let $outcome: RfsRewriteOutcomeProto | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8: {
+        const value = r.varint32();
+        if (isRfsRewriteOutcomeProto(value)) $outcome = value;
+        break;
+      }
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsRewriteResponseProto runs past its end');
+  if ($outcome === undefined) throw new MalformedBytes('RfsRewriteResponseProto without its required outcome');
+  return { outcome: $outcome };
+}
+
+export const RfsRewriteResponseProto: Codec<RfsRewriteResponseProto> = { name: 'RfsRewriteResponseProto', encode: encodeRfsRewriteResponseProto, decode: decodeRfsRewriteResponseProto };
+
 /** The calls of ClientDatanodeProtocol: wire name, request and response. */
 export const ClientDatanodeProtocolMethods = {
   getReplicaVisibleLength: { request: GetReplicaVisibleLengthRequestProto, response: GetReplicaVisibleLengthResponseProto },
@@ -892,4 +1177,7 @@ export const ClientDatanodeProtocolMethods = {
   getDiskBalancerSetting: { request: DiskBalancerSettingRequestProto, response: DiskBalancerSettingResponseProto },
   rfsGetReplicaTrash: { request: RfsReplicaTrashRequestProto, response: RfsReplicaTrashResponseProto },
   rfsRestoreReplicaTrash: { request: RfsReplicaTrashRequestProto, response: RfsReplicaTrashResponseProto },
+  rfsDescribeReplicas: { request: RfsDescribeReplicasRequestProto, response: RfsDescribeReplicasResponseProto },
+  rfsSetCodec: { request: RfsSetCodecRequestProto, response: RfsRewriteResponseProto },
+  rfsShareReplica: { request: RfsShareReplicaRequestProto, response: RfsRewriteResponseProto },
 } as const;

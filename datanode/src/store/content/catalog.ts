@@ -15,6 +15,8 @@ const CATALOG_FILE = 'rfs-digests';
 const MAGIC = Buffer.from('rfsdig01', 'latin1');
 const RECORD_BYTES = 64;
 const CRC_AT = 60;
+/** A bit of the flags. */
+const INCOMPRESSIBLE = 1;
 /** A catalog is rewritten when it has more records than two for each live replica plus this many. */
 const SPARE_RECORDS = 64;
 
@@ -24,6 +26,8 @@ export interface CatalogRecord {
   readonly generationStamp: GenerationStamp;
   readonly lengthBytes: number;
   readonly digest: Uint8Array;
+  /** An attempt to compress it has saved too little. */
+  readonly isIncompressible?: true;
 }
 
 /**
@@ -114,7 +118,8 @@ export class DigestCatalog {
       const blockId = reader.id64() as BlockId;
       const generationStamp = reader.id64() as GenerationStamp;
       const lengthBytes = reader.int64();
-      records.push({ blockId, generationStamp, lengthBytes, digest: reader.bytes(BLAKE3_BYTES) });
+      const record = { blockId, generationStamp, lengthBytes, digest: reader.bytes(BLAKE3_BYTES) };
+      records.push(reader.uint32() & INCOMPRESSIBLE ? { ...record, isIncompressible: true } : record);
     }
     return records;
   }
@@ -147,7 +152,7 @@ function encodeRecord(record: CatalogRecord): Buffer {
   writer.id64(record.generationStamp);
   writer.int64(record.lengthBytes);
   writer.bytes(record.digest);
-  writer.uint32(0);
+  writer.uint32(record.isIncompressible ? INCOMPRESSIBLE : 0);
   writer.uint32(crc32c(writer.buffer.subarray(0, CRC_AT)));
   return writer.written();
 }

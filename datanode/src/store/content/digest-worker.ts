@@ -1,5 +1,6 @@
 import { Blake3 } from '@rfs/base/checksum';
 import type { Block } from '../block.js';
+import { withContent } from '../reduction/data-file.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
 import { recordDigest } from '../writing/finalize.js';
 import { readBytes } from './integrity.js';
@@ -71,10 +72,9 @@ export class DigestWorker {
   }
 
   /** Returns null when the replica has changed during the read. */
-  private async read(block: Block, view: ReplicaView): Promise<Uint8Array | null> {
+  private read(block: Block, view: ReplicaView): Promise<Uint8Array | null> {
     const { data } = this.store.pathsAt(view.volume, view.blockId, view.generationStamp);
-    const file = await this.store.files.open(data, 'read');
-    try {
+    return withContent(this.store.files, data, view.lengthBytes, async (file) => {
       const hasher = new Blake3();
       for (let position = 0; position < view.lengthBytes; position += SLICE_BYTES) {
         const wanted = Math.min(SLICE_BYTES, view.lengthBytes - position);
@@ -83,8 +83,6 @@ export class DigestWorker {
         hasher.update(bytes);
       }
       return hasher.digest();
-    } finally {
-      await file.close();
-    }
+    });
   }
 }

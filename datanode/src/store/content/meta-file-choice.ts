@@ -2,6 +2,7 @@ import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { FileSystem } from '../disk/files.js';
 import { metaFileName } from '../disk/layout.js';
 import { ChecksumType, checksumBytes, decodeMetaHeader, META_HEADER_BYTES, metaLength } from '../disk/meta-header.js';
+import { inspectData, withContent } from '../reduction/data-file.js';
 import { continueCrc } from './chunk-checksums.js';
 import { readBytes } from './integrity.js';
 
@@ -30,22 +31,19 @@ export async function chooseMetaFile(
 
 /** True when there is one checksum for each chunk of the data, and the last checksum matches the last chunk. */
 async function fits(files: FileSystem, dataPath: string, metaPath: string): Promise<boolean> {
-  const dataLength = await files.sizeBytes(dataPath);
-  if (dataLength === null) return false;
+  const dataLength = (await inspectData(files, { data: dataPath, meta: metaPath }))?.lengthBytes;
+  if (dataLength === undefined) return false;
   const meta = await files.open(metaPath, 'read');
   try {
     const format = decodeMetaHeader(await readBytes(meta, META_HEADER_BYTES, 0));
     if (format === null || (await meta.sizeBytes()) !== metaLength(format, dataLength)) return false;
     if (format.type === ChecksumType.NULL || dataLength === 0) return true;
     const lastStart = (Math.ceil(dataLength / format.bytesPerChecksum) - 1) * format.bytesPerChecksum;
-    const data = await files.open(dataPath, 'read');
-    try {
-      const chunk = await readBytes(data, format.bytesPerChecksum, lastStart);
-      const sum = await readBytes(meta, checksumBytes(format), metaLength(format, lastStart));
-      return continueCrc(format, chunk, 0) === sum.readUInt32BE(0);
-    } finally {
-      await data.close();
-    }
+    const chunk = await withContent(files, dataPath, dataLength, (data) =>
+      readBytes(data, format.bytesPerChecksum, lastStart),
+    );
+    const sum = await readBytes(meta, checksumBytes(format), metaLength(format, lastStart));
+    return continueCrc(format, chunk, 0) === sum.readUInt32BE(0);
   } finally {
     await meta.close();
   }

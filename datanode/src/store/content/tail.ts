@@ -1,5 +1,5 @@
 import { ROOM_BYTES } from '../disk/descriptors.js';
-import type { BlockFile, FileSystem } from '../disk/files.js';
+import type { BlockFile, ContentFile, FileSystem } from '../disk/files.js';
 import type { ReplicaPaths } from '../disk/layout.js';
 import {
   type ChecksumFormat,
@@ -81,7 +81,7 @@ const MAX_READS = 5;
  * truncates the replica. The checksum is read first, because a writer writes it last.
  */
 export async function readLastChunk(
-  data: BlockFile,
+  data: ContentFile,
   meta: BlockFile,
   format: ChecksumFormat,
   endBytes: number,

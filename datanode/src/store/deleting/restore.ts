@@ -1,4 +1,5 @@
 import { isFileError } from '../disk/disk-errors.js';
+import { inspectData } from '../reduction/data-file.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
 import { loadUnfinalized } from '../scan.js';
 import { moveToTrash, type StoredReplica, storedPaths } from './deletion.js';
@@ -41,12 +42,13 @@ async function restore(store: ReplicaStore, checkpoint: Checkpoint, replica: Sto
     await moveToTrash(store, { ...present, isFinalized: present.state === 'FINALIZED' });
   }
   if (isFinalized) await volume.finalizedDirectory(blockId);
-  const lengthBytes = await volume.trash.takeOut(checkpoint, replica, storedPaths(replica));
-  if (lengthBytes === null) return false;
+  const paths = storedPaths(replica);
+  const file = (await volume.trash.takeOut(checkpoint, replica, paths)) ? await inspectData(store.files, paths) : null;
+  if (file === null) return false;
   // The machine may have lost power since the replica was written.
   const unfinished = isFinalized ? null : await loadUnfinalized(store.files, volume, blockId, generationStamp, false);
   if (volume.failure !== null) return false;
-  if (unfinished === null) store.adopt(volume, blockId, generationStamp, lengthBytes);
+  if (unfinished === null) store.adopt(volume, blockId, generationStamp, file.lengthBytes, file);
   else store.keepOpen(unfinished);
   store.events.mistaken(store.view(blockId)!);
   return true;

@@ -4,6 +4,7 @@ import { BlockLocks } from '../block-locks.js';
 import type { FileSystem } from '../disk/files.js';
 import type { ReplicaPaths } from '../disk/layout.js';
 import { spaceOf } from '../disk/space.js';
+import { inspectData } from '../reduction/data-file.js';
 
 /** A checkpoint takes replicas for this long, and at most this many, so that one listing is short. */
 const CHECKPOINT_MS = 60_000;
@@ -72,7 +73,7 @@ export class ReplicaTrash {
     for (const checkpoint of this.all) {
       await guard(checkpoint.directory, async () => {
         const paths = (await this.list(checkpoint)).map((name) => pathsIn(checkpoint, name).data);
-        for (const lengthBytes of await this.files.sizesBytes(paths)) count(checkpoint, lengthBytes ?? 0, 1);
+        for (const stats of await this.files.stats(paths)) count(checkpoint, stats?.sizeBytes ?? 0, 1);
       });
     }
   }
@@ -87,8 +88,8 @@ export class ReplicaTrash {
   }
 
   /** The length of a replica's data; null when it has left the trash. */
-  lengthOf(checkpoint: Checkpoint, name: ReplicaName): Promise<number | null> {
-    return this.files.sizeBytes(pathsIn(checkpoint, name).data);
+  async lengthOf(checkpoint: Checkpoint, name: ReplicaName): Promise<number | null> {
+    return (await inspectData(this.files, pathsIn(checkpoint, name)))?.lengthBytes ?? null;
   }
 
   /** Moves the files at `from`, which are on this volume, into the trash. If it throws, they are where they were. */
@@ -104,16 +105,16 @@ export class ReplicaTrash {
     });
   }
 
-  /** Moves a replica to `to`. Returns its length; null when it has left the trash meanwhile, or `to` is taken. */
-  takeOut(checkpoint: Checkpoint, name: ReplicaName, to: ReplicaPaths): Promise<number | null> {
+  /** Moves a replica to `to`. Returns false when it has left the trash meanwhile, or `to` is taken. */
+  takeOut(checkpoint: Checkpoint, name: ReplicaName, to: ReplicaPaths): Promise<boolean> {
     return this.serialized(async () => {
       const from = pathsIn(checkpoint, name);
       const lengthBytes = await this.files.sizeBytes(from.data);
-      if (lengthBytes === null || (await this.files.sizeBytes(to.data)) !== null) return null;
+      if (lengthBytes === null || (await this.files.sizeBytes(to.data)) !== null) return false;
       await this.move(from, to);
       count(checkpoint, lengthBytes, -1);
       await this.files.remove(from.meta);
-      return lengthBytes;
+      return true;
     });
   }
 
@@ -153,7 +154,7 @@ export class ReplicaTrash {
     if (last !== undefined && nowMs < last.closedAtMs && last.replicas < MAX_CHECKPOINT_REPLICAS) {
       // Two replicas with one name may differ, and the earlier one may be the good one.
       const namesakes = [true, false].map((isFinalized) => pathsIn(last, { ...name, isFinalized }).data);
-      if ((await this.files.sizesBytes(namesakes)).every((size) => size === null)) return last;
+      if ((await this.files.stats(namesakes)).every((stats) => stats === null)) return last;
     }
     const number = this.lastNumber + 1;
     await this.files.makeDirectory(`${this.directory}/${number}`);

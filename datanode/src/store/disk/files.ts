@@ -38,6 +38,18 @@ export interface BlockFile {
   close(): Promise<void>;
 }
 
+/** The bytes of a replica, however they lie on disk. */
+export interface ContentFile extends Pick<BlockFile, 'read' | 'readCached' | 'close'> {
+  /** Null when the file is compressed, so that nobody else can take the bytes from it. */
+  readonly descriptor: number | null;
+}
+
+export interface FileStats {
+  readonly sizeBytes: number;
+  /** The number of hard links. */
+  readonly links: number;
+}
+
 export interface FileSystemSpace {
   readonly totalBytes: number;
   /** Unused space. Where some space is reserved for root, this is more than `availableBytes`. */
@@ -70,8 +82,8 @@ export interface FileSystem {
   removeTree(directory: string): Promise<void>;
   /** Null when the file does not exist. */
   sizeBytes(path: string): Promise<number | null>;
-  /** The sizes of many files in one directory. */
-  sizesBytes(paths: readonly string[]): Promise<(number | null)[]>;
+  /** About many files in one directory; null for each that does not exist. */
+  stats(paths: readonly string[]): Promise<(FileStats | null)[]>;
   /** The number of hard links to the file's content. */
   linkCount(path: string): Promise<number>;
   /** Equal for two paths exactly when they name one file (device and inode). Null when the file does not exist. */

@@ -2,7 +2,16 @@ import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import { descriptorLimit, lockDirectory, setPermissions, unlessAbsent } from '@rfs/base/disk';
 import { readCached, writeTwo } from './descriptors.js';
-import type { BlockFile, FileSystem, FileSystemSpace, NextWrite, OpenMode, ReadDone, WriteDone } from './files.js';
+import type {
+  BlockFile,
+  FileStats,
+  FileSystem,
+  FileSystemSpace,
+  NextWrite,
+  OpenMode,
+  ReadDone,
+  WriteDone,
+} from './files.js';
 import { splitPieces } from './pieces.js';
 
 const OPEN_FLAGS: Record<OpenMode, number> = {
@@ -117,13 +126,13 @@ export const nodeFiles: FileSystem = {
       fsp.stat(path).then((stats): number | null => stats.size),
       null,
     ),
-  sizesBytes: (paths) =>
+  stats: (paths) =>
     new Promise((resolve, reject) => {
-      const sizes: (number | null)[] = [];
+      const found: (FileStats | null)[] = [];
       // PERF: at start there are millions of calls, and callbacks cost a third of what promises cost.
       const next = (): void => {
-        const path = paths[sizes.length];
-        if (path === undefined) resolve(sizes);
+        const path = paths[found.length];
+        if (path === undefined) resolve(found);
         else fs.stat(path, take);
       };
       const take = (error: NodeJS.ErrnoException | null, stats: fs.Stats): void => {
@@ -131,7 +140,7 @@ export const nodeFiles: FileSystem = {
           reject(error);
           return;
         }
-        sizes.push(error === null ? stats.size : null);
+        found.push(error === null ? { sizeBytes: stats.size, links: stats.nlink } : null);
         next();
       };
       next();

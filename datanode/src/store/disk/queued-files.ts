@@ -2,7 +2,7 @@ import { pushAll } from '@rfs/base/collections';
 import type { Clock } from '@rfs/base/env';
 import { type CallTimeout, DiskCall, type DiskResult } from './disk-call.js';
 import { DiskQueue, type DiskTimeouts } from './disk-queue.js';
-import type { BlockFile, FileSystem, NextWrite, OpenMode, WriteDone } from './files.js';
+import type { BlockFile, FileStats, FileSystem, NextWrite, OpenMode, WriteDone } from './files.js';
 import { isOutOfFiles } from './shortage.js';
 
 export interface QueuedFilesOptions {
@@ -22,7 +22,7 @@ const THREADS_PER_SPARE = 16;
 /**
  * The number of files in one call. It is small enough that a disk that must seek for each file does not seem stalled.
  */
-const SIZES_AT_ONCE = 64;
+const STATS_AT_ONCE = 64;
 /** When the process has no file descriptors left, a call is repeated this many times, for 2 s in total. */
 const OUT_OF_FILES_TRIES = 20;
 const OUT_OF_FILES_PAUSE_MS = 100;
@@ -111,13 +111,13 @@ export class QueuedFiles implements FileSystem {
     return this.run(path, () => this.files.sizeBytes(path));
   }
 
-  async sizesBytes(paths: readonly string[]): Promise<(number | null)[]> {
-    const sizes: (number | null)[] = [];
-    while (sizes.length < paths.length) {
-      const some = paths.slice(sizes.length, sizes.length + SIZES_AT_ONCE);
-      pushAll(sizes, await this.run(some[0]!, () => this.files.sizesBytes(some)));
+  async stats(paths: readonly string[]): Promise<(FileStats | null)[]> {
+    const found: (FileStats | null)[] = [];
+    while (found.length < paths.length) {
+      const some = paths.slice(found.length, found.length + STATS_AT_ONCE);
+      pushAll(found, await this.run(some[0]!, () => this.files.stats(some)));
     }
-    return sizes;
+    return found;
   }
 
   linkCount(path: string): Promise<number> {
@@ -233,7 +233,7 @@ class QueuedFile implements BlockFile {
   }
 
   sizeBytes(): Promise<number> {
-    return enter(this.queue, () => this.file.sizeBytes(), 'waits');
+    return enter(this.queue, () => this.file.sizeBytes(), this.isReader ? 'leaves' : 'waits');
   }
 
   /**

@@ -1,7 +1,7 @@
 import { META_HEADER_BYTES } from './meta-header.js';
 
 /** The unit in which nearly every file system allocates space for a file. */
-const PAGE_BYTES = 4096;
+export const PAGE_BYTES = 4096;
 /** HDFS's default chunk size. With it, the space for the checksums can be computed without reading the meta file. */
 const USUAL_BYTES_PER_CHECKSUM = 512;
 
@@ -14,6 +14,7 @@ export function spaceOf(lengthBytes: number): number {
   return wholePages(lengthBytes) + wholePages(checksums);
 }
 
-function wholePages(bytes: number): number {
+/** Rounds up to whole pages. */
+export function wholePages(bytes: number): number {
   return Math.ceil(bytes / PAGE_BYTES) * PAGE_BYTES;
 }

@@ -80,8 +80,8 @@ async function addVolume({ store, directories, namespace }: VolumeSet, location:
   const finalized: FinalizedReplica[] = [];
   const unfinished: OpenReplica[] = [];
   const sink: ScanSink = {
-    finalized: (blockId, generationStamp, lengthBytes) =>
-      finalized.push({ blockId, generationStamp, lengthBytes, volume }),
+    finalized: (blockId, generationStamp, lengthBytes, _, file) =>
+      finalized.push({ blockId, generationStamp, lengthBytes, volume, file }),
     open: (replica) => unfinished.push(replica),
     skipped: (path, error) => store.events.fileSkipped(path, error),
   };

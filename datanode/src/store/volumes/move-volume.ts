@@ -3,6 +3,7 @@ import { Blake3 } from '@rfs/base/checksum';
 import { findBadChunk } from '../content/chunk-checksums.js';
 import { readBytes } from '../content/integrity.js';
 import { checksumsLength, META_HEADER_BYTES } from '../disk/meta-header.js';
+import { countData } from '../reduction/replace-data.js';
 import { refusal } from '../refusal.js';
 import { closeFiles, openFiles } from '../replica-files.js';
 import type { ReadableReplica } from '../replica-reader.js';
@@ -53,8 +54,9 @@ export async function moveToVolume(
   volume.claimedBytes += view.lengthBytes;
   try {
     const digest = await copy(store, readable, volume, staged, move);
+    await copyChecksums(store, view, volume, staged);
     await verify(store, staged, view);
-    await store.serialized(view.blockId, () => settle(store, view, volume, staged, digest, move.deleteHint));
+    await settleMove(store, view, volume, staged, { digest, deleteHint: move.deleteHint });
   } catch (error) {
     await Promise.all([store.files.remove(staged.data), store.files.remove(staged.meta)]);
     throw error;
@@ -80,7 +82,7 @@ function check(view: ReplicaView, lengthBytes: number, move: VolumeMove): void {
   if (view.volume.storageType === move.storageType && !elsewhere) throw alreadyThere(view, move);
 }
 
-/** Copies data and checksums and syncs them. Returns the digest of the data. */
+/** Copies the data and syncs it. Returns the digest of the data. */
 async function copy(
   store: ReplicaStore,
   readable: ReadableReplica,
@@ -92,11 +94,7 @@ async function copy(
   const { files } = store;
   const hasher = new Blake3();
   const pieceBytes = pieceLength(format);
-  // Errors of reading are not the fault of the target volume.
-  const blame = (error: Error): never => {
-    store.diskError(volume, error);
-    throw error;
-  };
+  const blame = blaming(store, volume);
   const file = await files.open(staged.data, 'create').catch(blame);
   try {
     for (let position = 0; position < view.lengthBytes; position += pieceBytes) {
@@ -112,13 +110,31 @@ async function copy(
   } finally {
     await file.close();
   }
+  return hasher.digest();
+}
+
+/** Copies the checksums to `staged.meta` on `volume` and syncs them. A pinned replica stays pinned. */
+export async function copyChecksums(
+  store: ReplicaStore,
+  view: ReplicaView,
+  volume: Volume,
+  staged: Files,
+): Promise<void> {
+  const { files } = store;
   const from = store.pathsAt(view.volume, view.blockId, view.generationStamp);
   const checksums = await files.readAll(from.meta);
   if (checksums === null)
     throw refusal('ReplicaNotFoundException', `Replica ${describe(view)} has no checksums any more`);
-  await files.replace(staged.meta, checksums).catch(blame);
-  if (await files.isSticky(from.data)) await files.setSticky(staged.data).catch(blame);
-  return hasher.digest();
+  await files.replace(staged.meta, checksums).catch(blaming(store, volume));
+  if (await files.isSticky(from.data)) await files.setSticky(staged.data).catch(blaming(store, volume));
+}
+
+/** For errors of the target volume. Errors of reading are not its fault. */
+function blaming(store: ReplicaStore, volume: Volume): (error: Error) => never {
+  return (error) => {
+    store.diskError(volume, error);
+    throw error;
+  };
 }
 
 /** Throws unless the copied data has the replica's length and matches the copied checksums. */
@@ -127,7 +143,7 @@ async function verify(store: ReplicaStore, staged: Files, view: ReplicaView): Pr
   try {
     const { data, meta, format } = copied;
     const pieceBytes = pieceLength(format);
-    let isGood = (await data.sizeBytes()) === view.lengthBytes;
+    let isGood = (await store.files.sizeBytes(staged.data)) === view.lengthBytes;
     for (let position = 0; isGood && meta !== null && position < view.lengthBytes; position += pieceBytes) {
       const piece = await readBytes(data, Math.min(pieceBytes, view.lengthBytes - position), position);
       const length = checksumsLength(format, piece.length);
@@ -145,20 +161,35 @@ function pieceLength({ bytesPerChecksum }: ReadableReplica['format']): number {
   return Math.max(1, Math.floor(PIECE_BYTES / bytesPerChecksum)) * bytesPerChecksum;
 }
 
+/**
+ * Ends the move of a replica whose data is at `staged.data` on `volume`, synced and verified. Throws
+ * ReplicaNotFoundException when the replica is no longer the one of `before`.
+ */
+export function settleMove(
+  store: ReplicaStore,
+  before: ReplicaView,
+  volume: Volume,
+  staged: Files,
+  report: MoveReport,
+): Promise<void> {
+  return store.serialized(before.blockId, () => settle(store, before, volume, staged, report));
+}
+
+/** What the namenodes are told about a moved replica. */
+interface MoveReport {
+  readonly digest: Uint8Array;
+  readonly deleteHint: string;
+}
+
 async function settle(
   store: ReplicaStore,
   before: ReplicaView,
   volume: Volume,
   staged: Files,
-  digest: Uint8Array,
-  deleteHint: string,
+  { digest, deleteHint }: MoveReport,
 ): Promise<void> {
-  const { blockId, generationStamp, lengthBytes } = before;
-  const now = store.view(blockId);
-  const same = now?.state === 'FINALIZED' && now.generationStamp === generationStamp && now.volume === before.volume;
-  if (!same || now.lengthBytes !== lengthBytes) {
-    throw refusal('ReplicaNotFoundException', `Replica ${describe(before)} has changed during the move`);
-  }
+  const { blockId, generationStamp } = before;
+  store.checkUnchanged(before);
   const from = store.pathsAt(before.volume, blockId, generationStamp);
   const to = store.pathsAt(volume, blockId, generationStamp);
   await volume.finalizedDirectory(blockId);
@@ -175,6 +206,7 @@ async function settle(
   checkWorks(volume);
   store.relocate(before, volume);
   await announce(store, { ...before, volume }, digest, deleteHint);
+  await countData(store, { ...before, volume });
   await store.removeFiles(from);
 }
 

@@ -17,7 +17,7 @@ async function volume(space: FileSystemSpace, usedBytes: number, reservation: Pa
     directoryLock: { release: () => Promise.resolve() },
     reservation: { bytes: 0, percent: 0, ...reservation },
   });
-  made.usedBytes = usedBytes;
+  made.plainBytes = usedBytes;
   await made.refreshSpace();
   return made;
 }
@@ -46,7 +46,7 @@ test('space that the file system reserves for root does not count as used', asyn
 
 test('data written since the last check and reserved space do not count as available', async () => {
   const made = await volume({ totalBytes: 1000, freeBytes: 500, availableBytes: 500 }, 200, { bytes: 400 });
-  made.usedBytes += 50;
+  made.plainBytes += 50;
   made.claimedBytes += 100;
   assert.equal(made.availableBytes, 250);
 });

@@ -4,6 +4,7 @@ import type { DigestCatalog } from '../content/catalog.js';
 import { ReplicaTrash } from '../deleting/trash.js';
 import type { FileSystem, FileSystemSpace } from '../disk/files.js';
 import { type BlockPoolDirectories, subdirOf, subdirPath } from '../disk/layout.js';
+import { Savings } from '../reduction/savings.js';
 
 /** Storage types with HDFS's names, as in the prefixes in `dfs.datanode.data.dir` and in reports. */
 export type StorageType = 'DISK' | 'SSD' | 'ARCHIVE' | 'RAM_DISK' | 'NVDIMM';
@@ -37,8 +38,9 @@ export class Volume {
   /** True after an operator has removed or replaced the volume. It does not count as failed then. */
   isRemoved = false;
   failedAtMs = 0;
-  /** The space that block and meta files use. */
-  usedBytes = 0;
+  /** The space that block and meta files would use if none were compressed or shared. */
+  plainBytes = 0;
+  readonly savings = new Savings();
   /** Space that is reserved for replicas that are being written. */
   claimedBytes = 0;
 
@@ -72,6 +74,11 @@ export class Volume {
     this.files = options.files;
     this.directoryLock = options.directoryLock;
     this.reservation = options.reservation;
+  }
+
+  /** The space that block and meta files use. A file with several links counts once. */
+  get usedBytes(): number {
+    return this.plainBytes - this.savings.compressionBytes - this.savings.sharingBytes;
   }
 
   /** Space that is left for other programs: the larger of both settings (ReservedSpaceCalculator). */

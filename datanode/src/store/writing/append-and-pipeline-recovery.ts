@@ -8,7 +8,7 @@ import { OpenReplica } from '../open-replica.js';
 import { refusal } from '../refusal.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
 import { announce, finalizeReplica } from './finalize.js';
-import { breakHardLinks } from './hard-links.js';
+import { breakHardLinks, unshareData } from './hard-links.js';
 import { moveOut } from './moving.js';
 import { existing, handOver, type OpenForWrite, type ReplicaWriteClient } from './replica-user.js';
 import { ReplicaWriter } from './replica-writer.js';
@@ -165,6 +165,7 @@ async function reopen(
   const replica = new OpenReplica(view.blockId, newStamp, view.volume, 'RBW');
   replica.setLength(view.lengthBytes);
   const from = store.pathsAt(view.volume, view.blockId, view.generationStamp);
+  if (view.volume.savings.isReduced(view.blockId)) await unshareData(files, replica, from.data);
   await breakHardLinks(files, replica, from);
   const tail = await truncateReplica(files, from, view.lengthBytes);
   const writer = await ReplicaWriter.resume(files, replica, from, tail, user);

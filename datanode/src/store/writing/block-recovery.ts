@@ -4,12 +4,13 @@ import { truncateReplica } from '../content/tail.js';
 import { isOutOfSpace } from '../disk/shortage.js';
 import { spaceOf } from '../disk/space.js';
 import { OpenReplica, type ReplicaState } from '../open-replica.js';
+import { copyContent } from '../reduction/data-file.js';
 import { refusal } from '../refusal.js';
 import type { ReplicaStore } from '../replica-store.js';
 import type { Volume } from '../volumes/volume.js';
 import { bumpGenerationStamp, shorten } from './append-and-pipeline-recovery.js';
 import { finalizeReplica } from './finalize.js';
-import { unshare } from './hard-links.js';
+import { unshareData } from './hard-links.js';
 
 /** The state of a replica before its recovery began (ReplicaRecoveryInfo). */
 export interface RecoveryInfo {
@@ -100,7 +101,10 @@ export function updateReplicaUnderRecovery(
     if (newBlockId > 0 && newBlockId !== oldBlock.blockId) {
       if (newBytes < replica.onDiskBytes) await copyShortened(store, replica, newBlockId, recoveryId, newBytes);
     } else {
-      if (replica.recoveredFrom === 'FINALIZED' && newBytes < replica.onDiskBytes) await spareReaders(store, replica);
+      if (replica.volume.savings.isReduced(replica.blockId))
+        await unshareData(store.files, replica, (await replica.paths()).data);
+      else if (replica.recoveredFrom === 'FINALIZED' && newBytes < replica.onDiskBytes)
+        await spareReaders(store, replica);
       await bumpGenerationStamp(store, replica, recoveryId);
       await shorten(store, replica, newBytes);
     }
@@ -115,7 +119,7 @@ export function updateReplicaUnderRecovery(
  */
 async function spareReaders({ files }: ReplicaStore, replica: OpenReplica): Promise<void> {
   try {
-    await unshare(files, replica, (await replica.paths()).data);
+    await unshareData(files, replica, (await replica.paths()).data);
   } catch (error) {
     // A full disk must not prevent a truncation. Such a reader then gets a checksum error, as with HDFS.
     if (!isOutOfSpace(error)) throw error;
@@ -141,14 +145,14 @@ async function copyShortened(
   const [from, to] = await Promise.all([source.paths(), copy.paths()]);
   try {
     await store.files.copy(from.meta, to.meta);
-    await store.files.copy(from.data, to.data);
+    await copyContent(store.files, from.data, source.onDiskBytes, to.data);
     await truncateReplica(store.files, to, lengthBytes);
   } catch (error) {
     await store.removeFiles(to);
     throw error;
   }
   copy.setLength(lengthBytes);
-  copy.volume.usedBytes += spaceOf(lengthBytes);
+  copy.volume.plainBytes += spaceOf(lengthBytes);
   store.keepOpen(copy);
   await store.serialized(newBlockId, () => finalizeReplica(store, copy, null));
 }

@@ -1,7 +1,9 @@
+import { dirname } from 'node:path';
 import { unlessAbsent } from '@rfs/base/disk';
 import type { FileSystem } from '../disk/files.js';
 import type { ReplicaPaths } from '../disk/layout.js';
 import type { OpenReplica } from '../open-replica.js';
+import { copyContent } from '../reduction/data-file.js';
 
 /**
  * Must be called before existing files of a replica are changed. A file with a second hard link is part of a backup or
@@ -13,15 +15,30 @@ export async function breakHardLinks(
   { data, meta }: ReplicaPaths,
 ): Promise<void> {
   for (const path of [data, meta]) {
-    if ((await unlessAbsent(files.linkCount(path), 0)) > 1) await unshare(files, replica, path);
+    if ((await unlessAbsent(files.linkCount(path), 0)) > 1)
+      await replaceByCopy(files, replica, path, (to) => files.copy(path, to));
   }
 }
 
-/** Replaces a file of a replica at `path` by a copy. Whoever still has the old file does not see later changes. */
-export async function unshare(files: FileSystem, { volume, blockId }: OpenReplica, path: string): Promise<void> {
+/**
+ * Replaces the data file of a finalized replica by a plain copy, which can be changed. Whoever still has the old file
+ * does not see the changes.
+ */
+export async function unshareData(files: FileSystem, replica: OpenReplica, path: string): Promise<void> {
+  await replaceByCopy(files, replica, path, (to) => copyContent(files, path, replica.onDiskBytes, to));
+  replica.volume.savings.delete(replica.blockId);
+  await files.syncDirectory(dirname(path));
+}
+
+async function replaceByCopy(
+  files: FileSystem,
+  { volume, blockId }: OpenReplica,
+  path: string,
+  copy: (to: string) => Promise<void>,
+): Promise<void> {
   const staged = `${volume.directories.tmp}/unshared_${blockId}`;
   try {
-    await files.copy(path, staged);
+    await copy(staged);
     await syncFile(files, staged);
     await files.rename(staged, path);
   } catch (error) {

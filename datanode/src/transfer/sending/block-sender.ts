@@ -197,16 +197,17 @@ export class BlockSender {
 
   /**
    * Verifies the next packet and lets the kernel take its data from the file. What the kernel does not accept at once is
-   * copied. Returns false, and sends nothing, if it is the last packet or not in memory.
+   * copied. Returns false, and sends nothing, if it is the last packet, compressed or not in memory.
    */
   private sendFromFile(opening: Uint8Array): boolean {
     const { passing, position, packetBytes, replica } = this;
-    if (passing === null || position + packetBytes >= this.range.endBytes) return false;
+    const { descriptor } = replica.data;
+    if (passing === null || descriptor === null || position + packetBytes >= this.range.endBytes) return false;
     if (this.isSending || !passing.readNow(replica, position, packetBytes)) return false;
     this.moveBehind(passing);
     const bytes = this.packetOf(passing, opening);
     const head = bytes.subarray(0, -packetBytes);
-    const sent = this.connection.sendFile(head, replica.data.descriptor, position, packetBytes);
+    const sent = this.connection.sendFile(head, descriptor, position, packetBytes);
     if (sent === bytes.length) return true;
     const slot = this.freeSlot()!;
     slot.memory.set(bytes.subarray(sent));

@@ -8,7 +8,7 @@ import {
   type OpReadBlockProto,
   Status,
 } from '@rfs/protocol/messages';
-import { type Block, blockText, isPinned, openForRead, type ReadableReplica } from '../../store/index.js';
+import { type Block, blockText, isPinned, isShared, openForRead, type ReadableReplica } from '../../store/index.js';
 import { blockFromProto, formatToProto } from '../peers.js';
 import type { TransferService } from '../service.js';
 import { type Connection, peerText } from '../wire/connection.js';
@@ -65,7 +65,7 @@ export async function copyBlock(
 ): Promise<void> {
   const { counters, settings, balancing } = service;
   const block = blockFromProto(request.header.block);
-  if (settings.pinning && (await isPinned(service.store, block))) {
+  if (isShared(service.store, block) || (settings.pinning && (await isPinned(service.store, block)))) {
     const message = `Not able to copy block ${idToText(block.blockId)} to ${peerText(connection)} because it's pinned `;
     connection.sendMessage(BlockOpResponseProto, { status: Status.ERROR_BLOCK_PINNED, message });
     connection.end();

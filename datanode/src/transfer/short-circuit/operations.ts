@@ -91,6 +91,7 @@ function plainFiles({ view, data, meta }: ReadableReplica, block: Block): readon
   // READ_BLOCK decides whether such a client knows the layout of the block group.
   if (isStripedId(block.blockId) && view.lengthBytes !== block.lengthBytes) return 'the unit has another length';
   if (view.lengthBytes < block.lengthBytes) return `the replica has only ${view.lengthBytes} bytes`;
+  if (data.descriptor === null) return 'the replica is compressed';
   return meta === null ? 'the replica has no checksums' : [data.descriptor, meta.descriptor];
 }
 

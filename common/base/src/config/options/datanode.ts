@@ -167,6 +167,12 @@ export const datanodeOptions = {
     default: '10',
     help: 'How fast a volume is filled, in MB per second.',
   }),
+  rewriteBandwidth: option({
+    key: 'rfs.datanode.rewrite.bandwidthPerSec',
+    type: size(1),
+    default: '32m',
+    help: 'How many bytes of replicas a datanode compresses, decompresses or shares in a second.',
+  }),
   volumesBalancedWithin: option({
     key: 'dfs.datanode.available-space-volume-choosing-policy.balanced-space-threshold',
     type: size(0),

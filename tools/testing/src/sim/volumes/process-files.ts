@@ -67,7 +67,12 @@ export class ProcessFiles {
         for (const path of [...directories].filter(isBelow)) directories.delete(path);
       }),
     sizeBytes: (path) => this.run(() => this.find(path)?.bytes.length ?? null),
-    sizesBytes: (paths) => this.run(() => paths.map((path) => this.find(path)?.bytes.length ?? null)),
+    stats: (paths) =>
+      this.run(() =>
+        paths
+          .map((path) => this.find(path))
+          .map((inode) => (inode === undefined ? null : { sizeBytes: inode.bytes.length, links: inode.links })),
+      ),
     linkCount: (path) => this.run(() => this.existing(path).links),
     fileId: (path) => this.run(() => this.find(path)?.number.toString() ?? null),
     copy: (from, to) =>

@@ -26,15 +26,15 @@ export const VOLUME_BUGS: readonly { name: string; checks: readonly string[]; bu
       const lengths = new Map<string | null, number>();
       return (files) => ({
         ...files,
-        sizesBytes: async (paths) => {
-          const sizes = await files.sizesBytes(paths);
+        stats: async (paths) => {
+          const found = await files.stats(paths);
           for (const [index, path] of paths.entries()) {
             const id = await files.fileId(path);
             if (id === null || !path.includes('/finalized/')) continue;
-            lengths.set(id, Math.max(lengths.get(id) ?? 0, sizes[index]!));
-            sizes[index] = lengths.get(id)!;
+            lengths.set(id, Math.max(lengths.get(id) ?? 0, found[index]!.sizeBytes));
+            found[index] = { ...found[index]!, sizeBytes: lengths.get(id)! };
           }
-          return sizes;
+          return found;
         },
       });
     },
@@ -52,8 +52,7 @@ export const VOLUME_BUGS: readonly { name: string; checks: readonly string[]; bu
     checks: ['volumes', 'refused disk'],
     bugHooks: () => (files) => ({
       ...files,
-      sizesBytes: (paths) =>
-        files.sizesBytes(paths).catch((error) => Promise.reject(Object.assign(error, { code: 'ENODEV' }))),
+      stats: (paths) => files.stats(paths).catch((error) => Promise.reject(Object.assign(error, { code: 'ENODEV' }))),
     }),
   },
   {

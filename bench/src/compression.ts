@@ -1,0 +1,158 @@
+import { userInfo } from 'node:os';
+import process from 'node:process';
+import { parseArgs } from 'node:util';
+import { seededRandom } from '@rfs/base/system';
+import {
+  type LocatedBlockProto,
+  RfsRewriteOutcomeProto as Outcome,
+  RfsCodecProto,
+  type RfsDescribeReplicasResponseProto,
+  type RfsRewriteResponseProto,
+} from '@rfs/protocol/messages';
+import { protocols } from '@rfs/protocol/rpc';
+import { blockOf, connectTo } from './blocks/index.js';
+import { LoadConnection } from './load/index.js';
+import { BOTH_CORES, cpuMs, onAllPeers, type Peer, sleep } from './peers/index.js';
+import { table } from './report/index.js';
+
+/**
+ * What does compression at rest save, and what does it cost? One datanode has the same log as a plain and as a compressed
+ * replica, and one client reads them in turns. Then the client reads while the datanode compresses at its usual rate.
+ */
+const { values } = parseArgs({
+  options: {
+    /** The length of the log, at most one block. */
+    megabytes: { type: 'string', default: '120' },
+    /** The duration of each measurement in a round. */
+    seconds: { type: 'string', default: '1' },
+    rounds: { type: 'string', default: '5' },
+  },
+});
+const MB = 1024 * 1024;
+const LENGTH_BYTES = Number(values.megabytes) * MB;
+const SHORT_BYTES = 4096;
+const { username } = userInfo();
+const random = seededRandom(1);
+
+await onAllPeers(
+  { peers: ['rfs'], datanodes: 1, cores: BOTH_CORES, properties: { 'dfs.replication': '1' } },
+  ([peer]) => measure(peer!),
+);
+
+async function measure(peer: Peer): Promise<void> {
+  const log = textLog();
+  const [plain, compressed] = [await store(peer, '/plain', log), await store(peer, '/compressed', log)];
+  const { ipAddr, ipcPort } = plain.locs[0]!.id;
+  const datanode = await LoadConnection.open(`${ipAddr}:${ipcPort}`, protocols.clientDatanode, username);
+  const setCodec = async ({ b: block }: LocatedBlockProto, codec: RfsCodecProto): Promise<void> => {
+    for (;;) {
+      const { outcome } = await datanode.call<RfsRewriteResponseProto>('rfsSetCodec', { block, codec });
+      if (outcome === Outcome.DONE) return;
+      if (outcome !== Outcome.RUNNING) throw new Error(`the log was not compressed: ${outcome}`);
+    }
+  };
+  await setCodec(compressed, RfsCodecProto.LZ4);
+  const { replicas } = await datanode.call<RfsDescribeReplicasResponseProto>('rfsDescribeReplicas', {
+    blocks: [plain.b, compressed.b],
+  });
+  const rows = [['', 'plain', 'compressed', 'ratio']];
+  const add = (name: string, one: number, other: number) =>
+    rows.push([name, ...[one, other, other / one].map((value) => value.toFixed(2))]);
+  add('space, MB', replicas[0]!.storedBytes / MB, replicas[1]!.storedBytes / MB);
+  const whole = await inTurns(
+    () => reads(peer, plain, LENGTH_BYTES),
+    () => reads(peer, compressed, LENGTH_BYTES),
+  );
+  add("the datanode's CPU time, s/GB", ...medians(whole, ({ cpuUs }) => cpuUs / 1e6 / (LENGTH_BYTES / 1024 / MB)));
+  const short = await inTurns(
+    () => reads(peer, plain, SHORT_BYTES),
+    () => reads(peer, compressed, SHORT_BYTES),
+  );
+  add('a random read of 4 KB, us', ...medians(short, ({ us }) => us));
+  rows.push(['a plain read', 'alone', 'beside a compression', 'ratio']);
+  for (const [name, lengthBytes] of [
+    ['4 KB, us', SHORT_BYTES],
+    ['1 MB, us', MB],
+  ] as const) {
+    const beside = async (): Promise<Reads> => {
+      await setCodec(compressed, RfsCodecProto.NONE);
+      return reads(peer, plain, lengthBytes, setCodec(compressed, RfsCodecProto.LZ4));
+    };
+    add(name, ...medians(await inTurns(() => reads(peer, plain, lengthBytes), beside, 3), ({ us }) => us));
+  }
+  datanode.close();
+  process.stdout.write(table(rows));
+}
+
+/** The means for one read. */
+interface Reads {
+  readonly us: number;
+  readonly cpuUs: number;
+}
+
+/** Reads one random range after another, until `during` ends. */
+async function reads(
+  { datanodePids: [pid] }: Peer,
+  block: LocatedBlockProto,
+  lengthBytes: number,
+  during: Promise<void> = sleep(1000 * Number(values.seconds)),
+): Promise<Reads> {
+  let goesOn = true;
+  const ended = during.finally(() => {
+    goesOn = false;
+  });
+  const connection = await connectTo(block);
+  const [beforeMs, startMs] = [cpuMs(pid!), performance.now()];
+  let count = 0;
+  for (; goesOn; count++) await connection.read(block.b, random.below(LENGTH_BYTES - lengthBytes + 1), lengthBytes);
+  const measured = {
+    us: (1000 * (performance.now() - startMs)) / count,
+    cpuUs: (1000 * (cpuMs(pid!) - beforeMs)) / count,
+  };
+  connection.close();
+  await ended;
+  return measured;
+}
+
+async function inTurns(
+  one: () => Promise<Reads>,
+  other: () => Promise<Reads>,
+  most = Number.POSITIVE_INFINITY,
+): Promise<[Reads, Reads][]> {
+  const rounds: [Reads, Reads][] = [];
+  while (rounds.length < Math.min(most, Number(values.rounds))) rounds.push([await one(), await other()]);
+  return rounds;
+}
+
+function medians(rounds: readonly [Reads, Reads][], figure: (reads: Reads) => number): [number, number] {
+  const median = (side: 0 | 1) => rounds.map((round) => figure(round[side])).sort((a, b) => a - b)[rounds.length >> 1]!;
+  return [median(0), median(1)];
+}
+
+async function store({ http, rpc }: Peer, path: string, body: Buffer): Promise<LocatedBlockProto> {
+  const response = await fetch(`${http}/webhdfs/v1${path}?op=CREATE&user.name=${username}&noredirect=true`, {
+    method: 'PUT',
+  });
+  const { Location } = (await response.json()) as { Location: string };
+  const { ok, status } = await fetch(Location, { method: 'PUT', body });
+  if (!ok) throw new Error(`${path} could not be written: ${status}`);
+  const namenode = await LoadConnection.open(rpc, protocols.client, username);
+  return blockOf(namenode, path).finally(() => namenode.close());
+}
+
+/** The access log of a web server, with random clients, ids, sizes and durations. */
+function textLog(): Buffer {
+  const pick = (...choices: string[]) => choices[random.below(choices.length)];
+  const log = Buffer.alloc(LENGTH_BYTES);
+  for (let at = 0, timeMs = Date.UTC(2026, 0); at < log.length; timeMs += random.below(50)) {
+    const client = `10.${random.below(4)}.${random.below(256)}.${random.below(256)}`;
+    const request = `${pick('GET', 'GET', 'POST')} /api/${pick('orders', 'users', 'items', 'search')}/${random.below(1e6)}`;
+    const agent = pick('Mozilla/5.0 (X11; Linux x86_64) Firefox/128.0', 'curl/8.5.0', 'okhttp/4.12.0');
+    const result = `${pick('200', '200', '200', '304', '404')} ${random.below(50_000)} ${random.below(900)}ms`;
+    at += log.write(
+      `${new Date(timeMs).toISOString()} INFO ${client} "${request} HTTP/1.1" ${result} "${agent}"\n`,
+      at,
+    );
+  }
+  return log;
+}

@@ -1,0 +1,2 @@
+export { describeReplicas } from './describe.js';
+export { Rewriter } from './rewriter.js';

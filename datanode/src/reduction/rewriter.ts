@@ -1,0 +1,100 @@
+import { LruCache } from '@rfs/base/collections';
+import { Throttle } from '@rfs/base/env';
+import { RfsRewriteOutcomeProto as Outcome, type RfsCodecProto } from '@rfs/protocol/messages';
+import { ScanPacer } from '../scanner/index.js';
+import { type Block, blockText, type ReplicaStore, type Volume } from '../store/index.js';
+import type { RewriteContext } from './rewrite.js';
+import { setCodec } from './set-codec.js';
+import { shareReplica } from './share.js';
+
+/** How long a call waits for the end of its rewrite. */
+const WAIT_MS = 5000;
+/** More rewrites than this do not wait. Their callers are told to ask again. */
+const MAX_WAITING = 64;
+/** This many results are kept for callers that have not asked again yet. */
+const MAX_RESULTS = 1024;
+/** The syncs and renames of a rewrite count as this many bytes, so that small replicas do not keep the disks busy. */
+const REWRITE_COST_BYTES = 256 * 1024;
+
+/**
+ * Compresses, decompresses and shares replicas on request, one at a time and at a limited rate. All requests are
+ * idempotent. One that resolves to RUNNING goes on, and the same request gets its result later.
+ */
+export class Rewriter {
+  private readonly context: RewriteContext;
+  private readonly suspect: (block: Block, volume: Volume) => void;
+  private readonly pacer: ScanPacer;
+  private readonly throttle: Throttle;
+  private readonly rewrites = new LruCache<string, Promise<Outcome>>(MAX_RESULTS);
+  private waiting = 0;
+  private last: Promise<void> = Promise.resolve();
+
+  /**
+   * @param bytesPerSecond counts the lengths of the replicas
+   * @param suspect is told of replicas that could not be rewritten, because damage may be the cause
+   */
+  constructor(store: ReplicaStore, bytesPerSecond: number, suspect: (block: Block, volume: Volume) => void) {
+    this.context = { store, pace: (bytes) => this.pace(bytes / 2) };
+    this.suspect = suspect;
+    this.pacer = new ScanPacer(store.clock);
+    this.throttle = new Throttle(store.clock, bytesPerSecond);
+  }
+
+  /** See {@link setCodec}. */
+  setCodec(block: Block, codec: RfsCodecProto): Promise<Outcome> {
+    return this.ask(`${blockText(block)} as ${codec}`, [block], () => setCodec(this.context, block, codec));
+  }
+
+  /** See {@link shareReplica}. */
+  share(block: Block, source: Block): Promise<Outcome> {
+    const key = `${blockText(block)} with ${blockText(source)}`;
+    return this.ask(key, [block, source], () => shareReplica(this.context, block, source));
+  }
+
+  /** Gives up all rewrites. */
+  async stop(): Promise<void> {
+    this.pacer.stop();
+    await this.last;
+  }
+
+  private async ask(key: string, blocks: readonly Block[], work: () => Promise<Outcome>): Promise<Outcome> {
+    const rewrite = this.rewrites.get(key) ?? (this.waiting < MAX_WAITING ? this.enqueue(key, blocks, work) : null);
+    const hasEnded = await new Promise<boolean>((resolve) => {
+      const timer = this.context.store.clock.setTimer(WAIT_MS, () => resolve(false));
+      const end = (): void => {
+        timer.cancel();
+        resolve(true);
+      };
+      rewrite?.then(end, end);
+    });
+    if (rewrite === null || !hasEnded) return Outcome.RUNNING;
+    this.rewrites.delete(key);
+    return rewrite;
+  }
+
+  private enqueue(key: string, blocks: readonly Block[], work: () => Promise<Outcome>): Promise<Outcome> {
+    const rewrite = this.last.then(() => this.pace(REWRITE_COST_BYTES)).then(work);
+    this.waiting++;
+    this.rewrites.set(key, rewrite);
+    const ended = (outcome: Outcome | Error): void => {
+      this.waiting--;
+      // A later request sees for itself whether that is still so.
+      if (outcome === Outcome.DONE) this.rewrites.delete(key);
+      else if (outcome !== Outcome.INCOMPRESSIBLE) this.doubt(blocks);
+    };
+    this.last = rewrite.then(ended, ended);
+    return rewrite;
+  }
+
+  private doubt(blocks: readonly Block[]): void {
+    for (const block of blocks) {
+      const view = this.context.store.viewInPool(block);
+      if (view?.generationStamp === block.generationStamp) this.suspect(block, view.volume);
+    }
+  }
+
+  private async pace(bytes: number): Promise<void> {
+    await this.pacer.sleep(this.throttle.take(bytes));
+    if (this.pacer.stopped) throw new Error('the datanode stops');
+  }
+}

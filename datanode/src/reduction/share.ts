@@ -1,0 +1,68 @@
+import { RfsRewriteOutcomeProto as Outcome } from '@rfs/protocol/messages';
+import {
+  type Block,
+  copyChecksums,
+  countData,
+  PIECE_BYTES,
+  type ReplicaStore,
+  type ReplicaView,
+  readerOf,
+  replaceData,
+  settleMove,
+  withContent,
+} from '../store/index.js';
+import { finalizedReplica, type RewriteContext, verifyStaged } from './rewrite.js';
+
+/**
+ * Replaces the data file of `block` by a hard link to that of `source`, if their bytes are equal. If that is on another
+ * volume, the checksums move there.
+ */
+export async function shareReplica(context: RewriteContext, block: Block, source: Block): Promise<Outcome> {
+  const { store } = context;
+  const view = finalizedReplica(store, block);
+  const sourceView = finalizedReplica(store, source);
+  const { volume } = sourceView;
+  if (view.volume === volume && volume.savings.sharers(source.blockId).has(block.blockId)) return Outcome.DONE;
+  if (block.blockId === source.blockId) return Outcome.DONE;
+  if (view.lengthBytes !== sourceView.lengthBytes) return Outcome.DIFFERENT;
+  if (view.volume.storageType !== volume.storageType) return Outcome.DIFFERENT;
+  const paths = store.pathsAt(view.volume, view.blockId, view.generationStamp);
+  const data = `${volume.directories.tmp}/shared_${view.blockId}`;
+  const staged = { data, meta: `${data}.meta` };
+  try {
+    await linkTo(store, sourceView, staged.data);
+    if (!(await areEqual(context, paths.data, staged.data, view.lengthBytes))) return Outcome.DIFFERENT;
+    const digest = await verifyStaged(context, view, staged.data);
+    if (view.volume === volume) await replaceData(store, view, staged.data);
+    else {
+      await copyChecksums(store, view, volume, staged);
+      await settleMove(store, view, volume, staged, { digest, deleteHint: '' });
+    }
+    return Outcome.DONE;
+  } finally {
+    await store.removeFiles(staged);
+  }
+}
+
+/** The link comes before the comparison. A file with two links is never changed, so what is compared stays as it is. */
+function linkTo(store: ReplicaStore, source: ReplicaView, staged: string): Promise<void> {
+  return store.serialized(source.blockId, async () => {
+    store.checkUnchanged(source);
+    await store.files.link(store.pathsAt(source.volume, source.blockId, source.generationStamp).data, staged);
+    await countData(store, source);
+  });
+}
+
+function areEqual({ store, pace }: RewriteContext, one: string, other: string, lengthBytes: number): Promise<boolean> {
+  return withContent(store.files, one, lengthBytes, (oneContent) =>
+    withContent(store.files, other, lengthBytes, async (otherContent) => {
+      const [readOne, readOther] = [readerOf(oneContent, one), readerOf(otherContent, other)];
+      for (let position = 0; position < lengthBytes; position += PIECE_BYTES) {
+        const length = Math.min(PIECE_BYTES, lengthBytes - position);
+        await pace(length);
+        if (!(await readOne(position, length)).equals(await readOther(position, length))) return false;
+      }
+      return true;
+    }),
+  );
+}

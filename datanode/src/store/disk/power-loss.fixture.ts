@@ -1,0 +1,143 @@
+import fs from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { crc32c } from '@rfs/base/checksum';
+import type { BlockFile, FileSystem } from './files.js';
+import { nodeFiles } from './node-files.js';
+
+/** What a power loss leaves: the content of each file by its relative path. Hard links have the same inode. */
+export type Image = ReadonlyMap<string, { readonly inode: number; readonly bytes: Buffer }>;
+
+/** The inodes in one directory, by their paths. */
+type Entries = ReadonlyMap<string, number>;
+
+/**
+ * The real disk, and all that a power loss after any operation on it may leave. Each directory by itself is either as it
+ * was last synced, or as it is now. The same holds for the contents of all files together.
+ */
+export class PowerLoss {
+  private readonly images = new Map<string, Image>();
+  private readonly syncedEntries = new Map<string, Entries>();
+  private readonly syncedBytes = new Map<number, Buffer>();
+  /** Each inode stays open. So it can be read after its last name is gone, and its number is not used again. */
+  private readonly descriptors = new Map<number, number>();
+  private root: string | null = null;
+
+  readonly files: FileSystem = {
+    ...nodeFiles,
+    open: async (path, mode) => this.watched(await this.step(nodeFiles.open(path, mode))),
+    rename: (from, to) => this.step(nodeFiles.rename(from, to)),
+    remove: (path) => this.step(nodeFiles.remove(path)),
+    link: (from, to) => this.step(nodeFiles.link(from, to)),
+    copy: (from, to) => this.step(nodeFiles.copy(from, to)),
+    replace: (path, content) =>
+      this.step(nodeFiles.replace(path, content).then(() => this.sync(fs.statSync(path).ino))),
+    syncDirectory: async (directory) => {
+      if (this.root !== null) this.syncedEntries.set(directory, this.entries().get(directory) ?? new Map());
+      this.takeImages();
+    },
+  };
+
+  /** Begins to record. Everything below `root` counts as synced, except the content of `unsynced`. */
+  begin(root: string, unsynced?: string): void {
+    this.root = root;
+    for (const [directory, entries] of this.entries()) {
+      this.syncedEntries.set(directory, entries);
+      for (const [path, inode] of entries) if (path !== unsynced) this.sync(inode);
+    }
+  }
+
+  /** Stops recording, and returns the different images. */
+  end(): Image[] {
+    this.root = null;
+    for (const descriptor of this.descriptors.values()) fs.closeSync(descriptor);
+    return [...this.images.values()];
+  }
+
+  private async step<T>(operation: Promise<T>): Promise<T> {
+    const result = await operation;
+    this.takeImages();
+    return result;
+  }
+
+  private watched(file: BlockFile): BlockFile {
+    const then = (done: (error: Error | null) => void) => (error: Error | null) => {
+      this.takeImages();
+      done(error);
+    };
+    return {
+      descriptor: file.descriptor,
+      read: (into, position, done) => file.read(into, position, done),
+      readCached: (into, position) => file.readCached(into, position),
+      write: (pieces, position, done, next) => file.write(pieces, position, then(done), next),
+      sync: (done) => {
+        this.sync(fs.fstatSync(file.descriptor).ino);
+        then(done)(null);
+      },
+      truncate: (lengthBytes) => this.step(file.truncate(lengthBytes)),
+      sizeBytes: () => file.sizeBytes(),
+      close: () => file.close(),
+    };
+  }
+
+  private sync(inode: number): void {
+    if (this.root === null) return;
+    this.entries();
+    this.syncedBytes.set(inode, this.bytesOf(inode));
+  }
+
+  private bytesOf(inode: number): Buffer {
+    const descriptor = this.descriptors.get(inode)!;
+    const bytes = Buffer.alloc(fs.fstatSync(descriptor).size);
+    fs.readSync(descriptor, bytes, 0, bytes.length, 0);
+    return bytes;
+  }
+
+  /** The entries of each directory that has files now. Opens the new inodes. */
+  private entries(): Map<string, Entries> {
+    const all = new Map<string, Map<string, number>>();
+    for (const name of fs.readdirSync(this.root!, { recursive: true, encoding: 'utf8' }).sort()) {
+      const path = join(this.root!, name);
+      const stats = fs.statSync(path);
+      if (!stats.isFile() || name.endsWith('in_use.lock')) continue;
+      all.set(dirname(path), (all.get(dirname(path)) ?? new Map()).set(path, stats.ino));
+      if (!this.descriptors.has(stats.ino)) this.descriptors.set(stats.ino, fs.openSync(path, 'r'));
+    }
+    return all;
+  }
+
+  private takeImages(): void {
+    const { root } = this;
+    if (root === null) return;
+    const now = this.entries();
+    let trees: (readonly [string, number])[][] = [[]];
+    for (const directory of new Set([...this.syncedEntries.keys(), ...now.keys()])) {
+      const [synced, current] = [[...(this.syncedEntries.get(directory) ?? [])], [...(now.get(directory) ?? [])]];
+      const states = String(synced) === String(current) ? [current] : [synced, current];
+      trees = trees.flatMap((tree) => states.map((state) => [...tree, ...state]));
+    }
+    const lost = (inode: number) => this.syncedBytes.get(inode) ?? Buffer.alloc(0);
+    for (const tree of trees) {
+      for (const contentOf of [lost, (inode: number) => this.bytesOf(inode)]) {
+        const image = new Map(tree.map(([path, inode]) => [relative(root, path), { inode, bytes: contentOf(inode) }]));
+        // Files in `tmp` are removed at start, whatever they contain.
+        const key = [...image].map(
+          ([path, { inode, bytes }]) => `${path} ${inode} ${path.includes('/tmp/') || crc32c(bytes)}`,
+        );
+        this.images.set(String(key), image);
+      }
+    }
+  }
+}
+
+/** Creates the files of an image below an empty directory. */
+export function restoreImage(image: Image, root: string): void {
+  const first = new Map<number, string>();
+  for (const [name, { inode, bytes }] of image) {
+    const path = join(root, name);
+    fs.mkdirSync(dirname(path), { recursive: true });
+    const linked = first.get(inode);
+    if (linked === undefined) fs.writeFileSync(path, bytes);
+    else fs.linkSync(linked, path);
+    first.set(inode, path);
+  }
+}

@@ -1,0 +1,118 @@
+/** The data file of a finalized replica is plain or compressed. Only this file tells the two apart. */
+import { unlessAbsent } from '@rfs/base/disk';
+import { readBytes, writeBytes } from '../content/integrity.js';
+import type { BlockFile, ContentFile, FileSystem } from '../disk/files.js';
+import type { ReplicaPaths } from '../disk/layout.js';
+import { decodeMetaHeader, META_HEADER_BYTES, metaLength } from '../disk/meta-header.js';
+import { refusal } from '../refusal.js';
+import {
+  CompressedFile,
+  damage,
+  hasCompressedSize,
+  MIN_COMPRESSED_BYTES,
+  type ReadContent,
+  readHeader,
+} from './compressed-file.js';
+
+/** The amount that is decompressed in one turn of the event loop. It takes about 0.3 ms. */
+export const PIECE_BYTES: number = 256 * 1024;
+
+/** How the data of a finalized replica lies on disk. */
+export interface DataFile {
+  /** See {@link FileSystem.fileId}. */
+  readonly id: string;
+  readonly links: number;
+  /** The length of the content. */
+  readonly lengthBytes: number;
+  /** Less than the length exactly when the file is compressed. */
+  readonly sizeBytes: number;
+}
+
+/**
+ * Looks at the data file of a finalized replica. Returns null when there is none. A compressed file with a damaged header
+ * counts as a plain one, whose length no namenode accepts.
+ * @param recordedBytes the length that the catalog has for the replica. With it, no file must be opened
+ */
+export async function inspectData(files: FileSystem, paths: ReplicaPaths, recordedBytes = 0): Promise<DataFile | null> {
+  const [stats] = await files.stats([paths.data]);
+  const id = await files.fileId(paths.data);
+  if (!stats || id === null) return null;
+  const { sizeBytes, links } = stats;
+  if (!hasCompressedSize(sizeBytes)) return { id, links, sizeBytes, lengthBytes: sizeBytes };
+  const lengthBytes = recordedBytes >= sizeBytes ? recordedBytes : await contentLength(files, paths, sizeBytes);
+  return { id, links, sizeBytes, lengthBytes };
+}
+
+/** A user may store anything in a block, also a compressed replica. But then its checksums fit the size of the file. */
+async function contentLength(files: FileSystem, paths: ReplicaPaths, sizeBytes: number): Promise<number> {
+  const header = await withFile(files, paths.data, 'read', readHeader);
+  if (header === null || header.lengthBytes <= sizeBytes) return sizeBytes;
+  const checksumsFit = withFile(files, paths.meta, 'read', async (meta) => {
+    const format = decodeMetaHeader(await readBytes(meta, META_HEADER_BYTES, 0));
+    return format !== null && (await meta.sizeBytes()) === metaLength(format, sizeBytes);
+  });
+  return (await unlessAbsent(checksumsFit, false)) ? sizeBytes : header.lengthBytes;
+}
+
+/**
+ * The content of an open data file. Closing it closes the file. Rejects with EIO when its header is damaged.
+ * @param lengthBytes the length of the finalized replica; 0 for a file that is known to be plain
+ */
+export async function contentOf(file: BlockFile, path: string, lengthBytes: number): Promise<ContentFile> {
+  if (lengthBytes <= MIN_COMPRESSED_BYTES) return file;
+  const sizeBytes = await file.sizeBytes();
+  if (sizeBytes >= lengthBytes || !hasCompressedSize(sizeBytes)) return file;
+  const header = await readHeader(file);
+  if (header?.lengthBytes !== lengthBytes) throw damage(path, 'the header');
+  return new CompressedFile(file, path, header);
+}
+
+/** Runs `use` on the content of the data file of a finalized replica with `lengthBytes`. */
+export function withContent<T>(
+  files: FileSystem,
+  path: string,
+  lengthBytes: number,
+  use: (content: ContentFile) => Promise<T>,
+): Promise<T> {
+  return withFile(files, path, 'read', async (file) => use(await contentOf(file, path, lengthBytes)));
+}
+
+/** Runs `use` while the file is open. */
+export async function withFile<T>(
+  files: FileSystem,
+  path: string,
+  mode: Parameters<FileSystem['open']>[1],
+  use: (file: BlockFile) => Promise<T>,
+): Promise<T> {
+  const file = await files.open(path, mode);
+  try {
+    return await use(file);
+  } finally {
+    await file.close();
+  }
+}
+
+/** Reads parts of the content, which must be there. */
+export function readerOf(content: ContentFile, path: string): ReadContent {
+  return async (position, length) => {
+    const bytes = await readBytes(content, length, position);
+    if (bytes.length < length) throw refusal('IOException', `${path} ends before ${position + length}`);
+    return bytes;
+  };
+}
+
+/** Writes content into an empty file as it is. */
+export async function writePlain(file: BlockFile, read: ReadContent, lengthBytes: number): Promise<void> {
+  for (let position = 0; position < lengthBytes; position += PIECE_BYTES) {
+    await writeBytes(file, await read(position, Math.min(PIECE_BYTES, lengthBytes - position)), position);
+  }
+}
+
+/** Copies the content of a replica's data file to a new, plain file on the same disk. */
+export function copyContent(files: FileSystem, from: string, lengthBytes: number, to: string): Promise<void> {
+  return withContent(files, from, lengthBytes, async (content) => {
+    if (content.descriptor !== null) return files.copy(from, to);
+    await withFile(files, to, 'create', (file) => writePlain(file, readerOf(content, from), lengthBytes));
+    if (await files.isSticky(from)) await files.setSticky(to);
+  });
+}

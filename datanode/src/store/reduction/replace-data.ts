@@ -1,0 +1,28 @@
+import type { ReplicaStore, ReplicaView } from '../replica-store.js';
+import { inspectData } from './data-file.js';
+
+/**
+ * Gives a finalized replica another data file with the same content, by one rename. Readers that have the old one open
+ * finish with it. Throws ReplicaNotFoundException when the replica is no longer the one of `view`.
+ * @param staged a file on the replica's volume that was synced, read back and verified
+ */
+export function replaceData(store: ReplicaStore, view: ReplicaView, staged: string): Promise<void> {
+  const { files } = store;
+  const { volume, blockId, generationStamp } = view;
+  const { data } = store.pathsAt(volume, blockId, generationStamp);
+  return store.serialized(blockId, async () => {
+    store.checkUnchanged(view);
+    if (await files.isSticky(data)) await files.setSticky(staged);
+    await files.rename(staged, data);
+    store.revokeFiles(blockId);
+    await countData(store, view);
+    await files.syncDirectory(volume.finalizedPath(blockId));
+  });
+}
+
+/** Brings the savings up to date for a finalized replica. Call it only within `serialized`. */
+export async function countData(store: ReplicaStore, view: ReplicaView): Promise<void> {
+  const { volume, blockId, generationStamp, lengthBytes } = view;
+  const file = await inspectData(store.files, store.pathsAt(volume, blockId, generationStamp), lengthBytes);
+  if (file !== null) volume.savings.set(blockId, file);
+}

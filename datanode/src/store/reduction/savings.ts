@@ -1,0 +1,74 @@
+import type { BlockId } from '@rfs/base/ids';
+import { wholePages } from '../disk/space.js';
+import type { DataFile } from './data-file.js';
+
+/** A data file, and the replicas that have it. */
+interface Entry {
+  file: DataFile;
+  readonly blockIds: Set<BlockId>;
+}
+
+/**
+ * The replicas of a volume that are compressed or have hard links, and the space that this saves. Other replicas cost no
+ * memory here. Nothing of it is stored: a scan finds it again. No data depends on it, because the file system counts the links.
+ */
+export class Savings {
+  /** The space that compression saves. A shared file counts once. */
+  compressionBytes = 0;
+  /** The space that the second and further replicas of each shared file would need as plain files. */
+  sharingBytes = 0;
+  private readonly byBlock = new Map<BlockId, Entry>();
+  private readonly byFile = new Map<string, Entry>();
+
+  /** Undefined for a plain replica that is not shared. */
+  fileOf(blockId: BlockId): DataFile | undefined {
+    return this.byBlock.get(blockId)?.file;
+  }
+
+  /** The replicas with the same data file, this one included; none for a plain replica that is not shared. */
+  sharers(blockId: BlockId): ReadonlySet<BlockId> {
+    return this.byBlock.get(blockId)?.blockIds ?? NONE;
+  }
+
+  /** True when the data file is compressed, or has had other links. It must not be changed in place. */
+  isReduced(blockId: BlockId): boolean {
+    return this.byBlock.has(blockId);
+  }
+
+  isShared(blockId: BlockId): boolean {
+    return this.sharers(blockId).size > 1;
+  }
+
+  /** The replica has this data file from now on. */
+  set(blockId: BlockId, file: DataFile): void {
+    this.delete(blockId);
+    if (file.links === 1 && file.sizeBytes === file.lengthBytes) return;
+    const entry = this.byFile.get(file.id) ?? { file, blockIds: new Set() };
+    this.count(entry, -1);
+    entry.file = file;
+    entry.blockIds.add(blockId);
+    this.count(entry, 1);
+    this.byBlock.set(blockId, entry);
+    this.byFile.set(file.id, entry);
+  }
+
+  /** The replica is gone, or has a plain file of its own from now on. */
+  delete(blockId: BlockId): void {
+    const entry = this.byBlock.get(blockId);
+    if (entry === undefined) return;
+    this.count(entry, -1);
+    entry.blockIds.delete(blockId);
+    this.count(entry, 1);
+    this.byBlock.delete(blockId);
+    if (entry.blockIds.size === 0) this.byFile.delete(entry.file.id);
+  }
+
+  private count({ file, blockIds }: Entry, sign: 1 | -1): void {
+    if (blockIds.size === 0) return;
+    const plainBytes = wholePages(file.lengthBytes);
+    this.compressionBytes += sign * (plainBytes - wholePages(file.sizeBytes));
+    this.sharingBytes += sign * (blockIds.size - 1) * plainBytes;
+  }
+}
+
+const NONE: ReadonlySet<BlockId> = new Set();
