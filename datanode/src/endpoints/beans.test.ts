@@ -4,7 +4,14 @@ import { answerJmx } from '@rfs/base/jmx';
 import type { BlockPoolService, NamenodeActor } from '../reports/index.js';
 import { type BeanSource, datanodeBeans } from './beans.js';
 
-const VOLUME = { capacityBytes: 1000, usedBytes: 100, availableBytes: 700, claimedBytes: 0, storageType: 'DISK' };
+const VOLUME = {
+  capacityBytes: 1000,
+  usedBytes: 100,
+  availableBytes: 700,
+  claimedBytes: 0,
+  storageType: 'DISK',
+  savings: { compressionBytes: 20, sharingBytes: 30 },
+};
 
 /** A datanode with one good and two failed directories, and two namenodes. */
 const SOURCE: BeanSource = {
@@ -54,6 +61,11 @@ test('beans count directories that could not be opened among the failed ones', a
     );
   }
   assert.deepEqual((await read('FSDatasetState-u-1')).FailedStorageLocations, ['/d2', '/d3']);
+});
+
+test('beans tell what compression and sharing save on the working volumes', async () => {
+  const { RfsCompressionSavedBytes, RfsSharingSavedBytes } = await read('FSDatasetState');
+  assert.deepEqual([RfsCompressionSavedBytes, RfsSharingSavedBytes], [20, 30]);
 });
 
 test('DataNodeInfo tells how the datanode stands with each namenode', async () => {
