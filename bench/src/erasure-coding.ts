@@ -94,7 +94,8 @@ async function reconstruction(peer: Peer): Promise<number> {
   for (let isDone = false; !isDone; ) {
     await sleep(500);
     const { UnderReplicatedBlocks, PendingReplicationBlocks } = await stateOf(peer);
-    isDone = UnderReplicatedBlocks + PendingReplicationBlocks === 0;
+    // Apache counts a datanode as dead some time before it misses its units.
+    isDone = UnderReplicatedBlocks + PendingReplicationBlocks === 0 && finalizedBytes(peer) > beforeBytes;
   }
   const tookMs = spentMs() - beforeMs;
   if (peer.name === 'apache' && !others.some((pid) => readFileSync(`/proc/${pid}/maps`, 'utf8').includes('libisal'))) {
