@@ -45,9 +45,10 @@ export function heartbeatRequest(
   shuttingDown: boolean,
 ): HeartbeatRequestProto {
   const summary = failureSummary(volumes, failedDirectories);
+  const working = volumes.filter((volume) => volume.failure === null);
   return {
     registration,
-    reports: volumes.filter((volume) => volume.failure === null).map((volume) => storageReport(volume, shuttingDown)),
+    reports: working.map((volume) => storageReport(volume, shuttingDown)),
     xmitsInProgress: load.copies,
     xceiverCount: load.transfers,
     failedVolumes: summary?.failedStorageLocations.length ?? 0,
@@ -57,6 +58,8 @@ export function heartbeatRequest(
     requestFullBlockReportLease: wantsLease,
     slowPeers: load.slowPeers,
     slowDisks: [],
+    rfsCompressionSavedBytes: working.reduce((sum, { savings }) => sum + savings.compressionBytes, 0),
+    rfsSharingSavedBytes: working.reduce((sum, { savings }) => sum + savings.sharingBytes, 0),
     rfsDigests: digests,
     ...(shuttingDown ? { rfsShuttingDown: true } : {}),
     rfsReadBytes: load.readBytes,

@@ -166,7 +166,7 @@ async function receiveFrom(service: TransferService, block: Block, request: OpRe
   const { settings, store, balancing } = service;
   const source = await connectToPeer(service, request.source.id, request.header.token, settings.readTimeoutMs);
   try {
-    source.sendOp(Op.COPY_BLOCK, OpCopyBlockProto, { header: request.header });
+    source.sendOp(Op.COPY_BLOCK, OpCopyBlockProto, { header: request.header, rfsMoveShared: request.rfsMoveShared });
     const reply = await source.nextMessage(BlockOpResponseProto);
     const checksums = reply.readOpChecksumInfo?.checksum;
     if (reply.status !== Status.SUCCESS || checksums === undefined) {

@@ -13,6 +13,7 @@ import {
   needsConversion,
   usablePolicy,
 } from '@rfs/client/moving';
+import { StorageOptimizer } from '@rfs/client/storage';
 import { SATISFY_XATTR, type TieringRule } from '@rfs/protocol/attributes';
 import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import {
@@ -26,6 +27,8 @@ import {
 export interface TieringSettings {
   /** The time between two passes over the files of a rule. */
   readonly intervalMs: number;
+  /** The time between two passes over the files with storage settings. */
+  readonly storageIntervalMs: number;
   /** The limit for the bytes that conversions read. */
   readonly bytesPerSecond: number;
   /** How long a converted file's former blocks are kept for its readers. */
@@ -56,7 +59,11 @@ const RETRY_MS = 60_000;
 const METRICS = {
   converted: { kind: 'counter', name: 'rfs_tiering_converted_files_total', help: 'Files that rules have converted' },
   moved: { kind: 'counter', name: 'rfs_tiering_moved_bytes_total', help: 'Bytes moved to other storage types' },
-  failed: { kind: 'counter', name: 'rfs_tiering_failures_total', help: 'Files and replicas that could not be moved' },
+  failed: {
+    kind: 'counter',
+    name: 'rfs_tiering_failures_total',
+    help: 'Files and replicas that could not be moved, compressed or shared',
+  },
 } as const;
 
 /** What a job works with. `stop` is aborted when the job is no longer wanted. */
@@ -73,10 +80,10 @@ interface Failures {
 }
 
 /**
- * Moves data in the background while this node leads: for satisfyStoragePolicy (HDFS's StoragePolicySatisfier), and for
- * the tiering rules of directories. It also deletes what conversions leave behind. One job of each kind runs at a time.
- * It is a client of the filesystem, and all its state is in the namespace, so the next leader starts where data is still
- * misplaced.
+ * Moves data in the background while this node leads: for satisfyStoragePolicy (HDFS's StoragePolicySatisfier), for
+ * the tiering rules of directories, and for compression and deduplication. It also deletes what conversions leave behind.
+ * One job of each kind runs at a time. It is a client of the filesystem, and all its state is in the namespace, so the
+ * next leader starts where data is still misplaced.
  */
 export class TieringService {
   private readonly deps: TieringDeps;
@@ -88,6 +95,7 @@ export class TieringService {
   private readonly passes = new Map<number, { readonly rule: string; readonly dueMs: number }>();
   private cleanUpMs = 0;
   private satisfyMs = 0;
+  private storageMs = 0;
   private afterId = 0;
   private timer: Timer | undefined;
 
@@ -114,6 +122,7 @@ export class TieringService {
   private stopJobs(): void {
     for (const job of this.running.values()) job.abort();
     this.passes.clear();
+    this.storageMs = 0;
   }
 
   private check(): void {
@@ -129,6 +138,9 @@ export class TieringService {
       if (tiered === undefined) return;
       if (tiered.request !== undefined && clock.monotonicMs() >= this.satisfyMs) {
         this.run('satisfier', (job) => this.satisfyAll(job));
+      }
+      if (tiered.hasStorageSettings && clock.monotonicMs() >= this.storageMs) {
+        this.run('storage', (job) => this.optimizeAll(job));
       }
       if (this.isDue(tiered)) this.run('rule', (job) => this.applyRule(job, tiered));
     }
@@ -200,6 +212,41 @@ export class TieringService {
       await job.connector.files.attributes.removeXAttr(inodePath(id), SATISFY_XATTR);
   }
 
+  /** One pass over all files with storage settings, so that equal blocks are found across directories. */
+  private async optimizeAll(job: Job): Promise<void> {
+    const optimizer = new StorageOptimizer(job.connector, job.stop);
+    try {
+      await this.pass(
+        job,
+        this.filesWithSettings(job),
+        () => true,
+        (file) => optimizer.index(file),
+      );
+      await this.pass(
+        job,
+        this.filesWithSettings(job),
+        () => true,
+        (file) => optimizer.optimize(file),
+      );
+      for (const problem of optimizer.problems) this.fail(job, 1, problem);
+    } finally {
+      this.storageMs = this.deps.clock.monotonicMs() + this.settings.storageIntervalMs;
+    }
+  }
+
+  private async *filesWithSettings(job: Job): AsyncGenerator<FoundFile, void> {
+    const { machine } = this.deps;
+    const hasSettings = (id: number): boolean => this.current(id)?.hasStorageSettings === true;
+    for (let at = tieredAfter(machine.tree, 0); at !== undefined; at = tieredAfter(machine.tree, at.id)) {
+      try {
+        if (at.hasStorageSettings) yield* filesBelow(job.connector.namenodes, at.path, hasSettings);
+      } catch (error) {
+        if (!(error instanceof FailureError)) throw error;
+        this.fail(job, 1, `${at.path}: ${error.message}`);
+      }
+    }
+  }
+
   private async applyRule(job: Job, tiered: Tiered): Promise<void> {
     const { clock } = this.deps;
     const { id, path } = tiered;
@@ -263,6 +310,8 @@ export class TieringService {
         await work(file, mover);
       } catch (error) {
         if (!(error instanceof FailureError)) throw error;
+        // A file that is deleted or renamed meanwhile is no failure.
+        if (error.failure.code === 'FileNotFoundException') continue;
         failedFiles++;
         counts.lastProblem = `${file.path}: ${error.message}`;
       }

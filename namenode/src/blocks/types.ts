@@ -87,6 +87,9 @@ export interface HeartbeatReport {
    */
   readonly readBytes?: number | undefined;
   readonly writtenBytes?: number | undefined;
+  /** The space that compressed and shared replicas save. */
+  readonly compressionSavedBytes?: number | undefined;
+  readonly sharingSavedBytes?: number | undefined;
   /** Other datanodes that take its data slowly, by ip:infoPort. */
   readonly slowPeers?: readonly { readonly name: string; readonly times: SlowTimes }[];
   /** The datanode will stop soon. */
@@ -151,6 +154,9 @@ export interface ClusterStats {
   readonly remainingBytes: number;
   readonly blockPoolUsedBytes: number;
   readonly nonDfsUsedBytes: number;
+  /** The space that compressed and shared replicas save. */
+  readonly compressionSavedBytes: number;
+  readonly sharingSavedBytes: number;
   readonly xceiverCount: number;
   /** The data rates of all datanodes together. Apache's datanodes do not report theirs. */
   readonly readBytesPerSecond: number;

@@ -161,6 +161,8 @@ export class DatanodeService {
         requestFullReportLease: request.requestFullBlockReportLease ?? false,
         readBytes: request.rfsReadBytes,
         writtenBytes: request.rfsWrittenBytes,
+        compressionSavedBytes: request.rfsCompressionSavedBytes,
+        sharingSavedBytes: request.rfsSharingSavedBytes,
         slowPeers: slowPeers(request.slowPeers),
         shuttingDown: request.rfsShuttingDown ?? false,
         withholdOrders: !this.leadership.leading,

@@ -25,6 +25,7 @@ export function startTiering(
     },
     {
       intervalMs: config.get(options.tieringIntervalMs),
+      storageIntervalMs: config.get(options.storageIntervalMs),
       bytesPerSecond: config.get(options.tieringBytesPerSecond),
       graceMs: config.get(options.conversionGraceMs),
       replication: config.get(options.replication),

@@ -24,6 +24,10 @@ data_port=()
 [ "${DATA_PORT:-}" != encrypted ] || data_port=(dfs.block.access.token.enable=true dfs.encrypt.data.transfer=true
   dfs.encrypt.data.transfer.cipher.suites=AES/CTR/NoPadding)
 
+# STORAGE=optimized runs a script in a cluster that compresses and deduplicates everything, once a second.
+storage=()
+[ "${STORAGE:-}" != optimized ] || storage=(rfs.storage.interval=1s)
+
 ok() { rm -f "$work/timed-out"; echo "ok $*"; }
 
 wrong() { echo "WRONG $*" >&2; exit 1; }
@@ -48,7 +52,7 @@ wait_for() {
 # (a directory for clients), CLUSTER (a directory with all data) and, with rfs, DESCRIPTION (the JSON line of rfs up).
 start_cluster() {
   local datanodes=$1; shift
-  set -- "${data_port[@]}" "$@"
+  set -- "${data_port[@]}" "${storage[@]}" "$@"
   CLUSTER=$work/cluster
   if [ "$TARGET" = apache ]; then
     local line; line=$("$compat/apache.sh" up "$CLUSTER" "$datanodes" "$@")
@@ -66,6 +70,7 @@ start_cluster() {
     HDFS=$(describe "d['hdfs']"); WEB=$(describe "d['webhdfs']"); CONF=$(describe "d['conf']")
   fi
   export HADOOP_CONF_DIR=$CONF
+  [ -z "${storage[*]}" ] || "$rfs" storage set / --compression lz4 --dedup > /dev/null
 }
 
 # free_port: a free port of 127.0.0.1, a different one each time. It is below the range for outgoing connections, so
@@ -104,6 +109,7 @@ finish() {
   [ $code = 0 ] || [ ! -e "$work/timed-out" ] || code=$TIMED_OUT
   crashed=$(crashes || true)
   [ -z "$crashed" ] || { echo "$crashed" >&2; code=1; }
+  [ -z "${storage[*]}" ] || [ -z "$up_pid" ] || "$rfs" storage get / || code=1
   cleanup || true
   stop_cluster || true
   if [ -n "${KEEP:-}" ]; then echo "kept $work" >&2; else rm -rf "$work"; fi

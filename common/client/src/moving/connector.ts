@@ -1,6 +1,6 @@
 import type { Address, Config } from '@rfs/base/config';
 import type { Clock, Random } from '@rfs/base/env';
-import { FailureError, isFailure } from '@rfs/base/failure';
+import { FailureError, isFailure, orThrow } from '@rfs/base/failure';
 import { rowOf } from '@rfs/protocol/exceptions';
 import type {
   BlocksWithLocationsProto,
@@ -26,6 +26,7 @@ import { clientSettings } from '../settings/index.js';
 import { type ReplaceOptions, type ReplicaMove, replaceBlock } from './replace-block.js';
 
 type Methods = typeof protocols.namenode.methods;
+type DatanodeMethods = typeof protocols.clientDatanode.methods;
 
 /** The superuser who moves data. `config` must be loaded with `clientOptions`. */
 interface Operator {
@@ -39,10 +40,13 @@ export class NamenodeConnector {
   readonly files: DfsClient;
   readonly namenodes: NamenodeGroup;
   readonly clock: Clock;
+  readonly random: Random;
   private readonly dialer: DatanodeDialer;
   private keys: { readonly value: BlockKeys | undefined; readonly untilMs: number } | undefined;
   private readonly servers: readonly ReconnectingRpcClient[];
   private current = 0;
+  private readonly datanodes = new Map<string, ReconnectingRpcClient>();
+  private readonly connectTo: (datanode: DatanodeIDProto) => ReconnectingRpcClient;
 
   constructor(authority: string, { config, user, credentials }: Operator, clock: Clock, random: Random) {
     const settings = clientSettings(config);
@@ -55,19 +59,15 @@ export class NamenodeConnector {
     const fetchKey = async () => (await this.namenodes.call('getDataEncryptionKey', {})).dataEncryptionKey;
     this.dialer = new DatanodeDialer(settings, clock, fetchKey);
     this.clock = clock;
+    this.random = random.fork('connector');
+    const caller = { user, credentials, identity, clock, ...timing };
     this.servers = addresses.map(
-      ({ host, port }) =>
-        new ReconnectingRpcClient({
-          host,
-          port,
-          user,
-          credentials,
-          protocol: protocols.namenode,
-          identity,
-          clock,
-          ...timing,
-        }),
+      ({ host, port }) => new ReconnectingRpcClient({ host, port, protocol: protocols.namenode, ...caller }),
     );
+    this.connectTo = ({ hostName, ipAddr, ipcPort: port }) => {
+      const host = settings.useDatanodeHostname ? hostName : ipAddr;
+      return new ReconnectingRpcClient({ host, port, protocol: protocols.clientDatanode, ...caller });
+    };
   }
 
   async blockPoolId(): Promise<string> {
@@ -119,6 +119,18 @@ export class NamenodeConnector {
     await replaceBlock({ dialer: this.dialer, clock: this.clock }, move, await this.moveToken(move.block), options);
   }
 
+  /** Calls a datanode (ClientDatanodeProtocol). Throws FailureError. */
+  async askDatanode<Name extends keyof DatanodeMethods & string>(
+    datanode: DatanodeIDProto,
+    method: Name,
+    request: MessageOf<DatanodeMethods[Name]['request']>,
+  ): Promise<MessageOf<DatanodeMethods[Name]['response']>> {
+    const address = `${datanode.ipAddr}:${datanode.ipcPort}`;
+    const client = this.datanodes.get(address) ?? this.connectTo(datanode);
+    this.datanodes.set(address, client);
+    return orThrow(await callAsync(client, protocols.clientDatanode, method, request));
+  }
+
   /** A token with which one datanode takes a block from another (KeyManager). */
   private async moveToken(block: BlockAccess['block']): Promise<TokenProto> {
     const nowMs = this.clock.monotonicMs();
@@ -132,7 +144,7 @@ export class NamenodeConnector {
   }
 
   close(): void {
-    for (const each of [...this.servers, this.namenodes, this.files]) each.close();
+    for (const each of [...this.servers, ...this.datanodes.values(), this.namenodes, this.files]) each.close();
   }
 
   /** Calls the namenode that answered last, or the others if it is in standby or unreachable. Throws FailureError. */

@@ -3,5 +3,6 @@
 export { NamenodeConnector } from './connector.js';
 export { convertFile, deleteOldCopies, needsConversion, usablePolicy } from './convert.js';
 export { type FoundFile, filesBelow, inodePath } from './files-below.js';
-export { Mover, type MoverCounts, noMoves } from './mover.js';
+export { chooseTarget, Mover, type MoverCounts, noMoves } from './mover.js';
 export { BlockPinned } from './replace-block.js';
+export { completeBlocks, type Replica } from './replicas.js';

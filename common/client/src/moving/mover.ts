@@ -1,17 +1,14 @@
 import { FailureError } from '@rfs/base/failure';
-import type { BlockId } from '@rfs/base/ids';
-import { type ErasureCodingPolicy, policyFromMessage, unitBytes, unitId } from '@rfs/protocol/erasure-coding';
 import {
   type DatanodeInfoProto,
   type DatanodeStorageReportProto,
-  type ExtendedBlockProto,
-  type LocatedBlockProto,
   StorageTypeProto as StorageType,
   storageTypeName,
 } from '@rfs/protocol/messages';
 import type { NamenodeConnector } from './connector.js';
 import { type FoundFile, inodePath } from './files-below.js';
 import { BlockPinned, type ReplicaMove } from './replace-block.js';
+import { completeBlocks, type Replica } from './replicas.js';
 
 /** What a mover has done. */
 export interface MoverCounts {
@@ -32,13 +29,6 @@ export function noMoves(): MoverCounts {
 interface Candidate {
   readonly info: DatanodeInfoProto;
   readonly freeBytes: Map<StorageType, number>;
-}
-
-/** A replica, or a unit of a block group. */
-interface Replica {
-  readonly block: ExtendedBlockProto;
-  readonly node: DatanodeInfoProto;
-  readonly type: StorageType | undefined;
 }
 
 /** The free space of the datanodes is asked for again after this time. */
@@ -64,19 +54,17 @@ export class Mover {
   async satisfy({ path, status }: FoundFile): Promise<void> {
     this.stop.throwIfAborted();
     if (status.length === 0) return;
-    const { namenodes, files } = this.connector;
+    const { namenodes } = this.connector;
     const src = inodePath(status.fileId);
     const { storagePolicy } = await namenodes.call('getStoragePolicy', { path: src });
     // RAM_DISK is only for new data.
     const types = storagePolicy.creationPolicy.storageTypes.filter((type) => type !== StorageType.RAM_DISK);
-    const { blocks, ecPolicy, lastBlock, isLastBlockComplete } = await files.blockLocations(src, 0, status.length);
-    for (const located of blocks) {
-      if (!isLastBlockComplete && located.b.blockId === lastBlock?.b.blockId) continue;
-      const replicas = replicasOf(located, ecPolicy && policyFromMessage(ecPolicy));
-      const holders = [...located.locs];
+    const file = await completeBlocks(namenodes, status.fileId);
+    for (const replicas of file?.blocks ?? []) {
+      const holders = replicas.flat().map(({ node }) => node);
       for (const [replica, type] of misplaced(replicas, types, status.block_replication ?? 1)) {
         this.stop.throwIfAborted();
-        await this.move(path, replica, type, holders, ecPolicy !== undefined);
+        await this.move(path, replica, type, holders, file?.status.ecPolicy !== undefined);
       }
     }
   }
@@ -104,7 +92,7 @@ export class Mover {
       return;
     }
     target.freeBytes.set(storageType, free(target) - bytes);
-    const move: ReplicaMove = { block, source, proxy: source, target: target.info, storageType };
+    const move: ReplicaMove = { block, source, proxy: source, target: target.info, storageType, movesShared: true };
     try {
       await this.connector.replace(move, { moveTimeoutMs: 0, stop: this.stop });
     } catch (error) {
@@ -137,20 +125,6 @@ function candidateOf({ datanodeInfo: info, storageReports }: DatanodeStorageRepo
     if (!failed) freeBytes.set(type, (freeBytes.get(type) ?? 0) + remaining);
   }
   return { info, freeBytes };
-}
-
-/** The replicas of a block, or the copies of each unit of a group. */
-function replicasOf(located: LocatedBlockProto, policy: ErasureCodingPolicy | undefined): Replica[][] {
-  const { b, locs, storageTypes, blockIndices } = located;
-  const byUnit = new Map<number, Replica[]>();
-  for (const [at, node] of locs.entries()) {
-    const unit = blockIndices?.[at] ?? 0;
-    const block = policy
-      ? { ...b, blockId: unitId(b.blockId as BlockId, unit), numBytes: unitBytes(policy, b.numBytes ?? 0, unit) }
-      : b;
-    byUnit.set(unit, [...(byUnit.get(unit) ?? []), { block, node, type: storageTypes[at] }]);
-  }
-  return [...byUnit.values()];
 }
 
 /**

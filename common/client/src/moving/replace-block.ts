@@ -29,6 +29,8 @@ export interface ReplicaMove {
   readonly proxy: DatanodeInfoProto;
   readonly target: DatanodeInfoProto;
   readonly storageType: StorageTypeProto;
+  /** A replica that shares its data file counts as pinned without this, so that balancers keep equal blocks together. */
+  readonly movesShared?: boolean;
 }
 
 export interface ReplaceOptions {
@@ -99,13 +101,14 @@ function outcome(reader: TransferReader, late: boolean): Error | null | undefine
   }
 }
 
-function request({ block, source, proxy, storageType }: ReplicaMove, token: TokenProto): Uint8Array {
+function request({ block, source, proxy, storageType, movesShared }: ReplicaMove, token: TokenProto): Uint8Array {
   const writer = new ByteWriter(512);
   writeOp(writer, Op.REPLACE_BLOCK, OpReplaceBlockProto, {
     header: { block, token },
     delHint: source.id.datanodeUuid,
     source: proxy,
     storageType,
+    rfsMoveShared: movesShared,
   });
   return writer.copy();
 }

@@ -9,6 +9,13 @@ export {
   wholeAcl,
 } from './acl.js';
 export { aclEntryText, parseAclSpec } from './acl-text.js';
+export {
+  COMPRESSIONS,
+  type Compression,
+  parseStorageSettings,
+  STORAGE_XATTR,
+  type StorageSettings,
+} from './storage-settings.js';
 export { CONVERSIONS_DIRECTORY, parseTieringRule, RULE_XATTR, SATISFY_XATTR, type TieringRule } from './tiering.js';
 export {
   decodeXAttrValue,

@@ -1,4 +1,5 @@
 import { XAttrProto_XAttrNamespaceProto as Namespace } from '../messages/index.js';
+import { fieldsOf } from './json.js';
 
 /** A request to move the replicas at and below an inode to their storage types (XATTR_SATISFY_STORAGE_POLICY). */
 export const SATISFY_XATTR = { namespace: Namespace.USER, name: 'hdfs.sps' } as const;
@@ -17,13 +18,7 @@ export interface TieringRule {
 
 /** The rule in the value of RULE_XATTR, which is JSON; undefined for any other value. */
 export function parseTieringRule(value: Uint8Array | undefined): TieringRule | undefined {
-  let parsed: Record<string, unknown>;
-  try {
-    parsed = Object(JSON.parse(Buffer.from(value ?? []).toString()));
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
-  }
+  const parsed = fieldsOf(value);
   const { afterMs, storagePolicy, ecPolicy, ...rest } = parsed;
   const names = [storagePolicy, ecPolicy].filter((name) => name !== undefined);
   const isValid =

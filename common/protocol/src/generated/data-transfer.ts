@@ -615,6 +615,7 @@ export interface OpReplaceBlockProto {
   source: DatanodeInfoProto;
   storageType?: StorageTypeProto | undefined;
   storageId?: string | undefined;
+  rfsMoveShared?: boolean | undefined;
 }
 
 export function encodeOpReplaceBlockProto(w: ByteWriter, m: OpReplaceBlockProto): void {
@@ -637,6 +638,10 @@ export function encodeOpReplaceBlockProto(w: ByteWriter, m: OpReplaceBlockProto)
     w.uint8(42);
     w.string(m.storageId);
   }
+  if (m.rfsMoveShared !== undefined) {
+    w.varint32(8008);
+    w.varint32(m.rfsMoveShared ? 1 : 0);
+  }
 }
 
 export function decodeOpReplaceBlockProto(r: ByteReader, end: number): OpReplaceBlockProto {
@@ -645,6 +650,7 @@ export function decodeOpReplaceBlockProto(r: ByteReader, end: number): OpReplace
   let $source: DatanodeInfoProto | undefined;
   let $storageType: StorageTypeProto | undefined = 1;
   let $storageId: string | undefined;
+  let $rfsMoveShared: boolean | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -665,6 +671,9 @@ export function decodeOpReplaceBlockProto(r: ByteReader, end: number): OpReplace
       case 42:
         $storageId = r.utf8(r.varint32());
         break;
+      case 8008:
+        $rfsMoveShared = r.varint32() !== 0;
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -673,13 +682,14 @@ export function decodeOpReplaceBlockProto(r: ByteReader, end: number): OpReplace
   if ($header === undefined) throw new MalformedBytes('OpReplaceBlockProto without its required header');
   if ($delHint === undefined) throw new MalformedBytes('OpReplaceBlockProto without its required delHint');
   if ($source === undefined) throw new MalformedBytes('OpReplaceBlockProto without its required source');
-  return { header: $header, delHint: $delHint, source: $source, storageType: $storageType, storageId: $storageId };
+  return { header: $header, delHint: $delHint, source: $source, storageType: $storageType, storageId: $storageId, rfsMoveShared: $rfsMoveShared };
 }
 
 export const OpReplaceBlockProto: Codec<OpReplaceBlockProto> = { name: 'OpReplaceBlockProto', encode: encodeOpReplaceBlockProto, decode: decodeOpReplaceBlockProto };
 
 export interface OpCopyBlockProto {
   header: BaseHeaderProto;
+  rfsMoveShared?: boolean | undefined;
 }
 
 export function encodeOpCopyBlockProto(w: ByteWriter, m: OpCopyBlockProto): void {
@@ -688,15 +698,23 @@ export function encodeOpCopyBlockProto(w: ByteWriter, m: OpCopyBlockProto): void
   at = w.beginDelimited();
     encodeBaseHeaderProto(w, m.header);
     w.endDelimited(at);
+  if (m.rfsMoveShared !== undefined) {
+    w.varint32(8008);
+    w.varint32(m.rfsMoveShared ? 1 : 0);
+  }
 }
 
 export function decodeOpCopyBlockProto(r: ByteReader, end: number): OpCopyBlockProto {
   let $header: BaseHeaderProto | undefined;
+  let $rfsMoveShared: boolean | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
       case 10:
         $header = decodeBaseHeaderProto(r, r.delimitedEnd());
+        break;
+      case 8008:
+        $rfsMoveShared = r.varint32() !== 0;
         break;
       default:
         r.skipField(tag & 7);
@@ -704,7 +722,7 @@ export function decodeOpCopyBlockProto(r: ByteReader, end: number): OpCopyBlockP
   }
   if (r.offset !== end) throw new MalformedBytes('OpCopyBlockProto runs past its end');
   if ($header === undefined) throw new MalformedBytes('OpCopyBlockProto without its required header');
-  return { header: $header };
+  return { header: $header, rfsMoveShared: $rfsMoveShared };
 }
 
 export const OpCopyBlockProto: Codec<OpCopyBlockProto> = { name: 'OpCopyBlockProto', encode: encodeOpCopyBlockProto, decode: decodeOpCopyBlockProto };

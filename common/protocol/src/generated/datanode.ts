@@ -691,6 +691,8 @@ export interface HeartbeatRequestProto {
   rfsShuttingDown?: boolean | undefined;
   rfsReadBytes?: number | undefined;
   rfsWrittenBytes?: number | undefined;
+  rfsCompressionSavedBytes?: number | undefined;
+  rfsSharingSavedBytes?: number | undefined;
 }
 
 export function encodeHeartbeatRequestProto(w: ByteWriter, m: HeartbeatRequestProto): void {
@@ -765,6 +767,14 @@ export function encodeHeartbeatRequestProto(w: ByteWriter, m: HeartbeatRequestPr
     w.varint32(8032);
     w.varint64(m.rfsWrittenBytes);
   }
+  if (m.rfsCompressionSavedBytes !== undefined) {
+    w.varint32(8080);
+    w.varint64(m.rfsCompressionSavedBytes);
+  }
+  if (m.rfsSharingSavedBytes !== undefined) {
+    w.varint32(8088);
+    w.varint64(m.rfsSharingSavedBytes);
+  }
 }
 
 export function decodeHeartbeatRequestProto(r: ByteReader, end: number): HeartbeatRequestProto {
@@ -783,6 +793,8 @@ export function decodeHeartbeatRequestProto(r: ByteReader, end: number): Heartbe
   let $rfsShuttingDown: boolean | undefined;
   let $rfsReadBytes: number | undefined;
   let $rfsWrittenBytes: number | undefined;
+  let $rfsCompressionSavedBytes: number | undefined;
+  let $rfsSharingSavedBytes: number | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -831,13 +843,19 @@ export function decodeHeartbeatRequestProto(r: ByteReader, end: number): Heartbe
       case 8032:
         $rfsWrittenBytes = r.varint64();
         break;
+      case 8080:
+        $rfsCompressionSavedBytes = r.varint64();
+        break;
+      case 8088:
+        $rfsSharingSavedBytes = r.varint64();
+        break;
       default:
         r.skipField(tag & 7);
     }
   }
   if (r.offset !== end) throw new MalformedBytes('HeartbeatRequestProto runs past its end');
   if ($registration === undefined) throw new MalformedBytes('HeartbeatRequestProto without its required registration');
-  return { registration: $registration, reports: $reports, xmitsInProgress: $xmitsInProgress, xceiverCount: $xceiverCount, failedVolumes: $failedVolumes, cacheCapacity: $cacheCapacity, cacheUsed: $cacheUsed, volumeFailureSummary: $volumeFailureSummary, requestFullBlockReportLease: $requestFullBlockReportLease, slowPeers: $slowPeers, slowDisks: $slowDisks, rfsDigests: $rfsDigests, rfsShuttingDown: $rfsShuttingDown, rfsReadBytes: $rfsReadBytes, rfsWrittenBytes: $rfsWrittenBytes };
+  return { registration: $registration, reports: $reports, xmitsInProgress: $xmitsInProgress, xceiverCount: $xceiverCount, failedVolumes: $failedVolumes, cacheCapacity: $cacheCapacity, cacheUsed: $cacheUsed, volumeFailureSummary: $volumeFailureSummary, requestFullBlockReportLease: $requestFullBlockReportLease, slowPeers: $slowPeers, slowDisks: $slowDisks, rfsDigests: $rfsDigests, rfsShuttingDown: $rfsShuttingDown, rfsReadBytes: $rfsReadBytes, rfsWrittenBytes: $rfsWrittenBytes, rfsCompressionSavedBytes: $rfsCompressionSavedBytes, rfsSharingSavedBytes: $rfsSharingSavedBytes };
 }
 
 export const HeartbeatRequestProto: Codec<HeartbeatRequestProto> = { name: 'HeartbeatRequestProto', encode: encodeHeartbeatRequestProto, decode: decodeHeartbeatRequestProto };

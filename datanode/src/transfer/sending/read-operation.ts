@@ -65,7 +65,8 @@ export async function copyBlock(
 ): Promise<void> {
   const { counters, settings, balancing } = service;
   const block = blockFromProto(request.header.block);
-  if (isShared(service.store, block) || (settings.pinning && (await isPinned(service.store, block)))) {
+  const staysShared = !request.rfsMoveShared && isShared(service.store, block);
+  if (staysShared || (settings.pinning && (await isPinned(service.store, block)))) {
     const message = `Not able to copy block ${idToText(block.blockId)} to ${peerText(connection)} because it's pinned `;
     connection.sendMessage(BlockOpResponseProto, { status: Status.ERROR_BLOCK_PINNED, message });
     connection.end();

@@ -165,6 +165,8 @@ export class DatanodeManager {
     datanode.remainingBytes = remaining;
     datanode.blockPoolUsedBytes = poolUsed;
     datanode.nonDfsUsedBytes = nonDfs;
+    datanode.compressionSavedBytes = report.compressionSavedBytes ?? 0;
+    datanode.sharingSavedBytes = report.sharingSavedBytes ?? 0;
     datanode.cacheCapacityBytes = report.cacheCapacityBytes;
     datanode.cacheUsedBytes = report.cacheUsedBytes;
     datanode.traffic.record(report.readBytes, report.writtenBytes, nowMs);

@@ -66,6 +66,8 @@ export class Datanode {
   remainingBytes = 0;
   blockPoolUsedBytes = 0;
   nonDfsUsedBytes = 0;
+  compressionSavedBytes = 0;
+  sharingSavedBytes = 0;
   cacheCapacityBytes = 0;
   cacheUsedBytes = 0;
   xceiverCount = 0;

@@ -17,6 +17,8 @@ export function clusterStats(
   let remainingBytes = 0;
   let blockPoolUsedBytes = 0;
   let nonDfsUsedBytes = 0;
+  let compressionSavedBytes = 0;
+  let sharingSavedBytes = 0;
   let xceiverCount = 0;
   let readBytesPerSecond = 0;
   let writtenBytesPerSecond = 0;
@@ -40,6 +42,8 @@ export function clusterStats(
     remainingBytes += datanode.remainingBytes;
     blockPoolUsedBytes += datanode.blockPoolUsedBytes;
     nonDfsUsedBytes += datanode.nonDfsUsedBytes;
+    compressionSavedBytes += datanode.compressionSavedBytes;
+    sharingSavedBytes += datanode.sharingSavedBytes;
   }
   const { low } = context;
   return {
@@ -48,6 +52,8 @@ export function clusterStats(
     remainingBytes,
     blockPoolUsedBytes,
     nonDfsUsedBytes,
+    compressionSavedBytes,
+    sharingSavedBytes,
     xceiverCount,
     readBytesPerSecond,
     writtenBytesPerSecond,

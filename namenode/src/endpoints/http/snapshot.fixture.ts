@@ -79,6 +79,8 @@ export const SNAPSHOT: NamenodeSnapshot = {
     remainingBytes: 80209022976,
     blockPoolUsedBytes: 24576,
     nonDfsUsedBytes: 17584246784,
+    compressionSavedBytes: 0,
+    sharingSavedBytes: 0,
     xceiverCount: 0,
     readBytesPerSecond: 0,
     writtenBytesPerSecond: 0,

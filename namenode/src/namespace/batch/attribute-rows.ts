@@ -1,5 +1,5 @@
 import { ByteWriter } from '@rfs/base/bytes';
-import { type AclEntry, RULE_XATTR, SATISFY_XATTR } from '@rfs/protocol/attributes';
+import { type AclEntry, RULE_XATTR, SATISFY_XATTR, STORAGE_XATTR } from '@rfs/protocol/attributes';
 import { encodeZoneEncryptionInfoProto, type ZoneEncryptionInfoProto } from '@rfs/protocol/messages';
 import { type Directory, type Inode, InodeFlag, InodeKind } from '../inodes/inode.js';
 import { NO_SPANS, type Span } from '../inodes/snapshot-spans.js';
@@ -29,9 +29,11 @@ export function putAcl(view: BatchView, inode: Inode, entries: readonly AclEntry
   putRow(view, inode, Table.ACLS, InodeFlag.HAS_ACL);
 }
 
+const TIERING_XATTRS = [RULE_XATTR, SATISFY_XATTR, STORAGE_XATTR];
+
 /** Replaces all extended attributes of an inode. The leader finds those about tiering by an index. */
 export function putXAttrs(view: BatchView, inode: Inode, xattrs: readonly XAttr[]): void {
-  const isTiered = xattrs.some((xattr) => isSameXAttr(xattr, RULE_XATTR) || isSameXAttr(xattr, SATISFY_XATTR));
+  const isTiered = xattrs.some((xattr) => TIERING_XATTRS.some((name) => isSameXAttr(xattr, name)));
   setTiered(view, inode, isTiered);
   row.reset();
   encodeXAttrs(row, xattrs);

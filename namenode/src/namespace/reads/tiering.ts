@@ -1,4 +1,4 @@
-import { parseTieringRule, RULE_XATTR, SATISFY_XATTR, type TieringRule } from '@rfs/protocol/attributes';
+import { parseTieringRule, RULE_XATTR, SATISFY_XATTR, STORAGE_XATTR, type TieringRule } from '@rfs/protocol/attributes';
 import { pathOf } from '../inodes/inode.js';
 import { isSameXAttr } from '../inodes/xattr.js';
 import { Table } from '../rows/keys.js';
@@ -6,13 +6,14 @@ import { xattrsOf } from '../tree/attributes.js';
 import type { Tree } from '../tree/tree.js';
 import { idAfter } from './encryption-zones.js';
 
-/** An inode for which the leader moves data. It has neither a rule nor a request if it waits for its purge. */
+/** An inode for which the leader moves data. It has none of the three marks if it waits for its purge. */
 export interface Tiered {
   readonly id: number;
   readonly path: string;
   readonly rule: TieringRule | undefined;
   /** Tells one request to satisfy the storage policy from the next; undefined without a request. */
   readonly request: string | undefined;
+  readonly hasStorageSettings: boolean;
 }
 
 /** The next such inode, in the order of the ids. */
@@ -28,5 +29,6 @@ export function tieredAfter(tree: Tree, afterId: number): Tiered | undefined {
     path: inode === undefined ? '' : pathOf(inode),
     rule: rule && parseTieringRule(rule.value),
     request: request && Buffer.from(request.value).toString('hex'),
+    hasStorageSettings: xattrs.some((xattr) => isSameXAttr(xattr, STORAGE_XATTR)),
   };
 }

@@ -40,6 +40,10 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
     summary: 'move replicas from full datanodes to emptier ones',
     load: async () => (await import('./balancer/index.js')).balancer,
   },
+  storage: {
+    summary: 'compress and deduplicate the files below a path, and show what it saves',
+    load: async () => (await import('./storage/storage.js')).storage,
+  },
   placement: {
     summary: 'compare the policies that place replicas, on a simulated cluster',
     load: async () => (await import('./placement.js')).placement,

@@ -58,6 +58,7 @@ export interface Overview {
     readonly remainingBytes: number;
     readonly otherBytes: number;
   };
+  readonly saved: { readonly compressionBytes: number; readonly dedupBytes: number };
   readonly counts: {
     readonly files: number;
     readonly directories: number;

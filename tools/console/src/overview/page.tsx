@@ -50,7 +50,7 @@ function silence(lastMs: number): Overview['state'] {
   };
 }
 
-function Numbers({ now: { counts, capacity, blocksKnown } }: { readonly now: Overview }) {
+function Numbers({ now: { counts, capacity, saved, blocksKnown } }: { readonly now: Overview }) {
   const { live, stale, dead } = counts.datanodes;
   const share = (bytes: number) => (capacity.totalBytes === 0 ? 0 : (100 * bytes) / capacity.totalBytes);
   return (
@@ -64,6 +64,11 @@ function Numbers({ now: { counts, capacity, blocksKnown } }: { readonly now: Ove
         </svg>
         <span class="muted">{sizeText(capacity.remainingBytes)} free</span>
       </a>
+      {saved.compressionBytes + saved.dedupBytes > 0 && (
+        <Figure name="Saved" href="/space/" value={sizeText(saved.compressionBytes + saved.dedupBytes)}>
+          {sizeText(saved.compressionBytes)} by compression, {sizeText(saved.dedupBytes)} by deduplication
+        </Figure>
+      )}
       <Figure
         name="Datanodes"
         href="/datanodes"

@@ -2,6 +2,7 @@
 # Runs Apache Hadoop's own test classes against rfs. In each class as many tests must pass as with Apache HDFS.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 cd "$project"
+[ -z "${storage[*]}" ] || RFS_NAMENODE=$clients/storage/namenode.sh
 export RFS_NAMENODE=${RFS_NAMENODE:-$rfs namenode}
 list=$compat/classes/${1:-first.txt}
 [ "${1:-}" != short-circuit.txt ] || use_libhadoop

@@ -48,6 +48,8 @@ export const overview = Type.Object({
   healing: orNull(Type.Object({ blocks: count, blocksPerSecond: number, leftMs: orNull(count) })),
   namenodes: list(member),
   capacity: Type.Object({ totalBytes: count, usedBytes: count, remainingBytes: count, otherBytes: count }),
+  /** The space that replicas would take in addition, if they were plain files. */
+  saved: Type.Object({ compressionBytes: count, dedupBytes: count }),
   counts: Type.Object({
     files: count,
     directories: count,

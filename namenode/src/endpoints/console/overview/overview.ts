@@ -44,6 +44,7 @@ export function overviewOf(condition: Condition): Overview {
       remainingBytes: stats.remainingBytes,
       otherBytes: stats.nonDfsUsedBytes,
     },
+    saved: { compressionBytes: stats.compressionSavedBytes, dedupBytes: stats.sharingSavedBytes },
     counts: {
       files: snapshot.inodes - snapshot.directories,
       directories: snapshot.directories,

@@ -1,5 +1,5 @@
 import { isFailure } from '@rfs/base/failure';
-import { parseTieringRule, RULE_XATTR, xattrText } from '@rfs/protocol/attributes';
+import { parseStorageSettings, parseTieringRule, RULE_XATTR, STORAGE_XATTR, xattrText } from '@rfs/protocol/attributes';
 import { failure } from '@rfs/protocol/exceptions';
 import type { RemoveXAttrCommand, SetXAttrCommand } from '../../../generated/command.js';
 import { putXAttrs } from '../../batch/attribute-rows.js';
@@ -137,6 +137,9 @@ function checkTotalSize(xattrs: readonly XAttr[]): Refusal | undefined {
 function checkMeaning(view: BatchView, inode: Inode, xattr: XAttr): Refusal | undefined {
   if (isSameXAttr(xattr, EDEK_XATTR)) return checkEdekXAttr(view.tree, inode, xattr.value);
   if (isSameXAttr(xattr, RULE_XATTR)) return checkRule(view, inode, xattr.value);
+  if (isSameXAttr(xattr, STORAGE_XATTR) && parseStorageSettings(xattr.value) === undefined) {
+    return failure('HadoopIllegalArgumentException', 'These are no storage settings. "rfs storage set" sets them.');
+  }
   if (xattrText(xattr) !== UNREADABLE_BY_SUPERUSER || inode.kind === InodeKind.FILE) return undefined;
   return failure('IOException', `Can only set '${UNREADABLE_BY_SUPERUSER}' on a file.`);
 }

@@ -4,12 +4,10 @@ import { interruptible, type Terminal } from '../../terminal/index.js';
 import { Progress } from '../balancer/progress.js';
 import type { Admin } from '../dfsadmin/connection.js';
 import type { Output } from '../dfsadmin/verbs.js';
-import { eachFile } from './each-file.js';
+import { EXIT_INTERRUPTED, eachFile } from './each-file.js';
 
 /** The files that are converted at a time. Each has a few stripes in memory. */
 const WIDTH = 4;
-/** The exit code of a command that SIGINT has ended. */
-const EXIT_INTERRUPTED = 130;
 
 /** `rfs ec -convert`. Running it again goes on with the files that are left. */
 export async function convert(admin: Admin, terminal: Terminal, word: string, name: string): Promise<Output> {

@@ -1,6 +1,9 @@
 import { FailureError } from '@rfs/base/failure';
 import type { FoundFile } from '@rfs/client/moving';
 
+/** The exit code of a command that SIGINT has ended. */
+export const EXIT_INTERRUPTED = 130;
+
 /** Refusals that every other file would get too. */
 const FATAL = ['AccessControlException', 'SafeModeException', 'RpcNoSuchMethodException'];
 

@@ -15,6 +15,12 @@ export const tieringOptions = {
     default: '32m',
     help: 'The bytes per second that the leader reads when rules convert files. It reads each file and its copy.',
   }),
+  storageIntervalMs: option({
+    key: 'rfs.storage.interval',
+    type: duration('ms', 1000),
+    default: '10m',
+    help: 'The time between two passes that compress and deduplicate the files which "rfs storage set" has marked.',
+  }),
   conversionGraceMs: option({
     key: 'rfs.conversion.grace',
     type: duration('ms'),

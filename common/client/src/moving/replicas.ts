@@ -1,0 +1,48 @@
+import type { BlockId } from '@rfs/base/ids';
+import { type ErasureCodingPolicy, policyFromMessage, unitBytes, unitId } from '@rfs/protocol/erasure-coding';
+import type {
+  DatanodeInfoProto,
+  ExtendedBlockProto,
+  HdfsFileStatusProto,
+  LocatedBlockProto,
+  StorageTypeProto,
+} from '@rfs/protocol/messages';
+import type { NamenodeCalls } from '../namenodes/index.js';
+import { inodePath } from './files-below.js';
+
+/** A replica, or a unit of a block group. */
+export interface Replica {
+  readonly block: ExtendedBlockProto;
+  readonly node: DatanodeInfoProto;
+  readonly type: StorageTypeProto | undefined;
+}
+
+/**
+ * A file with its complete blocks; undefined if it is gone. A block has one list of replicas, and a group one for each
+ * unit. Unlike opening the file, this leaves its access time alone. Throws FailureError.
+ */
+export async function completeBlocks(
+  namenodes: NamenodeCalls,
+  fileId: number | undefined,
+): Promise<{ readonly status: HdfsFileStatusProto; readonly blocks: Replica[][][] } | undefined> {
+  const { fs: status } = await namenodes.call('getLocatedFileInfo', { src: inodePath(fileId) });
+  if (status?.locations === undefined) return undefined;
+  const { blocks, lastBlock, isLastBlockComplete } = status.locations;
+  const policy = status.ecPolicy && policyFromMessage(status.ecPolicy);
+  const complete = blocks.filter(({ b }) => isLastBlockComplete || b.blockId !== lastBlock?.b.blockId);
+  return { status, blocks: complete.map((located) => replicasOf(located, policy)) };
+}
+
+/** The replicas of a block, or the copies of each unit of a group. */
+function replicasOf(located: LocatedBlockProto, policy: ErasureCodingPolicy | undefined): Replica[][] {
+  const { b, locs, storageTypes, blockIndices } = located;
+  const byUnit = new Map<number, Replica[]>();
+  for (const [at, node] of locs.entries()) {
+    const unit = blockIndices?.[at] ?? 0;
+    const block = policy
+      ? { ...b, blockId: unitId(b.blockId as BlockId, unit), numBytes: unitBytes(policy, b.numBytes ?? 0, unit) }
+      : b;
+    byUnit.set(unit, [...(byUnit.get(unit) ?? []), { block, node, type: storageTypes[at] }]);
+  }
+  return [...byUnit.values()];
+}

@@ -1,0 +1,93 @@
+import { Blake3 } from '@rfs/base/checksum';
+import { IdMap, maxOf } from '@rfs/base/collections';
+import type { Random } from '@rfs/base/env';
+import type { Compression } from '@rfs/protocol/attributes';
+import type { HdfsFileStatusProto } from '@rfs/protocol/messages';
+import type { StoredBlock } from './stored-blocks.js';
+
+/** About 40 bytes each. Later blocks are still found equal to these, but not to each other. */
+const MAX_DISTINCT_BLOCKS = 4_194_304;
+/** The id of the file, the position of the block, and its rank. */
+const WORDS = 3;
+
+/** Where a block is in the namespace. */
+export interface BlockPlace {
+  readonly fileId: number;
+  readonly position: number;
+}
+
+/**
+ * A text that is equal for blocks that may share their data files; undefined for a block that shares with none. It has
+ * the owner, because locations and sizes would otherwise tell what another user stores. Units of block groups cannot
+ * follow each other to a datanode, because each has a unit of the group already.
+ */
+export function sharingKey(
+  { owner, storagePolicy, ecPolicy }: HdfsFileStatusProto,
+  compression: Compression | undefined,
+  { replicas }: StoredBlock,
+): string | undefined {
+  const { digest, length } = replicas.find(({ stored }) => stored.digest !== undefined)?.stored ?? {};
+  if (ecPolicy !== undefined || digest === undefined || length === 0) return undefined;
+  return [Buffer.from(digest).toString('base64'), length, storagePolicy, compression ?? 'none', owner].join(' ');
+}
+
+/** For each set of equal blocks, the original: the one to whose datanodes the others are brought. Off the heap. */
+export class Originals {
+  private readonly slots = new IdMap();
+  /** So that nobody can choose contents that collide in the map. */
+  private readonly salt: Uint8Array;
+  private words = new Float64Array(WORDS * 256);
+
+  constructor(random: Random) {
+    this.salt = random.bytes(16);
+  }
+
+  get isFull(): boolean {
+    return this.slots.size >= MAX_DISTINCT_BLOCKS;
+  }
+
+  /**
+   * Returns true if an equal block was offered before. The block with the most replicas becomes the original, so that each
+   * replica has a partner. Among these it is the one that is shared most, so that little moves, and then that of the
+   * oldest file, so that two passes agree.
+   */
+  offer(key: string, { fileId = 0, block_replication = 1 }: HdfsFileStatusProto, block: StoredBlock): boolean {
+    const id = this.idOf(key);
+    const links = maxOf(block.replicas.map(({ stored }) => stored.links));
+    const rank = Math.min(block.replicas.length, block_replication) - 1 / (1 + links);
+    const known = this.slots.get(id);
+    if (known === IdMap.ABSENT) {
+      if (!this.isFull) this.put(this.newSlot(id), fileId, block.position, rank);
+      return false;
+    }
+    const lead = rank - this.words[WORDS * known + 2]! || this.words[WORDS * known]! - fileId;
+    if (lead > 0) this.put(known, fileId, block.position, rank);
+    return true;
+  }
+
+  /** Only a hash of each key is kept, so the caller must compare the keys. */
+  of(key: string): BlockPlace | undefined {
+    const slot = this.slots.get(this.idOf(key));
+    if (slot === IdMap.ABSENT) return undefined;
+    return { fileId: this.words[WORDS * slot]!, position: this.words[WORDS * slot + 1]! };
+  }
+
+  private idOf(key: string): number {
+    return Buffer.from(new Blake3().update(this.salt).update(Buffer.from(key)).digest()).readUIntBE(0, 6);
+  }
+
+  private newSlot(id: number): number {
+    const slot = this.slots.size;
+    if (WORDS * slot === this.words.length) {
+      const larger = new Float64Array(2 * this.words.length);
+      larger.set(this.words);
+      this.words = larger;
+    }
+    this.slots.set(id, slot);
+    return slot;
+  }
+
+  private put(slot: number, fileId: number, position: number, rank: number): void {
+    this.words.set([fileId, position, rank], WORDS * slot);
+  }
+}

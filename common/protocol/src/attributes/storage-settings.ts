@@ -1,0 +1,26 @@
+import { XAttrProto_XAttrNamespaceProto as Namespace } from '../messages/index.js';
+import { fieldsOf } from './json.js';
+
+/** The storage settings of an inode. As with a storage policy, whoever may write to it may set them. */
+export const STORAGE_XATTR = { namespace: Namespace.USER, name: 'rfs.storage' } as const;
+
+export const COMPRESSIONS = ['lz4', 'none'] as const;
+export type Compression = (typeof COMPRESSIONS)[number];
+
+/** How the replicas at and below an inode lie on disk. A field that is left out is inherited. */
+export interface StorageSettings {
+  readonly compression?: Compression;
+  readonly dedup?: boolean;
+}
+
+/** The settings in the value of STORAGE_XATTR, which is JSON; undefined for any other value. */
+export function parseStorageSettings(value: Uint8Array | undefined): StorageSettings | undefined {
+  const fields = fieldsOf(value);
+  const { compression, dedup, ...rest } = fields;
+  const isValid =
+    (compression !== undefined || dedup !== undefined) &&
+    (compression === undefined || COMPRESSIONS.includes(compression as Compression)) &&
+    (dedup === undefined || typeof dedup === 'boolean') &&
+    Object.keys(rest).length === 0;
+  return isValid ? fields : undefined;
+}
