@@ -60,7 +60,7 @@ export class DiskBalancer {
     await this.running;
   }
 
-  /** Looks at each replica at most once, and moves those that make the volumes more even. */
+  /** Looks at each replica at most once, and moves those that make the volumes more even. Shared ones stay. */
   async balance(): Promise<void> {
     const { store, log } = this.service;
     const before = this.movedBytes;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { PowerLoss, restoreImage } from '../store/disk/power-loss.fixture.js';
-import type { ReplicaStore } from '../store/index.js';
-import { block, Fixture, stored } from '../store/store.fixture.js';
+import { initReplicaRecovery, type ReplicaStore, updateReplicaUnderRecovery } from '../store/index.js';
+import { block, Fixture, stamp, stored } from '../store/store.fixture.js';
 import { assertContent, compress, dataPath, decompress, share, TEXT } from './reduction.fixture.js';
 
 /** Blocks 1 and 3 are on one volume, and block 2 is on the other. All have the same content. */
@@ -20,6 +20,14 @@ const REWRITES: Readonly<Record<string, Rewrite>> = {
   'a sharing with a compressed replica on another volume': {
     before: (store) => compress(store, 1),
     rewrite: (store) => share(store, 2, 1),
+  },
+  'the recovery of a compressed and shared replica': {
+    before: (store) => compress(store, 1).then(() => share(store, 3, 1)),
+    rewrite: async (store) => {
+      const whole = block(1, 1001, TEXT.length);
+      await initReplicaRecovery(store, whole, 1002);
+      await updateReplicaUnderRecovery(store, whole, stamp(1002), whole.blockId, TEXT.length);
+    },
   },
 };
 

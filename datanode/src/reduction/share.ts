@@ -36,7 +36,7 @@ export async function shareReplica(context: RewriteContext, block: Block, source
     if (view.volume === volume) await replaceData(store, view, staged.data);
     else {
       await copyChecksums(store, view, volume, staged);
-      await settleMove(store, view, volume, staged, { digest, deleteHint: '' });
+      await store.serialized(view.blockId, () => settleMove(store, view, volume, staged, { digest, deleteHint: '' }));
     }
     return Outcome.DONE;
   } finally {

@@ -10,7 +10,7 @@ const LZ4 = 1;
 const [CODEC_AT, FRAME_BYTES_AT, LENGTH_AT, HEADER_CRC_AT, HEADER_BYTES] = [8, 12, 16, 24, 28];
 const OFFSET_BYTES = 8;
 const CRC_BYTES = 4;
-/** PERF: a short read decompresses a whole frame. Frames of 64 KiB make it a third slower, and save only 2% more. */
+/** PERF: a short read decompresses a whole frame. Frames of 64 KiB take twice as long, and make a log only 3% smaller. */
 const FRAME_BYTES = 32 * 1024;
 const MAX_FRAME_BYTES = 1024 * 1024;
 /** This many frames are read, compressed and written at a time. */

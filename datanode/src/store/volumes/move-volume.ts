@@ -56,7 +56,7 @@ export async function moveToVolume(
     const digest = await copy(store, readable, volume, staged, move);
     await copyChecksums(store, view, volume, staged);
     await verify(store, staged, view);
-    await settleMove(store, view, volume, staged, { digest, deleteHint: move.deleteHint });
+    await store.serialized(view.blockId, () => settleMove(store, view, volume, staged, { ...move, digest }));
   } catch (error) {
     await Promise.all([store.files.remove(staged.data), store.files.remove(staged.meta)]);
     throw error;
@@ -161,27 +161,17 @@ function pieceLength({ bytesPerChecksum }: ReadableReplica['format']): number {
   return Math.max(1, Math.floor(PIECE_BYTES / bytesPerChecksum)) * bytesPerChecksum;
 }
 
-/**
- * Ends the move of a replica whose data is at `staged.data` on `volume`, synced and verified. Throws
- * ReplicaNotFoundException when the replica is no longer the one of `before`.
- */
-export function settleMove(
-  store: ReplicaStore,
-  before: ReplicaView,
-  volume: Volume,
-  staged: Files,
-  report: MoveReport,
-): Promise<void> {
-  return store.serialized(before.blockId, () => settle(store, before, volume, staged, report));
-}
-
 /** What the namenodes are told about a moved replica. */
 interface MoveReport {
   readonly digest: Uint8Array;
   readonly deleteHint: string;
 }
 
-async function settle(
+/**
+ * Ends the move of a replica whose data is at `staged.data` on `volume`, synced and verified. Throws
+ * ReplicaNotFoundException when the replica is no longer the one of `before`. Call it only within `serialized`.
+ */
+export async function settleMove(
   store: ReplicaStore,
   before: ReplicaView,
   volume: Volume,

@@ -3,7 +3,7 @@ import { unlessAbsent } from '@rfs/base/disk';
 import type { FileSystem } from '../disk/files.js';
 import type { ReplicaPaths } from '../disk/layout.js';
 import type { OpenReplica } from '../open-replica.js';
-import { copyContent } from '../reduction/data-file.js';
+import { copyContent, withFile } from '../reduction/data-file.js';
 
 /**
  * Must be called before existing files of a replica are changed. A file with a second hard link is part of a backup or
@@ -48,11 +48,11 @@ async function replaceByCopy(
 }
 
 /** fdatasync of the file at `path`. */
-export async function syncFile(files: FileSystem, path: string): Promise<void> {
-  const file = await files.open(path, 'update');
-  try {
-    await new Promise<void>((resolve, reject) => file.sync((error) => (error === null ? resolve() : reject(error))));
-  } finally {
-    await file.close();
-  }
+export function syncFile(files: FileSystem, path: string): Promise<void> {
+  return withFile(
+    files,
+    path,
+    'update',
+    (file) => new Promise((resolve, reject) => file.sync((error) => (error === null ? resolve() : reject(error)))),
+  );
 }

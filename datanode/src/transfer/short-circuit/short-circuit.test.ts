@@ -8,6 +8,7 @@ import * as messages from '@rfs/protocol/messages';
 import { Status } from '@rfs/protocol/messages';
 import { BlockKeys } from '@rfs/protocol/tokens';
 import { Op } from '@rfs/protocol/transfer';
+import { compress, TEXT } from '../../reduction/reduction.fixture.js';
 import { append, initReplicaRecovery, invalidate } from '../../store/index.js';
 import { block, bytes, create, stamp, stored, Writer } from '../../store/store.fixture.js';
 import { TEST_KEYS, type TestSecurity } from '../access.fixture.js';
@@ -136,9 +137,17 @@ for (const [what, change] of Object.entries(CHANGES)) {
 test('a replica that the client cannot read by itself is refused for this one read', async (t) => {
   const { node, sent, connect, segment } = await start(t);
   await create(node.store, block(2));
+  await stored(node.store, block(4), TEXT);
+  await compress(node.store, 4);
   const { slotId } = await segment();
   const connection = await connect();
-  const blocks = [block(2, 1001, 0), block(3), block(1, 1002, 1), block(1, 1001, DATA.length + 1)];
+  const blocks = [
+    block(2, 1001, 0),
+    block(3),
+    block(1, 1002, 1),
+    block(1, 1001, DATA.length + 1),
+    block(4, 1001, TEXT.length),
+  ];
   for (const more of [{ maxVersion: 0 }, ...blocks.map((one) => ({ header: { block: blockToProto(one) } }))]) {
     const { status, shortCircuitAccessVersion } = await request(connection, { slotId, ...more });
     assert.deepEqual([status, shortCircuitAccessVersion], [Status.ERROR_UNSUPPORTED, 1]);

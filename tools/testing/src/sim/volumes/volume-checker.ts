@@ -59,7 +59,7 @@ export class StartChecker {
       must(view !== null && view.generationStamp >= stamp, 'served', () => `${path} with stamp ${stamp} is not served`);
       if (view.state !== 'FINALIZED') continue;
       const [volume, inside] = this.machine.resolve(store.pathsAt(view.volume, blockId, view.generationStamp).data);
-      const lengthBytes = volume.files.get(inside)?.bytes.length;
+      const lengthBytes = contentLength(volume.files.get(inside));
       must(lengthBytes !== undefined, 'deletion', () => `the replica in use of ${path} has no file`);
       must(
         lengthBytes === view.lengthBytes,
@@ -91,6 +91,14 @@ export function checkBackup(linked: ReadonlyMap<Inode, Uint8Array>): void {
   for (const [{ bytes, number }, saved] of linked) {
     must(Buffer.compare(bytes, saved) === 0, 'backup', () => `inode ${number} has changed`);
   }
+}
+
+/** A compressed file has the length of its content in its header, unless it was cut short. */
+function contentLength(inode: Inode | undefined): number | undefined {
+  if (inode === undefined) return undefined;
+  const bytes = Buffer.from(inode.bytes);
+  const isCompressed = bytes.length % 4096 === 4093 && bytes.toString('latin1', 0, 8) === 'rfscmp01';
+  return isCompressed ? Number(bytes.readBigUInt64BE(16)) : bytes.length;
 }
 
 function storageOf({ files }: SimVolume): string | undefined {

@@ -1,6 +1,7 @@
 import type { Random } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import { setCodec, shareReplica } from '@rfs/datanode/reduction';
 import {
   append,
   ChecksumType,
@@ -15,11 +16,15 @@ import {
   type ReplicaWriteClient,
   restoreTrash,
 } from '@rfs/datanode/store';
+import { RfsCodecProto } from '@rfs/protocol/messages';
 import { must } from '../world/failure.js';
 
 const FORMAT = { type: ChecksumType.CRC32C, bytesPerChecksum: 512 } as const;
 /** Few blocks, so that disks which come back have replicas of the same ones. They are in four directories. */
 const BLOCKS = Array.from({ length: 12 }, (_, i) => (100 + i * 64) as BlockId);
+
+/** The content of some new blocks. It is long enough to be compressed. */
+const COMMON = Buffer.alloc(5000, 'rfs');
 
 /** What clients and namenodes do with a datanode between two starts. */
 export class Workload {
@@ -43,10 +48,22 @@ export class Workload {
 
   private async step(store: ReplicaStore, blockId: BlockId): Promise<void> {
     const view = store.view(blockId);
-    const choice = this.random.below(4);
+    const choice = this.random.below(5);
     if (view === null || (choice < 2 && view.state === 'FINALIZED')) await this.write(store, blockId, view);
     else if (choice === 2) await invalidate(store, blockId, view.generationStamp);
+    else if (choice === 3) await this.reduce(store, view);
     else await trashAndRestore(store, view);
+  }
+
+  /** Changes the codec of a replica, and lets the others of its length share its data. */
+  private async reduce(store: ReplicaStore, view: ReplicaView): Promise<void> {
+    const context = { store, pace: async () => undefined };
+    const { poolId } = store;
+    await setCodec(context, { ...view, poolId }, this.random.below(4) > 0 ? RfsCodecProto.LZ4 : RfsCodecProto.NONE);
+    for (const other of BLOCKS.map((blockId) => store.view(blockId))) {
+      if (other?.lengthBytes === view.lengthBytes)
+        await shareReplica(context, { ...other, poolId }, { ...view, poolId });
+    }
   }
 
   /** Creates a replica or appends to it. Some writers never finish. */
@@ -65,7 +82,9 @@ export class Workload {
     // A packet that begins within a chunk ends with it.
     const room = FORMAT.bytesPerChecksum - ((old?.lengthBytes ?? 0) % FORMAT.bytesPerChecksum);
     const { replica, writer } = await pipeline.write(
-      this.random.bytes(1 + this.random.below(old === null ? 2000 : room)),
+      old === null && this.random.below(3) > 0
+        ? COMMON
+        : this.random.bytes(1 + this.random.below(old === null ? 2000 : room)),
     );
     await pipeline.stop();
     if (this.random.below(5) > 0)
