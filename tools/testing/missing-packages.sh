@@ -13,6 +13,7 @@ need krb5kdc krb5-kdc
 need mvn maven
 need openssl openssl
 need pgrep procps
+ls /usr/lib/postgresql/*/bin/initdb > /dev/null 2>&1 || need initdb postgresql
 need script bsdutils
 need strace strace
 python3 -c 'import ensurepip, venv' 2> /dev/null || echo python3-venv

@@ -4,7 +4,7 @@ import { ConfigError, type ConfigProblem } from './errors.js';
 import type { XmlProperty } from './hadoop-xml.js';
 import type { Option, OptionTable } from './option.js';
 import { Properties, type SubstitutionFacts } from './properties.js';
-import { isSecret, SECRET_KEYS } from './secrets.js';
+import { isSecret, SECRET_KEYS, withoutPassword } from './secrets.js';
 
 /** Where the values of options come from, with the highest priority first. */
 export interface ConfigSources {
@@ -78,7 +78,7 @@ export class Config {
   /** Like `raw`, for people and other programs. Secrets are hidden. */
   shown(key: string): string | undefined {
     const value = this.raw(key);
-    return value && isSecret(key, this.raw(SECRET_KEYS)) ? '<redacted>' : value;
+    return value && (isSecret(key, this.raw(SECRET_KEYS)) ? '<redacted>' : withoutPassword(value));
   }
 
   /** Every key that was set explicitly, under its current name. */

@@ -1,3 +1,5 @@
+import { withoutPassword } from './secrets.js';
+
 /** One reason why a configuration cannot be used. */
 export interface ConfigProblem {
   /** Empty when a whole file or directory cannot be used. */
@@ -18,7 +20,7 @@ export class ConfigError extends Error {
     super(
       problems
         .map(({ key, value, source, expected }) =>
-          key === '' ? `${source}: ${expected}` : `${key} = "${value}" (${source}): ${expected}`,
+          key === '' ? `${source}: ${expected}` : `${key} = "${withoutPassword(value)}" (${source}): ${expected}`,
         )
         .join('\n'),
     );

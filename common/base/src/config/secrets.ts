@@ -24,3 +24,8 @@ function matches(pattern: string, name: string): boolean {
     return true;
   }
 }
+
+/** Hides the password of a URL, also of one that is malformed. Other texts stay as they are. */
+export function withoutPassword(url: string): string {
+  return url.replace(/^(\w+:\/\/[^:/]*:).*@/s, '$1***@').replace(/([?&]\w*password=)[^&]*/gi, '$1***');
+}

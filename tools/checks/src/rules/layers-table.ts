@@ -6,7 +6,8 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@rfs/base': [],
   '@rfs/protocol': ['@rfs/base'],
   '@rfs/client': ['@rfs/base', '@rfs/protocol'],
-  '@rfs/namenode': ['@rfs/base', '@rfs/protocol', '@rfs/client'],
+  '@rfs/tikv': ['@rfs/base'],
+  '@rfs/namenode': ['@rfs/base', '@rfs/protocol', '@rfs/client', '@rfs/tikv'],
   '@rfs/datanode': ['@rfs/base', '@rfs/protocol', '@rfs/client'],
   '@rfs/webhdfs': ['@rfs/base', '@rfs/protocol', '@rfs/client'],
   '@rfs/flight': ['@rfs/base', '@rfs/protocol', '@rfs/client'],
@@ -108,6 +109,7 @@ export const INNER_LAYERS: Readonly<Record<string, readonly string[]>> = {
 /** Libraries that are wrapped in one place. All other code uses the wrapper. */
 export const LIBRARIES: Readonly<Record<string, { readonly homes: readonly string[]; readonly instead: string }>> = {
   lmdb: { homes: ['namenode/src/store'], instead: 'use the store contract of @rfs/base/store' },
+  pg: { homes: ['namenode/src/store/remote/engines'], instead: 'use a RemoteEngine' },
   fastify: {
     homes: ['common/protocol/src/http', 'namenode/src/endpoints', 'datanode/src/endpoints', 'webhdfs-api/src'],
     instead: 'add a route to an existing HTTP server',

@@ -1,0 +1,37 @@
+import type { Clock } from '@rfs/base/env';
+
+const MAX_BACKOFF_MS = 500;
+
+/** The time that one operation has, with all its calls and retries. */
+export class Deadline {
+  readonly timeoutMs: number;
+  private readonly clock: Clock;
+  private readonly endMs: number;
+
+  constructor(clock: Clock, timeoutMs: number) {
+    this.clock = clock;
+    this.timeoutMs = timeoutMs;
+    this.endMs = clock.monotonicMs() + timeoutMs;
+  }
+
+  /** For one call. If a server hangs, this leaves time to try the one that takes its place. */
+  get callTimeoutMs(): number {
+    return Math.min(this.timeoutMs / 2, this.remainingMs);
+  }
+
+  /** Throws if the time is over. `cause` says what it was spent on. */
+  check(cause: string, neededMs = 0): void {
+    if (this.remainingMs <= neededMs) throw new Error(`TiKV: gave up after ${this.timeoutMs} ms: ${cause}`);
+  }
+
+  /** Waits after `attempt`, which counts from 0: not at all at first, then twice as long each time. Throws like `check`. */
+  async backOff(attempt: number, cause: string): Promise<void> {
+    const delayMs = Math.min(2 ** attempt - 1, MAX_BACKOFF_MS);
+    this.check(cause, delayMs);
+    if (delayMs > 0) await new Promise<void>((resolve) => this.clock.setTimer(delayMs, resolve));
+  }
+
+  private get remainingMs(): number {
+    return this.endMs - this.clock.monotonicMs();
+  }
+}

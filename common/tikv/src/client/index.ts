@@ -1,0 +1,1 @@
+export { TikvClient } from './client.js';

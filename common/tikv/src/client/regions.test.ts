@@ -1,0 +1,136 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { bytes, ScriptedCluster, text } from './cluster.fixture.js';
+import { decodeKey, encodeKey } from './keys.js';
+
+async function get({ client }: ScriptedCluster, keys: string): Promise<string> {
+  return (await (await client.snapshot()).get([...keys].map(bytes))).map(text).join('');
+}
+
+async function scan({ client }: ScriptedCluster, start: string, end: string, limit: number, reverse = false) {
+  const pairs = await (await client.snapshot()).scan({ start: bytes(start), end: bytes(end) }, limit, reverse);
+  return pairs.map(({ key }) => text(key)).join('');
+}
+
+/** A cluster with two regions, which the client knows already. */
+async function knownCluster(): Promise<ScriptedCluster> {
+  const cluster = new ScriptedCluster();
+  cluster.starts = ['', 'm'];
+  assert.equal(await get(cluster, 'za'), 'ZA');
+  cluster.calls.length = 0;
+  return cluster;
+}
+
+const namesOf = ({ calls }: ScriptedCluster): string => calls.map(({ name }) => name).join(' ');
+
+test("keys of regions have the format of TiKV's codec, and others are refused", () => {
+  const examples = [
+    ['', '0000000000000000f7'],
+    ['010203', '0102030000000000fa'],
+    ['0102030405060708', '0102030405060708ff0000000000000000f7'],
+  ] as const;
+  for (const [key, encoded] of examples) {
+    assert.equal(Buffer.from(encodeKey(Buffer.from(key, 'hex'))).toString('hex'), encoded);
+    assert.equal(Buffer.from(decodeKey(Buffer.from(encoded, 'hex'))).toString('hex'), key);
+  }
+  assert.throws(() => decodeKey(bytes('raw')), /raw key/);
+});
+
+test('a read of known regions takes a timestamp and one call for each region', async () => {
+  const cluster = await knownCluster();
+  assert.equal(await get(cluster, 'zabm'), 'ZABM');
+  assert.equal(namesOf(cluster), 'Tso KvBatchGet KvBatchGet');
+});
+
+test('after splits and merges, every key is read from its new region', async () => {
+  const cluster = await knownCluster();
+  for (const starts of [['', 'c', 'm', 'x'], [''], ['', 'b', 'z']]) {
+    cluster.starts = starts;
+    assert.equal(await get(cluster, 'zcabmxy'), 'ZCABMXY');
+  }
+});
+
+test('scans cross regions in both directions, also when these have just changed', async () => {
+  const cluster = await knownCluster();
+  for (const starts of [['', 'k', 'm', 'o'], [''], ['', 'l', 'll']]) {
+    cluster.starts = starts;
+    assert.equal(await scan(cluster, 'j', 'o', 100, true), 'nmlkj');
+    assert.equal(await scan(cluster, '', 'm', 3, true), 'lkj');
+    assert.equal(await scan(cluster, 'j', 'o', 100), 'jklmn');
+    assert.equal(await scan(cluster, 'k', '', 4), 'klmn');
+    assert.equal(await scan(cluster, 'x', '', 100), 'xyz');
+    assert.equal(await scan(cluster, 'm', 'm', 100), '');
+  }
+});
+
+test('a store that names the new leader saves the question to PD', async () => {
+  const cluster = await knownCluster();
+  cluster.leaderStore = 2;
+  assert.equal(await get(cluster, 'a'), 'A');
+  assert.equal(namesOf(cluster), 'Tso KvBatchGet GetStore KvBatchGet');
+});
+
+test('a store that is down is replaced by the leader that PD names', async () => {
+  const cluster = await knownCluster();
+  cluster.down.add('store1');
+  cluster.script('GetRegion', {}, { region: { id: 0 } });
+  cluster.leaderStore = 3;
+  assert.equal(await get(cluster, 'a'), 'A');
+});
+
+test('a busy store is asked again after pauses, and other region errors make the client ask PD', async () => {
+  const cluster = await knownCluster();
+  cluster.script('KvBatchGet', { region_error: { server_is_busy: {} } }, { region_error: { disk_full: {} } });
+  assert.equal(await get(cluster, 'a'), 'A');
+  assert.equal(namesOf(cluster), 'Tso KvBatchGet KvBatchGet KvBatchGet');
+  assert.ok(cluster.time.monotonicMs() > 0);
+  for (const region_error of [{ not_leader: {} }, { message: 'region not found' }, {}]) {
+    cluster.calls.length = 0;
+    cluster.script('KvBatchGet', { region_error });
+    assert.equal(await get(cluster, 'a'), 'A');
+    assert.equal(namesOf(cluster), 'Tso KvBatchGet GetRegion GetStore KvBatchGet');
+  }
+});
+
+test('a request that is too large is not repeated', async () => {
+  const cluster = await knownCluster();
+  cluster.script('KvBatchGet', { region_error: { message: 'too large', raft_entry_too_large: {} } });
+  await assert.rejects(get(cluster, 'a'), /raft-entry-max-size/);
+});
+
+test('at its deadline a read fails with the last cause', async () => {
+  const cluster = await knownCluster();
+  cluster.down.add('store1');
+  await assert.rejects(get(cluster, 'a'), { message: 'TiKV: gave up after 10000 ms: region 0: store1 is down' });
+  assert.ok(cluster.time.monotonicMs() <= 10_000 && cluster.requests('KvBatchGet').length < 40);
+});
+
+test('an answer that comes after the deadline is not believed', async () => {
+  const cluster = await knownCluster();
+  cluster.script('KvBatchGet', () => {
+    cluster.time.advance(3_600_000);
+    return {};
+  });
+  await assert.rejects(get(cluster, 'a'), /too late/);
+});
+
+test("PD's new leader is found through a member that the URL does not name", async () => {
+  const cluster = await knownCluster();
+  cluster.down.add('pd1');
+  cluster.pdLeader = 'pd2';
+  cluster.script('Tso', { header: { error: { type: 2, message: 'not bootstrapped' } } });
+  assert.equal(await get(cluster, 'a'), 'A');
+});
+
+test('a PD of another cluster at the same address is refused', async () => {
+  const cluster = await knownCluster();
+  for (const name of ['Tso', 'GetMembers']) cluster.script(name, ...Array(100).fill({ header: { cluster_id: 5n } }));
+  await assert.rejects(get(cluster, 'a'), /belongs to cluster 5, and not to 4611686018427387905/);
+});
+
+test('a closed client does not try again', async () => {
+  const cluster = await knownCluster();
+  const snapshot = await cluster.client.snapshot();
+  cluster.client.close();
+  await assert.rejects(snapshot.get([bytes('a')]), /closed/);
+});

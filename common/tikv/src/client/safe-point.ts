@@ -1,0 +1,36 @@
+import type { Deadline } from './deadline.js';
+import { EMPTY, type KeyRange } from './keys.js';
+import { resolveLocks, throwIfError } from './locks.js';
+import { LOGICAL_BITS } from './pd.js';
+import type { Regions } from './regions.js';
+
+/** PD expects the one that advances the safe point under this name, and forever. */
+const GC_WORKER = { service_id: 'gc_worker', TTL: 2n ** 63n - 1n };
+const MAX_LOCKS_PER_CALL = 1024;
+
+/** See `TikvClient.advanceSafePoint`. Each region gets a new deadline, because there may be very many. */
+export async function advanceSafePoint(regions: Regions, keepMs: number, newDeadline: () => Deadline): Promise<void> {
+  const { pd } = regions;
+  const wanted = (await pd.timestamp(newDeadline())) - (BigInt(keepMs) << LOGICAL_BITS);
+  // Backups and change feeds hold the safe point back.
+  const services = await pd.call('UpdateServiceGCSafePoint', { ...GC_WORKER, safe_point: wanted }, newDeadline());
+  const allowed = services.min_safe_point ?? 0n;
+  const safePoint = allowed < wanted ? allowed : wanted;
+  // Older locks must go first. The record that says whether their transaction has committed may be collected.
+  let start = EMPTY;
+  do start = await resolveRegion(regions, start, safePoint, newDeadline());
+  while (start.length > 0);
+  await pd.call('UpdateGCSafePoint', { safe_point: safePoint }, newDeadline());
+}
+
+/** Resolves the locks up to `max_version` from `start_key` to the end of its region, and returns that end. */
+async function resolveRegion(regions: Regions, start_key: Uint8Array, max_version: bigint, deadline: Deadline) {
+  const build = ({ end }: KeyRange) => ({ start_key, end_key: end, max_version, limit: MAX_LOCKS_PER_CALL });
+  for (let attempt = 0; ; attempt++) {
+    const [{ error, locks }, region] = await regions.call('KvScanLock', { at: start_key }, build, deadline);
+    throwIfError(error);
+    if (locks.length === 0) return region.end;
+    await resolveLocks(regions, locks, deadline);
+    await deadline.backOff(attempt, 'an old transaction is still running');
+  }
+}

@@ -1,0 +1,84 @@
+import { pushAll } from '@rfs/base/collections';
+import type { KeyError, KvPair } from '../generated/tikv.js';
+import type { Deadline } from './deadline.js';
+import { EMPTY, intersection, isBeforeEnd, type KeyRange } from './keys.js';
+import { locksOf, resolveLocks } from './locks.js';
+import type { Regions } from './regions.js';
+
+export interface Pair {
+  readonly key: Uint8Array;
+  readonly value: Uint8Array;
+}
+
+/** All keys as they were at one timestamp. It can be read until its deadline, which is long before garbage collection. */
+export class Snapshot {
+  private readonly timestamp: bigint;
+  private readonly regions: Regions;
+  private readonly deadline: Deadline;
+  /** Running transactions that can only commit after the timestamp. */
+  private readonly context = { resolved_locks: [] as bigint[] };
+
+  constructor(regions: Regions, timestamp: bigint, deadline: Deadline) {
+    this.regions = regions;
+    this.timestamp = timestamp;
+    this.deadline = deadline;
+  }
+
+  /** The values, in the order of the keys. */
+  async get(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> {
+    const { context, timestamp: version } = this;
+    const found = new Map<string, Uint8Array>();
+    await this.regions.callInBatches(
+      'KvBatchGet',
+      keys.map((key) => ({ key })),
+      (batch) => ({ context, version, keys: batch.map(({ key }) => key) }),
+      async (response) => {
+        const pairs = await this.pairsOf(response);
+        for (const { key, value } of pairs ?? []) found.set(textOf(key), value);
+        return pairs !== undefined;
+      },
+      this.deadline,
+    );
+    return keys.map((key) => found.get(textOf(key)));
+  }
+
+  /** The first `limit` pairs of a range. With `reverse` they are the last ones, from the end down, and it needs an end. */
+  async scan(range: KeyRange, limit: number, reverse = false): Promise<Pair[]> {
+    const { context, timestamp: version, deadline } = this;
+    const found: Pair[] = [];
+    let rest = range;
+    for (let attempt = 0; found.length < limit && isBeforeEnd(rest.start, rest.end); ) {
+      const build = (region: KeyRange) => {
+        const { start, end } = intersection(rest, region);
+        const [start_key, end_key] = reverse ? [end, start] : [start, end];
+        return { context, version, reverse, start_key, end_key, limit: limit - found.length };
+      };
+      const place = reverse ? { before: rest.end } : { at: rest.start };
+      const [response, region] = await this.regions.call('KvScan', place, build, deadline);
+      const pairs = await this.pairsOf(response);
+      if (pairs === undefined) {
+        await deadline.backOff(attempt++, 'a key is locked');
+        continue;
+      }
+      pushAll(found, pairs);
+      const border = reverse ? region.start : region.end;
+      if (border.length === 0) break;
+      rest = reverse ? { start: rest.start, end: border } : { start: border, end: rest.end };
+    }
+    return found;
+  }
+
+  /** Undefined if there were locks. Then the call must be repeated. */
+  private async pairsOf(response: { error?: KeyError | undefined; pairs: KvPair[] }): Promise<Pair[] | undefined> {
+    // A process that was stopped for long must not believe what garbage collection has left of its snapshot.
+    this.deadline.check('the answer to a read came too late');
+    const locks = locksOf([response.error, ...response.pairs.map(({ error }) => error)]);
+    if (locks.length === 0) return response.pairs.map(({ key = EMPTY, value = EMPTY }) => ({ key, value }));
+    pushAll(this.context.resolved_locks, await resolveLocks(this.regions, locks, this.deadline, this.timestamp));
+    return undefined;
+  }
+}
+
+function textOf(key: Uint8Array): string {
+  return Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1');
+}

@@ -1,0 +1,154 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { UpdateGCSafePointRequest } from '../generated/pd.js';
+import {
+  type BatchGetRequest,
+  type CheckTxnStatusRequest,
+  type CommitRequest,
+  type PrewriteRequest,
+  type ResolveLockRequest,
+  TxnAction,
+} from '../generated/tikv.js';
+import { bytes, ScriptedCluster, text } from './cluster.fixture.js';
+
+/** Taken a second before the clock of the cluster starts. */
+const LOCK_TS = 999_000n << 18n;
+const LOCK = { key: bytes('a'), primary_lock: bytes('p'), lock_version: LOCK_TS, lock_ttl: 3000 };
+const LOCKED = { pairs: [{ error: { locked: LOCK } }] };
+
+const get = async ({ client }: ScriptedCluster) => text((await (await client.snapshot()).get([bytes('a')]))[0]);
+const write = ({ client }: ScriptedCluster, keys: string, value = 'v') =>
+  client.transact(async () => [...keys].map((key) => ({ key: bytes(key), value: bytes(value) })));
+
+/** The calls to stores, with the keys that they write. */
+function stepsOf({ calls }: ScriptedCluster): string {
+  const steps = calls.filter(({ name }) => name.startsWith('Kv'));
+  return steps
+    .map(({ name, request }) => {
+      const { mutations, keys = mutations?.map(({ key }) => key) } = request as Partial<
+        PrewriteRequest & CommitRequest
+      >;
+      return `${name.slice(2)}${keys ? `(${keys.map(text).join('')})` : ''}`;
+    })
+    .join(' ');
+}
+
+test('a reader finishes the transaction of a dead writer as its primary key says', async () => {
+  for (const commit_version of [LOCK_TS + 5n, undefined]) {
+    const cluster = new ScriptedCluster();
+    cluster.script('KvBatchGet', LOCKED);
+    cluster.script('KvCheckTxnStatus', { commit_version });
+    assert.equal(await get(cluster), 'A');
+    assert.equal(stepsOf(cluster), 'BatchGet(a) CheckTxnStatus ResolveLock BatchGet(a)');
+    const [resolved] = cluster.requests<ResolveLockRequest>('KvResolveLock');
+    assert.deepEqual([resolved?.start_version, resolved?.commit_version], [LOCK_TS, commit_version]);
+  }
+});
+
+test('a reader passes the lock of a running writer only if that must commit later', async () => {
+  const cluster = new ScriptedCluster();
+  cluster.script('KvBatchGet', LOCKED, { error: { locked: LOCK } });
+  cluster.script('KvCheckTxnStatus', { lock_ttl: 3000 }, { lock_ttl: 3000, action: TxnAction.MinCommitTSPushed });
+  assert.equal(await get(cluster), 'A');
+  const reads = cluster.requests<BatchGetRequest>('KvBatchGet');
+  assert.deepEqual(
+    reads.map(({ context }) => context?.resolved_locks),
+    [[], [], [LOCK_TS]],
+  );
+  assert.equal(cluster.requests<CheckTxnStatusRequest>('KvCheckTxnStatus')[1]?.caller_start_ts, reads[0]?.version);
+  assert.doesNotMatch(stepsOf(cluster), /ResolveLock/);
+});
+
+test('a scan that meets a lock returns nothing of that answer', async () => {
+  const cluster = new ScriptedCluster();
+  cluster.script('KvScan', { pairs: [...LOCKED.pairs, { key: bytes('b'), value: bytes('B') }] });
+  const pairs = await (await cluster.client.snapshot()).scan({ start: bytes('a'), end: bytes('c') }, 10);
+  assert.equal(pairs.map(({ value }) => text(value)).join(''), 'AB');
+});
+
+test('a transaction without a primary lock is rolled back only after its time', async () => {
+  const cluster = new ScriptedCluster();
+  const rollsBack = () => cluster.requests<CheckTxnStatusRequest>('KvCheckTxnStatus').at(-1)?.rollback_if_not_exist;
+  cluster.script('KvBatchGet', ...Array(50).fill(() => (rollsBack() ? {} : LOCKED)));
+  cluster.script('KvCheckTxnStatus', ...Array(50).fill(() => (rollsBack() ? {} : { error: { txn_not_found: {} } })));
+  await get(cluster);
+  assert.ok(cluster.time.monotonicMs() > 2000);
+  assert.equal(cluster.requests('KvResolveLock').length, 1);
+});
+
+test('an error of a key that the client does not know is no absent key', async () => {
+  const cluster = new ScriptedCluster();
+  cluster.script('KvBatchGet', { pairs: [{ error: {} }] });
+  await assert.rejects(get(cluster), /unknown error/);
+});
+
+test('the primary key is locked first and committed first, and large transactions go in batches', async () => {
+  const cluster = new ScriptedCluster();
+  cluster.starts = ['', 'm'];
+  assert.equal(await write(cluster, 'pzcba', 'v'.repeat(40_000)), true);
+  assert.equal(stepsOf(cluster), 'Prewrite(p) Prewrite(z) Prewrite(c) Prewrite(ab) Commit(p) Commit(z) Commit(abc)');
+  const commits = cluster.requests<CommitRequest>('KvCommit');
+  assert.equal(new Set(commits.map(({ commit_version }) => commit_version)).size, 1);
+});
+
+test('a split between the two phases divides the commit', async () => {
+  const cluster = new ScriptedCluster();
+  cluster.script('KvCommit', () => {
+    cluster.starts = ['', 'b'];
+    return {};
+  });
+  await write(cluster, 'pab');
+  assert.equal(stepsOf(cluster), 'Prewrite(p) Prewrite(ab) Commit(p) Commit(ab) Commit(a) Commit(b)');
+});
+
+test('after a conflict the locks are removed, and the transaction is decided again at a later timestamp', async () => {
+  const cluster = new ScriptedCluster();
+  cluster.script('KvPrewrite', { errors: [{ conflict: {} }] }, {}, { errors: [{ conflict: {} }] });
+  await write(cluster, 'pa');
+  assert.equal(
+    stepsOf(cluster),
+    'Prewrite(p) Prewrite(p) Prewrite(a) BatchRollback(ap) Prewrite(p) Prewrite(a) Commit(p) Commit(a)',
+  );
+  assert.equal(new Set(cluster.requests<PrewriteRequest>('KvPrewrite').map((each) => each.start_version)).size, 3);
+});
+
+test("a writer waits for another's lock until that has expired", async () => {
+  const cluster = new ScriptedCluster();
+  cluster.script('KvPrewrite', { errors: [{ locked: LOCK }] }, { errors: [{ locked: LOCK }] });
+  cluster.script('KvCheckTxnStatus', { lock_ttl: 3000, action: TxnAction.MinCommitTSPushed });
+  await write(cluster, 'a');
+  assert.equal(
+    stepsOf(cluster),
+    'Prewrite(a) CheckTxnStatus Prewrite(a) CheckTxnStatus ResolveLock Prewrite(a) Commit(a)',
+  );
+});
+
+test('a commit whose answer is lost is repeated with its timestamp, and one that a reader has pushed with a new one', async () => {
+  const cluster = new ScriptedCluster();
+  cluster.script('KvCommit', new Error('reset'), { error: { commit_ts_expired: {} } });
+  await write(cluster, 'pa');
+  const [lost, pushed, primary, secondary] = cluster
+    .requests<CommitRequest>('KvCommit')
+    .map((each) => each.commit_version!);
+  assert.ok(lost === pushed && primary! > pushed! && secondary === primary);
+});
+
+test('only the primary key decides whether a commit has succeeded', async () => {
+  const cluster = new ScriptedCluster();
+  cluster.script('KvCommit', { error: { retryable: 'lock not found' } });
+  await assert.rejects(write(cluster, 'pa'), /lock not found/);
+  assert.equal(stepsOf(cluster), 'Prewrite(p) Prewrite(a) Commit(p)');
+  cluster.script('KvCommit', {}, ...Array(100).fill(new Error('reset')));
+  assert.equal(await write(cluster, 'pa'), true);
+});
+
+test('the safe point is advanced after the locks of all regions, and only as far as other services allow', async () => {
+  const cluster = new ScriptedCluster();
+  cluster.starts = ['', 'm'];
+  cluster.script('UpdateServiceGCSafePoint', { min_safe_point: LOCK_TS + 1n });
+  cluster.script('KvScanLock', { locks: [LOCK] });
+  await cluster.client.advanceSafePoint(0);
+  assert.equal(stepsOf(cluster), 'ScanLock CheckTxnStatus ResolveLock ScanLock ScanLock');
+  assert.equal(cluster.calls.at(-1)?.name, 'UpdateGCSafePoint');
+  assert.equal(cluster.requests<UpdateGCSafePointRequest>('UpdateGCSafePoint')[0]?.safe_point, LOCK_TS + 1n);
+});

@@ -1,0 +1,1 @@
+export { GrpcTransport, type Method, type TlsPaths, type Transport } from './transport.js';

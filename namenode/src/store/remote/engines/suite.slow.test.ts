@@ -1,0 +1,54 @@
+/** Runs the suite on PostgreSQL and on the stand-in for TiKV, or only on the store whose URL is in RFS_TEST_STORE. */
+import assert from 'node:assert/strict';
+import { after, type TestContext } from 'node:test';
+import { seededRandom } from '@rfs/base/system';
+import { engineSuite } from './engine.suite.js';
+import { openEngine } from './open-engine.js';
+import { startPostgres, startStandIn } from './servers.fixture.js';
+
+let stores = 0;
+
+/** @param prepare gets the name of each new store */
+function suiteOn(title: string, base: string, prepare?: (t: TestContext, name: string) => void): void {
+  engineSuite(title, async (t) => {
+    const name = `test_${Date.now()}_${stores++}`;
+    const url = base.startsWith('tikv:')
+      ? base.replace(/^(tikv:\/\/[^/]+\/)[^?]*/, `$1${name}`)
+      : `${base}${base.includes('?') ? '&' : '?'}table=${name}`;
+    prepare?.(t, name);
+    return async () => {
+      const engine = await openEngine({ url, timeoutMs: 60_000 });
+      t.after(() => engine.close());
+      return engine;
+    };
+  });
+}
+
+/** Splits, merges and moves the regions of a store until the test ends. */
+function shakeRegions(standIn: Awaited<ReturnType<typeof startStandIn>>, t: TestContext, name: string): void {
+  const random = seededRandom(stores);
+  const split = () => {
+    const key = random.below(2) === 0 ? `0${random.below(6000)}` : String.fromCharCode(random.below(256));
+    return `split ${Buffer.from(`rfs/${name}/r${key}`, 'latin1').toString('hex')}`;
+  };
+  const answers: Promise<{ regions: number }>[] = [];
+  const shake = () => answers.push(standIn.tell(['move', 'merge', split(), split()][random.below(4)]!));
+  answers.push(standIn.tell(split()));
+  const timer = setInterval(shake, 20);
+  t.after(async () => {
+    clearInterval(timer);
+    assert.ok((await Promise.all(answers)).some(({ regions }) => regions > 1));
+  });
+}
+
+const given = process.env.RFS_TEST_STORE;
+if (given !== undefined) {
+  suiteOn('the given store', given);
+} else {
+  const standIn = await startStandIn();
+  const postgres = startPostgres();
+  after(standIn.stop);
+  after(() => postgres.run('down'));
+  suiteOn('PostgreSQL', postgres.url);
+  suiteOn('TiKV, while regions change', `tikv://${standIn.pd}/any`, (t, name) => shakeRegions(standIn, t, name));
+}
