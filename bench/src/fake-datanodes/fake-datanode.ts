@@ -222,6 +222,7 @@ export class FakeDatanode {
       slowPeers: [],
       slowDisks: [],
       rfsDigests: [],
+      rfsFailedPulls: [],
     });
   }
 

@@ -37,6 +37,10 @@ export async function startApache(options: PeerOptions): Promise<Peer> {
     http,
     namenodePid: namenodePid as number,
     datanodePids,
+    datanodeAddresses: datanodePids.map((_, at) => {
+      const settings = readFileSync(join(directory, `conf${at + 1}/hdfs-site.xml`), 'utf8');
+      return /dfs\.datanode\.address<\/name><value>([^<]+)/.exec(settings)?.[1] as string;
+    }),
     conf: join(directory, 'conf'),
     stop: async () => {
       await runProgram('bash', [script, 'down', directory]);

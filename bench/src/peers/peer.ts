@@ -9,6 +9,8 @@ export interface Peer {
   readonly token?: string;
   readonly namenodePid: number;
   readonly datanodePids: readonly number[];
+  /** ip:port of their data ports, in the same order. A secured peer does not tell them. */
+  readonly datanodeAddresses?: readonly string[];
   /** The directory with core-site.xml and hdfs-site.xml for clients. */
   readonly conf: string;
   stop(): Promise<void>;

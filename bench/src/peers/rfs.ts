@@ -30,7 +30,7 @@ export interface Description {
     readonly state: string;
     readonly dir: string;
   }[];
-  readonly datanodes: readonly { readonly pid: number; readonly flight: string }[];
+  readonly datanodes: readonly { readonly pid: number; readonly data: string; readonly flight: string }[];
 }
 
 /** How `rfs up` in `directory` describes its daemons now. Restarted daemons have new process ids. */
@@ -50,6 +50,7 @@ export async function startRfs(options: PeerOptions, { name, checkout }: PeerNam
     http: description.webhdfs,
     namenodePid: description.namenodes[0]?.pid as number,
     datanodePids: description.datanodes.map(({ pid }) => pid),
+    datanodeAddresses: description.datanodes.map(({ data }) => data),
     conf: description.conf,
     stop,
   };

@@ -20,7 +20,12 @@ import {
   type VolumeChoosingPolicy,
   type VolumeLocation,
 } from '../store/index.js';
-import { type ReconstructionSettings, ReconstructionWorker, type TransferService } from '../transfer/index.js';
+import {
+  PullWorker,
+  type ReconstructionSettings,
+  ReconstructionWorker,
+  type TransferService,
+} from '../transfer/index.js';
 
 export interface BlockPoolOptions {
   readonly clock: Clock;
@@ -58,6 +63,7 @@ export class BlockPool {
   private readonly namespace: NamespaceIdentity;
   private readonly options: BlockPoolOptions;
   readonly reconstructions: ReconstructionWorker;
+  readonly pulls: PullWorker;
   private readonly digests: DigestWorker;
   private readonly commands: CommandProcessor;
   private readonly trashEmptier: TrashEmptier;
@@ -67,6 +73,7 @@ export class BlockPool {
     service: TransferService,
     digests: DigestWorker,
     scanners: Scanners,
+    pulls: PullWorker,
     options: BlockPoolOptions,
   ) {
     const { log } = options;
@@ -77,6 +84,7 @@ export class BlockPool {
     this.service = service;
     this.digests = digests;
     this.scanners = scanners;
+    this.pulls = pulls;
     this.deletions = new AsyncDeleter(store, (blockId, error) =>
       log.warn('a replica could not be deleted', { blockId, error }),
     );
@@ -90,6 +98,7 @@ export class BlockPool {
       service,
       deletions: this.deletions,
       reconstructions: this.reconstructions,
+      pulls,
       recover: (order) => options.recover(order, store),
       log,
     });
@@ -151,7 +160,7 @@ export class BlockPool {
     const filesMissing: TransferService['filesMissing'] = (blockId, volume) => scanners.filesMissing(blockId, volume);
     const read: TransferService['read'] = (blockId, volume) => scanners.read(blockId, volume);
     const service = { ...transfers, store, reportBad, reportRemoteBad, suspect, filesMissing, read };
-    return new BlockPool(namespace, service, digests, scanners, options);
+    return new BlockPool(namespace, service, digests, scanners, new PullWorker(service, events), options);
   }
 
   execute(command: DatanodeCommandProto): void {
@@ -177,6 +186,7 @@ export class BlockPool {
     await this.rewriter.stop();
     this.deletions.clear();
     this.reconstructions.stop();
+    await this.pulls.stop();
     this.service.units.close();
     await this.trashEmptier.stop();
     await this.scanners.stop();

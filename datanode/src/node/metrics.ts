@@ -3,7 +3,13 @@ import type { FailedLogins } from '@rfs/protocol/users';
 import type { DiskBalancer } from '../disk-balancer/index.js';
 import type { AsyncDeleter } from '../reports/index.js';
 import type { ReplicaStore } from '../store/index.js';
-import type { LocalReads, ReconstructionWorker, RefusalListener, TransferCounters } from '../transfer/index.js';
+import type {
+  LocalReads,
+  PullWorker,
+  ReconstructionWorker,
+  RefusalListener,
+  TransferCounters,
+} from '../transfer/index.js';
 
 /**
  * Publishes the space and the failures of the volumes.
@@ -109,7 +115,7 @@ export function publishMetrics(
   metrics.measure('rfs_datanode_writers', 'Blocks that are being received.', () => counters.writers);
   metrics.measure(
     'rfs_datanode_replications',
-    'Replicas that are being copied to other datanodes.',
+    'Replicas that are being copied to other datanodes, or pulled from them.',
     () => counters.copies,
   );
   metrics.measureTotal('rfs_datanode_read_bytes_total', 'Bytes sent to readers.', () => counters.bytesRead);
@@ -155,5 +161,21 @@ export function publishReconstructionMetrics(metrics: Metrics, worker: () => Rec
     'rfs_datanode_parity_mismatches_total',
     'Block groups whose parity did not match their data.',
     'parityMismatches',
+  );
+}
+
+/** Publishes the counters of repairs, and of copies from several holders. */
+export function publishPullMetrics(metrics: Metrics, worker: () => PullWorker | undefined): void {
+  const total = (name: string, help: string, counter: keyof PullWorker['counters']) =>
+    metrics.measureTotal(name, help, () => worker()?.counters[counter] ?? 0);
+  total('rfs_datanode_repairs_total', 'Damaged or outdated replicas that were repaired.', 'repairs');
+  total('rfs_datanode_pulled_copies_total', 'New replicas that were fetched from several holders.', 'copies');
+  total('rfs_datanode_pulls_failed_total', 'Repairs and such copies that failed.', 'failed');
+  total('rfs_datanode_pull_fetched_bytes_total', 'Bytes that they fetched from other datanodes.', 'fetchedBytes');
+  total('rfs_datanode_pull_reused_bytes_total', 'Bytes that repairs took from the old replica.', 'reusedBytes');
+  total(
+    'rfs_datanode_pull_holders_left_total',
+    'Holders that a pull left because they were slow or failed.',
+    'holdersLeft',
   );
 }

@@ -55,6 +55,7 @@ import type { DatanodeEnv } from './env.js';
 import {
   publishDiskBalancerMetrics,
   publishMetrics,
+  publishPullMetrics,
   publishReconstructionMetrics,
   publishVolumeMetrics,
   recordRefusals,
@@ -203,6 +204,7 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
   publishDiskBalancerMetrics(metrics, () => pool?.diskBalancer);
   publishMetrics(metrics, store, counters, localReplicas, () => pool?.deletions);
   publishReconstructionMetrics(metrics, () => pool?.reconstructions);
+  publishPullMetrics(metrics, () => pool?.pulls);
   publishScanMetrics(metrics, () => pool?.scanners.counters);
 
   const dataAddress = config.get(options.dataAddress);

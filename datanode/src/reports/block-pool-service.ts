@@ -96,6 +96,7 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   private opening: Promise<ReplicaStore> | null = null;
   private opened: ReplicaStore | null = null;
   private readonly choice = new ActiveNamenodeTracker<Actor>();
+  private readonly failedPulls: BlockProto[] = [];
   private spaceMs = Number.NEGATIVE_INFINITY;
   private shuttingDown = false;
 
@@ -274,6 +275,15 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   verified(block: Block, volume: Volume, digest: Uint8Array): void {
     const info = { ...receivedInfo(block, digest, ''), rfsVerified: true };
     for (const actor of this.actors) actor.queueDigest(volume, info);
+  }
+
+  pullFailed({ blockId, generationStamp }: Block): void {
+    this.failedPulls.push({ blockId, genStamp: generationStamp });
+  }
+
+  /** The failures for the next heartbeat. Only the active namenode gets them. If they are lost, its orders time out. */
+  takeFailedPulls(actor: Actor): BlockProto[] {
+    return actor === this.choice.active ? this.failedPulls.splice(0) : [];
   }
 
   /** Checks replicas for a namenode, but only for the active one. */

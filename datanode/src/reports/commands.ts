@@ -9,7 +9,7 @@ import {
   OpWriteBlockProto_BlockConstructionStage as Stage,
 } from '@rfs/protocol/messages';
 import { type Block, blockText, settledState } from '../store/index.js';
-import { copyReplica, type ReconstructionWorker, type TransferService } from '../transfer/index.js';
+import { copyReplica, type PullWorker, type ReconstructionWorker, type TransferService } from '../transfer/index.js';
 import type { AsyncDeleter } from './deletions.js';
 
 /**
@@ -22,6 +22,7 @@ export interface CommandOptions {
   readonly service: TransferService;
   readonly deletions: AsyncDeleter;
   readonly reconstructions: ReconstructionWorker;
+  readonly pulls: PullWorker;
   readonly recover: (order: RecoveringBlockProto) => Promise<void>;
   readonly log: Logger;
 }
@@ -38,7 +39,7 @@ export class CommandProcessor {
   }
 
   execute(command: DatanodeCommandProto): void {
-    const { log, service, reconstructions } = this.options;
+    const { log, service, reconstructions, pulls } = this.options;
     switch (command.cmdType) {
       case CommandType.BlockCommand:
         if (command.blkCmd !== undefined) this.blockCommand(command.blkCmd);
@@ -48,6 +49,9 @@ export class CommandProcessor {
         return;
       case CommandType.BlockECReconstructionCommand:
         for (const order of command.blkECReconstructionCmd?.blockECReconstructioninfo ?? []) reconstructions.add(order);
+        return;
+      case CommandType.RfsPullCommand:
+        for (const order of command.rfsPullCmd?.pulls ?? []) void pulls.add(order);
         return;
       case CommandType.BalancerBandwidthCommand:
         if ((command.balancerCmd?.bandwidth ?? 0) > 0)

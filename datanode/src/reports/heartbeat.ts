@@ -43,7 +43,7 @@ export function heartbeatRequest(
   wantsLease: boolean,
   digests: RfsReplicaDigestsProto[],
   shuttingDown: boolean,
-): HeartbeatRequestProto {
+): Omit<HeartbeatRequestProto, 'rfsFailedPulls'> {
   const summary = failureSummary(volumes, failedDirectories);
   const working = volumes.filter((volume) => volume.failure === null);
   return {

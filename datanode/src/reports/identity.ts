@@ -49,6 +49,7 @@ export function registrationOf(address: DatanodeAddress, namespace: NamespaceIde
       allKeys: [],
     },
     softwareVersion: SOFTWARE_VERSION,
+    rfsPulls: true,
     ...(address.hostNameConfigured && { rfsHostNameConfigured: true }),
   };
 }

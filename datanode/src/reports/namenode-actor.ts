@@ -284,7 +284,11 @@ export class NamenodeActor implements Actor {
       digests,
       shuttingDown,
     );
-    const response: HeartbeatResponseProto = await callNamenode(this.caller, 'sendHeartbeat', request);
+    const rfsFailedPulls = this.service.takeFailedPulls(this);
+    const response: HeartbeatResponseProto = await callNamenode(this.caller, 'sendHeartbeat', {
+      ...request,
+      rfsFailedPulls,
+    });
     this.announcedShutdown = shuttingDown;
     this.heartbeatAtMs = nowMs;
     this.heartbeatDueMs = nextMs;

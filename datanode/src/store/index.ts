@@ -60,5 +60,6 @@ export { initReplicaRecovery, type RecoveryInfo, updateReplicaUnderRecovery } fr
 export { convertTemporaryToRbw, createRbw, createTemporary, type Target } from './writing/creating.js';
 export { announce, finalizeReplica, recordDigest } from './writing/finalize.js';
 export { syncFile } from './writing/hard-links.js';
+export { createRepair, finalizeRepair } from './writing/repairing.js';
 export type { OpenForWrite, ReplicaWriteClient } from './writing/replica-user.js';
 export { ReplicaWriter, type WriteListener } from './writing/replica-writer.js';

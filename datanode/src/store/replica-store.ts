@@ -199,8 +199,8 @@ export class ReplicaStore {
   }
 
   /** Reserves space on a volume for a new replica with up to the block's length. The replica has no files yet. */
-  allocate(block: Block, state: 'RBW' | 'TEMPORARY', storageType: StorageType): OpenReplica {
-    const volume = this.chooseVolume(storageType, undefined, block.lengthBytes);
+  allocate(block: Block, state: 'RBW' | 'TEMPORARY', storageType: StorageType, storageId?: string): OpenReplica {
+    const volume = this.chooseVolume(storageType, storageId, block.lengthBytes);
     const replica = new OpenReplica(block.blockId, block.generationStamp, volume, state);
     volume.plainBytes += spaceOf(0);
     replica.reserve(block.lengthBytes);

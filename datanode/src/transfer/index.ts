@@ -3,6 +3,7 @@ export { type ReconstructionSettings, ReconstructionWorker } from './groups/reco
 export { RemoteUnits } from './groups/remote-units.js';
 export { moveBetweenVolumes } from './move-operation.js';
 export { blockFromProto, blockToProto, storageTypeToProto } from './peers.js';
+export { PullWorker } from './pulling/pull-worker.js';
 export { PeerLatencies, type SlowPeerLimits } from './receiving/peer-latencies.js';
 export { LocalReads } from './sending/local-reads.js';
 export { copyReplica } from './sending/replica-copier.js';

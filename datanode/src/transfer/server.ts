@@ -8,6 +8,7 @@ import {
   OpReadBlockProto,
   OpReplaceBlockProto,
   OpRequestShortCircuitAccessProto,
+  OpRfsMerkleNodesProto,
   OpTransferBlockProto,
   OpWriteBlockProto,
   Status,
@@ -16,6 +17,7 @@ import { Op } from '@rfs/protocol/transfer';
 import { checksumGroup } from './groups/group-checksum.js';
 import { Handshakes } from './handshake.js';
 import { replaceBlock, transferBlock } from './move-operation.js';
+import { sendMerkleNodes } from './pulling/merkle-operation.js';
 import { writeBlock } from './receiving/write-operation.js';
 import { type RequestedAccess, toCopy, toRead, toReplace, toTransfer, toWrite } from './requested-access.js';
 import { checksumBlock, copyBlock, readBlock } from './sending/read-operation.js';
@@ -137,6 +139,8 @@ export class TransferServer {
           connection,
           await read(OpBlockGroupChecksumProto, ({ header }) => toRead(header)),
         );
+      case Op.RFS_MERKLE_NODES:
+        return sendMerkleNodes(service, connection, await read(OpRfsMerkleNodesProto, ({ header }) => toRead(header)));
       case Op.REQUEST_SHORT_CIRCUIT_FDS:
         await connection.nextMessage(OpRequestShortCircuitAccessProto);
         connection.sendMessage(BlockOpResponseProto, {

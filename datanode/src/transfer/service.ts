@@ -31,7 +31,7 @@ export interface TransferCounters {
   active: number;
   /** Blocks that are being received. */
   writers: number;
-  /** Copies that are being sent to other datanodes. */
+  /** Copies that are being sent to other datanodes, or pulled from them. */
   copies: number;
   /** How many copies the reconstructions count as, which run or wait here. */
   reconstructionXmits: number;

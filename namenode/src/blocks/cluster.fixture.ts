@@ -49,6 +49,8 @@ export class TestCluster {
   policy = HOT;
   /** What all datanodes report. */
   failedVolumes = 0;
+  /** What the next heartbeat of any datanode reports. */
+  readonly failedPulls: BlockId[] = [];
 
   constructor(config: Partial<BlockManagerConfig> = {}, seed = 1) {
     this.blocks = new BlockManager({ ...DEFAULT_BLOCK_MANAGER_CONFIG, ...config }, testRandom(seed), () => this.policy);
@@ -231,7 +233,14 @@ export class TestCluster {
     }));
     const heartbeat = { reports, xceiverCount, xmitsInProgress: 0, failedVolumes: this.failedVolumes };
     const rest = { cacheCapacityBytes: 0, cacheUsedBytes: 0, requestFullReportLease, shuttingDown };
-    return this.blocks.datanodeHandler.heartbeat(uuid(i), ip(i), 9866, { ...heartbeat, ...rest }, this.nowMs);
+    const failedPulls = this.failedPulls.splice(0);
+    return this.blocks.datanodeHandler.heartbeat(
+      uuid(i),
+      ip(i),
+      9866,
+      { ...heartbeat, ...rest, failedPulls },
+      this.nowMs,
+    );
   }
 }
 

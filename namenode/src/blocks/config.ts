@@ -24,6 +24,8 @@ export interface BlockManagerConfig {
   readonly replicationStreamsHardLimit: number;
   /** dfs.namenode.replication.work.multiplier.per.iteration */
   readonly replicationWorkMultiplier: number;
+  /** A shorter block is copied by one holder, because that costs less than asking all of them for ranges. */
+  readonly minPulledCopyBytes: number;
   /** dfs.namenode.redundancy.interval.seconds */
   readonly redundancyIntervalMs: number;
   /** dfs.namenode.reconstruction.pending.timeout-sec */
@@ -82,6 +84,7 @@ export const DEFAULT_BLOCK_MANAGER_CONFIG: BlockManagerConfig = {
   maxReplicationStreams: 2,
   replicationStreamsHardLimit: 4,
   replicationWorkMultiplier: 2,
+  minPulledCopyBytes: 4 * 1024 * 1024,
   redundancyIntervalMs: 3000,
   pendingTimeoutMs: 300_000,
   parityScanBytesPerSecond: 0,

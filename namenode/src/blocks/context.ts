@@ -12,6 +12,7 @@ import { PLACEMENT_POLICIES, type PlacementPolicy } from './placement/index.js';
 import { IncidentHistory } from './redundancy/incident-history.js';
 import { LowRedundancyBlocks } from './redundancy/low-redundancy-blocks.js';
 import { PendingReconstruction } from './redundancy/pending-reconstruction.js';
+import { Pulls } from './redundancy/pulls.js';
 import { SuspectReplicas } from './redundancy/suspect-replicas.js';
 import { FutureReplicas } from './reports/future-replicas.js';
 import type { RandomSource } from './types.js';
@@ -39,6 +40,7 @@ export class BlockContext {
   readonly history = new IncidentHistory();
   readonly low = new LowRedundancyBlocks(this.map);
   readonly pending = new PendingReconstruction();
+  readonly pulls: Pulls = new Pulls(this);
   readonly future: FutureReplicas = new FutureReplicas(this);
   readonly placement: PlacementPolicy;
   readonly policyOf: PolicyOf;

@@ -157,9 +157,9 @@ export class PeriodicTasks {
   }
 
   private repair(): void {
-    const { digests, suspects, nowMs, config } = this.context;
+    const { digests, suspects, pulls, nowMs, config } = this.context;
     digests.order(nowMs, config.pendingTimeoutMs);
-    suspects.order(nowMs, config.pendingTimeoutMs);
+    for (const slot of suspects.order(nowMs, config.pendingTimeoutMs)) pulls.orderLastResort(slot);
     this.work.expire();
     this.work.begin(this.datanodes.liveCount * this.context.config.replicationWorkMultiplier);
     this.rescanPostponed();

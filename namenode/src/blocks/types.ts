@@ -43,6 +43,8 @@ export interface DatanodeRegistration {
   readonly softwareVersion: string;
   /** True when the operator has set `hostName` (dfs.datanode.hostname). Apache's datanodes do not say. */
   readonly hostNameConfigured?: boolean | undefined;
+  /** True when it can pull replicas, and others can pull from it. Apache's datanodes cannot. */
+  readonly pulls?: boolean | undefined;
 }
 
 /** DatanodeStorageProto. */
@@ -92,6 +94,8 @@ export interface HeartbeatReport {
   readonly sharingSavedBytes?: number | undefined;
   /** Other datanodes that take its data slowly, by ip:infoPort. */
   readonly slowPeers?: readonly { readonly name: string; readonly times: SlowTimes }[];
+  /** The blocks that the datanode was told to pull, and could not. */
+  readonly failedPulls?: readonly BlockId[];
   /** The datanode will stop soon. */
   readonly shuttingDown?: boolean;
   /** Another node may already lead, so orders wait until this is certain. */

@@ -26,6 +26,14 @@ export function commandMessage(command: DatanodeCommand, poolId: string, clock: 
       return { cmdType: CommandType.RegisterCommand, registerCmd: {} };
     case 'transfer':
       return transferMessage(command.items, poolId, clock);
+    case 'pull': {
+      const pulls = command.items.map(({ block, holders, storageType }) => ({
+        block: { poolId, blockId: block.id, generationStamp: block.stamp, numBytes: block.lengthBytes },
+        holders: datanodes(holders, clock),
+        storageType,
+      }));
+      return { cmdType: CommandType.RfsPullCommand, rfsPullCmd: { pulls } };
+    }
     case 'reconstruct':
       return {
         cmdType: CommandType.BlockECReconstructionCommand,

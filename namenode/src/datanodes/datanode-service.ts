@@ -164,6 +164,7 @@ export class DatanodeService {
         compressionSavedBytes: request.rfsCompressionSavedBytes,
         sharingSavedBytes: request.rfsSharingSavedBytes,
         slowPeers: slowPeers(request.slowPeers),
+        failedPulls: request.rfsFailedPulls.map(({ blockId }) => blockId as BlockId).filter(isId),
         shuttingDown: request.rfsShuttingDown ?? false,
         withholdOrders: !this.leadership.leading,
       },
@@ -350,6 +351,7 @@ function describe(registration: DatanodeRegistrationProto, address: string): Dat
     ipcPort: datanodeID.ipcPort,
     softwareVersion: registration.softwareVersion,
     hostNameConfigured: registration.rfsHostNameConfigured,
+    pulls: registration.rfsPulls,
   };
 }
 

@@ -1,3 +1,4 @@
+export { BlockReader } from './block-reader.js';
 export { DatanodeConnections } from './connections.js';
 export { DfsInputStream } from './input-stream.js';
 export type { LocalReplicas } from './local-replicas.js';

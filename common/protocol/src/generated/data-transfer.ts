@@ -1327,6 +1327,7 @@ export interface BlockOpResponseProto {
   readOpChecksumInfo?: ReadOpChecksumInfoProto | undefined;
   message?: string | undefined;
   shortCircuitAccessVersion?: number | undefined;
+  rfsMerkleNodes?: RfsMerkleNodesProto | undefined;
 }
 
 export function encodeBlockOpResponseProto(w: ByteWriter, m: BlockOpResponseProto): void {
@@ -1357,6 +1358,12 @@ export function encodeBlockOpResponseProto(w: ByteWriter, m: BlockOpResponseProt
     w.uint8(48);
     w.varint32(m.shortCircuitAccessVersion);
   }
+  if (m.rfsMerkleNodes !== undefined) {
+    w.varint32(8010);
+    at = w.beginDelimited();
+    encodeRfsMerkleNodesProto(w, m.rfsMerkleNodes);
+    w.endDelimited(at);
+  }
 }
 
 export function decodeBlockOpResponseProto(r: ByteReader, end: number): BlockOpResponseProto {
@@ -1366,6 +1373,7 @@ export function decodeBlockOpResponseProto(r: ByteReader, end: number): BlockOpR
   let $readOpChecksumInfo: ReadOpChecksumInfoProto | undefined;
   let $message: string | undefined;
   let $shortCircuitAccessVersion: number | undefined;
+  let $rfsMerkleNodes: RfsMerkleNodesProto | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -1389,13 +1397,16 @@ export function decodeBlockOpResponseProto(r: ByteReader, end: number): BlockOpR
       case 48:
         $shortCircuitAccessVersion = r.varint32();
         break;
+      case 8010:
+        $rfsMerkleNodes = decodeRfsMerkleNodesProto(r, r.delimitedEnd());
+        break;
       default:
         r.skipField(tag & 7);
     }
   }
   if (r.offset !== end) throw new MalformedBytes('BlockOpResponseProto runs past its end');
   if ($status === undefined) throw new MalformedBytes('BlockOpResponseProto without its required status');
-  return { status: $status, firstBadLink: $firstBadLink, checksumResponse: $checksumResponse, readOpChecksumInfo: $readOpChecksumInfo, message: $message, shortCircuitAccessVersion: $shortCircuitAccessVersion };
+  return { status: $status, firstBadLink: $firstBadLink, checksumResponse: $checksumResponse, readOpChecksumInfo: $readOpChecksumInfo, message: $message, shortCircuitAccessVersion: $shortCircuitAccessVersion, rfsMerkleNodes: $rfsMerkleNodes };
 }
 
 export const BlockOpResponseProto: Codec<BlockOpResponseProto> = { name: 'BlockOpResponseProto', encode: encodeBlockOpResponseProto, decode: decodeBlockOpResponseProto };
@@ -1526,6 +1537,100 @@ export function decodeOpBlockChecksumResponseProto(r: ByteReader, end: number): 
 }
 
 export const OpBlockChecksumResponseProto: Codec<OpBlockChecksumResponseProto> = { name: 'OpBlockChecksumResponseProto', encode: encodeOpBlockChecksumResponseProto, decode: decodeOpBlockChecksumResponseProto };
+
+export interface OpRfsMerkleNodesProto {
+  header: BaseHeaderProto;
+  level: number;
+  parent: number;
+}
+
+export function encodeOpRfsMerkleNodesProto(w: ByteWriter, m: OpRfsMerkleNodesProto): void {
+  let at = 0;
+  w.uint8(10);
+  at = w.beginDelimited();
+    encodeBaseHeaderProto(w, m.header);
+    w.endDelimited(at);
+  w.uint8(16);
+  w.varint32(m.level);
+  w.uint8(24);
+  w.varint32(m.parent);
+}
+
+export function decodeOpRfsMerkleNodesProto(r: ByteReader, end: number): OpRfsMerkleNodesProto {
+  let $header: BaseHeaderProto | undefined;
+  let $level: number | undefined;
+  let $parent: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $header = decodeBaseHeaderProto(r, r.delimitedEnd());
+        break;
+      case 16:
+        $level = r.varint32();
+        break;
+      case 24:
+        $parent = r.varint32();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('OpRfsMerkleNodesProto runs past its end');
+  if ($header === undefined) throw new MalformedBytes('OpRfsMerkleNodesProto without its required header');
+  if ($level === undefined) throw new MalformedBytes('OpRfsMerkleNodesProto without its required level');
+  if ($parent === undefined) throw new MalformedBytes('OpRfsMerkleNodesProto without its required parent');
+  return { header: $header, level: $level, parent: $parent };
+}
+
+export const OpRfsMerkleNodesProto: Codec<OpRfsMerkleNodesProto> = { name: 'OpRfsMerkleNodesProto', encode: encodeOpRfsMerkleNodesProto, decode: decodeOpRfsMerkleNodesProto };
+
+export interface RfsMerkleNodesProto {
+  nodes: Uint8Array;
+  checksum: ChecksumProto;
+  digest: Uint8Array;
+}
+
+export function encodeRfsMerkleNodesProto(w: ByteWriter, m: RfsMerkleNodesProto): void {
+  let at = 0;
+  w.uint8(10);
+  w.delimited(m.nodes);
+  w.uint8(18);
+  at = w.beginDelimited();
+    encodeChecksumProto(w, m.checksum);
+    w.endDelimited(at);
+  w.uint8(26);
+  w.delimited(m.digest);
+}
+
+export function decodeRfsMerkleNodesProto(r: ByteReader, end: number): RfsMerkleNodesProto {
+  let $nodes: Uint8Array | undefined;
+  let $checksum: ChecksumProto | undefined;
+  let $digest: Uint8Array | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $nodes = r.bytesCopy(r.varint32());
+        break;
+      case 18:
+        $checksum = decodeChecksumProto(r, r.delimitedEnd());
+        break;
+      case 26:
+        $digest = r.bytesCopy(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsMerkleNodesProto runs past its end');
+  if ($nodes === undefined) throw new MalformedBytes('RfsMerkleNodesProto without its required nodes');
+  if ($checksum === undefined) throw new MalformedBytes('RfsMerkleNodesProto without its required checksum');
+  if ($digest === undefined) throw new MalformedBytes('RfsMerkleNodesProto without its required digest');
+  return { nodes: $nodes, checksum: $checksum, digest: $digest };
+}
+
+export const RfsMerkleNodesProto: Codec<RfsMerkleNodesProto> = { name: 'RfsMerkleNodesProto', encode: encodeRfsMerkleNodesProto, decode: decodeRfsMerkleNodesProto };
 
 export interface OpCustomProto {
   customId: string;

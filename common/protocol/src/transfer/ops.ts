@@ -22,6 +22,8 @@ export const Op = {
   RELEASE_SHORT_CIRCUIT_FDS: 88,
   REQUEST_SHORT_CIRCUIT_SHM: 89,
   BLOCK_GROUP_CHECKSUM: 90,
+  /** Only between datanodes of rfs. */
+  RFS_MERKLE_NODES: 120,
   CUSTOM: 127,
 } as const;
 export type Op = (typeof Op)[keyof typeof Op];

@@ -15,6 +15,8 @@ import { ReplicaWriter } from './replica-writer.js';
 export interface Target {
   readonly storageType: StorageType;
   readonly format: ChecksumFormat;
+  /** The volume to take instead, if it has room. */
+  readonly storageId?: string;
 }
 
 /**
@@ -86,14 +88,15 @@ export function convertTemporaryToRbw(store: ReplicaStore, replica: OpenReplica)
   );
 }
 
-async function createFiles(
+/** Creates a replica and its files. Call it only while no other operation on the block runs. */
+export async function createFiles(
   store: ReplicaStore,
   block: Block,
   state: 'RBW' | 'TEMPORARY',
   target: Target,
   user: ReplicaWriteClient,
 ): Promise<OpenForWrite> {
-  const replica = store.allocate(block, state, target.storageType);
+  const replica = store.allocate(block, state, target.storageType, target.storageId);
   try {
     const writer = await ReplicaWriter.create(store.files, replica, target.format, user);
     return handOver(replica, writer, user, block.lengthBytes);

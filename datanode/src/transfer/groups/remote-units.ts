@@ -1,12 +1,15 @@
+import { ByteWriter } from '@rfs/base/bytes';
 import type { Clock } from '@rfs/base/env';
 import { askChecksum, blockChecksumRequest } from '@rfs/client/checksums';
 import { DatanodeDialer } from '@rfs/client/network';
-import { DatanodeConnections, StripeReader, type StripeReaderOptions } from '@rfs/client/reading';
+import { BlockReader, DatanodeConnections, StripeReader, type StripeReaderOptions } from '@rfs/client/reading';
 import type { ClientSettings } from '@rfs/client/settings';
 import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import type {
+  BaseHeaderProto,
   BlockChecksumOptionsProto,
   DataEncryptionKeyProto,
+  DatanodeIDProto,
   DatanodeInfoProto,
   ExtendedBlockProto,
   LocatedBlockProto,
@@ -17,7 +20,7 @@ import { EMPTY_TOKEN } from '@rfs/protocol/tokens';
 
 const READ_AHEAD_BYTES = 1024 * 1024;
 
-/** Reaches the units of block groups on any datanode, in the same way as a client. */
+/** Reaches replicas and the units of block groups on any datanode, in the same way as a client. */
 export class RemoteUnits {
   /** The number of checksum requests for which a unit is being decoded. */
   decodingForChecksums = 0;
@@ -50,6 +53,22 @@ export class RemoteUnits {
       slowMs: this.settings.slowUnitMs,
       onFailure,
     });
+  }
+
+  /** Reads a range of a replica and verifies it. Throws ReplicaReadError. */
+  async readRange(
+    holder: DatanodeIDProto,
+    { block: b, token: blockToken = EMPTY_TOKEN }: BaseHeaderProto,
+    offset: number,
+    lengthBytes: number,
+    signal: AbortSignal,
+  ): Promise<Uint8Array> {
+    const block = { ...locatedGroup(b, [], new Uint8Array(0), []), blockToken };
+    const range = { block, offset, lengthBytes, clientName: '', verify: true, span: undefined };
+    const reader = await BlockReader.open({ ...range, readAheadBytes: lengthBytes }, holder, this.connections, signal);
+    const bytes = new ByteWriter(lengthBytes);
+    for (let piece = await reader.next(); piece !== undefined; piece = await reader.next()) bytes.bytes(piece);
+    return bytes.written();
   }
 
   /** The checksum of the first bytes of a unit, or the reason why its datanode gives none. */

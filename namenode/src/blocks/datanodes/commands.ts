@@ -2,7 +2,7 @@ import type { Failure } from '@rfs/base/failure';
 import type { GenerationStamp } from '@rfs/base/ids';
 import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import type { BlockRef } from '../types.js';
-import type { ReconstructionItem, Storage, TransferItem } from './datanode.js';
+import type { PullItem, ReconstructionItem, Storage, TransferItem } from './datanode.js';
 
 /** One RecoveringBlock: the primary makes the replicas at `locations` agree, and they get `newStamp`. */
 export interface RecoveryItem {
@@ -19,6 +19,7 @@ export interface RecoveryItem {
 export type DatanodeCommand =
   | { readonly kind: 'register' }
   | { readonly kind: 'transfer'; readonly items: readonly TransferItem[] }
+  | { readonly kind: 'pull'; readonly items: readonly PullItem[] }
   | { readonly kind: 'reconstruct'; readonly items: readonly ReconstructionItem[] }
   // With `unknown`, the namespace does not know the blocks. It may be wrong, so the replicas go to the datanode's trash.
   | { readonly kind: 'invalidate'; readonly blocks: readonly BlockRef[]; readonly unknown: boolean }

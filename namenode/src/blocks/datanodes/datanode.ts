@@ -18,6 +18,13 @@ export interface TransferItem {
   readonly targets: readonly Storage[];
 }
 
+/** A block that one datanode must fetch from its holders, or repair with their help. */
+export interface PullItem {
+  readonly block: BlockRef;
+  readonly holders: readonly Storage[];
+  readonly storageType: StorageType;
+}
+
 /** A storage, and the unit that it has. All replicas of a replicated block have unit 0. */
 export interface UnitLocation {
   readonly storage: Storage;
@@ -79,6 +86,8 @@ export class Datanode {
   balancerBandwidth = 0;
   /** The copies that this datanode must make, oldest first. */
   readonly transfers: TransferItem[] = [];
+  /** The replicas that this datanode must pull, oldest first. */
+  readonly pulls: PullItem[] = [];
   /** The units that this datanode must reconstruct, oldest first. */
   readonly reconstructions: ReconstructionItem[] = [];
   /** The blocks whose recovery this datanode must lead. */
@@ -181,6 +190,7 @@ export class Datanode {
     this.scheduledNow.fill(0);
     this.scheduledBefore.fill(0);
     this.transfers.length = 0;
+    this.pulls.length = 0;
     this.reconstructions.length = 0;
     this.recoveries.length = 0;
     this.invalidates.clear();

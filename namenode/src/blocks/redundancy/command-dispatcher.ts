@@ -43,8 +43,11 @@ export class CommandDispatcher {
     const streams = Math.max(0, limit - xmitsInProgress);
     const items = datanode.transfers.splice(0, streams);
     if (items.length > 0) commands.push({ kind: 'transfer', items });
-    // One reconstruction is sent even if the copies take all free streams, so that they never keep it out.
-    const groups = datanode.reconstructions.splice(0, Math.max(streams - items.length, Math.min(streams, 1)));
+    // One pull and one reconstruction are sent even if others take all free streams, so that they are never kept out.
+    const streamsAfter = (taken: number) => Math.max(streams - taken, Math.min(streams, 1));
+    const pulls = datanode.pulls.splice(0, streamsAfter(items.length));
+    if (pulls.length > 0) commands.push({ kind: 'pull', items: pulls });
+    const groups = datanode.reconstructions.splice(0, streamsAfter(items.length + pulls.length));
     if (groups.length > 0) commands.push({ kind: 'reconstruct', items: groups });
     const { known, unknown } = this.invalidates(datanode);
     if (known.length > 0) commands.push({ kind: 'invalidate', blocks: known, unknown: false });
@@ -54,6 +57,16 @@ export class CommandDispatcher {
       datanode.balancerBandwidth = 0;
     }
     return commands;
+  }
+
+  /** The datanode could not pull the block, so it gets a plain transfer. */
+  pullFailed(datanode: Datanode, id: BlockId): void {
+    const { map, pending, pulls } = this.context;
+    const slot = map.slotOf(id);
+    if (!pending.targetsOf(slot).some((target) => target.datanode === datanode)) return;
+    pulls.failed(slot);
+    pending.arrived(slot, datanode);
+    this.redundancy.refresh(slot);
   }
 
   /** The replicas that the datanode must check. */

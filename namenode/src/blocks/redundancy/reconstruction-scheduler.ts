@@ -81,9 +81,12 @@ export class ReconstructionScheduler {
 
   /** Orders copies again that did not arrive in time. */
   expire(): void {
-    const { config, pending, map } = this.context;
+    const { config, pending, pulls, map } = this.context;
+    for (const slot of pulls.withdraw()) this.redundancy.refresh(slot);
     for (const slot of pending.expire(this.context.nowMs, config.pendingTimeoutMs)) {
-      if (map.inUse(slot)) this.redundancy.refresh(slot);
+      if (!map.inUse(slot)) continue;
+      pulls.failed(slot);
+      this.redundancy.refresh(slot);
     }
   }
 
@@ -94,7 +97,7 @@ export class ReconstructionScheduler {
   }
 
   private orderFor(slot: number): Outcome {
-    const { map, pending, placement, low, table, config } = this.context;
+    const { map, pending, pulls, placement, low, table, config } = this.context;
     const source = map.stateOf(slot) === BlockState.COMPLETE ? this.source(slot, low.priorityAt(slot)) : undefined;
     if (source === undefined) return 'waits';
     const live = this.redundancy.liveStorages(slot, true);
@@ -106,8 +109,15 @@ export class ReconstructionScheduler {
     const missingRacks = placement.missingRacks(spread, expected);
     const wanted = live.length < serving ? serving - live.length - onTheWay.length : missingRacks;
     if (wanted <= 0) return 'waits';
+    if (live.length < serving && this.counts.corrupt > 0 && pulls.orderRepair(slot)) {
+      this.redundancy.refresh(slot);
+      return 'ordered';
+    }
     const targets = this.targets(slot, source, live, onTheWay, wanted);
     if (targets.length === 0) {
+      if (this.counts.corrupt === 0 || (live.length < serving && pulls.mayRepair(slot))) return 'no target';
+      // An outdated replica may have been kept for a repair that is no longer possible.
+      this.redundancy.refresh(slot);
       if (live.length >= SPARE_REPLICAS) this.makeRoom(slot);
       return 'no target';
     }
@@ -118,11 +128,14 @@ export class ReconstructionScheduler {
       targets.every((target) => map.find(slot, target.index) < 0),
       'the target of a reconstruction already has a replica',
     );
-    const block = { id: map.idOf(slot), stamp: map.stampOf(slot), lengthBytes: map.lengthOf(slot) };
-    source.transfers.push({ block, targets });
+    const isEnough = live.length + onTheWay.length + targets.length >= serving;
+    if (!pulls.orderCopies(slot, targets)) {
+      const block = { id: map.idOf(slot), stamp: map.stampOf(slot), lengthBytes: map.lengthOf(slot) };
+      source.transfers.push({ block, targets });
+      pending.add(slot, targets, this.context.nowMs, source);
+    }
     for (const target of targets) target.datanode.addScheduled(target.type);
-    pending.add(slot, targets, this.context.nowMs, source);
-    if (live.length + onTheWay.length + targets.length >= serving) low.set(slot, Priority.NONE);
+    if (isEnough) low.set(slot, Priority.NONE);
     return 'ordered';
   }
 
@@ -133,7 +146,7 @@ export class ReconstructionScheduler {
    */
   private makeRoom(slot: number): void {
     const { map, table, suspects } = this.context;
-    if (this.counts.corrupt === 0 || !mayDeleteCorrupt(this.context, slot)) return;
+    if (!mayDeleteCorrupt(this.context, slot)) return;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       const flags = map.flagsAt(slot, ref);
       if ((flags & (CORRUPT | EXCESS)) !== CORRUPT || (isSuspect(flags) && !suspects.isCertain(slot))) continue;

@@ -105,11 +105,14 @@ export class RedundancyMonitor {
     // While replicas differ, an excess one may be the only right one.
     const differ = this.context.digests.disputeOf(slot) !== undefined;
     if (live > expected && !differ) waits = this.processExcess(slot, expected, added, hint);
-    if (counts.corrupt > 0 && this.mayInvalidateCorrupt(expected)) waits = this.invalidateCorrupt(slot, false) || waits;
-    else if (counts.corrupt > 0 && live >= this.context.config.minReplication) {
-      waits = this.invalidateCorrupt(slot, true) || waits;
+    if (counts.corrupt > 0 && !this.awaitsRepair(slot, expected)) {
+      if (this.mayInvalidateCorrupt(expected)) waits = this.invalidateCorrupt(slot, false) || waits;
+      else if (live >= this.context.config.minReplication) waits = this.invalidateCorrupt(slot, true) || waits;
     }
-    if (live >= expected && counts.corrupt === 0) this.context.history.forget(map.idOf(slot));
+    if (live >= expected && counts.corrupt === 0) {
+      this.context.history.forget(map.idOf(slot));
+      this.context.pulls.forget(slot);
+    }
     if (waits) this.postponed.add(slot);
     else if (this.postponed.size > 0) this.postponed.delete(slot);
   }
@@ -150,6 +153,7 @@ export class RedundancyMonitor {
     this.context.low.set(slot, Priority.NONE);
     this.context.digests.forget(slot);
     this.context.suspects.forget(slot);
+    this.context.pulls.forget(slot);
     this.context.history.forget(this.context.map.idOf(slot));
     this.postponed.delete(slot);
   }
@@ -238,6 +242,12 @@ export class RedundancyMonitor {
       const flags = map.flagsAt(slot, ref) & ~EXCESS;
       replicas.setFlags(slot, ref, !leader && isSuspect(flags) ? flags & ~CORRUPT : flags);
     }
+  }
+
+  /** True when the block needs another replica, and a damaged one can become it. */
+  private awaitsRepair(slot: number, expected: number): boolean {
+    const { config, pulls } = this.context;
+    return this.counts.live < this.counts.wanted(expected, config.maintenanceMinReplication) && pulls.mayRepair(slot);
   }
 
   /**

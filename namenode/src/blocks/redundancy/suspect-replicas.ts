@@ -60,8 +60,12 @@ export class SuspectReplicas {
     return true;
   }
 
-  /** Asks datanodes to check the replicas that are due. `firstWaitMs` is the time until the second check. */
-  order(nowMs: number, firstWaitMs: number): void {
+  /**
+   * Asks datanodes to check the replicas that are due, and returns the slots of their blocks. `firstWaitMs` is the time
+   * until the second check.
+   */
+  order(nowMs: number, firstWaitMs: number): number[] {
+    const slots: number[] = [];
     let left = Math.min(this.checks.size, ROUND_LIMIT);
     for (const [slot, look] of this.checks) {
       if (left-- === 0) break;
@@ -69,12 +73,14 @@ export class SuspectReplicas {
       this.checks.delete(slot);
       if (nowMs >= look.dueMs) {
         if (!this.requestVerification(slot)) continue;
+        slots.push(slot);
         look.checks++;
         look.waitMs = Math.min(LONGEST_WAIT_MS, Math.max(firstWaitMs, 2 * look.waitMs));
         look.dueMs = nowMs + look.waitMs;
       }
       this.checks.set(slot, look);
     }
+    return slots;
   }
 
   /** Returns false when the block has no such replica any more. */

@@ -91,6 +91,7 @@ export class DatanodeHandler {
       return { ...REGISTER, refusal };
     }
     this.datanodes.heartbeat(datanode, report, nowMs);
+    for (const id of report.failedPulls ?? []) this.dispatcher.pullFailed(datanode, id);
     const fullReportLeaseId = report.requestFullReportLease ? this.leases.request(datanode, nowMs) : 0;
     const leads = this.context.leader && report.withholdOrders !== true;
     const obeys = leads && !this.safeMode.on;

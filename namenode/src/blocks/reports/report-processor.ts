@@ -156,12 +156,13 @@ export class ReportProcessor {
 
   /** The datanode has checked the replica that it has just reported, and it is good. */
   private verified(storage: Storage, id: BlockId, stamp: GenerationStamp): void {
-    const { map, digests, suspects } = this.context;
+    const { map, digests, pending, suspects } = this.context;
     const slot = map.slotOf(owningBlockId(id));
     if (slot < 0 || map.stampOf(slot) !== stamp) return;
     digests.verified(slot, storage);
     const ref = map.find(slot, storage.index, unitOf(id));
     if (ref < 0 || !suspects.clearSuspicion(slot, ref)) return;
+    pending.arrived(slot, storage.datanode);
     this.redundancy.refresh(slot);
     this.watchers.wake(map.idOf(slot));
   }
@@ -215,14 +216,17 @@ export class ReportProcessor {
   ): void {
     const { map, open, pending, replicas, digests, suspects } = this.context;
     if (open.size > 0) open.get(slot)?.addReported(storage, unit, stamp, lengthBytes, true);
-    if (pending.size > 0) pending.arrived(slot, storage.datanode);
+    const before = ref < 0 ? 0 : map.flagsAt(slot, ref);
+    // A damaged replica is reported like a good one. Its repair is only done when it is reported as verified.
+    if (pending.size > 0 && (!isSuspect(before) || (before & RBW) !== 0)) pending.arrived(slot, storage.datanode);
     if (ref < 0) {
       replicas.add(slot, storage, unit, 0, epoch);
       if (print !== undefined) digests.record(slot, map.find(slot, storage.index, unit), print.high, print.low);
       this.redundancy.replicaAdded(slot, storage, hint);
     } else {
-      const before = map.flagsAt(slot, ref);
-      const healed = (before & MISMATCHED) !== 0 ? before & ~(RBW | MISMATCHED | CORRUPT | EXCESS) : before & ~RBW;
+      // An order to delete the replica may be on its way. It still fits if a repair has kept the stamp.
+      const outdated = RBW | MISMATCHED | CORRUPT | (replicas.stampAt(slot, ref) === stamp ? 0 : EXCESS);
+      const healed = before & ~((before & MISMATCHED) !== 0 ? outdated : RBW);
       replicas.touch(slot, ref, storage, healed, epoch);
       if (print !== undefined) digests.record(slot, ref, print.high, print.low);
       // Reports of damage from the time when the replica was being written can be checked now.

@@ -9,6 +9,7 @@ import {
   OpReadBlockProto,
   OpReplaceBlockProto,
   OpRequestShortCircuitAccessProto,
+  OpRfsMerkleNodesProto,
   OpTransferBlockProto,
   OpWriteBlockProto,
   OpWriteBlockProto_BlockConstructionStage as Stage,
@@ -60,7 +61,7 @@ export class DataFrames {
     const baseHeader = { block };
     const header = { baseHeader, clientName: random.below(4) === 0 ? '' : 'fuzz' };
     const targets = random.below(4) === 0 ? [this.node] : [];
-    switch (random.below(7)) {
+    switch (random.below(8)) {
       case 0:
         writeOp(writer, Op.READ_BLOCK, OpReadBlockProto, {
           ...{
@@ -90,6 +91,11 @@ export class DataFrames {
       case 5:
         writeOp(writer, Op.REQUEST_SHORT_CIRCUIT_FDS, OpRequestShortCircuitAccessProto, {
           ...{ header: baseHeader, maxVersion: random.below(3) },
+        });
+        break;
+      case 6:
+        writeOp(writer, Op.RFS_MERKLE_NODES, OpRfsMerkleNodesProto, {
+          ...{ header: baseHeader, level: random.below(7), parent: random.below(2) * random.uint32() },
         });
         break;
       default:

@@ -151,7 +151,7 @@ const client: Rights<typeof protocols.client.methods> = {
 /** HDFS without service authorization accepts these calls from everybody. */
 const datanode: Rights<typeof protocols.datanode.methods> = {
   registerDatanode: { registration },
-  sendHeartbeat: { registration, reports: [], slowPeers: [], slowDisks: [], rfsDigests: [] },
+  sendHeartbeat: { registration, reports: [], slowPeers: [], slowDisks: [], rfsDigests: [], rfsFailedPulls: [] },
   blockReport: { registration, blockPoolId, reports: [] },
   cacheReport: { registration, blockPoolId, blocks: [] },
   blockReceivedAndDeleted: { registration, blockPoolId, blocks: [] },

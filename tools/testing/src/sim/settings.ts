@@ -74,6 +74,7 @@ export const BLOCKS: BlockManagerConfig = {
   heartbeatIntervalMs: HEARTBEAT_MS,
   heartbeatRecheckMs: 1000,
   staleIntervalMs: 5000,
+  minPulledCopyBytes: 8,
   redundancyIntervalMs: 1000,
   decommissionIntervalMs: 2000,
   pendingTimeoutMs: 8000,

@@ -1,4 +1,4 @@
-import { adminManagerOf, earlyReportsOf, reconstructionSchedulerOf } from '../members/inside.js';
+import { adminManagerOf, earlyReportsOf, pullsOf, reconstructionSchedulerOf } from '../members/inside.js';
 import type { SimMember } from '../world/types.js';
 
 /**
@@ -32,4 +32,16 @@ export function stopAtHopelessBlock({ running }: SimMember): void {
     if (outcome === 'no target') work.blocksLeft = 0;
     return outcome;
   };
+}
+
+/** Orders a repair again after it has failed, and never a plain copy. */
+export function forgetFailedRepairs({ running }: SimMember): void {
+  const blocks = running?.server?.blocks;
+  if (blocks !== undefined) pullsOf(blocks).failed = () => {};
+}
+
+/** Gives a block up when all its replicas are damaged, as HDFS does. */
+export function needGoodReplica({ running }: SimMember): void {
+  const blocks = running?.server?.blocks;
+  if (blocks !== undefined) pullsOf(blocks).orderLastResort = () => {};
 }

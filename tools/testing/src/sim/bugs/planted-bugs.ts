@@ -1,7 +1,14 @@
 import type { SimOptions } from '../options.js';
 import type { BugHooks } from '../world/types.js';
 import { countUnitTwice, deleteAnyUnit, leaveOutSource, swapDecodedUnits } from './block-groups.js';
-import { dropEarlyReports, spareNothing, stopAtHopelessBlock, trustReports } from './block-maps.js';
+import {
+  dropEarlyReports,
+  forgetFailedRepairs,
+  needGoodReplica,
+  spareNothing,
+  stopAtHopelessBlock,
+  trustReports,
+} from './block-maps.js';
 import { concatCached, trustUncached } from './caches.js';
 import {
   changeLate,
@@ -45,6 +52,18 @@ const GROUP_FAULTS: Partial<SimOptions> = {
   clients: 4,
   thinkMs: 600,
   focus: ['crash a datanode'],
+};
+
+/** There is no datanode for a further replica, and one namenode remembers all damage. */
+const DAMAGE: Partial<SimOptions> = {
+  datanodes: 3,
+  voters: 1,
+  journalNodes: 0,
+  losesDisks: false,
+  clients: 12,
+  thinkMs: 300,
+  faultMs: 500,
+  focus: ['damage replicas'],
 };
 
 /** The bugs are planted from outside, between the parts of the product. The product itself has no switches for them. */
@@ -232,6 +251,18 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
       faultMs: 700,
     },
     bugHooks: { inside: stopAtHopelessBlock },
+  },
+  {
+    name: 'a repair that cannot succeed keeps out the plain copy',
+    events: 40_000,
+    options: DAMAGE,
+    bugHooks: { inside: forgetFailedRepairs },
+  },
+  {
+    name: 'no repair is ordered when all replicas are damaged',
+    events: 40_000,
+    options: DAMAGE,
+    bugHooks: { inside: needGoodReplica },
   },
   {
     name: 'a unit is rebuilt under the wrong index by its datanode',

@@ -209,6 +209,8 @@ export class BlockChecker {
     for (const block of this.replicated) {
       if (this.isUnfinished(block)) continue;
       if (block.state !== 'complete') return `${blockText(block)} is ${block.state}: ${this.locationsOf(block.id)}`;
+      const damaged = serving.find(({ pulls }) => pulls.damagedRange(block.id) !== undefined);
+      if (damaged !== undefined) return `${damaged.id.datanodeUuid} keeps a damaged replica of ${blockText(block)}`;
       const wanted = Math.min(block.file.replication, serving.length);
       const right = serving.filter((node) => this.isRightAt(block, node)).length;
       if (right !== wanted)

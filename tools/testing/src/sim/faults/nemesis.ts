@@ -1,6 +1,7 @@
 import type { Random } from '@rfs/base/env';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { Message } from '@rfs/namenode/consensus/raft';
+import { isStripedId } from '@rfs/protocol/erasure-coding';
 import { JOURNAL_DIRECTORY } from '../members/bootstrap.js';
 import type { SimCluster } from '../world/cluster.js';
 import { FAIR } from '../world/network.js';
@@ -70,6 +71,7 @@ export class Nemesis {
       { name: "lose a datanode's disk", weight: 6, strike: () => this.loseReplicas(this.pickDatanode()) },
       { name: 'empty a datanode', weight: 4, strike: () => this.emptyDatanode(this.pickDatanode()) },
       { name: 'blame a good replica', weight: 8, strike: () => this.blame(this.pickDatanode()) },
+      { name: 'damage replicas', weight: 6, strike: () => this.damage(this.pickDatanode()) },
       { name: 'flip a bit', weight: 3, strike: () => this.flip(this.pick()) },
     ];
     this.faults = faults.map((fault) => ({
@@ -152,6 +154,19 @@ export class Nemesis {
     const block = { id: id as BlockId, stamp: stamp as GenerationStamp, lengthBytes: text.length };
     this.world.groupChecker.excuse(id);
     server.blocks.reportBadBlock(block, node.id.datanodeUuid, '');
+  }
+
+  /** Damages one replica of a block, or all of them. Some are damaged in the same range. */
+  private damage(node: SimDatanode | undefined): void {
+    const { random, world } = this;
+    if (node === undefined || node.replicas.size === 0) return;
+    const [id, { stamp }] = [...node.replicas][random.below(node.replicas.size)]!;
+    if (isStripedId(id as BlockId)) return;
+    const server = world.leader()?.running?.server;
+    for (const { pulls } of random.below(2) === 0 ? [node] : world.datanodes) {
+      pulls.spoil({ id, stamp }, random.below(4));
+      if (server !== undefined) pulls.scan(server);
+    }
   }
 
   private emptyDatanode(node: SimDatanode | undefined): void {

@@ -103,3 +103,8 @@ export function dispatcherOf(blocks: BlockManager): { isStillInvalid: (datanode:
 export function sweeperOf(blocks: BlockManager): { readonly active: boolean } {
   return (blocks as unknown as { sweeper: { active: boolean } }).sweeper;
 }
+
+/** The part of a block manager that orders repairs. */
+export function pullsOf(blocks: BlockManager): { failed: () => void; orderLastResort: () => void } {
+  return (blocks as unknown as { context: { pulls: ReturnType<typeof pullsOf> } }).context.pulls;
+}

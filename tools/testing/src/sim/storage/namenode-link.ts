@@ -130,11 +130,13 @@ export class NamenodeLink {
 
   private heartbeat(nowMs: number): void {
     const request = this.datanode.heartbeatRequest(
+      this,
       this.registration!,
       this.leaseId === 0n && nowMs >= this.fullReportDueMs,
     );
     this.ask<{ response: HeartbeatResponseProto; term: number }>(
       (server, back) => {
+        this.datanode.pulls.scan(server);
         const response = server.services.datanodes.heartbeat(request, this.datanode.ip);
         if (!isFailure(response)) this.world.blockChecker.ordered(server, this.datanode, response.cmds);
         back(isFailure(response) ? response : { response, term: server.term });
@@ -150,10 +152,10 @@ export class NamenodeLink {
     );
   }
 
-  /** Somebody reported the replica as damaged. In the simulator, that is never true. */
-  private verify(id: number): void {
+  /** Reports the replica as verified, if it is good. */
+  verify(id: number): void {
     const replica = this.datanode.replicas.get(id);
-    if (replica?.state !== 'FINALIZED') return;
+    if (replica?.state !== 'FINALIZED' || this.datanode.pulls.damagedRange(id) !== undefined) return;
     const info = replicaInfo(id, replica.stamp, replica.text.length, BlockStatus.RECEIVED);
     this.reports.add(this.datanode.volume, { ...info, rfsVerified: true });
   }

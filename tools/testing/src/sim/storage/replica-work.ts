@@ -99,6 +99,16 @@ export class ReplicaWork {
     this.finalize(id, copy);
   }
 
+  /** Ends a pull. Unlike a copy, it may also replace a finalized replica with the same stamp. */
+  replace({ id, stamp }: BlockName, text: string): boolean {
+    const old = this.replicas.get(id);
+    if (old !== undefined && !makesWay(old, stamp) && (old.state !== 'FINALIZED' || old.stamp !== stamp)) return false;
+    const copy = newReplica(stamp, text, 'RBW');
+    this.replicas.set(id, copy);
+    this.finalize(id, copy);
+    return true;
+  }
+
   /** Stops writers and reserves the replica for the recovery. */
   beginRecovery({ id, stamp }: BlockName, recoveryId: number): RecoveryAnswer {
     const replica = this.replicas.get(id);

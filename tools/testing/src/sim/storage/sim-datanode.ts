@@ -19,6 +19,7 @@ import type { HeartbeatStatus, SimDatanode, World } from '../world/types.js';
 import { SimBlockRecovery } from './block-recovery.js';
 import { decodeUnits } from './group-reconstruction.js';
 import { NamenodeLink, replicaInfo } from './namenode-link.js';
+import { SimPulls } from './pulls.js';
 import { afterRestart, type BlockName, type SimReplica, settledState } from './replica.js';
 import { type ReplicaListener, ReplicaWork } from './replica-work.js';
 import { call } from './rpc.js';
@@ -32,6 +33,8 @@ const DELETE_MS = 150;
 /** One in this many takes much longer. */
 const SLOW_ONE_IN = 8;
 const SLOW_MS = 6000;
+/** The datanode with this number is like Apache's, which take no part in pulls. */
+const APACHE_NUMBER = 3;
 
 /** @inheritdoc SimDatanode */
 export class DatanodeMachine implements SimDatanode, ReplicaListener {
@@ -39,6 +42,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
   readonly ip: string;
   readonly replicas = new Map<number, SimReplica>();
   readonly work: ReplicaWork;
+  readonly pulls: SimPulls;
   volume: ReportedVolume;
   process: SimProcess | undefined;
   links: readonly NamenodeLink[] = [];
@@ -62,6 +66,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
     this.clock = { rate: 1 + (this.random.below(2001) - 1000) / 100_000, wallMs: 1_700_000_000_000 };
     this.volume = { storageId: `DS-${this.uuid}`, storageType: 'DISK' };
     this.work = new ReplicaWork(this.replicas, this);
+    this.pulls = new SimPulls(world, this, number !== APACHE_NUMBER);
   }
 
   get isOn(): boolean {
@@ -127,10 +132,14 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
       currentKey: { keyId: 0, expiryDate: 0 },
       allKeys: [],
     };
-    return { datanodeID: this.id, storageInfo, keys, softwareVersion: '3.4.1' };
+    return { datanodeID: this.id, storageInfo, keys, softwareVersion: '3.4.1', rfsPulls: this.pulls.isEnabled };
   }
 
-  heartbeatRequest(registration: DatanodeRegistrationProto, wantsLease: boolean): HeartbeatRequestProto {
+  heartbeatRequest(
+    link: NamenodeLink,
+    registration: DatanodeRegistrationProto,
+    wantsLease: boolean,
+  ): HeartbeatRequestProto {
     const { storageId } = this.volume;
     const report = {
       storageUuid: storageId,
@@ -154,6 +163,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
       slowPeers: [],
       slowDisks: [],
       rfsDigests: [],
+      rfsFailedPulls: link === this.choice.active ? this.pulls.failed.splice(0) : [],
     };
   }
 
@@ -190,6 +200,9 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
       for (const order of command.blkECReconstructionCmd?.blockECReconstructioninfo ?? []) {
         decodeUnits(this.world, this, order, (unit, text, to) => this.copy(unit, text, to));
       }
+    } else if (command.cmdType === CommandType.RfsPullCommand) {
+      must(this.pulls.isEnabled, 'pulls', () => `${this.uuid} is told to pull, and cannot`);
+      for (const order of command.rfsPullCmd?.pulls ?? []) this.pulls.pull(order);
     } else if (command.cmdType === CommandType.BlockCommand && command.blkCmd !== undefined) {
       this.blockCommand(command.blkCmd);
     }
@@ -201,6 +214,10 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
 
   received(id: number, { stamp, text }: SimReplica): void {
     this.reportReplica(id, stamp, text.length, BlockStatus.RECEIVED);
+  }
+
+  verify(id: number): void {
+    for (const link of this.links) link.verify(id);
   }
 
   private reportReplica(id: number, stamp: number, lengthBytes: number, status: BlockStatus): void {
@@ -215,7 +232,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
     } else if (action === Action.TRANSFER) {
       for (const [i, { blockId, genStamp, numBytes }] of blocks.entries()) {
         const replica = this.replicas.get(blockId);
-        if (replica === undefined) continue;
+        if (replica === undefined || this.pulls.damagedRange(blockId) !== undefined) continue;
         const { stamp, text } = replica;
         if (settledState(replica) !== 'FINALIZED' || stamp !== genStamp || text.length < (numBytes ?? 0)) {
           this.correct(blockId, replica);

@@ -170,6 +170,7 @@ export interface SimDatanode {
   readonly ip: string;
   readonly replicas: Map<number, SimReplica>;
   readonly work: ReplicaWork;
+  readonly pulls: PullsView;
   volume: ReportedVolume;
   process: SimProcess | undefined;
   links: readonly NamenodeLinkView[];
@@ -185,7 +186,11 @@ export interface SimDatanode {
   /** Carries out a call from `endpoint`. Nothing answers while the program does not run. */
   serve<T>(endpoint: number, work: (node: SimDatanode) => T, back: (result: T | undefined) => void): void;
   registrationFor(info: NamespaceInfoProto): DatanodeRegistrationProto;
-  heartbeatRequest(registration: DatanodeRegistrationProto, wantsLease: boolean): HeartbeatRequestProto;
+  heartbeatRequest(
+    link: NamenodeLinkView,
+    registration: DatanodeRegistrationProto,
+    wantsLease: boolean,
+  ): HeartbeatRequestProto;
   /** All replicas that are not about to be deleted, and the stamps of the finalized ones. */
   fullReport(): {
     report: StorageBlockReportProto;
@@ -196,6 +201,19 @@ export interface SimDatanode {
   obey(link: NamenodeLinkView, command: DatanodeCommandProto, term: number): void;
   receiving(id: number, replica: SimReplica): void;
   received(id: number, replica: SimReplica): void;
+  /** Tells all namenodes that the replica is good, if it is. */
+  verify(id: number): void;
+}
+
+/** What the other parts use of `SimPulls`. */
+export interface PullsView {
+  readonly isEnabled: boolean;
+  /** Undefined unless the replica is damaged. */
+  damagedRange(id: number): number | undefined;
+  /** Damages a range of the finalized replica, if there is one. */
+  spoil(block: { readonly id: number; readonly stamp: number }, range: number): void;
+  /** Reports the damaged replicas, as the block scanner does. */
+  scan(server: SimServer): void;
 }
 
 /** What the other parts use of `Operator`. */

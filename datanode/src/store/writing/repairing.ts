@@ -1,0 +1,63 @@
+import { type Block, blockText } from '../block.js';
+import type { ChecksumFormat } from '../disk/meta-header.js';
+import type { OpenReplica } from '../open-replica.js';
+import { refusal } from '../refusal.js';
+import type { ReplicaStore, ReplicaView } from '../replica-store.js';
+import { createFiles } from './creating.js';
+import { announce } from './finalize.js';
+import { syncFile } from './hard-links.js';
+import { checkWorks } from './moving.js';
+import { alreadyExists, type OpenForWrite, type ReplicaWriteClient } from './replica-user.js';
+
+/**
+ * Creates the copy that will replace a damaged replica with the block's own stamp. It is on the same volume: of two
+ * replicas with one stamp, a start after a crash could keep the damaged one.
+ */
+export function createRepair(
+  store: ReplicaStore,
+  block: Block,
+  format: ChecksumFormat,
+  user: ReplicaWriteClient,
+): Promise<OpenForWrite> {
+  return store.serialized(block.blockId, async () => {
+    const { storageType, storageId } = damagedReplica(store, block).volume;
+    if (store.copyOf(block.blockId) !== undefined) throw alreadyExists(block, 'TEMPORARY');
+    return createFiles(store, block, 'TEMPORARY', { storageType, storageId, format }, user);
+  });
+}
+
+/**
+ * Gives the files of a complete copy the names of the damaged replica. A crash between the two renames leaves the right
+ * data with the old checksums, so every chunk that could be read before still can. Call it only while no other operation on
+ * the block runs.
+ */
+export async function finalizeRepair(store: ReplicaStore, copy: OpenReplica, digest: Uint8Array): Promise<void> {
+  const { files } = store;
+  const { blockId, generationStamp, volume } = copy;
+  const block = { poolId: store.poolId, blockId, generationStamp, lengthBytes: copy.onDiskBytes };
+  const old = damagedReplica(store, block);
+  if (old.volume !== volume) {
+    throw refusal('IOException', `${old.volume.directory} has no room for a repair of ${blockText(block)}`);
+  }
+  const from = await copy.paths();
+  const to = store.pathsAt(volume, blockId, generationStamp);
+  if (await files.isSticky(to.data)) await files.setSticky(from.data);
+  await syncFile(files, from.data);
+  await syncFile(files, from.meta);
+  checkWorks(volume);
+  await files.rename(from.data, to.data);
+  try {
+    await files.rename(from.meta, to.meta);
+  } finally {
+    store.forget(old);
+    store.settle(copy);
+  }
+  await files.syncDirectory(volume.finalizedPath(blockId));
+  await announce(store, store.exact(block), digest, '');
+}
+
+function damagedReplica(store: ReplicaStore, block: Block): ReplicaView {
+  const view = store.exact(block);
+  if (view.state !== 'FINALIZED') throw alreadyExists(block, view.state);
+  return view;
+}

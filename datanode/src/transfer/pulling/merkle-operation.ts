@@ -1,0 +1,82 @@
+import {
+  BlockOpResponseProto,
+  type DatanodeIDProto,
+  OpRfsMerkleNodesProto,
+  type RfsMerkleNodesProto,
+  Status,
+} from '@rfs/protocol/messages';
+import { Op } from '@rfs/protocol/transfer';
+import {
+  blockText,
+  checksumBytes,
+  checksumsLength,
+  META_HEADER_BYTES,
+  openForRead,
+  readBytes,
+  subdirOf,
+} from '../../store/index.js';
+import { connectToPeer } from '../handshake.js';
+import { blockFromProto, formatToProto } from '../peers.js';
+import type { TransferService } from '../service.js';
+import type { Connection } from '../wire/connection.js';
+import { MAX_LEVEL, merkleTree } from './merkle-tree.js';
+
+/** RFS_MERKLE_NODES. The tree is that of the stored checksums, so it is cheap, and is right even if the data is damaged. */
+export async function sendMerkleNodes(
+  service: TransferService,
+  connection: Connection,
+  request: OpRfsMerkleNodesProto,
+): Promise<void> {
+  const answer = await readNodes(service, request).then(
+    (rfsMerkleNodes) => ({ status: Status.SUCCESS, rfsMerkleNodes }),
+    (error) => ({ status: Status.ERROR, message: String(error) }),
+  );
+  connection.sendMessage(BlockOpResponseProto, answer);
+  connection.end();
+}
+
+/** Sends such a request to another datanode. Throws when it refuses or does not answer. */
+export async function askMerkleNodes(
+  service: TransferService,
+  holder: DatanodeIDProto,
+  request: OpRfsMerkleNodesProto,
+  signal: AbortSignal,
+): Promise<RfsMerkleNodesProto> {
+  const connection = await connectToPeer(service, holder, request.header.token, service.settings.readTimeoutMs);
+  try {
+    signal.throwIfAborted();
+    signal.addEventListener('abort', () => connection.destroy());
+    connection.sendOp(Op.RFS_MERKLE_NODES, OpRfsMerkleNodesProto, request);
+    const { rfsMerkleNodes, message } = await connection.nextMessage(BlockOpResponseProto);
+    if (rfsMerkleNodes === undefined) throw new Error(`${holder.ipAddr}:${holder.xferPort} refuses: ${message}`);
+    return rfsMerkleNodes;
+  } finally {
+    connection.destroy();
+  }
+}
+
+async function readNodes(
+  { store }: TransferService,
+  { header, level, parent }: OpRfsMerkleNodesProto,
+): Promise<RfsMerkleNodesProto> {
+  if (level > MAX_LEVEL) throw new Error(`a Merkle tree has no level ${level}`);
+  const block = blockFromProto(header.block);
+  const { blockId, generationStamp, lengthBytes } = block;
+  const replica = await openForRead(store, block, 0);
+  try {
+    const { view, meta, format } = replica;
+    if (view.state !== 'FINALIZED' || view.generationStamp !== generationStamp || view.lengthBytes !== lengthBytes) {
+      throw new Error(`the replica of ${blockText(block)} has another state, stamp or length`);
+    }
+    const digest = await view.volume.catalog.find(subdirOf(blockId), blockId, generationStamp);
+    if (digest === null) throw new Error(`the digest of ${blockText(block)} is not known yet`);
+    const tree = merkleTree(async (first, count) => {
+      const offset = first * checksumBytes(format);
+      const length = Math.min(count * checksumBytes(format), checksumsLength(format, lengthBytes) - offset);
+      return meta === null || length <= 0 ? new Uint8Array(0) : readBytes(meta, length, META_HEADER_BYTES + offset);
+    });
+    return { nodes: await tree(level, parent), checksum: formatToProto(format), digest };
+  } finally {
+    await replica.close();
+  }
+}

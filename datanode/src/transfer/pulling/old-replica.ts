@@ -1,0 +1,77 @@
+import { ByteWriter } from '@rfs/base/bytes';
+import {
+  type Block,
+  type ChecksumFormat,
+  checksumsOf,
+  isMediaError,
+  openForRead,
+  type ReadableReplica,
+  type ReplicaStore,
+} from '../../store/index.js';
+import { wholeChunks } from '../sending/block-sender.js';
+import { type MerkleTree, merkleTree } from './merkle-tree.js';
+
+/** A bad sector or a damaged frame costs this much of the replica. */
+const SLICE_BYTES = 64 * 1024;
+/** The amount whose checksums are computed in one turn of the event loop. */
+const TURN_BYTES = 1024 * 1024;
+
+/** The damaged or outdated replica that a repair takes most bytes from. Nothing of it is trusted, not even its checksums. */
+export class OldReplica {
+  /** Not more than the block has. */
+  readonly lengthBytes: number;
+  private readonly replica: ReadableReplica;
+
+  private constructor(replica: ReadableReplica, block: Block) {
+    this.replica = replica;
+    this.lengthBytes = Math.min(replica.endBytes, block.lengthBytes);
+  }
+
+  /** Null when there is no replica, or when it cannot be opened. The result must be closed. */
+  static async open(store: ReplicaStore, block: Block): Promise<OldReplica | null> {
+    const view = store.viewInPool(block);
+    if (view === null) return null;
+    return openForRead(store, { ...block, generationStamp: view.generationStamp }, 0, true).then(
+      (replica) => new OldReplica(replica, block),
+      () => null,
+    );
+  }
+
+  /** The tree of the bytes that the disk has now, with checksums of this format. */
+  tree(format: ChecksumFormat): MerkleTree {
+    const stepBytes = wholeChunks(TURN_BYTES, format);
+    return merkleTree(async (first, count) => {
+      const endBytes = Math.min(this.lengthBytes, (first + count) * format.bytesPerChecksum);
+      const leaves = new ByteWriter();
+      for (let at = first * format.bytesPerChecksum; at < endBytes; at += stepBytes) {
+        leaves.bytes(checksumsOf(format, await this.read(at, Math.min(endBytes, at + stepBytes))));
+      }
+      return leaves.written();
+    });
+  }
+
+  /** Bytes that cannot be read are zero. */
+  async read(startBytes: number, endBytes: number): Promise<Uint8Array> {
+    const bytes = Buffer.alloc(endBytes - startBytes);
+    if (await this.fill(bytes, startBytes)) return bytes;
+    for (let at = startBytes, end = at; at < endBytes; at = end) {
+      end = Math.min(endBytes, at - (at % SLICE_BYTES) + SLICE_BYTES);
+      const slice = bytes.subarray(at - startBytes, end - startBytes);
+      if (!(await this.fill(slice, at))) slice.fill(0);
+    }
+    return bytes;
+  }
+
+  close(): Promise<void> {
+    return this.replica.close();
+  }
+
+  /** Resolves to false when the range is damaged on disk. */
+  private fill(into: Uint8Array, position: number): Promise<boolean> {
+    return new Promise((resolve, reject) => {
+      this.replica.data.read(into, position, (error) =>
+        error === null || isMediaError(error) ? resolve(error === null) : reject(error),
+      );
+    });
+  }
+}

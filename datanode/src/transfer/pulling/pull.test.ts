@@ -1,0 +1,150 @@
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { type TestContext, test } from 'node:test';
+import { BlockOpResponseProto, OpRfsMerkleNodesProto, Status, StorageTypeProto } from '@rfs/protocol/messages';
+import { Op } from '@rfs/protocol/transfer';
+import { compress } from '../../reduction/reduction.fixture.js';
+import { isPinned, pinReplica } from '../../store/index.js';
+import { block, bytes, content, stored } from '../../store/store.fixture.js';
+import { TEST_KEYS, type TestSecurity } from '../access.fixture.js';
+import { connectToPeer } from '../handshake.js';
+import { TestNode } from '../node.fixture.js';
+import { blockToProto } from '../peers.js';
+import { PullWorker } from './pull-worker.js';
+
+/** It can be compressed. */
+const DATA = Buffer.alloc(3_000_001, bytes(10_007));
+const BLOCK = block(5, 1001, DATA.length);
+
+/** The first datanode pulls from the others, which have the block. */
+async function start(t: TestContext, count: number, security: TestSecurity = {}) {
+  const nodes = await Promise.all(
+    Array.from({ length: count }, (_, at) => TestNode.start(`dn${at}`, ['DISK', 'DISK'], {}, security)),
+  );
+  t.after(() => Promise.all(nodes.map((node) => node.end())));
+  const [target, ...holders] = nodes as [TestNode, ...TestNode[]];
+  for (const { store } of holders) await stored(store, BLOCK, DATA);
+  /** Resolves to what the namenodes are told, and the bytes that were fetched. */
+  const pull = async () => {
+    let told = 'received';
+    const worker = new PullWorker(target.service, {
+      verified: () => (told = 'verified'),
+      pullFailed: () => (told = 'failed'),
+    });
+    const datanodes = holders.map(({ info }) => info);
+    await worker.add({ block: blockToProto(BLOCK), holders: { datanodes }, storageType: StorageTypeProto.DISK });
+    for (const { directories } of target.store.volumes) assert.deepEqual(fs.readdirSync(directories.tmp), []);
+    if (told !== 'failed') assert.ok(DATA.equals(await content(target.store, 5)));
+    return [told, worker.counters.fetchedBytes];
+  };
+  return { target, holders, pull };
+}
+
+function pathsAt({ store }: TestNode) {
+  const { volume, blockId, generationStamp } = store.view(BLOCK.blockId)!;
+  return store.pathsAt(volume, blockId, generationStamp);
+}
+
+function flip(path: string, at: number): void {
+  const file = fs.readFileSync(path);
+  file[at]! ^= 1;
+  fs.writeFileSync(path, file);
+}
+
+const CLOSED: TestSecurity = { keys: TEST_KEYS, qops: ['auth-conf'] };
+
+for (const [name, security] of Object.entries({
+  open: {},
+  SASL: CLOSED,
+  encrypted: { keys: TEST_KEYS, encrypts: true },
+})) {
+  test(`a flipped byte costs one chunk, and a second link keeps the old file: ${name}`, async (t) => {
+    const { target, pull } = await start(t, 2, security);
+    await stored(target.store, BLOCK, DATA);
+    await pinReplica(target.store, target.store.exact(BLOCK));
+    const { data } = pathsAt(target);
+    flip(data, 2_000_000);
+    fs.linkSync(data, `${target.root}/link`);
+    const usedBytes = target.store.volumes.map((volume) => volume.usedBytes);
+    assert.deepEqual(await pull(), ['verified', 512]);
+    assert.ok(!DATA.equals(fs.readFileSync(`${target.root}/link`)));
+    assert.ok(await isPinned(target.store, BLOCK));
+    assert.deepEqual(
+      target.store.volumes.map((volume) => volume.usedBytes),
+      usedBytes,
+    );
+  });
+}
+
+test('a tree is only given for a block token', async (t) => {
+  const { target, holders } = await start(t, 2, { keys: TEST_KEYS });
+  const connection = await connectToPeer(target.service, holders[0]!.info.id, undefined, 60_000);
+  const request = { header: { block: blockToProto(BLOCK) }, level: 0, parent: 0 };
+  connection.sendOp(Op.RFS_MERKLE_NODES, OpRfsMerkleNodesProto, request);
+  assert.equal((await connection.nextMessage(BlockOpResponseProto)).status, Status.ERROR_ACCESS_TOKEN);
+  connection.destroy();
+});
+
+test('a replica that missed an append gets the tail, and one that missed a truncate its last chunk', async (t) => {
+  for (const [old, fetchedBytes] of [
+    [DATA.subarray(0, 512 * 5000 + 7), DATA.length - 512 * 5000],
+    [Buffer.concat([DATA, bytes(5000)]), 0],
+  ] as const) {
+    const { target, pull } = await start(t, 2);
+    await stored(target.store, block(5, 1000), old);
+    assert.deepEqual(await pull(), ['verified', fetchedBytes]);
+  }
+});
+
+test('damaged checksums and a short file are repaired', async (t) => {
+  const { target, pull } = await start(t, 2);
+  await stored(target.store, BLOCK, DATA);
+  const { data, meta } = pathsAt(target);
+  flip(meta, 100);
+  assert.deepEqual(await pull(), ['verified', 0]);
+  fs.truncateSync(data, 512 * 5000);
+  assert.deepEqual(await pull(), ['verified', DATA.length - 512 * 5000]);
+  fs.truncateSync(meta, 3);
+  assert.deepEqual(await pull(), ['verified', DATA.length]);
+});
+
+test('a damaged frame of a compressed replica costs 64 KiB, also from a compressed holder', async (t) => {
+  const { target, holders, pull } = await start(t, 2);
+  await stored(target.store, BLOCK, DATA);
+  for (const { store } of [target, ...holders]) await compress(store, 5);
+  flip(pathsAt(target).data, 100_000);
+  assert.deepEqual(await pull(), ['verified', 65_536]);
+});
+
+test('two replicas with different damage give a good one, and with the same damage nothing changes', async (t) => {
+  const { target, holders, pull } = await start(t, 2);
+  await stored(target.store, BLOCK, DATA);
+  flip(pathsAt(target).data, 1000);
+  flip(pathsAt(holders[0]!).data, 1100);
+  flip(pathsAt(holders[0]!).meta, 1000);
+  assert.deepEqual(await pull(), ['verified', 512]);
+  flip(pathsAt(target).data, 1101);
+  const before = fs.readFileSync(pathsAt(target).data);
+  assert.deepEqual(await pull(), ['failed', 0]);
+  assert.ok(before.equals(fs.readFileSync(pathsAt(target).data)));
+});
+
+test('a copy comes from all holders that work', async (t) => {
+  const { holders, pull } = await start(t, 4);
+  holders[0]!.refuses = true;
+  assert.deepEqual(await pull(), ['received', DATA.length]);
+  assert.deepEqual(
+    holders.map(({ justRead }) => justRead.length > 0),
+    [false, true, true],
+  );
+});
+
+test('ranges of holders that differ are not kept, and a replica with another digest is not replaced', async (t) => {
+  const { target, holders, pull } = await start(t, 3);
+  const other = bytes(DATA.length, 2);
+  holders[1]!.store.forget(holders[1]!.store.exact(BLOCK));
+  await stored(holders[1]!.store, BLOCK, other);
+  assert.deepEqual([await pull(), target.store.view(BLOCK.blockId)], [['failed', DATA.length], null]);
+  await stored(target.store, BLOCK, other);
+  assert.deepEqual(await pull(), ['failed', 0]);
+});

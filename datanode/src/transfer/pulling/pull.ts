@@ -1,0 +1,208 @@
+import { chunkCount } from '@rfs/base/checksum';
+import type { BaseHeaderProto, DatanodeIDProto, RfsMerkleNodesProto, RfsPullProto } from '@rfs/protocol/messages';
+import {
+  type Block,
+  type ChecksumFormat,
+  checksumsOf,
+  createRepair,
+  createTemporary,
+  finalizeRepair,
+  finalizeReplica,
+  type OpenForWrite,
+  type ReplicaWriteClient,
+  type StorageType,
+  subdirOf,
+  type Volume,
+} from '../../store/index.js';
+import { blockFromProto, formatFromProto, storageTypeFromProto } from '../peers.js';
+import { wholeChunks } from '../sending/block-sender.js';
+import type { TransferService } from '../service.js';
+import { Holders } from './holders.js';
+import { askMerkleNodes } from './merkle-operation.js';
+import { type ChunkRange, differingChunks } from './merkle-tree.js';
+import { OldReplica } from './old-replica.js';
+
+/** The most that one request fetches. */
+const PIECE_BYTES = 1024 * 1024;
+/** The pieces that are fetched or wait in memory. They are written in order, because the digest needs that. */
+const PIECES_AHEAD = 8;
+
+/** What a pull has done so far. */
+export interface PullProgress {
+  /** Bytes of the block that came from other datanodes, and from the old replica. */
+  fetchedBytes: number;
+  reusedBytes: number;
+  /** Holders that were left because they were slow or failed. */
+  holdersLeft: number;
+}
+
+/** A range of the block, and whether the old replica has it. */
+interface Piece {
+  readonly startBytes: number;
+  readonly endBytes: number;
+  readonly isHere: boolean;
+}
+
+/**
+ * Builds a replica in `tmp` from ranges of its holders, and from the ranges of this datanode's old replica that are equal
+ * to theirs. It replaces the old replica only if it has the digest that a holder has recorded.
+ */
+export class Pull implements ReplicaWriteClient {
+  readonly block: Block;
+  readonly progress: PullProgress = { fetchedBytes: 0, reusedBytes: 0, holdersLeft: 0 };
+  private readonly service: TransferService;
+  private readonly header: BaseHeaderProto;
+  private readonly storageType: StorageType;
+  private readonly stopped = new AbortController();
+  /** The same datanodes twice, because the two kinds of requests take different times. */
+  private readonly trees: Holders<DatanodeIDProto>;
+  private readonly ranges: Holders<DatanodeIDProto>;
+  private copy: OpenForWrite | undefined;
+  private closing: Promise<void> | undefined;
+
+  constructor(service: TransferService, { block, holders, storageType }: RfsPullProto) {
+    const nodes = holders.datanodes.map(({ id }) => id);
+    this.service = service;
+    this.block = blockFromProto(block);
+    this.header = { block, token: service.access.readToken(this.block) };
+    this.storageType = storageTypeFromProto(storageType);
+    this.trees = new Holders(nodes, service.clock, this.stopped.signal);
+    this.ranges = new Holders(nodes, service.clock, this.stopped.signal);
+  }
+
+  /** Resolves when the replica is finalized. After a rejection, the old replica is no worse than before. */
+  async run(): Promise<{ volume: Volume; digest: Uint8Array }> {
+    const { store } = this.service;
+    const { block } = this;
+    const old = await OldReplica.open(store, block);
+    try {
+      const { checksum, digest } = await this.askNodes(0, 0);
+      const format = formatFromProto(checksum);
+      if (format === null) throw new Error(`unknown checksum type ${checksum.type}`);
+      const hasSameStamp = store.view(block.blockId)?.generationStamp === block.generationStamp;
+      if (hasSameStamp) await this.checkOwnDigest(digest);
+      const chunks = chunkCount(block.lengthBytes, format.bytesPerChecksum);
+      const theirs = async (level: number, parent: number) => (await this.askNodes(level, parent)).nodes;
+      const missing = old ? await differingChunks(old.tree(format), theirs, chunks) : [{ first: 0, end: chunks }];
+      const { replica, writer } = await (hasSameStamp
+        ? createRepair(store, block, format, this)
+        : createTemporary(store, block, { storageType: this.storageType, format }, this));
+      for await (const bytes of this.readInOrder(piecesOf(missing, format, block.lengthBytes), old)) {
+        this.stopped.signal.throwIfAborted();
+        writer.append(bytes, checksumsOf(format, bytes));
+        await writer.drained();
+      }
+      if (this.service.settings.syncOnClose) writer.sync();
+      await this.closeWriter();
+      if (Buffer.compare(writer.digest()!, digest) !== 0)
+        throw new Error("the result does not have the block's digest");
+      await store.serialized(block.blockId, async () => {
+        this.stopped.signal.throwIfAborted();
+        if (!store.has(replica)) throw new Error(`the replica was taken over: ${replica}`);
+        await (hasSameStamp ? finalizeRepair(store, replica, digest) : finalizeReplica(store, replica, digest));
+        if (this.service.settings.syncOnClose)
+          await store.files.syncDirectory(replica.volume.finalizedPath(block.blockId));
+      });
+      return { volume: replica.volume, digest };
+    } finally {
+      this.progress.holdersLeft = this.ranges.leftCount;
+      await this.cleanUp(old);
+    }
+  }
+
+  opened(copy: OpenForWrite): void {
+    this.copy = copy;
+  }
+
+  written(): void {
+    // `run` waits until the writer has drained.
+  }
+
+  failed(error: Error): void {
+    this.service.store.diskError(this.copy!.replica.volume, error);
+    this.stopped.abort(error);
+  }
+
+  /** Makes `run` fail soon. Resolves when nothing is written any more. */
+  async stop(): Promise<void> {
+    this.stopped.abort(new Error('the pull was stopped'));
+    // `run` reports an error of closing.
+    await Promise.allSettled([this.closeWriter()]);
+    this.copy?.replica.leave();
+  }
+
+  private async closeWriter(): Promise<void> {
+    this.closing ??= this.copy?.writer.close();
+    await this.closing;
+  }
+
+  private async cleanUp(old: OldReplica | null): Promise<void> {
+    const { store } = this.service;
+    await this.stop();
+    await old?.close();
+    await store.serialized(this.block.blockId, async () => {
+      if (this.copy !== undefined && store.has(this.copy.replica)) await store.discard(this.copy.replica);
+    });
+  }
+
+  /** If the two datanodes have recorded different digests, it is unknown whose replica is the wrong one. */
+  private async checkOwnDigest(digest: Uint8Array): Promise<void> {
+    const { blockId, generationStamp } = this.block;
+    const own = await this.service.store
+      .exact(this.block)
+      .volume.catalog.find(subdirOf(blockId), blockId, generationStamp);
+    if (own !== null && Buffer.compare(own, digest) !== 0) throw new Error('the holder has recorded another digest');
+  }
+
+  private askNodes(level: number, parent: number): Promise<RfsMerkleNodesProto> {
+    const request = { header: this.header, level, parent };
+    return this.trees.ask((holder, signal) => askMerkleNodes(this.service, holder, request, signal));
+  }
+
+  private async *readInOrder(pieces: Iterable<Piece>, old: OldReplica | null): AsyncGenerator<Uint8Array> {
+    const ahead: Promise<Uint8Array>[] = [];
+    try {
+      for (const piece of pieces) {
+        const reading = this.read(piece, old);
+        reading.catch((error) => this.stopped.abort(error));
+        ahead.push(reading);
+        if (ahead.length === PIECES_AHEAD) yield await ahead.shift()!;
+      }
+      while (ahead.length > 0) yield await ahead.shift()!;
+    } finally {
+      // The old replica must not be closed while it is read.
+      await Promise.allSettled(ahead);
+    }
+  }
+
+  private async read({ startBytes, endBytes, isHere }: Piece, old: OldReplica | null): Promise<Uint8Array> {
+    if (!isHere) {
+      try {
+        const bytes = await this.ranges.ask((holder, signal) =>
+          this.service.units.readRange(holder, this.header, startBytes, endBytes - startBytes, signal),
+        );
+        this.progress.fetchedBytes += bytes.length;
+        return bytes;
+      } catch (error) {
+        // The range may differ only because the holder's checksums are damaged. The digest will tell.
+        if (old === null || old.lengthBytes < endBytes) throw error;
+      }
+    }
+    this.progress.reusedBytes += endBytes - startBytes;
+    return old!.read(startBytes, endBytes);
+  }
+}
+
+/** Cuts the whole block into pieces that are either missing or not. */
+function* piecesOf(missing: readonly ChunkRange[], format: ChecksumFormat, lengthBytes: number): Generator<Piece> {
+  const pieceBytes = wholeChunks(PIECE_BYTES, format);
+  const borders = missing.flatMap(({ first, end }) => [first, end]).map((chunk) => chunk * format.bytesPerChecksum);
+  let startBytes = 0;
+  for (const [index, border] of [...borders, lengthBytes].entries()) {
+    while (startBytes < Math.min(border, lengthBytes)) {
+      const endBytes = Math.min(startBytes + pieceBytes, border, lengthBytes);
+      yield { startBytes, endBytes, isHere: index % 2 === 0 };
+      startBytes = endBytes;
+    }
+  }
+}
