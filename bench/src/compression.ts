@@ -22,7 +22,7 @@ import { table } from './report/index.js';
 const { values } = parseArgs({
   options: {
     /** The length of the log, at most one block. */
-    megabytes: { type: 'string', default: '120' },
+    megabytes: { type: 'string', default: '64' },
     /** The duration of each measurement in a round. */
     seconds: { type: 'string', default: '1' },
     rounds: { type: 'string', default: '5' },

@@ -50,7 +50,7 @@ export function damage(path: string, what: string): Error {
   return Object.assign(new Error(`${what} of the compressed replica ${path} is damaged`), { code: 'EIO' });
 }
 
-/** Returns exactly `length` bytes of a replica's content from `position` on. */
+/** Returns exactly `length` bytes of a replica's content from `position` on. The next call overwrites them. */
 export type ReadContent = (position: number, length: number) => Promise<Buffer>;
 
 /**

@@ -94,11 +94,17 @@ export async function withFile<T>(
 
 /** Reads parts of the content, which must be there. */
 export function readerOf(content: ContentFile, path: string): ReadContent {
-  return async (position, length) => {
-    const bytes = await readBytes(content, length, position);
-    if (bytes.length < length) throw refusal('IOException', `${path} ends before ${position + length}`);
-    return bytes;
-  };
+  // PERF: new memory for each part costs page faults and full garbage collections.
+  let memory = Buffer.alloc(0);
+  return (position, length) =>
+    new Promise((resolve, reject) => {
+      if (memory.length < length) memory = Buffer.allocUnsafeSlow(length);
+      const bytes = memory.subarray(0, length);
+      content.read(bytes, position, (error, count) => {
+        if (error === null && count === length) resolve(bytes);
+        else reject(error ?? refusal('IOException', `${path} ends before ${position + length}`));
+      });
+    });
 }
 
 /** Writes content into an empty file as it is. */

@@ -170,7 +170,7 @@ export const datanodeOptions = {
   rewriteBandwidth: option({
     key: 'rfs.datanode.rewrite.bandwidthPerSec',
     type: size(1),
-    default: '32m',
+    default: '16m',
     help: 'How many bytes of replicas a datanode compresses, decompresses or shares in a second.',
   }),
   volumesBalancedWithin: option({
