@@ -1,3 +1,4 @@
+import { orMiss } from '@rfs/base/store';
 import { type Clock, type Timer, untilNextMs } from '@rfs/base/env';
 import type { BlockManager } from '../blocks/index.js';
 import { type LeaseManager, type LeaseTable, NAMENODE_HOLDER } from '../clients/index.js';
@@ -68,7 +69,8 @@ export class LeaseMonitor {
     expired.push(NAMENODE_HOLDER);
     const abandoned = this.abandoned.next(expired.flatMap((holder) => [...machine.leases.filesOf(holder)]));
     const failed = this.failed.next(blocks.recoveriesToRepeat(nowMs));
-    for (const inode of new Set([...abandoned, ...failed])) leaseManager.release(inode);
+    // A file that a remote store cannot give now is left to a later check.
+    for (const inode of new Set([...abandoned, ...failed])) orMiss(() => leaseManager.release(inode));
     leaseManager.softExpired = soft;
     leases.forgetIdle(holders, nowMs);
   }

@@ -1,3 +1,4 @@
+import { orMiss, RowMiss } from '@rfs/base/store';
 import type { Clock, Timer } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
@@ -59,7 +60,10 @@ export class Reencrypter {
   /** Slices start from a timer, so that other calls get their turn in between. */
   private continueIn(delayMs: number): void {
     this.isBusy = true;
-    if (!this.isClosed) this.timer = this.deps.clock.setTimer(delayMs, () => this.runSlice());
+    if (this.isClosed) return;
+    this.timer = this.deps.clock.setTimer(delayMs, () => {
+      if (orMiss(() => this.runSlice()) instanceof RowMiss) this.continueIn(RETRY_MS);
+    });
   }
 
   private runSlice(): void {

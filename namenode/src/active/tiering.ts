@@ -1,3 +1,4 @@
+import { orMiss } from '@rfs/base/store';
 import { type Clock, Throttle, type Timer } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
@@ -108,7 +109,7 @@ export class TieringService {
 
   start(): void {
     this.timer = this.deps.clock.setTimer(CHECK_MS, () => {
-      if (this.deps.isActive()) this.check();
+      if (this.deps.isActive()) orMiss(() => this.check());
       else this.stopJobs();
       this.start();
     });

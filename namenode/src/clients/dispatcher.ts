@@ -4,6 +4,7 @@ import { failure, retriable } from '@rfs/protocol/exceptions';
 import type { CallContext, ClientMethod, ReplySink, RequestOf, ResponseOf } from '@rfs/protocol/service';
 import type { BlockManager } from '../blocks/index.js';
 import { safeModeText } from '../namespace/index.js';
+import { withRows } from '../runtime/index.js';
 import { acls } from './attributes/acls.js';
 import { quotas } from './attributes/quotas.js';
 import { storagePolicies } from './attributes/storage-policies.js';
@@ -92,10 +93,10 @@ export class Dispatcher<Deps extends DispatcherDeps> {
     const answers = deps.audit === undefined ? client : deps.audit.watch(method, request, context, client);
     const { user, groups, receivedMs } = context;
     const caller = groups === undefined ? deps.callers.cached(user, receivedMs) : deps.callers.make(user, groups);
-    if (caller !== undefined) handler(deps, request, context, caller, answers);
+    if (caller !== undefined) withRows(() => handler(deps, request, context, caller, answers), answers);
     else {
       deps.callers.resolve(user, (found) =>
-        isFailure(found) ? answers.fail(found) : handler(deps, request, context, found, answers),
+        isFailure(found) ? answers.fail(found) : withRows(() => handler(deps, request, context, found, answers), answers),
       );
     }
   }

@@ -9,7 +9,7 @@ export function treeFor({ machine }: { readonly machine: StateMachine }, path: s
 
 /**
  * Answers the calls of one method. All arguments stay valid after the handler returns. The sink is answered exactly
- * once.
+ * once. A handler that misses a row is run again (`withRows`).
  */
 export type Handler<M extends ClientMethod, Deps> = (
   deps: Deps,

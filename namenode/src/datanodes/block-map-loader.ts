@@ -40,6 +40,8 @@ export class BlockMapLoader implements SlicedWork {
   private readonly present: CurrentBlocks;
   private readonly done: () => void;
   private phase: 'FILES' | 'KEPT' | 'FILLED' | 'STOPPED' = 'FILES';
+  /** The files whose blocks must be read again, as they are now. */
+  private readonly unread = new Set<InodeId>();
   /** The file that was read again last. */
   private lastRead = -1;
   private isCaughtUp = false;
@@ -67,6 +69,8 @@ export class BlockMapLoader implements SlicedWork {
     this.phase = 'STOPPED';
   }
 
+  readonly resumesAfterMiss = true;
+
   step(): boolean {
     if (this.phase === 'FILES') return this.stepFiles();
     if (this.phase !== 'KEPT') return true;
@@ -77,14 +81,16 @@ export class BlockMapLoader implements SlicedWork {
     return true;
   }
 
+  /** It may end at a miss, and goes on from there when it is called again. */
   private stepFiles(): boolean {
-    const { blocks } = this;
+    const { blocks, unread } = this;
     const changed = this.early.blocks;
-    for (const { row, inode, redundancy } of this.scan.next(this.stepRows)) {
+    for (const { row, inode, redundancy } of unread.size > 0 ? [] : this.scan.next(this.stepRows)) {
       if (redundancy !== 0 && (changed.size === 0 || !changed.has(row.id))) {
         blocks.restore(row.id, inode, row.stamp, row.lengthBytes, redundancy, MapState.COMPLETE, NOWHERE);
-      } else if (inode !== this.lastRead) this.readAgain(inode);
+      } else if (inode !== this.lastRead) unread.add(inode);
     }
+    for (const inode of unread) this.readAgain(inode);
     if (!this.scan.isDone) return false;
     // The kept blocks come last, because a purge moves blocks from files to there.
     for (const inode of this.early.receivers) this.readAgain(inode);
@@ -93,8 +99,9 @@ export class BlockMapLoader implements SlicedWork {
   }
 
   private readAgain(inode: InodeId): void {
-    this.lastRead = inode;
     for (const block of this.present.ofFile(inode)) this.restore(block);
+    this.lastRead = inode;
+    this.unread.delete(inode);
   }
 
   private finish(): void {

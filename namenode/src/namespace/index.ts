@@ -121,3 +121,5 @@ export { type FileStatus, statusAt } from './tree/file-status.js';
 export { hasConversions } from './tree/former-blocks.js';
 export { checkPathLength, isRawText, isValidName } from './tree/path.js';
 export type { Tree } from './tree/tree.js';
+export { Prefetcher } from './commands/prefetch.js';
+export { RESIDENT_ROWS } from './rows/resident-rows.js';

@@ -2,7 +2,7 @@ import { AssertionFailure, assert } from '@rfs/base/assert';
 import { ByteReader } from '@rfs/base/bytes';
 import { isFailure } from '@rfs/base/failure';
 import { FIRST_GENERATION_STAMP, LAST_RESERVED_BLOCK_ID, ROOT_INODE_ID } from '@rfs/base/ids';
-import type { Store, StoreSnapshot } from '@rfs/base/store';
+import { RowMiss, type Store, type StoreSnapshot } from '@rfs/base/store';
 import { CommandKind } from '../generated/command.js';
 import { BatchView } from './batch/batch-view.js';
 import type { Operation } from './batch/context.js';
@@ -17,7 +17,7 @@ import { Leases } from './leases/leases.js';
 import { advanceLogTime } from './log-time.js';
 import { operations } from './ops/index.js';
 import { type Caller, NOBODY } from './permissions/permissions.js';
-import { PreparedState } from './prepared-state.js';
+import type { PreparedState } from './prepared-state.js';
 import { stateIn } from './reads/stored-namespace.js';
 import { notBootstrapped } from './refusal.js';
 import { cachedReplies, storesSuccess } from './retry-cache/replies.js';
@@ -94,6 +94,8 @@ export class StateMachine {
   private readonly command = new CommandReader();
   private readonly context: MutableContext;
   private broken = false;
+  /** What only `apply` needs has not been read yet from the newest rows of the feed and of the retry cache. */
+  private mustResume = true;
   /** The entries of the batch that cannot be carried out, with the errors. */
   private readonly defects = new Map<number, Error>();
   private readonly defectFound: (index: number, error: Error) => void;
@@ -121,15 +123,21 @@ export class StateMachine {
    */
   reload(prepared: PreparedState): void {
     assert(!this.broken, 'a reload inside a batch');
+    this.retries = prepared.retryCache;
+    this.reopen(prepared.leases);
+  }
+
+  /** Reads only RESIDENT_ROWS, so it never misses. */
+  private reopen(leases: Leases): void {
     this.reloads++;
     this.tree.clear();
     this.tree.names.clear();
     this.tree.snapshots.clear();
-    this.leases.become(prepared.leases);
-    this.retries = prepared.retryCache;
+    this.leases.become(leases);
     this.command.clear();
     this.view = this.load();
     this.context.view = this.view;
+    this.mustResume = true;
   }
 
   /**
@@ -179,7 +187,8 @@ export class StateMachine {
    * Applies entries in one transaction, which also contains the applied index and the retry cache. Stores the reply or
    * refusal of each entry in `results`, and then sends the events. If it throws, the store is unchanged, but the data
    * in memory is no longer valid, so the node must stop. A batch that writes much ends early, but has at least one entry.
-   * Then `results` is shortened to the entries that were applied.
+   * Then `results` is shortened to the entries that were applied. After a RowMiss nothing has changed, neither in
+   * the store nor in memory, and the batch can be applied again.
    */
   applyBatch(entries: readonly CommittedEntry[], results: unknown[]): void {
     assert(!this.broken, 'a batch after one that failed');
@@ -196,9 +205,9 @@ export class StateMachine {
   private rollBack(): void {
     this.tree.store = this.store;
     this.broken = false;
-    const prepared = new PreparedState(this.store, this.release);
-    while (!prepared.step());
-    this.reload(prepared);
+    const leases = new Leases();
+    leases.loadSome(this.store, Number.POSITIVE_INFINITY);
+    this.reopen(leases);
   }
 
   /**
@@ -207,14 +216,21 @@ export class StateMachine {
    * batches.
    */
   private applyAll(entries: readonly CommittedEntry[], results: unknown[]): boolean {
+    if (this.mustResume) {
+      this.view.feed.load(this.store);
+      this.retries.rewind(this.store, this.tree.keys, this.appliedIndex);
+      this.mustResume = false;
+    }
     this.broken = true;
     try {
       this.applyInOneTransaction(entries, results);
     } catch (error) {
-      if (!(error instanceof PartialApplyError)) throw error;
+      if (!(error instanceof PartialApplyError || error instanceof RowMiss)) throw error;
       this.rollBack();
+      if (error instanceof RowMiss) throw error;
       return false;
     }
+    this.retries.commit();
     this.tree.store = this.store;
     this.broken = false;
     return true;
@@ -304,9 +320,7 @@ export class StateMachine {
     tree.names.load(store);
     tree.snapshots.load(store);
     const state = this.readState();
-    const view = new BatchView(tree, state, leases, new EventBuffer(), this.readLimits(), this.readIdentity());
-    view.feed.load(store);
-    return view;
+    return new BatchView(tree, state, leases, new EventBuffer(), this.readLimits(), this.readIdentity());
   }
 
   private readState(): StateRow {

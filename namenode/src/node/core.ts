@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import { orMiss, RowMiss, type Store } from '@rfs/base/store';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { Metrics } from '@rfs/base/metrics';
@@ -13,34 +13,28 @@ import {
   storagePolicyById,
   storagePolicyOf,
 } from '../namespace/index.js';
-import { type ExchangeableStore, LMDB_FILE, openLmdbStore, warmUp } from '../store/index.js';
+import type { ReplicatedLog } from '../runtime/index.js';
 import { blockManagerConfig, defaultStoragePolicy } from './config.js';
 import type { NamenodeEnv } from './env.js';
 import { openGroup, type RaftMember } from './group.js';
 import type { NodeConfig } from './node-config.js';
 import { rpcAddress } from './ports/addresses.js';
 import { lockNameDirectory } from './storage/directory.js';
-import { openStateDirectory } from './storage/state-directory.js';
-import { lmdbEngine } from './storage/state-engine.js';
-import { applierOf, settled } from './storage/storage.js';
+import { openLocalState } from './storage/local-state.js';
+import { openRemoteState } from './storage/remote-state.js';
+import type { NamenodeState, StateListener } from './storage/state.js';
 
 /** The state that a namenode keeps, and its part in the group whose log changes that state. */
 export interface NamenodeCore extends RaftMember {
   /** The directory that holds the journal and the store. */
   readonly directory: string;
   readonly blocks: BlockManager;
-  readonly store: ExchangeableStore;
+  readonly state: NamenodeState;
+  /** Takes the proposals. */
+  readonly replicatedLog: ReplicatedLog;
   readonly machine: StateMachine;
   readonly metrics: Metrics;
   readonly nodeMetrics: NamenodeMetrics;
-}
-
-/** Is notified of changes of the state. There are none before the replicator starts. */
-export interface StateListener {
-  /** A batch of the log was applied. */
-  readonly applied: () => void;
-  /** The whole state was replaced, which no events report. `done` may be called later. */
-  readonly replaced: (done: () => void) => void;
 }
 
 /** Mode of the root of a new filesystem. */
@@ -55,39 +49,28 @@ export async function openCore(
   listener: StateListener,
   lifecycle: Lifecycle,
 ): Promise<NamenodeCore> {
-  const { random, disk } = env;
   const directory = await lockNameDirectory(config, env, lifecycle);
-  const storeDirectory = await openStateDirectory(disk, directory, env);
 
   const unset = defaultStoragePolicy(config);
   const policyOf: PolicyOf = (owner) => {
-    const inode = machine.tree.byId(owner);
-    return storagePolicyById(inode === undefined ? 0 : storagePolicyOf(inode), unset);
+    // While a remote store is away, a block is repaired as if its file had no policy. The mover can correct that.
+    const inode = orMiss(() => machine.tree.byId(owner));
+    return storagePolicyById(inode === undefined || inode instanceof RowMiss ? 0 : storagePolicyOf(inode), unset);
   };
-  const blocks = new BlockManager(blockManagerConfig(config), random.fork('blocks'), policyOf);
-  const bytes = await warmUp(join(storeDirectory, LMDB_FILE));
-  if (bytes > 0) env.log.info('read the store from the disk', { bytes });
-  const store = await lifecycle.open(
-    'store',
-    () =>
-      openLmdbStore(storeDirectory, {
-        clock: env.clock,
-        flushIntervalMs: config.get(options.flushIntervalMs),
-        flushBytes: config.get(options.flushBytes),
-      }),
-    (opened) => settled((done) => opened.close(done)),
-  );
-  const machine = new StateMachine(store, blocks.events, {
-    defectFound: (index, error) =>
-      env.log.error('a log entry was refused because of a bug in this program', { index, error }),
-  });
+  const blocks = new BlockManager(blockManagerConfig(config), env.random.fork('blocks'), policyOf);
+  const openMachine = (store: Store): StateMachine =>
+    new StateMachine(store, blocks.events, {
+      defectFound: (index, error) =>
+        env.log.error('a log entry was refused because of a bug in this program', { index, error }),
+    });
+  const openState = config.get(options.store) === '' ? openLocalState : openRemoteState;
+  const state = await openState({ config, env, directory, isAlone: nodeConfig.contacts.length === 0, openMachine, listener, lifecycle });
+  const { machine } = state;
   const metrics = new Metrics();
   const nodeMetrics = new NamenodeMetrics(metrics);
-  const applier = applierOf(machine, store, listener.applied);
   const base = {
     directory,
-    engine: lmdbEngine(store, machine, listener.replaced, env.defer, env.log),
-    applier,
+    ...state.replication,
     observer: nodeMetrics,
     bootstraps,
     bootstrap: () => bootstrapCommand(config, env),
@@ -100,7 +83,7 @@ export async function openCore(
     },
   };
   const deps = await openGroup(config, env, nodeConfig, base, lifecycle);
-  return { ...deps, store, directory, blocks, machine, metrics, nodeMetrics };
+  return { ...deps, state, replicatedLog: state.attach(deps), directory, blocks, machine, metrics, nodeMetrics };
 }
 
 /** The first entry of a new log: the identity of this filesystem, and its root directory. */

@@ -42,7 +42,7 @@ export interface RaftMember {
   readonly clusterId: () => string;
   readonly versions: LogVersions;
   readonly secret: ClusterSecret;
-  /** Raft snapshots for other members; undefined on a journal node. */
+  /** Raft snapshots for other members; undefined without a store on this machine. */
   readonly source: SnapshotSource | undefined;
   /** The fetched share of another member's state, from 0 to 1; undefined while no state is being fetched. */
   readonly fetched: () => number | undefined;
@@ -52,10 +52,10 @@ export interface RaftMemberDeps {
   /** The journal's directory is inside this directory. */
   readonly directory: string;
   readonly applier: Applier;
-  /** The store; absent on a journal node. */
+  /** The store; absent on a journal node, and with a remote store. */
   readonly engine?: StateEngine;
-  /** Called on a journal node with the index where its journal restarts. */
-  readonly onReset?: (index: LogIndex) => void;
+  /** Without an engine: the journal restarts after `index`. It must call `done` when the applier has got there. */
+  readonly onReset?: (index: LogIndex, done: () => void) => void;
   readonly observer: ReplicationObserver;
   /** An empty directory becomes a new cluster. */
   readonly bootstraps: boolean;
@@ -131,7 +131,7 @@ export async function openGroup(
         isJournalNode,
         knownVersion: versions.known,
         peers: links,
-        transfer: fetcher ?? new JournalNodeTransfer(transport, (index) => base.onReset?.(index)),
+        transfer: fetcher ?? new JournalNodeTransfer(transport, (index, done) => base.onReset?.(index, done)),
         identity: () => {
           const made = base.bootstrap();
           newClusterId = made.clusterId;

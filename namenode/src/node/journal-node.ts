@@ -44,8 +44,9 @@ export async function startJournalNode(config: Config, system: NamenodeEnv): Pro
   const base = {
     directory,
     applier,
-    onReset: (index: LogIndex) => {
+    onReset: (index: LogIndex, done: () => void) => {
       applier.appliedIndex = index;
+      done();
     },
     observer: nodeMetrics,
     bootstraps: false,

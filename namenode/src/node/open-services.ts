@@ -55,7 +55,7 @@ export async function openServices(
   lifecycle: Lifecycle,
 ): Promise<NamenodeServices> {
   const { clock, random, log, defer, user } = env;
-  const { machine, blocks, replicator, store, group, clusterId } = core;
+  const { machine, blocks, replicator, state, group, clusterId } = core;
   const racks = await ClusterTopology.open(blocks.topology, {
     mapping: config.get(options.topologyMapping),
     table: config.get(options.topologyTable),
@@ -80,7 +80,7 @@ export async function openServices(
 
   const identity = new ClientIdentity(random.fork('forwarding'));
   const forwarder = new RpcForwarder({ group, clock, identity, user, secret: core.secret, clusterId });
-  const trimmer = new JournalTrimmer(store, machine, replicator, clock, log, config.get(options.durableIntervalMs));
+  const trimmer = new JournalTrimmer(state.store, machine, replicator, clock, log, config.get(options.durableIntervalMs));
   const audit = await openAudit(config, env, core, lifecycle);
   let onActive!: () => void;
   const active = new Promise<void>((resolve) => {
@@ -90,7 +90,7 @@ export async function openServices(
     machine,
     blocks,
     group,
-    log: replicator,
+    log: core.replicatedLog,
     logger: log,
     clock,
     defer,

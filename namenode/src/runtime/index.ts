@@ -3,3 +3,4 @@
 export { Proposer, type ReplicatedLog, ReplyingSink } from './proposer.js';
 export { type ClientScans, SCAN_ENTRIES, ScanScheduler } from './scan-scheduler.js';
 export { type ClientScheduler, CooperativeScheduler, type SlicedWork } from './scheduler.js';
+export { storeUnavailable, withRows } from './with-rows.js';

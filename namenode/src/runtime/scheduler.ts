@@ -2,15 +2,20 @@ import type { Clock } from '@rfs/base/env';
 import { type Failure, isDefect } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { defectRefusal, failure } from '@rfs/protocol/exceptions';
+import { orMiss, RowMiss } from '@rfs/base/store';
+import { storeUnavailable } from './with-rows.js';
 
 /** Long work that is divided into steps of well under a millisecond. */
 export interface SlicedWork {
   /** Does one step. Returns true when the work is finished. */
   step(): boolean;
+  /** A step may end at any read of the store, by a RowMiss. The next step then comes after a pause. */
+  readonly resumesAfterMiss?: boolean;
 }
 
 /** The longest time that background work may use the event loop before other work runs. */
 const SLICE_MS = 5;
+const MISS_PAUSE_MS = 200;
 /** No more work for clients is accepted while so much waits. */
 const MAX_WAITING = 10_000;
 
@@ -44,7 +49,7 @@ export class CooperativeScheduler {
   /**
    * Adds work that a client has asked for. This is the one guard for all such work: whatever goes wrong in it because of a
    * bug affects only that client.
-   * @param refuse is called, at most once, when too much work waits or when a step meets a bug. The work ends then
+   * @param refuse is called, at most once, when too much work waits, or a step meets a bug or a store that is away. The work ends then
    */
   addForClient(work: SlicedWork, refuse: (refusal: Failure) => void): void {
     if (this.queue.length >= MAX_WAITING) {
@@ -53,7 +58,9 @@ export class CooperativeScheduler {
     }
     const step = (): boolean => {
       try {
-        return work.step();
+        const isDone = orMiss(() => work.step());
+        if (isDone instanceof RowMiss) refuse(storeUnavailable());
+        return isDone !== false;
       } catch (error) {
         if (!isDefect(error)) throw error;
         this.logger.error('a call failed because of a bug in this program', { error });
@@ -87,7 +94,9 @@ export class CooperativeScheduler {
     const endMs = this.clock.monotonicMs() + SLICE_MS;
     while (this.queue.length > 0 && this.clock.monotonicMs() < endMs) {
       const work = this.queue[0] as SlicedWork;
-      if (work.step()) this.queue.shift();
+      const isDone = work.resumesAfterMiss ? orMiss(() => work.step()) : work.step();
+      if (isDone !== false) this.queue.shift();
+      if (isDone instanceof RowMiss) this.clock.setTimer(MISS_PAUSE_MS, () => this.add(work));
     }
     if (this.queue.length > 0) this.schedule();
   }

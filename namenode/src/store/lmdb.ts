@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, renameSync, rm, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { AssertionFailure, assert } from '@rfs/base/assert';
 import type { Clock, Timer } from '@rfs/base/env';
-import type { Store, StoreSnapshot, StoreWriter } from '@rfs/base/store';
+import type { LocalStore, Store, StoreSnapshot, StoreWriter } from '@rfs/base/store';
 import { type NativeDatabase, openDatabase } from './lmdb-database.js';
 import { SharedValues, visitRange } from './lmdb-reads.js';
 import { LmdbSnapshot } from './lmdb-snapshot.js';
@@ -63,7 +63,7 @@ export const LMDB_FILE = 'data.mdb';
 const FULL_RETRY_MS = 1000;
 
 /** A store whose content can be replaced, during use, by the content of another directory. */
-export interface ExchangeableStore extends Store {
+export interface ExchangeableStore extends LocalStore {
   /** The directory with its present content. */
   readonly directory: string;
   /**

@@ -1,5 +1,6 @@
 import { assert } from '@rfs/base/assert';
-import type { Store, StoreReader, StoreSnapshot, StoreWriter } from '@rfs/base/store';
+import type { LocalStore, StoreReader, StoreSnapshot, StoreWriter } from '@rfs/base/store';
+import { lowerBound, textOf } from './sorted-map.js';
 
 /**
  * A run of neighbouring rows. Once a transaction or a snapshot may see it, it is never changed: a write copies it
@@ -19,7 +20,7 @@ const CHUNK_ROWS = 256;
  * only needs references to the chunks, and a transaction that throws is undone by returning to the old chunks. Hot
  * copies are kept in `directories`, a simulated disk. Stores that share it can see each other's copies.
  */
-export class MemoryStore implements Store {
+export class MemoryStore implements LocalStore {
   readonly backlogBytes = 0;
   private readonly directories: Map<string, MemoryStore>;
   private chunks: Chunk[] = [];
@@ -265,18 +266,3 @@ function chunkFor(chunks: Chunk[], key: string): number {
   return low;
 }
 
-function lowerBound(keys: string[], key: string): number {
-  let low = 0;
-  let high = keys.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((keys[middle] as string) < key) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
-
-function textOf(key: Uint8Array): string {
-  const bytes = Buffer.isBuffer(key) ? key : Buffer.from(key.buffer, key.byteOffset, key.byteLength);
-  return bytes.toString('latin1', 0, bytes.length);
-}

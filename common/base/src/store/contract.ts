@@ -1,7 +1,7 @@
 /**
- * The ordered key-value store for the namespace: a small synchronous interface. Two engines implement it (LMDB and
- * memory), and one test suite checks both. Keys have 1 to 511 bytes and are compared as unsigned bytes. Values are
- * bytes.
+ * The ordered key-value store for the namespace: a small synchronous interface. LMDB, memory and the remote store
+ * implement it, and one test suite checks them all. Keys have 1 to 511 bytes, do not begin with 255, and are compared
+ * as unsigned bytes. Values are bytes. A read of a remote store may miss (`MissPolicy`).
  */
 export interface StoreReader {
   /** The value for a key. It is valid only until the next call on the store, so decode it at once. */
@@ -41,8 +41,12 @@ export interface Store extends StoreReader {
   snapshot(): StoreSnapshot;
   /** Calls `done` when everything written before this call would survive a power loss. */
   whenDurable(done: (error: Error | null) => void): void;
-  /** Makes a consistent copy in `directory`, which must not exist, without stopping writers. */
-  hotCopy(directory: string, done: (error: Error | null) => void): void;
   /** Waits for the last flush and closes the store. No call may follow. */
   close(done: (error: Error | null) => void): void;
+}
+
+/** A store whose rows are all on this machine. */
+export interface LocalStore extends Store {
+  /** Makes a consistent copy in `directory`, which must not exist, without stopping writers. */
+  hotCopy(directory: string, done: (error: Error | null) => void): void;
 }

@@ -1,1 +1,2 @@
-export type { Store, StoreReader, StoreSnapshot, StoreWriter } from './contract.js';
+export type { LocalStore, Store, StoreReader, StoreSnapshot, StoreWriter } from './contract.js';
+export { missPolicy, orMiss, RowMiss } from './miss.js';

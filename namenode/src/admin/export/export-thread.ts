@@ -3,7 +3,7 @@ import { assert } from '@rfs/base/assert';
 import { isFailure } from '@rfs/base/failure';
 import { lowerThreadPriority } from '@rfs/base/system';
 import type { ReplicaLocations } from '../../blocks/index.js';
-import { openLmdbView } from '../../store/index.js';
+import { openLmdbView, openRemoteView } from '../../store/index.js';
 import { ExportJob } from './job.js';
 import type { FromThread, ThreadStart, ToThread } from './messages.js';
 
@@ -55,8 +55,8 @@ class Inbox {
   }
 }
 
-async function run({ directory, request }: ThreadStart, inbox: Inbox): Promise<void> {
-  const view = openLmdbView(directory);
+async function run({ location, request }: ThreadStart, inbox: Inbox): Promise<void> {
+  const view = typeof location === 'string' ? openLmdbView(location) : openRemoteView(location);
   if (view === undefined) {
     const message = 'This namenode has just received a new state; try again';
     inbox.post({ refused: { code: 'RetriableException', message } });

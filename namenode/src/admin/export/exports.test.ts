@@ -14,7 +14,7 @@ const directory = mkdtempSync(join(tmpdir(), 'rfs-exports-'));
 const store = openLmdbStore(join(directory, 'store'));
 const harness = new Harness({}, store);
 const exports = new Exports({
-  directory: () => store.directory,
+  location: () => store.directory,
   whenDurable: (done) => store.whenDurable(done),
   blocks: {} as never,
   scheduler: { addForClient: () => undefined },

@@ -27,8 +27,7 @@ export interface RunningExport {
 
 /** What exports need from the namenode. */
 export interface ExportDeps {
-  /** The directory of the present store. */
-  readonly directory: () => string;
+  readonly location: () => ThreadStart['location'];
   /** Calls back when everything that was applied until now is on disk. */
   readonly whenDurable: (done: (error: Error | null) => void) => void;
   readonly blocks: Pick<BlockManager, 'scanLocations' | 'safeMode'>;
@@ -44,7 +43,7 @@ const STEP_BLOCKS = 500;
 const MEMORY_MB = 1024;
 
 /**
- * Writes the namespace as tables. Each export has a thread of its own, which reads the files of the store directly. So
+ * Writes the namespace as tables. Each export has a thread of its own, which reads the store directly. So
  * the event loop only passes on what the thread has written.
  */
 export class Exports {
@@ -70,7 +69,7 @@ export class Exports {
     this.deps.whenDurable((error) => {
       if (error !== null) listener.failed(error);
       else if (!stopped) {
-        worker = this.open({ directory: this.deps.directory(), request }, listener);
+        worker = this.open({ location: this.deps.location(), request }, listener);
         for (const message of early) worker.postMessage(message);
       }
     });

@@ -1,10 +1,11 @@
+import type { EngineSettings } from '../../store/index.js';
 import type { ReplicaLocations } from '../../blocks/index.js';
 import type { ExportedState, ExportRequest } from './job.js';
 
 /** What the thread of an export is started with. */
 export interface ThreadStart {
-  /** The directory of the store. */
-  readonly directory: string;
+  /** The directory of the present store, or else where the remote store is. */
+  readonly location: string | EngineSettings;
   readonly request: ExportRequest;
 }
 

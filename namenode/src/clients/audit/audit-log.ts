@@ -1,8 +1,9 @@
+import { orMiss, RowMiss } from '@rfs/base/store';
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { CallContext, ClientMethod, Identity, ReplySink } from '@rfs/protocol/service';
 import type { FailedLogin } from '@rfs/protocol/users';
-import { getFileInfo, InodeKind, modeText, NOBODY, type StateMachine, treeAt } from '../../namespace/index.js';
+import { type FileStatus, getFileInfo, InodeKind, modeText, NOBODY, type StateMachine, treeAt } from '../../namespace/index.js';
 import { auditLine, escapeJava, LineTimes } from './line.js';
 import { type AuditRule, auditRules, Shown } from './rules.js';
 
@@ -81,16 +82,20 @@ export class AuditLog {
   }
 
   private attributesOf(path: string): string | undefined {
-    const status = getFileInfo(treeAt(this.deps.machine.tree, path), NOBODY, path, false);
-    if (status === undefined || isFailure(status)) return undefined;
+    const status = this.statusOf(path);
+    if (status === undefined) return undefined;
     return `${status.owner}:${status.group}:${modeText(status.mode)}`;
+  }
+
+  /** Undefined also while a remote store is away: the line is then written without attributes. */
+  private statusOf(path: string): FileStatus | undefined {
+    const status = orMiss(() => getFileInfo(treeAt(this.deps.machine.tree, path), NOBODY, path, false));
+    return status instanceof RowMiss || isFailure(status) ? undefined : status;
   }
 
   /** Where a file or directory will be after a move. A move to a directory leads into it. */
   private shownAfterMove({ src, dst }: Move): string {
-    const { tree } = this.deps.machine;
-    const there = getFileInfo(treeAt(tree, dst), NOBODY, dst, false);
-    const into = there !== undefined && !isFailure(there) && there.kind === InodeKind.DIRECTORY;
+    const into = this.statusOf(dst)?.kind === InodeKind.DIRECTORY;
     return into ? `${dst === '/' ? '' : dst}/${src.slice(src.lastIndexOf('/') + 1)}` : dst;
   }
 }

@@ -9,16 +9,17 @@ type JournalStartSource = Pick<SnapshotClient, 'journalStart' | 'close'>;
 /**
  * How a journal node continues when the log no longer reaches back to its last entry. A journal node has no state. So
  * its journal starts at the same entry as the other member's journal, and receives every entry that still exists, not
- * only those above the state that a namenode would fetch.
+ * only those above the state that a namenode would fetch. A namenode with a remote store does the same, because its
+ * state is in the store already.
  */
 export class JournalNodeTransfer implements StateTransfer {
   private readonly transport: JournalStartSource;
-  private readonly onReset: (index: LogIndex) => void;
+  private readonly onReset: (index: LogIndex, done: () => void) => void;
   private got: SnapshotMeta | undefined;
   private closed = false;
 
   /** `onReset` is called with the index where the journal was reset. */
-  constructor(transport: JournalStartSource, onReset: (index: LogIndex) => void) {
+  constructor(transport: JournalStartSource, onReset: (index: LogIndex, done: () => void) => void) {
     this.transport = transport;
     this.onReset = onReset;
   }
@@ -36,8 +37,7 @@ export class JournalNodeTransfer implements StateTransfer {
   }
 
   install(done: (error: Error | null) => void): void {
-    this.onReset(this.got!.index);
-    done(null);
+    this.onReset(this.got!.index, () => done(null));
   }
 
   close(): void {

@@ -155,13 +155,14 @@ export class ApplyLoop {
 
   /** Applies one batch. Returns the number of its entries. */
   private batch(): number {
-    this.pausedMs = undefined;
     const { applier, source, results } = this;
     const from = (this.done + 1) as LogIndex;
     let entries = source.entries(from, this.target, this.limits.applyBytes, this.batchCount);
     results.length = 0;
     for (let i = 0; i < entries.length; i++) results.push(undefined);
     applier.applyBatch(entries, results);
+    if (results.length === 0) return 0;
+    this.pausedMs = undefined;
     if (results.length < entries.length) entries = entries.slice(0, results.length);
     this.done = entries[entries.length - 1]!.index;
     source.appliedBatch(entries, results);

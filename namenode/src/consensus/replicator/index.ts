@@ -3,7 +3,7 @@ export { type ForcedCluster, forceNewCluster } from './members/force-new-cluster
 export { type Group, isSameNode, type Member, peerAddress } from './members/group.js';
 export { GroupView } from './members/group-view.js';
 export { type ClusterIdentity, makeIdentity } from './members/identity.js';
-export { encodeRoster, memberMessage, memberOf, type Roster } from './members/roster.js';
+export { decodeRoster, encodeRoster, memberMessage, memberOf, type Roster } from './members/roster.js';
 export { type LogVersions, missingVersion, refusalForVersion } from './members/versions.js';
 export type { PeerLink, ReplicatorLimits, ReplicatorOptions } from './options.js';
 export { Replicator } from './replicator.js';
@@ -12,6 +12,7 @@ export { FIRST_MEMBER_ID } from './start.js';
 export type {
   Applier,
   NextTurn,
+  OpenedJournal,
   ProposalSink,
   ReadSink,
   ReplicationObserver,

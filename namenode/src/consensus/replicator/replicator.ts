@@ -64,7 +64,7 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
     const { disk, directory, random, clock, applier, observer, defer, peers } = options;
     const { segmentBytes, writeBytes, fullRetryMs, maxJournalBytes } = this.limits;
     this.journal = Journal.open({ disk, directory, random, clock, observer: this, segmentBytes, writeBytes });
-    applier.opened?.(Math.max(this.journal.hardState.commit, this.journal.firstIndex - 1) as LogIndex);
+    applier.opened?.(Math.max(this.journal.hardState.commit, this.journal.firstIndex - 1) as LogIndex, this.journal);
     this.loop = new ApplyLoop(applier, this, clock, defer, observer, this.limits);
     this.installer = new SnapshotInstaller(options.transfer, this.journal, this.loop, this);
     this.spaceGuard = new SpaceGuard(

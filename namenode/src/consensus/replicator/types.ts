@@ -1,6 +1,10 @@
+import type { Journal } from '../journal/index.js';
 import type { Failure } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
 import type { LogEntry, PeerId, SnapshotMeta } from '../raft/index.js';
+
+/** What an applier may ask the journal at a start. */
+export type OpenedJournal = Pick<Journal, 'owner' | 'firstIndex' | 'lastIndex' | 'term' | 'memberships'>;
 
 /** The state machine behind the log. */
 export interface Applier {
@@ -12,12 +16,13 @@ export interface Applier {
   readonly isDiskFull?: boolean;
   /**
    * Called when the journal is open and everything up to `committed` is known to be committed. For an applier without a
-   * state, which starts at that entry.
+   * state of its own, which starts at that entry at the latest. It may throw StartRefused.
    */
-  opened?(committed: LogIndex): void;
+  opened?(committed: LogIndex, journal: OpenedJournal): void;
   /**
    * Applies committed entries of all kinds, in order and without gaps, as one transaction. The result of entry i is
    * stored in `results[i]`. If it throws, the node stops. It may end after any entry; then it shortens `results`.
+   * If it applies none, it must be congested.
    */
   applyBatch(entries: readonly LogEntry[], results: unknown[]): void;
 }

@@ -49,17 +49,17 @@ export class BlockScan {
     return this.from === undefined;
   }
 
-  /** Reads at most `maxRows` rows. The batch is empty while the directory entries are read. */
+  /** Reads at most `maxRows` rows. The batch is empty while the directory entries are read. After a miss, the same batch is read again. */
   next(maxRows: number): ScannedBlock[] {
     const { from } = this;
     const blocks: ScannedBlock[] = [];
     if (from === undefined) return blocks;
     const table = from[0] as number;
     let left = maxRows;
-    this.from = table === Table.ENTRIES ? Uint8Array.of(Table.BLOCKS) : undefined;
+    let next = table === Table.ENTRIES ? Uint8Array.of(Table.BLOCKS) : undefined;
     this.store.range(from, Uint8Array.of(table + 1), (key, value) => {
       if (left-- === 0) {
-        this.from = Uint8Array.from(key);
+        next = Uint8Array.from(key);
         return false;
       }
       this.reader.reset(value);
@@ -67,6 +67,7 @@ export class BlockScan {
       else blocks.push(this.readBlock(key));
       return true;
     });
+    this.from = next;
     return blocks;
   }
 
@@ -86,8 +87,8 @@ export class BlockScan {
 
   private isInTree(tree: Tree, directory: number): boolean {
     if (directory !== this.parent) {
-      this.parent = directory;
       this.parentInTree = tree.byId(directory)?.kind === InodeKind.DIRECTORY;
+      this.parent = directory;
     }
     return this.parentInTree;
   }

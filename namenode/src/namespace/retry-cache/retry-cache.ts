@@ -41,6 +41,8 @@ export class RetryCache {
   private readonly highest = new HighestCalls();
   private readonly groups: Group[] = [];
   private firstGroup = 0;
+  /** `firstGroup` at the end of the last batch. */
+  private committedFirstGroup = 0;
   /** The number of successes in all groups. */
   private size = 0;
   private readonly open = new ByteWriter(4096);
@@ -217,6 +219,32 @@ export class RetryCache {
     store.put(keys.small(Table.RETRY, this.openGroup), this.open.written());
   }
 
+  /** The transaction of a batch has succeeded. */
+  commit(): void {
+    if (this.firstGroup > 1024 && this.firstGroup * 2 > this.groups.length) {
+      this.groups.splice(0, this.firstGroup);
+      this.firstGroup = 0;
+    }
+    this.committedFirstGroup = this.firstGroup;
+  }
+
+  /**
+   * Forgets what a failed transaction has done, by reading one row. The index in memory keeps its calls, which only
+   * costs a look into the store when they come again.
+   */
+  rewind(store: StoreReader, keys: Keys, appliedIndex: number): void {
+    const { groups } = this;
+    const group = Math.floor(appliedIndex / GROUP_ENTRIES);
+    const row = store.get(keys.small(Table.RETRY, group));
+    while (this.firstGroup > this.committedFirstGroup) this.size += (groups[--this.firstGroup] as Group).count;
+    while (groups.length > this.firstGroup && this.newest.group >= group) this.size -= (groups.pop() as Group).count;
+    this.openGroup = group;
+    this.openCount = 0;
+    this.openDirty = false;
+    this.open.reset();
+    if (row !== undefined) this.loadRow(group, row);
+  }
+
   private get newest(): Group {
     return this.groups[this.groups.length - 1] as Group;
   }
@@ -246,10 +274,6 @@ export class RetryCache {
   private removeOldest(): void {
     this.size -= (this.groups[this.firstGroup] as Group).count;
     this.firstGroup++;
-    if (this.firstGroup > 1024 && this.firstGroup * 2 > this.groups.length) {
-      this.groups.splice(0, this.firstGroup);
-      this.firstGroup = 0;
-    }
   }
 }
 

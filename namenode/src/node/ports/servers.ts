@@ -205,10 +205,10 @@ export async function openHttpServer(
   );
   const pages = env.consoleDirectory === undefined ? undefined : await Pages.load(env.consoleDirectory);
   const group = () => describeGroup(core);
-  const { store } = core;
+  const { state } = core;
   const exports = new Exports({
-    directory: () => store.directory,
-    whenDurable: (done) => store.whenDurable(done),
+    location: () => state.location,
+    whenDurable: (done) => state.store.whenDurable(done),
     blocks,
     scheduler,
   });

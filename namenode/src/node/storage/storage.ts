@@ -2,34 +2,8 @@ import type { Clock, Timer } from '@rfs/base/env';
 import type { LogIndex } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import type { Store } from '@rfs/base/store';
-import type { Applier, Replicator } from '../../consensus/replicator/index.js';
+import type { Replicator } from '../../consensus/replicator/index.js';
 import type { StateMachine } from '../../namespace/index.js';
-import type { ExchangeableStore } from '../../store/index.js';
-
-/**
- * The most data that may wait in memory for the store's writer. Beyond it the disk is too slow, and applying pauses
- * (backpressure).
- */
-const MAX_BACKLOG_BYTES = 64 << 20;
-
-/** The state machine in the form that the replicator uses. `onBatch` is called after each batch. */
-export function applierOf(machine: StateMachine, store: ExchangeableStore, onBatch: () => void): Applier {
-  return {
-    get appliedIndex(): LogIndex {
-      return machine.appliedIndex as LogIndex;
-    },
-    get congested(): boolean {
-      return store.backlogBytes > MAX_BACKLOG_BYTES;
-    },
-    get isDiskFull(): boolean {
-      return store.isDiskFull;
-    },
-    applyBatch: (entries, results) => {
-      machine.applyBatch(entries, results);
-      onBatch();
-    },
-  };
-}
 
 /** What the store holds durably. */
 export interface Stored {

@@ -228,9 +228,10 @@ export class MemberMachine implements SimMember {
     const transport = new SimSnapshotTransport(world, this, process);
     const journalOnly = new JournalNodeApplier();
     const transfer = this.isJournalNode
-      ? new JournalNodeTransfer(transport, (index) => {
+      ? new JournalNodeTransfer(transport, (index, done) => {
           journalOnly.appliedIndex = index;
           this.journalBegan = index;
+ done();
         })
       : new SnapshotFetcher({ disk, directory: DIRECTORY, engine, transport, clock: process, log: silentLogger });
     const random = this.random.fork(`start ${++this.starts}`);

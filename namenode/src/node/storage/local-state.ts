@@ -1,0 +1,66 @@
+import { join } from 'node:path';
+import { namenodeOptions as options } from '@rfs/base/config';
+import type { LogIndex } from '@rfs/base/ids';
+import type { Applier } from '../../consensus/replicator/index.js';
+import type { StateMachine } from '../../namespace/index.js';
+import { type ExchangeableStore, LMDB_FILE, openLmdbStore, warmUp } from '../../store/index.js';
+import type { NamenodeState, StateDeps } from './state.js';
+import { openStateDirectory } from './state-directory.js';
+import { lmdbEngine } from './state-engine.js';
+import { settled } from './storage.js';
+
+/**
+ * The most data that may wait in memory for the store's writer. Beyond it the disk is too slow, and applying pauses
+ * (backpressure).
+ */
+const MAX_BACKLOG_BYTES = 64 << 20;
+
+/** The state machine in the form that the replicator uses. `onBatch` is called after each batch. */
+function applierOf(machine: StateMachine, store: ExchangeableStore, onBatch: () => void): Applier {
+  return {
+    get appliedIndex(): LogIndex {
+      return machine.appliedIndex as LogIndex;
+    },
+    get congested(): boolean {
+      return store.backlogBytes > MAX_BACKLOG_BYTES;
+    },
+    get isDiskFull(): boolean {
+      return store.isDiskFull;
+    },
+    applyBatch: (entries, results) => {
+      machine.applyBatch(entries, results);
+      onBatch();
+    },
+  };
+}
+
+/** Opens the namespace in LMDB, in the node's own directory. */
+export async function openLocalState(deps: StateDeps): Promise<NamenodeState> {
+  const { config, env, listener } = deps;
+  const storeDirectory = await openStateDirectory(env.disk, deps.directory, env);
+  const bytes = await warmUp(join(storeDirectory, LMDB_FILE));
+  if (bytes > 0) env.log.info('read the store from the disk', { bytes });
+  const store = await deps.lifecycle.open(
+    'store',
+    () =>
+      openLmdbStore(storeDirectory, {
+        clock: env.clock,
+        flushIntervalMs: config.get(options.flushIntervalMs),
+        flushBytes: config.get(options.flushBytes),
+      }),
+    (opened) => settled((done) => opened.close(done)),
+  );
+  const machine = deps.openMachine(store);
+  return {
+    store,
+    machine,
+    get location() {
+      return store.directory;
+    },
+    replication: {
+      applier: applierOf(machine, store, listener.applied),
+      engine: lmdbEngine(store, machine, listener.replaced, env.defer, env.log),
+    },
+    attach: ({ replicator }) => replicator,
+  };
+}

@@ -1,0 +1,41 @@
+import type { Failure } from '@rfs/base/failure';
+import type { ProposalSink, Replicator } from '../../consensus/replicator/index.js';
+import { Prefetcher, type StateMachine } from '../../namespace/index.js';
+import { type ReplicatedLog, storeUnavailable, withRows } from '../../runtime/index.js';
+import type { RemoteStore } from '../../store/index.js';
+
+/**
+ * Proposes a command only when its rows are in the cache. A command that is committed and then cannot get its rows
+ * holds up all entries behind it, and with them all reads. So while the store is away, such commands are refused here.
+ */
+export class PrefetchingLog implements ReplicatedLog {
+  readonly loop: ReplicatedLog['loop'];
+  private readonly replicator: Replicator;
+  private readonly store: RemoteStore;
+  private readonly prefetcher: Prefetcher;
+
+  constructor(replicator: Replicator, machine: StateMachine, store: RemoteStore) {
+    this.loop = replicator.loop;
+    this.replicator = replicator;
+    this.store = store;
+    this.prefetcher = new Prefetcher(machine.tree);
+  }
+
+  get leading(): boolean {
+    return this.replicator.leading;
+  }
+
+  propose(data: Uint8Array, sink: ProposalSink): void {
+    const { replicator, store } = this;
+    const { term } = replicator;
+    const fail = (refusal: Failure): void => sink.refused(refusal);
+    const prefetch = (): void => {
+      const isComplete = this.prefetcher.read(data);
+      const mayStall = store.error !== undefined && (!isComplete || store.isHalfFull);
+      // The facts in a command are those of the leader that made it.
+      if (mayStall || replicator.term !== term) fail(storeUnavailable());
+      else replicator.propose(data, sink);
+    };
+    withRows(prefetch, { fail });
+  }
+}

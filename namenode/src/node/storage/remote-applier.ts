@@ -1,0 +1,224 @@
+import type { Clock, Timer } from '@rfs/base/env';
+import { StartRefused } from '@rfs/base/failure';
+import type { LogIndex } from '@rfs/base/ids';
+import type { Logger } from '@rfs/base/log';
+import { orMiss, RowMiss } from '@rfs/base/store';
+import { decodeMembership, type LogEntry } from '../../consensus/raft/index.js';
+import {
+  type Applier,
+  decodeRoster,
+  type NextTurn,
+  type OpenedJournal,
+  type Replicator,
+} from '../../consensus/replicator/index.js';
+import { COMMAND_ENTRY, Prefetcher, PreparedState, type StateMachine } from '../../namespace/index.js';
+import type { RemoteStore } from '../../store/index.js';
+import type { StateListener } from './state.js';
+
+/** The pause after the store did not answer, and between two checks whether this replica was overtaken. */
+const PAUSE_MS = 500;
+/** The round trips that are spent on the rows of a whole batch before it is applied. */
+const PREFETCH_ROUNDS = 4;
+
+export interface RemoteApplierDeps {
+  readonly store: RemoteStore;
+  readonly machine: StateMachine;
+  readonly listener: StateListener;
+  /** No other member is configured. */
+  readonly isAlone: boolean;
+  readonly clock: Clock;
+  readonly defer: NextTurn;
+  readonly log: Pick<Logger, 'info' | 'warn'>;
+  readonly fatal: (error: Error) => void;
+}
+
+/**
+ * Applies the log to a state machine on a remote store. The store is shared, so its state can be ahead of this member's
+ * log: after a start, and after a jump to the newest checkpoint. The entries that the state has already are skipped.
+ */
+export class RemoteApplier implements Applier {
+  /** The last entry that was applied or skipped. */
+  appliedIndex = 0 as LogIndex;
+  private readonly deps: RemoteApplierDeps;
+  private readonly prefetcher: Prefetcher;
+  private member: { readonly leading: boolean } = { leading: false };
+  private clusterId: () => string = () => '';
+  /** After a batch could not get a row: when it is tried again at the latest, in monotonic ms. */
+  private retryMs = Number.NEGATIVE_INFINITY;
+  /** The last batch had misses, so the next one probably has too. */
+  private isCold = false;
+  private isJumping = false;
+  /** The journal was reset to this index, and the replicator waits until the state has got there. */
+  private reset: { readonly index: LogIndex; readonly done: () => void } | undefined;
+  private timer: Timer | undefined;
+  private isClosed = false;
+  private loggedError = false;
+
+  constructor(deps: RemoteApplierDeps) {
+    this.deps = deps;
+    this.prefetcher = new Prefetcher(deps.machine.tree);
+  }
+
+  get congested(): boolean {
+    return this.isJumping || this.deps.store.isFull || this.deps.clock.monotonicMs() < this.retryMs;
+  }
+
+  /** Throws StartRefused unless the store and the journal belong together. */
+  opened(committed: LogIndex, journal: OpenedJournal): void {
+    const { appliedIndex: index, appliedTerm: term, identity } = this.deps.machine;
+    const clusterId = identity?.clusterId;
+    const newest = journal.memberships.at(-1);
+    const membership = newest && decodeMembership(newest.data);
+    const ours = membership && decodeRoster(membership.context).clusterId;
+    if (ours && clusterId && ours !== clusterId) throw otherCluster(clusterId, ours);
+    if (index < journal.firstIndex - 1) throw tooOld(index, journal.firstIndex);
+    const isSoleVoter = membership ? membership.voters.join() === `${journal.owner}` : this.deps.isAlone;
+    if (isSoleVoter && index > journal.lastIndex) throw otherLog(index);
+    if (index > 0 && index <= committed && journal.term(index as LogIndex) !== term) throw otherLog(index);
+    this.appliedIndex = Math.min(index, committed) as LogIndex;
+  }
+
+  /** @param clusterId that of the log; empty while this member has no group */
+  start(replicator: Replicator, clusterId: () => string, pace: { intervalMs: number; undoRows: number }): void {
+    const { store, machine } = this.deps;
+    this.member = replicator;
+    this.clusterId = clusterId;
+    store.start({
+      ...pace,
+      clusterId: () => machine.identity?.clusterId ?? '',
+      isLeader: () => replicator.leader !== 0 && replicator.leader === replicator.self,
+    });
+    this.watch();
+  }
+
+  close(): void {
+    this.isClosed = true;
+    this.timer?.cancel();
+  }
+
+  applyBatch(entries: readonly LogEntry[], results: unknown[]): void {
+    const { machine } = this.deps;
+    const stored = machine.identity?.clusterId;
+    const ours = this.clusterId();
+    if (ours && stored && ours !== stored) throw otherCluster(stored, ours);
+    const known = machine.appliedIndex - this.appliedIndex;
+    if (known > 0) this.skip(entries.slice(0, known), results);
+    else this.apply(entries, results);
+    this.appliedIndex = (this.appliedIndex + results.length) as LogIndex;
+  }
+
+  /** The journal now begins after `index`. Calls `done` when the state has at least that entry. */
+  skipTo(index: LogIndex, done: () => void): void {
+    this.reset = { index, done };
+    this.catchUp();
+  }
+
+  private skip(entries: readonly LogEntry[], results: unknown[]): void {
+    const { appliedIndex, appliedTerm } = this.deps.machine;
+    const { index, term } = entries.at(-1) as LogEntry;
+    // What a leader proposes cannot be in the store before the leader has applied it.
+    if (this.member.leading || term > appliedTerm || (index === appliedIndex && term !== appliedTerm)) {
+      throw otherLog(appliedIndex);
+    }
+    results.length = entries.length;
+  }
+
+  private apply(entries: readonly LogEntry[], results: unknown[]): void {
+    const { store, machine, listener, clock } = this.deps;
+    const { misses } = store.counters;
+    if (this.isCold) this.prefetch(entries);
+    const miss = orMiss(() => machine.applyBatch(entries, results));
+    this.isCold = store.counters.misses > misses;
+    if (miss instanceof RowMiss) {
+      results.length = 0;
+      this.retryMs = clock.monotonicMs() + PAUSE_MS;
+      return;
+    }
+    store.applied(results.length < entries.length ? entries.slice(0, results.length) : entries);
+    listener.applied();
+  }
+
+  private prefetch(entries: readonly LogEntry[]): void {
+    const reads = entries.filter(({ kind }) => kind === COMMAND_ENTRY).map(({ data }) => () => this.prefetcher.read(data));
+    this.deps.store.prefetch(reads, PREFETCH_ROUNDS);
+  }
+
+  private watch(): void {
+    const { store, clock, log } = this.deps;
+    this.timer = clock.setTimer(PAUSE_MS, () => this.watch());
+    const reason = store.error?.message;
+    if (reason !== undefined && !this.loggedError) log.warn('the remote store is not available', { reason });
+    if (reason === undefined && this.loggedError) log.info('the remote store is available again');
+    this.loggedError = reason !== undefined;
+    this.catchUp();
+  }
+
+  /** Jumps if that is needed. A leader that is overtaken has been deposed, and first has to learn that. */
+  private catchUp(): void {
+    const { store, machine } = this.deps;
+    const { reset } = this;
+    if (this.isJumping) return;
+    if (reset !== undefined && reset.index <= machine.appliedIndex) {
+      this.reset = undefined;
+      this.appliedIndex = reset.index;
+      reset.done();
+    } else if (reset !== undefined || (store.isOvertaken && !this.member.leading)) {
+      this.isJumping = true;
+      this.jump(Math.max(reset?.index ?? 0, machine.appliedIndex));
+    }
+  }
+
+  /** Opens the newest checkpoint in steps, and replaces the state by it. That is InstallSnapshot without a transfer. */
+  private jump(minIndex: number): void {
+    const { store, machine, listener, clock, defer, log, fatal } = this.deps;
+    let other: RemoteStore;
+    let prepared: PreparedState | undefined;
+    const prepare = (): boolean => {
+      if (prepared === undefined) {
+        other = store.reopen();
+        prepared = new PreparedState(other, machine.release);
+      }
+      return prepared.step();
+    };
+    const step = (): void => {
+      if (this.isClosed) return;
+      const isReady = orMiss(prepare);
+      if (isReady instanceof RowMiss) clock.setTimer(PAUSE_MS, () => this.jump(minIndex));
+      else if (!isReady) defer(step);
+      else if (other.checkpoints.applied.index < minIndex) fatal(tooOld(other.checkpoints.applied.index, minIndex + 1));
+      else {
+        // Both in one iteration of the event loop, so that no read sees the rows of one state with the memory of another.
+        store.exchange(other);
+        machine.reload(prepared as PreparedState);
+        log.info('went on from the newest checkpoint of the remote store', { index: machine.appliedIndex });
+        listener.replaced(() => {
+          this.isJumping = false;
+          this.catchUp();
+        });
+      }
+    };
+    step();
+  }
+}
+
+function otherCluster(stored: string, ours: string): StartRefused {
+  return new StartRefused(
+    `the remote store belongs to cluster ${stored}, but this namenode to ${ours}. Check rfs.store`,
+  );
+}
+
+function tooOld(index: number, firstIndex: number): StartRefused {
+  return new StartRefused(
+    `the remote store ends with log entry ${index}, but the journal begins with ${firstIndex}: the changes between ` +
+      'them are in neither. Check rfs.store, or restore a newer backup of the store. A namespace that is still in ' +
+      'the name directory is moved with rfs namenode --migrate-store',
+  );
+}
+
+function otherLog(index: number): StartRefused {
+  return new StartRefused(
+    `the remote store holds log entry ${index}, which is not in the log of this namenode: its name directory is new, ` +
+      'or was restored. Check rfs.store. If no other namenode uses the store any more, go on from its content with ' +
+      'rfs namenode --force-new-cluster',
+  );
+}

@@ -1,0 +1,50 @@
+import { type Config, namenodeOptions as options } from '@rfs/base/config';
+import { RESIDENT_ROWS } from '../../namespace/index.js';
+import { type EngineSettings, RemoteStore, ThreadConnection } from '../../store/index.js';
+import { PrefetchingLog } from './prefetching-log.js';
+import { RemoteApplier } from './remote-applier.js';
+import type { NamenodeState, StateDeps } from './state.js';
+import { settled } from './storage.js';
+
+/** With a checkpoint every 300 ms, they reach back 20 minutes. Under a heavy load they take up to 1 GB. */
+const UNDO_ROWS = 4096;
+/** An idle namenode does not ask the store for its head more often than this. */
+const MIN_INTERVAL_MS = 20;
+
+export function engineSettings(config: Config): EngineSettings {
+  return { url: config.get(options.store), timeoutMs: config.get(options.storeTimeoutMs) };
+}
+
+/** Opens the namespace at the newest checkpoint of the remote store. It blocks while the store is away, up to a limit. */
+export async function openRemoteState(deps: StateDeps): Promise<NamenodeState> {
+  const { config, env, listener, lifecycle } = deps;
+  const { clock, defer, log, fatal } = env;
+  const location = engineSettings(config);
+  const connection = await lifecycle.open(
+    'connection to the store',
+    () => new ThreadConnection(location, log, fatal),
+    (opened) => opened.close(),
+  );
+  const limits = { cacheBytes: config.get(options.storeCacheBytes), bufferBytes: config.get(options.storeBufferBytes) };
+  log.info('opening the remote store');
+  const store = await lifecycle.open(
+    'store',
+    () => new RemoteStore({ connection, clock, defer, fatal, ...limits, resident: RESIDENT_ROWS }),
+    (opened) => settled((done) => opened.close(done)),
+  );
+  const machine = deps.openMachine(store);
+  const applier = new RemoteApplier({ store, machine, listener, isAlone: deps.isAlone, clock, defer, log, fatal });
+  lifecycle.add('applier', () => applier.close());
+  return {
+    store,
+    machine,
+    remote: store,
+    location,
+    replication: { applier, onReset: (index, done) => applier.skipTo(index, done) },
+    attach: ({ replicator, group }) => {
+      const intervalMs = Math.max(MIN_INTERVAL_MS, config.get(options.flushIntervalMs));
+      applier.start(replicator, () => group.roster.clusterId, { intervalMs, undoRows: UNDO_ROWS });
+      return new PrefetchingLog(replicator, machine, store);
+    },
+  };
+}

@@ -1,0 +1,41 @@
+import type { Config } from '@rfs/base/config';
+import type { Lifecycle } from '@rfs/base/lifecycle';
+import type { Store } from '@rfs/base/store';
+import type { StateMachine } from '../../namespace/index.js';
+import type { ReplicatedLog } from '../../runtime/index.js';
+import type { EngineSettings, RemoteStore } from '../../store/index.js';
+import type { NamenodeEnv } from '../env.js';
+import type { RaftMember, RaftMemberDeps } from '../group.js';
+
+/** Is notified of changes of the state. There are none before the replicator starts. */
+export interface StateListener {
+  /** A batch of the log was applied. */
+  readonly applied: () => void;
+  /** The whole state was replaced, which no events report. `done` may be called later. */
+  readonly replaced: (done: () => void) => void;
+}
+
+export interface StateDeps {
+  readonly config: Config;
+  readonly env: NamenodeEnv;
+  /** The node's own directory, which is locked. */
+  readonly directory: string;
+  /** No other member is configured. */
+  readonly isAlone: boolean;
+  readonly openMachine: (store: Store) => StateMachine;
+  readonly listener: StateListener;
+  readonly lifecycle: Lifecycle;
+}
+
+/** The namespace in its store, and all that depends on whether the store is local or remote. */
+export interface NamenodeState {
+  readonly store: Store;
+  readonly machine: StateMachine;
+  /** The same store, if it is a remote one. */
+  readonly remote?: RemoteStore;
+  /** What another thread needs to open the store: the directory of LMDB, or the settings of the engine. */
+  readonly location: string | EngineSettings;
+  readonly replication: Pick<RaftMemberDeps, 'applier' | 'engine' | 'onReset'>;
+  /** Called when the journal is open. Returns the log that takes the proposals. */
+  attach(member: RaftMember): ReplicatedLog;
+}

@@ -1,0 +1,79 @@
+import { crc32c } from '@rfs/base/checksum';
+import { type Head, type LogPosition, parseHead } from './head.js';
+
+/** An entry of the log. */
+export interface AppliedEntry {
+  readonly term: number;
+  readonly data: Uint8Array;
+}
+
+/** Compares the checkpoints that a replica sees in the store with the entries that it has applied. */
+export class Checkpoints {
+  /** The newest checkpoint that is known to be a state that this replica has been in. */
+  base: Head;
+  /** The newest checkpoint that was seen. */
+  newest: Head;
+  applied: LogPosition;
+  /** The base to come. A replica that is always a little behind would never reach `newest`. */
+  private next: Head;
+  /** The checksum at each entry after the base. */
+  private readonly checksums: number[] = [];
+
+  constructor(head: Head) {
+    this.base = head;
+    this.newest = head;
+    this.next = head;
+    this.applied = head;
+  }
+
+  /** The store has a checkpoint that this replica has not reached. */
+  get isBehind(): boolean {
+    return this.newest.index > this.applied.index;
+  }
+
+  /** These entries follow those applied before. Throws if a checkpoint that they reach is of another log. */
+  apply(entries: readonly AppliedEntry[]): void {
+    let { index, term, checksum } = this.applied;
+    for (const entry of entries) {
+      index++;
+      term = entry.term;
+      checksum = crc32c(entry.data, (checksum ^ term) >>> 0);
+      this.checksums.push(checksum);
+    }
+    this.applied = { index, term, checksum };
+    this.advance(this.next);
+  }
+
+  /**
+   * Takes note of the head that a read has returned. Throws if the store must not be used any more.
+   * @param known `newest` when the read began
+   */
+  observe(text: string | undefined, known: Head): Head {
+    const head = text === known.text ? known : parseHead(text);
+    if (head.index <= known.index && head !== known) {
+      throw new Error(
+        `the remote store held log entry ${known.index} and now holds ${head.index}: it has lost commits, or was ` +
+          'restored or replaced. A namenode starts again only if its journal reaches back to that entry',
+      );
+    }
+    if (head.index > this.newest.index) this.newest = head;
+    this.advance(head);
+    return head;
+  }
+
+  private advance(seen: Head): void {
+    for (const head of [seen, this.newest]) {
+      const count = head.index - this.base.index;
+      if (count <= 0 || head.index > this.applied.index) continue;
+      if (this.checksums[count - 1] !== head.checksum) {
+        throw new Error(
+          `the remote store holds log entry ${head.index} of another log, of cluster ${head.clusterId}: ` +
+            'two groups of namenodes use it. Stop one of them, or check rfs.store',
+        );
+      }
+      this.checksums.splice(0, count);
+      this.base = head;
+    }
+    if (this.next.index <= this.base.index) this.next = this.newest;
+  }
+}

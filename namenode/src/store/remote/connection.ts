@@ -1,0 +1,36 @@
+import type { KeyRange } from './overlay.js';
+
+export interface Query {
+  readonly keys: readonly string[];
+  readonly ranges: readonly (KeyRange & { readonly maxRows: number; readonly maxBytes: number })[];
+}
+
+export interface FoundRows {
+  readonly keys: string[];
+  readonly values: string[];
+  readonly hasMore: boolean;
+}
+
+export interface QueryResult {
+  readonly head: string | undefined;
+  readonly values: readonly (string | undefined)[];
+  readonly ranges: readonly FoundRows[];
+}
+
+export interface Commit {
+  readonly expectedHead: string | undefined;
+  readonly head: string;
+  /** Null deletes the row. */
+  readonly writes: ReadonlyMap<string, string | null>;
+}
+
+/**
+ * A `RemoteEngine` as the store uses it, with the same guarantees. All bytes are Latin-1 text, and a read can block.
+ * `done` is called once, and never before the call has returned.
+ */
+export interface Connection {
+  read(query: Query, done: (result: QueryResult | Error) => void): void;
+  /** Blocks this thread for at most `waitMs`. During that time, a read that fails is repeated. */
+  readSync(query: Query, waitMs: number): QueryResult | Error;
+  commit(commit: Commit, done: (isCommitted: boolean | Error) => void): void;
+}

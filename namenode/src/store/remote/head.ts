@@ -1,0 +1,56 @@
+import { NewerRelease, StartRefused } from '@rfs/base/failure';
+
+const VERSION = 1;
+
+/** The last log entry of a state. */
+export interface LogPosition {
+  readonly index: number;
+  readonly term: number;
+  /** CRC32C over the terms and data of the entries up to here. It tells two logs with the same indexes apart. */
+  readonly checksum: number;
+}
+
+/** The head row says which checkpoint the store holds. */
+export interface Head extends LogPosition {
+  readonly clusterId: string;
+  /** The number of undo rows that were written so far, and so the number of the next one. */
+  readonly undoEnd: number;
+  /** The row as it is stored; undefined for an empty store. */
+  readonly text: string | undefined;
+}
+
+export const EMPTY_HEAD: Head = { clusterId: '', index: 0, term: 0, checksum: 0, undoEnd: 0, text: undefined };
+
+/** While rows are copied into a store, its head begins with this. */
+export const MIGRATING_HEAD = 'migrating';
+
+export function headOf({ clusterId, index, term, checksum, undoEnd }: Omit<Head, 'text'>): Head & { text: string } {
+  const fields = { clusterId, index, term, checksum, undoEnd };
+  return { ...fields, text: JSON.stringify({ version: VERSION, ...fields }) };
+}
+
+/** Throws StartRefused or NewerRelease for a head that this program must not use. */
+export function parseHead(text: string | undefined): Head {
+  if (text === undefined) return EMPTY_HEAD;
+  if (text.startsWith(MIGRATING_HEAD)) {
+    throw new StartRefused('a migration into the remote store has not ended. Run --migrate-store again');
+  }
+  const { version, clusterId, index, term, checksum, undoEnd } = fieldsOf(text);
+  if (Number(version) > VERSION) throw new NewerRelease(`The remote store has version ${version}`, VERSION);
+  if (typeof clusterId === 'string' && isCount(index) && isCount(term) && isCount(checksum) && isCount(undoEnd)) {
+    return { clusterId, index, term, checksum, undoEnd, text };
+  }
+  throw new StartRefused('the head row of the remote store was not written by rfs. Check rfs.store');
+}
+
+function fieldsOf(text: string): Record<string, unknown> {
+  try {
+    return Object(JSON.parse(text));
+  } catch {
+    return {};
+  }
+}
+
+function isCount(value: unknown): value is number {
+  return Number.isSafeInteger(value) && (value as number) >= 0;
+}

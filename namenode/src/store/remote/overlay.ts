@@ -1,0 +1,44 @@
+import type { SortedMap } from '../sorted-map.js';
+
+/** Returns false to end the visit. */
+export type Visit = (key: string, value: string) => boolean;
+
+/** Rows that hide those with the same key in a layer below. A null value hides the row without replacing it. */
+export type Overlay = SortedMap<{ readonly value: string | null }>;
+
+/** From `from` (included) to `to` (excluded); with `reverse` from the last key down. */
+export interface KeyRange {
+  readonly from: string;
+  readonly to: string;
+  readonly reverse: boolean;
+}
+
+/** What V8 needs for a row besides its key and value: the heads of two strings, and the places that refer to them. */
+const ROW_OVERHEAD_BYTES = 64;
+
+/** An estimate of the memory of a row. */
+export function rowBytes(key: string, value: string | null): number {
+  return ROW_OVERHEAD_BYTES + key.length + (value?.length ?? 0);
+}
+
+/** Visits the rows of a range, as `overlay` changes those that `below` visits in the same range. */
+export function visitThrough(overlay: Overlay, range: KeyRange, below: (visit: Visit) => void, visit: Visit): void {
+  const { from, to, reverse } = range;
+  let next = reverse ? overlay.before(to, false) : overlay.after(from, true);
+  let goesOn = true;
+  /** Visits the rows of the overlay that come before `end`, and with `inclusive` also that one. */
+  const visitUpTo = (end: string, inclusive: boolean): void => {
+    while (goesOn && next !== undefined && (next === end ? inclusive : next < end !== reverse)) {
+      const { value } = overlay.get(next) as { value: string | null };
+      goesOn = value === null || visit(next, value);
+      next = reverse ? overlay.before(next, false) : overlay.after(next, false);
+    }
+  };
+  below((key, value) => {
+    visitUpTo(key, false);
+    if (next === key) visitUpTo(key, true);
+    else goesOn &&= visit(key, value);
+    return goesOn;
+  });
+  visitUpTo(reverse ? from : to, reverse);
+}

@@ -1,0 +1,121 @@
+import { lowerBound, SortedMap } from '../sorted-map.js';
+import { type KeyRange, rowBytes } from './overlay.js';
+import { END_OF_ROWS } from './undo-log.js';
+
+/** All rows from `from` (included) to `to` (excluded). So a page also knows which keys have no row. */
+export interface Page {
+  readonly from: string;
+  to: string;
+  readonly keys: string[];
+  readonly values: string[];
+  /** How many rows the fetch asked for that brought this page. */
+  readonly fetchedRows: number;
+  /** It has rows of a resident range, and is never evicted. */
+  readonly isPinned: boolean;
+  isReferenced: boolean;
+  bytes: number;
+}
+
+const FIRST_KEY = '\0';
+const PAGE_ROWS = 64;
+const PAGE_OVERHEAD_BYTES = 256;
+
+/** The parts of a remote store that are in memory: pages that do not overlap, evicted by the CLOCK algorithm. */
+export class PageCache {
+  /** The memory of the pages that may be evicted. */
+  bytes = 0;
+  private readonly pages = new SortedMap<Page>();
+  private readonly maxBytes: number;
+  private readonly resident: readonly KeyRange[];
+  private hand = '';
+
+  constructor(maxBytes: number, resident: readonly KeyRange[]) {
+    this.maxBytes = maxBytes;
+    this.resident = resident;
+  }
+
+  /** The page of `key`, or with `reverse` that of the keys just below it. */
+  find(key: string, reverse: boolean): Page | undefined {
+    const page = this.pageBefore(key, !reverse);
+    return page !== undefined && (reverse ? key <= page.to : key < page.to) ? page : undefined;
+  }
+
+  /** The unknown keys around a key for which `find` has no page. */
+  gapAt(key: string, reverse: boolean): { readonly from: string; readonly to: string } {
+    return { from: this.pageBefore(key, !reverse)?.to ?? FIRST_KEY, to: this.pages.after(key, true) ?? END_OF_ROWS };
+  }
+
+  /** Adds all rows of a range, except where there are pages already. They stay at least until the next `evict`. */
+  fill({ from, to, keys, values, fetchedRows }: Pick<Page, 'from' | 'to' | 'keys' | 'values' | 'fetchedRows'>): void {
+    for (let at = from; at < to; at = (this.find(at, false) as Page).to) {
+      if (this.find(at, false) !== undefined) continue;
+      const first = lowerBound(keys, at);
+      const end = [to, this.gapAt(at, false).to, keys[first + PAGE_ROWS] ?? to].sort()[0] as string;
+      const last = lowerBound(keys, end);
+      this.add(at, end, keys.slice(first, last), values.slice(first, last), fetchedRows);
+    }
+  }
+
+  /** The store has a new value for a key, or with null none. */
+  update(key: string, value: string | null): void {
+    const page = this.find(key, false);
+    if (page === undefined) return;
+    const { keys, values } = page;
+    const at = lowerBound(keys, key);
+    const exists = keys[at] === key;
+    const change = (value === null ? 0 : rowBytes(key, value)) - (exists ? rowBytes(key, values[at] as string) : 0);
+    page.bytes += change;
+    if (!page.isPinned) this.bytes += change;
+    if (value === null) {
+      if (!exists) return;
+      keys.splice(at, 1);
+      values.splice(at, 1);
+      if (keys.length === 0) this.mergeEmpty(page);
+    } else if (exists) values[at] = value;
+    else {
+      keys.splice(at, 0, key);
+      values.splice(at, 0, value);
+      if (keys.length >= 2 * PAGE_ROWS) this.split(page);
+    }
+  }
+
+  /** Evicts pages until the cache is within its limit. A page that was used since the last round stays for one more. */
+  evict(): void {
+    while (this.bytes > this.maxBytes) {
+      this.hand = this.pages.after(this.hand, false) ?? '';
+      const page = this.pages.get(this.hand);
+      if (page === undefined || page.isPinned) continue;
+      if (page.isReferenced) page.isReferenced = false;
+      else this.remove(page);
+    }
+  }
+
+  private pageBefore(key: string, inclusive: boolean): Page | undefined {
+    return this.pages.get(this.pages.before(key, inclusive) ?? '');
+  }
+
+  private split(page: Page): void {
+    this.remove(page);
+    this.fill(page);
+  }
+
+  /** Without this, a resident table whose keys keep growing would leave ever more empty pages behind. */
+  private mergeEmpty(page: Page): void {
+    const previous = this.find(page.from, true);
+    if (previous?.isPinned !== page.isPinned) return;
+    this.remove(page);
+    previous.to = page.to;
+  }
+
+  private add(from: string, to: string, keys: string[], values: string[], fetchedRows: number): void {
+    const bytes = keys.reduce((sum, key, at) => sum + rowBytes(key, values[at] as string), PAGE_OVERHEAD_BYTES);
+    const isPinned = this.resident.some((range) => range.from < to && from < range.to);
+    this.pages.set(from, { from, to, keys, values, fetchedRows, isPinned, isReferenced: true, bytes });
+    if (!isPinned) this.bytes += bytes;
+  }
+
+  private remove(page: Page): void {
+    this.pages.delete(page.from);
+    if (!page.isPinned) this.bytes -= page.bytes;
+  }
+}

@@ -1,0 +1,301 @@
+import { AssertionFailure, assert } from '@rfs/base/assert';
+import type { Timer } from '@rfs/base/env';
+import { orMiss, RowMiss, type Store, type StoreReader, type StoreSnapshot, type StoreWriter } from '@rfs/base/store';
+import { bytesOf, SortedMap, textOf } from '../sorted-map.js';
+import type { AppliedEntry, Checkpoints } from './checkpoints.js';
+import { Generations } from './generations.js';
+import type { RemoteStoreOptions } from './options.js';
+import { type KeyRange, type Overlay, rowBytes, type Visit, visitThrough } from './overlay.js';
+import { PageReader } from './page-reader.js';
+import { RemoteStoreCounters, type RemoteStoreStatus } from './status.js';
+import { END_OF_ROWS } from './undo-log.js';
+import { type CheckpointOptions, writeCheckpoint } from './write-checkpoint.js';
+
+/** A generation is sealed after the batch that makes it so large. Dropping one takes about 10 ms. */
+const GENERATION_BYTES = 1 << 20;
+/** A replica with a full buffer writes a checkpoint itself when nobody else has for this long. */
+const TAKE_OVER_MS = 5000;
+
+/** How a running replica keeps up with the store. */
+export interface Checkpointing extends CheckpointOptions {
+  /** How often it writes a checkpoint, or else reads the head. */
+  readonly intervalMs: number;
+  /** True for the replica that normally writes the checkpoints. */
+  readonly isLeader: () => boolean;
+}
+
+/** The values that rows had when a snapshot was made, for the rows that were written since. */
+interface BeforeImages {
+  readonly rows: Overlay;
+  bytes: number;
+}
+
+/**
+ * The store of one replica whose rows are in a remote store that all replicas share. A read looks into the write buffer,
+ * then into the page cache, and then it misses (see `MissPolicy`). Rows leave the buffer when the head shows that a
+ * checkpoint has them, whoever wrote it.
+ */
+export class RemoteStore implements Store {
+  private readonly options: RemoteStoreOptions;
+  readonly counters: RemoteStoreCounters;
+  private reader: PageReader;
+  private buffer = new Generations();
+  private readonly snapshots = new Set<BeforeImages>();
+  private readonly writer: StoreWriter;
+  private isWriting = false;
+  private checkpointing: Checkpointing | undefined;
+  private timer: Timer | undefined;
+  /** A checkpoint or a read of the head is running. */
+  private isBusy = false;
+  private checkpointError: Error | undefined;
+  /** When a generation last left the buffer, in monotonic ms. */
+  private droppedMs = 0;
+  private waiting: { readonly index: number; readonly done: (error: Error | null) => void }[] = [];
+
+  /** Opens the newest checkpoint. It reads, so it may throw a RowMiss; also StartRefused or NewerRelease for its head. */
+  constructor(options: RemoteStoreOptions, counters = new RemoteStoreCounters()) {
+    this.options = options;
+    this.counters = counters;
+    this.reader = new PageReader(options, counters);
+    this.writer = {
+      get: (key) => this.get(key),
+      range: (from, to, visit, reverse) => this.range(from, to, visit, reverse),
+      put: (key, value) => this.set(textOf(key), textOf(value)),
+      delete: (key) => this.set(textOf(key), null),
+    };
+  }
+
+  get backlogBytes(): number {
+    return this.buffer.bytes;
+  }
+
+  /** The buffer has reached its limit, so no more entries should be applied. */
+  get isFull(): boolean {
+    return this.buffer.bytes >= this.options.bufferBytes;
+  }
+
+  get isHalfFull(): boolean {
+    return 2 * this.buffer.bytes >= this.options.bufferBytes;
+  }
+
+  /** Why the store cannot be read or written now. */
+  get error(): Error | undefined {
+    return this.reader.error ?? this.checkpointError;
+  }
+
+  get checkpoints(): Pick<Checkpoints, 'newest' | 'applied'> {
+    return this.reader.checkpoints;
+  }
+
+  /** This replica is so far behind the store that it can only go on from the newest checkpoint (`reopen`). */
+  get isOvertaken(): boolean {
+    const { checkpoints, isUndoLost } = this.reader;
+    return checkpoints.isBehind && (isUndoLost || (this.isFull && !this.canDrop));
+  }
+
+  status(): RemoteStoreStatus {
+    const { newest, applied } = this.checkpoints;
+    return {
+      ...this.counters,
+      checkpointIndex: newest.index,
+      appliedIndex: applied.index,
+      bufferBytes: this.buffer.bytes,
+      maxBufferBytes: this.options.bufferBytes,
+      cacheBytes: this.reader.cache.bytes,
+      maxCacheBytes: this.options.cacheBytes,
+      error: this.error?.message,
+    };
+  }
+
+  /** Until this is called, the store only reads the checkpoint that it was opened at. */
+  start(checkpointing: Checkpointing): void {
+    this.checkpointing = checkpointing;
+    const tick = (): void => {
+      this.timer = this.options.clock.setTimer(checkpointing.intervalMs, tick);
+      this.synchronize();
+    };
+    tick();
+  }
+
+  get(key: Uint8Array): Uint8Array | undefined {
+    const value = this.getText(textOf(key));
+    return value === null ? undefined : bytesOf(value);
+  }
+
+  range(from: Uint8Array, to: Uint8Array, visit: Parameters<StoreReader['range']>[2], reverse = false): void {
+    this.rangeOfText({ from: textOf(from), to: textOf(to), reverse }, (key, value) => visit(bytesOf(key), bytesOf(value)));
+  }
+
+  /** Each transaction must be followed at once by `applied`. */
+  write<T>(body: (writer: StoreWriter) => T): T {
+    assert(!this.isWriting, 'a write transaction inside another');
+    this.isWriting = true;
+    try {
+      const result = body(this.writer);
+      this.buffer.commit();
+      return result;
+    } catch (error) {
+      this.buffer.rollBack();
+      throw error;
+    } finally {
+      this.isWriting = false;
+    }
+  }
+
+  /** The last transaction has applied these entries. */
+  applied(entries: readonly AppliedEntry[]): void {
+    this.reader.apply(entries);
+    if (this.buffer.activeBytes < GENERATION_BYTES) return;
+    this.buffer.seal(this.checkpoints.applied);
+    this.options.defer(() => this.synchronize());
+  }
+
+  /**
+   * Brings the rows that `reads` need into the cache, with one round trip for each step of the longest of them, up to
+   * `rounds`. Without it, each miss would have its own.
+   */
+  prefetch(reads: readonly (() => void)[], rounds: number): void {
+    let left = reads;
+    for (let round = 0; round < rounds; round++) {
+      left = left.filter((read) => orMiss(read, 'THROW') instanceof RowMiss);
+      if (left.length === 0 || !this.reader.fetchMissedSync()) return;
+    }
+  }
+
+  /** Its reads throw a RowMiss for good once its before-images are too many, or one of them could not be read. */
+  snapshot(): StoreSnapshot {
+    assert(!this.isWriting, 'a snapshot inside a write transaction');
+    const images: BeforeImages = { rows: new SortedMap(), bytes: 0 };
+    this.snapshots.add(images);
+    const rows = (): Overlay => {
+      if (!this.snapshots.has(images)) throw new RowMiss();
+      return images.rows;
+    };
+    return {
+      get: (key) => {
+        const image = rows().get(textOf(key));
+        if (image === undefined) return this.get(key);
+        return image.value === null ? undefined : bytesOf(image.value);
+      },
+      range: (from, to, visit, reverse = false) => {
+        const range = { from: textOf(from), to: textOf(to), reverse };
+        const below = (inner: Visit): void => this.rangeOfText(range, inner);
+        visitThrough(rows(), range, below, (key, value) => visit(bytesOf(key), bytesOf(value)));
+      },
+      close: () => void this.snapshots.delete(images),
+    };
+  }
+
+  /** Calls `done` when a checkpoint has all that is applied now, or with the error while the store fails. */
+  whenDurable(done: (error: Error | null) => void): void {
+    this.waiting.push({ index: this.checkpoints.applied.index, done });
+    this.synchronize();
+  }
+
+  /** The leader tries a last checkpoint. Nothing is lost without it, because the journal has the entries. */
+  close(done: (error: Error | null) => void): void {
+    const stop = (): void => {
+      this.timer?.cancel();
+      this.checkpointing = undefined;
+      done(null);
+    };
+    if (this.checkpointing?.isLeader() === true && this.error === undefined) this.whenDurable(stop);
+    else stop();
+  }
+
+  /** Another store at the newest checkpoint, for `exchange`. It throws like the constructor. */
+  reopen(): RemoteStore {
+    return new RemoteStore(this.options, this.counters);
+  }
+
+  /** From now on, all reads and writes use the content of `other`, which must not be used afterwards. */
+  exchange(other: RemoteStore): void {
+    assert(!this.isWriting, 'an exchange inside a write transaction');
+    this.reader = other.reader;
+    this.buffer = other.buffer;
+    this.snapshots.clear();
+  }
+
+  private getText(key: string): string | null {
+    const buffered = this.buffer.rows.get(key);
+    return buffered === undefined ? (this.reader.get(key) ?? null) : buffered.value;
+  }
+
+  private rangeOfText(range: KeyRange, visit: Visit): void {
+    visitThrough(this.buffer.rows, range, (below) => this.reader.range(range, below), visit);
+  }
+
+  private set(key: string, value: string | null): void {
+    assert(this.isWriting, 'a write outside a transaction');
+    if (key.length === 0 || key.length > 511 || key >= END_OF_ROWS) throw new AssertionFailure('an invalid key');
+    if (this.snapshots.size > 0) this.keepBeforeImage(key);
+    this.buffer.set(key, value);
+  }
+
+  private keepBeforeImage(key: string): void {
+    for (const images of this.snapshots) {
+      if (images.rows.get(key) !== undefined) continue;
+      const value = orMiss(() => this.getText(key));
+      if (value instanceof RowMiss || images.bytes > this.options.bufferBytes) this.snapshots.delete(images);
+      else {
+        images.rows.set(key, { value });
+        images.bytes += rowBytes(key, value);
+      }
+    }
+  }
+
+  /** The oldest generation is in a checkpoint. */
+  private get canDrop(): boolean {
+    const oldest = this.buffer.sealed[0];
+    return oldest !== undefined && oldest.end.index <= this.reader.checkpoints.base.index;
+  }
+
+  /** Writes a checkpoint, or else reads the head. */
+  private synchronize(): void {
+    const { checkpointing, reader, buffer, counters } = this;
+    const { clock, connection } = this.options;
+    if (checkpointing === undefined) return;
+    const { base, applied, isBehind } = reader.checkpoints;
+    buffer.seal(applied);
+    if (this.isBusy) return;
+    this.isBusy = true;
+    const startMs = clock.monotonicMs();
+    const generations = buffer.sealed.filter(({ end }) => end.index > base.index);
+    const writes = checkpointing.isLeader() || (this.isFull && startMs - this.droppedMs >= TAKE_OVER_MS);
+    if (!writes || isBehind || generations.length === 0) {
+      this.checkpointError = undefined;
+      reader.poll(() => this.dropGenerations());
+      return;
+    }
+    writeCheckpoint(connection, reader, generations, checkpointing, (error) => {
+      counters.checkpoints++;
+      counters.checkpointMs += clock.monotonicMs() - startMs;
+      if (error !== undefined) counters.errors++;
+      this.checkpointError = error;
+      if (reader.error === undefined) this.dropGenerations();
+      else reader.poll(() => this.dropGenerations());
+    });
+  }
+
+  /** Moves the generations that are in a checkpoint into the cache, one in each event loop iteration. */
+  private dropGenerations(): void {
+    const { reader, buffer, error } = this;
+    if (this.canDrop) {
+      buffer.dropOldest((key, value) => reader.cache.update(key, value));
+      reader.cache.evict();
+      this.droppedMs = this.options.clock.monotonicMs();
+      this.options.defer(() => this.dropGenerations());
+      return;
+    }
+    this.isBusy = false;
+    const { waiting } = this;
+    const { base } = reader.checkpoints;
+    this.waiting = waiting.filter(({ index }) => index > base.index && error === undefined);
+    for (const { index, done } of waiting) {
+      if (index <= base.index) done(null);
+      else if (error !== undefined) done(error);
+    }
+    const isUrgent = this.waiting.length > 0 || buffer.bytes >= GENERATION_BYTES;
+    if (isUrgent && error === undefined && this.checkpointing?.isLeader() && !reader.checkpoints.isBehind) this.synchronize();
+  }
+}

@@ -1,0 +1,70 @@
+import { ByteReader, ByteWriter } from '@rfs/base/bytes';
+import { bytesOf, SortedMap, textOf } from '../sorted-map.js';
+import type { FoundRows, Query } from './connection.js';
+import { type Overlay, rowBytes } from './overlay.js';
+
+/** The keys of the namespace are below this one, and those of the undo rows begin with it. */
+export const END_OF_ROWS = '\xff';
+/** An undo row ends with the before-image that makes it so long. */
+const UNDO_ROW_BYTES = 256 << 10;
+const ROWS_PER_READ = 32;
+
+export function undoKey(number: number): string {
+  return END_OF_ROWS + number.toString(16).padStart(14, '0');
+}
+
+/** Packs the values that rows had before a checkpoint into undo rows. Undefined: there was no such row. */
+export function encodeUndoRows(keys: readonly string[], values: readonly (string | undefined)[]): string[] {
+  const rows: string[] = [];
+  const writer = new ByteWriter(4096);
+  keys.forEach((key, at) => {
+    const value = values[at];
+    writer.varint32(key.length);
+    writer.bytes(bytesOf(key));
+    writer.varint32(value === undefined ? 0 : value.length + 1);
+    if (value !== undefined) writer.bytes(bytesOf(value));
+    if (writer.offset < UNDO_ROW_BYTES && at < keys.length - 1) return;
+    rows.push(textOf(writer.written()));
+    writer.reset();
+  });
+  return rows;
+}
+
+/** What later checkpoints have overwritten of one checkpoint, as far as their undo rows have been read. */
+export class UndoLog {
+  readonly beforeImages: Overlay = new SortedMap();
+  bytes = 0;
+  /** The number of the next undo row to read. */
+  end: number;
+
+  constructor(start: number) {
+    this.end = start;
+  }
+
+  get nextRange(): Query['ranges'][number] {
+    const maxBytes = ROWS_PER_READ * UNDO_ROW_BYTES;
+    return { from: undoKey(this.end), to: `${END_OF_ROWS}\xff`, reverse: false, maxRows: ROWS_PER_READ, maxBytes };
+  }
+
+  /** Adds undo rows, of which some may be known already. Returns false if the store no longer has the next one. */
+  add({ keys, values }: FoundRows): boolean {
+    for (const [at, key] of keys.entries()) {
+      if (key > undoKey(this.end)) return false;
+      if (key === undoKey(this.end)) this.addRow(values[at] as string);
+    }
+    return true;
+  }
+
+  private addRow(row: string): void {
+    const reader = new ByteReader(bytesOf(row));
+    while (reader.remaining > 0) {
+      const key = textOf(reader.bytes(reader.varint32()));
+      const length = reader.varint32();
+      const value = length === 0 ? null : textOf(reader.bytes(length - 1));
+      if (this.beforeImages.get(key) !== undefined) continue;
+      this.beforeImages.set(key, { value });
+      this.bytes += rowBytes(key, value);
+    }
+    this.end++;
+  }
+}

@@ -1,0 +1,54 @@
+import type { Connection } from './connection.js';
+import type { Generation } from './generations.js';
+import { headOf } from './head.js';
+import type { PageReader } from './page-reader.js';
+import { encodeUndoRows, undoKey } from './undo-log.js';
+
+/** A checkpoint ends with the generation that makes it so large. */
+const CHECKPOINT_BYTES = 4 << 20;
+
+export interface CheckpointOptions {
+  /** The id of the cluster whose log is applied. */
+  readonly clusterId: () => string;
+  /** How many undo rows the store keeps. Each checkpoint has at least one. */
+  readonly undoRows: number;
+}
+
+/**
+ * Writes the first of the generations after the base in one commit, with their undo rows and the new head. Any replica
+ * may do that at any time: it has applied only committed entries, and the commit needs the base to be the head still.
+ * After a conflict or an error nothing has to be decided, because the next read of the head shows what has happened.
+ */
+export function writeCheckpoint(
+  connection: Connection,
+  reader: PageReader,
+  generations: readonly Generation[],
+  options: CheckpointOptions,
+  done: (error: Error | undefined) => void,
+): void {
+  const { base, newest } = reader.checkpoints;
+  const writes = new Map<string, string | null>();
+  let { end } = generations[0] as Generation;
+  let bytes = 0;
+  for (const generation of generations) {
+    for (const [key, value] of generation.rows) writes.set(key, value);
+    end = generation.end;
+    bytes += generation.bytes;
+    if (bytes >= CHECKPOINT_BYTES) break;
+  }
+  const keys = [...writes.keys()];
+  connection.read({ keys, ranges: [] }, (before) => {
+    if (before instanceof Error) return done(before);
+    if (reader.observe(before.head, newest)?.index !== base.index) return done(undefined);
+    let { undoEnd } = base;
+    for (const row of encodeUndoRows(keys, before.values)) {
+      if (undoEnd >= options.undoRows) writes.set(undoKey(undoEnd - options.undoRows), null);
+      writes.set(undoKey(undoEnd++), row);
+    }
+    const head = headOf({ ...end, clusterId: options.clusterId(), undoEnd }).text;
+    connection.commit({ expectedHead: base.text, head, writes }, (isCommitted) => {
+      if (isCommitted === true) reader.observe(head, base);
+      done(isCommitted instanceof Error ? isCommitted : undefined);
+    });
+  });
+}
