@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
-import type { Store, StoreReader, StoreWriter } from '@rfs/base/store';
+import type { LocalStore, Store, StoreReader, StoreWriter } from '@rfs/base/store';
 import fc from 'fast-check';
 
 /** What the suite needs from an engine: how to open a new store, and how to open the same store again. */
-export interface Engine {
-  /** Creates an empty store in a separate place. `reopen` opens the same place again, or the directory of a hot copy. */
-  fresh(): { store: Store; copyDirectory: string; reopen(store: Store, directory?: string): Promise<Store> };
+export interface Engine<S extends Store = Store> {
+  /** Creates an empty store in a separate place. `reopen` opens the same place again. */
+  fresh(): { store: S; reopen(store: S): Promise<S> };
   cleanUp(): void;
 }
 
@@ -106,7 +106,7 @@ export function storeSuite(name: string, engine: Engine): void {
         Buffer.of(1),
         Buffer.of(127),
         Buffer.of(128),
-        Buffer.alloc(511, 255),
+        Buffer.alloc(511, 254),
       ];
       store.write((writer) => {
         for (const key of keys.toReversed()) writer.put(key, Buffer.alloc(key.length === 1 ? 0 : 100_000, 7));
@@ -186,29 +186,6 @@ export function storeSuite(name: string, engine: Engine): void {
       await close(again);
     });
 
-    test('a hot copy is consistent, opens as a store and refuses to overwrite', async () => {
-      const { store, copyDirectory, reopen } = engine.fresh();
-      store.write((writer) => {
-        for (let i = 0; i < 5000; i++) writer.put(bytes(`k${i}`), bytes('1'));
-      });
-      const before = rowsOf(store);
-      const copied = new Promise<void>((done, fail) => {
-        store.hotCopy(copyDirectory, (error) => (error ? fail(error) : done()));
-      });
-      await copied;
-      store.write((writer) => writer.put(bytes('later'), bytes('1')));
-      await assert.rejects(
-        new Promise<void>((done, fail) => store.hotCopy(copyDirectory, (error) => (error ? fail(error) : done()))),
-      );
-      const copy = await reopen(store, copyDirectory);
-      assert.deepEqual(rowsOf(copy), before);
-      copy.write((writer) => writer.put(bytes('own'), bytes('1')));
-      assert.equal(textOf(copy.get(bytes('own'))), '1');
-      assert.equal(store.get(bytes('own')), undefined);
-      await close(copy);
-      await close(store);
-    });
-
     test('behaves like a sorted array', async () => {
       const short = fc.uint8Array({ minLength: 1, maxLength: 3, max: 3 }).map((raw) => Buffer.from(raw));
       // Keys like those of the namespace: a table, a number of eight bytes, and a name.
@@ -263,6 +240,40 @@ export function storeSuite(name: string, engine: Engine): void {
       );
     });
   });
+}
+
+/** What the suite needs from an engine whose rows are on this machine. `reopen` also opens the directory of a hot copy. */
+export interface LocalEngine extends Engine<LocalStore> {
+  fresh(): { store: LocalStore; copyDirectory: string; reopen(store: Store, directory?: string): Promise<LocalStore> };
+}
+
+/** The same, and hot copies. */
+export function localStoreSuite(name: string, engine: LocalEngine): void {
+  describe(`hot copies: ${name}`, () => {
+    test('a hot copy is consistent, opens as a store and refuses to overwrite', async () => {
+      const { store, copyDirectory, reopen } = engine.fresh();
+      store.write((writer) => {
+        for (let i = 0; i < 5000; i++) writer.put(bytes(`k${i}`), bytes('1'));
+      });
+      const before = rowsOf(store);
+      const copied = new Promise<void>((done, fail) => {
+        store.hotCopy(copyDirectory, (error) => (error ? fail(error) : done()));
+      });
+      await copied;
+      store.write((writer) => writer.put(bytes('later'), bytes('1')));
+      await assert.rejects(
+        new Promise<void>((done, fail) => store.hotCopy(copyDirectory, (error) => (error ? fail(error) : done()))),
+      );
+      const copy = await reopen(store, copyDirectory);
+      assert.deepEqual(rowsOf(copy), before);
+      copy.write((writer) => writer.put(bytes('own'), bytes('1')));
+      assert.equal(textOf(copy.get(bytes('own'))), '1');
+      assert.equal(store.get(bytes('own')), undefined);
+      await close(copy);
+      await close(store);
+    });
+  });
+  storeSuite(name, engine);
 }
 
 /** The range of all keys with one number in a table. */

@@ -13,9 +13,12 @@ export type { RangeRequest, RangeResult, ReadRequest, ReadResult, RemoteEngine, 
 export { MemoryEngine } from './remote/memory-engine.js';
 export { readRowsFile, writeRowsFile } from './rows-file.js';
 export { warmUp } from './warm-up.js';
-export type { Commit, Connection, FoundRows, Query, QueryResult } from './remote/connection.js';
-export type { EngineSettings } from './remote/engines/open-engine.js';
+export type { Commit, Connection, Query, QueryResult } from './remote/connection.js';
+export { type EngineSettings, openEngine } from './remote/engines/open-engine.js';
 export { openRemoteView } from './remote/open-view.js';
 export { RemoteStore } from './remote/remote-store.js';
 export type { RemoteStoreStatus } from './remote/status.js';
 export { ThreadConnection } from './remote/thread-connection.js';
+export { MemoryConnection } from './remote/memory-connection.js';
+export { type Head, parseHead } from './remote/head.js';
+export type { RemoteStoreOptions } from './remote/options.js';

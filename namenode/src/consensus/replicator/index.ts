@@ -1,5 +1,5 @@
 export { JournalNodeApplier } from './journal-node-applier.js';
-export { type ForcedCluster, forceNewCluster } from './members/force-new-cluster.js';
+export { type ForcedCluster, forceNewCluster, type StoredCheckpoint } from './members/force-new-cluster.js';
 export { type Group, isSameNode, type Member, peerAddress } from './members/group.js';
 export { GroupView } from './members/group-view.js';
 export { type ClusterIdentity, makeIdentity } from './members/identity.js';

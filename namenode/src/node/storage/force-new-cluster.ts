@@ -1,8 +1,12 @@
+import type { LogIndex, Term } from '@rfs/base/ids';
+import { openEngine, parseHead } from '../../store/index.js';
+import { nodeConfigOf } from '../node-config.js';
+import { engineSettings } from './remote-state.js';
 import { join } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { StartRefused } from '@rfs/base/failure';
 import { Lifecycle } from '@rfs/base/lifecycle';
-import { type ForcedCluster, forceNewCluster } from '../../consensus/replicator/index.js';
+import { type ForcedCluster, forceNewCluster, type StoredCheckpoint } from '../../consensus/replicator/index.js';
 import type { NamenodeEnv } from '../env.js';
 import { lockNameDirectory } from './directory.js';
 import { openStateDirectory } from './state-directory.js';
@@ -21,13 +25,23 @@ export async function forceNewClusterOffline(config: Config, env: NamenodeEnv): 
     const directory = await lockNameDirectory(config, env, lifecycle);
     // First finish the installation of another member's state if a crash interrupted it: the journal may start after
     // that state.
-    await openStateDirectory(disk, directory, env);
+    const isLocal = config.get(options.store) === '';
+    if (isLocal) await openStateDirectory(disk, directory, env);
+    const checkpoint = isLocal ? undefined : await newestCheckpoint(config, env);
     return await new Promise((resolve, reject) => {
-      forceNewCluster({ disk, directory: join(directory, 'journal'), clock, random: random.fork('sole') }, (result) =>
-        result instanceof Error ? reject(result) : resolve(result),
-      );
+      const journal = { disk, directory: join(directory, 'journal'), clock, random: random.fork('sole') };
+      forceNewCluster(journal, (result) => (result instanceof Error ? reject(result) : resolve(result)), checkpoint);
     });
   } finally {
     await lifecycle.close();
   }
+}
+
+/** Undefined for an empty store. */
+async function newestCheckpoint(config: Config, env: NamenodeEnv): Promise<StoredCheckpoint | undefined> {
+  const engine = await openEngine(engineSettings(config), env.log);
+  const { head } = await engine.read({ keys: [], ranges: [] }).finally(() => engine.close());
+  if (head === undefined) return undefined;
+  const { clusterId, index, term } = parseHead(Buffer.from(head).toString('latin1'));
+  return { clusterId, index: index as LogIndex, term: term as Term, node: nodeConfigOf(config).node };
 }

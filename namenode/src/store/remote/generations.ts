@@ -69,6 +69,19 @@ export class Generations {
     this.committedBytes = 0;
   }
 
+  /** The first sealed generations that end after `index`, up to the one with which they reach `maxBytes`. */
+  after(index: number, maxBytes: number): Generation[] {
+    const found: Generation[] = [];
+    let bytes = 0;
+    for (const generation of this.sealed) {
+      if (generation.end.index <= index) continue;
+      found.push(generation);
+      bytes += generation.bytes;
+      if (bytes >= maxBytes) break;
+    }
+    return found;
+  }
+
   /** Removes the oldest sealed generation, and passes each of its rows to `take`. */
   dropOldest(take: (key: string, value: string | null) => void): void {
     const oldest = this.sealed.shift() as Generation;

@@ -13,6 +13,8 @@ import { type CheckpointOptions, writeCheckpoint } from './write-checkpoint.js';
 
 /** A generation is sealed after the batch that makes it so large. Dropping one takes about 10 ms. */
 const GENERATION_BYTES = 1 << 20;
+/** A checkpoint has about the bytes of so many full generations at most. */
+const GENERATIONS_PER_CHECKPOINT = 4;
 /** A replica with a full buffer writes a checkpoint itself when nobody else has for this long. */
 const TAKE_OVER_MS = 5000;
 
@@ -38,6 +40,7 @@ interface BeforeImages {
 export class RemoteStore implements Store {
   private readonly options: RemoteStoreOptions;
   readonly counters: RemoteStoreCounters;
+  private readonly generationBytes: number;
   private reader: PageReader;
   private buffer = new Generations();
   private readonly snapshots = new Set<BeforeImages>();
@@ -56,6 +59,7 @@ export class RemoteStore implements Store {
   constructor(options: RemoteStoreOptions, counters = new RemoteStoreCounters()) {
     this.options = options;
     this.counters = counters;
+    this.generationBytes = Math.min(GENERATION_BYTES, options.bufferBytes / 16);
     this.reader = new PageReader(options, counters);
     this.writer = {
       get: (key) => this.get(key),
@@ -145,7 +149,7 @@ export class RemoteStore implements Store {
   /** The last transaction has applied these entries. */
   applied(entries: readonly AppliedEntry[]): void {
     this.reader.apply(entries);
-    if (this.buffer.activeBytes < GENERATION_BYTES) return;
+    if (this.buffer.activeBytes < this.generationBytes) return;
     this.buffer.seal(this.checkpoints.applied);
     this.options.defer(() => this.synchronize());
   }
@@ -260,7 +264,7 @@ export class RemoteStore implements Store {
     if (this.isBusy) return;
     this.isBusy = true;
     const startMs = clock.monotonicMs();
-    const generations = buffer.sealed.filter(({ end }) => end.index > base.index);
+    const generations = buffer.after(base.index, GENERATIONS_PER_CHECKPOINT * this.generationBytes);
     const writes = checkpointing.isLeader() || (this.isFull && startMs - this.droppedMs >= TAKE_OVER_MS);
     if (!writes || isBehind || generations.length === 0) {
       this.checkpointError = undefined;
@@ -295,7 +299,7 @@ export class RemoteStore implements Store {
       if (index <= base.index) done(null);
       else if (error !== undefined) done(error);
     }
-    const isUrgent = this.waiting.length > 0 || buffer.bytes >= GENERATION_BYTES;
+    const isUrgent = this.waiting.length > 0 || buffer.bytes >= this.generationBytes;
     if (isUrgent && error === undefined && this.checkpointing?.isLeader() && !reader.checkpoints.isBehind) this.synchronize();
   }
 }

@@ -4,9 +4,6 @@ import { headOf } from './head.js';
 import type { PageReader } from './page-reader.js';
 import { encodeUndoRows, undoKey } from './undo-log.js';
 
-/** A checkpoint ends with the generation that makes it so large. */
-const CHECKPOINT_BYTES = 4 << 20;
-
 export interface CheckpointOptions {
   /** The id of the cluster whose log is applied. */
   readonly clusterId: () => string;
@@ -15,7 +12,7 @@ export interface CheckpointOptions {
 }
 
 /**
- * Writes the first of the generations after the base in one commit, with their undo rows and the new head. Any replica
+ * Writes the generations that follow the base in one commit, with their undo rows and the new head. Any replica
  * may do that at any time: it has applied only committed entries, and the commit needs the base to be the head still.
  * After a conflict or an error nothing has to be decided, because the next read of the head shows what has happened.
  */
@@ -28,14 +25,8 @@ export function writeCheckpoint(
 ): void {
   const { base, newest } = reader.checkpoints;
   const writes = new Map<string, string | null>();
-  let { end } = generations[0] as Generation;
-  let bytes = 0;
-  for (const generation of generations) {
-    for (const [key, value] of generation.rows) writes.set(key, value);
-    end = generation.end;
-    bytes += generation.bytes;
-    if (bytes >= CHECKPOINT_BYTES) break;
-  }
+  for (const { rows } of generations) for (const [key, value] of rows) writes.set(key, value);
+  const { end } = generations.at(-1) as Generation;
   const keys = [...writes.keys()];
   connection.read({ keys, ranges: [] }, (before) => {
     if (before instanceof Error) return done(before);

@@ -18,6 +18,7 @@ Runs whole clusters in one process, with faults; the same seed does the same.
   --zones      clients make encryption zones [as the seed says]
   --groups     most files are erasure-coded
   --ring       blocks are placed by consistent hashing
+  --remote     the namespace is in a remote store
   --starts N   instead of a cluster: N starts of one datanode's real store, with an operator who makes mistakes
   --bug NAME   look for the planted bugs whose names contain this; "all" for each
 `;
@@ -34,6 +35,7 @@ const { values } = parseArgs({
     zones: { type: 'boolean' },
     groups: { type: 'boolean' },
     ring: { type: 'boolean' },
+    remote: { type: 'boolean' },
     starts: { type: 'string' },
     bug: { type: 'string' },
     help: { type: 'boolean', default: false },
@@ -61,6 +63,7 @@ function simulateAll(): void {
     ...(values.upgrades && UPGRADES),
     ...(values.groups && { groups: true }),
     ...(values.ring && { ring: true }),
+    ...(values.remote && { remote: true }),
     ...(values.zones && { zones: true }),
   };
   for (let seed = first; seed < first + runs; seed++) {
@@ -93,6 +96,7 @@ function again(seed: number): string {
     ...(values.upgrades ? ['--upgrades'] : []),
     ...(values.groups ? ['--groups'] : []),
     ...(values.ring ? ['--ring'] : []),
+    ...(values.remote ? ['--remote'] : []),
     ...(values.zones ? ['--zones'] : []),
   ].join(' ');
 }
@@ -115,6 +119,6 @@ function lineOf(report: SimReport): string {
   const outcome = violation === undefined ? 'well' : `${violation.check} at event ${violation.atEvent}`;
   return (
     `seed ${seed}: ${outcome}; ${events} events, ${Math.round(simulatedMs / 1000)} s simulated, ${committed} entries, ` +
-    `${changes} changes and ${reads} reads answered, ${blocks} blocks written, ${blockReads} read, ${keptBlocks} kept, ${groups} groups written, ${decodedUnits} units decoded, ${emptied} datanodes emptied, ${leaders} leaders, trace ${trace}`
+    `${changes} changes and ${reads} reads answered, ${blocks} blocks written, ${blockReads} read, ${keptBlocks} kept, ${groups} groups written, ${decodedUnits} units decoded, ${emptied} datanodes emptied, ${report.jumps} jumps to a checkpoint, ${leaders} leaders, trace ${trace}`
   );
 }

@@ -24,6 +24,8 @@ export interface SimOptions {
   readonly groups?: boolean;
   /** Blocks are placed by consistent hashing. Not drawn from the seed. */
   readonly ring?: boolean;
+  /** The namespace is in a remote store. Not drawn from the seed. */
+  readonly remote?: boolean;
   /** Many files ask for more replicas than there are datanodes, so their blocks can never be repaired. */
   readonly unsatisfiable?: boolean;
   /** The members begin with an older release, and the operator installs the new one on one machine after another. */
@@ -57,6 +59,8 @@ export interface SimReport {
   readonly keptBlocks: number;
   /** How often a leader reported that a datanode is decommissioned. */
   readonly emptied: number;
+  /** How often a running namenode went on from the newest checkpoint of a remote store. */
+  readonly jumps: number;
   /** Number of leaders until the faults ended. */
   readonly leaders: number;
   readonly faults: Readonly<Record<string, number>>;

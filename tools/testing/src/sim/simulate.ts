@@ -54,6 +54,7 @@ export function simulate(options: SimOptions, bugHooks: BugHooks = {}): SimRepor
     decodedUnits: world.groupChecker.decodedCount,
     keptBlocks: world.history.blocks.keptCount,
     emptied: world.leaving.emptied,
+    jumps: world.remote?.jumps ?? 0,
     leaders: leaders ?? world.raftChecker.leadersSeen,
     faults: nemesis?.struck ?? {},
     violation,

@@ -1,3 +1,4 @@
+import { storeOptions } from './namespace/store.js';
 import type { ConfigRule } from '../config.js';
 import { protectionRules } from '../hadoop/protection.js';
 import { option, optional } from '../option.js';
@@ -38,6 +39,7 @@ export const namenodeOptions = {
   ...treeRuleOptions,
   ...tieringOptions,
   ...replicatorOptions,
+  ...storeOptions,
   ...userOptions,
   ...webOptions,
   ...httpSecurityOptions,

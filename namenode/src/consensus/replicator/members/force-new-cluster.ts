@@ -2,9 +2,9 @@ import { StartRefused } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { Journal, type JournalObserver, type JournalOptions } from '../../journal/index.js';
 import { decodeMembership, EntryKind, encodeMembership, soleMember } from '../../raft/index.js';
-import { isBlank } from '../start.js';
+import { FIRST_MEMBER_ID, isBlank } from '../start.js';
 import type { Member } from './group.js';
-import { decodeRoster, encodeRoster } from './roster.js';
+import { decodeRoster, encodeRoster, type Roster } from './roster.js';
 
 /** A member that continues without the others, and the members that were lost. */
 export interface ForcedCluster {
@@ -14,6 +14,17 @@ export interface ForcedCluster {
   readonly lastIndex: LogIndex;
 }
 
+/** The newest checkpoint of a remote store, and the node that goes on from it. */
+export interface StoredCheckpoint {
+  readonly clusterId: string;
+  readonly index: LogIndex;
+  readonly term: Term;
+  readonly node: Omit<Member, 'id'>;
+}
+
+/** With a remote store, the term is raised by up to this much. */
+const MAX_TERM_STEP = 1 << 20;
+
 type Done = (result: ForcedCluster | Error) => void;
 
 /**
@@ -22,38 +33,64 @@ type Done = (result: ForcedCluster | Error) => void;
  * member. All entries of its journal count as committed, even those that never were. Entries that only the other
  * members had are lost. Raft gives no guarantee here: if two members of the group do this, or if a lost member returns
  * with its old directory, there are two groups. Fails with StartRefused when the journal has no owner or no membership.
+ * @param checkpoint if the journal does not contain it, the journal is reset to it, and may then even be empty. The
+ * term takes a long random step, so that no lost member takes a checkpoint of the new log for one of its own
  */
-export function forceNewCluster(options: Omit<JournalOptions, 'observer'>, done: Done): void {
+export function forceNewCluster(
+  options: Omit<JournalOptions, 'observer'>,
+  done: Done,
+  checkpoint?: StoredCheckpoint,
+): void {
   let result: ForcedCluster | Error;
-  const finish: Done = (outcome) => {
-    result = outcome;
-    journal.close(() => done(result));
-  };
+  let lastTicket = Number.POSITIVE_INFINITY;
+  const finish: Done = (outcome) => journal.close(() => done(outcome));
   const observer: JournalObserver = {
-    durable: () => finish(result),
-    full: (error) => finish(error),
-    failed: (error) => finish(error),
+    durable: (ticket) => ticket >= lastTicket && finish(result),
+    full: finish,
+    failed: finish,
     wrote: () => undefined,
   };
   const journal = Journal.open({ ...options, observer });
-  const newest = journal.memberships[journal.memberships.length - 1];
-  if (isBlank(journal) || newest === undefined) {
-    finish(new StartRefused(`the journal in ${options.directory} does not belong to a group`));
+  const roster = rosterOf(journal, options.directory, checkpoint);
+  if (roster instanceof Error) {
+    finish(roster);
     return;
   }
-  const { owner, lastIndex, hardState } = journal;
-  const roster = decodeRoster(decodeMembership(newest.data).context);
-  const self = roster.members.find(({ id }) => id === owner);
-  if (self === undefined) {
-    finish(
-      new StartRefused(`member ${owner}, whose journal lies in ${options.directory}, is none of its group's members`),
-    );
-    return;
+  if (journal.isNew) journal.initialize(FIRST_MEMBER_ID);
+  const { owner, hardState } = journal;
+  const self = roster.members.find(({ id }) => id === owner) as Member;
+  const membership = encodeMembership({ ...soleMember(owner), context: encodeRoster({ ...roster, members: [self] }) });
+  let { lastIndex } = journal;
+  if (checkpoint !== undefined && !contains(journal, checkpoint)) {
+    journal.resetTo({ index: checkpoint.index, term: checkpoint.term, membership });
+    lastIndex = checkpoint.index;
   }
   result = { self, lost: roster.members.filter(({ id }) => id !== owner), lastIndex };
   const index = (lastIndex + 1) as LogIndex;
-  const term = (hardState.term + 1) as Term;
-  const membership = { ...soleMember(owner), context: encodeRoster({ ...roster, members: [self] }) };
-  const entry = { index, term, kind: EntryKind.membership, data: encodeMembership(membership) };
-  journal.append([entry], { term, vote: owner, commit: index });
+  const step = checkpoint === undefined ? 1 : 1 + options.random.below(MAX_TERM_STEP);
+  const term = (Math.max(hardState.term, checkpoint?.term ?? 0) + step) as Term;
+  const entry = { index, term, kind: EntryKind.membership, data: membership };
+  lastTicket = journal.append([entry], { term, vote: owner, commit: index });
+}
+
+/** The group of the journal's owner. */
+function rosterOf(journal: Journal, directory: string, checkpoint: StoredCheckpoint | undefined): Roster | Error {
+  const newest = journal.memberships.at(-1);
+  if (isBlank(journal) || newest === undefined) {
+    if (checkpoint === undefined) return new StartRefused(`the journal in ${directory} does not belong to a group`);
+    const id = journal.isNew ? FIRST_MEMBER_ID : journal.owner;
+    return { clusterId: checkpoint.clusterId, lastId: id, members: [{ ...checkpoint.node, id }] };
+  }
+  const roster = decodeRoster(decodeMembership(newest.data).context);
+  if (checkpoint !== undefined && checkpoint.clusterId !== roster.clusterId) {
+    return new StartRefused(
+      `the remote store belongs to cluster ${checkpoint.clusterId}, but the journal in ${directory} to ${roster.clusterId}`,
+    );
+  }
+  if (roster.members.some(({ id }) => id === journal.owner)) return roster;
+  return new StartRefused(`member ${journal.owner}, whose journal lies in ${directory}, is none of its group's members`);
+}
+
+function contains(journal: Journal, { index, term }: StoredCheckpoint): boolean {
+  return index >= journal.firstIndex - 1 && index <= journal.lastIndex && journal.term(index) === term;
 }

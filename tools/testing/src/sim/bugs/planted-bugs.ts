@@ -1,3 +1,4 @@
+import { cutBeforeCheckpoint, ignoreUndoLog, refuseOnMiss } from './remote-stores.js';
 import type { SimOptions } from '../options.js';
 import type { BugHooks } from '../world/types.js';
 import { countUnitTwice, deleteAnyUnit, leaveOutSource, swapDecodedUnits } from './block-groups.js';
@@ -326,5 +327,23 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     events: 60_000,
     options: { upgrades: true, beginsAlone: false, focus: ['crash'] },
     bugHooks: { inside: trustVersions },
+  },
+  {
+    name: 'remote store: a miss becomes a refusal',
+    events: 100_000,
+    options: { remote: true, datanodes: 0, focus: ['cut off from the store'] },
+    bugHooks: { inside: refuseOnMiss },
+  },
+  {
+    name: 'remote store: a fetch is newer than the applied index',
+    events: 100_000,
+    options: { remote: true, datanodes: 0, journalNodes: 0, focus: ['isolate'] },
+    bugHooks: { connection: ignoreUndoLog },
+  },
+  {
+    name: 'remote store: the journal is cut before its checkpoint',
+    events: 200_000,
+    options: { remote: true, datanodes: 0, journalNodes: 0, clients: 12, focus: ['uncertain commits'] },
+    bugHooks: { inside: cutBeforeCheckpoint },
   },
 ];

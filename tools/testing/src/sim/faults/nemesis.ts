@@ -1,3 +1,4 @@
+import type { SimRemoteStore } from '../world/remote-store.js';
 import type { Random } from '@rfs/base/env';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { Message } from '@rfs/namenode/consensus/raft';
@@ -73,6 +74,7 @@ export class Nemesis {
       { name: 'blame a good replica', weight: 8, strike: () => this.blame(this.pickDatanode()) },
       { name: 'damage replicas', weight: 6, strike: () => this.damage(this.pickDatanode()) },
       { name: 'flip a bit', weight: 3, strike: () => this.flip(this.pick()) },
+      ...(world.remote === undefined ? [] : this.storeFaults(world.remote)),
     ];
     this.faults = faults.map((fault) => ({
       ...fault,
@@ -81,6 +83,29 @@ export class Nemesis {
     this.weights = this.faults.reduce((sum, { weight }) => sum + weight, 0);
     world.onMessage = (member, message) => this.overhear(member, message);
     this.next();
+  }
+
+  private storeFaults(store: SimRemoteStore): Fault[] {
+    const { random, world } = this;
+    const forAWhile = (begin: () => void) => (): void => {
+      begin();
+      world.scheduler.after(200 + random.below(this.outageMs() / 2), () => store.heal());
+    };
+    const cutOff = (members: readonly SimMember[]): void => {
+      for (const { endpoint } of members) store.cutOff.add(endpoint);
+    };
+    const slowDown = (): void => {
+      store.delayMs = 20 + random.below(1500);
+    };
+    const loseAnswers = (): void => {
+      store.uncertainOneIn = 1 + random.below(3);
+    };
+    return [
+      { name: 'store away', weight: 8, strike: forAWhile(() => cutOff(world.members)) },
+      { name: 'cut off from the store', weight: 8, strike: forAWhile(() => cutOff([this.pick()])) },
+      { name: 'slow store', weight: 8, strike: forAWhile(slowDown) },
+      { name: 'uncertain commits', weight: 10, strike: forAWhile(loseAnswers) },
+    ];
   }
 
   private next(): void {

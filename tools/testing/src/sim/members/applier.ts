@@ -26,11 +26,20 @@ export function applierOf(
       if (random.below(REOPENED_ONE_IN) === 0) reopen(store, machine);
       const taken = (world.bugHooks.apply?.(entries, member) ?? entries) as readonly CommittedEntry[];
       machine.applyBatch(taken, results);
-      const last = entries.length - 1;
-      for (let i = 0; i <= last; i++) {
-        world.history.applied(member.id, entries[i]!, results[i], i === last ? store.rowsHash : undefined);
-      }
+      recordBatch(world, member, entries, results, store);
       member.running?.server?.services.applied();
     },
   };
+}
+
+/** Tells the history what a member has applied, and the state that it has then. */
+export function recordBatch(
+  { history }: World,
+  { id }: SimMember,
+  entries: readonly CommittedEntry[],
+  results: readonly unknown[],
+  store: ImageStore,
+): void {
+  const last = entries.length - 1;
+  for (let i = 0; i <= last; i++) history.applied(id, entries[i]!, results[i], i === last ? store.rowsHash : undefined);
 }

@@ -53,10 +53,16 @@ export class ImageStore implements Store {
   }
 
   write<T>(body: (writer: StoreWriter) => T): T {
-    return this.rows.write((writer) => {
-      this.inner = writer;
-      return body(this.writer);
-    });
+    const { sum } = this;
+    try {
+      return this.rows.write((writer) => {
+        this.inner = writer;
+        return body(this.writer);
+      });
+    } catch (error) {
+      this.sum = sum;
+      throw error;
+    }
   }
 
   snapshot(): StoreSnapshot {
@@ -65,10 +71,6 @@ export class ImageStore implements Store {
 
   whenDurable(done: (error: Error | null) => void): void {
     this.rows.whenDurable(done);
-  }
-
-  hotCopy(directory: string, done: (error: Error | null) => void): void {
-    this.rows.hotCopy(directory, done);
   }
 
   close(done: (error: Error | null) => void): void {

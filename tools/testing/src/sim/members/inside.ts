@@ -108,3 +108,8 @@ export function sweeperOf(blocks: BlockManager): { readonly active: boolean } {
 export function pullsOf(blocks: BlockManager): { failed: () => void; orderLastResort: () => void } {
   return (blocks as unknown as { context: { pulls: ReturnType<typeof pullsOf> } }).context.pulls;
 }
+
+/** The part of a state machine that carries out one command. */
+export function executorOf(machine: StateMachine): { execute: (entry: unknown) => unknown } {
+  return machine as unknown as ReturnType<typeof executorOf>;
+}

@@ -1,3 +1,6 @@
+import type { Store } from '@rfs/base/store';
+import type { MemberState } from './member-state.js';
+import { remoteState } from './remote-state.js';
 import { SimulatedDisk, type SimulatedDiskOptions } from '@rfs/base/disk';
 import type { Disk, Random } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
@@ -209,42 +212,30 @@ export class MemberMachine implements SimMember {
     const directory = `${DIRECTORY}/${stateDirectory(installed)}`;
     if (directory !== this.imageDirectory)
       this.use(directory, installed === undefined ? new ImageStore() : readState(disk, directory));
-    const store = this.image.image();
     const placementPolicy = world.ring ? 'ring' : 'default';
     const blocks = new BlockManager({ ...BLOCKS, placementPolicy }, this.random.fork('blocks'), undefined);
     const maxCachedDirectories = CACHED_DIRECTORIES[this.endpoint % CACHED_DIRECTORIES.length]!;
-    const machine = new StateMachine(store, blocks.events, {
-      maxCachedDirectories,
-      release: world.upgrade.releaseOf(this),
-    });
-    const adopted = (path: string, done: () => void): void => {
-      this.use(path, store.image());
-      world.history.adopted(this.id, machine.appliedIndex, store.rowsHash);
-      this.running!.server!.services.stateReplaced(done);
-    };
-    const copied = bugHooks.copied ?? ((copy: ImageStore) => copy);
-    const engine = new RowsEngine({ disk, store, machine, clock: process, random: this.random, copied, adopted });
-    const versions = world.upgrade.versionsOf(machine);
+    const openMachine = (store: Store): StateMachine =>
+      new StateMachine(store, blocks.events, { maxCachedDirectories, release: world.upgrade.releaseOf(this) });
     const transport = new SimSnapshotTransport(world, this, process);
-    const journalOnly = new JournalNodeApplier();
-    const transfer = this.isJournalNode
-      ? new JournalNodeTransfer(transport, (index, done) => {
-          journalOnly.appliedIndex = index;
-          this.journalBegan = index;
- done();
-        })
-      : new SnapshotFetcher({ disk, directory: DIRECTORY, engine, transport, clock: process, log: silentLogger });
     const random = this.random.fork(`start ${++this.starts}`);
     const defer = (action: () => void): void => {
       world.scheduler.after(0, () => process.run(action));
     };
+    const fatal = (error: Error): void => this.fatal(error);
+    let state: MemberState;
+    if (this.isJournalNode) state = this.journalState(openMachine, transport);
+    else if (world.remote === undefined) state = this.localState(openMachine, transport, process, disk);
+    else state = remoteState(world.remote, { member: this, process, random, transport, openMachine, defer, fatal });
+    const { store, machine, applier, transfer, engine } = state;
+    const versions = world.upgrade.versionsOf(machine);
     const replicator = Replicator.open({
       disk,
       directory: JOURNAL_DIRECTORY,
       clock: process,
       random,
       defer,
-      applier: this.isJournalNode ? journalOnly : applierOf(world, this, store, machine, this.random),
+      applier,
       observer: { journalWrote: () => {}, appliedBatch: () => {}, proposalRefused: () => {} },
       alone: false,
       joins: true,
@@ -258,15 +249,13 @@ export class MemberMachine implements SimMember {
       identity: () => {
         throw new Violation('identity', `${this.id} founds a second cluster`);
       },
-      fatal: (error) => this.fatal(error),
+      fatal,
       limits: {
         ...LIMITS,
         applyCount: this.endpoint % 2 === 0 ? 8 : 1,
       },
     });
-    const source = this.isJournalNode
-      ? undefined
-      : new SnapshotSource({
+    const source = engine && new SnapshotSource({
           disk,
           directory: `${DIRECTORY}/copies`,
           engine,
@@ -279,7 +268,7 @@ export class MemberMachine implements SimMember {
     const loaderPace = slowRebuild(process, random.fork('rebuild'));
     const server = this.isJournalNode
       ? undefined
-      : new NamenodeProcess(world, this, process, replicator, machine, blocks, loaderPace, defer);
+      : new NamenodeProcess(world, this, process, replicator, state.attach(replicator), machine, blocks, loaderPace, defer);
     const group = new GroupView(replicator);
     const membershipManager = new MembershipManager(
       replicator,
@@ -298,7 +287,49 @@ export class MemberMachine implements SimMember {
     else replicator.start(() => {});
     membershipManager.start();
     bugHooks.inside?.(this);
-    this.scheduleImage(process);
+    this.scheduleCompaction(process, state);
+  }
+
+  private journalState(openMachine: (store: Store) => StateMachine, transport: SimSnapshotTransport): MemberState {
+    const store = new ImageStore();
+    const applier = new JournalNodeApplier();
+    const transfer = new JournalNodeTransfer(transport, (index, done) => {
+      applier.appliedIndex = index;
+      this.journalBegan = index;
+      done();
+    });
+    const compact = (replicator: Replicator): void => this.checkRetention(replicator);
+    return { store, machine: openMachine(store), applier, transfer, attach: (replicator) => replicator, compact };
+  }
+
+  private localState(
+    openMachine: (store: Store) => StateMachine,
+    transport: SimSnapshotTransport,
+    clock: SimProcess,
+    disk: Disk,
+  ): MemberState {
+    const { world, random } = this;
+    const store = this.image.image();
+    const machine = openMachine(store);
+    const adopted = (path: string, done: () => void): void => {
+      this.use(path, store.image());
+      world.history.adopted(this.id, machine.appliedIndex, store.rowsHash);
+      this.running!.server!.services.stateReplaced(done);
+    };
+    const copied = world.bugHooks.copied ?? ((copy: ImageStore) => copy);
+    const engine = new RowsEngine({ disk, store, machine, clock, random, copied, adopted });
+    return {
+      store,
+      machine,
+      engine,
+      applier: applierOf(world, this, store, machine, random),
+      transfer: new SnapshotFetcher({ disk, directory: DIRECTORY, engine, transport, clock, log: silentLogger }),
+      attach: (replicator) => replicator,
+      compact: (replicator) => {
+        this.keepImage(this.running!);
+        replicator.compactBelow((this.imageIndex + 1) as LogIndex);
+      },
+    };
   }
 
   /** From now on the state in `directory` is in use; `image` is what power loss leaves of it. */
@@ -350,19 +381,12 @@ export class MemberMachine implements SimMember {
     }
   }
 
-  /** From time to time the store becomes durable. Then the journal may cut the entries that the store contains. */
-  private scheduleImage(process: SimProcess): void {
+  private scheduleCompaction(process: SimProcess, state: MemberState): void {
     process.setTimer(200 + this.random.below(3000), () => {
       const { running } = this;
       if (running?.process !== process) return;
-      const { replicator } = running;
-      if (this.isJournalNode) {
-        this.checkRetention(replicator);
-      } else {
-        this.keepImage(running);
-        replicator.compactBelow((this.imageIndex + 1) as LogIndex);
-      }
-      this.scheduleImage(process);
+      state.compact(running.replicator);
+      this.scheduleCompaction(process, state);
     });
   }
 
@@ -380,7 +404,7 @@ export class MemberMachine implements SimMember {
   }
 
   private keepImage({ store }: Running): void {
-    if (!this.isJournalNode) this.use(this.imageDirectory, store.image());
+    if (!this.isJournalNode && this.world.remote === undefined) this.use(this.imageDirectory, store.image());
   }
 
   private diskOptions(): SimulatedDiskOptions {

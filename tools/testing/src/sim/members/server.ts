@@ -1,3 +1,4 @@
+import type { ReplicatedLog } from '@rfs/namenode/runtime';
 import { ByteReader, type Codec, encoded } from '@rfs/base/bytes';
 import type { Failure } from '@rfs/base/failure';
 import type { BlockId } from '@rfs/base/ids';
@@ -55,6 +56,7 @@ export class NamenodeProcess implements SimServer {
     member: SimMember,
     process: SimProcess,
     replicator: Replicator,
+    log: ReplicatedLog,
     machine: StateMachine,
     blocks: BlockManager,
     loaderPace: LoaderPace,
@@ -79,7 +81,7 @@ export class NamenodeProcess implements SimServer {
       blocks,
       loaderPace,
       group,
-      log: replicator,
+      log,
       logger: silentLogger,
       clock: process,
       defer,

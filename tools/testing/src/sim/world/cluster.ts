@@ -1,3 +1,5 @@
+import { orMiss } from '@rfs/base/store';
+import { SimRemoteStore } from './remote-store.js';
 import type { Random } from '@rfs/base/env';
 import { seededRandom } from '@rfs/base/system';
 import type { Message, PeerId } from '@rfs/namenode/consensus/raft';
@@ -63,6 +65,7 @@ export class SimCluster implements World {
   readonly files = new RecentFiles();
   readonly capturesOpenFiles: boolean;
   readonly kms: SimKms | undefined;
+  readonly remote: SimRemoteStore | undefined;
   readonly bounds: Bounds;
   isEnding = false;
   quietMs = 0;
@@ -77,6 +80,7 @@ export class SimCluster implements World {
     this.thinkMs = options.thinkMs ?? 100;
     this.ring = options.ring === true;
     this.network = new SimNetwork(this.scheduler, this.random.fork('network'));
+    this.remote = options.remote ? new SimRemoteStore(this.scheduler, this.history, this.random.fork('store')) : undefined;
     const shape = this.random.fork('shape');
     const count = options.voters ?? (shape.below(3) === 0 ? 5 : 3);
     this.losesDisks = options.losesDisks ?? shape.below(2) === 0;
@@ -136,6 +140,7 @@ export class SimCluster implements World {
     this.isEnding = true;
     this.onMessage = () => {};
     network.heal();
+    this.remote?.heal();
     network.linkFaults = { ...FAIR };
     this.abandonMinority();
     for (const member of this.members) {
@@ -351,7 +356,8 @@ export class SimCluster implements World {
     const { running } = member;
     if (running?.server === undefined || running.process.isPaused) return;
     this.blockChecker.checkKnown(running.server);
-    this.eventChecker.follow(running.server);
+    const { server } = running;
+    orMiss(() => this.eventChecker.follow(server));
   }
 
   private isConverged(): boolean {

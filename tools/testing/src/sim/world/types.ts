@@ -1,3 +1,5 @@
+import type { Connection } from '@rfs/namenode/store';
+import type { SimRemoteStore } from './remote-store.js';
 // The parts of a simulated cluster call each other. They do it through these interfaces, so that no import runs in a cycle.
 
 import type { SimulatedDisk } from '@rfs/base/disk';
@@ -63,6 +65,8 @@ export interface World {
   readonly bounds: Bounds;
   /** Undefined in runs without encryption zones. */
   readonly kms: SimKms | undefined;
+  /** Undefined when each namenode has its own store. */
+  readonly remote: SimRemoteStore | undefined;
   /** Clients begin nothing new. */
   isEnding: boolean;
   /** Clients begin nothing new before this time. */
@@ -321,6 +325,8 @@ export interface BugHooks {
   readonly inside?: (member: SimMember) => void;
   /** Between the log and the state machine: returns the entries that are applied instead. */
   readonly apply?: (entries: readonly LogEntry[], member: SimMember) => readonly LogEntry[];
+  /** Between a namenode and the remote store. */
+  readonly connection?: (connection: Connection) => Connection;
   /** Changes the content of a copy of the store. */
   readonly copied?: (store: ImageStore) => ImageStore;
   /** A read returns the state id from when the call arrived, not from when it was carried out. */

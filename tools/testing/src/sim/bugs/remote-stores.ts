@@ -1,0 +1,45 @@
+import type { LogIndex } from '@rfs/base/ids';
+import { RowMiss } from '@rfs/base/store';
+import type { Connection, QueryResult } from '@rfs/namenode/store';
+import { failure } from '@rfs/protocol/exceptions';
+import { executorOf } from '../members/inside.js';
+import type { SimMember } from '../world/types.js';
+
+/** Refuses an entry whose row could not be fetched, as if the miss were a bug in the command. */
+export function refuseOnMiss({ running }: SimMember): void {
+  if (running === undefined) return;
+  const executor = executorOf(running.machine);
+  const execute = executor.execute.bind(executor);
+  executor.execute = (entry) => {
+    try {
+      return execute(entry);
+    } catch (error) {
+      if (error instanceof RowMiss) return failure('IOException', error.message);
+      throw error;
+    }
+  };
+}
+
+/** Empties the undo rows that are read. So rows of a checkpoint after the applied index are used as they are. */
+export function ignoreUndoLog(connection: Connection): Connection {
+  const emptied = (result: QueryResult | Error): QueryResult | Error => {
+    if (result instanceof Error) return result;
+    const ranges = result.ranges.map((rows) => ({
+      ...rows,
+      values: rows.values.map((value, at) => (rows.keys[at]! >= '\xff' ? '' : value)),
+    }));
+    return { ...result, ranges };
+  };
+  return {
+    ...connection,
+    read: (query, done) => connection.read(query, (result) => done(emptied(result))),
+    readSync: (query, waitMs) => emptied(connection.readSync(query, waitMs)),
+  };
+}
+
+/** Cuts the journal behind what is applied, without waiting for a checkpoint. */
+export function cutBeforeCheckpoint({ running }: SimMember): void {
+  running?.server?.services.watchApplied(() => {
+    running.replicator.compactBelow(running.replicator.appliedIndex as LogIndex);
+  });
+}

@@ -1,0 +1,20 @@
+import type { Applier, Replicator, StateTransfer } from '@rfs/namenode/consensus/replicator';
+import type { StateEngine } from '@rfs/namenode/consensus/state-transfer';
+import type { StateMachine } from '@rfs/namenode/namespace';
+import type { ReplicatedLog } from '@rfs/namenode/runtime';
+import type { ImageStore } from './image-store.js';
+
+/** What differs between a journal node, a namenode with its own store, and one with a remote store. */
+export interface MemberState {
+  /** All rows that the machine sees. */
+  readonly store: ImageStore;
+  readonly machine: StateMachine;
+  readonly applier: Applier;
+  readonly transfer: StateTransfer;
+  /** Absent if it has no copies of its state to offer. */
+  readonly engine?: StateEngine;
+  /** The journal is open. Returns the log that takes the proposals. */
+  attach(replicator: Replicator): ReplicatedLog;
+  /** Called from time to time: the store becomes durable, and the journal may cut the entries that it contains. */
+  compact(replicator: Replicator): void;
+}

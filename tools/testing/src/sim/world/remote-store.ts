@@ -1,0 +1,107 @@
+import type { Random } from '@rfs/base/env';
+import { missPolicy } from '@rfs/base/store';
+import { type Commit, type Connection, MemoryConnection, parseHead, type Query } from '@rfs/namenode/store';
+import type { History } from '../checkers/history.js';
+import { ImageStore } from '../members/image-store.js';
+import { must } from './failure.js';
+import type { SimProcess } from './process.js';
+import type { Scheduler } from './scheduler.js';
+
+/** The endpoint from which its answers come. */
+const ENDPOINT = 49;
+const FAIR_DELAY_MS = 3;
+/** A commit that has failed may still take effect for so long. */
+const LATE_COMMIT_MS = 3000;
+
+/** The remote store that all namenodes of a cluster share, with its faults. */
+export class SimRemoteStore {
+  /** The endpoints of the members that cannot reach it. */
+  readonly cutOff = new Set<number>();
+  /** A call and its answer each take up to so long. */
+  delayMs = FAIR_DELAY_MS;
+  /** One in so many commits gets an error, whatever becomes of it; 0 for none. */
+  uncertainOneIn = 0;
+  /** The index of the newest checkpoint. */
+  index = 0;
+  /** How often a running namenode has gone on from the newest checkpoint. */
+  jumps = 0;
+  private readonly engine = new MemoryConnection(() => {});
+  /** The rows of the namespace at each checkpoint. */
+  private readonly images = new Map([[0, new ImageStore()]]);
+  private readonly scheduler: Scheduler;
+  private readonly history: History;
+  private readonly random: Random;
+
+  constructor(scheduler: Scheduler, history: History, random: Random) {
+    this.scheduler = scheduler;
+    this.history = history;
+    this.random = random;
+  }
+
+  heal(): void {
+    this.cutOff.clear();
+    this.delayMs = FAIR_DELAY_MS;
+    this.uncertainOneIn = 0;
+  }
+
+  imageAt(index: number): ImageStore {
+    return this.images.get(index)!.image();
+  }
+
+  /**
+   * A blocking read takes no simulated time. One that may wait for long always succeeds, but only a starting namenode
+   * may make it while the store is away: it would stop all other work.
+   */
+  connect(endpoint: number, process: SimProcess, isStarting: () => boolean): Connection {
+    const { scheduler, random } = this;
+    const away = (): Error | undefined => (this.cutOff.has(endpoint) ? new Error('the store is away') : undefined);
+    const call = <T>(work: () => T | Error, done: (result: T | Error) => void): void => {
+      scheduler.after(random.below(this.delayMs), () => {
+        const result = away() ?? work();
+        scheduler.after(random.below(this.delayMs), () => process.receive(ENDPOINT, () => done(result)));
+      });
+    };
+    return {
+      read: (query, done) => call(() => this.read(query), done),
+      commit: (commit, done) => call(() => this.commitUncertainly(commit), done),
+      readSync: (query, waitMs) => {
+        if (missPolicy() !== 'WAIT') {
+          return away() ?? (random.below(this.delayMs) > waitMs ? new Error('too slow') : this.read(query));
+        }
+        must(isStarting() || away() === undefined, 'blocked', () => `${new Error('it waits for the store').stack}`);
+        return this.read(query);
+      },
+    };
+  }
+
+  /** Ranges end after very few rows, so that nearly any read of a small namespace can miss. */
+  private read({ keys, ranges }: Query): ReturnType<Connection['readSync']> {
+    const short = ranges.map((range) => ({ ...range, maxRows: Math.min(range.maxRows, 1 + this.random.below(4)) }));
+    return this.engine.readSync({ keys, ranges: short });
+  }
+
+  private commitUncertainly(commit: Commit): boolean | Error {
+    const { random } = this;
+    if (this.uncertainOneIn === 0 || random.below(this.uncertainOneIn) > 0) return this.commit(commit);
+    const fate = random.below(3);
+    if (fate === 0) this.commit(commit);
+    else if (fate === 1) this.scheduler.after(random.below(LATE_COMMIT_MS), () => this.commit(commit));
+    return new Error('the answer to a commit was lost');
+  }
+
+  private commit(commit: Commit): boolean {
+    if (!this.engine.commitSync(commit)) return false;
+    const image = this.imageAt(this.index);
+    image.write((writer) => {
+      for (const [key, value] of commit.writes) {
+        if (key >= '\xff') continue;
+        if (value === null) writer.delete(Buffer.from(key, 'latin1'));
+        else writer.put(Buffer.from(key, 'latin1'), Buffer.from(value, 'latin1'));
+      }
+    });
+    this.index = parseHead(commit.head).index;
+    this.images.set(this.index, image);
+    this.history.adopted(ENDPOINT, this.index, image.rowsHash);
+    return true;
+  }
+}
