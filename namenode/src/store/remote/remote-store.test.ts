@@ -1,0 +1,167 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { orMiss, RowMiss } from '@rfs/base/store';
+import { bytesOf } from '../sorted-map.js';
+import { headOf, MIGRATING_HEAD } from './head.js';
+import { MemoryConnection } from './memory-connection.js';
+import { apply, Replicas, rowsOf } from './replicas.fixture.js';
+import { remoteStoreSuite } from './remote-store.suite.js';
+
+remoteStoreSuite('remote, in memory', () => new MemoryConnection(setImmediate));
+
+/** `count` rows with keys that begin with `prefix`. */
+function many(prefix: string, count: number): Record<string, string> {
+  return Object.fromEntries(Array.from({ length: count }, (_, at) => [prefix + String(at).padStart(6, '0'), 'v']));
+}
+
+test('the head row is pinned, and a foreign, newer or unfinished one is refused', () => {
+  const replicas = new Replicas();
+  const { text } = headOf({ clusterId: 'CID', index: 7, term: 2, checksum: 9, undoEnd: 3 });
+  assert.equal(text, '{"version":1,"clusterId":"CID","index":7,"term":2,"checksum":9,"undoEnd":3}');
+  for (const [head, reason] of [
+    ['hello', /not written by rfs/],
+    [text.replace('"index":7', '"index":-7'), /not written by rfs/],
+    [text.replace('"version":1', '"version":2'), /has version 2/],
+    [MIGRATING_HEAD, /migration .* has not ended/],
+  ] as const) {
+    replicas.connection.head = head;
+    assert.throws(() => replicas.open(false), reason);
+  }
+});
+
+test('an undo row has the values before its checkpoint, and only the newest ones are kept', () => {
+  const replicas = new Replicas();
+  const leader = replicas.open(true);
+  for (const rows of [{ a: '1' }, { a: '2' }, { a: '3' }, { a: null, b: '4' }]) {
+    apply(leader, rows);
+    replicas.run();
+  }
+  const range = { from: '\xff', to: '\xff\xff', reverse: false, maxRows: 10, maxBytes: 1000 };
+  assert.deepEqual(replicas.connection.readSync({ keys: [], ranges: [range] }), {
+    head: replicas.connection.head,
+    values: [],
+    ranges: [
+      {
+        keys: ['\xff00000000000001', '\xff00000000000002', '\xff00000000000003'],
+        values: ['\x01a\x021', '\x01a\x022', '\x01a\x023\x01b\x00'],
+        hasMore: false,
+      },
+    ],
+  });
+});
+
+test('a replica behind the store reads its own state, until the undo rows no longer reach it', () => {
+  const replicas = new Replicas();
+  const leader = replicas.open(true);
+  apply(leader, { a: '1', b: '1' });
+  replicas.run();
+  const [behind, late] = [replicas.open(false), replicas.open(false)];
+  for (const rows of [{ a: '2', c: '2' }, { b: null }]) {
+    apply(leader, rows);
+    replicas.run();
+  }
+  apply(behind, { a: '2', c: '2' });
+  assert.equal(rowsOf(behind), 'a=2 b=1 c=2');
+  assert.equal(rowsOf(behind, true), 'c=2 b=1 a=2');
+  for (const value of ['3', '4']) {
+    apply(leader, { a: value });
+    replicas.run();
+  }
+  assert.ok(orMiss(() => rowsOf(late)) instanceof RowMiss);
+  assert.ok(late.isOvertaken);
+  late.exchange(late.reopen());
+  assert.equal(rowsOf(late), 'a=4 c=2');
+  assert.deepEqual(replicas.fatal, []);
+});
+
+test('a fetch that is older than the rows that have left the buffer is not used', () => {
+  const replicas = new Replicas();
+  const { connection } = replicas;
+  const leader = replicas.open(true, { cacheBytes: 1 << 20 });
+  const read = connection.read.bind(connection);
+  connection.read = (query, done) =>
+    read(query, (result) => replicas.clock.setTimer(query.ranges.length > 0 ? 400 : 0, () => done(result)));
+  assert.ok(orMiss(() => leader.get(bytesOf('a')), 'THROW') instanceof RowMiss);
+  apply(leader, { a: '1' });
+  replicas.run();
+  assert.equal(leader.backlogBytes, 0);
+  replicas.run();
+  assert.equal(rowsOf(leader), 'a=1');
+});
+
+test('while the store is away, cached and resident rows are read, and the buffer is written when it is back', () => {
+  const replicas = new Replicas();
+  apply(replicas.open(true), { ...many('a', 100), ...many('m', 100), ...many('x', 100) });
+  replicas.run();
+  const store = replicas.open(true, { cacheBytes: 1 << 20, resident: [[bytesOf('x'), bytesOf('y')]] });
+  store.get(bytesOf('a000001'));
+  replicas.connection.error = new Error('refused');
+  apply(store, { b: '1' });
+  replicas.run();
+  const misses = ['a000002', 'a000002-none', 'b', 'm000050', 'x000099'].filter(
+    (key) => orMiss(() => store.get(bytesOf(key))) instanceof RowMiss,
+  );
+  assert.deepEqual(misses, ['m000050']);
+  assert.equal(store.status().error, 'refused');
+  replicas.connection.error = undefined;
+  replicas.run();
+  const { error, bufferBytes, checkpointIndex } = store.status();
+  assert.deepEqual([error, bufferBytes, checkpointIndex], [undefined, 0, 2]);
+});
+
+test('a scan reads ahead, and the cache keeps its limit', () => {
+  const replicas = new Replicas();
+  apply(replicas.open(true), many('a', 20_000));
+  replicas.run();
+  const store = replicas.open(false, { cacheBytes: 512 << 10 });
+  assert.equal(rowsOf(store).split(' ').length, 20_000);
+  const { reads, cacheBytes } = store.status();
+  assert.ok(reads < 30, `${reads} reads`);
+  assert.ok(cacheBytes < 600 << 10, `${cacheBytes} bytes`);
+});
+
+test('the misses of many readers share one round trip', () => {
+  const replicas = new Replicas();
+  apply(replicas.open(true), many('a', 2000));
+  replicas.run();
+  const store = replicas.open(false, { cacheBytes: 1 << 20 });
+  const reads = ['a000100', 'a000900', 'a001700'].map((key) => () => void store.get(bytesOf(key)));
+  store.prefetch(reads, 4);
+  assert.equal(store.status().reads, 1);
+  for (const read of reads) assert.equal(orMiss(read, 'THROW'), undefined);
+});
+
+test('a store that goes back stops the replica', () => {
+  const replicas = new Replicas();
+  const leader = replicas.open(true);
+  apply(leader, { a: '1' });
+  replicas.run();
+  const { head } = replicas.connection;
+  apply(leader, { a: '2' });
+  replicas.run();
+  replicas.connection.head = head;
+  replicas.run();
+  assert.match(replicas.fatal.join(), /^the remote store held log entry 2 and now holds 1[^,]*,[^,]*$/);
+  assert.ok(orMiss(() => rowsOf(leader)) instanceof RowMiss);
+});
+
+test('of two logs with the same indexes and terms, the one that comes second stops and writes nothing', () => {
+  const replicas = new Replicas();
+  const [first, second] = [replicas.open(true), replicas.open(true)];
+  apply(first, { a: 'first' });
+  apply(second, { a: 'second' });
+  apply(second, { b: 'second' });
+  replicas.run();
+  assert.match(replicas.fatal.join(), /log entry 1 of another log/);
+  assert.equal(rowsOf(replicas.open(false)), 'a=first');
+});
+
+test('a replica with a full buffer writes a checkpoint if no leader does', () => {
+  const replicas = new Replicas();
+  const follower = replicas.open(false, { bufferBytes: 1000 });
+  apply(follower, many('a', 20));
+  replicas.run();
+  assert.ok(follower.isFull);
+  replicas.clock.advance(5000);
+  assert.equal(follower.backlogBytes, 0);
+});
