@@ -1,3 +1,4 @@
+import { orMiss, type RowMiss } from '@rfs/base/store';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import { type BlockManager, type EarlyChanges, BlockState as MapState } from '../blocks/index.js';
 import {
@@ -69,9 +70,12 @@ export class BlockMapLoader implements SlicedWork {
     this.phase = 'STOPPED';
   }
 
-  readonly resumesAfterMiss = true;
+  step(): boolean | RowMiss {
+    return orMiss(() => this.advance());
+  }
 
-  step(): boolean {
+  /** It may end at any read, and goes on from there when it is called again. */
+  private advance(): boolean {
     if (this.phase === 'FILES') return this.stepFiles();
     if (this.phase !== 'KEPT') return true;
     if (this.present.stepSnapshotBlocks(this.stepRows, (block) => this.restore(block))) return false;
@@ -81,7 +85,6 @@ export class BlockMapLoader implements SlicedWork {
     return true;
   }
 
-  /** It may end at a miss, and goes on from there when it is called again. */
   private stepFiles(): boolean {
     const { blocks, unread } = this;
     const changed = this.early.blocks;

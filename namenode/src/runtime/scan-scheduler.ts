@@ -61,7 +61,7 @@ class SnapshotScan implements SlicedWork {
       this.store = this.machine.snapshot();
       this.work = this.begin(this.store);
     }
-    const isDone = this.work.step();
+    const isDone = this.work.step() === true;
     if (isDone) this.close();
     return isDone;
   }

@@ -7,10 +7,8 @@ import { storeUnavailable } from './with-rows.js';
 
 /** Long work that is divided into steps of well under a millisecond. */
 export interface SlicedWork {
-  /** Does one step. Returns true when the work is finished. */
-  step(): boolean;
-  /** A step may end at any read of the store, by a RowMiss. The next step then comes after a pause. */
-  readonly resumesAfterMiss?: boolean;
+  /** Does one step. Returns true when the work is finished, or a miss if it is to go on after a pause. */
+  step(): boolean | RowMiss;
 }
 
 /** The longest time that background work may use the event loop before other work runs. */
@@ -94,7 +92,7 @@ export class CooperativeScheduler {
     const endMs = this.clock.monotonicMs() + SLICE_MS;
     while (this.queue.length > 0 && this.clock.monotonicMs() < endMs) {
       const work = this.queue[0] as SlicedWork;
-      const isDone = work.resumesAfterMiss ? orMiss(() => work.step()) : work.step();
+      const isDone = work.step();
       if (isDone !== false) this.queue.shift();
       if (isDone instanceof RowMiss) this.clock.setTimer(MISS_PAUSE_MS, () => this.add(work));
     }

@@ -1,3 +1,4 @@
+import { orMiss, RowMiss } from '@rfs/base/store';
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -5,9 +6,9 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import fc from 'fast-check';
-import { openLmdbStore } from '../../store/index.js';
+import { MemoryStore, openLmdbStore } from '../../store/index.js';
 import { Harness } from '../harness.fixture.js';
-import { CommandKind, type Directory, InodeKind, stateHash } from '../index.js';
+import { CommandKind, type Directory, InodeKind, RESIDENT_ROWS, stateHash } from '../index.js';
 import { nameInKey, Table } from '../rows/keys.js';
 import {
   deepTreeCommand,
@@ -95,6 +96,52 @@ test('random commands cause no internal error, and all replicas give the same an
 
 test('so do commands on deep trees, whose paths stay within their limits', () => {
   checkReplicas(deepTreeCommand, 12);
+});
+
+/** After `readsLeft` more reads, every read of a row that is not resident misses. */
+class MissingStore extends MemoryStore {
+  readsLeft = Number.POSITIVE_INFINITY;
+
+  override get(key: Uint8Array): Uint8Array | undefined {
+    this.count(key);
+    return super.get(key);
+  }
+
+  override range(...args: Parameters<MemoryStore['range']>): void {
+    this.count(args[0]);
+    super.range(...args);
+  }
+
+  private count(key: Uint8Array): void {
+    const isResident = RESIDENT_ROWS.some(([from, to]) => Buffer.compare(from, key) <= 0 && Buffer.compare(key, to) < 0);
+    if (!isResident && this.readsLeft-- <= 0) throw new RowMiss();
+  }
+}
+
+test('a miss at any read of a batch leaves no trace, also in the retry cache', () => {
+  // Each call comes twice, and the log is old enough at its end for the first calls to expire.
+  const commands = fc.sample(randomCommand, 250).flatMap((command) => [{ ...command, stepMs: 5000 }, command]);
+  const first = firstReplica(commands);
+  const { log } = first.harness;
+  const store = new MissingStore();
+  const other = new Harness({ defectFound }, store);
+  const answers: unknown[] = [];
+  let misses = 0;
+  for (let reads = 0; answers.length < log.length; ) {
+    store.readsLeft = reads++;
+    const results = orMiss(() => other.apply(log.slice(answers.length, answers.length + 7)));
+    if (results instanceof RowMiss) misses++;
+    else {
+      answers.push(...results);
+      reads = 0;
+    }
+  }
+  store.readsLeft = Number.POSITIVE_INFINITY;
+  assert.ok(misses > log.length, `${misses} misses`);
+  assert.deepEqual(answers.slice(-commands.length), first.answers);
+  assert.deepEqual(other.told, first.harness.told);
+  assert.equal(stateHash(store), stateHash(first.harness.store));
+  assert.equal(other.machine.retryEntries, first.harness.machine.retryEntries);
 });
 
 test('one large batch of random commands on large rows gives LMDB the same state as single entries', async (t) => {

@@ -6,7 +6,7 @@ import { seededRandom, VirtualClock } from '@rfs/base/system';
 import { Journal } from '../../journal/index.js';
 import { decodeMembership, EntryKind, encodeMembership } from '../../raft/index.js';
 import { encodeRoster, type Member } from '../index.js';
-import { type ForcedCluster, forceNewCluster } from './force-new-cluster.js';
+import { type ForcedCluster, forceNewCluster, type StoredCheckpoint } from './force-new-cluster.js';
 import { decodeRoster } from './roster.js';
 
 const DIRECTORY = '/name/journal';
@@ -23,11 +23,11 @@ function open(disk: SimulatedDisk): Journal {
   return Journal.open({ ...options(disk), observer });
 }
 
-function sole(disk: SimulatedDisk): ForcedCluster | Error | undefined {
+function sole(disk: SimulatedDisk, checkpoint?: StoredCheckpoint): ForcedCluster | Error | undefined {
   let heard: ForcedCluster | Error | undefined;
   forceNewCluster(options(disk), (result) => {
     heard = result;
-  });
+  }, checkpoint);
   disk.runAll();
   return heard;
 }
@@ -65,4 +65,21 @@ test('a member continues alone with all entries of its journal, and has no other
 test('an empty journal is refused, and so is one whose owner is not in the group', () => {
   assert.match(String(sole(new SimulatedDisk())), /does not belong to a group/);
   assert.match(String(sole(ofSecond([first, third]))), /member 2, .* is none of its group's members/);
+});
+
+test('with a remote store, a journal that lacks the checkpoint goes on from it, in a term that no lost member has', () => {
+  const at = (index: number, clusterId = 'CID') => ({ clusterId, index: index as LogIndex, term: 4 as Term, node: first });
+  for (const [disk, index, kept] of [
+    [ofSecond([first, second]), 1, [1, 3]],
+    [ofSecond([first, second]), 9, [10, 10]],
+    [new SimulatedDisk(), 9, [10, 10]],
+  ] as const) {
+    assert.equal((sole(disk, at(index)) as ForcedCluster).lastIndex, kept[1] - 1);
+    const journal = open(disk);
+    assert.deepEqual([journal.firstIndex, journal.lastIndex], kept);
+    assert.ok(journal.hardState.term > 1000);
+    const { voters, context } = decodeMembership(journal.memberships.at(-1)?.data as Uint8Array);
+    assert.deepEqual([voters, decodeRoster(context).clusterId], [[journal.owner], 'CID']);
+  }
+  assert.match(String(sole(ofSecond([first, second]), at(9, 'other'))), /belongs to cluster other/);
 });

@@ -8,7 +8,7 @@ const MAX_DELAY_MS = 150;
 export function slowRebuild(clock: Clock, random: Random): LoaderPace {
   const add: LoaderPace['queue']['add'] = (work) => {
     clock.setTimer(random.below(MAX_DELAY_MS), () => {
-      while (!work.step()) {
+      while (work.step() !== true) {
         if (random.below(4) > 0) continue;
         add(work);
         return;
