@@ -1,5 +1,5 @@
-import { orMiss } from '@rfs/base/store';
 import { type Clock, type Timer, untilNextMs } from '@rfs/base/env';
+import { orMiss } from '@rfs/base/store';
 import type { BlockManager } from '../blocks/index.js';
 import { type LeaseManager, type LeaseTable, NAMENODE_HOLDER } from '../clients/index.js';
 import type { StateMachine } from '../namespace/index.js';

@@ -1,7 +1,7 @@
-import { orMiss, RowMiss } from '@rfs/base/store';
 import type { Clock, Timer } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
+import { orMiss, RowMiss } from '@rfs/base/store';
 import type { EdekCache } from '../clients/index.js';
 import {
   CommandKind,

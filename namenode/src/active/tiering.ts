@@ -1,8 +1,8 @@
-import { orMiss } from '@rfs/base/store';
 import { type Clock, Throttle, type Timer } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import type { Metrics } from '@rfs/base/metrics';
+import { orMiss } from '@rfs/base/store';
 import {
   convertFile,
   deleteOldCopies,

@@ -96,7 +96,9 @@ export class Dispatcher<Deps extends DispatcherDeps> {
     if (caller !== undefined) withRows(() => handler(deps, request, context, caller, answers), answers);
     else {
       deps.callers.resolve(user, (found) =>
-        isFailure(found) ? answers.fail(found) : withRows(() => handler(deps, request, context, found, answers), answers),
+        isFailure(found)
+          ? answers.fail(found)
+          : withRows(() => handler(deps, request, context, found, answers), answers),
       );
     }
   }

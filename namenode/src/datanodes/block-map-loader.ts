@@ -1,5 +1,5 @@
-import { orMiss, type RowMiss } from '@rfs/base/store';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
+import { orMiss, type RowMiss } from '@rfs/base/store';
 import { type BlockManager, type EarlyChanges, BlockState as MapState } from '../blocks/index.js';
 import {
   type BlockScan,

@@ -12,6 +12,7 @@ export {
   type DecodedCommand,
   decodeCommand,
 } from './commands/commands.js';
+export { Prefetcher } from './commands/prefetch.js';
 export { checkRanges, MAX_REENCRYPTED_FILES } from './commands/ranges.js';
 export { Directory, type File, type Inode, InodeFlag, InodeKind, pathOf } from './inodes/inode.js';
 export { ecPolicyOf } from './inodes/redundancy.js';
@@ -103,6 +104,7 @@ export { usesRetryCache } from './retry-cache/replies.js';
 export { stateHash } from './rows/hash.js';
 export type { Limits } from './rows/limits.js';
 export { BlockState, type IdentityRow } from './rows/records.js';
+export { RESIDENT_ROWS } from './rows/resident-rows.js';
 export { MAX_NAME_LENGTH } from './rows/string-table.js';
 export { NEWEST_VERSION, RELEASE, type Release } from './rows/versions.js';
 export type { MappedBlock } from './snapshots/snapshot-blocks.js';
@@ -121,5 +123,3 @@ export { type FileStatus, statusAt } from './tree/file-status.js';
 export { hasConversions } from './tree/former-blocks.js';
 export { checkPathLength, isRawText, isValidName } from './tree/path.js';
 export type { Tree } from './tree/tree.js';
-export { Prefetcher } from './commands/prefetch.js';
-export { RESIDENT_ROWS } from './rows/resident-rows.js';

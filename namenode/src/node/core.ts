@@ -1,7 +1,7 @@
-import { orMiss, RowMiss, type Store } from '@rfs/base/store';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { Metrics } from '@rfs/base/metrics';
+import { orMiss, RowMiss, type Store } from '@rfs/base/store';
 import { BlockManager, type PolicyOf } from '../blocks/index.js';
 import { makeIdentity } from '../consensus/replicator/index.js';
 import { NamenodeMetrics } from '../endpoints/index.js';
@@ -64,7 +64,15 @@ export async function openCore(
         env.log.error('a log entry was refused because of a bug in this program', { index, error }),
     });
   const openState = config.get(options.store) === '' ? openLocalState : openRemoteState;
-  const state = await openState({ config, env, directory, isAlone: nodeConfig.contacts.length === 0, openMachine, listener, lifecycle });
+  const state = await openState({
+    config,
+    env,
+    directory,
+    isAlone: nodeConfig.contacts.length === 0,
+    openMachine,
+    listener,
+    lifecycle,
+  });
   const { machine } = state;
   const metrics = new Metrics();
   const nodeMetrics = new NamenodeMetrics(metrics);

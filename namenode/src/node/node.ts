@@ -6,7 +6,6 @@ import { logIn } from '@rfs/protocol/rpc';
 import type { GroupJoiner } from '../consensus/peers/index.js';
 import { addForwardProtocol } from '../endpoints/index.js';
 import { openCore } from './core.js';
-import type { StateListener } from './storage/state.js';
 import type { NamenodeEnv } from './env.js';
 import { openJoining, transferLeadership } from './group.js';
 import { nodeConfigOf } from './node-config.js';
@@ -15,6 +14,7 @@ import { rpcAddress } from './ports/addresses.js';
 import { openPeerServer } from './ports/peer-server.js';
 import { type ListenAddress, openHttpServer, openRpcServer } from './ports/servers.js';
 import { secretPath } from './secret.js';
+import type { StateListener } from './storage/state.js';
 import { startTiering } from './tiering.js';
 
 export interface RunningNamenode {

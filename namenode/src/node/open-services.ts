@@ -80,7 +80,14 @@ export async function openServices(
 
   const identity = new ClientIdentity(random.fork('forwarding'));
   const forwarder = new RpcForwarder({ group, clock, identity, user, secret: core.secret, clusterId });
-  const trimmer = new JournalTrimmer(state.store, machine, replicator, clock, log, config.get(options.durableIntervalMs));
+  const trimmer = new JournalTrimmer(
+    state.store,
+    machine,
+    replicator,
+    clock,
+    log,
+    config.get(options.durableIntervalMs),
+  );
   const audit = await openAudit(config, env, core, lifecycle);
   let onActive!: () => void;
   const active = new Promise<void>((resolve) => {

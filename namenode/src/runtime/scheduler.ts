@@ -1,8 +1,8 @@
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isDefect } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
-import { defectRefusal, failure } from '@rfs/protocol/exceptions';
 import { orMiss, RowMiss } from '@rfs/base/store';
+import { defectRefusal, failure } from '@rfs/protocol/exceptions';
 import { storeUnavailable } from './with-rows.js';
 
 /** Long work that is divided into steps of well under a millisecond. */

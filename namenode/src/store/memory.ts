@@ -265,4 +265,3 @@ function chunkFor(chunks: Chunk[], key: string): number {
   }
   return low;
 }
-

@@ -1,5 +1,5 @@
-import type { EngineSettings } from '../../store/index.js';
 import type { ReplicaLocations } from '../../blocks/index.js';
+import type { EngineSettings } from '../../store/index.js';
 import type { ExportedState, ExportRequest } from './job.js';
 
 /** What the thread of an export is started with. */

@@ -1,9 +1,17 @@
-import { orMiss, RowMiss } from '@rfs/base/store';
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
+import { orMiss, RowMiss } from '@rfs/base/store';
 import type { CallContext, ClientMethod, Identity, ReplySink } from '@rfs/protocol/service';
 import type { FailedLogin } from '@rfs/protocol/users';
-import { type FileStatus, getFileInfo, InodeKind, modeText, NOBODY, type StateMachine, treeAt } from '../../namespace/index.js';
+import {
+  type FileStatus,
+  getFileInfo,
+  InodeKind,
+  modeText,
+  NOBODY,
+  type StateMachine,
+  treeAt,
+} from '../../namespace/index.js';
 import { auditLine, escapeJava, LineTimes } from './line.js';
 import { type AuditRule, auditRules, Shown } from './rules.js';
 

@@ -1,6 +1,6 @@
-import type { Journal } from '../journal/index.js';
 import type { Failure } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
+import type { Journal } from '../journal/index.js';
 import type { LogEntry, PeerId, SnapshotMeta } from '../raft/index.js';
 
 /** What an applier may ask the journal at a start. */

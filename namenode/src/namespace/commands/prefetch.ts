@@ -85,6 +85,7 @@ export class Prefetcher {
     if (inode.kind !== InodeKind.FILE) return;
     blockFromEnd(tree, inode, 1);
     let left = Math.min(inode.blockCount, FIRST_BLOCKS);
-    if (left > 1) tree.store.range(tree.keys.from(Table.BLOCKS, inode.id), tree.keys.to(Table.BLOCKS, inode.id), () => --left > 0);
+    if (left > 1)
+      tree.store.range(tree.keys.from(Table.BLOCKS, inode.id), tree.keys.to(Table.BLOCKS, inode.id), () => --left > 0);
   }
 }

@@ -1,10 +1,10 @@
-import { orMiss, RowMiss } from '@rfs/base/store';
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
+import { orMiss, RowMiss } from '@rfs/base/store';
 import fc from 'fast-check';
 import { MemoryStore, openLmdbStore } from '../../store/index.js';
 import { Harness } from '../harness.fixture.js';
@@ -113,7 +113,9 @@ class MissingStore extends MemoryStore {
   }
 
   private count(key: Uint8Array): void {
-    const isResident = RESIDENT_ROWS.some(([from, to]) => Buffer.compare(from, key) <= 0 && Buffer.compare(key, to) < 0);
+    const isResident = RESIDENT_ROWS.some(
+      ([from, to]) => Buffer.compare(from, key) <= 0 && Buffer.compare(key, to) < 0,
+    );
     if (!isResident && this.readsLeft-- <= 0) throw new RowMiss();
   }
 }

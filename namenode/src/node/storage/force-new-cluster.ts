@@ -1,14 +1,14 @@
-import type { LogIndex, Term } from '@rfs/base/ids';
-import { openEngine, parseHead } from '../../store/index.js';
-import { nodeConfigOf } from '../node-config.js';
-import { engineSettings } from './remote-state.js';
 import { join } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { StartRefused } from '@rfs/base/failure';
+import type { LogIndex, Term } from '@rfs/base/ids';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { type ForcedCluster, forceNewCluster, type StoredCheckpoint } from '../../consensus/replicator/index.js';
+import { openEngine, parseHead } from '../../store/index.js';
 import type { NamenodeEnv } from '../env.js';
+import { nodeConfigOf } from '../node-config.js';
 import { lockNameDirectory } from './directory.js';
+import { engineSettings } from './remote-state.js';
 import { openStateDirectory } from './state-directory.js';
 
 /**

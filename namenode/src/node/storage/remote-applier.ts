@@ -139,7 +139,13 @@ export class RemoteApplier implements Applier {
   }
 
   private prefetch(entries: readonly LogEntry[]): void {
-    const reads = entries.filter(({ kind }) => kind === COMMAND_ENTRY).map(({ data }) => () => this.prefetcher.read(data));
+    const reads = entries
+      .filter(({ kind }) => kind === COMMAND_ENTRY)
+      .map(
+        ({ data }) =>
+          () =>
+            this.prefetcher.read(data),
+      );
     this.deps.store.prefetch(reads, PREFETCH_ROUNDS);
   }
 

@@ -100,7 +100,9 @@ export class PageReader {
   /** Fetches the misses of this event loop iteration now, in one blocking read. Returns false if there was nothing to do. */
   fetchMissedSync(): boolean {
     const { unsent } = this;
-    return unsent.length > 0 && this.error === undefined && this.fetchSync(unsent.slice(-MISSES_PER_READ), BRIEF_WAIT_MS);
+    return (
+      unsent.length > 0 && this.error === undefined && this.fetchSync(unsent.slice(-MISSES_PER_READ), BRIEF_WAIT_MS)
+    );
   }
 
   private page(key: string, reverse: boolean): Page {
@@ -178,7 +180,8 @@ export class PageReader {
         this.isUndoLost ||= !undo.add(result.ranges.at(-1) as FoundRows) || undo.bytes > this.options.bufferBytes;
       }
       // A checkpoint before the base lacks rows that have left the write buffer meanwhile.
-      if (isAhead ? this.undo.end >= head.undoEnd : head.index >= checkpoints.base.index) this.fill(ranges, result, isAhead);
+      if (isAhead ? this.undo.end >= head.undoEnd : head.index >= checkpoints.base.index)
+        this.fill(ranges, result, isAhead);
       return !this.isUndoLost;
     };
     return { query, receive };
@@ -188,7 +191,10 @@ export class PageReader {
   private around({ key, reverse }: Miss): Query['ranges'] {
     const { from, to } = this.cache.gapAt(key, reverse);
     const previous = this.cache.find(key, !reverse)?.fetchedRows ?? 0;
-    const rows = Math.max(FETCH_ROWS, Math.min(4 * previous, MAX_FETCH_ROWS, Math.floor(this.options.cacheBytes / BYTES_PER_ROW)));
+    const rows = Math.max(
+      FETCH_ROWS,
+      Math.min(4 * previous, MAX_FETCH_ROWS, Math.floor(this.options.cacheBytes / BYTES_PER_ROW)),
+    );
     const limited = (range: KeyRange) => {
       const maxRows = range.reverse === reverse ? rows : FETCH_ROWS / 4;
       return { ...range, maxRows, maxBytes: maxRows * BYTES_PER_ROW };

@@ -4,8 +4,8 @@ import { orMiss, RowMiss } from '@rfs/base/store';
 import { bytesOf } from '../sorted-map.js';
 import { headOf, MIGRATING_HEAD } from './head.js';
 import { MemoryConnection } from './memory-connection.js';
-import { apply, Replicas, rowsOf } from './replicas.fixture.js';
 import { remoteStoreSuite } from './remote-store.suite.js';
+import { apply, Replicas, rowsOf } from './replicas.fixture.js';
 
 remoteStoreSuite('remote, in memory', () => new MemoryConnection(setImmediate));
 

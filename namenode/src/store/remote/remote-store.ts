@@ -127,7 +127,9 @@ export class RemoteStore implements Store {
   }
 
   range(from: Uint8Array, to: Uint8Array, visit: Parameters<StoreReader['range']>[2], reverse = false): void {
-    this.rangeOfText({ from: textOf(from), to: textOf(to), reverse }, (key, value) => visit(bytesOf(key), bytesOf(value)));
+    this.rangeOfText({ from: textOf(from), to: textOf(to), reverse }, (key, value) =>
+      visit(bytesOf(key), bytesOf(value)),
+    );
   }
 
   /** Each transaction must be followed at once by `applied`. */
@@ -300,6 +302,7 @@ export class RemoteStore implements Store {
       else if (error !== undefined) done(error);
     }
     const isUrgent = this.waiting.length > 0 || buffer.bytes >= this.generationBytes;
-    if (isUrgent && error === undefined && this.checkpointing?.isLeader() && !reader.checkpoints.isBehind) this.synchronize();
+    if (isUrgent && error === undefined && this.checkpointing?.isLeader() && !reader.checkpoints.isBehind)
+      this.synchronize();
   }
 }

@@ -1,7 +1,7 @@
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
+import type { Logger } from '@rfs/base/log';
 import type { Commit, Connection, Query, QueryResult } from './connection.js';
 import type { EngineSettings } from './engines/open-engine.js';
-import type { Logger } from '@rfs/base/log';
 
 /** What the thread is started with. It posts the answers to blocking reads to `port`, and counts them in `answered`. */
 export interface ThreadStart extends EngineSettings {
@@ -40,8 +40,8 @@ export class ThreadConnection implements Connection {
     this.worker = new Worker(THREAD, { workerData, transferList: [port2] });
     this.worker.on('error', fatal);
     this.worker.on('message', (message: FromThread) => {
- if ('warning' in message) return log.warn(...message.warning);
- const { id, result } = message;
+      if ('warning' in message) return log.warn(...message.warning);
+      const { id, result } = message;
       const done = this.waiting.get(id);
       this.waiting.delete(id);
       done?.((typeof result === 'string' ? new Error(result) : result) as never);

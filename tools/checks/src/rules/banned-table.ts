@@ -146,7 +146,11 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   { path: 'namenode/src/store/warm-up.ts', kinds: ['fs'], reason: 'reads the file of the real store' },
   { path: 'namenode/src/store/writer.ts', kinds: ['fs'], reason: 'asks whether the disk of the real store is full' },
   { path: 'namenode/src/store/lmdb-database.ts', kinds: ['fs'], reason: 'makes the directory of the real store' },
-  { path: 'namenode/src/store/remote/thread-connection.ts', kinds: ['process'], reason: 'starts the thread of an engine' },
+  {
+    path: 'namenode/src/store/remote/thread-connection.ts',
+    kinds: ['process'],
+    reason: 'starts the thread of an engine',
+  },
   { path: 'namenode/src/store/remote/engine-thread.ts', kinds: ['process'], reason: 'is the thread of an engine' },
   { path: 'namenode/src/admin/export/exports.ts', kinds: ['process'], reason: 'starts the thread of an export' },
   { path: 'namenode/src/admin/export/export-thread.ts', kinds: ['process'], reason: 'is the thread of an export' },

@@ -1,4 +1,3 @@
-import { storeOptions } from './namespace/store.js';
 import type { ConfigRule } from '../config.js';
 import { protectionRules } from '../hadoop/protection.js';
 import { option, optional } from '../option.js';
@@ -9,6 +8,7 @@ import { flightOptions } from './flight.js';
 import { attributeOptions } from './namespace/attributes.js';
 import { eventOptions } from './namespace/events.js';
 import { snapshotOptions } from './namespace/snapshots.js';
+import { storeOptions } from './namespace/store.js';
 import { tieringOptions } from './namespace/tiering.js';
 import { treeRuleOptions } from './namespace/tree-rules.js';
 import { replicatorOptions } from './replicator.js';

@@ -25,9 +25,13 @@ function open(disk: SimulatedDisk): Journal {
 
 function sole(disk: SimulatedDisk, checkpoint?: StoredCheckpoint): ForcedCluster | Error | undefined {
   let heard: ForcedCluster | Error | undefined;
-  forceNewCluster(options(disk), (result) => {
-    heard = result;
-  }, checkpoint);
+  forceNewCluster(
+    options(disk),
+    (result) => {
+      heard = result;
+    },
+    checkpoint,
+  );
   disk.runAll();
   return heard;
 }
@@ -68,7 +72,12 @@ test('an empty journal is refused, and so is one whose owner is not in the group
 });
 
 test('with a remote store, a journal that lacks the checkpoint goes on from it, in a term that no lost member has', () => {
-  const at = (index: number, clusterId = 'CID') => ({ clusterId, index: index as LogIndex, term: 4 as Term, node: first });
+  const at = (index: number, clusterId = 'CID') => ({
+    clusterId,
+    index: index as LogIndex,
+    term: 4 as Term,
+    node: first,
+  });
   for (const [disk, index, kept] of [
     [ofSecond([first, second]), 1, [1, 3]],
     [ofSecond([first, second]), 9, [10, 10]],

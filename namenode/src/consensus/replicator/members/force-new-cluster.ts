@@ -88,7 +88,9 @@ function rosterOf(journal: Journal, directory: string, checkpoint: StoredCheckpo
     );
   }
   if (roster.members.some(({ id }) => id === journal.owner)) return roster;
-  return new StartRefused(`member ${journal.owner}, whose journal lies in ${directory}, is none of its group's members`);
+  return new StartRefused(
+    `member ${journal.owner}, whose journal lies in ${directory}, is none of its group's members`,
+  );
 }
 
 function contains(journal: Journal, { index, term }: StoredCheckpoint): boolean {

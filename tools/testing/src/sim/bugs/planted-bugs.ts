@@ -1,4 +1,3 @@
-import { cutBeforeCheckpoint, ignoreUndoLog, refuseOnMiss } from './remote-stores.js';
 import type { SimOptions } from '../options.js';
 import type { BugHooks } from '../world/types.js';
 import { countUnitTwice, deleteAnyUnit, leaveOutSource, swapDecodedUnits } from './block-groups.js';
@@ -24,6 +23,7 @@ import {
   verifyWithoutCatchingUp,
 } from './consensus.js';
 import { compactApplied, compactCommitted, diskWithoutSync, forgetVote, keepJournal } from './journals.js';
+import { cutBeforeCheckpoint, ignoreUndoLog, refuseOnMiss } from './remote-stores.js';
 import {
   askBlockMap,
   expireByClock,

@@ -1,4 +1,3 @@
-import type { SimRemoteStore } from '../world/remote-store.js';
 import type { Random } from '@rfs/base/env';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { Message } from '@rfs/namenode/consensus/raft';
@@ -6,6 +5,7 @@ import { isStripedId } from '@rfs/protocol/erasure-coding';
 import { JOURNAL_DIRECTORY } from '../members/bootstrap.js';
 import type { SimCluster } from '../world/cluster.js';
 import { FAIR } from '../world/network.js';
+import type { SimRemoteStore } from '../world/remote-store.js';
 import type { SimDatanode, SimMember } from '../world/types.js';
 
 /** The last bytes of a segment: perhaps no later write has confirmed them yet. */

@@ -1,11 +1,9 @@
-import type { Store } from '@rfs/base/store';
-import type { MemberState } from './member-state.js';
-import { remoteState } from './remote-state.js';
 import { SimulatedDisk, type SimulatedDiskOptions } from '@rfs/base/disk';
 import type { Disk, Random } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
 import { silentLogger } from '@rfs/base/log';
+import type { Store } from '@rfs/base/store';
 import { BlockManager } from '@rfs/namenode/blocks';
 import { JournalNodeTransfer, MembershipManager } from '@rfs/namenode/consensus/peers';
 import type { Message, PeerId } from '@rfs/namenode/consensus/raft';
@@ -36,6 +34,8 @@ import { bootstrappedDisk, CLUSTER_ID, DIRECTORY, JOURNAL_DIRECTORY } from './bo
 import { DiskPace } from './disk-pace.js';
 import { ImageStore } from './image-store.js';
 import { insideOf } from './inside.js';
+import type { MemberState } from './member-state.js';
+import { remoteState } from './remote-state.js';
 import { NamenodeProcess } from './server.js';
 import { slowRebuild } from './slow-rebuild.js';
 import { SimSnapshotTransport } from './snapshot-transport.js';
@@ -255,20 +255,32 @@ export class MemberMachine implements SimMember {
         applyCount: this.endpoint % 2 === 0 ? 8 : 1,
       },
     });
-    const source = engine && new SnapshotSource({
-          disk,
-          directory: `${DIRECTORY}/copies`,
-          engine,
-          clock: process,
-          random: random.fork('copies'),
-          defer,
-          membershipAt: (index) => replicator.membershipAt(index),
-          pinAbove: (index) => replicator.retention.pinAbove(index),
-        });
+    const source =
+      engine &&
+      new SnapshotSource({
+        disk,
+        directory: `${DIRECTORY}/copies`,
+        engine,
+        clock: process,
+        random: random.fork('copies'),
+        defer,
+        membershipAt: (index) => replicator.membershipAt(index),
+        pinAbove: (index) => replicator.retention.pinAbove(index),
+      });
     const loaderPace = slowRebuild(process, random.fork('rebuild'));
     const server = this.isJournalNode
       ? undefined
-      : new NamenodeProcess(world, this, process, replicator, state.attach(replicator), machine, blocks, loaderPace, defer);
+      : new NamenodeProcess(
+          world,
+          this,
+          process,
+          replicator,
+          state.attach(replicator),
+          machine,
+          blocks,
+          loaderPace,
+          defer,
+        );
     const group = new GroupView(replicator);
     const membershipManager = new MembershipManager(
       replicator,

@@ -54,7 +54,16 @@ export function remoteState(remote: SimRemoteStore, parts: Parts): MemberState {
       member.running!.server!.services.stateReplaced(done);
     },
   };
-  const applier = new RemoteApplier({ store, machine, listener, isAlone: false, clock, defer, log: silentLogger, fatal });
+  const applier = new RemoteApplier({
+    store,
+    machine,
+    listener,
+    isAlone: false,
+    clock,
+    defer,
+    log: silentLogger,
+    fatal,
+  });
   return {
     store: store.mirror,
     machine,
@@ -66,7 +75,11 @@ export function remoteState(remote: SimRemoteStore, parts: Parts): MemberState {
     },
     compact: (replicator) => {
       const { firstIndex } = replicator;
-      must(firstIndex <= remote.index + 1, 'retention', () => `${member.id} keeps entries from ${firstIndex}, the store has ${remote.index}`);
+      must(
+        firstIndex <= remote.index + 1,
+        'retention',
+        () => `${member.id} keeps entries from ${firstIndex}, the store has ${remote.index}`,
+      );
       const index = machine.appliedIndex;
       store.whenDurable((error) => {
         if (error !== null) return;

@@ -1,4 +1,3 @@
-import type { ReplicatedLog } from '@rfs/namenode/runtime';
 import { ByteReader, type Codec, encoded } from '@rfs/base/bytes';
 import type { Failure } from '@rfs/base/failure';
 import type { BlockId } from '@rfs/base/ids';
@@ -11,6 +10,7 @@ import { HostManager, type LoaderPace } from '@rfs/namenode/datanodes';
 import type { StateMachine } from '@rfs/namenode/namespace';
 import { Services } from '@rfs/namenode/node';
 import type { ForwardCallback } from '@rfs/namenode/routing';
+import type { ReplicatedLog } from '@rfs/namenode/runtime';
 import { failure, type HdfsFailure } from '@rfs/protocol/exceptions';
 import { SafeModeActionProto } from '@rfs/protocol/messages';
 import { ClusterSecret, protocols } from '@rfs/protocol/rpc';

@@ -1,6 +1,5 @@
-import { orMiss } from '@rfs/base/store';
-import { SimRemoteStore } from './remote-store.js';
 import type { Random } from '@rfs/base/env';
+import { orMiss } from '@rfs/base/store';
 import { seededRandom } from '@rfs/base/system';
 import type { Message, PeerId } from '@rfs/namenode/consensus/raft';
 import type { ForwardCallback } from '@rfs/namenode/routing';
@@ -24,6 +23,7 @@ import { DatanodeAdmin, DatanodeMachine } from '../storage/index.js';
 import { must } from './failure.js';
 import { SimKms } from './kms.js';
 import { FAIR, SimNetwork } from './network.js';
+import { SimRemoteStore } from './remote-store.js';
 import { Scheduler } from './scheduler.js';
 import type { BugHooks, Call, ForwardedCall, Reply, Running, SimDatanode, SimMember, World } from './types.js';
 
@@ -80,7 +80,9 @@ export class SimCluster implements World {
     this.thinkMs = options.thinkMs ?? 100;
     this.ring = options.ring === true;
     this.network = new SimNetwork(this.scheduler, this.random.fork('network'));
-    this.remote = options.remote ? new SimRemoteStore(this.scheduler, this.history, this.random.fork('store')) : undefined;
+    this.remote = options.remote
+      ? new SimRemoteStore(this.scheduler, this.history, this.random.fork('store'))
+      : undefined;
     const shape = this.random.fork('shape');
     const count = options.voters ?? (shape.below(3) === 0 ? 5 : 3);
     this.losesDisks = options.losesDisks ?? shape.below(2) === 0;
