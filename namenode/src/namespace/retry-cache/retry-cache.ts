@@ -111,7 +111,7 @@ export class RetryCache {
     kind: CommandKind,
   ): unknown {
     const { reader } = this;
-    if (group === this.openGroup) reader.reset(this.open.buffer, 0, this.open.offset);
+    if (group === this.openGroup && this.openCount > 0) reader.reset(this.open.buffer, 0, this.open.offset);
     else {
       const row = store.get(keys.small(Table.RETRY, group));
       if (row === undefined) return undefined;
@@ -241,7 +241,6 @@ export class RetryCache {
     this.openGroup = group;
     this.openCount = 0;
     this.openDirty = false;
-    this.open.reset();
     if (row !== undefined) this.loadRow(group, row);
   }
 
