@@ -19,7 +19,7 @@ export interface Head extends LogPosition {
   readonly text: string | undefined;
 }
 
-export const EMPTY_HEAD: Head = { clusterId: '', index: 0, term: 0, checksum: 0, undoEnd: 0, text: undefined };
+const EMPTY_HEAD: Head = { clusterId: '', index: 0, term: 0, checksum: 0, undoEnd: 0, text: undefined };
 
 /** While rows are copied into a store, its head begins with this. */
 export const MIGRATING_HEAD = 'migrating';

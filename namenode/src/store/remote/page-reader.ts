@@ -259,7 +259,7 @@ function joined(ranges: Query['ranges'], results: readonly FoundRows[]): Fetched
     keys = keys.concat(range.reverse ? found.keys.toReversed() : found.keys);
     values = values.concat(range.reverse ? found.values.toReversed() : found.values);
   }
-  return { from, to, keys, values, fetchedRows: Math.max(...ranges.map(({ maxRows }) => maxRows)) };
+  return { from, to, keys, values, fetchedRows: ranges.reduce((most, { maxRows }) => Math.max(most, maxRows), 0) };
 }
 
 function idOf({ key, reverse }: Miss): string {
