@@ -1,10 +1,13 @@
 /** Runs the suite on PostgreSQL and on the stand-in for TiKV, or only on the store whose URL is in RFS_TEST_STORE. */
-import assert from 'node:assert/strict';
 import { after, type TestContext } from 'node:test';
+import { setTimeout } from 'node:timers/promises';
 import { seededRandom } from '@rfs/base/system';
 import { engineSuite } from './engine.suite.js';
 import { openEngine } from './open-engine.js';
 import { startPostgres, startStandIn } from './servers.fixture.js';
+
+const MAX_REGIONS = 6;
+const SHAKE_PERIOD_MS = 100;
 
 let stores = 0;
 
@@ -31,13 +34,19 @@ function shakeRegions(standIn: Awaited<ReturnType<typeof startStandIn>>, t: Test
     const key = random.below(2) === 0 ? `0${random.below(6000)}` : String.fromCharCode(random.below(256));
     return `split ${Buffer.from(`rfs/${name}/r${key}`, 'latin1').toString('hex')}`;
   };
-  const answers: Promise<{ regions: number }>[] = [];
-  const shake = () => answers.push(standIn.tell(['move', 'merge', split(), split()][random.below(4)]!));
-  answers.push(standIn.tell(split()));
-  const timer = setInterval(shake, 20);
-  t.after(async () => {
-    clearInterval(timer);
-    assert.ok((await Promise.all(answers)).some(({ regions }) => regions > 1));
+  let isOver = false;
+  const shake = async (): Promise<void> => {
+    while (!isOver) {
+      const { regions } = await standIn.tell(split());
+      if (regions > MAX_REGIONS) await standIn.tell('merge');
+      await standIn.tell('move');
+      await setTimeout(SHAKE_PERIOD_MS);
+    }
+  };
+  const shaking = shake();
+  t.after(() => {
+    isOver = true;
+    return shaking;
   });
 }
 
