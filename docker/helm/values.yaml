@@ -21,6 +21,11 @@ datanode:
   nodeSelector: {}
   tolerations: []
 
+# Keep the namespace in TiKV or PostgreSQL (docs/stores.md): the name of a Secret whose key `url` is the value of rfs.store.
+# Its other keys are files in /store, for certificates. The namenodes' volumes then hold only the journal.
+store:
+  existingSecret: ""
+
 # Clients outside the Kubernetes cluster. Namenodes get the fixed ports 30020 to 30024 and 30870 to 30874 on every node, and
 # datanodes use the ports 9864 and 9866 of their own node. Clients need dfs.client.use.datanode.hostname=true.
 # Without `secure` there is no login: then only open this in a network in which you trust everybody.

@@ -42,6 +42,22 @@ groups:
           summary: 'The disk of the namenode {{ $labels.instance }} has not answered for {{ $value | humanizeDuration }}.'
           action: 'Check the disk or replace it. Other namenodes continue.'
           runbook: docs/operations.md#what-to-expect
+      - alert: RfsStoreUnavailable
+        expr: rfs_store_available == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The namenode {{ $labels.instance }} cannot use the store of the namespace. Calls that need it wait.'
+          action: '"rfs doctor" shows the error. Start the servers of rfs.store, or repair the network to them.'
+          runbook: docs/stores.md#when-the-store-fails
+      - alert: RfsStoreBehind
+        expr: rfs_store_buffer_bytes / rfs_store_buffer_limit_bytes > 0.25
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Changes pile up in the namenode {{ $labels.instance }}, because the store does not take them fast enough.'
+          action: 'Look at the disks and the load of the servers of rfs.store.'
+          runbook: docs/stores.md#when-the-store-fails
       - alert: RfsJournalSlow
         expr: histogram_quantile(0.99, rate(rfs_journal_sync_seconds_bucket[5m])) > 0.25
         for: 10m

@@ -67,6 +67,9 @@ spec:
               exec rfs namenode --id "nn$number" "$@"
           env:
             - { name: HADOOP_CONF_DIR, value: /conf }
+            {{- with .Values.store.existingSecret }}
+            - { name: RFS_STORE, valueFrom: { secretKeyRef: { name: {{ . }}, key: url } } }
+            {{- end }}
             {{- if .Values.secure.enabled }}
             - { name: RFS_AUTHENTICATION, value: token }
             - { name: RFS_TLS_DIRECTORY, value: /tls }
@@ -106,6 +109,9 @@ spec:
             - { name: conf, mountPath: /conf, readOnly: true }
             - { name: secret, mountPath: /secret, readOnly: true }
             - { name: tmp, mountPath: /tmp }
+            {{- if .Values.store.existingSecret }}
+            - { name: store, mountPath: /store, readOnly: true }
+            {{- end }}
             {{- if .Values.secure.enabled }}
             - { name: tls, mountPath: /tls, readOnly: true }
             {{- end }}
@@ -113,6 +119,9 @@ spec:
         - { name: conf, configMap: { name: {{ $name }}, defaultMode: 0555 } }
         - { name: secret, secret: { secretName: {{ include "rfs.secret" . }} } }
         - { name: tmp, emptyDir: {} }
+        {{- with .Values.store.existingSecret }}
+        - { name: store, secret: { secretName: {{ . }}, defaultMode: 0440 } }
+        {{- end }}
         {{- if .Values.secure.enabled }}
         - { name: tls, secret: { secretName: {{ include "rfs.tlsSecret" . }}, defaultMode: 0440 } }
         {{- end }}

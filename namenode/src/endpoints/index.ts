@@ -9,3 +9,4 @@ export {
   addRefreshProtocols,
   addServerProtocols,
 } from './rpc/index.js';
+export { watchRemoteStore } from './store-metrics.js';

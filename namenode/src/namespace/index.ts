@@ -101,7 +101,7 @@ export { accessListText, getXAttrs, readableXAttrs } from './reads/xattrs.js';
 export type { Refusal } from './refusal.js';
 export { safeModeText } from './refusal.js';
 export { usesRetryCache } from './retry-cache/replies.js';
-export { stateHash } from './rows/hash.js';
+export { StateHash, stateHash } from './rows/hash.js';
 export type { Limits } from './rows/limits.js';
 export { BlockState, type IdentityRow } from './rows/records.js';
 export { RESIDENT_ROWS } from './rows/resident-rows.js';

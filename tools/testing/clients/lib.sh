@@ -28,6 +28,27 @@ data_port=()
 storage=()
 [ "${STORAGE:-}" != optimized ] || storage=(rfs.storage.interval=1s)
 
+# STORE=postgres or STORE=tikv runs a script with the namespace in that store, and a cache of about 1,000 rows.
+store=()
+start_store() {
+  store=(rfs.store.cache-bytes=128k)
+  case $STORE in
+    postgres)
+      POSTGRES_DIRECTORY=$(mktemp -d "${TMPDIR:-/tmp}/rfs-postgres-XXXXXX")
+      RFS_STORE=$("$compat/postgres.sh" up "$POSTGRES_DIRECTORY")?table=test
+      export POSTGRES_DIRECTORY ;;
+    tikv)
+      local program pd; program=$("$compat/tikv-standin/build.sh")
+      # It ends with this script, which holds its standard input.
+      exec {standin}> >("$program" > "$work/standin")
+      wait_for test -s "$work/standin"
+      read -r pd < "$work/standin"
+      RFS_STORE=tikv://$pd/test ;;
+    *) wrong "STORE=$STORE is neither postgres nor tikv" ;;
+  esac
+  export RFS_STORE
+}
+
 ok() { rm -f "$work/timed-out"; echo "ok $*"; }
 
 wrong() { echo "WRONG $*" >&2; exit 1; }
@@ -52,7 +73,7 @@ wait_for() {
 # (a directory for clients), CLUSTER (a directory with all data) and, with rfs, DESCRIPTION (the JSON line of rfs up).
 start_cluster() {
   local datanodes=$1; shift
-  set -- "${data_port[@]}" "${storage[@]}" "$@"
+  set -- "${data_port[@]}" "${storage[@]}" "${store[@]}" "$@"
   CLUSTER=$work/cluster
   if [ "$TARGET" = apache ]; then
     local line; line=$("$compat/apache.sh" up "$CLUSTER" "$datanodes" "$@")
@@ -112,11 +133,13 @@ finish() {
   [ -z "${storage[*]}" ] || [ -z "$up_pid" ] || "$rfs" storage get / || code=1
   cleanup || true
   stop_cluster || true
+  [ -z "${POSTGRES_DIRECTORY:-}" ] || "$compat/postgres.sh" down "$POSTGRES_DIRECTORY" || true
   if [ -n "${KEEP:-}" ]; then echo "kept $work" >&2; else rm -rf "$work"; fi
   exit $code
 }
 trap finish EXIT
 trap 'exit 130' INT TERM
+[ -z "${STORE:-}" ] || start_store
 
 # run_tests NAME PART_OF_PATH...: runs these test files of the project, slow ones too. Their runner repeats time-outs.
 run_tests() {

@@ -23,6 +23,7 @@ export interface MachineViewOptions {
   /** Whether this node's vote counts in its group now. */
   readonly votes: () => boolean;
   readonly fault: () => string | undefined;
+  readonly store?: () => NamenodeSnapshot['store'];
   /** Wall-clock time in ms of the last change of the role; 0 if it never changed. */
   readonly lastTransitionMs: () => number;
   readonly hostAndPort: string;
@@ -63,6 +64,7 @@ export class MachineView implements NamenodeView {
       role: fixed.role(),
       votes: fixed.votes(),
       fault: fixed.fault(),
+      store: fixed.store?.(),
       hostAndPort: fixed.hostAndPort,
       hostName: fixed.hostName,
       version: fixed.version,

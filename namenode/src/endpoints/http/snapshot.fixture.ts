@@ -40,6 +40,7 @@ export const SNAPSHOT: NamenodeSnapshot = {
   role: 'active',
   votes: true,
   fault: undefined,
+  store: undefined,
   hostAndPort: 'localhost:58713',
   hostName: 'vm',
   version: '3.4.1',

@@ -6,6 +6,7 @@ import type {
   StorageType,
   VolumeFailures,
 } from '../../blocks/index.js';
+import type { RemoteStoreStatus } from '../../store/index.js';
 
 /** What the HTTP port shows about a namenode. */
 export interface NamenodeView {
@@ -59,6 +60,8 @@ export interface NamenodeSnapshot {
   readonly votes: boolean;
   /** Why the node cannot do its work, such as a disk that does not respond; undefined while it can. */
   readonly fault: string | undefined;
+  /** Undefined if the namespace is in LMDB. The URL has no password. */
+  readonly store: (RemoteStoreStatus & { readonly url: string }) | undefined;
   /** host:port where clients reach this namenode's RPC port. */
   readonly hostAndPort: string;
   /** The name of the machine. */

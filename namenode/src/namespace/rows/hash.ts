@@ -1,13 +1,21 @@
 import type { StoreReader } from '@rfs/base/store';
 
-/**
- * A number over all rows of a store. It is the same only when all rows are equal (except with a chance of 1 in 2^52):
- * replicas with the same applied index must agree. Only for tests and the simulator, because it reads everything.
- */
-export function stateHash(store: StoreReader): number {
-  let a = 0x811c9dc5;
-  let b = 0x1b873593;
-  const mix = (bytes: Uint8Array): void => {
+/** A number over rows in their order. It is the same only when all rows are equal, except with a chance of 1 in 2^52. */
+export class StateHash {
+  private a = 0x811c9dc5;
+  private b = 0x1b873593;
+
+  get value(): number {
+    return (this.a >>> 0) * 0x100000 + ((this.b >>> 0) & 0xfffff);
+  }
+
+  add(key: Uint8Array, value: Uint8Array): void {
+    this.mix(key);
+    this.mix(value);
+  }
+
+  private mix(bytes: Uint8Array): void {
+    let { a, b } = this;
     a = Math.imul(a ^ bytes.length, 0x01000193);
     for (let i = 0; i < bytes.length; i++) {
       const byte = bytes[i] as number;
@@ -15,11 +23,17 @@ export function stateHash(store: StoreReader): number {
       b = Math.imul(b ^ byte, 0x85ebca6b);
       b ^= b >>> 13;
     }
-  };
+    this.a = a;
+    this.b = b;
+  }
+}
+
+/** The hash of all rows of a store. Replicas with the same applied index must agree. It reads everything at once. */
+export function stateHash(store: StoreReader): number {
+  const hash = new StateHash();
   store.range(Uint8Array.of(0), Uint8Array.of(0xff), (key, value) => {
-    mix(key);
-    mix(value);
+    hash.add(key, value);
     return true;
   });
-  return (a >>> 0) * 0x100000 + ((b >>> 0) & 0xfffff);
+  return hash.value;
 }

@@ -1,6 +1,13 @@
 import { hostname } from 'node:os';
 import { formatAddress } from '@rfs/base/address';
-import { type Config, httpSchemeOf, isSecure, namenodeOptions as options, settingsOf } from '@rfs/base/config';
+import {
+  type Config,
+  httpSchemeOf,
+  isSecure,
+  namenodeOptions as options,
+  settingsOf,
+  withoutPassword,
+} from '@rfs/base/config';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { sitePolicyOf } from '@rfs/base/http';
 import type { Lifecycle } from '@rfs/base/lifecycle';
@@ -36,6 +43,7 @@ import {
   openConsole,
   openHttp,
   Pages,
+  watchRemoteStore,
 } from '../../endpoints/index.js';
 import { oldestEvent } from '../../namespace/index.js';
 import { defaultStoragePolicy, serviceConfig } from '../config.js';
@@ -135,6 +143,7 @@ export async function openRpcServer(
     outdatedMembers: () => describeGroup(core).nextVersion?.waitsFor.length ?? 0,
     clock,
   });
+  if (core.state.remote) watchRemoteStore(metrics, core.state.remote);
   nodeMetrics.timeClients(running.services.activity.latencies);
   const leaving = failure('StandbyException', 'This namenode stops; ask another one');
   return {
@@ -165,6 +174,8 @@ export async function openHttpServer(
     role: () => (replicator.leading ? 'active' : 'observer'),
     votes: () => core.group.votes,
     fault: () => core.group.fault,
+    store: () =>
+      core.state.remote && { ...core.state.remote.status(), url: withoutPassword(config.get(options.store)) },
     lastTransitionMs: () => startedMs,
     hostAndPort: rpcText,
     hostName: hostname(),

@@ -24,3 +24,8 @@ export interface RemoteStoreStatus extends Readonly<RemoteStoreCounters> {
   /** Why the store cannot be read or written now; undefined while it can. */
   readonly error: string | undefined;
 }
+
+/** How many applied entries are not yet in the remote store. A namenode that is behind the store has none. */
+export function checkpointLag({ appliedIndex, checkpointIndex }: RemoteStoreStatus): number {
+  return Math.max(0, appliedIndex - checkpointIndex);
+}

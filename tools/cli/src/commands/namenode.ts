@@ -9,6 +9,7 @@ import { configure, NAMENODE, reasonOf, runInForeground, systemEnv } from '../da
 import { refuse, UsageError } from '../options/index.js';
 import type { Command, Terminal } from '../terminal/index.js';
 import { spawnBalancer } from './balancer/background.js';
+import { migrateStoreCommand } from './migrate-store.js';
 
 const PROGRAM = fileURLToPath(new URL('../../bin/rfs.js', import.meta.url));
 /** The web page for administering the cluster, as its build creates it. */
@@ -27,12 +28,14 @@ export const namenode: Command = {
     if (args.includes('-format')) return refuse('rfs namenode', new UsageError(NO_FORMAT), context.terminal);
     const configured = await configure({ ...NAMENODE, scope: scopeOf }, args, context);
     if (typeof configured === 'number') return configured;
-    const { config, reread, switches } = configured;
+    const { config, reread, switches, parameters } = configured;
     const system = await systemEnv(config, 'namenode');
     const runBalancer: NamenodeEnv['runBalancer'] = (authority, threshold, listener) =>
       spawnBalancer(PROGRAM, config, authority, threshold, listener);
     const env = { ...system, reread, runBalancer, consoleDirectory: CONSOLE };
     if (switches.has('force-new-cluster')) return forceNewClusterCommand(config, env, context.terminal);
+    const newStore = parameters['migrate-store'];
+    if (newStore !== undefined) return migrateStoreCommand(config, env, newStore, context.terminal);
     const start = (_end: unknown, roleChanged: () => void) =>
       config.get(TABLE.role) === 'journal'
         ? startJournalNode(config, env)

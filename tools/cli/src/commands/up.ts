@@ -14,6 +14,7 @@ interface UpOptions {
   readonly dir?: string | undefined;
   readonly namenodes: string;
   readonly datanodes: number;
+  readonly store?: string | undefined;
   readonly hosts: boolean;
   readonly flight: boolean;
   readonly secure: boolean;
@@ -63,6 +64,10 @@ async function parse(args: readonly string[], { terminal }: CommandContext): Pro
       describe: 'Number of namenodes; 2+1 means two and a journal node',
     })
     .option('datanodes', { type: 'number', default: 1, describe: 'Number of datanodes' })
+    .option('store', {
+      type: 'string',
+      describe: 'Keep the namespace at this tikv:// or postgres:// URL; give it at every start',
+    })
     .option('hosts', { type: 'boolean', default: false, describe: 'Give each datanode its own loopback address' })
     .option('flight', { type: 'boolean', default: true, describe: 'Serve Arrow Flight; --no-flight switches it off' })
     .option('secure', {
@@ -155,7 +160,8 @@ function prepareCluster(
     {
       clock: systemClock,
       random: systemRandom(),
-      environment,
+      // Not in the configuration files, because it may have a password.
+      environment: { ...environment, ...(options.store && { RFS_STORE: options.store }) },
       died: (id, how) => terminal.err(`${id} ${how}\n`),
       warn: (text) => terminal.err(`rfs up: ${text}\n`),
     },

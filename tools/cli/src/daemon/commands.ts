@@ -24,6 +24,10 @@ export const NAMENODE = {
     'force-new-cluster':
       'do not start; make this namenode the only member of its group, after the others were lost for good',
   },
+  parameters: {
+    'migrate-store':
+      'do not start; copy the namespace to the store with this URL, or with "local" to the name directory',
+  },
 } satisfies DaemonCommand;
 
 /** A datanode is also a DFS client: for WebHDFS it reads and writes whole files. */

@@ -21,6 +21,8 @@ export interface Configured {
   readonly reread: () => Config;
   /** The names of the switches that are on. */
   readonly switches: ReadonlySet<string>;
+  /** The values of the parameters that were given. */
+  readonly parameters: Readonly<Record<string, string | undefined>>;
 }
 
 /**
@@ -34,6 +36,8 @@ export interface DaemonCommand {
   readonly scope?: (config: Config) => Promise<ConfigSources['scope']>;
   /** The flags of the command itself, with their help texts. */
   readonly switches: Readonly<Record<string, string>>;
+  /** The same for flags that take a value. */
+  readonly parameters?: Readonly<Record<string, string>>;
 }
 
 /** This setting contains the id of the node whose scoped settings apply. */
@@ -49,7 +53,7 @@ core-site.xml and hdfs-site.xml of the configuration directory, the first that h
  * nothing must be started: the user has asked for help, or has been told about an error.
  */
 export async function configure(
-  { name, table, rules, switches, scope }: DaemonCommand,
+  { name, table, rules, switches, parameters = {}, scope }: DaemonCommand,
   args: readonly string[],
   { terminal, environment, workingDirectory }: CommandContext,
 ): Promise<Configured | number> {
@@ -61,6 +65,7 @@ export async function configure(
     .option('D', { type: 'string', array: true, nargs: 1, describe: 'Any setting: -D name=value' })
     .options(each(flagged, ({ flag, help, key }) => [flag, { type: 'string', describe: `${help} (${key})` }]))
     .options(each(Object.entries(switches), ([flag, describe]) => [flag, { type: 'boolean', describe }]))
+    .options(each(Object.entries(parameters), ([flag, describe]) => [flag, { type: 'string', describe }]))
     .parserConfiguration({ 'camel-case-expansion': false, 'dot-notation': false });
   const found = await parseOptions(title, parser, args, terminal);
   if (typeof found === 'number') return found;
@@ -85,7 +90,12 @@ export async function configure(
     const own = await scope?.(load(undefined));
     const reread = (): Config => load(own);
     const config = reread();
-    return { config, reread, switches: new Set(Object.keys(switches).filter((flag) => values[flag] === true)) };
+    return {
+      config,
+      reread,
+      switches: new Set(Object.keys(switches).filter((flag) => values[flag] === true)),
+      parameters: Object.fromEntries(Object.keys(parameters).map((flag) => [flag, values[flag] as string | undefined])),
+    };
   } catch (error) {
     return refuse(title, error, terminal);
   }

@@ -59,6 +59,15 @@ export interface Overview {
     readonly otherBytes: number;
   };
   readonly saved: { readonly compressionBytes: number; readonly dedupBytes: number };
+  /** Null if the namespace is in LMDB. */
+  readonly store: {
+    readonly url: string;
+    readonly available: boolean;
+    readonly checkpointLag: number;
+    readonly cacheHitPercent: number;
+    readonly readMs: number;
+    readonly checkpointMs: number;
+  } | null;
   readonly counts: {
     readonly files: number;
     readonly directories: number;

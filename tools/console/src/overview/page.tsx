@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { connection, type Overview, outdated, overview } from '../api/index.js';
-import { countText, LeaderNote, later, MemberList, sizeText } from '../parts/index.js';
+import { counted, countText, LeaderNote, later, MemberList, sizeText } from '../parts/index.js';
 import { type Range, useHistory } from './history.js';
 import { StateSentence } from './sentence.jsx';
 
@@ -50,7 +50,7 @@ function silence(lastMs: number): Overview['state'] {
   };
 }
 
-function Numbers({ now: { counts, capacity, saved, blocksKnown } }: { readonly now: Overview }) {
+function Numbers({ now: { counts, capacity, saved, store, blocksKnown } }: { readonly now: Overview }) {
   const { live, stale, dead } = counts.datanodes;
   const share = (bytes: number) => (capacity.totalBytes === 0 ? 0 : (100 * bytes) / capacity.totalBytes);
   return (
@@ -85,6 +85,11 @@ function Numbers({ now: { counts, capacity, saved, blocksKnown } }: { readonly n
       <Figure name="Being written" href="/problems" value={countText(counts.openFiles)}>
         by {countText(counts.writers)} {counts.writers === 1 ? 'client' : 'clients'}
       </Figure>
+      {store && (
+        <Figure name="Store" href="/admin" value={store.available ? `${store.readMs} ms` : 'away'}>
+          {store.cacheHitPercent}% cache hits, {counted(store.checkpointLag, 'change')} behind
+        </Figure>
+      )}
     </section>
   );
 }

@@ -29,6 +29,7 @@ export function mockOverview(nodes: readonly Datanode[], nowMs: number): Overvie
       otherBytes: 0,
     },
     saved: { compressionBytes: Math.round(0.4 * sum('usedBytes')), dedupBytes: Math.round(0.1 * sum('usedBytes')) },
+    store: null,
     counts: {
       files,
       directories: Math.round(files / 61),

@@ -3,6 +3,7 @@ import os
 import random
 import shutil
 import signal
+import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
 
@@ -25,6 +26,26 @@ def kill(cluster, load, single, count):
         until("the killed one is started again", lambda: cluster.node(leader)["pid"] != 0)
     load.stop()
     load.pauses(times, "kill -9 of the leader", LIMIT_MS)
+
+
+def store_killed(cluster, load, single, count):
+    """With STORE=postgres: PostgreSQL is killed with -9 and starts again, alone and together with the leader."""
+    def postgres(command):
+        script = os.path.join(os.path.dirname(__file__), "../../../compat/postgres.sh")
+        subprocess.run([script, command, os.environ["POSTGRES_DIRECTORY"]], check=True, stdout=subprocess.DEVNULL)
+
+    for _ in range(count):
+        for with_leader in (False, True):
+            cluster.whole()
+            leader = cluster.leader_besides(single)
+            postgres("kill")
+            if with_leader:
+                cluster.kill(leader)
+            time.sleep(random.uniform(1, 3))
+            postgres("up")
+            load.going()
+            ok(f"all clients go on after kill -9 of PostgreSQL{' and the leader' if with_leader else ''}")
+    load.stop()
 
 
 def frozen(cluster, load, single, count):

@@ -3,6 +3,7 @@
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 cd "$project"
 [ -z "${storage[*]}" ] || RFS_NAMENODE=$clients/storage/namenode.sh
+[ -z "${store[*]}" ] || RFS_NAMENODE="$clients/stores/namenode.sh -D ${store[*]}"
 export RFS_NAMENODE=${RFS_NAMENODE:-$rfs namenode}
 list=$compat/classes/${1:-first.txt}
 [ "${1:-}" != short-circuit.txt ] || use_libhadoop

@@ -53,7 +53,8 @@ def main(project, work, described, rfs):
         check_panels(project, prometheus)
         faults = Faults(cluster, prometheus, rfs, work)
         faults.cause()
-        names = set(re.findall(r"alert: (\w+)", alerts))
+        # stores/outage.sh fires those of a remote store.
+        names = set(re.findall(r"alert: (?!RfsStore)(\w+)", alerts))
         if names != faults.fired:
             fail(f"alerts that never fired: {sorted(names - faults.fired)}")
         print(f"ok all {len(names)} alerts have fired")

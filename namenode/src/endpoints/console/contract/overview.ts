@@ -50,6 +50,17 @@ export const overview = Type.Object({
   capacity: Type.Object({ totalBytes: count, usedBytes: count, remainingBytes: count, otherBytes: count }),
   /** The space that replicas would take in addition, if they were plain files. */
   saved: Type.Object({ compressionBytes: count, dedupBytes: count }),
+  /** Null if the namespace is in LMDB. The rate and the times are averages since this namenode started. */
+  store: orNull(
+    Type.Object({
+      url: text,
+      available: flag,
+      checkpointLag: count,
+      cacheHitPercent: number,
+      readMs: number,
+      checkpointMs: number,
+    }),
+  ),
   counts: Type.Object({
     files: count,
     directories: count,

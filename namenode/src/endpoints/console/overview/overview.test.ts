@@ -71,6 +71,14 @@ test('the overview of a healthy cluster is one sentence', () => {
   assert.equal(stateOf({ stats: { blocks: 0 } }).text, 'All is well. There is no data yet.');
 });
 
+test('a remote store is reported when it is away or behind', () => {
+  const counters = { hits: 0, misses: 0, reads: 0, readMs: 0, checkpoints: 0, checkpointMs: 0, errors: 0 };
+  const sizes = { bufferBytes: 10, maxBufferBytes: 100, cacheBytes: 0, maxCacheBytes: 100 };
+  const store = { ...counters, ...sizes, url: 'tikv://pd/n', checkpointIndex: 9, appliedIndex: 5, error: undefined };
+  const levelWith = (change: object) => stateOf({ snapshot: { store: { ...store, ...change } } }).level;
+  assert.deepEqual([{}, { bufferBytes: 30 }, { error: 'refused' }].map(levelWith), ['ok', 'warning', 'danger']);
+});
+
 test('a dead datanode is shown with its time, and copying with the time that is left', () => {
   const missing = { ...DATANODE, alive: false, lastContactMs: 3_600_000 };
   const state = stateOf({

@@ -1,5 +1,6 @@
 import type { DescribeGroupResponseProto } from '../../../generated/raft.js';
-import type { DatanodeFacts } from '../../http/index.js';
+import { checkpointLag } from '../../../store/index.js';
+import type { DatanodeFacts, NamenodeSnapshot } from '../../http/index.js';
 import type { Overview } from '../contract/overview.js';
 import { blocksAreKnown, type Condition, findingsOf } from './sentences.js';
 
@@ -45,6 +46,7 @@ export function overviewOf(condition: Condition): Overview {
       otherBytes: stats.nonDfsUsedBytes,
     },
     saved: { compressionBytes: stats.compressionSavedBytes, dedupBytes: stats.sharingSavedBytes },
+    store: snapshot.store === undefined ? null : storeOf(snapshot.store),
     counts: {
       files: snapshot.inodes - snapshot.directories,
       directories: snapshot.directories,
@@ -66,6 +68,18 @@ export function overviewOf(condition: Condition): Overview {
       failedVolumes: datanodes.reduce((sum, { failedVolumes }) => sum + failedVolumes, 0),
     },
     safeMode: snapshot.safeMode === undefined ? null : { manual: snapshot.safeModeByHand, text: snapshot.safeMode },
+  };
+}
+
+function storeOf(store: NonNullable<NamenodeSnapshot['store']>): Overview['store'] {
+  const ratio = (total: number, count: number): number => Math.round((10 * total) / Math.max(1, count)) / 10;
+  return {
+    url: store.url,
+    available: store.error === undefined,
+    checkpointLag: checkpointLag(store),
+    cacheHitPercent: ratio(100 * store.hits, store.hits + store.misses),
+    readMs: ratio(store.readMs, store.reads),
+    checkpointMs: ratio(store.checkpointMs, store.checkpoints),
   };
 }
 

@@ -28,6 +28,9 @@ const FULL = 0.02;
 /** A follower may be this many entries behind before it is reported. */
 const BEHIND = 100_000;
 
+/** The share of the buffer for a remote store that may be used before it is reported. */
+const STORE_BEHIND = 0.25;
+
 const RANK: Readonly<Record<Level, number>> = { danger: 0, warning: 1, healing: 2, ok: 3 };
 
 /** Everything worth reporting about the cluster, the worst first. */
@@ -35,6 +38,7 @@ export function findingsOf(condition: Condition): Finding[] {
   const checks = [
     leadership,
     ownFault,
+    remoteStore,
     lostBlocks,
     safeMode,
     members,
@@ -128,6 +132,15 @@ function ownFault({ snapshot: { fault, hostAndPort } }: Condition): Finding[] {
   if (fault === undefined) return [];
   const text = `The namenode ${hostAndPort} cannot do its work: ${fault}.`;
   return [finding('namenode-unhealthy', 'danger', text, openPage('See the namenodes', 'admin'))];
+}
+
+function remoteStore({ snapshot: { store } }: Condition): Finding[] {
+  if (store?.error !== undefined) {
+    const text = `The store of the namespace is not available (${store.error}). Calls that need it are told to retry.`;
+    return [finding('store-unavailable', 'danger', text)];
+  }
+  if (store === undefined || store.bufferBytes < STORE_BEHIND * store.maxBufferBytes) return [];
+  return [finding('store-behind', 'warning', 'The store of the namespace takes changes more slowly than they come.')];
 }
 
 function lostBlocks({ snapshot: { stats } }: Condition): Finding[] {

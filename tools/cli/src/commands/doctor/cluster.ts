@@ -19,6 +19,13 @@ export interface Overview {
   /** Null when the namenode that has answered knows no leader. */
   readonly leader: string | null;
   readonly namenodes: readonly { readonly name: string; readonly rpc: string; readonly url: string }[];
+  readonly store?: {
+    readonly url: string;
+    readonly available: boolean;
+    readonly checkpointLag: number;
+    readonly cacheHitPercent: number;
+    readonly readMs: number;
+  } | null;
   readonly state: {
     readonly sentences: readonly {
       readonly kind: string;
@@ -71,7 +78,12 @@ export async function checkCluster(
     unreachable.map(({ name, reason }) => unreachableFinding(name, reason, overview?.namenodes)),
   );
   if (overview === undefined) return found;
-  return [...found, ...sentencesOf(overview), ...(overview.leader === null ? [] : await askLeader())];
+  return [
+    ...found,
+    ...sentencesOf(overview),
+    ...storeOf(overview),
+    ...(overview.leader === null ? [] : await askLeader()),
+  ];
 }
 
 /** The HTTPS ports of the namenodes, and of the live datanodes if a namenode tells them. */
@@ -130,6 +142,17 @@ export function sentencesOf({ state: { sentences } }: Overview): readonly Findin
     const next = REMEDIES[kind] ?? 'See the web console of the namenode.';
     return level === 'danger' || STATE_UNKNOWN.includes(kind) ? failed(said, next) : advice(said, next);
   });
+}
+
+/** A store that is not available has a sentence of the namenode. */
+function storeOf({ store }: Overview): readonly Finding[] {
+  if (!store?.available) return [];
+  const { url, checkpointLag, cacheHitPercent, readMs } = store;
+  return [
+    fine(
+      `The store ${url} answers in ${readMs} ms and is ${checkpointLag} changes behind. The cache serves ${cacheHitPercent}% of the reads.`,
+    ),
+  ];
 }
 
 /** The reason as a text when there is no answer. */

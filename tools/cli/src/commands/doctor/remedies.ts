@@ -11,6 +11,9 @@ export const REMEDIES: Readonly<Record<string, string>> = {
   'blocks-unchecked': 'Ask again in a moment.',
   'blocks-stale': 'rfs fsck / names the files that have no replica on another datanode.',
   'namenode-unhealthy': 'Look at its log and its disk.',
+  'store-unavailable':
+    'Start the servers of rfs.store, or repair the network to them. The namenodes go on by themselves.',
+  'store-behind': 'Look at the disks and the load of the servers of rfs.store.',
   'blocks-corrupt': 'It is replaced if there is a good replica. Otherwise see rfs fsck / --explain',
   'blocks-differ': 'Do not delete anything. See rfs fsck / --explain',
   'blocks-in-future':

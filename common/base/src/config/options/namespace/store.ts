@@ -1,11 +1,17 @@
 import { option } from '../../option.js';
-import { duration, size, text } from '../../types.js';
+import { parseStoreUrl } from '../../store-url.js';
+import { duration, size } from '../../types.js';
 
 /** Where the namespace is kept, if not in the name directory. */
 export const storeOptions = {
   store: option({
     key: 'rfs.store',
-    type: text(),
+    type: {
+      expects: 'a URL like tikv://PD1,PD2,PD3/NAME or postgres://USER@HOST/DATABASE (docs/stores.md)',
+      parse: (url) => (url === '' || parseStoreUrl(url) ? url : undefined),
+    },
+    flag: 'store',
+    variable: 'RFS_STORE',
     default: '',
     help:
       'The URL of a store that holds the namespace for all namenodes: tikv://PD1,PD2,PD3/NAME or ' +

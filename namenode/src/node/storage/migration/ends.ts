@@ -1,0 +1,129 @@
+import { join } from 'node:path';
+import type { Disk } from '@rfs/base/env';
+import { StartRefused } from '@rfs/base/failure';
+import type { Store } from '@rfs/base/store';
+import { forgetInstalled, readInstalled, stateDirectory } from '../../../consensus/state-transfer/index.js';
+import { appliedIn, openStored } from '../../../namespace/index.js';
+import {
+  type Head,
+  headOf,
+  MIGRATING_HEAD,
+  makeLmdbStore,
+  openLmdbStore,
+  parseHead,
+  type RemoteEngine,
+  type Row,
+  removeLmdbStore,
+  type Write,
+} from '../../../store/index.js';
+import { settled } from '../storage.js';
+
+/** The state that a store holds. */
+export type Position = Omit<Head, 'text' | 'undoEnd'>;
+
+/** Reads some rows of the namespace from this key on, in order; none at the end. */
+export type ReadPage = (from: Uint8Array) => Promise<readonly Row[]>;
+
+export interface Source {
+  readonly position: Position;
+  readonly page: ReadPage;
+}
+
+/** It begins empty, and no namenode uses it before `finish`. */
+export interface Target {
+  readonly page: ReadPage;
+  write(rows: readonly Row[]): Promise<void>;
+  finish(position: Position): Promise<void>;
+}
+
+const PAGE = { to: Uint8Array.of(0xff), reverse: false, maxRows: 4096, maxBytes: 2 << 20 };
+
+export async function* pagesOf(page: ReadPage): AsyncGenerator<readonly Row[]> {
+  for (let rows = await page(Uint8Array.of(0)); rows.length > 0; ) {
+    yield rows;
+    rows = await page(Uint8Array.from([...rows.at(-1)!.key, 0]));
+  }
+}
+
+function localPages(store: Store): ReadPage {
+  return (from) => {
+    const rows: Row[] = [];
+    let bytes = 0;
+    store.range(from, PAGE.to, (key, value) => {
+      bytes += key.length + value.length;
+      return rows.push({ key: Buffer.from(key), value: Buffer.from(value) }) < PAGE.maxRows && bytes < PAGE.maxBytes;
+    });
+    return Promise.resolve(rows);
+  };
+}
+
+export function localSource(store: Store): Source {
+  const position = { ...appliedIn(store), clusterId: openStored(store)?.clusterId ?? '', checksum: 0 };
+  return { position, page: localPages(store) };
+}
+
+/** A new LMDB store in the name directory, which in the end replaces the one that is there. */
+export async function localTarget(disk: Disk, directory: string): Promise<Target> {
+  const path = join(directory, 'store.migrating');
+  removeLmdbStore(path);
+  await makeLmdbStore(disk, path);
+  const store = openLmdbStore(path);
+  return {
+    page: localPages(store),
+    write: (rows) => {
+      store.write((writer) => {
+        for (const { key, value } of rows) writer.put(key, value);
+      });
+      return settled((done) => store.whenDurable(done));
+    },
+    finish: async () => {
+      await settled((done) => store.close(done));
+      const final = join(directory, stateDirectory(undefined));
+      removeLmdbStore(final);
+      if (readInstalled(disk, directory) !== undefined) forgetInstalled(disk, directory);
+      disk.rename(path, final);
+      disk.syncDirectorySync(directory);
+    },
+  };
+}
+
+const textOf = (head: Uint8Array | undefined) => head && Buffer.from(head).toString('latin1');
+const bytesOf = (head: string) => Buffer.from(head, 'latin1');
+const readHead = async (engine: RemoteEngine) => textOf((await engine.read({ keys: [], ranges: [] })).head);
+const changedMeanwhile = () =>
+  new StartRefused('somebody else writes to the remote store. Stop all namenodes, and run this again');
+
+function remotePages(engine: RemoteEngine, expectedHead: () => string | undefined): ReadPage {
+  return async (from) => {
+    const { head, ranges } = await engine.read({ keys: [], ranges: [{ ...PAGE, from }] });
+    if (textOf(head) !== expectedHead()) throw changedMeanwhile();
+    return ranges[0]!.rows;
+  };
+}
+
+export async function remoteSource(engine: RemoteEngine): Promise<Source> {
+  const head = parseHead(await readHead(engine));
+  return { position: head, page: remotePages(engine, () => head.text) };
+}
+
+/** It must be empty, or hold what an interrupted migration has left. That is removed. */
+export async function remoteTarget(engine: RemoteEngine): Promise<Target> {
+  let head = await readHead(engine);
+  if (head !== undefined && !head.startsWith(MIGRATING_HEAD)) {
+    const { clusterId, index } = parseHead(head);
+    throw new StartRefused(
+      `the new store already holds cluster ${clusterId} up to log entry ${index}. Use another name or table in its URL`,
+    );
+  }
+  // The count goes on, so that a late commit of the interrupted migration finds another head.
+  let count = Number(head?.slice(MIGRATING_HEAD.length) ?? 0);
+  const commit = async (writes: readonly Write[], next = `${MIGRATING_HEAD} ${++count}`): Promise<void> => {
+    if (!(await engine.commit(head === undefined ? head : bytesOf(head), bytesOf(next), writes)))
+      throw changedMeanwhile();
+    head = next;
+  };
+  const page = remotePages(engine, () => head);
+  await commit([]);
+  for await (const rows of pagesOf(page)) await commit(rows.map(({ key }) => ({ key, value: null })));
+  return { page, write: commit, finish: (position) => commit([], headOf({ ...position, undoEnd: 0 }).text) };
+}

@@ -1,0 +1,128 @@
+import { join } from 'node:path';
+import { type Config, namenodeOptions as options, parseStoreUrl, withoutPassword } from '@rfs/base/config';
+import { StartRefused } from '@rfs/base/failure';
+import type { LogIndex } from '@rfs/base/ids';
+import { Lifecycle } from '@rfs/base/lifecycle';
+import { Journal } from '../../../consensus/journal/index.js';
+import { decodeMembership } from '../../../consensus/raft/index.js';
+import { decodeRoster } from '../../../consensus/replicator/index.js';
+import { StateHash } from '../../../namespace/index.js';
+import { openEngine, openLmdbStore, type Row } from '../../../store/index.js';
+import type { NamenodeEnv } from '../../env.js';
+import { lockNameDirectory } from '../directory.js';
+import { engineSettings } from '../remote-state.js';
+import { openStateDirectory } from '../state-directory.js';
+import { settled } from '../storage.js';
+import {
+  localSource,
+  localTarget,
+  type Position,
+  pagesOf,
+  type ReadPage,
+  remoteSource,
+  remoteTarget,
+  type Source,
+  type Target,
+} from './ends.js';
+
+/** In place of a URL: LMDB in the name directory. */
+export const LOCAL_STORE = 'local';
+
+/** Is told after each page how many rows have been copied, and then how many have been read back. */
+export type MigrationProgress = (phase: 'copied' | 'checked', rows: number) => void;
+
+export interface Migrated {
+  /** The last log entry of the state. */
+  readonly index: number;
+  readonly rows: number;
+  readonly hash: number;
+}
+
+/**
+ * Copies the namespace from the store of this configuration into another. The namenode must not be running. The old store
+ * is not changed, and after any failure this can be run again. Throws StartRefused, or the error of a store.
+ * @param to a URL, or {@link LOCAL_STORE}
+ */
+export async function migrateStore(
+  config: Config,
+  env: NamenodeEnv,
+  to: string,
+  progress: MigrationProgress,
+): Promise<Migrated> {
+  const from = config.get(options.store) || LOCAL_STORE;
+  if (to !== LOCAL_STORE && parseStoreUrl(to) === undefined) {
+    throw new StartRefused(`"${withoutPassword(to)}" is neither ${LOCAL_STORE} nor ${options.store.type.expects}`);
+  }
+  if (from === to) {
+    throw new StartRefused(`${options.store.key} must name the old store, and --migrate-store the new one`);
+  }
+  const lifecycle = new Lifecycle(env.clock, env.log, config.get(options.closeTimeoutMs));
+  const connect = (url: string) =>
+    lifecycle.open(
+      'connection to a store',
+      () => openEngine({ ...engineSettings(config), url }, env.log),
+      (engine) => engine.close(),
+    );
+  const openLocal = (path: string) =>
+    lifecycle.open(
+      'store',
+      () => openLmdbStore(path),
+      (store) => settled((done) => store.close(done)),
+    );
+  try {
+    const directory = await lockNameDirectory(config, env, lifecycle);
+    const source =
+      from === LOCAL_STORE
+        ? localSource(await openLocal(await openStateDirectory(env.disk, directory, env)))
+        : await remoteSource(await connect(from));
+    if (source.position.index === 0) throw new StartRefused(`the old store (${withoutPassword(from)}) is empty`);
+    await checkJournal(env, join(directory, 'journal'), source.position);
+    const target = to === LOCAL_STORE ? await localTarget(env.disk, directory) : await remoteTarget(await connect(to));
+    return await copyState(source, target, progress);
+  } finally {
+    await lifecycle.close();
+  }
+}
+
+/** Copies all rows, reads them back, and finishes the target only if the hashes are equal. */
+export async function copyState(source: Source, target: Target, progress: MigrationProgress): Promise<Migrated> {
+  const scan = async (phase: 'copied' | 'checked', page: ReadPage, take?: (rows: readonly Row[]) => Promise<void>) => {
+    const hash = new StateHash();
+    let rows = 0;
+    for await (const some of pagesOf(page)) {
+      for (const { key, value } of some) hash.add(key, value);
+      await take?.(some);
+      rows += some.length;
+      progress(phase, rows);
+    }
+    return { rows, hash: hash.value };
+  };
+  const copied = await scan('copied', source.page, target.write);
+  const checked = await scan('checked', target.page);
+  if (checked.hash !== copied.hash) {
+    throw new Error(
+      `the new store returns other rows than were written (${checked.rows} of ${copied.rows}). Do not use it`,
+    );
+  }
+  await target.finish(source.position);
+  return { index: source.position.index, ...copied };
+}
+
+/** The journal must go on from the state. Otherwise the old store is a stale one, or that of another cluster. */
+async function checkJournal({ disk, clock, random }: NamenodeEnv, directory: string, state: Position): Promise<void> {
+  const ignore = () => undefined;
+  const observer = { durable: ignore, full: ignore, failed: ignore, wrote: ignore };
+  const journal = Journal.open({ disk, directory, clock, random: random.fork('migration'), observer });
+  const { firstIndex, lastIndex, memberships } = journal;
+  const newest = memberships.at(-1);
+  const clusterId = newest && decodeRoster(decodeMembership(newest.data).context).clusterId;
+  const { index, term } = state;
+  const hasEntry = index >= firstIndex - 1 && index <= lastIndex && journal.term(index as LogIndex) === term;
+  await new Promise<void>((closed) => journal.close(() => closed()));
+  if (hasEntry && clusterId === state.clusterId) return;
+  throw new StartRefused(
+    `the old store holds cluster ${state.clusterId} up to log entry ${index}, which is not in the journal in ${directory} ` +
+      `(cluster ${clusterId ?? 'none'}, entries ${firstIndex} to ${lastIndex}). Check ${options.store.key}, and run this ` +
+      'on the namenode that was the leader last',
+  );
+}
