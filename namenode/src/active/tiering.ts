@@ -2,7 +2,7 @@ import { type Clock, Throttle, type Timer } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import type { Metrics } from '@rfs/base/metrics';
-import { orMiss } from '@rfs/base/store';
+import { orMiss, RowMiss } from '@rfs/base/store';
 import {
   convertFile,
   deleteOldCopies,
@@ -172,16 +172,23 @@ export class TieringService {
       });
   }
 
+  /** For jobs. One that misses a row of a remote store fails, and a later check starts it again. */
+  private after(id: number): Tiered | undefined {
+    const tiered = orMiss(() => tieredAfter(this.deps.machine.tree, id));
+    if (tiered instanceof RowMiss) throw tiered;
+    return tiered;
+  }
+
   /** The marks of the inode as they are now. */
   private current(id: number): Tiered | undefined {
-    const tiered = tieredAfter(this.deps.machine.tree, id - 1);
+    const tiered = this.after(id - 1);
     return tiered?.id === id ? tiered : undefined;
   }
 
   /** One round over all requests. So none waits for ever behind one that always fails, or that is made again and again. */
   private async satisfyAll(job: Job): Promise<void> {
-    const { machine, clock } = this.deps;
-    for (let at = tieredAfter(machine.tree, 0); at !== undefined; at = tieredAfter(machine.tree, at.id)) {
+    const { clock } = this.deps;
+    for (let at = this.after(0); at !== undefined; at = this.after(at.id)) {
       job.stop.throwIfAborted();
       if (at.request === undefined) continue;
       try {
@@ -236,9 +243,8 @@ export class TieringService {
   }
 
   private async *filesWithSettings(job: Job): AsyncGenerator<FoundFile, void> {
-    const { machine } = this.deps;
     const hasSettings = (id: number): boolean => this.current(id)?.hasStorageSettings === true;
-    for (let at = tieredAfter(machine.tree, 0); at !== undefined; at = tieredAfter(machine.tree, at.id)) {
+    for (let at = this.after(0); at !== undefined; at = this.after(at.id)) {
       try {
         if (at.hasStorageSettings) yield* filesBelow(job.connector.namenodes, at.path, hasSettings);
       } catch (error) {

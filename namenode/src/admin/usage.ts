@@ -1,4 +1,5 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
+import { orMiss } from '@rfs/base/store';
 import { treeFor } from '../clients/index.js';
 import {
   type Caller,
@@ -16,6 +17,7 @@ import {
   type Tree,
 } from '../namespace/index.js';
 import type { ClientScans, SlicedWork } from '../runtime/index.js';
+import { withRows } from '../runtime/index.js';
 
 export interface UsageDeps {
   readonly machine: StateMachine;
@@ -65,10 +67,13 @@ export function readUsage(
   question: UsageQuery,
   done: (found: Usage | Failure) => void,
 ): void {
-  const tree = treeFor(deps, question.path);
-  const found = getReadable(tree, caller, question.path, 'File does not exist: ');
-  if (isFailure(found)) done(found);
-  else deps.scans.addForClient(new SpaceWork(tree, caller, question, found, done), done);
+  const begin = (): void => {
+    const tree = treeFor(deps, question.path);
+    const found = getReadable(tree, caller, question.path, 'File does not exist: ');
+    if (isFailure(found)) done(found);
+    else deps.scans.addForClient(new SpaceWork(tree, caller, question, found, done), done);
+  };
+  withRows(begin, { fail: done });
 }
 
 /** Finds the directories with quotas, at or below a path, that the caller may see. */
@@ -79,28 +84,34 @@ export function findQuotas(
   done: (found: readonly Directory[] | Failure) => void,
 ): void {
   const { machine, scans } = deps;
-  const top = getReadable(machine.tree, caller, path, 'File does not exist: ');
-  if (isFailure(top) || top.kind !== InodeKind.DIRECTORY) {
-    done(isFailure(top) ? top : []);
-    return;
-  }
-  const scan = new QuotaScan(machine.tree, caller, top);
-  const step = (): boolean => {
-    if (!scan.step(STEP_ENTRIES)) return false;
-    done(scan.found);
-    return true;
+  const begin = (): void => {
+    const top = getReadable(machine.tree, caller, path, 'File does not exist: ');
+    if (isFailure(top) || top.kind !== InodeKind.DIRECTORY) {
+      done(isFailure(top) ? top : []);
+      return;
+    }
+    const scan = new QuotaScan(machine.tree, caller, top);
+    const step = (): boolean => {
+      if (!scan.step(STEP_ENTRIES)) return false;
+      done(scan.found);
+      return true;
+    };
+    scans.addForClient({ step }, done);
   };
-  scans.addForClient({ step }, done);
+  withRows(begin, { fail: done });
 }
 
 /**
  * Whether a caller may know that a path exists: they must be able to list all directories from the root to it, and to read
- * it.
+ * it. False also if a remote store cannot tell now.
  */
 export function mayKnow({ machine: { tree } }: UsageDeps, caller: Caller, path: string): boolean {
   if (caller.superuser) return true;
-  const found = getReadable(tree, caller, path, '');
-  return !isFailure(found) && mayFind(tree, caller, found);
+  const isReadable = (): boolean => {
+    const found = getReadable(tree, caller, path, '');
+    return !isFailure(found) && mayFind(tree, caller, found);
+  };
+  return orMiss(isReadable) === true;
 }
 
 /** A directory that is being listed, and where its result is stored. */

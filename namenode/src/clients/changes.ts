@@ -1,8 +1,8 @@
 import type { Clock } from '@rfs/base/env';
-import { isFailure } from '@rfs/base/failure';
+import { type Failure, isFailure } from '@rfs/base/failure';
 import type { RequestOf } from '@rfs/protocol/service';
-import { CommandKind, checkPathLength, type FileStatus, storagePolicyByName } from '../namespace/index.js';
-import { ReplyingSink } from '../runtime/index.js';
+import { CommandKind, checkPathLength, type Edek, type FileStatus, storagePolicyByName } from '../namespace/index.js';
+import { ReplyingSink, withRows } from '../runtime/index.js';
 import { checkPolicyName } from './attributes/storage-policies.js';
 import type { ClientsConfig } from './config.js';
 import { statusMessage } from './convert/statuses.js';
@@ -42,9 +42,12 @@ const create: Handler<'create', NamespaceChangeDeps> = (deps, request, context, 
     (request.storagePolicy ? checkPolicyName(request.storagePolicy) : undefined) ??
     deps.checkStartup(() => `Cannot create file${request.src}`);
   if (refusal !== undefined) return sink.fail(refusal);
-  withEdek(deps, request, caller, (fetched) => {
+  const propose = (fetched: Edek | undefined | Failure): void => {
     // A repeated call goes on without an EDEK, because the retry cache may have its answer.
-    if (isFailure(fetched) && context.retryCount <= 0 && !context.resendCount) return sink.fail(fetched);
+    if (isFailure(fetched) && context.retryCount <= 0 && !context.resendCount) {
+      sink.fail(fetched);
+      return;
+    }
     const edek = isFailure(fetched) ? undefined : fetched;
     const arrivedMs = edek === undefined ? context.receivedMs : undefined;
     deps.leases.renew(request.clientName, arrivedMs ?? deps.clock.monotonicMs());
@@ -63,7 +66,8 @@ const create: Handler<'create', NamespaceChangeDeps> = (deps, request, context, 
       ecPolicyName: request.ecPolicyName || undefined,
     };
     deps.proposer.propose(CommandKind.CREATE, command, caller, context, new ReplyingSink(sink, created));
-  });
+  };
+  withEdek(deps, request, caller, (fetched) => withRows(() => propose(fetched), sink));
 };
 
 const mkdirs: SimpleChange<'mkdirs', typeof CommandKind.MKDIRS, NamespaceChangeDeps> = {

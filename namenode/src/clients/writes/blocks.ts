@@ -13,7 +13,7 @@ import {
   type StampedBlock,
   type StorageRef,
 } from '../../namespace/index.js';
-import { ReplyingSink } from '../../runtime/index.js';
+import { ReplyingSink, withRows } from '../../runtime/index.js';
 import { type BlockTokens, NO_TOKENS, type TokenSource } from '../block-tokens.js';
 import { locatedBlock, locatedGroup } from '../convert/located-blocks.js';
 import type { Handler, Handlers } from '../handler.js';
@@ -83,7 +83,7 @@ const addBlock: Handler<'addBlock', BlockWriteDeps> = (deps, request, context, c
     // A node that no longer leads must not refuse the call itself: the log sends it to the new leader.
     const refused = isFailure(chosen) && deps.proposer.leading ? chosen : undefined;
     if (refused !== undefined) {
-      if (!deps.datanodeWaits.retryLater(arrivedMs, allocate)) sink.fail(refused);
+      if (!deps.datanodeWaits.retryLater(arrivedMs, attempt)) sink.fail(refused);
       return;
     }
     const targets = isFailure(chosen) ? [] : chosen;
@@ -101,7 +101,8 @@ const addBlock: Handler<'addBlock', BlockWriteDeps> = (deps, request, context, c
     const outcome = deps.blockIds.track(new ReplyingSink(sink, respond));
     deps.proposer.propose(CommandKind.ADD_BLOCK, command, caller, context, outcome);
   };
-  deps.waits.until(waitFor, allocate);
+  const attempt = (): void => withRows(allocate, sink);
+  deps.waits.until(waitFor, attempt);
 };
 
 const complete: Handler<'complete', BlockWriteDeps> = (deps, request, context, caller, sink) => {

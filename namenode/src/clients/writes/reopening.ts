@@ -3,7 +3,7 @@ import { isStriped, isStripedId } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import type { BlockRef } from '../../blocks/index.js';
 import { type AppendedFile, type BlockAtOffset, CommandKind, getFileBlocks, NOBODY } from '../../namespace/index.js';
-import { ReplyingSink } from '../../runtime/index.js';
+import { ReplyingSink, withRows } from '../../runtime/index.js';
 import { statusMessage } from '../convert/statuses.js';
 import type { Handler, Handlers } from '../handler.js';
 import type { LeaseManager } from '../leases/lease-manager.js';
@@ -49,7 +49,10 @@ const append: Handler<'append', ReopenDeps> = (deps, request, context, caller, s
     deps.proposer.propose(CommandKind.APPEND, command, caller, context, new ReplyingSink(sink, respond));
   };
   if (file === undefined || last === undefined || isStriped(file.redundancy)) propose();
-  else deps.waits.untilReplicas(last, Math.min(file.redundancy, deps.blocks.datanodes.liveCount), propose);
+  else {
+    const wanted = Math.min(file.redundancy, deps.blocks.datanodes.liveCount);
+    deps.waits.untilReplicas(last, wanted, () => withRows(propose, sink));
+  }
 };
 
 /**

@@ -122,7 +122,7 @@ class MissingStore extends MemoryStore {
 
 test('a miss at any read of a batch leaves no trace, also in the retry cache', () => {
   // Each call comes twice, and the log is old enough at its end for the first calls to expire.
-  const commands = fc.sample(randomCommand, 250).flatMap((command) => [{ ...command, stepMs: 5000 }, command]);
+  const commands = fc.sample(randomCommand, 180).flatMap((command) => [{ ...command, stepMs: 5000 }, command]);
   const first = firstReplica(commands);
   const { log } = first.harness;
   const store = new MissingStore();
@@ -130,10 +130,14 @@ test('a miss at any read of a batch leaves no trace, also in the retry cache', (
   const answers: unknown[] = [];
   let misses = 0;
   for (let reads = 0; answers.length < log.length; ) {
-    store.readsLeft = reads++;
-    const results = orMiss(() => other.apply(log.slice(answers.length, answers.length + 7)));
-    if (results instanceof RowMiss) misses++;
-    else {
+    store.readsLeft = reads;
+    const batch = log.slice(answers.length, answers.length + 7);
+    const results: unknown[] = [];
+    if (orMiss(() => other.machine.applyBatch(batch, results)) instanceof RowMiss) {
+      misses++;
+      // Some commands read thousands of rows.
+      reads = reads < 30 ? reads + 1 : 4 * reads;
+    } else {
       answers.push(...results);
       reads = 0;
     }

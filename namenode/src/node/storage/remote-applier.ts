@@ -132,6 +132,9 @@ export class RemoteApplier implements Applier {
     if (miss instanceof RowMiss) {
       results.length = 0;
       this.retryMs = clock.monotonicMs() + PAUSE_MS;
+      miss.whenFetched((isFetched) => {
+        if (isFetched) this.retryMs = Number.NEGATIVE_INFINITY;
+      });
       return;
     }
     store.applied(results.length < entries.length ? entries.slice(0, results.length) : entries);

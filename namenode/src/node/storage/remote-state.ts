@@ -1,6 +1,8 @@
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
+import { StartRefused } from '@rfs/base/failure';
 import { RESIDENT_ROWS } from '../../namespace/index.js';
-import { type EngineSettings, RemoteStore, ThreadConnection } from '../../store/index.js';
+import { type Connection, type EngineSettings, RemoteStore, ThreadConnection } from '../../store/index.js';
+import type { NamenodeEnv } from '../env.js';
 import { PrefetchingLog } from './prefetching-log.js';
 import { RemoteApplier } from './remote-applier.js';
 import type { NamenodeState, StateDeps } from './state.js';
@@ -11,11 +13,15 @@ const UNDO_ROWS = 4096;
 /** An idle namenode does not ask the store for its head more often than this. */
 const MIN_INTERVAL_MS = 20;
 
+/** A start waits so long for a store that does not answer. */
+const START_WAIT_MS = 120_000;
+const START_RETRY_MS = 500;
+
 export function engineSettings(config: Config): EngineSettings {
   return { url: config.get(options.store), timeoutMs: config.get(options.storeTimeoutMs) };
 }
 
-/** Opens the namespace at the newest checkpoint of the remote store. It blocks while the store is away, up to a limit. */
+/** Opens the namespace at the newest checkpoint of the remote store. Throws StartRefused. */
 export async function openRemoteState(deps: StateDeps): Promise<NamenodeState> {
   const { config, env, listener, lifecycle } = deps;
   const { clock, defer, log, fatal } = env;
@@ -26,7 +32,7 @@ export async function openRemoteState(deps: StateDeps): Promise<NamenodeState> {
     (opened) => opened.close(),
   );
   const limits = { cacheBytes: config.get(options.storeCacheBytes), bufferBytes: config.get(options.storeBufferBytes) };
-  log.info('opening the remote store');
+  await awaitStore(connection, env);
   const store = await lifecycle.open(
     'store',
     () => new RemoteStore({ connection, clock, defer, fatal, ...limits, resident: RESIDENT_ROWS }),
@@ -47,4 +53,19 @@ export async function openRemoteState(deps: StateDeps): Promise<NamenodeState> {
       return new PrefetchingLog(replicator, machine, store);
     },
   };
+}
+
+/** Unlike the blocking reads that follow, this lets the process hear signals and tell why it waits. */
+async function awaitStore(connection: Connection, { clock, log }: NamenodeEnv): Promise<void> {
+  const endMs = clock.monotonicMs() + START_WAIT_MS;
+  for (let logged = ''; ; ) {
+    const result = await new Promise((resolve) => connection.read({ keys: [], ranges: [] }, resolve));
+    if (!(result instanceof Error)) return;
+    if (clock.monotonicMs() >= endMs) {
+      throw new StartRefused(`the remote store does not answer: ${result.message}. Start it, or check rfs.store`);
+    }
+    if (result.message !== logged) log.warn('waiting for the remote store', { reason: result.message });
+    logged = result.message;
+    await new Promise<void>((resolve) => clock.setTimer(START_RETRY_MS, resolve));
+  }
 }

@@ -9,7 +9,7 @@ import { type Page, PageCache } from './page-cache.js';
 import type { RemoteStoreCounters } from './status.js';
 import { END_OF_ROWS, UndoLog } from './undo-log.js';
 
-/** How long a read blocks with the policy WAIT_BRIEFLY. A store that needs longer counts as failing. */
+/** How long a read blocks with the policy WAIT_BRIEFLY. After a longer one, such reads throw at once. */
 const BRIEF_WAIT_MS = 500;
 /** How long it blocks with the policy WAIT. Then it throws, which stops the namenode. */
 const LONG_WAIT_MS = 120_000;
@@ -21,6 +21,8 @@ const BYTES_PER_ROW = 512;
 const MISSES_PER_READ = 64;
 /** Further misses are not fetched. */
 const MAX_PENDING = 10_000;
+
+const UNDO_LOST = new Error('too much has changed in it since the checkpoint that is being read');
 
 interface Miss {
   readonly key: string;
@@ -36,8 +38,10 @@ interface Miss {
 export class PageReader {
   readonly checkpoints: Checkpoints;
   readonly cache: PageCache;
-  /** Why the last read failed or was too slow. */
+  /** Why the last read failed that did not block. */
   error: Error | undefined;
+  /** The last read failed or took long, so no read blocks that need not. */
+  isSlow = false;
   /** The undo log no longer leads back to the base. Only cached pages can be read until the replica catches up. */
   isUndoLost = false;
   private readonly options: RemoteStoreOptions;
@@ -99,9 +103,10 @@ export class PageReader {
 
   /** Fetches the misses of this event loop iteration now, in one blocking read. Returns false if there was nothing to do. */
   fetchMissedSync(): boolean {
-    const { unsent } = this;
     return (
-      unsent.length > 0 && this.error === undefined && this.fetchSync(unsent.slice(-MISSES_PER_READ), BRIEF_WAIT_MS)
+      this.unsent.length > 0 &&
+      !this.isSlow &&
+      this.fetchSync(this.unsent.slice(-MISSES_PER_READ), BRIEF_WAIT_MS) === undefined
     );
   }
 
@@ -112,11 +117,9 @@ export class PageReader {
     for (; page === undefined; page = this.cache.find(key, reverse)) {
       const miss: Miss = { key, reverse, waiting: [] };
       const policy = missPolicy();
-      if (policy === 'WAIT') {
-        if (!this.fetchSync([miss], LONG_WAIT_MS)) throw unreadable(this.failure ?? this.error);
-      } else if (policy === 'THROW' || this.error !== undefined || !this.fetchSync([miss], BRIEF_WAIT_MS)) {
-        throw this.fetchLater(miss);
-      }
+      if (policy === 'THROW' || (policy === 'WAIT_BRIEFLY' && this.isSlow)) throw this.fetchLater(miss);
+      const error = this.fetchSync([miss], policy === 'WAIT' ? LONG_WAIT_MS : BRIEF_WAIT_MS);
+      if (error !== undefined) throw policy === 'WAIT' ? unreadable(error) : this.fetchLater(miss);
     }
     page.isReferenced = true;
     return page;
@@ -145,44 +148,48 @@ export class PageReader {
 
   private fetch(misses: readonly Miss[], done: (isFetched: boolean) => void): void {
     const { query, receive } = this.prepare(misses);
-    this.options.connection.read(query, (result) => done(receive(result)));
+    this.options.connection.read(query, (result) => {
+      this.error = result instanceof Error ? result : undefined;
+      done(receive(result) === undefined);
+    });
   }
 
-  private fetchSync(misses: readonly Miss[], waitMs: number): boolean {
-    if (this.isUndoLost) return false;
+  private fetchSync(misses: readonly Miss[], waitMs: number): Error | undefined {
+    if (this.isUndoLost) return UNDO_LOST;
     const { query, receive } = this.prepare(misses);
-    return receive(this.options.connection.readSync(query, waitMs));
+    const result = this.options.connection.readSync(query, waitMs);
+    if (!(result instanceof Error)) this.error = undefined;
+    return receive(result);
   }
 
-  /** `receive` returns false if reading again is useless for now. True does not promise that the pages are there. */
-  private prepare(misses: readonly Miss[]): { query: Query; receive(result: QueryResult | Error): boolean } {
+  /** `receive` returns an error if reading again is useless for now. Without one, the pages may still be missing. */
+  private prepare(misses: readonly Miss[]): { query: Query; receive(result: QueryResult | Error): Error | undefined } {
     const { checkpoints, counters, undo } = this;
-    const { clock } = this.options;
+    const { clock, bufferBytes } = this.options;
     const ranges = misses.filter(({ key, reverse }) => !this.cache.find(key, reverse)).map((miss) => this.around(miss));
     const undoRange = ranges.length > 0 && checkpoints.isBehind ? [undo.nextRange] : [];
     const query = { keys: [], ranges: [...ranges.flat(), ...undoRange] };
     const known = checkpoints.newest;
     const startMs = clock.monotonicMs();
-    const receive = (result: QueryResult | Error): boolean => {
+    const receive = (result: QueryResult | Error): Error | undefined => {
       const tookMs = clock.monotonicMs() - startMs;
       counters.reads++;
       counters.readMs += tookMs;
+      this.isSlow = result instanceof Error || tookMs > BRIEF_WAIT_MS;
       if (result instanceof Error) {
         counters.errors++;
-        this.error = result;
-        return false;
+        return result;
       }
-      if (tookMs <= BRIEF_WAIT_MS) this.error = undefined;
       const head = this.observe(result.head, known);
-      if (head === undefined) return false;
+      if (head === undefined) return this.failure;
       const isAhead = head.index > checkpoints.applied.index;
       if (isAhead && undoRange.length > 0 && undo === this.undo) {
-        this.isUndoLost ||= !undo.add(result.ranges.at(-1) as FoundRows) || undo.bytes > this.options.bufferBytes;
+        this.isUndoLost ||= !undo.add(result.ranges.at(-1) as FoundRows) || undo.bytes > bufferBytes;
       }
       // A checkpoint before the base lacks rows that have left the write buffer meanwhile.
-      if (isAhead ? this.undo.end >= head.undoEnd : head.index >= checkpoints.base.index)
-        this.fill(ranges, result, isAhead);
-      return !this.isUndoLost;
+      const isUsable = isAhead ? this.undo.end >= head.undoEnd : head.index >= checkpoints.base.index;
+      if (isUsable) this.fill(ranges, result, isAhead);
+      return this.isUndoLost ? UNDO_LOST : undefined;
     };
     return { query, receive };
   }
@@ -266,6 +273,6 @@ function idOf({ key, reverse }: Miss): string {
   return (reverse ? '<' : '=') + key;
 }
 
-function unreadable(cause: Error | undefined): Error {
-  return new Error(`the remote store cannot be read: ${cause?.message ?? 'this reader has fallen too far behind it'}`);
+function unreadable({ message }: Error): Error {
+  return new Error(`the remote store cannot be read: ${message}`);
 }

@@ -16,22 +16,28 @@ class LoggedStore extends RemoteStore {
   }
 }
 
-/** Runs the suite of the store contract without a cache. `connect` returns a connection to a new, empty store. */
-export function remoteStoreSuite(name: string, connect: () => Connection, cleanUp = (): void => {}): void {
-  const open = (connection: Connection): LoggedStore => {
+/** Connects to one store. `close` is called when the connection is no longer used. */
+type Connect = () => Connection & { close?(): Promise<void> };
+
+/** Runs the suite of the store contract without a cache. Each call of `place` makes a new, empty store. */
+export function remoteStoreSuite(name: string, place: () => Connect): void {
+  const open = (connect: Connect): LoggedStore => {
+    const connection = connect();
     const fatal = (error: Error): never => {
       throw error;
     };
     const limits = { cacheBytes: 0, bufferBytes: 1 << 20, resident: [] };
     const store = new LoggedStore({ connection, clock: systemClock, defer: setImmediate, fatal, ...limits });
+    const close = store.close.bind(store);
+    store.close = (done) => close((error) => void Promise.resolve(connection.close?.()).then(() => done(error)));
     store.start({ intervalMs: 50, undoRows: 3, clusterId: () => 'CID', isLeader: () => true });
     return store;
   };
   storeSuite(name, {
     fresh: () => {
-      const connection = connect();
-      return { store: open(connection), reopen: async () => open(connection) };
+      const connect = place();
+      return { store: open(connect), reopen: async () => open(connect) };
     },
-    cleanUp,
+    cleanUp: () => {},
   });
 }

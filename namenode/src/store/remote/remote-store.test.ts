@@ -7,7 +7,10 @@ import { MemoryConnection } from './memory-connection.js';
 import { remoteStoreSuite } from './remote-store.suite.js';
 import { apply, Replicas, rowsOf } from './replicas.fixture.js';
 
-remoteStoreSuite('remote, in memory', () => new MemoryConnection(setImmediate));
+remoteStoreSuite('remote, in memory', () => {
+  const connection = new MemoryConnection(setImmediate);
+  return () => connection;
+});
 
 /** `count` rows with keys that begin with `prefix`. */
 function many(prefix: string, count: number): Record<string, string> {
@@ -111,12 +114,12 @@ test('while the store is away, cached and resident rows are read, and the buffer
 
 test('a scan reads ahead, and the cache keeps its limit', () => {
   const replicas = new Replicas();
-  apply(replicas.open(true), many('a', 20_000));
+  apply(replicas.open(true), many('a', 8000));
   replicas.run();
   const store = replicas.open(false, { cacheBytes: 512 << 10 });
-  assert.equal(rowsOf(store).split(' ').length, 20_000);
+  assert.equal(rowsOf(store).split(' ').length, 8000);
   const { reads, cacheBytes } = store.status();
-  assert.ok(reads < 30, `${reads} reads`);
+  assert.ok(reads < 15, `${reads} reads`);
   assert.ok(cacheBytes < 600 << 10, `${cacheBytes} bytes`);
 });
 

@@ -278,8 +278,9 @@ export class RemoteStore implements Store {
       counters.checkpointMs += clock.monotonicMs() - startMs;
       if (error !== undefined) counters.errors++;
       this.checkpointError = error;
-      if (reader.error === undefined) this.dropGenerations();
-      else reader.poll(() => this.dropGenerations());
+      // Only a read of the reader's own shows it that the store is fast again.
+      if (reader.isSlow) reader.poll(() => this.dropGenerations());
+      else this.dropGenerations();
     });
   }
 

@@ -1,7 +1,11 @@
-/** Runs the suite on PostgreSQL and on the stand-in for TiKV, or only on the store whose URL is in RFS_TEST_STORE. */
+/** Runs the suites of engines and stores on PostgreSQL and the stand-in for TiKV, or only on the URL in RFS_TEST_STORE. */
+import assert from 'node:assert/strict';
 import { after, type TestContext } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
+import { silentLogger } from '@rfs/base/log';
 import { seededRandom } from '@rfs/base/system';
+import { remoteStoreSuite } from '../remote-store.suite.js';
+import { ThreadConnection } from '../thread-connection.js';
 import { engineSuite } from './engine.suite.js';
 import { openEngine } from './open-engine.js';
 import { startPostgres, startStandIn } from './servers.fixture.js';
@@ -13,11 +17,19 @@ let stores = 0;
 
 /** @param prepare gets the name of each new store */
 function suiteOn(title: string, base: string, prepare?: (t: TestContext, name: string) => void): void {
-  engineSuite(title, async (t) => {
+  const place = (): { name: string; url: string } => {
     const name = `test_${Date.now()}_${stores++}`;
     const url = base.startsWith('tikv:')
       ? base.replace(/^(tikv:\/\/[^/]+\/)[^?]*/, `$1${name}`)
       : `${base}${base.includes('?') ? '&' : '?'}table=${name}`;
+    return { name, url };
+  };
+  remoteStoreSuite(title, () => {
+    const { url } = place();
+    return () => new ThreadConnection({ url, timeoutMs: 60_000 }, silentLogger, assert.ifError);
+  });
+  engineSuite(title, async (t) => {
+    const { name, url } = place();
     prepare?.(t, name);
     return async () => {
       const engine = await openEngine({ url, timeoutMs: 60_000 });

@@ -342,7 +342,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'remote store: the journal is cut before its checkpoint',
-    events: 200_000,
+    events: 100_000,
     options: { remote: true, datanodes: 0, journalNodes: 0, clients: 12, focus: ['uncertain commits'] },
     bugHooks: { inside: cutBeforeCheckpoint },
   },

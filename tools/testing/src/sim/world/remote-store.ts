@@ -1,5 +1,4 @@
 import type { Random } from '@rfs/base/env';
-import { missPolicy } from '@rfs/base/store';
 import { type Commit, type Connection, MemoryConnection, parseHead, type Query } from '@rfs/namenode/store';
 import type { History } from '../checkers/history.js';
 import { ImageStore } from '../members/image-store.js';
@@ -9,6 +8,7 @@ import type { Scheduler } from './scheduler.js';
 
 /** The endpoint from which its answers come. */
 const ENDPOINT = 49;
+const LONG_WAIT_MS = 10_000;
 const FAIR_DELAY_MS = 3;
 /** A commit that has failed may still take effect for so long. */
 const LATE_COMMIT_MS = 3000;
@@ -65,7 +65,7 @@ export class SimRemoteStore {
       read: (query, done) => call(() => this.read(query), done),
       commit: (commit, done) => call(() => this.commitUncertainly(commit), done),
       readSync: (query, waitMs) => {
-        if (missPolicy() !== 'WAIT') {
+        if (waitMs < LONG_WAIT_MS) {
           return away() ?? (random.below(this.delayMs) > waitMs ? new Error('too slow') : this.read(query));
         }
         must(isStarting() || away() === undefined, 'blocked', () => `${new Error('it waits for the store').stack}`);
