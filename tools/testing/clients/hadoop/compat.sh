@@ -2,10 +2,11 @@
 # Runs Apache Hadoop's own test classes against rfs. In each class as many tests must pass as with Apache HDFS.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 cd "$project"
-[ -z "${storage[*]}" ] || RFS_NAMENODE=$clients/storage/namenode.sh
+[ -z "${storage[*]}" ] || export RFS_NAMENODE=$clients/storage/namenode.sh MARKED=$work/marked
 [ -z "${store[*]}" ] || RFS_NAMENODE="$clients/stores/namenode.sh -D ${store[*]}"
 export RFS_NAMENODE=${RFS_NAMENODE:-$rfs namenode}
 list=$compat/classes/${1:-first.txt}
 [ "${1:-}" != short-circuit.txt ] || use_libhadoop
 RFS_COMPAT_DIR=$work/compat "$compat/check.sh" "$TARGET" "$list" | tee "$work/compat.out" || wrong "$(tail -1 "$work/compat.out")"
+[ -z "${storage[*]}" ] || [ -s "$MARKED" ] || wrong "no cluster has got the storage settings"
 ok "Apache's test classes: $(tail -1 "$work/compat.out")"
