@@ -2,11 +2,13 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { dirname } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { crc32c } from '@rfs/base/checksum';
 import type { BlockId } from '@rfs/base/ids';
 import type { VirtualClock } from '@rfs/base/system';
 import { RfsRewriteOutcomeProto as Outcome, RfsCodecProto } from '@rfs/protocol/messages';
 import {
   append,
+  ChecksumType,
   checksumsOf,
   initReplicaRecovery,
   invalidate,
@@ -178,6 +180,33 @@ for (const isCompressed of [false, true]) {
     assertUsage(store);
   });
 }
+
+test('a header that a user has forged gives no absurd length when the checksums are lost', async (t) => {
+  const forged = Buffer.alloc(4093);
+  forged.write(`726673636d7030310000000100008000${'ff'.repeat(8)}`, 'hex');
+  forged.writeUInt32BE(crc32c(forged.subarray(0, 24)), 24);
+  const node = await nodeWith(t, [forged]);
+  fs.rmSync(`${dataPath(node.store, 1)}_1001.meta`);
+  assert.equal((await node.crash()).store.view(block(1).blockId)?.lengthBytes, forged.length);
+});
+
+test('a replica whose checksums cannot tell its length does not get a compressed file', async (t) => {
+  const { store } = await nodeWith(t, [TEXT]);
+  await compress(store, 1);
+  await stored(store, block(2), TEXT, { ...FORMAT, type: ChecksumType.NULL });
+  await stored(store, block(3), TEXT, { ...FORMAT, bytesPerChecksum: 1 << 20 });
+  for (const id of [2, 3]) {
+    assert.equal(await shareReplica(unpaced(store), block(id), block(1)), Outcome.UNSHAREABLE);
+    assert.ok(TEXT.equals(fs.readFileSync(dataPath(store, id))));
+  }
+  assertUsage(store);
+});
+
+test('too many links are no failure', async (t) => {
+  const { store, files } = await nodeWith(t, [TEXT, TEXT]);
+  files.link = () => Promise.reject(Object.assign(new Error('too many links'), { code: 'EMLINK' }));
+  assert.equal(await shareReplica(unpaced(store), block(2), block(1)), Outcome.UNSHAREABLE);
+});
 
 test('no damaged byte of a compressed file reaches a reader', async (t) => {
   const { store } = await nodeWith(t, [TEXT]);

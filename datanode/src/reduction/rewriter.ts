@@ -80,7 +80,7 @@ export class Rewriter {
       this.waiting--;
       // A later request sees for itself whether that is still so.
       if (outcome === Outcome.DONE) this.rewrites.delete(key);
-      else if (outcome !== Outcome.INCOMPRESSIBLE) this.doubt(blocks);
+      else if (outcome !== Outcome.INCOMPRESSIBLE && outcome !== Outcome.UNSHAREABLE) this.doubt(blocks);
     };
     this.last = rewrite.then(ended, ended);
     return rewrite;

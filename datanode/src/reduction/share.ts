@@ -3,6 +3,7 @@ import {
   type Block,
   copyChecksums,
   countData,
+  inspectData,
   PIECE_BYTES,
   type ReplicaStore,
   type ReplicaView,
@@ -30,7 +31,10 @@ export async function shareReplica(context: RewriteContext, block: Block, source
   const data = `${volume.directories.tmp}/shared_${view.blockId}`;
   const staged = { data, meta: `${data}.meta` };
   try {
-    await linkTo(store, sourceView, staged.data);
+    if (!(await linkTo(store, sourceView, staged.data))) return Outcome.UNSHAREABLE;
+    // With no checksums, or very few, a compressed file would be taken for a plain one of another length.
+    const linked = await inspectData(store.files, { data: staged.data, meta: paths.meta });
+    if (linked?.lengthBytes !== view.lengthBytes) return Outcome.UNSHAREABLE;
     if (!(await areEqual(context, paths.data, staged.data, view.lengthBytes))) return Outcome.DIFFERENT;
     const digest = await verifyStaged(context, view, staged.data);
     if (view.volume === volume) await replaceData(store, view, staged.data);
@@ -44,12 +48,21 @@ export async function shareReplica(context: RewriteContext, block: Block, source
   }
 }
 
-/** The link comes before the comparison. A file with two links is never changed, so what is compared stays as it is. */
-function linkTo(store: ReplicaStore, source: ReplicaView, staged: string): Promise<void> {
+/**
+ * The link comes before the comparison. A file with two links is never changed, so what is compared stays as it is.
+ * Returns false when the file system allows no further link.
+ */
+function linkTo(store: ReplicaStore, source: ReplicaView, staged: string): Promise<boolean> {
   return store.serialized(source.blockId, async () => {
     store.checkUnchanged(source);
-    await store.files.link(store.pathsAt(source.volume, source.blockId, source.generationStamp).data, staged);
+    try {
+      await store.files.link(store.pathsAt(source.volume, source.blockId, source.generationStamp).data, staged);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'EMLINK') return false;
+      throw error;
+    }
     await countData(store, source);
+    return true;
   });
 }
 

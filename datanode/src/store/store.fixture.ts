@@ -8,7 +8,7 @@ import type { Block } from './block.js';
 import { checksumsOf, findBadChunk } from './content/chunk-checksums.js';
 import { DigestWorker } from './content/digest-worker.js';
 import type { FileSystem } from './disk/files.js';
-import { ChecksumType, META_HEADER_BYTES } from './disk/meta-header.js';
+import { type ChecksumFormat, ChecksumType, META_HEADER_BYTES } from './disk/meta-header.js';
 import { nodeFiles } from './disk/node-files.js';
 import { openStore } from './open-store.js';
 import type { ReplicaStore } from './replica-store.js';
@@ -145,15 +145,20 @@ export function stamp(value: number): GenerationStamp {
 
 export const bytes = (length: number, seed = 1) => Buffer.from(seededRandom(seed).bytes(length));
 
-export async function create(store: ReplicaStore, of: Block): Promise<Writer> {
+export async function create(store: ReplicaStore, of: Block, format: ChecksumFormat = FORMAT): Promise<Writer> {
   const writer = new Writer();
-  await createRbw(store, of, stamp(0), TARGET, writer);
+  await createRbw(store, of, stamp(0), { ...TARGET, format }, writer);
   return writer;
 }
 
-export async function stored(store: ReplicaStore, of: Block, data: Uint8Array): Promise<void> {
-  const writer = await create(store, of);
-  await writer.write(data, checksumsOf(FORMAT, data));
+export async function stored(
+  store: ReplicaStore,
+  of: Block,
+  data: Uint8Array,
+  format: ChecksumFormat = FORMAT,
+): Promise<void> {
+  const writer = await create(store, of, format);
+  await writer.write(data, checksumsOf(format, data));
   await writer.finish(store);
 }
 

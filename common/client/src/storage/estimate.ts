@@ -1,3 +1,4 @@
+import { FailureError } from '@rfs/base/failure';
 import { type FoundFile, inodePath, type NamenodeConnector } from '../moving/index.js';
 import { Originals, sharingKey } from './duplicates.js';
 import { StoredBlocks } from './stored-blocks.js';
@@ -48,7 +49,12 @@ export class SavingsEstimate {
         this.dedupBytes += block.replicas.length * (block.block.numBytes ?? 0);
       }
     }
-    await this.sample(status.fileId, status.length);
+    try {
+      await this.sample(status.fileId, status.length);
+    } catch (error) {
+      // An owner can forbid superusers to read a file. The samples of the other files stand for it.
+      if (!(error instanceof FailureError) || error.failure.code !== 'AccessControlException') throw error;
+    }
   }
 
   /** Each sample stands for one stride of data, also if its file is shorter than a frame. */

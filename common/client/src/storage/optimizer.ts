@@ -9,7 +9,7 @@ import {
   type RfsRewriteResponseProto,
   StorageTypeProto,
 } from '@rfs/protocol/messages';
-import { chooseTarget, type FoundFile, type NamenodeConnector } from '../moving/index.js';
+import { BlockPinned, chooseTarget, type FoundFile, type NamenodeConnector } from '../moving/index.js';
 import { Originals, sharingKey } from './duplicates.js';
 import { InheritedSettings } from './settings.js';
 import { type LocatedFile, type StoredBlock, StoredBlocks, type StoredReplica } from './stored-blocks.js';
@@ -28,6 +28,8 @@ const CODECS = { lz4: Codec.LZ4, none: Codec.NONE } as const;
 const CACHED_FILES = 16;
 /** A step also fails when another pass, or the namenode, is moving the same replica. */
 const RETRY_PAUSES_MS = [500, 2000, 8000];
+/** After this many files have failed in spite of the pauses, the others get one attempt. Else a full disk stalls the pass. */
+const MAX_RETRIED_FAILURES = 8;
 
 /**
  * One pass that makes replicas lie on disk as the settings of their files say. Give all files to `index`, and then all to
@@ -41,6 +43,7 @@ export class StorageOptimizer {
   private readonly stored: StoredBlocks;
   private readonly originals: Originals;
   private readonly originalFiles = new LruCache<number, LocatedFile>(CACHED_FILES);
+  private failedFiles = 0;
 
   constructor(connector: NamenodeConnector, stop: AbortSignal) {
     this.connector = connector;
@@ -80,9 +83,12 @@ export class StorageOptimizer {
     };
     for (let attempt = 0; ; attempt++) {
       const failed = await this.attempt(status.fileId, settings, reached);
-      const pauseMs = RETRY_PAUSES_MS[attempt];
+      const pauseMs = this.failedFiles < MAX_RETRIED_FAILURES ? RETRY_PAUSES_MS[attempt] : undefined;
       if (failed === undefined) return;
-      if (pauseMs === undefined) throw failed;
+      if (pauseMs === undefined) {
+        this.failedFiles++;
+        throw failed;
+      }
       await new Promise<void>((resolve) => this.connector.clock.setTimer(pauseMs, resolve));
       this.originalFiles.clear();
     }
@@ -141,13 +147,20 @@ export class StorageOptimizer {
         continue;
       }
       if (!isSameNode(partner.node, replica.node)) {
-        await this.move(replica, partner.node);
+        if (!(await this.move(replica, partner.node))) {
+          alone.push(replica);
+          continue;
+        }
         places[places.indexOf(replica.node)] = partner.node;
       } else if (partner.stored.fileId === replica.stored.fileId) continue;
       const { id } = partner.node;
       const outcome = await this.ended(() =>
         this.connector.askDatanode(id, 'rfsShareReplica', { block, source: original.block }),
       );
+      if (outcome === Outcome.UNSHAREABLE) {
+        alone.push({ ...replica, node: partner.node });
+        continue;
+      }
       if (outcome !== Outcome.DONE) {
         const blocks = `blk_${block.blockId} and blk_${original.block.blockId}`;
         throw new FailureError(failure('IOException', `${blocks} differ on ${id.ipAddr}:${id.xferPort}. Run rfs fsck`));
@@ -157,18 +170,30 @@ export class StorageOptimizer {
     return alone;
   }
 
-  private async move({ block, node, type = StorageTypeProto.DISK }: StoredReplica, target: DatanodeInfoProto) {
+  /** Returns false when the replica is pinned, because its writer has favored the datanode. */
+  private async move(
+    { block, node, type = StorageTypeProto.DISK }: StoredReplica,
+    target: DatanodeInfoProto,
+  ): Promise<boolean> {
     this.stop.throwIfAborted();
     const move = { block, source: node, proxy: node, target, storageType: type, movesShared: true };
-    await this.connector.replace(move, { moveTimeoutMs: 0, stop: this.stop });
+    try {
+      await this.connector.replace(move, { moveTimeoutMs: 0, stop: this.stop });
+    } catch (error) {
+      if (error instanceof BlockPinned) return false;
+      throw error;
+    }
     this.counts.moved++;
+    return true;
   }
 
   /** Returns true if a replica had another codec. */
   private async recode(replicas: readonly StoredReplica[], compression: Compression | undefined): Promise<boolean> {
     if (compression === undefined) return false;
     const codec = CODECS[compression];
-    const pending = replicas.filter(({ stored }) => stored.codec !== codec && !stored.incompressible);
+    const pending = replicas.filter(
+      ({ stored }) => stored.codec !== codec && (codec === Codec.NONE || !stored.incompressible),
+    );
     const recodeOne = async ({ node, block }: StoredReplica): Promise<void> => {
       const outcome = await this.ended(() => this.connector.askDatanode(node.id, 'rfsSetCodec', { block, codec }));
       if (outcome === Outcome.DONE) this.counts[codec === Codec.NONE ? 'decompressed' : 'compressed']++;

@@ -5,6 +5,8 @@ import type { NamenodeCalls } from '../namenodes/index.js';
 
 /** A walk in depth-first order needs only the ancestors of a few files. */
 const CACHED_DIRECTORIES = 1000;
+/** The names of the root directory. */
+const ROOTS = ['/', '/.reserved/raw'];
 
 /** The settings that are set on the path itself. Throws FailureError. */
 export async function ownSettings(namenodes: NamenodeCalls, src: string): Promise<StorageSettings> {
@@ -25,7 +27,7 @@ export class InheritedSettings {
   /** Each field comes from the nearest inode that sets it. Throws FailureError. */
   async of(path: string): Promise<StorageSettings> {
     const own = await ownSettings(this.namenodes, path);
-    if (path === '/') return own;
+    if (ROOTS.includes(path)) return own;
     const parent = posix.dirname(path);
     const inherited = this.directories.get(parent) ?? (await this.of(parent));
     this.directories.set(parent, inherited);

@@ -1,10 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { FailureError } from '@rfs/base/failure';
 import { seededRandom } from '@rfs/base/system';
-import { type DatanodeInfoProto, type HdfsFileStatusProto, StorageTypeProto } from '@rfs/protocol/messages';
+import { failure } from '@rfs/protocol/exceptions';
+import {
+  type DatanodeInfoProto,
+  type HdfsFileStatusProto,
+  RfsRewriteOutcomeProto,
+  StorageTypeProto,
+} from '@rfs/protocol/messages';
+import { BlockPinned, inodePath, type NamenodeConnector } from '../moving/index.js';
 import type { NamenodeCalls } from '../namenodes/index.js';
 import { Originals, sharingKey } from './duplicates.js';
-import { partnerFor } from './optimizer.js';
+import { SavingsEstimate } from './estimate.js';
+import { partnerFor, StorageOptimizer } from './optimizer.js';
 import { InheritedSettings } from './settings.js';
 import type { StoredBlock, StoredReplica } from './stored-blocks.js';
 import { addUsage, noUsage } from './usage.js';
@@ -69,4 +78,60 @@ test('each setting comes from the nearest inode that has it', async () => {
   const settings = new InheritedSettings({ call } as unknown as NamenodeCalls);
   assert.deepEqual(await settings.of('/a/b/c/file'), { compression: 'none', dedup: true });
   assert.deepEqual(await settings.of('/a/file'), { compression: 'lz4', dedup: true });
+});
+
+/**
+ * A pass over equal files of one block, each on a datanode of its own.
+ * Their replicas are pinned, and superusers may not read them. `setCodec` answers rfsSetCodec.
+ */
+function passOver(count: number, settings: object, setCodec: () => object) {
+  const files = Array.from({ length: count }, (_, fileId) => ({
+    path: `/${fileId}`,
+    status: { fileId, length: 100 } as HdfsFileStatusProto,
+  }));
+  const xAttrs = [{ namespace: 0, name: 'rfs.storage', value: Buffer.from(JSON.stringify(settings)) }];
+  const call = async (_method: string, { src }: { src: string }) => {
+    const fileId = files.findIndex(({ status }) => inodePath(status.fileId) === src);
+    const located = { b: { blockId: fileId }, locs: blockOn(`a${fileId}`).holders, storageTypes: [] };
+    return { xAttrs, fs: { fileId, locations: { blocks: [located], isLastBlockComplete: true } } };
+  };
+  const pauses: number[] = [];
+  const setTimer = (ms: number, fire: () => void): void => {
+    pauses.push(ms);
+    fire();
+  };
+  const connector = {
+    random: seededRandom(1),
+    namenodes: { call },
+    clock: { setTimer },
+    files: { open: () => Promise.reject(new FailureError(failure('AccessControlException', 'unreadable'))) },
+    replace: () => Promise.reject(new BlockPinned('pinned')),
+    askDatanode: async (_id: unknown, method: string) =>
+      method === 'rfsSetCodec' ? setCodec() : { replicas: [{ index: 0, ...blockOn('a').replicas[0]?.stored }] },
+  } as unknown as NamenodeConnector;
+  const optimizer = new StorageOptimizer(connector, new AbortController().signal);
+  return { connector, optimizer, files, pauses };
+}
+
+test('a pinned replica stays where it is, and is still compressed', async () => {
+  const done = () => ({ outcome: RfsRewriteOutcomeProto.DONE });
+  const { optimizer, files } = passOver(2, { compression: 'lz4', dedup: true }, done);
+  for (const file of files) await optimizer.index(file);
+  await optimizer.optimize(files[1]!);
+  assert.deepEqual(optimizer.counts, { compressed: 2, decompressed: 0, shared: 0, moved: 0 });
+});
+
+test('the pauses of a pass do not grow with the number of files that fail', async () => {
+  const { optimizer, files, pauses } = passOver(100, { compression: 'lz4' }, () => {
+    throw new FailureError(failure('IOException', 'no room'));
+  });
+  for (const file of files) await assert.rejects(optimizer.optimize(file), /no room/);
+  assert.equal(pauses.length, 8 * 3);
+});
+
+test('a file that superusers may not read does not end an estimate', async () => {
+  const { connector, files } = passOver(2, {}, assert.fail);
+  const estimate = new SavingsEstimate(connector, 200, ({ length }) => length);
+  for (const file of files) await estimate.add(file);
+  assert.deepEqual([estimate.usage.logicalBytes, estimate.sampledBytes], [200, 0]);
 });

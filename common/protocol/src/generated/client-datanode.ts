@@ -18,10 +18,11 @@ export const RfsRewriteOutcomeProto = {
   RUNNING: 1,
   INCOMPRESSIBLE: 2,
   DIFFERENT: 3,
+  UNSHAREABLE: 4,
 } as const;
 export type RfsRewriteOutcomeProto = (typeof RfsRewriteOutcomeProto)[keyof typeof RfsRewriteOutcomeProto];
 export function isRfsRewriteOutcomeProto(value: number): value is RfsRewriteOutcomeProto {
-  return value >= 0 && value <= 3;
+  return value >= 0 && value <= 4;
 }
 
 export interface GetReplicaVisibleLengthRequestProto {

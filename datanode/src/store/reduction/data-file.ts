@@ -17,6 +17,9 @@ import {
 /** The amount that is decompressed in one turn of the event loop. It takes about 0.3 ms. */
 export const PIECE_BYTES: number = 256 * 1024;
 
+/** LZ4 cannot shrink anything more than this. So a longer length is from a user's content, and not from a header. */
+const MAX_EXPANSION = 255;
+
 /** How the data of a finalized replica lies on disk. */
 export interface DataFile {
   /** See {@link FileSystem.fileId}. */
@@ -46,7 +49,8 @@ export async function inspectData(files: FileSystem, paths: ReplicaPaths, record
 /** A user may store anything in a block, also a compressed replica. But then its checksums fit the size of the file. */
 async function contentLength(files: FileSystem, paths: ReplicaPaths, sizeBytes: number): Promise<number> {
   const header = await withFile(files, paths.data, 'read', readHeader);
-  if (header === null || header.lengthBytes <= sizeBytes) return sizeBytes;
+  if (header === null || header.lengthBytes <= sizeBytes || header.lengthBytes > MAX_EXPANSION * sizeBytes)
+    return sizeBytes;
   const checksumsFit = withFile(files, paths.meta, 'read', async (meta) => {
     const format = decodeMetaHeader(await readBytes(meta, META_HEADER_BYTES, 0));
     return format !== null && (await meta.sizeBytes()) === metaLength(format, sizeBytes);
