@@ -55,8 +55,9 @@ export class PullWorker {
     service.counters.copies++;
     try {
       checkStorable(block);
-      const { volume, digest } = await pull.run();
-      if (isRepair) this.listener.verified(block, volume, digest);
+      await pull.run((volume, digest) => {
+        if (isRepair) this.listener.verified(block, volume, digest);
+      });
       counters[isRepair ? 'repairs' : 'copies']++;
       const facts = { block: blockText(block), ...progress };
       if (isRepair) service.log.info('repaired a replica', facts);

@@ -4,7 +4,7 @@ import { type TestContext, test } from 'node:test';
 import { BlockOpResponseProto, OpRfsMerkleNodesProto, Status, StorageTypeProto } from '@rfs/protocol/messages';
 import { Op } from '@rfs/protocol/transfer';
 import { compress } from '../../reduction/reduction.fixture.js';
-import { isPinned, pinReplica } from '../../store/index.js';
+import { invalidate, isPinned, pinReplica } from '../../store/index.js';
 import { block, bytes, content, stored } from '../../store/store.fixture.js';
 import { TEST_KEYS, type TestSecurity } from '../access.fixture.js';
 import { connectToPeer } from '../handshake.js';
@@ -31,13 +31,17 @@ async function start(t: TestContext, count: number, security: TestSecurity = {})
       verified: () => (told = 'verified'),
       pullFailed: () => (told = 'failed'),
     });
-    const datanodes = holders.map(({ info }) => info);
-    await worker.add({ block: blockToProto(BLOCK), holders: { datanodes }, storageType: StorageTypeProto.DISK });
+    await worker.add(orderFor(holders));
     for (const { directories } of target.store.volumes) assert.deepEqual(fs.readdirSync(directories.tmp), []);
     if (told !== 'failed') assert.ok(DATA.equals(await content(target.store, 5)));
     return [told, worker.counters.fetchedBytes];
   };
   return { target, holders, pull };
+}
+
+function orderFor(holders: readonly TestNode[]) {
+  const datanodes = holders.map(({ info }) => info);
+  return { block: blockToProto(BLOCK), holders: { datanodes }, storageType: StorageTypeProto.DISK };
 }
 
 function pathsAt({ store }: TestNode) {
@@ -114,6 +118,22 @@ test('a damaged frame of a compressed replica costs 64 KiB, also from a compress
   for (const { store } of [target, ...holders]) await compress(store, 5);
   flip(pathsAt(target).data, 100_000);
   assert.deepEqual(await pull(), ['verified', 65_536]);
+});
+
+test('a repair is reported before a deletion that has waited for it', async (t) => {
+  const { target, holders } = await start(t, 2);
+  const { store } = target;
+  await stored(store, BLOCK, DATA);
+  const told: string[] = [];
+  let deleting: Promise<boolean> | undefined;
+  store.events.received = () => {
+    deleting = invalidate(store, BLOCK.blockId, BLOCK.generationStamp);
+  };
+  store.events.deleted = () => told.push('deleted');
+  const listener = { verified: () => told.push('verified'), pullFailed: () => told.push('failed') };
+  await new PullWorker(target.service, listener).add(orderFor(holders));
+  await deleting;
+  assert.deepEqual(told, ['verified', 'deleted']);
 });
 
 test('two replicas with different damage give a good one, and with the same damage nothing changes', async (t) => {

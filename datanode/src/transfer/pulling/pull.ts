@@ -70,9 +70,12 @@ export class Pull implements ReplicaWriteClient {
     this.ranges = new Holders(nodes, service.clock, this.stopped.signal);
   }
 
-  /** Resolves when the replica is finalized. After a rejection, the old replica is no worse than before. */
-  async run(): Promise<{ volume: Volume; digest: Uint8Array }> {
-    const { store } = this.service;
+  /**
+   * Resolves when the replica is finalized. After a rejection, the old replica is no worse than before.
+   * @param finalized is called before any other operation on the block, so its report cannot hide a later deletion
+   */
+  async run(finalized: (volume: Volume, digest: Uint8Array) => void): Promise<void> {
+    const { store, settings } = this.service;
     const { block } = this;
     const old = await OldReplica.open(store, block);
     try {
@@ -81,29 +84,25 @@ export class Pull implements ReplicaWriteClient {
       if (format === null) throw new Error(`unknown checksum type ${checksum.type}`);
       const hasSameStamp = store.view(block.blockId)?.generationStamp === block.generationStamp;
       if (hasSameStamp) await this.checkOwnDigest(digest);
-      const chunks = chunkCount(block.lengthBytes, format.bytesPerChecksum);
-      const theirs = async (level: number, parent: number) => (await this.askNodes(level, parent)).nodes;
-      const missing = old ? await differingChunks(old.tree(format), theirs, chunks) : [{ first: 0, end: chunks }];
+      const pieces = await this.compare(old, format);
       const { replica, writer } = await (hasSameStamp
         ? createRepair(store, block, format, this)
         : createTemporary(store, block, { storageType: this.storageType, format }, this));
-      for await (const bytes of this.readInOrder(piecesOf(missing, format, block.lengthBytes), old)) {
+      for await (const bytes of this.readInOrder(pieces, old)) {
         this.stopped.signal.throwIfAborted();
         writer.append(bytes, checksumsOf(format, bytes));
         await writer.drained();
       }
-      if (this.service.settings.syncOnClose) writer.sync();
+      if (settings.syncOnClose) writer.sync();
       await this.closeWriter();
-      if (Buffer.compare(writer.digest()!, digest) !== 0)
-        throw new Error("the result does not have the block's digest");
+      if (Buffer.compare(writer.digest()!, digest) !== 0) throw new Error("the result lacks the block's digest");
       await store.serialized(block.blockId, async () => {
         this.stopped.signal.throwIfAborted();
         if (!store.has(replica)) throw new Error(`the replica was taken over: ${replica}`);
         await (hasSameStamp ? finalizeRepair(store, replica, digest) : finalizeReplica(store, replica, digest));
-        if (this.service.settings.syncOnClose)
-          await store.files.syncDirectory(replica.volume.finalizedPath(block.blockId));
+        if (settings.syncOnClose) await store.files.syncDirectory(replica.volume.finalizedPath(block.blockId));
+        finalized(replica.volume, digest);
       });
-      return { volume: replica.volume, digest };
     } finally {
       this.progress.holdersLeft = this.ranges.leftCount;
       await this.cleanUp(old);
@@ -152,6 +151,14 @@ export class Pull implements ReplicaWriteClient {
       .exact(this.block)
       .volume.catalog.find(subdirOf(blockId), blockId, generationStamp);
     if (own !== null && Buffer.compare(own, digest) !== 0) throw new Error('the holder has recorded another digest');
+  }
+
+  private async compare(old: OldReplica | null, format: ChecksumFormat): Promise<Iterable<Piece>> {
+    const { lengthBytes } = this.block;
+    const chunks = chunkCount(lengthBytes, format.bytesPerChecksum);
+    const theirs = async (level: number, parent: number) => (await this.askNodes(level, parent)).nodes;
+    const missing = old ? await differingChunks(old.tree(format), theirs, chunks) : [{ first: 0, end: chunks }];
+    return piecesOf(missing, format, lengthBytes);
   }
 
   private askNodes(level: number, parent: number): Promise<RfsMerkleNodesProto> {

@@ -85,7 +85,7 @@ export class Pulls {
 
   /** An order for the block was not carried out. */
   failed(slot: number): void {
-    this.failures.add(slot);
+    if (!this.context.map.isGroup(slot)) this.failures.add(slot);
   }
 
   /** The block is healthy, or is removed from the map. */

@@ -128,6 +128,7 @@ export class ReconstructionScheduler {
       targets.every((target) => map.find(slot, target.index) < 0),
       'the target of a reconstruction already has a replica',
     );
+    // Ordering adds the targets to `onTheWay`.
     const isEnough = live.length + onTheWay.length + targets.length >= serving;
     if (!pulls.orderCopies(slot, targets)) {
       const block = { id: map.idOf(slot), stamp: map.stampOf(slot), lengthBytes: map.lengthOf(slot) };

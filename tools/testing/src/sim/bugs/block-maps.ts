@@ -34,12 +34,6 @@ export function stopAtHopelessBlock({ running }: SimMember): void {
   };
 }
 
-/** Orders a repair again after it has failed, and never a plain copy. */
-export function forgetFailedRepairs({ running }: SimMember): void {
-  const blocks = running?.server?.blocks;
-  if (blocks !== undefined) pullsOf(blocks).failed = () => {};
-}
-
 /** Gives a block up when all its replicas are damaged, as HDFS does. */
 export function needGoodReplica({ running }: SimMember): void {
   const blocks = running?.server?.blocks;

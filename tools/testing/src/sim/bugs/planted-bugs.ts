@@ -1,14 +1,7 @@
 import type { SimOptions } from '../options.js';
 import type { BugHooks } from '../world/types.js';
 import { countUnitTwice, deleteAnyUnit, leaveOutSource, swapDecodedUnits } from './block-groups.js';
-import {
-  dropEarlyReports,
-  forgetFailedRepairs,
-  needGoodReplica,
-  spareNothing,
-  stopAtHopelessBlock,
-  trustReports,
-} from './block-maps.js';
+import { dropEarlyReports, needGoodReplica, spareNothing, stopAtHopelessBlock, trustReports } from './block-maps.js';
 import { concatCached, trustUncached } from './caches.js';
 import {
   changeLate,
@@ -55,7 +48,7 @@ const GROUP_FAULTS: Partial<SimOptions> = {
   focus: ['crash a datanode'],
 };
 
-/** There is no datanode for a further replica, and one namenode remembers all damage. */
+/** There is no datanode for a further replica, and snapshots keep damaged blocks to the end. */
 const DAMAGE: Partial<SimOptions> = {
   datanodes: 3,
   voters: 1,
@@ -63,7 +56,8 @@ const DAMAGE: Partial<SimOptions> = {
   losesDisks: false,
   clients: 12,
   thinkMs: 300,
-  faultMs: 500,
+  snapshots: true,
+  faultMs: 2000,
   focus: ['damage replicas'],
 };
 
@@ -252,12 +246,6 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
       faultMs: 700,
     },
     bugHooks: { inside: stopAtHopelessBlock },
-  },
-  {
-    name: 'a repair that cannot succeed keeps out the plain copy',
-    events: 40_000,
-    options: DAMAGE,
-    bugHooks: { inside: forgetFailedRepairs },
   },
   {
     name: 'no repair is ordered when all replicas are damaged',

@@ -17,6 +17,8 @@ const SAFE_MS = 8000;
 const IDLE_MS = 240_000;
 /** The faults on which a run focuses happen this many times as often. */
 const FOCUS = 40;
+const DAMAGED_ONE_IN = 4;
+const DAMAGED_RANGES = 4;
 
 interface Fault {
   readonly name: string;
@@ -181,17 +183,17 @@ export class Nemesis {
     server.blocks.reportBadBlock(block, node.id.datanodeUuid, '');
   }
 
-  /** Damages one replica of a block, or all of them. Some are damaged in the same range. */
+  /** Damages replicas of a datanode, and for some blocks all others too. Some are damaged in the same range. */
   private damage(node: SimDatanode | undefined): void {
+    if (node === undefined) return;
     const { random, world } = this;
-    if (node === undefined || node.replicas.size === 0) return;
-    const [id, { stamp }] = [...node.replicas][random.below(node.replicas.size)]!;
-    if (isStripedId(id as BlockId)) return;
-    const server = world.leader()?.running?.server;
-    for (const { pulls } of random.below(2) === 0 ? [node] : world.datanodes) {
-      pulls.spoil({ id, stamp }, random.below(4));
-      if (server !== undefined) pulls.scan(server);
+    for (const [id, { stamp }] of node.replicas) {
+      if (isStripedId(id as BlockId) || random.below(DAMAGED_ONE_IN) > 0) continue;
+      const victims = random.below(2) === 0 ? [node] : world.datanodes;
+      for (const { pulls } of victims) pulls.spoil({ id, stamp }, random.below(DAMAGED_RANGES));
     }
+    const server = world.leader()?.running?.server;
+    if (server !== undefined) for (const { pulls } of world.datanodes) pulls.scan(server);
   }
 
   private emptyDatanode(node: SimDatanode | undefined): void {

@@ -105,7 +105,7 @@ export function sweeperOf(blocks: BlockManager): { readonly active: boolean } {
 }
 
 /** The part of a block manager that orders repairs. */
-export function pullsOf(blocks: BlockManager): { failed: () => void; orderLastResort: () => void } {
+export function pullsOf(blocks: BlockManager): { orderLastResort: () => void } {
   return (blocks as unknown as { context: { pulls: ReturnType<typeof pullsOf> } }).context.pulls;
 }
 
