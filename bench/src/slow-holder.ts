@@ -10,19 +10,21 @@ import { ratioTable } from './report/index.js';
 
 /**
  * Three datanodes have a file, and a fourth must get a copy of each block. How long does that take, from setReplication
- * on, when all holders are well and when one is slow? The slow one's process is stopped for 98 % of the time.
+ * on, when all holders are well and when one is slow? The slow one's process is stopped for most of the time.
  */
 const { values } = parseArgs({
   options: {
     peers: { type: 'string', default: 'apache,rfs' },
     blocks: { type: 'string', default: '9' },
     megabytes: { type: 'string', default: '64' },
+    /** How long the slow holder is stopped, before it runs for 4 ms again. */
+    'stopped-ms': { type: 'string', default: '196' },
   },
 });
 const BLOCKS = Number(values.blocks);
 const BLOCK = randomFillSync(Buffer.allocUnsafeSlow(Number(values.megabytes) * 1024 * 1024));
 const RUNS_MS = 4;
-const STOPPED_MS = 196;
+const STOPPED_MS = Number(values['stopped-ms']);
 const POLL_MS = 50;
 const TIMEOUT_MS = 90_000;
 

@@ -1,4 +1,3 @@
-import { ByteWriter } from '@rfs/base/bytes';
 import type { Clock } from '@rfs/base/env';
 import { askChecksum, blockChecksumRequest } from '@rfs/client/checksums';
 import { DatanodeDialer } from '@rfs/client/network';
@@ -62,13 +61,13 @@ export class RemoteUnits {
     offset: number,
     lengthBytes: number,
     signal: AbortSignal,
-  ): Promise<Uint8Array> {
+  ): Promise<Uint8Array[]> {
     const block = { ...locatedGroup(b, [], new Uint8Array(0), []), blockToken };
     const range = { block, offset, lengthBytes, clientName: '', verify: true, span: undefined };
     const reader = await BlockReader.open({ ...range, readAheadBytes: lengthBytes }, holder, this.connections, signal);
-    const bytes = new ByteWriter(lengthBytes);
-    for (let piece = await reader.next(); piece !== undefined; piece = await reader.next()) bytes.bytes(piece);
-    return bytes.written();
+    const packets: Uint8Array[] = [];
+    for (let data = await reader.next(); data !== undefined; data = await reader.next()) packets.push(data);
+    return packets;
   }
 
   /** The checksum of the first bytes of a unit, or the reason why its datanode gives none. */

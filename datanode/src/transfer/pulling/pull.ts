@@ -90,6 +90,7 @@ export class Pull implements ReplicaWriteClient {
         : createTemporary(store, block, { storageType: this.storageType, format }, this));
       for await (const bytes of this.readInOrder(pieces, old)) {
         this.stopped.signal.throwIfAborted();
+        if (writer.lengthBytes % format.bytesPerChecksum !== 0) throw new Error('a packet has ended inside a chunk');
         writer.append(bytes, checksumsOf(format, bytes));
         await writer.drained();
       }
@@ -167,36 +168,36 @@ export class Pull implements ReplicaWriteClient {
   }
 
   private async *readInOrder(pieces: Iterable<Piece>, old: OldReplica | null): AsyncGenerator<Uint8Array> {
-    const ahead: Promise<Uint8Array>[] = [];
+    const ahead: Promise<Uint8Array[]>[] = [];
     try {
       for (const piece of pieces) {
         const reading = this.read(piece, old);
         reading.catch((error) => this.stopped.abort(error));
         ahead.push(reading);
-        if (ahead.length === PIECES_AHEAD) yield await ahead.shift()!;
+        if (ahead.length === PIECES_AHEAD) yield* await ahead.shift()!;
       }
-      while (ahead.length > 0) yield await ahead.shift()!;
+      while (ahead.length > 0) yield* await ahead.shift()!;
     } finally {
       // The old replica must not be closed while it is read.
       await Promise.allSettled(ahead);
     }
   }
 
-  private async read({ startBytes, endBytes, isHere }: Piece, old: OldReplica | null): Promise<Uint8Array> {
+  private async read({ startBytes, endBytes, isHere }: Piece, old: OldReplica | null): Promise<Uint8Array[]> {
     if (!isHere) {
       try {
-        const bytes = await this.ranges.ask((holder, signal) =>
+        const packets = await this.ranges.ask((holder, signal) =>
           this.service.units.readRange(holder, this.header, startBytes, endBytes - startBytes, signal),
         );
-        this.progress.fetchedBytes += bytes.length;
-        return bytes;
+        this.progress.fetchedBytes += endBytes - startBytes;
+        return packets;
       } catch (error) {
         // The range may differ only because the holder's checksums are damaged. The digest will tell.
         if (old === null || old.lengthBytes < endBytes) throw error;
       }
     }
     this.progress.reusedBytes += endBytes - startBytes;
-    return old!.read(startBytes, endBytes);
+    return [await old!.read(startBytes, endBytes)];
   }
 }
 
