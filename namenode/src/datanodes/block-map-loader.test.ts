@@ -5,6 +5,7 @@ import { storageId, TestCluster, uuid } from '../blocks/cluster.fixture.js';
 import { Harness } from '../namespace/harness.fixture.js';
 import { CommandKind } from '../namespace/index.js';
 import type { AllocatedBlock } from '../namespace/ops/files/add-block.js';
+import { Table } from '../namespace/rows/keys.js';
 import { manualLoader } from './block-map-loader.fixture.js';
 import { BlockMapLoader } from './block-map-loader.js';
 
@@ -110,4 +111,22 @@ test('a full map counts as complete only when the namenode has caught up', () =>
   assert.deepEqual([blocks.blockCount, blocks.awaitsReplicas, done], [1, true, 0]);
   rebuild.caughtUp();
   assert.deepEqual([blocks.awaitsReplicas, done], [false, 1]);
+});
+
+test('the map of a store that has lost a row never counts as complete', () => {
+  for (const table of [Table.ENTRIES, Table.BLOCKS]) {
+    const harness = Harness.made();
+    for (const path of ['/a', '/b']) write(harness, path);
+    let last = new Uint8Array(0);
+    harness.store.range(Uint8Array.of(table), Uint8Array.of(table + 1), (key) => {
+      last = Uint8Array.from(key);
+      return true;
+    });
+    harness.store.write((writer) => writer.delete(last));
+    harness.restart();
+    const rebuild = manualLoader(harness.machine, new TestCluster().blocks, 500, () => assert.fail('complete'));
+    assert.throws(() => {
+      while (!rebuild.step());
+    }, /has 2 blocks, but its store has the rows of only 1/);
+  }
 });

@@ -79,10 +79,22 @@ export class BlockMapLoader implements SlicedWork {
     if (this.phase === 'FILES') return this.stepFiles();
     if (this.phase !== 'KEPT') return true;
     if (this.present.stepSnapshotBlocks(this.stepRows, (block) => this.restore(block))) return false;
+    this.checkCount();
     this.blocks.endRestoring();
     this.phase = 'FILLED';
     this.finish();
     return true;
+  }
+
+  /** The replicas of a block that is not in the map are deleted. The map also has the copies that truncates are making. */
+  private checkCount(): void {
+    const found = this.blocks.blockCount;
+    const { blockCount } = this.machine.state;
+    if (found >= blockCount) return;
+    throw new Error(
+      `the namespace has ${blockCount} blocks, but its store has the rows of only ${found}. The store has lost rows, or ` +
+        'its restore has not ended. No replica was deleted because of that. Restore the store',
+    );
   }
 
   private stepFiles(): boolean {

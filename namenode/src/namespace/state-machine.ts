@@ -72,6 +72,8 @@ export interface StateMachineOptions {
   readonly release?: Release;
   /** The number of directories that stay in memory. */
   readonly maxCachedDirectories?: number;
+  /** For a store that needs smaller batches than `MAX_BATCH_BYTES`. */
+  readonly maxBatchBytes?: number | undefined;
   /** Called for each entry that could not be carried out because of a bug in this program. */
   readonly defectFound?: (index: number, error: Error) => void;
 }
@@ -88,6 +90,7 @@ export class StateMachine {
   reloads = 0;
   private readonly store: Store;
   private readonly target: NamespaceEvents;
+  private readonly maxBatchBytes: number;
   private view: BatchView;
   private retries = new RetryCache();
   private readonly reader = new ByteReader(new Uint8Array(0));
@@ -107,6 +110,7 @@ export class StateMachine {
   constructor(store: Store, events: NamespaceEvents, options: StateMachineOptions = {}) {
     this.store = store;
     this.target = events;
+    this.maxBatchBytes = options.maxBatchBytes ?? MAX_BATCH_BYTES;
     this.release = options.release ?? RELEASE;
     this.defectFound = options.defectFound ?? (() => undefined);
     const names = new StringTable();
@@ -240,7 +244,7 @@ export class StateMachine {
     const { view } = this;
     this.store.write((writer) => {
       view.begin(writer);
-      const maxBytes = this.store.backlogBytes + MAX_BATCH_BYTES;
+      const maxBytes = this.store.backlogBytes + this.maxBatchBytes;
       const maxChanges = view.changes + MAX_BATCH_CHANGES;
       for (let i = 0; i < entries.length; i++) {
         results[i] = this.applyEntry(entries[i] as CommittedEntry);

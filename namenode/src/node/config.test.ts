@@ -12,3 +12,9 @@ test('files without a storage policy use the configured one', () => {
   assert.equal(unset({}), 'HOT');
   assert.equal(unset({ 'dfs.storage.default.policy': 'ONE_SSD' }), 'ONE_SSD');
 });
+
+test('purges are smaller with a remote store', () => {
+  const entries = (properties: Record<string, string>) =>
+    serviceConfig(loadConfig(namenodeOptions, { properties, system: { 'user.name': 'rfs' } })).purgeEntries;
+  assert.deepEqual([entries({}), entries({ 'rfs.store': 'tikv://pd/main' })], [1000, 100]);
+});

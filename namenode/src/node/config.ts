@@ -14,6 +14,9 @@ import {
 } from '../namespace/index.js';
 import type { RoutingLimits } from '../routing/index.js';
 
+/** With a remote store, each row of a purge may cost a round trip, for which the event loop waits. */
+const MAX_REMOTE_PURGE_ENTRIES = 100;
+
 /** The configuration of all services. */
 export interface ServiceConfig extends ClientsConfig {
   readonly leases: LeaseLimits;
@@ -58,7 +61,10 @@ export function serviceConfig(config: Config): ServiceConfig {
     leases: { softMs: LEASE_SOFT_LIMIT_MS, hardMs: config.get(options.leaseHardLimitMs) },
     leaseRecheckMs: config.get(options.leaseRecheckMs),
     completeWaitMs: config.get(options.completeWaitMs),
-    purgeEntries: config.get(options.purgeBatchEntries),
+    purgeEntries: Math.min(
+      config.get(options.purgeBatchEntries),
+      config.get(options.store) === '' ? Number.POSITIVE_INFINITY : MAX_REMOTE_PURGE_ENTRIES,
+    ),
     storagePolicies: storagePolicyRule(config),
     defaultStoragePolicy: defaultStoragePolicy(config),
     userEcPolicies: config.get(options.userEcPolicies),

@@ -58,8 +58,9 @@ export async function openCore(
     return storagePolicyById(inode === undefined || inode instanceof RowMiss ? 0 : storagePolicyOf(inode), unset);
   };
   const blocks = new BlockManager(blockManagerConfig(config), env.random.fork('blocks'), policyOf);
-  const openMachine = (store: Store): StateMachine =>
+  const openMachine = (store: Store, maxBatchBytes?: number): StateMachine =>
     new StateMachine(store, blocks.events, {
+      maxBatchBytes,
       defectFound: (index, error) =>
         env.log.error('a log entry was refused because of a bug in this program', { index, error }),
     });

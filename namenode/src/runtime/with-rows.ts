@@ -2,8 +2,10 @@ import { type Failure, isDefect } from '@rfs/base/failure';
 import { orMiss, RowMiss } from '@rfs/base/store';
 import { defectRefusal, failure } from '@rfs/protocol/exceptions';
 
-/** After so many misses a call blocks on its further ones. Otherwise a small cache could lose its first rows for ever. */
-const MAX_MISSES = 16;
+/** After so many misses a call blocks on some further ones. Otherwise a small cache could lose its first rows for ever. */
+const FREE_MISSES = 16;
+/** Then it has waited for far more rows than a call reads, or the store is slow. */
+const MAX_MISSES = 80;
 
 /** The refusal of a call that needs a remote store which does not answer. */
 export function storeUnavailable(): Failure {
@@ -16,7 +18,7 @@ export function storeUnavailable(): Failure {
  * @param sink is told if the store does not answer
  */
 export function withRows(work: () => void, sink: { fail(refusal: Failure): void }, misses = 0): void {
-  const miss = orMiss(work, misses < MAX_MISSES ? 'THROW' : 'WAIT_BRIEFLY');
+  const miss = orMiss(work, misses < FREE_MISSES ? 'THROW' : 'WAIT_BRIEFLY', misses - FREE_MISSES);
   if (!(miss instanceof RowMiss)) return;
   miss.whenFetched((isFetched) => {
     try {

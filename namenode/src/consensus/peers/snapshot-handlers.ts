@@ -9,7 +9,7 @@ import { snapshotProtocol } from './protocol.js';
 
 /**
  * Serves snapshots and the start of the journal to members that the log no longer reaches.
- * @param source undefined on a journal node, which has no state
+ * @param source undefined on a journal node, which has no state, and with a remote store
  */
 export function addSnapshotProtocol(
   table: ProtocolTable,
@@ -20,7 +20,12 @@ export function addSnapshotProtocol(
   table.add(snapshotProtocol, {
     offer: (call, { index, knownVersion = 0 }) => {
       if (source === undefined) {
-        call.fail(failure('UnsupportedOperationException', 'A journal node has no state'));
+        call.fail(
+          failure(
+            'UnsupportedOperationException',
+            'This member has no state to send: it is a journal node, or uses rfs.store',
+          ),
+        );
         return;
       }
       const tooOld = refusalForVersion(call.clientAddress, knownVersion, versions);

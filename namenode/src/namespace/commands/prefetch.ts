@@ -1,4 +1,5 @@
 import { isDefect, isFailure } from '@rfs/base/failure';
+import { readEach } from '@rfs/base/store';
 import { CommandKind } from '../../generated/command.js';
 import { type Inode, InodeKind } from '../inodes/inode.js';
 import { NOBODY } from '../permissions/permissions.js';
@@ -13,6 +14,7 @@ import { CommandReader } from './commands.js';
 interface Operands {
   readonly path?: string;
   readonly source?: string;
+  readonly sources?: readonly string[];
   readonly destination?: string;
   readonly fileId?: number;
   readonly inodeId?: number;
@@ -58,14 +60,15 @@ export class Prefetcher {
     const { tree, command } = this;
     command.read(data);
     const { kind } = command;
-    const { path, source, destination, fileId, inodeId, inodeIds = [] } = command.message as Operands;
+    const { path, source, sources = [], destination, fileId, inodeId, inodeIds = [] } = command.message as Operands;
     const id = fileId || inodeId;
     const inode = id ? tree.byId(id) : this.readPath(path ?? source);
     this.readInode(inode);
     const replaced = this.readPath(destination);
     this.readInode(replaced);
     if (inode !== undefined && replaced?.kind === InodeKind.DIRECTORY) tree.child(replaced, inode.name);
-    for (const other of inodeIds) tree.byId(other);
+    readEach(inodeIds, (other) => tree.byId(other));
+    readEach(sources, (other) => this.readInode(this.readPath(other)));
     const hasSubtree = inode?.kind === InodeKind.DIRECTORY && inode.childCount > 0;
     return tree.snapshots.idle && !SCANNING.has(kind) && !(hasSubtree && REMOVING.has(kind));
   }

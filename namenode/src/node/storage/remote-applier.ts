@@ -47,6 +47,8 @@ export class RemoteApplier implements Applier {
   private retryMs = Number.NEGATIVE_INFINITY;
   /** The last batch had misses, so the next one probably has too. */
   private isCold = false;
+  /** How often the next batch has been rolled back because of a miss. */
+  private attempts = 0;
   private isJumping = false;
   /** The journal was reset to this index, and the replicator waits until the state has got there. */
   private reset: { readonly index: LogIndex; readonly done: () => void } | undefined;
@@ -67,6 +69,8 @@ export class RemoteApplier implements Applier {
   opened(committed: LogIndex, journal: OpenedJournal): void {
     const { appliedIndex: index, appliedTerm: term, identity } = this.deps.machine;
     const clusterId = identity?.clusterId;
+    const head = this.deps.store.checkpoints.applied;
+    if (index !== head.index) throw incomplete(index, head.index);
     const newest = journal.memberships.at(-1);
     const membership = newest && decodeMembership(newest.data);
     const ours = membership && decodeRoster(membership.context).clusterId;
@@ -98,9 +102,8 @@ export class RemoteApplier implements Applier {
 
   applyBatch(entries: readonly LogEntry[], results: unknown[]): void {
     const { machine } = this.deps;
-    const stored = machine.identity?.clusterId;
-    const ours = this.clusterId();
-    if (ours && stored && ours !== stored) throw otherCluster(stored, ours);
+    const refusal = this.checkCluster();
+    if (refusal !== undefined) throw refusal;
     const known = machine.appliedIndex - this.appliedIndex;
     if (known > 0) this.skip(entries.slice(0, known), results);
     else this.apply(entries, results);
@@ -111,6 +114,13 @@ export class RemoteApplier implements Applier {
   skipTo(index: LogIndex, done: () => void): void {
     this.reset = { index, done };
     this.catchUp();
+  }
+
+  /** Another cluster may also get into the store later: when two begin with an empty one, or a host name is redirected. */
+  private checkCluster(): StartRefused | undefined {
+    const stored = this.deps.store.checkpoints.newest.clusterId;
+    const ours = this.clusterId();
+    return ours && stored && ours !== stored ? otherCluster(stored, ours) : undefined;
   }
 
   private skip(entries: readonly LogEntry[], results: unknown[]): void {
@@ -127,8 +137,9 @@ export class RemoteApplier implements Applier {
     const { store, machine, listener, clock } = this.deps;
     const { misses } = store.counters;
     if (this.isCold) this.prefetch(entries);
-    const miss = orMiss(() => machine.applyBatch(entries, results));
+    const miss = orMiss(() => machine.applyBatch(entries, results), 'WAIT_BRIEFLY', this.attempts);
     this.isCold = store.counters.misses > misses;
+    this.attempts = miss instanceof RowMiss ? this.attempts + 1 : 0;
     if (miss instanceof RowMiss) {
       results.length = 0;
       this.retryMs = clock.monotonicMs() + PAUSE_MS;
@@ -153,13 +164,15 @@ export class RemoteApplier implements Applier {
   }
 
   private watch(): void {
-    const { store, clock, log } = this.deps;
+    const { store, clock, log, fatal } = this.deps;
     this.timer = clock.setTimer(PAUSE_MS, () => this.watch());
     const reason = store.error?.message;
     if (reason !== undefined && !this.loggedError) log.warn('the remote store is not available', { reason });
     if (reason === undefined && this.loggedError) log.info('the remote store is available again');
     this.loggedError = reason !== undefined;
-    this.catchUp();
+    const refusal = this.checkCluster();
+    if (refusal === undefined) this.catchUp();
+    else fatal(refusal);
   }
 
   /** Jumps if that is needed. A leader that is overtaken has been deposed, and first has to learn that. */
@@ -213,6 +226,13 @@ export class RemoteApplier implements Applier {
 function otherCluster(stored: string, ours: string): StartRefused {
   return new StartRefused(
     `the remote store belongs to cluster ${stored}, but this namenode to ${ours}. Check rfs.store`,
+  );
+}
+
+function incomplete(index: number, headIndex: number): StartRefused {
+  return new StartRefused(
+    `the remote store is incomplete: its rows are those of log entry ${index}, and its head says ${headIndex}. ` +
+      'Wait until its restore has ended, or restore it again',
   );
 }
 

@@ -6,10 +6,13 @@ import type { NamenodeEnv } from '../env.js';
 import { PrefetchingLog } from './prefetching-log.js';
 import { RemoteApplier } from './remote-applier.js';
 import type { NamenodeState, StateDeps } from './state.js';
+import { markRemote } from './state-directory.js';
 import { settled } from './storage.js';
 
 /** With a checkpoint every 300 ms, they reach back 20 minutes. Under a heavy load they take up to 1 GB. */
 const UNDO_ROWS = 4096;
+/** A checkpoint has whole batches, and one that takes longer than `rfs.store.timeout` is never written. */
+const MAX_BATCH_BYTES = 1 << 20;
 /** An idle namenode does not ask the store for its head more often than this. */
 const MIN_INTERVAL_MS = 20;
 
@@ -38,7 +41,7 @@ export async function openRemoteState(deps: StateDeps): Promise<NamenodeState> {
     () => new RemoteStore({ connection, clock, defer, fatal, ...limits, resident: RESIDENT_ROWS }),
     (opened) => settled((done) => opened.close(done)),
   );
-  const machine = deps.openMachine(store);
+  const machine = deps.openMachine(store, MAX_BATCH_BYTES);
   const applier = new RemoteApplier({ store, machine, listener, isAlone: deps.isAlone, clock, defer, log, fatal });
   lifecycle.add('applier', () => applier.close());
   return {
@@ -48,6 +51,7 @@ export async function openRemoteState(deps: StateDeps): Promise<NamenodeState> {
     location,
     replication: { applier, onReset: (index, done) => applier.skipTo(index, done) },
     attach: ({ replicator, group }) => {
+      markRemote(deps.directory);
       const intervalMs = Math.max(MIN_INTERVAL_MS, config.get(options.flushIntervalMs));
       applier.start(replicator, () => group.roster.clusterId, { intervalMs, undoRows: UNDO_ROWS });
       return new PrefetchingLog(replicator, machine, store);

@@ -1,5 +1,7 @@
 import { join } from 'node:path';
+import { readPrivateText, writePrivateFile } from '@rfs/base/disk';
 import type { Disk } from '@rfs/base/env';
+import { StartRefused } from '@rfs/base/failure';
 import {
   forgetInstalled,
   readInstalled,
@@ -10,12 +12,34 @@ import {
 import { makeLmdbStore, removeLmdbStore } from '../../store/index.js';
 import type { NamenodeEnv } from '../env.js';
 
+/** Is in the directory of a namenode that has run with a remote store. */
+const REMOTE_FILE = 'remote-store';
+
+/** From now on, `openStateDirectory` refuses this directory. A forgotten `rfs.store` would leave the remote store behind. */
+export function markRemote(directory: string): void {
+  const path = join(directory, REMOTE_FILE);
+  if (readPrivateText(path) === undefined) writePrivateFile(path, 'This namenode does not start without rfs.store.\n');
+}
+
+/** The namespace is in this directory again. */
+export function unmarkRemote(disk: Disk, directory: string): void {
+  const path = join(directory, REMOTE_FILE);
+  if (disk.exists(path)) disk.removeSync(path);
+  disk.syncDirectorySync(directory);
+}
+
 /**
  * Returns the directory of the state to start from. First it finishes the installation of another member's state if a
- * crash interrupted it, and removes directories that are no longer used. Throws JournalCorruption, or an error if the record of
- * the installed state is broken.
+ * crash interrupted it, and removes directories that are no longer used. Throws StartRefused, JournalCorruption, or an error
+ * if the record of the installed state is broken.
  */
 export async function openStateDirectory(disk: Disk, directory: string, env: NamenodeEnv): Promise<string> {
+  if (disk.exists(join(directory, REMOTE_FILE))) {
+    throw new StartRefused(
+      `the namespace of ${directory} is in a remote store, but rfs.store is not set. Set it, or give --store. To leave ` +
+        'that store, use rfs namenode --store URL --migrate-store local',
+    );
+  }
   let installed = readInstalled(disk, directory);
   if (installed !== undefined) {
     const { mark } = installed;

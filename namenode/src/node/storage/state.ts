@@ -22,7 +22,7 @@ export interface StateDeps {
   readonly directory: string;
   /** No other member is configured. */
   readonly isAlone: boolean;
-  readonly openMachine: (store: Store) => StateMachine;
+  readonly openMachine: (store: Store, maxBatchBytes?: number) => StateMachine;
   readonly listener: StateListener;
   readonly lifecycle: Lifecycle;
 }

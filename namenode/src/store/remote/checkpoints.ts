@@ -50,10 +50,10 @@ export class Checkpoints {
    */
   observe(text: string | undefined, known: Head): Head {
     const head = text === known.text ? known : parseHead(text);
-    if (head.index <= known.index && head !== known) {
+    if (head !== known && (head.index <= known.index || head.undoEnd <= known.undoEnd)) {
       throw new Error(
         `the remote store held log entry ${known.index} and now holds ${head.index}: it has lost commits, or was ` +
-          'restored or replaced. A namenode starts again only if its journal reaches back to that entry',
+          'restored or replaced. A namenode starts again only if its journal fits that entry',
       );
     }
     if (head.index > this.newest.index) this.newest = head;

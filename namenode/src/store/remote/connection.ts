@@ -13,6 +13,7 @@ export interface FoundRows {
 
 export interface QueryResult {
   readonly head: string | undefined;
+  /** For the first keys. They are fewer than the keys only if they add up to many MB. */
   readonly values: readonly (string | undefined)[];
   readonly ranges: readonly FoundRows[];
 }
@@ -26,6 +27,7 @@ export interface Commit {
 
 /**
  * A `RemoteEngine` as the store uses it, with the same guarantees. All bytes are Latin-1 text, and a read can block.
+ * Many keys may be read from several snapshots. The head is that of the last one.
  * `done` is called once, and never before the call has returned.
  */
 export interface Connection {

@@ -1,4 +1,4 @@
-import { missPolicy, RowMiss } from '@rfs/base/store';
+import { countWait, missPolicy, RowMiss } from '@rfs/base/store';
 import { lowerBound, textOf } from '../sorted-map.js';
 import { type AppliedEntry, Checkpoints } from './checkpoints.js';
 import type { FoundRows, Query, QueryResult } from './connection.js';
@@ -60,7 +60,7 @@ export class PageReader {
     const result = options.connection.readSync({ keys: [], ranges: [] }, waits ? LONG_WAIT_MS : BRIEF_WAIT_MS);
     if (result instanceof Error) throw waits ? unreadable(result) : new RowMiss();
     this.checkpoints = new Checkpoints(parseHead(result.head));
-    this.undo = new UndoLog(this.checkpoints.base.undoEnd);
+    this.undo = new UndoLog(this.checkpoints.base);
     const resident = options.resident.map(([from, to]) => ({ from: textOf(from), to: textOf(to), reverse: false }));
     this.cache = new PageCache(options.cacheBytes, resident);
     for (const range of resident) this.range(range, () => true);
@@ -118,6 +118,7 @@ export class PageReader {
       const miss: Miss = { key, reverse, waiting: [] };
       const policy = missPolicy();
       if (policy === 'THROW' || (policy === 'WAIT_BRIEFLY' && this.isSlow)) throw this.fetchLater(miss);
+      countWait();
       const error = this.fetchSync([miss], policy === 'WAIT' ? LONG_WAIT_MS : BRIEF_WAIT_MS);
       if (error !== undefined) throw policy === 'WAIT' ? unreadable(error) : this.fetchLater(miss);
     }
@@ -244,7 +245,7 @@ export class PageReader {
       return undefined;
     } finally {
       if (this.checkpoints.base !== base) {
-        this.undo = new UndoLog(this.checkpoints.base.undoEnd);
+        this.undo = new UndoLog(this.checkpoints.base);
         this.isUndoLost = false;
       }
     }

@@ -2,10 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { orMiss, RowMiss } from '@rfs/base/store';
 import { bytesOf } from '../sorted-map.js';
+import type { QueryResult } from './connection.js';
 import { headOf, MIGRATING_HEAD } from './head.js';
 import { MemoryConnection } from './memory-connection.js';
+import { MemoryEngine } from './memory-engine.js';
 import { remoteStoreSuite } from './remote-store.suite.js';
 import { apply, Replicas, rowsOf } from './replicas.fixture.js';
+import { readText } from './text-engine.js';
 
 remoteStoreSuite('remote, in memory', () => {
   const connection = new MemoryConnection(setImmediate);
@@ -40,17 +43,16 @@ test('an undo row has the values before its checkpoint, and only the newest ones
     replicas.run();
   }
   const range = { from: '\xff', to: '\xff\xff', reverse: false, maxRows: 10, maxBytes: 1000 };
-  assert.deepEqual(replicas.connection.readSync({ keys: [], ranges: [range] }), {
-    head: replicas.connection.head,
-    values: [],
-    ranges: [
-      {
-        keys: ['\xff00000000000001', '\xff00000000000002', '\xff00000000000003'],
-        values: ['\x01a\x021', '\x01a\x022', '\x01a\x023\x01b\x00'],
-        hasMore: false,
-      },
-    ],
-  });
+  const { ranges } = replicas.connection.readSync({ keys: [], ranges: [range] }) as QueryResult;
+  const { keys, values } = ranges[0]!;
+  assert.deepEqual(keys, ['\xff00000000000001', '\xff00000000000002', '\xff00000000000003']);
+  assert.deepEqual(
+    values.map((row) => row.slice(8)),
+    ['\x01a\x021', '\x01a\x022', '\x01a\x023\x01b\x00'],
+  );
+  const last = Buffer.from(values[2]!, 'latin1');
+  assert.equal(last.toString('latin1', 0, 4), values[1]!.slice(4, 8));
+  assert.equal(last.readUInt32BE(4), leader.checkpoints.applied.checksum);
 });
 
 test('a replica behind the store reads its own state, until the undo rows no longer reach it', () => {
@@ -167,4 +169,47 @@ test('a replica with a full buffer writes a checkpoint if no leader does', () =>
   assert.ok(follower.isFull);
   replicas.clock.advance(5000);
   assert.equal(follower.backlogBytes, 0);
+});
+
+test('rows of a store that was replaced by one with a longer log are never returned', () => {
+  for (const checkpoints of [1, 3]) {
+    const [ours, theirs] = [new Replicas(), new Replicas()];
+    const [store, other] = [ours.open(true), theirs.open(true)];
+    apply(store, { a: 'ours' });
+    ours.run();
+    for (let count = 0; count < checkpoints; count++) {
+      apply(other, { a: 'theirs' });
+      apply(other, { b: 'theirs' });
+      theirs.run();
+    }
+    ours.connection.readSync = (query) => theirs.connection.readSync(query);
+    assert.ok(orMiss(() => rowsOf(store)) instanceof RowMiss, `after ${checkpoints} checkpoints`);
+  }
+});
+
+test('a checkpoint that removes too many bytes has no undo rows, and a replica behind it is overtaken', async () => {
+  const engine = new MemoryEngine();
+  const value = new Uint8Array(64 << 10);
+  const keys = Object.keys(many('a', 600));
+  await engine.commit(
+    undefined,
+    bytesOf('head'),
+    keys.map((key) => ({ key: bytesOf(key), value })),
+  );
+  assert.equal((await readText(engine, { keys, ranges: [] })).values.length, 256);
+  const few = [...Object.keys(many('b', 600)), keys[0]!];
+  assert.equal((await readText(engine, { keys: few, ranges: [] })).values[600]?.length, value.length);
+
+  const replicas = new Replicas();
+  const leader = replicas.open(true);
+  apply(leader, { a: '1', b: '1' });
+  replicas.run();
+  const behind = replicas.open(false);
+  const read = replicas.connection.readSync.bind(replicas.connection);
+  replicas.connection.readSync = (query) => read({ ...query, keys: query.keys.slice(0, 1) });
+  apply(leader, { a: null, b: null });
+  replicas.run();
+  assert.equal(leader.backlogBytes, 0);
+  assert.ok(orMiss(() => rowsOf(behind)) instanceof RowMiss);
+  assert.ok(behind.isOvertaken);
 });

@@ -2,8 +2,26 @@ import { bytesOf, textOf } from '../sorted-map.js';
 import type { Commit, Query, QueryResult } from './connection.js';
 import type { RemoteEngine } from './engine.js';
 
-/** `RemoteEngine.read` with Latin-1 texts. */
+/** A row of extended attributes has up to 512 KB by default, and nothing tells the size of a row before it is read. */
+const KEYS_PER_READ = 256;
+const MAX_VALUE_BYTES = 16 << 20;
+
+/** `RemoteEngine.read` with Latin-1 texts. Many keys are read in parts, until their values reach a limit. */
 export async function readText(engine: RemoteEngine, { keys, ranges }: Query): Promise<QueryResult> {
+  const values: (string | undefined)[] = [];
+  for (let bytes = 0; ; ) {
+    const end = values.length + KEYS_PER_READ;
+    const part = await readOnce(engine, { keys: keys.slice(values.length, end), ranges });
+    for (const value of part.values) {
+      bytes += value?.length ?? 0;
+      if (bytes > MAX_VALUE_BYTES) return { ...part, values };
+      values.push(value);
+    }
+    if (end >= keys.length) return { ...part, values };
+  }
+}
+
+async function readOnce(engine: RemoteEngine, { keys, ranges }: Query): Promise<QueryResult> {
   const result = await engine.read({
     keys: keys.map(bytesOf),
     ranges: ranges.map((range) => ({ ...range, from: bytesOf(range.from), to: bytesOf(range.to) })),

@@ -1,6 +1,7 @@
 import { ByteReader, ByteWriter } from '@rfs/base/bytes';
 import { bytesOf, SortedMap, textOf } from '../sorted-map.js';
 import type { FoundRows, Query } from './connection.js';
+import type { Head, LogPosition } from './head.js';
 import { type Overlay, rowBytes } from './overlay.js';
 
 /** The keys of the namespace are below this one, and those of the undo rows begin with it. */
@@ -13,12 +14,25 @@ export function undoKey(number: number): string {
   return END_OF_ROWS + number.toString(16).padStart(14, '0');
 }
 
-/** Packs the values that rows had before a checkpoint into undo rows. Undefined: there was no such row. */
-export function encodeUndoRows(keys: readonly string[], values: readonly (string | undefined)[]): string[] {
+/**
+ * Packs the values that rows had before a checkpoint into undo rows. Undefined: there was no such row. With fewer values
+ * than keys the result is one empty row, which says that the checkpoint cannot be undone.
+ */
+export function encodeUndoRows(
+  base: LogPosition,
+  end: LogPosition,
+  keys: readonly string[],
+  values: readonly (string | undefined)[],
+): string[] {
+  if (values.length < keys.length) return [''];
   const rows: string[] = [];
   const writer = new ByteWriter(4096);
   keys.forEach((key, at) => {
     const value = values[at];
+    if (writer.offset === 0) {
+      writer.uint32(rows.length === 0 ? base.checksum : end.checksum);
+      writer.uint32(end.checksum);
+    }
     writer.varint32(key.length);
     writer.bytes(bytesOf(key));
     writer.varint32(value === undefined ? 0 : value.length + 1);
@@ -36,9 +50,12 @@ export class UndoLog {
   bytes = 0;
   /** The number of the next undo row to read. */
   end: number;
+  /** That row must begin with this. Otherwise it was written after another checkpoint than the one that was read. */
+  private checksum: number;
 
-  constructor(start: number) {
-    this.end = start;
+  constructor(base: Head) {
+    this.end = base.undoEnd;
+    this.checksum = base.checksum;
   }
 
   get nextRange(): Query['ranges'][number] {
@@ -46,17 +63,19 @@ export class UndoLog {
     return { from: undoKey(this.end), to: `${END_OF_ROWS}\xff`, reverse: false, maxRows: ROWS_PER_READ, maxBytes };
   }
 
-  /** Adds undo rows, of which some may be known already. Returns false if the store no longer has the next one. */
+  /** Adds undo rows, of which some may be known already. Returns false if the next one is gone, empty or does not fit. */
   add({ keys, values }: FoundRows): boolean {
     for (const [at, key] of keys.entries()) {
       if (key > undoKey(this.end)) return false;
-      if (key === undoKey(this.end)) this.addRow(values[at] as string);
+      if (key === undoKey(this.end) && !this.addRow(values[at] as string)) return false;
     }
     return true;
   }
 
-  private addRow(row: string): void {
+  private addRow(row: string): boolean {
     const reader = new ByteReader(bytesOf(row));
+    if (row === '' || reader.uint32() !== this.checksum) return false;
+    this.checksum = reader.uint32();
     while (reader.remaining > 0) {
       const key = textOf(reader.bytes(reader.varint32()));
       const length = reader.varint32();
@@ -66,5 +85,6 @@ export class UndoLog {
       this.bytes += rowBytes(key, value);
     }
     this.end++;
+    return true;
   }
 }

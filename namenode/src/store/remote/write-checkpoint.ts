@@ -32,7 +32,7 @@ export function writeCheckpoint(
     if (before instanceof Error) return done(before);
     if (reader.observe(before.head, newest)?.index !== base.index) return done(undefined);
     let { undoEnd } = base;
-    for (const row of encodeUndoRows(keys, before.values)) {
+    for (const row of encodeUndoRows(base, end, keys, before.values)) {
       if (undoEnd >= options.undoRows) writes.set(undoKey(undoEnd - options.undoRows), null);
       writes.set(undoKey(undoEnd++), row);
     }

@@ -44,6 +44,7 @@ before=$(tree)
 stop_cluster
 
 refused 'not in the log of this namenode' "a new name directory with a used store" --store "$url" --name-dir "$work/other"
+refused 'rfs.store is not set' "a start without the store"
 namenode --store "$url" --migrate-store local > /dev/null
 up
 same "$(tree)" "$before" "back in LMDB, the namespace has the later changes"

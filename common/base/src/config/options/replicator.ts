@@ -122,7 +122,7 @@ export const replicatorOptions = {
     key: 'rfs.delete.purge.max-entries',
     type: integer(1, 100_000),
     default: '1000',
-    help: 'How many entries of a deleted tree one purge command removes.',
+    help: 'How many entries of a deleted tree one purge command removes. With rfs.store it is at most 100.',
   }),
   heldCallMs: option({
     key: 'rfs.namenode.held-call.timeout',

@@ -16,6 +16,7 @@ import {
   removeLmdbStore,
   type Write,
 } from '../../../store/index.js';
+import { unmarkRemote } from '../state-directory.js';
 import { settled } from '../storage.js';
 
 /** The state that a store holds. */
@@ -83,6 +84,7 @@ export async function localTarget(disk: Disk, directory: string): Promise<Target
       if (readInstalled(disk, directory) !== undefined) forgetInstalled(disk, directory);
       disk.rename(path, final);
       disk.syncDirectorySync(directory);
+      unmarkRemote(disk, directory);
     },
   };
 }
@@ -123,6 +125,9 @@ export async function remoteTarget(engine: RemoteEngine): Promise<Target> {
     head = next;
   };
   const page = remotePages(engine, () => head);
+  if (head === undefined && (await page(Uint8Array.of(0))).length > 0) {
+    throw new StartRefused('the new store is not empty. Use another name or table in its URL');
+  }
   await commit([]);
   for await (const rows of pagesOf(page)) await commit(rows.map(({ key }) => ({ key, value: null })));
   return { page, write: commit, finish: (position) => commit([], headOf({ ...position, undoEnd: 0 }).text) };

@@ -49,3 +49,10 @@ test('a new store that loses a row is not finished', async () => {
   await assert.rejects(copy(await storeWith('a'), target, lose), /other rows than were written \(4999 of 5000\)/);
   await assert.rejects(remoteSource(target), /has not ended/);
 });
+
+test('rows that somebody else has put into the new store are not removed', async () => {
+  const target = new MemoryEngine();
+  target.rows.write((writer) => writer.put(Buffer.from('theirs'), Buffer.from('v')));
+  await assert.rejects(copy(await storeWith('a'), target), /is not empty/);
+  assert.equal(target.head, undefined);
+});

@@ -89,6 +89,9 @@ export function engineSuite(name: string, newStore: NewStore): void {
       hasMore = page!.hasMore;
     }
     assert.deepEqual(found, rows);
+    const downwards = { ...ALL, reverse: true, maxRows: 4000, maxBytes: 1e6 };
+    const { ranges } = shown(await engine.read({ keys: [], ranges: [downwards] }));
+    assert.deepEqual(ranges, [{ hasMore: true, rows: rows.slice(3000).reverse() }]);
   });
 
   test(`${name}: of writers that race, one wins each head, and readers see only whole commits`, async (t) => {

@@ -8,7 +8,7 @@ export function rowsToFetch(range: RangeRequest): number {
   return Math.min(range.maxRows, MAX_PAGE_ROWS) + 1;
 }
 
-/** @param fetched the first {@link rowsToFetch} rows of the range, or all that it has */
+/** @param fetched the first {@link rowsToFetch} rows of the range, or all that it has, or one more than reach `maxBytes` */
 export function pageOf(range: RangeRequest, fetched: readonly Row[]): RangeResult {
   let count = 0;
   let bytes = 0;

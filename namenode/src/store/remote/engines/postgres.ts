@@ -31,11 +31,14 @@ const SESSION_SETTINGS = {
 
 /** Each call is one statement. So it is one round trip and one snapshot, and a namenode that hangs holds no lock. */
 function statementsFor(table: string) {
+  // Rows beyond the limit of bytes only show that there are more, so their values stay on the server.
   const scan = (reverse: boolean) => `
-    SELECT n::int4, key, value
-    FROM unnest($2::bytea[], $3::bytea[], $4::int8[], $5::bool[]) WITH ORDINALITY AS r(low, high, max_rows, reverse, n),
-      LATERAL (SELECT key, value FROM "${table}" WHERE key >= low AND key < high
-        ORDER BY key ${reverse ? 'DESC' : 'ASC'} LIMIT max_rows) AS page
+    SELECT n::int4, key, CASE WHEN total - length(value) < max_bytes THEN value ELSE '' END
+    FROM unnest($2::bytea[], $3::bytea[], $4::int8[], $5::int8[], $6::bool[])
+        WITH ORDINALITY AS r(low, high, max_rows, max_bytes, reverse, n),
+      LATERAL (SELECT key, value, sum(length(value)) OVER (ORDER BY key ${reverse ? 'DESC' : 'ASC'} ROWS UNBOUNDED PRECEDING) AS total
+        FROM (SELECT key, value FROM "${table}" WHERE key >= low AND key < high
+          ORDER BY key ${reverse ? 'DESC' : 'ASC'} LIMIT max_rows) AS found) AS page
     WHERE reverse = ${reverse}`;
   const commit = (changeHead: string) => `
     WITH head AS (${changeHead} RETURNING 1),
@@ -93,6 +96,7 @@ export class PostgresEngine implements RemoteEngine {
       ranges.map(({ from }) => (from.length === 0 ? FIRST_KEY : from)),
       ranges.map(({ to }) => to),
       ranges.map(rowsToFetch),
+      ranges.map(({ maxBytes }) => maxBytes),
       ranges.map(({ reverse }) => reverse),
     ];
     const found = await this.run(() => this.query('read', parameters).catch(ifNoTable([])));

@@ -3,7 +3,7 @@ import type { Clock } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import { TikvClient } from '@rfs/tikv/client';
 import { GrpcTransport } from '@rfs/tikv/grpc';
-import type { RangeRequest, ReadRequest, ReadResult, RemoteEngine, Write } from '../engine.js';
+import type { RangeRequest, ReadRequest, ReadResult, RemoteEngine, Row, Write } from '../engine.js';
 import { pageOf, rowsToFetch } from './pages.js';
 
 /** The keys of all namespaces of rfs begin with `rfs/`. These ranges have all other keys. */
@@ -13,6 +13,8 @@ const FOREIGN_KEYS = [
 ];
 /** TiKV's clients take an empty value for none, so each value begins with this byte. */
 const VALUE_PREFIX = Uint8Array.of(0);
+/** TiKV limits a scan only by its rows, and a row of extended attributes has up to 512 KB by default. */
+const ROWS_PER_SCAN = 256;
 /** How long replaced versions are kept, and how often the safe point is advanced. TiDB has the same default. */
 const GC_PERIOD_MS = 10 * 60_000;
 
@@ -37,10 +39,18 @@ export class TikvEngine implements RemoteEngine {
   async read(request: ReadRequest): Promise<ReadResult> {
     const snapshot = await this.client.snapshot();
     const scan = async (range: RangeRequest) => {
-      const keys = { start: this.keyOf(range.from), end: this.keyOf(range.to) };
-      const pairs = await snapshot.scan(keys, rowsToFetch(range), range.reverse);
-      const rows = pairs.map(({ key, value }) => ({ key: key.subarray(this.rowPrefix.length), value: unwrap(value) }));
-      return pageOf(range, rows);
+      const rows: Row[] = [];
+      for (let { from, to } = range; ; ) {
+        const limit = Math.min(ROWS_PER_SCAN, rowsToFetch(range) - rows.length);
+        const pairs = await snapshot.scan({ start: this.keyOf(from), end: this.keyOf(to) }, limit, range.reverse);
+        for (const { key, value } of pairs)
+          rows.push({ key: key.subarray(this.rowPrefix.length), value: unwrap(value) });
+        const page = pageOf(range, rows);
+        if (page.hasMore || pairs.length < limit) return page;
+        const { key } = rows.at(-1) as Row;
+        if (range.reverse) to = key;
+        else from = Uint8Array.of(...key, 0);
+      }
     };
     const [found, ranges] = await Promise.all([
       snapshot.get([this.headKey, ...request.keys.map((key) => this.keyOf(key))]),

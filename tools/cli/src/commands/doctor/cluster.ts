@@ -82,6 +82,7 @@ export async function checkCluster(
     ...found,
     ...sentencesOf(overview),
     ...storeOf(overview),
+    ...differentStores(answers),
     ...(overview.leader === null ? [] : await askLeader()),
   ];
 }
@@ -153,6 +154,16 @@ function storeOf({ store }: Overview): readonly Finding[] {
       `The store ${url} answers in ${readMs} ms and is ${checkpointLag} changes behind. The cache serves ${cacheHitPercent}% of the reads.`,
     ),
   ];
+}
+
+/** Nothing else shows that: such a group works until one of its namenodes is far behind. */
+export function differentStores(answers: readonly { name: string; answer: Overview | string }[]): readonly Finding[] {
+  const stores = answers.flatMap(({ name, answer }) =>
+    typeof answer === 'string' ? [] : [{ name, url: answer.store?.url ?? 'its own directory' }],
+  );
+  if (stores.every(({ url }) => url === stores[0]?.url)) return [];
+  const list = stores.map(({ name, url }) => `${name} uses ${url}`).join(', ');
+  return [advice(`The namenodes do not name the same store: ${list}.`, 'Give all of them the same rfs.store.')];
 }
 
 /** The reason as a text when there is no answer. */

@@ -4,7 +4,7 @@ import { loadConfig } from '@rfs/base/config';
 import { systemClock } from '@rfs/base/system';
 import { takeGeneric } from '../../hadoop/index.js';
 import type { CommandContext } from '../../terminal/index.js';
-import { clockOf, sentencesOf, unreachableFinding } from './cluster.js';
+import { clockOf, differentStores, sentencesOf, unreachableFinding } from './cluster.js';
 import { policyFinding } from './erasure-coding.js';
 import type { Finding } from './finding.js';
 import { doctor } from './index.js';
@@ -75,6 +75,15 @@ test('it is an error when the namenode does not know whether all data is there',
   }));
   const found = sentencesOf({ atMs: 0, leader: 'nn1', namenodes: [], state: { sentences } });
   assert.deepEqual(levels(found), ['error', 'error', 'error']);
+});
+
+test('a namenode without the store of the others is named', () => {
+  const answer = { atMs: 0, leader: 'nn1', namenodes: [], state: { sentences: [] } };
+  const store = { url: 'tikv://pd/main', available: true, checkpointLag: 0, cacheHitPercent: 0, readMs: 0 };
+  const remote = { name: 'nn1', answer: { ...answer, store } };
+  assert.deepEqual(differentStores([remote, remote, { name: 'nn3', answer: 'timeout' }]), []);
+  const [found] = differentStores([remote, { name: 'nn2', answer }]);
+  assert.match(found?.text ?? '', /nn1 uses tikv:\/\/pd\/main, nn2 uses its own directory/);
 });
 
 test('a namenode that has moved is not taken for one that must be started', () => {

@@ -20,13 +20,13 @@ export function refuseOnMiss({ running }: SimMember): void {
   };
 }
 
-/** Empties the undo rows that are read. So rows of a checkpoint after the applied index are used as they are. */
+/** Leaves only the checksums of the undo rows that are read. So rows of a checkpoint after the applied index are used as they are. */
 export function ignoreUndoLog(connection: Connection): Connection {
   const emptied = (result: QueryResult | Error): QueryResult | Error => {
     if (result instanceof Error) return result;
     const ranges = result.ranges.map((rows) => ({
       ...rows,
-      values: rows.values.map((value, at) => (rows.keys[at]! >= '\xff' ? '' : value)),
+      values: rows.values.map((value, at) => (rows.keys[at]! >= '\xff' ? value.slice(0, 8) : value)),
     }));
     return { ...result, ranges };
   };

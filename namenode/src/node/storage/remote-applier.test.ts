@@ -1,0 +1,100 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { LogIndex } from '@rfs/base/ids';
+import { silentLogger } from '@rfs/base/log';
+import type { LogEntry } from '../../consensus/raft/index.js';
+import type { OpenedJournal, Replicator } from '../../consensus/replicator/index.js';
+import { callerOf, Harness } from '../../namespace/harness.fixture.js';
+import { CommandKind, getFileInfo, RESIDENT_ROWS } from '../../namespace/index.js';
+import { withRows } from '../../runtime/index.js';
+import { headOf, type RemoteStore } from '../../store/index.js';
+import { Replicas } from '../../store/remote/replicas.fixture.js';
+import { RemoteApplier } from './remote-applier.js';
+
+const DEPTH = 300;
+const DEEP_PATH = '/d'.repeat(DEPTH);
+
+/** A namespace in which each level of `DEEP_PATH` is in another page, and a follower that has just started on it. */
+function coldFollower(cacheBytes: number, depth = DEPTH) {
+  const local = Harness.made();
+  const mkdirs = (path: string) => ({ path, mode: 0o755, createParent: true });
+  for (let level = 1; level <= depth; level++) {
+    const parent = level === 1 ? '' : `/.reserved/.inodes/${local.machine.state.lastInodeId}`;
+    local.run('root', CommandKind.MKDIRS, mkdirs(`${parent}${'/x'.repeat(34)}`));
+    local.run('root', CommandKind.MKDIRS, mkdirs(`${parent}/d`));
+  }
+  const replicas = new Replicas();
+  const { connection, clock, fatal } = replicas;
+  connection.rows.write((writer) =>
+    local.store.range(Uint8Array.of(0), Uint8Array.of(255), (key, value) => writer.put(key, value) === undefined),
+  );
+  const position = { clusterId: 'CID-1', index: local.log.length, term: 1, checksum: 0, undoEnd: 0 };
+  connection.head = headOf(position).text;
+  const open = () => {
+    const store = replicas.open(false, { cacheBytes, resident: RESIDENT_ROWS });
+    const { machine } = new Harness({}, store);
+    const applier = new RemoteApplier({
+      store,
+      machine,
+      listener: { applied: () => undefined, replaced: (done) => done() },
+      isAlone: false,
+      clock,
+      defer: (action) => void clock.setTimer(0, action),
+      log: silentLogger,
+      fatal: ({ message }) => fatal.push(message),
+    });
+    applier.appliedIndex = position.index as LogIndex;
+    return { store, machine, applier };
+  };
+  return { local, replicas, position, open, next: local.entry('root', CommandKind.MKDIRS, mkdirs(`${DEEP_PATH}/new`)) };
+}
+
+function roundTripsOf({ counters }: RemoteStore, work: () => void): number {
+  const before = counters.reads;
+  work();
+  return counters.reads - before;
+}
+
+test('an entry and a call with hundreds of misses let the event loop run in between, and end with any cache', () => {
+  const sizes = { cacheBytes: 64 << 20, mostWaits: 150 };
+  for (const { cacheBytes, mostWaits } of [sizes, { cacheBytes: 0, mostWaits: 2 * DEPTH }]) {
+    const { local, replicas, open, next } = coldFollower(cacheBytes);
+    const { store, applier } = open();
+    const results: unknown[] = [];
+    while (results.length === 0) {
+      const waits = roundTripsOf(store, () => applier.applyBatch([next as LogEntry], results));
+      assert.ok(waits <= mostWaits, `${waits} round trips at once`);
+      replicas.run();
+    }
+    assert.deepEqual(results, local.apply([next]));
+
+    const reader = open();
+    let isAnswered = false;
+    const call = (): void => {
+      const before = reader.store.counters.reads;
+      try {
+        isAnswered = getFileInfo(reader.machine.tree, callerOf('root'), DEEP_PATH) !== undefined;
+      } finally {
+        assert.ok(reader.store.counters.reads - before <= mostWaits);
+      }
+    };
+    withRows(call, { fail: ({ message }) => assert.fail(message) });
+    replicas.run();
+    assert.ok(isAnswered);
+  }
+});
+
+test('a namenode stops when another cluster appears in its store', () => {
+  const { replicas, position, open } = coldFollower(0, 0);
+  const { applier } = open();
+  applier.start({ leader: 0, leading: false } as Replicator, () => 'CID-1', { intervalMs: 100, undoRows: 3 });
+  replicas.connection.head = headOf({ ...position, clusterId: 'CID-2', index: 1000, undoEnd: 9 }).text;
+  replicas.clock.advance(500);
+  assert.match(replicas.fatal.join(), /belongs to cluster CID-2, but this namenode to CID-1/);
+});
+
+test('a store whose head is not that of its rows is refused', () => {
+  const { replicas, open } = coldFollower(0, 0);
+  replicas.connection.head = undefined;
+  assert.throws(() => open().applier.opened(0 as LogIndex, {} as OpenedJournal), /the remote store is incomplete/);
+});
