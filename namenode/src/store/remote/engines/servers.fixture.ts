@@ -23,7 +23,8 @@ export async function startStandIn(...args: string[]) {
   const nextLine = async (): Promise<string> => {
     const { done, value } = await lines.next();
     if (done) throw new Error('the stand-in for TiKV has ended');
-    return value;
+    // TiKV's Go client logs to standard output.
+    return value.startsWith('[') ? nextLine() : value;
   };
   return {
     pd: await nextLine(),
