@@ -130,3 +130,15 @@ test('the map of a store that has lost a row never counts as complete', () => {
     }, /has 2 blocks, but its store has the rows of only 1/);
   }
 });
+
+test('the blocks of a deleted file that wait for their purge are not taken for lost rows', () => {
+  const harness = Harness.made();
+  const sources = Array.from({ length: 300 }, (_, i) => `/f${i}`);
+  for (const path of ['/large', ...sources]) write(harness, path);
+  harness.run('alice', CommandKind.CONCAT, { target: '/large', sources });
+  harness.run('alice', CommandKind.DELETE, { path: '/large', recursive: false });
+  const { blocks } = new TestCluster();
+  const rebuild = manualLoader(harness.machine, blocks);
+  while (!rebuild.step());
+  assert.ok(blocks.blockCount < harness.machine.state.blockCount);
+});

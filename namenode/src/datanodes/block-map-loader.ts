@@ -86,11 +86,14 @@ export class BlockMapLoader implements SlicedWork {
     return true;
   }
 
-  /** The replicas of a block that is not in the map are deleted. The map also has the copies that truncates are making. */
+  /**
+   * The replicas of a block that is not in the map are deleted. The map also has the copies that truncates are making. While
+   * a purge runs the numbers say nothing, because the map may lack blocks of deleted files that are still counted.
+   */
   private checkCount(): void {
     const found = this.blocks.blockCount;
-    const { blockCount } = this.machine.state;
-    if (found >= blockCount) return;
+    const { blockCount, detachedCount } = this.machine.state;
+    if (found >= blockCount || detachedCount > 0) return;
     throw new Error(
       `the namespace has ${blockCount} blocks, but its store has the rows of only ${found}. The store has lost rows, or ` +
         'its restore has not ended. No replica was deleted because of that. Restore the store',
