@@ -49,7 +49,7 @@ export class TikvEngine implements RemoteEngine {
         if (page.hasMore || pairs.length < limit) return page;
         const { key } = rows.at(-1) as Row;
         if (range.reverse) to = key;
-        else from = Uint8Array.of(...key, 0);
+        else from = Buffer.concat([key, Buffer.alloc(1)]);
       }
     };
     const [found, ranges] = await Promise.all([
