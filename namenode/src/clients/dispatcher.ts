@@ -22,6 +22,7 @@ import { session } from './session.js';
 import { snapshots } from './snapshots/calls.js';
 import { symlinks } from './symlinks.js';
 import { tokens } from './tokens/calls.js';
+import { s3Keys } from './tokens/s3-keys.js';
 import { caching } from './unsupported/caching.js';
 import { blockWrites } from './writes/blocks.js';
 import { reopening } from './writes/reopening.js';
@@ -41,6 +42,7 @@ export const clientHandlers = [
   reopening,
   inotifyCalls,
   tokens,
+  s3Keys,
   encryptionZones,
   erasureCoding,
   conversion,

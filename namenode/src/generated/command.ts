@@ -36,6 +36,8 @@ export const CommandKind = {
   RENEW_TOKEN: 51,
   CANCEL_TOKEN: 52,
   REVOKE_TOKENS: 53,
+  CREATE_S3_KEY: 54,
+  REVOKE_S3_KEY: 55,
   ADD_BLOCK: 30,
   ABANDON_BLOCK: 31,
   COMPLETE: 32,
@@ -55,7 +57,7 @@ export const CommandKind = {
 } as const;
 export type CommandKind = (typeof CommandKind)[keyof typeof CommandKind];
 export function isCommandKind(value: number): value is CommandKind {
-  return value >= 1 && value <= 6 || value >= 10 && value <= 28 || value >= 30 && value <= 37 || value >= 40 && value <= 44 || value >= 50 && value <= 53 || value >= 60 && value <= 63 || value >= 70 && value <= 73;
+  return value >= 1 && value <= 6 || value >= 10 && value <= 28 || value >= 30 && value <= 37 || value >= 40 && value <= 44 || value >= 50 && value <= 55 || value >= 60 && value <= 63 || value >= 70 && value <= 73;
 }
 
 export const AclChange = {
@@ -2549,6 +2551,169 @@ export function decodeTokenOwnerRecord(r: ByteReader, end: number): TokenOwnerRe
 }
 
 export const TokenOwnerRecord: Codec<TokenOwnerRecord> = { name: 'TokenOwnerRecord', encode: encodeTokenOwnerRecord, decode: decodeTokenOwnerRecord };
+
+export interface CreateS3KeyCommand {
+  accessKeyId: string;
+  user: string;
+  groups?: AssertedGroups | undefined;
+}
+
+export function encodeCreateS3KeyCommand(w: ByteWriter, m: CreateS3KeyCommand): void {
+  let at = 0;
+  w.uint8(10);
+  w.string(m.accessKeyId);
+  w.uint8(18);
+  w.string(m.user);
+  if (m.groups !== undefined) {
+    w.uint8(26);
+    at = w.beginDelimited();
+    encodeAssertedGroups(w, m.groups);
+    w.endDelimited(at);
+  }
+}
+
+export function decodeCreateS3KeyCommand(r: ByteReader, end: number): CreateS3KeyCommand {
+  let $accessKeyId: string | undefined;
+  let $user: string | undefined;
+  let $groups: AssertedGroups | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $accessKeyId = r.utf8(r.varint32());
+        break;
+      case 18:
+        $user = r.utf8(r.varint32());
+        break;
+      case 26:
+        $groups = decodeAssertedGroups(r, r.delimitedEnd());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('CreateS3KeyCommand runs past its end');
+  if ($accessKeyId === undefined) throw new MalformedBytes('CreateS3KeyCommand without its required accessKeyId');
+  if ($user === undefined) throw new MalformedBytes('CreateS3KeyCommand without its required user');
+  return { accessKeyId: $accessKeyId, user: $user, groups: $groups };
+}
+
+export const CreateS3KeyCommand: Codec<CreateS3KeyCommand> = { name: 'CreateS3KeyCommand', encode: encodeCreateS3KeyCommand, decode: decodeCreateS3KeyCommand };
+
+export interface RevokeS3KeyCommand {
+  accessKeyId: string;
+  user?: string | undefined;
+}
+
+export function encodeRevokeS3KeyCommand(w: ByteWriter, m: RevokeS3KeyCommand): void {
+  w.uint8(10);
+  w.string(m.accessKeyId);
+  if (m.user !== undefined) {
+    w.uint8(18);
+    w.string(m.user);
+  }
+}
+
+export function decodeRevokeS3KeyCommand(r: ByteReader, end: number): RevokeS3KeyCommand {
+  let $accessKeyId: string | undefined;
+  let $user: string | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $accessKeyId = r.utf8(r.varint32());
+        break;
+      case 18:
+        $user = r.utf8(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RevokeS3KeyCommand runs past its end');
+  if ($accessKeyId === undefined) throw new MalformedBytes('RevokeS3KeyCommand without its required accessKeyId');
+  return { accessKeyId: $accessKeyId, user: $user };
+}
+
+export const RevokeS3KeyCommand: Codec<RevokeS3KeyCommand> = { name: 'RevokeS3KeyCommand', encode: encodeRevokeS3KeyCommand, decode: decodeRevokeS3KeyCommand };
+
+export interface AssertedGroups {
+  names: string[];
+}
+
+export function encodeAssertedGroups(w: ByteWriter, m: AssertedGroups): void {
+  for (const item of m.names) {
+    w.uint8(10);
+    w.string(item);
+  }
+}
+
+export function decodeAssertedGroups(r: ByteReader, end: number): AssertedGroups {
+  const $names: string[] = [];
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $names.push(r.utf8(r.varint32()));
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('AssertedGroups runs past its end');
+
+  return { names: $names };
+}
+
+export const AssertedGroups: Codec<AssertedGroups> = { name: 'AssertedGroups', encode: encodeAssertedGroups, decode: decodeAssertedGroups };
+
+export interface S3KeyRecord {
+  user: string;
+  createdMs: number;
+  groups?: AssertedGroups | undefined;
+}
+
+export function encodeS3KeyRecord(w: ByteWriter, m: S3KeyRecord): void {
+  let at = 0;
+  w.uint8(10);
+  w.string(m.user);
+  w.uint8(16);
+  w.varint64(m.createdMs);
+  if (m.groups !== undefined) {
+    w.uint8(26);
+    at = w.beginDelimited();
+    encodeAssertedGroups(w, m.groups);
+    w.endDelimited(at);
+  }
+}
+
+export function decodeS3KeyRecord(r: ByteReader, end: number): S3KeyRecord {
+  let $user: string | undefined;
+  let $createdMs: number | undefined;
+  let $groups: AssertedGroups | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $user = r.utf8(r.varint32());
+        break;
+      case 16:
+        $createdMs = r.varint64();
+        break;
+      case 26:
+        $groups = decodeAssertedGroups(r, r.delimitedEnd());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('S3KeyRecord runs past its end');
+  if ($user === undefined) throw new MalformedBytes('S3KeyRecord without its required user');
+  if ($createdMs === undefined) throw new MalformedBytes('S3KeyRecord without its required createdMs');
+  return { user: $user, createdMs: $createdMs, groups: $groups };
+}
+
+export const S3KeyRecord: Codec<S3KeyRecord> = { name: 'S3KeyRecord', encode: encodeS3KeyRecord, decode: decodeS3KeyRecord };
 
 export interface SetTimesCommand {
   path: string;

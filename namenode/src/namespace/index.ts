@@ -117,6 +117,7 @@ export {
   type StateMachineOptions,
 } from './state-machine.js';
 export { findToken, isRevoked, MAX_TOKEN_NAME_LENGTH } from './tokens/delegation-tokens.js';
+export { ACCESS_KEY_ID_LENGTH, findS3Key, s3KeyIds, s3KeyIdsOf } from './tokens/s3-keys.js';
 export { enabledEcPolicies, listEcPolicies } from './tree/ec-policies.js';
 export { type Edek, type EncryptionZone, zoneAt } from './tree/encryption.js';
 export { type FileStatus, statusAt } from './tree/file-status.js';

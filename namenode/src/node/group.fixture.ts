@@ -233,6 +233,7 @@ export class TestNode implements Group, LeaderForwarder {
     this.services = new Services({
       secret: new ClusterSecret('the secret of a simulated cluster'),
       shortName: (principal) => principal,
+      random: seededRandom(self),
       machine,
       blocks,
       group: this,

@@ -106,6 +106,7 @@ export async function openServices(
     hostName: rpcAddress(config).host,
     callers,
     secret: core.secret,
+    random: random.fork('S3 keys'),
     shortName: (principal) => env.credentials?.shortName(principal) ?? principal,
     hosts,
     audit,

@@ -1,4 +1,4 @@
-import type { Clock } from '@rfs/base/env';
+import type { Clock, Random } from '@rfs/base/env';
 import type { GenerationStamp } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import type { ClusterSecret } from '@rfs/protocol/rpc';
@@ -60,6 +60,8 @@ export interface ServiceDeps {
   /** The log for messages to operators. */
   readonly logger: Logger;
   readonly clock: Clock;
+  /** For the ids of S3 keys. */
+  readonly random: Random;
   readonly defer: NextTurn;
   readonly config: ServiceConfig;
   /** The limits that this node puts into the log when it becomes the leader. */
@@ -229,6 +231,7 @@ export class Services {
         lostIds,
         blockTokens,
         signer,
+        random: base.random,
         shortName: base.shortName,
         edeks,
         wakeBlocks,

@@ -28,6 +28,7 @@ import { type ClientSettings, clientSettings, withPackets } from '../settings/in
 import type { DfsOutputStream } from '../writing/index.js';
 import { DfsAttributes } from './attributes.js';
 import { DfsEncryption } from './encryption.js';
+import { DfsS3Keys } from './s3-keys.js';
 import { DfsSnapshots } from './snapshots.js';
 import { type FileStatus, nameFromProto, statusFromProto } from './status.js';
 import {
@@ -100,6 +101,7 @@ export class DfsClient {
   readonly attributes: DfsAttributes;
   readonly snapshots: DfsSnapshots;
   readonly encryption: DfsEncryption;
+  readonly s3Keys: DfsS3Keys;
   private readonly namenodes: NamenodeGroup;
   private readonly datanodeCaller: DatanodeCaller;
   private readonly dialer: DatanodeDialer;
@@ -136,6 +138,7 @@ export class DfsClient {
     });
     this.attributes = new DfsAttributes(this.namenodes);
     this.snapshots = new DfsSnapshots(this.namenodes);
+    this.s3Keys = new DfsS3Keys(this.namenodes);
     this.encryption = new DfsEncryption(this.namenodes, options, () => this.serverDefaults());
     this.datanodeCaller = {
       user,

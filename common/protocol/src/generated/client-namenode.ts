@@ -6,7 +6,7 @@ import { AddErasureCodingPoliciesRequestProto, AddErasureCodingPoliciesResponseP
 import { type HAServiceStateProto, isHAServiceStateProto } from './ha.js';
 import { type BatchedDirectoryListingProto, type BlockStoragePolicyProto, type ContentSummaryProto, type CorruptFileBlocksProto, type CryptoProtocolVersionProto, type DataEncryptionKeyProto, type DatanodeIDProto, type DatanodeInfoProto, type DirectoryListingProto, type ExtendedBlockProto, type FsServerDefaultsProto, type HdfsFileStatusProto, type LocatedBlockProto, type LocatedBlocksProto, type QuotaUsageProto, type RollingUpgradeStatusProto, type SnapshotDiffReportCursorProto, type SnapshotDiffReportListingProto, type SnapshotDiffReportProto, type SnapshotListingProto, type SnapshottableDirectoryListingProto, type StorageReportProto, type StorageTypeProto, decodeBatchedDirectoryListingProto, decodeBlockStoragePolicyProto, decodeContentSummaryProto, decodeCorruptFileBlocksProto, decodeDataEncryptionKeyProto, decodeDatanodeIDProto, decodeDatanodeInfoProto, decodeDirectoryListingProto, decodeExtendedBlockProto, decodeFsServerDefaultsProto, decodeHdfsFileStatusProto, decodeLocatedBlockProto, decodeLocatedBlocksProto, decodeQuotaUsageProto, decodeRollingUpgradeStatusProto, decodeSnapshotDiffReportCursorProto, decodeSnapshotDiffReportListingProto, decodeSnapshotDiffReportProto, decodeSnapshotListingProto, decodeSnapshottableDirectoryListingProto, decodeStorageReportProto, encodeBatchedDirectoryListingProto, encodeBlockStoragePolicyProto, encodeContentSummaryProto, encodeCorruptFileBlocksProto, encodeDataEncryptionKeyProto, encodeDatanodeIDProto, encodeDatanodeInfoProto, encodeDirectoryListingProto, encodeExtendedBlockProto, encodeFsServerDefaultsProto, encodeHdfsFileStatusProto, encodeLocatedBlockProto, encodeLocatedBlocksProto, encodeQuotaUsageProto, encodeRollingUpgradeStatusProto, encodeSnapshotDiffReportCursorProto, encodeSnapshotDiffReportListingProto, encodeSnapshotDiffReportProto, encodeSnapshotListingProto, encodeSnapshottableDirectoryListingProto, encodeStorageReportProto, isCryptoProtocolVersionProto, isStorageTypeProto } from './hdfs.js';
 import { GetCurrentEditLogTxidRequestProto, GetCurrentEditLogTxidResponseProto, GetEditsFromTxidRequestProto, GetEditsFromTxidResponseProto } from './inotify.js';
-import { CancelDelegationTokenRequestProto, CancelDelegationTokenResponseProto, GetDelegationTokenRequestProto, GetDelegationTokenResponseProto, RenewDelegationTokenRequestProto, RenewDelegationTokenResponseProto } from './security.js';
+import { CancelDelegationTokenRequestProto, CancelDelegationTokenResponseProto, GetDelegationTokenRequestProto, GetDelegationTokenResponseProto, RenewDelegationTokenRequestProto, RenewDelegationTokenResponseProto, type TokenProto, decodeTokenProto, encodeTokenProto } from './security.js';
 import { GetXAttrsRequestProto, GetXAttrsResponseProto, ListXAttrsRequestProto, ListXAttrsResponseProto, RemoveXAttrRequestProto, RemoveXAttrResponseProto, SetXAttrRequestProto, SetXAttrResponseProto } from './xattr.js';
 
 export const CreateFlagProto = {
@@ -6045,6 +6045,360 @@ export function decodeHAServiceStateResponseProto(r: ByteReader, end: number): H
 
 export const HAServiceStateResponseProto: Codec<HAServiceStateResponseProto> = { name: 'HAServiceStateResponseProto', encode: encodeHAServiceStateResponseProto, decode: decodeHAServiceStateResponseProto };
 
+export interface RfsS3KeyProto {
+  accessKeyId: string;
+  user: string;
+  createdMs: number;
+}
+
+export function encodeRfsS3KeyProto(w: ByteWriter, m: RfsS3KeyProto): void {
+  w.uint8(10);
+  w.string(m.accessKeyId);
+  w.uint8(18);
+  w.string(m.user);
+  w.uint8(24);
+  w.varint64(m.createdMs);
+}
+
+export function decodeRfsS3KeyProto(r: ByteReader, end: number): RfsS3KeyProto {
+  let $accessKeyId: string | undefined;
+  let $user: string | undefined;
+  let $createdMs: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $accessKeyId = r.utf8(r.varint32());
+        break;
+      case 18:
+        $user = r.utf8(r.varint32());
+        break;
+      case 24:
+        $createdMs = r.varint64();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsS3KeyProto runs past its end');
+  if ($accessKeyId === undefined) throw new MalformedBytes('RfsS3KeyProto without its required accessKeyId');
+  if ($user === undefined) throw new MalformedBytes('RfsS3KeyProto without its required user');
+  if ($createdMs === undefined) throw new MalformedBytes('RfsS3KeyProto without its required createdMs');
+  return { accessKeyId: $accessKeyId, user: $user, createdMs: $createdMs };
+}
+
+export const RfsS3KeyProto: Codec<RfsS3KeyProto> = { name: 'RfsS3KeyProto', encode: encodeRfsS3KeyProto, decode: decodeRfsS3KeyProto };
+
+export interface RfsCreateS3KeyRequestProto {
+  user?: string | undefined;
+}
+
+export function encodeRfsCreateS3KeyRequestProto(w: ByteWriter, m: RfsCreateS3KeyRequestProto): void {
+  if (m.user !== undefined) {
+    w.uint8(10);
+    w.string(m.user);
+  }
+}
+
+export function decodeRfsCreateS3KeyRequestProto(r: ByteReader, end: number): RfsCreateS3KeyRequestProto {
+  let $user: string | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $user = r.utf8(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsCreateS3KeyRequestProto runs past its end');
+
+  return { user: $user };
+}
+
+export const RfsCreateS3KeyRequestProto: Codec<RfsCreateS3KeyRequestProto> = { name: 'RfsCreateS3KeyRequestProto', encode: encodeRfsCreateS3KeyRequestProto, decode: decodeRfsCreateS3KeyRequestProto };
+
+export interface RfsCreateS3KeyResponseProto {
+  accessKeyId: string;
+  user: string;
+  secretKey: string;
+}
+
+export function encodeRfsCreateS3KeyResponseProto(w: ByteWriter, m: RfsCreateS3KeyResponseProto): void {
+  w.uint8(10);
+  w.string(m.accessKeyId);
+  w.uint8(18);
+  w.string(m.user);
+  w.uint8(26);
+  w.string(m.secretKey);
+}
+
+export function decodeRfsCreateS3KeyResponseProto(r: ByteReader, end: number): RfsCreateS3KeyResponseProto {
+  let $accessKeyId: string | undefined;
+  let $user: string | undefined;
+  let $secretKey: string | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $accessKeyId = r.utf8(r.varint32());
+        break;
+      case 18:
+        $user = r.utf8(r.varint32());
+        break;
+      case 26:
+        $secretKey = r.utf8(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsCreateS3KeyResponseProto runs past its end');
+  if ($accessKeyId === undefined) throw new MalformedBytes('RfsCreateS3KeyResponseProto without its required accessKeyId');
+  if ($user === undefined) throw new MalformedBytes('RfsCreateS3KeyResponseProto without its required user');
+  if ($secretKey === undefined) throw new MalformedBytes('RfsCreateS3KeyResponseProto without its required secretKey');
+  return { accessKeyId: $accessKeyId, user: $user, secretKey: $secretKey };
+}
+
+export const RfsCreateS3KeyResponseProto: Codec<RfsCreateS3KeyResponseProto> = { name: 'RfsCreateS3KeyResponseProto', encode: encodeRfsCreateS3KeyResponseProto, decode: decodeRfsCreateS3KeyResponseProto };
+
+export interface RfsListS3KeysRequestProto {
+  user?: string | undefined;
+  startAfter?: string | undefined;
+}
+
+export function encodeRfsListS3KeysRequestProto(w: ByteWriter, m: RfsListS3KeysRequestProto): void {
+  if (m.user !== undefined) {
+    w.uint8(10);
+    w.string(m.user);
+  }
+  if (m.startAfter !== undefined) {
+    w.uint8(18);
+    w.string(m.startAfter);
+  }
+}
+
+export function decodeRfsListS3KeysRequestProto(r: ByteReader, end: number): RfsListS3KeysRequestProto {
+  let $user: string | undefined;
+  let $startAfter: string | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $user = r.utf8(r.varint32());
+        break;
+      case 18:
+        $startAfter = r.utf8(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsListS3KeysRequestProto runs past its end');
+
+  return { user: $user, startAfter: $startAfter };
+}
+
+export const RfsListS3KeysRequestProto: Codec<RfsListS3KeysRequestProto> = { name: 'RfsListS3KeysRequestProto', encode: encodeRfsListS3KeysRequestProto, decode: decodeRfsListS3KeysRequestProto };
+
+export interface RfsListS3KeysResponseProto {
+  keys: RfsS3KeyProto[];
+  hasMore: boolean;
+}
+
+export function encodeRfsListS3KeysResponseProto(w: ByteWriter, m: RfsListS3KeysResponseProto): void {
+  let at = 0;
+  for (const item of m.keys) {
+    w.uint8(10);
+    at = w.beginDelimited();
+    encodeRfsS3KeyProto(w, item);
+    w.endDelimited(at);
+  }
+  w.uint8(16);
+  w.varint32(m.hasMore ? 1 : 0);
+}
+
+export function decodeRfsListS3KeysResponseProto(r: ByteReader, end: number): RfsListS3KeysResponseProto {
+  const $keys: RfsS3KeyProto[] = [];
+  let $hasMore: boolean | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $keys.push(decodeRfsS3KeyProto(r, r.delimitedEnd()));
+        break;
+      case 16:
+        $hasMore = r.varint32() !== 0;
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsListS3KeysResponseProto runs past its end');
+  if ($hasMore === undefined) throw new MalformedBytes('RfsListS3KeysResponseProto without its required hasMore');
+  return { keys: $keys, hasMore: $hasMore };
+}
+
+export const RfsListS3KeysResponseProto: Codec<RfsListS3KeysResponseProto> = { name: 'RfsListS3KeysResponseProto', encode: encodeRfsListS3KeysResponseProto, decode: decodeRfsListS3KeysResponseProto };
+
+export interface RfsRevokeS3KeyRequestProto {
+  accessKeyId: string;
+}
+
+export function encodeRfsRevokeS3KeyRequestProto(w: ByteWriter, m: RfsRevokeS3KeyRequestProto): void {
+  w.uint8(10);
+  w.string(m.accessKeyId);
+}
+
+export function decodeRfsRevokeS3KeyRequestProto(r: ByteReader, end: number): RfsRevokeS3KeyRequestProto {
+  let $accessKeyId: string | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $accessKeyId = r.utf8(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsRevokeS3KeyRequestProto runs past its end');
+  if ($accessKeyId === undefined) throw new MalformedBytes('RfsRevokeS3KeyRequestProto without its required accessKeyId');
+  return { accessKeyId: $accessKeyId };
+}
+
+export const RfsRevokeS3KeyRequestProto: Codec<RfsRevokeS3KeyRequestProto> = { name: 'RfsRevokeS3KeyRequestProto', encode: encodeRfsRevokeS3KeyRequestProto, decode: decodeRfsRevokeS3KeyRequestProto };
+
+export type RfsRevokeS3KeyResponseProto = Record<never, never>;
+
+export function encodeRfsRevokeS3KeyResponseProto(_w: ByteWriter, _m: RfsRevokeS3KeyResponseProto): void {}
+
+export function decodeRfsRevokeS3KeyResponseProto(r: ByteReader, end: number): RfsRevokeS3KeyResponseProto {
+
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsRevokeS3KeyResponseProto runs past its end');
+
+  return {};
+}
+
+export const RfsRevokeS3KeyResponseProto: Codec<RfsRevokeS3KeyResponseProto> = { name: 'RfsRevokeS3KeyResponseProto', encode: encodeRfsRevokeS3KeyResponseProto, decode: decodeRfsRevokeS3KeyResponseProto };
+
+export interface RfsGetS3SecretRequestProto {
+  accessKeyId: string;
+}
+
+export function encodeRfsGetS3SecretRequestProto(w: ByteWriter, m: RfsGetS3SecretRequestProto): void {
+  w.uint8(10);
+  w.string(m.accessKeyId);
+}
+
+export function decodeRfsGetS3SecretRequestProto(r: ByteReader, end: number): RfsGetS3SecretRequestProto {
+  let $accessKeyId: string | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $accessKeyId = r.utf8(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsGetS3SecretRequestProto runs past its end');
+  if ($accessKeyId === undefined) throw new MalformedBytes('RfsGetS3SecretRequestProto without its required accessKeyId');
+  return { accessKeyId: $accessKeyId };
+}
+
+export const RfsGetS3SecretRequestProto: Codec<RfsGetS3SecretRequestProto> = { name: 'RfsGetS3SecretRequestProto', encode: encodeRfsGetS3SecretRequestProto, decode: decodeRfsGetS3SecretRequestProto };
+
+export interface RfsS3SecretProto {
+  user: string;
+  secretKey: string;
+  token?: TokenProto | undefined;
+}
+
+export function encodeRfsS3SecretProto(w: ByteWriter, m: RfsS3SecretProto): void {
+  let at = 0;
+  w.uint8(10);
+  w.string(m.user);
+  w.uint8(18);
+  w.string(m.secretKey);
+  if (m.token !== undefined) {
+    w.uint8(26);
+    at = w.beginDelimited();
+    encodeTokenProto(w, m.token);
+    w.endDelimited(at);
+  }
+}
+
+export function decodeRfsS3SecretProto(r: ByteReader, end: number): RfsS3SecretProto {
+  let $user: string | undefined;
+  let $secretKey: string | undefined;
+  let $token: TokenProto | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $user = r.utf8(r.varint32());
+        break;
+      case 18:
+        $secretKey = r.utf8(r.varint32());
+        break;
+      case 26:
+        $token = decodeTokenProto(r, r.delimitedEnd());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsS3SecretProto runs past its end');
+  if ($user === undefined) throw new MalformedBytes('RfsS3SecretProto without its required user');
+  if ($secretKey === undefined) throw new MalformedBytes('RfsS3SecretProto without its required secretKey');
+  return { user: $user, secretKey: $secretKey, token: $token };
+}
+
+export const RfsS3SecretProto: Codec<RfsS3SecretProto> = { name: 'RfsS3SecretProto', encode: encodeRfsS3SecretProto, decode: decodeRfsS3SecretProto };
+
+export interface RfsGetS3SecretResponseProto {
+  secret?: RfsS3SecretProto | undefined;
+}
+
+export function encodeRfsGetS3SecretResponseProto(w: ByteWriter, m: RfsGetS3SecretResponseProto): void {
+  let at = 0;
+  if (m.secret !== undefined) {
+    w.uint8(10);
+    at = w.beginDelimited();
+    encodeRfsS3SecretProto(w, m.secret);
+    w.endDelimited(at);
+  }
+}
+
+export function decodeRfsGetS3SecretResponseProto(r: ByteReader, end: number): RfsGetS3SecretResponseProto {
+  let $secret: RfsS3SecretProto | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $secret = decodeRfsS3SecretProto(r, r.delimitedEnd());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsGetS3SecretResponseProto runs past its end');
+
+  return { secret: $secret };
+}
+
+export const RfsGetS3SecretResponseProto: Codec<RfsGetS3SecretResponseProto> = { name: 'RfsGetS3SecretResponseProto', encode: encodeRfsGetS3SecretResponseProto, decode: decodeRfsGetS3SecretResponseProto };
+
 export interface RfsSwapBlocksRequestProto {
   fileId: number;
   last?: ExtendedBlockProto | undefined;
@@ -6228,4 +6582,8 @@ export const ClientNamenodeProtocolMethods = {
   getSlowDatanodeReport: { request: GetSlowDatanodeReportRequestProto, response: GetSlowDatanodeReportResponseProto },
   getEnclosingRoot: { request: GetEnclosingRootRequestProto, response: GetEnclosingRootResponseProto },
   rfsSwapBlocks: { request: RfsSwapBlocksRequestProto, response: RfsSwapBlocksResponseProto },
+  rfsCreateS3Key: { request: RfsCreateS3KeyRequestProto, response: RfsCreateS3KeyResponseProto },
+  rfsListS3Keys: { request: RfsListS3KeysRequestProto, response: RfsListS3KeysResponseProto },
+  rfsRevokeS3Key: { request: RfsRevokeS3KeyRequestProto, response: RfsRevokeS3KeyResponseProto },
+  rfsGetS3Secret: { request: RfsGetS3SecretRequestProto, response: RfsGetS3SecretResponseProto },
 } as const;

@@ -152,4 +152,8 @@ export const methodTable: Readonly<Record<ClientMethod, MethodTraits>> = {
   getSlowDatanodeReport: uncoordinated,
   getEnclosingRoot: read,
   rfsSwapBlocks: once,
+  rfsCreateS3Key: onceWithReply,
+  rfsListS3Keys: read,
+  rfsRevokeS3Key: once,
+  rfsGetS3Secret: activeRead,
 };

@@ -191,6 +191,15 @@ export const auditRules: AuditRules = {
     command: 'cancelDelegationToken',
     source: ({ token, rfsOwner }) => (rfsOwner === undefined ? tokenName(token) : `all tokens of ${rfsOwner}`),
   },
+  rfsCreateS3Key: {
+    command: 'createS3Key',
+    source: (_request, answer) => answer?.accessKeyId,
+    destination: ({ user }, answer) => answer?.user ?? user,
+  },
+  rfsListS3Keys: { command: 'listS3Keys', source: ({ user }) => user },
+  rfsRevokeS3Key: { command: 'revokeS3Key', source: ({ accessKeyId }) => accessKeyId },
+  // Gateways ask every second for each key in use, so only refusals get a line.
+  rfsGetS3Secret: { command: 'getS3Secret', source: ({ accessKeyId }) => accessKeyId, allowed: never },
 
   getDatanodeReport: { command: 'datanodeReport' },
   getDatanodeStorageReport: { command: 'getDatanodeStorageReport' },

@@ -11,8 +11,9 @@ import {
   type TokenOwner,
   type ValidToken,
 } from '@rfs/protocol/tokens';
-import { findToken, isRevoked, NOBODY, type StateMachine } from '../../namespace/index.js';
+import { findS3Key, findToken, isRevoked, NOBODY, type StateMachine } from '../../namespace/index.js';
 import { internalContext } from '../internal-call.js';
+import { OF_S3_KEY } from './s3-keys.js';
 import { checkTokenNames, type TokenConfig, type TokenSigner } from './signer.js';
 
 /** The sequence number of tokens that are in no table. */
@@ -91,6 +92,9 @@ export class DelegationTokenAuthority implements TokenAuthority {
 
   private expiryOf(token: DelegationToken): number | undefined {
     const { store } = this.deps.machine.tree;
+    if (token.sequenceNumber === OF_S3_KEY) {
+      return findS3Key(store, token.realUser)?.user === token.owner ? token.maxDateMs : undefined;
+    }
     if (token.sequenceNumber !== STATELESS) return findToken(store, token)?.expiryMs;
     return this.isRevoked(token.owner, token.issueDateMs) ? undefined : token.maxDateMs;
   }

@@ -103,7 +103,7 @@ function checkNotByToken({ authMethod }: CallContext, what: string): Failure | u
 }
 
 /** This holds even where permissions are switched off. */
-function checkAdministrator({ user, superuserByRight }: Caller): Failure | undefined {
+export function checkAdministrator({ user, superuserByRight }: Caller): Failure | undefined {
   if (superuserByRight) return undefined;
   return failure('AccessControlException', `Access denied for user ${user}. Superuser privilege is required`);
 }

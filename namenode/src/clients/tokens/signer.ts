@@ -38,6 +38,12 @@ export class TokenSigner {
     return { identifier, password: this.passwordOf(identifier, masterKeyId), kind, service };
   }
 
+  /** The secret of an S3 key: 160 bits as 40 characters, the length that AWS has. */
+  s3SecretOf(accessKeyId: string, user: string): string {
+    const hmac = tokenPassword(this.secret.deriveKey('S3 key', 0), Buffer.from(`${accessKeyId}\n${user}`));
+    return Buffer.from(hmac).toString('hex', 0, 20);
+  }
+
   passwordOf(identifier: Uint8Array, masterKeyId: number): Uint8Array {
     return tokenPassword(this.secret.deriveKey('delegation token', masterKeyId), identifier);
   }

@@ -205,3 +205,67 @@ test("a user who knows the id of another one's client neither gets its answers n
   remove('/a/c', 'root', 1001);
   assert.equal(node.call('getFileInfo', { src: '/a/c' }).response?.fs, undefined);
 });
+
+function createKey(group: TestGroup, context: Partial<CallContext> = {}, user?: string) {
+  const { response, refusal } = group.node(2).call('rfsCreateS3Key', { user }, context);
+  assert.equal(refusal, undefined);
+  return response as NonNullable<typeof response>;
+}
+
+function secretOf(group: TestGroup, accessKeyId: string) {
+  const { response, refusal } = group.node(3).call('rfsGetS3Secret', { accessKeyId }, { user: 'root' });
+  assert.equal(refusal, undefined);
+  return response?.secret;
+}
+
+test('the secret of an S3 key is in no log entry, and its token lives exactly as long as the key', () => {
+  const group = closedGroup();
+  const { accessKeyId, secretKey } = createKey(group, { groups: ['analysts'] });
+  assert.match(`${accessKeyId} ${secretKey}`, /^RFS[A-Z2-7]{17} [0-9a-f]{40}$/);
+  assert.ok(group.log.every(({ data }) => !Buffer.from(data).includes(secretKey)));
+  const secret = secretOf(group, accessKeyId);
+  assert.equal(secret?.secretKey, secretKey);
+  const token = secret?.token as TokenProto;
+  group.clock.advance(2 * maxLifetimeMs);
+  const { owner } = verify(group, 1, token) as ValidToken;
+  assert.deepEqual(owner, { user: 'alice', realUser: accessKeyId, groups: ['analysts'] });
+  assert.equal(group.node(2).call('rfsRevokeS3Key', { accessKeyId }).refusal, undefined);
+  assert.deepEqual([secretOf(group, accessKeyId), holder(group, token)], [undefined, 'InvalidToken']);
+  assert.ok(group.node(1).services.tokens.hasEnded(token.identifier));
+});
+
+test('users manage only their own S3 keys, even without permissions, and a token gets no secret', () => {
+  const group = closedGroup(false);
+  const node = group.node(2);
+  const own = createKey(group).accessKeyId;
+  const { accessKeyId } = createKey(group, { user: 'root' }, 'bob');
+  const rootByToken = { user: 'root', authMethod: 'TOKEN' } as const;
+  for (const { refusal } of [
+    node.call('rfsCreateS3Key', { user: 'bob' }),
+    node.call('rfsListS3Keys', { user: 'bob' }),
+    node.call('rfsRevokeS3Key', { accessKeyId }),
+    node.call('rfsGetS3Secret', { accessKeyId: own }),
+    node.call('rfsCreateS3Key', {}, rootByToken),
+    node.call('rfsGetS3Secret', { accessKeyId }, rootByToken),
+  ]) {
+    assert.equal(refusal?.code, 'AccessControlException');
+  }
+  const listed = (user: string, startAfter?: string) =>
+    node.call('rfsListS3Keys', { startAfter }, { user }).response?.keys.map((key) => key.accessKeyId);
+  const all = [own, accessKeyId].sort();
+  assert.deepEqual([listed('alice'), listed('root'), listed('root', all[0])], [[own], all, all.slice(1)]);
+  assert.equal(secretOf(group, 'x'.repeat(5000)), undefined);
+});
+
+test('a user has at most 100 S3 keys, and revoking their tokens ends these and no others', () => {
+  const group = closedGroup();
+  const other = createKey(group, { user: 'alice2' }).accessKeyId;
+  for (let count = 0; count < 100; count++) createKey(group);
+  assert.match(group.node(1).call('rfsCreateS3Key', {}).refusal?.message ?? '', /has 100 S3 keys/);
+  group.node(1).call('cancelDelegationToken', { token: NO_TOKEN, rfsOwner: 'alice' }, { user: 'root' });
+  const left = group.node(1).call('rfsListS3Keys', {}, { user: 'root' }).response?.keys;
+  assert.deepEqual(
+    left?.map((key) => key.accessKeyId),
+    [other],
+  );
+});

@@ -43,6 +43,8 @@ const commandCodecs = {
   [CommandKind.RENEW_TOKEN]: messages.RenewTokenCommand,
   [CommandKind.CANCEL_TOKEN]: messages.CancelTokenCommand,
   [CommandKind.REVOKE_TOKENS]: messages.RevokeTokensCommand,
+  [CommandKind.CREATE_S3_KEY]: messages.CreateS3KeyCommand,
+  [CommandKind.REVOKE_S3_KEY]: messages.RevokeS3KeyCommand,
   [CommandKind.CREATE_ENCRYPTION_ZONE]: messages.CreateEncryptionZoneCommand,
   [CommandKind.START_REENCRYPTION]: messages.StartReencryptionCommand,
   [CommandKind.CANCEL_REENCRYPTION]: messages.CancelReencryptionCommand,

@@ -100,6 +100,7 @@ const xattr = {
 const snapshotName = mostly(fc.constantFrom('s', 't'), fc.constantFrom('', '.', 'a/b', '.snapshot', 'x'.repeat(600)));
 
 const tokenName = { sequenceNumber: mostly(fc.nat(40), edge), issueDateMs: mostly(fc.nat(40), edge) };
+const accessKeyId = mostly(fc.constantFrom('RFSA', 'RFSB', 'RFSC'), text);
 const zonePath = mostly(fc.constantFrom('/z', '/z', '/z/g', '/a/b/c'), path, 4);
 const keyName = mostly(fc.constantFrom('k', 'k', 'l'), text);
 const ezKeyVersionName = mostly(fc.constantFrom('k@0', 'k@1', 'k@1', 'l@0'), text);
@@ -254,6 +255,12 @@ const messages: Messages = {
   [CommandKind.RENEW_TOKEN]: fc.record({ ...tokenName, intervalMs: bytes }),
   [CommandKind.CANCEL_TOKEN]: fc.record(tokenName),
   [CommandKind.REVOKE_TOKENS]: fc.record({ owner: text }),
+  [CommandKind.CREATE_S3_KEY]: fc.record({
+    accessKeyId,
+    user: text,
+    groups: fc.constantFrom(undefined, { names: ['staff'] }),
+  }),
+  [CommandKind.REVOKE_S3_KEY]: fc.record({ accessKeyId, user: fc.option(text, { nil: undefined }) }),
   [CommandKind.ADD_BLOCK]: fc.record({
     path,
     fileId,

@@ -5,6 +5,7 @@ import { MAX_XATTR_BYTES, xattrSize } from '../inodes/xattr.js';
 import type { Refusal } from '../refusal.js';
 import { MAX_NAME_LENGTH } from '../rows/string-table.js';
 import { MAX_TOKEN_NAME_LENGTH } from '../tokens/delegation-tokens.js';
+import { ACCESS_KEY_ID_LENGTH } from '../tokens/s3-keys.js';
 import type { CommandMessage } from './commands.js';
 
 /**
@@ -63,6 +64,7 @@ const tokenName = range('length of a name in a token', 0, MAX_TOKEN_NAME_LENGTH)
 const tokenNumber = range('sequence number of a token', 0, 2 ** 31 - 1, 'InvalidToken');
 /** 100 years. */
 const tokenLife = range('lifetime of a token in ms', 1, 36_525 * 86_400_000);
+const accessKeyId = range('length of an access key id', 1, ACCESS_KEY_ID_LENGTH);
 const size = range('limit', 0, EXACT, 'IllegalArgumentException');
 
 /** AES and SM4 (CipherSuiteProto). */
@@ -132,6 +134,8 @@ const checks: Checks = {
     within(tokenNumber, c.sequenceNumber) ?? within(time, c.issueDateMs) ?? within(tokenLife, c.intervalMs),
   [CommandKind.CANCEL_TOKEN]: (c) => within(tokenNumber, c.sequenceNumber) ?? within(time, c.issueDateMs),
   [CommandKind.REVOKE_TOKENS]: (c) => within(tokenName, c.owner.length),
+  [CommandKind.CREATE_S3_KEY]: (c) => within(accessKeyId, c.accessKeyId.length) ?? within(tokenName, c.user.length),
+  [CommandKind.REVOKE_S3_KEY]: (c) => within(accessKeyId, c.accessKeyId.length),
   [CommandKind.SWAP_BLOCKS]: (c) => within(inodeId, c.fileId) ?? within(inodeId, c.copyId) ?? block(c.last),
   [CommandKind.ADD_BLOCK]: (c) => block(c.previous),
   [CommandKind.ABANDON_BLOCK]: (c) => block(c.block),

@@ -24,6 +24,7 @@ import { fsync } from './files/fsync.js';
 import { updateBlockForPipeline, updatePipeline } from './files/pipeline.js';
 import { releaseLease } from './files/release-lease.js';
 import { truncate } from './files/truncate.js';
+import { createS3Key, revokeS3Key } from './s3-keys.js';
 import {
   allowSnapshot,
   createSnapshot,
@@ -75,6 +76,8 @@ export const operations: { readonly [K in CommandKind]: Operation<CommandMessage
   [CommandKind.RENEW_TOKEN]: renewToken,
   [CommandKind.CANCEL_TOKEN]: cancelToken,
   [CommandKind.REVOKE_TOKENS]: revokeTokens,
+  [CommandKind.CREATE_S3_KEY]: createS3Key,
+  [CommandKind.REVOKE_S3_KEY]: revokeS3Key,
   [CommandKind.CREATE_ENCRYPTION_ZONE]: createEncryptionZone,
   [CommandKind.START_REENCRYPTION]: startReencryption,
   [CommandKind.CANCEL_REENCRYPTION]: cancelReencryption,

@@ -18,6 +18,7 @@ import {
   takeSequenceNumber,
   tokenRow,
 } from '../tokens/delegation-tokens.js';
+import { removeS3Key, s3KeyIdsOf } from '../tokens/s3-keys.js';
 
 /** Each new token removes up to this many expired ones, so the table needs no cleaner. */
 const EXPIRED_PER_ISSUE = 16;
@@ -93,10 +94,11 @@ export function cancelToken(context: OpContext, command: CancelTokenCommand): tr
   return true;
 }
 
-/** Makes all tokens invalid that a user has now. Safe mode does not prevent this, because a token may have been stolen. */
+/** Ends all tokens and S3 keys that a user has now. Safe mode does not prevent this, because one may have been stolen. */
 export function revokeTokens({ view }: OpContext, { owner }: RevokeTokensCommand): true {
   const row = ownerRow(view.writer, owner);
   view.changes++;
   putOwner(view.writer, owner, { ...row, revokedAtMs: Math.max(row.revokedAtMs + 1, view.state.timeMs) });
+  for (const accessKeyId of s3KeyIdsOf(view.writer, owner)) removeS3Key(view.writer, accessKeyId, owner);
   return true;
 }

@@ -33,8 +33,8 @@ const createReply: CachedReply = {
   decode: (reader) => statusFrom(decodeFileStatusRecord(reader, reader.end)),
 };
 
-/** The path of the new snapshot. */
-const snapshotReply: CachedReply = {
+/** The path of a new snapshot, or the id of a new S3 key. */
+const textReply: CachedReply = {
   isCached: () => true,
   encode: (writer, reply) => void writer.utf8(reply as string),
   decode: (reader) => reader.utf8(reader.remaining),
@@ -114,11 +114,13 @@ export const cachedReplies: { readonly [K in CommandKind]?: CachedReply } = {
   [CommandKind.CANCEL_REENCRYPTION]: once,
   [CommandKind.ALLOW_SNAPSHOT]: once,
   [CommandKind.DISALLOW_SNAPSHOT]: once,
-  [CommandKind.CREATE_SNAPSHOT]: snapshotReply,
+  [CommandKind.CREATE_SNAPSHOT]: textReply,
   [CommandKind.RENAME_SNAPSHOT]: once,
   [CommandKind.DELETE_SNAPSHOT]: once,
   [CommandKind.CANCEL_TOKEN]: once,
   [CommandKind.REVOKE_TOKENS]: once,
+  [CommandKind.CREATE_S3_KEY]: textReply,
+  [CommandKind.REVOKE_S3_KEY]: once,
 };
 
 /** True for commands that are proposed with the id of their call. */

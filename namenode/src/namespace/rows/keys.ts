@@ -43,6 +43,10 @@ export const Table = {
   TOKENS_BY_EXPIRY: 0x31,
   /** user → the number of their tokens, and when they were last revoked. */
   TOKEN_OWNERS: 0x32,
+  /** access key id → S3 key. */
+  S3_KEYS: 0x33,
+  /** (user, access key id) → nothing. */
+  S3_KEYS_BY_USER: 0x34,
   /** directory → the name of its key, its cipher and its last re-encryption (ZoneEncryptionInfoProto). */
   ENCRYPTION_ZONES: 0x40,
   /** root of an encryption zone that is being re-encrypted → nothing. */

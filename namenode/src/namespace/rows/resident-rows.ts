@@ -21,6 +21,8 @@ export const RESIDENT_ROWS: readonly (readonly [Uint8Array, Uint8Array])[] = [
     Table.TOKENS,
     Table.TOKENS_BY_EXPIRY,
     Table.TOKEN_OWNERS,
+    Table.S3_KEYS,
+    Table.S3_KEYS_BY_USER,
     Table.ENCRYPTION_ZONES,
     Table.REENCRYPTIONS,
     Table.EC_POLICIES,

@@ -30,11 +30,11 @@ export function isRevoked(store: StoreReader, owner: string, issueDateMs: number
 }
 
 export function tokenRow(store: StoreReader, sequenceNumber: number): TokenRecord | undefined {
-  return read(store, tokenKey(sequenceNumber), TokenRecord);
+  return readRow(store, tokenKey(sequenceNumber), TokenRecord);
 }
 
 export function ownerRow(store: StoreReader, owner: string): TokenOwnerRecord {
-  return read(store, ownerKey(owner), TokenOwnerRecord) ?? NO_OWNER;
+  return readRow(store, ownerKey(owner), TokenOwnerRecord) ?? NO_OWNER;
 }
 
 export function putOwner(writer: StoreWriter, owner: string, row: TokenOwnerRecord): void {
@@ -80,7 +80,8 @@ function count(writer: StoreWriter, owner: string, more: number): void {
   putOwner(writer, owner, { ...row, count: row.count + more });
 }
 
-function read<Row>(store: StoreReader, key: Uint8Array, codec: Codec<Row>): Row | undefined {
+/** The decoded row with this key. */
+export function readRow<Row>(store: StoreReader, key: Uint8Array, codec: Codec<Row>): Row | undefined {
   const value = store.get(key);
   return value === undefined ? undefined : codec.decode(new ByteReader(value), value.length);
 }

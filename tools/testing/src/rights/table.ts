@@ -146,6 +146,10 @@ const client: Rights<typeof protocols.client.methods> = {
   getSlowDatanodeReport: ANYBODY,
   getEnclosingRoot: ANYBODY,
   rfsSwapBlocks: { fileId: 0 },
+  rfsCreateS3Key: { user: 'another' },
+  rfsListS3Keys: { user: 'another' },
+  rfsRevokeS3Key: ANYBODY,
+  rfsGetS3Secret: { accessKeyId: 'x' },
 };
 
 /** HDFS without service authorization accepts these calls from everybody. */

@@ -24,7 +24,7 @@ HADOOP_TOKEN_FILE_LOCATION names. Keep the file as secret as a password.
 
 create USER makes a token for anybody, and only a superuser may do that. Without USER it gets one for yourself, as
 "hdfs fetchdt" does. show prints what is in a file. renew extends a token, and cancel ends it. revoke ends all tokens
-that USER has now, and only a superuser may do that.`;
+and S3 keys that USER has now, and only a superuser may do that.`;
 
 /** How long a token for somebody else is valid, unless --lifetime says it. */
 const LIFETIME = '30d';
@@ -90,7 +90,7 @@ const ACTIONS: Readonly<Record<string, Action>> = {
   async revoke(user, _options, admin) {
     if (user === undefined) throw new UsageError('revoke needs the name of a user');
     await admin.namenodes.call('cancelDelegationToken', { token: NO_TOKEN, rfsOwner: user });
-    return [{ revoked: user }, `All tokens of ${user} are cancelled.`];
+    return [{ revoked: user }, `All tokens and S3 keys of ${user} are cancelled.`];
   },
 };
 

@@ -72,6 +72,8 @@ const REMEMBERED: readonly number[] = [
   CommandKind.RENAME_SNAPSHOT,
   CommandKind.DELETE_SNAPSHOT,
   CommandKind.CANCEL_TOKEN,
+  CommandKind.CREATE_S3_KEY,
+  CommandKind.REVOKE_S3_KEY,
   CommandKind.CREATE_ENCRYPTION_ZONE,
   CommandKind.START_REENCRYPTION,
   CommandKind.CANCEL_REENCRYPTION,

@@ -9,7 +9,7 @@ import type { Call, Reply, SimDatanode, World } from '../world/types.js';
 import { answerText, isChange, isKept, SUPERUSER, userOf } from './calls.js';
 import { appendFile, joinFiles, readFile, readOldFile, truncateFile, writeFile } from './file-jobs.js';
 import type { Job, Step } from './steps.js';
-import { useToken } from './token-jobs.js';
+import { useS3Key, useToken } from './token-jobs.js';
 import { drawOperation, drawReplication, type Operation, PATHS } from './workload.js';
 
 /** How long a client waits for an answer. One in three clients uses the short time. */
@@ -191,6 +191,8 @@ export class SimClient {
         return asking({ type: 'status', path: wish.path, coordinated: wish.coordinated });
       case 'token':
         return useToken();
+      case 's3Key':
+        return useS3Key();
       case 'sync':
         return asking({ type: 'ask', method: 'msync', request: {} });
     }

@@ -1,5 +1,6 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { TokenProto } from '@rfs/protocol/messages';
+import type { ResponseOf } from '@rfs/protocol/service';
 import type { ValidToken } from '@rfs/protocol/tokens';
 import { must } from '../world/failure.js';
 import { SUPERUSER } from './calls.js';
@@ -13,6 +14,26 @@ export function* useToken(): Job {
   yield* logIn(token, true);
   yield { type: 'ask', method: 'renewDelegationToken', request: { token } };
   if (isFailure(yield { type: 'ask', method: 'cancelDelegationToken', request: { token } })) return;
+  yield* logIn(token, false);
+}
+
+/** Creates an S3 key and revokes it. A gateway, and the token that it got, must follow at once. */
+export function* useS3Key(): Job {
+  const created = (yield { type: 'ask', method: 'rfsCreateS3Key', request: {} }) as
+    | ResponseOf<'rfsCreateS3Key'>
+    | Failure;
+  if (isFailure(created)) return;
+  const request = { accessKeyId: created.accessKeyId };
+  const found = (yield { type: 'ask', method: 'rfsGetS3Secret', request }) as ResponseOf<'rfsGetS3Secret'> | Failure;
+  if (isFailure(found)) return;
+  must(
+    found.secret?.secretKey === created.secretKey,
+    'token',
+    () => 'a gateway does not get the secret of a new S3 key',
+  );
+  const token = found.secret?.token as TokenProto;
+  yield* logIn(token, true);
+  if (isFailure(yield { type: 'ask', method: 'rfsRevokeS3Key', request })) return;
   yield* logIn(token, false);
 }
 

@@ -30,7 +30,7 @@ export const SNAPSHOT_PATHS: readonly string[] = SNAPSHOTS.flatMap((path, i) => 
 export type Operation =
   | { readonly type: 'call'; readonly call: Asked }
   | { readonly type: 'status'; readonly path: string; readonly coordinated: boolean }
-  | { readonly type: 'sync' | 'token' }
+  | { readonly type: 'sync' | 'token' | 's3Key' }
   | { readonly type: 'write' | 'join' | 'append' | 'truncate' | 'read' | 'look back'; readonly path: string };
 
 const MODES = [0o755, 0o750, 0o700, 0o777, 0o1777];
@@ -96,7 +96,8 @@ export function drawOperation(
   if (bounds.zones && random.below(4) === 0) return { type: 'call', call: drawOfZones(random) };
   if (draw < 18) return { type: 'status', path, coordinated: true };
   if (draw < 33) return { type: 'status', path, coordinated: false };
-  if (draw < 35) return { type: 'sync' };
+  if (draw < 34) return { type: 'sync' };
+  if (draw < 35) return { type: 's3Key' };
   if (draw < 36) return { type: 'token' };
   if (draw < 42) return bounds.writes ? { type: 'read', path: file } : { type: 'status', path, coordinated: false };
   if (draw < 50 && bounds.writes) return { type: 'append', path: file };

@@ -77,6 +77,7 @@ export class NamenodeProcess implements SimServer {
     this.services = new Services({
       secret: new ClusterSecret('the secret of a simulated cluster'),
       shortName: (principal) => principal,
+      random: world.random.fork(`S3 keys ${this.name} ${process.nowMs()}`),
       machine,
       blocks,
       loaderPace,

@@ -1,15 +1,25 @@
 import { CommandKind, type CommandMessage } from '@rfs/namenode/namespace';
 import { REFUSED } from './model-blocks.js';
 
-/** The delegation tokens that are valid. None expires within a run. */
+/** The delegation tokens and S3 keys that are valid. None expires within a run. */
 export class ModelTokens {
   private readonly byNumber = new Map<number, CommandMessage<typeof CommandKind.ISSUE_TOKEN>>();
+  private readonly accessKeyIds = new Set<string>();
   private lastNumber = 0;
+
+  /** This works in safe mode too. */
+  revokeS3Key(accessKeyId: string): string {
+    return this.accessKeyIds.delete(accessKeyId) ? 'true' : REFUSED;
+  }
 
   /** Carries out an entry if it is about tokens, and returns the outcome. */
   change(kind: CommandKind, user: string, message: unknown): string | undefined {
     if (kind === CommandKind.ISSUE_TOKEN) {
       this.byNumber.set(++this.lastNumber, message as CommandMessage<typeof kind>);
+      return 'true';
+    }
+    if (kind === CommandKind.CREATE_S3_KEY) {
+      this.accessKeyIds.add((message as CommandMessage<typeof kind>).accessKeyId);
       return 'true';
     }
     if (kind !== CommandKind.RENEW_TOKEN && kind !== CommandKind.CANCEL_TOKEN) return undefined;

@@ -72,6 +72,8 @@ export class ModelFiles {
       case CommandKind.PURGE:
       case CommandKind.TOUCH_ACCESS_TIMES:
         return 'true';
+      case CommandKind.REVOKE_S3_KEY:
+        return this.tokens.revokeS3Key((message as Message<typeof kind>).accessKeyId);
       default:
         if (this.isSafe) return REFUSED;
         return this.tokens.change(kind, caller.user, message) ?? this.change(kind, caller, message, told);

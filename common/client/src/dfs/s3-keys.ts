@@ -1,0 +1,36 @@
+import type { RfsCreateS3KeyResponseProto, RfsS3KeyProto, RfsS3SecretProto } from '@rfs/protocol/messages';
+import type { NamenodeCalls } from '../namenodes/index.js';
+
+/** The keys with which users sign requests to `rfs s3`. Apache's namenode does not have them. */
+export class DfsS3Keys {
+  private readonly namenodes: NamenodeCalls;
+
+  constructor(namenodes: NamenodeCalls) {
+    this.namenodes = namenodes;
+  }
+
+  /** A new key of the caller, or, for a superuser, of any user. Only this answer tells a user its secret. */
+  create(user?: string): Promise<RfsCreateS3KeyResponseProto> {
+    return this.namenodes.call('rfsCreateS3Key', { user });
+  }
+
+  /** The keys of a user, sorted by id. Without a user, a superuser gets all keys, and others get their own. */
+  async *list(user?: string): AsyncGenerator<RfsS3KeyProto, void> {
+    for (let startAfter: string | undefined; ; ) {
+      const { keys, hasMore } = await this.namenodes.call('rfsListS3Keys', { user, startAfter });
+      yield* keys;
+      if (!hasMore) return;
+      startAfter = keys.at(-1)?.accessKeyId;
+    }
+  }
+
+  /** For the key's user and superusers. Throws FileNotFoundException when there is no such key. */
+  async revoke(accessKeyId: string): Promise<void> {
+    await this.namenodes.call('rfsRevokeS3Key', { accessKeyId });
+  }
+
+  /** For gateways, which must be superusers. Undefined when the key is unknown or revoked. */
+  async secretOf(accessKeyId: string): Promise<RfsS3SecretProto | undefined> {
+    return (await this.namenodes.call('rfsGetS3Secret', { accessKeyId })).secret;
+  }
+}

@@ -1,0 +1,111 @@
+import type { Random } from '@rfs/base/env';
+import type { Failure } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
+import type { CallContext } from '@rfs/protocol/service';
+import { DELEGATION_TOKEN_KIND } from '@rfs/protocol/tokens';
+import type { S3KeyRecord } from '../../generated/command.js';
+import {
+  ACCESS_KEY_ID_LENGTH,
+  CommandKind,
+  findS3Key,
+  type StateMachine,
+  s3KeyIds,
+  s3KeyIdsOf,
+} from '../../namespace/index.js';
+import { ReplyingSink } from '../../runtime/index.js';
+import type { Handler, Handlers } from '../handler.js';
+import { nothing } from '../simple-change.js';
+import { checkAdministrator, type TokenDeps } from './calls.js';
+import { checkTokenNames } from './signer.js';
+
+export interface S3KeyDeps extends TokenDeps {
+  readonly machine: StateMachine;
+  readonly random: Random;
+}
+
+/**
+ * The sequence number of the token with which a gateway acts for a key. Its real user is the access key id, so the audit
+ * log names the key. It has no row of its own, and is valid as long as the key.
+ */
+export const OF_S3_KEY = -1;
+
+const ID_PREFIX = 'RFS';
+const ID_ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
+const PAGE_KEYS = 1000;
+/** The last date that JavaScript has. */
+const NEVER_MS = 8.64e15;
+
+const rfsCreateS3Key: Handler<'rfsCreateS3Key', S3KeyDeps> = (deps, request, context, caller, sink) => {
+  const user = request.user ?? context.user;
+  const isOwn = user === context.user;
+  const groups = isOwn ? context.groups : undefined;
+  const accessKeyId = newAccessKeyId(deps.random);
+  const refusal =
+    checkNotByToken(context) ??
+    (isOwn ? undefined : checkAdministrator(caller)) ??
+    checkTokenNames({ user, realUser: accessKeyId, groups }, '');
+  if (refusal !== undefined) {
+    sink.fail(refusal);
+    return;
+  }
+  const command = { accessKeyId, user, groups: groups && { names: [...groups] } };
+  // A repeated call gets the id of its first attempt.
+  const respond = (id: string) => ({ accessKeyId: id, user, secretKey: deps.signer.s3SecretOf(id, user) });
+  deps.proposer.propose(CommandKind.CREATE_S3_KEY, command, caller, context, new ReplyingSink(sink, respond));
+};
+
+const rfsListS3Keys: Handler<'rfsListS3Keys', S3KeyDeps> = ({ machine }, request, _context, caller, sink) => {
+  const user = request.user ?? (caller.superuserByRight ? undefined : caller.user);
+  const refusal = user === caller.user ? undefined : checkAdministrator(caller);
+  if (refusal !== undefined) {
+    sink.fail(refusal);
+    return;
+  }
+  const { store } = machine.tree;
+  const ids = user === undefined ? s3KeyIds(store, request.startAfter ?? '', PAGE_KEYS) : s3KeyIdsOf(store, user);
+  const keys = ids.map((accessKeyId) => {
+    const { user, createdMs } = findS3Key(store, accessKeyId) as S3KeyRecord;
+    return { accessKeyId, user, createdMs };
+  });
+  sink.reply({ keys, hasMore: keys.length === PAGE_KEYS });
+};
+
+const rfsRevokeS3Key: Handler<'rfsRevokeS3Key', S3KeyDeps> = (deps, { accessKeyId }, context, caller, sink) => {
+  const command = { accessKeyId, user: caller.superuserByRight ? undefined : caller.user };
+  deps.proposer.propose(CommandKind.REVOKE_S3_KEY, command, caller, context, new ReplyingSink(sink, nothing));
+};
+
+const rfsGetS3Secret: Handler<'rfsGetS3Secret', S3KeyDeps> = (deps, { accessKeyId }, context, caller, sink) => {
+  const refusal = checkAdministrator(caller) ?? checkNotByToken(context);
+  if (refusal !== undefined) {
+    sink.fail(refusal);
+    return;
+  }
+  const row = findS3Key(deps.machine.tree.store, accessKeyId);
+  if (row === undefined) {
+    sink.reply({ secret: undefined });
+    return;
+  }
+  const { signer, config } = deps;
+  const { user, groups, createdMs } = row;
+  const names = { owner: user, renewer: '', realUser: accessKeyId, groups: groups?.names };
+  const content = { ...names, issueDateMs: createdMs, maxDateMs: NEVER_MS, sequenceNumber: OF_S3_KEY };
+  const token = config.tokens.enabled ? signer.sign(content, DELEGATION_TOKEN_KIND, '') : undefined;
+  sink.reply({ secret: { user, secretKey: signer.s3SecretOf(accessKeyId, user), token } });
+};
+
+/** The keys with which users sign requests to `rfs s3` (docs/s3.md). */
+export const s3Keys: Handlers<S3KeyDeps> = { rfsCreateS3Key, rfsListS3Keys, rfsRevokeS3Key, rfsGetS3Secret };
+
+/** A key does not expire, so the holder of a token could keep their access forever. */
+function checkNotByToken({ authMethod }: CallContext): Failure | undefined {
+  if (authMethod !== 'TOKEN') return undefined;
+  const next = 'Log in with Kerberos, OIDC or a certificate of the cluster';
+  return failure('AccessControlException', `Nobody gets an S3 key with a delegation token. ${next}`);
+}
+
+function newAccessKeyId(random: Random): string {
+  let id = ID_PREFIX;
+  while (id.length < ACCESS_KEY_ID_LENGTH) id += ID_ALPHABET[random.below(ID_ALPHABET.length)];
+  return id;
+}

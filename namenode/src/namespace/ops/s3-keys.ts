@@ -1,0 +1,35 @@
+import { failure } from '@rfs/protocol/exceptions';
+import type { CreateS3KeyCommand, RevokeS3KeyCommand } from '../../generated/command.js';
+import { checkSafeMode, type OpContext } from '../batch/context.js';
+import type { Refusal } from '../refusal.js';
+import { addS3Key, findS3Key, MAX_S3_KEYS_PER_USER, removeS3Key, s3KeyIdsOf } from '../tokens/s3-keys.js';
+
+/** Adds an S3 key, and returns its id. */
+export function createS3Key(context: OpContext, { accessKeyId, user, groups }: CreateS3KeyCommand): string | Refusal {
+  const refusal = checkSafeMode(context, 'Cannot create an S3 key');
+  if (refusal !== undefined) return refusal;
+  const { view } = context;
+  const { writer, state } = view;
+  if (findS3Key(writer, accessKeyId) !== undefined) return failure('IOException', `The S3 key ${accessKeyId} exists`);
+  if (s3KeyIdsOf(writer, user).length >= MAX_S3_KEYS_PER_USER) {
+    return failure(
+      'IOException',
+      `${user} has ${MAX_S3_KEYS_PER_USER} S3 keys already. Revoke those that are not used`,
+    );
+  }
+  view.changes++;
+  addS3Key(writer, accessKeyId, { user, groups, createdMs: state.timeMs });
+  return accessKeyId;
+}
+
+/** Removes an S3 key. Safe mode does not prevent this, because the key may have been stolen. */
+export function revokeS3Key({ view }: OpContext, { accessKeyId, user }: RevokeS3KeyCommand): true | Refusal {
+  const row = findS3Key(view.writer, accessKeyId);
+  if (row === undefined) return failure('FileNotFoundException', `There is no S3 key ${accessKeyId}`);
+  if (user !== undefined && user !== row.user) {
+    return failure('AccessControlException', `${user} may not revoke the S3 key ${accessKeyId} of another user`);
+  }
+  view.changes++;
+  removeS3Key(view.writer, accessKeyId, row.user);
+  return true;
+}

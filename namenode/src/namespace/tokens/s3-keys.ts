@@ -1,0 +1,55 @@
+import { encoded } from '@rfs/base/bytes';
+import type { StoreReader, StoreWriter } from '@rfs/base/store';
+import { S3KeyRecord } from '../../generated/command.js';
+import { Table } from '../rows/keys.js';
+import { MAX_TOKEN_NAME_LENGTH, readRow } from './delegation-tokens.js';
+
+/** As at AWS. */
+export const ACCESS_KEY_ID_LENGTH = 20;
+export const MAX_S3_KEYS_PER_USER = 100;
+
+const ALL_KEYS = Buffer.of(Table.S3_KEYS);
+
+/** The row of a key that was created and not revoked. `accessKeyId` may be any text. */
+export function findS3Key(store: StoreReader, accessKeyId: string): S3KeyRecord | undefined {
+  if (accessKeyId.length > ACCESS_KEY_ID_LENGTH) return undefined;
+  return readRow(store, keyIn(ALL_KEYS, accessKeyId), S3KeyRecord);
+}
+
+/** At most `limit` access key ids after `startAfter`, sorted. */
+export function s3KeyIds(store: StoreReader, startAfter: string, limit: number): string[] {
+  return idsIn(store, ALL_KEYS, startAfter, limit);
+}
+
+/** All access key ids of a user, sorted. `user` may be any text. */
+export function s3KeyIdsOf(store: StoreReader, user: string): string[] {
+  return user.length > MAX_TOKEN_NAME_LENGTH ? [] : idsIn(store, keysOf(user), '', MAX_S3_KEYS_PER_USER);
+}
+
+export function addS3Key(writer: StoreWriter, accessKeyId: string, row: S3KeyRecord): void {
+  writer.put(keyIn(ALL_KEYS, accessKeyId), encoded(S3KeyRecord, row));
+  writer.put(keyIn(keysOf(row.user), accessKeyId), new Uint8Array(0));
+}
+
+export function removeS3Key(writer: StoreWriter, accessKeyId: string, user: string): void {
+  writer.delete(keyIn(ALL_KEYS, accessKeyId));
+  writer.delete(keyIn(keysOf(user), accessKeyId));
+}
+
+function idsIn(store: StoreReader, prefix: Buffer, startAfter: string, limit: number): string[] {
+  const ids: string[] = [];
+  const from = keyIn(prefix, `${startAfter.slice(0, ACCESS_KEY_ID_LENGTH)}\0`);
+  // UTF-8 has no byte 0xff.
+  const to = Buffer.of(...prefix, 0xff);
+  store.range(from, to, (key) => ids.push(Buffer.from(key).toString('utf8', prefix.length)) < limit);
+  return ids;
+}
+
+function keyIn(prefix: Buffer, accessKeyId: string): Buffer {
+  return Buffer.of(...prefix, ...Buffer.from(accessKeyId));
+}
+
+function keysOf(user: string): Buffer {
+  const name = Buffer.from(user);
+  return Buffer.of(Table.S3_KEYS_BY_USER, name.length >> 8, name.length & 0xff, ...name);
+}
