@@ -12,6 +12,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@rfs/webhdfs': ['@rfs/base', '@rfs/protocol', '@rfs/client'],
   '@rfs/flight': ['@rfs/base', '@rfs/protocol', '@rfs/client'],
   '@rfs/kms': ['@rfs/base', '@rfs/protocol', '@rfs/client'],
+  '@rfs/s3': ['@rfs/base', '@rfs/protocol', '@rfs/client'],
   '@rfs/cli': [
     '@rfs/base',
     '@rfs/protocol',
@@ -21,6 +22,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
     '@rfs/webhdfs',
     '@rfs/flight',
     '@rfs/kms',
+    '@rfs/s3',
   ],
   '@rfs/testing': ['@rfs/base', '@rfs/protocol', '@rfs/client', '@rfs/namenode', '@rfs/datanode', '@rfs/webhdfs'],
   '@rfs/bench': ['@rfs/base', '@rfs/protocol', '@rfs/client', '@rfs/namenode', '@rfs/datanode', '@rfs/testing'],
