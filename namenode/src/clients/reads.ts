@@ -23,6 +23,7 @@ import {
   getAccess,
   getBlocksOfInode,
   getContentSummary,
+  getEntry,
   getFileBlocks,
   getFileInfo,
   getLinkTarget,
@@ -31,6 +32,7 @@ import {
   InodeKind,
   isFileClosed,
   isRawText,
+  listByKey,
   listEntries,
   listOpenFiles,
   openListing,
@@ -180,6 +182,11 @@ function answerPage(
 /** Calls about files that do not change anything. */
 export const reads: Handlers<ReadDeps> = {
   getFileInfo: (deps, request, _context, caller, sink) => {
+    if (request.rfsQuery !== undefined) {
+      const entry = getEntry(treeFor(deps, request.src), caller, request.src, request.rfsQuery);
+      answer(sink, entry, (rfsEntry) => ({ rfsEntry }));
+      return;
+    }
     const status = getFileInfo(treeFor(deps, request.src), caller, request.src);
     if (isFailure(status)) sink.fail(status);
     else sink.reply({ fs: status === undefined ? undefined : statusMessage(status) });
@@ -218,7 +225,10 @@ export const reads: Handlers<ReadDeps> = {
     const tree = treeFor(deps, request.src);
     const found = openListing(tree, caller, request.src);
     if (isFailure(found)) sink.fail(found);
-    else if (found === undefined) sink.reply({ dirList: listingWithoutInode(deps, request.src) });
+    else if (request.rfsRange !== undefined) {
+      const range = { ...request.rfsRange, limit: Math.min(request.rfsRange.limit, deps.config.listingLimit) };
+      sink.reply({ rfsPage: found instanceof Directory ? listByKey(tree, caller, found, range) : undefined });
+    } else if (found === undefined) sink.reply({ dirList: listingWithoutInode(deps, request.src) });
     else {
       const after = Buffer.from(request.startAfter).toString('utf8');
       const { src, needLocation } = request;

@@ -21,9 +21,10 @@ export interface RemovalDeps extends ChangeDeps {
 const MAX_SCANS = 5;
 
 /** ClientProtocol.delete */
-export const remove: Handler<'delete', RemovalDeps> = (deps, { src, recursive }, context, caller, sink) => {
+export const remove: Handler<'delete', RemovalDeps> = (deps, request, context, caller, sink) => {
+  const { src, recursive, rfsIfVersion: ifVersion } = request;
   const propose = (subtreeCheck?: SubtreeCheck): void => {
-    const command = { path: src, recursive, subtreeCheck };
+    const command = { path: src, recursive, subtreeCheck, ifVersion };
     deps.proposer.propose(CommandKind.DELETE, command, caller, context, new ReplyingSink(sink, verdict));
   };
   const refusal = deps.checkStartup(() => `Cannot delete ${src}`);
@@ -34,9 +35,9 @@ export const remove: Handler<'delete', RemovalDeps> = (deps, { src, recursive },
 
 /** ClientProtocol.rename2. A move to the trash needs the same permissions as a delete (HDFS-8312). */
 export const rename2: Handler<'rename2', RemovalDeps> = (deps, request, context, caller, sink) => {
-  const { src, dst, overwriteDest, moveToTrash = false } = request;
+  const { src, dst, overwriteDest: overwrite, moveToTrash = false, rfsIfVersion: ifVersion } = request;
   const propose = (subtreeCheck?: SubtreeCheck): void => {
-    const command = { source: src, destination: dst, overwrite: overwriteDest, toTrash: moveToTrash, subtreeCheck };
+    const command = { source: src, destination: dst, overwrite, toTrash: moveToTrash, subtreeCheck, ifVersion };
     deps.proposer.propose(CommandKind.RENAME2, command, caller, context, new ReplyingSink(sink, nothing));
   };
   const refusal = checkPathLength(dst, 'rename') ?? deps.checkStartup(() => `Cannot rename ${src}`);

@@ -1511,6 +1511,7 @@ export interface Rename2Command {
   overwrite?: boolean | undefined;
   toTrash?: boolean | undefined;
   subtreeCheck?: SubtreeCheck | undefined;
+  ifVersion?: string | undefined;
 }
 
 export function encodeRename2Command(w: ByteWriter, m: Rename2Command): void {
@@ -1533,6 +1534,10 @@ export function encodeRename2Command(w: ByteWriter, m: Rename2Command): void {
     encodeSubtreeCheck(w, m.subtreeCheck);
     w.endDelimited(at);
   }
+  if (m.ifVersion !== undefined) {
+    w.uint8(58);
+    w.string(m.ifVersion);
+  }
 }
 
 export function decodeRename2Command(r: ByteReader, end: number): Rename2Command {
@@ -1541,6 +1546,7 @@ export function decodeRename2Command(r: ByteReader, end: number): Rename2Command
   let $overwrite: boolean | undefined = false;
   let $toTrash: boolean | undefined = false;
   let $subtreeCheck: SubtreeCheck | undefined;
+  let $ifVersion: string | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -1559,6 +1565,9 @@ export function decodeRename2Command(r: ByteReader, end: number): Rename2Command
       case 50:
         $subtreeCheck = decodeSubtreeCheck(r, r.delimitedEnd());
         break;
+      case 58:
+        $ifVersion = r.utf8(r.varint32());
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -1566,7 +1575,7 @@ export function decodeRename2Command(r: ByteReader, end: number): Rename2Command
   if (r.offset !== end) throw new MalformedBytes('Rename2Command runs past its end');
   if ($source === undefined) throw new MalformedBytes('Rename2Command without its required source');
   if ($destination === undefined) throw new MalformedBytes('Rename2Command without its required destination');
-  return { source: $source, destination: $destination, overwrite: $overwrite, toTrash: $toTrash, subtreeCheck: $subtreeCheck };
+  return { source: $source, destination: $destination, overwrite: $overwrite, toTrash: $toTrash, subtreeCheck: $subtreeCheck, ifVersion: $ifVersion };
 }
 
 export const Rename2Command: Codec<Rename2Command> = { name: 'Rename2Command', encode: encodeRename2Command, decode: decodeRename2Command };
@@ -1575,6 +1584,7 @@ export interface DeleteCommand {
   path: string;
   recursive: boolean;
   subtreeCheck?: SubtreeCheck | undefined;
+  ifVersion?: string | undefined;
 }
 
 export function encodeDeleteCommand(w: ByteWriter, m: DeleteCommand): void {
@@ -1589,12 +1599,17 @@ export function encodeDeleteCommand(w: ByteWriter, m: DeleteCommand): void {
     encodeSubtreeCheck(w, m.subtreeCheck);
     w.endDelimited(at);
   }
+  if (m.ifVersion !== undefined) {
+    w.uint8(42);
+    w.string(m.ifVersion);
+  }
 }
 
 export function decodeDeleteCommand(r: ByteReader, end: number): DeleteCommand {
   let $path: string | undefined;
   let $recursive: boolean | undefined;
   let $subtreeCheck: SubtreeCheck | undefined;
+  let $ifVersion: string | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -1607,6 +1622,9 @@ export function decodeDeleteCommand(r: ByteReader, end: number): DeleteCommand {
       case 34:
         $subtreeCheck = decodeSubtreeCheck(r, r.delimitedEnd());
         break;
+      case 42:
+        $ifVersion = r.utf8(r.varint32());
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -1614,7 +1632,7 @@ export function decodeDeleteCommand(r: ByteReader, end: number): DeleteCommand {
   if (r.offset !== end) throw new MalformedBytes('DeleteCommand runs past its end');
   if ($path === undefined) throw new MalformedBytes('DeleteCommand without its required path');
   if ($recursive === undefined) throw new MalformedBytes('DeleteCommand without its required recursive');
-  return { path: $path, recursive: $recursive, subtreeCheck: $subtreeCheck };
+  return { path: $path, recursive: $recursive, subtreeCheck: $subtreeCheck, ifVersion: $ifVersion };
 }
 
 export const DeleteCommand: Codec<DeleteCommand> = { name: 'DeleteCommand', encode: encodeDeleteCommand, decode: decodeDeleteCommand };

@@ -61,6 +61,7 @@ export {
   sliceOfZone,
   type ZoneSlice,
 } from './reads/encryption-zones.js';
+export { getEntry, listByKey } from './reads/entries.js';
 export { getFileInfo, getReadable, reservedEntries } from './reads/file-info.js';
 export {
   getAccess,

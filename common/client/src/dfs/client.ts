@@ -28,6 +28,7 @@ import { type ClientSettings, clientSettings, withPackets } from '../settings/in
 import type { DfsOutputStream } from '../writing/index.js';
 import { DfsAttributes } from './attributes.js';
 import { DfsEncryption } from './encryption.js';
+import { DfsEntries } from './entries.js';
 import { DfsS3Keys } from './s3-keys.js';
 import { DfsSnapshots } from './snapshots.js';
 import { type FileStatus, nameFromProto, statusFromProto } from './status.js';
@@ -70,6 +71,8 @@ export interface DfsClientOptions {
   readonly minPacketBytes?: number;
   /** Is told once when a call waits for the namenodes longer than a failover takes. */
   readonly onLongWait?: () => void;
+  /** Each read sees all earlier changes, also those of other clients. A follower then asks the leader for a read index. */
+  readonly linearizableReads?: boolean;
 }
 
 export interface OpenOptions {
@@ -78,6 +81,8 @@ export interface OpenOptions {
   readonly readAheadBytes?: number;
   /** Returns the stored bytes of an encrypted file, without its key. */
   readonly raw?: boolean;
+  /** Opening and reading throw FileNotFoundException when the path leads to another inode than this one. */
+  readonly fileId?: number;
 }
 
 export interface RenameOptions {
@@ -99,6 +104,7 @@ export class DfsClient {
   readonly credentials: Credentials | undefined;
   /** Access control lists and extended attributes. */
   readonly attributes: DfsAttributes;
+  readonly entries: DfsEntries;
   readonly snapshots: DfsSnapshots;
   readonly encryption: DfsEncryption;
   readonly s3Keys: DfsS3Keys;
@@ -135,8 +141,10 @@ export class DfsClient {
       random,
       tracer: this.tracer,
       onLongWait: options.onLongWait,
+      linearizableReads: options.linearizableReads,
     });
     this.attributes = new DfsAttributes(this.namenodes);
+    this.entries = new DfsEntries(this.namenodes);
     this.snapshots = new DfsSnapshots(this.namenodes);
     this.s3Keys = new DfsS3Keys(this.namenodes);
     this.encryption = new DfsEncryption(this.namenodes, options, () => this.serverDefaults());
@@ -222,13 +230,15 @@ export class DfsClient {
   }
 
   /** Opens a file for reading. */
-  async open(path: string, { verifyChecksum = true, readAheadBytes, raw }: OpenOptions = {}): Promise<DfsInputStream> {
+  async open(path: string, options: OpenOptions = {}): Promise<DfsInputStream> {
+    const { verifyChecksum = true, readAheadBytes, raw, fileId } = options;
     return DfsInputStream.open({
       path,
       clientName: this.clientName,
       caller: this.datanodeCaller,
       verifyChecksum,
       readAheadBytes,
+      fileId,
       keyOf: raw ? undefined : (info) => this.encryption.keyOf(path, info),
       localReplicas: this.localReplicas,
       namenodes: this.namenodes,

@@ -16,6 +16,7 @@ export interface NamenodeGroupOptions {
   readonly realUser?: string | undefined;
   readonly credentials?: Credentials | undefined;
   readonly settings: ClientSettings;
+  readonly linearizableReads?: boolean | undefined;
   /**
    * Returns the local address from which to connect to a host. Without it, or if it returns undefined, the system
    * chooses.
@@ -70,7 +71,7 @@ export class NamenodeGroup implements NamenodeCalls {
     this.name = options.name;
     this.options = options;
     this.onLongWait = options.onLongWait;
-    this.identity = new ClientIdentity(random);
+    this.identity = new ClientIdentity(random, !options.linearizableReads);
     // If there is only one namenode, the client waits for it even when it hangs, like Hadoop's client. A machine that is
     // gone does not even accept a connection, so the client leaves it sooner than a namenode that may only be slow.
     const others = addresses.length > 1;

@@ -31,6 +31,7 @@ export class FileBlocks {
   private readonly settings: ClientSettings;
   private readonly clock: Clock;
   private readonly caller: DatanodeCaller;
+  private readonly fileId: number | undefined;
   /** Sorted by offset; they do not overlap. */
   private blocks: FileBlock[] = [];
   private length = 0;
@@ -38,7 +39,15 @@ export class FileBlocks {
   /** What the first answer said. */
   private first: { readonly encryption: FileEncryptionInfoProto | undefined } | undefined;
 
-  constructor(path: string, namenodes: NamenodeCalls, settings: ClientSettings, clock: Clock, caller: DatanodeCaller) {
+  constructor(
+    path: string,
+    namenodes: NamenodeCalls,
+    settings: ClientSettings,
+    clock: Clock,
+    caller: DatanodeCaller,
+    fileId?: number,
+  ) {
+    this.fileId = fileId;
     this.path = path;
     this.namenodes = namenodes;
     this.settings = settings;
@@ -111,7 +120,7 @@ export class FileBlocks {
       offset,
       length: this.settings.readPrefetchBytes,
     });
-    if (locations === undefined) {
+    if (locations === undefined || (this.fileId !== undefined && locations.rfsFileId !== this.fileId)) {
       throw new FailureError(failure('FileNotFoundException', `File does not exist: ${this.path}`));
     }
     const { fileEncryptionInfo: encryption } = locations;

@@ -25,6 +25,8 @@ import type { DatanodeCaller } from './visible-length.js';
 
 export interface InputStreamOptions {
   readonly path: string;
+  /** The inode to which the path must lead. */
+  readonly fileId?: number | undefined;
   readonly clientName: string;
   readonly caller: DatanodeCaller;
   readonly verifyChecksum: boolean;
@@ -77,8 +79,8 @@ export class DfsInputStream {
 
   private constructor(options: InputStreamOptions) {
     this.options = options;
-    const { path, namenodes, settings, clock, caller } = options;
-    this.blocks = new FileBlocks(path, namenodes, settings, clock, caller);
+    const { path, namenodes, settings, clock, caller, fileId } = options;
+    this.blocks = new FileBlocks(path, namenodes, settings, clock, caller, fileId);
   }
 
   static async open(options: InputStreamOptions): Promise<DfsInputStream> {

@@ -4,10 +4,10 @@ import { type AclEntryProto_FsActionProto, type FsPermissionProto, GetAclStatusR
 import { CreateEncryptionZoneRequestProto, CreateEncryptionZoneResponseProto, GetEZForPathRequestProto, GetEZForPathResponseProto, ListEncryptionZonesRequestProto, ListEncryptionZonesResponseProto, ListReencryptionStatusRequestProto, ListReencryptionStatusResponseProto, ReencryptEncryptionZoneRequestProto, ReencryptEncryptionZoneResponseProto } from './encryption.js';
 import { AddErasureCodingPoliciesRequestProto, AddErasureCodingPoliciesResponseProto, DisableErasureCodingPolicyRequestProto, DisableErasureCodingPolicyResponseProto, EnableErasureCodingPolicyRequestProto, EnableErasureCodingPolicyResponseProto, GetECTopologyResultForPoliciesRequestProto, GetECTopologyResultForPoliciesResponseProto, GetErasureCodingCodecsRequestProto, GetErasureCodingCodecsResponseProto, GetErasureCodingPoliciesRequestProto, GetErasureCodingPoliciesResponseProto, GetErasureCodingPolicyRequestProto, GetErasureCodingPolicyResponseProto, RemoveErasureCodingPolicyRequestProto, RemoveErasureCodingPolicyResponseProto, SetErasureCodingPolicyRequestProto, SetErasureCodingPolicyResponseProto, UnsetErasureCodingPolicyRequestProto, UnsetErasureCodingPolicyResponseProto } from './erasure-coding.js';
 import { type HAServiceStateProto, isHAServiceStateProto } from './ha.js';
-import { type BatchedDirectoryListingProto, type BlockStoragePolicyProto, type ContentSummaryProto, type CorruptFileBlocksProto, type CryptoProtocolVersionProto, type DataEncryptionKeyProto, type DatanodeIDProto, type DatanodeInfoProto, type DirectoryListingProto, type ExtendedBlockProto, type FsServerDefaultsProto, type HdfsFileStatusProto, type LocatedBlockProto, type LocatedBlocksProto, type QuotaUsageProto, type RollingUpgradeStatusProto, type SnapshotDiffReportCursorProto, type SnapshotDiffReportListingProto, type SnapshotDiffReportProto, type SnapshotListingProto, type SnapshottableDirectoryListingProto, type StorageReportProto, type StorageTypeProto, decodeBatchedDirectoryListingProto, decodeBlockStoragePolicyProto, decodeContentSummaryProto, decodeCorruptFileBlocksProto, decodeDataEncryptionKeyProto, decodeDatanodeIDProto, decodeDatanodeInfoProto, decodeDirectoryListingProto, decodeExtendedBlockProto, decodeFsServerDefaultsProto, decodeHdfsFileStatusProto, decodeLocatedBlockProto, decodeLocatedBlocksProto, decodeQuotaUsageProto, decodeRollingUpgradeStatusProto, decodeSnapshotDiffReportCursorProto, decodeSnapshotDiffReportListingProto, decodeSnapshotDiffReportProto, decodeSnapshotListingProto, decodeSnapshottableDirectoryListingProto, decodeStorageReportProto, encodeBatchedDirectoryListingProto, encodeBlockStoragePolicyProto, encodeContentSummaryProto, encodeCorruptFileBlocksProto, encodeDataEncryptionKeyProto, encodeDatanodeIDProto, encodeDatanodeInfoProto, encodeDirectoryListingProto, encodeExtendedBlockProto, encodeFsServerDefaultsProto, encodeHdfsFileStatusProto, encodeLocatedBlockProto, encodeLocatedBlocksProto, encodeQuotaUsageProto, encodeRollingUpgradeStatusProto, encodeSnapshotDiffReportCursorProto, encodeSnapshotDiffReportListingProto, encodeSnapshotDiffReportProto, encodeSnapshotListingProto, encodeSnapshottableDirectoryListingProto, encodeStorageReportProto, isCryptoProtocolVersionProto, isStorageTypeProto } from './hdfs.js';
+import { type BatchedDirectoryListingProto, type BlockStoragePolicyProto, type ContentSummaryProto, type CorruptFileBlocksProto, type CryptoProtocolVersionProto, type DataEncryptionKeyProto, type DatanodeIDProto, type DatanodeInfoProto, type DirectoryListingProto, type ExtendedBlockProto, type FsServerDefaultsProto, type HdfsFileStatusProto, type HdfsFileStatusProto_FileType, type LocatedBlockProto, type LocatedBlocksProto, type QuotaUsageProto, type RollingUpgradeStatusProto, type SnapshotDiffReportCursorProto, type SnapshotDiffReportListingProto, type SnapshotDiffReportProto, type SnapshotListingProto, type SnapshottableDirectoryListingProto, type StorageReportProto, type StorageTypeProto, decodeBatchedDirectoryListingProto, decodeBlockStoragePolicyProto, decodeContentSummaryProto, decodeCorruptFileBlocksProto, decodeDataEncryptionKeyProto, decodeDatanodeIDProto, decodeDatanodeInfoProto, decodeDirectoryListingProto, decodeExtendedBlockProto, decodeFsServerDefaultsProto, decodeHdfsFileStatusProto, decodeLocatedBlockProto, decodeLocatedBlocksProto, decodeQuotaUsageProto, decodeRollingUpgradeStatusProto, decodeSnapshotDiffReportCursorProto, decodeSnapshotDiffReportListingProto, decodeSnapshotDiffReportProto, decodeSnapshotListingProto, decodeSnapshottableDirectoryListingProto, decodeStorageReportProto, encodeBatchedDirectoryListingProto, encodeBlockStoragePolicyProto, encodeContentSummaryProto, encodeCorruptFileBlocksProto, encodeDataEncryptionKeyProto, encodeDatanodeIDProto, encodeDatanodeInfoProto, encodeDirectoryListingProto, encodeExtendedBlockProto, encodeFsServerDefaultsProto, encodeHdfsFileStatusProto, encodeLocatedBlockProto, encodeLocatedBlocksProto, encodeQuotaUsageProto, encodeRollingUpgradeStatusProto, encodeSnapshotDiffReportCursorProto, encodeSnapshotDiffReportListingProto, encodeSnapshotDiffReportProto, encodeSnapshotListingProto, encodeSnapshottableDirectoryListingProto, encodeStorageReportProto, isCryptoProtocolVersionProto, isHdfsFileStatusProto_FileType, isStorageTypeProto } from './hdfs.js';
 import { GetCurrentEditLogTxidRequestProto, GetCurrentEditLogTxidResponseProto, GetEditsFromTxidRequestProto, GetEditsFromTxidResponseProto } from './inotify.js';
 import { CancelDelegationTokenRequestProto, CancelDelegationTokenResponseProto, GetDelegationTokenRequestProto, GetDelegationTokenResponseProto, RenewDelegationTokenRequestProto, RenewDelegationTokenResponseProto, type TokenProto, decodeTokenProto, encodeTokenProto } from './security.js';
-import { GetXAttrsRequestProto, GetXAttrsResponseProto, ListXAttrsRequestProto, ListXAttrsResponseProto, RemoveXAttrRequestProto, RemoveXAttrResponseProto, SetXAttrRequestProto, SetXAttrResponseProto } from './xattr.js';
+import { GetXAttrsRequestProto, GetXAttrsResponseProto, ListXAttrsRequestProto, ListXAttrsResponseProto, RemoveXAttrRequestProto, RemoveXAttrResponseProto, SetXAttrRequestProto, SetXAttrResponseProto, type XAttrProto, decodeXAttrProto, encodeXAttrProto } from './xattr.js';
 
 export const CreateFlagProto = {
   CREATE: 1,
@@ -1529,6 +1529,7 @@ export interface Rename2RequestProto {
   dst: string;
   overwriteDest: boolean;
   moveToTrash?: boolean | undefined;
+  rfsIfVersion?: string | undefined;
 }
 
 export function encodeRename2RequestProto(w: ByteWriter, m: Rename2RequestProto): void {
@@ -1542,6 +1543,10 @@ export function encodeRename2RequestProto(w: ByteWriter, m: Rename2RequestProto)
     w.uint8(32);
     w.varint32(m.moveToTrash ? 1 : 0);
   }
+  if (m.rfsIfVersion !== undefined) {
+    w.varint32(8010);
+    w.string(m.rfsIfVersion);
+  }
 }
 
 export function decodeRename2RequestProto(r: ByteReader, end: number): Rename2RequestProto {
@@ -1549,6 +1554,7 @@ export function decodeRename2RequestProto(r: ByteReader, end: number): Rename2Re
   let $dst: string | undefined;
   let $overwriteDest: boolean | undefined;
   let $moveToTrash: boolean | undefined;
+  let $rfsIfVersion: string | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -1564,6 +1570,9 @@ export function decodeRename2RequestProto(r: ByteReader, end: number): Rename2Re
       case 32:
         $moveToTrash = r.varint32() !== 0;
         break;
+      case 8010:
+        $rfsIfVersion = r.utf8(r.varint32());
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -1572,7 +1581,7 @@ export function decodeRename2RequestProto(r: ByteReader, end: number): Rename2Re
   if ($src === undefined) throw new MalformedBytes('Rename2RequestProto without its required src');
   if ($dst === undefined) throw new MalformedBytes('Rename2RequestProto without its required dst');
   if ($overwriteDest === undefined) throw new MalformedBytes('Rename2RequestProto without its required overwriteDest');
-  return { src: $src, dst: $dst, overwriteDest: $overwriteDest, moveToTrash: $moveToTrash };
+  return { src: $src, dst: $dst, overwriteDest: $overwriteDest, moveToTrash: $moveToTrash, rfsIfVersion: $rfsIfVersion };
 }
 
 export const Rename2RequestProto: Codec<Rename2RequestProto> = { name: 'Rename2RequestProto', encode: encodeRename2RequestProto, decode: decodeRename2RequestProto };
@@ -1600,6 +1609,7 @@ export const Rename2ResponseProto: Codec<Rename2ResponseProto> = { name: 'Rename
 export interface DeleteRequestProto {
   src: string;
   recursive: boolean;
+  rfsIfVersion?: string | undefined;
 }
 
 export function encodeDeleteRequestProto(w: ByteWriter, m: DeleteRequestProto): void {
@@ -1607,11 +1617,16 @@ export function encodeDeleteRequestProto(w: ByteWriter, m: DeleteRequestProto): 
   w.string(m.src);
   w.uint8(16);
   w.varint32(m.recursive ? 1 : 0);
+  if (m.rfsIfVersion !== undefined) {
+    w.varint32(8010);
+    w.string(m.rfsIfVersion);
+  }
 }
 
 export function decodeDeleteRequestProto(r: ByteReader, end: number): DeleteRequestProto {
   let $src: string | undefined;
   let $recursive: boolean | undefined;
+  let $rfsIfVersion: string | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -1621,6 +1636,9 @@ export function decodeDeleteRequestProto(r: ByteReader, end: number): DeleteRequ
       case 16:
         $recursive = r.varint32() !== 0;
         break;
+      case 8010:
+        $rfsIfVersion = r.utf8(r.varint32());
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -1628,7 +1646,7 @@ export function decodeDeleteRequestProto(r: ByteReader, end: number): DeleteRequ
   if (r.offset !== end) throw new MalformedBytes('DeleteRequestProto runs past its end');
   if ($src === undefined) throw new MalformedBytes('DeleteRequestProto without its required src');
   if ($recursive === undefined) throw new MalformedBytes('DeleteRequestProto without its required recursive');
-  return { src: $src, recursive: $recursive };
+  return { src: $src, recursive: $recursive, rfsIfVersion: $rfsIfVersion };
 }
 
 export const DeleteRequestProto: Codec<DeleteRequestProto> = { name: 'DeleteRequestProto', encode: encodeDeleteRequestProto, decode: decodeDeleteRequestProto };
@@ -1747,25 +1765,265 @@ export function decodeMkdirsResponseProto(r: ByteReader, end: number): MkdirsRes
 
 export const MkdirsResponseProto: Codec<MkdirsResponseProto> = { name: 'MkdirsResponseProto', encode: encodeMkdirsResponseProto, decode: decodeMkdirsResponseProto };
 
+export interface RfsEntryProto {
+  name: string;
+  fileType: HdfsFileStatusProto_FileType;
+  fileId: number;
+  version: string;
+  lengthBytes: number;
+  modifiedMs: number;
+  owner: string;
+  childCount: number;
+  isOpen: boolean;
+  xattrs: XAttrProto[];
+}
+
+export function encodeRfsEntryProto(w: ByteWriter, m: RfsEntryProto): void {
+  let at = 0;
+  w.uint8(10);
+  w.string(m.name);
+  w.uint8(16);
+  w.varint32(m.fileType);
+  w.uint8(24);
+  w.varint64(m.fileId);
+  w.uint8(34);
+  w.string(m.version);
+  w.uint8(40);
+  w.varint64(m.lengthBytes);
+  w.uint8(48);
+  w.varint64(m.modifiedMs);
+  w.uint8(58);
+  w.string(m.owner);
+  w.uint8(64);
+  w.varint32(m.childCount);
+  w.uint8(72);
+  w.varint32(m.isOpen ? 1 : 0);
+  for (const item of m.xattrs) {
+    w.uint8(82);
+    at = w.beginDelimited();
+    encodeXAttrProto(w, item);
+    w.endDelimited(at);
+  }
+}
+
+export function decodeRfsEntryProto(r: ByteReader, end: number): RfsEntryProto {
+  let $name: string | undefined;
+  let $fileType: HdfsFileStatusProto_FileType | undefined;
+  let $fileId: number | undefined;
+  let $version: string | undefined;
+  let $lengthBytes: number | undefined;
+  let $modifiedMs: number | undefined;
+  let $owner: string | undefined;
+  let $childCount: number | undefined;
+  let $isOpen: boolean | undefined;
+  const $xattrs: XAttrProto[] = [];
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $name = r.utf8(r.varint32());
+        break;
+      case 16: {
+        const value = r.varint32();
+        if (isHdfsFileStatusProto_FileType(value)) $fileType = value;
+        break;
+      }
+      case 24:
+        $fileId = r.varint64Signed();
+        break;
+      case 34:
+        $version = r.utf8(r.varint32());
+        break;
+      case 40:
+        $lengthBytes = r.varint64Signed();
+        break;
+      case 48:
+        $modifiedMs = r.varint64Signed();
+        break;
+      case 58:
+        $owner = r.utf8(r.varint32());
+        break;
+      case 64:
+        $childCount = r.varint32();
+        break;
+      case 72:
+        $isOpen = r.varint32() !== 0;
+        break;
+      case 82:
+        $xattrs.push(decodeXAttrProto(r, r.delimitedEnd()));
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsEntryProto runs past its end');
+  if ($name === undefined) throw new MalformedBytes('RfsEntryProto without its required name');
+  if ($fileType === undefined) throw new MalformedBytes('RfsEntryProto without its required fileType');
+  if ($fileId === undefined) throw new MalformedBytes('RfsEntryProto without its required fileId');
+  if ($version === undefined) throw new MalformedBytes('RfsEntryProto without its required version');
+  if ($lengthBytes === undefined) throw new MalformedBytes('RfsEntryProto without its required lengthBytes');
+  if ($modifiedMs === undefined) throw new MalformedBytes('RfsEntryProto without its required modifiedMs');
+  if ($owner === undefined) throw new MalformedBytes('RfsEntryProto without its required owner');
+  if ($childCount === undefined) throw new MalformedBytes('RfsEntryProto without its required childCount');
+  if ($isOpen === undefined) throw new MalformedBytes('RfsEntryProto without its required isOpen');
+  return { name: $name, fileType: $fileType, fileId: $fileId, version: $version, lengthBytes: $lengthBytes, modifiedMs: $modifiedMs, owner: $owner, childCount: $childCount, isOpen: $isOpen, xattrs: $xattrs };
+}
+
+export const RfsEntryProto: Codec<RfsEntryProto> = { name: 'RfsEntryProto', encode: encodeRfsEntryProto, decode: decodeRfsEntryProto };
+
+export interface RfsEntryQueryProto {
+  xattrNames: string[];
+}
+
+export function encodeRfsEntryQueryProto(w: ByteWriter, m: RfsEntryQueryProto): void {
+  for (const item of m.xattrNames) {
+    w.uint8(10);
+    w.string(item);
+  }
+}
+
+export function decodeRfsEntryQueryProto(r: ByteReader, end: number): RfsEntryQueryProto {
+  const $xattrNames: string[] = [];
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $xattrNames.push(r.utf8(r.varint32()));
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsEntryQueryProto runs past its end');
+
+  return { xattrNames: $xattrNames };
+}
+
+export const RfsEntryQueryProto: Codec<RfsEntryQueryProto> = { name: 'RfsEntryQueryProto', encode: encodeRfsEntryQueryProto, decode: decodeRfsEntryQueryProto };
+
+export interface RfsKeyRangeProto {
+  query: RfsEntryQueryProto;
+  prefix: string;
+  from: string;
+  limit: number;
+}
+
+export function encodeRfsKeyRangeProto(w: ByteWriter, m: RfsKeyRangeProto): void {
+  let at = 0;
+  w.uint8(10);
+  at = w.beginDelimited();
+    encodeRfsEntryQueryProto(w, m.query);
+    w.endDelimited(at);
+  w.uint8(18);
+  w.string(m.prefix);
+  w.uint8(26);
+  w.string(m.from);
+  w.uint8(32);
+  w.varint32(m.limit);
+}
+
+export function decodeRfsKeyRangeProto(r: ByteReader, end: number): RfsKeyRangeProto {
+  let $query: RfsEntryQueryProto | undefined;
+  let $prefix: string | undefined;
+  let $from: string | undefined;
+  let $limit: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $query = decodeRfsEntryQueryProto(r, r.delimitedEnd());
+        break;
+      case 18:
+        $prefix = r.utf8(r.varint32());
+        break;
+      case 26:
+        $from = r.utf8(r.varint32());
+        break;
+      case 32:
+        $limit = r.varint32();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsKeyRangeProto runs past its end');
+  if ($query === undefined) throw new MalformedBytes('RfsKeyRangeProto without its required query');
+  if ($prefix === undefined) throw new MalformedBytes('RfsKeyRangeProto without its required prefix');
+  if ($from === undefined) throw new MalformedBytes('RfsKeyRangeProto without its required from');
+  if ($limit === undefined) throw new MalformedBytes('RfsKeyRangeProto without its required limit');
+  return { query: $query, prefix: $prefix, from: $from, limit: $limit };
+}
+
+export const RfsKeyRangeProto: Codec<RfsKeyRangeProto> = { name: 'RfsKeyRangeProto', encode: encodeRfsKeyRangeProto, decode: decodeRfsKeyRangeProto };
+
+export interface RfsEntryPageProto {
+  entries: RfsEntryProto[];
+  hasMore: boolean;
+}
+
+export function encodeRfsEntryPageProto(w: ByteWriter, m: RfsEntryPageProto): void {
+  let at = 0;
+  for (const item of m.entries) {
+    w.uint8(10);
+    at = w.beginDelimited();
+    encodeRfsEntryProto(w, item);
+    w.endDelimited(at);
+  }
+  w.uint8(16);
+  w.varint32(m.hasMore ? 1 : 0);
+}
+
+export function decodeRfsEntryPageProto(r: ByteReader, end: number): RfsEntryPageProto {
+  const $entries: RfsEntryProto[] = [];
+  let $hasMore: boolean | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $entries.push(decodeRfsEntryProto(r, r.delimitedEnd()));
+        break;
+      case 16:
+        $hasMore = r.varint32() !== 0;
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsEntryPageProto runs past its end');
+  if ($hasMore === undefined) throw new MalformedBytes('RfsEntryPageProto without its required hasMore');
+  return { entries: $entries, hasMore: $hasMore };
+}
+
+export const RfsEntryPageProto: Codec<RfsEntryPageProto> = { name: 'RfsEntryPageProto', encode: encodeRfsEntryPageProto, decode: decodeRfsEntryPageProto };
+
 export interface GetListingRequestProto {
   src: string;
   startAfter: Uint8Array;
   needLocation: boolean;
+  rfsRange?: RfsKeyRangeProto | undefined;
 }
 
 export function encodeGetListingRequestProto(w: ByteWriter, m: GetListingRequestProto): void {
+  let at = 0;
   w.uint8(10);
   w.string(m.src);
   w.uint8(18);
   w.delimited(m.startAfter);
   w.uint8(24);
   w.varint32(m.needLocation ? 1 : 0);
+  if (m.rfsRange !== undefined) {
+    w.varint32(8010);
+    at = w.beginDelimited();
+    encodeRfsKeyRangeProto(w, m.rfsRange);
+    w.endDelimited(at);
+  }
 }
 
 export function decodeGetListingRequestProto(r: ByteReader, end: number): GetListingRequestProto {
   let $src: string | undefined;
   let $startAfter: Uint8Array | undefined;
   let $needLocation: boolean | undefined;
+  let $rfsRange: RfsKeyRangeProto | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -1778,6 +2036,9 @@ export function decodeGetListingRequestProto(r: ByteReader, end: number): GetLis
       case 24:
         $needLocation = r.varint32() !== 0;
         break;
+      case 8010:
+        $rfsRange = decodeRfsKeyRangeProto(r, r.delimitedEnd());
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -1786,13 +2047,14 @@ export function decodeGetListingRequestProto(r: ByteReader, end: number): GetLis
   if ($src === undefined) throw new MalformedBytes('GetListingRequestProto without its required src');
   if ($startAfter === undefined) throw new MalformedBytes('GetListingRequestProto without its required startAfter');
   if ($needLocation === undefined) throw new MalformedBytes('GetListingRequestProto without its required needLocation');
-  return { src: $src, startAfter: $startAfter, needLocation: $needLocation };
+  return { src: $src, startAfter: $startAfter, needLocation: $needLocation, rfsRange: $rfsRange };
 }
 
 export const GetListingRequestProto: Codec<GetListingRequestProto> = { name: 'GetListingRequestProto', encode: encodeGetListingRequestProto, decode: decodeGetListingRequestProto };
 
 export interface GetListingResponseProto {
   dirList?: DirectoryListingProto | undefined;
+  rfsPage?: RfsEntryPageProto | undefined;
 }
 
 export function encodeGetListingResponseProto(w: ByteWriter, m: GetListingResponseProto): void {
@@ -1803,15 +2065,25 @@ export function encodeGetListingResponseProto(w: ByteWriter, m: GetListingRespon
     encodeDirectoryListingProto(w, m.dirList);
     w.endDelimited(at);
   }
+  if (m.rfsPage !== undefined) {
+    w.varint32(8010);
+    at = w.beginDelimited();
+    encodeRfsEntryPageProto(w, m.rfsPage);
+    w.endDelimited(at);
+  }
 }
 
 export function decodeGetListingResponseProto(r: ByteReader, end: number): GetListingResponseProto {
   let $dirList: DirectoryListingProto | undefined;
+  let $rfsPage: RfsEntryPageProto | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
       case 10:
         $dirList = decodeDirectoryListingProto(r, r.delimitedEnd());
+        break;
+      case 8010:
+        $rfsPage = decodeRfsEntryPageProto(r, r.delimitedEnd());
         break;
       default:
         r.skipField(tag & 7);
@@ -1819,7 +2091,7 @@ export function decodeGetListingResponseProto(r: ByteReader, end: number): GetLi
   }
   if (r.offset !== end) throw new MalformedBytes('GetListingResponseProto runs past its end');
 
-  return { dirList: $dirList };
+  return { dirList: $dirList, rfsPage: $rfsPage };
 }
 
 export const GetListingResponseProto: Codec<GetListingResponseProto> = { name: 'GetListingResponseProto', encode: encodeGetListingResponseProto, decode: decodeGetListingResponseProto };
@@ -3565,20 +3837,32 @@ export const MetaSaveResponseProto: Codec<MetaSaveResponseProto> = { name: 'Meta
 
 export interface GetFileInfoRequestProto {
   src: string;
+  rfsQuery?: RfsEntryQueryProto | undefined;
 }
 
 export function encodeGetFileInfoRequestProto(w: ByteWriter, m: GetFileInfoRequestProto): void {
+  let at = 0;
   w.uint8(10);
   w.string(m.src);
+  if (m.rfsQuery !== undefined) {
+    w.varint32(8010);
+    at = w.beginDelimited();
+    encodeRfsEntryQueryProto(w, m.rfsQuery);
+    w.endDelimited(at);
+  }
 }
 
 export function decodeGetFileInfoRequestProto(r: ByteReader, end: number): GetFileInfoRequestProto {
   let $src: string | undefined;
+  let $rfsQuery: RfsEntryQueryProto | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
       case 10:
         $src = r.utf8(r.varint32());
+        break;
+      case 8010:
+        $rfsQuery = decodeRfsEntryQueryProto(r, r.delimitedEnd());
         break;
       default:
         r.skipField(tag & 7);
@@ -3586,13 +3870,14 @@ export function decodeGetFileInfoRequestProto(r: ByteReader, end: number): GetFi
   }
   if (r.offset !== end) throw new MalformedBytes('GetFileInfoRequestProto runs past its end');
   if ($src === undefined) throw new MalformedBytes('GetFileInfoRequestProto without its required src');
-  return { src: $src };
+  return { src: $src, rfsQuery: $rfsQuery };
 }
 
 export const GetFileInfoRequestProto: Codec<GetFileInfoRequestProto> = { name: 'GetFileInfoRequestProto', encode: encodeGetFileInfoRequestProto, decode: decodeGetFileInfoRequestProto };
 
 export interface GetFileInfoResponseProto {
   fs?: HdfsFileStatusProto | undefined;
+  rfsEntry?: RfsEntryProto | undefined;
 }
 
 export function encodeGetFileInfoResponseProto(w: ByteWriter, m: GetFileInfoResponseProto): void {
@@ -3603,15 +3888,25 @@ export function encodeGetFileInfoResponseProto(w: ByteWriter, m: GetFileInfoResp
     encodeHdfsFileStatusProto(w, m.fs);
     w.endDelimited(at);
   }
+  if (m.rfsEntry !== undefined) {
+    w.varint32(8010);
+    at = w.beginDelimited();
+    encodeRfsEntryProto(w, m.rfsEntry);
+    w.endDelimited(at);
+  }
 }
 
 export function decodeGetFileInfoResponseProto(r: ByteReader, end: number): GetFileInfoResponseProto {
   let $fs: HdfsFileStatusProto | undefined;
+  let $rfsEntry: RfsEntryProto | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
       case 10:
         $fs = decodeHdfsFileStatusProto(r, r.delimitedEnd());
+        break;
+      case 8010:
+        $rfsEntry = decodeRfsEntryProto(r, r.delimitedEnd());
         break;
       default:
         r.skipField(tag & 7);
@@ -3619,7 +3914,7 @@ export function decodeGetFileInfoResponseProto(r: ByteReader, end: number): GetF
   }
   if (r.offset !== end) throw new MalformedBytes('GetFileInfoResponseProto runs past its end');
 
-  return { fs: $fs };
+  return { fs: $fs, rfsEntry: $rfsEntry };
 }
 
 export const GetFileInfoResponseProto: Codec<GetFileInfoResponseProto> = { name: 'GetFileInfoResponseProto', encode: encodeGetFileInfoResponseProto, decode: decodeGetFileInfoResponseProto };

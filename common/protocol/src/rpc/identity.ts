@@ -12,8 +12,11 @@ export class ClientIdentity {
   /** NO_STATE_ID until the first answer comes. */
   stateId = NO_STATE_ID;
   private lastCallId = -1;
+  private readonly tracksState: boolean;
 
-  constructor(random: Random) {
+  /** Without `tracksState` no call has a state id, so any namenode answers a read from the newest state. */
+  constructor(random: Random, tracksState = true) {
+    this.tracksState = tracksState;
     this.clientId = random.bytes(CLIENT_ID_BYTES);
   }
 
@@ -28,6 +31,6 @@ export class ClientIdentity {
    * state.
    */
   saw(stateId: number): void {
-    if (stateId > this.stateId) this.stateId = stateId;
+    if (this.tracksState && stateId > this.stateId) this.stateId = stateId;
   }
 }

@@ -9,6 +9,7 @@ import { checkAncestor, checkParentForRemoval } from '../../permissions/permissi
 import { checkProtected } from '../../permissions/protected.js';
 import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
+import { checkVersion } from '../../tree/content-version.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
 import { checkMoveNests, checkNoSnapshots } from '../../tree/snapshottable.js';
 import { checkMoveInZones } from '../encryption/zones.js';
@@ -35,6 +36,7 @@ export function rename2(context: OpContext, command: Rename2Command): true | Ref
     checkAncestor(view.tree, caller, destination, Access.WRITE) ??
     checkSource(source) ??
     checkNoSnapshots(view.tree, source.last) ??
+    checkVersion(view.tree, destination, command.ifVersion) ??
     checkPair(source, destination, command.overwrite === true) ??
     checkParentForRename(destination) ??
     checkMoveInZones(view.tree, source, destination);

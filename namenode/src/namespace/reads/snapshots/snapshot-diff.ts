@@ -1,3 +1,4 @@
+import { compareUtf8 } from '@rfs/base/bytes';
 import { pushAll } from '@rfs/base/collections';
 import type { StoreReader } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
@@ -238,7 +239,7 @@ export class SnapshotDiff {
 
   /** Checks each name that may belong to a different inode in the later state. */
   private *compareEntries(id: number, created: CreatedEntry[], deleted: DeletedEntry[]): Generator<void, void> {
-    for (const name of [...(this.names.get(id) ?? [])].sort(compareNames)) {
+    for (const name of [...(this.names.get(id) ?? [])].sort(compareUtf8)) {
       const before = this.earlier.idAt(id, name);
       const after = this.later.idAt(id, name);
       if (before !== after) {
@@ -285,12 +286,8 @@ function isSame(a: Inode, b: Inode): boolean {
 function inOrder(a: Names, b: Names): number {
   if (a.length !== b.length) return a.length - b.length;
   for (let i = 0; i < a.length; i++) {
-    const order = compareNames(a[i] as string, b[i] as string);
+    const order = compareUtf8(a[i] as string, b[i] as string);
     if (order !== 0) return order;
   }
   return 0;
-}
-
-function compareNames(a: string, b: string): number {
-  return a === b ? 0 : Buffer.compare(Buffer.from(a), Buffer.from(b));
 }

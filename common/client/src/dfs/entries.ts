@@ -1,0 +1,50 @@
+import { FailureError } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
+import type { RfsEntryPageProto, RfsEntryProto, RfsKeyRangeProto } from '@rfs/protocol/messages';
+import type { NamenodeCalls } from '../namenodes/index.js';
+
+const NO_NAME = new Uint8Array(0);
+
+/**
+ * Entries with their content versions, and changes that depend on a version: what an object store needs. Apache's
+ * namenode has no versions, so the reads throw UnsupportedOperationException there.
+ */
+export class DfsEntries {
+  private readonly namenodes: NamenodeCalls;
+
+  constructor(namenodes: NamenodeCalls) {
+    this.namenodes = namenodes;
+  }
+
+  /**
+   * The entry at `path`, or undefined. Whoever asks for attributes of a file must be allowed to read it.
+   * @param xattrNames attributes in the user namespace, without `user.`
+   */
+  async get(path: string, xattrNames: string[] = []): Promise<RfsEntryProto | undefined> {
+    const { fs, rfsEntry } = await this.namenodes.call('getFileInfo', { src: path, rfsQuery: { xattrNames } });
+    if (fs !== undefined) throw unsupported();
+    return rfsEntry;
+  }
+
+  /** One page of a directory, in the order of keys. Undefined when `path` is not a directory. */
+  async page(path: string, range: RfsKeyRangeProto): Promise<RfsEntryPageProto | undefined> {
+    const request = { src: path, startAfter: NO_NAME, needLocation: false, rfsRange: range };
+    const { dirList, rfsPage } = await this.namenodes.call('getListing', request);
+    if (dirList !== undefined) throw unsupported();
+    return rfsPage;
+  }
+
+  /** Renames `from` over `to`. Throws InvalidPathHandleException unless `to` has this version. */
+  async replace(from: string, to: string, version: string): Promise<void> {
+    await this.namenodes.call('rename2', { src: from, dst: to, overwriteDest: true, rfsIfVersion: version });
+  }
+
+  /** Deletes a file or an empty directory. Throws InvalidPathHandleException unless it has this version. */
+  async delete(path: string, version: string): Promise<void> {
+    await this.namenodes.call('delete', { src: path, recursive: false, rfsIfVersion: version });
+  }
+}
+
+function unsupported(): FailureError {
+  return new FailureError(failure('UnsupportedOperationException', 'This namenode has no content versions'));
+}
