@@ -120,7 +120,7 @@ export const LIBRARIES: Readonly<Record<string, { readonly homes: readonly strin
   pino: { homes: ['common/base/src/log'], instead: 'take a Logger of @rfs/base/log' },
   'prom-client': { homes: ['common/base/src/metrics'], instead: 'use @rfs/base/metrics' },
   'fast-xml-parser': {
-    homes: ['common/base/src/config', 'tools/cli/src/commands/storage'],
+    homes: ['common/base/src/config', 'tools/cli/src/commands/storage', 'gateways/s3/src/xml'],
     instead: 'use @rfs/base/config',
   },
   '@node-rs/crc32': { homes: ['common/base/src/checksum'], instead: 'use @rfs/base/checksum' },

@@ -1,0 +1,320 @@
+import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import { after, before, describe, test } from 'node:test';
+import { compareUtf8 } from '@rfs/base/bytes';
+import { seededRandom } from '@rfs/base/system';
+import { type AclEntry, parseAclSpec } from '@rfs/protocol/attributes';
+import { ProcessCluster, runRfs, until } from '@rfs/testing/cluster';
+import { type Asking, TestGateway, UPLOAD_LIFETIME_MS } from './gateway.fixture.js';
+
+const PART = Buffer.alloc(5 << 20, 'rfs');
+
+let cluster: ProcessCluster;
+let s3: TestGateway;
+let other: TestGateway;
+
+before(async () => {
+  cluster = await ProcessCluster.start('--datanodes', '1');
+  [s3, other] = await Promise.all([new TestGateway(cluster).start(), new TestGateway(cluster).start()]);
+});
+
+after(async () => {
+  s3.close();
+  other.close();
+  await cluster.stop();
+});
+
+const text = async (path: string): Promise<string> => (await other.ok('GET', path)).body.toString();
+const etagOf = async (path: string): Promise<string> => (await other.ok('HEAD', path)).headers.etag!;
+
+async function append(path: string, content: string): Promise<void> {
+  const stream = await s3.hdfs().append(path);
+  await stream.write(Buffer.from(content));
+  await stream.close();
+}
+
+/** Starts an upload and sends its parts. Returns the request that completes it. */
+async function upload(path: string, parts: readonly (string | Buffer)[]): Promise<Asking> {
+  const uploadId = (await s3.ok('POST', path, { query: { uploads: '' } })).all('UploadId')[0]!;
+  let list = '';
+  for (const [index, body] of parts.entries()) {
+    const { headers } = await other.ok('PUT', path, { query: { uploadId, partNumber: `${index + 1}` }, body });
+    list += `<Part><PartNumber>${index + 1}</PartNumber><ETag>${headers.etag}</ETag></Part>`;
+  }
+  return { query: { uploadId }, body: `<CompleteMultipartUpload>${list}</CompleteMultipartUpload>` };
+}
+
+describe('objects', () => {
+  before(() => s3.ok('PUT', '/objects'));
+
+  test('an object is a file, with its metadata, by any name of its bucket', async () => {
+    await s3.hdfs().mkdirs('/deep/down');
+    const headers = { 'content-type': 'text/plain', 'x-amz-meta-a': 'b  c', 'x-amz-tagging': 'k=v' };
+    await s3.ok('PUT', '/mapped/a b+ü/%41', { body: 'hello', headers });
+    assert.deepEqual(await s3.names('/deep/down/a b+ü'), ['%41']);
+    const got = await other.ok('GET', '/a b+ü/%41', { headers: { host: 'mapped.s3.test', range: 'bytes=-4' } });
+    assert.deepEqual([got.status, `${got.body}`, got.headers['content-range']], [206, 'ello', 'bytes 1-4/5']);
+    assert.equal(got.headers.etag, `"${createHash('md5').update('hello').digest('hex')}"`);
+    await s3.ok('PUT', '/objects/copy', { headers: { 'x-amz-copy-source': 'mapped/a%20b%2B%C3%BC/%2541' } });
+    assert.equal((await other.ok('GET', '/objects/copy', { expiresIn: 60 })).headers['x-amz-meta-a'], 'b  c');
+    assert.deepEqual((await other.ok('GET', '/objects/copy', { query: { tagging: '' } })).all('Value'), ['v']);
+  });
+
+  test('the ETag changes with an append over HDFS, even if length and time are put back', async () => {
+    await s3.ok('PUT', '/objects/log', { body: 'one' });
+    const { modifiedMs } = (await s3.hdfs().getFileInfo('/objects/log'))!;
+    const etags = [await etagOf('/objects/log')];
+    for (const content of ['one', 'two']) {
+      await s3.hdfs().truncate('/objects/log', 0);
+      await append('/objects/log', content);
+      await s3.hdfs().setTimes('/objects/log', modifiedMs, -1);
+      etags.push(await etagOf('/objects/log'));
+    }
+    await append('/objects/log', '!');
+    etags.push(await etagOf('/objects/log'));
+    assert.equal(new Set(etags).size, 4);
+    assert.deepEqual((await s3.ok('GET', '/objects', { query: { prefix: 'log' } })).all('ETag'), etags.slice(3));
+  });
+
+  test('a file that is being written is read as far as it is flushed', async () => {
+    const stream = await s3.hdfs().create('/objects/open');
+    await stream.write(Buffer.from('so far'));
+    await stream.hflush();
+    assert.equal(await text('/objects/open'), 'so far');
+    await stream.close();
+  });
+
+  test('of writers with the same condition at two gateways, exactly one wins', async () => {
+    const race = async (headers: Record<string, string>, round: string): Promise<void> => {
+      const put = (n: number) => (n % 2 ? s3 : other).outcome('PUT', '/objects/x/lock', { headers, body: round + n });
+      const outcomes = await Promise.all([0, 1, 2, 3, 4, 5].map(put));
+      assert.deepEqual([...outcomes].sort(), [200, ...Array(5).fill('PreconditionFailed')]);
+      assert.equal(await text('/objects/x/lock'), round + outcomes.indexOf(200));
+    };
+    await race({ 'if-none-match': '*' }, 'first');
+    await race({ 'if-match': await etagOf('/objects/x/lock') }, 'second');
+    assert.deepEqual(await s3.names('/objects/x'), ['lock']);
+  });
+
+  test('a key that cannot be a path is refused', async () => {
+    await s3.ok('PUT', '/objects/d/f');
+    for (const key of ['a/../b', '../up', './a', 'a//b', '/a', 'a:b', '.s3-staging-1', 'd/.snapshot']) {
+      assert.equal(await s3.outcome('PUT', `/objects/${key}`), 'InvalidArgument', key);
+    }
+    assert.equal(await s3.outcome('PUT', '/../a'), 'InvalidBucketName');
+    assert.equal(await s3.outcome('PUT', '/objects/d/f/g/h'), 'ObjectParentIsFile');
+    assert.equal(await s3.outcome('PUT', '/objects/d'), 'ExistingObjectIsDirectory');
+    assert.equal(await s3.outcome('PUT', `/objects/d/new/${'n'.repeat(256)}`), 'KeyTooLongError');
+    assert.deepEqual(await s3.names('/objects/d'), ['f']);
+  });
+
+  test('a delete removes only the directories that the gateway has made', async () => {
+    await s3.hdfs().mkdirs('/objects/theirs');
+    await s3.ok('PUT', '/objects/theirs/marked/');
+    await s3.ok('PUT', '/objects/theirs/marked/a/b/c');
+    await s3.ok('DELETE', '/objects/theirs/marked/a/b/c');
+    await s3.ok('DELETE', '/objects/theirs/marked');
+    assert.deepEqual(await s3.names('/objects/theirs/marked'), []);
+    await s3.ok('DELETE', '/objects/theirs/marked/');
+    assert.deepEqual(await s3.names('/objects/theirs'), []);
+  });
+
+  test('a user needs rights only where the key is, and the object gets the default ACL from there', async () => {
+    await s3.hdfs().mkdirs('/objects/alice', 0o755);
+    await s3.hdfs().setOwner('/objects/alice', 'alice', undefined);
+    await s3
+      .hdfs()
+      .attributes.modifyAcl(
+        '/objects/alice',
+        parseAclSpec('default:user:bob:r-x,default:other::---', true) as AclEntry[],
+      );
+    await s3.ok('PUT', '/objects/alice/new/f', { user: 'alice', body: 'mine' });
+    assert.equal(await s3.outcome('GET', '/objects/alice/new/f', { user: 'bob' }), 200);
+    assert.equal(await s3.outcome('HEAD', '/objects/alice/new/f', { user: 'carol' }), 403);
+    assert.equal(await s3.outcome('PUT', '/objects/alice/g', { user: 'bob' }), 'AccessDenied');
+    assert.equal(await s3.outcome('DELETE', '/objects/alice/new/f', { user: 'bob' }), 'AccessDenied');
+  });
+});
+
+test('listings agree with a sorted list of the keys, for any prefix, delimiter and page size', async () => {
+  const random = seededRandom(37);
+  const pick = <T>(items: readonly T[]): T => items[random.below(items.length)]!;
+  const directories = ['a/', 'a.b/', 'a-/', 'a.b.c/', 'b/', '\u{1f600}/'];
+  const files = ['a!', 'a.', 'a.c', 'a0', 'b-a', '\ufb01', ''];
+  const randomKey = () => Array.from({ length: random.below(4) }, () => pick(directories)).join('') + pick(files);
+  const keys = [...new Set(Array.from({ length: 70 }, randomKey))].filter(Boolean).sort(compareUtf8);
+  await s3.ok('PUT', '/listed');
+  await Promise.all(keys.map((key) => s3.ok('PUT', `/listed/${key}`)));
+  const startOf = (key: string, length: number) => [...key].slice(0, random.below(length)).join('');
+  for (let round = 0; round < 60; round++) {
+    const [prefix, delimiter, marker] = [
+      startOf(pick(keys), 5),
+      pick(['', '/', '/', '.', 'b/']),
+      startOf(pick(keys), 8),
+    ];
+    const rolledUp = (key: string) => {
+      const at = delimiter === '' ? -1 : key.indexOf(delimiter, prefix.length);
+      return at < 0 ? key : key.slice(0, at + delimiter.length);
+    };
+    const expected = [...new Set(keys.filter((key) => key.startsWith(prefix)).map(rolledUp))];
+    const found: string[] = [];
+    for (let next: string | undefined = marker; next !== undefined; ) {
+      const query: Record<string, string> = { prefix, delimiter, marker: next, 'max-keys': pick(['1', '7', '1000']) };
+      const page = await other.ok('GET', '/listed', { query });
+      found.push(...[...page.all('Key'), ...page.all('Prefix').slice(1)].sort(compareUtf8));
+      next = page.all('NextMarker')[0];
+    }
+    assert.deepEqual(
+      found,
+      expected.filter((key) => compareUtf8(key, marker) > 0),
+      `${prefix} ${delimiter} ${marker}`,
+    );
+  }
+});
+
+describe('multipart uploads', () => {
+  before(() => s3.ok('PUT', '/parts'));
+
+  test('the object has the blocks of its parts, and a completion can be repeated', async () => {
+    const completion = await upload('/parts/a/whole', [PART, 'end']);
+    assert.deepEqual((await s3.ok('GET', '/parts')).all('Key'), []);
+    assert.deepEqual((await s3.ok('GET', '/parts', { query: { uploads: '', prefix: 'a/' } })).all('Key'), ['a/whole']);
+    const etags = [(await s3.ok('POST', '/parts/a/whole', completion)).all('ETag')[0], await etagOf('/parts/a/whole')];
+    assert.deepEqual(etags, Array(2).fill((await other.ok('POST', '/parts/a/whole', completion)).all('ETag')[0]));
+    assert.ok((await text('/parts/a/whole')) === `${PART}end`);
+    const { blocks } = await s3.hdfs().blockLocations('/parts/a/whole', 0, 1 << 30);
+    assert.deepEqual(
+      blocks.map(({ b }) => b.numBytes),
+      [PART.length, 3],
+    );
+    assert.deepEqual(await s3.names('/parts'), ['a']);
+  });
+
+  test('a completion that fails after the parts are joined can be sent again', async () => {
+    const completion = await upload('/parts/late', ['content']);
+    await s3.hdfs().mkdirs('/parts/late');
+    assert.equal(await s3.outcome('POST', '/parts/late', completion), 'ExistingObjectIsDirectory');
+    await s3.hdfs().delete('/parts/late', false);
+    await other.ok('POST', '/parts/late', completion);
+    assert.equal(await text('/parts/late'), 'content');
+  });
+
+  test('completions that run at the same time all succeed', async () => {
+    const completion = await upload('/parts/twice', ['content']);
+    await Promise.all([s3, other, s3].map((gateway) => gateway.ok('POST', '/parts/twice', completion)));
+    assert.equal(await text('/parts/twice'), 'content');
+  });
+
+  test('parts in a snapshot are copied', async () => {
+    await s3.ok('PUT', '/kept');
+    const completion = await upload('/kept/f', ['content']);
+    assert.equal(
+      (await runRfs(['dfsadmin', '-allowSnapshot', '/kept'], { HADOOP_CONF_DIR: cluster.description.conf })).code,
+      0,
+    );
+    await s3.hdfs().snapshots.create('/kept', 's');
+    await s3.ok('POST', '/kept/f', completion);
+    assert.equal(await text('/kept/f'), 'content');
+  });
+
+  test('an abandoned upload is removed', async () => {
+    await s3.ok('PUT', '/abandoned');
+    await upload('/abandoned/f', ['content']);
+    await s3.ok('GET', '/abandoned');
+    assert.equal((await s3.names('/abandoned')).length, 1);
+    s3.advance(UPLOAD_LIFETIME_MS + 3_600_000);
+    await s3.ok('GET', '/abandoned');
+    s3.aheadMs = 0;
+    assert.deepEqual(await s3.names('/abandoned'), []);
+  });
+});
+
+describe('hostile requests', () => {
+  before(() => s3.ok('PUT', '/hostile'));
+  const staged = async (): Promise<number> => (await s3.names('/hostile')).length;
+
+  test('are refused, and leave nothing', async () => {
+    const hourAgo = Date.now() - 3_600_000;
+    const chunked = {
+      'x-amz-content-sha256': 'STREAMING-UNSIGNED-PAYLOAD-TRAILER',
+      'x-amz-decoded-content-length': '1',
+      'x-amz-trailer': 'x-amz-checksum-crc32',
+    };
+    const cases: [string, Asking][] = [
+      ['SignatureDoesNotMatch', { secret: 'guess' }],
+      ['InvalidAccessKeyId', { user: 'unknown' }],
+      ['RequestTimeTooSkewed', { signedMs: hourAgo }],
+      ['AccessDenied', { signedMs: hourAgo, expiresIn: 60 }],
+      ['AccessDenied', { expiresIn: 60, unsigned: { 'x-amz-copy-source': 'objects/copy' } }],
+      ['XAmzContentSHA256Mismatch', { body: 'x', headers: { 'x-amz-content-sha256': '0'.repeat(64) } }],
+      ['BadDigest', { body: 'x', headers: { 'x-amz-checksum-crc32c': 'AAAAAA==' } }],
+      ['BadDigest', { body: '1\r\nx\r\n0\r\nx-amz-checksum-crc32:AAAAAA==\r\n\r\n', headers: chunked }],
+      ['MalformedTrailerError', { body: '1\r\nx\r\n0\r\n\r\n', headers: chunked }],
+      ['IncompleteBody', { body: '1\r\nx\r\n', headers: chunked }],
+      ['IncompleteBody', { body: '2\r\nxx\r\n0\r\n\r\n', headers: chunked }],
+      ['EntityTooLarge', { headers: { 'content-length': `${2 ** 40}` } }],
+      ['NotImplemented', { headers: { 'x-amz-server-side-encryption': 'AES256' } }],
+    ];
+    for (const [code, asking] of cases) assert.equal(await s3.outcome('PUT', '/hostile/a/b', asking), code);
+    const remove = (asking: Asking) => s3.outcome('POST', '/hostile', { query: { delete: '' }, ...asking });
+    assert.equal(await remove({ headers: { 'content-length': `${1 << 30}` } }), 'MaxMessageLengthExceeded');
+    assert.equal(await remove({ body: '<!DOCTYPE a [<!ENTITY a "a">]><Delete>&a;</Delete>' }), 'MalformedXML');
+    assert.equal(
+      await remove({ body: `<Delete>${'<a>'.repeat(9000)}${'</a>'.repeat(9000)}</Delete>` }),
+      'MalformedXML',
+    );
+    assert.equal(await s3.outcome('DELETE', '/hostile', { query: { policy: '' } }), 'NotImplemented');
+    assert.equal(await staged(), 0);
+  });
+
+  test('a body that stalls or breaks off is never visible', async () => {
+    const begin = async () => {
+      const [sending, answer] = await s3.begin('PUT', '/hostile/f', {
+        body: PART,
+        headers: { expect: '100-continue' },
+      });
+      await once(sending, 'continue');
+      sending.write('start');
+      return { sending, answer };
+    };
+    const [stalled, broken] = [await begin(), await begin()];
+    assert.equal(await staged(), 2);
+    assert.deepEqual((await other.ok('GET', '/hostile')).all('Key'), []);
+    broken.sending.destroy();
+    await assert.rejects(broken.answer);
+    await until('the broken upload is removed', async () => (await staged()) === 1);
+    await until('the stalled upload is removed', async () => {
+      s3.advance(61_000);
+      return (await staged()) === 0;
+    });
+    // The test's clock may also have ended the time in which the client can read its answer.
+    assert.equal(
+      await stalled.answer.then(
+        ({ outcome }) => outcome,
+        () => 'RequestTimeout',
+      ),
+      'RequestTimeout',
+    );
+    s3.aheadMs = 0;
+  });
+});
+
+test('CORS rules decide preflights and the headers of answers', async () => {
+  await s3.ok('PUT', '/site');
+  const rule = '<AllowedOrigin>https://*.example</AllowedOrigin><AllowedMethod>GET</AllowedMethod>';
+  await s3.ok('PUT', '/site', {
+    query: { cors: '' },
+    body: `<CORSConfiguration><CORSRule>${rule}</CORSRule></CORSConfiguration>`,
+  });
+  const allowed = async (method: string, origin: string) => {
+    const { headers } = await other.ask(method, '/site/f', {
+      headers: { origin, 'access-control-request-method': 'GET' },
+    });
+    return headers['access-control-allow-origin'];
+  };
+  for (const method of ['OPTIONS', 'GET']) {
+    assert.equal(await allowed(method, 'https://a.example'), 'https://a.example');
+    assert.equal(await allowed(method, 'https://a.example.evil'), undefined);
+  }
+});

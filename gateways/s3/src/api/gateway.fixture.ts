@@ -1,0 +1,178 @@
+import assert from 'node:assert/strict';
+import { createHash, createHmac } from 'node:crypto';
+import { once } from 'node:events';
+import { type ClientRequest, createServer, type IncomingHttpHeaders, type IncomingMessage, request } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { userInfo } from 'node:os';
+import { buffer } from 'node:stream/consumers';
+import { clientOptions, clientRules, loadConfig, readConfigDirectory } from '@rfs/base/config';
+import type { Clock } from '@rfs/base/env';
+import { silentLogger } from '@rfs/base/log';
+import { Metrics } from '@rfs/base/metrics';
+import { systemClock, systemRandom } from '@rfs/base/system';
+import { DfsClient } from '@rfs/client/dfs';
+import type { ProcessCluster } from '@rfs/testing/cluster';
+import { SignatureV4 } from '@smithy/signature-v4';
+import { uriEncode, uriEncodePath } from '../http/index.js';
+import { s3Listener } from './index.js';
+
+export const ADMIN = userInfo().username;
+export const UPLOAD_LIFETIME_MS = 7 * 24 * 3_600_000;
+
+export interface Asking {
+  /** The access key is the user's name. By default the superuser. */
+  readonly user?: string;
+  readonly secret?: string;
+  readonly query?: Record<string, string>;
+  readonly headers?: Record<string, string>;
+  /** Headers that are added after signing. */
+  readonly unsigned?: Record<string, string>;
+  readonly body?: string | Buffer;
+  readonly signedMs?: number;
+  /** Makes it a presigned URL. */
+  readonly expiresIn?: number;
+}
+
+export interface Answer {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: Buffer;
+  /** The texts of all elements with this name. */
+  all(name: string): string[];
+  /** The error code, or else the status. */
+  readonly outcome: string | number;
+}
+
+class Sha256 {
+  private readonly hash;
+
+  constructor(secret?: unknown) {
+    this.hash = secret === undefined ? createHash('sha256') : createHmac('sha256', secret as Uint8Array);
+  }
+
+  update(data: unknown): void {
+    this.hash.update(data as Uint8Array);
+  }
+
+  async digest(): Promise<Uint8Array> {
+    return this.hash.digest();
+  }
+}
+
+/** A gateway in this process, and a client for it that signs with AWS's own code. The bucket `mapped` is /deep/down. */
+export class TestGateway {
+  /** How far the gateway's clocks are ahead. */
+  aheadMs = 0;
+  private readonly cluster: ProcessCluster;
+  private readonly server = createServer();
+  private readonly clients = new Map<string, DfsClient>();
+  private readonly timers = new Set<() => void>();
+
+  constructor(cluster: ProcessCluster) {
+    this.cluster = cluster;
+  }
+
+  async start(): Promise<this> {
+    const clock: Clock = {
+      nowMs: () => Date.now() + this.aheadMs,
+      monotonicMs: () => this.aheadMs,
+      setTimer: (_delayMs, action) => {
+        this.timers.add(action);
+        return { cancel: () => void this.timers.delete(action) };
+      },
+    };
+    const listener = s3Listener({
+      accounts: {
+        find: async (user) => (user === 'unknown' ? undefined : { user, secretKey: 'secret', client: this.hdfs(user) }),
+      },
+      ...{ clock, random: systemRandom(), log: silentLogger, metrics: new Metrics(), ownClient: this.hdfs() },
+      ...{ buckets: new Map([['mapped', '/deep/down']]), domains: ['s3.test'], region: 'us-east-1' },
+      uploadLifetimeMs: UPLOAD_LIFETIME_MS,
+    });
+    await once(this.server.on('request', listener).on('checkContinue', listener).listen(0, '127.0.0.1'), 'listening');
+    return this;
+  }
+
+  /** Lets time pass, and fires all of the gateway's timers. They fire in no other way. */
+  advance(ms: number): void {
+    this.aheadMs += ms;
+    for (const action of [...this.timers]) if (this.timers.delete(action)) action();
+  }
+
+  hdfs(user = ADMIN): DfsClient {
+    const client = this.clients.get(user) ?? this.connect(user);
+    this.clients.set(user, client);
+    return client;
+  }
+
+  /** Sends the head of a request. The caller sends the body. */
+  async begin(method: string, path: string, asking: Asking = {}): Promise<[ClientRequest, Promise<Answer>]> {
+    const { port } = this.server.address() as AddressInfo;
+    const { user = ADMIN, secret = 'secret', query = {}, body = '', expiresIn } = asking;
+    const credentials = { accessKeyId: user, secretAccessKey: secret };
+    const signer = new SignatureV4({ credentials, region: 'eu', service: 's3', sha256: Sha256, uriEscapePath: false });
+    const hash = expiresIn === undefined ? createHash('sha256').update(body).digest('hex') : 'UNSIGNED-PAYLOAD';
+    const length = String(Buffer.byteLength(body));
+    const headers = {
+      host: `127.0.0.1:${port}`,
+      'content-length': length,
+      'x-amz-content-sha256': hash,
+      ...asking.headers,
+    };
+    const plain = { method, protocol: 'http:', hostname: '127.0.0.1', path: uriEncodePath(path), query, headers };
+    const signingDate = new Date(asking.signedMs ?? Date.now() + this.aheadMs);
+    const signed = await (expiresIn === undefined
+      ? signer.sign(plain, { signingDate })
+      : signer.presign(plain, { signingDate, expiresIn }));
+    const search = Object.entries(signed.query ?? {}).map(([name, value]) => `${name}=${uriEncode(String(value))}`);
+    const target = { host: '127.0.0.1', port, agent: false, method, path: `${plain.path}?${search.join('&')}` };
+    const sending = request({
+      ...target,
+      headers: { connection: 'keep-alive', ...signed.headers, ...asking.unsigned },
+    });
+    return [sending, once(sending, 'response').then(([response]) => answerOf(response))];
+  }
+
+  async ask(method: string, path: string, asking: Asking = {}): Promise<Answer> {
+    const [sending, answer] = await this.begin(method, path, asking);
+    sending.end(asking.body);
+    return answer;
+  }
+
+  async outcome(method: string, path: string, asking: Asking = {}): Promise<string | number> {
+    return (await this.ask(method, path, asking)).outcome;
+  }
+
+  /** A request that must succeed. */
+  async ok(method: string, path: string, asking: Asking = {}): Promise<Answer> {
+    const answer = await this.ask(method, path, asking);
+    assert.ok(Number(answer.outcome) < 300, `${method} ${path}: ${answer.status} ${answer.body}`);
+    return answer;
+  }
+
+  /** All that is in a directory, hidden or not. */
+  async names(path: string): Promise<string[]> {
+    const names: string[] = [];
+    for await (const status of this.hdfs().list(path)) names.push(status.path.slice(path.length + 1));
+    return names;
+  }
+
+  close(): void {
+    this.server.close().closeAllConnections();
+    for (const client of this.clients.values()) client.close();
+  }
+
+  private connect(user: string): DfsClient {
+    const config = loadConfig(clientOptions, { xml: readConfigDirectory(this.cluster.description.conf) }, clientRules);
+    const env = { clock: systemClock, random: systemRandom(), linearizableReads: true };
+    return new DfsClient({ authority: this.cluster.rpc, config, user, ...env });
+  }
+}
+
+async function answerOf(response: IncomingMessage): Promise<Answer> {
+  const { statusCode: status = 0, headers } = response;
+  const body = await buffer(response);
+  const all = (name: string) =>
+    [...body.toString().matchAll(new RegExp(`<${name}>([^<]*)<`, 'g'))].map(([, text]) => text!);
+  return { status, headers, body, all, outcome: all('Code')[0] ?? status };
+}

@@ -1,0 +1,122 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Logger } from '@rfs/base/log';
+import type { Metrics } from '@rfs/base/metrics';
+import type { DfsClient } from '@rfs/client/dfs';
+import type { Accounts } from '../accounts/index.js';
+import { S3Error, toS3Error } from '../errors/index.js';
+import { Exchange, parseRequest, type Reply } from '../http/index.js';
+import { corsHeaders, listBuckets, preflight, routeOf } from '../operations/index.js';
+import { claimOf, Payload, Verifier } from '../signature/index.js';
+import { Bucket, type StoreEnv } from '../store/index.js';
+import { xmlDocument } from '../xml/index.js';
+
+export interface S3Options extends StoreEnv {
+  readonly accounts: Accounts;
+  /** The gateway's own login. It only reads CORS rules, for preflights. */
+  readonly ownClient: DfsClient;
+  /** A host `BUCKET.DOMAIN` names a bucket. */
+  readonly domains: readonly string[];
+  /** What clients are told. They may sign for any region. */
+  readonly region: string;
+  readonly log: Logger;
+  readonly metrics: Metrics;
+}
+
+/** One request while it is served. */
+interface Served {
+  readonly incoming: IncomingMessage;
+  readonly response: ServerResponse;
+  readonly exchange: Exchange;
+  operation: string;
+}
+
+/** Each transfer has buffers of a few MiB. Further requests get SlowDown, and clients repeat them. */
+const MAX_REQUESTS = 1024;
+const SECONDS = [0.001, 0.005, 0.025, 0.1, 0.5, 2.5, 10, 60];
+
+/** The S3 API, for the events `request` and `checkContinue` of an HTTP server. It times out bodies itself. */
+export function s3Listener(options: S3Options): (request: IncomingMessage, response: ServerResponse) => void {
+  const listener = new Listener(options);
+  return (request, response) => void listener.serve(request, response);
+}
+
+class Listener {
+  private readonly options: S3Options;
+  private readonly verifier = new Verifier();
+  private readonly idPrefix: string;
+  private readonly seconds;
+  private readonly errors;
+  private readonly bytes;
+  private requestCount = 0;
+  private running = 0;
+
+  constructor(options: S3Options) {
+    const { metrics, random } = options;
+    this.options = options;
+    this.idPrefix = Buffer.from(random.bytes(4)).toString('hex');
+    this.seconds = metrics.histograms('rfs_s3_request_seconds', 'Time to serve S3 requests', 'operation', SECONDS);
+    this.errors = metrics.counters('rfs_s3_errors_total', 'S3 requests that were refused or failed', 'code');
+    this.bytes = metrics.counters(
+      'rfs_s3_bytes_total',
+      'Bytes of request bodies and of objects that were sent',
+      'direction',
+    );
+    metrics.measure('rfs_s3_requests_running', 'S3 requests that are being served', () => this.running);
+  }
+
+  /** Never throws. */
+  async serve(incoming: IncomingMessage, response: ServerResponse): Promise<void> {
+    const { clock, log } = this.options;
+    const startMs = clock.monotonicMs();
+    const exchange = new Exchange(incoming, response, clock);
+    const served: Served = { incoming, response, exchange, operation: 'none' };
+    const id = this.idPrefix + (++this.requestCount).toString(16).padStart(8, '0');
+    response.setHeader('x-amz-request-id', id);
+    try {
+      if (++this.running > MAX_REQUESTS) throw new S3Error('SlowDown', 'The gateway serves too many requests.');
+      await exchange.send(await this.answer(served));
+    } catch (error) {
+      const { status, code, message } = toS3Error(error);
+      // The query may have a signature.
+      const Resource = incoming.url?.split('?')[0];
+      this.errors.of(code).count++;
+      if (code === 'InternalError')
+        log.error('S3 request failed', { id, operation: served.operation, path: Resource, error });
+      const xml = xmlDocument('Error', { Code: code, Message: message, Resource, RequestId: id });
+      await exchange.send({ status, xml }).catch(() => response.destroy());
+    }
+    this.running--;
+    this.seconds.of(served.operation).observe((clock.monotonicMs() - startMs) / 1000);
+    this.bytes.of('received').count += exchange.receivedBytes;
+    this.bytes.of('sent').count += exchange.sentBytes;
+  }
+
+  private async answer(served: Served): Promise<Reply> {
+    const { options } = this;
+    const { exchange } = served;
+    const request = parseRequest(served.incoming, options.domains);
+    if (request.method === 'OPTIONS') {
+      served.operation = 'Preflight';
+      return preflight(request, new Bucket(request.bucket, options.ownClient, options));
+    }
+    const claim = claimOf(request, options.clock.nowMs());
+    const account = await options.accounts.find(claim.accessKeyId);
+    if (account === undefined) throw new S3Error('InvalidAccessKeyId', 'The access key does not exist, or is revoked.');
+    const { user, client, secretKey } = account;
+    const payload = new Payload(request, this.verifier.verify(request, claim, secretKey), () => exchange.body());
+    if (request.bucket === '' && request.key === '') {
+      if (request.method !== 'GET') throw new S3Error('MethodNotAllowed', 'The request names no bucket.');
+      served.operation = 'ListBuckets';
+      return listBuckets(request, user, client, options);
+    }
+    const bucket = new Bucket(request.bucket, client, options);
+    const origin = request.headers.get('origin');
+    if (origin !== undefined) {
+      const headers = await corsHeaders(request, origin, bucket);
+      for (const [name, value] of Object.entries(headers)) served.response.setHeader(name, value);
+    }
+    const [name, operation] = routeOf(request);
+    served.operation = name;
+    return operation({ request, payload, exchange, bucket, user, region: options.region });
+  }
+}

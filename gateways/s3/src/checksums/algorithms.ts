@@ -1,0 +1,103 @@
+import { createHash } from 'node:crypto';
+import { crc32 } from 'node:zlib';
+import { CRC32_POLYNOMIAL, CRC32C_POLYNOMIAL, crc32c } from '@rfs/base/checksum';
+import { S3Error } from '../errors/index.js';
+import { CRC64_POLYNOMIAL, Crc64 } from './crc64.js';
+
+export interface Hasher {
+  update(bytes: Uint8Array): unknown;
+  digest(): Buffer;
+}
+
+interface AlgorithmRow {
+  readonly start: () => Hasher;
+  readonly bytes: number;
+  /** Only a CRC has one. Then the checksum of a whole object follows from those of its parts. */
+  readonly polynomial?: bigint;
+}
+
+export type Algorithm = 'CRC32' | 'CRC32C' | 'CRC64NVME' | 'MD5' | 'SHA1' | 'SHA256' | 'SHA512';
+
+/** The algorithms of `x-amz-checksum-*`. */
+export const ALGORITHMS: Readonly<Record<Algorithm, AlgorithmRow>> = {
+  CRC32: { start: () => crcHasher(crc32), bytes: 4, polynomial: BigInt(CRC32_POLYNOMIAL >>> 0) },
+  CRC32C: { start: () => crcHasher(crc32c), bytes: 4, polynomial: BigInt(CRC32C_POLYNOMIAL >>> 0) },
+  CRC64NVME: { start: () => new Crc64(), bytes: 8, polynomial: CRC64_POLYNOMIAL },
+  MD5: { start: () => createHash('md5'), bytes: 16 },
+  SHA1: { start: () => createHash('sha1'), bytes: 20 },
+  SHA256: { start: () => createHash('sha256'), bytes: 32 },
+  SHA512: { start: () => createHash('sha512'), bytes: 64 },
+};
+
+export interface Checksum {
+  readonly algorithm: Algorithm;
+  /** Base64. A composite checksum, which is that of the parts' checksums, ends with `-` and the number of parts. */
+  readonly value: string;
+}
+
+export type ChecksumType = 'COMPOSITE' | 'FULL_OBJECT';
+
+/** What identifies the content of an object or a part. */
+export interface Digest {
+  /** Without quotes. */
+  readonly etag: string;
+  readonly checksum?: Checksum | undefined;
+}
+
+export function isAlgorithm(name: string): name is Algorithm {
+  return Object.hasOwn(ALGORITHMS, name);
+}
+
+/** The algorithm with this name, in any case. Throws InvalidRequest. */
+export function algorithmNamed(name: string): Algorithm {
+  const algorithm = name.toUpperCase();
+  if (isAlgorithm(algorithm)) return algorithm;
+  throw new S3Error('InvalidRequest', `The checksum algorithm must be one of ${Object.keys(ALGORITHMS).join(', ')}.`);
+}
+
+/** True when the text is the base64 of a digest of this algorithm. */
+export function isDigestOf(algorithm: Algorithm, text: string): boolean {
+  const bytes = Buffer.from(text, 'base64');
+  return bytes.length === ALGORITHMS[algorithm].bytes && bytes.toString('base64') === text;
+}
+
+export function checksumTypeOf({ value }: Checksum): ChecksumType {
+  return value.includes('-') ? 'COMPOSITE' : 'FULL_OBJECT';
+}
+
+export function md5Hex(text: string): string {
+  return createHash('md5').update(text).digest('hex');
+}
+
+/** Computes the ETag and a checksum of bytes as they pass. */
+export class Digester {
+  private readonly algorithm: Algorithm | undefined;
+  private readonly md5 = createHash('md5');
+  private readonly hasher: Hasher | undefined;
+
+  constructor(algorithm: Algorithm | undefined) {
+    this.algorithm = algorithm;
+    this.hasher = algorithm && ALGORITHMS[algorithm].start();
+  }
+
+  update(bytes: Uint8Array): void {
+    this.md5.update(bytes);
+    this.hasher?.update(bytes);
+  }
+
+  digest(): Digest {
+    const { algorithm, hasher } = this;
+    const checksum = algorithm && hasher && { algorithm, value: hasher.digest().toString('base64') };
+    return { etag: this.md5.digest('hex'), checksum };
+  }
+}
+
+function crcHasher(next: (bytes: Uint8Array, crc: number) => number): Hasher {
+  let crc = 0;
+  return {
+    update: (bytes) => {
+      if (bytes.length > 0) crc = next(bytes, crc) >>> 0;
+    },
+    digest: () => Buffer.from(crc.toString(16).padStart(8, '0'), 'hex'),
+  };
+}

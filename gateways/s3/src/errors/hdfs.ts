@@ -1,0 +1,52 @@
+import { FailureError } from '@rfs/base/failure';
+import type { ExceptionCode } from '@rfs/protocol/exceptions';
+import { type ErrorCode, S3Error } from './errors.js';
+
+const CODES: Partial<Record<string, ErrorCode>> = {
+  AccessControlException: 'AccessDenied',
+  AuthorizationException: 'AccessDenied',
+  InvalidToken: 'AccessDenied',
+  SnapshotAccessControlException: 'AccessDenied',
+  SnapshotException: 'InvalidRequest',
+  DSQuotaExceededException: 'QuotaExceeded',
+  NSQuotaExceededException: 'QuotaExceeded',
+  QuotaByStorageTypeExceededException: 'QuotaExceeded',
+  QuotaExceededException: 'QuotaExceeded',
+  MaxDirectoryItemsExceededException: 'QuotaExceeded',
+  FileNotFoundException: 'NoSuchKey',
+  ParentNotDirectoryException: 'ObjectParentIsFile',
+  PathComponentTooLongException: 'KeyTooLongError',
+  HadoopIllegalArgumentException: 'InvalidArgument',
+  InvalidPathException: 'InvalidArgument',
+  UnresolvedLinkException: 'InvalidArgument',
+  UnresolvedPathException: 'InvalidArgument',
+  ConnectException: 'ServiceUnavailable',
+  RetriableException: 'ServiceUnavailable',
+  SafeModeException: 'ServiceUnavailable',
+  SocketTimeoutException: 'ServiceUnavailable',
+  StandbyException: 'ServiceUnavailable',
+} satisfies Partial<Record<ExceptionCode, ErrorCode>>;
+
+/** What the client is told about anything that was thrown. Refusals of the file system keep their message. */
+export function toS3Error(error: unknown): S3Error {
+  if (error instanceof S3Error) return error;
+  if (error instanceof FailureError)
+    return new S3Error(CODES[error.failure.code] ?? 'InternalError', error.failure.message);
+  return new S3Error('InternalError', 'The gateway failed. Its log has the cause, under the id of this request.');
+}
+
+/** True when the file system has refused a call with one of these exceptions. */
+export function isRefusal(error: unknown, ...codes: readonly ExceptionCode[]): boolean {
+  return error instanceof FailureError && codes.includes(error.failure.code as ExceptionCode);
+}
+
+/** Waits for a call. Returns false when it is refused with one of these exceptions, and throws for all others. */
+export async function succeeds(call: Promise<unknown>, ...codes: readonly ExceptionCode[]): Promise<boolean> {
+  try {
+    await call;
+    return true;
+  } catch (error) {
+    if (isRefusal(error, ...codes)) return false;
+    throw error;
+  }
+}

@@ -1,0 +1,11 @@
+export { Exchange, type Headers, type Reply } from './exchange.js';
+export {
+  countIn,
+  cut,
+  parseQuery,
+  parseRequest,
+  type S3Request,
+  uriDecode,
+  uriEncode,
+  uriEncodePath,
+} from './request.js';

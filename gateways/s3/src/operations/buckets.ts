@@ -1,0 +1,99 @@
+import { compareUtf8 } from '@rfs/base/bytes';
+import type { DfsClient } from '@rfs/client/dfs';
+import type { RfsEntryProto } from '@rfs/protocol/messages';
+import { isRefusal, S3Error, succeeds } from '../errors/index.js';
+import { countIn, type Reply, type S3Request } from '../http/index.js';
+import { childrenOf, isBucketName, isDirectory, isServedName, isStaging, type StoreEnv } from '../store/index.js';
+import { xmlDocument } from '../xml/index.js';
+import { type Call, documentOf, NO_CONTENT } from './call.js';
+import { lastModified, ownerFields } from './fields.js';
+
+const MAX_LISTED_BUCKETS = 10_000;
+
+/** The top-level directories, and the mapped ones that the user can reach. */
+export async function listBuckets(
+  { query }: S3Request,
+  user: string,
+  client: DfsClient,
+  env: StoreEnv & { readonly region: string },
+): Promise<Reply> {
+  const [prefix, after] = [query.get('prefix') ?? '', query.get('continuation-token') ?? ''];
+  const maxBuckets = countIn(query, 'max-buckets') ?? MAX_LISTED_BUCKETS;
+  if (maxBuckets < 1 || maxBuckets > MAX_LISTED_BUCKETS)
+    throw new S3Error('InvalidArgument', `max-buckets must be from 1 to ${MAX_LISTED_BUCKETS}.`);
+  const found: [string, RfsEntryProto][] = [];
+  const add = (name: string, entry: RfsEntryProto | undefined): void => {
+    if (entry && isDirectory(entry) && name.startsWith(prefix) && compareUtf8(name, after) > 0)
+      found.push([name, entry]);
+  };
+  for await (const entry of childrenOf(client, '/', prefix, [])) {
+    if (isServedName(entry.name) && !env.buckets.has(entry.name)) add(entry.name, entry);
+  }
+  for (const [name, path] of env.buckets) {
+    await succeeds(
+      client.entries.get(path).then((entry) => add(name, entry)),
+      'AccessControlException',
+    );
+  }
+  const page = found.sort(([a], [b]) => compareUtf8(a, b)).slice(0, maxBuckets);
+  const Bucket = page.map(([Name, entry]) => ({
+    Name,
+    CreationDate: lastModified(entry).toISOString(),
+    BucketRegion: env.region,
+  }));
+  const ContinuationToken = found.length > page.length ? page.at(-1)?.[0] : undefined;
+  const fields = { Owner: ownerFields(user), Buckets: { Bucket }, ContinuationToken, Prefix: query.get('prefix') };
+  return { xml: xmlDocument('ListAllMyBucketsResult', fields) };
+}
+
+export async function createBucket(call: Call): Promise<Reply> {
+  const { bucket, user, payload } = call;
+  if (!isBucketName(bucket.name)) {
+    throw new S3Error('InvalidBucketName', 'A bucket name has 3 to 63 lower-case letters, digits, dots and hyphens.');
+  }
+  // Any location is accepted.
+  if (payload.lengthBytes) await documentOf(call, 'CreateBucketConfiguration');
+  const entry = await bucket.entry('');
+  if (entry !== undefined) {
+    const code = isDirectory(entry) && entry.owner === user ? 'BucketAlreadyOwnedByYou' : 'BucketAlreadyExists';
+    throw new S3Error(code, `${bucket.path} exists, and belongs to ${entry.owner}.`);
+  }
+  await bucket.client.mkdirs(bucket.path);
+  return { headers: { location: `/${bucket.name}` } };
+}
+
+export async function headBucket({ bucket, region }: Call): Promise<Reply> {
+  await bucket.require();
+  await bucket.client.checkAccess(bucket.path, 0o1);
+  return { headers: { 'x-amz-bucket-region': region } };
+}
+
+/** Unfinished uploads do not keep a bucket, as in S3. */
+export async function deleteBucket({ bucket }: Call): Promise<Reply> {
+  const notEmpty = () => new S3Error('BucketNotEmpty', `The bucket ${bucket.name} is not empty.`);
+  const { version } = await bucket.require();
+  const staged: string[] = [];
+  for await (const { name } of bucket.children('', '')) {
+    if (!isStaging(name)) throw notEmpty();
+    staged.push(name);
+  }
+  for (const name of staged) await bucket.client.delete(bucket.pathOf(name), true);
+  try {
+    await bucket.client.entries.delete(bucket.path, version);
+  } catch (error) {
+    if (isRefusal(error, 'InvalidPathHandleException')) await bucket.require();
+    throw isRefusal(error, 'PathIsNotEmptyDirectoryException', 'InvalidPathHandleException') ? notEmpty() : error;
+  }
+  return NO_CONTENT;
+}
+
+export async function getBucketLocation({ bucket, region }: Call): Promise<Reply> {
+  await bucket.require();
+  return { xml: xmlDocument('LocationConstraint', region === 'us-east-1' ? '' : region) };
+}
+
+/** Says that versioning was never switched on. Clients ask this before they delete. */
+export async function getBucketVersioning({ bucket }: Call): Promise<Reply> {
+  await bucket.require();
+  return { xml: xmlDocument('VersioningConfiguration', {}) };
+}

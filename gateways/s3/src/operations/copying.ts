@@ -1,0 +1,109 @@
+import type { DfsInputStream } from '@rfs/client/dfs';
+import { type Algorithm, checksumTypeOf, type Digest, Digester } from '../checksums/index.js';
+import { S3Error } from '../errors/index.js';
+import { cut, parseQuery, type Reply, type S3Request, uriDecode } from '../http/index.js';
+import { declaredChecksum } from '../signature/index.js';
+import {
+  Bucket,
+  type Content,
+  checkKey,
+  metadataOf,
+  openObject,
+  preconditionFailed,
+  putObject,
+  putPart,
+  type S3Object,
+} from '../store/index.js';
+import { type XmlFields, xmlDocument } from '../xml/index.js';
+import type { Call } from './call.js';
+import { checksumFields, conditionsOf, isoTime, metadataIn, quoted } from './fields.js';
+import { partNumberOf, uploadOf } from './multipart.js';
+import { isModified, type Range } from './reading.js';
+import { checkVersionId, MAX_PUT_BYTES } from './writing.js';
+
+interface Source {
+  readonly path: string;
+  readonly object: S3Object;
+  readonly stream: DfsInputStream | undefined;
+}
+
+/** Two files cannot share blocks, so the bytes pass through the gateway. */
+export async function copyObject(call: Call): Promise<Reply> {
+  const { request, bucket } = call;
+  const [newHeaders, newTags] = [
+    replaces(request, 'x-amz-metadata-directive'),
+    replaces(request, 'x-amz-tagging-directive'),
+  ];
+  const [given, asked] = [metadataIn(request), declaredChecksum(request)?.algorithm];
+  const source = await openSource(call);
+  const { entry, lengthBytes, checksum: old } = source.object;
+  if (source.path === bucket.pathOf(request.key) && !newHeaders && !newTags && asked === undefined) {
+    throw new S3Error('InvalidRequest', 'A copy of an object to itself must replace its metadata.');
+  }
+  const stored = metadataOf(entry);
+  const metadata = { headers: (newHeaders ? given : stored).headers, tags: (newTags ? given : stored).tags };
+  const content = copyOf(call, source, { offset: 0, lengthBytes }, asked ?? old?.algorithm);
+  const digest = await putObject(bucket, request.key, content, metadata, conditionsOf(request));
+  const ChecksumType = digest.checksum && checksumTypeOf(digest.checksum);
+  return { xml: xmlDocument('CopyObjectResult', { ...resultFields(call, digest), ChecksumType }) };
+}
+
+export async function uploadPartCopy(call: Call): Promise<Reply> {
+  const number = partNumberOf(call.request);
+  const upload = await uploadOf(call);
+  const source = await openSource(call);
+  const content = copyOf(call, source, sourceRange(call.request, source.object), upload.algorithm);
+  return {
+    xml: xmlDocument('CopyPartResult', resultFields(call, await putPart(call.bucket, upload, number, content))),
+  };
+}
+
+async function openSource({ request, bucket: target }: Call): Promise<Source> {
+  const [path, query] = cut(request.headers.get('x-amz-copy-source') ?? '', '?');
+  const [name, key] = cut(uriDecode(path).replace(/^\//, ''), '/');
+  if (key === '') throw new S3Error('InvalidArgument', 'x-amz-copy-source must have the form BUCKET/KEY.');
+  checkVersionId(new Map(parseQuery(query)).get('versionId'));
+  checkKey(key);
+  const bucket = new Bucket(name, target.client, target.env);
+  const [object, stream] = await openObject(bucket, key, true);
+  if (!isModified(request, 'x-amz-copy-source-', object)) throw preconditionFailed();
+  return { path: bucket.pathOf(key), object, stream };
+}
+
+function copyOf({ exchange }: Call, { stream }: Source, range: Range, algorithm: Algorithm | undefined): Content {
+  if (range.lengthBytes > MAX_PUT_BYTES) {
+    throw new S3Error('InvalidRequest', `One request may copy at most ${MAX_PUT_BYTES} bytes. Use a multipart upload.`);
+  }
+  const digester = new Digester(algorithm);
+  async function* pieces(): AsyncGenerator<Uint8Array, void> {
+    exchange.keepAlive();
+    for await (const piece of stream?.stream(range.offset, range.lengthBytes) ?? []) {
+      if (exchange.isAbandoned) throw new S3Error('RequestTimeout', 'The connection was closed.');
+      digester.update(piece);
+      yield piece;
+    }
+  }
+  return { pieces: pieces(), digest: () => digester.digest() };
+}
+
+function sourceRange({ headers }: S3Request, { lengthBytes }: S3Object): Range {
+  const text = headers.get('x-amz-copy-source-range');
+  if (!text) return { offset: 0, lengthBytes };
+  const [, first = Number.NaN, last = Number.NaN] = (/^bytes=(\d+)-(\d+)$/.exec(text) ?? []).map(Number);
+  if (first <= last && last < lengthBytes) return { offset: first, lengthBytes: last - first + 1 };
+  throw new S3Error(
+    'InvalidArgument',
+    `x-amz-copy-source-range must be bytes=FIRST-LAST, within ${lengthBytes} bytes.`,
+  );
+}
+
+function replaces({ headers }: S3Request, name: string): boolean {
+  const directive = headers.get(name) ?? 'COPY';
+  if (directive !== 'COPY' && directive !== 'REPLACE')
+    throw new S3Error('InvalidArgument', `${name} must be COPY or REPLACE.`);
+  return directive === 'REPLACE';
+}
+
+function resultFields({ bucket }: Call, { etag, checksum }: Digest): XmlFields {
+  return { LastModified: isoTime(bucket.env.clock.nowMs()), ETag: quoted(etag), ...checksumFields(checksum) };
+}

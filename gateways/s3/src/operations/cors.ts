@@ -1,0 +1,137 @@
+import { isRefusal, S3Error } from '../errors/index.js';
+import { cut, type Headers, type Reply, type S3Request } from '../http/index.js';
+import {
+  attributeOf,
+  type Bucket,
+  type CorsRule,
+  isHeaderValue,
+  removeAttribute,
+  setAttribute,
+} from '../store/index.js';
+import { childrenOf, malformedXml, textOf, textsOf, type XmlElement, xmlDocument } from '../xml/index.js';
+import { type Call, documentOf, NO_CONTENT } from './call.js';
+
+const METHODS = ['GET', 'HEAD', 'PUT', 'POST', 'DELETE'];
+const MAX_RULES = 100;
+const VARY = 'Origin, Access-Control-Request-Headers, Access-Control-Request-Method';
+const ANY: CorsRule = { origins: ['*'], methods: METHODS, headers: ['*'], exposed: [] };
+/** Reading an attribute of a directory needs this access. */
+const READ = 0o4;
+
+export async function putBucketCors(call: Call): Promise<Reply> {
+  const { bucket } = call;
+  await bucket.require();
+  const rules = childrenOf(await documentOf(call, 'CORSConfiguration'), 'CORSRule').map(ruleOf);
+  if (rules.length === 0 || rules.length > MAX_RULES) throw malformedXml(`it must have 1 to ${MAX_RULES} rules`);
+  await setAttribute(bucket.client, bucket.path, 's3.cors', rules);
+  return {};
+}
+
+export async function getBucketCors({ bucket }: Call): Promise<Reply> {
+  const rules = await rulesOf(bucket);
+  if (rules.length === 0) throw new S3Error('NoSuchCORSConfiguration', 'The bucket has no CORS configuration.');
+  const CORSRule = rules.map((rule) => ({
+    ID: rule.id,
+    AllowedOrigin: rule.origins,
+    AllowedMethod: rule.methods,
+    AllowedHeader: rule.headers,
+    ExposeHeader: rule.exposed,
+    MaxAgeSeconds: rule.maxAgeSeconds,
+  }));
+  return { xml: xmlDocument('CORSConfiguration', { CORSRule }) };
+}
+
+export async function deleteBucketCors({ bucket }: Call): Promise<Reply> {
+  await removeAttribute(bucket.client, bucket.path, await bucket.require(['s3.cors']), 's3.cors');
+  return NO_CONTENT;
+}
+
+/**
+ * Answers a browser's OPTIONS request, which is never signed. If the gateway's own user may not read the rules, it lets
+ * the browser go on: the request that follows is signed, and its answer has CORS headers only if the rules allow it.
+ */
+export async function preflight({ headers }: S3Request, bucket: Bucket): Promise<Reply> {
+  const [origin, method] = [headers.get('origin'), headers.get('access-control-request-method') ?? ''];
+  if (!origin || !METHODS.includes(method)) {
+    throw new S3Error('BadRequest', 'A preflight needs Origin and a valid Access-Control-Request-Method.');
+  }
+  const asked = (headers.get('access-control-request-headers') ?? '').toLowerCase().split(/[, ]+/).filter(Boolean);
+  const rules = await rulesOf(bucket).catch((error) => {
+    if (isRefusal(error, 'AccessControlException')) return [ANY];
+    throw error;
+  });
+  const allowed = allow(rules, origin, method, asked);
+  if (allowed === undefined) throw new S3Error('AccessForbidden', 'CORSResponse: This CORS request is not allowed.');
+  return { headers: allowed };
+}
+
+/** The CORS headers for the answer to a request with an Origin. None if the rules cannot be read. */
+export async function corsHeaders({ method }: S3Request, origin: string, bucket: Bucket): Promise<Headers> {
+  try {
+    const entry = await bucket.entry('', ['s3.cors']);
+    return allow((entry && attributeOf(entry, 's3.cors')) ?? [], origin, method, []) ?? { vary: VARY };
+  } catch (error) {
+    if (isRefusal(error, 'AccessControlException')) return {};
+    throw error;
+  }
+}
+
+async function rulesOf(bucket: Bucket): Promise<readonly CorsRule[]> {
+  const rules = attributeOf(await bucket.require(['s3.cors']), 's3.cors');
+  if (rules === undefined) await bucket.client.checkAccess(bucket.path, READ);
+  return rules ?? [];
+}
+
+function allow(
+  rules: readonly CorsRule[],
+  origin: string,
+  method: string,
+  asked: readonly string[],
+): Headers | undefined {
+  const rule = rules.find(
+    ({ origins, methods, headers }) =>
+      methods.includes(method) &&
+      origins.some((pattern) => matches(pattern, origin)) &&
+      asked.every((name) => headers.some((pattern) => matches(pattern.toLowerCase(), name))),
+  );
+  if (rule === undefined) return undefined;
+  const isPublic = rule.origins.includes('*');
+  const headers = {
+    'access-control-allow-origin': isPublic ? '*' : origin,
+    'access-control-allow-credentials': isPublic ? '' : 'true',
+    'access-control-allow-methods': rule.methods.join(', '),
+    'access-control-allow-headers': asked.join(', '),
+    'access-control-expose-headers': rule.exposed.join(', '),
+    'access-control-max-age': rule.maxAgeSeconds ?? '',
+    vary: VARY,
+  };
+  return Object.fromEntries(Object.entries(headers).filter(([, value]) => value !== ''));
+}
+
+/** A pattern has at most one `*`. */
+function matches(pattern: string, text: string): boolean {
+  if (!pattern.includes('*')) return pattern === text;
+  const [start, end] = cut(pattern, '*');
+  return text.length >= start.length + end.length && text.startsWith(start) && text.endsWith(end);
+}
+
+function ruleOf(element: XmlElement): CorsRule {
+  const [origins, methods] = [textsOf(element, 'AllowedOrigin'), textsOf(element, 'AllowedMethod')];
+  const [headers, exposed] = [textsOf(element, 'AllowedHeader'), textsOf(element, 'ExposeHeader')];
+  const age = textOf(element, 'MaxAgeSeconds');
+  if (origins.length === 0 || methods.length === 0) throw malformedXml('a rule needs an origin and a method');
+  if (age !== undefined && !/^\d{1,9}$/.test(age)) throw malformedXml('MaxAgeSeconds must be a number');
+  const invalid =
+    methods.find((method) => !METHODS.includes(method)) ??
+    origins.find((origin) => !isHeaderValue(origin) || origin.split('*').length > 2) ??
+    [...headers, ...exposed].find((name) => !/^[\w!#$%&'*+.^`|~-]+$/.test(name));
+  if (invalid !== undefined) throw new S3Error('InvalidRequest', `"${invalid}" is not valid in a CORS rule.`);
+  return {
+    id: textOf(element, 'ID'),
+    origins,
+    methods,
+    headers,
+    exposed,
+    maxAgeSeconds: age === undefined ? undefined : Number(age),
+  };
+}

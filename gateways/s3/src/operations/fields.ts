@@ -1,0 +1,90 @@
+import { type Checksum, checksumTypeOf } from '../checksums/index.js';
+import { notImplemented, S3Error } from '../errors/index.js';
+import { countIn, type Headers, type S3Request, uriEncodePath } from '../http/index.js';
+import { type Conditions, isHeaderValue, isObjectHeader, type Metadata, type Pairs } from '../store/index.js';
+import type { XmlFields } from '../xml/index.js';
+import { tagsInHeader } from './tagging.js';
+
+const USER_METADATA = 'x-amz-meta-';
+const MAX_USER_METADATA_BYTES = 2048;
+/** Of all stored headers as JSON. It is below the default of dfs.namenode.fs-limits.max-xattr-size. */
+const MAX_HEADERS_BYTES = 16_000;
+const MAX_PAGE_ITEMS = 1000;
+
+export function quoted(etag: string): string {
+  return `"${etag}"`;
+}
+
+export function isoTime(timeMs: number): string {
+  return new Date(timeMs).toISOString();
+}
+
+/** In whole seconds, so that listings agree with the Last-Modified header. Users can set any time, also one without a date. */
+export function lastModified({ modifiedMs }: { readonly modifiedMs: number }): Date {
+  return new Date(Math.floor(Math.min(Math.max(modifiedMs, 0), Date.UTC(9999, 0)) / 1000) * 1000);
+}
+
+export function ownerFields(user: string): XmlFields {
+  return { ID: user, DisplayName: user };
+}
+
+export function checksumHeaders(checksum: Checksum | undefined): Headers {
+  if (checksum === undefined) return {};
+  return {
+    [`x-amz-checksum-${checksum.algorithm.toLowerCase()}`]: checksum.value,
+    'x-amz-checksum-type': checksumTypeOf(checksum),
+  };
+}
+
+export function checksumFields(checksum: Checksum | undefined): XmlFields {
+  return checksum === undefined ? {} : { [`Checksum${checksum.algorithm}`]: checksum.value };
+}
+
+/** The number of items that a parameter such as `max-keys` asks for, up to S3's limit. */
+export function pageSize({ query }: S3Request, parameter: string): number {
+  return Math.min(countIn(query, parameter) ?? MAX_PAGE_ITEMS, MAX_PAGE_ITEMS);
+}
+
+/** How keys are written in a listing. With `encoding-type=url` they may have characters that XML lacks. */
+export function keyEncoder({ query }: S3Request): (key: string) => string {
+  const type = query.get('encoding-type');
+  if (type === undefined) return (key) => key;
+  if (type === 'url') return uriEncodePath;
+  throw new S3Error('InvalidArgument', 'encoding-type must be url.');
+}
+
+export function conditionsOf({ headers }: S3Request): Conditions {
+  const [ifMatch, ifNoneMatch] = [headers.get('if-match'), headers.get('if-none-match')];
+  if (ifNoneMatch !== undefined && (ifNoneMatch !== '*' || ifMatch !== undefined)) {
+    throw notImplemented('A write with another If-None-Match than *, or with If-Match too,');
+  }
+  return { mustBeNew: ifNoneMatch !== undefined, ifMatch };
+}
+
+/** The headers and tags that a request stores with its object. */
+export function metadataIn(request: S3Request): Metadata {
+  return { headers: storedHeaders(request), tags: tagsInHeader(request) };
+}
+
+function storedHeaders({ headers }: S3Request): Pairs {
+  const stored: [string, string][] = [];
+  let userBytes = 0;
+  for (const [name, sent] of headers) {
+    if (!isObjectHeader(name)) continue;
+    if (!isHeaderValue(sent)) throw new S3Error('InvalidArgument', `${name} has a control character.`);
+    // aws-chunked describes the request, and not the object.
+    const value =
+      name === 'content-encoding'
+        ? sent
+            .split(',')
+            .filter((item) => item.trim() !== 'aws-chunked')
+            .join()
+            .trim()
+        : sent;
+    if (name.startsWith(USER_METADATA)) userBytes += name.length - USER_METADATA.length + value.length;
+    if (value !== '' || name.startsWith(USER_METADATA)) stored.push([name, value]);
+  }
+  if (userBytes <= MAX_USER_METADATA_BYTES && Buffer.byteLength(JSON.stringify(stored)) <= MAX_HEADERS_BYTES)
+    return stored;
+  throw new S3Error('MetadataTooLarge', `User metadata may have at most ${MAX_USER_METADATA_BYTES} bytes.`);
+}

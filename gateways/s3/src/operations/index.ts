@@ -1,0 +1,3 @@
+export { listBuckets } from './buckets.js';
+export { corsHeaders, preflight } from './cors.js';
+export { routeOf } from './routes.js';

@@ -1,0 +1,3 @@
+export { claimOf } from './claim.js';
+export { type DeclaredChecksum, declaredChecksum, Payload } from './payload.js';
+export { Verifier } from './signer.js';

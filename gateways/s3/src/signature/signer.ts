@@ -1,0 +1,92 @@
+import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
+import { S3Error } from '../errors/index.js';
+import { type S3Request, uriEncode, uriEncodePath } from '../http/index.js';
+import { ALGORITHM, type Claim } from './claim.js';
+
+const EMPTY_SHA256 = sha256Hex('');
+const MAX_CACHED_KEYS = 1024;
+
+/** Verifies Signature Version 4 (S3 API reference, "Authenticating Requests"). */
+export class Verifier {
+  /** Signing keys by scope and secret. Deriving one costs four HMACs. */
+  private readonly keys = new Map<string, Buffer>();
+
+  /**
+   * Throws unless the holder of the secret has signed the request. The `x-amz-*` parameters of a presigned URL are then
+   * added to the headers, for which they stand. The body is verified while it is read, with the result.
+   */
+  verify(request: S3Request, claim: Claim, secretKey: string): SignatureChain {
+    const name = `${claim.scope}\n${secretKey}`;
+    const key = this.keys.get(name) ?? claim.scope.split('/').reduce(hmac, Buffer.from(`AWS4${secretKey}`));
+    const hash = sha256Hex(canonicalRequest(request, claim));
+    check(key, `${ALGORITHM}\n${claim.time}\n${claim.scope}\n${hash}`, claim.signature);
+    if (this.keys.size >= MAX_CACHED_KEYS) this.keys.clear();
+    this.keys.set(name, key);
+    checkAllSigned(request, claim);
+    for (const [parameter, value] of request.query) {
+      const header = parameter.toLowerCase();
+      if (header.startsWith('x-amz-')) request.headers.set(header, Buffer.from(value).toString('latin1'));
+    }
+    return new SignatureChain(key, claim);
+  }
+}
+
+/** The signatures of an `aws-chunked` body. Each one covers the one before it. */
+export class SignatureChain {
+  readonly payloadHash: string;
+  private readonly key: Buffer;
+  private readonly context: string;
+  private previous: string;
+
+  constructor(key: Buffer, claim: Claim) {
+    this.payloadHash = claim.payloadHash;
+    this.key = key;
+    this.context = `${claim.time}\n${claim.scope}`;
+    this.previous = claim.signature;
+  }
+
+  /** @param hash the SHA-256 of the chunk's data, in hex */
+  verifyChunk(hash: string, signature: string): void {
+    check(this.key, `${ALGORITHM}-PAYLOAD\n${this.context}\n${this.previous}\n${EMPTY_SHA256}\n${hash}`, signature);
+    this.previous = signature;
+  }
+
+  verifyTrailer(canonical: string, signature: string): void {
+    check(this.key, `${ALGORITHM}-TRAILER\n${this.context}\n${this.previous}\n${sha256Hex(canonical)}`, signature);
+  }
+}
+
+function canonicalRequest({ method, path, query, headers }: S3Request, claim: Claim): string {
+  const parameters = [...query]
+    .filter(([name]) => name !== 'X-Amz-Signature')
+    .map(([name, value]) => [uriEncode(name), uriEncode(value)] as const)
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map((pair) => pair.join('='));
+  const { signedHeaders, payloadHash } = claim;
+  const lines = signedHeaders.map((name) => `${name}:${(headers.get(name) ?? '').replace(/[ \t]+/g, ' ')}\n`);
+  return [method, uriEncodePath(path), parameters.join('&'), lines.join(''), signedHeaders.join(';'), payloadHash].join(
+    '\n',
+  );
+}
+
+/** Otherwise the holder of a URL for one upload could add `x-amz-copy-source`, and read any object. */
+function checkAllSigned({ headers }: S3Request, { signedHeaders }: Claim): void {
+  for (const name of headers.keys()) {
+    const mustBeSigned = name === 'host' || (name.startsWith('x-amz-') && name !== 'x-amz-content-sha256');
+    if (mustBeSigned && !signedHeaders.includes(name))
+      throw new S3Error('AccessDenied', `The header ${name} is not signed.`);
+  }
+}
+
+function check(key: Buffer, text: string, signature: string): void {
+  if (/^[\da-f]{64}$/.test(signature) && timingSafeEqual(hmac(key, text), Buffer.from(signature, 'hex'))) return;
+  throw new S3Error('SignatureDoesNotMatch', 'The signature does not match the request. Check the secret key.');
+}
+
+function hmac(key: Buffer, text: string): Buffer<ArrayBuffer> {
+  return createHmac('sha256', key).update(text).digest();
+}
+
+function sha256Hex(text: string): string {
+  return createHash('sha256').update(text, 'latin1').digest('hex');
+}

@@ -1,0 +1,127 @@
+import type { DfsClient } from '@rfs/client/dfs';
+import type { RfsEntryProto } from '@rfs/protocol/messages';
+import { XAttrProto_XAttrNamespaceProto } from '@rfs/protocol/messages';
+import { type Algorithm, type ChecksumType, type Digest, isAlgorithm } from '../checksums/index.js';
+
+/** Names and values, in their order. */
+export type Pairs = readonly (readonly [string, string])[];
+
+export interface StoredDigest extends Digest {
+  /** The content version for which it holds. An append over another protocol leaves the attribute, but ends that. */
+  readonly version: string;
+  readonly uploadId?: string | undefined;
+}
+
+export interface UploadRecord {
+  readonly key: string;
+  readonly algorithm?: Algorithm | undefined;
+  readonly checksumType?: ChecksumType | undefined;
+}
+
+export interface CorsRule {
+  readonly id?: string | undefined;
+  readonly origins: readonly string[];
+  readonly methods: readonly string[];
+  readonly headers: readonly string[];
+  readonly exposed: readonly string[];
+  readonly maxAgeSeconds?: number | undefined;
+}
+
+/** The gateway's extended attributes, by their names in the user namespace. Their values are JSON. */
+interface Attributes {
+  's3.digest': StoredDigest;
+  /** Content-Type and its relatives, and `x-amz-meta-*`. */
+  's3.headers': Pairs;
+  's3.tags': Pairs;
+  /** On a directory that the gateway has made. It is removed with its last object. */
+  's3.implicit': true;
+  /** On the directory of a multipart upload. */
+  's3.upload': UploadRecord;
+  's3.cors': readonly CorsRule[];
+}
+
+export type AttributeName = keyof Attributes;
+
+type Unchecked = Partial<Record<string, unknown>>;
+
+const { USER } = XAttrProto_XAttrNamespaceProto;
+
+/** Users can set these attributes over other protocols. A value of the wrong shape counts as missing. */
+const IS_VALID: Readonly<Record<AttributeName, (value: Unchecked) => boolean>> = {
+  's3.digest': ({ etag, checksum }) =>
+    matches(etag, /^[\da-f]{32}(-\d+)?$/) && (checksum === undefined || isChecksum(checksum)),
+  's3.headers': (pairs) =>
+    isPairs(pairs) && pairs.every(([name, value]) => isObjectHeader(name) && isHeaderValue(value)),
+  's3.tags': isPairs,
+  's3.implicit': () => true,
+  's3.upload': ({ key, algorithm }) =>
+    typeof key === 'string' && (algorithm === undefined || isAlgorithm(String(algorithm))),
+  's3.cors': (rules) => Array.isArray(rules) && rules.every(isCorsRule),
+};
+
+/** True for the headers that are stored with an object. */
+export function isObjectHeader(name: string): boolean {
+  return /^(x-amz-meta-[\w!#$%&'*+.^`|~-]*|content-(type|encoding|language|disposition)|cache-control|expires)$/.test(
+    name,
+  );
+}
+
+export function isHeaderValue(text: string): boolean {
+  return /^[\t -~\x80-\xff]*$/.test(text);
+}
+
+/** An attribute that was requested with the entry. */
+export function attributeOf<N extends AttributeName>(entry: RfsEntryProto, name: N): Attributes[N] | undefined {
+  const bytes = entry.xattrs.find((xattr) => xattr.name === name)?.value;
+  if (bytes === undefined) return undefined;
+  try {
+    const value = JSON.parse(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString());
+    return IS_VALID[name](value ?? {}) ? (value ?? undefined) : undefined;
+  } catch (error) {
+    if (error instanceof SyntaxError) return undefined;
+    throw error;
+  }
+}
+
+export function setAttribute<N extends AttributeName>(
+  client: DfsClient,
+  path: string,
+  name: N,
+  value: Attributes[N],
+): Promise<void> {
+  return client.attributes.setXAttr(path, { namespace: USER, name, value: Buffer.from(JSON.stringify(value)) });
+}
+
+/** Removes an attribute, if the entry at the path has it. */
+export async function removeAttribute(
+  client: DfsClient,
+  path: string,
+  entry: RfsEntryProto,
+  name: AttributeName,
+): Promise<void> {
+  if (entry.xattrs.some((xattr) => xattr.name === name))
+    await client.attributes.removeXAttr(path, { namespace: USER, name });
+}
+
+function matches(value: unknown, pattern: RegExp): boolean {
+  return typeof value === 'string' && pattern.test(value);
+}
+
+function isChecksum(checksum: unknown): boolean {
+  const { algorithm, value } = (checksum ?? {}) as Unchecked;
+  return typeof algorithm === 'string' && isAlgorithm(algorithm) && matches(value, /^[\w+/=-]+$/);
+}
+
+function isTexts(value: unknown): value is string[] {
+  return Array.isArray(value) && value.every((item) => typeof item === 'string');
+}
+
+function isPairs(value: unknown): value is Pairs {
+  return Array.isArray(value) && value.every((pair) => isTexts(pair) && pair.length === 2);
+}
+
+function isCorsRule(rule: Unchecked | null): boolean {
+  const lists = [rule?.origins, rule?.methods, rule?.headers, rule?.exposed];
+  const age = rule?.maxAgeSeconds ?? 0;
+  return lists.every((list) => isTexts(list) && list.every(isHeaderValue)) && typeof age === 'number';
+}

@@ -1,0 +1,96 @@
+import type { Clock, Random } from '@rfs/base/env';
+import type { DfsClient } from '@rfs/client/dfs';
+import { HdfsFileStatusProto_FileType as FileType, type RfsEntryProto } from '@rfs/protocol/messages';
+import { S3Error } from '../errors/index.js';
+import type { AttributeName } from './attributes.js';
+import { isDirectoryKey, isServedName } from './keys.js';
+
+export interface StoreEnv {
+  readonly clock: Clock;
+  readonly random: Random;
+  /** The directories of buckets by their names. Any other bucket is the top-level directory of its name. */
+  readonly buckets: ReadonlyMap<string, string>;
+  /** An upload that is not completed within this time is removed. */
+  readonly uploadLifetimeMs: number;
+}
+
+/** How often a step is tried while other clients keep changing the same path. */
+export const MAX_ATTEMPTS = 10;
+const PAGE_ENTRIES = 1000;
+
+export function isDirectory(entry: RfsEntryProto | undefined): boolean {
+  return entry?.fileType === FileType.IS_DIR;
+}
+
+export function isFile(entry: RfsEntryProto | undefined): boolean {
+  return entry?.fileType === FileType.IS_FILE;
+}
+
+export function tooManyAttempts(key: string): S3Error {
+  return new S3Error('SlowDown', `Other clients keep changing "${key}". Try again.`);
+}
+
+/** The directory of a bucket, as one user sees it. It need not exist. */
+export class Bucket {
+  readonly name: string;
+  readonly path: string;
+  readonly client: DfsClient;
+  readonly env: StoreEnv;
+
+  /** Throws InvalidBucketName. */
+  constructor(name: string, client: DfsClient, env: StoreEnv) {
+    if (!isServedName(name)) throw new S3Error('InvalidBucketName', `"${name}" cannot be the name of a bucket.`);
+    this.name = name;
+    this.path = env.buckets.get(name) ?? `/${name}`;
+    this.client = client;
+    this.env = env;
+  }
+
+  /** @param key checked, or made by the gateway. The empty key is the bucket's own directory */
+  pathOf(key: string): string {
+    if (key === '') return this.path;
+    return `${this.path === '/' ? '' : this.path}/${isDirectoryKey(key) ? key.slice(0, -1) : key}`;
+  }
+
+  /** Whatever is at the key's path, with these attributes. */
+  entry(key: string, attributes: AttributeName[] = []): Promise<RfsEntryProto | undefined> {
+    return this.client.entries.get(this.pathOf(key), attributes);
+  }
+
+  /** The bucket's own entry. Throws NoSuchBucket. */
+  async require(attributes: AttributeName[] = []): Promise<RfsEntryProto> {
+    const entry = await this.entry('', attributes);
+    if (entry !== undefined && isDirectory(entry)) return entry;
+    throw new S3Error('NoSuchBucket', `The bucket ${this.name} does not exist: there is no directory ${this.path}.`);
+  }
+
+  /** The entries of a directory whose names start with `prefix`, in the order of keys. None if it is no directory. */
+  children(
+    directoryKey: string,
+    prefix: string,
+    attributes: AttributeName[] = [],
+  ): AsyncGenerator<RfsEntryProto, void> {
+    return childrenOf(this.client, this.pathOf(directoryKey), prefix, attributes);
+  }
+}
+
+/** The part of its key that an entry adds to that of its directory. */
+export function keyPartOf(entry: RfsEntryProto): string {
+  return isDirectory(entry) ? `${entry.name}/` : entry.name;
+}
+
+/** The least text that is greater than this one. */
+export function successorOf(key: string): string {
+  return `${key}\0`;
+}
+
+/** See `Bucket.children`. */
+export async function* childrenOf(client: DfsClient, path: string, prefix: string, xattrNames: AttributeName[]) {
+  for (let from = ''; ; ) {
+    const page = await client.entries.page(path, { query: { xattrNames }, prefix, from, limit: PAGE_ENTRIES });
+    if (page === undefined) return;
+    yield* page.entries;
+    if (!page.hasMore) return;
+    from = successorOf(keyPartOf(page.entries.at(-1)!));
+  }
+}

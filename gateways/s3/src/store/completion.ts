@@ -1,0 +1,161 @@
+import { type Checksum, checksumOfParts, type Digest, etagOfParts, md5Hex } from '../checksums/index.js';
+import { isRefusal, S3Error, succeeds, toS3Error } from '../errors/index.js';
+import { attributeOf, setAttribute } from './attributes.js';
+import type { Bucket } from './bucket.js';
+import { type Conditions, checkConditions, describe, publish } from './publish.js';
+import { newToken, StagedFile } from './staging.js';
+import { findUpload, noSuchUpload, type Part, partsOf, removeUpload, type Upload } from './uploads.js';
+
+/** What a client says about the object that it completes. */
+export interface Completion {
+  readonly key: string;
+  readonly uploadId: string;
+  /** In ascending order. */
+  readonly parts: readonly (Digest & { readonly number: number })[];
+  readonly lengthBytes: number | undefined;
+  readonly checksum: Checksum | undefined;
+  readonly conditions: Conditions;
+}
+
+/** A file in the upload's directory that has the whole content. */
+interface Joined {
+  readonly key: string;
+  readonly digest: Digest;
+}
+
+/** Of all parts but the last. */
+const MIN_PART_BYTES = 5 << 20;
+/** What a completion gets when its repetition is a step ahead: it has joined, published or cleaned up. */
+const OVERTAKEN = ['InvalidPart', 'NoSuchKey', 'ConditionalRequestConflict', 'PreconditionFailed'];
+const STEPS = 3;
+
+/**
+ * Joins the parts and publishes the object. It can be repeated at any gateway after a failure at any step, and after
+ * success too, because clients send it again when an answer is lost.
+ */
+export async function completeUpload(bucket: Bucket, completion: Completion): Promise<Digest> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await tryToComplete(bucket, completion);
+    } catch (error) {
+      if (attempt > STEPS || !OVERTAKEN.includes(toS3Error(error).code)) throw error;
+    }
+  }
+}
+
+async function tryToComplete(bucket: Bucket, completion: Completion): Promise<Digest> {
+  const { key, uploadId, conditions } = completion;
+  const upload = await findUpload(bucket, key, uploadId);
+  let digest = await publishedDigest(bucket, completion);
+  if (upload === undefined) {
+    if (digest === undefined) throw noSuchUpload(uploadId);
+    return digest;
+  }
+  if (digest === undefined) {
+    await checkConditions(bucket, key, conditions);
+    const joined = (await findJoined(bucket, upload, completion)) ?? (await join(bucket, upload, completion));
+    digest = joined.digest;
+    await describe(bucket, joined.key, { ...digest, uploadId }, upload);
+    await publish(bucket, joined.key, key, conditions);
+  }
+  await removeUpload(bucket, upload);
+  return digest;
+}
+
+/** The digest of the object, if this upload has made it. */
+async function publishedDigest(bucket: Bucket, { key, uploadId, parts }: Completion): Promise<Digest | undefined> {
+  try {
+    const entry = await bucket.entry(key, ['s3.digest']);
+    const digest = entry && attributeOf(entry, 's3.digest');
+    return digest?.uploadId === uploadId && digest.etag === etagOfParts(parts.map(({ etag }) => etag))
+      ? digest
+      : undefined;
+  } catch (error) {
+    // The key has another user's object.
+    if (isRefusal(error, 'AccessControlException')) return undefined;
+    throw error;
+  }
+}
+
+/** The name of a joined file is this, its whole length and a token. */
+function joinedPrefix({ parts }: Completion): string {
+  return `joined-${md5Hex(parts.map(({ number, etag }) => `${number} ${etag}`).join())}-`;
+}
+
+/** The file that an earlier attempt has joined from the same parts. They are gone then. */
+async function findJoined(bucket: Bucket, upload: Upload, completion: Completion): Promise<Joined | undefined> {
+  const prefix = joinedPrefix(completion);
+  for await (const entry of bucket.children(upload.directoryKey, prefix, ['s3.digest'])) {
+    const digest = attributeOf(entry, 's3.digest');
+    const isWhole = !entry.isOpen && entry.name.startsWith(`${prefix}${entry.lengthBytes}-`);
+    if (digest !== undefined && isWhole) return { key: upload.directoryKey + entry.name, digest };
+  }
+  return undefined;
+}
+
+/** One concat moves all blocks, or none. It is refused in an encryption zone and for parts in a snapshot: those are copied. */
+async function join(bucket: Bucket, upload: Upload, completion: Completion): Promise<Joined> {
+  const { client } = bucket;
+  const parts = chooseParts(await partsOf(bucket, upload), completion);
+  const lengthBytes = parts.reduce((sum, { entry }) => sum + entry.lengthBytes, 0);
+  const digest = { etag: etagOfParts(parts.map(({ etag }) => etag)), checksum: checksumOf(upload, parts) };
+  checkWhole(completion, lengthBytes, digest.checksum);
+  const sources = parts
+    .filter(({ entry }) => entry.lengthBytes > 0)
+    .map(({ entry }) => bucket.pathOf(upload.directoryKey + entry.name));
+  const write = async (pieces: AsyncIterable<Uint8Array> | []): Promise<string> => {
+    const name = `${joinedPrefix(completion)}${lengthBytes}-${newToken(bucket.env)}`;
+    const staged = await StagedFile.create(bucket, upload.directoryKey, name);
+    await staged.orRemove(() => staged.fill(pieces));
+    await setAttribute(client, bucket.pathOf(staged.key), 's3.digest', { ...digest, version: '' });
+    return staged.key;
+  };
+  const key = await write([]);
+  if (sources.length === 0) return { key, digest };
+  const concat = client.concat(bucket.pathOf(key), sources);
+  if (await succeeds(concat, 'HadoopIllegalArgumentException', 'SnapshotException')) return { key, digest };
+  return { key: await write(bytesOf(bucket, sources)), digest };
+}
+
+async function* bytesOf({ client }: Bucket, paths: readonly string[]): AsyncGenerator<Uint8Array, void> {
+  for (const path of paths) yield* (await client.open(path)).stream();
+}
+
+function chooseParts(stored: ReadonlyMap<number, Part>, completion: Completion): Part[] {
+  return completion.parts.map(({ number, etag, checksum }, index) => {
+    const part = stored.get(number);
+    if (part?.etag !== etag) throw new S3Error('InvalidPart', `Part ${number} does not exist, or has another ETag.`);
+    if (checksum !== undefined && checksum.value !== part.checksum?.value) {
+      throw new S3Error('InvalidPart', `Part ${number} does not have the given ${checksum.algorithm}.`);
+    }
+    if (part.entry.lengthBytes < MIN_PART_BYTES && index < completion.parts.length - 1) {
+      throw new S3Error('EntityTooSmall', `Part ${number} has less than ${MIN_PART_BYTES} bytes, and is not the last.`);
+    }
+    return part;
+  });
+}
+
+/** An upload without an algorithm has a checksum if all its parts came with the same CRC. */
+function checksumOf(upload: Upload, parts: readonly Part[]): Checksum | undefined {
+  const algorithm = upload.algorithm ?? parts[0]?.checksum?.algorithm;
+  if (algorithm === undefined || parts.some(({ checksum }) => checksum?.algorithm !== algorithm)) return undefined;
+  const values = parts.map(({ checksum, entry }) => ({
+    value: checksum?.value as string,
+    lengthBytes: entry.lengthBytes,
+  }));
+  return checksumOfParts(algorithm, upload.checksumType ?? 'FULL_OBJECT', values);
+}
+
+function checkWhole(expected: Completion, lengthBytes: number, checksum: Checksum | undefined): void {
+  if (expected.lengthBytes !== undefined && expected.lengthBytes !== lengthBytes) {
+    throw new S3Error('InvalidRequest', `The parts have ${lengthBytes} bytes, and not those of x-amz-mp-object-size.`);
+  }
+  if (expected.checksum === undefined) return;
+  const { algorithm, value } = expected.checksum;
+  if (algorithm !== checksum?.algorithm)
+    throw new S3Error('InvalidRequest', `The parts were not uploaded with ${algorithm}.`);
+  // The number of parts may be left out.
+  if (value !== checksum.value && value !== checksum.value.split('-')[0]) {
+    throw new S3Error('BadDigest', `The object does not have the given ${algorithm}.`);
+  }
+}

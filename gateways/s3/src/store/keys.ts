@@ -1,0 +1,49 @@
+import { S3Error } from '../errors/index.js';
+
+/** The start of the names of unfinished uploads. Hadoop's jobs skip names with a leading dot. */
+export const STAGING_PREFIX = '.s3-staging-';
+export const MAX_KEY_BYTES = 1024;
+
+/** True for a name that a new bucket may have (S3 user guide, "Bucket naming rules"). */
+export function isBucketName(name: string): boolean {
+  return /^[a-z\d][a-z\d.-]{1,61}[a-z\d]$/.test(name) && !/\.\.|^(\d+\.){3}\d+$/.test(name);
+}
+
+/** True for the name of a top-level directory that is served as a bucket. */
+export function isServedName(name: string): boolean {
+  return /^[^./:][^/:]{0,254}$/.test(name);
+}
+
+/** Why a key cannot be a path; undefined when it can. A slash at its end makes it a directory. */
+export function whyNoPath(key: string): string | undefined {
+  for (const name of namesOf(key)) {
+    if (name === '') return 'it has an empty component';
+    if (name === '.' || name === '..') return `it has the component "${name}"`;
+    if (name.includes(':')) return 'HDFS allows no colon in a name';
+    if (name.includes('\0')) return 'it has a null character';
+    if (name.startsWith(STAGING_PREFIX)) return `names that start with ${STAGING_PREFIX} are reserved`;
+  }
+  return undefined;
+}
+
+/** Throws unless the key can be a path as it is. */
+export function checkKey(key: string): void {
+  if (Buffer.byteLength(key) > MAX_KEY_BYTES)
+    throw new S3Error('KeyTooLongError', `A key may have at most ${MAX_KEY_BYTES} bytes.`);
+  const why = whyNoPath(key);
+  if (why !== undefined) throw new S3Error('InvalidArgument', `The key "${key}" cannot be a path: ${why}.`);
+}
+
+export function isDirectoryKey(key: string): boolean {
+  return key.endsWith('/');
+}
+
+/** The keys of the directories above a key, from the top down: `a/b/c` has ``, `a/` and `a/b/`. */
+export function ancestorsOf(key: string): string[] {
+  const names = namesOf(key);
+  return names.map((_, depth) => (depth === 0 ? '' : `${names.slice(0, depth).join('/')}/`));
+}
+
+function namesOf(key: string): string[] {
+  return (isDirectoryKey(key) ? key.slice(0, -1) : key).split('/');
+}

@@ -1,0 +1,125 @@
+import { compareUtf8 } from '@rfs/base/bytes';
+import type { RfsEntryProto } from '@rfs/protocol/messages';
+import { type Bucket, isDirectory, keyPartOf, successorOf } from './bucket.js';
+import { MAX_KEY_BYTES, whyNoPath } from './keys.js';
+import { LISTED, objectOf, type S3Object } from './objects.js';
+import { isStaging, removeIfAbandoned } from './staging.js';
+
+export interface ListQuery {
+  readonly prefix: string;
+  /** Empty for none. */
+  readonly delimiter: string;
+  /** Only keys and common prefixes that are greater. */
+  readonly marker: string;
+  readonly maxKeys: number;
+}
+
+export interface Listing {
+  readonly objects: S3Object[];
+  readonly commonPrefixes: string[];
+  /** The marker for the next page, if there is more. */
+  nextMarker: string | undefined;
+}
+
+/** Greater than any name: the character is not for interchange in Unicode. */
+const END = '\u{10ffff}'.repeat(4);
+/** A page from the namenode has at least so many entries, since some may be hidden or below one common prefix. */
+const MIN_PAGE_ENTRIES = 32;
+
+/** The start of a key up to its first delimiter after the prefix, if it has one. */
+export function commonPrefixOf(
+  key: string,
+  { prefix, delimiter }: Pick<ListQuery, 'prefix' | 'delimiter'>,
+): string | undefined {
+  const at = delimiter === '' || !key.startsWith(prefix) ? -1 : key.indexOf(delimiter, prefix.length);
+  return at < 0 ? undefined : key.slice(0, at + delimiter.length);
+}
+
+/** The key of the directory that has all keys with this prefix. Undefined when no such key can exist. */
+export function directoryOfPrefix(prefix: string): string | undefined {
+  const key = prefix.slice(0, prefix.lastIndexOf('/') + 1);
+  return Buffer.byteLength(prefix) > MAX_KEY_BYTES || (key !== '' && whyNoPath(key) !== undefined) ? undefined : key;
+}
+
+/** One page of objects in the order of their keys' bytes. Throws NoSuchBucket. */
+export async function listObjects(bucket: Bucket, query: ListQuery): Promise<Listing> {
+  const walk = new KeyWalk(bucket, query);
+  const directoryKey = directoryOfPrefix(query.prefix);
+  if (directoryKey !== undefined && query.maxKeys > 0) await walk.start(directoryKey);
+  if (walk.count === 0) await bucket.require();
+  return walk.listing;
+}
+
+/** A depth-first walk. It reads no directory that lies before the marker or below a common prefix. */
+class KeyWalk {
+  readonly listing: Listing = { objects: [], commonPrefixes: [], nextMarker: undefined };
+  count = 0;
+  private readonly bucket: Bucket;
+  private readonly query: ListQuery;
+  /** The last key or common prefix so far, and the least key that may follow it. */
+  private last = '';
+  private bound = '';
+
+  constructor(bucket: Bucket, query: ListQuery) {
+    this.bucket = bucket;
+    this.query = query;
+    if (query.marker !== '') this.advance(query.marker);
+  }
+
+  async start(directoryKey: string): Promise<void> {
+    if (directoryKey !== '') {
+      const entry = await this.bucket.entry(directoryKey, LISTED);
+      if (entry === undefined || !isDirectory(entry)) return;
+      if (directoryKey === this.query.prefix) this.offer(directoryKey, entry);
+    }
+    await this.walk(directoryKey, this.query.prefix.slice(directoryKey.length));
+  }
+
+  private async walk(directoryKey: string, prefix: string): Promise<void> {
+    const { bucket, query } = this;
+    for (let from = ''; this.wantsKeysBelow(directoryKey); ) {
+      const rest = this.bound.startsWith(directoryKey) ? this.bound.slice(directoryKey.length) : '';
+      const skipTo = rest.slice(0, rest.indexOf('/') + 1 || rest.length);
+      if (compareUtf8(skipTo, from) > 0) from = skipTo;
+      const limit = Math.max(query.maxKeys - this.count + 1, MIN_PAGE_ENTRIES);
+      const range = { query: { xattrNames: LISTED }, prefix, from, limit };
+      const page = await bucket.client.entries.page(bucket.pathOf(directoryKey), range);
+      for (const entry of page?.entries ?? []) {
+        if (this.listing.nextMarker !== undefined) return;
+        const key = directoryKey + keyPartOf(entry);
+        if (isStaging(entry.name)) await removeIfAbandoned(bucket, directoryKey, entry);
+        else {
+          this.offer(key, entry);
+          if (entry.childCount > 0 && this.wantsKeysBelow(key)) await this.walk(key, '');
+        }
+      }
+      if (!page?.hasMore) return;
+      from = successorOf(keyPartOf(page.entries.at(-1)!));
+    }
+  }
+
+  private wantsKeysBelow(directoryKey: string): boolean {
+    return this.listing.nextMarker === undefined && compareUtf8(directoryKey + END, this.bound) > 0;
+  }
+
+  private offer(key: string, entry: RfsEntryProto): void {
+    if (compareUtf8(key, this.bound) < 0) return;
+    const object = objectOf(key, entry);
+    const commonPrefix = commonPrefixOf(key, this.query);
+    if (object === undefined && (commonPrefix === undefined || entry.childCount === 0)) return;
+    if (this.count === this.query.maxKeys) {
+      this.listing.nextMarker = this.last;
+      return;
+    }
+    if (commonPrefix !== undefined) this.listing.commonPrefixes.push(commonPrefix);
+    else this.listing.objects.push(object as S3Object);
+    this.count++;
+    this.advance(key);
+  }
+
+  private advance(key: string): void {
+    const commonPrefix = commonPrefixOf(key, this.query);
+    this.last = commonPrefix ?? key;
+    this.bound = commonPrefix === undefined ? successorOf(key) : commonPrefix + END;
+  }
+}

@@ -1,0 +1,149 @@
+import type { Digest } from '../checksums/index.js';
+import { isRefusal, S3Error, succeeds } from '../errors/index.js';
+import { removeAttribute, type StoredDigest, setAttribute } from './attributes.js';
+import { type Bucket, isDirectory, MAX_ATTEMPTS, tooManyAttempts } from './bucket.js';
+import { makeImplicit, makeParents, parentIsFile, pruneAbove } from './directories.js';
+import { isDirectoryKey } from './keys.js';
+import { LISTED, type Metadata, matchesEtag, noSuchKey, objectOf, preconditionFailed } from './objects.js';
+import { besideKey, StagedFile } from './staging.js';
+
+/** The conditions of a write: `If-None-Match: *`, and the ETags of `If-Match`. */
+export interface Conditions {
+  readonly mustBeNew: boolean;
+  readonly ifMatch: string | undefined;
+}
+
+/** Bytes to store. `digest` is called after the last piece. */
+export interface Content {
+  readonly pieces: AsyncIterable<Uint8Array>;
+  digest(): Digest;
+}
+
+/** Stores an object. It appears at once and whole, or not at all. */
+export async function putObject(
+  bucket: Bucket,
+  key: string,
+  content: Content,
+  metadata: Metadata,
+  conditions: Conditions,
+): Promise<Digest> {
+  // This only spares the upload. The namenode decides at the end.
+  await checkConditions(bucket, key, conditions);
+  if (isDirectoryKey(key)) return putDirectory(bucket, key, content, metadata);
+  const staged = await besideKey(bucket, key, (directoryKey) => StagedFile.create(bucket, directoryKey));
+  return staged.orRemove(async () => {
+    await staged.fill(content.pieces);
+    const digest = content.digest();
+    await describe(bucket, staged.key, digest, metadata);
+    await publish(bucket, staged.key, key, conditions);
+    return digest;
+  });
+}
+
+/** Sets the attributes of a file that has its whole content. */
+export async function describe(
+  bucket: Bucket,
+  key: string,
+  digest: Omit<StoredDigest, 'version'>,
+  metadata?: Metadata,
+): Promise<void> {
+  const entry = await bucket.entry(key);
+  if (entry === undefined) throw removedMeanwhile();
+  const stored = { ...digest, version: entry.version };
+  await Promise.all([
+    setAttribute(bucket.client, bucket.pathOf(key), 's3.digest', stored),
+    metadata && setMetadata(bucket, key, metadata),
+  ]);
+}
+
+export async function setMetadata(bucket: Bucket, key: string, { headers, tags }: Metadata): Promise<void> {
+  const path = bucket.pathOf(key);
+  await Promise.all([
+    headers.length > 0 && setAttribute(bucket.client, path, 's3.headers', headers),
+    tags.length > 0 && setAttribute(bucket.client, path, 's3.tags', tags),
+  ]);
+}
+
+/** Throws unless the conditions hold now. For `If-Match`, returns the content version that has the ETag. */
+export async function checkConditions(
+  bucket: Bucket,
+  key: string,
+  { mustBeNew, ifMatch }: Conditions,
+): Promise<string | undefined> {
+  if (!mustBeNew && ifMatch === undefined) return undefined;
+  const entry = await bucket.entry(key, ifMatch !== undefined || isDirectoryKey(key) ? LISTED : []);
+  const object = entry && objectOf(key, entry);
+  if (object === undefined) {
+    if (ifMatch === undefined) return undefined;
+    await bucket.require();
+    throw noSuchKey(key);
+  }
+  // A file that is being written can grow without the namenode, so no ETag is known to be its current one.
+  if (mustBeNew || object.entry.isOpen || !matchesEtag(ifMatch as string, object.etag)) throw preconditionFailed();
+  return object.entry.version;
+}
+
+/** Renames a staged file to its key. The conditions are decided in the namenode, together with the rename. */
+export async function publish(bucket: Bucket, stagedKey: string, key: string, conditions: Conditions): Promise<void> {
+  try {
+    for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      if (await tryRename(bucket, stagedKey, key, conditions)) return;
+      if ((await bucket.entry(stagedKey)) === undefined) throw removedMeanwhile();
+      await makeParents(bucket, key);
+    }
+    throw tooManyAttempts(key);
+  } catch (error) {
+    // The first error is the one to report.
+    await Promise.allSettled([pruneAbove(bucket, key)]);
+    throw error;
+  }
+}
+
+/** Returns false when a directory is missing, or the object has changed since its ETag was compared. */
+async function tryRename(bucket: Bucket, stagedKey: string, key: string, conditions: Conditions): Promise<boolean> {
+  const { client } = bucket;
+  const [from, to] = [bucket.pathOf(stagedKey), bucket.pathOf(key)];
+  const version = conditions.ifMatch === undefined ? undefined : await checkConditions(bucket, key, conditions);
+  try {
+    if (version === undefined) await client.rename2(from, to, { overwrite: !conditions.mustBeNew });
+    else await client.entries.replace(from, to, version);
+    return true;
+  } catch (error) {
+    if (isRefusal(error, 'FileNotFoundException', 'InvalidPathHandleException')) return false;
+    if (isRefusal(error, 'FileAlreadyExistsException')) throw preconditionFailed();
+    if (!isRefusal(error, 'IOException') || !isDirectory(await bucket.entry(key))) throw error;
+    throw new S3Error('ExistingObjectIsDirectory', `"${key}" is a directory, so it cannot be a file too.`);
+  }
+}
+
+async function putDirectory(bucket: Bucket, key: string, content: Content, metadata: Metadata): Promise<Digest> {
+  for await (const piece of content.pieces) if (piece.length > 0) throw directoryWithData(key);
+  const digest = content.digest();
+  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+    const entry = await bucket.entry(key, ['s3.headers', 's3.tags']);
+    if (entry === undefined) {
+      await makeParents(bucket, key);
+      await makeImplicit(bucket, key);
+      continue;
+    }
+    if (!isDirectory(entry)) throw parentIsFile(key);
+    const path = bucket.pathOf(key);
+    const marking = setAttribute(bucket.client, path, 's3.digest', { ...digest, version: entry.version });
+    if (!(await succeeds(marking, 'FileNotFoundException'))) continue;
+    for (const name of ['s3.headers', 's3.tags'] as const) await removeAttribute(bucket.client, path, entry, name);
+    await setMetadata(bucket, key, metadata);
+    return digest;
+  }
+  throw tooManyAttempts(key);
+}
+
+export function directoryWithData(key: string): S3Error {
+  return new S3Error(
+    'DirectoryObjectContainsData',
+    `"${key}" ends with a slash, so it is a directory and has no data.`,
+  );
+}
+
+function removedMeanwhile(): S3Error {
+  return new S3Error('ConditionalRequestConflict', 'Another client has moved or removed the upload. Try again.');
+}

@@ -1,0 +1,102 @@
+import type { DfsOutputStream } from '@rfs/client/dfs';
+import type { RfsEntryProto } from '@rfs/protocol/messages';
+import { isRefusal, succeeds } from '../errors/index.js';
+import { type Bucket, isFile, MAX_ATTEMPTS, type StoreEnv, tooManyAttempts } from './bucket.js';
+import { nearestDirectory } from './directories.js';
+import { ancestorsOf, STAGING_PREFIX } from './keys.js';
+
+/** A gateway renames a staged file right after it has closed it. So after this time the gateway is dead. */
+const CLOSED_LIFETIME_MS = 3_600_000;
+
+/** The pattern of what `newToken` returns. */
+export const TOKEN = '\\d{13}-[\\da-f]{24}';
+const STAGING_NAME = new RegExp(`^\\${STAGING_PREFIX}${TOKEN}$`);
+
+/** A unique text that starts with the time. */
+export function newToken({ clock, random }: StoreEnv): string {
+  return `${String(Math.floor(clock.nowMs())).padStart(13, '0')}-${Buffer.from(random.bytes(12)).toString('hex')}`;
+}
+
+export function timeOfToken(token: string): number {
+  return Number.parseInt(token, 10);
+}
+
+/** True for a name that S3 clients do not see. */
+export function isStaging(name: string): boolean {
+  return name.startsWith(STAGING_PREFIX);
+}
+
+/**
+ * Makes something in the deepest existing directory above a key. There it has the group, default ACL, quota, encryption
+ * zone and policies that the object will have, and it needs no other permission than the object.
+ * @param make throws FileNotFoundException if the directory does not exist
+ */
+export async function besideKey<T>(
+  bucket: Bucket,
+  key: string,
+  make: (directoryKey: string) => Promise<T>,
+): Promise<T> {
+  let directoryKey = ancestorsOf(key).at(-1) as string;
+  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+    try {
+      return await make(directoryKey);
+    } catch (error) {
+      if (!isRefusal(error, 'FileNotFoundException', 'ParentNotDirectoryException')) throw error;
+    }
+    directoryKey = await nearestDirectory(bucket, key);
+  }
+  throw tooManyAttempts(key);
+}
+
+/** A hidden file that is written, and then renamed to its key. */
+export class StagedFile {
+  readonly key: string;
+  private readonly bucket: Bucket;
+  private readonly stream: DfsOutputStream;
+
+  private constructor(bucket: Bucket, key: string, stream: DfsOutputStream) {
+    this.bucket = bucket;
+    this.key = key;
+    this.stream = stream;
+  }
+
+  /** Throws FileNotFoundException if the directory does not exist. */
+  static async create(
+    bucket: Bucket,
+    directoryKey: string,
+    name = STAGING_PREFIX + newToken(bucket.env),
+  ): Promise<StagedFile> {
+    const key = directoryKey + name;
+    return new StagedFile(bucket, key, await bucket.client.create(bucket.pathOf(key), { createParent: false }));
+  }
+
+  /** Writes the whole content, and closes the file. */
+  async fill(pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<void> {
+    for await (const piece of pieces) await this.stream.write(piece);
+    await this.stream.close();
+  }
+
+  /** Runs the steps that fill and rename the file. If they throw, the file is removed. */
+  async orRemove<T>(steps: () => Promise<T>): Promise<T> {
+    try {
+      return await steps();
+    } catch (error) {
+      // The first error is the one to report. If this deletion fails too, the file is removed when it has expired.
+      await Promise.allSettled([this.bucket.client.delete(this.bucket.pathOf(this.key), false)]);
+      this.stream.abort();
+      throw error;
+    }
+  }
+}
+
+/** Removes a staged file or an upload if it is abandoned and this user may. Returns true when it is abandoned. */
+export async function removeIfAbandoned(bucket: Bucket, directoryKey: string, entry: RfsEntryProto): Promise<boolean> {
+  if (!STAGING_NAME.test(entry.name)) return false;
+  const { clock, uploadLifetimeMs } = bucket.env;
+  const isExpired = clock.nowMs() - timeOfToken(entry.name.slice(STAGING_PREFIX.length)) > uploadLifetimeMs;
+  const isOrphan = isFile(entry) && !entry.isOpen && clock.nowMs() - entry.modifiedMs > CLOSED_LIFETIME_MS;
+  if (!isExpired && !isOrphan) return false;
+  const deletion = bucket.client.delete(bucket.pathOf(directoryKey + entry.name), true);
+  await succeeds(deletion, 'AccessControlException', 'SnapshotAccessControlException', 'SafeModeException');
+  return true;
+}

@@ -1,0 +1,163 @@
+import { compareUtf8 } from '@rfs/base/bytes';
+import type { RfsEntryProto } from '@rfs/protocol/messages';
+import type { Digest } from '../checksums/index.js';
+import { isRefusal, S3Error } from '../errors/index.js';
+import { attributeOf, setAttribute, type UploadRecord } from './attributes.js';
+import { type Bucket, isDirectory } from './bucket.js';
+import { pruneAbove } from './directories.js';
+import { ancestorsOf, isDirectoryKey, STAGING_PREFIX } from './keys.js';
+import { directoryOfPrefix } from './listing.js';
+import { type Metadata, metadataOf } from './objects.js';
+import { type Content, describe, directoryWithData, setMetadata } from './publish.js';
+import { besideKey, isStaging, newToken, removeIfAbandoned, StagedFile, TOKEN, timeOfToken } from './staging.js';
+
+/** A multipart upload is a hidden directory above its key. Its id says which one, so any gateway finds it. */
+export interface Upload extends UploadRecord, Metadata {
+  /** `TOKEN-DEPTH`: the rest of the directory's name, and how many directories of the key are above it. */
+  readonly id: string;
+  readonly directoryKey: string;
+  readonly owner: string;
+  readonly startedMs: number;
+}
+
+/** A part is the file `NUMBER-ETAG`. So a completion names exactly the bytes that it has checked. */
+export interface Part extends Digest {
+  readonly number: number;
+  readonly entry: RfsEntryProto;
+}
+
+const UPLOAD_ID = new RegExp(`^(${TOKEN})-(\\d{1,3})$`);
+const PART_NAME = /^(\d{5})-([\da-f]{32})$/;
+/** A search for uploads keeps all that it finds in memory, to sort them. */
+const MAX_FOUND_UPLOADS = 100_000;
+
+export function noSuchUpload(id: string): S3Error {
+  return new S3Error('NoSuchUpload', `The upload ${id} does not exist. It may be completed, aborted or expired.`);
+}
+
+/** Returns the id of a new upload. Abandoned ones in the same directory are removed. */
+export async function createUpload(bucket: Bucket, record: UploadRecord, metadata: Metadata): Promise<string> {
+  if (isDirectoryKey(record.key)) throw directoryWithData(record.key);
+  const { client } = bucket;
+  const token = newToken(bucket.env);
+  const above = await besideKey(bucket, record.key, async (directoryKey) => {
+    await client.mkdirs(bucket.pathOf(directoryKey + STAGING_PREFIX + token), undefined, false);
+    return directoryKey;
+  });
+  const key = above + STAGING_PREFIX + token;
+  await Promise.all([
+    setAttribute(client, bucket.pathOf(key), 's3.upload', record),
+    setMetadata(bucket, key, metadata),
+  ]);
+  try {
+    // The oldest come first.
+    for await (const entry of bucket.children(above, STAGING_PREFIX))
+      if (!(await removeIfAbandoned(bucket, above, entry))) break;
+  } catch (error) {
+    // A user may be allowed to write a directory, but not to list it.
+    if (!isRefusal(error, 'AccessControlException')) throw error;
+  }
+  return idOf(token, above);
+}
+
+/** Undefined unless this is an upload to this key. Throws NoSuchBucket. */
+export async function findUpload(bucket: Bucket, key: string, id: string): Promise<Upload | undefined> {
+  const [, token, depth] = UPLOAD_ID.exec(id) ?? [];
+  const above = ancestorsOf(key)[Number(depth)];
+  if (token !== undefined && above !== undefined) {
+    const entry = await bucket.entry(above + STAGING_PREFIX + token, ['s3.upload', 's3.headers', 's3.tags']);
+    const upload = entry && uploadOf(above, token, entry);
+    if (upload?.key === key) return upload;
+  }
+  await bucket.require();
+  return undefined;
+}
+
+/** Removes an upload with all its parts. */
+export async function removeUpload(bucket: Bucket, upload: Upload): Promise<void> {
+  await bucket.client.delete(bucket.pathOf(upload.directoryKey), true);
+  await pruneAbove(bucket, upload.directoryKey);
+}
+
+/** Stores a part, in place of earlier ones with its number. */
+export async function putPart(bucket: Bucket, upload: Upload, number: number, content: Content): Promise<Digest> {
+  const { client } = bucket;
+  const prefix = `${String(number).padStart(5, '0')}-`;
+  const pathOf = (name: string): string => bucket.pathOf(upload.directoryKey + name);
+  try {
+    const staged = await StagedFile.create(bucket, upload.directoryKey);
+    const digest = await staged.orRemove(async () => {
+      await staged.fill(content.pieces);
+      const digest = content.digest();
+      await describe(bucket, staged.key, digest);
+      await client.rename2(bucket.pathOf(staged.key), pathOf(prefix + digest.etag), { overwrite: true });
+      return digest;
+    });
+    const versions: RfsEntryProto[] = [];
+    for await (const entry of bucket.children(upload.directoryKey, prefix)) versions.push(entry);
+    versions.sort((a, b) => b.fileId - a.fileId);
+    for (const { name } of versions.slice(1)) await client.delete(pathOf(name), false);
+    return digest;
+  } catch (error) {
+    const isAborted = !(error instanceof S3Error) && (await bucket.entry(upload.directoryKey)) === undefined;
+    throw isAborted ? noSuchUpload(upload.id) : error;
+  }
+}
+
+/** The parts of an upload, sorted by number. Of two with the same number, the one that began later counts. */
+export async function partsOf(bucket: Bucket, upload: Upload): Promise<Map<number, Part>> {
+  const parts = new Map<number, Part>();
+  for await (const entry of bucket.children(upload.directoryKey, '', ['s3.digest'])) {
+    const [, digits, etag] = PART_NAME.exec(entry.name) ?? [];
+    const number = Number(digits);
+    if (etag === undefined || entry.fileId < (parts.get(number)?.entry.fileId ?? 0)) continue;
+    parts.set(number, { number, etag, checksum: attributeOf(entry, 's3.digest')?.checksum, entry });
+  }
+  return parts;
+}
+
+/**
+ * The uploads to keys with a prefix, sorted by key and age. It reads all directories below the prefix that the user may
+ * list, and removes what is abandoned in them.
+ * @param isWanted false ends the search early
+ */
+export async function findUploads(bucket: Bucket, prefix: string, isWanted: () => boolean): Promise<Upload[]> {
+  await bucket.require();
+  const found: Upload[] = [];
+  const search = async (directoryKey: string, namePrefix: string): Promise<void> => {
+    try {
+      for await (const entry of bucket.children(directoryKey, namePrefix, ['s3.upload'])) {
+        if (!isWanted()) return;
+        if (!isStaging(entry.name)) {
+          if (entry.childCount > 0) await search(`${directoryKey}${entry.name}/`, '');
+        } else if (!(await removeIfAbandoned(bucket, directoryKey, entry))) {
+          const upload = uploadOf(directoryKey, entry.name.slice(STAGING_PREFIX.length), entry);
+          if (upload?.key.startsWith(prefix)) found.push(upload);
+          if (found.length > MAX_FOUND_UPLOADS)
+            throw new S3Error('InvalidRequest', 'There are too many uploads. Give a longer prefix.');
+        }
+      }
+    } catch (error) {
+      if (!isRefusal(error, 'AccessControlException')) throw error;
+    }
+  };
+  const top = directoryOfPrefix(prefix);
+  if (top === undefined) return [];
+  for (const above of ancestorsOf(`${top}_`)) await search(above, STAGING_PREFIX);
+  await search(top, prefix.slice(top.length));
+  // The last two searches may meet the same uploads.
+  const unique = [...new Map(found.map((upload) => [upload.id, upload])).values()];
+  return unique.sort((a, b) => compareUtf8(a.key, b.key) || compareUtf8(a.id, b.id));
+}
+
+function uploadOf(above: string, token: string, entry: RfsEntryProto): Upload | undefined {
+  const record = attributeOf(entry, 's3.upload');
+  const id = idOf(token, above);
+  if (record === undefined || !isDirectory(entry) || !UPLOAD_ID.test(id)) return undefined;
+  const directoryKey = `${above}${STAGING_PREFIX}${token}/`;
+  return { ...record, ...metadataOf(entry), id, directoryKey, owner: entry.owner, startedMs: timeOfToken(token) };
+}
+
+function idOf(token: string, above: string): string {
+  return `${token}-${above.split('/').length - 1}`;
+}
