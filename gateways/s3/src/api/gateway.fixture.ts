@@ -16,7 +16,7 @@ import { SignatureV4 } from '@smithy/signature-v4';
 import { uriEncode, uriEncodePath } from '../http/index.js';
 import { s3Listener } from './index.js';
 
-export const ADMIN = userInfo().username;
+const ADMIN = userInfo().username;
 export const UPLOAD_LIFETIME_MS = 7 * 24 * 3_600_000;
 
 export interface Asking {

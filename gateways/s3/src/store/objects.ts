@@ -23,7 +23,7 @@ export interface S3Object extends Digest {
 export const LISTED: AttributeName[] = ['s3.digest', 's3.implicit'];
 const ALL: AttributeName[] = [...LISTED, 's3.headers', 's3.tags'];
 
-export const EMPTY_ETAG = md5Hex('');
+const EMPTY_ETAG = md5Hex('');
 
 /**
  * The object that an entry is. A directory is the object `name/` if it was put as one, or if it is empty and the gateway
