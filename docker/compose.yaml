@@ -4,6 +4,7 @@
 # Anybody who reaches the ports may use the file system, so they are open to this machine only. RFS_LISTEN=0.0.0.0 opens
 # them to others. Clients run in the same network, where the datanodes' names mean something:
 #   docker compose -f docker/compose.yaml run --rm client fs -ls /
+# S3 is on port 9878. Its clients get a key with: run --rm client s3 key create
 x-daemon: &daemon
   build: { context: .., dockerfile: docker/Dockerfile }
   image: rfs
@@ -56,6 +57,15 @@ services:
     <<: *datanode
     hostname: datanode3
     volumes: ["./conf:/conf:ro", "datanode3:/data"]
+  s3:
+    <<: *daemon
+    command: [s3]
+    volumes: ["./conf:/conf:ro"]
+    ports: ["${RFS_LISTEN:-127.0.0.1}:9878:9878"]
+    healthcheck:
+      test: >-
+        node -e "fetch('http://127.0.0.1:19878/health').then((r) => process.exit(r.ok ? 0 : 1), () => process.exit(1))"
+      interval: 10s
   client:
     <<: *daemon
     restart: "no"

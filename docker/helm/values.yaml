@@ -21,6 +21,14 @@ datanode:
   nodeSelector: {}
   tolerations: []
 
+# Gateways for S3 clients (docs/s3.md), behind the Service RELEASE-s3 with the port 9878. Users get keys:
+#   kubectl exec RELEASE-namenode-0 -- rfs s3 key create alice
+s3:
+  replicas: 0
+  resources: { requests: { cpu: "1", memory: 512Mi }, limits: { memory: 2Gi } }
+  nodeSelector: {}
+  tolerations: []
+
 # Keep the namespace in TiKV or PostgreSQL (docs/stores.md): the name of a Secret whose key `url` is the value of rfs.store.
 # Its other keys are files in /store, for certificates. The namenodes' volumes then hold only the journal.
 store:

@@ -19,6 +19,7 @@ export { anonymousMb, cpuMs, endedProgramsMs, pin, pinLoad, runProgram, sleep } 
 export type { Daemon, Quorum } from './quorum.js';
 export { describeNow, PROGRAM, rfsUp } from './rfs.js';
 export { startRfsQuorum } from './rfs-quorum.js';
+export { type S3Peer, startRfsS3, startSeaweed } from './s3.js';
 
 /** Options of every benchmark. */
 export interface PeerChoice {
@@ -89,7 +90,8 @@ export function onQuorums<T>(
   });
 }
 
-async function inScratch<T>(name: string, work: (directory: string) => Promise<T>): Promise<T> {
+/** Runs `work` with a temporary directory. */
+export async function inScratch<T>(name: string, work: (directory: string) => Promise<T>): Promise<T> {
   const directory = mkdtempSync(join(tmpdir(), `rfs-bench-${name}-`));
   try {
     return await work(directory);

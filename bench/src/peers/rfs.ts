@@ -22,6 +22,12 @@ export interface Description {
   readonly hdfs: string;
   readonly webhdfs: string;
   readonly conf: string;
+  readonly s3?: {
+    readonly pid: number;
+    readonly endpoint: string;
+    readonly accessKey: string;
+    readonly secretKey: string;
+  };
   readonly namenodes: readonly {
     readonly id: string;
     readonly pid: number;

@@ -18,7 +18,7 @@ app.kubernetes.io/instance: {{ (index . 0).Release.Name }}
 app.kubernetes.io/component: {{ index . 1 }}
 {{- end }}
 
-{{/* What the pods of both roles have in common; give a list of the root and the role. */}}
+{{/* What the pods of all roles have in common; give a list of the root and the role. */}}
 {{- define "rfs.pod" -}}
 {{- $root := index . 0 }}
 {{- $values := index $root.Values (index . 1) }}

@@ -92,7 +92,7 @@ data:
   {{- if and .Values.outside.enabled (eq (len $addresses) 1) }}
   {{- fail "With outside.enabled, HTTPS clients reach datanodes by the IP addresses of their nodes. List these in secure.hosts, or set secure.existingSecret" }}
   {{- end }}
-  {{- range $role := list "namenode" "datanode" }}
+  {{- range $role := list "namenode" "datanode" "s3" }}
   {{- $domain := printf "%s-%s.%s.svc" $name $role $.Release.Namespace }}
   {{- $hosts = concat $hosts (list $domain (printf "*.%s" $domain)) }}
   {{- end }}

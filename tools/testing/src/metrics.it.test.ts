@@ -24,9 +24,17 @@ function section(title: string, rows: Iterable<string>): string {
 }
 
 test('docs/metrics.md lists every metric of the daemons', async (t) => {
-  const cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '1', '-D', 'rfs.audit.file=/dev/null');
+  const cluster = await ProcessCluster.start(
+    '--namenodes',
+    '3',
+    '--datanodes',
+    '1',
+    '--s3',
+    '-D',
+    'rfs.audit.file=/dev/null',
+  );
   t.after(() => cluster.stop());
-  const { namenodes, datanodes } = cluster.description;
+  const { namenodes, datanodes, s3 = assert.fail('there is no gateway') } = cluster.description;
   const [namenode, datanode] = [await rowsOf(namenodes), await rowsOf(datanodes)];
   const page =
     INTRO +
@@ -41,6 +49,10 @@ test('docs/metrics.md lists every metric of the daemons', async (t) => {
     section(
       'Datanodes',
       [...datanode].filter((row) => !namenode.has(row)),
+    ) +
+    section(
+      'S3 gateways',
+      [...(await rowsOf([s3]))].filter((row) => !namenode.has(row)),
     );
   if (process.env.UPDATE === '1') writeFileSync(PAGE, page);
   assert.equal(readFileSync(PAGE, 'utf8'), page, 'run this test again with UPDATE=1 and commit the page');

@@ -13,8 +13,14 @@ export { clientOptions, clientRules } from './options/client.js';
 export { datanodeOptions, datanodeRules } from './options/datanode.js';
 export { flightOptions } from './options/flight.js';
 export { namenodeOptions, namenodeRules } from './options/namenode.js';
+export { s3Options } from './options/s3.js';
 export { KMS_URI } from './options/security/encryption.js';
-export { httpSchemeOf, httpSecurityOptions, httpsOptions } from './options/security/http-security.js';
+export {
+  httpSchemeOf,
+  httpSecurityOptions,
+  httpSecurityRules,
+  httpsOptions,
+} from './options/security/http-security.js';
 export { kerberosOptions, serviceAclOptions } from './options/security/kerberos.js';
 export { kmsOptions, kmsRules } from './options/security/kms.js';
 export { LDAP_MAPPING } from './options/security/ldap.js';

@@ -10,6 +10,7 @@ import {
   kmsOptions,
   namenodeOptions,
   otherSettingsPage,
+  s3Options,
 } from './index.js';
 
 /** The path from dist/config to the page under the repository's root. */
@@ -37,6 +38,11 @@ test('docs/configuration.md is up to date with the tables', () => {
       { title: 'Client', intro: 'Read by `rfs fs` and the other commands.', table: clientOptions },
       { title: 'Balancer', intro: 'Read by `rfs balancer`, besides the keys of a client.', table: balancerOptions },
       { title: 'KMS', intro: 'Read by `rfs kms`, besides the keys for logins, TLS and groups.', table: kmsOptions },
+      {
+        title: 'S3 gateway',
+        intro: 'Read by `rfs s3`, besides the keys of a client and those for TLS.',
+        table: s3Options,
+      },
     ]) +
     `\n${otherSettingsPage()}`;
   if (process.env.UPDATE === '1') writeFileSync(PAGE, page);

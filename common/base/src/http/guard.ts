@@ -39,7 +39,7 @@ export function guardServer(server: Server, policy: SitePolicy, front?: TcpServe
  * Starts a pipelined request only when its response has the socket. Node.js emits no `close` for a response that waits
  * behind another one, so what its handler had taken (a permit, a thread, an open file) would never be released.
  */
-function oneAtATime(listener: Listener): Listener {
+export function oneAtATime(listener: Listener): Listener {
   const waiting = new WeakMap<object, number>();
   return (request, response) => {
     if (response.socket !== null) {

@@ -1,3 +1,3 @@
-export { guardServer } from './guard.js';
+export { guardServer, oneAtATime } from './guard.js';
 export { sitePolicyOf } from './settings.js';
 export { DATANODE_ID_PARAMETER, isFromBrowser, type SitePolicy } from './site-policy.js';

@@ -1,1 +1,2 @@
 export type { Account, Accounts } from './accounts.js';
+export { ClusterAccounts } from './cluster-accounts.js';

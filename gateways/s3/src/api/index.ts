@@ -1,1 +1,2 @@
+export { isBucketName } from '../store/index.js';
 export { type S3Options, s3Listener } from './listener.js';

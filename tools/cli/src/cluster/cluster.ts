@@ -17,6 +17,7 @@ import {
 } from './plan.js';
 import { PortFinder } from './ports.js';
 import { readRoles, type WebPort, waitUntilAllVote, waitUntilServing } from './ready.js';
+import { ownS3Key, type S3Key } from './s3-key.js';
 import { type ClusterTls, makeCertificates } from './security.js';
 
 /** First the datanodes and then the namenodes are stopped. Together this takes less than the promised 2 s. */
@@ -37,6 +38,8 @@ export interface ClusterDescription {
   /** Only a closed cluster has this. */
   readonly tls?: ClusterTls;
   readonly kms?: { readonly pid: number; readonly uri: string; readonly dir: string };
+  /** `http` has /health and /metrics. The secret is only printed, and is not in the description's file. */
+  readonly s3?: { readonly pid: number; readonly endpoint: string; readonly http: string } & Partial<S3Key>;
   readonly namenodes: readonly {
     readonly id: string;
     readonly pid: number;
@@ -76,12 +79,14 @@ export class Cluster {
   private readonly certificate: CertificateWatcher | undefined;
   private readonly lock: DirectoryLock;
   private readonly clock: Clock;
+  private readonly random: Random;
   private readonly warn: (text: string) => void;
   private readonly descriptionFile: string;
   private readonly namenodes: readonly Daemon[];
   private readonly datanodes: readonly Daemon[];
-  /** One or none. */
-  private readonly kms: readonly Daemon[];
+  private readonly kms: Daemon | undefined;
+  private readonly s3: Daemon | undefined;
+  private s3Key: S3Key | undefined;
   private readonly states = new Map<Daemon, NamenodeState>();
   private described = '';
   /** The numbers of the newest reading of the namenodes' roles that has begun, and of the newest that has ended. */
@@ -95,6 +100,7 @@ export class Cluster {
     this.certificate = plan.tls && clusterCertificate(plan.tls.directory);
     this.lock = lock;
     this.clock = env.clock;
+    this.random = env.random;
     this.warn = env.warn;
     const watcher: DaemonWatcher = {
       died: (daemon, how) => {
@@ -111,7 +117,8 @@ export class Cluster {
     this.descriptionFile = join(directory, DESCRIPTION_FILE);
     this.namenodes = plan.namenodes.map(daemon);
     this.datanodes = plan.datanodes.map(daemon);
-    this.kms = plan.kms ? [daemon(plan.kms)] : [];
+    this.kms = plan.kms && daemon(plan.kms);
+    this.s3 = plan.s3 && daemon(plan.s3);
   }
 
   /**
@@ -135,8 +142,9 @@ export class Cluster {
       await makeCertificates(options.directory, [...new Set(['localhost', NAMENODE_HOST, ...hosts])], env.clock);
     }
     writeConf(plan.clientConfDirectory, plan.clientProperties);
-    for (const daemon of [...plan.namenodes, ...plan.datanodes, ...(plan.kms ? [plan.kms] : [])])
-      writeConf(daemon.confDirectory, daemon.properties);
+    for (const daemon of [...plan.namenodes, ...plan.datanodes, plan.kms, plan.s3]) {
+      if (daemon !== undefined) writeConf(daemon.confDirectory, daemon.properties);
+    }
     return new Cluster(plan, options.directory, lock, env, restarts);
   }
 
@@ -145,7 +153,7 @@ export class Cluster {
    * votes.
    */
   async start(): Promise<void> {
-    await Promise.all([...this.namenodes, ...this.datanodes, ...this.kms].map((daemon) => daemon.start()));
+    await Promise.all([...this.namenodes, ...this.datanodes, this.kms, this.s3].map((daemon) => daemon?.start()));
     const { clock } = this;
     const addresses = this.serving().map((daemon) => this.webPortOf(daemon));
     const wanted = (): boolean => !this.stopping;
@@ -153,13 +161,14 @@ export class Cluster {
     const members = this.namenodes.map((daemon) => this.webPortOf(daemon));
     await waitUntilAllVote(members, clock, wanted);
     await this.followRoles();
+    if (this.s3 !== undefined && wanted()) this.s3Key = await ownS3Key(this.s3.plan, clock, this.random);
   }
 
   /** Stops the datanodes first, so that none of them tries to reach a stopped namenode. */
   async stop(): Promise<void> {
     this.stopping = true;
     this.nextReading?.cancel();
-    await Promise.all([...this.datanodes, ...this.kms].map((daemon) => daemon.stop(DATANODE_TIMEOUT_MS)));
+    await Promise.all([...this.datanodes, this.kms, this.s3].map((daemon) => daemon?.stop(DATANODE_TIMEOUT_MS)));
     await Promise.all(this.namenodes.map((daemon) => daemon.stop(NAMENODE_TIMEOUT_MS)));
     await this.lock.release();
   }
@@ -169,13 +178,14 @@ export class Cluster {
     const address = (daemon: Daemon, name: string): string => daemon.plan.addresses[name] as string;
     const flight = ({ plan }: Daemon): { readonly flight?: string } =>
       plan.addresses.flight === undefined ? {} : { flight: `${tls ? 'grpc+tls' : 'grpc'}://${plan.addresses.flight}` };
-    const [kms] = this.kms;
+    const { kms, s3 } = this;
     return {
       hdfs,
       webhdfs,
       conf: clientConfDirectory,
       ...(tls && { tls }),
       ...(kms && { kms: { pid: kms.pid, uri: address(kms, 'uri'), dir: kms.plan.directory } }),
+      ...(s3 && { s3: { pid: s3.pid, endpoint: address(s3, 'endpoint'), http: address(s3, 'http'), ...this.s3Key } }),
       namenodes: this.namenodes.map((daemon) => ({
         id: daemon.plan.id,
         pid: daemon.pid,
@@ -233,7 +243,7 @@ export class Cluster {
   }
 
   private writeDescription(): void {
-    const text = `${JSON.stringify(this.describe())}\n`;
+    const text = `${JSON.stringify(this.describe(), (name, value) => (name === 'secretKey' ? undefined : value))}\n`;
     if (text === this.described) return;
     this.described = text;
     replaceFile(this.descriptionFile, text);
@@ -288,7 +298,11 @@ async function choosePorts(
       flight: await find(host, earlier?.flight),
     });
   }
-  return { namenodes, datanodes, kms: options.kms ? await find(NAMENODE_HOST, before?.kms) : undefined };
+  const kms = options.kms ? await find(NAMENODE_HOST, before?.kms) : undefined;
+  const s3 = options.s3
+    ? { api: await find(NAMENODE_HOST, before?.s3?.api), admin: await find(NAMENODE_HOST, before?.s3?.admin) }
+    : undefined;
+  return { namenodes, datanodes, kms, s3 };
 }
 
 function writeConf(directory: string, properties: Readonly<Record<string, string>>): void {

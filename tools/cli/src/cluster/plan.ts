@@ -20,6 +20,8 @@ export interface ClusterOptions {
   readonly secure: boolean;
   /** Run a KMS for encryption zones. */
   readonly kms: boolean;
+  /** Run an S3 gateway. */
+  readonly s3: boolean;
   /** Each datanode has a second directory, of the storage type ARCHIVE. */
   readonly archive?: boolean;
   /** Offer short-circuit reads to clients. */
@@ -31,6 +33,7 @@ export interface ClusterOptions {
 /** The ports of a cluster. They are stored in its directory, so that it has the same addresses after a restart. */
 export interface ClusterPorts {
   readonly kms?: number | undefined;
+  readonly s3?: { readonly api: number; readonly admin: number } | undefined;
   readonly namenodes: readonly { readonly rpc: number; readonly http: number; readonly flight: number }[];
   readonly datanodes: readonly {
     readonly data: number;
@@ -43,7 +46,7 @@ export interface ClusterPorts {
 /** One daemon to run: its subcommand, directories and configuration. */
 export interface DaemonPlan {
   readonly id: string;
-  readonly command: 'namenode' | 'datanode' | 'kms';
+  readonly command: 'namenode' | 'datanode' | 'kms' | 's3';
   readonly directory: string;
   readonly confDirectory: string;
   readonly logFile: string;
@@ -69,6 +72,7 @@ export interface ClusterPlan {
   readonly namenodes: readonly DaemonPlan[];
   readonly datanodes: readonly DaemonPlan[];
   readonly kms: DaemonPlan | undefined;
+  readonly s3: DaemonPlan | undefined;
 }
 
 export const NAMENODE_HOST = '127.0.0.1';
@@ -97,8 +101,10 @@ export function planCluster(options: ClusterOptions, ports: ClusterPorts, isNew:
   const scheme = secure ? 'https' : 'http';
   const namenodes = layOutNamenodes(options, ports);
   const kmsUri = options.kms ? `kms://${scheme}@${NAMENODE_HOST}:${ports.kms}/kms` : undefined;
+  const s3 = ports.s3 && { api: `${NAMENODE_HOST}:${ports.s3.api}`, admin: `${NAMENODE_HOST}:${ports.s3.admin}` };
   const clientProperties: Record<string, string> = {
     ...(kmsUri && { 'hadoop.security.key.provider.path': kmsUri }),
+    ...(s3 && { 'rfs.s3.admin-address': s3.admin }),
     ...addressProperties(namenodes, scheme),
     ...(secure && secureClientProperties(directory)),
     ...(options.shortCircuit && {
@@ -154,6 +160,7 @@ export function planCluster(options: ClusterOptions, ports: ClusterPorts, isNew:
               'rfs.kms.secret.file': join(directory, 'kms-secret'),
             },
           ),
+    s3: s3 && daemon('s3', 's3', { endpoint: `${scheme}://${s3.api}`, http: s3.admin }, { 'rfs.s3.address': s3.api }),
     namenodes: namenodes.map(({ id, rpc, http, flight, isJournal }, index) => {
       const own = {
         ...flightProperties(flight),

@@ -28,6 +28,10 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
     summary: 'run a key management server for encryption zones in the foreground',
     load: async () => (await import('./kms.js')).kms,
   },
+  s3: {
+    summary: 'run an S3 gateway in the foreground, or manage its keys and tenants',
+    load: async () => (await import('./s3/index.js')).s3,
+  },
   fs: {
     summary: "HDFS's shell: ls, put, get, cat, mkdir, rm, mv, ...",
     load: async () => (await import('./fs/index.js')).fs,

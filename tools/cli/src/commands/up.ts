@@ -19,6 +19,7 @@ interface UpOptions {
   readonly flight: boolean;
   readonly secure: boolean;
   readonly kms: boolean;
+  readonly s3: boolean;
   readonly archive: boolean;
   readonly shortCircuit: boolean;
   readonly port?: number | undefined;
@@ -81,6 +82,11 @@ async function parse(args: readonly string[], { terminal }: CommandContext): Pro
       describe: 'Give each datanode an ARCHIVE disk too; a --dir keeps them',
     })
     .option('kms', { type: 'boolean', default: false, describe: 'Run a KMS for encryption zones; a --dir keeps it' })
+    .option('s3', {
+      type: 'boolean',
+      default: false,
+      describe: 'Run an S3 gateway, and make a key; a --dir keeps both',
+    })
     .option('short-circuit', {
       type: 'boolean',
       default: false,
@@ -149,6 +155,7 @@ function prepareCluster(
       secure: options.secure || wasSecure(directory),
       archive: options.archive || existsSync(join(directory, 'datanode1', 'archive')),
       kms: options.kms || existsSync(join(directory, 'kms')),
+      s3: options.s3 || existsSync(join(directory, 's3')),
       shortCircuit: options.shortCircuit,
       properties: options.properties,
     },
@@ -209,6 +216,7 @@ function runProgram(
       ...environment,
       HADOOP_CONF_DIR: description.conf,
       ...(description.tls && { RFS_TLS_DIRECTORY: description.tls.directory }),
+      ...awsVariables(description),
       PATH: [...programs, environment.PATH ?? ''].join(delimiter),
     },
   });
@@ -222,12 +230,22 @@ function runProgram(
   });
 }
 
+/** What the SDKs and tools of AWS need to use the cluster's S3 gateway. */
+function awsVariables({ s3, tls }: ClusterDescription): Record<string, string | undefined> {
+  if (s3 === undefined) return {};
+  return {
+    AWS_ENDPOINT_URL: s3.endpoint,
+    AWS_ACCESS_KEY_ID: s3.accessKey,
+    AWS_SECRET_ACCESS_KEY: s3.secretKey,
+    ...(tls && { AWS_CA_BUNDLE: tls.ca }),
+  };
+}
+
 /** @param rfs how the user starts this program */
-function welcome(
-  { hdfs, webhdfs, conf, tls, kms, namenodes, datanodes }: ClusterDescription,
-  tookMs: number,
-  rfs: string,
-): string {
+function welcome(description: ClusterDescription, tookMs: number, rfs: string): string {
+  const { hdfs, webhdfs, conf, tls, kms, s3, namenodes, datanodes } = description;
+  const aws = Object.entries(awsVariables(description)).map(([name, value]) => `  export ${name}=${value}\n`);
+  const overS3 = s3 ? `\nOver S3, each top-level directory is a bucket:\n\n${aws.join('')}  aws s3 ls\n` : '';
   const login = tls ? '' : `?user.name=${encodeURIComponent(userInfo().username)}`;
   const administrator = tls ? `  export RFS_TLS_DIRECTORY=${tls.directory}\n` : '';
   const users = tls
@@ -242,7 +260,7 @@ The certificate in RFS_TLS_DIRECTORY makes you the administrator. Everybody else
 
   file system    ${hdfs}
   console        ${webhdfs}/${login}
-  configuration  ${conf}${kms ? `\n  KMS            ${kms.uri}` : ''}
+  configuration  ${conf}${kms ? `\n  KMS            ${kms.uri}` : ''}${s3 ? `\n  S3             ${s3.endpoint}` : ''}
 
 Try, in another terminal:
 
@@ -250,7 +268,7 @@ Try, in another terminal:
 ${administrator}  ${rfs} fs -put /etc/hosts /
   ${rfs} fs -ls /
   ${rfs} dfsadmin -report
-${users}
+${overS3}${users}
 Ctrl-C ends it.
 `;
 }

@@ -1,12 +1,15 @@
 import {
   clientOptions,
+  clientRules,
   datanodeOptions,
   datanodeRules,
   httpSecurityOptions,
+  httpSecurityRules,
   kmsOptions,
   kmsRules,
   namenodeOptions,
   namenodeRules,
+  s3Options,
   userOptions,
   webOptions,
 } from '@rfs/base/config';
@@ -44,4 +47,15 @@ export const KMS = {
   table: { ...clientOptions, ...httpSecurityOptions, ...userOptions, ...webOptions, ...kmsOptions },
   rules: kmsRules,
   switches: {},
+} satisfies DaemonCommand;
+
+/** The S3 gateway is a client of the namenodes. Its admin port has their settings for logins and TLS. */
+export const S3 = {
+  name: 's3',
+  table: { ...clientOptions, ...httpSecurityOptions, ...userOptions, ...webOptions, ...s3Options },
+  rules: [...clientRules, ...httpSecurityRules],
+  switches: {},
+  epilogue: `Keys and tenants, each with its own --help:
+  rfs s3 key create [USER] | list [USER] | revoke ACCESS_KEY
+  rfs s3 tenant NAME`,
 } satisfies DaemonCommand;

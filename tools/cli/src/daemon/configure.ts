@@ -38,6 +38,8 @@ export interface DaemonCommand {
   readonly switches: Readonly<Record<string, string>>;
   /** The same for flags that take a value. */
   readonly parameters?: Readonly<Record<string, string>>;
+  /** The end of the help text. */
+  readonly epilogue?: string;
 }
 
 /** This setting contains the id of the node whose scoped settings apply. */
@@ -53,7 +55,7 @@ core-site.xml and hdfs-site.xml of the configuration directory, the first that h
  * nothing must be started: the user has asked for help, or has been told about an error.
  */
 export async function configure(
-  { name, table, rules, switches, parameters = {}, scope }: DaemonCommand,
+  { name, table, rules, switches, parameters = {}, scope, epilogue }: DaemonCommand,
   args: readonly string[],
   { terminal, environment, workingDirectory }: CommandContext,
 ): Promise<Configured | number> {
@@ -67,6 +69,7 @@ export async function configure(
     .options(each(Object.entries(switches), ([flag, describe]) => [flag, { type: 'boolean', describe }]))
     .options(each(Object.entries(parameters), ([flag, describe]) => [flag, { type: 'string', describe }]))
     .parserConfiguration({ 'camel-case-expansion': false, 'dot-notation': false });
+  if (epilogue !== undefined) parser.epilogue(epilogue);
   const found = await parseOptions(title, parser, args, terminal);
   if (typeof found === 'number') return found;
   const values = found as Record<string, unknown>;

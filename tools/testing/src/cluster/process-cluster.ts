@@ -22,6 +22,13 @@ function timeoutError(message: string): Error {
 /** What `rfs up --json` prints. */
 export interface ClusterDescription {
   readonly kms?: { readonly uri: string };
+  readonly s3?: {
+    readonly pid: number;
+    readonly endpoint: string;
+    readonly http: string;
+    readonly accessKey: string;
+    readonly secretKey: string;
+  };
   readonly hdfs: string;
   readonly webhdfs: string;
   readonly conf: string;

@@ -4,6 +4,7 @@ import { balancerOptions } from '../options/balancer.js';
 import { clientOptions } from '../options/client.js';
 import { datanodeOptions } from '../options/datanode.js';
 import { namenodeOptions } from '../options/namenode.js';
+import { s3Options } from '../options/s3.js';
 import { kmsOptions } from '../options/security/kms.js';
 import { HDFS_DEFAULTS } from './generated/defaults.js';
 import { groupOf, UNLISTED_KEYS } from './key-groups.js';
@@ -51,7 +52,7 @@ class KnownKeys {
   private readonly options: ReadonlyMap<string, Option<unknown>>;
 
   constructor() {
-    const tables = [namenodeOptions, datanodeOptions, clientOptions, balancerOptions, kmsOptions];
+    const tables = [namenodeOptions, datanodeOptions, clientOptions, balancerOptions, kmsOptions, s3Options];
     this.options = new Map(tables.flatMap((table) => Object.values(table).map((option) => [option.key, option])));
     this.names = new Set([...this.options.keys(), ...Object.keys(HDFS_DEFAULTS), ...Object.keys(UNLISTED_KEYS)]);
   }

@@ -16,6 +16,7 @@ import { checkKms } from './kms.js';
 import { checkMachine, DIRECTORIES } from './machine.js';
 import { checkNames } from './names.js';
 import { checkReplicaTrash } from './replica-trash.js';
+import { checkS3, S3_OPTIONS } from './s3.js';
 import { checkSettings } from './settings.js';
 
 const USAGE = `Usage: rfs doctor [--conf DIRECTORY] [--json]
@@ -48,7 +49,7 @@ export const doctor: Command = {
       const { found, usable } = checkSettings(generic, context);
       report(found);
       if (usable) {
-        const client = clientConfig(generic, context, { ...DIRECTORIES, ...EC_OPTIONS });
+        const client = clientConfig(generic, context, { ...DIRECTORIES, ...EC_OPTIONS, ...S3_OPTIONS });
         const { config, user, defaultFs, credentials } = client;
         const { authority } = locate('/', defaultFs, '/');
         const hosts = namenodesOf(authority, config).map(({ host }) => host);
@@ -63,6 +64,7 @@ export const doctor: Command = {
         ];
         const http = new HttpClient({ authority, config, user, credentials });
         report(await checkCluster(authority, http, systemClock, askLeader));
+        report(await checkS3(config, http));
         report(await checkShownCertificates(await httpsPortsOf(authority, http), systemClock.nowMs()));
       }
       if (isJson) terminal.out(`${JSON.stringify(all)}\n`);

@@ -1,0 +1,40 @@
+import { spawn } from 'node:child_process';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { SERVER_CORE } from './peer.js';
+import { endProcess, freePort, waitForPort } from './processes.js';
+import { rfsUp } from './rfs.js';
+
+/** An S3 server with one replica, whose processes all run on the core for servers. */
+export interface S3Peer {
+  readonly name: string;
+  readonly endpoint: string;
+  readonly accessKey: string;
+  readonly secretKey: string;
+  /** The first one serves S3. */
+  readonly pids: readonly number[];
+  stop(): Promise<void>;
+}
+
+export async function startRfsS3(directory: string): Promise<S3Peer> {
+  const { description, stop } = await rfsUp(['--s3', '--no-flight', '--no-restart', '--dir', directory], [SERVER_CORE]);
+  const { s3, namenodes, datanodes } = description;
+  if (s3 === undefined) throw new Error('rfs up has no S3 gateway');
+  return { ...s3, name: 'rfs', pids: [s3, ...namenodes, ...datanodes].map(({ pid }) => pid), stop };
+}
+
+/** Master, volume server, filer and S3 in one process. It does not sync what it acknowledges. */
+export async function startSeaweed(directory: string, program: string): Promise<S3Peer> {
+  const key = { accessKey: 'bench', secretKey: 'secret of the benchmark' };
+  const users = join(directory, 'users.json');
+  mkdirSync(directory, { recursive: true });
+  writeFileSync(users, JSON.stringify({ identities: [{ name: 'bench', credentials: [key], actions: ['Admin'] }] }));
+  const args = ['server', `-dir=${directory}`, '-ip=127.0.0.1', '-s3', `-s3.config=${users}`, '-s3.port.iceberg=0'];
+  const port = await freePort();
+  args.push('-volume.max=100', '-master.volumeSizeLimitMB=1024', `-s3.port=${port}`);
+  for (const name of ['master.port', 'volume.port', 'filer.port']) args.push(`-${name}=${await freePort()}`);
+  for (const name of ['master', 'volume', 'filer', 's3']) args.push(`-${name}.port.grpc=${await freePort()}`);
+  const pid = spawn('taskset', ['-c', String(SERVER_CORE), program, ...args], { stdio: 'ignore' }).pid as number;
+  await waitForPort(`127.0.0.1:${port}`);
+  return { ...key, name: 'SeaweedFS', endpoint: `http://127.0.0.1:${port}`, pids: [pid], stop: () => endProcess(pid) };
+}

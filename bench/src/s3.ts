@@ -1,0 +1,116 @@
+import { randomFillSync } from 'node:crypto';
+import { join } from 'node:path';
+import process from 'node:process';
+import { parseArgs } from 'node:util';
+import { S3Client } from './http/index.js';
+import { anonymousMb, cpuMs, inScratch, pinLoad, type S3Peer, startRfsS3, startSeaweed } from './peers/index.js';
+import { jsonOf, ratioTable } from './report/index.js';
+
+/**
+ * How fast is the S3 gateway? rfs (gateway, namenode, datanode) and SeaweedFS each have one replica, and take turns on
+ * one core. The client has the other. Each figure is the median of the rounds after the first. The second table counts
+ * the CPU time of the servers instead of the time on the clock, so other load on the machine changes it less.
+ */
+const { values } = parseArgs({
+  options: {
+    weed: { type: 'string', default: 'weed' },
+    megabytes: { type: 'string', default: '512' },
+    objects: { type: 'string', default: '1000' },
+    rounds: { type: 'string', default: '3' },
+    json: { type: 'boolean', default: false },
+  },
+});
+const MB = 1 << 20;
+const SMALL_BYTES = 4096;
+const CONNECTIONS = 16;
+const LISTINGS = 64;
+/** An entry of a listing is longer than this. */
+const MIN_ENTRY_BYTES = 100;
+const [megabytes, objects] = [Number(values.megabytes), Number(values.objects)];
+const piece = randomFillSync(Buffer.allocUnsafeSlow(MB));
+
+/** Each does some work in the directory `at`, and returns how much. */
+const FIGURES: Readonly<Record<string, (client: S3Client, at: string) => Promise<number>>> = {
+  'Put of one object, MB/s': async (client, at) => {
+    await client.send('PUT', `/bench/${at}-large`, Array<Buffer>(megabytes).fill(piece));
+    return megabytes;
+  },
+  'Get of it, MB/s': async (client, at) => {
+    expect((await client.send('GET', `/bench/${at}-large`)) === megabytes * MB);
+    return megabytes;
+  },
+  'Put of 4 KB, objects/s': (client, at) =>
+    share(objects, (index) => client.send('PUT', `/bench/${at}/${index}`, [piece.subarray(0, SMALL_BYTES)])),
+  'Get of 4 KB, objects/s': (client, at) =>
+    share(3 * objects, async (index) =>
+      expect((await client.send('GET', `/bench/${at}/${index % objects}`)) === SMALL_BYTES),
+    ),
+  'Head, objects/s': (client, at) =>
+    share(10 * objects, (index) => client.send('HEAD', `/bench/${at}/${index % objects}`)),
+  'ListObjectsV2, keys/s': async (client, at) => {
+    const keys = Math.min(objects, 1000);
+    const target = `/bench?delimiter=%2F&list-type=2&prefix=${at}%2F`;
+    return (
+      keys * (await share(LISTINGS, async () => expect((await client.send('GET', target)) > keys * MIN_ENTRY_BYTES)))
+    );
+  },
+};
+
+pinLoad();
+await inScratch('s3', async (directory) => {
+  const peers: S3Peer[] = [];
+  try {
+    peers.push(await startSeaweed(join(directory, 'seaweed'), values.weed));
+    peers.push(await startRfsS3(join(directory, 'rfs')));
+    await compare(peers);
+  } finally {
+    await Promise.all(peers.map((peer) => peer.stop()));
+  }
+});
+
+async function compare(peers: readonly S3Peer[]): Promise<void> {
+  const sides = peers.map((peer) => ({ peer, client: new S3Client(peer) }));
+  const samples: { peer: S3Peer; figure: string; byClock: number; byCpu: number }[] = [];
+  const peakMb = new Map<S3Peer, number>();
+  const watch = setInterval(() => {
+    for (const peer of peers) peakMb.set(peer, Math.max(peakMb.get(peer) ?? 0, anonymousMb(peer.pids[0] as number)));
+  }, 100).unref();
+  for (const { client } of sides) await client.send('PUT', '/bench');
+  for (let round = 0; round <= Number(values.rounds); round++) {
+    for (const [figure, work] of Object.entries(FIGURES)) {
+      for (const { peer, client } of sides) {
+        const usedMs = (): number => peer.pids.reduce((sum, pid) => sum + cpuMs(pid), 0);
+        const [startMs, usedBeforeMs] = [performance.now(), usedMs()];
+        const amount = 1000 * (await work(client, `round${round}`));
+        const rates = { byClock: amount / (performance.now() - startMs), byCpu: amount / (usedMs() - usedBeforeMs) };
+        if (round > 0) samples.push({ peer, figure, ...rates });
+      }
+    }
+  }
+  clearInterval(watch);
+  for (const { client } of sides) client.close();
+  const mediansOf = (peer: S3Peer, kind: 'byClock' | 'byCpu') =>
+    Object.keys(FIGURES).map((figure) => {
+      const all = samples.filter((each) => each.peer === peer && each.figure === figure).map((each) => each[kind]);
+      return [figure, all.sort((a, b) => a - b)[all.length >> 1] as number] as const;
+    });
+  const results = (kind: 'byClock' | 'byCpu') =>
+    new Map(peers.map((peer) => [peer.name, new Map(mediansOf(peer, kind))]));
+  const memory = peers.map((peer) => `${peer.name} ${peakMb.get(peer)?.toFixed(0)} MB`).join(', ');
+  const tables = [ratioTable('over S3', results('byClock')), ratioTable('by CPU time', results('byCpu'))];
+  const text = `${tables.join('\n')}\nThe most memory of the process that serves S3: ${memory}\n`;
+  process.stdout.write(values.json ? jsonOf(results('byClock')) : text);
+}
+
+async function share(count: number, work: (index: number) => Promise<unknown>): Promise<number> {
+  let next = 0;
+  const connection = async (): Promise<void> => {
+    while (next < count) await work(next++);
+  };
+  await Promise.all(Array.from({ length: CONNECTIONS }, connection));
+  return count;
+}
+
+function expect(isRight: boolean): void {
+  if (!isRight) throw new Error('an answer has the wrong length');
+}

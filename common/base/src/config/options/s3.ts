@@ -1,0 +1,54 @@
+import { option, optional } from '../option.js';
+import { address, duration, list, text } from '../types.js';
+
+/** The settings of `rfs s3`. The ports are those of Apache Ozone's gateway. */
+export const s3Options = {
+  s3Address: option({
+    key: 'rfs.s3.address',
+    type: address(9878),
+    default: '0.0.0.0:9878',
+    flag: 'address',
+    help: 'Where the gateway serves S3. It speaks HTTPS unless dfs.http.policy is HTTP_ONLY.',
+  }),
+  s3AdminAddress: option({
+    key: 'rfs.s3.admin-address',
+    type: address(19_878),
+    default: '0.0.0.0:19878',
+    flag: 'admin-address',
+    help: 'Where it serves /health and /metrics. If clients have this setting, "rfs doctor" checks that gateway.',
+  }),
+  s3Bucket: optional({
+    key: 'rfs.s3.bucket.<name>',
+    type: text(),
+    help: 'The directory of this bucket. Other buckets are the top-level directories.',
+  }),
+  s3Domains: optional({
+    key: 'rfs.s3.domains',
+    type: list(),
+    flag: 'domains',
+    help: 'With s3.example.com, the host BUCKET.s3.example.com names a bucket. Buckets in the path always work.',
+  }),
+  s3Region: option({
+    key: 'rfs.s3.region',
+    type: text(),
+    default: 'us-east-1',
+    flag: 'region',
+    help: 'The region that the gateway reports.',
+  }),
+  s3UploadLifetimeMs: option({
+    key: 'rfs.s3.upload.lifetime',
+    type: duration('s', 1000),
+    default: '7d',
+    help: 'An upload that is not completed is removed after this long.',
+  }),
+  s3Principal: optional({
+    key: 'rfs.s3.kerberos.principal',
+    type: text(),
+    help: 'With Kerberos: the principal of the gateway, such as s3/_HOST@REALM. Its user must be a superuser.',
+  }),
+  s3Keytab: optional({
+    key: 'rfs.s3.keytab.file',
+    type: text(),
+    help: 'The keytab of that principal.',
+  }),
+};

@@ -1,0 +1,1 @@
+export { startS3Gateway } from './gateway.js';

@@ -1,0 +1,106 @@
+import { MAX_LONG } from '@rfs/base/bytes';
+import { types } from '@rfs/base/config';
+import { FailureError, orThrow } from '@rfs/base/failure';
+import { DfsS3Keys } from '@rfs/client/dfs';
+import type { NamenodeCalls } from '@rfs/client/namenodes';
+import { type AclEntry, aclToProto, parseAclSpec } from '@rfs/protocol/attributes';
+import { isBucketName } from '@rfs/s3/api';
+import yargs from 'yargs';
+import { takeGeneric } from '../../hadoop/index.js';
+import { paragraphs, parseOptions, refuse, UsageError } from '../../options/index.js';
+import type { Command } from '../../terminal/index.js';
+import { Admin } from '../dfsadmin/index.js';
+import { describeNewKey, type Outcome } from './key.js';
+
+const HELP = `rfs s3 tenant NAME [options]
+
+Creates the bucket NAME, which is the directory /NAME, with its quotas and a key for its user. Only that user and the
+members of the group can use it. Who is in the group is decided where the namenodes look groups up. Only a superuser may
+do this.`;
+
+/** So that members of the group can change each other's files, whatever their umask is. */
+const DEFAULT_ACL = 'default:user::rwx,default:group::rwx,default:other::---';
+
+interface Tenant {
+  readonly bucket: string;
+  readonly user: string;
+  readonly group: string;
+  readonly spaceQuotaBytes: number | undefined;
+  readonly nameQuota: number | undefined;
+}
+
+/** `rfs s3 tenant`: creates a bucket with its owner, group, quotas and key. */
+export const s3Tenant: Command = {
+  async run(args, context) {
+    const { terminal } = context;
+    let admin: Admin | undefined;
+    try {
+      const generic = takeGeneric(args);
+      const parser = yargs([])
+        .parserConfiguration({ 'parse-positional-numbers': false })
+        .usage(paragraphs(HELP))
+        .option('user', { type: 'string', describe: 'the owner of the bucket and the key; by default NAME' })
+        .option('group', { type: 'string', describe: 'the group of the bucket; by default NAME' })
+        .option('space-quota', {
+          type: 'string',
+          describe: 'such as 10t; all replicas count, and each running upload counts as a whole block',
+        })
+        .option('name-quota', { type: 'string', describe: 'the most files and directories, such as 1m' })
+        .option('json', { type: 'boolean', default: generic.json, describe: 'print one line of JSON' });
+      const parsed = await parseOptions('rfs s3 tenant', parser, generic.rest, terminal);
+      if (typeof parsed === 'number') return parsed;
+      const [bucket, ...more] = (parsed as unknown as { readonly _: readonly unknown[] })._.map(String);
+      if (bucket === undefined || more.length > 0) throw new UsageError(`expected: ${HELP.split('\n')[0]}`);
+      if (!isBucketName(bucket)) {
+        throw new UsageError(
+          `${bucket}: the name of a bucket has 3 to 63 lower-case letters, digits, dots and hyphens`,
+        );
+      }
+      const tenant = {
+        bucket,
+        user: parsed.user ?? bucket,
+        group: parsed.group ?? bucket,
+        spaceQuotaBytes: quotaOf('--space-quota', parsed['space-quota']),
+        nameQuota: quotaOf('--name-quota', parsed['name-quota']),
+      };
+      admin = new Admin(generic, context);
+      const [json, text] = await createTenant(tenant, admin.namenodes);
+      terminal.out(`${parsed.json ? JSON.stringify(json) : text}\n`);
+      return 0;
+    } catch (error) {
+      return refuse('rfs s3 tenant', error, terminal);
+    } finally {
+      admin?.close();
+    }
+  },
+};
+
+/** If a step is refused, the empty directory is removed again. */
+async function createTenant(tenant: Tenant, namenodes: NamenodeCalls): Promise<Outcome> {
+  const { bucket, user, group, spaceQuotaBytes, nameQuota } = tenant;
+  const src = `/${bucket}`;
+  if ((await namenodes.call('getFileInfo', { src })).fs !== undefined) {
+    const message = `${src} exists. For another key, use "rfs s3 key create ${user}"`;
+    throw new FailureError({ code: 'FileAlreadyExistsException', message });
+  }
+  await namenodes.call('mkdirs', { src, masked: { perm: 0o770 }, createParent: false });
+  try {
+    const aclSpec = aclToProto(orThrow<AclEntry[]>(parseAclSpec(DEFAULT_ACL, true)));
+    await namenodes.call('modifyAclEntries', { src, aclSpec });
+    const quotas = { namespaceQuota: nameQuota ?? MAX_LONG, storagespaceQuota: spaceQuotaBytes ?? MAX_LONG };
+    await namenodes.call('setQuota', { path: src, ...quotas });
+    await namenodes.call('setOwner', { src, username: user, groupname: group });
+    const [key, text] = describeNewKey(await new DfsS3Keys(namenodes).create(user));
+    return [{ ...tenant, ...key }, `The bucket ${bucket} is ${src}, of ${user} and the group ${group}.\n${text}`];
+  } catch (error) {
+    await namenodes.attempt('delete', { src, recursive: false });
+    throw error;
+  }
+}
+
+function quotaOf(flag: string, text: string | undefined): number | undefined {
+  if (text === undefined) return undefined;
+  const quota = types.size(1).parse(text);
+  if (quota === undefined) throw new UsageError(`${flag} ${text}: a number with k, m, g, t or p is expected`);
+  return quota;
+}

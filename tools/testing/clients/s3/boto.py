@@ -1,0 +1,111 @@
+"""python boto.py RFS AUDIT_LOG PROOF: what users of boto3 do, and who may do it."""
+import hashlib
+import io
+import json
+import os
+import random
+import ssl
+import subprocess
+import sys
+import time
+import urllib.request
+
+import boto3
+from botocore.config import Config
+from botocore.exceptions import ClientError
+
+program, audit_log, proof = sys.argv[1:]
+MB = 1 << 20
+
+
+def same(what, got, want):
+    if got != want:
+        sys.exit(f"WRONG {what}: got {str(got)[:500]}, wanted {str(want)[:500]}")
+    print(f"ok boto3: {what}", flush=True)
+
+
+def until(what, condition):
+    deadline = time.time() + 120
+    while not condition():
+        if time.time() > deadline:
+            print(f"WRONG {what}", file=sys.stderr)
+            sys.exit(124)
+        time.sleep(0.1)
+    print(f"ok boto3: {what}", flush=True)
+
+
+def rfs(*words, data=None):
+    return subprocess.run([program, *words], input=data, stdout=subprocess.PIPE, check=True).stdout
+
+
+def client(key):
+    return boto3.client("s3", aws_access_key_id=key["accessKey"], aws_secret_access_key=key["secretKey"],
+                        config=Config(signature_version="s3v4", read_timeout=120, retries={"total_max_attempts": 1}))
+
+
+def refusal(call, **arguments):
+    try:
+        call(**{"Bucket": "sales", **arguments})
+    except ClientError as error:
+        return error.response["Error"]["Code"]
+
+
+def read(key, bucket="sales", **more):
+    return alice.get_object(Bucket=bucket, Key=key, **more)["Body"].read()
+
+
+def keys(**more):
+    pages = alice.get_paginator("list_objects_v2").paginate(Bucket="sales", PaginationConfig={"PageSize": 2}, **more)
+    return sorted(each.get("Key") or each["Prefix"] for page in pages
+                  for each in page.get("Contents", []) + page.get("CommonPrefixes", []))
+
+
+tenant = json.loads(rfs("s3", "tenant", "sales", "--user", "alice", "--space-quota", "200m", "--json"))
+bobs, eves = (json.loads(rfs("s3", "key", "create", user, "--json")) for user in ("bob", "eve"))
+alice, bob, eve = client(tenant), client(bobs), client(eves)
+
+name = "in/a b+c%é=1.txt"
+etag = alice.put_object(Bucket="sales", Key=name, Body=b"hello", ContentType="text/plain", Metadata={"a": "b"},
+                        Tagging="kind=test")["ETag"]
+head = alice.head_object(Bucket="sales", Key=name)
+same("an object with its ETag, type and metadata", (etag, head["ETag"], head["ContentType"], head["Metadata"]),
+     (f'"{hashlib.md5(b"hello").hexdigest()}"', etag, "text/plain", {"a": "b"}))
+same("its tags", alice.get_object_tagging(Bucket="sales", Key=name)["TagSet"], [{"Key": "kind", "Value": "test"}])
+same("it is a file of the key's user", rfs("fs", "-stat", "%u %g %b", "/sales/in/*"), b"alice sales 5\n")
+rfs("fs", "-appendToFile", "-", f"/sales/{name}", data=b" world")
+same("an append over hdfs:// is seen, and changes the ETag",
+     (read(name), refusal(alice.put_object, Key=name, Body=b"x", IfMatch=etag)), (b"hello world", "PreconditionFailed"))
+same("If-None-Match", refusal(alice.put_object, Key=name, Body=b"x", IfNoneMatch="*"), "PreconditionFailed")
+
+big = random.Random(1).randbytes(20 * MB + 17)
+alice.upload_fileobj(io.BytesIO(big), "sales", "big")
+alice.copy({"Bucket": "sales", "Key": "big"}, "sales", "in/copy")
+back = io.BytesIO()
+alice.download_fileobj("sales", "in/copy", back)
+same("an upload, a copy and a download in parts", back.getvalue() == big, True)
+same("a range across parts", read("big", Range=f"bytes={8 * MB - 5}-{8 * MB + 4}"), big[8 * MB - 5:8 * MB + 5])
+same("the same bytes over hdfs://", rfs("fs", "-cat", "/sales/big") == big, True)
+
+alice.put_object(Bucket="sales", Key="deep/down/x", Body=b"mapped")
+same("a bucket by a mapping", read("x", "mapped"), b"mapped")
+same("listings in pages", (keys(), keys(Delimiter="/")), (["big", "deep/down/x", name, "in/copy"], ["big", "deep/", "in/"]))
+url = alice.generate_presigned_url("get_object", {"Bucket": "sales", "Key": name})
+trust = ssl.create_default_context(cafile=os.environ.get("AWS_CA_BUNDLE"))
+same("a presigned URL", urllib.request.urlopen(url, context=trust).read(), b"hello world")
+
+same("a member of the group replaces an object", refusal(bob.put_object, Key="in/copy", Body=b"of bob"), None)
+same("a stranger is refused", [refusal(eve.get_object, Key="big"), refusal(eve.put_object, Key="e", Body=b""),
+                               refusal(eve.list_objects_v2), refusal(eve.delete_object, Key="big")], ["AccessDenied"] * 4)
+same("a wrong secret is refused", refusal(client({**eves, "accessKey": tenant["accessKey"]}).list_objects_v2),
+     "SignatureDoesNotMatch")
+rfs("dfsadmin", "-setSpaceQuota", "21m", "/sales")
+same("the quota holds, and the object stays", (refusal(alice.put_object, Key="in/copy", Body=big[:MB]), read("in/copy")),
+     ("QuotaExceeded", b"of bob"))
+who = "ugi=eve (auth:SIMPLE)" if proof == "SIMPLE" else f"ugi=eve (auth:PROXY) via {eves['accessKey']} (auth:TOKEN)"
+until(f"the audit log has {who}", lambda: f"allowed=false\t{who}" in open(audit_log).read())
+
+rfs("s3", "key", "revoke", bobs["accessKey"])
+until("a revoked key is refused", lambda: refusal(bob.list_objects_v2) == "InvalidAccessKeyId")
+same("it is no longer listed", json.loads(rfs("s3", "key", "list", "bob", "--json")), [])
+alice.delete_objects(Bucket="sales", Delete={"Objects": [{"Key": key} for key in keys()]})
+same("DeleteObjects leaves nothing", keys(Delimiter="/"), [])

@@ -1,0 +1,45 @@
+# What the scripts about the S3 gateway share. They source this file after lib.sh.
+export PYTHONDONTWRITEBYTECODE=1
+
+# start_s3 DATANODES [NAME=VALUE...]: like start_cluster, with a gateway. Sets the variables of AWS for its superuser.
+start_s3() {
+  UP_OPTIONS="--s3 --no-flight ${UP_OPTIONS:-}" start_cluster "$@"
+  read -r AWS_ENDPOINT_URL AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY <<< "$(describe "*map(d['s3'].get, ['endpoint', 'accessKey', 'secretKey'])")"
+  export AWS_ENDPOINT_URL AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_REGION=us-east-1 AWS_EC2_METADATA_DISABLED=true
+  unset AWS_CA_BUNDLE AWS_PROFILE AWS_SESSION_TOKEN
+  cd "$work"
+}
+
+gateways=()
+cleanup() { kill "${gateways[@]}" 2> /dev/null; }
+
+# start_gateway [OPTION...]: starts another gateway, and sets GATEWAY to its port
+start_gateway() {
+  GATEWAY=$(free_port)
+  "$rfs" s3 --address "127.0.0.1:$GATEWAY" --admin-address "127.0.0.1:$(free_port)" "$@" 2> "$work/gateway-$GATEWAY.log" &
+  gateways+=($!)
+  listens() { kill -0 "${gateways[-1]}" || wrong "$(cat "$work/gateway-$GATEWAY.log")"; grep -s 'is listening' "$work/gateway-$GATEWAY.log" > /dev/null; }
+  wait_for listens
+}
+
+python_with_boto3() { "$clients/venv.sh" boto3 boto3==1.45.8; }
+python_with_tables() { "$clients/venv.sh" s3-tables pyarrow==27.0.0 deltalake==1.7.0 'pyiceberg[sql-sqlite]==0.12.0'; }
+
+# from_conda NAME PACKAGE...: installs packages of conda-forge once, and prints the directory of their programs
+from_conda() {
+  local directory=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/$1
+  need micromamba
+  [ -d "$directory/bin" ] || micromamba create -q -y -p "$directory" -c conda-forge "${@:2}" >&2
+  echo "$directory/bin"
+}
+
+# from_maven GROUP:NAME:VERSION...: fetches jars without their dependencies, and prints their class path
+from_maven() {
+  local directory=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/jars each jar found=
+  for each in "$@"; do
+    jar=$directory/$(cut -d: -f2,3 --output-delimiter=- <<< "$each").jar
+    [ -f "$jar" ] || maven dependency:copy -Dartifact="$each" -DoutputDirectory="$directory"
+    found+=:$jar
+  done
+  echo "${found#:}"
+}
