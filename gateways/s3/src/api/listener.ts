@@ -117,6 +117,7 @@ class Listener {
     }
     const [name, operation] = routeOf(request);
     served.operation = name;
+    await bucket.checkOwner(request.headers.get('x-amz-expected-bucket-owner'));
     return operation({ request, payload, exchange, bucket, user, region: options.region });
   }
 }

@@ -1,8 +1,11 @@
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 import { CRC32_POLYNOMIAL, CRC32C_POLYNOMIAL, crc32c } from '@rfs/base/checksum';
+import type { IHasher } from 'hash-wasm';
 import { S3Error } from '../errors/index.js';
-import { CRC64_POLYNOMIAL, Crc64 } from './crc64.js';
+
+/** Reflected (NVM Command Set Specification, "64b CRC"). */
+const CRC64_POLYNOMIAL = 0x9a6c9329ac4bc9b5n;
 
 export interface Hasher {
   update(bytes: Uint8Array): unknown;
@@ -10,23 +13,40 @@ export interface Hasher {
 }
 
 interface AlgorithmRow {
-  readonly start: () => Hasher;
+  readonly start: () => Hasher | Promise<Hasher>;
   readonly bytes: number;
   /** Only a CRC has one. Then the checksum of a whole object follows from those of its parts. */
   readonly polynomial?: bigint;
 }
 
-export type Algorithm = 'CRC32' | 'CRC32C' | 'CRC64NVME' | 'MD5' | 'SHA1' | 'SHA256' | 'SHA512';
+export type Algorithm =
+  | 'CRC32'
+  | 'CRC32C'
+  | 'CRC64NVME'
+  | 'MD5'
+  | 'SHA1'
+  | 'SHA256'
+  | 'SHA512'
+  | 'XXHASH3'
+  | 'XXHASH64'
+  | 'XXHASH128';
 
 /** The algorithms of `x-amz-checksum-*`. */
 export const ALGORITHMS: Readonly<Record<Algorithm, AlgorithmRow>> = {
   CRC32: { start: () => crcHasher(crc32), bytes: 4, polynomial: BigInt(CRC32_POLYNOMIAL >>> 0) },
   CRC32C: { start: () => crcHasher(crc32c), bytes: 4, polynomial: BigInt(CRC32C_POLYNOMIAL >>> 0) },
-  CRC64NVME: { start: () => new Crc64(), bytes: 8, polynomial: CRC64_POLYNOMIAL },
+  CRC64NVME: {
+    start: () => wasmHasher((wasm) => wasm.createCRC64(CRC64_POLYNOMIAL.toString(16))),
+    bytes: 8,
+    polynomial: CRC64_POLYNOMIAL,
+  },
   MD5: { start: () => createHash('md5'), bytes: 16 },
   SHA1: { start: () => createHash('sha1'), bytes: 20 },
   SHA256: { start: () => createHash('sha256'), bytes: 32 },
   SHA512: { start: () => createHash('sha512'), bytes: 64 },
+  XXHASH3: { start: () => wasmHasher((wasm) => wasm.createXXHash3()), bytes: 8 },
+  XXHASH64: { start: () => wasmHasher((wasm) => wasm.createXXHash64()), bytes: 8 },
+  XXHASH128: { start: () => wasmHasher((wasm) => wasm.createXXHash128()), bytes: 16 },
 };
 
 export interface Checksum {
@@ -75,9 +95,13 @@ export class Digester {
   private readonly md5 = createHash('md5');
   private readonly hasher: Hasher | undefined;
 
-  constructor(algorithm: Algorithm | undefined) {
+  private constructor(algorithm: Algorithm | undefined, hasher: Hasher | undefined) {
     this.algorithm = algorithm;
-    this.hasher = algorithm && ALGORITHMS[algorithm].start();
+    this.hasher = hasher;
+  }
+
+  static async start(algorithm: Algorithm | undefined): Promise<Digester> {
+    return new Digester(algorithm, algorithm && (await ALGORITHMS[algorithm].start()));
   }
 
   update(bytes: Uint8Array): void {
@@ -100,4 +124,10 @@ function crcHasher(next: (bytes: Uint8Array, crc: number) => number): Hasher {
     },
     digest: () => Buffer.from(crc.toString(16).padStart(8, '0'), 'hex'),
   };
+}
+
+/** For the algorithms that Node.js lacks. The library is loaded at its first use. */
+async function wasmHasher(create: (wasm: typeof import('hash-wasm')) => Promise<IHasher>): Promise<Hasher> {
+  const hasher = await create(await import('hash-wasm'));
+  return { update: (bytes) => hasher.update(bytes), digest: () => Buffer.from(hasher.digest('binary')) };
 }

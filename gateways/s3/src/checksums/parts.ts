@@ -1,21 +1,22 @@
+import { createHash } from 'node:crypto';
 import { ALGORITHMS, type Algorithm, type Checksum, type ChecksumType } from './algorithms.js';
 
 /** The ETag of a multipart object: the MD5 of the parts' MD5s, and their number. */
 export function etagOfParts(etags: readonly string[]): string {
-  const md5 = ALGORITHMS.MD5.start();
+  const md5 = createHash('md5');
   for (const etag of etags) md5.update(Buffer.from(etag, 'hex'));
   return `${md5.digest().toString('hex')}-${etags.length}`;
 }
 
 /** The checksum of a multipart object, from the checksums (base64) of its parts. FULL_OBJECT needs a CRC. */
-export function checksumOfParts(
+export async function checksumOfParts(
   algorithm: Algorithm,
   type: ChecksumType,
   parts: readonly { readonly value: string; readonly lengthBytes: number }[],
-): Checksum {
+): Promise<Checksum> {
   const { start, bytes, polynomial } = ALGORITHMS[algorithm];
   if (type === 'COMPOSITE' || polynomial === undefined) {
-    const hasher = start();
+    const hasher = await start();
     for (const { value } of parts) hasher.update(Buffer.from(value, 'base64'));
     return { algorithm, value: `${hasher.digest().toString('base64')}-${parts.length}` };
   }

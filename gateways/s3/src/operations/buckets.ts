@@ -3,10 +3,19 @@ import type { DfsClient } from '@rfs/client/dfs';
 import type { RfsEntryProto } from '@rfs/protocol/messages';
 import { isRefusal, S3Error, succeeds } from '../errors/index.js';
 import { countIn, type Reply, type S3Request } from '../http/index.js';
-import { childrenOf, isBucketName, isDirectory, isServedName, isStaging, type StoreEnv } from '../store/index.js';
-import { xmlDocument } from '../xml/index.js';
+import {
+  entriesIn,
+  isBucketName,
+  isDirectory,
+  isServedName,
+  isStaging,
+  type StoreEnv,
+  setAttribute,
+} from '../store/index.js';
+import { childrenOf, xmlDocument } from '../xml/index.js';
 import { type Call, documentOf, NO_CONTENT } from './call.js';
 import { lastModified, ownerFields } from './fields.js';
+import { tagsIn } from './tagging.js';
 
 const MAX_LISTED_BUCKETS = 10_000;
 
@@ -26,7 +35,7 @@ export async function listBuckets(
     if (entry && isDirectory(entry) && name.startsWith(prefix) && compareUtf8(name, after) > 0)
       found.push([name, entry]);
   };
-  for await (const entry of childrenOf(client, '/', prefix, [])) {
+  for await (const entry of entriesIn(client, '/', prefix, [])) {
     if (isServedName(entry.name) && !env.buckets.has(entry.name)) add(entry.name, entry);
   }
   for (const [name, path] of env.buckets) {
@@ -52,13 +61,15 @@ export async function createBucket(call: Call): Promise<Reply> {
     throw new S3Error('InvalidBucketName', 'A bucket name has 3 to 63 lower-case letters, digits, dots and hyphens.');
   }
   // Any location is accepted.
-  if (payload.lengthBytes) await documentOf(call, 'CreateBucketConfiguration');
+  const configuration = payload.lengthBytes ? await documentOf(call, 'CreateBucketConfiguration') : '';
+  const tags = tagsIn(childrenOf(configuration, 'Tags')[0] ?? '');
   const entry = await bucket.entry('');
   if (entry !== undefined) {
     const code = isDirectory(entry) && entry.owner === user ? 'BucketAlreadyOwnedByYou' : 'BucketAlreadyExists';
     throw new S3Error(code, `${bucket.path} exists, and belongs to ${entry.owner}.`);
   }
   await bucket.client.mkdirs(bucket.path);
+  if (tags.length > 0) await setAttribute(bucket.client, bucket.path, 's3.tags', tags);
   return { headers: { location: `/${bucket.name}` } };
 }
 

@@ -42,7 +42,7 @@ export async function copyObject(call: Call): Promise<Reply> {
   }
   const stored = metadataOf(entry);
   const metadata = { headers: (newHeaders ? given : stored).headers, tags: (newTags ? given : stored).tags };
-  const content = copyOf(call, source, { offset: 0, lengthBytes }, asked ?? old?.algorithm);
+  const content = await copyOf(call, source, { offset: 0, lengthBytes }, asked ?? old?.algorithm);
   const digest = await putObject(bucket, request.key, content, metadata, conditionsOf(request));
   const ChecksumType = digest.checksum && checksumTypeOf(digest.checksum);
   return { xml: xmlDocument('CopyObjectResult', { ...resultFields(call, digest), ChecksumType }) };
@@ -52,7 +52,7 @@ export async function uploadPartCopy(call: Call): Promise<Reply> {
   const number = partNumberOf(call.request);
   const upload = await uploadOf(call);
   const source = await openSource(call);
-  const content = copyOf(call, source, sourceRange(call.request, source.object), upload.algorithm);
+  const content = await copyOf(call, source, sourceRange(call.request, source.object), upload.algorithm);
   return {
     xml: xmlDocument('CopyPartResult', resultFields(call, await putPart(call.bucket, upload, number, content))),
   };
@@ -65,16 +65,22 @@ async function openSource({ request, bucket: target }: Call): Promise<Source> {
   checkVersionId(new Map(parseQuery(query)).get('versionId'));
   checkKey(key);
   const bucket = new Bucket(name, target.client, target.env);
+  await bucket.checkOwner(request.headers.get('x-amz-source-expected-bucket-owner'));
   const [object, stream] = await openObject(bucket, key, true);
   if (!isModified(request, 'x-amz-copy-source-', object)) throw preconditionFailed();
   return { path: bucket.pathOf(key), object, stream };
 }
 
-function copyOf({ exchange }: Call, { stream }: Source, range: Range, algorithm: Algorithm | undefined): Content {
+async function copyOf(
+  { exchange }: Call,
+  { stream }: Source,
+  range: Range,
+  algorithm: Algorithm | undefined,
+): Promise<Content> {
   if (range.lengthBytes > MAX_PUT_BYTES) {
     throw new S3Error('InvalidRequest', `One request may copy at most ${MAX_PUT_BYTES} bytes. Use a multipart upload.`);
   }
-  const digester = new Digester(algorithm);
+  const digester = await Digester.start(algorithm);
   async function* pieces(): AsyncGenerator<Uint8Array, void> {
     exchange.keepAlive();
     for await (const piece of stream?.stream(range.offset, range.lengthBytes) ?? []) {

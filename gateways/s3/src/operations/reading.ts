@@ -120,6 +120,8 @@ function rangeOf({ headers, query }: S3Request, { lengthBytes, etag, entry }: S3
   if (first === '' ? last === '' : last !== '' && Number(last) < Number(first)) return undefined;
   const offset = first === '' ? Math.max(lengthBytes - Number(last), 0) : Number(first);
   const end = first === '' || last === '' ? lengthBytes : Math.min(Number(last) + 1, lengthBytes);
+  // RFC 9110, 14.1.1: the last bytes of an empty object are no error.
+  if (lengthBytes === 0 && first === '' && Number(last) > 0) return undefined;
   if (offset >= end)
     throw new S3Error('InvalidRange', `The range is outside the object, which has ${lengthBytes} bytes.`);
   return { offset, lengthBytes: end - offset };

@@ -1,7 +1,7 @@
 import { S3Error } from '../errors/index.js';
 import { parseQuery, type Reply, type S3Request } from '../http/index.js';
 import { attributeOf, openObject, type Pairs, removeAttribute, setAttribute } from '../store/index.js';
-import { childrenOf, malformedXml, textOf, xmlDocument } from '../xml/index.js';
+import { childrenOf, malformedXml, textOf, type XmlElement, xmlDocument } from '../xml/index.js';
 import { type Call, documentOf, NO_CONTENT } from './call.js';
 
 const MAX_OBJECT_TAGS = 10;
@@ -12,6 +12,14 @@ const VALUE = /^[\p{L}\p{Z}\p{N}_.:/=+\-@]{0,256}$/u;
 /** The tags in `x-amz-tagging`. */
 export function tagsInHeader({ headers }: S3Request): Pairs {
   return checked(parseQuery(headers.get('x-amz-tagging') ?? ''), MAX_OBJECT_TAGS);
+}
+
+/** The `Tag` children of an element. */
+export function tagsIn(set: XmlElement, maxCount = MAX_BUCKET_TAGS): Pairs {
+  return checked(
+    childrenOf(set, 'Tag').map((tag) => [textOf(tag, 'Key') ?? '', textOf(tag, 'Value') ?? '']),
+    maxCount,
+  );
 }
 
 /** GetObjectTagging and GetBucketTagging. */
@@ -25,8 +33,7 @@ export async function putTagging(call: Call): Promise<Reply> {
   const { bucket, request } = call;
   const [set] = childrenOf(await documentOf(call, 'Tagging'), 'TagSet');
   if (set === undefined) throw malformedXml('TagSet is missing');
-  const pairs = childrenOf(set, 'Tag').map((tag) => [textOf(tag, 'Key') ?? '', textOf(tag, 'Value') ?? ''] as const);
-  const tags = checked(pairs, request.key === '' ? MAX_BUCKET_TAGS : MAX_OBJECT_TAGS);
+  const tags = tagsIn(set, request.key === '' ? MAX_BUCKET_TAGS : MAX_OBJECT_TAGS);
   await taggedEntry(call);
   await setAttribute(bucket.client, bucket.pathOf(request.key), 's3.tags', tags);
   return request.key === '' ? NO_CONTENT : {};

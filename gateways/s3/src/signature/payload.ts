@@ -105,7 +105,7 @@ export class Payload {
   private async *read(maxBytes: number, tooLong: () => S3Error, checksum: DeclaredChecksum | undefined) {
     const { decoder, chain } = this;
     const sha256 = decoder || chain.payloadHash === UNSIGNED_PAYLOAD ? undefined : createHash('sha256');
-    const digester = new Digester(checksum?.algorithm);
+    const digester = await Digester.start(checksum?.algorithm);
     let readBytes = 0;
     for await (const bytes of this.body()) {
       for (const piece of decoder?.push(bytes) ?? [bytes]) {

@@ -64,13 +64,19 @@ export class Bucket {
     throw new S3Error('NoSuchBucket', `The bucket ${this.name} does not exist: there is no directory ${this.path}.`);
   }
 
+  /** Throws AccessDenied if a request expects another owner. */
+  async checkOwner(expected: string | undefined): Promise<void> {
+    if (expected === undefined || (await this.require()).owner === expected) return;
+    throw new S3Error('AccessDenied', `The bucket ${this.name} does not belong to ${expected}.`);
+  }
+
   /** The entries of a directory whose names start with `prefix`, in the order of keys. None if it is no directory. */
   children(
     directoryKey: string,
     prefix: string,
     attributes: AttributeName[] = [],
   ): AsyncGenerator<RfsEntryProto, void> {
-    return childrenOf(this.client, this.pathOf(directoryKey), prefix, attributes);
+    return entriesIn(this.client, this.pathOf(directoryKey), prefix, attributes);
   }
 }
 
@@ -85,7 +91,7 @@ export function successorOf(key: string): string {
 }
 
 /** See `Bucket.children`. */
-export async function* childrenOf(client: DfsClient, path: string, prefix: string, xattrNames: AttributeName[]) {
+export async function* entriesIn(client: DfsClient, path: string, prefix: string, xattrNames: AttributeName[]) {
   for (let from = ''; ; ) {
     const page = await client.entries.page(path, { query: { xattrNames }, prefix, from, limit: PAGE_ENTRIES });
     if (page === undefined) return;

@@ -98,7 +98,7 @@ async function join(bucket: Bucket, upload: Upload, completion: Completion): Pro
   const { client } = bucket;
   const parts = chooseParts(await partsOf(bucket, upload), completion);
   const lengthBytes = parts.reduce((sum, { entry }) => sum + entry.lengthBytes, 0);
-  const digest = { etag: etagOfParts(parts.map(({ etag }) => etag)), checksum: checksumOf(upload, parts) };
+  const digest = { etag: etagOfParts(parts.map(({ etag }) => etag)), checksum: await checksumOf(upload, parts) };
   checkWhole(completion, lengthBytes, digest.checksum);
   const sources = parts
     .filter(({ entry }) => entry.lengthBytes > 0)
@@ -135,8 +135,8 @@ function chooseParts(stored: ReadonlyMap<number, Part>, completion: Completion):
   });
 }
 
-/** An upload without an algorithm has a checksum if all its parts came with the same CRC. */
-function checksumOf(upload: Upload, parts: readonly Part[]): Checksum | undefined {
+/** An upload without an algorithm gets that of its parts, if they all have the same. */
+async function checksumOf(upload: Upload, parts: readonly Part[]): Promise<Checksum | undefined> {
   const algorithm = upload.algorithm ?? parts[0]?.checksum?.algorithm;
   if (algorithm === undefined || parts.some(({ checksum }) => checksum?.algorithm !== algorithm)) return undefined;
   const values = parts.map(({ checksum, entry }) => ({

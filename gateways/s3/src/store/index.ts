@@ -7,7 +7,7 @@ export {
   removeAttribute,
   setAttribute,
 } from './attributes.js';
-export { Bucket, childrenOf, isDirectory, type StoreEnv } from './bucket.js';
+export { Bucket, entriesIn, isDirectory, type StoreEnv } from './bucket.js';
 export { type Completion, completeUpload } from './completion.js';
 export { checkKey, isBucketName, isDirectoryKey, isServedName } from './keys.js';
 export { commonPrefixOf, type Listing, type ListQuery, listObjects } from './listing.js';
