@@ -2,7 +2,14 @@ export { systemClock } from './clock.js';
 export { compiledFunctions } from './compiled.js';
 export { send, sendFile, wakeAfter } from './descriptors.js';
 export { loadKoffi } from './koffi.js';
-export { createSharedMemory, peerUserId, type SharedMemory, sendDescriptors } from './local-ipc.js';
+export {
+  createSharedMemory,
+  peerUserId,
+  receiveDescriptor,
+  type SharedMemory,
+  sendDescriptors,
+  socketPair,
+} from './local-ipc.js';
 export { freeMemory } from './memory.js';
 export { lowerThreadPriority } from './priority.js';
 export { seededRandom, systemRandom } from './random.js';

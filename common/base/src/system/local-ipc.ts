@@ -3,10 +3,13 @@ import { getSystemErrorName } from 'node:util';
 import { loadKoffi } from './koffi.js';
 
 // The constants of Linux on x86-64 and arm64.
+const AF_UNIX = 1;
+const SOCK_STREAM_CLOEXEC = 1 | 0x80000;
 const SOL_SOCKET = 1;
 const SCM_RIGHTS = 1;
 const SO_PEERCRED = 17;
 const MSG_DONTWAIT_NOSIGNAL = 0x40 | 0x4000;
+const MSG_DONTWAIT_CMSG_CLOEXEC = 0x40 | 0x40000000;
 const MFD_CLOEXEC_ALLOW_SEALING = 1 | 2;
 const F_ADD_SEALS = 1033;
 const F_SEAL_SEAL_SHRINK_GROW = 1 | 2 | 4;
@@ -31,6 +34,8 @@ function bind() {
   return {
     koffi,
     sendmsg: libc.func('sendmsg', 'intptr_t', ['int', koffi.pointer(msghdr), 'int']),
+    recvmsg: libc.func('recvmsg', 'intptr_t', ['int', koffi.pointer(msghdr), 'int']),
+    socketpair: libc.func('int socketpair(int, int, int, void *)'),
     getsockopt: libc.func('int getsockopt(int, int, int, void *, void *)'),
     memfdCreate: libc.func('int memfd_create(const char *, unsigned int)'),
     fcntl: libc.func('int fcntl(int, int, ...)'),
@@ -62,17 +67,29 @@ export function sendDescriptors(socket: number, byte: number, descriptors: reado
     SCM_RIGHTS,
     ...descriptors,
   ]);
+  if (system().sendmsg(socket, messageOf(byte, control), MSG_DONTWAIT_NOSIGNAL) !== 1) throw lastError('sendmsg');
+}
+
+/** Takes a descriptor that was sent with one byte. Never waits. Throws when there is none. Linux only. */
+export function receiveDescriptor(socket: number): number {
+  const control = new Int32Array(CMSG_HEADER_WORDS + 1);
+  if (system().recvmsg(socket, messageOf(0, control), MSG_DONTWAIT_CMSG_CLOEXEC) !== 1) throw lastError('recvmsg');
+  const [, , level, type, descriptor] = control;
+  if (level !== SOL_SOCKET || type !== SCM_RIGHTS) throw new Error('a message came without a descriptor');
+  return descriptor!;
+}
+
+/** `struct msghdr` */
+function messageOf(byte: number, control: Int32Array): object {
   const pieces = { base: Uint8Array.of(byte), length: 1 };
-  const message = {
-    name: null,
-    nameLength: 0,
-    pieces,
-    pieceCount: 1,
-    control,
-    controlLength: control.byteLength,
-    flags: 0,
-  };
-  if (system().sendmsg(socket, message, MSG_DONTWAIT_NOSIGNAL) !== 1) throw lastError('sendmsg');
+  return { name: null, nameLength: 0, pieces, pieceCount: 1, control, controlLength: control.byteLength, flags: 0 };
+}
+
+/** The descriptors of two connected UNIX domain sockets. Linux only. */
+export function socketPair(): [number, number] {
+  const pair = new Int32Array(2);
+  if (system().socketpair(AF_UNIX, SOCK_STREAM_CLOEXEC, 0, pair) !== 0) throw lastError('socketpair');
+  return [pair[0]!, pair[1]!];
 }
 
 /** The user id of the process that has connected to a UNIX domain socket, as the kernel knows it. Linux only. */

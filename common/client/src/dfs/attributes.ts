@@ -46,9 +46,12 @@ export class DfsAttributes {
     return (await this.namenodes.call('getXAttrs', { src: path, xAttrs: [...wanted] })).xAttrs;
   }
 
-  /** Sets an attribute, and replaces it if it exists. */
-  async setXAttr(path: string, xattr: XAttrProto): Promise<void> {
-    const flag = XAttrSetFlagProto.XATTR_CREATE | XAttrSetFlagProto.XATTR_REPLACE;
+  /** Sets an attribute. `flag` says whether it may be new, may exist, or both (the default). */
+  async setXAttr(
+    path: string,
+    xattr: XAttrProto,
+    flag = XAttrSetFlagProto.XATTR_CREATE | XAttrSetFlagProto.XATTR_REPLACE,
+  ): Promise<void> {
     await this.namenodes.call('setXAttr', { src: path, xAttr: xattr, flag });
   }
 

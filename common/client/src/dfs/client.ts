@@ -185,6 +185,22 @@ export class DfsClient {
     return fs === undefined ? undefined : statusFromProto(fs, path);
   }
 
+  /** Like getFileInfo, but also for a symbolic link, which that call refuses. */
+  async getFileLinkInfo(path: string): Promise<FileStatus | undefined> {
+    const { fs } = await this.namenodes.call('getFileLinkInfo', { src: path });
+    return fs === undefined ? undefined : statusFromProto(fs, path);
+  }
+
+  /** Creates a symbolic link in an existing directory. The cluster needs rfs.namenode.symlinks.enabled. */
+  async createSymlink(target: string, link: string): Promise<void> {
+    await this.namenodes.call('createSymlink', {
+      target,
+      link,
+      dirPerm: { perm: DIRECTORY_MODE },
+      createParent: false,
+    });
+  }
+
   /**
    * The entries of a directory, sorted by name. The loop requests the next page only when it gets there. For a file,
    * the result is the file itself. Throws FileNotFoundException when nothing exists at `path`.
@@ -212,10 +228,10 @@ export class DfsClient {
   }
 
   /** Creates a directory and its parents. Returns true even if it already exists. */
-  async mkdirs(path: string, mode?: number, createParent = true): Promise<boolean> {
+  async mkdirs(path: string, mode?: number, createParent = true, unmaskedMode = mode): Promise<boolean> {
     // Below a default access control list, the mode without the umask counts.
     const masked = { perm: mode ?? DIRECTORY_MODE & ~this.settings.umask };
-    const request = { src: path, masked, createParent, unmasked: { perm: mode ?? DIRECTORY_MODE } };
+    const request = { src: path, masked, createParent, unmasked: { perm: unmaskedMode ?? DIRECTORY_MODE } };
     return (await this.namenodes.call('mkdirs', request)).result;
   }
 

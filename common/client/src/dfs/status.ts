@@ -31,7 +31,8 @@ export interface FileStatus {
   readonly linkTarget: string | undefined;
 }
 
-const decoder = new TextDecoder();
+/** A name may begin with U+FEFF, which a decoder drops by default. */
+const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
 /** The status in a namenode's answer. `path` is the full path that was requested or listed. */
 export function statusFromProto(proto: HdfsFileStatusProto, path: string): FileStatus {

@@ -13,6 +13,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@rfs/flight': ['@rfs/base', '@rfs/protocol', '@rfs/client'],
   '@rfs/kms': ['@rfs/base', '@rfs/protocol', '@rfs/client'],
   '@rfs/s3': ['@rfs/base', '@rfs/protocol', '@rfs/client'],
+  '@rfs/mount': ['@rfs/base', '@rfs/protocol', '@rfs/client'],
   '@rfs/cli': [
     '@rfs/base',
     '@rfs/protocol',
@@ -23,6 +24,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
     '@rfs/flight',
     '@rfs/kms',
     '@rfs/s3',
+    '@rfs/mount',
   ],
   '@rfs/testing': ['@rfs/base', '@rfs/protocol', '@rfs/client', '@rfs/namenode', '@rfs/datanode', '@rfs/webhdfs'],
   '@rfs/bench': ['@rfs/base', '@rfs/protocol', '@rfs/client', '@rfs/namenode', '@rfs/datanode', '@rfs/testing'],
@@ -87,6 +89,7 @@ export const DIRECTORIES: Readonly<Record<string, readonly string[]>> = {
  * listed is on top.
  */
 export const INNER_LAYERS: Readonly<Record<string, readonly string[]>> = {
+  'gateways/mount/src': ['fuse', 'files', 'operations'],
   'namenode/src/namespace': [
     'refusal.ts',
     'block-events',

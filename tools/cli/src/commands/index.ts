@@ -36,6 +36,10 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
     summary: "HDFS's shell: ls, put, get, cat, mkdir, rm, mv, ...",
     load: async () => (await import('./fs/index.js')).fs,
   },
+  mount: {
+    summary: 'show a directory of the cluster as a local directory, with FUSE',
+    load: async () => (await import('./mount/index.js')).mount,
+  },
   dfsadmin: {
     summary: "the operator's commands: -report, -safemode, quotas, -refreshNodes, ...",
     load: async () => (await import('./dfsadmin/index.js')).dfsadmin,

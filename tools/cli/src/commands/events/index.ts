@@ -7,6 +7,8 @@ import type { Command, CommandContext } from '../../terminal/index.js';
 import { type ChangeHandler, type EventQuery, readEvents } from './reading.js';
 import { eventLine } from './text.js';
 
+export { type ChangeHandler, readEvents } from './reading.js';
+
 const HELP = `rfs events [PATH]
 
 Prints the changes of the namespace, in one order: what was created, closed, appended to, renamed and deleted, and

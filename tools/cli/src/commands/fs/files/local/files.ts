@@ -20,11 +20,11 @@ import { homedir } from 'node:os';
 import { FailureError } from '@rfs/base/failure';
 import type { ContentSummary, FileChecksum, FileStatus, QuotaUsage } from '@rfs/client/dfs';
 import { failure } from '@rfs/protocol/exceptions';
+import { localGroups, localUsers } from '../../../../users/index.js';
 import { baseName, join, parentOf } from '../../model/name.js';
 import type { ByteSink, ByteSource, CreateOptions, OpenOptions, ShellFiles, SpaceStatus } from '../contract.js';
 import { ChecksumFile, LocalSink, LocalSource } from './bytes.js';
 import { localFailure } from './errors.js';
-import { localGroups, localUsers } from './users.js';
 
 /** The block size that Hadoop's local filesystem reports (fs.local.block.size). */
 const BLOCK_BYTES = 32 * 1024 * 1024;

@@ -1,0 +1,168 @@
+import type { DfsClient, DfsOutputStream, FileStatus } from '@rfs/client/dfs';
+import { inodePath } from '@rfs/client/moving';
+import { ErrnoError } from '../fuse/index.js';
+
+/** FUSE_ROOT_ID */
+const ROOT_ID = 1;
+const DOT_SNAPSHOT = '.snapshot';
+
+/** A file, directory or link that the kernel knows. */
+export class Inode {
+  /** The node id of FUSE. It is never used again. */
+  readonly id: number;
+  /**
+   * The path in calls to the namenode. It has the inode id, so it stays right when anybody renames anything. A file in a
+   * snapshot has the same inode id as the current one, so there it has names.
+   */
+  readonly address: string;
+  readonly isInSnapshot: boolean;
+  /** As last seen. */
+  status: FileStatus;
+  /** Where it was last seen. Undefined for the root, and when the name is known to be gone. */
+  place: { readonly parent: Inode; readonly name: string } | undefined;
+  /** The entries of a directory that the kernel knows. */
+  children: Map<string, Inode> | undefined;
+  /** How often the kernel has got it, less what the kernel has forgotten. */
+  lookups = 0;
+  /** The version of the table at the last known change of the inode, or of the names in it. */
+  changedAt = 0;
+
+  constructor(id: number, address: string, status: FileStatus) {
+    this.id = id;
+    this.address = address;
+    this.isInSnapshot = isSnapshotPath(address);
+    this.status = status;
+  }
+
+  addressOf(name: string): string {
+    return `${this.address}/${name}`;
+  }
+
+  /** Asks the namenode for the status. ESTALE makes the kernel look up the path again, and repeat the system call. */
+  async refresh(client: DfsClient): Promise<void> {
+    this.status = await statusAt(client, this.address);
+  }
+
+  /**
+   * Runs a call for which HDFS wants write permission, and POSIX does not: the owner sets times, or goes on writing a
+   * file that was created read-only. The owner has that permission for the time of the call.
+   */
+  async withOwnerWrite<T>(client: DfsClient, call: () => Promise<T>): Promise<T> {
+    const isLocked = () => this.status.owner === client.user && (this.status.mode & 0o200) === 0;
+    // The mode that is put back must be the current one.
+    if (isLocked()) await this.refresh(client);
+    if (!isLocked()) return call();
+    const { mode } = this.status;
+    await client.setPermission(this.address, mode | 0o200);
+    return call().finally(() => client.setPermission(this.address, mode));
+  }
+}
+
+async function statusAt(client: DfsClient, address: string): Promise<FileStatus> {
+  const status = await client.getFileLinkInfo(address);
+  if (status === undefined) throw new ErrnoError('ESTALE');
+  return status;
+}
+
+/** The status of a file that was just opened for writing. Without it, the lease is given back. */
+export function statusOfWritten(client: DfsClient, stream: DfsOutputStream): Promise<FileStatus> {
+  return statusAt(client, inodePath(stream.fileId)).catch((error) => {
+    stream.abort();
+    throw error;
+  });
+}
+
+function isSnapshotPath(path: string): boolean {
+  return `${path}/`.includes(`/${DOT_SNAPSHOT}/`);
+}
+
+function addressOf(status: FileStatus): string {
+  return isSnapshotPath(status.path) ? status.path : inodePath(status.fileId);
+}
+
+/** The inodes that the kernel knows. It forgets them when it needs the memory, which limits this table too. */
+export class InodeTable {
+  readonly root: Inode;
+  /** Counts the known changes. An answer that was requested before a change may be older than it. */
+  version = 0;
+  private readonly byId = new Map<number, Inode>();
+  private readonly byAddress = new Map<string, Inode>();
+  private lastId = ROOT_ID - 1;
+
+  constructor(root: FileStatus) {
+    this.root = this.add(root);
+  }
+
+  get(id: number): Inode {
+    const inode = this.byId.get(id);
+    if (inode === undefined) throw new ErrnoError('ESTALE');
+    return inode;
+  }
+
+  /** The path below the mount point, as far as it is known. For messages. */
+  pathOf(id: number): string {
+    const inode = this.byId.get(id);
+    if (inode?.place !== undefined) return `${this.pathOf(inode.place.parent.id)}/${inode.place.name}`;
+    return inode === this.root ? '.' : (inode?.address ?? '?');
+  }
+
+  /** The inode with this status, if the kernel knows it. */
+  known(status: FileStatus): Inode | undefined {
+    const inode = this.byAddress.get(addressOf(status));
+    // A snapshot can be deleted, and another one can get its name.
+    return inode?.status.fileId === status.fileId ? inode : undefined;
+  }
+
+  /** The inode at a path below the root, if the kernel knows it. */
+  find(names: readonly string[]): Inode | undefined {
+    return names.reduce<Inode | undefined>((inode, name) => inode?.children?.get(name), this.root);
+  }
+
+  /** Records that the kernel gets an inode under a name. */
+  enter(parent: Inode, name: string, status: FileStatus): Inode {
+    const inode = this.known(status) ?? this.add(status);
+    inode.status = status;
+    inode.lookups++;
+    this.place(inode, parent, name);
+    return inode;
+  }
+
+  place(inode: Inode, parent: Inode, name: string): void {
+    this.unplace(inode);
+    this.unplace(parent.children?.get(name));
+    // Others may have moved a directory into one that was last seen below it.
+    for (let above: Inode | undefined = parent; above !== undefined; above = above.place?.parent) {
+      if (above.place?.parent === inode) this.unplace(above);
+    }
+    parent.children ??= new Map();
+    parent.children.set(name, inode);
+    inode.place = { parent, name };
+  }
+
+  unplace(inode: Inode | undefined): void {
+    if (inode?.place === undefined) return;
+    inode.place.parent.children?.delete(inode.place.name);
+    inode.place = undefined;
+  }
+
+  changed(inode: Inode): void {
+    inode.changedAt = ++this.version;
+  }
+
+  forget(id: number, lookups: number): void {
+    const inode = this.byId.get(id);
+    if (inode === undefined || inode === this.root) return;
+    inode.lookups -= lookups;
+    if (inode.lookups > 0) return;
+    this.unplace(inode);
+    this.byId.delete(id);
+    if (this.byAddress.get(inode.address) === inode) this.byAddress.delete(inode.address);
+  }
+
+  private add(status: FileStatus): Inode {
+    const inode = new Inode(++this.lastId, addressOf(status), status);
+    this.byId.set(inode.id, inode);
+    this.byAddress.set(inode.address, inode);
+    return inode;
+  }
+}

@@ -1,0 +1,65 @@
+import type { DfsClient, FileStatus } from '@rfs/client/dfs';
+import { directoryEntryBytes } from '../fuse/index.js';
+import type { Inode, InodeTable } from './inodes.js';
+
+export interface Listed {
+  readonly name: string;
+  readonly status: FileStatus;
+}
+
+/** The entries of one open directory, by position. It holds one page of the namenode, however large the directory is. */
+export class Listing {
+  /** The version of the inode table when the listing began. */
+  version = 0;
+  private readonly directory: Inode;
+  private readonly client: DfsClient;
+  private readonly inodes: InodeTable;
+  private source: AsyncGenerator<Listed, void> | undefined;
+  /** The entries of the last reply. The kernel asks again for those that the program had no room for. */
+  private window: Listed[] = [];
+  private windowOffset = 0;
+
+  constructor(directory: Inode, client: DfsClient, inodes: InodeTable) {
+    this.directory = directory;
+    this.client = client;
+    this.inodes = inodes;
+  }
+
+  /** The entries from position `offset` on that fit into a reply of `sizeBytes`. Position 0 lists the directory anew. */
+  async read(offset: number, sizeBytes: number): Promise<Listed[]> {
+    const source =
+      this.source === undefined || offset === 0 || offset < this.windowOffset ? this.rewind() : this.source;
+    // After an error, the next read must begin again.
+    this.source = undefined;
+    const found: Listed[] = [];
+    let usedBytes = 0;
+    let at = this.windowOffset;
+    for (const known = this.window.values(); usedBytes <= sizeBytes; at++) {
+      const entry = known.next().value ?? (await source.next()).value;
+      if (entry === undefined) break;
+      if (at < offset) continue;
+      found.push(entry);
+      usedBytes += directoryEntryBytes(entry.name);
+    }
+    this.window = [...found, ...this.window.slice(at - this.windowOffset)];
+    this.windowOffset = at - found.length;
+    this.source = source;
+    return usedBytes > sizeBytes ? found.slice(0, -1) : found;
+  }
+
+  private rewind(): AsyncGenerator<Listed, void> {
+    this.version = this.inodes.version;
+    this.window = [];
+    this.windowOffset = 0;
+    return this.entries();
+  }
+
+  private async *entries(): AsyncGenerator<Listed, void> {
+    const { directory } = this;
+    yield { name: '.', status: directory.status };
+    yield { name: '..', status: (directory.place?.parent ?? directory).status };
+    for await (const status of this.client.list(directory.address)) {
+      yield { name: status.path.slice(directory.address.length + 1), status };
+    }
+  }
+}

@@ -1,0 +1,113 @@
+import { spawn } from 'node:child_process';
+import { closeSync, read, writev, writevSync } from 'node:fs';
+import { promisify } from 'node:util';
+import { StartRefused } from '@rfs/base/failure';
+import { receiveDescriptor, socketPair } from '@rfs/base/system';
+import { MAX_DATA_BYTES } from './replies.js';
+
+/** The connection to the kernel. */
+export interface Device {
+  /** The next request, in memory of its own. Undefined after the unmount. One call at a time. */
+  next(): Promise<Buffer | undefined>;
+  /** Sends a message that the kernel takes without waiting. */
+  send(pieces: readonly Uint8Array[]): void;
+  /** Sends a message from another thread. */
+  sendInBackground(pieces: readonly Uint8Array[]): Promise<void>;
+}
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+/** The kernel wants room for the largest write and its headers. */
+const REQUEST_BYTES = MAX_DATA_BYTES + 4096;
+/** The file system was unmounted, or the connection aborted. */
+const ENDED: readonly unknown[] = ['ENODEV', 'ECONNABORTED'];
+/** The request was withdrawn, or the kernel no longer has the inode of a notification. */
+const WITHDRAWN: readonly unknown[] = ['ENOENT', 'EINTR'];
+
+const readAsync = promisify(read);
+const writevAsync = promisify(writev);
+
+/** /dev/fuse, mounted by the setuid program fusermount3, which lets ordinary users mount too. */
+export class FuseDevice implements Device {
+  private readonly descriptor: number;
+  private readonly directory: string;
+  private readonly environment: Environment;
+  private readonly buffer = Buffer.allocUnsafeSlow(REQUEST_BYTES);
+
+  private constructor(descriptor: number, directory: string, environment: Environment) {
+    this.descriptor = descriptor;
+    this.directory = directory;
+    this.environment = environment;
+  }
+
+  /**
+   * Programs that use the directory wait from now on, until the device is served. Throws StartRefused.
+   * @param options those of mount.fuse3(8)
+   */
+  static async mount(directory: string, options: readonly string[], environment: Environment): Promise<FuseDevice> {
+    const [ours, theirs] = socketPair();
+    try {
+      await fusermount(['-o', options.join(','), '--', directory], { ...environment, _FUSE_COMMFD: '3' }, theirs);
+      return new FuseDevice(receiveDescriptor(ours), directory, environment);
+    } finally {
+      closeSync(ours);
+      closeSync(theirs);
+    }
+  }
+
+  /** Takes the mount out of the tree at once. The connection ends when the last program has closed its files. */
+  unmount(): Promise<void> {
+    return fusermount(['-u', '-z', '--', this.directory], this.environment);
+  }
+
+  async next(): Promise<Buffer | undefined> {
+    for (;;) {
+      try {
+        const { bytesRead } = await readAsync(this.descriptor, this.buffer, 0, REQUEST_BYTES, null);
+        return Buffer.from(this.buffer.subarray(0, bytesRead));
+      } catch (error) {
+        if (ENDED.includes(codeOf(error))) return undefined;
+        throwUnlessObsolete(error);
+      }
+    }
+  }
+
+  send(pieces: readonly Uint8Array[]): void {
+    try {
+      writevSync(this.descriptor, pieces);
+    } catch (error) {
+      throwUnlessObsolete(error);
+    }
+  }
+
+  async sendInBackground(pieces: readonly Uint8Array[]): Promise<void> {
+    await writevAsync(this.descriptor, pieces).catch(throwUnlessObsolete);
+  }
+}
+
+function codeOf(error: unknown): string | undefined {
+  return (error as NodeJS.ErrnoException).code;
+}
+
+function throwUnlessObsolete(error: unknown): void {
+  if (!WITHDRAWN.includes(codeOf(error)) && !ENDED.includes(codeOf(error))) throw error;
+}
+
+/** @param socket becomes descriptor 3 of the program, which sends the device through it */
+function fusermount(args: readonly string[], env: Environment, socket?: number): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const child = spawn('fusermount3', args, { env, stdio: ['ignore', 'ignore', 'pipe', socket ?? 'ignore'] });
+    let said = '';
+    child.stderr?.on('data', (piece) => {
+      said += piece;
+    });
+    child.on('error', (error) => reject(new StartRefused(`${error.message}. Install the package fuse3`)));
+    child.on('close', (code) => (code === 0 ? resolve() : reject(new StartRefused(withRemedy(said.trim(), args)))));
+  });
+}
+
+function withRemedy(said: string, args: readonly string[]): string {
+  if (said.includes('not connected')) return `${said}. An earlier mount was killed: run fusermount3 -u ${args.at(-1)}`;
+  if (!/\/dev\/fuse|device not found/.test(said)) return said;
+  return `${said}. This user must be able to open /dev/fuse. A container needs --device /dev/fuse --cap-add SYS_ADMIN`;
+}

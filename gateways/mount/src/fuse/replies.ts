@@ -1,0 +1,162 @@
+// What the kernel gets: the structures of <linux/fuse.h>, on little-endian machines.
+import { ErrnoError } from './errors.js';
+import { MAX_NAME_BYTES } from './requests.js';
+
+/** The most data in one request or reply. */
+export const MAX_DATA_BYTES = 1024 * 1024;
+const PAGE_BYTES = 4096;
+const ENTRY_BYTES = 128;
+const DIRENT_BYTES = 24;
+
+/** What stat(2) shows. */
+export interface Attributes {
+  readonly inodeNumber: number;
+  /** With the bits of the file type. */
+  readonly mode: number;
+  readonly links: number;
+  readonly uid: number;
+  readonly gid: number;
+  readonly lengthBytes: number;
+  readonly accessedMs: number;
+  readonly modifiedMs: number;
+  /** How long the kernel may use them without asking again. */
+  readonly validMs: number;
+}
+
+/** An inode under a name. The kernel counts each one that it gets, and gives the count back with FORGET. */
+export interface Entry {
+  readonly nodeId: number;
+  /** How long the kernel may use the name without asking again. */
+  readonly validMs: number;
+  readonly attributes: Attributes;
+}
+
+export interface DirectoryEntry {
+  readonly name: string;
+  readonly inodeNumber: number;
+  /** Only the bits of the file type count. */
+  readonly mode: number;
+  /** The offset at which the listing goes on after this entry. */
+  readonly nextOffset: number;
+  /** Saves the kernel a LOOKUP. */
+  readonly entry: Entry | undefined;
+}
+
+export interface Opened {
+  readonly handle: number;
+  /** Reads and writes pass the page cache by, and a shared mapping is refused. */
+  readonly isDirect: boolean;
+}
+
+/** What statfs(2) shows. */
+export interface Usage {
+  readonly totalBytes: number;
+  readonly freeBytes: number;
+  readonly totalInodes: number;
+  readonly freeInodes: number;
+}
+
+/** A structure of 64-bit fields and then 32-bit fields, which is the layout of all in FUSE. */
+export function struct(longs: readonly number[], words: readonly number[] = []): Buffer {
+  const bytes = Buffer.allocUnsafe(longs.length * 8 + words.length * 4);
+  let at = 0;
+  for (const value of longs) {
+    at = bytes.writeUInt32LE(value >>> 0, at);
+    at = bytes.writeInt32LE(Math.floor(value / 2 ** 32), at);
+  }
+  for (const value of words) at = bytes.writeUInt32LE(value >>> 0, at);
+  return bytes;
+}
+
+const seconds = (ms: number): number => Math.floor(ms / 1000);
+const nanoseconds = (ms: number): number => (ms - seconds(ms) * 1000) * 1e6;
+
+/** `fuse_attr`. HDFS has no time of the last change of attributes, so ctime is the modification time. */
+function attr({ inodeNumber, lengthBytes, accessedMs, modifiedMs, mode, links, uid, gid }: Attributes): Buffer {
+  const timesMs = [accessedMs, modifiedMs, modifiedMs];
+  return struct(
+    [inodeNumber, lengthBytes, Math.ceil(lengthBytes / 512), ...timesMs.map(seconds)],
+    [...timesMs.map(nanoseconds), mode, links, uid, gid, 0, MAX_DATA_BYTES, 0],
+  );
+}
+
+/** `fuse_attr_out` */
+export function attrOut(attributes: Attributes): Buffer[] {
+  return [struct([seconds(attributes.validMs)], [nanoseconds(attributes.validMs), 0]), attr(attributes)];
+}
+
+/** `fuse_entry_out` */
+export function entryOut({ nodeId, validMs, attributes }: Entry): Buffer[] {
+  const timesMs = [validMs, attributes.validMs];
+  return [struct([nodeId, 0, ...timesMs.map(seconds)], timesMs.map(nanoseconds)), attr(attributes)];
+}
+
+const FOPEN_DIRECT_IO = 1;
+
+/** `fuse_open_out`. Without the flag FOPEN_KEEP_CACHE, each open(2) drops the cached pages of the file. */
+export function openOut({ handle, isDirect }: Opened): Buffer[] {
+  return [struct([handle], [isDirect ? FOPEN_DIRECT_IO : 0, 0])];
+}
+
+/** The space that an entry takes in the reply to READDIRPLUS. */
+export function directoryEntryBytes(name: string): number {
+  return ENTRY_BYTES + DIRENT_BYTES + Math.ceil(Buffer.byteLength(name) / 8) * 8;
+}
+
+/** A `fuse_direntplus` for each entry. */
+export function direntsOut(entries: readonly DirectoryEntry[]): Buffer[] {
+  const bytes = Buffer.alloc(entries.reduce((sum, { name }) => sum + directoryEntryBytes(name), 0));
+  let start = 0;
+  for (const { name, inodeNumber, mode, nextOffset, entry } of entries) {
+    let at = start;
+    for (const piece of entry === undefined ? [] : entryOut(entry)) at += piece.copy(bytes, at);
+    const nameBytes = bytes.write(name, start + ENTRY_BYTES + DIRENT_BYTES);
+    struct([inodeNumber, nextOffset], [nameBytes, mode >> 12]).copy(bytes, start + ENTRY_BYTES);
+    start += directoryEntryBytes(name);
+  }
+  return [bytes];
+}
+
+/** `fuse_statfs_out` */
+export function statfsOut({ totalBytes, freeBytes, totalInodes, freeInodes }: Usage): Buffer[] {
+  const blocks = [totalBytes, freeBytes, freeBytes].map((bytes) => Math.floor(bytes / PAGE_BYTES));
+  return [struct([...blocks, totalInodes, freeInodes], [PAGE_BYTES, MAX_NAME_BYTES, PAGE_BYTES]), Buffer.alloc(28)];
+}
+
+/** The reply to GETXATTR and LISTXATTR. A program that offers no room asks for the size. */
+export function xattrOut(value: Uint8Array, { sizeBytes }: { readonly sizeBytes: number }): Uint8Array[] {
+  if (sizeBytes === 0) return [struct([], [value.length, 0])];
+  if (value.length > sizeBytes) throw new ErrnoError('ERANGE');
+  return [value];
+}
+
+const VERSION = { major: 7, minor: 38 } as const;
+/** How many read-ahead requests the kernel sends without waiting. */
+const MAX_BACKGROUND = 64;
+
+/** The flags of `fuse_init_out` that are used where the kernel has them. */
+const CAPABILITIES = {
+  ASYNC_READ: 1 << 0,
+  /** O_TRUNC comes with OPEN. */
+  ATOMIC_O_TRUNC: 1 << 3,
+  BIG_WRITES: 1 << 5,
+  /** The umask comes apart from the mode, because it does not count below a default ACL. */
+  DONT_MASK: 1 << 6,
+  /** A new modification time drops the cached pages. */
+  AUTO_INVAL_DATA: 1 << 12,
+  DO_READDIRPLUS: 1 << 13,
+  PARALLEL_DIROPS: 1 << 18,
+  MAX_PAGES: 1 << 22,
+  /** There are no setuid bits to clear, so the kernel need not ask for security.capability before each write. */
+  HANDLE_KILLPRIV_V2: 1 << 28,
+} as const;
+
+/** `fuse_init_out` for a `fuse_init_in`. */
+export function initOut(offer: Buffer): Buffer[] {
+  const readAheadBytes = offer.readUInt32LE(8);
+  const flags = offer.readUInt32LE(12) & Object.values(CAPABILITIES).reduce((all, flag) => all | flag);
+  const background = MAX_BACKGROUND | (MAX_BACKGROUND << 16);
+  const timeGranularityNs = 1e6;
+  const limits = [background, MAX_DATA_BYTES, timeGranularityNs, MAX_DATA_BYTES / PAGE_BYTES];
+  return [struct([], [VERSION.major, VERSION.minor, readAheadBytes, flags, ...limits]), Buffer.alloc(32)];
+}

@@ -1,0 +1,83 @@
+import type { Device } from './device.js';
+import { ErrnoError } from './errors.js';
+import { type FileSystem, OPERATIONS, type Operation } from './operations.js';
+import { initOut, struct } from './replies.js';
+import { HEADER_BYTES, type Header, uint64 } from './requests.js';
+
+const INIT = 26;
+const REPLY_HEADER_BYTES = 16;
+const NOTIFY_INVAL_INODE = 2;
+const NOTIFY_INVAL_ENTRY = 3;
+/** The name is only looked up again, so a process whose working directory it is does not lose it. */
+const EXPIRE_ONLY = 1;
+
+const BY_OPCODE = new Map(Object.entries(OPERATIONS).map(([name, { opcode }]) => [opcode, name as keyof FileSystem]));
+
+/** What the kernel remembers of a file system. */
+export interface KernelCache {
+  /** The next stat(2) or read(2) asks for the attributes. If they show a change, the cached pages are dropped. */
+  invalidateAttributes(nodeId: number): void;
+  /** The next use of the name looks it up. Waits for the calls that run in the directory, so none may wait for this. */
+  invalidateName(parentId: number, name: string): Promise<void>;
+}
+
+/** Decides which error a program gets for what an operation has thrown. */
+export type ErrorMapper = (error: unknown, operation: keyof FileSystem, header: Header) => ErrnoError;
+
+/** The FUSE protocol on one connection to the kernel. */
+export class Session implements KernelCache {
+  private readonly device: Device;
+
+  constructor(device: Device) {
+    this.device = device;
+  }
+
+  /** Answers requests until the file system is unmounted, and all calls have ended. */
+  async serve(files: FileSystem, errnoOf: ErrorMapper): Promise<void> {
+    const running = new Set<Promise<unknown>>();
+    for (let request = await this.device.next(); request !== undefined; request = await this.device.next()) {
+      const call: Promise<unknown> = this.answer(request, files, errnoOf).then(() => running.delete(call));
+      running.add(call);
+    }
+    await Promise.all(running);
+  }
+
+  invalidateAttributes(nodeId: number): void {
+    const noPages = -1;
+    this.device.send(message(NOTIFY_INVAL_INODE, undefined, [struct([nodeId, noPages, 0])]));
+  }
+
+  invalidateName(parentId: number, name: string): Promise<void> {
+    const bytes = Buffer.from(`${name}\0`);
+    const head = struct([parentId], [bytes.length - 1, EXPIRE_ONLY]);
+    return this.device.sendInBackground(message(NOTIFY_INVAL_ENTRY, undefined, [head, bytes]));
+  }
+
+  private async answer(request: Buffer, files: FileSystem, errnoOf: ErrorMapper): Promise<void> {
+    const reply = (error: number, pieces: readonly Uint8Array[]) => this.device.send(message(-error, request, pieces));
+    const opcode = request.readUInt32LE(4);
+    const body = request.subarray(HEADER_BYTES);
+    if (opcode === INIT) return reply(0, initOut(body));
+    const name = BY_OPCODE.get(opcode);
+    if (name === undefined) return reply(new ErrnoError('ENOSYS').number, []);
+    const header = { nodeId: uint64(request, 16), uid: request.readUInt32LE(24) };
+    // The compiler has checked each row against its method, but cannot pair them for a name in a variable.
+    const { decode, encode } = OPERATIONS[name] as unknown as Operation<object, unknown>;
+    let pieces: readonly Uint8Array[] | undefined;
+    try {
+      const fields = Object.assign(decode(body), header);
+      pieces = encode(await files[name](fields as never), fields);
+    } catch (error) {
+      return reply(errnoOf(error, name, header).number, []);
+    }
+    if (pieces !== undefined) reply(0, pieces);
+  }
+}
+
+/** Puts `fuse_out_header` before the pieces. A notification has its code in place of an error, and no request. */
+function message(code: number, request: Buffer | undefined, pieces: readonly Uint8Array[]): Uint8Array[] {
+  const lengthBytes = pieces.reduce((sum, piece) => sum + piece.length, REPLY_HEADER_BYTES);
+  const header = struct([], [lengthBytes, code, 0, 0]);
+  request?.copy(header, 8, 8, 16);
+  return [header, ...pieces];
+}

@@ -1,0 +1,66 @@
+import type { Logger } from '@rfs/base/log';
+import type { FileStatus } from '@rfs/client/dfs';
+import { ErrnoError, type ErrorMapper, FuseDevice, Session } from '../fuse/index.js';
+import {
+  type ChangeEvent,
+  Context,
+  type ContextOptions,
+  errnoOf,
+  fileSystemOf,
+  invalidate,
+} from '../operations/index.js';
+
+export interface MountOptions extends ContextOptions {
+  /** The directory in the cluster. */
+  readonly root: FileStatus;
+  /** The local directory, as an absolute path. */
+  readonly directory: string;
+  /** What mount(8) and df show as the source. */
+  readonly source: string;
+  readonly isReadOnly: boolean;
+  /** Lets all local users in, and not only the one who mounts. */
+  readonly allowsOthers: boolean;
+  /** For starting fusermount3. */
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  readonly log: Logger;
+}
+
+/** A directory of the cluster that is mounted. */
+export interface Mount {
+  /** Resolves when it was unmounted, in any way, and the last program has closed its files. */
+  readonly ended: Promise<void>;
+  /** Programs that have files open can go on using them. Throws StartRefused. */
+  unmount(): Promise<void>;
+  /** Takes an event of the change feed. One call at a time. */
+  changed(event: ChangeEvent): Promise<void>;
+}
+
+/** Mounts a directory with FUSE and serves it. Linux only. Throws StartRefused. */
+export async function startMount(options: MountOptions): Promise<Mount> {
+  const device = await FuseDevice.mount(options.directory, kernelOptions(options), options.environment);
+  const session = new Session(device);
+  const context = new Context(options.root, session, options);
+  return {
+    ended: session.serve(fileSystemOf(context), loggingErrors(context, options.log)),
+    unmount: () => device.unmount(),
+    changed: (event) => invalidate(context, options.root.path, event),
+  };
+}
+
+function kernelOptions({ source, isReadOnly, allowsOthers }: MountOptions): string[] {
+  // All users share the kernel's caches. So it must check the modes, or one would see what another has looked up.
+  const sharing = allowsOthers ? ['allow_other', 'default_permissions'] : [];
+  return [`fsname=${source.replace(/[\\,]/g, '\\$&')}`, 'subtype=rfs', isReadOnly ? 'ro' : 'rw', ...sharing];
+}
+
+/** A program gets only a number, so the reason goes to the log. A bug fails only the one system call. */
+function loggingErrors({ inodes }: Context, log: Logger): ErrorMapper {
+  return (error, operation, { nodeId, uid }) => {
+    const refusal = errnoOf(error);
+    if (refusal?.message === '') return refusal;
+    const facts = { operation, path: inodes.pathOf(nodeId), uid };
+    if (refusal === undefined) log.error('a system call ran into a bug', { ...facts, error });
+    else log.warn('a system call failed', { ...facts, errno: refusal.errno, reason: refusal.message });
+    return refusal ?? new ErrnoError('EIO');
+  };
+}

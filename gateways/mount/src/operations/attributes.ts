@@ -1,0 +1,103 @@
+import type { DfsClient } from '@rfs/client/dfs';
+import type { Inode } from '../files/index.js';
+import { ErrnoError, type FileSystem, type RequestOf } from '../fuse/index.js';
+import { Access, type Context } from './context.js';
+import { errnoOf, replacing } from './errors.js';
+import { MODE_BITS } from './names.js';
+
+/** For setTimes. */
+const UNCHANGED = -1;
+/** What df shows as the limit for the number of files, where there is none. */
+const MANY_INODES = 2 ** 32;
+
+type Changes = RequestOf<'setattr'>;
+
+/** The operations behind stat, chmod, chown, utimes, truncate, access and df. */
+export function attributeOperations(context: Context) {
+  const { inodes } = context;
+  const { users, groups } = context.options;
+
+  async function resize(inode: Inode, client: DfsClient, { lengthBytes, handle }: Changes): Promise<void> {
+    if (lengthBytes === undefined) return;
+    if (handle === undefined) await client.checkAccess(inode.address, Access.WRITE);
+    const file = context.acquire(inode);
+    await file.resize(client, lengthBytes).finally(() => context.release(file));
+  }
+
+  async function setOwner(inode: Inode, client: DfsClient, { ownerId, groupId }: Changes): Promise<void> {
+    if (ownerId === undefined && groupId === undefined) return;
+    // A name that this machine does not know is shown as nobody. Setting what is shown must not replace it.
+    await context.refresh(inode, client);
+    const shown = context.attributesOf(inode);
+    const owner = ownerId === undefined || ownerId === shown.uid ? undefined : users.name(ownerId);
+    const group = groupId === undefined || groupId === shown.gid ? undefined : groups.name(groupId);
+    if (owner === undefined && group === undefined) return;
+    await client.setOwner(inode.address, owner, group).catch(replacing('EACCES', 'EPERM'));
+  }
+
+  async function setMode(inode: Inode, client: DfsClient, { mode }: Changes): Promise<void> {
+    if (mode === undefined) return;
+    await client.setPermission(inode.address, mode & MODE_BITS).catch(replacing('EACCES', 'EPERM'));
+  }
+
+  async function setTimes(inode: Inode, client: DfsClient, { modifiedMs, accessedMs }: Changes): Promise<void> {
+    if (modifiedMs === undefined && accessedMs === undefined) return;
+    if (Math.min(modifiedMs ?? 0, accessedMs ?? 0) < 0) throw new ErrnoError('EINVAL', 'a time before 1970');
+    await context.openFileOf(inode)?.complete();
+    const call = () => client.setTimes(inode.address, modifiedMs ?? UNCHANGED, accessedMs ?? UNCHANGED);
+    await inode.withOwnerWrite(client, call);
+  }
+
+  return {
+    async getattr(request) {
+      const { inode, client } = context.target(request);
+      try {
+        await context.refresh(inode, client);
+      } catch (error) {
+        if (errnoOf(error)?.errno !== 'ESTALE' || context.openFileOf(inode) === undefined) throw error;
+        // fstat(2) works for a deleted file. A path that led here must be looked up again.
+        if (inode.place !== undefined) void context.kernel.invalidateName(inode.place.parent.id, inode.place.name);
+        inodes.unplace(inode);
+        return { ...context.attributesOf(inode), links: 0 };
+      }
+      return context.attributesOf(inode);
+    },
+
+    async setattr(request) {
+      const { inode, client } = context.writableTarget(request);
+      // HDFS cannot change a link. tar and cp try it for each one, and its owner and times decide nothing.
+      const steps = inode.status.kind === 'link' ? [] : [resize, setTimes, setMode, setOwner];
+      for (const step of steps) await step(inode, client, request);
+      inodes.changed(inode);
+      await context.refresh(inode, client);
+      return context.attributesOf(inode);
+    },
+
+    async access(request) {
+      const { inode, client } =
+        (request.bits & Access.WRITE) === 0 ? context.target(request) : context.writableTarget(request);
+      if (!inode.address.endsWith('/.snapshot')) await client.checkAccess(inode.address, request.bits);
+    },
+
+    /** The quotas of the mounted directory, where they are lower than the capacity. Bytes count with all replicas. */
+    async statfs({ uid }) {
+      const client = context.options.clientOf(uid);
+      const [cluster, usage] = await Promise.all([
+        client.fsStats(),
+        client.getQuotaUsage(inodes.root.address).catch((error) => {
+          // This user may not see the quotas.
+          if (errnoOf(error)?.errno !== 'EACCES') throw error;
+        }),
+      ]);
+      const { spaceQuotaBytes = -1, spaceConsumedBytes = 0, quota = -1, fileAndDirectoryCount = 0 } = usage ?? {};
+      const quotaBytes = spaceQuotaBytes < 0 ? Number.POSITIVE_INFINITY : spaceQuotaBytes;
+      const totalInodes = quota < 0 ? MANY_INODES : Math.min(quota, MANY_INODES);
+      return {
+        totalBytes: Math.min(cluster.capacityBytes, quotaBytes),
+        freeBytes: Math.max(0, Math.min(cluster.remainingBytes, quotaBytes - spaceConsumedBytes)),
+        totalInodes,
+        freeInodes: Math.max(0, totalInodes - fileAndDirectoryCount),
+      };
+    },
+  } satisfies Partial<FileSystem>;
+}

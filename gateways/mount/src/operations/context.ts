@@ -1,0 +1,124 @@
+import type { Clock } from '@rfs/base/env';
+import type { DfsClient, DfsOutputStream, FileStatus } from '@rfs/client/dfs';
+import { type Inode, InodeTable, OpenFile } from '../files/index.js';
+import { type Attributes, type Entry, ErrnoError, type KernelCache } from '../fuse/index.js';
+
+/** The names and numbers of the users, or of the groups, of this machine. */
+export interface IdNames {
+  name(id: number): string;
+  number(name: string): number | undefined;
+}
+
+export interface ContextOptions {
+  /** The client that acts for a local user. */
+  readonly clientOf: (uid: number) => DfsClient;
+  readonly users: IdNames;
+  readonly groups: IdNames;
+  /** How long the kernel may keep names and attributes, unless the change feed tells it earlier. */
+  readonly cacheMs: number;
+  readonly clock: Clock;
+}
+
+/** The bits of the file type in a mode (S_IFMT). */
+export const FILE_TYPES = { file: 0o100000, directory: 0o040000, link: 0o120000 } as const;
+/** The bits of checkAccess, as in access(2). */
+export const Access = { READ: 4, WRITE: 2 } as const;
+/** Shown for an owner or group that this machine does not know. */
+const NOBODY = 65534;
+/** Inode numbers in snapshots begin here. With that of the current file, cp and diff would take both for one file. */
+const SNAPSHOT_INODES = 2 ** 52;
+
+/** What the operations of one mount share. */
+export class Context {
+  readonly options: ContextOptions;
+  readonly inodes: InodeTable;
+  readonly kernel: KernelCache;
+  private readonly openFiles = new Map<Inode, OpenFile>();
+
+  constructor(root: FileStatus, kernel: KernelCache, options: ContextOptions) {
+    this.inodes = new InodeTable(root);
+    this.kernel = kernel;
+    this.options = options;
+  }
+
+  /** The inode of a request, and the client of its user. */
+  target({ nodeId, uid }: { nodeId: number; uid: number }): { inode: Inode; client: DfsClient } {
+    return { inode: this.inodes.get(nodeId), client: this.options.clientOf(uid) };
+  }
+
+  /** Like `target`, for a request that changes the inode or the names in it. */
+  writableTarget(request: { nodeId: number; uid: number }): { inode: Inode; client: DfsClient } {
+    const target = this.target(request);
+    if (target.inode.isInSnapshot) throw new ErrnoError('EROFS');
+    return target;
+  }
+
+  openFileOf(inode: Inode | undefined): OpenFile | undefined {
+    return inode && this.openFiles.get(inode);
+  }
+
+  /** The shared state of a file. It must be given back with `release`. */
+  acquire(inode: Inode, created?: DfsOutputStream): OpenFile {
+    const file = this.openFiles.get(inode) ?? new OpenFile(inode, this.options.clock, created);
+    this.openFiles.set(inode, file);
+    file.handles++;
+    return file;
+  }
+
+  release(file: OpenFile): void {
+    if (--file.handles === 0) this.openFiles.delete(file.inode);
+  }
+
+  /** Asks the namenode for the status, after the calls that the file has begun. */
+  refresh(inode: Inode, client: DfsClient): Promise<void> {
+    return this.openFileOf(inode)?.refresh(client) ?? inode.refresh(client);
+  }
+
+  /** Gives the kernel an inode under a name. */
+  enter(parent: Inode, name: string, status: FileStatus): Entry {
+    const inode = this.inodes.enter(parent, name, status);
+    return { nodeId: inode.id, validMs: this.options.cacheMs, attributes: this.attributesOf(inode) };
+  }
+
+  attributesOf(inode: Inode): Attributes {
+    const { users, groups, cacheMs } = this.options;
+    const { status } = inode;
+    const file = this.openFileOf(inode);
+    const lengthBytes = file?.lengthBytes ?? status.lengthBytes;
+    return {
+      inodeNumber: inode.isInSnapshot ? SNAPSHOT_INODES + inode.id : status.fileId,
+      mode: FILE_TYPES[status.kind] | status.mode,
+      // For a directory, 1 tells programs such as find that the number of subdirectories is not known.
+      links: 1,
+      uid: users.number(status.owner) ?? NOBODY,
+      gid: groups.number(status.group) ?? NOBODY,
+      lengthBytes: status.linkTarget === undefined ? lengthBytes : Buffer.byteLength(status.linkTarget),
+      accessedMs: status.accessedMs || status.modifiedMs,
+      modifiedMs: status.modifiedMs,
+      validMs: file?.isGrowing ? 0 : cacheMs,
+    };
+  }
+}
+
+/** What programs have open, by the number that the kernel sends with each request. */
+export class Handles<T> {
+  private readonly open = new Map<number, T>();
+  private last = 0;
+
+  add(value: T): number {
+    this.open.set(++this.last, value);
+    return this.last;
+  }
+
+  get(handle: number): T {
+    const value = this.open.get(handle);
+    if (value === undefined) throw new ErrnoError('EBADF');
+    return value;
+  }
+
+  remove(handle: number): T {
+    const value = this.get(handle);
+    this.open.delete(handle);
+    return value;
+  }
+}

@@ -1,0 +1,41 @@
+import { type Inode, Listing } from '../files/index.js';
+import type { DirectoryEntry, FileSystem } from '../fuse/index.js';
+import { Access, type Context, FILE_TYPES, Handles } from './context.js';
+
+/** The operations that list directories. The kernel keeps no listing, so each is new. */
+export function directoryOperations(context: Context) {
+  const { inodes } = context;
+  const { clock, cacheMs } = context.options;
+  const handles = new Handles<{ readonly listing: Listing; readonly openedMs: number }>();
+
+  return {
+    async opendir(request) {
+      const { inode, client } = context.target(request);
+      // `.snapshot` is no inode, so only its listing is checked.
+      if (!inode.isInSnapshot) await client.checkAccess(inode.address, Access.READ);
+      const listing = new Listing(inode, client, inodes);
+      return { handle: handles.add({ listing, openedMs: clock.monotonicMs() }), isDirect: false };
+    },
+
+    async readdirplus({ nodeId, handle, offset, sizeBytes }) {
+      const directory = inodes.get(nodeId);
+      const { listing, openedMs } = handles.get(handle);
+      const entries = await listing.read(offset, sizeBytes);
+      // A program may take long to read a directory. The kernel gets no attributes that are known to be old.
+      const isRecent = clock.monotonicMs() - openedMs < cacheMs;
+      const isUnchanged = (inode: Inode | undefined) =>
+        inode === undefined || (inode.changedAt <= listing.version && context.openFileOf(inode) === undefined);
+      return entries.map(({ name, status }, at): DirectoryEntry => {
+        const isCurrent = isRecent && isUnchanged(directory) && isUnchanged(inodes.known(status));
+        const entry = isCurrent && name !== '.' && name !== '..' ? context.enter(directory, name, status) : undefined;
+        // Programs skip entries with the number 0, and `.snapshot` has no number.
+        const inodeNumber = entry?.attributes.inodeNumber ?? Math.max(1, status.fileId);
+        return { name, inodeNumber, mode: FILE_TYPES[status.kind], nextOffset: offset + at + 1, entry };
+      });
+    },
+
+    async releasedir({ handle }) {
+      handles.remove(handle);
+    },
+  } satisfies Partial<FileSystem>;
+}

@@ -1,0 +1,33 @@
+import type { Context } from './context.js';
+
+/** The fields of an event of the change feed that matter here (docs/events.md). */
+export interface ChangeEvent {
+  readonly type: string;
+  /** Null for the source of a rename that the user may not see. */
+  readonly path: string | null;
+  readonly destination?: string;
+  readonly overwrite?: boolean;
+}
+
+/** Makes the kernel forget what an event has changed. It keeps no absent names, so a new name needs no message. */
+export async function invalidate(context: Context, rootPath: string, event: ChangeEvent): Promise<void> {
+  const { inodes, kernel } = context;
+  const { type, path, destination, overwrite = false } = event;
+  const changesNames = ['mkdir', 'create', 'rename', 'delete'].includes(type);
+
+  async function changedAt(path: string | null | undefined, isNameGone: boolean): Promise<void> {
+    const prefix = rootPath === '/' ? rootPath : `${rootPath}/`;
+    if (path == null || !`${path}/`.startsWith(prefix)) return;
+    const names = path.length > prefix.length ? path.slice(prefix.length).split('/') : [];
+    const inode = inodes.find(names);
+    for (const changed of [inode, changesNames ? inodes.find(names.slice(0, -1)) : undefined]) {
+      if (changed === undefined) continue;
+      inodes.changed(changed);
+      kernel.invalidateAttributes(changed.id);
+    }
+    if (isNameGone && inode?.place !== undefined) await kernel.invalidateName(inode.place.parent.id, inode.place.name);
+  }
+
+  await changedAt(path, type === 'rename' || type === 'delete' || overwrite);
+  await changedAt(destination, overwrite);
+}

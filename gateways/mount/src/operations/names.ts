@@ -1,0 +1,98 @@
+import type { DfsClient } from '@rfs/client/dfs';
+import type { Inode } from '../files/index.js';
+import { type Entry, ErrnoError, type FileSystem, type RequestOf } from '../fuse/index.js';
+import { type Context, FILE_TYPES } from './context.js';
+import { replacing } from './errors.js';
+
+const RENAME_NOREPLACE = 1;
+const TYPE_BITS = 0o170000;
+/** HDFS has the sticky bit, but not setuid and setgid. */
+export const MODE_BITS = 0o1777;
+
+/** The options with which the namenode creates exactly this file, or fails. */
+export function newFileOptions({ mode, umask }: { readonly mode: number; readonly umask: number }) {
+  return { mode: mode & MODE_BITS & ~umask, unmaskedMode: mode & MODE_BITS, createParent: false };
+}
+
+/** The operations that find, make, move and remove names. */
+export function nameOperations(context: Context) {
+  const { inodes } = context;
+
+  async function lookup(request: RequestOf<'lookup'>): Promise<Entry> {
+    const { inode: parent, client } = context.target(request);
+    const { name } = request;
+    const { version } = inodes;
+    const status = await client.getFileLinkInfo(parent.addressOf(name));
+    // /.reserved has no owner and no inode. It would show each inode a second time.
+    if (status === undefined || (name === '.reserved' && status.owner === '')) {
+      inodes.unplace(parent.children?.get(name));
+      throw new ErrnoError('ENOENT');
+    }
+    const known = inodes.known(status);
+    if (known === undefined || (known.changedAt <= version && context.openFileOf(known) === undefined)) {
+      return context.enter(parent, name, status);
+    }
+    await context.refresh(known, client);
+    return context.enter(parent, name, known.status);
+  }
+
+  async function make(request: RequestOf<'lookup'>, call: (client: DfsClient, path: string) => Promise<unknown>) {
+    const { inode: parent, client } = context.writableTarget(request);
+    await call(client, parent.addressOf(request.name));
+    inodes.changed(parent);
+    return lookup(request);
+  }
+
+  /** The inode under this name was deleted. */
+  async function deleted(parent: Inode, name: string): Promise<void> {
+    const inode = parent.children?.get(name);
+    inodes.unplace(inode);
+    inodes.changed(parent);
+    await context.openFileOf(inode)?.discard();
+  }
+
+  async function remove(request: RequestOf<'unlink'>): Promise<void> {
+    const { inode: parent, client } = context.writableTarget(request);
+    if (!(await client.delete(parent.addressOf(request.name), false))) throw new ErrnoError('ENOENT');
+    await deleted(parent, request.name);
+  }
+
+  async function rename(request: RequestOf<'rename'>): Promise<void> {
+    const { name, newName, flags, uid } = request;
+    if ((flags & ~RENAME_NOREPLACE) !== 0) throw new ErrnoError('EINVAL');
+    const { inode: parent, client } = context.writableTarget(request);
+    const { inode: newParent } = context.writableTarget({ nodeId: request.newParentId, uid });
+    await client.rename2(parent.addressOf(name), newParent.addressOf(newName), { overwrite: flags === 0 });
+    const moved = parent.children?.get(name);
+    const replaced = deleted(newParent, newName);
+    if (moved !== undefined) inodes.place(moved, newParent, newName);
+    inodes.changed(parent);
+    await replaced;
+  }
+
+  return {
+    lookup,
+    rename,
+    rename2: rename,
+    unlink: remove,
+    rmdir: remove,
+    forget: async ({ nodeId, lookups }) => inodes.forget(nodeId, lookups),
+    async batchForget(request) {
+      for (const { nodeId, lookups } of request.inodes) inodes.forget(nodeId, lookups);
+    },
+    mkdir(request) {
+      const { mode, unmaskedMode } = newFileOptions(request);
+      return make(request, (client, path) => client.mkdirs(path, mode, false, unmaskedMode));
+    },
+    async mknod(request) {
+      if ((request.mode & TYPE_BITS) !== FILE_TYPES.file) throw new ErrnoError('EPERM', 'HDFS has no special files');
+      return make(request, async (client, path) => (await client.create(path, newFileOptions(request))).close());
+    },
+    symlink: (request) =>
+      make(request, (client, path) => client.createSymlink(request.target, path).catch(replacing('ENOTSUP', 'EPERM'))),
+    readlink: async ({ nodeId }) => Buffer.from(inodes.get(nodeId).status.linkTarget ?? ''),
+    async link() {
+      throw new ErrnoError('EPERM', 'HDFS has no hard links');
+    },
+  } satisfies Partial<FileSystem>;
+}

@@ -1,0 +1,42 @@
+import { orThrow } from '@rfs/base/failure';
+import { parseXAttrName, xattrText } from '@rfs/protocol/attributes';
+import type { XAttrProto } from '@rfs/protocol/messages';
+import { ErrnoError, type FileSystem } from '../fuse/index.js';
+import type { Context } from './context.js';
+
+/** The other namespaces mean different things in Linux and in HDFS. `ls -l` asks for them, which so costs no call. */
+const SHARED_NAMESPACES = /^(user|trusted)\./;
+
+function xattrOf(name: string, value?: Uint8Array): XAttrProto {
+  if (!SHARED_NAMESPACES.test(name)) throw new ErrnoError('ENOTSUP');
+  return orThrow(parseXAttrName(name, value));
+}
+
+/** The operations on extended attributes. */
+export function xattrOperations(context: Context) {
+  return {
+    async getxattr(request) {
+      const { inode, client } = context.target(request);
+      const [found] = await client.attributes.xattrs(inode.address, [xattrOf(request.name)]);
+      return found?.value ?? new Uint8Array(0);
+    },
+
+    async listxattr(request) {
+      const { inode, client } = context.target(request);
+      const hasNone = inode.status.kind === 'link' || inode.address.endsWith('/.snapshot');
+      const names = hasNone ? [] : (await client.attributes.xattrs(inode.address)).map(xattrText);
+      return Buffer.from(names.map((name) => (SHARED_NAMESPACES.test(name) ? `${name}\0` : '')).join(''));
+    },
+
+    async setxattr(request) {
+      const { inode, client } = context.writableTarget(request);
+      // XATTR_CREATE and XATTR_REPLACE have the same numbers in HDFS. Without a flag, both are allowed.
+      await client.attributes.setXAttr(inode.address, xattrOf(request.name, request.value), request.flags || undefined);
+    },
+
+    async removexattr(request) {
+      const { inode, client } = context.writableTarget(request);
+      await client.attributes.removeXAttr(inode.address, xattrOf(request.name));
+    },
+  } satisfies Partial<FileSystem>;
+}

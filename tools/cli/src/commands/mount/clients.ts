@@ -1,0 +1,39 @@
+import { DfsClient } from '@rfs/client/dfs';
+import type { Env } from '../../daemon/index.js';
+import type { ClientConfig } from '../../hadoop/index.js';
+import { waitingFor } from '../../options/index.js';
+import { localUsers } from '../../users/index.js';
+
+/** The local user who mounts. */
+export const OWN_UID = process.getuid?.() ?? 0;
+
+/** One client for each local user. Others than the one who mounts are impersonated, where the cluster wants a proof. */
+export class Clients {
+  private readonly byUid = new Map<number, DfsClient>();
+  private readonly create: (uid: number) => DfsClient;
+
+  constructor(authority: string, { config, user, credentials }: ClientConfig, { clock, random, log }: Env) {
+    const isProven = credentials.user !== undefined && credentials.certificate === undefined;
+    this.create = (uid) =>
+      new DfsClient({
+        authority,
+        config,
+        credentials,
+        ...(uid === OWN_UID ? { user } : { user: localUsers().name(uid), realUser: isProven ? user : undefined }),
+        linearizableReads: true,
+        clock,
+        random: random.fork(String(uid)),
+        onLongWait: () => log.warn(waitingFor(authority).trim()),
+      });
+  }
+
+  of(uid: number): DfsClient {
+    const client = this.byUid.get(uid) ?? this.create(uid);
+    this.byUid.set(uid, client);
+    return client;
+  }
+
+  close(): void {
+    for (const client of this.byUid.values()) client.close();
+  }
+}

@@ -1,0 +1,49 @@
+import { FailureError } from '@rfs/base/failure';
+import { allHttpAddresses, type HttpClient } from '@rfs/client/http';
+import type { Mount } from '@rfs/mount/mount';
+import type { Env } from '../../daemon/index.js';
+import { type ChangeHandler, readEvents } from '../events/index.js';
+
+/** The pause before the change feed is asked for again, after it was refused. */
+const FEED_RETRY_MS = 10_000;
+
+/** Gives the mount the change feed until `ended` aborts. Without the feed, the kernel's caches only expire. */
+export async function followChanges(
+  mounted: Mount,
+  { authority, path }: { readonly authority: string; readonly path: string },
+  client: HttpClient,
+  { log, clock }: Env,
+  ended: AbortSignal,
+): Promise<void> {
+  const onChanges: ChangeHandler = async (changes) => {
+    for (const line of changes.flatMap(({ lines }) => lines)) await mounted.changed(JSON.parse(line));
+  };
+  let lastReason = '';
+  const warn = (reason: string): void => {
+    if (reason !== lastReason)
+      log.warn('no change feed, so changes of others show only after --cache-seconds', { reason });
+    lastReason = reason;
+  };
+  while (!ended.aborted) {
+    try {
+      const query = { path, client, from: 'now', follow: true } as const;
+      await readEvents(await allHttpAddresses(authority, client), query, onChanges, warn, ended);
+    } catch (error) {
+      if (!(error instanceof FailureError)) throw error;
+      warn(error.message);
+      await pause(clock, FEED_RETRY_MS, ended);
+    }
+  }
+}
+
+function pause(clock: Env['clock'], ms: number, ended: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const end = (): void => {
+      timer.cancel();
+      ended.removeEventListener('abort', end);
+      resolve();
+    };
+    const timer = clock.setTimer(ended.aborted ? 0 : ms, end);
+    ended.addEventListener('abort', end);
+  });
+}

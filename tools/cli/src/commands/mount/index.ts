@@ -1,0 +1,133 @@
+import { resolve } from 'node:path';
+import { namenodeOptions } from '@rfs/base/config';
+import { HttpClient } from '@rfs/client/http';
+import { clientSettings } from '@rfs/client/settings';
+import { type Mount, startMount } from '@rfs/mount/mount';
+import yargs from 'yargs';
+import { type Env, systemEnv } from '../../daemon/index.js';
+import { clientConfig, type GenericOptions, locate, takeGeneric } from '../../hadoop/index.js';
+import { paragraphs, parseOptions, UsageError } from '../../options/index.js';
+import type { Command, CommandContext } from '../../terminal/index.js';
+import { localGroups, localUsers } from '../../users/index.js';
+import { Clients, OWN_UID } from './clients.js';
+import { followChanges } from './feed.js';
+
+const HELP = `rfs mount PATH DIR
+
+Shows the directory PATH of the cluster in the local directory DIR, until you press Ctrl-C or run "fusermount3 -u DIR".
+Programs can read at any offset, and write at the end of a file. It needs Linux and the package fuse3.`;
+
+interface Arguments {
+  readonly words: readonly string[];
+  readonly readOnly: boolean;
+  readonly allowOther: boolean;
+  readonly cacheSeconds: number;
+  readonly json: boolean;
+}
+
+/** `rfs mount`: serves a directory of the cluster with FUSE, in the foreground. */
+export const mount: Command = {
+  async run(args, context) {
+    const generic = takeGeneric(args);
+    const parser = yargs([])
+      .parserConfiguration({ 'parse-positional-numbers': false })
+      .usage(paragraphs(HELP))
+      .option('read-only', { type: 'boolean', default: false, describe: 'refuse all changes' })
+      .option('allow-other', {
+        type: 'boolean',
+        default: false,
+        describe: 'let all users of this machine in, each with the rights that their name has in the cluster',
+      })
+      .option('cache-seconds', {
+        type: 'number',
+        default: 5,
+        describe: 'how long the kernel keeps names and attributes, unless the change feed reports a change',
+      })
+      .option('json', {
+        type: 'boolean',
+        default: generic.json,
+        describe: 'print one line of JSON when it is mounted',
+      });
+    const parsed = await parseOptions('rfs mount', parser, generic.rest, context.terminal);
+    if (typeof parsed === 'number') return parsed;
+    const { _: words, ...flags } = parsed as unknown as Omit<Arguments, 'words'> & { readonly _: string[] };
+    if (words.length !== 2)
+      throw new UsageError('a path in the cluster and a local directory are expected: rfs mount PATH DIR');
+    if (!(flags.cacheSeconds >= 0 && flags.cacheSeconds <= 86_400))
+      throw new UsageError('--cache-seconds must be from 0 to 86400');
+    if (process.platform !== 'linux') throw new UsageError('it works only on Linux. docs/nfs.md shows another way');
+    await serve({ ...flags, words }, generic, context);
+    return 0;
+  },
+};
+
+async function serve(args: Arguments, generic: GenericOptions, context: CommandContext): Promise<void> {
+  const { logLevel, logFile } = namenodeOptions;
+  const caller = clientConfig(generic, context, { logLevel, logFile });
+  const { config, user, credentials } = caller;
+  const [word, local] = args.words as [string, string];
+  const { authority, path } = locate(word, caller.defaultFs, `${clientSettings(config).homePrefix}/${user}`);
+  const env = await systemEnv(config, 'mount');
+  const clients = new Clients(authority, caller, env);
+  try {
+    const root = await clients.of(OWN_UID).getFileInfo(path);
+    if (root?.kind !== 'directory') throw new UsageError(`${path} is not a directory in ${authority}`);
+    const source = `hdfs://${authority}${path}`;
+    const directory = resolve(context.workingDirectory, local);
+    const mounted = await startMount({
+      root,
+      directory,
+      source,
+      isReadOnly: args.readOnly,
+      allowsOthers: args.allowOther,
+      cacheMs: Math.round(args.cacheSeconds * 1000),
+      clientOf: (uid) => clients.of(args.allowOther ? uid : OWN_UID),
+      // The user who mounts may have another name in the cluster.
+      users: {
+        name: (uid) => (uid === OWN_UID ? user : localUsers().name(uid)),
+        number: (name) => (name === user ? OWN_UID : localUsers().number(name)),
+      },
+      groups: localGroups(),
+      environment: context.environment,
+      clock: env.clock,
+      log: env.log,
+    });
+    context.terminal.out(
+      args.json ? `${JSON.stringify({ source, directory })}\n` : `${source} is mounted at ${directory}\n`,
+    );
+    const ended = new AbortController();
+    const feed = followChanges(
+      mounted,
+      { authority, path },
+      new HttpClient({ authority, config, user, credentials }),
+      env,
+      ended.signal,
+    );
+    await untilUnmounted(mounted, env);
+    ended.abort();
+    await feed;
+  } finally {
+    clients.close();
+    await env.tracer?.close();
+    env.flush();
+  }
+}
+
+/** The first signal unmounts, and lets programs finish with their open files. The second one ends the process. */
+async function untilUnmounted(mounted: Mount, { log, mayHang }: Env): Promise<void> {
+  const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'];
+  const stopListening = (): void => {
+    for (const signal of signals) process.off(signal, unmount);
+  };
+  const unmount = (): void => {
+    stopListening();
+    log.info('unmounting; this waits for programs that use the mount, unless you press Ctrl-C again');
+    mounted.unmount().catch((error: Error) => log.error('cannot unmount', { reason: error.message }));
+  };
+  for (const signal of signals) process.on(signal, unmount);
+  // A thread waits for the kernel's next request, and would keep the process from ending after a fatal error.
+  mayHang(() => true);
+  await mounted.ended;
+  mayHang(() => false);
+  stopListening();
+}

@@ -1,0 +1,37 @@
+# The scripts of rfs mount source this file after ../lib.sh. They need root, for /dev/fuse and for other users.
+need fusermount3
+[ "$(id -u)" = 0 ] && [ -c /dev/fuse ] || wrong "this needs root and /dev/fuse"
+chmod 755 "$work"
+mounts=()
+mount_pids=()
+
+# start_mount NAME PATH [OPTION...]: mounts PATH at $work/NAME. The log is $work/NAME.log.
+start_mount() {
+  local name=$1 path=$2; shift 2
+  mkdir -p "$work/$name"
+  rm -f "$work/$name.out"
+  "$rfs" mount "$@" "$path" "$work/$name" > "$work/$name.out" 2> "$work/$name.log" &
+  mounts+=("$work/$name"); mount_pids+=($!)
+  until [ -s "$work/$name.out" ]; do
+    kill -0 $! 2> /dev/null || wrong "rfs mount: $(cat "$work/$name.log")"
+    sleep 0.05
+  done
+}
+
+# fails_with MESSAGE NAME COMMAND...: checks that the command fails, and says this
+fails_with() {
+  local said
+  if said=$(LC_ALL=C "${@:3}" 2>&1); then wrong "$2: it did not fail"; fi
+  [[ $said == *"$1"* ]] || wrong "$2: $said"
+  ok "$2"
+}
+
+no_bugs() { same "$(cat "$work"/*.log | grep '"level":"error"' || true)" "" "no mount has logged an error"; }
+
+# Lazily, so that neither a program nor a mount that hangs can hold up the end.
+cleanup() {
+  local each
+  cd /
+  for each in "${mounts[@]}"; do fusermount3 -u -z -q "$each" || true; done
+  kill -9 "${mount_pids[@]}" $(jobs -p | grep -vx "$up_pid") 2> /dev/null || true
+}
