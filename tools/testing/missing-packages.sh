@@ -19,7 +19,12 @@ need strace strace
 python3 -c 'import ensurepip, venv' 2> /dev/null || echo python3-venv
 if [ "${1:-}" = --all ]; then
   need faketime faketime
+  need fusermount3 fuse3
   need ip iproute2
+  need nfs-cp libnfs-utils
   need promtool prometheus
+  need rclone rclone
+  need rsync rsync
+  need setfattr attr
   need /usr/sbin/slapd slapd
 fi

@@ -54,7 +54,8 @@ export class Cursor {
     while (filled < into.length) {
       if (stream.rest.length === 0) {
         const next = await stream.pieces.next();
-        if (next.done) return filled;
+        // The file has grown since the stream began.
+        if (next.done) return filled + (await input.read(offset + filled, into.subarray(filled)));
         stream.rest = next.value;
       }
       const taken = stream.rest.subarray(0, into.length - filled);

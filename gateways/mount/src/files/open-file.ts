@@ -97,16 +97,9 @@ export class OpenFile {
   }
 
   /**
-   * For close(2). It may close only a copy of the descriptor, as a shell does. So the file is completed if it has new
-   * bytes, and a later write appends to it.
+   * Gives the lease back, which sets the modification time. close(2) may close only a copy of the descriptor, as a shell
+   * does. Then the next write appends to the file.
    */
-  flush(): Promise<void> {
-    return this.serial.run(async () => {
-      if (this.appender.lengthBytes !== 0) await this.appender.close();
-    });
-  }
-
-  /** Completes the file now, because that sets its modification time. */
   complete(): Promise<void> {
     return this.serial.run(() => this.appender.close());
   }

@@ -43,6 +43,7 @@ export function attributeOperations(context: Context) {
   async function setTimes(inode: Inode, client: DfsClient, { modifiedMs, accessedMs }: Changes): Promise<void> {
     if (modifiedMs === undefined && accessedMs === undefined) return;
     if (Math.min(modifiedMs ?? 0, accessedMs ?? 0) < 0) throw new ErrnoError('EINVAL', 'a time before 1970');
+    // Completing the file later would set another time.
     await context.openFileOf(inode)?.complete();
     const call = () => client.setTimes(inode.address, modifiedMs ?? UNCHANGED, accessedMs ?? UNCHANGED);
     await inode.withOwnerWrite(client, call);

@@ -91,7 +91,7 @@ export function contentOperations(context: Context) {
     async flush({ handle }) {
       const { file, writes } = handles.get(handle);
       if (!writes) return;
-      await file.flush();
+      await file.complete();
       // Completing a file sets its modification time.
       kernel.invalidateAttributes(file.inode.id);
     },

@@ -1,0 +1,169 @@
+// The operations against a real cluster, called as the kernel would. tools/testing/clients/mount has a real kernel.
+import assert from 'node:assert/strict';
+import { constants } from 'node:fs';
+import { after, before, test } from 'node:test';
+import { seededRandom, VirtualClock } from '@rfs/base/system';
+import type { DfsClient } from '@rfs/client/dfs';
+import { clientOf, ProcessCluster } from '@rfs/testing/cluster';
+import type { Errno } from '../fuse/index.js';
+import { Context, errnoOf, fileSystemOf, invalidate } from './index.js';
+
+const { O_RDONLY, O_WRONLY, O_RDWR } = constants;
+/** Their numbers on Linux. */
+const [O_TRUNC, O_APPEND] = [0o1000, 0o2000];
+const ROOT = { nodeId: 1, uid: 0 };
+
+let cluster: ProcessCluster;
+let client: DfsClient;
+
+before(async () => {
+  const settings = ['dfs.replication=1', 'dfs.blocksize=1m', 'dfs.ls.limit=7'];
+  cluster = await ProcessCluster.start('--datanodes', '1', ...settings.flatMap((setting) => ['-D', setting]));
+  client = clientOf(cluster);
+});
+
+after(async () => {
+  client.close();
+  await cluster.stop();
+});
+
+/** A mount of a directory. Its clock stands still. */
+async function mount(path: string) {
+  await client.mkdirs(path);
+  const invalidated: string[] = [];
+  const kernel = {
+    invalidateAttributes: (nodeId: number) => void invalidated.push(`attributes of ${nodeId}`),
+    invalidateName: async (_: number, name: string) => void invalidated.push(`name ${name}`),
+  };
+  const names = { name: String, number: () => undefined };
+  const options = { clientOf: () => client, users: names, groups: names, cacheMs: 1000, clock: new VirtualClock() };
+  const context = new Context((await client.getFileInfo(path))!, kernel, options);
+  const files = fileSystemOf(context);
+
+  const handleOf = (file: { nodeId: number; uid: number; handle: number }, flags: number) => ({
+    file,
+    write: (offset: number, data: string | Uint8Array) =>
+      files.write({ ...file, offset, flags, bytes: Buffer.from(data), sizeBytes: data.length }),
+    read: async (offset = 0, sizeBytes = 100) => Buffer.from(await files.read({ ...file, offset, sizeBytes })),
+    length: async () => (await files.getattr(file)).lengthBytes,
+    close: () => files.flush(file).finally(() => files.release(file)),
+  });
+  const lookup = (name: string, parent = ROOT) => files.lookup({ ...parent, name });
+  async function open(name: string, flags: number) {
+    const { nodeId } = await lookup(name);
+    return handleOf({ nodeId, uid: 0, handle: (await files.open({ nodeId, uid: 0, flags })).handle }, flags);
+  }
+  async function create(name: string) {
+    const { nodeId, handle } = await files.create({ ...ROOT, name, flags: O_RDWR, mode: 0o666, umask: 0o022 });
+    return handleOf({ nodeId, uid: 0, handle }, O_RDWR);
+  }
+  return { context, files, invalidated, lookup, open, create };
+}
+
+const failsWith = (errno: Errno, call: Promise<unknown>) =>
+  assert.rejects(call, (error) => errnoOf(error)?.errno === errno);
+
+test('a file is written at its end only, also after a copy of its descriptor was closed', async () => {
+  const { files, create, open } = await mount('/writes');
+  const writer = await create('f');
+  await writer.write(0, 'one');
+  await files.flush(writer.file);
+  assert.equal(await client.isFileClosed('/writes/f'), true);
+  await failsWith('ENOTSUP', writer.write(1, 'x'));
+  await failsWith('EFBIG', writer.write(2 ** 31, 'x'));
+  await writer.write(5, 'two');
+  assert.equal(String(await writer.read()), 'one\0\0two');
+  await writer.close();
+  const replacing = await open('f', O_WRONLY | O_TRUNC);
+  assert.equal(await replacing.length(), 0);
+  await replacing.close();
+});
+
+test('two mounts take turns at one file, and a reader follows it', async () => {
+  const [a, b] = [await mount('/turns'), await mount('/turns')];
+  const first = await a.create('f');
+  await first.write(0, '1');
+  const reader = await b.open('f', O_RDONLY);
+  const second = await b.open('f', O_WRONLY | O_APPEND);
+  await failsWith('EBUSY', second.write(0, 'x'));
+  await first.read();
+  assert.deepEqual([await reader.length(), String(await reader.read())], [1, '1']);
+  await a.files.flush(first.file);
+  await second.write(0, '2');
+  await second.close();
+  await failsWith('ENOTSUP', first.write(1, 'x'));
+  await first.close();
+  assert.equal(String(await reader.read()), '12');
+  await reader.close();
+});
+
+test('after a lost write, every call of the handle fails', async () => {
+  const { files, create } = await mount('/lost');
+  const writer = await create('f');
+  await client.delete('/lost/f', false);
+  await writer.write(0, 'data');
+  await assert.rejects(files.fsync(writer.file));
+  await assert.rejects(writer.write(4, 'more'));
+  await assert.rejects(writer.close());
+});
+
+test('sequential and random reads that overlap in time get the right bytes', async () => {
+  const { create, open } = await mount('/reads');
+  const random = seededRandom(1);
+  const data = Buffer.from(random.bytes(2_500_000));
+  const writer = await create('f');
+  await writer.write(0, data);
+  await writer.close();
+  const reader = await open('f', O_RDONLY);
+  const reads: Promise<void>[] = [];
+  for (let end = 0; reads.length < 60; ) {
+    const offset = random.below(8) === 0 ? random.below(data.length) : end;
+    const size = random.below(200_000);
+    end = offset + size;
+    reads.push(reader.read(offset, size).then((got) => assert.ok(got.equals(data.subarray(offset, offset + size)))));
+  }
+  await Promise.all(reads);
+  await reader.close();
+});
+
+test('a listing can be read from any position, and gives no attributes of a directory that has changed', async () => {
+  const { files } = await mount('/list');
+  const names = ['.', '..', ...Array.from({ length: 20 }, (_, at) => `d${10 + at}`), '\ufeffbom'];
+  await Promise.all(names.slice(2).map((name) => client.mkdirs(`/list/${name}`)));
+  const { handle } = await files.opendir(ROOT);
+  const threeAt = (offset: number) => files.readdirplus({ ...ROOT, handle, offset, sizeBytes: 500 });
+  for (const offset of [0, 3, 4, 4, 15, 2, 21, 23, 40, 0]) {
+    const got = (await threeAt(offset)).map(({ name }) => name);
+    assert.deepEqual(got, names.slice(offset, offset + 3));
+  }
+  assert.ok((await threeAt(3)).every(({ entry }) => entry !== undefined));
+  await files.rmdir({ ...ROOT, name: 'd14' });
+  assert.ok((await threeAt(6)).every(({ entry }) => entry === undefined));
+});
+
+test('an inode follows a rename by others, whose event invalidates its name', async () => {
+  const { context, files, lookup, invalidated } = await mount('/moves');
+  await client.mkdirs('/moves/old/inner');
+  const old = { nodeId: (await lookup('old')).nodeId, uid: 0 };
+  await client.rename2('/moves/old', '/moves/new');
+  await lookup('inner', old);
+  await invalidate(context, '/moves', { type: 'delete', path: '/moves-too/old' });
+  await invalidate(context, '/moves', { type: 'rename', path: '/moves/old', destination: '/elsewhere' });
+  assert.deepEqual(invalidated, [`attributes of ${old.nodeId}`, 'attributes of 1', 'name old']);
+  assert.equal((await lookup('new')).nodeId, old.nodeId);
+  await client.delete('/moves/new', true);
+  await failsWith('ESTALE', files.getattr(old));
+  await failsWith('ESTALE', lookup('inner', old));
+});
+
+test('refusals that HDFS tells apart only by their messages get their own numbers', async () => {
+  const { files } = await mount('/errors');
+  await Promise.all([client.mkdirs('/errors/a'), client.mkdirs('/errors/b/full')]);
+  await failsWith('ENOTEMPTY', files.rename({ ...ROOT, name: 'a', newParentId: 1, newName: 'b', flags: 0 }));
+  const xattr = { ...ROOT, name: 'user.x', value: Buffer.from('1') };
+  const [create, replace] = [1, 2];
+  await failsWith('ENODATA', files.removexattr(xattr));
+  await failsWith('ENODATA', files.setxattr({ ...xattr, flags: replace }));
+  await files.setxattr({ ...xattr, flags: 0 });
+  await failsWith('EEXIST', files.setxattr({ ...xattr, flags: create }));
+});
