@@ -1,6 +1,6 @@
 import { render } from 'preact';
 import { AdminPage } from './admin/index.js';
-import { listen, needsLogin, readSession } from './api/index.js';
+import { listen, needsLogin, readSession, watchMe } from './api/index.js';
 import { LoginPage, Shell } from './app/index.js';
 import { DatanodesPage } from './datanodes/index.js';
 import { FilesPage } from './files/index.js';
@@ -43,5 +43,6 @@ function App() {
 followLinks();
 listen();
 void readSession();
+watchMe();
 render(<App />, document.getElementById('app') as HTMLElement);
 addEventListener('load', () => setTimeout(fetchTheRest, FETCH_THE_REST_AFTER_MS));

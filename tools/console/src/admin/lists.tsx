@@ -1,5 +1,5 @@
-import { change } from '../api/index.js';
-import { attempt, notify } from '../parts/index.js';
+import { change, superuserOnly } from '../api/index.js';
+import { attempt, Button, notify } from '../parts/index.js';
 
 const LISTS = [
   { what: 'hosts', text: 'Allowed datanodes' },
@@ -21,9 +21,9 @@ export function Lists() {
         <p class="muted">After you have changed one of these lists, make the namenodes read it again.</p>
       </div>
       {LISTS.map(({ what, text }) => (
-        <button key={what} type="button" onClick={() => read(what, text)}>
+        <Button key={what} refusal={superuserOnly()} onClick={() => read(what, text)}>
           {text}
-        </button>
+        </Button>
       ))}
     </section>
   );

@@ -1,5 +1,5 @@
-import { getJson, type Namenode, user } from '../api/index.js';
-import { ChangeDialog, MemberList, notify, Section, showDialog, useAnswer } from '../parts/index.js';
+import { getJson, type Namenode, superuserOnly, user } from '../api/index.js';
+import { Button, ChangeDialog, MemberList, notify, Section, showDialog, useAnswer } from '../parts/index.js';
 
 interface MembersProps {
   readonly members: readonly Namenode[];
@@ -11,13 +11,13 @@ export function Members({ members, leader }: MembersProps) {
   const buttons = (member: Namenode) => (
     <>
       {member.role === 'namenode' && member.name !== leader && member.state !== 'unreachable' && (
-        <button type="button" onClick={() => askHandOver(member.name)}>
+        <Button refusal={superuserOnly()} onClick={() => askHandOver(member.name)}>
           Make it the leader
-        </button>
+        </Button>
       )}
       {members.length > 1 && member.name !== leader && (
-        <button
-          type="button"
+        <Button
+          refusal={superuserOnly()}
           onClick={() =>
             askRemove(
               member,
@@ -26,7 +26,7 @@ export function Members({ members, leader }: MembersProps) {
           }
         >
           Remove
-        </button>
+        </Button>
       )}
     </>
   );

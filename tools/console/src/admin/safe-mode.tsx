@@ -1,5 +1,6 @@
 import type { Overview } from '../api/index.js';
-import { ChangeDialog, notify, showDialog } from '../parts/index.js';
+import { superuserOnly } from '../api/index.js';
+import { Button, ChangeDialog, notify, showDialog } from '../parts/index.js';
 
 /** Safe mode: everybody may read, nobody may change anything. */
 export function SafeMode({ state }: { readonly state: Overview['safeMode'] }) {
@@ -24,9 +25,9 @@ export function SafeMode({ state }: { readonly state: Overview['safeMode'] }) {
           {state?.text ?? 'It is off. While it is on everybody can read, and nobody can change anything.'}
         </p>
       </div>
-      <button type="button" onClick={ask}>
+      <Button refusal={superuserOnly()} onClick={ask}>
         {on ? 'Leave safe mode' : 'Turn it on'}
-      </button>
+      </Button>
     </section>
   );
 }

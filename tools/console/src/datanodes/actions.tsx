@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { Datanode } from '../api/index.js';
-import { ChangeDialog, counted, showDialog } from '../parts/index.js';
+import { superuserOnly } from '../api/index.js';
+import { Button, ChangeDialog, counted, showDialog } from '../parts/index.js';
 
 type Action = 'decommission' | 'maintenance' | 'recommission';
 
@@ -36,13 +37,13 @@ export function ChosenActions({ nodes, done }: ActionsProps) {
   return (
     <>
       {actions.map((action) => (
-        <button
+        <Button
           key={action}
-          type="button"
+          refusal={superuserOnly()}
           onClick={() => showDialog(<ActionDialog action={action} nodes={nodes} done={done} />)}
         >
           {TEXTS[action].button}
-        </button>
+        </Button>
       ))}
       <span class="muted">{counted(nodes.length, 'datanode')} chosen</span>
     </>

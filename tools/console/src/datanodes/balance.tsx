@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { type Balance, change, getJson } from '../api/index.js';
+import { type Balance, change, getJson, superuserOnly } from '../api/index.js';
 import { durationText, SmallForm, sizeText, useAnswer, useTicks } from '../parts/index.js';
 
 const READ_EVERY_MS = 5000;
@@ -27,7 +27,7 @@ export function BalanceSection() {
         </p>
       )}
       {running ? <p role="status">{progressText(value)}</p> : result !== null && <p class="muted">{result}</p>}
-      <SmallForm action={running ? 'Stop' : 'Start balancing'} run={run}>
+      <SmallForm action={running ? 'Stop' : 'Start balancing'} refusal={superuserOnly()} run={run}>
         {!running && (
           <label>
             Allowed difference from the average, in percent

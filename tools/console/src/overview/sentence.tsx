@@ -1,6 +1,6 @@
 import { Fragment } from 'preact';
-import { change, type NextStep, type Overview, type Sentence } from '../api/index.js';
-import { attempt, LevelPicture, momentText, navigate } from '../parts/index.js';
+import { change, type NextStep, type Overview, type Sentence, superuserOnly } from '../api/index.js';
+import { attempt, Button, LevelPicture, momentText, navigate } from '../parts/index.js';
 
 /** How things are, in a sentence that a tired person understands, and the next step as a button. */
 export function StateSentence({ state }: Pick<Overview, 'state'>) {
@@ -27,9 +27,9 @@ function NextButton({ next }: { readonly next: NextStep }) {
     if (request !== null) attempt(() => change(request.path.replace('/api/v1', ''), request.body));
   };
   return (
-    <button type="button" class="primary" onClick={run}>
+    <Button class="primary" refusal={request === null ? undefined : superuserOnly()} onClick={run}>
       {next.text}
-    </button>
+    </Button>
   );
 }
 

@@ -1,13 +1,16 @@
 import type { ComponentChildren } from 'preact';
+import { isNumeric } from './numeric.js';
 
 interface DataTableProps {
   readonly label: string;
   readonly columns: readonly string[];
+  /** A cell that is null is shown as such, unlike an empty text. */
   readonly rows: readonly (readonly ComponentChildren[])[];
 }
 
-/** Rows of values beneath names that stand still; it scrolls both ways. */
+/** Rows of values beneath names that stand still; it scrolls both ways. Numbers are aligned right. */
 export function DataTable({ label, columns, rows }: DataTableProps) {
+  const classes = columns.map((_, at) => (isNumeric(rows.map((row) => row[at])) ? 'number' : undefined));
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must be reached by keyboard
     <section class="data-table" tabIndex={0} aria-label={label}>
@@ -15,7 +18,7 @@ export function DataTable({ label, columns, rows }: DataTableProps) {
         <thead>
           <tr>
             {columns.map((column, index) => (
-              <th key={index} scope="col">
+              <th key={index} scope="col" class={classes[index]}>
                 {column}
               </th>
             ))}
@@ -25,7 +28,9 @@ export function DataTable({ label, columns, rows }: DataTableProps) {
           {rows.map((row, index) => (
             <tr key={index}>
               {row.map((value, column) => (
-                <td key={column}>{value}</td>
+                <td key={column} class={classes[column]} title={typeof value === 'string' ? value : undefined}>
+                  {value === null ? <i class="muted">null</i> : value}
+                </td>
               ))}
             </tr>
           ))}

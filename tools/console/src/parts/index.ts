@@ -1,5 +1,6 @@
 export { useAnswer } from './answer.js';
 export { Bar } from './bar.jsx';
+export { Button } from './button.jsx';
 export { ChangeDialog } from './change-dialog.jsx';
 export { Crumbs, pathOf } from './crumbs.jsx';
 export { DataTable } from './data-table.jsx';

@@ -1,10 +1,13 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
+import { notify } from './notices.jsx';
 
 export interface MenuItem {
   readonly text: string;
   readonly run: () => void;
   readonly danger?: boolean;
+  /** Why the user may not do it. */
+  readonly refusal?: string | undefined;
 }
 
 interface MenuProps {
@@ -64,9 +67,12 @@ export function Menu({ children, label, items }: MenuProps) {
               role="menuitem"
               tabIndex={-1}
               class={item.danger ? 'danger' : undefined}
+              aria-disabled={item.refusal !== undefined}
+              title={item.refusal}
               onClick={() => {
                 close();
-                item.run();
+                if (item.refusal === undefined) item.run();
+                else notify(item.refusal);
               }}
             >
               {item.text}

@@ -27,12 +27,14 @@ interface SmallFormProps {
   readonly action: string;
   readonly disabled?: boolean;
   readonly danger?: boolean;
+  /** Why the user may not save it. The fields still show their values. */
+  readonly refusal?: string | undefined;
   readonly run: () => Promise<unknown>;
   readonly children?: ComponentChildren;
 }
 
 /** A few fields and the button that saves them; what goes wrong is said beneath. */
-export function SmallForm({ action, disabled, danger, run, children }: SmallFormProps) {
+export function SmallForm({ action, disabled, danger, refusal, run, children }: SmallFormProps) {
   const [busy, setBusy] = useState(false);
   const [failure, setFailure] = useState<string>();
   const submit = async (event: Event) => {
@@ -48,10 +50,11 @@ export function SmallForm({ action, disabled, danger, run, children }: SmallForm
   };
   return (
     <form class="small-form" onSubmit={submit}>
-      {children}
-      <button type="submit" disabled={busy || disabled} class={danger ? 'danger' : undefined}>
+      <fieldset disabled={refusal !== undefined}>{children}</fieldset>
+      <button type="submit" disabled={busy || disabled || refusal !== undefined} class={danger ? 'danger' : undefined}>
         {action}
       </button>
+      {refusal !== undefined && <p class="muted">{refusal}</p>}
       {failure !== undefined && (
         <p class="failure" role="alert">
           {failure}

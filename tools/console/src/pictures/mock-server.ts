@@ -89,7 +89,7 @@ function answer(path: string, query: URLSearchParams, nodes: readonly Datanode[]
     case '/settings':
       return { namenode: 'namenode1', settings: SETTINGS };
     case '/me':
-      return { authMethod: 'SIMPLE' };
+      return { authMethod: 'SIMPLE', user: 'alice', superuser: true };
     case '/members/new':
       return NEW_MEMBER;
     default:

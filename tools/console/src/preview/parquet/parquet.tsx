@@ -92,7 +92,7 @@ function Schema({ metadata }: { readonly metadata: FileMetaData }) {
     sizeText(column.uncompressedBytes),
     column.codec,
   ]);
-  const heads = ['Column', 'Type', 'Empty', 'Smallest', 'Largest', 'Size', 'Uncompressed', 'Codec'];
+  const heads = ['Column', 'Type', 'Nulls', 'Smallest', 'Largest', 'Size', 'Uncompressed', 'Codec'];
   return (
     <Section title="Columns" summary={countText(columns.length)} open>
       <DataTable label="Columns" columns={heads} rows={rows} />
@@ -111,7 +111,7 @@ function RowGroups({ metadata }: { readonly metadata: FileMetaData }) {
     ]);
   return (
     <Section title="Row groups" summary={countText(metadata.row_groups.length)}>
-      <DataTable label="Row groups" columns={['', 'Rows', 'Size', 'Uncompressed']} rows={rows} />
+      <DataTable label="Row groups" columns={['Group', 'Rows', 'Size', 'Uncompressed']} rows={rows} />
     </Section>
   );
 }

@@ -34,7 +34,7 @@ test('no number or time of a Parquet file is rounded without a mark', async () =
       '2023-11-14 22:13:20.123456789',
       '{"id":9007199254740993}',
     ],
-    ['-0.05', '', '', '1969-12-31 23:59:59.999999999', ''],
+    ['-0.05', null, null, '1969-12-31 23:59:59.999999999', null],
   ]);
   const [sum] = columnsOf(metadata);
   assert.deepEqual([sum?.min, sum?.max], ['-0.05', '≈ 12345678901234568']);

@@ -29,12 +29,12 @@ export const parsers = {
   jsonFromBytes: (bytes: Uint8Array) => bytes,
 };
 
-/** Reads rows as the texts of their cells. No value is rounded. */
+/** Reads rows as the texts of their cells, or null. No value is rounded. */
 export async function readRows(
   metadata: FileMetaData,
   columns: readonly string[],
   options: Pick<ParquetReadOptions, 'file' | 'compressors' | 'rowStart' | 'rowEnd' | 'useOffsetIndex'>,
-): Promise<string[][]> {
+): Promise<(string | null)[][]> {
   const unscaled = { ...metadata, schema: metadata.schema.map(withoutScale) };
   const rows = await parquetReadObjects({ ...options, metadata: unscaled, columns: [...columns], parsers });
   const root = parquetSchema(metadata);
@@ -43,7 +43,7 @@ export async function readRows(
 
 /** The smallest or largest value of a column. hyparquet has already made it a double, so it may be marked as rounded. */
 export function statisticText(value: unknown, element: SchemaElement): string {
-  if (value === undefined || !isWideDecimal(element)) return cellText(value);
+  if (value === undefined || !isWideDecimal(element)) return cellText(value) ?? '';
   if (typeof value !== 'number') return '';
   return Math.abs(value) < 10 ** (DOUBLE_DIGITS - (element.scale ?? 0)) ? String(value) : `≈ ${value}`;
 }
@@ -112,8 +112,8 @@ function isoText(ms: number): string | undefined {
   return new Date(ms).toJSON() ?? undefined;
 }
 
-function cellText(value: unknown): string {
-  if (value === undefined || value === null) return '';
+function cellText(value: unknown): string | null {
+  if (value === undefined || value === null) return null;
   return typeof value === 'string' ? value : nestedText(value);
 }
 
