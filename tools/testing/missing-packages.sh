@@ -21,7 +21,7 @@ if [ "${1:-}" = --all ]; then
   need faketime faketime
   need fusermount3 fuse3
   need ip iproute2
-  need nfs-cp libnfs-utils
+  need nfs-cat libnfs-utils
   need promtool prometheus
   need rclone rclone
   need rsync rsync

@@ -67,9 +67,12 @@ export function contentOperations(context: Context) {
       const creating = client.create(parent.addressOf(name), newFileOptions(request));
       // If somebody else was faster, the kernel looks the name up again and opens that file.
       const stream = await ((flags & O_EXCL) === 0 ? creating.catch(replacing('EEXIST', 'ESTALE')) : creating);
+      const writes = (flags & O_ACCMODE) !== O_RDONLY;
+      if (!writes) await stream.close();
       inodes.changed(parent);
       const entry = context.enter(parent, name, await statusOfWritten(client, stream));
-      return { ...entry, ...opened(context.acquire(inodes.get(entry.nodeId), stream), client, true) };
+      const file = context.acquire(inodes.get(entry.nodeId), writes ? stream : undefined);
+      return { ...entry, ...opened(file, client, writes) };
     },
 
     async read({ handle, offset, sizeBytes }) {

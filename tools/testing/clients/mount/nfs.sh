@@ -2,7 +2,7 @@
 # Apache's NFS gateway in front of rfs, as in docs/nfs.md, with the NFS client of libnfs.
 # The gateway listens on all addresses and needs port 111. So the script runs as root in a network namespace of its own.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
-need ip nfs-cp unshare
+need ip nfs-cat unshare
 cache=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/nfs
 [ -d "$cache/lib" ] || {
   mkdir -p "$cache"
@@ -33,13 +33,16 @@ url() { echo "nfs://127.0.0.1/$1?nfsport=2049&mountport=4242&version=3&uid=$(id 
 "$rfs" fs -chmod 1777 /
 random_bytes 10 > "$work/data"
 "$rfs" fs -put "$work/data" /old
+# The gateway answers ACCESS with all rights of the user, and libnfs 4 wants only those that it has asked for.
+"$rfs" fs -chmod 444 /old
 same "$(timeout 60 nfs-cat "$(url /old)" | digest)" "$(digest < "$work/data")" "Apache's NFS gateway reads a file"
-timeout 60 nfs-cp "$work/data" "$(url /new daemon)" > /dev/null
+timeout 60 python3 "$here/nfs/put.py" "$(url /new daemon)" < "$work/data"
 same "$("$rfs" fs -cat /new | digest) $("$rfs" fs -stat %u /new)" "$(digest < "$work/data") daemon" "it writes a file as the user of the client"
 same "$(timeout 60 nfs-ls "$(url "")" | awk '{print $NF}' | grep -v '^\.' | sort | xargs)" "new old" "it lists a directory"
-"$rfs" fs -chmod 600 /old
+"$rfs" fs -chmod 400 /old
 ! timeout 60 nfs-cat "$(url /old daemon)" > "$work/denied" 2>&1 || wrong "a user has read a file without permission"
 ok "permissions count"
 kill -9 "$(describe "next(n['pid'] for n in d['namenodes'] if n['state'] == 'active')")"
-timeout 60 nfs-cp "$work/data" "$(url /later)" > /dev/null
+timeout 60 python3 "$here/nfs/put.py" "$(url /later)" < "$work/data"
+"$rfs" fs -chmod 444 /later
 same "$(timeout 60 nfs-cat "$(url /later)" | digest)" "$(digest < "$work/data")" "it goes on after the leader is killed"

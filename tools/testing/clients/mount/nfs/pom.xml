@@ -5,5 +5,6 @@
   <version>1</version>
   <dependencies>
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-hdfs-nfs</artifactId><version>3.4.1</version></dependency>
+    <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-nfs</artifactId><version>3.4.1</version></dependency>
   </dependencies>
 </project>

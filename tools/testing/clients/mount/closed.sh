@@ -1,0 +1,36 @@
+#!/usr/bin/env bash
+# A mount of a closed cluster with a token, an encryption zone, and the ways in which a mount ends.
+source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
+source "$here/../security/kms_lib.sh"
+source "$here/mount_lib.sh"
+UP_OPTIONS=--secure
+start_cluster_with_kms rfs 1 dfs.replication=1
+member=$(describe "d['tls']['directory']")
+admin() { RFS_TLS_DIRECTORY=$member "$rfs" "$@" > /dev/null; }
+cd "$work"
+xml key.acl.sales.DECRYPT_EEK=alice > "$CLUSTER/kms/kms-acls.xml"
+admin key create sales; admin fs -mkdir -p /home/zone; admin fs -chown -R alice /home
+admin crypto -createZone -keyName sales -path /home/zone; admin token create alice
+export HADOOP_TOKEN_FILE_LOCATION=$work/alice.token
+start_mount a /
+fails_with "denied" "a mount has only the rights of its token" touch a/file
+
+echo old > a/home/zone/file; old=$(stat -c %i a/home/zone/file)
+echo one > a/home/zone/file; echo two >> a/home/zone/file
+same "$("$rfs" fs -cat /home/zone/file | xargs)" "one two" "an encrypted file is replaced and appended to"
+[ "$(stat -c %i a/home/zone/file)" != "$old" ] || wrong "the key of the old content was used again"
+mv a/home/zone/file a/home/plain
+same "$(xargs < a/home/plain)" "one two" "mv out of the zone"
+same "$(grep "change feed" a.log || true)" "" "it has the change feed"
+
+exec {file}> a/home/late
+kill -TERM "${mount_pids[0]}"; wait_for test ! -e a/home
+echo text >&$file; exec {file}>&-
+wait "${mount_pids[0]}"
+same "$("$rfs" fs -cat /home/late)" text "after SIGTERM, a program can finish its file"
+
+start_mount a /home --read-only
+fails_with "Read-only" "--read-only" rm a/plain
+kill -9 "${mount_pids[1]}"; wait "${mount_pids[1]}" 2> /dev/null || true
+fails_with "fusermount3 -u" "after a kill, the next mount says what to do" timeout 60 "$rfs" mount /home a
+no_bugs
