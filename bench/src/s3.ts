@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { S3Client } from './http/index.js';
-import { anonymousMb, cpuMs, inScratch, pinLoad, type S3Peer, startRfsS3, startSeaweed } from './peers/index.js';
+import { cpuMs, inScratch, peakMb, pinLoad, type S3Peer, startRfsS3, startSeaweed } from './peers/index.js';
 import { jsonOf, ratioTable } from './report/index.js';
 
 /**
@@ -71,10 +71,6 @@ await inScratch('s3', async (directory) => {
 async function compare(peers: readonly S3Peer[]): Promise<void> {
   const sides = peers.map((peer) => ({ peer, client: new S3Client(peer) }));
   const samples: { peer: S3Peer; figure: string; byClock: number; byCpu: number }[] = [];
-  const peakMb = new Map<S3Peer, number>();
-  const watch = setInterval(() => {
-    for (const peer of peers) peakMb.set(peer, Math.max(peakMb.get(peer) ?? 0, anonymousMb(peer.pids[0] as number)));
-  }, 100).unref();
   for (const { client } of sides) await client.send('PUT', '/bench');
   for (let round = 0; round <= Number(values.rounds); round++) {
     for (const [figure, work] of Object.entries(FIGURES)) {
@@ -87,7 +83,6 @@ async function compare(peers: readonly S3Peer[]): Promise<void> {
       }
     }
   }
-  clearInterval(watch);
   for (const { client } of sides) client.close();
   const mediansOf = (peer: S3Peer, kind: 'byClock' | 'byCpu') =>
     Object.keys(FIGURES).map((figure) => {
@@ -96,7 +91,7 @@ async function compare(peers: readonly S3Peer[]): Promise<void> {
     });
   const results = (kind: 'byClock' | 'byCpu') =>
     new Map(peers.map((peer) => [peer.name, new Map(mediansOf(peer, kind))]));
-  const memory = peers.map((peer) => `${peer.name} ${peakMb.get(peer)?.toFixed(0)} MB`).join(', ');
+  const memory = peers.map((peer) => `${peer.name} ${peakMb(peer.pids[0] as number).toFixed(0)} MB`).join(', ');
   const tables = [ratioTable('over S3', results('byClock')), ratioTable('by CPU time', results('byCpu'))];
   const text = `${tables.join('\n')}\nThe most memory of the process that serves S3: ${memory}\n`;
   process.stdout.write(values.json ? jsonOf(results('byClock')) : text);

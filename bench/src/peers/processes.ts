@@ -33,6 +33,11 @@ export function anonymousMb(pid: number): number {
   return Number(/RssAnon:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
 }
 
+/** The most memory that a process has had so far, in MB. */
+export function peakMb(pid: number): number {
+  return Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
+}
+
 /** The CPU time of the programs that this process has run and that have ended. */
 export function endedProgramsMs(): number {
   return ticksOf(process.pid, 13) * MS_PER_TICK;

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import process from 'node:process';
 import { SERVER_CORE } from './peer.js';
 import { endProcess, freePort, waitForPort } from './processes.js';
 import { rfsUp } from './rfs.js';
@@ -34,7 +35,10 @@ export async function startSeaweed(directory: string, program: string): Promise<
   args.push('-volume.max=100', '-master.volumeSizeLimitMB=1024', `-s3.port=${port}`);
   for (const name of ['master.port', 'volume.port', 'filer.port']) args.push(`-${name}=${await freePort()}`);
   for (const name of ['master', 'volume', 'filer', 's3']) args.push(`-${name}.port.grpc=${await freePort()}`);
-  const pid = spawn('taskset', ['-c', String(SERVER_CORE), program, ...args], { stdio: 'ignore' }).pid as number;
+  const log = openSync(join(directory, 'log'), 'a');
+  const child = spawn('taskset', ['-c', String(SERVER_CORE), program, ...args], { stdio: ['ignore', log, log] });
+  process.once('exit', () => child.kill('SIGKILL'));
+  const pid = child.pid as number;
   await waitForPort(`127.0.0.1:${port}`);
   return { ...key, name: 'SeaweedFS', endpoint: `http://127.0.0.1:${port}`, pids: [pid], stop: () => endProcess(pid) };
 }

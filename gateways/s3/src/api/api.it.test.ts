@@ -61,6 +61,18 @@ describe('objects', () => {
     assert.deepEqual((await other.ok('GET', '/objects/copy', { query: { tagging: '' } })).all('Value'), ['v']);
   });
 
+  test('the directories of other protocols do not keep a bucket, but each object does', async () => {
+    await s3.hdfs().mkdirs('/ending/a/b');
+    for (const key of ['/ending/z/file', '/ending/z/marker/']) {
+      await s3.ok('PUT', key);
+      assert.equal((await s3.ask('DELETE', '/ending')).outcome, 'BucketNotEmpty');
+      assert.deepEqual(await s3.names('/ending/a'), ['b']);
+      await s3.ok('DELETE', key);
+    }
+    await s3.ok('DELETE', '/ending');
+    assert.equal(await s3.hdfs().getFileInfo('/ending'), undefined);
+  });
+
   test('the ETag changes with an append over HDFS, even if length and time are put back', async () => {
     await s3.ok('PUT', '/objects/log', { body: 'one' });
     const { modifiedMs } = (await s3.hdfs().getFileInfo('/objects/log'))!;

@@ -1,14 +1,14 @@
 import { compareUtf8 } from '@rfs/base/bytes';
 import type { DfsClient } from '@rfs/client/dfs';
 import type { RfsEntryProto } from '@rfs/protocol/messages';
-import { isRefusal, S3Error, succeeds } from '../errors/index.js';
+import { S3Error, succeeds } from '../errors/index.js';
 import { countIn, type Reply, type S3Request } from '../http/index.js';
 import {
   entriesIn,
   isBucketName,
   isDirectory,
   isServedName,
-  isStaging,
+  removeBucket,
   type StoreEnv,
   setAttribute,
 } from '../store/index.js';
@@ -79,22 +79,8 @@ export async function headBucket({ bucket, region }: Call): Promise<Reply> {
   return { headers: { 'x-amz-bucket-region': region } };
 }
 
-/** Unfinished uploads do not keep a bucket, as in S3. */
 export async function deleteBucket({ bucket }: Call): Promise<Reply> {
-  const notEmpty = () => new S3Error('BucketNotEmpty', `The bucket ${bucket.name} is not empty.`);
-  const { version } = await bucket.require();
-  const staged: string[] = [];
-  for await (const { name } of bucket.children('', '')) {
-    if (!isStaging(name)) throw notEmpty();
-    staged.push(name);
-  }
-  for (const name of staged) await bucket.client.delete(bucket.pathOf(name), true);
-  try {
-    await bucket.client.entries.delete(bucket.path, version);
-  } catch (error) {
-    if (isRefusal(error, 'InvalidPathHandleException')) await bucket.require();
-    throw isRefusal(error, 'PathIsNotEmptyDirectoryException', 'InvalidPathHandleException') ? notEmpty() : error;
-  }
+  await removeBucket(bucket);
   return NO_CONTENT;
 }
 

@@ -21,7 +21,7 @@ export {
   type S3Object,
 } from './objects.js';
 export { type Conditions, type Content, putObject } from './publish.js';
-export { isStaging } from './staging.js';
+export { removeBucket } from './removal.js';
 export {
   createUpload,
   findUpload,

@@ -17,7 +17,8 @@ public class S3aContract extends AbstractBondedFSContract {
     "create-file-under-file-allowed", "rename-creates-dest-dirs",
   };
   /** The tests that S3A cannot pass with any server, and why. */
-  private static final Map<String, String> OF_S3A = Map.of();
+  private static final Map<String, String> OF_S3A = Map.of(
+      "testRenameDirIntoExistingDir", "S3A moves the files of a directory, and not the directory, into an empty one");
 
   S3aContract(Configuration conf) {
     super(conf);
@@ -50,6 +51,8 @@ public class S3aContract extends AbstractBondedFSContract {
   }
 
   public static class Open extends AbstractContractOpenTest {
+    // S3A says so of every file.
+    @Override protected boolean areZeroByteFilesEncrypted() { return true; }
     @Override protected AbstractFSContract createContract(Configuration conf) { return new S3aContract(conf); }
   }
 

@@ -1,0 +1,47 @@
+import { isRefusal, S3Error } from '../errors/index.js';
+import { attributeOf } from './attributes.js';
+import { type Bucket, isDirectory, keyPartOf } from './bucket.js';
+import { isStaging } from './staging.js';
+
+const MAX_LEFTOVERS = 100_000;
+
+/** Something that goes with its bucket. A directory has a version, so that it is deleted only if it is still empty. */
+interface Leftover {
+  readonly key: string;
+  readonly version: string | undefined;
+}
+
+/**
+ * Deletes a bucket that has no files, and no directories that were put as objects. Unfinished uploads go with it, as in
+ * S3. So do the directories of other protocols: they stay when a client deletes all keys that it has listed.
+ */
+export async function removeBucket(bucket: Bucket): Promise<void> {
+  const own = { key: '', version: (await bucket.require()).version };
+  const leftovers: Leftover[] = [];
+  await collect(bucket, '', leftovers);
+  try {
+    for (const { key, version } of [...leftovers, own]) {
+      if (version === undefined) await bucket.client.delete(bucket.pathOf(key), true);
+      else await bucket.client.entries.delete(bucket.pathOf(key), version);
+    }
+  } catch (error) {
+    if (isRefusal(error, 'InvalidPathHandleException')) await bucket.require();
+    throw isRefusal(error, 'PathIsNotEmptyDirectoryException', 'InvalidPathHandleException') ? notEmpty(bucket) : error;
+  }
+}
+
+/** Adds what is in a directory, children before their parents. Throws BucketNotEmpty at the first object. */
+async function collect(bucket: Bucket, directoryKey: string, leftovers: Leftover[]): Promise<void> {
+  for await (const entry of bucket.children(directoryKey, '', ['s3.digest'])) {
+    if (leftovers.length >= MAX_LEFTOVERS) throw notEmpty(bucket);
+    const key = directoryKey + keyPartOf(entry);
+    const isUpload = isStaging(entry.name);
+    if (!isUpload && (!isDirectory(entry) || attributeOf(entry, 's3.digest'))) throw notEmpty(bucket);
+    if (!isUpload && entry.childCount > 0) await collect(bucket, key, leftovers);
+    leftovers.push({ key, version: isUpload ? undefined : entry.version });
+  }
+}
+
+function notEmpty({ name }: Bucket): S3Error {
+  return new S3Error('BucketNotEmpty', `The bucket ${name} is not empty.`);
+}
