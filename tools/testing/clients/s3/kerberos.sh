@@ -12,10 +12,7 @@ start_gateway "${keytab[@]}" -D rfs.s3.kerberos.principal=hdfs/localhost@EXAMPLE
 
 # as_user USER: logs in, and makes a key
 as_user() { login "$1"; eval "$("$rfs" s3 key create | grep export)"; }
-s3() {
-  curl -sS --fail-with-body --cacert "$CA" --aws-sigv4 aws:amz:us-east-1:s3 -H 'x-amz-content-sha256: UNSIGNED-PAYLOAD' \
-    -u "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" "https://localhost:$GATEWAY/$1" "${@:2}"
-}
+s3() { signed_curl "https://localhost:$GATEWAY/$1" "${@:2}"; }
 random_bytes 3 > data
 as_user alice
 alices=$AWS_ACCESS_KEY_ID

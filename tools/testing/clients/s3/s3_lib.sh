@@ -22,6 +22,12 @@ start_gateway() {
   wait_for listens
 }
 
+# signed_curl ARGUMENT...: curl with the key in the variables of AWS. It trusts the certificate in CA.
+signed_curl() {
+  curl -sS --fail-with-body --cacert "$CA" --aws-sigv4 aws:amz:us-east-1:s3 -H 'x-amz-content-sha256: UNSIGNED-PAYLOAD' \
+    -u "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" "$@"
+}
+
 python_with_boto3() { "$clients/venv.sh" boto3 boto3==1.45.8; }
 python_with_tables() { "$clients/venv.sh" s3-tables pyarrow==27.0.0 deltalake==1.7.0 'pyiceberg[sql-sqlite]==0.12.0'; }
 

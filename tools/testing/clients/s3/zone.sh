@@ -1,0 +1,29 @@
+#!/usr/bin/env bash
+# A bucket that is an encryption zone, in a closed cluster. Then a gateway is stopped in the middle of an upload.
+source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
+source "$here/s3_lib.sh"
+UP_OPTIONS="--secure --kms" start_s3 1
+RFS_TLS_DIRECTORY=$(describe "d['tls']['directory']") CA=$(describe "d['tls']['ca']")
+export RFS_TLS_DIRECTORY
+eval "$("$rfs" s3 tenant vault --user alice | grep export)"
+{ "$rfs" key create vault; "$rfs" crypto -createZone -keyName vault -path /vault; } > /dev/null
+random_bytes 3 > data
+signed_curl "$AWS_ENDPOINT_URL/vault/a/data" -T data
+same "$(signed_curl "$AWS_ENDPOINT_URL/vault/a/data" | digest)" "$(digest < data)" "a user of the bucket writes and reads with their S3 key alone"
+[ "$("$rfs" fs -cat /.reserved/raw/vault/a/data | digest)" != "$(digest < data)" ] || wrong "the object is not encrypted"
+ok "the stored bytes are encrypted"
+
+RFS_AUTHENTICATION=token start_gateway
+mkfifo body
+signed_curl "https://localhost:$GATEWAY/vault/late" -T - -H 'Transfer-Encoding:' -H 'Content-Length: 4' < body &
+upload=$!
+exec {body}> body
+is_staged() { "$rfs" fs -ls /vault | grep s3-staging > /dev/null; }
+wait_for is_staged
+kill "${gateways[0]}"
+is_closed() { ! (exec 3<> "/dev/tcp/127.0.0.1/$GATEWAY") 2> /dev/null; }
+wait_for is_closed
+echo abc >&$body
+exec {body}>&-
+wait $upload "${gateways[0]}"
+same "$(signed_curl "$AWS_ENDPOINT_URL/vault/late")" abc "a gateway finishes an upload after SIGTERM"
