@@ -114,7 +114,9 @@ test('a put and a get are one trace each, over namenodes, journals and datanodes
   await shell(['-stat', '/file'], { ...traced, OTEL_TRACES_SAMPLER: 'always_off' });
   await shell(['-ls', '/file'], traced);
   const ls = await wholeTrace('rfs fs -ls', { 'rfs-namenode getFileInfo': 1 });
-  const others = spans.filter(({ traceId }) => ![put, get, web, ls].includes(traceId));
+  // While a call is slow, its client asks whether the namenode is alive.
+  const calls = spans.filter(({ name }) => name !== 'getHAServiceState');
+  const others = calls.filter(({ traceId }) => ![put, get, web, ls].includes(traceId));
   assert.deepEqual(others, [], 'spans of other traces');
 });
 

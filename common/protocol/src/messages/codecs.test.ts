@@ -183,11 +183,11 @@ test('unknown fields are skipped', () => {
   const writer = new ByteWriter();
   writer.varint32((4000 << 3) | 2);
   writer.string('from the future');
-  messages.encodeGetFileInfoRequestProto(writer, { src: '/a' });
+  messages.encodeGetFileLinkInfoRequestProto(writer, { src: '/a' });
   writer.varint32((4001 << 3) | 0);
   writer.varint64(2 ** 40);
   const bytes = writer.copy();
-  assert.deepEqual(messages.decodeGetFileInfoRequestProto(new ByteReader(bytes), bytes.length), { src: '/a' });
+  assert.deepEqual(messages.decodeGetFileLinkInfoRequestProto(new ByteReader(bytes), bytes.length), { src: '/a' });
 });
 
 test('a message without a required field is malformed', () => {
