@@ -28,10 +28,13 @@ interface Served {
   readonly response: ServerResponse;
   readonly exchange: Exchange;
   operation: string;
+  /** Set when the caller is proven. */
+  user?: string;
 }
 
 /** Each transfer has buffers of a few MiB. Further requests get SlowDown, and clients repeat them. */
 const MAX_REQUESTS = 1024;
+const MAX_USER_REQUESTS = 768;
 const SECONDS = [0.001, 0.005, 0.025, 0.1, 0.5, 2.5, 10, 60];
 
 /** The S3 API, for the events `request` and `checkContinue` of an HTTP server. It times out bodies itself. */
@@ -47,6 +50,7 @@ class Listener {
   private readonly seconds;
   private readonly errors;
   private readonly bytes;
+  private readonly runningByUser = new Map<string, number>();
   private requestCount = 0;
   private running = 0;
 
@@ -86,9 +90,18 @@ class Listener {
       await exchange.send({ status, xml }).catch(() => response.destroy());
     }
     this.running--;
+    if (served.user !== undefined) this.count(served.user, -1);
     this.seconds.of(served.operation).observe((clock.monotonicMs() - startMs) / 1000);
     this.bytes.of('received').count += exchange.receivedBytes;
     this.bytes.of('sent').count += exchange.sentBytes;
+  }
+
+  /** Changes the number of a user's running requests, and returns it. */
+  private count(user: string, change: number): number {
+    const running = (this.runningByUser.get(user) ?? 0) + change;
+    if (running === 0) this.runningByUser.delete(user);
+    else this.runningByUser.set(user, running);
+    return running;
   }
 
   private async answer(served: Served): Promise<Reply> {
@@ -104,6 +117,9 @@ class Listener {
     if (account === undefined) throw new S3Error('InvalidAccessKeyId', 'The access key does not exist, or is revoked.');
     const { user, client, secretKey } = account;
     const payload = new Payload(request, this.verifier.verify(request, claim, secretKey), () => exchange.body());
+    served.user = user;
+    if (this.count(user, 1) > MAX_USER_REQUESTS)
+      throw new S3Error('SlowDown', `${user} has too many requests at a time.`);
     if (request.bucket === '' && request.key === '') {
       if (request.method !== 'GET') throw new S3Error('MethodNotAllowed', 'The request names no bucket.');
       served.operation = 'ListBuckets';

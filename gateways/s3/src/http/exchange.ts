@@ -41,6 +41,10 @@ export class Exchange {
     response.once('close', () => this.wake?.());
   }
 
+  get scheme(): 'http' | 'https' {
+    return 'encrypted' in this.request.socket ? 'https' : 'http';
+  }
+
   /** True when nobody waits for the answer any more. */
   get isAbandoned(): boolean {
     return this.response.destroyed || this.request.socket.destroyed;

@@ -120,7 +120,7 @@ function ruleOf(element: XmlElement): CorsRule {
   const [headers, exposed] = [textsOf(element, 'AllowedHeader'), textsOf(element, 'ExposeHeader')];
   const age = textOf(element, 'MaxAgeSeconds');
   if (origins.length === 0 || methods.length === 0) throw malformedXml('a rule needs an origin and a method');
-  if (age !== undefined && !/^\d{1,9}$/.test(age)) throw malformedXml('MaxAgeSeconds must be a number');
+  if (age !== undefined && !/^-?\d{1,10}$/.test(age)) throw malformedXml('MaxAgeSeconds must be a number');
   const invalid =
     methods.find((method) => !METHODS.includes(method)) ??
     origins.find((origin) => !isHeaderValue(origin) || origin.split('*').length > 2) ??

@@ -78,12 +78,18 @@ export async function completeMultipartUpload({ request, bucket, payload, exchan
     uploadId: request.query.get('uploadId') ?? '',
     lengthBytes: countIn(request.headers, 'x-amz-mp-object-size'),
     checksum: algorithm && value ? { algorithm, value } : undefined,
+    checksumType: request.headers.get('x-amz-checksum-type')?.toUpperCase(),
     conditions: conditionsOf(request),
     parts: partsIn(await payload.xml('CompleteMultipartUpload', MAX_PARTS_XML_BYTES, undefined)),
   };
   exchange.keepAlive();
   const { etag, checksum } = await completeUpload(bucket, completion);
-  const fields = { Location: uriEncodePath(request.path), Bucket: bucket.name, Key: request.key, ETag: quoted(etag) };
+  const fields = {
+    Location: `${exchange.scheme}://${request.headers.get('host')}${uriEncodePath(request.path)}`,
+    Bucket: bucket.name,
+    Key: request.key,
+    ETag: quoted(etag),
+  };
   const ChecksumType = checksum && checksumTypeOf(checksum);
   return {
     xml: xmlDocument('CompleteMultipartUploadResult', { ...fields, ...checksumFields(checksum), ChecksumType }),

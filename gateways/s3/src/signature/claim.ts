@@ -1,4 +1,4 @@
-import { S3Error } from '../errors/index.js';
+import { notImplemented, S3Error } from '../errors/index.js';
 import { cut, type S3Request } from '../http/index.js';
 
 export const ALGORITHM = 'AWS4-HMAC-SHA256';
@@ -34,6 +34,7 @@ export function claimOf(request: S3Request, nowMs: number): Claim {
   }
   if (authorization !== undefined) return fromHeader(request, authorization, nowMs);
   if (isPresigned) return fromQuery(request, nowMs);
+  if (headers.get('content-type')?.startsWith('multipart/form-data')) throw notImplemented('An upload by a form');
   throw new S3Error('AccessDenied', 'The request is not signed. "rfs s3 key create" makes a key.');
 }
 

@@ -1,4 +1,11 @@
-import { type Checksum, checksumOfParts, type Digest, etagOfParts, md5Hex } from '../checksums/index.js';
+import {
+  type Checksum,
+  checksumOfParts,
+  checksumTypeOf,
+  type Digest,
+  etagOfParts,
+  md5Hex,
+} from '../checksums/index.js';
 import { isRefusal, S3Error, succeeds, toS3Error } from '../errors/index.js';
 import { attributeOf, setAttribute } from './attributes.js';
 import type { Bucket } from './bucket.js';
@@ -14,6 +21,7 @@ export interface Completion {
   readonly parts: readonly (Digest & { readonly number: number })[];
   readonly lengthBytes: number | undefined;
   readonly checksum: Checksum | undefined;
+  readonly checksumType: string | undefined;
   readonly conditions: Conditions;
 }
 
@@ -150,9 +158,14 @@ function checkWhole(expected: Completion, lengthBytes: number, checksum: Checksu
   if (expected.lengthBytes !== undefined && expected.lengthBytes !== lengthBytes) {
     throw new S3Error('InvalidRequest', `The parts have ${lengthBytes} bytes, and not those of x-amz-mp-object-size.`);
   }
+  // As in S3, a checksum is ignored if the upload has none.
+  if (checksum === undefined) return;
+  const type = checksumTypeOf(checksum);
+  if ((expected.checksumType ?? type) !== type)
+    throw new S3Error('InvalidRequest', `The upload has the checksum type ${type}.`);
   if (expected.checksum === undefined) return;
   const { algorithm, value } = expected.checksum;
-  if (algorithm !== checksum?.algorithm)
+  if (algorithm !== checksum.algorithm)
     throw new S3Error('InvalidRequest', `The parts were not uploaded with ${algorithm}.`);
   // The number of parts may be left out.
   if (value !== checksum.value && value !== checksum.value.split('-')[0]) {

@@ -19,15 +19,20 @@ if [ "$server" = rfs ]; then start_s3 1
 else
   weed=$(from_conda seaweedfs seaweedfs=4.18)/weed
   cd "$work"
-  AWS_ENDPOINT_URL=http://127.0.0.1:8333
+  port=$(free_port) ports=()
+  for each in master volume filer; do ports+=("-$each.port=$(free_port)" "-$each.port.grpc=$(free_port)"); done
+  AWS_ENDPOINT_URL=http://127.0.0.1:$port
   export AWS_ACCESS_KEY_ID=key AWS_SECRET_ACCESS_KEY=secret
   unset AWS_CA_BUNDLE
-  "$weed" server -dir="$work" -ip=127.0.0.1 -ip.bind=127.0.0.1 -s3 -s3.port.iceberg=0 -volume.max=5000 -master.volumeSizeLimitMB=64 2> weed.log &
+  # Each bucket would get seven volumes.
+  export WEED_MASTER_VOLUME_GROWTH_COPY_1=1
+  "$weed" server -dir="$work" -ip=127.0.0.1 -ip.bind=127.0.0.1 "${ports[@]}" -s3 -s3.port="$port" -s3.port.grpc="$(free_port)" \
+    -s3.port.iceberg=0 -volume.max=5000 -master.volumeSizeLimitMB=64 &> weed.log &
   gateways+=($!)
   wait_for curl -s -o /dev/null "$AWS_ENDPOINT_URL"
 fi
 
-"$suite" test -a "$AWS_ACCESS_KEY_ID" -s "$AWS_SECRET_ACCESS_KEY" -e "$AWS_ENDPOINT_URL" full-flow --parallel 2>&1 |
+"$suite" test -a "$AWS_ACCESS_KEY_ID" -s "$AWS_SECRET_ACCESS_KEY" -e "$AWS_ENDPOINT_URL" full-flow 2>&1 |
   sed 's/\x1b\[[0-9;]*m//g' > suite.log || true
 cp suite.log /tmp/S/$server-$errors.log
 counts=$(grep '^RAN:' suite.log) || wrong "the suite has not ended: $(tail suite.log)"
