@@ -1,17 +1,18 @@
 #!/usr/bin/env bash
-# versity.sh [rfs|seaweedfs] [codes|texts]: versitygw's test suite. With texts it is unchanged, and wants AWS's wording in
-# each error. With codes it compares only the codes. Then rfs must fail exactly the tests in versity-failures.txt.
+# versity.sh [rfs|seaweedfs]: versitygw's test suite. rfs must fail exactly the tests in versity-failures.txt.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$here/s3_lib.sh"
-server=${1:-rfs} errors=${2:-codes}
-suite=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/versitygw-1.8.0-$errors
+server=${1:-rfs}
+suite=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/versitygw-1.8.0
 
 if [ ! -x "$suite" ]; then
   need go
   module=$(cd "$work" && go mod download -json github.com/versity/versitygw@v1.8.0 | sed -n 's/.*"Dir": "\(.*\)",/\1/p')
   cp -r --no-preserve=mode "$module" "$work/source"
-  [ "$errors" = texts ] || sed -i -E 's/if \S+ != apiErr.Description \{/if false {/; s/return compareS3ApiErr\(.*/return nil/' \
-    "$work/source/tests/integration/utils.go"
+  tests=$work/source/tests/integration
+  # Errors are compared by their codes, and not by AWS's wording. A test that panics fails alone.
+  sed -i -E 's/if \S+ != apiErr.Description \{/if false {/; s/return compareS3ApiErr\(.*/return nil/' "$tests/utils.go"
+  sed -i -E 's/^\s*fn?\(ct\.conf\)$/func() { defer func() { if p := recover(); p != nil { failF("panic: %v", p) } }(); & }()/' "$tests/concurrency.go"
   (cd "$work/source" && go build -o "$suite" ./cmd/versitygw)
 fi
 
@@ -32,13 +33,12 @@ else
   wait_for curl -s -o /dev/null "$AWS_ENDPOINT_URL"
 fi
 
-"$suite" test -a "$AWS_ACCESS_KEY_ID" -s "$AWS_SECRET_ACCESS_KEY" -e "$AWS_ENDPOINT_URL" full-flow 2>&1 |
+"$suite" test -a "$AWS_ACCESS_KEY_ID" -s "$AWS_SECRET_ACCESS_KEY" -e "$AWS_ENDPOINT_URL" full-flow --parallel 2>&1 |
   sed 's/\x1b\[[0-9;]*m//g' > suite.log || true
-cp suite.log /tmp/S/$server-$errors.log
 counts=$(grep '^RAN:' suite.log) || wrong "the suite has not ended: $(tail suite.log)"
-if [ "$server $errors" = "rfs codes" ]; then
+if [ "$server" = rfs ]; then
   sed -n 's/^FAIL \([^:]*\):.*/\1/p' suite.log | sort -u > failed
   grep -v '^#' "$here/versity-failures.txt" | tr ' ' '\n' | grep . | sort | diff - failed > changed ||
     wrong "tests that now pass (<) or fail (>): $(grep '^[<>]' changed)"
 fi
-ok "versitygw's suite on $server, comparing $errors: $counts"
+ok "versitygw's suite on $server: $counts"
