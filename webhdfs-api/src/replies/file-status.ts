@@ -1,3 +1,4 @@
+import { policyFromMessage } from '@rfs/protocol/erasure-coding';
 import {
   type ErasureCodingPolicyProto,
   HdfsFileStatusProto_FileType as FileType,
@@ -97,14 +98,15 @@ const MODE_BITS = 0o1777;
 
 export function fileStatusJson(status: HdfsFileStatusProto): FileStatusJson {
   const flags = status.flags ?? 0;
+  const policy = status.ecPolicy && ecPolicyJson(status.ecPolicy);
   return {
     accessTime: status.access_time,
     aclBit: given(flags & Flag.HAS_ACL),
     blockSize: status.blocksize ?? 0,
     childrenNum: status.childrenNum ?? -1,
     ecBit: given(flags & Flag.HAS_EC),
-    ecPolicy: status.ecPolicy?.name,
-    ecPolicyObj: status.ecPolicy === undefined ? undefined : ecPolicyJson(status.ecPolicy),
+    ecPolicy: policy?.name,
+    ecPolicyObj: policy,
     encBit: given(flags & Flag.HAS_CRYPT),
     fileId: status.fileId ?? 0,
     group: status.group,
@@ -142,15 +144,16 @@ function typeOf({ fileType }: HdfsFileStatusProto): FileStatusJson['type'] {
   return fileType === FileType.IS_SYMLINK ? 'SYMLINK' : 'FILE';
 }
 
-function ecPolicyJson(policy: ErasureCodingPolicyProto): ErasureCodingPolicy {
-  const { schema } = policy;
+/** The message of a built-in policy has only its id. */
+function ecPolicyJson(message: ErasureCodingPolicyProto): ErasureCodingPolicy {
+  const policy = policyFromMessage(message);
   return {
-    name: policy.name ?? '',
-    cellSize: policy.cellSize ?? 0,
-    numDataUnits: schema?.dataUnits ?? 0,
-    numParityUnits: schema?.parityUnits ?? 0,
-    codecName: schema?.codecName ?? '',
+    name: policy.name,
+    cellSize: policy.cellSizeBytes,
+    numDataUnits: policy.dataUnits,
+    numParityUnits: policy.parityUnits,
+    codecName: policy.codec,
     id: policy.id,
-    extraOptions: new Map(schema?.options.map(({ key, value }) => [key, value])),
+    extraOptions: new Map(message.schema?.options.map(({ key, value }) => [key, value])),
   };
 }
