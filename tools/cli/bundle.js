@@ -49,6 +49,7 @@ const builds = await Promise.all([
   buildScript(),
   buildThreads(
     '../../namenode/dist/admin/export/export-thread.js',
+    '../../namenode/dist/admin/query/query-process.js',
     '../../namenode/dist/store/remote/engine-thread.js',
     '../../gateways/flight/dist/listener/flight-proxy.js',
     '../../gateways/flight/dist/listener/flight-worker.js',

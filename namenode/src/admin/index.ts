@@ -3,14 +3,17 @@
 export { Activity } from './activity/activity.js';
 export { Latencies } from './activity/latencies.js';
 export { BalancerBlocks } from './balancer-blocks.js';
+export { findOpenFiles, type OpenFiles, type Rights, readRights } from './browsing.js';
 export { clusterCalls } from './cluster.js';
 export { dfsAdminCalls } from './dfsadmin.js';
-export { type ExportListener, Exports, type RunningExport } from './export/exports.js';
+export { Exports, type RunningExport, type StartExport } from './export/exports.js';
 export { type ExportedState, type ExportRequest, FORMATS, type Format } from './export/job.js';
 export { TABLE_NAMES } from './export/tables/table.js';
 export { Fsck } from './fsck/fsck.js';
 export { LostFound } from './fsck/lost-found.js';
 export { findProblems, type HealthReport, PROBLEM_KINDS, type ProblemKind } from './health.js';
 export { MetaFiles } from './metasave/metasave.js';
+export { EARLIER } from './query/messages.js';
+export { MAX_QUERY_ROWS, Queries, type QuerySettings } from './query/queries.js';
 export { Reconfiguration } from './reconfiguration.js';
 export { findQuotas, mayKnow, readUsage, type Usage, type UsageQuery } from './usage.js';

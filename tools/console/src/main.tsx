@@ -2,11 +2,14 @@ import { render } from 'preact';
 import { AdminPage } from './admin/index.js';
 import { listen, needsLogin, readSession, watchMe } from './api/index.js';
 import { LoginPage, Shell } from './app/index.js';
+import { ChangesPage } from './changes/index.js';
 import { DatanodesPage } from './datanodes/index.js';
 import { FilesPage } from './files/index.js';
 import { OverviewPage } from './overview/index.js';
 import { fetchTheRest, followLinks, route } from './parts/index.js';
 import { ProblemsPage } from './problems/index.js';
+import { QueryPage } from './query/index.js';
+import { S3KeysPage } from './s3-keys/index.js';
 import { SpacePage } from './space/index.js';
 
 /** By then the first view is usually drawn, so that the rest does not delay it. */
@@ -24,6 +27,12 @@ function Page() {
       return <SpacePage />;
     case 'problems':
       return <ProblemsPage />;
+    case 'query':
+      return <QueryPage />;
+    case 'changes':
+      return <ChangesPage />;
+    case 's3-keys':
+      return <S3KeysPage />;
     case 'admin':
       return <AdminPage />;
     default:

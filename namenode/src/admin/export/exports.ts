@@ -25,6 +25,9 @@ export interface RunningExport {
   stop(): void;
 }
 
+/** Starts an export with the namenode's default storage policy. */
+export type StartExport = (request: Omit<ExportRequest, 'defaultPolicy'>, listener: ExportListener) => RunningExport;
+
 /** What exports need from the namenode. */
 export interface ExportDeps {
   readonly location: () => ThreadStart['location'];

@@ -91,6 +91,9 @@ async function open(t: TestContext, directory?: string, leader?: () => string | 
       };
       return { more, stop: () => undefined };
     },
+    querySettings: { enabled: false, memoryBytes: 0, timeoutMs: 0 },
+    readRights: ({ user }, _path, done) => done(failure('AccessControlException', user)),
+    findOpenFiles: (_caller, _path, done) => done({ files: [], complete: true }),
     findQuotas: (_caller, _path, done) => done([]),
     readUsage: (caller, { path }, done) => done(failure('AccessControlException', `${caller.user} ${path}`)),
     callers: {
@@ -266,7 +269,7 @@ test('every path is described, other methods and bodies are refused in JSON', as
   assert.doesNotMatch(JSON.stringify(paths), /"const":|"type":"null"/, 'OpenAPI 3.0 has neither');
   for (const [path, methods] of Object.entries(paths)) {
     if (!('get' in methods) || path.endsWith('/events') || path.endsWith('/problems')) continue;
-    const { status, text } = await ask(`${path}?path=/x`);
+    const { status, text } = await ask(`${path}?path=/x&sql=x`);
     assert.ok(status === 200 || status === 403, `${path} ${status} ${text}`);
   }
   const wrong = await ask('/api/v1/overview', { method: 'DELETE' });

@@ -44,12 +44,15 @@ async function answerTo(
   if (route.method === 'POST' && request.headers[CSRF_HEADER] === undefined) return missingCsrfHeader();
   const caller = await callerOf(request, callers);
   if (isFailure(caller)) return caller;
-  if (route.method === 'POST' && !caller.superuser) return superuserRefusal(caller.user);
+  if (route.method === 'POST' && !route.anyUser && !caller.superuser) return superuserRefusal(caller.user);
   const query = readQuery(route.query, request.query);
   if (isFailure(query)) return query;
   const invalid = route.body && validate('body', route.body, request.body ?? {});
   if (invalid !== undefined) return invalid;
-  const question = { caller, identity: loginOf(request).identity, query, body: request.body ?? {} };
+  const gone = new AbortController();
+  reply.raw.once('close', () => gone.abort());
+  const { identity } = loginOf(request);
+  const question = { caller, identity, query, body: request.body ?? {}, signal: gone.signal };
   if (route.by === 'everyone') {
     const answer = await route.run(question);
     if (!isFailure(answer)) await others.broadcast(request);

@@ -10,11 +10,11 @@ import { Type } from '@sinclair/typebox';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import {
   type ExportedState,
-  type ExportListener,
   type ExportRequest,
   FORMATS,
   type Format,
   type RunningExport,
+  type StartExport,
   TABLE_NAMES,
 } from '../../admin/index.js';
 import { internalContext } from '../../clients/index.js';
@@ -24,8 +24,6 @@ import { oneOf } from './contract/schema.js';
 import { refuseOthers } from './endpoint.js';
 import { API } from './route.js';
 import { readQuery } from './validation.js';
-
-export type StartExport = (request: Omit<ExportRequest, 'defaultPolicy'>, listener: ExportListener) => RunningExport;
 
 export interface ExportEndpointOptions {
   readonly clock: Clock;
@@ -108,7 +106,7 @@ export class ExportEndpoint {
 }
 
 /** Waits until this namenode has everything that was confirmed before. Returns the reason if that is impossible. */
-function newest(service: ClientService, user: string): Promise<Failure | undefined> {
+export function newest(service: ClientService, user: string): Promise<Failure | undefined> {
   return new Promise((resolve) => {
     service.call('msync', {}, internalContext(user), { reply: () => resolve(undefined), fail: resolve });
   });

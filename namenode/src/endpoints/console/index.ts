@@ -3,8 +3,8 @@ import type { SettingFacts } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { HttpPlugin } from '@rfs/protocol/http';
-import type { ClientService } from '@rfs/protocol/service';
 import type { Activity } from '../../admin/index.js';
+import { Queries, type QuerySettings, type StartExport } from '../../admin/index.js';
 import type { DescribeGroupResponseProto } from '../../generated/raft.js';
 import { COMMON_HEADERS, type NamenodeView } from '../http/index.js';
 import { Balancing, type RunBalancer } from './balancing.js';
@@ -12,7 +12,7 @@ import type { CallerOptions } from './callers.js';
 import { type ChangeFeed, ChangeStreams } from './changes/endpoint.js';
 import { addApi } from './endpoint.js';
 import { Events } from './events.js';
-import { ExportEndpoint, type StartExport } from './exports.js';
+import { ExportEndpoint } from './exports.js';
 import { describePaths } from './openapi.js';
 import { Watcher } from './overview/watcher.js';
 import { Pages } from './pages/pages.js';
@@ -23,18 +23,20 @@ import { adminRoutes, type GroupAdmin, type Refreshing } from './routes/admin.js
 import { balanceRoutes } from './routes/balance.js';
 import { type DatanodeAdmin, datanodeRoutes } from './routes/datanodes.js';
 import { type DiagnosticOptions, diagnosticRoutes, type FindProblems } from './routes/diagnostics.js';
+import { type FileOptions, fileRoutes } from './routes/files.js';
 import { overviewRoutes } from './routes/overview.js';
+import { queryRoutes } from './routes/query.js';
+import { s3KeyRoutes } from './routes/s3-keys.js';
 import { type FindQuotas, type ReadUsage, spaceRoutes } from './routes/space.js';
 
 export { type AskPeer, Pages, type RunBalancer };
 
-export interface ConsoleOptions {
+export interface ConsoleOptions extends FileOptions {
   readonly clock: Clock;
   readonly view: NamenodeView;
   readonly group: () => DescribeGroupResponseProto;
   readonly watchGroup: (listener: () => void) => () => void;
   readonly activity: Activity;
-  readonly service: ClientService;
   readonly orders: GroupAdmin;
   readonly datanodes: DatanodeAdmin;
   readonly readUsage: ReadUsage;
@@ -45,6 +47,7 @@ export interface ConsoleOptions {
   readonly refresh: Refreshing;
   readonly runBalancer: RunBalancer;
   readonly startExport: StartExport;
+  readonly querySettings: QuerySettings;
   readonly callers: CallerOptions;
   readonly askPeer: AskPeer;
   /** The scheme of the addresses that the members and datanodes have announced. */
@@ -119,6 +122,9 @@ function routesOf(options: ConsoleOptions, watcher: Watcher): Route[] {
     ...datanodeRoutes(watcher, options.datanodes, replication),
     ...diagnosticRoutes({ ...options, watcher, name }),
     ...spaceRoutes(options.readUsage, options.findQuotas),
+    ...fileRoutes(options),
+    ...queryRoutes(new Queries(options), options.service),
+    ...s3KeyRoutes(options.service),
     ...adminRoutes({ ...options, watcher }),
   ];
 }

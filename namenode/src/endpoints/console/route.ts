@@ -12,6 +12,8 @@ export interface ApiRequest<Query = unknown, Body = unknown> {
   readonly identity: Identity;
   readonly query: Query;
   readonly body: Body;
+  /** Aborted when nobody waits for the answer any longer. */
+  readonly signal: AbortSignal;
 }
 
 /**
@@ -22,7 +24,7 @@ export interface ApiRequest<Query = unknown, Body = unknown> {
 export type AnsweredBy = 'here' | 'leader' | 'leader if any' | 'everyone';
 
 /**
- * One path of the API. The server, the checks and the OpenAPI document are derived from it. Only superusers may POST.
+ * One path of the API. The server, the checks and the OpenAPI document are derived from it.
  */
 export interface Route {
   readonly method: 'GET' | 'POST';
@@ -33,6 +35,8 @@ export interface Route {
   readonly body: TSchema | undefined;
   readonly reply: TSchema;
   readonly by: AnsweredBy;
+  /** Without it, only superusers may POST. With it, `run` must check the permissions. */
+  readonly anyUser?: true;
   run(question: ApiRequest): unknown;
   /** The consequences that a change would have, as sentences. Called for bodies with `ask`. */
   warn?(question: ApiRequest): Answer<readonly string[]>;
@@ -59,6 +63,7 @@ export function post<R extends TSchema, B extends TSchema>(
   path: string,
   facts: Facts<R> & {
     readonly body: B;
+    readonly anyUser?: true;
     run(question: ApiRequest<unknown, Static<B>>): Answer<Static<R>>;
     warn?(question: ApiRequest<unknown, Static<B>>): Answer<readonly string[]>;
   },

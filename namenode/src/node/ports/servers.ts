@@ -21,11 +21,13 @@ import {
   BalancerBlocks,
   Exports,
   Fsck,
+  findOpenFiles,
   findProblems,
   findQuotas,
   LostFound,
   mayKnow,
   Reconfiguration,
+  readRights,
   readUsage,
 } from '../../admin/index.js';
 import { EventReader, internalContext } from '../../clients/index.js';
@@ -259,6 +261,13 @@ export async function openHttpServer(
     runBalancer: (threshold, listener) => env.runBalancer(rpcText, threshold, listener),
     startExport: (request, listener) =>
       exports.start({ ...request, defaultPolicy: defaultStoragePolicy(config).id }, listener),
+    querySettings: {
+      enabled: config.get(options.queriesEnabled),
+      memoryBytes: config.get(options.queryMemoryBytes),
+      timeoutMs: config.get(options.queryTimeoutMs),
+    },
+    readRights: (caller, path, done) => readRights({ machine, scans }, caller, path, done),
+    findOpenFiles: (caller, path, done) => findOpenFiles({ machine, scans }, caller, path, done),
     findQuotas: (caller, path, done) => findQuotas({ machine, scans }, caller, path, done),
     readUsage: (caller, question, done) => readUsage({ machine, scans }, caller, question, done),
     callers: {

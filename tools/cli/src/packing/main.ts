@@ -24,7 +24,7 @@ if (process.argv.includes('--after')) {
   // package had the command itself, `npx rfs` would try to install it.
   const all = PARTS.flatMap((part) => Object.entries(manifest(join(ROOT, part)).dependencies));
   const dependencies = Object.fromEntries(all.filter(([name]) => OUTSIDE.includes(name)));
-  const { optionalDependencies } = manifest(CLI);
+  const { optionalDependencies } = manifest(join(ROOT, 'common/client'));
   const added = { bin: { rfs: 'tools/cli/bin/rfs.js' }, dependencies, optionalDependencies };
   writeFileSync(PACKAGE, `${JSON.stringify({ ...manifest(ROOT), ...added }, null, 2)}\n`);
 }

@@ -1,7 +1,7 @@
 import { refuseBad } from './failure.js';
 import { user } from './identity.js';
-import { ask } from './namenodes.js';
-import { CHANGE_HEADERS } from './session.js';
+import { ask, origin } from './namenodes.js';
+import { CHANGE_HEADERS, credentialsFor } from './session.js';
 
 function address(path: string): string {
   if (user.value === '') return path;
@@ -13,8 +13,8 @@ function address(path: string): string {
  * @param path such as `/datanodes`, with its query
  * @throws Refusal
  */
-export async function getJson<T>(path: string): Promise<T> {
-  const answer = await ask(address(`/api/v1${path}`));
+export async function getJson<T>(path: string, signal?: AbortSignal): Promise<T> {
+  const answer = await ask(address(`/api/v1${path}`), signal ? { signal } : {});
   await refuseBad(answer);
   return (await answer.json()) as T;
 }
@@ -36,4 +36,10 @@ export async function change<T>(path: string, body: unknown): Promise<T> {
 /** What would go wrong if a change were made, in sentences. */
 export async function warningsOf(path: string, body: object): Promise<readonly string[]> {
   return (await change<{ warnings?: readonly string[] }>(path, { ...body, ask: true })).warnings ?? [];
+}
+
+/** The changes of the namespace at and below a path (docs/events.md). `from` is an index, or `now`. */
+export function openEvents(path: string, from: string): EventSource {
+  const url = origin.value + address(`/events?${new URLSearchParams({ path, from })}`);
+  return new EventSource(url, { withCredentials: credentialsFor(origin.value) === 'include' });
 }

@@ -2,9 +2,12 @@
 export class Refusal extends Error {
   readonly exception: string;
   readonly status: number;
+  /** All lines of the text. `message` is the first one, since Apache puts the stack trace behind it. */
+  readonly details: string;
 
-  constructor(exception: string, message: string, status: number) {
-    super(message);
+  constructor(exception: string, details: string, status: number) {
+    super(details.split('\n', 1)[0]);
+    this.details = details;
     this.exception = exception;
     this.status = status;
   }
@@ -16,8 +19,7 @@ export async function refuseBad(answer: Response): Promise<void> {
   const text = await answer.text();
   const told = remoteException(text);
   if (told === undefined) throw new Refusal('', text.trim() || `${answer.status} ${answer.statusText}`, answer.status);
-  // Apache puts the stack trace behind the first line.
-  throw new Refusal(told.exception, told.message.split('\n')[0] as string, answer.status);
+  throw new Refusal(told.exception, told.message, answer.status);
 }
 
 function remoteException(text: string): { exception: string; message: string } | undefined {

@@ -8,7 +8,7 @@ interface Me {
 }
 
 /** The user as the namenode sees them; undefined until it has answered. Until then the page forbids nothing. */
-const me = signal<Me | undefined>(undefined);
+export const me = signal<Me | undefined>(undefined);
 
 /** Keeps {@link me} up to date when the reader acts as another user. */
 export function watchMe(): void {

@@ -19,6 +19,8 @@ export interface FileStatus {
   /** Of an erasure-coded file, or the one that new files get in a directory. */
   readonly ecPolicyObj?: EcPolicy;
   readonly aclBit?: true;
+  /** It is in an encryption zone. */
+  readonly encBit?: true;
   readonly snapshotEnabled?: true;
 }
 

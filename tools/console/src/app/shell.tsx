@@ -1,4 +1,14 @@
-import { ChartPie, CircleAlert, FolderOpen, HardDrive, LayoutDashboard, Settings } from 'lucide-preact';
+import {
+  ChartPie,
+  CircleAlert,
+  FolderOpen,
+  HardDrive,
+  KeyRound,
+  LayoutDashboard,
+  Radio,
+  Search,
+  Settings,
+} from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { connection, origin } from '../api/index.js';
@@ -11,8 +21,11 @@ const PAGES = [
   { path: '/', text: 'Overview', Icon: LayoutDashboard },
   { path: '/files/', text: 'Files', Icon: FolderOpen },
   { path: '/space/', text: 'Space', Icon: ChartPie },
+  { path: '/query', text: 'Query', Icon: Search },
   { path: '/datanodes', text: 'Datanodes', Icon: HardDrive },
   { path: '/problems', text: 'Problems', Icon: CircleAlert },
+  { path: '/changes', text: 'Changes', Icon: Radio },
+  { path: '/s3-keys', text: 'S3 keys', Icon: KeyRound },
   { path: '/admin', text: 'Administration', Icon: Settings },
 ];
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { chromiumPath } from '../pictures/chromium.js';
+import { analystTests } from './analyst.suite.js';
 import { contentTests } from './content.suite.js';
 import { detailTests } from './details.suite.js';
 import { failoverTests } from './failover.suite.js';
@@ -23,6 +24,7 @@ if (chromiumPath === undefined) {
     ...fileTests,
     ...contentTests,
     ...detailTests,
+    ...analystTests,
     ...operatorTests,
     ...datanodeGrowthTests,
     ...failoverTests,

@@ -10,7 +10,7 @@ async function statusOf(stage: Stage, path: string): Promise<Readonly<Record<str
 }
 
 /** A part of the details, opened. */
-async function section(page: Page, title: string) {
+export async function section(page: Page, title: string) {
   const found = page.locator('details', { has: page.getByRole('heading', { name: title }) });
   if (!(await found.evaluate((element) => (element as HTMLDetailsElement).open)))
     await found.locator('summary').click();

@@ -1,7 +1,7 @@
 import { X } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { hdfs } from '../api/index.js';
-import { attempt, counted, Section, SmallForm, useAnswer } from '../parts/index.js';
+import { attempt, Button, counted, Section, SmallForm, useAnswer } from '../parts/index.js';
 import type { SectionProps } from './props.js';
 
 interface AclStatus {
@@ -12,7 +12,7 @@ const KINDS = ['user', 'group', 'default:user', 'default:group'];
 const RIGHTS = ['r--', 'r-x', 'rw-', 'rwx', '---'];
 
 /** The access control list: what users and groups may do besides owner and group. */
-export function AccessList({ path, status, changed }: SectionProps) {
+export function AccessList({ path, status, refusals, changed }: SectionProps) {
   const found = useAnswer(() => hdfs<{ AclStatus: AclStatus }>('GET', 'GETACLSTATUS', path), [path, status]);
   const [kind, setKind] = useState('user');
   const [name, setName] = useState('');
@@ -33,18 +33,18 @@ export function AccessList({ path, status, changed }: SectionProps) {
         {entries.map((entry) => (
           <li key={entry}>
             <code>{entry}</code>
-            <button
-              type="button"
+            <Button
+              refusal={refusals.own}
               class="quiet"
               aria-label={`Remove ${entry}`}
               onClick={() => attempt(() => drop(entry))}
             >
               <X size={14} />
-            </button>
+            </Button>
           </li>
         ))}
       </ul>
-      <SmallForm action="Add" disabled={name === ''} run={add}>
+      <SmallForm action="Add" disabled={name === ''} refusal={refusals.own} run={add}>
         <div class="fields">
           <select aria-label="For" value={kind} onChange={(event) => setKind(event.currentTarget.value)}>
             {KINDS.slice(0, status.type === 'DIRECTORY' ? 4 : 2).map((each) => (

@@ -1,1 +1,3 @@
-export { DetailsPanel } from './panel.jsx';
+import { later } from '../parts/index.js';
+
+export const DetailsPanel = later(async () => (await import('./panel.jsx')).DetailsPanel);

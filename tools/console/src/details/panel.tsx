@@ -1,8 +1,12 @@
 import { X } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
-import { type FileStatus, hdfs } from '../api/index.js';
-import { counted, nameOf, sizeText, timeText, useAnswer } from '../parts/index.js';
+import { hdfs, statusOf } from '../api/index.js';
+import { counted, nameOf, sizeText, timeText, useAnswer, useRefusals } from '../parts/index.js';
 import { AccessList } from './access-list.jsx';
+import { Attributes } from './attributes.jsx';
+import { Compression } from './compression.jsx';
+import { Encryption } from './encryption.jsx';
+import { ErasureCoding } from './erasure-coding.jsx';
 import type { SectionProps } from './props.js';
 import { Quotas } from './quotas.jsx';
 import { Rights } from './rights.jsx';
@@ -18,7 +22,7 @@ interface Summary {
   readonly spaceQuota: number;
 }
 
-interface PanelProps {
+export interface PanelProps {
   readonly path: string;
   /** Read anew when this grows. */
   readonly changes: number;
@@ -28,13 +32,8 @@ interface PanelProps {
 
 /** Everything that is known of a file or directory, and can be changed about it. */
 export function DetailsPanel({ path, changes, changed, close }: PanelProps) {
-  const found = useAnswer(async () => {
-    const [{ FileStatus }, { ContentSummary }] = await Promise.all([
-      hdfs<{ FileStatus: FileStatus }>('GET', 'GETFILESTATUS', path),
-      hdfs<{ ContentSummary: Summary }>('GET', 'GETCONTENTSUMMARY', path),
-    ]);
-    return { status: FileStatus, summary: ContentSummary };
-  }, [path, changes]);
+  const found = useAnswer(() => statusOf(path), [path, changes]);
+  const refusals = useRefusals(path, changes);
   return (
     <aside class="details" aria-label="Details">
       <header>
@@ -45,21 +44,27 @@ export function DetailsPanel({ path, changes, changed, close }: PanelProps) {
       </header>
       {found.failure !== undefined && <p class="failure">{found.failure}</p>}
       {found.value !== undefined && (
-        <Sections key={path} path={path} changed={changed} status={found.value.status} summary={found.value.summary} />
+        <Sections key={path} path={path} changed={changed} refusals={refusals} status={found.value} />
       )}
     </aside>
   );
 }
 
-function Sections({ summary, ...props }: SectionProps & { readonly summary: Summary }) {
-  const { status } = props;
+function Sections(props: SectionProps) {
+  const { path, status } = props;
+  // It is refused if there is a directory below that the user may not read. The other sections do not need it.
+  const { value, failure } = useAnswer(
+    () => hdfs<{ ContentSummary: Summary }>('GET', 'GETCONTENTSUMMARY', path),
+    [path, status],
+  );
+  const summary = value?.ContentSummary;
   const isDirectory = status.type === 'DIRECTORY';
   return (
     <>
       <dl class="facts">
-        {isDirectory && <Fact name="Contains">{contentsText(summary)}</Fact>}
-        <Fact name="Size">{sizeText(summary.length)}</Fact>
-        <Fact name="On disks">{sizeText(summary.spaceConsumed)}</Fact>
+        {isDirectory && <Fact name="Contains">{summary === undefined ? failure : contentsText(summary)}</Fact>}
+        <Fact name="Size">{sizeText(summary?.length ?? null)}</Fact>
+        <Fact name="On disks">{sizeText(summary?.spaceConsumed ?? null)}</Fact>
         <Fact name="Changed">{timeText(status.modificationTime)}</Fact>
         {status.accessTime > 0 && <Fact name="Read">{timeText(status.accessTime)}</Fact>}
         {!isDirectory && <Fact name="Block size">{sizeText(status.blockSize)}</Fact>}
@@ -67,7 +72,11 @@ function Sections({ summary, ...props }: SectionProps & { readonly summary: Summ
       <Rights {...props} />
       <AccessList {...props} />
       <Storage {...props} />
-      {isDirectory && <Quotas {...props} summary={summary} />}
+      {isDirectory && <ErasureCoding {...props} />}
+      <Compression {...props} />
+      <Encryption {...props} />
+      <Attributes {...props} />
+      {isDirectory && summary !== undefined && <Quotas {...props} summary={summary} />}
       {isDirectory && <Snapshots {...props} />}
     </>
   );

@@ -20,7 +20,7 @@ const NONE = -1;
 const HIGHEST_QUOTA = 2 ** 63;
 
 /** How many names and bytes a directory may have, and has. */
-export function Quotas({ path, summary, changed }: QuotaProps) {
+export function Quotas({ path, summary, refusals, changed }: QuotaProps) {
   const { spaceQuota, spaceConsumed, fileCount, directoryCount } = summary;
   const quota = summary.quota >= HIGHEST_QUOTA ? NONE : summary.quota;
   const oldNames = quota === NONE ? '' : String(quota);
@@ -44,7 +44,12 @@ export function Quotas({ path, summary, changed }: QuotaProps) {
         <Used text={`${countText(fileCount + directoryCount)} names`} share={(fileCount + directoryCount) / quota} />
       )}
       {spaceQuota !== NONE && <Used text={sizeText(spaceConsumed)} share={spaceConsumed / spaceQuota} />}
-      <SmallForm action="Save" disabled={names === oldNames && space === oldSpace} run={save}>
+      <SmallForm
+        action="Save"
+        disabled={names === oldNames && space === oldSpace}
+        refusal={refusals.setQuota}
+        run={save}
+      >
         <label>
           Most files and directories
           <input

@@ -8,7 +8,7 @@ const WHAT = ['Read', 'Write', 'Execute'];
 const STICKY = 0o1000;
 
 /** Owner, group and permissions. */
-export function Rights({ path, status, changed }: SectionProps) {
+export function Rights({ path, status, refusals, changed }: SectionProps) {
   const [owner, setOwner] = useState(status.owner);
   const [group, setGroup] = useState(status.group);
   const old = Number.parseInt(status.permission, 8);
@@ -29,10 +29,21 @@ export function Rights({ path, status, changed }: SectionProps) {
   );
   return (
     <Section title="Owner and permissions" summary={`${status.owner} ${permissionText(status.permission)}`} open>
-      <SmallForm action="Save" disabled={owner === status.owner && group === status.group && bits === old} run={save}>
+      <SmallForm
+        action="Save"
+        disabled={owner === status.owner && group === status.group && bits === old}
+        refusal={refusals.own}
+        run={save}
+      >
         <label>
           Owner
-          <input value={owner} spellcheck={false} onInput={(event) => setOwner(event.currentTarget.value)} />
+          <input
+            value={owner}
+            disabled={refusals.administer !== undefined}
+            title={refusals.administer}
+            spellcheck={false}
+            onInput={(event) => setOwner(event.currentTarget.value)}
+          />
         </label>
         <label>
           Group

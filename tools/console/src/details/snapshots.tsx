@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks';
 import { encodePath, hdfs } from '../api/index.js';
 import {
   attempt,
+  Button,
   counted,
   Dialog,
   nameOf,
@@ -20,7 +21,7 @@ interface Snapshot {
 }
 
 /** The snapshots of a directory. */
-export function Snapshots({ path, status, changed }: SectionProps) {
+export function Snapshots({ path, status, refusals, changed }: SectionProps) {
   const allowed = status.snapshotEnabled === true;
   const found = useAnswer(
     async () => (allowed ? hdfs<{ SnapshotList: readonly Snapshot[] }>('GET', 'GETSNAPSHOTLIST', path) : undefined),
@@ -35,7 +36,7 @@ export function Snapshots({ path, status, changed }: SectionProps) {
     };
     return (
       <Section title="Snapshots" summary="not allowed here">
-        <SmallForm action="Allow snapshots" run={allow} />
+        <SmallForm action="Allow snapshots" refusal={refusals.administer} run={allow} />
       </Section>
     );
   }
@@ -55,18 +56,18 @@ export function Snapshots({ path, status, changed }: SectionProps) {
           <li key={fullPath}>
             <a href={`/files${encodePath(fullPath)}`}>{nameOf(fullPath)}</a>
             <span class="muted">{timeText(dirStatus.modificationTime)}</span>
-            <button
-              type="button"
+            <Button
+              refusal={refusals.own}
               class="quiet"
               aria-label={`Delete ${nameOf(fullPath)}`}
               onClick={() => showDialog(<DeleteSnapshot path={path} name={nameOf(fullPath)} changed={changed} />)}
             >
               <Trash2 size={14} />
-            </button>
+            </Button>
           </li>
         ))}
       </ul>
-      <SmallForm action="Take a snapshot" run={take}>
+      <SmallForm action="Take a snapshot" refusal={refusals.own} run={take}>
         <input
           aria-label="Name of the snapshot"
           placeholder="Name, or none"
@@ -75,9 +76,9 @@ export function Snapshots({ path, status, changed }: SectionProps) {
         />
       </SmallForm>
       {all.length === 0 && (
-        <button type="button" onClick={() => attempt(forbid)}>
+        <Button refusal={refusals.administer} onClick={() => attempt(forbid)}>
           Allow no more snapshots
-        </button>
+        </Button>
       )}
     </Section>
   );

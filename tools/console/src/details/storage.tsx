@@ -9,7 +9,7 @@ interface Policy {
 }
 
 /** How many replicas there are to be, and on which kinds of storage. */
-export function Storage({ path, status, changed }: SectionProps) {
+export function Storage({ path, status, refusals, changed }: SectionProps) {
   const isReplicated = status.type === 'FILE' && status.ecPolicyObj === undefined;
   const found = useAnswer(async () => {
     const [all, own] = await Promise.all([
@@ -33,7 +33,7 @@ export function Storage({ path, status, changed }: SectionProps) {
     .join(', ');
   return (
     <Section title="Storage" summary={summary}>
-      <SmallForm action="Save" disabled={!replicationChanged && policy === own} run={save}>
+      <SmallForm action="Save" disabled={!replicationChanged && policy === own} refusal={refusals.write} run={save}>
         {isReplicated && (
           <label>
             Replication

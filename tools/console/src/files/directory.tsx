@@ -1,14 +1,26 @@
-import { FolderPlus, Trash2, Upload } from 'lucide-preact';
+import { FolderPlus, Search, Trash2, Upload } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { encodePath, type FileStatus } from '../api/index.js';
-import { attempt, countText, join, Menu, type MenuItem, navigate, notify } from '../parts/index.js';
+import {
+  attempt,
+  Button,
+  countText,
+  join,
+  Menu,
+  type MenuItem,
+  navigate,
+  notify,
+  type Refusals,
+  useRefusals,
+} from '../parts/index.js';
 import { downloadArchive, downloadFile, uploadDropped, uploadFiles } from '../transfers/index.js';
 import { askCopy, askCopyAll, askDelete, askMove, askNewDirectory, askRename } from './dialogs.jsx';
 import { Grid } from './grid.jsx';
-import { fileArrived, filesChanged, type Listing, useOrdered } from './listing.js';
+import { changesSoFar, fileArrived, filesChanged, type Listing, useOrdered } from './listing.js';
 import type { Order } from './order.js';
 import { useSelection } from './selection.js';
+import { useDirectorySizes } from './sizes.js';
 import { originOf, putBack, trashDirectory } from './trash.js';
 
 interface DirectoryProps {
@@ -24,7 +36,8 @@ interface DirectoryProps {
 export function DirectoryView({ path, listing: { entries, complete, failure }, pointTo, showDetails }: DirectoryProps) {
   const [filter, setFilter] = useState('');
   const [order, setOrder] = useState<Order>({ key: 'name', down: false });
-  const rows = useOrdered(entries, filter, order);
+  const rows = useOrdered(useDirectorySizes(path, entries), filter, order);
+  const refusals = useRefusals(path, changesSoFar());
   const selection = useSelection(path, rows);
   const { names } = selection;
   const chosen = useMemo(
@@ -40,7 +53,9 @@ export function DirectoryView({ path, listing: { entries, complete, failure }, p
   const act = (key: string): boolean => {
     const active = rows[selection.active];
     const those = chosen.length > 0 || active === undefined ? chosen : [active];
-    if (key === '/') filterBox.current?.focus();
+    const refusal = { n: refusals.create, Delete: refusals.remove(those), F2: refusals.remove(those) }[key];
+    if (refusal !== undefined) notify(refusal);
+    else if (key === '/') filterBox.current?.focus();
     else if (key === 'n') askNewDirectory(path);
     else if (key === 'Delete' && those.length > 0) askDelete(path, those);
     else if (key === 'F2' && those[0] !== undefined) askRename(join(path, those[0].pathSuffix));
@@ -50,7 +65,7 @@ export function DirectoryView({ path, listing: { entries, complete, failure }, p
   };
 
   return (
-    <DropZone path={path}>
+    <DropZone path={path} refusal={refusals.create}>
       <div class="toolbar">
         <input
           ref={filterBox}
@@ -65,10 +80,18 @@ export function DirectoryView({ path, listing: { entries, complete, failure }, p
             setFilter('');
           }}
         />
+        {filter.trim() !== '' && !filter.startsWith('/') && (
+          <button
+            type="button"
+            onClick={() => navigate(`/query?${new URLSearchParams({ name: filter.trim(), path })}`)}
+          >
+            <Search size={16} /> Search subdirectories
+          </button>
+        )}
         {chosen.length > 0 ? (
-          <ChosenActions path={path} chosen={chosen} showDetails={showDetails} />
+          <ChosenActions path={path} chosen={chosen} refusal={refusals.remove(chosen)} showDetails={showDetails} />
         ) : (
-          <DirectoryActions path={path} />
+          <DirectoryActions path={path} refusal={refusals.create} />
         )}
         <span class="count" role="status">
           {countOf(rows.length, entries.length, chosen.length, complete)}
@@ -80,7 +103,9 @@ export function DirectoryView({ path, listing: { entries, complete, failure }, p
         </p>
       )}
       {complete && failure === undefined && entries.length === 0 && (
-        <p class="empty">Nothing is here yet. Drop files or directories to upload them.</p>
+        <p class="empty">
+          Nothing is here yet.{refusals.create === undefined && ' Drop files or directories to upload them.'}
+        </p>
       )}
       {entries.length > 0 && (
         <Grid path={path} rows={rows} order={order} reorder={setOrder} selection={selection} act={act} />
@@ -89,7 +114,13 @@ export function DirectoryView({ path, listing: { entries, complete, failure }, p
   );
 }
 
-function DirectoryActions({ path }: { readonly path: string }) {
+interface ActionProps {
+  readonly path: string;
+  /** Why the user may not change the directory in this way. */
+  readonly refusal: Refusals['create'];
+}
+
+function DirectoryActions({ path, refusal }: ActionProps) {
   const files = useRef<HTMLInputElement>(null);
   const directory = useRef<HTMLInputElement | null>(null);
   const whole = (input: HTMLInputElement | null) => {
@@ -105,15 +136,15 @@ function DirectoryActions({ path }: { readonly path: string }) {
     <>
       <Menu
         items={[
-          { text: 'Files…', run: () => files.current?.click() },
-          { text: 'A directory…', run: () => directory.current?.click() },
+          { text: 'Files…', refusal, run: () => files.current?.click() },
+          { text: 'A directory…', refusal, run: () => directory.current?.click() },
         ]}
       >
         <Upload size={16} /> Upload
       </Menu>
-      <button type="button" onClick={() => askNewDirectory(path)}>
+      <Button refusal={refusal} onClick={() => askNewDirectory(path)}>
         <FolderPlus size={16} /> New directory
-      </button>
+      </Button>
       <button type="button" onClick={() => attempt(openTrash)}>
         <Trash2 size={16} /> Trash
       </button>
@@ -129,18 +160,18 @@ async function openTrash(): Promise<void> {
   else navigate(`/files${encodePath(directory)}`);
 }
 
-interface ChosenProps extends Pick<DirectoryProps, 'path' | 'showDetails'> {
+interface ChosenProps extends ActionProps, Pick<DirectoryProps, 'showDetails'> {
   readonly chosen: readonly FileStatus[];
 }
 
-function ChosenActions({ path, chosen, showDetails }: ChosenProps) {
+function ChosenActions({ path, chosen, refusal, showDetails }: ChosenProps) {
   const only = chosen.length === 1 ? chosen[0] : undefined;
   const first = join(path, (chosen[0] as FileStatus).pathSuffix);
   // Only made when it is needed: there may be many.
   const paths = () => chosen.map((entry) => join(path, entry.pathSuffix));
-  const more: MenuItem[] = [{ text: 'Move…', run: () => askMove(paths(), path) }];
+  const more: MenuItem[] = [{ text: 'Move…', refusal, run: () => askMove(paths(), path) }];
   if (only !== undefined) {
-    more.unshift({ text: 'Rename…', run: () => askRename(first) });
+    more.unshift({ text: 'Rename…', refusal, run: () => askRename(first) });
     if (only.type !== 'SYMLINK') more.push({ text: 'Copy…', run: () => askCopy(first, only) });
     more.push({ text: 'Details', run: () => showDetails(first) });
   } else more.push({ text: 'Copy…', run: () => askCopyAll(path, chosen) });
@@ -153,9 +184,9 @@ function ChosenActions({ path, chosen, showDetails }: ChosenProps) {
   return (
     <>
       {originOf(first) !== undefined && (
-        <button type="button" onClick={back}>
+        <Button refusal={refusal} onClick={back}>
           Put back
-        </button>
+        </Button>
       )}
       <button
         type="button"
@@ -163,27 +194,27 @@ function ChosenActions({ path, chosen, showDetails }: ChosenProps) {
       >
         Download
       </button>
-      <button type="button" onClick={() => askDelete(path, chosen)}>
+      <Button refusal={refusal} onClick={() => askDelete(path, chosen)}>
         <Trash2 size={16} /> Delete
-      </button>
+      </Button>
       <Menu items={more}>More</Menu>
     </>
   );
 }
 
-interface DropZoneProps {
-  readonly path: string;
+interface DropZoneProps extends ActionProps {
   readonly children: ComponentChildren;
 }
 
 /** Files and directories that are dropped here are uploaded. */
-function DropZone({ path, children }: DropZoneProps) {
+function DropZone({ path, refusal, children }: DropZoneProps) {
   const [over, setOver] = useState(false);
   const drop = (event: DragEvent) => {
     event.preventDefault();
     setOver(false);
     const { dataTransfer } = event;
-    if (dataTransfer !== null) attempt(() => uploadDropped(path, dataTransfer, fileArrived));
+    if (refusal !== undefined) notify(refusal);
+    else if (dataTransfer !== null) attempt(() => uploadDropped(path, dataTransfer, fileArrived));
   };
   return (
     <section

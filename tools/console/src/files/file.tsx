@@ -1,7 +1,7 @@
 import { Download, Trash2 } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { encodePath, type FileStatus } from '../api/index.js';
-import { attempt, Menu, nameOf, navigate, parentOf, sizeText } from '../parts/index.js';
+import { attempt, Button, Menu, nameOf, navigate, parentOf, sizeText, useRefusals } from '../parts/index.js';
 import { Preview } from '../preview/index.js';
 import { downloadFile } from '../transfers/index.js';
 import { Blocks } from './blocks.jsx';
@@ -21,6 +21,8 @@ export function FileView({ path, status }: FileProps) {
   const directory = parentOf(path);
   // What is moved or deleted is no longer at this address.
   const leave = () => navigate(`/files${encodePath(directory)}`, true);
+  const unreadable = useRefusals(path, status).read;
+  const refusal = useRefusals(directory, status).remove([status]);
   const origin = originOf(path);
   const back = async () => {
     await putBack(path);
@@ -37,21 +39,24 @@ export function FileView({ path, status }: FileProps) {
           ))}
         </div>
         {origin !== undefined && (
-          <button type="button" onClick={() => attempt(back)}>
+          <Button refusal={refusal} onClick={() => attempt(back)}>
             Put back
-          </button>
+          </Button>
         )}
-        <button type="button" onClick={() => downloadFile(path)}>
+        <Button refusal={unreadable} onClick={() => downloadFile(path)}>
           <Download size={16} /> Download
-        </button>
-        <button type="button" onClick={() => askDelete(directory, [{ ...status, pathSuffix: nameOf(path) }], leave)}>
+        </Button>
+        <Button
+          refusal={refusal}
+          onClick={() => askDelete(directory, [{ ...status, pathSuffix: nameOf(path) }], leave)}
+        >
           <Trash2 size={16} /> Delete
-        </button>
+        </Button>
         <Menu
           items={[
-            { text: 'Rename…', run: () => askRename(path, leave) },
-            { text: 'Move…', run: () => askMove([path], directory, leave) },
-            { text: 'Copy…', run: () => askCopy(path, status) },
+            { text: 'Rename…', refusal, run: () => askRename(path, leave) },
+            { text: 'Move…', refusal, run: () => askMove([path], directory, leave) },
+            { text: 'Copy…', refusal: unreadable, run: () => askCopy(path, status) },
           ]}
         >
           More

@@ -4,6 +4,7 @@ import { encodePath, type FileStatus } from '../api/index.js';
 import { join, navigate, parentOf, permissionText, sizeText, timeText, useVisibleRows } from '../parts/index.js';
 import type { Order, SortKey } from './order.js';
 import type { Selection } from './selection.js';
+import type { SizedEntry } from './sizes.js';
 
 const ROW_PX = 32;
 const ICON_PX = 16;
@@ -109,7 +110,7 @@ export function Grid({ path, rows, order, selection, reorder, act }: GridProps) 
 interface RowProps {
   readonly row: number;
   readonly path: string;
-  readonly entry: FileStatus;
+  readonly entry: SizedEntry;
   readonly selection: Selection;
 }
 
@@ -147,7 +148,7 @@ function Row({ row, path, entry, selection }: RowProps) {
         </a>
       </span>
       <span role="gridcell" class="size">
-        {isDirectory ? '' : sizeText(entry.length)}
+        {sizeText(isDirectory && !entry.isSummed ? null : entry.length)}
       </span>
       <span role="gridcell" class="changed">
         {timeText(entry.modificationTime)}

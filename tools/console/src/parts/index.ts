@@ -5,6 +5,7 @@ export { ChangeDialog } from './change-dialog.jsx';
 export { Crumbs, pathOf } from './crumbs.jsx';
 export { DataTable } from './data-table.jsx';
 export { Dialog, DialogHost, showDialog } from './dialog.jsx';
+export { FileLink } from './file-link.jsx';
 export {
   counted,
   countText,
@@ -22,7 +23,8 @@ export { LeaderNote, MemberList } from './members.jsx';
 export { Menu, type MenuItem } from './menu.jsx';
 export { attempt, NoticeHost, notify } from './notices.jsx';
 export { join, nameOf, parentOf } from './paths.js';
-export { followLinks, navigate, route } from './router.js';
+export { type Refusals, useRefusals } from './rights.js';
+export { followLinks, navigate, parameters, route } from './router.js';
 export { useVisibleRows } from './rows.js';
 export { Section, SmallForm } from './section.jsx';
 export { useTicks } from './ticks.js';

@@ -46,6 +46,7 @@ export function Menu({ children, label, items }: MenuProps) {
     event.preventDefault();
     all.at(to % all.length)?.focus();
   };
+  const refusal = items.every((item) => item.refusal !== undefined) ? items[0]?.refusal : undefined;
   return (
     <div class="menu" ref={place}>
       <button
@@ -54,7 +55,9 @@ export function Menu({ children, label, items }: MenuProps) {
         aria-expanded={open}
         aria-controls={open ? id : undefined}
         aria-label={label}
-        onClick={() => setOpen(!open)}
+        aria-disabled={refusal !== undefined}
+        title={refusal}
+        onClick={() => (refusal === undefined ? setOpen(!open) : notify(refusal))}
       >
         {children}
       </button>

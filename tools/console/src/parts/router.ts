@@ -6,6 +6,9 @@ const place = signal(here());
 /** The path of the page, still encoded, such as `/files/a%20b`. */
 export const route = computed(() => place.value.path);
 
+/** The parameters in the address of the page. */
+export const parameters = computed(() => new URLSearchParams(place.value.search));
+
 /** Goes to another page of the console. */
 export function navigate(to: string, replace = false): void {
   if (replace) history.replaceState(null, '', to);

@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import type { Balance, Busiest, Datanode, Health, Setting } from '../api/index.js';
 import { mockDatanodes } from './datanodes.js';
 import { directoryStatus, mockListing, mockQuotas, mockSpace } from './directories.js';
+import { mockNamespace } from './namespace.js';
 import { HOUR_MS, TIB } from './numbers.js';
 import { mockHistory, mockOverview, sampleAt } from './overview.js';
 
@@ -32,6 +33,7 @@ export async function startMockServer(datanodes: number, nowMs: number): Promise
   const server = createServer((request, response) => {
     const { pathname, searchParams } = new URL(request.url ?? '/', 'http://localhost');
     if (pathname === '/api/v1/events') sendEvents(response, nodes, nowMs);
+    else if (pathname === '/events') response.writeHead(200, { 'Content-Type': 'text/event-stream' }).flushHeaders();
     else if (pathname.startsWith('/api/v1/')) sendJson(response, answer(pathname.slice(7), searchParams, nodes, nowMs));
     else if (pathname.startsWith('/webhdfs/v1'))
       sendJson(response, listing(pathname.slice(11), searchParams, nodes, nowMs));
@@ -93,7 +95,7 @@ function answer(path: string, query: URLSearchParams, nodes: readonly Datanode[]
     case '/members/new':
       return NEW_MEMBER;
     default:
-      return undefined;
+      return mockNamespace(nowMs)[path];
   }
 }
 

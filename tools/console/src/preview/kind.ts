@@ -1,4 +1,6 @@
-export type Kind = 'parquet' | 'image' | 'json' | 'table' | 'text' | 'bytes';
+import { codecOf } from './decompress.js';
+
+export type Kind = 'compressed' | 'parquet' | 'image' | 'json' | 'table' | 'text' | 'bytes';
 
 const BY_ENDING: Readonly<Record<string, Kind>> = {
   parquet: 'parquet',
@@ -21,6 +23,8 @@ const PARQUET_MARK = 'PAR1';
 /** How a file is best shown, by its name and its first bytes. An empty one is text, which can be followed. */
 export function kindOf(name: string, start: Uint8Array): Kind {
   if (start.length === 0) return 'text';
+  const codec = codecOf(name);
+  if (codec !== undefined) return /\.[ct]sv$/i.test(name.slice(0, -codec.length)) ? 'table' : 'compressed';
   const known = BY_ENDING[name.slice(name.lastIndexOf('.') + 1).toLowerCase()];
   if (known !== undefined) return known;
   if (new TextDecoder('latin1').decode(start.subarray(0, PARQUET_MARK.length)) === PARQUET_MARK) return 'parquet';

@@ -1,11 +1,13 @@
 import { readBytes } from '../api/index.js';
 import { useAnswer } from '../parts/index.js';
 import { BytesPreview } from './bytes.jsx';
+import { CompressedPreview } from './compressed.jsx';
 import { ImagePreview } from './image.jsx';
 import { JsonPreview } from './json.jsx';
 import { kindOf } from './kind.js';
 import { ParquetPreview } from './parquet/index.js';
 import type { PreviewProps } from './props.js';
+import { Searchable } from './search.jsx';
 import { TablePreview } from './table.jsx';
 import { TextPreview } from './text.jsx';
 
@@ -17,8 +19,11 @@ const PREVIEWS = {
   json: JsonPreview,
   table: TablePreview,
   text: TextPreview,
+  compressed: CompressedPreview,
   bytes: BytesPreview,
 };
+
+const SEARCHABLE = ['text', 'compressed', 'table', 'json'];
 
 /** The beginning of a file, in the form that suits it. */
 export function Preview(props: PreviewProps) {
@@ -29,6 +34,12 @@ export function Preview(props: PreviewProps) {
   );
   if (start.failure !== undefined) return <p class="failure">{start.failure}</p>;
   if (start.value === undefined) return <p class="empty">One moment…</p>;
-  const Shown = PREVIEWS[kindOf(path, start.value)];
-  return <Shown {...props} />;
+  const kind = kindOf(path, start.value);
+  const Shown = PREVIEWS[kind];
+  if (!SEARCHABLE.includes(kind)) return <Shown {...props} />;
+  return (
+    <Searchable {...props}>
+      <Shown {...props} />
+    </Searchable>
+  );
 }

@@ -7,6 +7,7 @@ import { commonOptions } from './common.js';
 import { flightOptions } from './flight.js';
 import { attributeOptions } from './namespace/attributes.js';
 import { eventOptions } from './namespace/events.js';
+import { queryOptions } from './namespace/queries.js';
 import { snapshotOptions } from './namespace/snapshots.js';
 import { storeOptions } from './namespace/store.js';
 import { tieringOptions } from './namespace/tiering.js';
@@ -34,6 +35,7 @@ export const namenodeOptions = {
   ...portProtectionOptions,
   ...auxiliaryPortOptions,
   ...eventOptions,
+  ...queryOptions,
   ...tokenOptions,
   ...topologyOptions,
   ...treeRuleOptions,

@@ -6,6 +6,8 @@ export const number = Type.Number();
 /** A number of things, of bytes, or of ms since 1970. */
 export const count = Type.Integer({ format: 'int64', minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 
+export const absolutePath = Type.String({ default: '/', description: 'An absolute path.' });
+
 export const oneOf = <const W extends string>(words: readonly W[], options?: object) =>
   Type.Unsafe<W>(
     Type.Union(

@@ -1,7 +1,7 @@
 import type { Failure } from '@rfs/base/failure';
 import { SafeModeActionProto as SafeModeAction } from '@rfs/protocol/messages';
-import type { ClientMethod, ClientService, RequestOf } from '@rfs/protocol/service';
-import { internalContext } from '../../../clients/index.js';
+import type { ClientService } from '@rfs/protocol/service';
+import { call } from '../calls.js';
 import {
   done,
   leaderReply,
@@ -14,7 +14,7 @@ import {
 import type { Overview } from '../contract/overview.js';
 import type { Watcher } from '../overview/watcher.js';
 import { countedFirst } from '../overview/words.js';
-import { type ApiRequest, get, post, type Route } from '../route.js';
+import { get, post, type Route } from '../route.js';
 
 type Done = (refusal: Failure | undefined) => void;
 
@@ -123,26 +123,6 @@ const NEW_MEMBER = {
   ],
   commands: ['scp OLD:/data/name/cluster-secret /data/name/', 'rfs namenode --id NEW'],
 };
-
-/** Calls the service like a client, as the user who sent the request. */
-function call<M extends ClientMethod>(
-  service: ClientService,
-  method: M,
-  request: RequestOf<M>,
-  { identity }: ApiRequest,
-): Promise<Failure | object> {
-  return new Promise((resolve) => {
-    service.call(
-      method,
-      request,
-      { ...internalContext(identity.user), ...identity },
-      {
-        reply: () => resolve(NOTHING),
-        fail: resolve,
-      },
-    );
-  });
-}
 
 function ordered(order: (done: Done) => void): Promise<Failure | undefined> {
   return new Promise((resolve) => order(resolve));

@@ -2,7 +2,7 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import { type Static, Type } from '@sinclair/typebox';
 import type { Usage, UsageQuery } from '../../../admin/index.js';
 import { type Caller, type Directory, InodeKind, pathOf, type Space, spaceOfInode } from '../../../namespace/index.js';
-import { oneOf } from '../contract/schema.js';
+import { absolutePath, oneOf } from '../contract/schema.js';
 import { MAX_DEPTH, quotas, type SpaceJson, space } from '../contract/space.js';
 import { get, type Route } from '../route.js';
 
@@ -17,15 +17,13 @@ export type FindQuotas = (caller: Caller, path: string, done: (found: readonly D
 
 const MAX_QUOTAS = 200;
 
-const PATH = Type.String({ default: '/', description: 'An absolute path.' });
-
 /** Routes that show how the space is used. */
 export function spaceRoutes(read: ReadUsage, findQuotas: FindQuotas): readonly Route[] {
   return [
     get('/quotas', {
       summary: `Directories with quotas below a path that the caller may see. The fullest first; at most ${MAX_QUOTAS}.`,
       by: 'here',
-      query: { path: PATH },
+      query: { path: absolutePath },
       reply: quotas,
       run: ({ caller, query: { path } }) =>
         new Promise((resolve) => {
@@ -37,7 +35,7 @@ export function spaceRoutes(read: ReadUsage, findQuotas: FindQuotas): readonly R
         'The space that a file or directory uses, its largest entries, and the sum of the others. The content of directories that the caller may not read is left out (partial).',
       by: 'here',
       query: {
-        path: PATH,
+        path: absolutePath,
         by: oneOf(['bytes', 'files'], {
           default: 'bytes',
           description: 'The value by which the largest entries are chosen.',

@@ -2,11 +2,11 @@ import { extname, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { isatty } from 'node:tty';
 import { openExport } from '@rfs/client/http';
+import { TABLES } from '@rfs/client/sql';
 import yargs from 'yargs';
 import type { GenericOptions } from '../../generic/index.js';
 import { paragraphs, parseOptions, UsageError } from '../../options/index.js';
 import { type CommandContext, isReaderGone } from '../../terminal/index.js';
-import { TABLES } from './columns.js';
 import { writeWhole } from './files.js';
 import { exportClient } from './namenodes.js';
 

@@ -1,3 +1,4 @@
+import { SqlError } from '@rfs/client/sql';
 import { type GenericOptions, takeGeneric } from '../../generic/index.js';
 import { refuse, UsageError } from '../../options/index.js';
 import type { Command, CommandContext } from '../../terminal/index.js';
@@ -34,7 +35,11 @@ export const meta: Command = {
     } catch (error) {
       const { path, message } = error as NodeJS.ErrnoException;
       // A file or directory of this machine, such as the one for earlier exports, cannot be written.
-      return refuse('rfs meta', path === undefined ? error : new UsageError(message), terminal);
+      return refuse(
+        'rfs meta',
+        path !== undefined || error instanceof SqlError ? new UsageError(message) : error,
+        terminal,
+      );
     }
   },
 };

@@ -1,12 +1,20 @@
 import { resolve } from 'node:path';
 import { systemClock } from '@rfs/base/system';
+import {
+  Database,
+  earlierFiles,
+  emptyTables,
+  filledTable,
+  needsNames,
+  PRESETS,
+  quoted,
+  snapshotPath,
+  TABLES,
+} from '@rfs/client/sql';
 import yargs from 'yargs';
 import type { GenericOptions } from '../../generic/index.js';
 import { paragraphs, parseOptions, UsageError } from '../../options/index.js';
 import type { CommandContext } from '../../terminal/index.js';
-import { emptyTables, filledTable, needsNames, TABLES } from './columns.js';
-import { Database, quoted } from './duckdb.js';
-import { PRESETS } from './presets.js';
 import { csvText, jsonText, tableText } from './show.js';
 import { ExportCache } from './tables.js';
 
@@ -63,11 +71,8 @@ export async function query(
   const earlier = async (): Promise<string> => {
     if (before === undefined) throw new UsageError('--before must name a file or a snapshot');
     if (before.endsWith('.parquet')) return quoted(resolve(workingDirectory, before));
-    // The paths in a snapshot must be equal to the present ones.
-    const inside = `${path === '/' ? '' : path}/.snapshot/${before}`;
-    const { file } = await tables.get('files', inside, false, Number.POSITIVE_INFINITY);
-    const parent = `replace(parent, ${quoted(`/.snapshot/${before}`)}, '')`;
-    return `(select * replace (${parent} as parent) from ${quoted(file)})`;
+    const { file } = await tables.get('files', snapshotPath(path, before), false, Number.POSITIVE_INFINITY);
+    return earlierFiles(quoted(file), before);
   };
   const sql =
     preset === undefined

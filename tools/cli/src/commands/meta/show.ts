@@ -1,10 +1,8 @@
 import { maxOf } from '@rfs/base/collections';
 import { csvField, grouped, hasControls } from '@rfs/base/text';
+import { type Answer, hasBytes } from '@rfs/client/sql';
 import { binaryPrefix, widthOf } from '../../text/index.js';
-import type { Answer } from './duckdb.js';
 
-/** The names of columns with bytes, also inside of functions, such as "sum(length)". */
-const BYTES = /(^|[^a-z])(length|space|size|bytes|wasted|growth)([^a-z]|$)/i;
 const BAR_WIDTH = 24;
 const EIGHTHS = ['', '▏', '▎', '▍', '▌', '▋', '▊', '▉'];
 
@@ -54,7 +52,7 @@ function cellText(value: unknown, column: string): string {
   if (value === null) return '';
   if (typeof value === 'object') return JSON.stringify(value);
   if (typeof value !== 'number') return oneLine(String(value));
-  if (!BYTES.test(column)) return grouped(value);
+  if (!hasBytes(column)) return grouped(value);
   return value < 0 ? `-${binaryPrefix(-value, '', 1)}` : binaryPrefix(value, '', 1);
 }
 

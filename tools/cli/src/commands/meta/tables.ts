@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { blake3 } from '@rfs/base/checksum';
 import type { Clock } from '@rfs/base/env';
+import { shortColumns } from '@rfs/client/sql';
 import type { GenericOptions } from '../../generic/index.js';
 import type { CommandContext } from '../../terminal/index.js';
-import { shortColumns } from './columns.js';
 import { makePrivate, readJson, removeOld, sizeOf, writeJson, writeWhole } from './files.js';
 
 /** The state of the namespace that an export shows, and when it was last the newest one. */

@@ -1,4 +1,5 @@
-import { UsageError } from '../../options/index.js';
+/** The SQL is wrong, DuckDB could not answer it, or DuckDB is not installed. */
+export class SqlError extends Error {}
 
 /** The part of DuckDB's package that is used here. The package is optional, so its own types may be missing. */
 interface DuckDbPackage {
@@ -9,7 +10,10 @@ interface DuckDbPackage {
 
 interface Connection {
   run(sql: string): Promise<unknown>;
-  runAndReadAll(sql: string): Promise<{
+  streamAndReadUntil(
+    sql: string,
+    rows: number,
+  ): Promise<{
     columnNames(): readonly string[];
     columnTypes(): readonly { toString(): string }[];
     getRowsJson(): readonly (readonly unknown[])[];
@@ -42,26 +46,34 @@ export class Database {
     this.connection = connection;
   }
 
-  /** Throws UsageError if DuckDB is not installed. */
-  static async open(): Promise<Database> {
+  /** Throws SqlError if DuckDB is not installed. */
+  static async open(settings: Readonly<Record<string, string>> = {}): Promise<Database> {
     let found: DuckDbPackage;
     try {
       // The build puts the package into the bundle, except for its native part. As a `string`, the name needs no types.
       found = ((await import('@duckdb/node-api' as string)) as { readonly default: DuckDbPackage }).default;
     } catch (error) {
       const reason = (error as Error).message.split('\n', 1)[0];
-      throw new UsageError(`questions need the package @duckdb/node-api, which cannot be loaded: ${reason}`);
+      throw new SqlError(`questions need the package @duckdb/node-api, which cannot be loaded: ${reason}`);
     }
-    const instance = await found.DuckDBInstance.create(':memory:', SETTINGS);
+    const instance = await found.DuckDBInstance.create(':memory:', { ...SETTINGS, ...settings });
     const database = new Database(await instance.connect());
     await database.run("set TimeZone = 'UTC'");
     return database;
   }
 
-  /** The tables that a question reads, with the columns that it needs of them. Throws UsageError for wrong SQL. */
+  /**
+   * From now on, no SQL can install or load an extension, use the network, or open other files than these. DuckDB has
+   * no way to undo this.
+   */
+  async confineTo(files: readonly string[]): Promise<void> {
+    await this.run(`set allowed_paths = [${files.map(quoted).join(', ')}]; set enable_external_access = false`);
+  }
+
+  /** The tables that a question reads, with the columns that it needs of them. Throws SqlError for wrong SQL. */
   async columnsIn(sql: string): Promise<ReadonlyMap<string, readonly string[]>> {
     const { count } = await this.connection.extractStatements(sql).catch(refuse);
-    if (count !== 1) throw new UsageError('one statement of SQL is expected');
+    if (count !== 1) throw new SqlError('one statement of SQL is expected');
     // With these optimizations, the plan for empty tables would not read all columns that are needed later.
     await this.run("set disabled_optimizers = 'filter_pushdown,statistics_propagation,empty_result_pullup'");
     const { rows } = await this.ask(`explain (format json)\n${sql}`);
@@ -76,22 +88,28 @@ export class Database {
     return found;
   }
 
-  /** Throws UsageError with DuckDB's message if the statement is wrong. */
+  /** Throws SqlError with DuckDB's message if the statement is wrong. */
   async run(sql: string): Promise<void> {
     await this.connection.run(sql).catch(refuse);
   }
 
-  async ask(sql: string): Promise<Answer> {
-    const reader = await this.connection.runAndReadAll(sql).catch(refuse);
+  /** The first rows of the answer. The others are not computed, if the question allows that. Throws SqlError. */
+  async ask(sql: string, maxRows = Number.POSITIVE_INFINITY): Promise<Answer> {
+    const reader = await this.connection.streamAndReadUntil(sql, maxRows).catch(refuse);
     const types = reader.columnTypes().map((type) => NUMBER.test(String(type)));
     return {
       columns: reader.columnNames().map((name, at) => ({ name, isNumber: types[at] === true })),
-      // Numbers of 64 bits and more come as text.
       rows: reader
         .getRowsJson()
-        .map((row) => row.map((value, at) => (types[at] && typeof value === 'string' ? Number(value) : value))),
+        .slice(0, maxRows)
+        .map((row) => row.map((value, at) => (types[at] && typeof value === 'string' ? numberOf(value) : value))),
     };
   }
+}
+
+/** Wide numbers come as text. Those that a double would round, NaN and infinity stay text. */
+function numberOf(text: string): number | string {
+  return Math.abs(Number(text)) <= Number.MAX_SAFE_INTEGER ? Number(text) : text;
 }
 
 /** A text in SQL. */
@@ -100,5 +118,5 @@ export function quoted(text: string): string {
 }
 
 function refuse(error: unknown): never {
-  throw new UsageError((error as Error).message);
+  throw new SqlError((error as Error).message);
 }

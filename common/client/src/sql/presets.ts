@@ -86,6 +86,12 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
       select strftime(modified, '%Y-%m') as month, count(*) as files, sum(length) as length
       from files group by month order by month`,
   },
+  open: {
+    summary: 'the files that are being written, the oldest first',
+    bars: 'length',
+    sql: ({ top }) => `
+      select path, owner, modified, length from files where open order by modified, path limit ${top}`,
+  },
   growth: {
     summary: 'the directories that have grown most since --before, which names an earlier export or a snapshot',
     bars: 'growth',

@@ -1,3 +1,5 @@
+import { quoted } from './duckdb.js';
+
 type Columns = Readonly<Record<string, 'varchar' | 'integer' | 'bigint' | 'timestamptz' | 'boolean'>>;
 
 const ENTRY = { path: 'varchar', parent: 'varchar', name: 'varchar', depth: 'integer' } as const;
@@ -93,4 +95,19 @@ export function filledTable(table: string, source: string, hasNames: boolean): s
     hasNames || !NAMES.includes(name) ? `"${name}"` : `null::${type} as "${name}"`,
   );
   return `drop table ${table}; create view ${table} as select ${list.join(', ')} from ${source}`;
+}
+
+/** Where a snapshot of a directory is. */
+export function snapshotPath(directory: string, snapshot: string): string {
+  return `${directory.replace(/\/$/, '')}/.snapshot/${snapshot}`;
+}
+
+/** SQL for the files of a snapshot, with directories that can be compared with the present ones. */
+export function earlierFiles(source: string, snapshot: string): string {
+  return `(select * replace (replace(parent, ${quoted(`/.snapshot/${snapshot}`)}, '') as parent) from ${source})`;
+}
+
+/** Whether the numbers of a column are bytes, by its name. It may be that of a function, such as "sum(length)". */
+export function hasBytes(column: string): boolean {
+  return /(^|[^a-z])(length|space|size|bytes|wasted|growth)([^a-z]|$)/i.test(column);
 }

@@ -1,0 +1,24 @@
+import { option } from '../../option.js';
+import { boolean, duration, size } from '../../types.js';
+
+/** Settings of SQL queries in the console. */
+export const queryOptions = {
+  queriesEnabled: option({
+    key: 'rfs.query.enabled',
+    type: boolean(),
+    default: 'true',
+    help: 'Whether users may run SQL over the namespace in the console. `rfs meta query` works without it.',
+  }),
+  queryMemoryBytes: option({
+    key: 'rfs.query.memory',
+    type: size(512 * 1024 ** 2),
+    default: '1g',
+    help: 'The memory of the process that runs one query of the console. Two may run beside each namenode.',
+  }),
+  queryTimeoutMs: option({
+    key: 'rfs.query.timeout',
+    type: duration('ms'),
+    default: '60s',
+    help: 'A query of the console is stopped after this time, which includes the export of its tables.',
+  }),
+};

@@ -1,0 +1,61 @@
+import { type Failure, isFailure } from '@rfs/base/failure';
+import { treeFor } from '../clients/index.js';
+import { Access, type Caller, getAccess, listOpenFiles } from '../namespace/index.js';
+import { withRows } from '../runtime/index.js';
+import { mayKnow, type UsageDeps } from './usage.js';
+
+/** What a caller may do with a path, by its mode and its ACL. */
+export interface Rights {
+  readonly read: boolean;
+  readonly write: boolean;
+  readonly execute: boolean;
+  /** dfs.permissions.allow.owner.set.quota */
+  readonly ownersSetQuota: boolean;
+}
+
+/** Unlike `checkAccess`, this is no attempt that could be denied, so it is not in the audit log. */
+export function readRights(
+  deps: UsageDeps,
+  caller: Caller,
+  path: string,
+  done: (found: Rights | Failure) => void,
+): void {
+  const read = (): void => {
+    const tree = treeFor(deps, path);
+    const reached = getAccess(tree, caller, path, Access.NONE);
+    const may = (access: Access): boolean => getAccess(tree, caller, path, access) === true;
+    const { ownersSetQuota } = deps.machine.limits;
+    if (isFailure(reached)) done(reached);
+    else done({ read: may(Access.READ), write: may(Access.WRITE), execute: may(Access.EXECUTE), ownersSetQuota });
+  };
+  withRows(read, { fail: done });
+}
+
+export interface OpenFiles {
+  /** As in HDFS, only superusers learn which client writes a file. */
+  readonly files: readonly { readonly path: string; readonly client: string | null; readonly machine: string | null }[];
+  /** False if the cluster has more open files than were looked at. */
+  readonly complete: boolean;
+}
+
+const MAX_OPEN_FILES = 1000;
+
+/** The files at or below a path that are being written, as far as the caller may know them. */
+export function findOpenFiles(
+  deps: UsageDeps,
+  caller: Caller,
+  below: string,
+  done: (found: OpenFiles | Failure) => void,
+): void {
+  const prefix = below.replace(/\/*$/, '/');
+  const find = (): void => {
+    const open = listOpenFiles(deps.machine.tree, deps.machine.leases, MAX_OPEN_FILES);
+    const files = open
+      .filter(({ path }) => `${path}/`.startsWith(prefix) && mayKnow(deps, caller, path))
+      .map(({ path, holder, clientMachine }) =>
+        caller.superuser ? { path, client: holder, machine: clientMachine } : { path, client: null, machine: null },
+      );
+    done({ files, complete: open.length < MAX_OPEN_FILES });
+  };
+  withRows(find, { fail: done });
+}

@@ -1,0 +1,25 @@
+import type { Answer } from '@rfs/client/sql';
+
+/** The table with the files of a snapshot. */
+export const EARLIER = 'earlier';
+
+/** A table that the process gets as an open Parquet file. */
+export interface GivenTable {
+  readonly name: string;
+  /** Whether it has the columns with the names of files. */
+  readonly hasNames: boolean;
+}
+
+/** What the process of a query reads from its standard input. */
+export interface Task {
+  readonly sql: string;
+  readonly memoryBytes: number;
+  /** The name of the snapshot in {@link EARLIER}; empty if there is none. */
+  readonly snapshot: string;
+  /** Their descriptors follow standard error, in this order. Without it, the process only says which tables it needs. */
+  readonly tables?: readonly GivenTable[];
+  readonly maxRows: number;
+}
+
+/** What it writes to its standard output. */
+export type Outcome = { readonly needs: readonly GivenTable[] } | Answer | { readonly error: string };

@@ -1,0 +1,41 @@
+import type { ClientService } from '@rfs/protocol/service';
+import { Type } from '@sinclair/typebox';
+import { ask, call } from '../calls.js';
+import { done } from '../contract/admin.js';
+import { count, flag, list, requestBody, text } from '../contract/schema.js';
+import { get, post, type Route } from '../route.js';
+
+/**
+ * The keys of `rfs s3`. The calls check the permissions. They also need to know how the caller has logged in, so the
+ * namenode that was asked makes them.
+ */
+export function s3KeyRoutes(service: ClientService): readonly Route[] {
+  return [
+    get('/s3-keys', {
+      summary: "A page of the caller's S3 keys; for a superuser, of all keys.",
+      by: 'here',
+      query: { startAfter: Type.String({ default: '', description: 'The last access key id of the previous page.' }) },
+      reply: Type.Object({
+        keys: list(Type.Object({ accessKeyId: text, user: text, createdMs: count })),
+        hasMore: flag,
+      }),
+      run: (request) => ask(service, 'rfsListS3Keys', request.query, request),
+    }),
+    post('/s3-keys', {
+      summary: 'Creates an S3 key. Its secret is shown only this once. Only a superuser may name another user.',
+      by: 'here',
+      anyUser: true,
+      body: requestBody({ user: Type.Optional(text) }),
+      reply: Type.Object({ accessKeyId: text, user: text, secretKey: text }),
+      run: (request) => ask(service, 'rfsCreateS3Key', request.body, request),
+    }),
+    post('/s3-keys/revoke', {
+      summary: "Revokes one of the caller's S3 keys; a superuser may revoke any.",
+      by: 'here',
+      anyUser: true,
+      body: requestBody({ accessKeyId: text }),
+      reply: done,
+      run: (request) => call(service, 'rfsRevokeS3Key', request.body, request),
+    }),
+  ];
+}

@@ -1,0 +1,54 @@
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { openEvents, origin, user } from '../api/index.js';
+
+/** An event of docs/events.md. Its other fields depend on its type. */
+export interface Change {
+  readonly index: number;
+  readonly type: string;
+  /** Null if something came from a place that the user may not see. */
+  readonly path: string | null;
+  readonly time: number;
+  readonly [field: string]: unknown;
+}
+
+export interface Feed {
+  /** The newest first. */
+  readonly changes: readonly Change[];
+  /** With those that are no longer kept. */
+  readonly count: number;
+  readonly state: 'connecting' | 'live' | 'refused';
+}
+
+const KEPT = 200;
+const SHOW_EVERY_MS = 250;
+
+/** The changes below a path from now on. At another namenode, it goes on after the last one. */
+export function useFeed(path: string): Feed {
+  const [feed, setFeed] = useState<Feed>({ changes: [], count: 0, state: 'connecting' });
+  const from = useRef('now');
+  useEffect(() => {
+    const source = openEvents(path, from.current);
+    let arrived: Change[] = [];
+    const show = () => {
+      const fresh = arrived.reverse();
+      arrived = [];
+      const state =
+        source.readyState === source.OPEN ? 'live' : source.readyState === source.CLOSED ? 'refused' : 'connecting';
+      setFeed((before) => {
+        if (fresh.length === 0) return state === before.state ? before : { ...before, state };
+        return { changes: fresh.concat(before.changes).slice(0, KEPT), count: before.count + fresh.length, state };
+      });
+    };
+    source.onmessage = ({ data, lastEventId }) => {
+      arrived.push(JSON.parse(data) as Change);
+      from.current = String(Number(lastEventId) + 1);
+    };
+    const timer = setInterval(show, SHOW_EVERY_MS);
+    return () => {
+      source.close();
+      clearInterval(timer);
+      show();
+    };
+  }, [path, origin.value, user.value]);
+  return feed;
+}

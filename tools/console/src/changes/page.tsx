@@ -1,0 +1,110 @@
+import { useState } from 'preact/hooks';
+import { getJson, user } from '../api/index.js';
+import { counted, DataTable, FileLink, navigate, parameters, sizeText, useAnswer, useTicks } from '../parts/index.js';
+import { type Change, type Feed, useFeed } from './feed.js';
+
+const READ_EVERY_MS = 3000;
+
+const STATES = {
+  connecting: 'Connecting…',
+  live: 'Live',
+  refused: 'The namenode has refused the feed. Load the page again',
+};
+
+/** What is being written below a path, and what changes there. */
+export function ChangesPage() {
+  const path = parameters.value.get('path') || '/';
+  const submit = (event: Event) => {
+    event.preventDefault();
+    const chosen = String(new FormData(event.currentTarget as HTMLFormElement).get('path'));
+    navigate(`/changes?${new URLSearchParams({ path: chosen })}`);
+  };
+  return (
+    <div class="page changes">
+      <header class="page-title">
+        <h1>Changes</h1>
+        <form onSubmit={submit}>
+          <label>
+            Below <input key={path} name="path" required pattern="/.*" title="An absolute path" defaultValue={path} />
+          </label>
+        </form>
+      </header>
+      <OpenFiles path={path} />
+      <LiveChanges key={`${user.value} ${path}`} path={path} />
+    </div>
+  );
+}
+
+interface OpenFilesAnswer {
+  readonly files: readonly { readonly path: string; readonly client: string | null; readonly machine: string | null }[];
+  readonly complete: boolean;
+}
+
+function OpenFiles({ path }: { readonly path: string }) {
+  const ticks = useTicks(READ_EVERY_MS);
+  const { value, failure } = useAnswer(
+    () => getJson<OpenFilesAnswer>(`/open-files?${new URLSearchParams({ path })}`),
+    [path, ticks],
+  );
+  const files = value?.files ?? [];
+  return (
+    <section class="open-files" aria-labelledby="open-title">
+      <h2 id="open-title">Open files</h2>
+      {failure !== undefined && <p class="failure">{failure}</p>}
+      {value?.complete === true && files.length === 0 && <p class="muted">No file is being written.</p>}
+      {value?.complete === false && (
+        <p>
+          There may be more.{' '}
+          <a href={`/query?${new URLSearchParams({ question: 'open', path })}`}>A query finds them.</a>
+        </p>
+      )}
+      {files.length > 0 && (
+        <DataTable
+          label="Files that are being written"
+          columns={files[0]?.client === null ? ['Path'] : ['Path', 'Machine', 'Client']}
+          rows={files.map(({ path, client, machine }) => [
+            <FileLink key="path" path={path} />,
+            ...(client === null ? [] : [machine, client]),
+          ])}
+        />
+      )}
+    </section>
+  );
+}
+
+function LiveChanges({ path }: { readonly path: string }) {
+  const feed = useFeed(path);
+  const [paused, setPaused] = useState<Feed>();
+  const { changes } = paused ?? feed;
+  return (
+    <section aria-labelledby="feed-title">
+      <div class="toolbar">
+        <h2 id="feed-title">Change feed</h2>
+        <button type="button" aria-pressed={paused !== undefined} onClick={() => setPaused(paused ? undefined : feed)}>
+          Pause
+        </button>
+        <span class={feed.state === 'refused' ? 'failure' : 'muted'}>
+          {STATES[feed.state]}: {counted(feed.count, 'change')}
+          {feed.count > changes.length && `, ${changes.length} shown`}
+        </span>
+      </div>
+      {changes.length === 0 ? (
+        <p class="muted">
+          Changes appear here as they happen. <code>rfs events</code> shows earlier ones.
+        </p>
+      ) : (
+        <DataTable label="Newest changes" columns={['Time', 'Change', 'Path', 'Details']} rows={changes.map(rowOf)} />
+      )}
+    </section>
+  );
+}
+
+function rowOf({ index: _, time, type, path, ...fields }: Change) {
+  const details = Object.entries(fields).map(([name, value]) => {
+    if (value === true) return name;
+    if (name === 'length' || name === 'blockSize') return `${name} ${sizeText(value as number)}`;
+    return `${name} ${typeof value === 'object' ? JSON.stringify(value) : value}`;
+  });
+  const place = path === null ? 'a place that you may not see' : type === 'delete' ? path : <FileLink path={path} />;
+  return [new Date(time).toTimeString().slice(0, 8), type, place, details.join(', ')];
+}

@@ -1,0 +1,68 @@
+import { useState } from 'preact/hooks';
+import { parentOf, Section, SmallForm, useAnswer } from '../parts/index.js';
+import type { SectionProps } from './props.js';
+import { readXAttrs, writeXAttr } from './xattrs.js';
+
+/** It has the settings of `rfs storage` as JSON (docs/storage.md). */
+const XATTR = 'user.rfs.storage';
+
+/** A field that is left out is inherited. */
+interface Settings {
+  readonly compression?: 'lz4' | 'none' | undefined;
+  readonly dedup?: boolean | undefined;
+}
+
+async function ownSettings(path: string): Promise<Settings> {
+  return JSON.parse((await readXAttrs(path)).get(XATTR) ?? '{}') as Settings;
+}
+
+/** @throws Refusal if the user may not read one of the directories above */
+async function inheritedSettings(path: string): Promise<Settings> {
+  if (path === '/') return { compression: 'none', dedup: false };
+  const parent = parentOf(path);
+  const [inherited, own] = await Promise.all([inheritedSettings(parent), ownSettings(parent)]);
+  return { ...inherited, ...own };
+}
+
+/** Compression and deduplication of replicas on the datanodes. */
+export function Compression({ path, status, refusals, changed }: SectionProps) {
+  const { value: own, failure } = useAnswer(() => ownSettings(path), [path, status]);
+  const { value: inherited } = useAnswer(() => inheritedSettings(path), [path]);
+  const [edits, setEdits] = useState<Settings>({});
+  const wanted = { ...own, ...edits };
+  const save = async () => {
+    const json = JSON.stringify(wanted);
+    await writeXAttr(path, XATTR, json === '{}' ? undefined : json);
+    changed();
+  };
+  const choice = (label: string, key: keyof Settings, options: Readonly<Record<string, Settings[keyof Settings]>>) => {
+    const nameOf = (settings: Settings | undefined) =>
+      Object.keys(options).find((name) => options[name] === settings?.[key]);
+    return (
+      <label>
+        {label}
+        <select
+          value={nameOf(wanted) ?? ''}
+          onChange={(event) => setEdits({ ...edits, [key]: options[event.currentTarget.value] })}
+        >
+          <option value="">Inherited{inherited && ` (${nameOf(inherited)})`}</option>
+          {Object.keys(options).map((name) => (
+            <option key={name}>{name}</option>
+          ))}
+        </select>
+      </label>
+    );
+  };
+  const { compression = 'inherited', dedup } = { ...inherited, ...own };
+  const isSame = wanted.compression === own?.compression && wanted.dedup === own?.dedup;
+  return (
+    <Section title="Compression" summary={own && `${compression}${dedup ? ', deduplicated' : ''}`}>
+      {failure !== undefined && <p class="failure">{failure}</p>}
+      <SmallForm action="Save" disabled={own === undefined || isSame} refusal={refusals.write} run={save}>
+        {choice('Codec', 'compression', { lz4: 'lz4', none: 'none' })}
+        {choice('Deduplication', 'dedup', { on: true, off: false })}
+        <p class="muted">Datanodes rewrite the replicas in the background. Clients notice nothing.</p>
+      </SmallForm>
+    </Section>
+  );
+}

@@ -1,0 +1,52 @@
+import { useState } from 'preact/hooks';
+import { change, getJson, hdfs } from '../api/index.js';
+import { FileLink, join, Section, SmallForm, useAnswer } from '../parts/index.js';
+import type { SectionProps } from './props.js';
+
+interface Zone {
+  readonly path: string;
+  readonly keyName: string;
+}
+
+const NOT_EMPTY = 'Only an empty directory can become an encryption zone.';
+
+/** The encryption zone of a path. An empty directory can become one. */
+export function Encryption({ path, status, refusals, changed }: SectionProps) {
+  const { value: zone, failure } = useAnswer(async () => {
+    if (!status.encBit) return null;
+    return (await getJson<{ zone: Zone | null }>(`/zone?${new URLSearchParams({ path })}`)).zone;
+  }, [path, status]);
+  const [keyName, setKeyName] = useState('');
+  const create = async () => {
+    await change('/zone', { path, keyName });
+    // Files cannot leave a zone, so it gets a trash of its own, as with `rfs crypto -createZone`.
+    const trash = join(path, '.Trash');
+    await hdfs('PUT', 'MKDIRS', trash);
+    await hdfs('PUT', 'SETPERMISSION', trash, { permission: '1777' });
+    changed();
+  };
+  return (
+    <Section title="Encryption" summary={zone === null ? 'none' : zone && `key ${zone.keyName}`}>
+      {failure !== undefined && <p class="failure">{failure}</p>}
+      {zone === null && <p>It is not in an encryption zone.</p>}
+      {zone && (
+        <p>
+          It is in the encryption zone <FileLink path={zone.path} />.
+        </p>
+      )}
+      {status.type === 'DIRECTORY' && zone?.path !== path && (
+        <SmallForm
+          action="Make it a zone"
+          disabled={keyName === ''}
+          refusal={refusals.administer ?? (status.childrenNum > 0 ? NOT_EMPTY : undefined)}
+          run={create}
+        >
+          <label>
+            Name of a key in the KMS
+            <input value={keyName} spellcheck={false} onInput={(event) => setKeyName(event.currentTarget.value)} />
+          </label>
+        </SmallForm>
+      )}
+    </Section>
+  );
+}

@@ -1,0 +1,33 @@
+import { useMemo } from 'preact/hooks';
+import { type FileStatus, getJson, type Space, user } from '../api/index.js';
+import { useAnswer } from '../parts/index.js';
+import { changesSoFar } from './listing.js';
+
+/** The most that the namenode lists. */
+const LARGEST = '1000';
+
+/** An entry whose `length` is that of all files below it, if it is a directory and `isSummed`. */
+export interface SizedEntry extends FileStatus {
+  readonly isSummed?: true;
+}
+
+/**
+ * Adds the sizes of directories when they arrive. Those that the user may not read have none, and neither have those that
+ * are not among the largest entries.
+ */
+export function useDirectorySizes(path: string, entries: readonly FileStatus[]): readonly SizedEntry[] {
+  // The list of snapshots is no directory.
+  const isWanted = !path.endsWith('/.snapshot') && entries.some(({ type }) => type === 'DIRECTORY');
+  const { value: space } = useAnswer(
+    async () => (isWanted ? getJson<Space>(`/space?${new URLSearchParams({ path, top: LARGEST })}`) : undefined),
+    [path, isWanted, changesSoFar(), user.value],
+  );
+  return useMemo(() => {
+    if (space === undefined) return entries;
+    const lengths = new Map(space.children.map(({ name, lengthBytes }) => [name, lengthBytes]));
+    return entries.map((entry) => {
+      const length = entry.type === 'DIRECTORY' ? lengths.get(entry.pathSuffix) : undefined;
+      return typeof length === 'number' ? { ...entry, length, isSummed: true } : entry;
+    });
+  }, [entries, space]);
+}

@@ -1,0 +1,72 @@
+import { type FileStatus, getJson, me, statusOf, superuserOnly } from '../api/index.js';
+import { useAnswer } from './answer.js';
+
+/** Why the user may not do something with a path; undefined if they may, and while it is not known. */
+export interface Refusals {
+  readonly read?: string | undefined;
+  /** To change its attributes, such as the replication. */
+  readonly write?: string | undefined;
+  /** To create an entry in a directory. */
+  readonly create?: string | undefined;
+  /** To change its mode or ACL, and to take snapshots. */
+  readonly own?: string | undefined;
+  readonly administer?: string | undefined;
+  readonly setQuota?: string | undefined;
+  /** To delete, rename or move entries of a directory. */
+  remove(entries: readonly FileStatus[]): string | undefined;
+}
+
+interface Rights {
+  readonly read: boolean;
+  readonly write: boolean;
+  readonly execute: boolean;
+  readonly ownersSetQuota: boolean;
+}
+
+const STICKY = 0o1000;
+const NONE: Refusals = { remove: () => undefined };
+const READ_ONLY = 'A snapshot cannot be changed.';
+const IN_SNAPSHOT: Refusals = {
+  write: READ_ONLY,
+  create: READ_ONLY,
+  own: READ_ONLY,
+  administer: READ_ONLY,
+  setQuota: READ_ONLY,
+  remove: () => READ_ONLY,
+};
+
+/**
+ * What the user may not do with a path. It only spares them the attempt: the namenode checks every call.
+ * @param version is asked again when this changes
+ */
+export function useRefusals(path: string, version: unknown): Refusals {
+  const now = me.value;
+  const { value = NONE } = useAnswer(async () => {
+    if (path.split('/').includes('.snapshot')) return IN_SNAPSHOT;
+    if (now === undefined || now.superuser) return NONE;
+    const [rights, status] = await Promise.all([
+      getJson<Rights>(`/rights?${new URLSearchParams({ path })}`),
+      statusOf(path),
+    ]);
+    return refusalsOf(path, status, rights, now.user);
+  }, [path, now, version]);
+  return value;
+}
+
+function refusalsOf(path: string, status: FileStatus, rights: Rights, user: string): Refusals {
+  const unless = (allowed: boolean, what: string) => (allowed ? undefined : `${what} You are ${user}.`);
+  const isOwner = status.owner === user;
+  const create = unless(rights.write && rights.execute, `You may not write to ${path}.`);
+  const isSticky = (Number.parseInt(status.permission, 8) & STICKY) !== 0 && !isOwner;
+  return {
+    read: unless(rights.read, `You may not read ${path}.`),
+    write: unless(rights.write, `You may not write to ${path}.`),
+    create,
+    own: unless(isOwner, `Only the owner, ${status.owner}, may change this.`),
+    administer: superuserOnly(),
+    setQuota: rights.ownersSetQuota ? undefined : superuserOnly(),
+    remove: (entries) =>
+      create ??
+      unless(!isSticky || entries.every(({ owner }) => owner === user), `In ${path}, only owners may delete or move.`),
+  };
+}

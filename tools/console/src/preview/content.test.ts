@@ -1,0 +1,43 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { deflateSync, gzipSync } from 'node:zlib';
+import { decompressed } from './decompress.js';
+import { matchingLines } from './matches.js';
+
+async function* each<T>(...items: readonly T[]): AsyncGenerator<T> {
+  yield* items;
+}
+
+async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
+  const found: T[] = [];
+  for await (const item of items) found.push(item);
+  return found;
+}
+
+const textOf = async (codec: string, bytes: Uint8Array) =>
+  Buffer.concat(await all(decompressed(codec, each(bytes.subarray(0, 7), bytes.subarray(7))))).toString();
+
+test('compressed text is read with all its members, and damage is reported', async () => {
+  assert.equal(await textOf('.gz', Buffer.concat([gzipSync('one\n'), gzipSync('two\n')])), 'one\ntwo\n');
+  assert.equal(await textOf('.deflate', deflateSync('one\n')), 'one\n');
+  // A frame with one raw block.
+  assert.equal(await textOf('.zst', Buffer.from('28b52ffd20042100006f6e650a', 'hex')), 'one\n');
+  await assert.rejects(textOf('.gz', Buffer.from('this is plain text')), /no valid \.gz file/);
+  const long = gzipSync(Array.from({ length: 999 }, (_, at) => at).join());
+  await assert.rejects(textOf('.gz', long.subarray(0, 500)), /no valid \.gz file/);
+});
+
+test('a line is found once, also across pieces and if it is very long', async () => {
+  const long = 'x'.repeat(20_000);
+  const pieces = each('a\nan Err', 'or. error.\nerrors\n', `${long}err`, `or.${long}`, 'error.\nerror.');
+  const found = await all(matchingLines(pieces, 'error.'));
+  assert.deepEqual(found[0], { line: 2, before: 'an ', found: 'Error.', after: ' error.' });
+  assert.deepEqual(
+    found.map(({ line, before }) => [line, before.length]),
+    [
+      [2, 3],
+      [4, 300],
+      [5, 0],
+    ],
+  );
+});

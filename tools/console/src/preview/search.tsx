@@ -1,0 +1,99 @@
+import type { ComponentChildren } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import { textOf } from '../api/index.js';
+import { counted, countText, sizeText } from '../parts/index.js';
+import { textOfFile } from './content.js';
+import { type Match, matchingLines } from './matches.js';
+import type { PreviewProps } from './props.js';
+
+const MAX_MATCHES = 1000;
+const SHOW_EVERY_MS = 200;
+
+/** A field to search the whole file. While it is used, the matching lines take the place of `children`. */
+export function Searchable({ children, ...file }: PreviewProps & { readonly children: ComponentChildren }) {
+  const [typed, setTyped] = useState('');
+  const [wanted, setWanted] = useState('');
+  return (
+    <>
+      <form
+        class="preview-bar text-search"
+        onSubmit={(event) => {
+          event.preventDefault();
+          setWanted(typed);
+        }}
+      >
+        <input
+          type="search"
+          aria-label="Search in the file"
+          placeholder="Search in the file"
+          value={typed}
+          onInput={({ currentTarget: { value } }) => {
+            setTyped(value);
+            if (value === '') setWanted('');
+          }}
+        />
+        <button type="submit">Search</button>
+      </form>
+      {wanted === '' ? children : <Matches key={wanted} {...file} wanted={wanted} />}
+    </>
+  );
+}
+
+interface Progress {
+  readonly matches: readonly Match[];
+  readonly fetchedBytes: number;
+  readonly isOver: boolean;
+  readonly failure?: string;
+}
+
+function Matches({ path, status, wanted }: PreviewProps & { readonly wanted: string }) {
+  const [stop] = useState(() => new AbortController());
+  const [progress, show] = useState<Progress>({ matches: [], fetchedBytes: 0, isOver: false });
+  useEffect(() => {
+    const now = { matches: [] as Match[], fetchedBytes: 0, isOver: false };
+    const timer = setInterval(() => show({ ...now }), SHOW_EVERY_MS);
+    const search = async () => {
+      const text = textOfFile(path, stop.signal, (bytes) => {
+        now.fetchedBytes = bytes;
+      });
+      for await (const match of matchingLines(text, wanted)) if (now.matches.push(match) === MAX_MATCHES) break;
+    };
+    search()
+      .finally(() => clearInterval(timer))
+      .then(
+        () => show({ ...now, isOver: true }),
+        (error) =>
+          show({ ...now, isOver: true, failure: stop.signal.aborted ? 'You have stopped the search.' : textOf(error) }),
+      );
+    return () => stop.abort();
+  }, []);
+  const { matches, fetchedBytes, isOver, failure } = progress;
+  const isCut = matches.length === MAX_MATCHES;
+  return (
+    <>
+      <div class="preview-bar">
+        <span role="status">
+          {isCut ? 'The first ' : ''}
+          {counted(matches.length, 'matching line')}
+          {!isCut && ` in ${sizeText(fetchedBytes)} of ${sizeText(Math.max(status.length, fetchedBytes))}`}
+        </span>
+        {!isOver && (
+          <button type="button" onClick={() => stop.abort()}>
+            Stop
+          </button>
+        )}
+        {failure !== undefined && <span class="failure">{failure}</span>}
+      </div>
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must be reached by keyboard */}
+      <pre class="text" tabIndex={0}>
+        {matches.map(({ line, before, found, after }) => (
+          <div key={line}>
+            <span class="muted">{countText(line).padStart(10)} </span> {before}
+            <mark>{found}</mark>
+            {after}
+          </div>
+        ))}
+      </pre>
+    </>
+  );
+}

@@ -1,0 +1,151 @@
+import { useEffect, useMemo, useState } from 'preact/hooks';
+import { getJson } from '../api/index.js';
+import { navigate, parameters, Section, useAnswer } from '../parts/index.js';
+import { Result } from './result.jsx';
+import { type Query, useRun } from './run.js';
+import { searchSql } from './search.js';
+
+interface Catalog {
+  readonly questions: readonly Readonly<Record<'name' | 'summary' | 'bars' | 'sql', string>>[];
+  readonly tables: readonly { readonly name: string; readonly columns: readonly string[] }[];
+}
+
+/**
+ * SQL over the namespace. The address says what is asked, so that it can be shared: `sql`, a ready-made `question`, or a
+ * `name` to search for; below `path`.
+ */
+export function QueryPage() {
+  const { value: catalog, failure } = useAnswer(() => getJson<Catalog>('/questions'), ['']);
+  return (
+    <div class="page query">
+      <header class="page-title">
+        <h1>Query</h1>
+        <p class="muted">SQL over the files, directories, blocks and replicas that you may see.</p>
+      </header>
+      {failure !== undefined && <p class="failure">{failure}</p>}
+      {catalog !== undefined && <Workbench {...catalog} />}
+    </div>
+  );
+}
+
+function Workbench({ questions, tables }: Catalog) {
+  const given = parameters.value;
+  const question = questions.find(({ name }) => name === given.get('question'));
+  const asked = useMemo((): Query => {
+    const name = given.get('name');
+    const sql = given.get('sql') ?? question?.sql ?? (name === null ? '' : searchSql(name));
+    return { sql, path: given.get('path') || '/', snapshot: given.get('snapshot') ?? '' };
+  }, [given]);
+  const [draft, setDraft] = useState(asked);
+  useEffect(() => setDraft(asked), [asked]);
+  const [name, setName] = useState(given.get('name') ?? '');
+  const lacksSnapshot = question !== undefined && needsSnapshot(asked) && asked.snapshot === '';
+  const run = useRun(asked.sql === '' || lacksSnapshot ? undefined : asked);
+
+  const linkTo = (what: Readonly<Record<string, string>>) => {
+    const { path, snapshot } = draft;
+    return `/query?${new URLSearchParams({ ...what, path, ...(snapshot !== '' && { snapshot }) })}`;
+  };
+  const submit = (what: Readonly<Record<string, string>>) => (event: Event) => {
+    event.preventDefault();
+    navigate(linkTo(what));
+  };
+  const runDraft = submit(draft.sql === question?.sql ? { question: question.name } : { sql: draft.sql });
+  const field = (key: keyof Query) => ({
+    value: draft[key],
+    spellcheck: false,
+    onInput: (event: Event) => setDraft({ ...draft, [key]: (event.currentTarget as HTMLInputElement).value }),
+  });
+  return (
+    <>
+      <nav class="questions" aria-label="Ready-made questions">
+        {questions.map((each) => (
+          <a
+            key={each.name}
+            href={linkTo({ question: each.name })}
+            title={each.summary}
+            aria-current={each === question}
+          >
+            {each.name}
+          </a>
+        ))}
+        <form onSubmit={submit({ name })}>
+          <input
+            type="search"
+            required
+            aria-label="Search by name"
+            placeholder="Search by name, such as *.csv"
+            value={name}
+            onInput={(event) => setName(event.currentTarget.value)}
+          />
+        </form>
+      </nav>
+      <form class="editor" onSubmit={runDraft}>
+        <textarea
+          aria-label="SQL"
+          required
+          rows={6}
+          placeholder="select owner, sum(length) from files group by owner"
+          onKeyDown={(event) => event.key === 'Enter' && (event.ctrlKey || event.metaKey) && runDraft(event)}
+          {...field('sql')}
+        />
+        <div class="toolbar">
+          <button type="submit" class="primary" title="Ctrl+Enter">
+            Run
+          </button>
+          <label>
+            Below <input required pattern="/.*" title="An absolute path" {...field('path')} />
+          </label>
+          {needsSnapshot(draft) && (
+            <label>
+              Since the snapshot <input required {...field('snapshot')} />
+            </label>
+          )}
+        </div>
+      </form>
+      {question !== undefined && <h2 class="question">{question.summary}</h2>}
+      {lacksSnapshot && <p class="muted">Name a directory and one of its snapshots, and press Run.</p>}
+      {run?.state === 'running' && (
+        <div class="toolbar">
+          <span role="status">{run.note}</span>
+          <button type="button" onClick={run.stop}>
+            Stop
+          </button>
+        </div>
+      )}
+      {run?.state === 'failed' && (
+        <pre class="failure" role="alert">
+          {run.failure}
+        </pre>
+      )}
+      {run?.state === 'answered' && <Result answer={run.answer} tookMs={run.tookMs} bars={question?.bars} />}
+      <Tables tables={tables} open={asked.sql === ''} />
+    </>
+  );
+}
+
+function needsSnapshot({ sql }: Query): boolean {
+  return /\b(from|join)\s+earlier\b/i.test(sql);
+}
+
+function Tables({ tables, open }: Pick<Catalog, 'tables'> & { readonly open: boolean }) {
+  return (
+    <Section title="Tables and columns" open={open}>
+      <dl class="facts">
+        {tables.map(({ name, columns }) => (
+          <div key={name}>
+            <dt>{name}</dt>
+            <dd>{columns.join(', ')}</dd>
+          </div>
+        ))}
+        <div>
+          <dt>earlier</dt>
+          <dd>the files of a snapshot</dd>
+        </div>
+      </dl>
+      <p class="muted">
+        The dialect is DuckDB's. Sizes are bytes, and times are in UTC. Write <code>"group"</code> with its quotes.
+      </p>
+    </Section>
+  );
+}

@@ -1,0 +1,84 @@
+import { csvFormatRows } from 'd3-dsv';
+import { Download } from 'lucide-preact';
+import { useState } from 'preact/hooks';
+import { counted, countText, DataTable, FileLink, sizeText } from '../parts/index.js';
+import type { Answer, Column } from './run.js';
+
+interface ResultProps {
+  readonly answer: Answer;
+  readonly tookMs: number;
+  /** The column that is drawn as bars at first. */
+  readonly bars: string | undefined;
+}
+
+/** The answer to a query as a table, with one of its columns as a bar chart. */
+export function Result({ answer, tookMs, bars }: ResultProps) {
+  const { columns, rows, truncated } = answer;
+  const [chosen, choose] = useState(bars ?? '');
+  const numeric = columns.filter(({ kind }) => kind !== 'other');
+  const drawn = columns.findIndex(({ name, kind }) => name === chosen && kind !== 'other');
+  const max = rows.reduce((most, row) => Math.max(most, Math.abs(Number(row[drawn]) || 0)), 0);
+  const heads = columns.map(({ name }) => name);
+  const cells = rows.map((row) => row.map((value, at) => cellOf(value, columns[at] as Column)));
+  return (
+    <>
+      <div class="toolbar">
+        <span role="status">
+          {truncated ? 'The first ' : ''}
+          {counted(rows.length, 'row')} <span class="muted">in {(tookMs / 1000).toFixed(1)} s</span>
+        </span>
+        {numeric.length > 0 && (
+          <select aria-label="Chart" value={chosen} onChange={(event) => choose(event.currentTarget.value)}>
+            <option value="">No chart</option>
+            {numeric.map(({ name }) => (
+              <option key={name} value={name}>
+                Chart of {name}
+              </option>
+            ))}
+          </select>
+        )}
+        <button type="button" onClick={() => save(answer)}>
+          <Download size={16} /> CSV
+        </button>
+      </div>
+      {truncated && (
+        <p class="muted">
+          There are more. <code>rfs meta query</code> gives all of them.
+        </p>
+      )}
+      <DataTable
+        label="Answer"
+        columns={drawn < 0 ? heads : [...heads, `chart of ${chosen}`]}
+        rows={drawn < 0 ? cells : cells.map((row, at) => [...row, barOf(Number(rows[at]?.[drawn]) / max || 0)])}
+      />
+    </>
+  );
+}
+
+/** @param share -1 to 1 */
+function barOf(share: number) {
+  return (
+    <span class={share < 0 ? 'chart-bar negative' : 'chart-bar'}>
+      <i style={{ width: `${100 * Math.abs(share)}%` }} />
+    </span>
+  );
+}
+
+function cellOf(value: unknown, { kind }: Column) {
+  if (value === null) return null;
+  if (typeof value === 'number' && kind === 'bytes') return `${value < 0 ? '-' : ''}${sizeText(Math.abs(value))}`;
+  if (Number.isSafeInteger(value)) return countText(value as number);
+  return typeof value === 'string' && value.startsWith('/') ? <FileLink path={value} /> : plainText(value);
+}
+
+function plainText(value: unknown): string {
+  return typeof value === 'object' ? JSON.stringify(value) : String(value);
+}
+
+function save({ columns, rows }: Answer): void {
+  const texts = rows.map((row) => row.map((value) => (value === null ? '' : plainText(value))));
+  const link = document.createElement('a');
+  link.href = `data:text/csv;charset=utf-8,${encodeURIComponent(`${csvFormatRows([columns.map(({ name }) => name), ...texts])}\n`)}`;
+  link.download = 'answer.csv';
+  link.click();
+}

@@ -1,0 +1,96 @@
+import { useState } from 'preact/hooks';
+import { change, getJson, me, session } from '../api/index.js';
+import { DataTable, Dialog, notify, SmallForm, showDialog, timeText, useAnswer } from '../parts/index.js';
+
+interface Key {
+  readonly accessKeyId: string;
+  readonly user: string;
+  readonly createdMs: number;
+}
+
+interface NewKey extends Omit<Key, 'createdMs'> {
+  readonly secretKey: string;
+}
+
+async function readKeys(): Promise<readonly Key[]> {
+  const all: Key[] = [];
+  for (;;) {
+    const after = new URLSearchParams({ startAfter: all.at(-1)?.accessKeyId ?? '' });
+    const { keys, hasMore } = await getJson<{ keys: Key[]; hasMore: boolean }>(`/s3-keys?${after}`);
+    for (const key of keys) all.push(key);
+    if (!hasMore) return all;
+  }
+}
+
+/** The keys with which S3 clients act as a user. */
+export function S3KeysPage() {
+  const [changes, setChanges] = useState(0);
+  const [owner, setOwner] = useState('');
+  const [made, setMade] = useState<NewKey>();
+  const { value: keys, failure } = useAnswer(readKeys, [me.value?.user, changes]);
+  const create = async () => {
+    setMade(await change<NewKey>('/s3-keys', owner === '' ? {} : { user: owner }));
+    setChanges(changes + 1);
+  };
+  const askRevoke = ({ accessKeyId, user }: Key) => {
+    const revoke = async () => {
+      await change('/s3-keys/revoke', { accessKeyId });
+      notify(`${accessKeyId} is revoked.`);
+      if (made?.accessKeyId === accessKeyId) setMade(undefined);
+      setChanges(changes + 1);
+    };
+    showDialog(
+      <Dialog title={`Revoke ${accessKeyId}?`} action="Revoke permanently" danger run={revoke}>
+        <p>Programs that use this key can no longer act as {user}.</p>
+      </Dialog>,
+    );
+  };
+  const byToken = session.value?.authMethod === 'TOKEN';
+  return (
+    <div class="page s3-keys">
+      <header class="page-title">
+        <h1>S3 keys</h1>
+        <p class="muted">With a key, an S3 client has the permissions of its user. It does not expire.</p>
+      </header>
+      <SmallForm
+        action="Create a key"
+        refusal={
+          byToken
+            ? 'A login with a delegation token gets no key. Log in with Kerberos, OIDC or a certificate.'
+            : undefined
+        }
+        run={create}
+      >
+        {me.value?.superuser && (
+          <label>
+            For the user
+            <input placeholder={me.value.user} value={owner} onInput={(event) => setOwner(event.currentTarget.value)} />
+          </label>
+        )}
+      </SmallForm>
+      {made !== undefined && (
+        <section aria-labelledby="new-key-title">
+          <h2 id="new-key-title">The new key of {made.user}</h2>
+          <p>Copy it now. The secret is not shown again.</p>
+          <code class="command">{`export AWS_ACCESS_KEY_ID=${made.accessKeyId} AWS_SECRET_ACCESS_KEY=${made.secretKey}`}</code>
+        </section>
+      )}
+      {failure !== undefined && <p class="failure">{failure}</p>}
+      {keys?.length === 0 && <p class="muted">There is no key yet.</p>}
+      {keys !== undefined && keys.length > 0 && (
+        <DataTable
+          label="Keys"
+          columns={['Access key id', 'User', 'Created', 'Action']}
+          rows={keys.map((key) => [
+            <code key="id">{key.accessKeyId}</code>,
+            key.user,
+            timeText(key.createdMs),
+            <button key="revoke" type="button" aria-label={`Revoke ${key.accessKeyId}`} onClick={() => askRevoke(key)}>
+              Revoke
+            </button>,
+          ])}
+        />
+      )}
+    </div>
+  );
+}
