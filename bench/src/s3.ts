@@ -71,7 +71,11 @@ await inScratch('s3', async (directory) => {
 async function compare(peers: readonly S3Peer[]): Promise<void> {
   const sides = peers.map((peer) => ({ peer, client: new S3Client(peer) }));
   const samples: { peer: S3Peer; figure: string; byClock: number; byCpu: number }[] = [];
-  for (const { client } of sides) await client.send('PUT', '/bench');
+  for (const { client } of sides) {
+    await client.send('PUT', '/bench');
+    // SeaweedFS makes its volumes now.
+    await client.send('PUT', '/bench/first', [piece]);
+  }
   for (let round = 0; round <= Number(values.rounds); round++) {
     for (const [figure, work] of Object.entries(FIGURES)) {
       for (const { peer, client } of sides) {

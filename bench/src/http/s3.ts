@@ -41,7 +41,9 @@ export class S3Client {
     const sent = request({ agent: this.agent, host: this.url.hostname, port: this.url.port, method, path, headers });
     if (body.length > 1) Readable.from(body).pipe(sent);
     else sent.end(body[0]);
-    const [answer] = (await once(sent, 'response')) as [IncomingMessage];
+    const answer = await new Promise<IncomingMessage>((resolve, reject) =>
+      sent.on('response', resolve).on('error', reject),
+    );
     let bytes = 0;
     answer.on('data', (piece: Buffer) => {
       bytes += piece.length;
