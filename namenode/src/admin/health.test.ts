@@ -7,9 +7,9 @@ import { findProblems, type HealthReport } from './health.js';
 
 const NOTHING = { missing: 0, corrupt: 0, differing: 0, 'under-replicated': 0, open: 0 };
 
-function healthOf(bench: Bench, limit = 10, caller = NOBODY): HealthReport {
+function healthOf(bench: Bench, limit = 10, caller = NOBODY, directory?: string): HealthReport {
   let found: HealthReport | undefined;
-  findProblems(bench.deps, caller, 30_000, limit, (report) => {
+  findProblems(bench.deps, caller, 30_000, { limit, directory }, (report) => {
     assert.ok(!isFailure(report));
     found = report;
   });
@@ -21,7 +21,13 @@ function healthOf(bench: Bench, limit = 10, caller = NOBODY): HealthReport {
 test('a healthy cluster has no problems, and a file that is being written is not a problem', () => {
   const bench = new Bench([0, 1]);
   bench.open('/d/open');
-  assert.deepEqual(healthOf(bench), { counts: NOTHING, problems: [], complete: true });
+  assert.deepEqual(healthOf(bench), {
+    causes: [],
+    causesComplete: true,
+    counts: NOTHING,
+    problems: [],
+    complete: true,
+  });
 });
 
 test('blocks with too few replicas, or without a good one, are reported with the step that repairs them', () => {
@@ -40,6 +46,8 @@ test('blocks with too few replicas, or without a good one, are reported with the
   assert.match(lost.problems[0]?.happened ?? '', /^every replica is corrupt/);
   // Problems that are not listed are still counted.
   assert.deepEqual(healthOf(bench, 0), {
+    causes: [{ cause: 'blocks-corrupt', blocks: 1, files: 1, unreadableFiles: 1 }],
+    causesComplete: true,
     counts: { ...NOTHING, missing: 1 },
     problems: [],
     complete: false,
@@ -50,10 +58,20 @@ test('blocks with too few replicas, or without a good one, are reported with the
   assert.deepEqual([stranger.counts.missing, stranger.problems, stranger.complete], [1, [], true]);
 });
 
+test('problems are counted by cause, and a directory gets those of its entries and of what is below them', () => {
+  assert.deepEqual(healthOf(new Bench([0], 5)).causes, [
+    { cause: 'few-datanodes', blocks: 1, files: 1, unreadableFiles: 0 },
+  ]);
+  const bench = new Bench([0]);
+  assert.equal(healthOf(bench).causes[0]?.cause, 'waiting');
+  const found = (directory: string) => healthOf(bench, 10, NOBODY, directory).problems.length;
+  assert.deepEqual(['/', '/d', '/d/', '/d/e', '/d/a', '/dd'].map(found), [1, 1, 1, 0, 0, 0]);
+});
+
 test('a namenode that may not know all replicas does not say that all is well', () => {
   const bench = new Bench([]);
   bench.cluster.blocks.setLeader(false, bench.cluster.nowMs);
   const answers: unknown[] = [];
-  findProblems(bench.deps, NOBODY, 30_000, 10, (report) => answers.push(isFailure(report) && report.code));
+  findProblems(bench.deps, NOBODY, 30_000, { limit: 10 }, (report) => answers.push(isFailure(report) && report.code));
   assert.deepEqual(answers, ['RetriableException']);
 });

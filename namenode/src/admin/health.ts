@@ -1,6 +1,6 @@
 import type { Clock } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
-import { type BlockId, idToText } from '@rfs/base/ids';
+import { type BlockId, type InodeId, idToText } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import type { BlockManager, MetaSaveBlock } from '../blocks/index.js';
 import {
@@ -13,6 +13,7 @@ import {
   type StateMachine,
 } from '../namespace/index.js';
 import type { ClientScheduler, SlicedWork } from '../runtime/index.js';
+import { type BlockCause, Causes, type CauseTally } from './causes.js';
 import { type ExplainDeps, explain, explainOpen } from './fsck/explain.js';
 import { healthOf } from './fsck/replicas.js';
 
@@ -30,13 +31,24 @@ export type ProblemKind = (typeof PROBLEM_KINDS)[number];
 /** A problem, and the step that repairs it. */
 export interface Problem {
   readonly kind: ProblemKind;
+  readonly cause: BlockCause;
   readonly path: string;
   readonly block: string;
   readonly happened: string;
   readonly next: string;
 }
 
+export interface ProblemQuery {
+  /** The most problems that are listed. */
+  readonly limit: number;
+  /** Lists only the worst problem of each entry of this directory, or below that entry. */
+  readonly directory?: string | undefined;
+}
+
 export interface HealthReport {
+  readonly causes: readonly CauseTally[];
+  /** False when there are so many problems that `causes` counts only a part of them. */
+  readonly causesComplete: boolean;
   readonly counts: Readonly<Record<ProblemKind, number>>;
   /** The worst problems come first. */
   readonly problems: readonly Problem[];
@@ -45,11 +57,19 @@ export interface HealthReport {
 }
 
 /**
- * The number of slots of the block map that one step checks, and of blocks that one step explains. A step takes well
- * under a millisecond.
+ * The number of slots of the block map that one step checks, and of blocks that one step explains. A step takes a few
+ * milliseconds at most.
  */
 const SLOTS_PER_STEP = 5000;
 const BLOCKS_AT_ONCE = 10;
+/** The most blocks of each kind of problem whose causes and files are looked up. */
+const MAX_INSPECTED = 50_000;
+
+interface Candidate {
+  readonly kind: ProblemKind;
+  readonly cause: BlockCause;
+  readonly id: BlockId;
+}
 
 /**
  * Finds the same problems as `rfs fsck --explain`, but from the block map and not by a walk through all files. All
@@ -59,7 +79,7 @@ export function findProblems(
   deps: HealthDeps,
   caller: Caller,
   staleIntervalMs: number,
-  limit: number,
+  query: ProblemQuery,
   done: (report: HealthReport | Failure) => void,
 ): void {
   if (!deps.blocks.isPopulatingQueues) {
@@ -71,7 +91,7 @@ export function findProblems(
   const nowMs = deps.clock.monotonicMs();
   const rule = { nowMs, staleIntervalMs };
   const explaining = { blocks: deps.blocks, wallMinusMonotonicMs: deps.clock.nowMs() - nowMs, rule };
-  deps.scheduler.addForClient(new HealthCheck(deps, caller, explaining, limit, done), done);
+  deps.scheduler.addForClient(new HealthCheck(deps, caller, explaining, query, done), done);
 }
 
 class HealthCheck implements SlicedWork {
@@ -79,26 +99,33 @@ class HealthCheck implements SlicedWork {
   private readonly caller: Caller;
   private readonly explaining: ExplainDeps;
   private readonly limit: number;
+  /** The directory of the query, with a slash at its end. */
+  private readonly prefix: string | undefined;
+  /** Its entries that have a listed problem. */
+  private readonly listedEntries = new Set<string>();
+  private readonly causes: Causes;
   private readonly done: (report: HealthReport) => void;
   private readonly counts = { missing: 0, corrupt: 0, differing: 0, 'under-replicated': 0, open: 0 };
-  private readonly found = new Map<ProblemKind, BlockId[]>(PROBLEM_KINDS.map((kind) => [kind, []]));
+  private readonly found = new Map<ProblemKind, Candidate[]>(PROBLEM_KINDS.map((kind) => [kind, []]));
   private readonly problems: Problem[] = [];
   private slot = 0;
   /** The number of problems that were listed, or that the caller may not see. */
   private through = 0;
-  private waiting: { readonly kind: ProblemKind; readonly id: BlockId }[] | undefined;
+  private waiting: Candidate[] | undefined;
 
   constructor(
     deps: HealthDeps,
     caller: Caller,
     explaining: ExplainDeps,
-    limit: number,
+    { limit, directory }: ProblemQuery,
     done: (report: HealthReport) => void,
   ) {
     this.deps = deps;
     this.caller = caller;
     this.explaining = explaining;
     this.limit = limit;
+    this.prefix = directory?.replace(/\/?$/, '/');
+    this.causes = new Causes(deps.blocks);
     this.done = done;
   }
 
@@ -107,41 +134,57 @@ class HealthCheck implements SlicedWork {
       this.slot = this.deps.blocks.scanForMetaSave(this.slot, SLOTS_PER_STEP, (block) => this.sort(block));
       return false;
     }
-    this.waiting ??= PROBLEM_KINDS.flatMap((kind) =>
-      (this.found.get(kind) ?? []).map((id) => ({ kind, id })),
-    ).reverse();
+    this.waiting ??= [...this.found.values()].flat().reverse();
     for (let i = 0; i < BLOCKS_AT_ONCE && this.problems.length < this.limit; i++) {
       const next = this.waiting.pop();
       if (next === undefined) break;
-      this.report(next.kind, next.id);
+      this.report(next);
     }
     if (this.waiting.length > 0 && this.problems.length < this.limit) return false;
     this.reportOpenFiles();
     const all = Object.values(this.counts).reduce((sum, each) => sum + each, 0);
-    this.done({ counts: this.counts, problems: this.problems, complete: this.through >= all });
+    const causes = this.causes.all;
+    const causesComplete = causes.reduce((sum, { blocks }) => sum + blocks, 0) >= all;
+    this.done({ causes, causesComplete, counts: this.counts, problems: this.problems, complete: this.through >= all });
     return true;
   }
 
-  private sort({ id, missing, corrupt, disputed, level }: MetaSaveBlock): void {
+  private sort(waiting: MetaSaveBlock): void {
+    const { id, missing, corrupt, disputed, level } = waiting;
     const kind = missing ? 'missing' : corrupt ? 'corrupt' : disputed ? 'differing' : 'under-replicated';
     if (kind === 'under-replicated' && level === undefined) return;
     this.counts[kind]++;
-    const ids = this.found.get(kind);
-    if (ids !== undefined && ids.length < this.limit) ids.push(id);
+    const block = this.counts[kind] > MAX_INSPECTED ? undefined : this.deps.blocks.inspect(id);
+    if (block === undefined) return;
+    const cause = this.causes.causeOf(waiting, block);
+    this.causes.count(cause, block.owner, missing);
+    const candidates = this.found.get(kind) ?? [];
+    if (this.prefix !== undefined || candidates.length < this.limit) candidates.push({ kind, cause, id });
   }
 
-  private report(kind: ProblemKind, id: BlockId): void {
+  /** Whether the query asks for a problem of this path. */
+  private admit(path: string): boolean {
+    if (this.prefix === undefined) return true;
+    if (!path.startsWith(this.prefix)) return false;
+    const [entry = ''] = path.slice(this.prefix.length).split('/', 1);
+    if (this.listedEntries.has(entry)) return false;
+    this.listedEntries.add(entry);
+    return true;
+  }
+
+  private report({ kind, cause, id }: Candidate): void {
     this.through++;
     const { blocks, machine } = this.deps;
     const block = blocks.inspect(id);
     const owner = block && machine.tree.byId(block.owner);
     if (block === undefined || owner === undefined || !mayFind(machine.tree, this.caller, owner)) return;
     const path = pathOf(owner);
+    if (!this.admit(path)) return;
     const health = healthOf(blocks, block.redundancy, block.lengthBytes, block.replicas);
     const explanation = explain(this.explaining, { path, health, block });
     if (explanation === undefined) return;
     const [happened, next] = explanation;
-    this.problems.push({ kind, path, block: `blk_${idToText(id)}`, happened, next });
+    this.problems.push({ kind, cause, path, block: `blk_${idToText(id)}`, happened, next });
   }
 
   /**
@@ -155,12 +198,13 @@ class HealthCheck implements SlicedWork {
       if (last === undefined || last.state === BlockState.COMPLETE || last.state === BlockState.UNDER_CONSTRUCTION)
         continue;
       this.counts.open++;
+      this.causes.count('open', id as InodeId, false);
       if (this.problems.length >= this.limit) continue;
       this.through++;
       const file = machine.tree.byId(id);
-      if (file === undefined || !mayFind(machine.tree, this.caller, file)) continue;
+      if (file === undefined || !mayFind(machine.tree, this.caller, file) || !this.admit(path)) continue;
       const [happened, next] = explainOpen(blocks, path, last);
-      this.problems.push({ kind: 'open', path, block: `blk_${idToText(last.id)}`, happened, next });
+      this.problems.push({ kind: 'open', cause: 'open', path, block: `blk_${idToText(last.id)}`, happened, next });
     }
   }
 }

@@ -1,9 +1,13 @@
 // What operators call: dfsadmin, fsck, health, usage, export and metasave.
 
 export { Activity } from './activity/activity.js';
+export { type Growth, growthOf } from './activity/forecast.js';
+export { type Columns, History, type Sample } from './activity/history.js';
 export { Latencies } from './activity/latencies.js';
+export { EVENT_KINDS, NORMAL, type Timeline, type TimelineEvent } from './activity/timeline.js';
 export { BalancerBlocks } from './balancer-blocks.js';
 export { findOpenFiles, type OpenFiles, type Rights, readRights } from './browsing.js';
+export type { BlockCause } from './causes.js';
 export { clusterCalls } from './cluster.js';
 export { dfsAdminCalls } from './dfsadmin.js';
 export { Exports, type RunningExport, type StartExport } from './export/exports.js';
@@ -11,7 +15,7 @@ export { type ExportedState, type ExportRequest, FORMATS, type Format } from './
 export { TABLE_NAMES } from './export/tables/table.js';
 export { Fsck } from './fsck/fsck.js';
 export { LostFound } from './fsck/lost-found.js';
-export { findProblems, type HealthReport, PROBLEM_KINDS, type ProblemKind } from './health.js';
+export { findProblems, type HealthReport, PROBLEM_KINDS, type ProblemKind, type ProblemQuery } from './health.js';
 export { MetaFiles } from './metasave/metasave.js';
 export { EARLIER } from './query/messages.js';
 export { MAX_QUERY_ROWS, Queries, type QuerySettings } from './query/queries.js';

@@ -8,5 +8,6 @@ export {
   addHaProtocol,
   addRefreshProtocols,
   addServerProtocols,
+  recordActions,
 } from './rpc/index.js';
 export { watchRemoteStore } from './store-metrics.js';

@@ -5,12 +5,14 @@ import { LoginPage, Shell } from './app/index.js';
 import { ChangesPage } from './changes/index.js';
 import { DatanodesPage } from './datanodes/index.js';
 import { FilesPage } from './files/index.js';
+import { NodePage } from './nodes/index.js';
 import { OverviewPage } from './overview/index.js';
 import { fetchTheRest, followLinks, route } from './parts/index.js';
 import { ProblemsPage } from './problems/index.js';
 import { QueryPage } from './query/index.js';
 import { S3KeysPage } from './s3-keys/index.js';
 import { SpacePage } from './space/index.js';
+import { TimelinePage } from './timeline/index.js';
 
 /** By then the first view is usually drawn, so that the rest does not delay it. */
 const FETCH_THE_REST_AFTER_MS = 1000;
@@ -33,6 +35,10 @@ function Page() {
       return <ChangesPage />;
     case 's3-keys':
       return <S3KeysPage />;
+    case 'timeline':
+      return <TimelinePage />;
+    case 'nodes':
+      return <NodePage />;
     case 'admin':
       return <AdminPage />;
     default:

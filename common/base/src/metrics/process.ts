@@ -4,6 +4,7 @@ import type { Clock } from '../env/index.js';
 import type { Lifecycle } from '../lifecycle/index.js';
 import { EventLoopDelay } from './event-loop.js';
 import type { Metrics } from './metrics.js';
+import { RFS_VERSION } from './version.js';
 
 const MICROSECONDS = 1e6;
 
@@ -19,6 +20,17 @@ export async function openProcessMetrics(metrics: Metrics, lifecycle: Lifecycle,
     (opened) => opened.close(),
   );
   delay.publish(metrics);
+  const { build } = metrics.declare({
+    build: {
+      kind: 'gauge',
+      name: 'rfs_build_info',
+      help: 'Always 1; the label names the release',
+      labels: ['version'],
+    },
+  });
+  build.set({ version: RFS_VERSION }, 1);
+  const startSeconds = Math.round(clock.nowMs() / 1000 - process.uptime());
+  metrics.measure('process_start_time_seconds', 'Start of the process, in seconds since 1970', () => startSeconds);
   metrics.measureTotal('process_cpu_seconds_total', 'CPU time of the process', () => {
     const { user, system } = process.cpuUsage();
     return (user + system) / MICROSECONDS;

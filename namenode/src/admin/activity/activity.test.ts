@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
 import type { ClusterStats } from '../../blocks/index.js';
 import { Activity } from './activity.js';
-import { History, type Sample } from './history.js';
+import { clusterHistory, type Sample } from './history.js';
 import { Latencies } from './latencies.js';
 import { TopCalls } from './top-calls.js';
 
@@ -37,7 +37,7 @@ function sample(value: number): Sample {
 }
 
 test('neighbouring values are joined as each series requires, and times without a sample stay empty', () => {
-  const history = new History();
+  const history = clusterHistory();
   const startMs = 1_700_000_040_000;
   for (let i = 0; i < 60; i++) if (i < 30 || i >= 45) history.record(startMs + i * 2000, sample(i));
   const minutes = history.columns('day', startMs + 119_000, 1440);
@@ -99,7 +99,7 @@ test('many different names and calls use limited memory, and the counts stay app
 
 test('a sample is taken every two seconds, with rates of calls', () => {
   const clock = new VirtualClock();
-  const stats = { usedBytes: 5, lowRedundancyBlocks: 7, missingBlocks: 0 } as ClusterStats;
+  const stats = { usedBytes: 5, capacityBytes: 9, lowRedundancyBlocks: 7, missingBlocks: 0 } as ClusterStats;
   const activity = new Activity({ clock, stats: () => stats, fileCount: () => 3, leading: () => false });
   const heard: Sample[] = [];
   activity.watch((_atMs, sample) => heard.push(sample));

@@ -1,7 +1,8 @@
 import { type Clock, type Timer, untilNextMs } from '@rfs/base/env';
 import type { ClusterStats } from '../../blocks/index.js';
-import { History, SAMPLE_MS, type Sample } from './history.js';
+import { clusterHistory, SAMPLE_MS, type Sample } from './history.js';
 import { Latencies } from './latencies.js';
+import { Timeline } from './timeline.js';
 import { TopCalls } from './top-calls.js';
 
 /** The sources of the samples. */
@@ -14,9 +15,11 @@ export interface ActivitySources {
   readonly leading: () => boolean;
 }
 
-/** The activity of this namenode, and the state of the cluster, over the last day. */
+/** The activity of this namenode, and the state of the cluster, over time. */
 export class Activity {
-  readonly history = new History();
+  /** The samples of whichever namenode was the leader. Those of other namenodes are merged in from outside. */
+  readonly history = clusterHistory();
+  readonly timeline = new Timeline();
   readonly calls: TopCalls;
   /** The duration of RPC calls since the last sample. */
   readonly latencies = new Latencies();
@@ -56,14 +59,16 @@ export class Activity {
     const seconds = (nowMs - this.sampledMs) / 1000;
     const now = stats(nowMs);
     const { calls, latencies } = this;
+    // A namenode that has just started knows no datanodes. That is not an empty cluster.
+    const isKnown = now.capacityBytes > 0;
     const sample: Sample = {
       operations: (calls.total - this.callsBefore) / seconds,
       bytesRead: now.readBytesPerSecond,
       bytesWritten: now.writtenBytesPerSecond,
       latencyP50Ms: latencies.percentile(0.5),
       latencyP99Ms: latencies.percentile(0.99),
-      usedBytes: now.usedBytes,
-      capacityBytes: now.capacityBytes,
+      usedBytes: isKnown ? now.usedBytes : Number.NaN,
+      capacityBytes: isKnown ? now.capacityBytes : Number.NaN,
       underReplicated: leading() ? now.lowRedundancyBlocks : Number.NaN,
       missing: leading() ? now.missingBlocks : Number.NaN,
       files: fileCount(),
@@ -73,7 +78,7 @@ export class Activity {
     latencies.reset();
     calls.tick();
     const atMs = clock.nowMs();
-    this.history.record(atMs, sample);
+    if (leading()) this.history.record(atMs, sample);
     for (const listener of this.listeners) listener(atMs, sample);
   };
 }

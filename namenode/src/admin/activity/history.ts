@@ -1,5 +1,165 @@
-/** The recorded values, and how several neighbouring values are joined into one point. */
-const SERIES = {
+/** How several neighbouring values are joined into one point. */
+type Join = 'mean' | 'most' | 'last';
+
+/** The length of a step, and the number of steps that are kept. */
+type Resolution = readonly [stepMs: number, steps: number];
+
+/** One value for each series; NaN when nothing was measured. */
+type Values<Name extends string> = Readonly<Record<Name, number>>;
+
+/** Values at equal time intervals. */
+export interface Columns<Name extends string> {
+  readonly stepMs: number;
+  /** The wall-clock time of the first values, in ms. */
+  readonly startMs: number;
+  /** The oldest value comes first. Null when nothing was measured. */
+  readonly series: Readonly<Record<Name, readonly (number | null)[]>>;
+}
+
+/** A ring buffer of samples: the newest replace the oldest. */
+class Ring<Name extends string> {
+  private readonly joins: Readonly<Record<Name, Join>>;
+  private readonly names: readonly Name[];
+  private readonly stepMs: number;
+  private readonly length: number;
+  private readonly values: Float64Array;
+  /** The number of the newest step: the wall-clock time divided by the step. */
+  private newest = 0;
+  /** How many samples were joined for this step. */
+  private joined = 0;
+
+  constructor(joins: Readonly<Record<Name, Join>>, [stepMs, length]: Resolution) {
+    this.joins = joins;
+    this.names = Object.keys(joins) as Name[];
+    this.stepMs = stepMs;
+    this.length = length;
+    this.values = new Float64Array(length * this.names.length).fill(Number.NaN);
+  }
+
+  record(atMs: number, sample: Values<Name>): void {
+    const step = Math.floor(atMs / this.stepMs);
+    // If the clock was set back, new samples are added to the newest step.
+    if (step > this.newest) this.moveTo(step);
+    for (const [column, name] of this.names.entries()) {
+      const at = this.indexOf(this.newest, column);
+      this.values[at] = joined(this.joins[name], this.values[at] as number, this.joined, sample[name]);
+    }
+    this.joined++;
+  }
+
+  /** Returns all values, or joins neighbouring ones so that there are at most `points`. */
+  columns(nowMs: number, points: number): Columns<Name> {
+    const each = Math.max(1, Math.ceil(this.length / points));
+    return this.last(nowMs, Math.floor(this.length / each), each);
+  }
+
+  /** The steps from the one that contains `sinceMs`. */
+  since(sinceMs: number, nowMs: number): Columns<Name> {
+    const steps = Math.floor(nowMs / this.stepMs) - Math.floor(sinceMs / this.stepMs) + 1;
+    return this.last(nowMs, Math.max(0, Math.min(steps, this.length)), 1);
+  }
+
+  /** Takes over what another ring returned from `since`. Steps that are too old, or in the future, are left out. */
+  merge({ stepMs, startMs, series }: Columns<Name>, nowMs: number, overwrite: boolean): void {
+    if (stepMs !== this.stepMs) return;
+    const now = Math.floor(nowMs / stepMs);
+    if (now > this.newest) this.moveTo(now);
+    const first = Math.floor(startMs / stepMs);
+    for (const [column, name] of this.names.entries()) {
+      for (const [offset, value] of series[name].entries()) {
+        if (value === null || !this.holds(first + offset)) continue;
+        const at = this.indexOf(first + offset, column);
+        if (overwrite || Number.isNaN(this.values[at])) this.values[at] = value;
+      }
+    }
+  }
+
+  /** `count` points of `each` steps, of which the last one ends now. */
+  private last(nowMs: number, count: number, each: number): Columns<Name> {
+    const first = Math.floor(nowMs / this.stepMs) + 1 - count * each;
+    const series = Object.fromEntries(
+      this.names.map((name, column) => [
+        name,
+        Array.from({ length: count }, (_, point) => this.joinedAt(name, column, first + point * each, each)),
+      ]),
+    ) as Record<Name, (number | null)[]>;
+    return { stepMs: each * this.stepMs, startMs: first * this.stepMs, series };
+  }
+
+  private holds(step: number): boolean {
+    return step <= this.newest && step > this.newest - this.length;
+  }
+
+  private indexOf(step: number, column: number): number {
+    return (step % this.length) * this.names.length + column;
+  }
+
+  private moveTo(step: number): void {
+    const skipped = Math.min(step - this.newest, this.length);
+    for (let at = step - skipped + 1; at <= step; at++) {
+      this.values.fill(Number.NaN, this.indexOf(at, 0), this.indexOf(at, this.names.length));
+    }
+    this.newest = step;
+    this.joined = 0;
+  }
+
+  private joinedAt(name: Name, column: number, first: number, count: number): number | null {
+    let value = Number.NaN;
+    let found = 0;
+    for (let step = first; step < first + count; step++) {
+      const next = this.holds(step) ? (this.values[this.indexOf(step, column)] as number) : Number.NaN;
+      if (Number.isNaN(next)) continue;
+      value = joined(this.joins[name], value, found, next);
+      found++;
+    }
+    return found === 0 ? null : value;
+  }
+}
+
+/** Joins the value `before`, which stands for `count` values, with one more value. */
+function joined(how: Join, before: number, count: number, next: number): number {
+  if (Number.isNaN(next)) return before;
+  if (Number.isNaN(before)) return next;
+  if (how === 'mean') return before + (next - before) / (count + 1);
+  return how === 'most' ? Math.max(before, next) : next;
+}
+
+/** Several series over several ranges of time. Each value takes 8 bytes, and the size never changes. */
+export class History<Name extends string, Range extends string> {
+  private readonly rings: Readonly<Record<Range, Ring<Name>>>;
+  private readonly ranges: readonly Range[];
+
+  constructor(joins: Readonly<Record<Name, Join>>, resolutions: Readonly<Record<Range, Resolution>>) {
+    this.ranges = Object.keys(resolutions) as Range[];
+    this.rings = this.byRange((range) => new Ring(joins, resolutions[range]));
+  }
+
+  /** @param atMs wall-clock time */
+  record(atMs: number, sample: Values<Name>): void {
+    for (const range of this.ranges) this.rings[range].record(atMs, sample);
+  }
+
+  /** One range for a chart, in at most `points` points. */
+  columns(range: Range, nowMs: number, points: number): Columns<Name> {
+    return this.rings[range].columns(nowMs, points);
+  }
+
+  /** All that was recorded since a time, for {@link merge}. */
+  since(sinceMs: number, nowMs: number): Record<Range, Columns<Name>> {
+    return this.byRange((range) => this.rings[range].since(sinceMs, nowMs));
+  }
+
+  /** Takes over the values of another history. Without `overwrite` they only fill gaps. */
+  merge(other: Readonly<Record<Range, Columns<Name>>>, nowMs: number, overwrite: boolean): void {
+    for (const range of this.ranges) this.rings[range].merge(other[range], nowMs, overwrite);
+  }
+
+  private byRange<T>(make: (range: Range) => T): Record<Range, T> {
+    return Object.fromEntries(this.ranges.map((range) => [range, make(range)])) as Record<Range, T>;
+  }
+}
+
+const CLUSTER_SERIES = {
   /** Answered calls per second. */
   operations: 'mean',
   /** Bytes per second that datanodes sent to readers. */
@@ -15,118 +175,15 @@ const SERIES = {
   files: 'last',
 } as const;
 
-export type SeriesName = keyof typeof SERIES;
-
-/** One value for each series; NaN when nothing was measured. */
-export type Sample = Readonly<Record<SeriesName, number>>;
-
-const NAMES = Object.keys(SERIES) as SeriesName[];
-const WIDTH = NAMES.length;
-
-/** Values at equal time intervals. */
-export interface Columns {
-  readonly stepMs: number;
-  /** The wall-clock time of the first values, in ms. */
-  readonly startMs: number;
-  /** The oldest value comes first. Null when nothing was measured. */
-  readonly series: Readonly<Record<SeriesName, readonly (number | null)[]>>;
-}
-
-/** A ring buffer of samples: the newest replace the oldest. */
-class Ring {
-  readonly stepMs: number;
-  private readonly length: number;
-  private readonly values: Float64Array;
-  /** The number of the newest step: the wall-clock time divided by the step. */
-  private newest = 0;
-  /** How many samples were joined for this step. */
-  private joined = 0;
-
-  constructor(stepMs: number, length: number) {
-    this.stepMs = stepMs;
-    this.length = length;
-    this.values = new Float64Array(length * WIDTH).fill(Number.NaN);
-  }
-
-  record(atMs: number, sample: Sample): void {
-    const step = Math.floor(atMs / this.stepMs);
-    // If the clock was set back, new samples are added to the newest step.
-    if (step > this.newest) this.moveTo(step);
-    const from = (this.newest % this.length) * WIDTH;
-    for (let column = 0; column < WIDTH; column++) {
-      const name = NAMES[column] as SeriesName;
-      const before = this.values[from + column] as number;
-      this.values[from + column] = joined(name, before, this.joined, sample[name]);
-    }
-    this.joined++;
-  }
-
-  /** Returns all values, or joins neighbouring ones so that there are at most `points`. */
-  columns(nowMs: number, points: number): Columns {
-    const each = Math.max(1, Math.ceil(this.length / points));
-    const last = Math.floor(nowMs / this.stepMs);
-    const count = Math.floor(this.length / each);
-    const first = last + 1 - count * each;
-    const series = Object.fromEntries(
-      NAMES.map((name, column) => [
-        name,
-        Array.from({ length: count }, (_, point) => this.joinedAt(name, column, first + point * each, each)),
-      ]),
-    ) as Record<SeriesName, (number | null)[]>;
-    return { stepMs: each * this.stepMs, startMs: first * this.stepMs, series };
-  }
-
-  private moveTo(step: number): void {
-    const skipped = Math.min(step - this.newest, this.length);
-    for (let at = step - skipped + 1; at <= step; at++) {
-      const from = (at % this.length) * WIDTH;
-      this.values.fill(Number.NaN, from, from + WIDTH);
-    }
-    this.newest = step;
-    this.joined = 0;
-  }
-
-  private joinedAt(name: SeriesName, column: number, first: number, count: number): number | null {
-    let value = Number.NaN;
-    let found = 0;
-    for (let step = first; step < first + count; step++) {
-      if (step > this.newest || step <= this.newest - this.length) continue;
-      const next = this.values[(step % this.length) * WIDTH + column] as number;
-      if (Number.isNaN(next)) continue;
-      value = joined(name, value, found, next);
-      found++;
-    }
-    return found === 0 ? null : value;
-  }
-}
-
-/** Joins the value `before`, which stands for `count` values, with one more value. */
-function joined(name: SeriesName, before: number, count: number, next: number): number {
-  if (Number.isNaN(next)) return before;
-  if (Number.isNaN(before)) return next;
-  const how = SERIES[name];
-  if (how === 'mean') return before + (next - before) / (count + 1);
-  return how === 'most' ? Math.max(before, next) : next;
-}
+/** What a namenode measures of itself and of the cluster. */
+export type Sample = Values<keyof typeof CLUSTER_SERIES>;
 
 /** The time between two samples. */
 export const SAMPLE_MS = 2000;
-const HOUR_SAMPLES = 1800;
-const DAY_STEP_MS = 60_000;
-const DAY_SAMPLES = 1440;
 
-/** The samples of a namenode for the last hour and the last day. They use 260 KB of memory. */
-export class History {
-  private readonly hour = new Ring(SAMPLE_MS, HOUR_SAMPLES);
-  private readonly day = new Ring(DAY_STEP_MS, DAY_SAMPLES);
+export type ClusterHistory = History<keyof Sample, 'hour' | 'day' | 'month'>;
 
-  /** @param atMs wall-clock time */
-  record(atMs: number, sample: Sample): void {
-    this.hour.record(atMs, sample);
-    this.day.record(atMs, sample);
-  }
-
-  columns(range: 'hour' | 'day', nowMs: number, points: number): Columns {
-    return this[range].columns(nowMs, points);
-  }
+/** An empty history for the last hour, day and month. It uses 320 KB of memory. */
+export function clusterHistory(): ClusterHistory {
+  return new History(CLUSTER_SERIES, { hour: [SAMPLE_MS, 1800], day: [60_000, 1440], month: [3_600_000, 720] });
 }

@@ -102,8 +102,9 @@ async function open(t: TestContext, directory?: string, leader?: () => string | 
     },
     scheme: 'http',
     askPeer: (address, path, init, login) =>
-      fetch(`http://${address}${path}${login ? `&user.name=${login.identity.user}` : ''}`, init),
-    logger: { error: assert.fail },
+      fetch(`http://${address}${path}${typeof login === 'object' ? `&user.name=${login.identity.user}` : ''}`, init),
+    logger: { error: assert.fail, warn: assert.fail },
+    monitoringFile: { read: () => Promise.resolve(undefined), write: () => Promise.resolve() },
     feed: {
       oldest: () => undefined,
       newest: (_caller, done) => done(0),
@@ -269,7 +270,7 @@ test('every path is described, other methods and bodies are refused in JSON', as
   assert.doesNotMatch(JSON.stringify(paths), /"const":|"type":"null"/, 'OpenAPI 3.0 has neither');
   for (const [path, methods] of Object.entries(paths)) {
     if (!('get' in methods) || path.endsWith('/events') || path.endsWith('/problems')) continue;
-    const { status, text } = await ask(`${path}?path=/x&sql=x`);
+    const { status, text } = await ask(`${path}?path=/x&sql=x&name=nn1`);
     assert.ok(status === 200 || status === 403, `${path} ${status} ${text}`);
   }
   const wrong = await ask('/api/v1/overview', { method: 'DELETE' });

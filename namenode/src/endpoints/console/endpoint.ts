@@ -3,13 +3,14 @@ import { failure, superuserRefusal } from '@rfs/protocol/exceptions';
 import { CSRF_HEADER, loginOf, missingCsrfHeader, refuse } from '@rfs/protocol/http';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { type CallerOptions, callerOf } from './callers.js';
-import type { PeerEndpoints } from './peer-endpoints.js';
+import { HANDED, type PeerEndpoints } from './peer-endpoints.js';
 import { API, type Route } from './route.js';
 import { readQuery, validate } from './validation.js';
 
 export interface ApiOptions {
   readonly callers: CallerOptions;
   readonly others: PeerEndpoints;
+  readonly recordAction: (user: string, text: string) => void;
 }
 
 /** Serves the routes, with the same callers, rules and form of refusals as WebHDFS. */
@@ -39,7 +40,7 @@ async function answerTo(
   request: FastifyRequest,
   reply: FastifyReply,
   route: Route,
-  { callers, others }: ApiOptions,
+  { callers, others, recordAction }: ApiOptions,
 ): Promise<unknown> {
   if (route.method === 'POST' && request.headers[CSRF_HEADER] === undefined) return missingCsrfHeader();
   const caller = await callerOf(request, callers);
@@ -52,9 +53,16 @@ async function answerTo(
   const gone = new AbortController();
   reply.raw.once('close', () => gone.abort());
   const { identity } = loginOf(request);
-  const question = { caller, identity, query, body: request.body ?? {}, signal: gone.signal };
-  if (route.by === 'everyone') {
+  const isForwarded = request.headers[HANDED] !== undefined;
+  const question = { caller, identity, isForwarded, query, body: request.body ?? {}, signal: gone.signal };
+  const run = async (): Promise<unknown> => {
     const answer = await route.run(question);
+    const isRepeated = route.by === 'everyone' && isForwarded;
+    if (route.action && !isFailure(answer) && !isRepeated) recordAction(caller.user, route.action(question));
+    return answer;
+  };
+  if (route.by === 'everyone') {
+    const answer = await run();
     if (!isFailure(answer)) await others.broadcast(request);
     return answer;
   }
@@ -66,7 +74,7 @@ async function answerTo(
     if (route.by === 'leader')
       return failure('RetriableException', 'There is no active namenode now; try again in a moment');
   }
-  if (route.warn === undefined || !(question.body as { readonly ask?: boolean }).ask) return route.run(question);
+  if (route.warn === undefined || !(question.body as { readonly ask?: boolean }).ask) return run();
   const warnings = await route.warn(question);
   return isFailure(warnings) ? warnings : { warnings };
 }

@@ -13,6 +13,8 @@ import { type ChangeFeed, ChangeStreams } from './changes/endpoint.js';
 import { addApi } from './endpoint.js';
 import { Events } from './events.js';
 import { ExportEndpoint } from './exports.js';
+import type { ArchiveFile } from './monitoring/archive.js';
+import { Monitor } from './monitoring/monitor.js';
 import { describePaths } from './openapi.js';
 import { Watcher } from './overview/watcher.js';
 import { Pages } from './pages/pages.js';
@@ -24,6 +26,7 @@ import { balanceRoutes } from './routes/balance.js';
 import { type DatanodeAdmin, datanodeRoutes } from './routes/datanodes.js';
 import { type DiagnosticOptions, diagnosticRoutes, type FindProblems } from './routes/diagnostics.js';
 import { type FileOptions, fileRoutes } from './routes/files.js';
+import { monitoringRoutes } from './routes/monitoring.js';
 import { overviewRoutes } from './routes/overview.js';
 import { queryRoutes } from './routes/query.js';
 import { s3KeyRoutes } from './routes/s3-keys.js';
@@ -53,7 +56,8 @@ export interface ConsoleOptions extends FileOptions {
   /** The scheme of the addresses that the members and datanodes have announced. */
   readonly scheme: 'http' | 'https';
   readonly feed: ChangeFeed;
-  readonly logger: Pick<Logger, 'error'>;
+  readonly logger: Pick<Logger, 'error' | 'warn'>;
+  readonly monitoringFile: ArchiveFile;
   readonly defer: (action: () => void) => void;
   /** The files of the web page; undefined when there are none. */
   readonly pages: Pages | undefined;
@@ -73,8 +77,10 @@ export interface Console {
 /** Opens the console: its API, its live events, and its files. */
 export function openConsole(options: ConsoleOptions): Console {
   const { group, view } = options;
-  const watcher = new Watcher(options);
   const others = new PeerEndpoints(() => neighboursOf(group()), options.askPeer);
+  const answers = async (address: string) => (await others.read(address, '/health')) !== undefined;
+  const watcher = new Watcher({ ...options, answers });
+  const monitor = new Monitor(options, watcher, others);
   const events = new Events({
     clock: options.clock,
     watchGroup: options.watchGroup,
@@ -87,13 +93,21 @@ export function openConsole(options: ConsoleOptions): Console {
     return new Set([...members, ...datanodes].filter((port) => port > 0));
   };
   const balancing = new Balancing(options.runBalancer, options.clock);
-  const routes = [...routesOf(options, watcher), ...balanceRoutes(balancing, watcher)];
+  const routes = [
+    ...routesOf(options, watcher),
+    ...balanceRoutes(balancing, watcher),
+    ...monitoringRoutes({ ...options, watcher, monitor, others }),
+  ];
   const plugin: HttpPlugin = (scope) => {
     scope.addHook('onRequest', (_request, reply, done) => {
       void reply.headers(COMMON_HEADERS);
       done();
     });
-    addApi(scope, routes, { callers: options.callers, others });
+    const recordAction = (user: string, text: string): void =>
+      options.activity.timeline.recordAction(options.clock.nowMs(), user, text);
+    addApi(scope, routes, { callers: options.callers, others, recordAction });
+    scope.addHook('onReady', () => monitor.start());
+    scope.addHook('preClose', () => monitor.close());
     events.addTo(scope);
     new ExportEndpoint(options).addTo(scope);
     changes.addTo(scope);

@@ -12,10 +12,12 @@ export interface RelayedAnswer {
 /**
  * Header of a request that a namenode forwards for a client. The receiver answers it itself and does not forward it.
  */
-const HANDED = 'x-rfs-handed-over';
+export const HANDED = 'x-rfs-handed-over';
 /** A leader that does not answer for this long counts as gone. For live events the limit is shorter. */
 const UPDATES_TIMEOUT_MS = 1500;
 const TIMEOUT_MS = 5000;
+/** Shorter, so that a leader which waits for a daemon still answers in time. */
+const READ_TIMEOUT_MS = 3000;
 /** Changes may take longer, because the leader waits for other members. */
 const CHANGE_TIMEOUT_MS = 30_000;
 
@@ -29,10 +31,18 @@ export interface Peers {
   readonly others: readonly string[];
 }
 
-/** Sends a request to `host:port` for a caller, or else in the name of this namenode. Rejects without an answer. */
-export type AskPeer = (address: string, path: string, init: RequestInit, login?: Login) => Promise<Response>;
+/**
+ * Sends a request to `host:port` for a caller, or else in the name of this namenode. Rejects without an answer. Only
+ * namenodes accept tokens. With `own credentials`, this namenode shows its certificate or Kerberos ticket instead.
+ */
+export type AskPeer = (
+  address: string,
+  path: string,
+  init: RequestInit,
+  login?: Login | 'own credentials',
+) => Promise<Response>;
 
-/** Sends requests to the HTTP ports of the other namenodes. */
+/** Sends requests to the HTTP ports of the other namenodes, and of other daemons. */
 export class PeerEndpoints {
   private readonly peers: () => Peers;
   private readonly ask: AskPeer;
@@ -45,6 +55,16 @@ export class PeerEndpoints {
   /** True when this namenode leads. */
   get leadsHere(): boolean {
     return this.peers().leads;
+  }
+
+  /** host:port of the HTTP ports of the other namenodes. */
+  get namenodes(): readonly string[] {
+    return this.peers().others;
+  }
+
+  /** Reads a page of any daemon in the name of this namenode. Undefined without an answer. */
+  read(address: string, path: string, login?: 'own credentials'): Promise<RelayedAnswer | undefined> {
+    return send(this.ask, address, path, { signal: AbortSignal.timeout(READ_TIMEOUT_MS) }, login);
   }
 
   /** Forwards a user's request to the leader. Undefined when there is no leader or it does not answer. */

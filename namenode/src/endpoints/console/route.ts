@@ -10,6 +10,8 @@ export const API = '/api/v1';
 export interface ApiRequest<Query = unknown, Body = unknown> {
   readonly caller: Caller;
   readonly identity: Identity;
+  /** True when another namenode has sent it. */
+  readonly isForwarded: boolean;
   readonly query: Query;
   readonly body: Body;
   /** Aborted when nobody waits for the answer any longer. */
@@ -38,6 +40,8 @@ export interface Route {
   /** Without it, only superusers may POST. With it, `run` must check the permissions. */
   readonly anyUser?: true;
   run(question: ApiRequest): unknown;
+  /** What the timeline says when the change has succeeded. */
+  action?(question: ApiRequest): string;
   /** The consequences that a change would have, as sentences. Called for bodies with `ask`. */
   warn?(question: ApiRequest): Answer<readonly string[]>;
 }
@@ -65,6 +69,7 @@ export function post<R extends TSchema, B extends TSchema>(
     readonly body: B;
     readonly anyUser?: true;
     run(question: ApiRequest<unknown, Static<B>>): Answer<Static<R>>;
+    action?(question: ApiRequest<unknown, Static<B>>): string;
     warn?(question: ApiRequest<unknown, Static<B>>): Answer<readonly string[]>;
   },
 ): Route {

@@ -82,7 +82,10 @@ export class MachineView implements NamenodeView {
       directories: root === undefined ? 0 : root.directoryCount + 1,
       openFiles: machine.leases.fileCount,
       writers: machine.leases.holderCount,
-      encryptionZones: countZones(machine.tree),
+      // PERF: this reads the store, and the console asks for a snapshot every two seconds.
+      get encryptionZones() {
+        return countZones(machine.tree);
+      },
       snapshottableDirectories: snapshots.rootCount,
       snapshots: snapshots.count,
       rpc: this.rpc(monotonicMs),
@@ -126,6 +129,7 @@ function datanodeFacts(node: Datanode, nowMs: number, staleIntervalMs: number): 
     hostName: registration.hostName,
     ipAddr: registration.ipAddr,
     xferPort: registration.xferPort,
+    ipcPort: registration.ipcPort,
     infoPort: registration.infoPort,
     infoSecurePort: registration.infoSecurePort,
     softwareVersion: registration.softwareVersion,

@@ -6,6 +6,7 @@ export const DATANODE: DatanodeFacts = {
   hostName: 'localhost',
   ipAddr: '127.0.0.1',
   xferPort: 33187,
+  ipcPort: 9867,
   infoPort: 48455,
   infoSecurePort: 0,
   softwareVersion: '3.4.1',

@@ -133,6 +133,7 @@ export interface DatanodeFacts {
   readonly hostName: string;
   readonly ipAddr: string;
   readonly xferPort: number;
+  readonly ipcPort: number;
   readonly infoPort: number;
   readonly infoSecurePort: number;
   readonly softwareVersion: string;

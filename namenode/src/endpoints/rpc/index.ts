@@ -1,3 +1,4 @@
+export { recordActions } from './actions.js';
 export { addClientProtocol } from './client-protocol.js';
 export { addDatanodeProtocol } from './datanode-protocol.js';
 export { addForwardProtocol } from './forward-protocol.js';

@@ -34,6 +34,7 @@ export function peerRequests(
   const identity = { user: owner, realUser: undefined, authMethod: 'SIMPLE', clientAddress: '' } as const;
   let lastWarning = '';
   return async (address, path, init, login = { identity, token: undefined }) => {
+    if (login === 'own credentials') return client.fetch(client.urlOf(requireAddress(address), path), init);
     const token = authenticator.tokenFor(login);
     if (isFailure(token)) throw new FailureError(token);
     const caller = client.as({ user: login.identity.user, bearer: token });

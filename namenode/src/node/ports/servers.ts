@@ -1,4 +1,5 @@
 import { hostname } from 'node:os';
+import { join } from 'node:path';
 import { formatAddress } from '@rfs/base/address';
 import {
   type Config,
@@ -8,6 +9,7 @@ import {
   settingsOf,
   withoutPassword,
 } from '@rfs/base/config';
+import { readText, replaceFile } from '@rfs/base/disk';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { sitePolicyOf } from '@rfs/base/http';
 import type { Lifecycle } from '@rfs/base/lifecycle';
@@ -45,6 +47,7 @@ import {
   openConsole,
   openHttp,
   Pages,
+  recordActions,
   watchRemoteStore,
 } from '../../endpoints/index.js';
 import { oldestEvent } from '../../namespace/index.js';
@@ -100,6 +103,10 @@ export async function openRpcServer(
   });
   const settings = new Reconfiguration(running.services.activeServices, config, env.reread, clock);
   addRefreshProtocols(table, { callers, impersonation, acls, settings, clock, reread: env.reread });
+  recordActions(table, {
+    leading: () => core.group.leading,
+    record: ({ user }, text) => running.services.activity.timeline.recordAction(clock.nowMs(), user, text),
+  });
   const listening = rpcAddress(config);
   const tokens = serviceConfig(config).tokens.enabled ? running.services.tokens : undefined;
   const security = rpcSecurity(config, {
@@ -238,6 +245,7 @@ export async function openHttpServer(
     cookieKeyOf: (interval) => core.secret.deriveKey('http cookie', interval),
   });
   const shownSettings = () => settingsOf(config, options);
+  const monitoringPath = join(core.directory, 'monitoring.json');
   const { plugin, paths } = openConsole({
     clock,
     view,
@@ -250,8 +258,8 @@ export async function openHttpServer(
       set: (names, action, who) => adminStates.set(names, action, who),
       checkNotExcluded: (name) => checkNotExcluded(hosts, name),
     },
-    findProblems: (caller, limit, done) =>
-      findProblems({ machine, blocks, scheduler, clock }, caller, settings.staleIntervalMs, limit, done),
+    findProblems: (caller, query, done) =>
+      findProblems({ machine, blocks, scheduler, clock }, caller, settings.staleIntervalMs, query, done),
     mayKnow: (caller, path) => mayKnow({ machine, scans }, caller, path),
     settings: shownSettings,
     refresh: {
@@ -286,6 +294,7 @@ export async function openHttpServer(
       open: (question) => new EventReader(events, machine, question),
       watch: (listener) => running.services.watchApplied(listener),
     },
+    monitoringFile: { read: () => readText(monitoringPath), write: (text) => replaceFile(monitoringPath, text) },
     defer: env.defer,
     pages,
     replication: config.get(options.replication),

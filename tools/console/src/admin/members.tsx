@@ -1,5 +1,5 @@
 import { getJson, type Namenode, superuserOnly, user } from '../api/index.js';
-import { Button, ChangeDialog, MemberList, notify, Section, showDialog, useAnswer } from '../parts/index.js';
+import { Button, ChangeDialog, Command, MemberList, notify, Section, showDialog, useAnswer } from '../parts/index.js';
 
 interface MembersProps {
   readonly members: readonly Namenode[];
@@ -79,9 +79,7 @@ function NewMember() {
         ))}
       </ol>
       {value.commands.map((command) => (
-        <code key={command} class="command">
-          {command}
-        </code>
+        <Command key={command} text={command} />
       ))}
     </Section>
   );

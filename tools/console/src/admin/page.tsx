@@ -1,4 +1,5 @@
 import { overview } from '../api/index.js';
+import { BundleButton } from '../nodes/index.js';
 import { Busiest } from './busiest.jsx';
 import { Lists } from './lists.jsx';
 import { Members } from './members.jsx';
@@ -12,6 +13,7 @@ export function AdminPage() {
     <div class="page admin">
       <header class="page-title">
         <h1>Administration</h1>
+        <BundleButton />
       </header>
       {now !== undefined && <Members members={now.namenodes} leader={now.leader} />}
       {now !== undefined && <SafeMode state={now.safeMode} />}

@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks';
 import { getJson, type Setting } from '../api/index.js';
 import { counted, useAnswer } from '../parts/index.js';
 
-/** The settings that the leader runs with, and where each comes from. */
+/** The settings that the asked namenode runs with, and where each comes from. */
 export function Settings() {
   const [filter, setFilter] = useState('');
   const [all, setAll] = useState(false);
@@ -32,33 +32,27 @@ export function Settings() {
         </label>
         <span class="count">{counted(shown.length, 'setting')}</span>
       </div>
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must be reached by keyboard */}
-      <div class="wide-table settings" tabIndex={0}>
-        <table>
-          <thead>
-            <tr>
-              <th scope="col">Name</th>
-              <th scope="col">Value</th>
-              <th scope="col">From</th>
-              <th scope="col">Meaning</th>
-            </tr>
-          </thead>
-          <tbody>
-            {shown.map(({ name, value: now, default: usual, source, meaning }) => (
-              <tr key={name}>
-                <th scope="row">
-                  <code>{name}</code>
-                </th>
-                <td title={usual === null ? undefined : `By default ${usual}`}>
-                  <code>{now}</code>
-                </td>
-                <td class="muted">{source}</td>
-                <td class="muted">{meaning}</td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </div>
+      <dl class="settings">
+        {shown.map(({ name, value: now, default: usual, source, meaning }) => (
+          <div key={name}>
+            <dt>
+              <code>{name}</code>
+              <p class="muted">{meaning}</p>
+            </dt>
+            <dd>
+              {now === null || now === '' ? (
+                <i class="muted">{now === null ? 'not set' : 'empty'}</i>
+              ) : (
+                <code>{now}</code>
+              )}
+              <p class="muted">
+                {source === 'default' ? 'The default' : `From ${source}`}
+                {usual !== null && usual !== '' && usual !== now && `; the default is ${usual}`}
+              </p>
+            </dd>
+          </div>
+        ))}
+      </dl>
     </section>
   );
 }

@@ -6,14 +6,17 @@ export { me, superuserOnly, watchMe } from './me.js';
 export { connection, origin } from './namenodes.js';
 export { type LoginMethods, logIn, loginMethods, logOut, needsLogin, readSession, session } from './session.js';
 export type {
+  Advice,
   Balance,
   Busiest,
+  Cause,
   Datanode,
   Health,
   History,
   Level,
   Namenode,
   NextStep,
+  NodeDetails,
   Overview,
   Problem,
   Quota,
@@ -24,6 +27,7 @@ export type {
   Setting,
   Space,
   SpaceChild,
+  TimelineEvent,
   Volume,
 } from './shapes.js';
 export {

@@ -9,12 +9,20 @@ export interface NextStep {
   readonly request: { readonly method: string; readonly path: string; readonly body: unknown } | null;
 }
 
+/** What to do, and the commands for it. */
+export interface Advice {
+  readonly text: string;
+  readonly commands: readonly string[];
+}
+
 export interface Sentence {
   readonly kind: string;
   readonly level: Level;
   /** `{since}` stands for the time of `sinceMs`. */
   readonly text: string;
   readonly sinceMs: number | null;
+  /** Null for what is only a consequence of another sentence, or needs nothing. */
+  readonly advice: Advice | null;
 }
 
 export interface Namenode {
@@ -35,6 +43,7 @@ export interface Overview {
   readonly atMs: number;
   readonly clusterId: string | null;
   readonly version: string;
+  readonly release: string;
   readonly startedMs: number;
   readonly answeredBy: string;
   readonly leader: string | null;
@@ -58,6 +67,11 @@ export interface Overview {
     readonly remainingBytes: number;
     readonly otherBytes: number;
   };
+  readonly forecast: {
+    readonly bytesPerDay: number;
+    readonly basisMs: number;
+    readonly fullInMs: number | null;
+  } | null;
   readonly saved: { readonly compressionBytes: number; readonly dedupBytes: number };
   /** Null if the namespace is in LMDB. */
   readonly store: {
@@ -114,7 +128,7 @@ export type Sample = { readonly atMs: number } & { readonly [Name in Series]: nu
 export interface History {
   readonly stepMs: number;
   readonly startMs: number;
-  readonly series: { readonly [Name in Series]: readonly (number | null)[] };
+  readonly series: Readonly<Record<string, readonly (number | null)[]>>;
 }
 
 export interface Volume {
@@ -148,6 +162,7 @@ export interface Datanode {
   readonly bytesReadPerSecond: number | null;
   readonly bytesWrittenPerSecond: number | null;
   readonly failedVolumes: number;
+  readonly failedDirectories: readonly string[];
   readonly volumes: readonly Volume[];
   /** Why it is called slow, in a sentence. */
   readonly slow: string | null;
@@ -214,24 +229,47 @@ export interface Space extends Sums {
 
 export interface Problem {
   readonly kind: string;
+  /** The kind of its cause. */
+  readonly cause: string;
   readonly level: Level;
   readonly path: string;
-  readonly block: string | null;
   readonly happened: string;
-  /** The step that mends it, with its command where there is one. */
-  readonly next: string;
+}
+
+export interface Cause extends Sentence {
+  readonly blocks: number;
+  readonly files: number;
+  readonly unreadableFiles: number;
 }
 
 export interface Health {
-  readonly counts: {
-    readonly missing: number;
-    readonly corrupt: number;
-    readonly differing: number;
-    readonly underReplicated: number;
-    readonly openFiles: number;
-  };
-  readonly complete: boolean;
+  readonly causes: readonly Cause[];
+  /** False when the counts of the causes are lower bounds. */
+  readonly causesComplete: boolean;
   readonly problems: readonly Problem[];
+}
+
+export interface TimelineEvent {
+  readonly atMs: number;
+  readonly kind: 'namenode' | 'datanode' | 'disk' | 'safe-mode' | 'data' | 'action';
+  readonly level: Level;
+  readonly text: string;
+  readonly node: string | null;
+  /** The operator who did it. */
+  readonly user: string | null;
+}
+
+/** What a daemon says about itself. */
+export interface NodeDetails {
+  readonly atMs: number;
+  /** Why it could not be asked. */
+  readonly failure: string | null;
+  readonly release: string | null;
+  readonly startedMs: number | null;
+  readonly memoryBytes: number | null;
+  readonly openFiles: number | null;
+  readonly term: number | null;
+  readonly disks: readonly (Pick<Volume, 'type' | 'usedBytes' | 'remainingBytes'> & { readonly path: string })[];
 }
 
 export interface Setting {

@@ -3,6 +3,7 @@ import {
   CircleAlert,
   FolderOpen,
   HardDrive,
+  History,
   KeyRound,
   LayoutDashboard,
   Radio,
@@ -14,6 +15,7 @@ import { useEffect, useRef } from 'preact/hooks';
 import { connection, origin } from '../api/index.js';
 import { DialogHost, NoticeHost, notify, route } from '../parts/index.js';
 import { TransferPanel } from '../transfers/index.js';
+import { HealthBar } from './health.jsx';
 import { ThemeSwitch } from './theme.jsx';
 import { UserButton } from './user.jsx';
 
@@ -24,6 +26,7 @@ const PAGES = [
   { path: '/query', text: 'Query', Icon: Search },
   { path: '/datanodes', text: 'Datanodes', Icon: HardDrive },
   { path: '/problems', text: 'Problems', Icon: CircleAlert },
+  { path: '/timeline', text: 'Timeline', Icon: History },
   { path: '/changes', text: 'Changes', Icon: Radio },
   { path: '/s3-keys', text: 'S3 keys', Icon: KeyRound },
   { path: '/admin', text: 'Administration', Icon: Settings },
@@ -56,6 +59,7 @@ export function Shell({ children }: { readonly children: ComponentChildren }) {
       </nav>
       <main id="main">
         <ConnectionBar />
+        <HealthBar />
         {children}
       </main>
       <TransferPanel />

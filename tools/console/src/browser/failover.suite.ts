@@ -42,7 +42,7 @@ export const failoverTests: BrowserTests = [
       await page.getByText(/This page goes on with/).waitFor();
       // The code of the other pages is already there, since its namenode cannot send it any more.
       await page.route('**/assets/**', (route) => route.abort());
-      for (const name of ['Space', 'Datanodes', 'Problems', 'Administration']) {
+      for (const name of ['Space', 'Datanodes', 'Problems', 'Timeline', 'Administration']) {
         await page.getByRole('link', { name, exact: true }).click();
         await page.locator('#main h1').waitFor();
       }

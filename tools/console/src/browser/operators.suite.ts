@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { until } from '@rfs/testing/cluster';
 import { lookForBarriers } from './barriers.fixture.js';
 import type { BrowserTests } from './files.suite.js';
@@ -62,15 +63,19 @@ export const operatorTests: BrowserTests = [
     },
   ],
   [
-    'the page of problems names each file and the next step',
+    'the page of problems names the cause, its files and the next step, and their directory marks them',
     async (stage) => {
       const { page } = stage;
       const content = new TextEncoder().encode('five replicas need five datanodes');
       await stage.hdfs('PUT', '/about/five', 'CREATE&replication=5', content);
       await stage.open('/problems');
       await page.getByRole('link', { name: '/about/five' }).waitFor();
-      await page.getByText('Only 3 datanodes are in service.').waitFor();
+      await page.getByRole('heading', { name: 'Files ask for more replicas than there are datanodes.' }).waitFor();
+      await page.getByRole('button', { name: /^Copy rfs fs -setrep/ }).click();
+      await page.getByRole('button', { name: 'Copied' }).waitFor();
       await lookForBarriers(stage.page);
+      await stage.open('/files/about');
+      await page.getByRole('row').filter({ hasText: 'five' }).getByText('at risk').waitFor();
     },
   ],
   [
@@ -88,7 +93,7 @@ export const operatorTests: BrowserTests = [
       await page.getByRole('button', { name: 'Groups of users' }).click();
       await page.getByText('Groups of users: read again.').waitFor();
       await page.getByPlaceholder('Filter by name, value or meaning').fill('dfs.blocksize');
-      await page.getByRole('rowheader', { name: 'dfs.blocksize' }).waitFor();
+      await page.getByText('dfs.blocksize', { exact: true }).waitFor();
       await page
         .getByRole('listitem')
         .filter({ hasText: /^(root|dr.who)/ })
@@ -102,6 +107,34 @@ export const operatorTests: BrowserTests = [
       await confirm('Hand over');
       await until('another one leads', async () => (await leads()) !== before);
       assert.notEqual(await leads(), before);
+    },
+  ],
+  [
+    'the timeline of the new leader says who did what under the old one, and leads to the pages of the nodes',
+    async (stage) => {
+      const { page } = stage;
+      await stage.open('/timeline');
+      const event = (text: string | RegExp) => page.getByRole('listitem').filter({ hasText: text }).first();
+      await event('Turned safe mode on.').getByText(/^by /).waitFor();
+      await lookForBarriers(page);
+      await event('was elected leader').getByRole('link').click();
+      await page.getByRole('heading', { name: 'Latency' }).waitFor();
+      await page
+        .getByRole('definition')
+        .filter({ hasText: /^\d+\.\d+\.\d+$/ })
+        .waitFor();
+
+      await stage.open('/datanodes');
+      await page.getByRole('rowheader').getByRole('link').first().click();
+      await page
+        .getByRole('listitem')
+        .filter({ hasText: /datanode\d.*free/ })
+        .waitFor();
+      await lookForBarriers(page);
+      const saving = page.waitForEvent('download');
+      await page.getByRole('button', { name: 'Save a support bundle' }).click();
+      const { daemons } = JSON.parse(readFileSync(await (await saving).path(), 'utf8'));
+      assert.equal(daemons.filter(({ metrics }: { metrics: unknown }) => Array.isArray(metrics)).length, 6);
     },
   ],
 ];

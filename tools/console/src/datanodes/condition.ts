@@ -31,3 +31,8 @@ export function conditionText(node: Datanode, nowMs: number): string {
   if (failedVolumes > 0) words.push(`${failedVolumes} failed ${failedVolumes === 1 ? 'disk' : 'disks'}`);
   return words.length === 0 ? 'fine' : words.join('; ');
 }
+
+/** The used share of the space that blocks can have, as in `df`. It is 1 when other files have taken the rest. */
+export function fullness({ usedBytes, remainingBytes }: Pick<Datanode, 'usedBytes' | 'remainingBytes'>): number {
+  return remainingBytes === 0 ? 1 : usedBytes / (usedBytes + remainingBytes);
+}

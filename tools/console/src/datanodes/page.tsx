@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import { type Datanode, datanodeChanges, getJson } from '../api/index.js';
-import { counted, useAnswer, useTicks } from '../parts/index.js';
+import { Command, counted, useAnswer, useTicks } from '../parts/index.js';
 import { ChosenActions } from './actions.jsx';
 import { BalanceSection } from './balance.jsx';
 import { healthOf } from './condition.js';
@@ -65,7 +65,7 @@ function FirstOne() {
     <section class="first-one" aria-labelledby="first-title">
       <h2 id="first-title">Start the first datanode</h2>
       <p>Files need datanodes: they keep the blocks. On each machine that is to be one, run</p>
-      <code class="command">HADOOP_CONF_DIR=/etc/rfs rfs datanode</code>
+      <Command text="HADOOP_CONF_DIR=/etc/rfs rfs datanode" />
       <p>with this cluster's core-site.xml and hdfs-site.xml in that directory. It shows up here within seconds.</p>
     </section>
   );

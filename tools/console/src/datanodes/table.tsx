@@ -1,8 +1,8 @@
 import { ArrowDown, ArrowUp } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import type { Datanode } from '../api/index.js';
-import { Bar, countText, sizeText } from '../parts/index.js';
-import { conditionText, healthOf } from './condition.js';
+import { Bar, countText, nodePage, sizeText } from '../parts/index.js';
+import { conditionText, fullness, healthOf } from './condition.js';
 
 interface Column {
   readonly text: string;
@@ -16,7 +16,7 @@ const COLUMNS: readonly Column[] = [
   { text: 'Datanode', by: ({ hostName, name }) => `${hostName} ${name}` },
   { text: 'State', by: (node) => UNHEALTHY_FIRST.indexOf(healthOf(node)) },
   { text: 'Rack', by: ({ rack }) => rack },
-  { text: 'Full', by: ({ usedBytes, capacityBytes }) => usedBytes / capacityBytes },
+  { text: 'Full', by: fullness },
   { text: 'Free', number: true, by: ({ remainingBytes }) => remainingBytes },
   { text: 'Blocks', number: true, by: ({ blocks }) => blocks },
   { text: 'Transfers', number: true, by: ({ transfers }) => transfers },
@@ -31,10 +31,9 @@ interface TableProps {
   readonly choose: (names: ReadonlySet<string>) => void;
 }
 
-/** The datanodes, those that are not well first; a row opens to show its disks. */
+/** The datanodes, those that are not well first. */
 export function NodeTable({ nodes, nowMs, chosen, choose }: TableProps) {
   const [order, setOrder] = useState({ column: 1, down: false });
-  const [open, setOpen] = useState<string>();
   const by = COLUMNS[order.column]?.by as Column['by'];
   const sorted = nodes.toSorted((a, b) => compare(by(a), by(b)) || compare(a.hostName, b.hostName));
   if (order.down) sorted.reverse();
@@ -45,7 +44,7 @@ export function NodeTable({ nodes, nowMs, chosen, choose }: TableProps) {
   };
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must be reached by keyboard
-    <section class="wide-table" tabIndex={0} aria-label="All datanodes">
+    <section class="wide-table node-table" tabIndex={0} aria-label="All datanodes">
       <table>
         <thead>
           <tr>
@@ -83,8 +82,6 @@ export function NodeTable({ nodes, nowMs, chosen, choose }: TableProps) {
               nowMs={nowMs}
               chosen={chosen.has(node.name)}
               toggle={() => toggle(node.name)}
-              open={open === node.id}
-              turn={() => setOpen(open === node.id ? undefined : node.id)}
             />
           ))}
         </tbody>
@@ -98,60 +95,27 @@ interface RowProps {
   readonly nowMs: number;
   readonly chosen: boolean;
   readonly toggle: () => void;
-  readonly open: boolean;
-  readonly turn: () => void;
 }
 
-function NodeRow({ node, nowMs, chosen, toggle, open, turn }: RowProps) {
+function NodeRow({ node, nowMs, chosen, toggle }: RowProps) {
   const health = healthOf(node);
   return (
-    <>
-      <tr class={health} aria-selected={chosen}>
-        <td>
-          <input type="checkbox" aria-label={`Choose ${node.name}`} checked={chosen} onChange={toggle} />
-        </td>
-        <th scope="row">
-          <button type="button" class="link" aria-expanded={open} onClick={turn}>
-            {node.hostName}
-          </button>
-          <span class="muted">:{node.name.slice(node.name.lastIndexOf(':') + 1)}</span>
-        </th>
-        <td class="health">{conditionText(node, nowMs)}</td>
-        <td class="muted">{node.rack}</td>
-        <td>
-          <Bar share={node.capacityBytes === 0 ? 0 : node.usedBytes / node.capacityBytes} />
-        </td>
-        <td class="number">{sizeText(node.remainingBytes)}</td>
-        <td class="number">{countText(node.blocks)}</td>
-        <td class="number">{countText(node.transfers)}</td>
-        <td class="number">{rateText(node.bytesReadPerSecond)}</td>
-        <td class="number">{rateText(node.bytesWrittenPerSecond)}</td>
-      </tr>
-      {open && <Disks node={node} />}
-    </>
-  );
-}
-
-function Disks({ node }: { readonly node: Datanode }) {
-  return (
-    <tr class="disks">
-      <td />
-      <td colSpan={COLUMNS.length}>
-        <p class="muted">
-          {node.name}, version {node.version}, {countText(node.volumes.length)}{' '}
-          {node.volumes.length === 1 ? 'disk' : 'disks'}
-        </p>
-        <ul>
-          {node.volumes.map((volume) => (
-            <li key={volume.id} class={volume.state === 'normal' ? undefined : 'level-danger'}>
-              <code>{volume.id}</code>
-              <span>{volume.state === 'normal' ? volume.type.toLowerCase() : volume.state}</span>
-              <Bar share={volume.capacityBytes === 0 ? 0 : volume.usedBytes / volume.capacityBytes} />
-              <span class="muted">{sizeText(volume.remainingBytes)} free</span>
-            </li>
-          ))}
-        </ul>
+    <tr class={health} aria-selected={chosen}>
+      <td>
+        <input type="checkbox" aria-label={`Choose ${node.name}`} checked={chosen} onChange={toggle} />
       </td>
+      <th scope="row">
+        <a href={nodePage(node.name)}>{node.hostName}</a>
+        <span class="muted">:{node.name.slice(node.name.lastIndexOf(':') + 1)}</span>
+      </th>
+      <td class="health">{conditionText(node, nowMs)}</td>
+      <td class="muted">{node.rack}</td>
+      <td>{node.state === 'dead' ? '–' : <Bar share={fullness(node)} />}</td>
+      <td class="number">{sizeText(node.remainingBytes)}</td>
+      <td class="number">{countText(node.blocks)}</td>
+      <td class="number">{countText(node.transfers)}</td>
+      <td class="number">{rateText(node.bytesReadPerSecond)}</td>
+      <td class="number">{rateText(node.bytesWrittenPerSecond)}</td>
     </tr>
   );
 }

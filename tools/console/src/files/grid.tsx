@@ -1,7 +1,8 @@
 import { ArrowDown, ArrowUp, File, Folder, Link } from 'lucide-preact';
 import { useEffect } from 'preact/hooks';
-import { encodePath, type FileStatus } from '../api/index.js';
+import { encodePath, type FileStatus, type Problem } from '../api/index.js';
 import { join, navigate, parentOf, permissionText, sizeText, timeText, useVisibleRows } from '../parts/index.js';
+import { Mark, useMarks } from '../problems/index.js';
 import type { Order, SortKey } from './order.js';
 import type { Selection } from './selection.js';
 import type { SizedEntry } from './sizes.js';
@@ -38,6 +39,7 @@ interface GridProps {
 export function Grid({ path, rows, order, selection, reorder, act }: GridProps) {
   const { scroller, first, end, show } = useVisibleRows(rows.length, ROW_PX, ROW_PX);
   const { active } = selection;
+  const marks = useMarks(path);
   useEffect(() => {
     if (scroller.current !== null) scroller.current.scrollTop = 0;
   }, [path]);
@@ -100,7 +102,14 @@ export function Grid({ path, rows, order, selection, reorder, act }: GridProps) 
       </div>
       <div role="presentation" class="grid-rows" style={{ height: `${rows.length * ROW_PX}px` }}>
         {rows.slice(first, end).map((entry, index) => (
-          <Row key={entry.pathSuffix} row={first + index} path={path} entry={entry} selection={selection} />
+          <Row
+            key={entry.pathSuffix}
+            row={first + index}
+            path={path}
+            entry={entry}
+            problem={marks?.get(entry.pathSuffix)}
+            selection={selection}
+          />
         ))}
       </div>
     </div>
@@ -111,10 +120,11 @@ interface RowProps {
   readonly row: number;
   readonly path: string;
   readonly entry: SizedEntry;
+  readonly problem: Problem | undefined;
   readonly selection: Selection;
 }
 
-function Row({ row, path, entry, selection }: RowProps) {
+function Row({ row, path, entry, problem, selection }: RowProps) {
   const chosen = selection.names.has(entry.pathSuffix);
   const choose = (event: MouseEvent) => {
     if ((event.target as Element).closest('a, input') !== null) return;
@@ -146,6 +156,7 @@ function Row({ row, path, entry, selection }: RowProps) {
         <a href={linkTo(path, entry)} tabIndex={-1} title={entry.pathSuffix}>
           {entry.pathSuffix}
         </a>
+        <Mark problem={problem} below={isDirectory} />
       </span>
       <span role="gridcell" class="size">
         {sizeText(isDirectory && !entry.isSummed ? null : entry.length)}

@@ -1,18 +1,19 @@
 import type { ComponentChildren } from 'preact';
-import { useState } from 'preact/hooks';
-import { connection, type Overview, outdated, overview } from '../api/index.js';
-import { counted, countText, LeaderNote, later, MemberList, sizeText } from '../parts/index.js';
-import { type Range, useHistory } from './history.js';
+import { type Overview, overview } from '../api/index.js';
+import { ClusterCharts } from '../charts/index.js';
+import { clusterState, counted, countText, durationText, MemberList, SpaceShares, sizeText } from '../parts/index.js';
+import { RecentEvents } from '../timeline/index.js';
 import { StateSentence } from './sentence.jsx';
 
-/** The code that draws comes while the measurements are asked for. */
-const Charts = later(async () => (await import('./charts.jsx')).Charts);
+const YEAR_MS = 365 * 86_400_000;
 
 /** The first page: how the cluster is, and how it has been. */
 export function OverviewPage() {
   const now = overview.value;
   if (now === undefined) return <p class="empty">Asking the namenode…</p>;
   const allWell = now.namenodes.every(({ state }) => state !== 'unreachable') && now.leader !== null;
+  const isOk = now.state.level === 'ok';
+  const events = <RecentEvents key="events" limit={5} />;
   const members = (
     <section key="namenodes" aria-labelledby="namenodes-title">
       <h2 id="namenodes-title">Namenodes</h2>
@@ -21,48 +22,29 @@ export function OverviewPage() {
   );
   return (
     <div class="overview">
-      <StateSentence state={outdated.value || connection.value?.none ? silence(now.atMs) : now.state} />
+      <StateSentence state={clusterState.value ?? now.state} />
       <Numbers now={now} />
       {allWell ? undefined : members}
-      {now.capacity.totalBytes > 0 && <OverTime key="charts" />}
+      {!isOk && events}
+      {now.capacity.totalBytes > 0 && <ClusterCharts key="charts" />}
+      {isOk && events}
       {allWell ? members : undefined}
       <p class="muted footnote">
-        {now.clusterId} · version {now.version}
+        {now.clusterId} · rfs {now.release}, compatible with HDFS {now.version}
       </p>
     </div>
   );
 }
 
-/** What stands in place of the last state when no updates arrive. It must not look as if all were well. */
-function silence(lastMs: number): Overview['state'] {
-  const [level, text] = connection.value?.none
-    ? (['danger', 'No namenode answers, so nobody can read or change files.'] as const)
-    : (['warning', 'The state of the cluster is not known: this page gets no updates.'] as const);
-  const old = 'What you see below is from {since}.';
-  return {
-    level,
-    text,
-    sentences: [
-      { kind: 'silence', level, text, sinceMs: null },
-      { kind: 'old', level: 'warning', text: old, sinceMs: lastMs },
-    ],
-    next: null,
-  };
-}
-
-function Numbers({ now: { counts, capacity, saved, store, blocksKnown } }: { readonly now: Overview }) {
+function Numbers({ now: { counts, capacity, forecast, saved, store, blocksKnown } }: { readonly now: Overview }) {
   const { live, stale, dead } = counts.datanodes;
-  const share = (bytes: number) => (capacity.totalBytes === 0 ? 0 : (100 * bytes) / capacity.totalBytes);
   return (
     <section class="numbers" aria-label="Numbers">
       <a href="/space/" class="capacity">
         <h3>Space</h3>
-        <strong>{sizeText(capacity.usedBytes)}</strong> of {sizeText(capacity.totalBytes)}
-        <svg viewBox="0 0 100 4" preserveAspectRatio="none" aria-hidden="true">
-          <rect class="used" width={share(capacity.usedBytes)} height="4" />
-          <rect class="other" x={share(capacity.usedBytes)} width={share(capacity.otherBytes)} height="4" />
-        </svg>
-        <span class="muted">{sizeText(capacity.remainingBytes)} free</span>
+        <strong>{sizeText(capacity.remainingBytes)}</strong> free of {sizeText(capacity.totalBytes)}
+        <SpaceShares {...capacity} />
+        {capacity.totalBytes > 0 && <p class="muted">{forecastText(forecast)}</p>}
       </a>
       {saved.compressionBytes + saved.dedupBytes > 0 && (
         <Figure name="Saved" href="/space/" value={sizeText(saved.compressionBytes + saved.dedupBytes)}>
@@ -94,6 +76,14 @@ function Numbers({ now: { counts, capacity, saved, store, blocksKnown } }: { rea
   );
 }
 
+function forecastText(forecast: Overview['forecast']): string {
+  if (forecast === null) return 'A forecast needs half an hour of measurements.';
+  const { bytesPerDay, basisMs, fullInMs } = forecast;
+  if (fullInMs === null) return `The data has not grown in the last ${durationText(basisMs)}.`;
+  const when = fullInMs > YEAR_MS ? 'more than a year' : `about ${durationText(fullInMs)}`;
+  return `Full in ${when}, at the ${sizeText(bytesPerDay)} a day of the last ${durationText(basisMs)}.`;
+}
+
 function datanodesText({ live, stale, dead }: Overview['counts']['datanodes']): string {
   if (live + dead === 0) return 'none yet';
   const absent = [stale > 0 && `${countText(stale)} stale`, dead > 0 && `${countText(dead)} dead`];
@@ -120,26 +110,5 @@ function Figure({ name, href, value, children }: FigureProps) {
       <strong>{value}</strong>
       <span class="muted">{children}</span>
     </a>
-  );
-}
-
-function OverTime() {
-  const [range, setRange] = useState<Range>('hour');
-  const data = useHistory(range);
-  return (
-    <section class="charts" aria-labelledby="charts-title">
-      <header>
-        <h2 id="charts-title">Over time</h2>
-        <div class="switch">
-          {(['hour', 'day'] as const).map((each) => (
-            <button key={each} type="button" aria-pressed={range === each} onClick={() => setRange(each)}>
-              {each === 'hour' ? 'Last hour' : 'Last day'}
-            </button>
-          ))}
-        </div>
-      </header>
-      <div class="chart-grid">{data !== undefined && <Charts data={data} />}</div>
-      <LeaderNote />
-    </section>
   );
 }

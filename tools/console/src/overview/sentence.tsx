@@ -1,20 +1,22 @@
 import { Fragment } from 'preact';
-import { change, type NextStep, type Overview, type Sentence, superuserOnly } from '../api/index.js';
-import { attempt, Button, LevelPicture, momentText, navigate } from '../parts/index.js';
+import { change, type NextStep, type Overview, superuserOnly } from '../api/index.js';
+import { attempt, Button, LevelPicture, NextStepText, navigate, sentenceText } from '../parts/index.js';
 
 /** How things are, in a sentence that a tired person understands, and the next step as a button. */
 export function StateSentence({ state }: Pick<Overview, 'state'>) {
   const [first, ...others] = state.sentences;
+  const advice = state.sentences.find((sentence) => sentence.advice !== null)?.advice;
   return (
     <section class="state" aria-label="How things are" role="status">
       <LevelPicture level={first?.level ?? state.level} size={28} />
-      <h1>{first === undefined ? state.text : textOf(first)}</h1>
+      <h1>{first === undefined ? state.text : sentenceText(first)}</h1>
       {others.map((sentence) => (
         <Fragment key={sentence.kind}>
           <LevelPicture level={sentence.level} size={18} />
-          <p>{textOf(sentence)}</p>
+          <p>{sentenceText(sentence)}</p>
         </Fragment>
       ))}
+      {advice && <NextStepText advice={advice} />}
       {state.next !== null && <NextButton next={state.next} />}
     </section>
   );
@@ -31,8 +33,4 @@ function NextButton({ next }: { readonly next: NextStep }) {
       {next.text}
     </Button>
   );
-}
-
-function textOf({ text, sinceMs }: Sentence): string {
-  return sinceMs === null ? text : text.replace('{since}', momentText(sinceMs, Date.now()));
 }

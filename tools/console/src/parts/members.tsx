@@ -1,6 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { type Namenode, overview } from '../api/index.js';
 import { countText } from './format.js';
+import { nodePage } from './state.js';
 
 interface MemberListProps {
   readonly members: readonly Namenode[];
@@ -15,7 +16,9 @@ export function MemberList({ members, leader, actions }: MemberListProps) {
     <ul class="members">
       {members.map((member) => (
         <li key={member.id} class={member.state === 'unreachable' ? 'level-danger' : undefined}>
-          <strong>{member.name}</strong>
+          <strong>
+            <a href={nodePage(member.name)}>{member.name}</a>
+          </strong>
           <span>{roleText(member, leader)}</span>
           <span class="muted">{member.url === null ? member.rpc : new URL(member.url).host}</span>
           {actions !== undefined && <span class="member-actions">{actions(member)}</span>}
@@ -25,9 +28,11 @@ export function MemberList({ members, leader, actions }: MemberListProps) {
   );
 }
 
-function roleText({ name, role, state, votes, lag, fetchedPercent }: Namenode, leader: string | null): string {
+/** What a member does, in a few words. */
+export function roleText({ name, role, state, votes, lag, fetchedPercent }: Namenode, leader: string | null): string {
   if (state === 'unreachable') return 'does not answer';
   if (name === leader) return 'leads';
+  if (leader === null) return 'waits for a leader';
   if (fetchedPercent !== null) return `fetches the state, ${Math.round(fetchedPercent)} %`;
   const kind = role === 'journal' ? 'keeps the journal' : 'follows';
   const behind = lag === null || lag === 0 ? '' : `, ${countText(lag)} changes behind`;

@@ -57,6 +57,7 @@ function healthy(index: number, nowMs: number, next: () => number): Datanode {
     bytesReadPerSecond: 380e6 * next(),
     bytesWrittenPerSecond: 120e6 * next(),
     failedVolumes: 0,
+    failedDirectories: [],
     volumes,
     slow: null,
     leavingServiceStatus: null,
@@ -67,7 +68,12 @@ function healthy(index: number, nowMs: number, next: () => number): Datanode {
 function withFailedDisk(node: Datanode): Datanode {
   const [first, ...others] = node.volumes;
   if (first === undefined) return node;
-  return { ...node, failedVolumes: 1, volumes: [{ ...first, state: 'failed' }, ...others] };
+  return {
+    ...node,
+    failedVolumes: 1,
+    failedDirectories: ['/data/1/rfs'],
+    volumes: [{ ...first, state: 'failed' }, ...others],
+  };
 }
 
 function leaving(node: Datanode, index: number, nowMs: number): Datanode {

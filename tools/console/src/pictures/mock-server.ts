@@ -3,11 +3,12 @@ import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Balance, Busiest, Datanode, Health, Setting } from '../api/index.js';
+import type { Balance, Busiest, Datanode, Setting } from '../api/index.js';
 import { mockDatanodes } from './datanodes.js';
 import { directoryStatus, mockListing, mockQuotas, mockSpace } from './directories.js';
 import { mockNamespace } from './namespace.js';
 import { HOUR_MS, TIB } from './numbers.js';
+import { mockDetails, mockEvents, mockHealth, mockNodeHistory } from './operations.js';
 import { mockHistory, mockOverview, sampleAt } from './overview.js';
 
 const WEB = fileURLToPath(new URL('../web', import.meta.url));
@@ -71,6 +72,7 @@ function sendEvents(response: ServerResponse, nodes: readonly Datanode[], nowMs:
 function answer(path: string, query: URLSearchParams, nodes: readonly Datanode[], nowMs: number): unknown {
   const now = mockOverview(nodes, nowMs);
   const { usedBytes } = now.capacity;
+  const datanode = nodes.find(({ name }) => name === query.get('name'));
   switch (path) {
     case '/overview':
       return now;
@@ -85,7 +87,13 @@ function answer(path: string, query: URLSearchParams, nodes: readonly Datanode[]
     case '/balance':
       return balanceOf(nodes, nowMs);
     case '/problems':
-      return healthOf(now.counts.blocksUnderReplicated);
+      return mockHealth(now);
+    case '/timeline':
+      return { events: mockEvents(nodes, nowMs) };
+    case '/node':
+      return mockDetails(datanode, nowMs);
+    case '/node/history':
+      return mockNodeHistory(datanode !== undefined, query.get('range') ?? 'hour', now);
     case '/busiest':
       return busiestOf(nodes.length);
     case '/settings':
@@ -129,28 +137,6 @@ function balanceOf(nodes: readonly Datanode[], nowMs: number): Balance {
     result: null,
     spreadPercent: nodes.length === 0 ? null : { min, median: full[full.length >> 1] ?? 0, max: full.at(-1) ?? 0 },
   };
-}
-
-function healthOf(lacking: number): Health {
-  const counts = { missing: 0, corrupt: 0, differing: 0, underReplicated: lacking, openFiles: 0 };
-  if (lacking === 0) return { counts, complete: true, problems: [] };
-  const copied = Array.from({ length: 12 }, (_value, index) => ({
-    kind: 'under-replicated',
-    level: 'healing' as const,
-    path: `/warehouse/orders/day=2026-12-${String(index + 1).padStart(2, '0')}/part-00017.snappy.parquet`,
-    block: `blk_${1_084_220_000 + 7919 * index}`,
-    happened: '2 of 3 replicas are there; the third was on a dead datanode.',
-    next: 'Nothing: it is being copied.',
-  }));
-  const open = {
-    kind: 'open',
-    level: 'warning' as const,
-    path: '/logs/web/2026-12-19/access-14.log',
-    block: 'blk_1084190231',
-    happened: 'It has been open for 26 hours, and its lease has not been renewed for 25.',
-    next: 'Close it with: rfs debug recoverLease -path /logs/web/2026-12-19/access-14.log',
-  };
-  return { counts: { ...counts, openFiles: 1 }, complete: false, problems: [open, ...copied] };
 }
 
 function busiestOf(nodes: number): Busiest {

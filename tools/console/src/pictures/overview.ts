@@ -15,6 +15,7 @@ export function mockOverview(nodes: readonly Datanode[], nowMs: number): Overvie
     atMs: nowMs,
     clusterId: 'CID-5e3b6f0c-7f7c-4f0e-9a53-0d8a1c2b6e11',
     version: '3.4.1',
+    release: '0.1.0',
     startedMs: nowMs - 41 * DAY_MS,
     answeredBy: 'namenode1',
     leader: 'namenode1',
@@ -28,6 +29,7 @@ export function mockOverview(nodes: readonly Datanode[], nowMs: number): Overvie
       remainingBytes: sum('remainingBytes'),
       otherBytes: 0,
     },
+    forecast: { bytesPerDay: sum('usedBytes') / 300, basisMs: 7 * DAY_MS, fullInMs: 158 * DAY_MS },
     saved: { compressionBytes: Math.round(0.4 * sum('usedBytes')), dedupBytes: Math.round(0.1 * sum('usedBytes')) },
     store: null,
     counts: {
@@ -58,19 +60,28 @@ function stateOf(nodes: readonly Datanode[], dead: Datanode | undefined, toCopy:
   if (nodes.length === 0) {
     const text = 'No datanode has come yet: files need one for their blocks.';
     const next = { text: 'See how a datanode is started', page: 'datanodes', request: null };
-    return { level: 'warning', text, sentences: [{ kind: 'none', level: 'warning', text, sinceMs: null }], next };
+    return {
+      level: 'warning',
+      text,
+      sentences: [{ kind: 'none', level: 'warning', text, sinceMs: null, advice: null }],
+      next,
+    };
   }
-  const safe = { kind: 'safe', level: 'ok', text: 'All data is safe.', sinceMs: null } as const;
+  const safe = { kind: 'safe', level: 'ok', text: 'All data is safe.', sinceMs: null, advice: null } as const;
   if (dead === undefined) return { level: 'ok', text: safe.text, sentences: [safe], next: null };
   const missing = `The datanode ${dead.hostName}:9866 has been dead since {since}.`;
+  const advice = {
+    text: 'Start the datanode on its machine, with its old data directories.',
+    commands: ['rfs datanode'],
+  };
   const healing = `${toCopy.toLocaleString('en')} blocks are being copied, about 4 minutes left.`;
   return {
     level: 'warning',
     text: `${safe.text} ${missing} ${healing}`,
     sentences: [
       safe,
-      { kind: 'datanode-dead', level: 'warning', text: missing, sinceMs: dead.lastContactAtMs },
-      { kind: 'healing', level: 'healing', text: healing, sinceMs: null },
+      { kind: 'datanode-dead', level: 'warning', text: missing, sinceMs: dead.lastContactAtMs, advice },
+      { kind: 'healing', level: 'healing', text: healing, sinceMs: null, advice: null },
     ],
     next: { text: 'See the datanodes', page: 'datanodes', request: null },
   };
@@ -93,7 +104,7 @@ function member(name: string, index: number): Namenode {
 
 /** What was measured until now, the newest last. */
 export function mockHistory(range: string, points: number, now: Overview): History {
-  const lengthMs = range === 'day' ? DAY_MS : HOUR_MS;
+  const lengthMs = { day: DAY_MS, month: 30 * DAY_MS }[range] ?? HOUR_MS;
   const stepMs = lengthMs / points;
   const startMs = now.atMs - lengthMs;
   const moments = Array.from({ length: points }, (_value, index) => sampleAt(startMs + (index + 1) * stepMs, now));

@@ -8,5 +8,8 @@ export const PAGES = {
   's3-keys': '/s3-keys',
   datanodes: '/datanodes',
   problems: '/problems',
+  timeline: '/timeline',
+  namenode: '/nodes/namenode3',
+  datanode: '/nodes/10.0.1.10%3A9866',
   administration: '/admin',
 } as const;

@@ -1,66 +1,63 @@
 import type { ComponentChildren } from 'preact';
-import { useState } from 'preact/hooks';
-import { encodePath, getJson, type Health, type Level, outdated, overview, type Problem } from '../api/index.js';
-import { counted, countText, LevelPicture, useAnswer, useTicks } from '../parts/index.js';
+import {
+  type Cause,
+  encodePath,
+  getJson,
+  type Health,
+  type Level,
+  outdated,
+  overview,
+  type Problem,
+} from '../api/index.js';
+import {
+  Command,
+  clusterState,
+  counted,
+  countText,
+  LevelPicture,
+  NextStepText,
+  sentenceText,
+  useAnswer,
+  useTicks,
+} from '../parts/index.js';
+import { Mark } from './marks.jsx';
 
 const READ_EVERY_MS = 5000;
+/** So few files are shown without a click. */
+const FEW_FILES = 5;
+const NO_FILES = { blocks: 0, files: 0, unreadableFiles: 0 };
 
-const KINDS: Readonly<Record<string, string>> = {
-  missing: 'Lost',
-  corrupt: 'Damaged',
-  differing: 'Differing',
-  'under-replicated': 'Too few replicas',
-  open: 'Open for a long time',
-};
-
-/** Every file that something is wrong with, and the step that mends it. */
+/** What is wrong: one entry for each cause, with the files that it affects and the next step. */
 export function ProblemsPage() {
-  const ticks = useTicks(READ_EVERY_MS);
-  const [kind, setKind] = useState<string>();
-  const { value, failure } = useAnswer(() => getJson<Health>('/problems?limit=500'), ['', ticks]);
-  if (value === undefined) return <p class={failure === undefined ? 'empty' : 'failure page-failure'}>{failure}</p>;
-  const { problems, complete, counts } = value;
-  const unlisted = Object.values(counts).reduce((sum, count) => sum + count, 0) - problems.length;
-  const known = overview.value?.blocksKnown === true && !outdated.value;
-  const kinds = [...new Set(problems.map((problem) => problem.kind))];
-  const shown = kind === undefined ? problems : problems.filter((problem) => problem.kind === kind);
+  const state = clusterState.value;
+  const kinds = state?.sentences.map(({ kind }) => kind).join();
+  const answer = useAnswer(() => getJson<Health>('/problems?limit=500'), ['', useTicks(READ_EVERY_MS), kinds]);
+  const value = outdated.value ? undefined : answer.value;
+  // Only a leader can list files. Without one, the causes are still known.
+  const causes =
+    value?.causes ??
+    state?.sentences.filter(({ advice }) => advice !== null).map((each) => ({ ...each, ...NO_FILES })) ??
+    [];
+  const known = overview.value?.blocksKnown === true;
   return (
-    <div class="page">
+    <div class="page readable">
       <header class="page-title">
         <h1>Problems</h1>
-        <p class="muted">{problems.length === 0 ? '' : 'Worst first'}</p>
+        <p class="muted">{causes.length === 0 ? '' : `${counted(causes.length, 'cause')}, the worst first`}</p>
       </header>
-      {!known && (
+      {value && known && causes.length === 0 && <Verdict level="ok">No file has a problem.</Verdict>}
+      {causes.length > 0 && (
+        <ul class="problems">
+          {causes.map((cause) => (
+            <Entry key={cause.kind} cause={cause} health={value} />
+          ))}
+        </ul>
+      )}
+      {answer.failure !== undefined && <p class="muted">The affected files cannot be listed now. {answer.failure}</p>}
+      {value && !known && (
         <Verdict level="warning">
-          There may be problems that are not known yet. The <a href="/">overview</a> says why.
+          More files may be affected than is known yet. The <a href="/">overview</a> says why.
         </Verdict>
-      )}
-      {unlisted > 0 && (
-        <Verdict level={counts.missing + counts.differing > 0 ? 'danger' : 'warning'}>
-          The cluster has {countsText(counts)}. {counted(unlisted, 'problem')} {unlisted === 1 ? 'is' : 'are'} not
-          listed, because {complete ? '' : 'the list is full or '}you may not see the files. A superuser may see all.
-        </Verdict>
-      )}
-      {known && unlisted === 0 && problems.length === 0 && <Verdict level="ok">No file has a problem.</Verdict>}
-      {problems.length > 0 && (
-        <>
-          <fieldset class="switch" aria-label="Kinds">
-            <button type="button" aria-pressed={kind === undefined} onClick={() => setKind(undefined)}>
-              All {countText(problems.length)}
-              {complete ? '' : '+'}
-            </button>
-            {kinds.map((each) => (
-              <button key={each} type="button" aria-pressed={kind === each} onClick={() => setKind(each)}>
-                {KINDS[each] ?? each} {countText(problems.filter((problem) => problem.kind === each).length)}
-              </button>
-            ))}
-          </fieldset>
-          <ul class="problems">
-            {shown.map((problem) => (
-              <Entry key={`${problem.kind} ${problem.path} ${problem.block}`} problem={problem} />
-            ))}
-          </ul>
-        </>
       )}
     </div>
   );
@@ -69,41 +66,64 @@ export function ProblemsPage() {
 function Verdict({ level, children }: { readonly level: Level; readonly children: ComponentChildren }) {
   return (
     <p class="verdict">
-      <LevelPicture level={level} size={24} />
+      <LevelPicture level={level} size={20} />
       <span>{children}</span>
     </p>
   );
 }
 
-function countsText({ missing, corrupt, differing, underReplicated, openFiles }: Health['counts']): string {
-  const all = [
-    [missing, 'lost block'],
-    [corrupt, 'damaged block'],
-    [differing, 'differing block'],
-    [underReplicated, 'under-replicated block'],
-    [openFiles, 'unclosed file'],
-  ] as const;
-  return all.flatMap(([count, name]) => (count === 0 ? [] : [counted(count, name)])).join(', ');
-}
-
-function Entry({ problem }: { readonly problem: Problem }) {
-  const { kind, level, path, block, happened, next } = problem;
+function Entry({ cause, health }: { readonly cause: Cause; readonly health: Health | undefined }) {
+  const { kind, level, advice, blocks, files, unreadableFiles } = cause;
+  const problems = health?.problems.filter((problem) => problem.cause === kind) ?? [];
+  const atLeast = health?.causesComplete ? '' : 'at least ';
   return (
     <li>
       <LevelPicture level={level} size={20} />
       <div>
-        <h2>
-          <a href={`/files${encodePath(path)}`}>{path}</a>
-        </h2>
-        <p class="muted">
-          {KINDS[kind] ?? kind}
-          {block === null ? '' : `, ${block}`}
-        </p>
-        <p class="happened">{happened}</p>
-        <p>
-          <strong>Next:</strong> {next}
-        </p>
+        <h2>{sentenceText(cause)}</h2>
+        {files > 0 && (
+          <p>
+            This affects {atLeast}
+            {counted(files, 'file')} ({counted(blocks, 'block')}).{' '}
+            {unreadableFiles > 0 && <strong class="level-danger">{countText(unreadableFiles)} cannot be read.</strong>}
+            {unreadableFiles === 0 && atLeast === '' && 'All can still be read.'}
+          </p>
+        )}
+        {advice !== null && <NextStepText advice={advice} />}
+        {files > 0 && <Files cause={cause} problems={problems} />}
       </div>
     </li>
+  );
+}
+
+function Files({ cause, problems }: { readonly cause: Cause; readonly problems: readonly Problem[] }) {
+  // The worst problem of a file comes first.
+  const listed = problems.filter(({ path }, index) => problems.findIndex((other) => other.path === path) === index);
+  const unlisted = cause.files - listed.length;
+  return (
+    <details open={cause.files <= FEW_FILES}>
+      <summary>Which files</summary>
+      <ul class="affected">
+        {listed.map((problem) => (
+          <li key={problem.path}>
+            <a href={`/files${encodePath(problem.path)}`}>{problem.path}</a> <Mark problem={problem} />
+            {(problem.level === 'danger' || listed.length <= FEW_FILES) && (
+              <p class="muted happened">{problem.happened}</p>
+            )}
+          </li>
+        ))}
+      </ul>
+      {unlisted > 0 && (
+        <p class="muted">
+          {countText(unlisted)} more: the list is full, or you may not see them. A superuser may see all.
+        </p>
+      )}
+      {cause.unreadableFiles > 0 && (
+        <>
+          <p>If a file is lost for good, restore it from a copy, or save what is left of it to /lost+found:</p>
+          <Command text="rfs fsck PATH -move" />
+        </>
+      )}
+    </details>
   );
 }

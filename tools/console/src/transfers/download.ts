@@ -28,9 +28,7 @@ export function downloadArchive(directory: string, entries: readonly FileStatus[
           },
         });
         const archive = makeZip(contents(directory, entries, signal)).pipeThrough(count, { signal });
-        const url = URL.createObjectURL(await new Response(archive).blob());
-        save(url, name);
-        setTimeout(() => URL.revokeObjectURL(url), KEPT_MS);
+        saveBlob(await new Response(archive).blob(), name);
       },
     });
   });
@@ -83,6 +81,13 @@ async function bytesIn(directory: string, entries: readonly FileStatus[]): Promi
   );
   for await (const { ContentSummary } of sums) bytes += ContentSummary.length;
   return bytes;
+}
+
+/** Has the browser save what this page has made. */
+export function saveBlob(blob: Blob, name: string): void {
+  const url = URL.createObjectURL(blob);
+  save(url, name);
+  setTimeout(() => URL.revokeObjectURL(url), KEPT_MS);
 }
 
 function save(url: string, name: string): void {

@@ -56,6 +56,8 @@ export class RpcCall<Response> implements CallContext, ReplySink<Response> {
   /** True when the answer is an exception. */
   failed = false;
   answered = false;
+  /** Called before an answer that is no exception is sent. */
+  onSuccess: (() => void) | undefined = undefined;
 
   constructor(
     connection: CallConnection,
@@ -106,12 +108,14 @@ export class RpcCall<Response> implements CallContext, ReplySink<Response> {
    */
   reply(response: Response, stateId?: number): void {
     this.finish();
+    this.onSuccess?.();
     this.connection.sendReply(this as RpcCall<unknown>, response, stateId);
   }
 
   /** Sends an answer that another server gave, as the bytes of the response message. */
   replyBytes(response: Uint8Array, stateId: number): void {
     this.finish();
+    this.onSuccess?.();
     this.connection.sendReplyBytes(this as RpcCall<unknown>, response, stateId);
   }
 

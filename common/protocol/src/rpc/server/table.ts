@@ -1,3 +1,4 @@
+import { assert } from '@rfs/base/assert';
 import { type ByteReader, MalformedBytes } from '@rfs/base/bytes';
 import { failure, type HdfsFailure } from '../../exceptions/index.js';
 import { decodeRequestHeaderProto } from '../../messages/index.js';
@@ -44,6 +45,23 @@ export class ProtocolTable {
     this.cachedBytes.fill(null);
     this.cachedEntries.fill(null);
     return this;
+  }
+
+  /** Lets `listener` see each call of a method that was added, before its handler gets it. */
+  before<Methods extends MethodSet, Name extends keyof Methods & string>(
+    protocol: Protocol<Methods>,
+    name: Name,
+    listener: NonNullable<Handlers<Methods>[Name]>,
+  ): void {
+    const methods = this.entries.get(protocol.name);
+    const entry = methods?.get(name);
+    assert(methods !== undefined && entry !== undefined, `${name} has no handler`);
+    const handle: MethodEntry['handle'] = (call, request) => {
+      (listener as MethodEntry['handle'])(call, request);
+      entry.handle(call, request);
+    };
+    methods.set(name, { ...entry, handle });
+    this.cachedBytes.fill(null);
   }
 
   /**

@@ -31,6 +31,7 @@ const datanode = Type.Object({
   bytesReadPerSecond: orNull(number),
   bytesWrittenPerSecond: orNull(number),
   failedVolumes: count,
+  failedDirectories: list(text),
   volumes: list(volume),
   slow: orNull(text),
   leavingServiceStatus: orNull(

@@ -1,12 +1,26 @@
-import { Type } from '@sinclair/typebox';
+import { type Static, Type } from '@sinclair/typebox';
 import { PROBLEM_KINDS } from '../../../admin/index.js';
-import { level } from './overview.js';
+import { level, sentence } from './overview.js';
 import { count, flag, list, oneOf, text } from './schema.js';
 
-const problem = Type.Object({ kind: oneOf(PROBLEM_KINDS), level, path: text, block: text, happened: text, next: text });
+const problem = Type.Object({
+  kind: oneOf(PROBLEM_KINDS),
+  cause: text,
+  level,
+  path: text,
+  block: text,
+  happened: text,
+  next: text,
+});
+
+const cause = Type.Object({ ...sentence.properties, blocks: count, files: count, unreadableFiles: count });
+export type Cause = Static<typeof cause>;
 
 export const health = Type.Object({
   atMs: count,
+  causes: list(cause),
+  /** False when the counts of the causes are lower bounds. */
+  causesComplete: flag,
   counts: Type.Object({ missing: count, corrupt: count, differing: count, underReplicated: count, openFiles: count }),
   complete: flag,
   problems: list(problem),

@@ -5,7 +5,11 @@ import { count, flag, list, number, oneOf, orNull, text } from './schema.js';
 export const level = oneOf(['ok', 'healing', 'warning', 'danger']);
 export type Level = Static<typeof level>;
 
-const sentence = Type.Object({ kind: text, level, text, sinceMs: orNull(count) });
+/** What to do, and the commands for it. Words in capitals stand for what the operator fills in. */
+const advice = Type.Object({ text, commands: list(text) });
+export type Advice = Static<typeof advice>;
+
+export const sentence = Type.Object({ kind: text, level, text, sinceMs: orNull(count), advice: orNull(advice) });
 export type Sentence = Static<typeof sentence>;
 
 const request = Type.Object({
@@ -38,7 +42,10 @@ const member = Type.Object({
 export const overview = Type.Object({
   atMs: count,
   clusterId: text,
+  /** The release of HDFS that it behaves like. */
   version: text,
+  /** The release of rfs. */
+  release: text,
   startedMs: count,
   answeredBy: text,
   leader: orNull(text),
@@ -48,6 +55,8 @@ export const overview = Type.Object({
   healing: orNull(Type.Object({ blocks: count, blocksPerSecond: number, leftMs: orNull(count) })),
   namenodes: list(member),
   capacity: Type.Object({ totalBytes: count, usedBytes: count, remainingBytes: count, otherBytes: count }),
+  /** Null while there are too few samples. `fullInMs` is null unless the used space grows. */
+  forecast: orNull(Type.Object({ bytesPerDay: number, basisMs: count, fullInMs: orNull(number) })),
   /** The space that replicas would take in addition, if they were plain files. */
   saved: Type.Object({ compressionBytes: count, dedupBytes: count }),
   /** Null if the namespace is in LMDB. The rate and the times are averages since this namenode started. */

@@ -35,10 +35,15 @@ export function datanodesOf({ nowMs, datanodes }: NamenodeSnapshot): {
   return { atMs: nowMs, datanodes: shown.sort((a, b) => (key(a) < key(b) ? -1 : 1)) };
 }
 
+/** How the API names a datanode. */
+export function datanodeName({ ipAddr, xferPort }: DatanodeFacts): string {
+  return `${ipAddr}:${xferPort}`;
+}
+
 function datanodeOf(node: DatanodeFacts, nowMs: number, middle: number): DatanodeJson {
   const { leaving, maintenanceLeftMs } = node;
   return {
-    name: `${node.ipAddr}:${node.xferPort}`,
+    name: datanodeName(node),
     id: node.uuid,
     hostName: node.hostName,
     url: `${node.infoPort > 0 ? 'http' : 'https'}://${formatAddress({ host: node.ipAddr, port: node.infoPort || node.infoSecurePort })}`,
@@ -57,6 +62,7 @@ function datanodeOf(node: DatanodeFacts, nowMs: number, middle: number): Datanod
     bytesReadPerSecond: node.readBytesPerSecond ?? null,
     bytesWrittenPerSecond: node.writtenBytesPerSecond ?? null,
     failedVolumes: node.failedVolumes,
+    failedDirectories: node.failures?.directories ?? [],
     volumes: node.storages.map((storage) => ({
       id: storage.id,
       type: TYPES.get(storage.type) ?? 'DISK',

@@ -4,7 +4,8 @@ import { Value } from '@sinclair/typebox/value';
 import type { DescribeGroupResponseProto } from '../../../generated/raft.js';
 import { DATANODE, SNAPSHOT } from '../../http/snapshot.fixture.js';
 import type { DatanodeFacts, NamenodeSnapshot } from '../../http/view.js';
-import { overview } from '../contract/overview.js';
+import { type Overview, overview } from '../contract/overview.js';
+import { causesOf } from './causes.js';
 import { datanodesOf } from './datanodes.js';
 import { overviewOf } from './overview.js';
 import { Trends } from './trends.js';
@@ -35,11 +36,12 @@ interface Change {
   readonly datanodes?: readonly DatanodeFacts[];
   readonly snapshot?: Partial<NamenodeSnapshot>;
   readonly group?: Partial<DescribeGroupResponseProto>;
+  readonly forecast?: Overview['forecast'];
   readonly lacked?: readonly number[];
 }
 
 /** The overview of a cluster of four datanodes with data, with some facts changed. */
-function stateOf({ stats, datanodes, snapshot, group, lacked = [] }: Change) {
+function stateOf({ stats, datanodes, snapshot, group, lacked = [], forecast = null }: Change) {
   const all = { ...GROUP, ...group };
   const trends = new Trends();
   lacked.forEach((blocks, look) => {
@@ -55,6 +57,7 @@ function stateOf({ stats, datanodes, snapshot, group, lacked = [] }: Change) {
     },
     group: all,
     trends,
+    forecast,
     replication: 3,
   });
   assert.deepEqual(Value.Parse(['Clone', 'Clean', 'Assert'], overview, found), found);
@@ -65,7 +68,7 @@ test('the overview of a healthy cluster is one sentence', () => {
   assert.deepEqual(stateOf({}), {
     level: 'ok',
     text: 'All data is safe.',
-    sentences: [{ kind: 'safe', level: 'ok', text: 'All data is safe.', sinceMs: null }],
+    sentences: [{ kind: 'safe', level: 'ok', text: 'All data is safe.', sinceMs: null, advice: null }],
     next: null,
   });
   assert.equal(stateOf({ stats: { blocks: 0 } }).text, 'All is well. There is no data yet.');
@@ -150,6 +153,33 @@ test('unreachable members and a missing leader are reported', () => {
   assert.equal(alone.sentences[0]?.kind, 'no-leader');
   const empty = stateOf({ group: { leading: false, leader: 0, clusterId: '', members: [] } });
   assert.equal(empty.text, 'This namenode does not belong to a file system yet.');
+});
+
+test('a lost quorum is named with those who are missing', () => {
+  const members = [member(1, undefined), member(2, false), member(3, false)];
+  assert.match(
+    stateOf({ group: { leading: false, leader: 0, members } }).text,
+    /^The quorum is lost: 2 of 3 .*nn2, nn3/,
+  );
+});
+
+test('a forecast is a warning only when the end is near, and not much further away than its basis is long', () => {
+  const levelOf = (basisDays: number, days: number) =>
+    stateOf({ forecast: { bytesPerDay: 1, basisMs: basisDays * 86_400_000, fullInMs: days * 86_400_000 } }).level;
+  assert.deepEqual([levelOf(7, 3), levelOf(7, 30), levelOf(0.1, 3)], ['warning', 'ok', 'ok']);
+});
+
+test('a dead datanode is one cause, however many sentences and files follow from it', () => {
+  const { sentences } = stateOf({
+    datanodes: [DATANODE, DATANODE, { ...DATANODE, alive: false }],
+    stats: { lowRedundancyBlocks: 53, missingBlocks: 2, deadDatanodes: 1 },
+  });
+  assert.equal(sentences.length, 3);
+  const causes = causesOf(sentences, [{ cause: 'datanode-dead', blocks: 55, files: 40, unreadableFiles: 2 }]);
+  assert.deepEqual(
+    causes.map(({ kind, level, files, advice }) => [kind, level, files, advice?.commands]),
+    [['datanode-dead', 'danger', 40, ['rfs datanode']]],
+  );
 });
 
 test('disks are full when more is reserved for other programs than there is', () => {

@@ -1,3 +1,4 @@
+import { RFS_VERSION } from '@rfs/base/metrics';
 import type { DescribeGroupResponseProto } from '../../../generated/raft.js';
 import { checkpointLag } from '../../../store/index.js';
 import type { DatanodeFacts, NamenodeSnapshot } from '../../http/index.js';
@@ -22,13 +23,14 @@ export function overviewOf(condition: Condition): Overview {
     atMs: nowMs,
     clusterId: snapshot.filesystem?.clusterId ?? '',
     version: snapshot.version,
+    release: RFS_VERSION,
     startedMs: snapshot.startedMs,
     answeredBy: nameOf(group, group.self) ?? '',
     leader: nameOf(group, group.leader) ?? null,
     state: {
       level: worst.level,
       text: findings.map(({ text, sinceMs }) => text.replace('{since}', utc(sinceMs))).join(' '),
-      sentences: findings.map(({ kind, level, text, sinceMs }) => ({ kind, level, text, sinceMs })),
+      sentences: findings.map(({ next: _next, ...sentence }) => sentence),
       next: worst.next ?? findings.find(({ next }) => next !== null)?.next ?? null,
     },
     blocksKnown: blocksAreKnown(condition),
@@ -45,6 +47,7 @@ export function overviewOf(condition: Condition): Overview {
       remainingBytes: stats.remainingBytes,
       otherBytes: stats.nonDfsUsedBytes,
     },
+    forecast: condition.forecast,
     saved: { compressionBytes: stats.compressionSavedBytes, dedupBytes: stats.sharingSavedBytes },
     store: snapshot.store === undefined ? null : storeOf(snapshot.store),
     counts: {

@@ -1,7 +1,9 @@
+import { formatAddress } from '@rfs/base/address';
 import { maxOf, minOf } from '@rfs/base/collections';
 import type { DescribeGroupResponseProto } from '../../../generated/raft.js';
 import type { DatanodeFacts, NamenodeSnapshot } from '../../http/index.js';
-import type { Level, NextStep, Sentence } from '../contract/overview.js';
+import type { Level, NextStep, Overview, Sentence } from '../contract/overview.js';
+import { ADVICE, replaceDisks } from './advice.js';
 import type { Trends } from './trends.js';
 import { about, counted, countedFirst, named } from './words.js';
 
@@ -10,6 +12,7 @@ export interface Condition {
   readonly snapshot: NamenodeSnapshot;
   readonly group: DescribeGroupResponseProto;
   readonly trends: Trends;
+  readonly forecast: Overview['forecast'];
   /** dfs.replication */
   readonly replication: number;
   /** The scheme of the members' HTTP addresses. */
@@ -25,13 +28,18 @@ export interface Finding extends Sentence {
 const NEARLY_FULL = 0.1;
 const FULL = 0.02;
 
+/** A forecast is reported when the time left is less than this, and less than some times its basis. */
+const FULL_SOON_MS = 7 * 86_400_000;
+const EXTRAPOLATION = 4;
+
 /** A follower may be this many entries behind before it is reported. */
 const BEHIND = 100_000;
 
 /** The share of the buffer for a remote store that may be used before it is reported. */
 const STORE_BEHIND = 0.25;
 
-const RANK: Readonly<Record<Level, number>> = { danger: 0, warning: 1, healing: 2, ok: 3 };
+/** The worst is 0. */
+export const RANK: Readonly<Record<Level, number>> = { danger: 0, warning: 1, healing: 2, ok: 3 };
 
 /** Everything worth reporting about the cluster, the worst first. */
 export function findingsOf(condition: Condition): Finding[] {
@@ -41,11 +49,11 @@ export function findingsOf(condition: Condition): Finding[] {
     remoteStore,
     lostBlocks,
     safeMode,
+    datanodes,
+    volumes,
     members,
     upgrade,
-    datanodes,
     slowDatanodes,
-    volumes,
     space,
     healing,
     leaving,
@@ -57,7 +65,7 @@ export function findingsOf(condition: Condition): Finding[] {
 }
 
 function finding(kind: string, level: Level, text: string, next: NextStep | null = null, sinceMs?: number): Finding {
-  return { kind, level, text, sinceMs: sinceMs ?? null, next };
+  return { kind, level, text, sinceMs: sinceMs ?? null, advice: ADVICE[kind] ?? null, next };
 }
 
 /** A next step that starts on a page of the console. */
@@ -122,10 +130,23 @@ function leadership({ group }: Condition): Finding[] {
     const next = openPage('See which namenodes run', 'admin');
     return [finding('no-group', 'danger', 'This namenode does not belong to a file system yet.', next)];
   }
-  const text =
-    'There is no active namenode now. Clients wait until one is elected. This needs a majority of the namenodes and ' +
-    'journal nodes.';
+  const absent = absentVoters(group);
+  const voters = group.members.filter(({ voter }) => voter).length;
+  const text = isQuorumLost(group)
+    ? `The quorum is lost: ${absent.length} of ${voters} voting members ${absent.length === 1 ? 'does' : 'do'} not answer (${named(absent)}). Clients wait.`
+    : 'There is no active namenode now. Clients wait until one is elected. This needs a majority of the namenodes ' +
+      'and journal nodes.';
   return [finding('no-leader', 'danger', text, openPage('See which of them run', 'admin'))];
+}
+
+function absentVoters({ members, self }: Condition['group']): string[] {
+  const absent = members.filter(({ member, voter, reachable }) => voter && member.id !== self && reachable === false);
+  return absent.map(({ member }) => member.name);
+}
+
+function isQuorumLost(group: Condition['group']): boolean {
+  const absent = absentVoters(group).length;
+  return !group.leading && absent > 0 && 2 * absent >= group.members.filter(({ voter }) => voter).length;
 }
 
 function ownFault({ snapshot: { fault, hostAndPort } }: Condition): Finding[] {
@@ -190,6 +211,7 @@ function safeMode({ snapshot: { safeMode, safeModeByHand, needsForceExit } }: Co
 }
 
 function members({ group, trends }: Condition): Finding[] {
+  if (isQuorumLost(group)) return [];
   const found: Finding[] = [];
   const others = group.members.filter(({ member }) => member.id !== group.self);
   const unreachable = others.filter(({ reachable }) => reachable === false);
@@ -204,7 +226,7 @@ function members({ group, trends }: Condition): Finding[] {
   }
   for (const { member, reachable, matchIndex } of others) {
     const lag = group.lastIndex - (matchIndex ?? 0);
-    if (reachable !== true || lag < BEHIND) continue;
+    if (matchIndex === undefined || reachable !== true || lag < BEHIND) continue;
     const text = `${member.name} is ${counted(lag, 'change')} behind and catches up.`;
     found.push(finding('member-behind', 'healing', text));
   }
@@ -228,7 +250,7 @@ function datanodes({ snapshot }: Condition): Finding[] {
     const text =
       nodes.length === 1
         ? `The datanode ${nodes[0]?.hostName}:${nodes[0]?.xferPort} has ${what} since {since}.`
-        : `${counted(nodes.length, 'datanode')} have ${what}, the first since {since}.`;
+        : `${counted(nodes.length, 'datanode')} have ${what}, the first since {since}: ${named(nodes.map(({ hostName, xferPort }) => `${hostName}:${xferPort}`))}.`;
     return [finding(kind, 'warning', text, next, sinceMs)];
   };
   return [
@@ -257,31 +279,45 @@ function volumes({ snapshot }: Condition): Finding[] {
   const failed = snapshot.datanodes.filter(({ alive, failedVolumes }) => alive && failedVolumes > 0);
   if (failed.length === 0) return [];
   const disks = failed.reduce((sum, { failedVolumes }) => sum + failedVolumes, 0);
-  const names = named(failed.map(({ hostName, xferPort }) => `${hostName}:${xferPort}`));
+  const names = named(
+    failed.map(({ hostName, xferPort, failures }) =>
+      failures === undefined ? `${hostName}:${xferPort}` : `${hostName}:${xferPort} (${named(failures.directories)})`,
+    ),
+  );
   const text = `${countedFirst(disks, 'disk has', 'disks have')} failed on ${names}.`;
-  return [finding('volumes-failed', 'warning', text, openPage('See which disks', 'datanodes'))];
+  const advice = replaceDisks(failed.map(({ ipAddr, ipcPort }) => formatAddress({ host: ipAddr, port: ipcPort })));
+  return [{ ...finding('volumes-failed', 'warning', text, openPage('See which disks', 'datanodes')), advice }];
 }
 
-function space({ snapshot: { stats, datanodes } }: Condition): Finding[] {
+function space({ snapshot: { stats, datanodes }, forecast }: Condition): Finding[] {
   const { capacityBytes, remainingBytes } = stats;
   // A datanode that shuts down reports no space.
   if (datanodes.length > 0 && datanodes.every(({ alive, stops }) => !alive || stops)) return [];
   // If more space is reserved for other programs than there is, the disks have no capacity.
   const nothing = capacityBytes === 0 && datanodes.some(({ alive, storages }) => alive && storages.length > 0);
   const left = nothing ? 0 : remainingBytes / capacityBytes;
-  if (!(left < NEARLY_FULL)) return fullDatanodes(datanodes);
+  if (!(left < NEARLY_FULL)) return [...fullSoon(forecast), ...fullDatanodes(datanodes)];
   const next = openPage('See where the space goes', 'space');
   if (left < FULL) return [finding('full', 'danger', 'The datanodes are full, so nobody can write.', next)];
   const text = `The datanodes are nearly full: ${Math.round(left * 100)}% of the space is left.`;
   return [finding('nearly-full', 'warning', text, next)];
 }
 
-/** Datanodes that are full while others have space. A datanode that stops soon reports no space either. */
+function fullSoon(forecast: Condition['forecast']): Finding[] {
+  if (forecast === null || forecast.fullInMs === null) return [];
+  if (forecast.fullInMs >= Math.min(FULL_SOON_MS, EXTRAPOLATION * forecast.basisMs)) return [];
+  const text = `If the data goes on growing like this, the datanodes are full in ${about(forecast.fullInMs)}.`;
+  return [finding('full-soon', 'warning', text, openPage('See where the space goes', 'space'))];
+}
+
+/** A datanode that stops soon reports no space either. */
+export function isFull({ alive, stops, adminState, capacityBytes, remainingBytes }: DatanodeFacts): boolean {
+  return alive && !stops && adminState === 'NORMAL' && capacityBytes > 0 && remainingBytes / capacityBytes < FULL;
+}
+
+/** Datanodes that are full while others have space. */
 function fullDatanodes(datanodes: readonly DatanodeFacts[]): Finding[] {
-  const full = datanodes.filter(
-    ({ alive, stops, adminState, capacityBytes, remainingBytes }) =>
-      alive && !stops && adminState === 'NORMAL' && capacityBytes > 0 && remainingBytes / capacityBytes < FULL,
-  );
+  const full = datanodes.filter(isFull);
   const [first] = full;
   if (first === undefined) return [];
   const text =

@@ -1,7 +1,7 @@
 import { crc32c } from '@rfs/base/checksum';
-import type { Activity } from '../../../admin/index.js';
+import { type Activity, type Growth, growthOf } from '../../../admin/index.js';
 import type { DescribeGroupResponseProto } from '../../../generated/raft.js';
-import type { NamenodeView } from '../../http/index.js';
+import type { NamenodeSnapshot, NamenodeView } from '../../http/index.js';
 import type { Overview } from '../contract/overview.js';
 import type { Updates } from '../contract/updates.js';
 import { datanodesOf } from './datanodes.js';
@@ -15,18 +15,27 @@ export interface WatcherOptions {
   /** dfs.replication */
   readonly replication: number;
   readonly scheme: string;
+  /** Whether anything answers on an HTTP port. Never rejects. */
+  readonly answers: (address: string) => Promise<boolean>;
 }
+
+const DAY_MS = 86_400_000;
+const GROWTH_EVERY_MS = 60_000;
 
 /** Collects the state of the cluster, as this namenode knows it. */
 export class Watcher {
   private readonly options: WatcherOptions;
   private readonly trends = new Trends();
   private sample: Updates['sample'] = NO_SAMPLE;
+  private growth: { readonly atMs: number; readonly found: Growth | undefined } | undefined;
+  /** While there is no leader: whether each other member has answered, by its id. */
+  private answered: ReadonlyMap<number, boolean> = new Map();
 
   constructor(options: WatcherOptions) {
     this.options = options;
     options.activity.watch((atMs, sample) => {
-      this.trends.record(atMs, options.group(), sample.underReplicated);
+      void this.probe();
+      this.trends.record(atMs, this.group(), sample.underReplicated);
       const measured = Object.entries(sample).map(([name, value]) => [name, Number.isNaN(value) ? null : value]);
       this.sample = { ...NO_SAMPLE, ...Object.fromEntries(measured), atMs };
     });
@@ -37,8 +46,9 @@ export class Watcher {
   }
 
   overview(snapshot = this.options.view.snapshot()): Overview {
-    const { group, replication, scheme } = this.options;
-    return overviewOf({ snapshot, group: group(), trends: this.trends, replication, scheme });
+    const { replication, scheme } = this.options;
+    const forecast = this.forecast(snapshot);
+    return overviewOf({ snapshot, group: this.group(), trends: this.trends, forecast, replication, scheme });
   }
 
   datanodes(): ReturnType<typeof datanodesOf> {
@@ -52,6 +62,31 @@ export class Watcher {
     );
     const mark = crc32c(Buffer.from(states.sort().join('\n'))).toString(36);
     return { overview: this.overview(snapshot), sample: this.sample, datanodes: { mark } };
+  }
+
+  /** In Raft only the leader knows who is reachable. Without one, this namenode has asked the members itself. */
+  private group(): DescribeGroupResponseProto {
+    const group = this.options.group();
+    if (group.leader !== 0) return group;
+    const members = group.members.map((each) => ({ ...each, reachable: this.answered.get(each.member.id) }));
+    return { ...group, members };
+  }
+
+  private async probe(): Promise<void> {
+    const { leader, self, members } = this.options.group();
+    const asked = leader === 0 ? members.filter(({ member }) => member.id !== self) : [];
+    const answers = asked.map(async ({ member }) => [member.id, await this.options.answers(member.http)] as const);
+    this.answered = new Map(await Promise.all(answers));
+  }
+
+  private forecast({ nowMs, stats }: NamenodeSnapshot): Overview['forecast'] {
+    if (this.growth === undefined || Math.abs(nowMs - this.growth.atMs) >= GROWTH_EVERY_MS) {
+      this.growth = { atMs: nowMs, found: growthOf(this.options.activity.history, nowMs) };
+    }
+    const { found } = this.growth;
+    if (found === undefined || stats.capacityBytes === 0) return null;
+    const fullInMs = found.bytesPerDay > 0 ? Math.round((DAY_MS * stats.remainingBytes) / found.bytesPerDay) : null;
+    return { ...found, fullInMs };
   }
 }
 

@@ -51,6 +51,7 @@ export function adminRoutes({ service, orders, watcher, refresh }: AdminOptions)
       by: 'leader',
       body: safeModeRequest,
       reply: done,
+      action: ({ body: { on } }) => `Turned safe mode ${on ? 'on' : 'off'}.`,
       warn: ({ body: { on } }) => (on ? writersStopped(watcher.overview()) : []),
       run: (question) => {
         const action = question.body.on ? SafeModeAction.SAFEMODE_ENTER : SafeModeAction.SAFEMODE_LEAVE;
@@ -62,6 +63,7 @@ export function adminRoutes({ service, orders, watcher, refresh }: AdminOptions)
       by: 'everyone',
       body: refreshRequest,
       reply: done,
+      action: ({ body: { what } }) => `Had the ${what.replace('-', ' ')} read again.`,
       run: async (question) => {
         const { what } = question.body;
         if (what === 'hosts') return call(service, 'refreshNodes', NOTHING, question);
@@ -75,6 +77,7 @@ export function adminRoutes({ service, orders, watcher, refresh }: AdminOptions)
       by: 'leader',
       body: leaderRequest,
       reply: leaderReply,
+      action: () => 'Handed the leadership over.',
       warn: () => [],
       run: async ({ body: { to } }) => {
         const refusal = await ordered((done) => orders.transfer(to ?? '', done));
@@ -86,6 +89,7 @@ export function adminRoutes({ service, orders, watcher, refresh }: AdminOptions)
       by: 'leader',
       body: memberRequest,
       reply: done,
+      action: ({ body: { remove } }) => `Removed the member ${remove}.`,
       warn: ({ body: { remove } }) => fewerVoters(watcher.overview(), remove),
       run: async ({ body: { remove } }) => (await ordered((done) => orders.remove(remove, done))) ?? NOTHING,
     }),

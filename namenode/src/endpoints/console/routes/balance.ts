@@ -19,6 +19,7 @@ export function balanceRoutes(balancing: Balancing, watcher: Watcher): readonly 
       by: 'leader',
       body: balanceRequest,
       reply: balance,
+      action: ({ body: { run } }) => `${run ? 'Started' : 'Stopped'} the balancer.`,
       run: ({ body: { run, threshold } }) => {
         if (run) balancing.start(threshold);
         else balancing.stop();

@@ -1,11 +1,12 @@
 import type { Failure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { Identity } from '@rfs/protocol/service';
+import { Type } from '@sinclair/typebox';
 import type { DatanodeAction } from '../../../datanodes/index.js';
 import { done } from '../contract/admin.js';
 import { datanodeRequest, datanodes } from '../contract/datanodes.js';
 import type { Watcher } from '../overview/watcher.js';
-import { counted } from '../overview/words.js';
+import { counted, named } from '../overview/words.js';
 import { get, post, type Route } from '../route.js';
 
 /** Sets the admin state of datanodes, identified by their names. */
@@ -15,21 +16,31 @@ export interface DatanodeAdmin {
   checkNotExcluded(name: string): Failure | undefined;
 }
 
+const ACTIONS = {
+  decommission: 'Started to decommission',
+  maintenance: 'Started maintenance of',
+  recommission: 'Recommissioned',
+} as const;
+
 /** Routes that show the datanodes and set their admin state. */
 export function datanodeRoutes(watcher: Watcher, desk: DatanodeAdmin, replication: number): readonly Route[] {
   return [
     get('/datanodes', {
       summary: 'All datanodes, with their volumes, and the progress of those that are leaving.',
       by: 'leader if any',
-      query: {},
+      query: { name: Type.String({ default: '', description: 'Only this one: ip:port.' }) },
       reply: datanodes,
-      run: () => watcher.datanodes(),
+      run: ({ query: { name } }) => {
+        const all = watcher.datanodes();
+        return { ...all, datanodes: all.datanodes.filter((node) => name === '' || node.name === name) };
+      },
     }),
     post('/datanodes', {
       summary: 'Decommissions datanodes, puts them into maintenance for a while, or takes them back into service.',
       by: 'leader',
       body: datanodeRequest,
       reply: done,
+      action: ({ body }) => `${ACTIONS[body.action]} ${named(body.datanodes)}.`,
       warn: ({ body }) => strangerIn(body.datanodes) ?? consequences(body.action, body.datanodes),
       run: async ({ identity, body }) => {
         const stranger = strangerIn(body.datanodes);

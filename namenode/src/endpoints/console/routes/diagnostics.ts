@@ -1,11 +1,12 @@
 import type { SettingFacts } from '@rfs/base/config';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { Type } from '@sinclair/typebox';
-import type { Activity, HealthReport, ProblemKind } from '../../../admin/index.js';
+import type { Activity, HealthReport, ProblemKind, ProblemQuery } from '../../../admin/index.js';
 import type { Caller } from '../../../namespace/index.js';
 import { busiest, health } from '../contract/health.js';
 import type { Level } from '../contract/overview.js';
 import { settings } from '../contract/settings.js';
+import { causesOf } from '../overview/causes.js';
 import type { Watcher } from '../overview/watcher.js';
 import { get, type Route } from '../route.js';
 
@@ -21,7 +22,11 @@ const LEVELS: Readonly<Record<ProblemKind, Level>> = {
   open: 'warning',
 };
 
-export type FindProblems = (caller: Caller, limit: number, done: (report: HealthReport | Failure) => void) => void;
+export type FindProblems = (
+  caller: Caller,
+  query: ProblemQuery,
+  done: (report: HealthReport | Failure) => void,
+) => void;
 
 export interface DiagnosticOptions {
   readonly watcher: Watcher;
@@ -45,7 +50,7 @@ export function diagnosticRoutes({
   return [
     get('/problems', {
       summary:
-        'Files with block problems, the worst first, each with the step that repairs it. ' +
+        'The causes of all problems, and the files with block problems, the worst first, each with the step that repairs it. ' +
         'All are counted, but only those that the caller may see are listed.',
       by: 'leader',
       query: {
@@ -54,24 +59,34 @@ export function diagnosticRoutes({
           default: 200,
           description: `How many files are listed; at most ${MAX_PROBLEMS}.`,
         }),
+        directory: Type.String({
+          default: '',
+          description: 'Lists only one problem for each entry of this directory: the worst in it or below it.',
+        }),
       },
       reply: health,
-      run: ({ caller, query: { limit } }) =>
+      run: ({ caller, query: { limit, directory } }) =>
         new Promise((resolve) => {
-          findProblems(caller, Math.min(limit, MAX_PROBLEMS), (report) => {
-            if (isFailure(report)) {
-              resolve(report);
-              return;
-            }
-            const { counts, complete, problems } = report;
-            const { 'under-replicated': underReplicated, open: openFiles, ...others } = counts;
-            resolve({
-              atMs: watcher.nowMs,
-              counts: { ...others, underReplicated, openFiles },
-              complete,
-              problems: problems.map((problem) => ({ ...problem, level: LEVELS[problem.kind] })),
-            });
-          });
+          findProblems(
+            caller,
+            { limit: Math.min(limit, MAX_PROBLEMS), directory: directory || undefined },
+            (report) => {
+              if (isFailure(report)) {
+                resolve(report);
+                return;
+              }
+              const { causes, causesComplete, counts, complete, problems } = report;
+              const { 'under-replicated': underReplicated, open: openFiles, ...others } = counts;
+              resolve({
+                atMs: watcher.nowMs,
+                causes: causesOf(watcher.overview().state.sentences, causes),
+                causesComplete,
+                counts: { ...others, underReplicated, openFiles },
+                complete,
+                problems: problems.map((problem) => ({ ...problem, level: LEVELS[problem.kind] })),
+              });
+            },
+          );
         }),
     }),
     get('/busiest', {

@@ -41,10 +41,13 @@ export function overviewRoutes(watcher: Watcher, activity: Activity, homePrefix:
       run: () => watcher.updates(),
     }),
     get('/history', {
-      summary: 'The last hour or day in numbers.',
+      summary: 'The last hour, day or month in numbers.',
       by: 'leader if any',
       query: {
-        range: oneOf(['hour', 'day'], { default: 'hour', description: 'hour: every 2 s; day: every minute.' }),
+        range: oneOf(['hour', 'day', 'month'], {
+          default: 'hour',
+          description: 'Values for every 2 s, minute or hour.',
+        }),
         points: Type.Integer({
           minimum: 1,
           default: MAX_POINTS,

@@ -33,6 +33,7 @@ export interface Overview {
       /** `{since}` stands for the time of `sinceMs`. */
       readonly text: string;
       readonly sinceMs: number | null;
+      readonly advice?: { readonly text: string; readonly commands: readonly string[] } | null;
     }[];
   };
 }
@@ -136,11 +137,13 @@ export function clockOf(name: string, aheadMs: number, doubtMs: number): Finding
 
 /** What the namenode itself says about the cluster. */
 export function sentencesOf({ state: { sentences } }: Overview): readonly Finding[] {
-  return sentences.map(({ kind, level, text, sinceMs }) => {
+  return sentences.map(({ kind, level, text, sinceMs, advice: step }) => {
     const said = sinceMs === null ? text : text.replace('{since}', new Date(sinceMs).toLocaleString('sv'));
     // Blocks that wait while nothing is being copied may wait for ever.
     if (level === 'ok' || (level === 'healing' && kind !== 'waiting')) return fine(said);
-    const next = REMEDIES[kind] ?? 'See the web console of the namenode.';
+    const next = step
+      ? [step.text, ...step.commands].join(' ')
+      : (REMEDIES[kind] ?? 'See the web console of the namenode.');
     return level === 'danger' || STATE_UNKNOWN.includes(kind) ? failed(said, next) : advice(said, next);
   });
 }

@@ -59,11 +59,12 @@ test('clocks more than a second apart are advice; what a namenode finds urgent i
     level,
     text: `${level} since {since}`,
     sinceMs: 0,
+    advice: { text: 'Run:', commands: ['rfs doctor'] },
   }));
   const found = sentencesOf({ atMs: 0, leader: 'nn1', namenodes: [], state: { sentences } });
   assert.deepEqual(levels(found), ['fine', 'fine', 'advice', 'error']);
   assert.match(found[2]?.text ?? '', /^warning since 19(69|70)-/);
-  assert.match(found[2]?.next ?? '', /^Its log says why/);
+  assert.equal(found[2]?.next, 'Run: rfs doctor');
 });
 
 test('it is an error when the namenode does not know whether all data is there', () => {

@@ -3,17 +3,17 @@ import type { History, Sample, Series } from '../api/index.js';
 /** Times in seconds, and the values of each series at these times. */
 export interface Measurements {
   readonly times: readonly number[];
-  readonly series: { readonly [Name in Series]: readonly (number | null)[] };
+  readonly series: History['series'];
 }
 
 const HOUR_S = 3600;
 
 /** What the API says, with the time of each value, from the first one that there is. */
 export function measurements({ startMs, stepMs, series }: History): Measurements {
-  const times = series.operations.map((_value, index) => (startMs + index * stepMs) / 1000);
-  const names = Object.keys(series) as Series[];
-  const first = times.findIndex((_time, index) => names.some((name) => series[name][index] !== null));
-  const since = names.map((name) => [name, first === -1 ? [] : series[name].slice(first)]);
+  const columns = Object.values(series);
+  const times = (columns[0] ?? []).map((_value, index) => (startMs + index * stepMs) / 1000);
+  const first = times.findIndex((_time, index) => columns.some((values) => values[index] !== null));
+  const since = Object.entries(series).map(([name, values]) => [name, first === -1 ? [] : values.slice(first)]);
   return { times: first === -1 ? [] : times.slice(first), series: Object.fromEntries(since) };
 }
 
@@ -23,7 +23,9 @@ export function append(before: Measurements, newest: Sample): Measurements {
   if (time <= (before.times.at(-1) ?? 0)) return before;
   const old = before.times.findIndex((each) => each > time - HOUR_S);
   const from = old === -1 ? before.times.length : old;
-  const names = Object.keys(before.series) as Series[];
-  const series = names.map((name) => [name, [...before.series[name].slice(from), newest[name]]]);
+  const series = Object.entries(before.series).map(([name, values]) => [
+    name,
+    [...values.slice(from), newest[name as Series]],
+  ]);
   return { times: [...before.times.slice(from), time], series: Object.fromEntries(series) };
 }

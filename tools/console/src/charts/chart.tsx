@@ -1,37 +1,35 @@
-import { useEffect, useRef } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import uPlot from 'uplot';
-import type { Series } from '../api/index.js';
+import { momentText, timeText } from '../parts/index.js';
 import type { Measurements } from './measurements.js';
 
-export interface Line {
-  readonly of: Series;
-  readonly text: string;
-}
-
-interface ChartProps {
+export interface ChartKind {
   readonly title: string;
-  readonly lines: readonly Line[];
-  readonly data: Measurements;
+  /** The text of each line, by the name of its series. */
+  readonly lines: Readonly<Record<string, string>>;
   readonly write: (value: number) => string;
   /** What may lie between two lines of the grid; any round number when it is left out. */
   readonly steps?: readonly number[];
 }
 
-const HEIGHT_PX = 118;
+const HEIGHT_PX = 170;
 /** Round numbers of bytes are powers of two. */
 export const BYTE_STEPS = Array.from({ length: 63 }, (_value, power) => 2 ** power);
 /** 1, 2, 5, 10, ...: there is no half a file. */
 export const WHOLE_STEPS = Array.from({ length: 15 }, (_value, power) =>
   [1, 2, 5].map((digit) => digit * 10 ** power),
 ).flat();
-const AXIS_PX = 62;
+const AXIS_PX = 72;
 /** A young cluster's first values are not stretched any further. */
 const MIN_S = 300;
 /** The pointer stands at the same time in all charts. */
 const TOGETHER = 'overview';
 
-/** Lines over time; their newest values stand above as text, for those who do not see them as well. */
-export function Chart({ title, lines, data, write, steps }: ChartProps) {
+/** Lines over time; the values at the pointer, or else the newest, stand above them as text. */
+export function Chart({ kind, data }: { readonly kind: ChartKind; readonly data: Measurements }) {
+  const { title, lines, write } = kind;
+  const [pointed, setPointed] = useState<number>();
+  const time = pointed === undefined ? undefined : data.times[pointed];
   const place = useRef<HTMLDivElement>(null);
   const chart = useRef<uPlot | undefined>(undefined);
   const newest = useRef(data);
@@ -41,7 +39,7 @@ export function Chart({ title, lines, data, write, steps }: ChartProps) {
     if (element === null) return undefined;
     const draw = () => {
       chart.current?.destroy();
-      const options = optionsFor(element, lines, write, steps);
+      const options = optionsFor(element, kind, setPointed);
       chart.current = new uPlot(options, valuesOf(newest.current, lines), element);
     };
     draw();
@@ -59,16 +57,17 @@ export function Chart({ title, lines, data, write, steps }: ChartProps) {
       chart.current?.destroy();
       chart.current = undefined;
     };
-  }, [lines, write, steps]);
+  }, [kind]);
   useEffect(() => chart.current?.setData(valuesOf(data, lines)), [data, lines]);
   return (
     <figure class="chart">
       <figcaption>
         <h3>{title}</h3>
-        {lines.map(({ of, text }, index) => (
+        {time !== undefined && <span class="chart-value">{momentText(time * 1000, Date.now())}</span>}
+        {Object.entries(lines).map(([of, text], index) => (
           <span key={of} class="chart-value">
             <i class={`line-${index}`} />
-            {text} <strong>{newestText(data.series[of], write)}</strong>
+            {text} <strong>{valueText(data.series[of] ?? [], pointed, write)}</strong>
           </span>
         ))}
       </figcaption>
@@ -77,20 +76,19 @@ export function Chart({ title, lines, data, write, steps }: ChartProps) {
   );
 }
 
-function newestText(values: readonly (number | null)[], write: (value: number) => string): string {
-  const value = values.findLast((each) => each !== null);
+function valueText(values: readonly (number | null)[], at: number | undefined, write: ChartKind['write']): string {
+  const value = at === undefined ? values.findLast((each) => each !== null) : values[at];
   return value === undefined || value === null ? '–' : write(value);
 }
 
-function valuesOf({ times, series }: Measurements, lines: readonly Line[]): uPlot.AlignedData {
-  return [times, ...lines.map(({ of }) => series[of])] as uPlot.AlignedData;
+function valuesOf({ times, series }: Measurements, lines: ChartKind['lines']): uPlot.AlignedData {
+  return [times, ...Object.keys(lines).map((of) => series[of])] as uPlot.AlignedData;
 }
 
 function optionsFor(
   element: HTMLElement,
-  lines: readonly Line[],
-  write: (value: number) => string,
-  steps: readonly number[] | undefined,
+  { lines, write, steps }: ChartKind,
+  point: (index: number | undefined) => void,
 ): uPlot.Options {
   const style = getComputedStyle(element);
   const color = (name: string) => paintable(element, style.getPropertyValue(name));
@@ -100,24 +98,25 @@ function optionsFor(
     height: HEIGHT_PX,
     legend: { show: false },
     cursor: { sync: { key: TOGETHER }, y: false, drag: { x: false, y: false } },
+    hooks: { setCursor: [({ cursor }) => point(cursor.idx ?? undefined)] },
     scales: {
       x: { range: (_chart, from, to) => [Math.min(from, to - MIN_S), to] },
       y: { range: (_chart, _least, most) => [0, most > 0 ? most * 1.1 : 1] },
     },
     axes: [
-      { ...axis, grid: { show: false }, values: (_chart, times) => times.map(clockText), space: 70, size: 24 },
+      { ...axis, grid: { show: false }, values: timeTexts, space: 70, size: 24 },
       {
         ...axis,
         grid: { stroke: color('--line'), width: 1 },
         values: (_chart, values) => values.map((value) => write(value).replace('.0 ', ' ')),
         size: AXIS_PX,
-        space: 20,
+        space: 28,
         ...(steps && { incrs: [...steps] }),
       },
     ],
     series: [
       {},
-      ...lines.map((_line, index) => ({
+      ...Object.keys(lines).map((_line, index) => ({
         stroke: color(`--line-${index}`),
         width: 1.5,
         points: { show: true, size: 4, filter: alone },
@@ -134,9 +133,12 @@ function alone(chart: uPlot, line: number): number[] {
   return [...values.keys()].filter((at) => !lacks(at) && lacks(at - 1) && lacks(at + 1));
 }
 
-function clockText(seconds: number): string {
-  const date = new Date(seconds * 1000);
-  return `${String(date.getHours()).padStart(2, '0')}:${String(date.getMinutes()).padStart(2, '0')}`;
+/** The time of day, and the date at midnight. */
+function timeTexts(_chart: uPlot, seconds: readonly number[]): string[] {
+  return seconds.map((each) => {
+    const text = timeText(each * 1000);
+    return text.endsWith('00:00') ? text.slice(5, 10) : text.slice(11);
+  });
 }
 
 /** A canvas knows no `light-dark()`: the browser says which colour it means here. */

@@ -2,10 +2,10 @@ import { useEffect, useState } from 'preact/hooks';
 import { getJson, type History, sample } from '../api/index.js';
 import { append, type Measurements, measurements } from './measurements.js';
 
-export type Range = 'hour' | 'day';
+export type Range = 'hour' | 'day' | 'month';
 
 const POINTS = 360;
-const DAY_READ_EVERY_MS = 60_000;
+const READ_EVERY_MS = 60_000;
 
 /** What was measured, which grows while the page is open; undefined before the first answer. */
 export function useHistory(range: Range): Measurements | undefined {
@@ -19,10 +19,11 @@ export function useHistory(range: Range): Measurements | undefined {
     // The charts stay as they are; that the namenode does not answer is said above the page.
     const attempt = () => void read().catch(() => undefined);
     attempt();
-    const timer = range === 'day' ? setInterval(attempt, DAY_READ_EVERY_MS) : undefined;
+    const timer = setInterval(attempt, READ_EVERY_MS);
     const stop = sample.subscribe((newest) => {
-      if (range === 'hour' && newest !== undefined)
-        setFound((before) => before && { ...append(before, newest), range });
+      // A namenode that finds no leader sends samples too, but these are not those of the cluster.
+      if (range === 'hour' && newest !== undefined && newest.underReplicated !== null)
+        setFound((before) => (before?.range === range ? { ...append(before, newest), range } : before));
     });
     return () => {
       current = false;

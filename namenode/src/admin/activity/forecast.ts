@@ -1,0 +1,32 @@
+import type { ClusterHistory } from './history.js';
+
+/** How fast the used space grows. */
+export interface Growth {
+  /** Negative when it shrinks. */
+  readonly bytesPerDay: number;
+  /** The length of the time that was looked at. */
+  readonly basisMs: number;
+}
+
+const DAY_MS = 86_400_000;
+/** A whole week contains the busy and the quiet days. */
+const BASIS_MS = 7 * DAY_MS;
+/** Fewer hours than this are not used, and fewer minutes give no result. */
+const MIN_POINTS = 24;
+
+/** The growth of the last week, or of as much as is known; undefined in the first 24 minutes. */
+export function growthOf(history: ClusterHistory, nowMs: number): Growth | undefined {
+  const { month, day } = history.since(nowMs - BASIS_MS, nowMs);
+  return slopeOf(month.series.usedBytes, month.stepMs) ?? slopeOf(day.series.usedBytes, day.stepMs);
+}
+
+/** Linear regression by least squares. */
+function slopeOf(values: readonly (number | null)[], stepMs: number): Growth | undefined {
+  const points = values.flatMap((y, x) => (y === null ? [] : [{ x, y }]));
+  const [first, last] = [points[0], points.at(-1)];
+  if (first === undefined || last === undefined || points.length < MIN_POINTS) return undefined;
+  const meanX = points.reduce((sum, { x }) => sum + x, 0) / points.length;
+  const covariance = points.reduce((sum, { x, y }) => sum + (x - meanX) * (y - first.y), 0);
+  const variance = points.reduce((sum, { x }) => sum + (x - meanX) ** 2, 0);
+  return { bytesPerDay: Math.round((covariance / variance) * (DAY_MS / stepMs)), basisMs: (last.x - first.x) * stepMs };
+}

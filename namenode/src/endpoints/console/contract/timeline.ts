@@ -1,0 +1,27 @@
+import { type Static, Type } from '@sinclair/typebox';
+import { EVENT_KINDS } from '../../../admin/index.js';
+import { level } from './overview.js';
+import { count, flag, list, oneOf, orNull, text } from './schema.js';
+import { history } from './updates.js';
+
+const event = Type.Object({
+  atMs: count,
+  kind: oneOf(EVENT_KINDS),
+  level,
+  text,
+  node: orNull(text),
+  user: orNull(text),
+  subject: orNull(text),
+  state: orNull(text),
+});
+
+export const timeline = Type.Object({ events: list(event) });
+
+/** The timeline and the charts, as namenodes exchange them and keep them on disk. */
+export const monitoring = Type.Object({
+  clusterId: text,
+  leading: flag,
+  events: list(event),
+  history: Type.Object({ hour: history, day: history, month: history }),
+});
+export type Monitoring = Static<typeof monitoring>;

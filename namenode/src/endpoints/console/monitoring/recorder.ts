@@ -1,0 +1,49 @@
+import { RFS_VERSION } from '@rfs/base/metrics';
+import type { Timeline, TimelineEvent } from '../../../admin/index.js';
+import type { DescribeGroupResponseProto } from '../../../generated/raft.js';
+import type { State } from './states.js';
+
+/** Adds an event to the timeline when a state differs from the one that the timeline knows. */
+export class Recorder {
+  private readonly timeline: Timeline;
+  /** The new states of the last check, by subject. They count when the next check sees them too. */
+  private unconfirmed = new Map<string, TimelineEvent>();
+  private ledTerm = 0;
+
+  constructor(timeline: Timeline) {
+    this.timeline = timeline;
+  }
+
+  check(atMs: number, states: readonly State[]): void {
+    const before = this.unconfirmed;
+    const confirmed: TimelineEvent[] = [];
+    this.unconfirmed = new Map();
+    for (const state of states) {
+      if (this.timeline.stateOf(state.subject) === state.state) continue;
+      const first = before.get(state.subject);
+      if (first?.state === state.state) confirmed.push({ ...state, atMs: first.atMs, user: null });
+      else this.unconfirmed.set(state.subject, { ...state, atMs, user: null });
+    }
+    this.timeline.merge(confirmed);
+  }
+
+  /** The winner of an election records it. */
+  checkElection(atMs: number, { leading, term, self, members }: DescribeGroupResponseProto): void {
+    if (!leading || term === this.ledTerm) return;
+    this.ledTerm = term;
+    const name = members.find(({ member }) => member.id === self)?.member.name;
+    if (name !== undefined && members.length > 1) this.add(atMs, name, `${name} was elected leader in term ${term}.`);
+  }
+
+  started(atMs: number, name: string): void {
+    this.add(atMs, name, `${name} has started, with rfs ${RFS_VERSION}.`);
+  }
+
+  stopped(atMs: number, name: string): void {
+    this.add(atMs, name, `${name} was stopped.`);
+  }
+
+  private add(atMs: number, node: string, text: string): void {
+    this.timeline.merge([{ atMs, kind: 'namenode', level: 'ok', text, node, user: null, subject: null, state: null }]);
+  }
+}

@@ -1,0 +1,58 @@
+import type { Advice } from '../contract/overview.js';
+
+const advice = (text: string, ...commands: readonly string[]): Advice => ({ text, commands });
+
+const MAKE_SPACE = advice(
+  'Delete files, or add datanodes or disks. Files in the trash take space too; this empties your own trash:',
+  'rfs fs -expunge -immediate',
+);
+
+/**
+ * The one next step for each cause, by the kind of its sentence. A sentence without one is a consequence of another, or
+ * needs nothing.
+ */
+export const ADVICE: Readonly<Record<string, Advice>> = {
+  'no-leader': advice(
+    'Start the members that do not answer, with their old name directories. If most are lost for good, read about ' +
+      'force-new-cluster in the help of rfs namenode. This shows who runs:',
+    'rfs haadmin -status',
+  ),
+  'member-missing': advice(
+    'Start the namenode or journal node with its old name directory. Its log says why it ended.',
+  ),
+  'namenode-unhealthy': advice('Check the disk of its name directory: free some space, or replace the disk.'),
+  'store-unavailable': advice(
+    'Start the servers of rfs.store, or repair the network to it. The namenodes go on by themselves.',
+  ),
+  'store-behind': advice('Look at the disks and the load of the servers of rfs.store.'),
+  'safe-mode': advice('Ask who turned it on; the timeline names them. Then leave it:', 'rfs dfsadmin -safemode leave'),
+  'blocks-in-future': advice(
+    'Start the namenode from its newest directory. Only if that is lost, give up the newer files:',
+    'rfs dfsadmin -safemode forceExit',
+  ),
+  'upgrade-unfinished': advice('Install the new release on these members, and restart them one after the other.'),
+  'datanode-dead': advice(
+    'Start the datanode on its machine, with its old data directories. Its log says why it ended. If it never ' +
+      'comes back, decommission it. To start it:',
+    'rfs datanode',
+  ),
+  'datanode-stale': advice(
+    'Check the machine and its network. If the datanode has ended, start it there. Its blocks are copied only when it ' +
+      'counts as dead. To start it:',
+    'rfs datanode',
+  ),
+  'datanode-slow': advice('Check its disks and its network. New blocks avoid it.', 'rfs dfsadmin -report -slownodes'),
+  'datanode-full': advice('Free space on its disks, or move blocks to the other datanodes:', 'rfs balancer'),
+  full: MAKE_SPACE,
+  'nearly-full': MAKE_SPACE,
+  'full-soon': MAKE_SPACE,
+  leaving: advice('Nothing. Keep the datanodes running until they are out of service.'),
+};
+
+/** The next step for failed disks, with a command for each of the first datanodes, given by their IPC addresses. */
+export function replaceDisks(addresses: readonly string[]): Advice {
+  return {
+    text: 'Mount a new disk at the same place, while the datanode runs. Then let it try its disks again:',
+    commands: addresses.slice(0, 3).map((address) => `rfs dfsadmin -reconfig datanode ${address} start`),
+  };
+}

@@ -1,0 +1,70 @@
+import type { BlockCause, HealthReport } from '../../../admin/index.js';
+import type { Cause } from '../contract/health.js';
+import type { Advice, Level, Sentence } from '../contract/overview.js';
+import { ADVICE } from './advice.js';
+import { RANK } from './sentences.js';
+
+/** What is said of a cause that has no sentence with advice in the overview. */
+const CAUSES: Readonly<Record<BlockCause, readonly [Level, string, Advice?]>> = {
+  'datanode-dead': ['warning', 'A datanode is dead.'],
+  'volumes-failed': ['warning', 'A disk has failed.', { text: 'Mount it again, or restore the files.', commands: [] }],
+  leaving: ['healing', 'A datanode is being emptied.'],
+  'blocks-missing': [
+    'danger',
+    'Blocks have no replica on any known datanode.',
+    {
+      text: 'Start the datanodes that have not registered. If none is left, restore these files from a copy:',
+      commands: ['rfs fsck / -list-corruptfileblocks'],
+    },
+  ],
+  'blocks-corrupt': [
+    'warning',
+    'Replicas are corrupt.',
+    {
+      text: 'Check the disks that they are on. They are replaced by themselves if a good replica is left.',
+      commands: ['rfs fsck / --explain'],
+    },
+  ],
+  'blocks-differ': [
+    'danger',
+    'Replicas of the same block differ from each other.',
+    { text: 'Compare them, or restore the files from a copy.', commands: ['rfs fsck / --explain'] },
+  ],
+  'few-datanodes': [
+    'warning',
+    'Files ask for more replicas than there are datanodes.',
+    { text: 'Start more datanodes, or ask for fewer replicas:', commands: ['rfs fs -setrep COUNT PATH'] },
+  ],
+  waiting: [
+    'healing',
+    'Blocks wait to be copied.',
+    {
+      text: 'Nothing at first. If this lasts, look for datanodes that are full or busy:',
+      commands: ['rfs dfsadmin -report'],
+    },
+  ],
+  open: [
+    'warning',
+    'Files are still open although their writer has gone or has finished.',
+    {
+      text: 'Nothing at first: the namenode closes them. This names their writers:',
+      commands: ['rfs dfsadmin -listOpenFiles'],
+    },
+  ],
+};
+
+const NO_FILES = { blocks: 0, files: 0, unreadableFiles: 0 };
+
+/** One entry for each cause, the worst first: the sentences that have a next step, and the causes of block problems. */
+export function causesOf(sentences: readonly Sentence[], tallies: HealthReport['causes']): Cause[] {
+  const causes = new Map<string, Cause>();
+  for (const sentence of sentences) {
+    if (sentence.advice !== null) causes.set(sentence.kind, { ...sentence, ...NO_FILES });
+  }
+  for (const { cause: kind, ...tally } of tallies) {
+    const [level, text, advice = ADVICE[kind] ?? null] = CAUSES[kind];
+    const sentence = causes.get(kind) ?? { kind, level, text, sinceMs: null, advice };
+    causes.set(kind, { ...sentence, ...tally, level: tally.unreadableFiles > 0 ? 'danger' : sentence.level });
+  }
+  return [...causes.values()].sort((a, b) => RANK[a.level] - RANK[b.level]);
+}

@@ -1,0 +1,42 @@
+import { SafeModeActionProto as SafeModeAction } from '@rfs/protocol/messages';
+import { type MessageOf, type MethodSet, type Protocol, type ProtocolTable, protocols } from '@rfs/protocol/rpc';
+import type { Identity } from '@rfs/protocol/service';
+import { groupProtocol } from '../../consensus/peers/index.js';
+
+export interface ActionOptions {
+  readonly leading: () => boolean;
+  readonly record: (who: Identity, text: string) => void;
+}
+
+const SAFE_MODE: Readonly<Record<SafeModeAction, string | undefined>> = {
+  [SafeModeAction.SAFEMODE_ENTER]: 'Turned safe mode on.',
+  [SafeModeAction.SAFEMODE_LEAVE]: 'Turned safe mode off.',
+  [SafeModeAction.SAFEMODE_FORCE_EXIT]: 'Forced the end of safe mode.',
+  [SafeModeAction.SAFEMODE_GET]: undefined,
+};
+
+/**
+ * Reports the successful calls with which superusers change the cluster, for the timeline. Calls that any user may
+ * make are left out, because they could push all other events out.
+ */
+export function recordActions(table: ProtocolTable, { leading, record }: ActionOptions): void {
+  function on<Methods extends MethodSet, Name extends keyof Methods & string>(
+    protocol: Protocol<Methods>,
+    name: Name,
+    describe: (request: MessageOf<Methods[Name]['request']>) => string | undefined,
+  ): void {
+    table.before(protocol, name, (call, request) => {
+      const text = describe(request);
+      if (text !== undefined) call.onSuccess = () => record(call, text);
+    });
+  }
+  on(protocols.client, 'setSafeMode', ({ action }) => SAFE_MODE[action]);
+  on(protocols.client, 'refreshNodes', () => 'Had the lists of hosts read again.');
+  on(protocols.client, 'setBalancerBandwidth', ({ bandwidth }) => `Set the balancer's bandwidth to ${bandwidth} B/s.`);
+  on(protocols.reconfiguration, 'startReconfiguration', () => 'Had the settings of a namenode read again.');
+  on(protocols.haService, 'transitionToActive', () => (leading() ? undefined : 'Handed the leadership over.'));
+  on(protocols.haService, 'transitionToStandby', () => (leading() ? 'Handed the leadership over.' : undefined));
+  // A follower answers these only with the address of the leader.
+  on(groupProtocol, 'transfer', () => (leading() ? 'Handed the leadership over.' : undefined));
+  on(groupProtocol, 'remove', ({ member }) => (leading() ? `Removed the member ${member}.` : undefined));
+}

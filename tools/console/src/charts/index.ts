@@ -1,0 +1,1 @@
+export { ClusterCharts, NodeCharts } from './section.jsx';

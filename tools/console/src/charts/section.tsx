@@ -1,0 +1,52 @@
+import { useState } from 'preact/hooks';
+import { getJson, type History } from '../api/index.js';
+import { later, useAnswer, useTicks } from '../parts/index.js';
+import { type Range, useHistory } from './history.js';
+import { type Measurements, measurements } from './measurements.js';
+
+/** The code that draws comes while the measurements are asked for. */
+const Charts = later(async () => (await import('./grid.jsx')).Charts);
+
+const NODE_READ_EVERY_MS = 10_000;
+
+/** The charts of the cluster. */
+export function ClusterCharts() {
+  const [range, setRange] = useState<Range>('hour');
+  return <OverTime data={useHistory(range)} ranges={['hour', 'day', 'month']} range={range} choose={setRange} />;
+}
+
+/** The charts of one namenode or datanode. */
+export function NodeCharts({ name }: { readonly name: string }) {
+  const [range, setRange] = useState<Range>('hour');
+  const path = `/node/history?${new URLSearchParams({ name, range })}`;
+  const { value } = useAnswer(
+    async () => measurements(await getJson<History>(path)),
+    [path, useTicks(NODE_READ_EVERY_MS)],
+  );
+  return <OverTime data={value} ranges={['hour', 'day']} range={range} choose={setRange} />;
+}
+
+interface OverTimeProps {
+  readonly data: Measurements | undefined;
+  readonly ranges: readonly Range[];
+  readonly range: Range;
+  readonly choose: (range: Range) => void;
+}
+
+function OverTime({ data, ranges, range, choose }: OverTimeProps) {
+  return (
+    <section class="charts" aria-labelledby="charts-title">
+      <header>
+        <h2 id="charts-title">Over time</h2>
+        <div class="switch">
+          {ranges.map((each) => (
+            <button key={each} type="button" aria-pressed={range === each} onClick={() => choose(each)}>
+              Last {each}
+            </button>
+          ))}
+        </div>
+      </header>
+      <div class="chart-grid">{data !== undefined && <Charts data={data} />}</div>
+    </section>
+  );
+}

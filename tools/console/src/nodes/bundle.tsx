@@ -1,0 +1,22 @@
+import { Download } from 'lucide-preact';
+import { useState } from 'preact/hooks';
+import { getJson, superuserOnly } from '../api/index.js';
+import { attempt, Button, timeText } from '../parts/index.js';
+import { saveBlob } from '../transfers/index.js';
+
+/** Saves what somebody who helps needs to know about the cluster, and about this node in any case. */
+export function BundleButton({ node = '' }: { readonly node?: string }) {
+  const [busy, setBusy] = useState(false);
+  const save = async () => {
+    setBusy(true);
+    const bundle = await getJson(`/support-bundle?${new URLSearchParams({ node })}`).finally(() => setBusy(false));
+    const name = `rfs-support-${timeText(Date.now()).replace(/\D/g, '-')}.json`;
+    saveBlob(new Blob([JSON.stringify(bundle, null, 1)], { type: 'application/json' }), name);
+  };
+  return (
+    <Button refusal={busy ? 'The nodes are being asked.' : superuserOnly()} onClick={() => attempt(save)}>
+      <Download size={16} aria-hidden="true" />
+      {busy ? 'Asking the nodes…' : 'Save a support bundle'}
+    </Button>
+  );
+}

@@ -1,0 +1,143 @@
+import type { ComponentChildren } from 'preact';
+import { type Datanode, getJson, type Namenode, type NodeDetails, overview } from '../api/index.js';
+import { NodeCharts } from '../charts/index.js';
+import { conditionText, fullness, healthOf } from '../datanodes/index.js';
+import {
+  Bar,
+  counted,
+  countText,
+  durationText,
+  roleText,
+  route,
+  SpaceShares,
+  sizeText,
+  timeText,
+  useAnswer,
+  useTicks,
+} from '../parts/index.js';
+import { RecentEvents } from '../timeline/index.js';
+import { BundleButton } from './bundle.jsx';
+
+const READ_EVERY_MS = 5000;
+
+/** Everything about one namenode, journal node or datanode. */
+export function NodePage() {
+  const name = decodeURIComponent(route.value.split('/')[2] ?? '');
+  const ticks = useTicks(READ_EVERY_MS);
+  const member = overview.value?.namenodes.find((each) => each.name === name);
+  const own = useAnswer(() => getJson<NodeDetails>(`/node?${new URLSearchParams({ name })}`), [name, ticks]);
+  const { value: listed } = useAnswer(
+    () => getJson<{ atMs: number; datanodes: readonly Datanode[] }>(`/datanodes?${new URLSearchParams({ name })}`),
+    [name, ticks],
+  );
+  const datanode = listed?.datanodes.find((each) => each.name === name);
+  const details = own.value;
+  const failure = own.failure ?? details?.failure;
+  return (
+    <div class="page readable node">
+      <header class="page-title">
+        <h1>{name}</h1>
+        {member && <p class="muted">{member.role === 'journal' ? 'Journal node' : 'Namenode'}</p>}
+        {datanode && <p class="muted">Datanode on {datanode.hostName}</p>}
+        <BundleButton node={name} />
+      </header>
+      {failure && <p class="failure">{failure}</p>}
+      <dl class="node-facts">
+        {member && <MemberFacts member={member} term={details?.term ?? null} />}
+        {listed && datanode && <DatanodeFacts node={datanode} nowMs={listed.atMs} />}
+        {details && <ProcessFacts details={details} />}
+      </dl>
+      {datanode && <Disks node={datanode} disks={details?.disks ?? []} />}
+      {(datanode || member?.role === 'namenode') && <NodeCharts name={name} />}
+      <RecentEvents node={name} limit={20} />
+    </div>
+  );
+}
+
+function Fact({ name, children }: { readonly name: string; readonly children: ComponentChildren }) {
+  return (
+    <div>
+      <dt>{name}</dt>
+      <dd>{children ?? '–'}</dd>
+    </div>
+  );
+}
+
+function MemberFacts({ member, term }: { readonly member: Namenode; readonly term: number | null }) {
+  return (
+    <>
+      <Fact name="State">
+        <span class={member.state === 'unreachable' ? 'level-danger' : undefined}>
+          {roleText(member, overview.value?.leader ?? null)}
+        </span>
+      </Fact>
+      <Fact name="Raft term">{countText(term)}</Fact>
+      <Fact name="Behind the leader">{member.lag === null ? null : counted(member.lag, 'entry', 'entries')}</Fact>
+      <Fact name="RPC address">{member.rpc}</Fact>
+    </>
+  );
+}
+
+function DatanodeFacts({ node, nowMs }: { readonly node: Datanode; readonly nowMs: number }) {
+  return (
+    <>
+      <Fact name="State">
+        <span class={healthOf(node)}>
+          <span class="health">{conditionText(node, nowMs)}</span>
+        </span>
+      </Fact>
+      <Fact name="Last heartbeat">{durationText(nowMs - node.lastContactAtMs)} ago</Fact>
+      <Fact name="Rack">{node.rack}</Fact>
+      <Fact name="Blocks">{countText(node.blocks)}</Fact>
+    </>
+  );
+}
+
+function ProcessFacts({
+  details: { atMs, release, startedMs, memoryBytes, openFiles },
+}: {
+  readonly details: NodeDetails;
+}) {
+  return (
+    <>
+      <Fact name="Uptime">
+        {startedMs === null ? null : (
+          <span title={`Since ${timeText(startedMs)}`}>{durationText(atMs - startedMs)}</span>
+        )}
+      </Fact>
+      <Fact name="Version of rfs">{release}</Fact>
+      <Fact name="Memory">{sizeText(memoryBytes)}</Fact>
+      <Fact name="File descriptors">{countText(openFiles)}</Fact>
+    </>
+  );
+}
+
+function Disks({ node, disks }: { readonly node: Datanode; readonly disks: NodeDetails['disks'] }) {
+  // Only the datanode knows the paths. The namenode knows the same disks by their storage ids.
+  const known = node.volumes
+    .filter(({ state }) => state !== 'failed')
+    .map((volume) => ({ ...volume, path: volume.id }));
+  return (
+    <section class="node-disks" aria-labelledby="disks-title">
+      <h2 id="disks-title">Disks</h2>
+      <SpaceShares totalBytes={node.capacityBytes} usedBytes={node.usedBytes} remainingBytes={node.remainingBytes} />
+      <ul>
+        {node.failedDirectories.map((path) => (
+          <li key={path} class="level-danger">
+            <code>{path}</code>
+            <strong>failed</strong>
+          </li>
+        ))}
+        {(disks.length > 0 ? disks : known).map(({ path, type, usedBytes, remainingBytes }) => (
+          <li key={path}>
+            <code>{path}</code>
+            <span class="muted">{type}</span>
+            <Bar share={fullness({ usedBytes, remainingBytes })} />
+            <span class="number">{sizeText(usedBytes)} used</span>
+            <span class="number">{sizeText(remainingBytes)} free</span>
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}

@@ -1,0 +1,40 @@
+import { computed } from '@preact/signals';
+import { connection, type Overview, outdated, overview, type Sentence } from '../api/index.js';
+import { momentText } from './format.js';
+
+/** How the cluster is. It does not go on saying that all is well when no updates arrive. */
+export const clusterState = computed(() => {
+  const now = overview.value;
+  if (now === undefined) return undefined;
+  return outdated.value || connection.value?.none ? silence(now.atMs) : now.state;
+});
+
+function silence(lastMs: number): Overview['state'] {
+  const [level, text, next] = connection.value?.none
+    ? ([
+        'danger',
+        'No namenode answers, so nobody can read or change files.',
+        'Start the namenodes. If they run, check the network to them:',
+      ] as const)
+    : (['warning', 'The state of the cluster is not known: this page gets no updates.', 'Ask from a shell:'] as const);
+  const old = 'What you see below is from {since}.';
+  return {
+    level,
+    text,
+    sentences: [
+      { kind: 'silence', level, text, sinceMs: null, advice: { text: next, commands: ['rfs doctor'] } },
+      { kind: 'old', level: 'warning', text: old, sinceMs: lastMs, advice: null },
+    ],
+    next: null,
+  };
+}
+
+/** A sentence with its time in the reader's time zone. */
+export function sentenceText({ text, sinceMs }: Sentence): string {
+  return sinceMs === null ? text : text.replace('{since}', momentText(sinceMs, Date.now()));
+}
+
+/** The address of the page of a member or a datanode. */
+export function nodePage(name: string): string {
+  return `/nodes/${encodeURIComponent(name)}`;
+}

@@ -1,0 +1,39 @@
+import { getJson, type Health, overview, type Problem } from '../api/index.js';
+import { useAnswer } from '../parts/index.js';
+
+const TEXTS: Readonly<Record<string, string>> = {
+  missing: 'lost',
+  corrupt: 'damaged',
+  differing: 'differing',
+  'under-replicated': 'at risk',
+  open: 'not closed',
+};
+
+/** The worst problem in or below each entry of a directory, by name. A healthy cluster is not asked. */
+export function useMarks(directory: string): ReadonlyMap<string, Problem> | undefined {
+  const now = overview.value;
+  const counts = now ? [now.counts.blocksMissing, now.counts.blocksCorrupt, now.counts.blocksUnderReplicated] : [];
+  const isHealthy = !counts.some((count) => count > 0) && now?.state.level !== 'danger';
+  const read = async () => {
+    if (isHealthy) return undefined;
+    const { problems } = await getJson<Health>(`/problems?${new URLSearchParams({ directory, limit: '1000' })}`);
+    const depth = directory.split('/').filter(Boolean).length;
+    return new Map(problems.map((problem) => [problem.path.split('/')[depth + 1] ?? '', problem]));
+  };
+  // An answer takes a scan of the block map, so it is renewed only when a count has halved or doubled.
+  return useAnswer(read, [directory, isHealthy, counts.map((count) => Math.floor(Math.log2(count))).join()]).value;
+}
+
+/** A word beside a file that has a problem, or beside a directory with such a file. */
+export function Mark({ problem, below = false }: { readonly problem: Problem | undefined; readonly below?: boolean }) {
+  if (problem === undefined) return null;
+  const text = TEXTS[problem.kind] ?? problem.kind;
+  return (
+    <span
+      class={`mark level-${problem.level === 'danger' ? 'danger' : 'warning'}`}
+      title={`${problem.path}: ${problem.happened}`}
+    >
+      {below ? `files ${text}` : text}
+    </span>
+  );
+}
