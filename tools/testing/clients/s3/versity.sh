@@ -16,8 +16,12 @@ if [ ! -x "$suite" ]; then
   (cd "$work/source" && go build -o "$suite" ./cmd/versitygw)
 fi
 
-if [ "$server" = rfs ]; then start_s3 1
+if [ "$server" = rfs ]; then
+  start_s3 1
+  parallel=--parallel
 else
+  # With tests in parallel, it answers many with InternalError.
+  parallel=
   weed=$(from_conda seaweedfs seaweedfs=4.18)/weed
   cd "$work"
   port=$(free_port) ports=()
@@ -28,12 +32,12 @@ else
   # Each bucket would get seven volumes.
   export WEED_MASTER_VOLUME_GROWTH_COPY_1=1
   "$weed" server -dir="$work" -ip=127.0.0.1 -ip.bind=127.0.0.1 "${ports[@]}" -s3 -s3.port="$port" -s3.port.grpc="$(free_port)" \
-    -s3.port.iceberg=0 -volume.max=5000 -master.volumeSizeLimitMB=64 &> weed.log &
+    -s3.port.iceberg=0 -volume.max=5000 -volume.minFreeSpace=0 -master.volumeSizeLimitMB=64 &> weed.log &
   gateways+=($!)
   wait_for curl -s -o /dev/null "$AWS_ENDPOINT_URL"
 fi
 
-"$suite" test -a "$AWS_ACCESS_KEY_ID" -s "$AWS_SECRET_ACCESS_KEY" -e "$AWS_ENDPOINT_URL" full-flow --parallel 2>&1 |
+"$suite" test -a "$AWS_ACCESS_KEY_ID" -s "$AWS_SECRET_ACCESS_KEY" -e "$AWS_ENDPOINT_URL" full-flow $parallel 2>&1 |
   sed 's/\x1b\[[0-9;]*m//g' > suite.log || true
 counts=$(grep '^RAN:' suite.log) || wrong "the suite has not ended: $(tail suite.log)"
 if [ "$server" = rfs ]; then
