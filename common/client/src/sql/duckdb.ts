@@ -63,11 +63,12 @@ export class Database {
   }
 
   /**
-   * From now on, no SQL can install or load an extension, use the network, or open other files than these. DuckDB has
-   * no way to undo this.
+   * From now on, no SQL can install or load an extension, use the network, open other files than these, or change a
+   * setting, except for the one that {@link columnsIn} needs. DuckDB has no way to undo this.
    */
   async confineTo(files: readonly string[]): Promise<void> {
     await this.run(`set allowed_paths = [${files.map(quoted).join(', ')}]; set enable_external_access = false`);
+    await this.run("set allowed_configs = ['disabled_optimizers']; set lock_configuration = true");
   }
 
   /** The tables that a question reads, with the columns that it needs of them. Throws SqlError for wrong SQL. */

@@ -65,6 +65,7 @@ test('a query reaches no file, no extension and no network', async () => {
     "from read_csv('http://127.0.0.1:1/x')",
     `copy directories to '${target}'`,
     `attach '${target}'`,
+    `from enable_profiling(save_location = '${target}')`,
     'install httpfs',
     'set enable_external_access = true',
     "set memory_limit = '1TB'",

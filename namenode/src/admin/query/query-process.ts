@@ -27,7 +27,6 @@ async function run({ sql, memoryBytes, snapshot, tables, maxRows }: Task): Promi
     if (name !== EARLIER) await database.run(filledTable(name, source, hasNames));
     else await database.run(`drop table ${name}; create view ${name} as from ${earlierFiles(source, snapshot)}`);
   }
-  await database.run('set lock_configuration = true');
   return database.ask(sql, maxRows);
 }
 
