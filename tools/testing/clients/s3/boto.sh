@@ -12,7 +12,8 @@ if [ -n "${1:-}" ]; then
   export AWS_CA_BUNDLE RFS_TLS_DIRECTORY
 fi
 "$python" "$here/boto.py" "$rfs" "$work/audit.log" $proof
-"$rfs" doctor > doctor || true
-grep 'The S3 gateway .* is ready' doctor > /dev/null || wrong "rfs doctor: $(cat doctor)"
+# On a busy machine, the check of the health may time out.
+is_ready() { "$rfs" doctor > doctor || true; grep 'The S3 gateway .* is ready' doctor > /dev/null; }
+wait_for is_ready || wrong "rfs doctor: $(cat doctor)"
 ! grep -r -l "$AWS_SECRET_ACCESS_KEY" "$CLUSTER" audit.log || wrong "a secret is on the disk"
 ok "rfs doctor checks the gateway, and no file of the cluster has a secret"
