@@ -138,6 +138,8 @@ export class ModelFs {
       if (target.node.kind !== source.node.kind) return 'IOException';
       if (!overwrite) return 'FileAlreadyExistsException';
       if ((target.node.children?.size ?? 0) > 0) return 'IOException';
+      const kept = this.removable(user, target);
+      if (kept !== undefined) return kept;
     } else if (target.chain.length < target.names.length) return 'FileNotFoundException';
     target.chain.at(-1)?.children?.delete(target.names.at(-1) as string);
     move(source, target);

@@ -96,6 +96,13 @@ const WANTED_DIFFERENCES: readonly WantedDifference[] = [
     there: /^AccessControlException: Permission denied by sticky bit/,
     why: 'Apache also wants the permission to delete what is in a sticky directory. For rfs, the permission to read is enough.',
   },
+  {
+    calls: /^rename2$/,
+    here: /^AccessControlException: Permission denied by sticky bit/,
+    there: /^(?!AccessControlException)/,
+    why: "Apache lets a rename replace another user's entry in a sticky directory. rfs refuses that, like POSIX.",
+    treesDiffer: true,
+  },
 ];
 
 /** Returns undefined where the answers must be equal. Otherwise says whether the two trees may differ now. */

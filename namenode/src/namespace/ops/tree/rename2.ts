@@ -38,6 +38,8 @@ export function rename2(context: OpContext, command: Rename2Command): true | Ref
     checkNoSnapshots(view.tree, source.last) ??
     checkVersion(view.tree, destination, command.ifVersion) ??
     checkPair(source, destination, command.overwrite === true) ??
+    // HDFS does not look at the sticky bit here, so there anybody can replace the files of others in /tmp.
+    (destination.last && checkParentForRemoval(view.tree, caller, destination)) ??
     checkParentForRename(destination) ??
     checkMoveInZones(view.tree, source, destination);
   if (denied !== undefined) return denied;

@@ -60,6 +60,7 @@ export function rename2(
   if (replaced !== undefined) {
     const isAlike = (replaced.children === undefined) === (moved.children === undefined);
     if (!isAlike || m.overwrite !== true || (replaced.children?.size ?? 0) > 0) return REFUSED;
+    if (!mayTake(caller, target)) return REFUSED;
   }
   if (!hasRoomForMove(moved, parent, replaced, snapshots.countsTwice)) return REFUSED;
   if (replaced !== undefined) forget(replaced);
