@@ -42,6 +42,7 @@ const rfsCreateS3Key: Handler<'rfsCreateS3Key', S3KeyDeps> = (deps, request, con
   const accessKeyId = newAccessKeyId(deps.random);
   const refusal =
     checkNotByToken(context) ??
+    checkNotByProxy(context) ??
     (isOwn ? undefined : checkAdministrator(caller)) ??
     checkTokenNames({ user, realUser: accessKeyId, groups }, '');
   if (refusal !== undefined) {
@@ -102,6 +103,12 @@ function checkNotByToken({ authMethod }: CallContext): Failure | undefined {
   if (authMethod !== 'TOKEN') return undefined;
   const next = 'Log in with Kerberos, OIDC or a certificate of the cluster';
   return failure('AccessControlException', `Nobody gets an S3 key with a delegation token. ${next}`);
+}
+
+/** The key would outlive the right to act for the user, and work from any host. */
+function checkNotByProxy({ user, realUser }: CallContext): Failure | undefined {
+  if (realUser === undefined) return undefined;
+  return failure('AccessControlException', `${realUser} may act for ${user}, but gets no S3 key in this way`);
 }
 
 function newAccessKeyId(random: Random): string {

@@ -246,6 +246,7 @@ test('users manage only their own S3 keys, even without permissions, and a token
     node.call('rfsRevokeS3Key', { accessKeyId }),
     node.call('rfsGetS3Secret', { accessKeyId: own }),
     node.call('rfsCreateS3Key', {}, rootByToken),
+    node.call('rfsCreateS3Key', {}, { realUser: 'oozie' }),
     node.call('rfsGetS3Secret', { accessKeyId }, rootByToken),
   ]) {
     assert.equal(refusal?.code, 'AccessControlException');
