@@ -6,6 +6,7 @@ import { compareUtf8 } from '@rfs/base/bytes';
 import { seededRandom } from '@rfs/base/system';
 import { type AclEntry, parseAclSpec } from '@rfs/protocol/attributes';
 import { ProcessCluster, runRfs, until } from '@rfs/testing/cluster';
+import { setAttribute } from '../store/index.js';
 import { type Asking, TestGateway, UPLOAD_LIFETIME_MS } from './gateway.fixture.js';
 
 const PART = Buffer.alloc(5 << 20, 'rfs');
@@ -132,6 +133,21 @@ describe('objects', () => {
     assert.deepEqual(await s3.names('/objects/theirs'), []);
   });
 
+  test('the directory of a mapped bucket stays when its last object is deleted through another bucket', async () => {
+    await s3.hdfs().delete('/deep/down', true);
+    await s3.ok('PUT', '/deep/down/f');
+    await s3.ok('DELETE', '/deep/down/f');
+    await s3.ok('HEAD', '/mapped');
+  });
+
+  test("in a sticky directory, nobody replaces another user's object", async () => {
+    await s3.hdfs().mkdirs('/objects/tmp');
+    await s3.hdfs().setPermission('/objects/tmp', 0o1777);
+    const put = (user: string) => s3.outcome('PUT', '/objects/tmp/f', { user, body: user });
+    assert.deepEqual([await put('alice'), await put('alice'), await put('bob')], [200, 200, 'AccessDenied']);
+    assert.equal(await text('/objects/tmp/f'), 'alice');
+  });
+
   test('a user needs rights only where the key is, and the object gets the default ACL from there', async () => {
     await s3.hdfs().mkdirs('/objects/alice', 0o755);
     await s3.hdfs().setOwner('/objects/alice', 'alice', undefined);
@@ -239,6 +255,38 @@ describe('multipart uploads', () => {
     await s3.ok('GET', '/abandoned');
     s3.aheadMs = 0;
     assert.deepEqual(await s3.names('/abandoned'), []);
+  });
+
+  test("no clean-up deletes another user's tree that was disguised as an upload, or moved into one", async () => {
+    const [admin, mallory] = [s3.hdfs(), s3.hdfs('mallory')];
+    await admin.mkdirs('/disguise');
+    await admin.setPermission('/disguise', 0o777);
+    for (const path of ['/disguise/a/kept', '/disguise/b/kept']) await (await admin.create(path)).close();
+    const uploadId = (await s3.ok('POST', '/disguise/f', { user: 'mallory', query: { uploads: '' } })).all(
+      'UploadId',
+    )[0]!;
+    const inUpload = `/disguise/${(await s3.names('/disguise'))[0]}/b`;
+    const expired = `/disguise/.s3-staging-${'0'.repeat(13)}-${'0'.repeat(24)}`;
+    await mallory.rename2('/disguise/a', expired);
+    await mallory.rename2('/disguise/b', inUpload);
+    await s3.ok('GET', '/disguise');
+    await s3.ok('DELETE', '/disguise/f', { query: { uploadId } });
+    assert.equal(await s3.outcome('DELETE', '/disguise'), 'BucketNotEmpty');
+    assert.deepEqual([await s3.names(expired), await s3.names(inUpload)], [['kept'], ['kept']]);
+  });
+
+  test('a refused DeleteBucket leaves the uploads, and a forged record does not break their listing', async () => {
+    await s3.ok('PUT', '/tenant');
+    await s3.hdfs().setOwner('/tenant', 'alice', undefined);
+    await s3.ok('POST', '/tenant/f', { user: 'alice', query: { uploads: '' } });
+    assert.equal(await s3.outcome('DELETE', '/tenant', { user: 'alice' }), 'AccessDenied');
+    const query = { uploads: '', 'encoding-type': 'url' };
+    assert.deepEqual((await s3.ok('GET', '/tenant', { query })).all('Key'), ['f']);
+    const path = `/tenant/${(await s3.names('/tenant'))[0]}`;
+    for (const forged of [{ key: '\ud800' }, { algorithm: { toString: 1 } }, { checksumType: { 'a><b': 1 } }]) {
+      await setAttribute(s3.hdfs(), path, 's3.upload', { key: 'f', ...forged } as never);
+      assert.deepEqual((await s3.ok('GET', '/tenant', { query })).all('Key'), []);
+    }
   });
 });
 

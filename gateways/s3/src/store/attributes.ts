@@ -54,8 +54,10 @@ const IS_VALID: Readonly<Record<AttributeName, (value: Unchecked) => boolean>> =
     isPairs(pairs) && pairs.every(([name, value]) => isObjectHeader(name) && isHeaderValue(value)),
   's3.tags': isPairs,
   's3.implicit': () => true,
-  's3.upload': ({ key, algorithm }) =>
-    typeof key === 'string' && (algorithm === undefined || isAlgorithm(String(algorithm))),
+  's3.upload': ({ key, algorithm, checksumType = 'COMPOSITE' }) =>
+    matches(key, /^\P{Surrogate}+$/u) &&
+    (algorithm === undefined || (typeof algorithm === 'string' && isAlgorithm(algorithm))) &&
+    matches(checksumType, /^(COMPOSITE|FULL_OBJECT)$/),
   's3.cors': (rules) => Array.isArray(rules) && rules.every(isCorsRule),
 };
 
@@ -122,6 +124,7 @@ function isPairs(value: unknown): value is Pairs {
 
 function isCorsRule(rule: Unchecked | null): boolean {
   const lists = [rule?.origins, rule?.methods, rule?.headers, rule?.exposed];
-  const age = rule?.maxAgeSeconds ?? 0;
-  return lists.every((list) => isTexts(list) && list.every(isHeaderValue)) && typeof age === 'number';
+  const { id = '', maxAgeSeconds: age = 0 } = rule ?? {};
+  if (typeof id !== 'string' || typeof age !== 'number') return false;
+  return lists.every((list) => isTexts(list) && list.every(isHeaderValue));
 }

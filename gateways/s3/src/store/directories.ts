@@ -32,7 +32,7 @@ export async function makeImplicit(bucket: Bucket, directoryKey: string): Promis
 
 /**
  * Removes the empty directories above a key that the gateway has made, because a prefix ends with its last object in S3.
- * Those of other protocols stay: they may have a quota, an ACL or a policy.
+ * Those of other protocols stay: they may have a quota, an ACL or a policy. So does the directory of another bucket.
  */
 export async function pruneAbove(bucket: Bucket, key: string): Promise<void> {
   for (const ancestor of ancestorsOf(key).slice(1).reverse()) {
@@ -40,6 +40,7 @@ export async function pruneAbove(bucket: Bucket, key: string): Promise<void> {
     if (entry === undefined) continue;
     const isUnused = isDirectory(entry) && entry.childCount === 0 && !attributeOf(entry, 's3.digest');
     if (!isUnused || !attributeOf(entry, 's3.implicit')) return;
+    if ([...bucket.env.buckets.values()].includes(bucket.pathOf(ancestor))) return;
     const deletion = bucket.client.entries.delete(bucket.pathOf(ancestor), entry.version);
     const kept = [
       'InvalidPathHandleException',

@@ -1,9 +1,11 @@
+import { posix } from 'node:path';
 import { isRefusal, S3Error } from '../errors/index.js';
 import { attributeOf } from './attributes.js';
 import { type Bucket, isDirectory, keyPartOf } from './bucket.js';
-import { isStaging } from './staging.js';
+import { isStaging, removeStaged } from './staging.js';
 
 const MAX_LEFTOVERS = 100_000;
+const WRITE = 0o2;
 
 /** Something that goes with its bucket. A directory has a version, so that it is deleted only if it is still empty. */
 interface Leftover {
@@ -19,9 +21,11 @@ export async function removeBucket(bucket: Bucket): Promise<void> {
   const own = { key: '', version: (await bucket.require()).version };
   const leftovers: Leftover[] = [];
   await collect(bucket, '', leftovers);
+  // A tenant may empty its bucket, but not delete it. The refusal must come before its uploads are gone.
+  await bucket.client.checkAccess(posix.dirname(bucket.path), WRITE);
   try {
     for (const { key, version } of [...leftovers, own]) {
-      if (version === undefined) await bucket.client.delete(bucket.pathOf(key), true);
+      if (version === undefined) await removeStaged(bucket, key);
       else await bucket.client.entries.delete(bucket.pathOf(key), version);
     }
   } catch (error) {

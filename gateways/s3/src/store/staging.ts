@@ -1,12 +1,16 @@
 import type { DfsOutputStream } from '@rfs/client/dfs';
+import { inodePath } from '@rfs/client/moving';
 import type { RfsEntryProto } from '@rfs/protocol/messages';
 import { isRefusal, succeeds } from '../errors/index.js';
-import { type Bucket, isFile, MAX_ATTEMPTS, type StoreEnv, tooManyAttempts } from './bucket.js';
+import { attributeOf } from './attributes.js';
+import { type Bucket, entriesIn, isFile, MAX_ATTEMPTS, type StoreEnv, tooManyAttempts } from './bucket.js';
 import { nearestDirectory } from './directories.js';
 import { ancestorsOf, STAGING_PREFIX } from './keys.js';
 
 /** A gateway renames a staged file right after it has closed it. So after this time the gateway is dead. */
 const CLOSED_LIFETIME_MS = 3_600_000;
+/** Deletions that run at the same time share a commit of the journal. */
+const PARALLEL_DELETES = 100;
 
 /** The pattern of what `newToken` returns. */
 export const TOKEN = '\\d{13}-[\\da-f]{24}';
@@ -96,7 +100,32 @@ export async function removeIfAbandoned(bucket: Bucket, directoryKey: string, en
   const isExpired = clock.nowMs() - timeOfToken(entry.name.slice(STAGING_PREFIX.length)) > uploadLifetimeMs;
   const isOrphan = isFile(entry) && !entry.isOpen && clock.nowMs() - entry.modifiedMs > CLOSED_LIFETIME_MS;
   if (!isExpired && !isOrphan) return false;
-  const deletion = bucket.client.delete(bucket.pathOf(directoryKey + entry.name), true);
+  const deletion = removeStaged(bucket, directoryKey + entry.name);
   await succeeds(deletion, 'AccessControlException', 'SnapshotAccessControlException', 'SafeModeException');
   return true;
+}
+
+/**
+ * Removes a staged file, or an upload with its parts. The name is no proof: a user can rename a tree that they may not
+ * delete, or move it into an upload, and wait for its owner to clean up. So nothing is deleted recursively, and only a
+ * directory with the attribute of an upload is emptied. Whoever can set that could delete its files too.
+ */
+export async function removeStaged(bucket: Bucket, key: string): Promise<void> {
+  const { client } = bucket;
+  const remove = (path: string) => succeeds(client.delete(path, false), 'PathIsNotEmptyDirectoryException');
+  const removeFiles = async (directory: string): Promise<void> => {
+    const batch: string[] = [];
+    for await (const entry of entriesIn(client, directory, '', [])) {
+      if (isFile(entry)) batch.push(`${directory}/${entry.name}`);
+      if (batch.length === PARALLEL_DELETES) await Promise.all(batch.splice(0).map(remove));
+    }
+    await Promise.all(batch.map(remove));
+  };
+  // Parts may still arrive.
+  for (let attempt = 0; attempt < MAX_ATTEMPTS && !(await remove(bucket.pathOf(key))); attempt++) {
+    const upload = await bucket.entry(key, ['s3.upload']);
+    if (upload === undefined || attributeOf(upload, 's3.upload') === undefined) return;
+    // By its id, because another directory could take its name.
+    await succeeds(removeFiles(inodePath(upload.fileId)), 'FileNotFoundException');
+  }
 }

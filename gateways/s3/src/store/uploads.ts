@@ -9,7 +9,16 @@ import { ancestorsOf, isDirectoryKey, STAGING_PREFIX } from './keys.js';
 import { directoryOfPrefix } from './listing.js';
 import { type Metadata, metadataOf } from './objects.js';
 import { type Content, describe, directoryWithData, setMetadata } from './publish.js';
-import { besideKey, isStaging, newToken, removeIfAbandoned, StagedFile, TOKEN, timeOfToken } from './staging.js';
+import {
+  besideKey,
+  isStaging,
+  newToken,
+  removeIfAbandoned,
+  removeStaged,
+  StagedFile,
+  TOKEN,
+  timeOfToken,
+} from './staging.js';
 
 /** A multipart upload is a hidden directory above its key. Its id says which one, so any gateway finds it. */
 export interface Upload extends UploadRecord, Metadata {
@@ -75,7 +84,7 @@ export async function findUpload(bucket: Bucket, key: string, id: string): Promi
 
 /** Removes an upload with all its parts. */
 export async function removeUpload(bucket: Bucket, upload: Upload): Promise<void> {
-  await bucket.client.delete(bucket.pathOf(upload.directoryKey), true);
+  await removeStaged(bucket, upload.directoryKey);
   await pruneAbove(bucket, upload.directoryKey);
 }
 
