@@ -61,7 +61,8 @@ export class Appender {
     this.check();
     if (this.inode.status.isErasureCoded) return this.close();
     if (!this.hasUnsynced) return;
-    const { stream } = this.open ?? (await this.takeLease(client));
+    if (this.open === undefined) return this.syncCompleted(client);
+    const { stream } = this.open;
     await this.guarded(() => stream.hsync({ updateLength: true }));
     this.hasUnflushed = false;
     this.hasUnsynced = false;
@@ -87,6 +88,19 @@ export class Appender {
   /** Forgets a failure, when no program is left that could be told. */
   reset(): void {
     this.failure = undefined;
+  }
+
+  /** Only a writer can sync. No close(2) of a writer may follow, and the program may have set the time already. */
+  private async syncCompleted(client: DfsClient): Promise<void> {
+    const { inode } = this;
+    await inode.refresh(client);
+    const { modifiedMs, lengthBytes } = inode.status;
+    await this.takeLease(client);
+    await this.sync(client);
+    await this.close();
+    if (inode.status.lengthBytes !== lengthBytes) return;
+    await inode.setTimes(client, modifiedMs, undefined);
+    inode.status = { ...inode.status, modifiedMs };
   }
 
   private async takeLease(client: DfsClient): Promise<NonNullable<Appender['open']>> {

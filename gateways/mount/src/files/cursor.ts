@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '@rfs/base/env';
 import type { DfsInputStream } from '@rfs/client/dfs';
-import { Serial } from './serial.js';
+import { Serial } from '../fuse/index.js';
 
 /** A stream that nobody reads is ended after this time. It holds memory here and on a datanode. */
 const IDLE_MS = 2000;

@@ -43,6 +43,11 @@ export class Inode {
     this.status = await statusAt(client, this.address);
   }
 
+  /** An undefined time stays as it is. */
+  setTimes(client: DfsClient, modifiedMs: number | undefined, accessedMs: number | undefined): Promise<void> {
+    return this.withOwnerWrite(client, () => client.setTimes(this.address, modifiedMs ?? -1, accessedMs ?? -1));
+  }
+
   /**
    * Runs a call for which HDFS wants write permission, and POSIX does not: the owner sets times, or goes on writing a
    * file that was created read-only. The owner has that permission for the time of the call.

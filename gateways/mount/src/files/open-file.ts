@@ -1,10 +1,9 @@
 import type { Clock, Timer } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { DfsClient, DfsInputStream, DfsOutputStream } from '@rfs/client/dfs';
-import { ErrnoError } from '../fuse/index.js';
+import { ErrnoError, Serial } from '../fuse/index.js';
 import { Appender } from './appender.js';
 import type { Inode } from './inodes.js';
-import { Serial } from './serial.js';
 
 /** Written bytes become visible on other machines after this time, also when the program never flushes. */
 const FLUSH_MS = 1000;

@@ -53,3 +53,16 @@ test('bad names, unknown requests and bugs fail one call each, and FORGET gets n
     [undefined, EILSEQ, ENAMETOOLONG, EIO, ENOSYS],
   );
 });
+
+test('names are invalidated one at a time, so that a thread is left to read requests', async () => {
+  const waiting: number[] = [];
+  let running = 0;
+  const sendInBackground = async (): Promise<void> => {
+    waiting.push(++running);
+    await new Promise(setImmediate);
+    running--;
+  };
+  const session = new Session({ next: async () => undefined, send: assert.fail as never, sendInBackground });
+  await Promise.all(['a', 'b', 'c'].map((name) => session.invalidateName(1, name)));
+  assert.deepEqual(waiting, [1, 1, 1]);
+});

@@ -3,6 +3,7 @@ import { ErrnoError } from './errors.js';
 import { type FileSystem, OPERATIONS, type Operation } from './operations.js';
 import { initOut, struct } from './replies.js';
 import { HEADER_BYTES, type Header, uint64 } from './requests.js';
+import { Serial } from './serial.js';
 
 const INIT = 26;
 const REPLY_HEADER_BYTES = 16;
@@ -27,6 +28,8 @@ export type ErrorMapper = (error: unknown, operation: keyof FileSystem, header: 
 /** The FUSE protocol on one connection to the kernel. */
 export class Session implements KernelCache {
   private readonly device: Device;
+  /** Each waits in a thread of Node's pool. If they took all, the request that they wait for could never be read. */
+  private readonly invalidations = new Serial();
 
   constructor(device: Device) {
     this.device = device;
@@ -50,7 +53,8 @@ export class Session implements KernelCache {
   invalidateName(parentId: number, name: string): Promise<void> {
     const bytes = Buffer.from(`${name}\0`);
     const head = struct([parentId], [bytes.length - 1, EXPIRE_ONLY]);
-    return this.device.sendInBackground(message(NOTIFY_INVAL_ENTRY, undefined, [head, bytes]));
+    const notification = message(NOTIFY_INVAL_ENTRY, undefined, [head, bytes]);
+    return this.invalidations.run(() => this.device.sendInBackground(notification));
   }
 
   private async answer(request: Buffer, files: FileSystem, errnoOf: ErrorMapper): Promise<void> {

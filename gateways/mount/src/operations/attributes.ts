@@ -5,8 +5,6 @@ import { Access, type Context } from './context.js';
 import { errnoOf, replacing } from './errors.js';
 import { MODE_BITS } from './names.js';
 
-/** For setTimes. */
-const UNCHANGED = -1;
 /** What df shows as the limit for the number of files, where there is none. */
 const MANY_INODES = 2 ** 32;
 
@@ -19,7 +17,8 @@ export function attributeOperations(context: Context) {
 
   async function resize(inode: Inode, client: DfsClient, { lengthBytes, handle }: Changes): Promise<void> {
     if (lengthBytes === undefined) return;
-    if (handle === undefined) await client.checkAccess(inode.address, Access.WRITE);
+    if (handle === undefined)
+      await Promise.all([client.checkAccess(inode.address, Access.WRITE), context.checkName(inode, client)]);
     const file = context.acquire(inode);
     await file.resize(client, lengthBytes).finally(() => context.release(file));
   }
@@ -45,8 +44,7 @@ export function attributeOperations(context: Context) {
     if (Math.min(modifiedMs ?? 0, accessedMs ?? 0) < 0) throw new ErrnoError('EINVAL', 'a time before 1970');
     // Completing the file later would set another time.
     await context.openFileOf(inode)?.complete();
-    const call = () => client.setTimes(inode.address, modifiedMs ?? UNCHANGED, accessedMs ?? UNCHANGED);
-    await inode.withOwnerWrite(client, call);
+    await inode.setTimes(client, modifiedMs, accessedMs);
   }
 
   return {

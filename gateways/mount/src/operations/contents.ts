@@ -46,6 +46,7 @@ export function contentOperations(context: Context) {
       try {
         await Promise.all([
           (writes || truncates) && client.checkAccess(inode.address, Access.WRITE),
+          truncates && context.checkName(inode, client),
           file.refresh(client),
           (flags & O_ACCMODE) !== O_WRONLY && file.openForReading(client),
         ]);

@@ -74,6 +74,19 @@ export class Context {
     return this.openFileOf(inode)?.refresh(client) ?? inode.refresh(client);
   }
 
+  /**
+   * Throws ESTALE if another machine has renamed the inode, and the kernel does not know it yet. Otherwise `> log` could
+   * empty the file that is now `log.1`.
+   */
+  async checkName(inode: Inode, client: DfsClient): Promise<void> {
+    const { place } = inode;
+    if (place === undefined) return;
+    const status = await client.getFileLinkInfo(place.parent.addressOf(place.name));
+    if (status?.fileId === inode.status.fileId) return;
+    this.inodes.unplace(inode);
+    throw new ErrnoError('ESTALE');
+  }
+
   /** Gives the kernel an inode under a name. */
   enter(parent: Inode, name: string, status: FileStatus): Entry {
     const inode = this.inodes.enter(parent, name, status);

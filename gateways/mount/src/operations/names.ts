@@ -2,7 +2,7 @@ import type { DfsClient } from '@rfs/client/dfs';
 import type { Inode } from '../files/index.js';
 import { type Entry, ErrnoError, type FileSystem, type RequestOf } from '../fuse/index.js';
 import { type Context, FILE_TYPES } from './context.js';
-import { replacing } from './errors.js';
+import { errnoOf, replacing } from './errors.js';
 
 const RENAME_NOREPLACE = 1;
 const TYPE_BITS = 0o170000;
@@ -43,18 +43,22 @@ export function nameOperations(context: Context) {
     return lookup(request);
   }
 
-  /** The inode under this name was deleted. */
-  async function deleted(parent: Inode, name: string): Promise<void> {
+  /** What had this name was deleted. That is another inode than the known one, if somebody has renamed that. */
+  async function deleted(parent: Inode, name: string, client: DfsClient): Promise<void> {
     const inode = parent.children?.get(name);
     inodes.unplace(inode);
     inodes.changed(parent);
-    await context.openFileOf(inode)?.discard();
+    const file = context.openFileOf(inode);
+    // Only a file that is gone can do without its bytes. The name is deleted whatever else this call says.
+    await file?.inode.refresh(client).catch(async (error) => {
+      if (errnoOf(error)?.errno === 'ESTALE') await file.discard();
+    });
   }
 
   async function remove(request: RequestOf<'unlink'>): Promise<void> {
     const { inode: parent, client } = context.writableTarget(request);
     if (!(await client.delete(parent.addressOf(request.name), false))) throw new ErrnoError('ENOENT');
-    await deleted(parent, request.name);
+    await deleted(parent, request.name, client);
   }
 
   async function rename(request: RequestOf<'rename'>): Promise<void> {
@@ -64,7 +68,7 @@ export function nameOperations(context: Context) {
     const { inode: newParent } = context.writableTarget({ nodeId: request.newParentId, uid });
     await client.rename2(parent.addressOf(name), newParent.addressOf(newName), { overwrite: flags === 0 });
     const moved = parent.children?.get(name);
-    const replaced = deleted(newParent, newName);
+    const replaced = deleted(newParent, newName, client);
     if (moved !== undefined) inodes.place(moved, newParent, newName);
     inodes.changed(parent);
     await replaced;

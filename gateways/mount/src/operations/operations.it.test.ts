@@ -107,6 +107,34 @@ test('after a lost write, every call of the handle fails', async () => {
   await assert.rejects(writer.close());
 });
 
+test('fsync of a completed file keeps its time, and leaves no lease', async () => {
+  const { files, create, open } = await mount('/synced');
+  const writer = await create('f');
+  const reader = await open('f', O_RDONLY);
+  await writer.write(0, 'data');
+  await writer.close();
+  await client.setTimes('/synced/f', 1000, -1);
+  await files.fsync(reader.file);
+  await reader.close();
+  assert.equal(await client.isFileClosed('/synced/f'), true);
+  assert.equal((await client.getFileInfo('/synced/f'))?.modifiedMs, 1000);
+});
+
+test('a file that others have renamed loses nothing by calls with its old name', async () => {
+  const { files, create, open } = await mount('/rotated');
+  const [removed, emptied, gone] = [await create('removed'), await create('emptied'), await create('gone')];
+  for (const writer of [removed, emptied, gone]) await writer.write(0, 'data');
+  for (const path of ['/rotated/removed', '/rotated/emptied']) {
+    await client.rename2(path, `${path}.1`);
+    await (await client.create(path)).close();
+  }
+  for (const name of ['removed', 'gone']) await files.unlink({ ...ROOT, name });
+  await failsWith('ESTALE', files.open({ ...emptied.file, flags: O_WRONLY | O_TRUNC }));
+  for (const writer of [removed, emptied, gone]) await writer.close();
+  for (const name of ['removed.1', 'emptied.1'])
+    assert.equal(String(await (await open(name, O_RDONLY)).read()), 'data');
+});
+
 test('sequential and random reads that overlap in time get the right bytes', async () => {
   const { create, open } = await mount('/reads');
   const random = seededRandom(1);

@@ -12,6 +12,8 @@ xml key.acl.sales.DECRYPT_EEK=alice > "$CLUSTER/kms/kms-acls.xml"
 admin key create sales; admin fs -mkdir -p /home/zone; admin fs -chown -R alice /home
 admin crypto -createZone -keyName sales -path /home/zone; admin token create alice
 export HADOOP_TOKEN_FILE_LOCATION=$work/alice.token
+mkdir a
+fails_with "with a token" "a token is not shared with all local users" timeout 60 "$rfs" mount --allow-other / a
 start_mount a /
 fails_with "denied" "a mount has only the rights of its token" touch a/file
 

@@ -65,6 +65,10 @@ async function serve(args: Arguments, generic: GenericOptions, context: CommandC
   const { logLevel, logFile } = namenodeOptions;
   const caller = clientConfig(generic, context, { logLevel, logFile });
   const { config, user, credentials } = caller;
+  // A login with a token cannot act for others, so everybody would have the rights of its owner.
+  if (args.allowOther && credentials.certificate === undefined && credentials.tokens.length > 0) {
+    throw new UsageError("--allow-other does not work with a token. Use Kerberos, or the cluster's certificate");
+  }
   const [word, local] = args.words as [string, string];
   const { authority, path } = locate(word, caller.defaultFs, `${clientSettings(config).homePrefix}/${user}`);
   const env = await systemEnv(config, 'mount');
