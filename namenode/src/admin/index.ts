@@ -4,7 +4,7 @@ export { Activity } from './activity/activity.js';
 export { type Growth, growthOf } from './activity/forecast.js';
 export { type Columns, History, type Sample } from './activity/history.js';
 export { Latencies } from './activity/latencies.js';
-export { EVENT_KINDS, NORMAL, type Timeline, type TimelineEvent } from './activity/timeline.js';
+export { EVENT_KINDS, NORMAL, subjectOf, type Timeline, type TimelineEvent } from './activity/timeline.js';
 export { BalancerBlocks } from './balancer-blocks.js';
 export { findOpenFiles, type OpenFiles, type Rights, readRights } from './browsing.js';
 export type { BlockCause } from './causes.js';

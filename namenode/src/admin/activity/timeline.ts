@@ -21,6 +21,11 @@ export interface TimelineEvent {
 /** The state of a subject without events. */
 export const NORMAL = 'normal';
 
+/** The subject for one aspect of a node. */
+export function subjectOf(aspect: string, node: string): string {
+  return `${aspect} of ${node}`;
+}
+
 const MAX_EVENTS = 1000;
 const MAX_TEXT_LENGTH = 500;
 
@@ -44,6 +49,11 @@ export class Timeline {
 
   stateOf(subject: string): string {
     return this.states.get(subject)?.state ?? NORMAL;
+  }
+
+  /** The event with which the present state of a subject began; undefined while that is normal. */
+  abnormal(subject: string): TimelineEvent | undefined {
+    return this.stateOf(subject) === NORMAL ? undefined : this.states.get(subject);
   }
 
   /** Adds what an operator has done. */

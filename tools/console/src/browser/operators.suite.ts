@@ -71,7 +71,7 @@ export const operatorTests: BrowserTests = [
       await stage.open('/problems');
       await page.getByRole('link', { name: '/about/five' }).waitFor();
       await page.getByRole('heading', { name: 'Files ask for more replicas than there are datanodes.' }).waitFor();
-      await page.getByRole('button', { name: /^Copy rfs fs -setrep/ }).click();
+      await page.getByRole('button', { name: 'Copy the command' }).first().click();
       await page.getByRole('button', { name: 'Copied' }).waitFor();
       await lookForBarriers(stage.page);
       await stage.open('/files/about');

@@ -17,7 +17,13 @@ export function Command({ text }: { readonly text: string }) {
   return (
     <div class="command">
       <code ref={code}>{text}</code>
-      <button type="button" class="quiet" aria-label={copied ? 'Copied' : `Copy ${text}`} title="Copy" onClick={copy}>
+      <button
+        type="button"
+        class="quiet"
+        aria-label={copied ? 'Copied' : 'Copy the command'}
+        title="Copy"
+        onClick={copy}
+      >
         {copied ? <Check size={15} /> : <Copy size={15} />}
       </button>
     </div>

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import { change, getJson, me, session } from '../api/index.js';
-import { DataTable, Dialog, notify, SmallForm, showDialog, timeText, useAnswer } from '../parts/index.js';
+import { Command, DataTable, Dialog, notify, SmallForm, showDialog, timeText, useAnswer } from '../parts/index.js';
 
 interface Key {
   readonly accessKeyId: string;
@@ -72,7 +72,7 @@ export function S3KeysPage() {
         <section aria-labelledby="new-key-title">
           <h2 id="new-key-title">The new key of {made.user}</h2>
           <p>Copy it now. The secret is not shown again.</p>
-          <code class="command">{`export AWS_ACCESS_KEY_ID=${made.accessKeyId} AWS_SECRET_ACCESS_KEY=${made.secretKey}`}</code>
+          <Command text={`export AWS_ACCESS_KEY_ID=${made.accessKeyId} AWS_SECRET_ACCESS_KEY=${made.secretKey}`} />
         </section>
       )}
       {failure !== undefined && <p class="failure">{failure}</p>}

@@ -1,4 +1,4 @@
-import { NORMAL, type TimelineEvent } from '../../../admin/index.js';
+import { NORMAL, subjectOf, type TimelineEvent } from '../../../admin/index.js';
 import type { DatanodeFacts, NamenodeSnapshot } from '../../http/index.js';
 import type { Overview } from '../contract/overview.js';
 import { datanodeName } from '../overview/datanodes.js';
@@ -37,7 +37,7 @@ export function statesOf(overview: Overview, snapshot: NamenodeSnapshot): State[
 }
 
 function stateOf(kind: State['kind'], what: string, node: string | null, [state, level, text]: Description): State {
-  return { kind, subject: node === null ? what : `${what} of ${node}`, node, state, level, text };
+  return { kind, subject: node === null ? what : subjectOf(what, node), node, state, level, text };
 }
 
 function ownStates({ answeredBy: name, leader, namenodes }: Overview, { fault }: NamenodeSnapshot): State[] {

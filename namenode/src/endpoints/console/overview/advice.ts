@@ -2,6 +2,7 @@ import type { Advice } from '../contract/overview.js';
 
 const advice = (text: string, ...commands: readonly string[]): Advice => ({ text, commands });
 
+const CHECK_DISK = advice('Check the disk of its name directory: free some space, or replace the disk.');
 const MAKE_SPACE = advice(
   'Delete files, or add datanodes or disks. Files in the trash take space too; this empties your own trash:',
   'rfs fs -expunge -immediate',
@@ -20,7 +21,8 @@ export const ADVICE: Readonly<Record<string, Advice>> = {
   'member-missing': advice(
     'Start the namenode or journal node with its old name directory. Its log says why it ended.',
   ),
-  'namenode-unhealthy': advice('Check the disk of its name directory: free some space, or replace the disk.'),
+  'namenode-unhealthy': CHECK_DISK,
+  'member-unhealthy': CHECK_DISK,
   'store-unavailable': advice(
     'Start the servers of rfs.store, or repair the network to it. The namenodes go on by themselves.',
   ),

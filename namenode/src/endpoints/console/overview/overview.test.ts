@@ -37,11 +37,12 @@ interface Change {
   readonly snapshot?: Partial<NamenodeSnapshot>;
   readonly group?: Partial<DescribeGroupResponseProto>;
   readonly forecast?: Overview['forecast'];
+  readonly faulty?: string;
   readonly lacked?: readonly number[];
 }
 
 /** The overview of a cluster of four datanodes with data, with some facts changed. */
-function stateOf({ stats, datanodes, snapshot, group, lacked = [], forecast = null }: Change) {
+function stateOf({ stats, datanodes, snapshot, group, lacked = [], forecast = null, faulty }: Change) {
   const all = { ...GROUP, ...group };
   const trends = new Trends();
   lacked.forEach((blocks, look) => {
@@ -58,6 +59,7 @@ function stateOf({ stats, datanodes, snapshot, group, lacked = [], forecast = nu
     group: all,
     trends,
     forecast,
+    faultOf: (name) => (name === faulty ? `${name} has a full disk.` : undefined),
     replication: 3,
   });
   assert.deepEqual(Value.Parse(['Clone', 'Clean', 'Assert'], overview, found), found);
@@ -153,6 +155,11 @@ test('unreachable members and a missing leader are reported', () => {
   assert.equal(alone.sentences[0]?.kind, 'no-leader');
   const empty = stateOf({ group: { leading: false, leader: 0, clusterId: '', members: [] } });
   assert.equal(empty.text, 'This namenode does not belong to a file system yet.');
+});
+
+test('the fault of a follower is reported while it runs', () => {
+  assert.equal(stateOf({ faulty: 'nn2' }).text, 'All data is safe. nn2 has a full disk.');
+  assert.doesNotMatch(stateOf({ faulty: 'nn2', group: { members: [member(1, true), member(2, false)] } }).text, /disk/);
 });
 
 test('a lost quorum is named with those who are missing', () => {

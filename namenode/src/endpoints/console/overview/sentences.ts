@@ -12,6 +12,8 @@ export interface Condition {
   readonly snapshot: NamenodeSnapshot;
   readonly group: DescribeGroupResponseProto;
   readonly trends: Trends;
+  /** Raft does not tell the leader that another namenode cannot do its work. The timeline of that one does. */
+  readonly faultOf: (member: string) => string | undefined;
   readonly forecast: Overview['forecast'];
   /** dfs.replication */
   readonly replication: number;
@@ -46,6 +48,7 @@ export function findingsOf(condition: Condition): Finding[] {
   const checks = [
     leadership,
     ownFault,
+    otherFaults,
     remoteStore,
     lostBlocks,
     safeMode,
@@ -153,6 +156,13 @@ function ownFault({ snapshot: { fault, hostAndPort } }: Condition): Finding[] {
   if (fault === undefined) return [];
   const text = `The namenode ${hostAndPort} cannot do its work: ${fault}.`;
   return [finding('namenode-unhealthy', 'danger', text, openPage('See the namenodes', 'admin'))];
+}
+
+function otherFaults({ group: { members, self }, faultOf }: Condition): Finding[] {
+  const running = members.filter(({ member, reachable }) => member.id !== self && reachable === true);
+  const faults = running.flatMap(({ member }) => faultOf(member.name) ?? []);
+  if (faults.length === 0) return [];
+  return [finding('member-unhealthy', 'warning', faults.join(' '), openPage('See the namenodes', 'admin'))];
 }
 
 function remoteStore({ snapshot: { store } }: Condition): Finding[] {

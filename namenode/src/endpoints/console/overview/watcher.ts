@@ -1,5 +1,5 @@
 import { crc32c } from '@rfs/base/checksum';
-import { type Activity, type Growth, growthOf } from '../../../admin/index.js';
+import { type Activity, type Growth, growthOf, subjectOf } from '../../../admin/index.js';
 import type { DescribeGroupResponseProto } from '../../../generated/raft.js';
 import type { NamenodeSnapshot, NamenodeView } from '../../http/index.js';
 import type { Overview } from '../contract/overview.js';
@@ -46,9 +46,10 @@ export class Watcher {
   }
 
   overview(snapshot = this.options.view.snapshot()): Overview {
-    const { replication, scheme } = this.options;
+    const { activity, replication, scheme } = this.options;
     const forecast = this.forecast(snapshot);
-    return overviewOf({ snapshot, group: this.group(), trends: this.trends, forecast, replication, scheme });
+    const faultOf = (member: string) => activity.timeline.abnormal(subjectOf('health', member))?.text;
+    return overviewOf({ snapshot, group: this.group(), trends: this.trends, faultOf, forecast, replication, scheme });
   }
 
   datanodes(): ReturnType<typeof datanodesOf> {
