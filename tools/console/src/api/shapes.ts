@@ -153,6 +153,7 @@ export interface Datanode {
   readonly state: 'live' | 'stale' | 'dead';
   readonly admin: 'in-service' | 'decommissioning' | 'decommissioned' | 'entering-maintenance' | 'in-maintenance';
   readonly lastContactAtMs: number;
+  readonly full: boolean;
   readonly capacityBytes: number;
   readonly usedBytes: number;
   readonly remainingBytes: number;

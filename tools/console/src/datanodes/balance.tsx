@@ -22,7 +22,7 @@ export function BalanceSection() {
       <h2 id="balance-title">Balance</h2>
       {spread !== null && (
         <p>
-          The datanodes are between {percent(spread.min)} and {percent(spread.max)} full. The median is{' '}
+          Blocks take between {percent(spread.min)} and {percent(spread.max)} of a datanode's capacity. The median is{' '}
           {percent(spread.median)}.
         </p>
       )}

@@ -4,12 +4,12 @@ import { counted, durationText, momentText } from '../parts/index.js';
 export type Health = 'fine' | 'slow' | 'dead' | 'leaving' | 'away';
 
 /** What stands out about a datanode: the worst first. */
-export function healthOf({ state, admin, slow, failedVolumes }: Datanode): Health {
+export function healthOf({ state, admin, slow, full, failedVolumes }: Datanode): Health {
   const out = admin === 'decommissioned' || admin === 'in-maintenance';
   if (state === 'dead') return out ? 'away' : 'dead';
   if (out) return 'away';
   if (admin !== 'in-service') return 'leaving';
-  return state === 'stale' || slow !== null || failedVolumes > 0 ? 'slow' : 'fine';
+  return state === 'stale' || slow !== null || full || failedVolumes > 0 ? 'slow' : 'fine';
 }
 
 /** How a datanode is, in a few words. */
@@ -28,6 +28,7 @@ export function conditionText(node: Datanode, nowMs: number): string {
   if (state === 'dead') words.push(`dead, last contact ${durationText(nowMs - node.lastContactAtMs)} ago`);
   else if (slow !== null) words.push(slow.replace(/\.$/, ''));
   else if (state === 'stale') words.push('stale');
+  if (node.full) words.push('full');
   if (failedVolumes > 0) words.push(`${failedVolumes} failed ${failedVolumes === 1 ? 'disk' : 'disks'}`);
   return words.length === 0 ? 'fine' : words.join('; ');
 }

@@ -22,6 +22,8 @@ const datanode = Type.Object({
   admin: oneOf(['in-service', 'decommissioning', 'decommissioned', 'entering-maintenance', 'in-maintenance']),
   lastContactAtMs: count,
   stopping: flag,
+  /** It has too little space for new blocks. */
+  full: flag,
   capacityBytes: count,
   usedBytes: count,
   remainingBytes: count,

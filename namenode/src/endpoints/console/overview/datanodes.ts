@@ -2,6 +2,7 @@ import { formatAddress } from '@rfs/base/address';
 import { type AdminState, StorageType } from '../../../blocks/index.js';
 import type { DatanodeFacts, NamenodeSnapshot } from '../../http/index.js';
 import type { DatanodeJson } from '../contract/datanodes.js';
+import { isFull } from './sentences.js';
 import { counted } from './words.js';
 
 const ADMIN: Readonly<Record<AdminState, DatanodeJson['admin']>> = {
@@ -53,6 +54,7 @@ function datanodeOf(node: DatanodeFacts, nowMs: number, middle: number): Datanod
     admin: ADMIN[node.adminState],
     lastContactAtMs: Math.round(nowMs - node.lastContactMs),
     stopping: node.stops,
+    full: isFull(node),
     capacityBytes: node.capacityBytes,
     usedBytes: node.usedBytes,
     remainingBytes: node.remainingBytes,
