@@ -47,13 +47,9 @@ export class Timeline {
     return this.checksum.toString(36);
   }
 
-  stateOf(subject: string): string {
-    return this.states.get(subject)?.state ?? NORMAL;
-  }
-
-  /** The event with which the present state of a subject began; undefined while that is normal. */
-  abnormal(subject: string): TimelineEvent | undefined {
-    return this.stateOf(subject) === NORMAL ? undefined : this.states.get(subject);
+  /** The event with which the present state of a subject began. Without one, the state is normal. */
+  latest(subject: string): TimelineEvent | undefined {
+    return this.states.get(subject);
   }
 
   /** Adds what an operator has done. */

@@ -109,7 +109,7 @@ test('a damaged file, a full disk and a namenode of another cluster do no harm',
   assert.deepEqual([member.texts, member.warnings.length], [[], 2]);
 });
 
-test('a state is recorded once it has lasted, and the next leader does not record it again', () => {
+test('a state is recorded once it has lasted, and the next leader does not record it again, even with a slow clock', () => {
   const [first, next] = [new Member(newClock(), true), new Member(newClock(), true)];
   const recorder = new Recorder(first.activity.timeline);
   for (const [atMs, state] of [NORMAL, 'stale', NORMAL, 'dead', 'dead', 'dead'].entries()) {
@@ -119,7 +119,8 @@ test('a state is recorded once it has lasted, and the next leader does not recor
   const { timeline } = next.activity;
   timeline.merge(first.activity.timeline.events);
   const successor = new Recorder(timeline);
-  for (const [at, state] of ['dead', 'dead', NORMAL, NORMAL].entries()) successor.check(10 + at, [contact(state)]);
+  for (const [at, state] of ['dead', 'dead', NORMAL, NORMAL, NORMAL, NORMAL].entries())
+    successor.check(at / 10, [contact(state)]);
   assert.deepEqual(next.texts, [NORMAL, 'dead']);
 });
 
@@ -130,7 +131,7 @@ test('the timeline keeps 1,000 events, and still knows a state whose event is go
     Array.from({ length: 1200 }, (_, at) => ({ ...contact('x'), subject: null, atMs: at + 1, user: null })),
   );
   assert.deepEqual([timeline.events.length, timeline.events[0]?.atMs], [1000, 1200]);
-  assert.equal(timeline.stateOf('contact of dn'), 'dead');
+  assert.equal(timeline.latest('contact of dn')?.state, 'dead');
 });
 
 test('the growth is known after 24 minutes, and later comes from the last week', () => {

@@ -1,5 +1,5 @@
 import { RFS_VERSION } from '@rfs/base/metrics';
-import type { Timeline, TimelineEvent } from '../../../admin/index.js';
+import { NORMAL, type Timeline, type TimelineEvent } from '../../../admin/index.js';
 import type { DescribeGroupResponseProto } from '../../../generated/raft.js';
 import type { State } from './states.js';
 
@@ -19,10 +19,14 @@ export class Recorder {
     const confirmed: TimelineEvent[] = [];
     this.unconfirmed = new Map();
     for (const state of states) {
-      if (this.timeline.stateOf(state.subject) === state.state) continue;
+      const latest = this.timeline.latest(state.subject);
+      if ((latest?.state ?? NORMAL) === state.state) continue;
       const first = before.get(state.subject);
-      if (first?.state === state.state) confirmed.push({ ...state, atMs: first.atMs, user: null });
-      else this.unconfirmed.set(state.subject, { ...state, atMs, user: null });
+      const lasts = first?.state === state.state;
+      // The new state must come last, even if the clock of the previous leader was ahead.
+      const event = { ...state, atMs: Math.max(lasts ? first.atMs : atMs, (latest?.atMs ?? -1) + 1), user: null };
+      if (lasts) confirmed.push(event);
+      else this.unconfirmed.set(state.subject, event);
     }
     this.timeline.merge(confirmed);
   }

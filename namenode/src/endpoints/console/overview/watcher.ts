@@ -1,5 +1,5 @@
 import { crc32c } from '@rfs/base/checksum';
-import { type Activity, type Growth, growthOf, subjectOf } from '../../../admin/index.js';
+import { type Activity, type Growth, growthOf, NORMAL, subjectOf } from '../../../admin/index.js';
 import type { DescribeGroupResponseProto } from '../../../generated/raft.js';
 import type { NamenodeSnapshot, NamenodeView } from '../../http/index.js';
 import type { Overview } from '../contract/overview.js';
@@ -48,7 +48,10 @@ export class Watcher {
   overview(snapshot = this.options.view.snapshot()): Overview {
     const { activity, replication, scheme } = this.options;
     const forecast = this.forecast(snapshot);
-    const faultOf = (member: string) => activity.timeline.abnormal(subjectOf('health', member))?.text;
+    const faultOf = (member: string) => {
+      const event = activity.timeline.latest(subjectOf('health', member));
+      return event?.state === NORMAL ? undefined : event?.text;
+    };
     return overviewOf({ snapshot, group: this.group(), trends: this.trends, faultOf, forecast, replication, scheme });
   }
 
