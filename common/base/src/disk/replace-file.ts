@@ -1,9 +1,12 @@
-import { readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { unlessAbsent } from './absent.js';
 
-/** The text of a file; undefined when it does not exist. */
-export function readText(path: string): Promise<string | undefined> {
-  return unlessAbsent(readFile(path, 'utf8'), undefined);
+/** The text of a file; undefined when it does not exist. Throws if it is longer than `maxBytes`. */
+export async function readText(path: string, maxBytes: number): Promise<string | undefined> {
+  const found = await unlessAbsent(stat(path), undefined);
+  if (found === undefined) return undefined;
+  if (found.size > maxBytes) throw new Error(`${path} has ${found.size} bytes, and at most ${maxBytes} are read`);
+  return readFile(path, 'utf8');
 }
 
 /** Replaces a file without blocking the event loop. After a crash it has the old or the new content. */

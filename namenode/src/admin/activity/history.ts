@@ -37,9 +37,7 @@ class Ring<Name extends string> {
   }
 
   record(atMs: number, sample: Values<Name>): void {
-    const step = Math.floor(atMs / this.stepMs);
-    // If the clock was set back, new samples are added to the newest step.
-    if (step > this.newest) this.moveTo(step);
+    this.moveTo(atMs);
     for (const [column, name] of this.names.entries()) {
       const at = this.indexOf(this.newest, column);
       this.values[at] = joined(this.joins[name], this.values[at] as number, this.joined, sample[name]);
@@ -62,8 +60,7 @@ class Ring<Name extends string> {
   /** Takes over what another ring returned from `since`. Steps that are too old, or in the future, are left out. */
   merge({ stepMs, startMs, series }: Columns<Name>, nowMs: number, overwrite: boolean): void {
     if (stepMs !== this.stepMs) return;
-    const now = Math.floor(nowMs / stepMs);
-    if (now > this.newest) this.moveTo(now);
+    this.moveTo(nowMs);
     const first = Math.floor(startMs / stepMs);
     for (const [column, name] of this.names.entries()) {
       for (const [offset, value] of series[name].entries()) {
@@ -94,9 +91,14 @@ class Ring<Name extends string> {
     return (step % this.length) * this.names.length + column;
   }
 
-  private moveTo(step: number): void {
-    const skipped = Math.min(step - this.newest, this.length);
-    for (let at = step - skipped + 1; at <= step; at++) {
+  /** Makes the step of this time the newest, and empties those in between, forwards or backwards. */
+  private moveTo(nowMs: number): void {
+    const step = Math.floor(nowMs / this.stepMs);
+    // If the clock was set back only a little, new samples are added to the newest step.
+    if (step === this.newest || step === this.newest - 1) return;
+    const last = Math.max(step, this.newest);
+    const skipped = Math.min(Math.abs(step - this.newest), this.length);
+    for (let at = last - skipped + 1; at <= last; at++) {
       this.values.fill(Number.NaN, this.indexOf(at, 0), this.indexOf(at, this.names.length));
     }
     this.newest = step;

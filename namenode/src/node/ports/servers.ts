@@ -61,6 +61,9 @@ import { httpHosts, httpPorts, peerRequests } from './http.js';
 import { listen } from './listening.js';
 import { webHdfs } from './webhdfs.js';
 
+/** Several times what a namenode writes. A longer monitoring.json is damaged, and would only fill the memory. */
+const MAX_MONITORING_BYTES = 16 * 1024 ** 2;
+
 /** Where an open port can be reached. */
 export interface ListenAddress {
   readonly host: string;
@@ -294,7 +297,7 @@ export async function openHttpServer(
       open: (question) => new EventReader(events, machine, question),
       watch: (listener) => running.services.watchApplied(listener),
     },
-    monitoringFile: { read: () => readText(monitoringPath), write: (text) => replaceFile(monitoringPath, text) },
+    monitoringFile: { read: () => readText(monitoringPath, MAX_MONITORING_BYTES), write: (text) => replaceFile(monitoringPath, text) },
     defer: env.defer,
     pages,
     replication: config.get(options.replication),

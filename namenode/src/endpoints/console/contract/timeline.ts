@@ -1,11 +1,12 @@
 import { type Static, Type } from '@sinclair/typebox';
 import { EVENT_KINDS } from '../../../admin/index.js';
 import { level } from './overview.js';
-import { count, flag, list, oneOf, orNull, text } from './schema.js';
+import { flag, list, oneOf, orNull, text } from './schema.js';
 import { history } from './updates.js';
 
 const event = Type.Object({
-  atMs: count,
+  /** The page cannot show a date after the year 9999. */
+  atMs: Type.Integer({ format: 'int64', minimum: 0, maximum: Date.UTC(10_000, 0) }),
   kind: oneOf(EVENT_KINDS),
   level,
   text,

@@ -124,6 +124,38 @@ test('a state is recorded once it has lasted, and the next leader does not recor
   assert.deepEqual(next.texts, [NORMAL, 'dead']);
 });
 
+test('a state from a clock that was ahead is followed by the next one, once', () => {
+  const { timeline } = new Member(newClock(), true).activity;
+  timeline.merge([{ ...contact('dead'), atMs: HOUR_MS, user: null }]);
+  const recorder = new Recorder(timeline);
+  for (let atMs = 0; atMs < 10; atMs++) recorder.check(atMs, [contact(NORMAL)]);
+  assert.deepEqual(
+    timeline.events.map(({ text }) => text),
+    [NORMAL, 'dead'],
+  );
+});
+
+test('the charts go on when the clock is set back, and keep what was before that time', () => {
+  const member = new Member(newClock(), true);
+  const record = (atMs: number, files: number) => member.activity.history.record(atMs, { ...SAMPLE, files });
+  const startMs = 1000 * HOUR_MS;
+  for (const [files, afterMs] of [0, 600_000, 10_000, 12_000].entries()) record(startMs + afterMs, files);
+  assert.deepEqual(member.files(startMs + 600_000), [0, 2, 3]);
+  record(startMs + 9000 * HOUR_MS, 4);
+  record(startMs + 14_000, 5);
+  assert.deepEqual(member.files(startMs + 14_000), [5]);
+});
+
+test('a file with a time that is no date counts as damaged', async () => {
+  const file = {};
+  const before = new Member(newClock(), true, file);
+  before.activity.timeline.recordAction(Number.MAX_SAFE_INTEGER, 'ann', 'never');
+  await before.archive.close();
+  const after = new Member(newClock(), true, file);
+  await after.archive.load();
+  assert.deepEqual([after.texts, after.warnings.length], [[], 1]);
+});
+
 test('the timeline keeps 1,000 events, and still knows a state whose event is gone', () => {
   const { timeline } = new Member(newClock(), true).activity;
   timeline.merge([{ ...contact('dead'), atMs: 0, user: null }]);
