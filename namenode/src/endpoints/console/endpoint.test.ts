@@ -190,6 +190,12 @@ test('changes need a superuser, the header, a page of this group, and a valid bo
   assert.match(bare.text, /Missing Required Header for CSRF/);
 });
 
+test('a page of another site cannot start a query, because that needs the header', async (t) => {
+  const { ask } = await open(t);
+  assert.equal((await ask('/api/v1/query?sql=select+1')).status, 405);
+  assert.match((await ask('/api/v1/query', { method: 'POST' })).text, /Missing Required Header for CSRF/);
+});
+
 test('who takes a datanode out of service is first told what this means', async (t) => {
   const { ask } = await open(t);
   const headers = { 'content-type': 'application/json', 'x-xsrf-header': '1' };

@@ -62,7 +62,7 @@ export function get<R extends TSchema, P extends TProperties>(
   return { method: 'GET', path, body: undefined, ...facts, query: Type.Object(facts.query) } as unknown as Route;
 }
 
-/** Declares a path that changes something. */
+/** Declares a path that changes something, or that pages of other sites must not be able to call. */
 export function post<R extends TSchema, B extends TSchema>(
   path: string,
   facts: Facts<R> & {

@@ -20,14 +20,15 @@ export async function getJson<T>(path: string, signal?: AbortSignal): Promise<T>
 }
 
 /**
- * Changes something through the console's API.
+ * Changes or runs something through the console's API.
  * @throws Refusal
  */
-export async function change<T>(path: string, body: unknown): Promise<T> {
+export async function change<T>(path: string, body: unknown, signal?: AbortSignal): Promise<T> {
   const answer = await ask(address(`/api/v1${path}`), {
     method: 'POST',
     headers: CHANGE_HEADERS,
     body: JSON.stringify(body),
+    ...(signal && { signal }),
   });
   await refuseBad(answer);
   return (await answer.json()) as T;

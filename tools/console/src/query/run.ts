@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import { getJson, Refusal, textOf, user } from '../api/index.js';
+import { change, Refusal, textOf, user } from '../api/index.js';
 
 export interface Column {
   readonly name: string;
@@ -41,7 +41,7 @@ export function useRun(query: Query | undefined): Run | undefined {
     const attempt = async () => {
       const startMs = performance.now();
       try {
-        const answer = await getJson<Answer>(`/query?${new URLSearchParams({ ...query })}`, signal);
+        const answer = await change<Answer>('/query', query, signal);
         show({ state: 'answered', answer, tookMs: performance.now() - startMs });
       } catch (error) {
         if (error instanceof Refusal && error.exception === 'RetriableException') {

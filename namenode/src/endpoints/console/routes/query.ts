@@ -3,9 +3,9 @@ import { hasBytes, PRESETS, TABLES } from '@rfs/client/sql';
 import type { ClientService } from '@rfs/protocol/service';
 import { Type } from '@sinclair/typebox';
 import { EARLIER, MAX_QUERY_ROWS, type Queries } from '../../../admin/index.js';
-import { absolutePath, flag, list, oneOf, text } from '../contract/schema.js';
+import { absolutePath, flag, list, oneOf, requestBody, text } from '../contract/schema.js';
 import { newest } from '../exports.js';
-import { get, type Route } from '../route.js';
+import { get, post, type Route } from '../route.js';
 
 const MAX_SQL_LENGTH = 16_384;
 
@@ -40,16 +40,19 @@ export function queryRoutes(queries: Queries, service: ClientService): readonly 
       reply: catalog,
       run: () => CATALOG,
     }),
-    get('/query', {
+    // No GET: a page of another site could send it with the user's login, and learn about files from the time it takes.
+    post('/query', {
       summary: `Runs SQL over what the caller may see of the namespace. At most ${MAX_QUERY_ROWS} rows are returned.`,
       by: 'here',
-      query: {
+      anyUser: true,
+      body: requestBody({
         sql: Type.String({ minLength: 1, maxLength: MAX_SQL_LENGTH, description: "One statement of DuckDB's SQL." }),
-        path: absolutePath,
-        snapshot: Type.String({ default: '', description: `A snapshot of the path, for the table ${EARLIER}.` }),
-      },
+        path: Type.Optional(absolutePath),
+        snapshot: Type.Optional(Type.String({ description: `A snapshot of the path, for the table ${EARLIER}.` })),
+      }),
       reply: answer,
-      run: async ({ caller, query, signal }) => {
+      run: async ({ caller, body, signal }) => {
+        const query = { path: '/', snapshot: '', ...body };
         const found = (await newest(service, caller.user)) ?? (await queries.answer(caller, query, signal));
         if (isFailure(found)) return found;
         return {
