@@ -1,4 +1,4 @@
-import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
+import { type MessagePort, parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
 import { assert } from '@rfs/base/assert';
 import { isFailure } from '@rfs/base/failure';
 import { lowerThreadPriority } from '@rfs/base/system';
@@ -17,13 +17,16 @@ class Inbox {
 
   constructor(port: MessagePort) {
     this.port = port;
-    port.on('message', (message: ToThread) => {
-      if ('more' in message) this.allowed++;
-      else if ('places' in message) this.places = message.places;
-      else this.stopped = true;
-      this.wake();
-    });
+    port.on('message', (message: ToThread) => this.receive(message));
   }
+
+  /** Whether nobody wants the export any more. It works while the thread is too busy for events. */
+  readonly isStopped = (): boolean => {
+    for (let next = receiveMessageOnPort(this.port); next !== undefined; next = receiveMessageOnPort(this.port)) {
+      this.receive(next.message as ToThread);
+    }
+    return this.stopped;
+  };
 
   post(message: FromThread, moved: ArrayBuffer[] = []): void {
     this.port.postMessage(message, moved);
@@ -48,6 +51,13 @@ class Inbox {
     this.port.close();
   }
 
+  private receive(message: ToThread): void {
+    if ('more' in message) this.allowed++;
+    else if ('places' in message) this.places = message.places;
+    else this.stopped = true;
+    this.wake();
+  }
+
   private next(): Promise<void> {
     return new Promise((resolve) => {
       this.wake = resolve;
@@ -69,7 +79,8 @@ async function run({ location, request }: ThreadStart, inbox: Inbox): Promise<vo
       return;
     }
     inbox.post({ state: job.state });
-    while (job.read()) {
+    while (job.read(inbox.isStopped)) {
+      if (inbox.isStopped()) return;
       const { asks } = job;
       const places = asks === undefined ? undefined : await inbox.ask(asks);
       if (asks !== undefined && places === undefined) return;

@@ -3,12 +3,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import type { Failure } from '@rfs/base/failure';
+import { type Failure, isFailure } from '@rfs/base/failure';
 import { Harness } from '../../namespace/harness.fixture.js';
 import { CommandKind, NEWEST_VERSION } from '../../namespace/index.js';
 import { openLmdbStore } from '../../store/index.js';
 import { Exports } from './exports.js';
-import type { ExportedState, ExportRequest } from './job.js';
+import { type ExportedState, ExportJob, type ExportRequest } from './job.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'rfs-exports-'));
 const store = openLmdbStore(join(directory, 'store'));
@@ -122,4 +122,15 @@ test('only the wanted columns are exported, in the order of the table', async ()
   assert.deepEqual((await directories({ path: '/e', rows: false })).lines, []);
   const { refusal } = await directories({ columns: ['size'] });
   assert.match(refusal?.message ?? '', /^The table directories has no column "size"\. It has path, parent, /);
+});
+
+test('a walk that finds no rows can be stopped', () => {
+  for (let at = 0; at < 1100; at++) make(`/many/d${at}`);
+  const who = { user: 'root', groups: [], superuser: true };
+  const what = { path: '/many', table: 'files', format: 'csv', columns: undefined, rows: true } as const;
+  const job = ExportJob.begin(store, { ...who, ...what, defaultPolicy: 7 });
+  assert.ok(!isFailure(job));
+  let steps = 0;
+  job.read(() => steps++ > 0);
+  assert.ok(job.read(), 'the rest was not read yet');
 });

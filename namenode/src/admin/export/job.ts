@@ -100,10 +100,15 @@ export class ExportJob {
     return failure('IllegalArgumentException', text);
   }
 
-  /** Reads the next rows. Then ask for the blocks in `asks`, and call `take`. Returns false when there are no more. */
-  read(): boolean {
+  /**
+   * Reads the next rows. Then ask for the blocks in `asks`, and call `take`. Returns false when there are no more.
+   * @param isStopped ends the reading early. A table with few rows may need a walk through the whole namespace.
+   */
+  read(isStopped = (): boolean => false): boolean {
     if (this.ended) return false;
-    while (!this.ended && this.table.room > 0) this.ended = this.walk.step(Math.min(STEP_ENTRIES, this.table.room));
+    while (!this.ended && this.table.room > 0 && !isStopped()) {
+      this.ended = this.walk.step(Math.min(STEP_ENTRIES, this.table.room));
+    }
     return true;
   }
 

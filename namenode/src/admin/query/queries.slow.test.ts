@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { getPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { promisify } from 'node:util';
 import { isFailure } from '@rfs/base/failure';
 import { systemClock } from '@rfs/base/system';
 import { Harness } from '../../namespace/harness.fixture.js';
@@ -48,6 +50,15 @@ function open(settings: Partial<QuerySettings> = {}) {
 
 const ask = open();
 
+/** Waits until the process of a query runs. */
+async function niceOfQuery(): Promise<number> {
+  for (;;) {
+    const { stdout } = await promisify(execFile)('ps', ['-A', '-ww', '-o', 'ppid=,nice=,args=']);
+    const nice = new RegExp(`^ *${process.pid} +(\\S+) +\\S+ --jitless`, 'm').exec(stdout)?.[1];
+    if (nice !== undefined) return Number(nice);
+  }
+}
+
 test('a query sees only what its user may see', async () => {
   const sql = 'select path from directories where depth = 2 order by path';
   assert.equal(await ask(sql, 'root'), '[["/private/secret"],["/public/plain"]]');
@@ -91,6 +102,7 @@ test('a user has one query at a time, and can stop it', async () => {
   const first = ask(ENDLESS, 'ann', '/', unwanted.signal);
   assert.match(await ask('select 1'), /ann already has 1 running queries/);
   assert.equal(await ask('select 1', 'bob'), '[[1]]');
+  assert.equal(await niceOfQuery(), Math.min(getPriority() + 5, 19));
   unwanted.abort();
   assert.match(await first, /was stopped/);
   assert.equal(await ask("select 9007199254740993, 'nan'::double, null, ''"), '[["9007199254740993","NaN",null,""]]');

@@ -12,10 +12,11 @@ const MAX_ANSWER_BYTES = 2 * 1024 ** 2;
 
 /**
  * The kernel enforces these limits, whatever DuckDB does: memory in KiB, CPU time in seconds, no core dump, and no byte
- * written to a file. If the machine runs out of memory, Linux ends this process before the namenode.
+ * written to a file. If the machine runs out of memory, Linux ends this process before the namenode. It has the
+ * low priority of an export.
  */
 const LIMITED = `[ ! -w /proc/self/oom_score_adj ] || echo 1000 > /proc/self/oom_score_adj
-ulimit -d "$1" && ulimit -t "$2" && ulimit -c 0 && ulimit -f 0 && shift 2 && exec "$@"`;
+ulimit -d "$1" && ulimit -t "$2" && ulimit -c 0 && ulimit -f 0 && shift 2 && exec nice -n 5 "$@"`;
 
 /**
  * Runs a task in a process of its own, which has no environment. Settles when the process has ended.
