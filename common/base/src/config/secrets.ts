@@ -25,7 +25,7 @@ function matches(pattern: string, name: string): boolean {
   }
 }
 
-/** Hides the password of a URL, also of one that is malformed. Other texts stay as they are. */
+/** Hides the password of a URL, also of one that is malformed or part of a longer text. Other texts stay as they are. */
 export function withoutPassword(url: string): string {
-  return url.replace(/^(\w+:\/\/[^:/]*:).*@/s, '$1***@').replace(/([?&]\w*password=)[^&]*/gi, '$1***');
+  return url.replace(/(:\/\/[^:/]*:).*@/s, '$1***@').replace(/([?&;]\w*password=)[^&]*/gi, '$1***');
 }

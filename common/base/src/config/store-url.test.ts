@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { loadConfig, namenodeOptions, parseStoreUrl, settingsOf } from './index.js';
+import { loadConfig, namenodeOptions, parseStoreUrl, settingsOf, withoutPassword } from './index.js';
 
 const load = (url: string) => loadConfig({ store: namenodeOptions.store }, { properties: { 'rfs.store': url } });
 
@@ -15,6 +15,12 @@ test('the URL of a store names its servers, its namespace and its certificates',
   assert.deepEqual(parseStoreUrl(url), { engine: 'postgres', url, table: 't1' });
   const wrong = ['tikv://a', 'tikv://a,/n', 'tikv://a/n/m', 'tikv://a/n?CA=x', 'tikv://a/n?cert=c&key=k', 'etcd://a/n'];
   for (const each of [...wrong, 'postgres://h/db?table=a"b']) assert.equal(parseStoreUrl(each), undefined, each);
+});
+
+test('a password is hidden in URLs of other programs too, which share the files of settings', () => {
+  for (const url of ['jdbc:mysql://u:hunter2@h/db', 'a://h/x,b+c://u:hunter2@h', 'jdbc:sqlserver://h;password=hunter2']) {
+    assert.doesNotMatch(withoutPassword(url), /hunter2/);
+  }
 });
 
 test('a password in the URL is not shown, also if the URL is wrong', () => {
