@@ -1,12 +1,29 @@
 import { Gunzip, Unzlib } from 'fflate';
 import { Decompress as Unzstd } from 'fzstd';
 
-type Decoder = new (take: (bytes: Uint8Array) => void) => { push(bytes: Uint8Array, isLast: boolean): void };
+type Decoder = new (
+  take: (bytes: Uint8Array) => void,
+) => {
+  push(bytes: Uint8Array, isLast: boolean): void;
+};
 
 /** By the endings that Hadoop's codecs give. The browser's own decoder stops after the first member of a gzip file. */
 const DECODERS: Readonly<Record<string, Decoder>> = { '.gz': Gunzip, '.deflate': Unzlib, '.zst': Unzstd };
 /** Little input at a time, because it may grow by a factor of thousands. */
-const STEP_BYTES = 4096;
+const STEP_BYTES = 1024;
+/** More than 1 KiB of any honest file holds, even of one that has only zeros. */
+const MAX_STEP_OUTPUT_BYTES = 40 * 1024 ** 2;
+/** What RFC 8878 asks decoders to support. fzstd moves the whole window for each block, however short that is. */
+const MAX_WINDOW_BYTES = 8 * 1024 ** 2;
+/** The page handles clicks and draws after this time. */
+const SLICE_MS = 50;
+
+class TooLarge extends Error {}
+
+/** The window of the current Zstandard frame, in bytes. fzstd has no setting that limits it. */
+function windowOf(decoder: object): number {
+  return decoder instanceof Unzstd ? ((decoder as unknown as { s?: { e?: number } }).s?.e ?? 0) : 0;
+}
 
 /** The ending of a name that says how the file is compressed; undefined if it is not, or with another codec. */
 export function codecOf(name: string): string | undefined {
@@ -16,17 +33,30 @@ export function codecOf(name: string): string | undefined {
 /** The bytes of a compressed file, as far as they are read. Throws if it is damaged or cut off. */
 export async function* decompressed(codec: string, chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const output: Uint8Array[] = [];
-  const decoder = new (DECODERS[codec] as Decoder)((bytes) => output.push(bytes));
+  let outputBytes = 0;
+  const decoder = new (DECODERS[codec] as Decoder)((bytes) => {
+    outputBytes += bytes.length;
+    if (outputBytes > MAX_STEP_OUTPUT_BYTES || windowOf(decoder) > MAX_WINDOW_BYTES) throw new TooLarge();
+    output.push(bytes);
+  });
   const decode = (bytes: Uint8Array, isLast: boolean): Uint8Array[] => {
+    outputBytes = 0;
     try {
       decoder.push(bytes, isLast);
     } catch (error) {
+      if (error instanceof TooLarge) throw new Error('This file needs too much memory for a browser. Download it.');
       throw new Error(`This is no valid ${codec} file: ${(error as Error).message}.`);
     }
     return output.splice(0);
   };
+  let pausedMs = performance.now();
   for await (const chunk of chunks) {
-    for (let at = 0; at < chunk.length; at += STEP_BYTES) yield* decode(chunk.subarray(at, at + STEP_BYTES), false);
+    for (let at = 0; at < chunk.length; at += STEP_BYTES) {
+      yield* decode(chunk.subarray(at, at + STEP_BYTES), false);
+      if (performance.now() - pausedMs < SLICE_MS) continue;
+      await new Promise((resolve) => setTimeout(resolve));
+      pausedMs = performance.now();
+    }
   }
   yield* decode(new Uint8Array(), true);
 }
