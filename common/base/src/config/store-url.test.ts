@@ -18,7 +18,11 @@ test('the URL of a store names its servers, its namespace and its certificates',
 });
 
 test('a password is hidden in URLs of other programs too, which share the files of settings', () => {
-  for (const url of ['jdbc:mysql://u:hunter2@h/db', 'a://h/x,b+c://u:hunter2@h', 'jdbc:sqlserver://h;password=hunter2']) {
+  for (const url of [
+    'jdbc:mysql://u:hunter2@h/db',
+    'a://h/x,b+c://u:hunter2@h',
+    'jdbc:sqlserver://h;password=hunter2',
+  ]) {
     assert.doesNotMatch(withoutPassword(url), /hunter2/);
   }
 });

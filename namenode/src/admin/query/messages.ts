@@ -14,6 +14,8 @@ export interface GivenTable {
 export interface Task {
   readonly sql: string;
   readonly memoryBytes: number;
+  /** A second after this time, the process ends even if the namenode is gone. */
+  readonly timeoutMs: number;
   /** The name of the snapshot in {@link EARLIER}; empty if there is none. */
   readonly snapshot: string;
   /** Their descriptors follow standard error, in this order. Without it, the process only says which tables it needs. */

@@ -12,6 +12,7 @@ import { Caller, CommandKind, NEWEST_VERSION } from '../../namespace/index.js';
 import { openLmdbStore } from '../../store/index.js';
 import { Exports } from '../export/exports.js';
 import { Queries, type QuerySettings } from './queries.js';
+import { runSandboxed } from './sandbox.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'rfs-queries-'));
 const store = openLmdbStore(join(directory, 'store'));
@@ -106,4 +107,10 @@ test('a user has one query at a time, and can stop it', async () => {
   unwanted.abort();
   assert.match(await first, /was stopped/);
   assert.equal(await ask("select 9007199254740993, 'nan'::double, null, ''"), '[["9007199254740993","NaN",null,""]]');
+});
+
+test('a query that sleeps ends also if no namenode stops it', async () => {
+  const limits = { memoryBytes: 512 * 1024 ** 2, timeoutMs: 2000, maxRows: 1 };
+  const task = { sql: 'select sleep_ms(1000000000)', snapshot: '', tables: [], ...limits };
+  await assert.rejects(runSandboxed(task, [], new AbortController().signal), /has ended with SIGKILL/);
 });

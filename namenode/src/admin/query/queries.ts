@@ -84,8 +84,8 @@ export class Queries {
   /** @param files gets the files that it opens */
   private async run(caller: Caller, query: Query, files: ExportFile[], signal: AbortSignal): Promise<QueryAnswer> {
     const { memoryBytes, timeoutMs } = this.deps.querySettings;
-    const task = { sql: query.sql, snapshot: query.snapshot, memoryBytes, maxRows: MAX_QUERY_ROWS + 1 };
-    const { needs: tables } = await runSandboxed<{ needs: readonly GivenTable[] }>(task, [], timeoutMs, signal);
+    const task = { sql: query.sql, snapshot: query.snapshot, memoryBytes, timeoutMs, maxRows: MAX_QUERY_ROWS + 1 };
+    const { needs: tables } = await runSandboxed<{ needs: readonly GivenTable[] }>(task, [], signal);
     let roomBytes = MAX_EXPORT_BYTES;
     for (const table of tables) {
       const request = exportFor(caller, query, table);
@@ -94,7 +94,7 @@ export class Queries {
       roomBytes -= await writeExport(file, (listener) => this.deps.startExport(request, listener), roomBytes, signal);
     }
     const descriptors = files.map(({ fd }) => fd);
-    const { columns, rows } = await runSandboxed<Answer>({ ...task, tables }, descriptors, timeoutMs, signal);
+    const { columns, rows } = await runSandboxed<Answer>({ ...task, tables }, descriptors, signal);
     return { columns, rows: rows.slice(0, MAX_QUERY_ROWS), truncated: rows.length > MAX_QUERY_ROWS };
   }
 }

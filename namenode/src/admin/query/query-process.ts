@@ -1,4 +1,5 @@
 import { json } from 'node:stream/consumers';
+import { systemClock } from '@rfs/base/system';
 import { Database, earlierFiles, emptyTables, filledTable, needsNames, SqlError } from '@rfs/client/sql';
 import { EARLIER, type Outcome, type Task } from './messages.js';
 
@@ -30,8 +31,12 @@ async function run({ sql, memoryBytes, snapshot, tables, maxRows }: Task): Promi
   return database.ask(sql, maxRows);
 }
 
-const outcome = await run((await json(process.stdin)) as Task).catch((error: unknown) => {
+const task = (await json(process.stdin)) as Task;
+// SQL can sleep, so the limit of CPU time is not enough. A normal exit would wait for DuckDB.
+const timer = systemClock.setTimer(task.timeoutMs + 1000, () => process.kill(process.pid, 'SIGKILL'));
+const outcome = await run(task).catch((error: unknown) => {
   if (error instanceof SqlError) return { error: error.message };
   throw error;
 });
+timer.cancel();
 process.stdout.write(JSON.stringify(outcome));

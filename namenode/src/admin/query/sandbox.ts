@@ -21,17 +21,15 @@ ulimit -d "$1" && ulimit -t "$2" && ulimit -c 0 && ulimit -f 0 && shift 2 && exe
 /**
  * Runs a task in a process of its own, which has no environment. Settles when the process has ended.
  * @param descriptors of the task's tables
- * @param cpuMs ends the process even if the namenode is gone
  * @throws FailureError if the SQL is wrong or reaches a limit; the reason of `signal`
  */
 export async function runSandboxed<Found extends Outcome>(
   task: Task,
   descriptors: readonly number[],
-  cpuMs: number,
   signal: AbortSignal,
 ): Promise<Found> {
   signal.throwIfAborted();
-  const limits = [task.memoryBytes / 1024, cpuMs / 1000 + 1].map((limit) => String(Math.ceil(limit)));
+  const limits = [task.memoryBytes / 1024, task.timeoutMs / 1000 + 1].map((limit) => String(Math.ceil(limit)));
   // Without a JIT compiler, V8 reserves no writable memory for code, which would count against the limit.
   const child = spawn('/bin/sh', ['-c', LIMITED, 'rfs-query', ...limits, process.execPath, '--jitless', PROGRAM], {
     stdio: ['pipe', 'pipe', 'ignore', ...descriptors],

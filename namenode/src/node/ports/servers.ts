@@ -297,7 +297,10 @@ export async function openHttpServer(
       open: (question) => new EventReader(events, machine, question),
       watch: (listener) => running.services.watchApplied(listener),
     },
-    monitoringFile: { read: () => readText(monitoringPath, MAX_MONITORING_BYTES), write: (text) => replaceFile(monitoringPath, text) },
+    monitoringFile: {
+      read: () => readText(monitoringPath, MAX_MONITORING_BYTES),
+      write: (text) => replaceFile(monitoringPath, text),
+    },
     defer: env.defer,
     pages,
     replication: config.get(options.replication),

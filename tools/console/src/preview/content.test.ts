@@ -28,7 +28,8 @@ test('compressed text is read with all its members, and damage is reported', asy
 });
 
 test('a few bytes of Zstandard cannot ask for gigabytes', async () => {
-  const frame = (window: string, block: string) => Buffer.from(`28b52ffd00${window}${block.repeat(250)}0b000078`, 'hex');
+  const frame = (window: string, block: string) =>
+    Buffer.from(`28b52ffd00${window}${block.repeat(250)}0b000078`, 'hex');
   // Each block repeats one byte: once, or 2 million times. The window has 1 KiB, 8 MiB or 1 GiB.
   assert.equal(await textOf('.zst', frame('00', '0a000078')), 'x'.repeat(251));
   await assert.rejects(textOf('.zst', frame('a0', '0a000078')), /too much memory/);
