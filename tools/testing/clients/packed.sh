@@ -20,6 +20,9 @@ start_cluster 1
 same "$(rfs meta query "select count(*) as files from files" --csv | tail -n 1)" "0" "it answers questions about the namespace"
 [[ $(curl -s "$WEB/") == *"<title>"* ]] || wrong "no console at $WEB"
 ok "it has the console"
+answer=$(curl -s "$WEB/api/v1/query" -H 'X-XSRF-Header: 1' -H 'Content-Type: application/json' -d '{"sql": "select path from directories"}')
+[[ $answer == *'"rows":[["/"]'* ]] || wrong "the console's SQL: $answer"
+ok "the console answers SQL"
 [ -s "$work/installed/share/man/man1/rfs-fs.1" ] || wrong "no manual page for rfs fs"
 ok "it has manual pages"
 same "$(rfs bench / --seconds 0.2 --json | wc -l) $(rfs fs -ls / | wc -l)" "6 0" "rfs bench measures, and deletes what it has written"

@@ -154,7 +154,11 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   { path: 'namenode/src/store/remote/engine-thread.ts', kinds: ['process'], reason: 'is the thread of an engine' },
   { path: 'namenode/src/admin/export/exports.ts', kinds: ['process'], reason: 'starts the thread of an export' },
   { path: 'namenode/src/admin/query/sandbox.ts', kinds: ['process'], reason: 'starts the process of a query' },
-  { path: 'namenode/src/admin/query/query-process.ts', kinds: ['streams', 'exit'], reason: 'is the process of a query' },
+  {
+    path: 'namenode/src/admin/query/query-process.ts',
+    kinds: ['streams', 'exit'],
+    reason: 'is the process of a query',
+  },
   { path: 'namenode/src/admin/query/export-file.ts', kinds: ['fs'], reason: 'DuckDB reads only files' },
   { path: 'namenode/src/admin/export/export-thread.ts', kinds: ['process'], reason: 'is the thread of an export' },
   {
