@@ -15,7 +15,7 @@ import { PAGES } from './pages.js';
 const NOW_MS = Date.UTC(2026, 11, 20, 4, 26);
 const QUALITY = 88;
 const SIZES = {
-  documentation: { width: 1280, height: 664 },
+  documentation: { width: 1280, height: 960 },
   wide: { width: 1280, height: 800 },
   narrow: { width: 390, height: 780 },
 } as const;

@@ -26,10 +26,10 @@ export function mockOverview(nodes: readonly Datanode[], nowMs: number): Overvie
     capacity: {
       totalBytes: sum('capacityBytes'),
       usedBytes: sum('usedBytes'),
-      remainingBytes: sum('remainingBytes'),
-      otherBytes: 0,
+      remainingBytes: 0.95 * sum('remainingBytes'),
+      otherBytes: 0.05 * sum('remainingBytes'),
     },
-    forecast: { bytesPerDay: sum('usedBytes') / 300, basisMs: 7 * DAY_MS, fullInMs: 158 * DAY_MS },
+    forecast: { bytesPerDay: sum('usedBytes') / 300, basisMs: 7 * DAY_MS, fullInMs: 152 * DAY_MS },
     saved: { compressionBytes: Math.round(0.4 * sum('usedBytes')), dedupBytes: Math.round(0.1 * sum('usedBytes')) },
     store: null,
     counts: {
