@@ -18,8 +18,6 @@ const CODES: Partial<Record<string, ErrorCode>> = {
   PathComponentTooLongException: 'KeyTooLongError',
   HadoopIllegalArgumentException: 'InvalidArgument',
   InvalidPathException: 'InvalidArgument',
-  UnresolvedLinkException: 'InvalidArgument',
-  UnresolvedPathException: 'InvalidArgument',
   ConnectException: 'ServiceUnavailable',
   RetriableException: 'ServiceUnavailable',
   SafeModeException: 'ServiceUnavailable',
@@ -30,6 +28,9 @@ const CODES: Partial<Record<string, ErrorCode>> = {
 /** What the client is told about anything that was thrown. Refusals of the file system keep their message. */
 export function toS3Error(error: unknown): S3Error {
   if (error instanceof S3Error) return error;
+  // Their message is only the path to which the link leads.
+  if (isRefusal(error, 'UnresolvedLinkException', 'UnresolvedPathException'))
+    return new S3Error('InvalidArgument', 'The key leads through a symbolic link, and the gateway follows none.');
   if (error instanceof FailureError)
     return new S3Error(CODES[error.failure.code] ?? 'InternalError', error.failure.message);
   return new S3Error('InternalError', 'The gateway failed. Its log has the cause, under the id of this request.');

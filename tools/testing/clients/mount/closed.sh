@@ -33,6 +33,9 @@ same "$("$rfs" fs -cat /home/late)" text "after SIGTERM, a program can finish it
 
 start_mount a /home --read-only
 fails_with "Read-only" "--read-only" rm a/plain
+admin token revoke alice
+is_refused() { [[ $(LC_ALL=C timeout 60 cat a/plain 2>&1) == *denied* ]]; }
+wait_for is_refused; ok "the mount ends its access with its token"
 kill -9 "${mount_pids[1]}"; wait "${mount_pids[1]}" 2> /dev/null || true
-fails_with "fusermount3 -u" "after a kill, the next mount says what to do" timeout 60 "$rfs" mount /home a
+fails_with "fusermount3 -u" "after a kill, the next mount says what to do" env RFS_TLS_DIRECTORY="$member" timeout 60 "$rfs" mount /home a
 no_bugs
