@@ -108,4 +108,5 @@ rfs("s3", "key", "revoke", bobs["accessKey"])
 until("a revoked key is refused", lambda: refusal(bob.list_objects_v2) == "InvalidAccessKeyId")
 same("it is no longer listed", json.loads(rfs("s3", "key", "list", "bob", "--json")), [])
 alice.delete_objects(Bucket="sales", Delete={"Objects": [{"Key": key} for key in keys()]})
-same("DeleteObjects leaves nothing", keys(Delimiter="/"), [])
+same("DeleteObjects leaves only the directory of the mapped bucket",
+     (keys(), keys(Delimiter="/"), refusal(alice.head_bucket, Bucket="mapped")), ([], ["deep/"], None))
