@@ -61,7 +61,12 @@ async function open(t: TestContext, directory?: string, leader?: () => string | 
       call: (method, request, context, sink) =>
         method === 'msync'
           ? sink.reply({} as never)
-          : sink.fail(failure('IOException', `${method} ${JSON.stringify(request)} ${context.user}`)),
+          : sink.fail(
+              failure(
+                context.user === 'unlucky' ? 'StandbyException' : 'IOException',
+                `${method} ${JSON.stringify(request)} ${context.user}`,
+              ),
+            ),
     },
     orders: {
       transfer: (_to, done) => done(undefined),
@@ -194,6 +199,12 @@ test('a page of another site cannot start a query, because that needs the header
   const { ask } = await open(t);
   assert.equal((await ask('/api/v1/query?sql=select+1')).status, 405);
   assert.match((await ask('/api/v1/query', { method: 'POST' })).text, /Missing Required Header for CSRF/);
+});
+
+test('a call that finds no leader says so, and may be repeated', async (t) => {
+  const { status, text } = await (await open(t)).ask('/api/v1/s3-keys?user.name=unlucky');
+  assert.equal(status, 503);
+  assert.match(text, /There is no active namenode now/);
 });
 
 test('who takes a datanode out of service is first told what this means', async (t) => {

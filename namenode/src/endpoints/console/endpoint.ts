@@ -1,4 +1,4 @@
-import { isFailure } from '@rfs/base/failure';
+import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure, superuserRefusal } from '@rfs/protocol/exceptions';
 import { CSRF_HEADER, loginOf, missingCsrfHeader, refuse } from '@rfs/protocol/http';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
@@ -30,7 +30,9 @@ export function addApi(scope: FastifyInstance, routes: readonly Route[], options
       url: `${API}${route.path}`,
       handler: async (request, reply) => {
         const answer = await answerTo(request, reply, route, options);
-        return isFailure(answer) ? refuse(reply, answer) : answer;
+        if (!isFailure(answer)) return answer;
+        // A follower passes calls on to the leader, so it refuses as a standby only while there is none.
+        return refuse(reply, answer.code === 'StandbyException' ? noLeader() : answer);
       },
     });
   }
@@ -71,12 +73,15 @@ async function answerTo(
     if (handed !== undefined) {
       return reply.code(handed.status).type('application/json; charset=utf-8').send(handed.body);
     }
-    if (route.by === 'leader')
-      return failure('RetriableException', 'There is no active namenode now; try again in a moment');
+    if (route.by === 'leader') return noLeader();
   }
   if (route.warn === undefined || !(question.body as { readonly ask?: boolean }).ask) return run();
   const warnings = await route.warn(question);
   return isFailure(warnings) ? warnings : { warnings };
+}
+
+function noLeader(): Failure {
+  return failure('RetriableException', 'There is no active namenode now; try again in a moment');
 }
 
 /** Answers the methods that a path does not support with a refusal that lists the supported ones. */
