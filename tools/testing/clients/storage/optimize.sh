@@ -50,8 +50,10 @@ same "$("${curl[@]}" "$WEB/webhdfs/v1/logs/3?op=OPEN&offset=2000001&length=20000
 same "$("$rfs" fsck /logs 2> /dev/null | sed -n 's/^ Average block replication:\t//p; s/^The filesystem .* is //p' | xargs | cut -d' ' -f1,2)" "2.0 HEALTHY" "each block has its replicas"
 same "$("$rfs" fs -du -s /logs | xargs)" "$((10 * bytes)) $((20 * bytes)) /logs" "quotas count as before"
 
-"$rfs" fs -put "$work/log" /logs/other
-"$rfs" fs -chown somebody /logs/other
+# In /logs, a pass could share it before it has its new owner.
+"$rfs" fs -put "$work/log" /other
+"$rfs" fs -chown somebody /other
+"$rfs" fs -mv /other /logs
 "$rfs" storage optimize /logs > /dev/null
 same "$(field /logs/other "d['savedByDedupBytes'], d['savedByCompressionBytes'] > 0")" "0 True" "the file of another owner shares nothing"
 
