@@ -17,6 +17,7 @@ const HEADERS_TIMEOUT_MS = 30_000;
 /** Longer than SDKs keep idle connections, so that they do not send a request into one that is being closed. */
 const KEEP_ALIVE_MS = 75_000;
 const DRAIN_MS = 5000;
+const MAX_CONNECTIONS = 20_000;
 
 /** Listens for S3 requests; with a certificate over TLS. The listener limits the time for a body. */
 export async function openS3Port(
@@ -37,6 +38,7 @@ export async function openS3Port(
   // The server starts its time limits at this event, also for the connections that it is given.
   if (tls !== undefined) server.emit('listening');
   const front = tls?.server ?? server;
+  front.maxConnections = MAX_CONNECTIONS;
   await once(front.listen(address), 'listening');
   return {
     port: (front.address() as AddressInfo).port,
