@@ -30,7 +30,9 @@ const NAMENODE: readonly Row[] = [
     'user',
     api('me overview updates history events datanodes problems busiest quotas space balance members/new'),
   ),
-  ...gets('user', api('query questions rights open-files zone s3-keys')),
+  ...gets('user', api('questions rights open-files zone s3-keys timeline monitoring node/history')),
+  ...gets('superuser', api('support-bundle')),
+  ['/api/v1/query', 'user', 'POST /api/v1/query'],
   ['/api/v1/s3-keys', 'user', 'POST /api/v1/s3-keys'],
   ['/api/v1/s3-keys/revoke', 'user', 'POST /api/v1/s3-keys/revoke'],
   ...posts('zone'),
@@ -39,7 +41,7 @@ const NAMENODE: readonly Row[] = [
   ['/webhdfs/v1/*', 'user', 'GET /webhdfs/v1/?op=LISTSTATUS'],
   ['/webhdfs/v1/*', 'user', 'GET /webhdfs/v1/%ff?op=LISTSTATUS'],
   ['/webhdfs/v1/*', 'superuser', 'PUT /webhdfs/v1/?op=SETPERMISSION&permission=755'],
-  ...gets('administrator', '/jmx /conf /metrics /api/v1/settings'),
+  ...gets('administrator', '/jmx /conf /metrics /api/v1/settings /api/v1/node'),
   ...posts('safemode refresh leader members datanodes balance'),
 ];
 /** Datanodes and journal nodes cannot check a token, so only the certificate of the superuser is left. */
