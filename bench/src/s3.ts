@@ -73,8 +73,9 @@ async function compare(peers: readonly S3Peer[]): Promise<void> {
   const samples: { peer: S3Peer; figure: string; byClock: number; byCpu: number }[] = [];
   for (const { client } of sides) {
     await client.send('PUT', '/bench');
-    // SeaweedFS makes its volumes now.
-    await client.send('PUT', '/bench/first', [piece]);
+    // SeaweedFS makes its volumes now. In its first large Put it may lose the connection to its own master.
+    const warmUp = () => client.send('PUT', '/bench/first', Array<Buffer>(megabytes).fill(piece));
+    await warmUp().catch(warmUp);
   }
   for (let round = 0; round <= Number(values.rounds); round++) {
     for (const [figure, work] of Object.entries(FIGURES)) {
