@@ -59,10 +59,10 @@ same() { if [ "$1" = "$2" ]; then ok "$3"; else wrong "$3: got \"$1\", wanted \"
 # need PROGRAM...: fails unless all these programs are installed
 need() { local each; for each in "$@"; do command -v "$each" > /dev/null || wrong "$each is not installed"; done; }
 
-# wait_for COMMAND...: repeats the command until it succeeds; fails after two minutes, which is enough on any machine.
+# wait_for COMMAND...: repeats the command until it succeeds; fails after two minutes, or WAIT_S seconds.
 # If the script then fails before its next successful check, that counts as a time-out.
 wait_for() {
-  local end=$((SECONDS + 120))
+  local end=$((SECONDS + ${WAIT_S:-120}))
   until "$@"; do
     [ $SECONDS -lt $end ] || { echo "timed out: $*" | tee "$work/timed-out" >&2; return 1; }
     sleep 0.1

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # optimize.sh [MEGABYTES] [secure]: ten copies of a log are compressed and take the space of one. Hadoop's shell and
 # WebHDFS notice nothing. Nine are deleted, one is appended to, and --compression none brings back HDFS's layout.
+# With 1024 MB it needs WAIT_S=600, and about ten minutes.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 megabytes=${1:-5}
 UP_OPTIONS=--no-flight
