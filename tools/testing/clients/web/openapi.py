@@ -64,9 +64,8 @@ needed = {
     "DISABLEECPOLICY": {"ecpolicy": "RS-6-3-1024k"}, "SETECPOLICY": {"ecpolicy": "RS-6-3-1024k"},
     "RENEWDELEGATIONTOKEN": {"token": "none"}, "CANCELDELEGATIONTOKEN": {"token": "none"},
 }
-# Operations of features that are switched off, or not there yet. Their refusal must be described too.
-refused = {"UNSETECPOLICY", "ENABLEECPOLICY", "SETECPOLICY", "CREATESYMLINK", "GETLINKTARGET", "SATISFYSTORAGEPOLICY",
-           "RENEWDELEGATIONTOKEN", "CANCELDELEGATIONTOKEN"}
+# Operations of features that are switched off, or that have nothing to undo. Their refusal must be described too.
+refused = {"UNSETECPOLICY", "CREATESYMLINK", "GETLINKTARGET", "RENEWDELEGATIONTOKEN", "CANCELDELEGATIONTOKEN"}
 if set(asked) != set(operations):
     sys.exit(f"WRONG operations: {set(asked) ^ set(operations)}")
 for name, paths in asked.items():

@@ -61,6 +61,12 @@ const WANTED_DIFFERENCES: readonly WantedDifference[] = [
     why: 'Apache has a bug here.',
   },
   {
+    calls: /./,
+    here: /^LeaseExpiredException: .* is not the lease owner \(=another user:/,
+    there: /^LeaseExpiredException: .* is not the lease owner/,
+    why: "Both refuse. rfs does not tell a user the name of another user's client.",
+  },
+  {
     calls: /^setQuota$/,
     here: /^(IllegalArgument|UnsupportedAction)Exception/,
     there: /^(FileNotFound|AccessControl|ParentNotDirectory|SnapshotAccessControl)Exception/,
