@@ -13,7 +13,7 @@ import { protocols } from '@rfs/protocol/rpc';
 import { blockOf, connectTo } from './blocks/index.js';
 import { LoadConnection } from './load/index.js';
 import { BOTH_CORES, cpuMs, onAllPeers, type Peer, sleep } from './peers/index.js';
-import { table } from './report/index.js';
+import { median, table } from './report/index.js';
 
 /**
  * What does compression at rest save, and what does it cost? One datanode has the same log as a plain and as a compressed
@@ -125,8 +125,7 @@ async function inTurns(
 }
 
 function medians(rounds: readonly [Reads, Reads][], figure: (reads: Reads) => number): [number, number] {
-  const median = (side: 0 | 1) => rounds.map((round) => figure(round[side])).sort((a, b) => a - b)[rounds.length >> 1]!;
-  return [median(0), median(1)];
+  return [median(rounds.map(([one]) => figure(one))), median(rounds.map(([, other]) => figure(other)))];
 }
 
 async function store({ http, rpc }: Peer, path: string, body: Buffer): Promise<LocatedBlockProto> {

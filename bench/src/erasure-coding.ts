@@ -11,7 +11,7 @@ import { type ErasureCodingPolicy, SYSTEM_POLICIES, widthOf } from '@rfs/protoco
 import { protocols } from '@rfs/protocol/rpc';
 import { LoadConnection } from './load/index.js';
 import { BOTH_CORES, classPath, cpuMs, onEachPeer, type Peer, runProgram, sleep } from './peers/index.js';
-import { jsonOf, ratioTable } from './report/index.js';
+import { jsonOf, median, ratioTable } from './report/index.js';
 
 /**
  * How fast is erasure coding? Hadoop's client writes and reads one file. Then datanodes are killed, and the CPU time of
@@ -77,9 +77,7 @@ async function writeAndRead(peer: Peer): Promise<Map<string, number>> {
     }
   }
   stdin.end();
-  return new Map(
-    Object.entries(rates).map(([way, all]) => [way, all.sort((a, b) => a - b)[all.length >> 1] as number]),
-  );
+  return new Map(Object.entries(rates).map(([way, all]) => [way, median(all)]));
 }
 
 /** Kills a datanode. Returns the megabytes that the others have reconstructed for each second of their CPU time. */

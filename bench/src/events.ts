@@ -8,7 +8,7 @@ import { protocols } from '@rfs/protocol/rpc';
 import { Load, type Measure, type Work } from './load/index.js';
 import { FileTree, makeHome } from './operations/index.js';
 import { cpuMs, LOAD_CORE, pin, pinLoad, SERVER_CORE, sleep, startRfsQuorum } from './peers/index.js';
-import { table } from './report/index.js';
+import { median, table } from './report/index.js';
 
 /**
  * What do readers of events cost the leader? There are three namenodes. Creates directories in slices, in turns without
@@ -154,5 +154,5 @@ try {
 }
 
 function middle<Name extends string>(costs: readonly Readonly<Record<Name, number>>[], what: Name): number {
-  return costs.map((cost) => cost[what]).sort((a, b) => a - b)[costs.length >> 1] as number;
+  return median(costs.map((cost) => cost[what]));
 }

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { classPath, onEachPeer, type Peer, pinLoad, runProgram } from './peers/index.js';
-import { jsonOf, ratioTable } from './report/index.js';
+import { jsonOf, median, ratioTable } from './report/index.js';
 
 /**
  * How fast does Hadoop's own client write and read a file with one replica? One namenode and one datanode run on one
@@ -48,5 +48,5 @@ async function measurePeer(peer: Peer): Promise<Map<string, number>> {
     rates.set(way, [...(rates.get(way) ?? []), Number(rate)]);
   }
   process.stderr.write(`${peer.name} ${JSON.stringify(Object.fromEntries(rates))}\n`);
-  return new Map([...rates].map(([way, all]) => [way, all.sort((a, b) => a - b)[all.length >> 1] as number]));
+  return new Map([...rates].map(([way, all]) => [way, median(all)]));
 }

@@ -4,7 +4,7 @@ import { protocols } from '@rfs/protocol/rpc';
 import { Load, LoadConnection, type Measure, summarize, type Work } from './load/index.js';
 import { FileTree, makeHome, mkdirs, trueReply } from './operations/index.js';
 import { cpuMs, onQuorums, type Quorum, sleep } from './peers/index.js';
-import { jsonOf, metadataTable, type ServerMeasure } from './report/index.js';
+import { jsonOf, median, metadataTable, type ServerMeasure } from './report/index.js';
 
 /**
  * How many changes per second does a group do that writes each change to two of three disks? How long does one change
@@ -104,15 +104,13 @@ async function costed(quorum: Quorum, work: () => Promise<Measure>): Promise<Ser
  */
 function together(parts: readonly ServerMeasure[]): ServerMeasure {
   const count = parts.reduce((sum, part) => sum + part.count, 0);
-  const median = (value: (part: ServerMeasure) => number): number =>
-    parts.map(value).sort((a, b) => a - b)[parts.length >> 1] as number;
   const each = (value: (part: ServerMeasure) => number): number =>
     parts.reduce((sum, part) => sum + value(part) * part.count, 0) / count;
   return {
     count,
     perSecond: 1 / each(({ perSecond }) => 1 / perSecond),
-    p50Ms: median(({ p50Ms }) => p50Ms),
-    p99Ms: median(({ p99Ms }) => p99Ms),
+    p50Ms: median(parts.map(({ p50Ms }) => p50Ms)),
+    p99Ms: median(parts.map(({ p99Ms }) => p99Ms)),
     maxMs: Math.max(...parts.map(({ maxMs }) => maxMs)),
     cpuUs: each(({ cpuUs }) => cpuUs),
     othersUs: each(({ othersUs = 0 }) => othersUs),

@@ -4,7 +4,7 @@ import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { S3Client } from './http/index.js';
 import { cpuMs, inScratch, peakMb, pinLoad, type S3Peer, startRfsS3, startSeaweed } from './peers/index.js';
-import { jsonOf, ratioTable } from './report/index.js';
+import { jsonOf, median, ratioTable } from './report/index.js';
 
 /**
  * How fast is the S3 gateway? rfs (gateway, namenode, datanode) and SeaweedFS each have one replica, and take turns on
@@ -92,7 +92,7 @@ async function compare(peers: readonly S3Peer[]): Promise<void> {
   const mediansOf = (peer: S3Peer, kind: 'byClock' | 'byCpu') =>
     Object.keys(FIGURES).map((figure) => {
       const all = samples.filter((each) => each.peer === peer && each.figure === figure).map((each) => each[kind]);
-      return [figure, all.sort((a, b) => a - b)[all.length >> 1] as number] as const;
+      return [figure, median(all)] as const;
     });
   const results = (kind: 'byClock' | 'byCpu') =>
     new Map(peers.map((peer) => [peer.name, new Map(mediansOf(peer, kind))]));

@@ -7,7 +7,7 @@ import { protocols } from '@rfs/protocol/rpc';
 import { Load, LoadConnection } from './load/index.js';
 import { create, fileStatusReply, getFileInfo, makeHome } from './operations/index.js';
 import { cpuMs, type Daemon, LOAD_CORE, pin, pinLoad, SERVER_CORE, startRfsQuorum } from './peers/index.js';
-import { table } from './report/index.js';
+import { median, table } from './report/index.js';
 
 /**
  * Is a coordinated read at a standby as fast as a read at the leader? There are three namenodes. Each in turn has the
@@ -93,8 +93,4 @@ function report(seen: readonly (readonly Seen[])[]): void {
     ((costs[0] as number) / (costs[i] as number)).toFixed(2),
   ]);
   process.stdout.write(table([['getFileInfo at the', 'reads/s', 'cpu us', 'of the leader', 'by cpu'], ...rows]));
-}
-
-function median(all: number[]): number {
-  return all.sort((a, b) => a - b)[all.length >> 1] as number;
 }

@@ -21,7 +21,7 @@ import {
   runProgram,
   sleep,
 } from './peers/index.js';
-import { table } from './report/index.js';
+import { median, table } from './report/index.js';
 
 /**
  * How fast do many clients write and read at the same time through one datanode, and how much CPU time does the
@@ -103,7 +103,7 @@ async function measureAll(peers: readonly Peer[]): Promise<void> {
         }
       }
       for (const way of ['write', 'read'] as const) {
-        const medians = peers.map((peer) => median(measures.get(`${way} ${peer.name}`) as Measure[]));
+        const medians = peers.map((peer) => medianMeasure(measures.get(`${way} ${peer.name}`) as Measure[]));
         const [first, second] = medians.map(({ secondsPerGb }) => secondsPerGb);
         const cells = medians.flatMap((all) => [String(Math.round(all.perSecond)), all.secondsPerGb.toFixed(2)]);
         const ratio = second === undefined ? '-' : ((first as number) / second).toFixed(2);
@@ -139,9 +139,8 @@ async function empty(peer: Peer): Promise<void> {
 }
 
 /** The median of each figure. */
-function median(all: readonly Measure[]): Measure {
-  const middle = (of: (measure: Measure) => number): number =>
-    all.map(of).sort((a, b) => a - b)[all.length >> 1] as number;
+function medianMeasure(all: readonly Measure[]): Measure {
+  const middle = (of: (measure: Measure) => number): number => median(all.map(of));
   return { perSecond: middle(({ perSecond }) => perSecond), secondsPerGb: middle(({ secondsPerGb }) => secondsPerGb) };
 }
 

@@ -5,7 +5,7 @@ import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { WebHdfs } from './http/index.js';
 import { classPath, onEachPeer, type Peer, pinLoad, runProgram } from './peers/index.js';
-import { jsonOf, ratioTable } from './report/index.js';
+import { jsonOf, median, ratioTable } from './report/index.js';
 
 /**
  * How fast is WebHDFS? One namenode and one datanode run on one core, the client on the other. Measured are:
@@ -167,8 +167,4 @@ async function share(
     }),
   );
   return count / ((performance.now() - startMs) / 1000);
-}
-
-function median(all: number[]): number {
-  return all.sort((a, b) => a - b)[all.length >> 1] as number;
 }

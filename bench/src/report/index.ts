@@ -70,3 +70,8 @@ function costUs({ cpuUs, othersUs = 0 }: ServerMeasure): number {
 function ratio([first, second]: readonly (number | undefined)[]): string {
   return first === undefined || second === undefined ? '-' : (second / first).toFixed(2);
 }
+
+/** The middle one of at least one value; of an even number of them, the upper one. */
+export function median(values: readonly number[]): number {
+  return [...values].sort((a, b) => a - b)[values.length >> 1] as number;
+}
