@@ -1,11 +1,10 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { PROGRAM } from '@rfs/testing/cluster';
-import { BOTH_CORES, cpuMs, endedProgramsMs, rfsUp, runProgram } from './peers/index.js';
+import { BOTH_CORES, cpuMs, endedProgramsMs, inScratch, rfsUp, runProgram } from './peers/index.js';
 import { table } from './report/index.js';
 
 /**
@@ -17,43 +16,46 @@ const { values } = parseArgs({
 });
 const megabytes = Number(values.megabytes);
 
-const directory = mkdtempSync(join(tmpdir(), 'rfs-bench-mount-'));
-const mounted = join(directory, 'mounted');
-mkdirSync(mounted);
-const cluster = ['--no-restart', '--dir', join(directory, 'cluster'), '--datanodes', '1', '-D', 'dfs.replication=1'];
-const { description, stop } = await rfsUp(cluster, BOTH_CORES);
-process.env.HADOOP_CONF_DIR = description.conf;
-const mount = spawn(process.execPath, [PROGRAM, 'mount', '/', mounted], { stdio: ['ignore', 'pipe', 'inherit'] });
-const ended = once(mount, 'exit');
-try {
-  await Promise.race([once(mount.stdout, 'data'), ended.then(() => Promise.reject(new Error('rfs mount has ended')))]);
-  const fs = `"${process.execPath}" "${PROGRAM}" fs`;
-  const zeros = `dd if=/dev/zero bs=1M count=${megabytes} status=none`;
-  // Each open drops the kernel's pages of the file, so every round reads from the datanode.
-  const ways = [
-    { name: 'rfs fs -put', command: `${zeros} | ${fs} -put -f - /file` },
-    { name: 'dd to the mount', command: `${zeros} of="${mounted}/file"` },
-    { name: 'rfs fs -cat', command: `${fs} -cat /file > /dev/null` },
-    { name: 'cat from the mount', command: `cat "${mounted}/file" > /dev/null` },
-  ].map((way) => ({ ...way, tookMs: Number.POSITIVE_INFINITY, spentMs: Number.POSITIVE_INFINITY }));
-  const spentMs = () => cpuMs(mount.pid as number) + endedProgramsMs();
-  for (let round = 0; round < Number(values.rounds); round++) {
-    for (const way of ways) {
-      const [startMs, beforeMs] = [performance.now(), spentMs()];
-      await runProgram('sh', ['-c', way.command]);
-      way.tookMs = Math.min(way.tookMs, performance.now() - startMs);
-      way.spentMs = Math.min(way.spentMs, spentMs() - beforeMs);
+await inScratch('mount', async (directory) => {
+  const mounted = join(directory, 'mounted');
+  mkdirSync(mounted);
+  const cluster = ['--no-restart', '--dir', join(directory, 'cluster'), '--datanodes', '1', '-D', 'dfs.replication=1'];
+  const { description, stop } = await rfsUp(cluster, BOTH_CORES);
+  process.env.HADOOP_CONF_DIR = description.conf;
+  const mount = spawn(process.execPath, [PROGRAM, 'mount', '/', mounted], { stdio: ['ignore', 'pipe', 'inherit'] });
+  const ended = once(mount, 'exit');
+  try {
+    await Promise.race([
+      once(mount.stdout, 'data'),
+      ended.then(() => Promise.reject(new Error('rfs mount has ended'))),
+    ]);
+    const fs = `"${process.execPath}" "${PROGRAM}" fs`;
+    const zeros = `dd if=/dev/zero bs=1M count=${megabytes} status=none`;
+    // Each open drops the kernel's pages of the file, so every round reads from the datanode.
+    const ways = [
+      { name: 'rfs fs -put', command: `${zeros} | ${fs} -put -f - /file` },
+      { name: 'dd to the mount', command: `${zeros} of="${mounted}/file"` },
+      { name: 'rfs fs -cat', command: `${fs} -cat /file > /dev/null` },
+      { name: 'cat from the mount', command: `cat "${mounted}/file" > /dev/null` },
+    ].map((way) => ({ ...way, tookMs: Number.POSITIVE_INFINITY, spentMs: Number.POSITIVE_INFINITY }));
+    const spentMs = () => cpuMs(mount.pid as number) + endedProgramsMs();
+    for (let round = 0; round < Number(values.rounds); round++) {
+      for (const way of ways) {
+        const [startMs, beforeMs] = [performance.now(), spentMs()];
+        await runProgram('sh', ['-c', way.command]);
+        way.tookMs = Math.min(way.tookMs, performance.now() - startMs);
+        way.spentMs = Math.min(way.spentMs, spentMs() - beforeMs);
+      }
     }
+    const rows = ways.map((way) => [
+      way.name,
+      ((1000 * megabytes) / way.tookMs).toFixed(0),
+      (way.spentMs / 1000).toFixed(2),
+    ]);
+    process.stdout.write(table([[`${megabytes} MB by`, 'MB/s', 'cpu s of the client side'], ...rows]));
+  } finally {
+    mount.kill();
+    await ended;
+    await stop();
   }
-  const rows = ways.map((way) => [
-    way.name,
-    ((1000 * megabytes) / way.tookMs).toFixed(0),
-    (way.spentMs / 1000).toFixed(2),
-  ]);
-  process.stdout.write(table([[`${megabytes} MB by`, 'MB/s', 'cpu s of the client side'], ...rows]));
-} finally {
-  mount.kill();
-  await ended;
-  await stop();
-  rmSync(directory, { recursive: true });
-}
+});
