@@ -6,12 +6,12 @@ import { runProgram } from './peers/index.js';
 
 /** `npm run bench`: runs the comparisons with Apache HDFS once, and writes their table into bench/README.md. */
 const RUNS: readonly (readonly [title: string, command: string])[] = [
-  ['whole jobs, three replicas', 'jobs.js'],
-  ["Hadoop's client, one replica, MB/s", 'native-io.js --megabytes 512'],
-  ['the same with AES', 'native-io.js --megabytes 512 --encrypted'],
-  ['WebHDFS', 'webhdfs.js --megabytes 512 --only status,stream,small --files 3000 --statuses 20000'],
-  ['one namenode on one core, calls/s', 'metadata.js'],
-  ['three voters, changes/s', 'quorum.js --count 60000 --light 100 --only mkdirs,create,rename,delete'],
+  ['whole jobs, three replicas', 'cluster/jobs.js'],
+  ["Hadoop's client, one replica, MB/s", 'data/native-io.js --megabytes 512'],
+  ['the same with AES', 'data/native-io.js --megabytes 512 --encrypted'],
+  ['WebHDFS', 'endpoints/webhdfs.js --megabytes 512 --only status,stream,small --files 3000 --statuses 20000'],
+  ['one namenode on one core, calls/s', 'metadata/metadata.js'],
+  ['three voters, changes/s', 'metadata/quorum.js --count 60000 --light 100 --only mkdirs,create,rename,delete'],
 ];
 const README = join(import.meta.dirname, '../README.md');
 const GENERATED = /(?<=<!-- generated -->\n).*(?=<!-- end -->)/s;

@@ -2,9 +2,9 @@ import { randomFillSync } from 'node:crypto';
 import { join } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
-import { S3Client } from './http/index.js';
-import { cpuMs, inScratch, peakMb, pinLoad, type S3Peer, startRfsS3, startSeaweed } from './peers/index.js';
-import { jsonOf, median, ratioTable } from './report/index.js';
+import { S3Client } from '../http/index.js';
+import { cpuMs, inScratch, peakMb, pinLoad, type S3Peer, startRfsS3, startSeaweed } from '../peers/index.js';
+import { jsonOf, median, ratioTable } from '../report/index.js';
 
 /**
  * How fast is the S3 gateway? rfs (gateway, namenode, datanode) and SeaweedFS each have one replica, and take turns on

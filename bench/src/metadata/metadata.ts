@@ -1,11 +1,11 @@
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
-import { startFakeDatanodes } from './fake-datanodes/index.js';
-import { Load } from './load/index.js';
-import { FileTree, makeHome } from './operations/index.js';
-import { BOTH_CORES, cpuMs, onEachPeer, type Peer, pinLoad, SERVER_CORE } from './peers/index.js';
-import { jsonOf, metadataTable, type ServerMeasure } from './report/index.js';
+import { startFakeDatanodes } from '../fake-datanodes/index.js';
+import { Load } from '../load/index.js';
+import { FileTree, makeHome } from '../operations/index.js';
+import { BOTH_CORES, cpuMs, onEachPeer, type Peer, pinLoad, SERVER_CORE } from '../peers/index.js';
+import { jsonOf, metadataTable, type ServerMeasure } from '../report/index.js';
 
 /**
  * How many metadata operations per second does the namenode do on one core? Calls are encoded before the clock starts,

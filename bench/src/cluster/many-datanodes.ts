@@ -1,11 +1,11 @@
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
-import { type FakeDatanode, startFakeDatanodes } from './fake-datanodes/index.js';
-import { Load } from './load/index.js';
-import { besideAClient, makeFilesWithBlocks, makeHome } from './operations/index.js';
-import { anonymousMb, BOTH_CORES, cpuMs, onAllPeers, type Peer, sleep } from './peers/index.js';
-import { table } from './report/index.js';
+import { type FakeDatanode, startFakeDatanodes } from '../fake-datanodes/index.js';
+import { Load } from '../load/index.js';
+import { besideAClient, makeFilesWithBlocks, makeHome } from '../operations/index.js';
+import { anonymousMb, BOTH_CORES, cpuMs, onAllPeers, type Peer, sleep } from '../peers/index.js';
+import { table } from '../report/index.js';
 
 /**
  * How long does a client wait in a large cluster? There are two thousand datanodes, which are fake. They send a

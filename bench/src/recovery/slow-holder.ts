@@ -5,8 +5,8 @@ import { parseArgs } from 'node:util';
 import { clientOptions, loadConfig } from '@rfs/base/config';
 import { seededRandom, systemClock } from '@rfs/base/system';
 import { DfsClient } from '@rfs/client/dfs';
-import { BOTH_CORES, onEachPeer, type Peer, sleep } from './peers/index.js';
-import { ratioTable } from './report/index.js';
+import { BOTH_CORES, onEachPeer, type Peer, sleep } from '../peers/index.js';
+import { ratioTable } from '../report/index.js';
 
 /**
  * Three datanodes have a file, and a fourth must get a copy of each block. How long does that take, from setReplication

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
-import { BOTH_CORES, classPath, onEachPeer, type Peer, runProgram } from './peers/index.js';
-import { jsonOf, ratioTable } from './report/index.js';
+import { BOTH_CORES, classPath, onEachPeer, type Peer, runProgram } from '../peers/index.js';
+import { jsonOf, ratioTable } from '../report/index.js';
 
 /**
  * How fast are whole jobs? Hadoop's TestDFSIO writes and reads files, and Spark a table with many partitions. Both run in
@@ -19,8 +19,8 @@ const { values } = parseArgs({
   },
 });
 const SPARK = '3.5.9';
-const VENV = resolve(import.meta.dirname, '../../tools/testing/clients/venv.sh');
-const PARTITIONS = resolve(import.meta.dirname, '../python/partitions.py');
+const VENV = resolve(import.meta.dirname, '../../../tools/testing/clients/venv.sh');
+const PARTITIONS = resolve(import.meta.dirname, '../../python/partitions.py');
 
 const python = (await runProgram('bash', [VENV, `spark-${SPARK}`, `pyspark==${SPARK}`])).trim();
 const results = await onEachPeer(

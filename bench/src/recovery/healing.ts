@@ -5,9 +5,9 @@ import { parseArgs } from 'node:util';
 import { clientOptions, loadConfig } from '@rfs/base/config';
 import { seededRandom, systemClock } from '@rfs/base/system';
 import { DfsClient } from '@rfs/client/dfs';
-import { WebHdfs } from './http/index.js';
-import { LOAD_CORE, onEachPeer, type Peer, pin, pinLoad, SERVER_CORE, sleep } from './peers/index.js';
-import { ratioTable } from './report/index.js';
+import { WebHdfs } from '../http/index.js';
+import { LOAD_CORE, onEachPeer, type Peer, pin, pinLoad, SERVER_CORE, sleep } from '../peers/index.js';
+import { ratioTable } from '../report/index.js';
 
 /**
  * A datanode with a thousand replicas dies. How long does it take until every block has all its replicas again, and how

@@ -8,9 +8,9 @@ import { createInterface } from 'node:readline';
 import type { Writable } from 'node:stream';
 import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
-import { readFile, writeFile } from './blocks/index.js';
-import { LoadConnection } from './load/index.js';
-import { mkdirs, remove } from './operations/index.js';
+import { readFile, writeFile } from '../blocks/index.js';
+import { LoadConnection } from '../load/index.js';
+import { mkdirs, remove } from '../operations/index.js';
 import {
   BOTH_CORES,
   classPath,
@@ -20,8 +20,8 @@ import {
   type Peer,
   runProgram,
   sleep,
-} from './peers/index.js';
-import { median, table } from './report/index.js';
+} from '../peers/index.js';
+import { median, table } from '../report/index.js';
 
 /**
  * How fast do many clients write and read at the same time through one datanode, and how much CPU time does the
@@ -39,7 +39,7 @@ const { values } = parseArgs({
     properties: { type: 'string', multiple: true, default: [] },
   },
 });
-const JAVA = resolve(import.meta.dirname, '../java/Streams.java');
+const JAVA = resolve(import.meta.dirname, '../../java/Streams.java');
 /** tools/testing/clients/native/go_hdfs.sh installs it. */
 const GO = join(homedir(), '.cache/rfs-clients/go/hdfs');
 const DIRECTORY = '/streams';

@@ -1,8 +1,8 @@
 import { resolve } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
-import { classPath, onEachPeer, type Peer, pinLoad, runProgram } from './peers/index.js';
-import { jsonOf, median, ratioTable } from './report/index.js';
+import { classPath, onEachPeer, type Peer, pinLoad, runProgram } from '../peers/index.js';
+import { jsonOf, median, ratioTable } from '../report/index.js';
 
 /**
  * How fast does Hadoop's own client write and read a file with one replica? One namenode and one datanode run on one
@@ -18,7 +18,7 @@ const { values } = parseArgs({
     json: { type: 'boolean', default: false },
   },
 });
-const PROGRAM = resolve(import.meta.dirname, '../java/NativeIo.java');
+const PROGRAM = resolve(import.meta.dirname, '../../java/NativeIo.java');
 const ENCRYPTION = {
   'dfs.block.access.token.enable': 'true',
   'dfs.encrypt.data.transfer': 'true',

@@ -1,11 +1,11 @@
 import { userInfo } from 'node:os';
 import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
-import { startFakeDatanodes } from './fake-datanodes/index.js';
-import { Load, LoadConnection } from './load/index.js';
-import { complete, create, fileStatusReply, makeFilesWithBlocks, makeHome, trueReply } from './operations/index.js';
-import { cpuMs, NamenodeProcess, pinLoad, sleep } from './peers/index.js';
-import { table } from './report/index.js';
+import { startFakeDatanodes } from '../fake-datanodes/index.js';
+import { Load, LoadConnection } from '../load/index.js';
+import { complete, create, fileStatusReply, makeFilesWithBlocks, makeHome, trueReply } from '../operations/index.js';
+import { cpuMs, NamenodeProcess, pinLoad, sleep } from '../peers/index.js';
+import { table } from '../report/index.js';
 
 /**
  * How long does each page of the console wait for its answer, with a million files, 100,000 of them in one directory? And

@@ -5,7 +5,7 @@ import { pipeline } from 'node:stream/promises';
 import { parseArgs } from 'node:util';
 import { SafeModeActionProto } from '@rfs/protocol/messages';
 import { protocols } from '@rfs/protocol/rpc';
-import { Load, LoadConnection } from './load/index.js';
+import { Load, LoadConnection } from '../load/index.js';
 import {
   type Beside,
   besideAClient,
@@ -14,7 +14,7 @@ import {
   fileStatusReply,
   makeHome,
   trueReply,
-} from './operations/index.js';
+} from '../operations/index.js';
 import {
   classPath,
   cpuMs,
@@ -24,8 +24,8 @@ import {
   PROGRAM,
   pinLoad,
   runProgram,
-} from './peers/index.js';
-import { table } from './report/index.js';
+} from '../peers/index.js';
+import { table } from '../report/index.js';
 
 /**
  * How long does it take to get a list of all files with their attributes? rfs exports a table. Apache HDFS saves an

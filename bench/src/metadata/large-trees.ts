@@ -1,7 +1,7 @@
 import { userInfo } from 'node:os';
 import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
-import { Load, LoadConnection } from './load/index.js';
+import { Load, LoadConnection } from '../load/index.js';
 import {
   anyReply,
   type Beside,
@@ -14,9 +14,9 @@ import {
   mkdirs,
   rename,
   trueReply,
-} from './operations/index.js';
-import { onEachPeer, type Peer, pinLoad } from './peers/index.js';
-import { table } from './report/index.js';
+} from '../operations/index.js';
+import { onEachPeer, type Peer, pinLoad } from '../peers/index.js';
+import { table } from '../report/index.js';
 
 /**
  * Calls that deal with many files at once: a directory of 100,000 files, a tree of a million files, a snapshot of that

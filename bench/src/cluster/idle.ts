@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
-import { BOTH_CORES, parsePeer, rfsUp, sleep } from './peers/index.js';
-import { table } from './report/index.js';
+import { BOTH_CORES, parsePeer, rfsUp, sleep } from '../peers/index.js';
+import { table } from '../report/index.js';
 
 /** What does a cluster cost that nobody uses? All versions of rfs in `--peers` run at the same time. */
 const { values } = parseArgs({

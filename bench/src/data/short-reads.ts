@@ -3,10 +3,10 @@ import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { seededRandom } from '@rfs/base/system';
 import { protocols } from '@rfs/protocol/rpc';
-import { type BlockConnection, blockOf, connectTo, writeFile } from './blocks/index.js';
-import { LoadConnection } from './load/index.js';
-import { BOTH_CORES, cpuMs, onAllPeers, type Peer } from './peers/index.js';
-import { table } from './report/index.js';
+import { type BlockConnection, blockOf, connectTo, writeFile } from '../blocks/index.js';
+import { LoadConnection } from '../load/index.js';
+import { BOTH_CORES, cpuMs, onAllPeers, type Peer } from '../peers/index.js';
+import { table } from '../report/index.js';
 
 /**
  * How many short ranges of stored files can clients read through one datanode, and how much CPU time does the

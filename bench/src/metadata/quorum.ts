@@ -1,10 +1,10 @@
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
-import { Load, LoadConnection, type Measure, summarize, type Work } from './load/index.js';
-import { FileTree, makeHome, mkdirs, trueReply } from './operations/index.js';
-import { cpuMs, onQuorums, type Quorum, sleep } from './peers/index.js';
-import { jsonOf, median, metadataTable, type ServerMeasure } from './report/index.js';
+import { Load, LoadConnection, type Measure, summarize, type Work } from '../load/index.js';
+import { FileTree, makeHome, mkdirs, trueReply } from '../operations/index.js';
+import { cpuMs, onQuorums, type Quorum, sleep } from '../peers/index.js';
+import { jsonOf, median, metadataTable, type ServerMeasure } from '../report/index.js';
 
 /**
  * How many changes per second does a group do that writes each change to two of three disks? How long does one change

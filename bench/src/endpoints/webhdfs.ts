@@ -3,9 +3,9 @@ import { userInfo } from 'node:os';
 import { resolve } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
-import { WebHdfs } from './http/index.js';
-import { classPath, onEachPeer, type Peer, pinLoad, runProgram } from './peers/index.js';
-import { jsonOf, median, ratioTable } from './report/index.js';
+import { WebHdfs } from '../http/index.js';
+import { classPath, onEachPeer, type Peer, pinLoad, runProgram } from '../peers/index.js';
+import { jsonOf, median, ratioTable } from '../report/index.js';
 
 /**
  * How fast is WebHDFS? One namenode and one datanode run on one core, the client on the other. Measured are:
@@ -30,7 +30,7 @@ const { values } = parseArgs({
 });
 const MB = 1 << 20;
 const SMALL_BYTES = 10_000;
-const SEEKS = resolve(import.meta.dirname, '../java/WebHdfsSeeks.java');
+const SEEKS = resolve(import.meta.dirname, '../../java/WebHdfsSeeks.java');
 const USER = userInfo().username;
 const megabytes = Number(values.megabytes);
 const connections = Number(values.connections);

@@ -1,10 +1,10 @@
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
-import { startFakeDatanodes } from './fake-datanodes/index.js';
-import { Load, LoadConnection } from './load/index.js';
-import { makeFilesWithBlocks, makeHome } from './operations/index.js';
-import { anonymousMb, BOTH_CORES, NamenodeProcess, readMetrics } from './peers/index.js';
+import { startFakeDatanodes } from '../fake-datanodes/index.js';
+import { Load, LoadConnection } from '../load/index.js';
+import { makeFilesWithBlocks, makeHome } from '../operations/index.js';
+import { anonymousMb, BOTH_CORES, NamenodeProcess, readMetrics } from '../peers/index.js';
 
 /**
  * How much of the namenode's memory does a block group of RS-6-3 take? The block map is all that grows with the groups:

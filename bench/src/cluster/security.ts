@@ -8,15 +8,15 @@ import { clientOptions, loadConfig, readConfigDirectory } from '@rfs/base/config
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { ClientIdentity, Credentials, callAsync, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
-import { summarize } from './load/index.js';
-import { BOTH_CORES, cpuMs, onEachPeer, runProgram, sleep } from './peers/index.js';
-import { table } from './report/index.js';
+import { summarize } from '../load/index.js';
+import { BOTH_CORES, cpuMs, onEachPeer, runProgram, sleep } from '../peers/index.js';
+import { table } from '../report/index.js';
 
 /**
  * What does Kerberos cost? Metadata calls at each level of protection, beside the open cluster, and the latency of one client
  * while others log in all the time. The load is rfs's own client, and all processes may use both cores. Run it in the root of the project.
  */
-const SECURE = join(import.meta.dirname, '../../tools/compat/secure.sh');
+const SECURE = join(import.meta.dirname, '../../../tools/compat/secure.sh');
 const PROTECTIONS = ['authentication', 'integrity', 'privacy'];
 const CONNECTIONS = 4;
 const CALLS_IN_FLIGHT = 16;

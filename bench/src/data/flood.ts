@@ -4,10 +4,10 @@ import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
 import { protocols } from '@rfs/protocol/rpc';
-import { blockOf, connectTo, readFile, writeFile } from './blocks/index.js';
-import { LoadConnection, summarize } from './load/index.js';
-import { BOTH_CORES, onAllPeers, sleep } from './peers/index.js';
-import { table } from './report/index.js';
+import { blockOf, connectTo, readFile, writeFile } from '../blocks/index.js';
+import { LoadConnection, summarize } from '../load/index.js';
+import { BOTH_CORES, onAllPeers, sleep } from '../peers/index.js';
+import { table } from '../report/index.js';
 
 /**
  * How long does a short read take while another client floods the same datanode? The flood comes from a thread of its own,

@@ -2,11 +2,11 @@ import process from 'node:process';
 import { parseArgs } from 'node:util';
 import type { BlockProto } from '@rfs/protocol/messages';
 import { protocols } from '@rfs/protocol/rpc';
-import { FakeDatanode, startFakeDatanodes } from './fake-datanodes/index.js';
-import { Load, LoadConnection } from './load/index.js';
-import { besideAClient, makeFilesWithBlocks, makeHome, mkdirs, remove, trueReply } from './operations/index.js';
-import { NamenodeProcess, pinLoad, sleep } from './peers/index.js';
-import { table } from './report/index.js';
+import { FakeDatanode, startFakeDatanodes } from '../fake-datanodes/index.js';
+import { Load, LoadConnection } from '../load/index.js';
+import { besideAClient, makeFilesWithBlocks, makeHome, mkdirs, remove, trueReply } from '../operations/index.js';
+import { NamenodeProcess, pinLoad, sleep } from '../peers/index.js';
+import { table } from '../report/index.js';
 
 /**
  * Do long operations block other clients? Another client calls getFileInfo again and again while a million files are

@@ -3,8 +3,8 @@ import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { makeTable, Table, tableToIPC } from 'apache-arrow';
-import { BOTH_CORES, cpuMs, rfsUp, runProgram } from './peers/index.js';
-import { table } from './report/index.js';
+import { BOTH_CORES, cpuMs, rfsUp, runProgram } from '../peers/index.js';
+import { table } from '../report/index.js';
 
 /**
  * How fast does a datanode send a stored Arrow file over Arrow Flight (`DoGet`), compared with the same file over

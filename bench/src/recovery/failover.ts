@@ -9,9 +9,9 @@ import { NamenodeGroup } from '@rfs/client/namenodes';
 import { clientSettings } from '@rfs/client/settings';
 import { HAServiceStateProto } from '@rfs/protocol/messages';
 import { protocols } from '@rfs/protocol/rpc';
-import { LoadConnection } from './load/index.js';
-import { describeNow, sleep, startRfsQuorum } from './peers/index.js';
-import { table } from './report/index.js';
+import { LoadConnection } from '../load/index.js';
+import { describeNow, sleep, startRfsQuorum } from '../peers/index.js';
+import { table } from '../report/index.js';
 
 /**
  * How long after kill -9 of the leader are changes served again? The client of rfs makes one directory after another at the

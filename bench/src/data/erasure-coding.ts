@@ -9,9 +9,9 @@ import { parseArgs } from 'node:util';
 import { ErasureCoder } from '@rfs/client/coder';
 import { type ErasureCodingPolicy, SYSTEM_POLICIES, widthOf } from '@rfs/protocol/erasure-coding';
 import { protocols } from '@rfs/protocol/rpc';
-import { LoadConnection } from './load/index.js';
-import { BOTH_CORES, classPath, cpuMs, onEachPeer, type Peer, runProgram, sleep } from './peers/index.js';
-import { jsonOf, median, ratioTable } from './report/index.js';
+import { LoadConnection } from '../load/index.js';
+import { BOTH_CORES, classPath, cpuMs, onEachPeer, type Peer, runProgram, sleep } from '../peers/index.js';
+import { jsonOf, median, ratioTable } from '../report/index.js';
 
 /**
  * How fast is erasure coding? Hadoop's client writes and reads one file. Then datanodes are killed, and the CPU time of
@@ -31,7 +31,7 @@ const MB = 1024 * 1024;
 const CODER_STRIPES = 50;
 /** The first one warms up. */
 const KILLS = 2;
-const java = (name: string) => resolve(import.meta.dirname, `../java/${name}.java`);
+const java = (name: string) => resolve(import.meta.dirname, `../../java/${name}.java`);
 const policy = SYSTEM_POLICIES.find(({ name, codec }) => name === values.policy && codec === 'rs');
 if (policy === undefined) throw new Error(`--policy: ${values.policy} is no built-in Reed-Solomon policy`);
 

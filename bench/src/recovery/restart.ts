@@ -3,8 +3,8 @@ import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { FIRST_GENERATION_STAMP, LAST_RESERVED_BLOCK_ID } from '@rfs/base/ids';
 import { protocols } from '@rfs/protocol/rpc';
-import { type FakeDatanode, startFakeDatanodes } from './fake-datanodes/index.js';
-import { Load, LoadConnection, type ReplyCheck, type Work } from './load/index.js';
+import { type FakeDatanode, startFakeDatanodes } from '../fake-datanodes/index.js';
+import { Load, LoadConnection, type ReplyCheck, type Work } from '../load/index.js';
 import {
   addBlock,
   BLOCK_BYTES,
@@ -19,9 +19,9 @@ import {
   mkdirs,
   remove,
   trueReply,
-} from './operations/index.js';
-import { anonymousMb, BOTH_CORES, cpuMs, NamenodeProcess, sleep } from './peers/index.js';
-import { table } from './report/index.js';
+} from '../operations/index.js';
+import { anonymousMb, BOTH_CORES, cpuMs, NamenodeProcess, sleep } from '../peers/index.js';
+import { table } from '../report/index.js';
 
 /**
  * How long after kill -9 under load does the namenode serve again, with a million files of one block and three replicas

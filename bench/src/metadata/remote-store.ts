@@ -1,11 +1,11 @@
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
-import { startFakeDatanodes } from './fake-datanodes/index.js';
-import { Load } from './load/index.js';
-import { complete, create, FileTree, fileStatusReply, getFileInfo, makeHome, trueReply } from './operations/index.js';
-import { anonymousMb, BOTH_CORES, cpuMs, NamenodeProcess, readMetrics, sleep } from './peers/index.js';
-import { table } from './report/index.js';
+import { startFakeDatanodes } from '../fake-datanodes/index.js';
+import { Load } from '../load/index.js';
+import { complete, create, FileTree, fileStatusReply, getFileInfo, makeHome, trueReply } from '../operations/index.js';
+import { anonymousMb, BOTH_CORES, cpuMs, NamenodeProcess, readMetrics, sleep } from '../peers/index.js';
+import { table } from '../report/index.js';
 
 /**
  * What does a remote store cost? `--store` is the URL of an empty one. Without `--files`, a namenode on it takes turns

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
-import { Load, LoadConnection } from './load/index.js';
-import { complete, create, fileStatusReply, getFileInfo, makeHome, trueReply } from './operations/index.js';
-import { describeNow, readMetrics, sleep, startRfsQuorum } from './peers/index.js';
-import { table } from './report/index.js';
+import { Load, LoadConnection } from '../load/index.js';
+import { complete, create, fileStatusReply, getFileInfo, makeHome, trueReply } from '../operations/index.js';
+import { describeNow, readMetrics, sleep, startRfsQuorum } from '../peers/index.js';
+import { table } from '../report/index.js';
 
 /**
  * How long does an empty namenode take to catch up with a million files? One of three namenodes loses its directory and is

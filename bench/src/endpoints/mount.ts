@@ -4,8 +4,8 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { PROGRAM } from '@rfs/testing/cluster';
-import { BOTH_CORES, cpuMs, endedProgramsMs, inScratch, rfsUp, runProgram } from './peers/index.js';
-import { table } from './report/index.js';
+import { BOTH_CORES, cpuMs, endedProgramsMs, inScratch, rfsUp, runProgram } from '../peers/index.js';
+import { table } from '../report/index.js';
 
 /**
  * How fast is one large file read and written through `rfs mount`, compared with `rfs fs`? The ways take turns, and the

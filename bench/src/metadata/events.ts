@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
-import { Load, type Measure, type Work } from './load/index.js';
-import { FileTree, makeHome } from './operations/index.js';
-import { cpuMs, LOAD_CORE, pin, pinLoad, SERVER_CORE, sleep, startRfsQuorum } from './peers/index.js';
-import { median, table } from './report/index.js';
+import { Load, type Measure, type Work } from '../load/index.js';
+import { FileTree, makeHome } from '../operations/index.js';
+import { cpuMs, LOAD_CORE, pin, pinLoad, SERVER_CORE, sleep, startRfsQuorum } from '../peers/index.js';
+import { median, table } from '../report/index.js';
 
 /**
  * What do readers of events cost the leader? There are three namenodes. Creates directories in slices, in turns without

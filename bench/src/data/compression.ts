@@ -10,10 +10,10 @@ import {
   type RfsRewriteResponseProto,
 } from '@rfs/protocol/messages';
 import { protocols } from '@rfs/protocol/rpc';
-import { blockOf, connectTo } from './blocks/index.js';
-import { LoadConnection } from './load/index.js';
-import { BOTH_CORES, cpuMs, onAllPeers, type Peer, sleep } from './peers/index.js';
-import { median, table } from './report/index.js';
+import { blockOf, connectTo } from '../blocks/index.js';
+import { LoadConnection } from '../load/index.js';
+import { BOTH_CORES, cpuMs, onAllPeers, type Peer, sleep } from '../peers/index.js';
+import { median, table } from '../report/index.js';
 
 /**
  * What does compression at rest save, and what does it cost? One datanode has the same log as a plain and as a compressed

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
-import { Load, LoadConnection } from './load/index.js';
-import { create, fileStatusReply, getFileInfo, makeHome } from './operations/index.js';
-import { cpuMs, type Daemon, LOAD_CORE, pin, pinLoad, SERVER_CORE, startRfsQuorum } from './peers/index.js';
-import { median, table } from './report/index.js';
+import { Load, LoadConnection } from '../load/index.js';
+import { create, fileStatusReply, getFileInfo, makeHome } from '../operations/index.js';
+import { cpuMs, type Daemon, LOAD_CORE, pin, pinLoad, SERVER_CORE, startRfsQuorum } from '../peers/index.js';
+import { median, table } from '../report/index.js';
 
 /**
  * Is a coordinated read at a standby as fast as a read at the leader? There are three namenodes. Each in turn has the
