@@ -1,4 +1,4 @@
-import { Journal, type JournalObserver, type JournalOptions } from '../journal/index.js';
+import { hasEntry, Journal, type JournalObserver, type JournalOptions } from '../journal/index.js';
 import { encodeMembership, type SnapshotMeta } from '../raft/index.js';
 
 /**
@@ -27,7 +27,6 @@ export function recoverInstalledSnapshot(
  * Entries that were removed from the journal were committed. So if the journal begins above the state, the state was
  * already in place.
  */
-function reaches(journal: Journal, { index, term }: SnapshotMeta): boolean {
-  if (journal.firstIndex - 1 > index) return true;
-  return journal.lastIndex >= index && journal.term(index) === term;
+function reaches(journal: Journal, mark: SnapshotMeta): boolean {
+  return journal.firstIndex - 1 > mark.index || hasEntry(journal, mark);
 }

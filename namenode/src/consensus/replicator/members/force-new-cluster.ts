@@ -1,6 +1,6 @@
 import { StartRefused } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
-import { Journal, type JournalObserver, type JournalOptions } from '../../journal/index.js';
+import { hasEntry, Journal, type JournalObserver, type JournalOptions } from '../../journal/index.js';
 import { decodeMembership, EntryKind, encodeMembership, soleMember } from '../../raft/index.js';
 import { FIRST_MEMBER_ID, isBlank } from '../start.js';
 import type { Member } from './group.js';
@@ -61,7 +61,7 @@ export function forceNewCluster(
   const self = roster.members.find(({ id }) => id === owner) as Member;
   const membership = encodeMembership({ ...soleMember(owner), context: encodeRoster({ ...roster, members: [self] }) });
   let { lastIndex } = journal;
-  if (checkpoint !== undefined && !contains(journal, checkpoint)) {
+  if (checkpoint !== undefined && !hasEntry(journal, checkpoint)) {
     journal.resetTo({ index: checkpoint.index, term: checkpoint.term, membership });
     lastIndex = checkpoint.index;
   }
@@ -91,8 +91,4 @@ function rosterOf(journal: Journal, directory: string, checkpoint: StoredCheckpo
   return new StartRefused(
     `member ${journal.owner}, whose journal lies in ${directory}, is none of its group's members`,
   );
-}
-
-function contains(journal: Journal, { index, term }: StoredCheckpoint): boolean {
-  return index >= journal.firstIndex - 1 && index <= journal.lastIndex && journal.term(index) === term;
 }

@@ -1,9 +1,8 @@
 import { join } from 'node:path';
 import { type Config, namenodeOptions as options, parseStoreUrl, withoutPassword } from '@rfs/base/config';
 import { StartRefused } from '@rfs/base/failure';
-import type { LogIndex } from '@rfs/base/ids';
 import { Lifecycle } from '@rfs/base/lifecycle';
-import { Journal } from '../../../consensus/journal/index.js';
+import { hasEntry, Journal } from '../../../consensus/journal/index.js';
 import { decodeMembership } from '../../../consensus/raft/index.js';
 import { decodeRoster } from '../../../consensus/replicator/index.js';
 import { StateHash } from '../../../namespace/index.js';
@@ -116,12 +115,11 @@ async function checkJournal({ disk, clock, random }: NamenodeEnv, directory: str
   const { firstIndex, lastIndex, memberships } = journal;
   const newest = memberships.at(-1);
   const clusterId = newest && decodeRoster(decodeMembership(newest.data).context).clusterId;
-  const { index, term } = state;
-  const hasEntry = index >= firstIndex - 1 && index <= lastIndex && journal.term(index as LogIndex) === term;
+  const goesOn = hasEntry(journal, state);
   await new Promise<void>((closed) => journal.close(() => closed()));
-  if (hasEntry && clusterId === state.clusterId) return;
+  if (goesOn && clusterId === state.clusterId) return;
   throw new StartRefused(
-    `the old store holds cluster ${state.clusterId} up to log entry ${index}, which is not in the journal in ${directory} ` +
+    `the old store holds cluster ${state.clusterId} up to log entry ${state.index}, which is not in the journal in ${directory} ` +
       `(cluster ${clusterId ?? 'none'}, entries ${firstIndex} to ${lastIndex}). Check ${options.store.key}, and run this ` +
       'on the namenode that was the leader last',
   );
