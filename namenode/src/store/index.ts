@@ -19,6 +19,8 @@ export { openRemoteView } from './remote/open-view.js';
 export type { RemoteStoreOptions } from './remote/options.js';
 export { RemoteStore } from './remote/remote-store.js';
 export { checkpointLag, type RemoteStoreStatus } from './remote/status.js';
+export { readHead } from './remote/text-engine.js';
 export { ThreadConnection } from './remote/thread-connection.js';
 export { readRowsFile, writeRowsFile } from './rows-file.js';
+export { bytesOf, textOf } from './sorted-map.js';
 export { warmUp } from './warm-up.js';

@@ -4,7 +4,7 @@ import { StartRefused } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { type ForcedCluster, forceNewCluster, type StoredCheckpoint } from '../../consensus/replicator/index.js';
-import { openEngine, parseHead } from '../../store/index.js';
+import { openEngine, parseHead, readHead } from '../../store/index.js';
 import type { NamenodeEnv } from '../env.js';
 import { nodeConfigOf } from '../node-config.js';
 import { lockNameDirectory } from './directory.js';
@@ -40,8 +40,8 @@ export async function forceNewClusterOffline(config: Config, env: NamenodeEnv): 
 /** Undefined for an empty store. */
 async function newestCheckpoint(config: Config, env: NamenodeEnv): Promise<StoredCheckpoint | undefined> {
   const engine = await openEngine(engineSettings(config), env.log);
-  const { head } = await engine.read({ keys: [], ranges: [] }).finally(() => engine.close());
+  const head = await readHead(engine).finally(() => engine.close());
   if (head === undefined) return undefined;
-  const { clusterId, index, term } = parseHead(Buffer.from(head).toString('latin1'));
+  const { clusterId, index, term } = parseHead(head);
   return { clusterId, index: index as LogIndex, term: term as Term, node: nodeConfigOf(config).node };
 }

@@ -21,6 +21,11 @@ export async function readText(engine: RemoteEngine, { keys, ranges }: Query): P
   }
 }
 
+/** The head row as Latin-1 text; undefined for an empty store. */
+export async function readHead(engine: RemoteEngine): Promise<string | undefined> {
+  return (await readOnce(engine, { keys: [], ranges: [] })).head;
+}
+
 async function readOnce(engine: RemoteEngine, { keys, ranges }: Query): Promise<QueryResult> {
   const result = await engine.read({
     keys: keys.map(bytesOf),

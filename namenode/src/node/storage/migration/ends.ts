@@ -5,6 +5,7 @@ import type { Store } from '@rfs/base/store';
 import { forgetInstalled, readInstalled, stateDirectory } from '../../../consensus/state-transfer/index.js';
 import { appliedIn, openStored } from '../../../namespace/index.js';
 import {
+  bytesOf,
   type Head,
   headOf,
   MIGRATING_HEAD,
@@ -13,7 +14,9 @@ import {
   parseHead,
   type RemoteEngine,
   type Row,
+  readHead,
   removeLmdbStore,
+  textOf,
   type Write,
 } from '../../../store/index.js';
 import { unmarkRemote } from '../state-directory.js';
@@ -89,16 +92,13 @@ export async function localTarget(disk: Disk, directory: string): Promise<Target
   };
 }
 
-const textOf = (head: Uint8Array | undefined) => head && Buffer.from(head).toString('latin1');
-const bytesOf = (head: string) => Buffer.from(head, 'latin1');
-const readHead = async (engine: RemoteEngine) => textOf((await engine.read({ keys: [], ranges: [] })).head);
 const changedMeanwhile = () =>
   new StartRefused('somebody else writes to the remote store. Stop all namenodes, and run this again');
 
 function remotePages(engine: RemoteEngine, expectedHead: () => string | undefined): ReadPage {
   return async (from) => {
     const { head, ranges } = await engine.read({ keys: [], ranges: [{ ...PAGE, from }] });
-    if (textOf(head) !== expectedHead()) throw changedMeanwhile();
+    if ((head && textOf(head)) !== expectedHead()) throw changedMeanwhile();
     return ranges[0]!.rows;
   };
 }
