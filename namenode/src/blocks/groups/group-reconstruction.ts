@@ -65,7 +65,7 @@ export class GroupReconstruction {
     if (worker === undefined) return this.makeRoom(slot);
     if (worker.reconstructions.length >= this.streamLimit(slot, worker)) return 'waits';
     worker.reconstructions.push({
-      block: { id: map.idOf(slot), stamp: map.stampOf(slot), lengthBytes: map.lengthOf(slot) },
+      block: map.blockOf(slot),
       policy: map.codingOf(slot) as ErasureCodingPolicy,
       sources,
       targets: storages.map((storage, i) => ({ storage, unit: lost[i] as number })),

@@ -59,7 +59,7 @@ export class ParityScan {
       .filter(({ reconstructions }) => reconstructions.length === 0);
     const worker = idle[slot % idle.length];
     if (worker === undefined) return 0;
-    const block = { id: map.idOf(slot), stamp: map.stampOf(slot), lengthBytes: map.lengthOf(slot) };
+    const block = map.blockOf(slot);
     worker.reconstructions.push({ block, policy, sources, targets: [] });
     return Math.max(MIN_GROUP_BYTES, storedBytes(policy, block.lengthBytes));
   }

@@ -9,7 +9,7 @@ import {
   unitId,
   unitIndex,
 } from '@rfs/protocol/erasure-coding';
-import type { BlockState } from '../types.js';
+import type { BlockRef, BlockState } from '../types.js';
 import { IdIndex } from './id-index.js';
 import { NO_NODE, OverflowNodes } from './overflow.js';
 import { INLINE, SEGMENT_BITS, SEGMENT_BYTES, Segment, SLOT_MASK } from './segment.js';
@@ -159,6 +159,11 @@ export class BlockMap {
 
   lengthOf(slot: number): number {
     return this.at(slot).lengths[slot & SLOT_MASK] as number;
+  }
+
+  /** The block as an order to a datanode names it. */
+  blockOf(slot: number): BlockRef {
+    return { id: this.idOf(slot), stamp: this.stampOf(slot), lengthBytes: this.lengthOf(slot) };
   }
 
   isGroup(slot: number): boolean {

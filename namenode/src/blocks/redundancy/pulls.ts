@@ -111,8 +111,7 @@ export class Pulls {
 
   private order(slot: number, target: Storage, holders: readonly Storage[]): void {
     const { map, pending, nowMs } = this.context;
-    const block = { id: map.idOf(slot), stamp: map.stampOf(slot), lengthBytes: map.lengthOf(slot) };
-    target.datanode.pulls.push({ block, holders, storageType: target.type });
+    target.datanode.pulls.push({ block: map.blockOf(slot), holders, storageType: target.type });
     this.queued.add(target.datanode);
     pending.add(slot, [target], nowMs);
   }

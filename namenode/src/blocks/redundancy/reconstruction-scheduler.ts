@@ -131,8 +131,7 @@ export class ReconstructionScheduler {
     // Ordering adds the targets to `onTheWay`.
     const isEnough = live.length + onTheWay.length + targets.length >= serving;
     if (!pulls.orderCopies(slot, targets)) {
-      const block = { id: map.idOf(slot), stamp: map.stampOf(slot), lengthBytes: map.lengthOf(slot) };
-      source.transfers.push({ block, targets });
+      source.transfers.push({ block: map.blockOf(slot), targets });
       pending.add(slot, targets, this.context.nowMs, source);
     }
     for (const target of targets) target.datanode.addScheduled(target.type);
