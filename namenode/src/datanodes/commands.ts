@@ -5,6 +5,7 @@ import type {
   BlockProto,
   DatanodeCommandProto,
   DatanodeInfosProto,
+  ExtendedBlockProto,
   RecoveringBlockProto,
 } from '@rfs/protocol/messages';
 import { BlockCommandProto_Action as Action, DatanodeCommandProto_Type as CommandType } from '@rfs/protocol/messages';
@@ -28,7 +29,7 @@ export function commandMessage(command: DatanodeCommand, poolId: string, clock: 
       return transferMessage(command.items, poolId, clock);
     case 'pull': {
       const pulls = command.items.map(({ block, holders, storageType }) => ({
-        block: { poolId, blockId: block.id, generationStamp: block.stamp, numBytes: block.lengthBytes },
+        block: extendedBlock(block, poolId),
         holders: datanodes(holders, clock),
         storageType,
       }));
@@ -93,7 +94,7 @@ function reconstructionMessage(
   const others = Array.from({ length: widthOf(policy) }, (_, unit) => unit).filter((unit) => !named.has(unit));
   const storages = targets.map(({ storage }) => storage);
   return {
-    block: { poolId, blockId: block.id, generationStamp: block.stamp, numBytes: block.lengthBytes },
+    block: extendedBlock(block, poolId),
     sourceDnInfos: datanodes(
       sources.map(({ storage }) => storage),
       clock,
@@ -111,12 +112,7 @@ function recoveringBlock(item: RecoveryItem, poolId: string, clock: ClockOffset)
   return {
     newGenStamp: item.newStamp,
     block: {
-      b: {
-        poolId,
-        blockId: item.block.id,
-        generationStamp: item.block.stamp,
-        numBytes: item.block.lengthBytes,
-      },
+      b: extendedBlock(item.block, poolId),
       offset: -1,
       locs: item.locations.map((storage) => datanodeInfoMessage(storage.datanode, clock)),
       corrupt: false,
@@ -134,6 +130,10 @@ function recoveringBlock(item: RecoveryItem, poolId: string, clock: ClockOffset)
 
 function datanodes(storages: readonly Storage[], clock: ClockOffset): DatanodeInfosProto {
   return { datanodes: storages.map((storage) => datanodeInfoMessage(storage.datanode, clock)) };
+}
+
+function extendedBlock(block: BlockRef, poolId: string): ExtendedBlockProto {
+  return { poolId, blockId: block.id, generationStamp: block.stamp, numBytes: block.lengthBytes };
 }
 
 export function blockMessage(block: BlockRef): BlockProto {
