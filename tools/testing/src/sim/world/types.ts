@@ -1,5 +1,3 @@
-import type { Connection } from '@rfs/namenode/store';
-import type { SimRemoteStore } from './remote-store.js';
 // The parts of a simulated cluster call each other. They do it through these interfaces, so that no import runs in a cycle.
 
 import type { SimulatedDisk } from '@rfs/base/disk';
@@ -14,6 +12,7 @@ import type { HostManager } from '@rfs/namenode/datanodes';
 import type { Limits, Release, StateMachine } from '@rfs/namenode/namespace';
 import type { Services } from '@rfs/namenode/node';
 import type { ForwardCallback, LeaderForwarder } from '@rfs/namenode/routing';
+import type { Connection } from '@rfs/namenode/store';
 import type {
   DatanodeCommandProto,
   DatanodeIDProto,
@@ -36,6 +35,7 @@ import type { ReplicaWork } from '../storage/replica-work.js';
 import type { SimKms } from './kms.js';
 import type { SimNetwork } from './network.js';
 import type { SimProcess } from './process.js';
+import type { SimRemoteStore } from './remote-store.js';
 import type { Scheduler } from './scheduler.js';
 
 /** A whole cluster with its clients. The seed determines everything. */
