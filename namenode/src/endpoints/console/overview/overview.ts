@@ -3,7 +3,7 @@ import type { DescribeGroupResponseProto } from '../../../generated/raft.js';
 import { checkpointLag } from '../../../store/index.js';
 import type { DatanodeFacts, NamenodeSnapshot } from '../../http/index.js';
 import type { Overview } from '../contract/overview.js';
-import { blocksAreKnown, type Condition, findingsOf } from './sentences.js';
+import { blocksAreKnown, type Condition, findingsOf, RANK } from './sentences.js';
 
 type Member = Overview['namenodes'][number];
 
@@ -15,7 +15,7 @@ export function overviewOf(condition: Condition): Overview {
   const { snapshot, group, trends } = condition;
   const { stats, datanodes, nowMs } = snapshot;
   const findings = findingsOf(condition);
-  const worst = findings.reduce((a, b) => (RANK.indexOf(b.level) > RANK.indexOf(a.level) ? b : a));
+  const worst = findings.reduce((a, b) => (RANK[b.level] < RANK[a.level] ? b : a));
   const lacking = stats.lowRedundancyBlocks;
   const pace = trends.healedPerSecond;
   const nodes = (test: (node: DatanodeFacts) => boolean): number => datanodes.filter(test).length;
@@ -85,8 +85,6 @@ function storeOf(store: NonNullable<NamenodeSnapshot['store']>): Overview['store
     checkpointMs: ratio(store.checkpointMs, store.checkpoints),
   };
 }
-
-const RANK = ['ok', 'healing', 'warning', 'danger'];
 
 /** "2026-12-20 03:12 UTC" */
 function utc(ms: number | null): string {
