@@ -3,7 +3,7 @@ import type { DatanodeFacts, NamenodeSnapshot } from '../../http/index.js';
 import type { Overview } from '../contract/overview.js';
 import { datanodeName } from '../overview/datanodes.js';
 import { isFull } from '../overview/sentences.js';
-import { named } from '../overview/words.js';
+import { datanodeLabel, named } from '../overview/words.js';
 
 /** The present state of a subject, with the event that tells that it has begun. */
 export type State = Omit<TimelineEvent, 'atMs' | 'user'> & { readonly subject: string; readonly state: string };
@@ -84,7 +84,7 @@ function clusterStates({ safeMode, blocksKnown, state }: Overview, { stats }: Na
 
 function datanodeStates(node: DatanodeFacts): State[] {
   const of = (kind: State['kind'], what: string, [state, level, text]: Description): State =>
-    stateOf(kind, what, datanodeName(node), [state, level, `The datanode ${node.hostName}:${node.xferPort} ${text}.`]);
+    stateOf(kind, what, datanodeName(node), [state, level, `The datanode ${datanodeLabel(node)} ${text}.`]);
   const admin = of('datanode', 'admin state', ADMIN_STATES[node.adminState]);
   if (!node.alive) return [admin, of('datanode', 'contact', ['dead', 'danger', 'is dead'])];
   if (node.stale) return [admin, of('datanode', 'contact', ['stale', 'warning', 'is stale: it sends no heartbeats'])];

@@ -5,7 +5,7 @@ import type { DatanodeFacts, NamenodeSnapshot } from '../../http/index.js';
 import type { Level, NextStep, Overview, Sentence } from '../contract/overview.js';
 import { ADVICE, replaceDisks } from './advice.js';
 import type { Trends } from './trends.js';
-import { about, counted, countedFirst, named } from './words.js';
+import { about, counted, countedFirst, datanodeLabel, named } from './words.js';
 
 /** The facts from which the sentences about the cluster's state are made. */
 export interface Condition {
@@ -257,10 +257,11 @@ function datanodes({ snapshot }: Condition): Finding[] {
   const missing = (nodes: readonly DatanodeFacts[], kind: string, what: string): Finding[] => {
     if (nodes.length === 0) return [];
     const sinceMs = snapshot.nowMs - maxOf(nodes.map(({ lastContactMs }) => lastContactMs));
+    const names = named(nodes.map(datanodeLabel));
     const text =
       nodes.length === 1
-        ? `The datanode ${nodes[0]?.hostName}:${nodes[0]?.xferPort} has ${what} since {since}.`
-        : `${counted(nodes.length, 'datanode')} have ${what}, the first since {since}: ${named(nodes.map(({ hostName, xferPort }) => `${hostName}:${xferPort}`))}.`;
+        ? `The datanode ${names} has ${what} since {since}.`
+        : `${counted(nodes.length, 'datanode')} have ${what}, the first since {since}: ${names}.`;
     return [finding(kind, 'warning', text, next, sinceMs)];
   };
   return [
@@ -280,7 +281,7 @@ function datanodes({ snapshot }: Condition): Finding[] {
 function slowDatanodes({ snapshot }: Condition): Finding[] {
   const slow = snapshot.datanodes.filter(({ alive, slowReports }) => alive && slowReports.length > 0);
   if (slow.length === 0) return [];
-  const names = named(slow.map(({ hostName, xferPort }) => `${hostName}:${xferPort}`));
+  const names = named(slow.map(datanodeLabel));
   const text = `${names} ${slow.length === 1 ? 'takes' : 'take'} data far more slowly than other datanodes.`;
   return [finding('datanode-slow', 'warning', text, openPage('See how slowly', 'datanodes'))];
 }
@@ -290,8 +291,10 @@ function volumes({ snapshot }: Condition): Finding[] {
   if (failed.length === 0) return [];
   const disks = failed.reduce((sum, { failedVolumes }) => sum + failedVolumes, 0);
   const names = named(
-    failed.map(({ hostName, xferPort, failures }) =>
-      failures === undefined ? `${hostName}:${xferPort}` : `${hostName}:${xferPort} (${named(failures.directories)})`,
+    failed.map((node) =>
+      node.failures === undefined
+        ? datanodeLabel(node)
+        : `${datanodeLabel(node)} (${named(node.failures.directories)})`,
     ),
   );
   const text = `${countedFirst(disks, 'disk has', 'disks have')} failed on ${names}.`;
@@ -332,7 +335,7 @@ function fullDatanodes(datanodes: readonly DatanodeFacts[]): Finding[] {
   if (first === undefined) return [];
   const text =
     full.length === 1
-      ? `The datanode ${first.hostName}:${first.xferPort} is full and gets no new blocks.`
+      ? `The datanode ${datanodeLabel(first)} is full and gets no new blocks.`
       : `${counted(full.length, 'datanode')} are full and get no new blocks.`;
   return [finding('datanode-full', 'warning', text, openPage('Move blocks to the others', 'datanodes'))];
 }

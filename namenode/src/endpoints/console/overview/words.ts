@@ -1,4 +1,5 @@
 import { grouped } from '@rfs/base/text';
+import type { DatanodeFacts } from '../../http/index.js';
 
 const SECOND_MS = 1000;
 const MINUTE_MS = 60 * SECOND_MS;
@@ -27,4 +28,9 @@ export function about(ms: number): string {
 export function named(names: readonly string[], shown = 3): string {
   if (names.length <= shown) return names.join(', ');
   return `${names.slice(0, shown).join(', ')} and ${names.length - shown} more`;
+}
+
+/** How a sentence names a datanode: "host7:9866". */
+export function datanodeLabel({ hostName, xferPort }: DatanodeFacts): string {
+  return `${hostName}:${xferPort}`;
 }
