@@ -2,6 +2,7 @@ import { csvFormatRows } from 'd3-dsv';
 import { Download } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { counted, countText, DataTable, FileLink, sizeText } from '../parts/index.js';
+import { saveBlob } from '../transfers/index.js';
 import type { Answer, Column } from './run.js';
 
 interface ResultProps {
@@ -77,8 +78,6 @@ function plainText(value: unknown): string {
 
 function save({ columns, rows }: Answer): void {
   const texts = rows.map((row) => row.map((value) => (value === null ? '' : plainText(value))));
-  const link = document.createElement('a');
-  link.href = `data:text/csv;charset=utf-8,${encodeURIComponent(`${csvFormatRows([columns.map(({ name }) => name), ...texts])}\n`)}`;
-  link.download = 'answer.csv';
-  link.click();
+  const csv = csvFormatRows([columns.map(({ name }) => name), ...texts]);
+  saveBlob(new Blob([`${csv}\n`], { type: 'text/csv;charset=utf-8' }), 'answer.csv');
 }
