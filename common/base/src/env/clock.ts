@@ -22,3 +22,17 @@ export function untilNextMs(clock: Clock, periodMs: number): number {
   const earlyMs = periodMs / 10;
   return periodMs + earlyMs - ((clock.monotonicMs() + earlyMs) % periodMs);
 }
+
+/** Resolves after `ms`, or as soon as `stop` is aborted. */
+export function pause(clock: Clock, ms: number, stop?: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const done = (): void => {
+      timer.cancel();
+      stop?.removeEventListener('abort', done);
+      resolve();
+    };
+    const timer = clock.setTimer(ms, done);
+    stop?.addEventListener('abort', done);
+    if (stop?.aborted) done();
+  });
+}

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@rfs/base/env';
+import { type Clock, pause, type Timer } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { DfsClient, DfsInputStream, DfsOutputStream } from '@rfs/client/dfs';
 import { ErrnoError, Serial } from '../fuse/index.js';
@@ -154,7 +154,7 @@ export class OpenFile {
     while (!(await client.isFileClosed(this.inode.address))) {
       if (this.clock.monotonicMs() > endMs)
         throw new ErrnoError('EIO', 'the datanodes have not truncated the last block');
-      await new Promise<void>((resolve) => this.clock.setTimer(RECOVERY_POLL_MS, resolve));
+      await pause(this.clock, RECOVERY_POLL_MS);
     }
   }
 }

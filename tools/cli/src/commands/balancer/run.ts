@@ -1,5 +1,5 @@
 import { balancerOptions, clientOptions } from '@rfs/base/config';
-import type { Clock, Random } from '@rfs/base/env';
+import { type Clock, pause, type Random } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { NamenodeConnector } from '@rfs/client/moving';
 import { rowOf } from '@rfs/protocol/exceptions';
@@ -68,7 +68,7 @@ export class Balancer {
       else terminal.out(tableRow(clock.nowMs(), result, config.defaultFs));
       if (result.status === 'SUCCESS' && !words.json) terminal.out('The cluster is balanced. Exiting...\n');
       if (result.status !== 'IN_PROGRESS') return result.status;
-      await pause(pauseMs, clock, stop);
+      await pause(clock, pauseMs, stop);
     }
   }
 
@@ -200,18 +200,4 @@ function optionsOf({ args: words, named, config: { config } }: BalancerRun): Ite
     noMoveMs: config.get(o.noMoveMs),
     maxIterationMs: config.get(o.maxIterationMs),
   };
-}
-
-/** Waits until the time has passed or the user stops the balancer. */
-function pause(ms: number, clock: Clock, stop: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const done = (): void => {
-      timer.cancel();
-      stop.removeEventListener('abort', done);
-      resolve();
-    };
-    const timer = clock.setTimer(ms, done);
-    stop.addEventListener('abort', done);
-    if (stop.aborted) done();
-  });
 }

@@ -1,3 +1,4 @@
+import { pause } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { allHttpAddresses, type HttpClient } from '@rfs/client/http';
 import type { Mount } from '@rfs/mount/mount';
@@ -34,16 +35,4 @@ export async function followChanges(
       await pause(clock, FEED_RETRY_MS, ended);
     }
   }
-}
-
-function pause(clock: Env['clock'], ms: number, ended: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const end = (): void => {
-      timer.cancel();
-      ended.removeEventListener('abort', end);
-      resolve();
-    };
-    const timer = clock.setTimer(ended.aborted ? 0 : ms, end);
-    ended.addEventListener('abort', end);
-  });
 }

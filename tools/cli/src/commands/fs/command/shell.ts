@@ -19,10 +19,3 @@ export interface Shell {
   /** Files with temporary names. They must be deleted when the command ends. */
   readonly unfinished: Set<Item>;
 }
-
-/** Waits `ms`, measured by the shell's clock. */
-export function pause(clock: Clock, ms: number): Promise<void> {
-  return new Promise((resolve) => {
-    clock.setTimer(ms, resolve);
-  });
-}

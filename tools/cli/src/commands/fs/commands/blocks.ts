@@ -1,7 +1,7 @@
+import { pause } from '@rfs/base/env';
 import { Command, type CommandInfo } from '../command/command.js';
 import { PathError, ShellError, UsageError } from '../command/errors.js';
 import { takeOptions } from '../command/options.js';
-import { pause } from '../command/shell.js';
 import type { Item } from '../model/item.js';
 
 const REPLICATION_PAUSE_MS = 10_000;

@@ -1,7 +1,7 @@
+import { pause } from '@rfs/base/env';
 import { Command, type CommandInfo } from '../command/command.js';
 import { UsageError } from '../command/errors.js';
 import { takeOptions } from '../command/options.js';
-import { pause } from '../command/shell.js';
 import type { OpenOptions } from '../files/contract.js';
 import { type Item, itemNamed } from '../model/item.js';
 
