@@ -5,12 +5,9 @@ import { DfsS3Keys } from '@rfs/client/dfs';
 import type { NamenodeCalls } from '@rfs/client/namenodes';
 import { type AclEntry, aclToProto, parseAclSpec } from '@rfs/protocol/attributes';
 import { isBucketName } from '@rfs/s3/api';
-import yargs from 'yargs';
-import { takeGeneric } from '../../hadoop/index.js';
-import { paragraphs, parseOptions, refuse, UsageError } from '../../options/index.js';
-import type { Command } from '../../terminal/index.js';
-import { Admin } from '../dfsadmin/index.js';
-import { describeNewKey, type Outcome } from './key.js';
+import { UsageError } from '../../options/index.js';
+import { adminCommand, type Outcome } from '../dfsadmin/admin-command.js';
+import { describeNewKey } from './key.js';
 
 const HELP = `rfs s3 tenant NAME [options]
 
@@ -30,50 +27,33 @@ interface Tenant {
 }
 
 /** `rfs s3 tenant`: creates a bucket with its owner, group, quotas and key. */
-export const s3Tenant: Command = {
-  async run(args, context) {
-    const { terminal } = context;
-    let admin: Admin | undefined;
-    try {
-      const generic = takeGeneric(args);
-      const parser = yargs([])
-        .parserConfiguration({ 'parse-positional-numbers': false })
-        .usage(paragraphs(HELP))
-        .option('user', { type: 'string', describe: 'the owner of the bucket and the key; by default NAME' })
-        .option('group', { type: 'string', describe: 'the group of the bucket; by default NAME' })
-        .option('space-quota', {
-          type: 'string',
-          describe: 'such as 10t; all replicas count, and each running upload counts as a whole block',
-        })
-        .option('name-quota', { type: 'string', describe: 'the most files and directories, such as 1m' })
-        .option('json', { type: 'boolean', default: generic.json, describe: 'print one line of JSON' });
-      const parsed = await parseOptions('rfs s3 tenant', parser, generic.rest, terminal);
-      if (typeof parsed === 'number') return parsed;
-      const [bucket, ...more] = (parsed as unknown as { readonly _: readonly unknown[] })._.map(String);
-      if (bucket === undefined || more.length > 0) throw new UsageError(`expected: ${HELP.split('\n')[0]}`);
-      if (!isBucketName(bucket)) {
-        throw new UsageError(
-          `${bucket}: the name of a bucket has 3 to 63 lower-case letters, digits, dots and hyphens`,
-        );
-      }
-      const tenant = {
-        bucket,
-        user: parsed.user ?? bucket,
-        group: parsed.group ?? bucket,
-        spaceQuotaBytes: quotaOf('--space-quota', parsed['space-quota']),
-        nameQuota: quotaOf('--name-quota', parsed['name-quota']),
-      };
-      admin = new Admin(generic, context);
-      const [json, text] = await createTenant(tenant, admin.namenodes);
-      terminal.out(`${parsed.json ? JSON.stringify(json) : text}\n`);
-      return 0;
-    } catch (error) {
-      return refuse('rfs s3 tenant', error, terminal);
-    } finally {
-      admin?.close();
+export const s3Tenant = adminCommand({
+  name: 'rfs s3 tenant',
+  help: HELP,
+  options: (parser) =>
+    parser
+      .option('user', { type: 'string', describe: 'the owner of the bucket and the key; by default NAME' })
+      .option('group', { type: 'string', describe: 'the group of the bucket; by default NAME' })
+      .option('space-quota', {
+        type: 'string',
+        describe: 'such as 10t; all replicas count, and each running upload counts as a whole block',
+      })
+      .option('name-quota', { type: 'string', describe: 'the most files and directories, such as 1m' }),
+  parse([bucket, ...more], options) {
+    if (bucket === undefined || more.length > 0) return undefined;
+    if (!isBucketName(bucket)) {
+      throw new UsageError(`${bucket}: the name of a bucket has 3 to 63 lower-case letters, digits, dots and hyphens`);
     }
+    const tenant = {
+      bucket,
+      user: options.user ?? bucket,
+      group: options.group ?? bucket,
+      spaceQuotaBytes: quotaOf('--space-quota', options['space-quota']),
+      nameQuota: quotaOf('--name-quota', options['name-quota']),
+    };
+    return ({ namenodes }) => createTenant(tenant, namenodes);
   },
-};
+});
 
 /** If a step is refused, the empty directory is removed again. */
 async function createTenant(tenant: Tenant, namenodes: NamenodeCalls): Promise<Outcome> {

@@ -10,11 +10,10 @@ import {
   readTokenFile,
   tokenUrlString,
 } from '@rfs/protocol/tokens';
-import yargs from 'yargs';
-import { takeGeneric } from '../../hadoop/index.js';
-import { paragraphs, parseOptions, refuse, UsageError } from '../../options/index.js';
-import type { Command, CommandContext } from '../../terminal/index.js';
-import { Admin } from '../dfsadmin/connection.js';
+import { UsageError } from '../../options/index.js';
+import type { CommandContext } from '../../terminal/index.js';
+import { adminCommand, type Outcome } from '../dfsadmin/admin-command.js';
+import type { Admin } from '../dfsadmin/connection.js';
 import { saveToken } from './save.js';
 
 const HELP = `rfs token create [USER] | show FILE | renew FILE | cancel FILE | revoke USER
@@ -39,8 +38,6 @@ interface TokenOptions {
   readonly url: boolean;
 }
 
-/** What an action has to say: as JSON, and as text. */
-type Outcome = readonly [json: object, text: string];
 type Action = (
   word: string | undefined,
   options: TokenOptions,
@@ -95,36 +92,22 @@ const ACTIONS: Readonly<Record<string, Action>> = {
 };
 
 /** `rfs token`: makes, shows, renews and cancels delegation tokens. */
-export const token: Command = {
-  async run(args, context) {
-    const { terminal } = context;
-    let admin: Admin | undefined;
-    try {
-      const generic = takeGeneric(args);
-      const parser = yargs([])
-        .parserConfiguration({ 'parse-positional-numbers': false })
-        .usage(paragraphs(HELP))
-        .option('out', { alias: 'o', type: 'string', describe: 'create: the file to write; by default USER.token' })
-        .option('lifetime', { type: 'string', describe: `create: such as 12h or 90d; with USER it is ${LIFETIME}` })
-        .option('renewer', { type: 'string', default: '', describe: 'create: the user who may renew the token' })
-        .option('url', { type: 'boolean', default: false, describe: 'show: print the secret token itself, for HTTP' })
-        .option('json', { type: 'boolean', default: generic.json, describe: 'print one line of JSON' });
-      const parsed = await parseOptions('rfs token', parser, generic.rest, terminal);
-      if (typeof parsed === 'number') return parsed;
-      const [name = '', word, ...more] = (parsed as unknown as { readonly _: readonly unknown[] })._.map(String);
-      const action = Object.hasOwn(ACTIONS, name) ? ACTIONS[name] : undefined;
-      if (action === undefined || more.length > 0) throw new UsageError(`expected: ${HELP.split('\n')[0]}`);
-      admin = new Admin(generic, context);
-      const [json, text] = await action(word, parsed, admin, context);
-      terminal.out(`${parsed.json ? JSON.stringify(json) : text}\n`);
-      return 0;
-    } catch (error) {
-      return refuse('token', error, terminal);
-    } finally {
-      admin?.close();
-    }
+export const token = adminCommand({
+  name: 'rfs token',
+  refusalPrefix: 'token',
+  help: HELP,
+  options: (parser) =>
+    parser
+      .option('out', { alias: 'o', type: 'string', describe: 'create: the file to write; by default USER.token' })
+      .option('lifetime', { type: 'string', describe: `create: such as 12h or 90d; with USER it is ${LIFETIME}` })
+      .option('renewer', { type: 'string', default: '', describe: 'create: the user who may renew the token' })
+      .option('url', { type: 'boolean', default: false, describe: 'show: print the secret token itself, for HTTP' }),
+  parse([name = '', word, ...more], options) {
+    const action = Object.hasOwn(ACTIONS, name) ? ACTIONS[name] : undefined;
+    if (action === undefined || more.length > 0) return undefined;
+    return (admin, context) => action(word, options, admin, context);
   },
-};
+});
 
 function lifetimeOf(text: string | undefined): number | undefined {
   if (text === undefined) return undefined;

@@ -1,0 +1,54 @@
+import yargs, { type Argv } from 'yargs';
+import { takeGeneric } from '../../hadoop/index.js';
+import { paragraphs, parseOptions, refuse, UsageError } from '../../options/index.js';
+import type { Command, CommandContext } from '../../terminal/index.js';
+import { Admin } from './connection.js';
+
+/** What a command has to say: as JSON, and as text. */
+export type Outcome = readonly [json: object, text: string];
+
+export interface AdminCommand<Options> {
+  /** Such as `rfs token`. */
+  readonly name: string;
+  /** The start of the line that reports a refusal. By default the name. */
+  readonly refusalPrefix?: string;
+  /** Its first line is the usage. */
+  readonly help: string;
+  /** Adds the options besides --json. */
+  options(parser: Argv): Argv<Options>;
+  /** Returns the work, or undefined if the words do not fit the usage. Throws UsageError. */
+  parse(
+    words: readonly string[],
+    options: Options,
+  ): ((admin: Admin, context: CommandContext) => Promise<Outcome>) | undefined;
+}
+
+/** A command of the form `rfs NAME WORD... [--json]` that asks the namenodes, and prints one outcome. */
+export function adminCommand<Options>(command: AdminCommand<Options>): Command {
+  const { name, refusalPrefix = name, help } = command;
+  return {
+    async run(args, context) {
+      const { terminal } = context;
+      let admin: Admin | undefined;
+      try {
+        const generic = takeGeneric(args);
+        const parser = command
+          .options(yargs([]).parserConfiguration({ 'parse-positional-numbers': false }).usage(paragraphs(help)))
+          .option('json', { type: 'boolean', default: generic.json, describe: 'print one line of JSON' });
+        const found = await parseOptions(name, parser, generic.rest, terminal);
+        if (typeof found === 'number') return found;
+        const parsed = found as Options & { readonly _: readonly unknown[]; readonly json: boolean };
+        const work = command.parse(parsed._.map(String), parsed);
+        if (work === undefined) throw new UsageError(`expected: ${help.split('\n')[0]}`);
+        admin = new Admin(generic, context);
+        const [json, text] = await work(admin, context);
+        terminal.out(`${parsed.json ? JSON.stringify(json) : text}\n`);
+        return 0;
+      } catch (error) {
+        return refuse(refusalPrefix, error, terminal);
+      } finally {
+        admin?.close();
+      }
+    },
+  };
+}
