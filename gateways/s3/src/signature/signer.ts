@@ -1,4 +1,5 @@
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
+import { LruCache } from '@rfs/base/collections';
 import { S3Error } from '../errors/index.js';
 import { type S3Request, uriEncode, uriEncodePath } from '../http/index.js';
 import { ALGORITHM, type Claim } from './claim.js';
@@ -9,7 +10,7 @@ const MAX_CACHED_KEYS = 1024;
 /** Verifies Signature Version 4 (S3 API reference, "Authenticating Requests"). */
 export class Verifier {
   /** Signing keys by scope and secret. Deriving one costs four HMACs. */
-  private readonly keys = new Map<string, Buffer>();
+  private readonly keys = new LruCache<string, Buffer>(MAX_CACHED_KEYS);
 
   /**
    * Throws unless the holder of the secret has signed the request. The `x-amz-*` parameters of a presigned URL are then
@@ -20,7 +21,6 @@ export class Verifier {
     const key = this.keys.get(name) ?? claim.scope.split('/').reduce(hmac, Buffer.from(`AWS4${secretKey}`));
     const hash = sha256Hex(canonicalRequest(request, claim));
     check(key, `${ALGORITHM}\n${claim.time}\n${claim.scope}\n${hash}`, claim.signature);
-    if (this.keys.size >= MAX_CACHED_KEYS) this.keys.clear();
     this.keys.set(name, key);
     checkAllSigned(request, claim);
     for (const [parameter, value] of request.query) {
