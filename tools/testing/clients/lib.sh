@@ -56,6 +56,13 @@ wrong() { echo "WRONG $*" >&2; exit 1; }
 # same A B NAME: checks that the texts A and B are equal
 same() { if [ "$1" = "$2" ]; then ok "$3"; else wrong "$3: got \"$1\", wanted \"$2\""; fi; }
 
+# refused NAME PATTERN COMMAND...: checks that the command fails, and says why. Its output stays in $work/said.
+refused() {
+  if "${@:3}" > "$work/said" 2>&1; then wrong "$1: it has worked"; fi
+  grep -qE "$2" "$work/said" || wrong "$1: $(head -c 1500 "$work/said")"
+  ok "$1"
+}
+
 # need PROGRAM...: fails unless all these programs are installed
 need() { local each; for each in "$@"; do command -v "$each" > /dev/null || wrong "$each is not installed"; done; }
 

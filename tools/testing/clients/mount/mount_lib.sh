@@ -18,13 +18,8 @@ start_mount() {
   done
 }
 
-# fails_with MESSAGE NAME COMMAND...: checks that the command fails, and says this
-fails_with() {
-  local said
-  if said=$(LC_ALL=C "${@:3}" 2>&1); then wrong "$2: it did not fail"; fi
-  [[ $said == *"$1"* ]] || wrong "$2: $said"
-  ok "$2"
-}
+# fails_with PATTERN NAME COMMAND...: `refused`, with the system's error messages in English
+fails_with() { LC_ALL=C refused "$2" "$1" "${@:3}"; }
 
 no_bugs() { same "$(cat "$work"/*.log | grep '"level":"error"' || true)" "" "no mount has logged an error"; }
 

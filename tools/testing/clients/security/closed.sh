@@ -7,12 +7,6 @@ start_cluster 3 "rfs.audit.file=$work/audit.log"
 ca=$(describe "d['tls']['ca']") member=$(describe "d['tls']['directory']")
 admin() { RFS_TLS_DIRECTORY=$member "$rfs" "$@"; }
 as() { HADOOP_TOKEN_FILE_LOCATION=$work/$1.token "${@:2}"; }
-# refused NAME TEXT COMMAND...: the command fails, and says TEXT
-refused() {
-  if "${@:3}" > "$work/said" 2>&1; then wrong "$1: it has worked"; fi
-  grep -qE "$2" "$work/said" || wrong "$1: $(head -c 600 "$work/said")"
-  ok "$1"
-}
 cd "$work"
 
 admin fs -mkdir -p /user/alice

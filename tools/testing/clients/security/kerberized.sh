@@ -19,13 +19,6 @@ start_secure() {
 stop_secure() { [ ! -e "${secure:-}/pids" ] || "$compat/secure.sh" down "$secure"; }
 cleanup() { stop_secure; }
 
-# refused NAME PATTERN COMMAND...: the command fails, and says why
-refused() {
-  if "${@:3}" > "$work/said" 2>&1; then wrong "$1: it has worked"; fi
-  grep -qE "$2" "$work/said" || wrong "$1: $(head -c 1500 "$work/said")"
-  ok "$1"
-}
-
 no_faults() {
   ! grep -h '"level":"error"' "$secure"/*.log | cut -c1-1500 | head -n 5 | grep . || wrong "a daemon met a fault"
 }

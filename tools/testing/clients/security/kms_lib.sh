@@ -2,13 +2,6 @@
 
 xml() { echo '<configuration>'; for each in "$@"; do echo "<property><name>${each%%=*}</name><value>${each#*=}</value></property>"; done; echo '</configuration>'; }
 
-# refused NAME TEXT COMMAND...: the command fails, and says TEXT
-refused() {
-  if "${@:3}" > "$work/said" 2>&1; then wrong "$1: it has worked"; fi
-  grep -qE "$2" "$work/said" || wrong "$1: $(head -c 600 "$work/said")"
-  ok "$1"
-}
-
 # maven_jar GROUP NAME VERSION: the path of a jar that the kit does not have
 maven_jar() {
   local jar=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/$2-$3.jar

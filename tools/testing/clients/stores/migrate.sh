@@ -7,12 +7,8 @@ unset RFS_STORE
 namenode() { "$rfs" namenode --conf "$CLUSTER/namenode1/conf" "$@"; }
 up() { rm -f "$work/up.json"; UP_OPTIONS="--no-flight $*" start_cluster 1; }
 tree() { "$rfs" fs -ls -R / /data/.snapshot; "$rfs" fs -count -q /data; }
-# refused TEXT NAME ARGUMENT...: the namenode ends with this text
-refused() {
-  ! timeout 100 "$rfs" namenode --conf "$CLUSTER/namenode1/conf" "${@:3}" > "$work/out" 2>&1 || wrong "$2: it was not refused"
-  grep "$1" "$work/out" > /dev/null || wrong "$2: $(tail -n 3 "$work/out")"
-  ok "$2 is refused"
-}
+# stops NAME PATTERN ARGUMENT...: the namenode ends, and says why
+stops() { refused "$1 is refused" "$2" timeout 100 "$rfs" namenode --conf "$CLUSTER/namenode1/conf" "${@:3}"; }
 
 up
 mkdir "$work/data"
@@ -26,7 +22,7 @@ before=$(tree)
 stop_cluster
 
 namenode --migrate-store "$url" > "$work/moved"
-refused 'already holds cluster' "a second migration into the same store" --migrate-store "$url"
+stops "a second migration into the same store" 'already holds cluster' --migrate-store "$url"
 rm -r "$CLUSTER/namenode1/name/store"
 up --store "$url"
 same "$(tree)" "$before" "the remote store has the files, the quota and the snapshot"
@@ -38,13 +34,13 @@ same "$("$rfs" meta query 'select count(*) from files' --csv | tail -n 1)" 20 "a
 grep "The store $STORE://.* changes behind" "$work/doctor" > /dev/null || wrong "rfs doctor: $(cat "$work/doctor")"
 for page in conf metrics api/v1/overview; do curl -sf "$WEB/$page?user.name=$(id -un)"; done > "$work/pages"
 grep '^rfs_store_available 1' "$work/pages" > /dev/null || wrong "the metrics of the store are missing"
-! grep -r open-sesame "$work"/{moved,out,doctor,pages,up.json} "$CLUSTER" || wrong "the password is shown"
+! grep -r open-sesame "$work"/{moved,said,doctor,pages,up.json} "$CLUSTER" || wrong "the password is shown"
 ok "fsck, doctor and the metrics know the store, and nothing shows its password"
 before=$(tree)
 stop_cluster
 
-refused 'not in the log of this namenode' "a new name directory with a used store" --store "$url" --name-dir "$work/other"
-refused 'rfs.store is not set' "a start without the store"
+stops "a new name directory with a used store" 'not in the log of this namenode' --store "$url" --name-dir "$work/other"
+stops "a start without the store" 'rfs.store is not set'
 namenode --store "$url" --migrate-store local > /dev/null
 up
 same "$(tree)" "$before" "back in LMDB, the namespace has the later changes"
