@@ -101,6 +101,17 @@ start_cluster() {
   [ -z "${storage[*]}" ] || "$rfs" storage set / --compression lz4 --dedup > /dev/null
 }
 
+# from_maven GROUP:NAME:VERSION...: fetches jars without their dependencies, and prints their class path
+from_maven() {
+  local directory=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/jars each jar found=
+  for each in "$@"; do
+    jar=$directory/$(cut -d: -f2,3 --output-delimiter=- <<< "$each").jar
+    [ -f "$jar" ] || maven dependency:copy -Dartifact="$each" -DoutputDirectory="$directory"
+    found+=:$jar
+  done
+  echo "${found#:}"
+}
+
 # free_port: a free port of 127.0.0.1, a different one each time. It is below the range for outgoing connections, so
 # that none takes it before the daemon listens. The next port stays free for the members of a namenode's group.
 free_port() {

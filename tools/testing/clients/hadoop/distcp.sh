@@ -2,8 +2,7 @@
 # Hadoop's DistCp between Apache HDFS and rfs, in both directions: a tree, the changes since then, attributes, and
 # checksums, which must be the same in both filesystems.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
-jar=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/hadoop-distcp-3.4.1.jar
-[ -f "$jar" ] || maven dependency:copy -Dartifact=org.apache.hadoop:hadoop-distcp:3.4.1 -DoutputDirectory="$(dirname "$jar")"
+jar=$(from_maven org.apache.hadoop:hadoop-distcp:3.4.1)
 
 apache=$work/apache
 cleanup() { "$compat/apache.sh" down "$apache"; }

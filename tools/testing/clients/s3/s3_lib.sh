@@ -38,14 +38,3 @@ from_conda() {
   [ -d "$directory/bin" ] || micromamba create -q -y -p "$directory" -c conda-forge "${@:2}" >&2
   echo "$directory/bin"
 }
-
-# from_maven GROUP:NAME:VERSION...: fetches jars without their dependencies, and prints their class path
-from_maven() {
-  local directory=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/jars each jar found=
-  for each in "$@"; do
-    jar=$directory/$(cut -d: -f2,3 --output-delimiter=- <<< "$each").jar
-    [ -f "$jar" ] || maven dependency:copy -Dartifact="$each" -DoutputDirectory="$directory"
-    found+=:$jar
-  done
-  echo "${found#:}"
-}

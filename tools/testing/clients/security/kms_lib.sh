@@ -2,16 +2,9 @@
 
 xml() { echo '<configuration>'; for each in "$@"; do echo "<property><name>${each%%=*}</name><value>${each#*=}</value></property>"; done; echo '</configuration>'; }
 
-# maven_jar GROUP NAME VERSION: the path of a jar that the kit does not have
-maven_jar() {
-  local jar=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/$2-$3.jar
-  [ -f "$jar" ] || maven dependency:copy "-Dartifact=$1:$2:$3" -DoutputDirectory="$(dirname "$jar")"
-  echo "$jar"
-}
-
 # start_apache_kms PORT [NAME=VALUE...]: Apache's KMS, which lets everybody do everything but the superuser decrypt. Sets kms_pid.
 start_apache_kms() {
-  local dir=$work/apache-kms cache jar; cache=$("$compat/setup.sh"); jar=$(maven_jar org.apache.hadoop hadoop-kms 3.4.1):$(maven_jar org.slf4j jul-to-slf4j 1.7.36)
+  local dir=$work/apache-kms cache jar; cache=$("$compat/setup.sh"); jar=$(from_maven org.apache.hadoop:hadoop-kms:3.4.1 org.slf4j:jul-to-slf4j:1.7.36)
   mkdir -p "$dir"
   xml "hadoop.kms.http.port=$1" hadoop.kms.http.host=127.0.0.1 "hadoop.kms.key.provider.uri=jceks://file@$dir/keys.jceks" \
     "hadoop.http.temp.dir=$dir/tmp" "${@:2}" > "$dir/kms-site.xml"
