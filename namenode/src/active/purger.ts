@@ -32,7 +32,7 @@ export class Purger implements ProposalSink {
   /** Starts a purge if needed: a tree may have been detached, or this node may have become the leader. */
   wake(): void {
     if (this.inFlight || this.closed || this.timer !== null) return;
-    if (this.machine.state.detachedCount === 0 || !this.proposer.leading) return;
+    if (!this.machine.needsPurge || !this.proposer.leading) return;
     this.inFlight = true;
     this.proposer.proposeInternal(CommandKind.PURGE, { limit: this.limit }, this);
   }

@@ -1,7 +1,7 @@
 import type { IdMap } from '@rfs/base/collections';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import { isStriped, type Redundancy } from '@rfs/protocol/erasure-coding';
-import type { NamespaceEvents, StorageRef } from '../namespace/index.js';
+import type { ImportedBlock, NamespaceEvents, StorageRef } from '../namespace/index.js';
 import type { BlockContext } from './context.js';
 import type { Storage } from './datanodes/datanode.js';
 import type { DatanodeManager } from './datanodes/datanode-manager.js';
@@ -173,6 +173,34 @@ export class BlockMapUpdater implements NamespaceEvents {
   }
 
   blockRemoved(block: BlockId): void {
+    this.remove(block, this.context.populating);
+  }
+
+  blockImported({ id, inode, stamp, lengthBytes, redundancy, expected, replicas }: ImportedBlock): void {
+    const { map } = this.context;
+    this.remove(id, false);
+    const state = expected === null ? BlockState.COMPLETE : BlockState.UNDER_CONSTRUCTION;
+    this.restore(id, inode, stamp, lengthBytes, redundancy, state, expected ?? []);
+    const slot = map.slotOf(id);
+    for (const { storage: ref, unit } of expected === null ? replicas : []) {
+      const storage = this.datanodes.storage(ref.datanodeUuid, ref.storageId);
+      if (storage !== undefined && map.find(slot, storage.index, unit) < 0)
+        this.context.replicas.add(slot, storage, unit, 0, storage.epoch);
+    }
+    this.redundancy.refresh(slot);
+  }
+
+  blockReleased(block: BlockId, inode: InodeId): void {
+    const { map } = this.context;
+    const slot = map.slotOf(block);
+    if (slot < 0 || map.inodeOf(slot) === inode) this.remove(block, false);
+  }
+
+  ownershipChanged(): void {
+    this.datanodes.markAllStale();
+  }
+
+  private remove(block: BlockId, deletesReplicas: boolean): void {
     const { map, replicas, table, open, pending } = this.context;
     const slot = map.slotOf(block);
     this.early?.blocks.set(block, 0);
@@ -182,7 +210,7 @@ export class BlockMapUpdater implements NamespaceEvents {
     if (construction !== undefined) this.unschedule(construction);
     for (let ref = map.first(slot); ref >= 0; ref = map.first(slot)) {
       const storage = table.get(map.storageAt(slot, ref));
-      if (storage !== undefined && this.context.populating) {
+      if (storage !== undefined && deletesReplicas) {
         storage.datanode.invalidates.push(map.replicaIdAt(slot, ref), replicas.stampAt(slot, ref));
       }
       replicas.drop(slot, ref);

@@ -24,6 +24,7 @@ export { callInternally, type InternalClient, internalContext } from './internal
 export { LeaseManager, NAMENODE_HOLDER } from './leases/lease-manager.js';
 export { type LeaseLimits, LeaseTable } from './leases/lease-table.js';
 export { ListingCache } from './listings/listing-cache.js';
+export { checkSubtree, type RemovalDeps } from './removals.js';
 export { checkRequestSize } from './request-size.js';
 export { SnapshotDiffs } from './snapshots/snapshot-diffs.js';
 export { DelegationTokenAuthority } from './tokens/authority.js';

@@ -50,7 +50,7 @@ export const rename2: Handler<'rename2', RemovalDeps> = (deps, request, context,
  * A caller who is not a superuser must be allowed to delete everything below the path. For a large tree this is checked
  * here, in slices, and `propose` gets what was checked. Small trees are checked when the command is applied.
  */
-function checkSubtree(
+export function checkSubtree(
   deps: RemovalDeps,
   caller: Caller,
   path: string,

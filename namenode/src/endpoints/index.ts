@@ -4,6 +4,7 @@ export { NamenodeMetrics } from './metrics.js';
 export {
   addClientProtocol,
   addDatanodeProtocol,
+  addFederationProtocol,
   addForwardProtocol,
   addHaProtocol,
   addRefreshProtocols,

@@ -54,10 +54,15 @@ export const CommandKind = {
   SET_EC_POLICY_STATE: 71,
   SET_EC_POLICY: 72,
   SWAP_BLOCKS: 73,
+  PREPARE: 80,
+  DECIDE: 81,
+  INSTALL_TABLE: 82,
+  IMPORT_PAGE: 83,
+  ABORT_IMPORT: 84,
 } as const;
 export type CommandKind = (typeof CommandKind)[keyof typeof CommandKind];
 export function isCommandKind(value: number): value is CommandKind {
-  return value >= 1 && value <= 6 || value >= 10 && value <= 28 || value >= 30 && value <= 37 || value >= 40 && value <= 44 || value >= 50 && value <= 55 || value >= 60 && value <= 63 || value >= 70 && value <= 73;
+  return value >= 1 && value <= 6 || value >= 10 && value <= 28 || value >= 30 && value <= 37 || value >= 40 && value <= 44 || value >= 50 && value <= 55 || value >= 60 && value <= 63 || value >= 70 && value <= 73 || value >= 80 && value <= 84;
 }
 
 export const AclChange = {
@@ -228,6 +233,7 @@ export interface BootstrapCommand {
   rootGroup: string;
   rootMode: number;
   version?: number | undefined;
+  nameservice?: string | undefined;
 }
 
 export function encodeBootstrapCommand(w: ByteWriter, m: BootstrapCommand): void {
@@ -249,6 +255,10 @@ export function encodeBootstrapCommand(w: ByteWriter, m: BootstrapCommand): void
     w.uint8(64);
     w.varint32(m.version);
   }
+  if (m.nameservice !== undefined) {
+    w.uint8(74);
+    w.string(m.nameservice);
+  }
 }
 
 export function decodeBootstrapCommand(r: ByteReader, end: number): BootstrapCommand {
@@ -260,6 +270,7 @@ export function decodeBootstrapCommand(r: ByteReader, end: number): BootstrapCom
   let $rootGroup: string | undefined;
   let $rootMode: number | undefined;
   let $version: number | undefined = 1;
+  let $nameservice: string | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -287,6 +298,9 @@ export function decodeBootstrapCommand(r: ByteReader, end: number): BootstrapCom
       case 64:
         $version = r.varint32();
         break;
+      case 74:
+        $nameservice = r.utf8(r.varint32());
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -299,7 +313,7 @@ export function decodeBootstrapCommand(r: ByteReader, end: number): BootstrapCom
   if ($rootOwner === undefined) throw new MalformedBytes('BootstrapCommand without its required rootOwner');
   if ($rootGroup === undefined) throw new MalformedBytes('BootstrapCommand without its required rootGroup');
   if ($rootMode === undefined) throw new MalformedBytes('BootstrapCommand without its required rootMode');
-  return { clusterId: $clusterId, namespaceId: $namespaceId, blockPoolId: $blockPoolId, creationTimeMs: $creationTimeMs, rootOwner: $rootOwner, rootGroup: $rootGroup, rootMode: $rootMode, version: $version };
+  return { clusterId: $clusterId, namespaceId: $namespaceId, blockPoolId: $blockPoolId, creationTimeMs: $creationTimeMs, rootOwner: $rootOwner, rootGroup: $rootGroup, rootMode: $rootMode, version: $version, nameservice: $nameservice };
 }
 
 export const BootstrapCommand: Codec<BootstrapCommand> = { name: 'BootstrapCommand', encode: encodeBootstrapCommand, decode: decodeBootstrapCommand };

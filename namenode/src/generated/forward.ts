@@ -20,6 +20,7 @@ export interface ForwardedCallProto {
   principal?: string | undefined;
   groups?: AssertedGroupsProto | undefined;
   qop?: string | undefined;
+  partEpoch?: number | undefined;
 }
 
 export function encodeForwardedCallProto(w: ByteWriter, m: ForwardedCallProto): void {
@@ -80,6 +81,10 @@ export function encodeForwardedCallProto(w: ByteWriter, m: ForwardedCallProto): 
     w.varint32(146);
     w.string(m.qop);
   }
+  if (m.partEpoch !== undefined) {
+    w.varint32(152);
+    w.varint64(m.partEpoch);
+  }
 }
 
 export function decodeForwardedCallProto(r: ByteReader, end: number): ForwardedCallProto {
@@ -101,6 +106,7 @@ export function decodeForwardedCallProto(r: ByteReader, end: number): ForwardedC
   let $principal: string | undefined;
   let $groups: AssertedGroupsProto | undefined;
   let $qop: string | undefined;
+  let $partEpoch: number | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -158,6 +164,9 @@ export function decodeForwardedCallProto(r: ByteReader, end: number): ForwardedC
       case 146:
         $qop = r.utf8(r.varint32());
         break;
+      case 152:
+        $partEpoch = r.varint64();
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -172,7 +181,7 @@ export function decodeForwardedCallProto(r: ByteReader, end: number): ForwardedC
   if ($callId === undefined) throw new MalformedBytes('ForwardedCallProto without its required callId');
   if ($retryCount === undefined) throw new MalformedBytes('ForwardedCallProto without its required retryCount');
   if ($clientAddress === undefined) throw new MalformedBytes('ForwardedCallProto without its required clientAddress');
-  return { clusterId: $clusterId, member: $member, method: $method, request: $request, user: $user, realUser: $realUser, clientId: $clientId, callId: $callId, retryCount: $retryCount, clientAddress: $clientAddress, callerContext: $callerContext, stateId: $stateId, protocol: $protocol, resendCount: $resendCount, authMethod: $authMethod, principal: $principal, groups: $groups, qop: $qop };
+  return { clusterId: $clusterId, member: $member, method: $method, request: $request, user: $user, realUser: $realUser, clientId: $clientId, callId: $callId, retryCount: $retryCount, clientAddress: $clientAddress, callerContext: $callerContext, stateId: $stateId, protocol: $protocol, resendCount: $resendCount, authMethod: $authMethod, principal: $principal, groups: $groups, qop: $qop, partEpoch: $partEpoch };
 }
 
 export const ForwardedCallProto: Codec<ForwardedCallProto> = { name: 'ForwardedCallProto', encode: encodeForwardedCallProto, decode: decodeForwardedCallProto };

@@ -142,6 +142,9 @@ function recorder(told: string[]): NamespaceEvents {
     blockRemoved: record('removed'),
     replicationChanged: record('replication'),
     blockMoved: record('moved'),
+    blockImported: ({ id, inode }) => record('imported')(id, inode),
+    blockReleased: record('released'),
+    ownershipChanged: record('ownership'),
   };
 }
 

@@ -15,6 +15,9 @@ import { checkRanges } from './commands/ranges.js';
 import { isSameOnAllReplicas, PartialApplyError, refusalOf } from './defects.js';
 import { Leases } from './leases/leases.js';
 import { advanceLogTime } from './log-time.js';
+import { Federation } from './mounts/federation.js';
+import { OwnedRows } from './mounts/owned-rows.js';
+import { runIfOwned } from './ops/federation/guard.js';
 import { operations } from './ops/index.js';
 import { type Caller, NOBODY } from './permissions/permissions.js';
 import type { PreparedState } from './prepared-state.js';
@@ -28,6 +31,7 @@ import { DEFAULT_LIMITS, decodeLimits, type Limits } from './rows/limits.js';
 import { decodeIdentity, type IdentityRow, type StateRow } from './rows/records.js';
 import { StringTable } from './rows/string-table.js';
 import { FIRST_VERSION, RELEASE, type Release } from './rows/versions.js';
+import { watched } from './transfer/watched-writer.js';
 import { Tree } from './tree/tree.js';
 
 /**
@@ -39,6 +43,8 @@ const OWNED: ReadonlySet<CommandKind> = new Set([
   CommandKind.SET_OWNER,
   CommandKind.CHANGE_ACL,
 ]);
+
+const DECIDED: ReadonlySet<CommandKind> = new Set([CommandKind.RENAME, CommandKind.RENAME2, CommandKind.DELETE]);
 
 /**
  * A batch ends after the entry with which it has written this much. The size of the commands does not tell: a small one can
@@ -86,6 +92,8 @@ export class StateMachine {
   readonly tree: Tree;
   readonly release: Release;
   readonly leases = new Leases();
+  /** Each is told the key of every row that a batch writes or deletes. */
+  readonly rowWatchers = new Set<(key: Uint8Array) => void>();
   /** How often the content of the store was replaced. Whatever was read before that is no longer valid. */
   reloads = 0;
   private readonly store: Store;
@@ -148,7 +156,10 @@ export class StateMachine {
    * A snapshot of all present rows, for a read that continues while more entries are applied. It must be closed soon.
    */
   snapshot(): StoreSnapshot {
-    return this.store.snapshot();
+    const snapshot = this.store.snapshot();
+    const { federation } = this.tree;
+    if (federation === undefined) return snapshot;
+    return Object.assign(new OwnedRows(snapshot, () => federation), { close: () => snapshot.close() });
   }
 
   /** Begins a scan of all blocks, for the block map. Entries may be applied between its batches. */
@@ -174,6 +185,16 @@ export class StateMachine {
     return this.view.identity;
   }
 
+  /** Undefined for a filesystem with one nameservice. */
+  get federation(): Federation | undefined {
+    return this.tree.federation;
+  }
+
+  /** True while rows of deleted trees, or of entries that another group has taken, wait for the purge. */
+  get needsPurge(): boolean {
+    return this.state.detachedCount > 0 || (this.federation?.part.evictions.length ?? 0) > 0;
+  }
+
   get limits(): Limits {
     return this.view.limits;
   }
@@ -181,6 +202,14 @@ export class StateMachine {
   /** The numbers that exist once for the filesystem. */
   get state(): Readonly<StateRow> {
     return this.view.state;
+  }
+
+  /** True when a procedure of the federation has carried out this call. */
+  wasDecided(clientId: Uint8Array, callId: number): boolean {
+    const { store, keys } = this.tree;
+    return (
+      this.retries.find(store, keys, hashOfClient(clientId, 0), clientId, 0, callId, CommandKind.DECIDE, 0) === true
+    );
   }
 
   get retryEntries(): number {
@@ -207,7 +236,7 @@ export class StateMachine {
 
   /** A transaction has failed in the middle, so everything in memory is read again. */
   private rollBack(): void {
-    this.tree.store = this.store;
+    this.tree.use(this.store);
     this.broken = false;
     const leases = new Leases();
     leases.loadSome(this.store, Number.POSITIVE_INFINITY);
@@ -235,7 +264,7 @@ export class StateMachine {
       return false;
     }
     this.retries.commit();
-    this.tree.store = this.store;
+    this.tree.use(this.store);
     this.broken = false;
     return true;
   }
@@ -243,7 +272,7 @@ export class StateMachine {
   private applyInOneTransaction(entries: readonly CommittedEntry[], results: unknown[]): void {
     const { view } = this;
     this.store.write((writer) => {
-      view.begin(writer);
+      view.begin(this.rowWatchers.size === 0 ? writer : watched(writer, this.rowWatchers));
       const maxBytes = this.store.backlogBytes + this.maxBatchBytes;
       const maxChanges = view.changes + MAX_BATCH_CHANGES;
       for (let i = 0; i < entries.length; i++) {
@@ -293,12 +322,12 @@ export class StateMachine {
     if (defect !== undefined) throw defect;
     if (view.identity === undefined && kind !== CommandKind.BOOTSTRAP) return notBootstrapped();
 
+    const { federation } = this.tree;
     const kept = cachedReplies[kind];
     const cached = kept !== undefined && callId >= 0;
     const client = cached ? hashOfClient(entry.data, clientIdAt) : 0;
     if (cached) {
-      const { store, keys } = this.tree;
-      const before = this.retries.find(store, keys, client, entry.data, clientIdAt, callId, kind, origin.attempt);
+      const before = this.answerBefore(entry, client, kind) ?? (federation && this.decidedBefore(entry, client));
       if (before !== undefined) return before;
     }
     const outOfRange = checkRanges(kind, command.message as never);
@@ -308,7 +337,10 @@ export class StateMachine {
     context.timeMs = command.timeMs;
     context.clientMachine = origin.clientMachine;
     const operation = operations[kind] as unknown as Operation<unknown>;
-    const reply = operation(context, command.message);
+    const reply =
+      federation === undefined
+        ? operation(context, command.message)
+        : runIfOwned(context, federation, kind, command.message, operation);
     if (!cached) return reply;
     const { attempt } = origin;
     if (isFailure(reply) || !kept.isCached(reply)) {
@@ -319,10 +351,24 @@ export class StateMachine {
     return reply;
   }
 
+  private answerBefore({ data }: CommittedEntry, client: number, kind: CommandKind): unknown {
+    const { clientIdAt, callId, origin } = this.command;
+    return this.retries.find(this.tree.store, this.tree.keys, client, data, clientIdAt, callId, kind, origin.attempt);
+  }
+
+  /** The success of a rename or a delete in several groups is stored with its decision. */
+  private decidedBefore(entry: CommittedEntry, client: number): true | undefined {
+    return (
+      (DECIDED.has(this.command.kind) && this.answerBefore(entry, client, CommandKind.DECIDE) === true) || undefined
+    );
+  }
+
   private load(): BatchView {
     const { store, tree, leases } = this;
     tree.names.load(store);
     tree.snapshots.load(store);
+    tree.federation = Federation.load(store);
+    tree.use(store);
     const state = this.readState();
     return new BatchView(tree, state, leases, new EventBuffer(), this.readLimits(), this.readIdentity());
   }

@@ -4,6 +4,7 @@ import type { TrashSettings } from '../active/index.js';
 import type { BlockManagerConfig } from '../blocks/index.js';
 import { DEFAULT_BLOCK_MANAGER_CONFIG } from '../blocks/index.js';
 import type { ClientsConfig, EdekCacheSettings, LeaseLimits } from '../clients/index.js';
+import { type FederationConfig, PAGE_ENTRIES } from '../federation/index.js';
 import {
   HOT,
   type Limits,
@@ -29,6 +30,7 @@ export interface ServiceConfig extends ClientsConfig {
   /** The number of entries of an encryption zone in one slice of a re-encryption. */
   readonly reencryptionEntries: number;
   readonly routing: RoutingLimits;
+  readonly federation: FederationConfig;
 }
 
 /** The maximum number of calls that may wait for a leader or its answer. Their requests take at most some hundred MB. */
@@ -99,6 +101,11 @@ export function serviceConfig(config: Config): ServiceConfig {
       observerWaitMs: config.get(options.observerWaitMs),
       heldCallMs: config.get(options.heldCallMs),
       maxWaiting: MAX_WAITING_CALLS,
+    },
+    federation: {
+      rootName: config.get(options.nameserviceId) ?? config.get(options.nameservices)?.[0] ?? 'rfs',
+      maxRenamedEntries: config.get(options.maximumRenamedEntries),
+      pageEntries: PAGE_ENTRIES,
     },
   };
 }

@@ -24,6 +24,7 @@ import type { LeaseTable } from '../clients/leases/lease-table.js';
 import type { Group, Member, ProposalSink, ReadSink } from '../consensus/replicator/index.js';
 import { HostManager } from '../datanodes/hosts/host-manager.js';
 import { NO_HOSTS } from '../datanodes/hosts/hosts.js';
+import type { FederationLinks } from '../federation/index.js';
 import type { ForwardedAnswerProto } from '../generated/forward.js';
 import {
   COMMAND_ENTRY,
@@ -92,6 +93,19 @@ export const SERVICE_CONFIG = {
   edekCache: { size: 4, lowWatermark: 0.3, expiryMs: 60_000 },
   reencryptionEntries: 3,
   routing: { observerWaitMs: 100, heldCallMs: 5000, maxWaiting: 100 },
+  federation: { rootName: 'ns1', maxRenamedEntries: 1000, pageEntries: 4 },
+};
+
+/** The place of a group in a federation. */
+export interface TestNameservice {
+  readonly name: string;
+  readonly clock: VirtualClock;
+  readonly links: FederationLinks;
+}
+
+const NO_LINKS: FederationLinks = {
+  call: (_member, _method, _request, done) => done(failure('ConnectException', 'there is one nameservice')),
+  close: () => undefined,
 };
 
 /**
@@ -99,7 +113,8 @@ export const SERVICE_CONFIG = {
  * which ones are behind. The time is virtual.
  */
 export class TestGroup {
-  readonly clock = new VirtualClock();
+  readonly clock: VirtualClock;
+  readonly nameservice: TestNameservice | undefined;
   readonly nodes: TestNode[] = [];
   /** The committed log. */
   readonly log: CommittedEntry[] = [];
@@ -125,7 +140,10 @@ export class TestGroup {
     permissionsEnabled = true,
     keyProvider?: KeyProvider,
     config = SERVICE_CONFIG,
+    nameservice?: TestNameservice,
   ) {
+    this.clock = nameservice?.clock ?? new VirtualClock();
+    this.nameservice = nameservice;
     this.config = config;
     this.keyProvider = keyProvider;
     this.permissionsEnabled = permissionsEnabled;
@@ -142,6 +160,7 @@ export class TestGroup {
       rootGroup: 'supergroup',
       rootMode: 0o777,
       version: NEWEST_VERSION,
+      nameservice: nameservice?.name === config.federation.rootName ? undefined : nameservice?.name,
     });
     first.propose(bootstrap, { applied: () => undefined, refused: () => undefined });
   }
@@ -249,6 +268,8 @@ export class TestNode implements Group, LeaderForwarder {
       metaFiles: new MetaFiles(new SimulatedDisk(), '/logs'),
       keyProvider: cluster.keyProvider,
       forwarder: this,
+      clusterId: () => machine.identity?.clusterId ?? '',
+      links: cluster.nameservice?.links ?? NO_LINKS,
       sendAccessTimes: (ids) => this.touchLeader(ids),
       isSteppingDown: () => false,
     });
@@ -267,7 +288,13 @@ export class TestNode implements Group, LeaderForwarder {
   }
 
   get member(): Member {
-    return { id: this.self, name: `nn${this.self}`, role: 'namenode', rpc: `nn${this.self}:8020`, http: '' };
+    return {
+      id: this.self,
+      name: `nn${this.self}`,
+      role: 'namenode',
+      rpc: `${this.cluster.nameservice?.name ?? ''}nn${this.self}:8020`,
+      http: '',
+    };
   }
 
   get members(): readonly Member[] {

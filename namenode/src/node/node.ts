@@ -4,7 +4,7 @@ import { isFailure, StartRefused } from '@rfs/base/failure';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { logIn } from '@rfs/protocol/rpc';
 import type { GroupJoiner } from '../consensus/peers/index.js';
-import { addForwardProtocol } from '../endpoints/index.js';
+import { addFederationProtocol, addForwardProtocol } from '../endpoints/index.js';
 import { openCore } from './core.js';
 import type { NamenodeEnv } from './env.js';
 import { openJoining, transferLeadership } from './group.js';
@@ -64,7 +64,10 @@ export async function startNamenode(config: Config, system: NamenodeEnv, bootstr
     env,
     core,
     {
-      add: (table) => addForwardProtocol(table, running.forwarded),
+      add: (table) => {
+        addForwardProtocol(table, running.services.forwarded);
+        addFederationProtocol(table, running.services.federation.participant);
+      },
       stateId: () => core.machine.appliedIndex,
       onCall: core.nodeMetrics.onCall,
     },

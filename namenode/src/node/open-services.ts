@@ -16,7 +16,8 @@ import { TrashEmptier, TrashProvisioner } from '../active/index.js';
 import { MetaFiles } from '../admin/index.js';
 import { type AuditLog, type BlockTokenSettings, Callers } from '../clients/index.js';
 import { ClusterTopology, HostManager, readHostFiles } from '../datanodes/index.js';
-import { ForwardedCalls, RpcForwarder } from '../routing/index.js';
+import { RpcLinks } from '../federation/index.js';
+import { RpcForwarder } from '../routing/index.js';
 import { openAudit } from './audit.js';
 import { limitsFrom, serviceConfig, trashSettings } from './config.js';
 import type { NamenodeCore } from './core.js';
@@ -29,8 +30,6 @@ import { JournalTrimmer, type Stored } from './storage/storage.js';
 /** The services between the core and the endpoints. */
 export interface NamenodeServices {
   readonly services: Services;
-  /** Calls that other namenodes of the group forward to this one. */
-  readonly forwarded: ForwardedCalls;
   readonly callers: Callers;
   readonly hosts: HostManager;
   /** Undefined when there is no audit log. */
@@ -114,6 +113,8 @@ export async function openServices(
     blockTokens: blockTokenSettings(config, core.secret),
     metaFiles: new MetaFiles(env.disk, logDirectory(config, core.directory)),
     forwarder,
+    clusterId,
+    links: new RpcLinks({ clock, identity, user, secret: core.secret }),
     onActive,
     sendAccessTimes: (inodeIds) => {
       if (group.leader !== undefined) forwarder.touchAccessTimes(group.leader, inodeIds);
@@ -129,7 +130,6 @@ export async function openServices(
 
   return {
     services,
-    forwarded: new ForwardedCalls(group, services.router, services.accessTimes, clusterId),
     callers,
     hosts,
     audit,

@@ -44,8 +44,9 @@ import {
   LOADER_STEP_ROWS,
   type LoaderPace,
 } from '../datanodes/index.js';
+import { coordinatedCalls, FederationLayer, type FederationLinks, OwnershipGate } from '../federation/index.js';
 import type { Limits, StateMachine } from '../namespace/index.js';
-import { type LeaderForwarder, RoutedService, Router, type RouterDeps } from '../routing/index.js';
+import { ForwardedCalls, type LeaderForwarder, RoutedService, Router, type RouterDeps } from '../routing/index.js';
 import { CooperativeScheduler, Proposer, type ReplicatedLog, ScanScheduler } from '../runtime/index.js';
 import type { ServiceConfig } from './config.js';
 
@@ -60,7 +61,7 @@ export interface ServiceDeps {
   /** The log for messages to operators. */
   readonly logger: Logger;
   readonly clock: Clock;
-  /** For the ids of S3 keys. */
+  /** For the ids of S3 keys and of the federation's procedures. */
   readonly random: Random;
   readonly defer: NextTurn;
   readonly config: ServiceConfig;
@@ -82,6 +83,9 @@ export interface ServiceDeps {
   readonly blockTokens?: BlockTokenSettings | undefined;
   readonly metaFiles: MetaFiles;
   readonly forwarder: LeaderForwarder;
+  /** The id by which the members of this group know each other. */
+  readonly clusterId: () => string;
+  readonly links: FederationLinks;
   readonly sendAccessTimes: SendAccessTimes;
   /** This node's disk is full, so other members of its group should serve. */
   readonly isSteppingDown: () => boolean;
@@ -116,6 +120,9 @@ export class Services {
   readonly activeServices: ActiveServices;
   readonly activity: Activity;
   readonly router: Router;
+  /** Calls that other namenodes of the group forward to this one. */
+  readonly forwarded: ForwardedCalls;
+  readonly federation: FederationLayer;
   readonly service: ClientService;
   readonly tokens: TokenAuthority;
   /** The methods of ClientProtocol that `service` answers. */
@@ -248,18 +255,39 @@ export class Services {
     );
     this.methods = dispatcher.methods;
 
-    const serve = dispatcher.serve.bind(dispatcher) as RouterDeps['serve'];
-    const notReady = (): boolean => blocks.safeMode.startup || base.isSteppingDown();
-    this.router = new Router({
-      group,
-      forwarder,
-      clock,
-      state: machine,
-      serve,
-      notReady,
-      limits: config.routing,
+    const coordinating = new Dispatcher(
+      {
+        blocks,
+        callers,
+        audit,
+        topCalls: this.activity.calls,
+        hostName: base.hostName,
+        federation: () => this.federation,
+      },
+      [coordinatedCalls],
+    );
+    const gate = new OwnershipGate({
+      machine,
+      blocks,
+      dispatch: dispatcher.serve.bind(dispatcher) as RouterDeps['serve'],
+      coordinate: coordinating.serve.bind(coordinating) as RouterDeps['serve'],
+      whenPublished: (done) => this.federation.whenPublished(done),
     });
-    this.service = new RoutedService(this.router, { serve, state: machine });
+    const notReady = (): boolean => blocks.safeMode.startup || base.isSteppingDown();
+    const routing = { group, forwarder, clock, state: machine, serve: gate.serve, notReady, limits: config.routing };
+    this.router = new Router(routing);
+    this.forwarded = new ForwardedCalls(group, this.router, accessTimes, base.clusterId);
+    this.federation = new FederationLayer({
+      ...base,
+      proposer,
+      scans,
+      checkStartup: this.checkStartup,
+      config: config.federation,
+      limits: config.routing,
+      local: new RoutedService(this.router, routing),
+      forwarded: this.forwarded,
+    });
+    this.service = this.federation.service;
     this.tokens = new DelegationTokenAuthority({ machine, signer, service: this.service, clock }, config.tokens);
 
     this.adminStates = new AdminStates(machine, blocks, hosts, this.service);
@@ -280,6 +308,7 @@ export class Services {
       { close: () => this.loader?.close() },
       this.activeServices,
       this.router,
+      this.federation,
     ];
   }
 
@@ -302,6 +331,7 @@ export class Services {
     this.reencrypter?.wake();
     this.activeServices.applied();
     this.router.applied();
+    this.federation.applied();
     for (const listener of this.appliedListeners) listener();
   }
 

@@ -42,10 +42,12 @@ export class ForwardedCalls {
    */
   forward(forwarded: ForwardedCallProto, sink: ReplySink<ForwardedAnswerProto>, span?: Span): void {
     const rejection = this.refusalOf(forwarded);
-    if (rejection !== undefined) {
-      sink.fail(rejection);
-      return;
-    }
+    if (rejection === undefined) this.accept(forwarded, sink, span);
+    else sink.fail(rejection);
+  }
+
+  /** The same for a sender that the caller has checked. */
+  accept(forwarded: ForwardedCallProto, sink: ReplySink<ForwardedAnswerProto>, span?: Span): void {
     const { methods } = protocols.client;
     if (!Object.hasOwn(methods, forwarded.method)) {
       sink.fail(failure('RpcNoSuchMethodException', `A namenode forwarded the unknown method ${forwarded.method}`));
@@ -76,6 +78,7 @@ export class ForwardedCalls {
       callerContext: forwarded.callerContext,
       stateId: forwarded.stateId ?? NO_STATE_ID,
       protocol: forwarded.protocol,
+      partEpoch: forwarded.partEpoch,
       span: span?.set('rfs.method', method),
     };
     const answers = new AnswerInBytes(sink, codec.response as Codec<unknown>, this.writer);

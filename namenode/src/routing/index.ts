@@ -1,7 +1,8 @@
 // Decides where a call is answered: here, here after waiting for a state id, or at the leader.
 
 export { ForwardedCalls } from './forwarded-calls.js';
-export { forwardProtocol } from './protocol.js';
+export { forwardedCall, forwardProtocol } from './protocol.js';
+export { hasCallId, isRepeatable } from './routed-call.js';
 export { RoutedService } from './routed-service.js';
 export {
   type ForwardCallback,
@@ -11,4 +12,4 @@ export {
   type RoutingCounts,
   type RoutingLimits,
 } from './router.js';
-export { RpcForwarder } from './rpc-forwarder.js';
+export { RpcForwarder, type RpcForwarderDeps } from './rpc-forwarder.js';

@@ -84,9 +84,7 @@ export class RoutedCall implements ReplySink<unknown>, ReadSink {
    * recognizes repetitions.
    */
   get repeatable(): boolean {
-    const { clientId, callId } = this.context;
-    const remembered = callId >= 0 && clientId.length === CLIENT_ID_BYTES;
-    return remembered || methodTable[this.method].retry === 'repeatable';
+    return isRepeatable(this.method, this.context);
   }
 
   /** The leader has not answered. It may still get the call, so the next attempt must be known as a later one. */
@@ -139,6 +137,16 @@ export class RoutedCall implements ReplySink<unknown>, ReadSink {
   refused(_refusal: Failure): void {
     this.rerouting.unreadable(this);
   }
+}
+
+/** True when the retry cache can recognize the call. */
+export function hasCallId({ clientId, callId }: CallContext): boolean {
+  return callId >= 0 && clientId.length === CLIENT_ID_BYTES;
+}
+
+/** See `RoutedCall.repeatable`. */
+export function isRepeatable(method: ClientMethod, context: CallContext): boolean {
+  return hasCallId(context) || methodTable[method].retry === 'repeatable';
 }
 
 /** The refusals of a node that does not lead, that has no locations, or that is not ready. */

@@ -7,7 +7,7 @@ import { type ClientIdentity, type ClusterSecret, protocols, ReconnectingRpcClie
 import { NO_STATE_ID } from '@rfs/protocol/service';
 import { type Group, type Member, peerAddress } from '../consensus/replicator/index.js';
 import type { ForwardedAnswerProto } from '../generated/forward.js';
-import { forwardProtocol } from './protocol.js';
+import { forwardedCall, forwardProtocol } from './protocol.js';
 import type { RoutedCall } from './routed-call.js';
 import type { ForwardCallback, LeaderForwarder } from './router.js';
 
@@ -53,9 +53,7 @@ export class RpcForwarder implements LeaderForwarder {
       return;
     }
     const { writer } = this;
-    const { user, realUser, clientId, callId, retryCount, clientAddress, callerContext, stateId, protocol, span } =
-      call.context;
-    const { authMethod, principal, groups, qop } = call.context;
+    const { span } = call.context;
     writer.reset();
     (protocols.client.methods[call.method].request as Codec<unknown>).encode(writer, call.request);
     // If the connection is not open yet, the message is kept until it is, so it must be copied.
@@ -64,26 +62,7 @@ export class RpcForwarder implements LeaderForwarder {
     client.call(
       forwardProtocol,
       'forward',
-      {
-        clusterId,
-        member: this.deps.group.self,
-        method: call.method,
-        request,
-        user,
-        realUser,
-        authMethod: authMethod === 'SIMPLE' ? undefined : authMethod,
-        principal,
-        groups: groups && { names: [...groups] },
-        qop,
-        clientId,
-        callId,
-        retryCount,
-        resendCount: call.context.resendCount,
-        clientAddress,
-        callerContext,
-        stateId: stateId < 0 ? undefined : stateId,
-        protocol,
-      },
+      forwardedCall(clusterId, this.deps.group.self, call.method, request, call.context),
       (answer: ForwardedAnswerProto | HdfsFailure, seen) => {
         this.inFlight--;
         done(isFailure(answer) ? answer : answer.response, seen);

@@ -27,6 +27,11 @@ export interface CallContext extends Identity {
   readonly retryCount: number;
   /** How often a namenode has forwarded this attempt before, and got no answer. */
   readonly resendCount?: number | undefined;
+  /**
+   * Set by a namenode that sends a call to a nameservice whether that owns the path or not, mostly to several. The
+   * nameservice answers for its own part, if it has the mount table of this epoch; with 0, whatever table it has.
+   */
+  readonly partEpoch?: number | undefined;
   readonly callerContext: string | undefined;
   /** The protocol of the endpoint, as the audit log names it. Hadoop RPC if it is left out. */
   readonly protocol?: string | undefined;

@@ -1,6 +1,7 @@
 import { ByteWriter } from '@rfs/base/bytes';
 import { type AclEntry, RULE_XATTR, SATISFY_XATTR, STORAGE_XATTR } from '@rfs/protocol/attributes';
 import { encodeZoneEncryptionInfoProto, type ZoneEncryptionInfoProto } from '@rfs/protocol/messages';
+import type { InodeRecord } from '../../generated/mounts.js';
 import { type Directory, type Inode, InodeFlag, InodeKind } from '../inodes/inode.js';
 import { NO_SPANS, type Span } from '../inodes/snapshot-spans.js';
 import { encodeAcl } from '../inodes/stored-acl.js';
@@ -20,6 +21,7 @@ const FLAGS: readonly (readonly [table: number, flag: number])[] = [
 ];
 
 const row = new ByteWriter(1024);
+const NO_ROW = new Uint8Array(0);
 
 /** Sets the access control list of an inode. Without entries, the list is removed. */
 export function putAcl(view: BatchView, inode: Inode, entries: readonly AclEntry[]): void {
@@ -47,6 +49,19 @@ export function putZone(view: BatchView, root: Directory, info: ZoneEncryptionIn
   putRow(view, root, Table.ENCRYPTION_ZONES, InodeFlag.ENCRYPTION_ZONE);
 }
 
+/** Sets the rows of the access control list and the extended attributes to those that another group has sent. */
+export function putAttributeRows(view: BatchView, inode: Inode, { acl, xattrs, isTiered = false }: InodeRecord): void {
+  if (inode.kind === InodeKind.DIRECTORY) inode.acl = null;
+  setTiered(view, inode, isTiered);
+  putRow(view, inode, Table.ACLS, InodeFlag.HAS_ACL, acl ?? NO_ROW);
+  putRow(view, inode, Table.XATTRS, InodeFlag.HAS_XATTRS, xattrs ?? NO_ROW);
+}
+
+/** The same for the row of an encryption zone. */
+export function putZoneRow(view: BatchView, root: Inode, zone: Uint8Array | undefined): void {
+  putRow(view, root, Table.ENCRYPTION_ZONES, InodeFlag.ENCRYPTION_ZONE, zone ?? NO_ROW);
+}
+
 /**
  * Deletes all these rows of an inode that is removed from the namespace. `seen` are the snapshots that still need them.
  */
@@ -69,13 +84,12 @@ export function attributeBytes({ writer, tree }: BatchView, inode: Inode): numbe
 
 function setTiered(view: BatchView, inode: Inode, isTiered: boolean): void {
   if (!isTiered && (inode.flags & InodeFlag.HAS_XATTRS) === 0) return;
-  view.setRow(view.tree.keys.ofInode(Table.TIERED, inode.id), isTiered ? new Uint8Array(0) : undefined, NO_SPANS);
+  view.setRow(view.tree.keys.ofInode(Table.TIERED, inode.id), isTiered ? NO_ROW : undefined, NO_SPANS);
 }
 
-/** Writes the row that was just encoded, or deletes it if it is empty. */
-function putRow(view: BatchView, inode: Inode, table: number, flag: number): void {
+/** Writes a row, by default the one that was just encoded, or deletes it if it is empty. */
+function putRow(view: BatchView, inode: Inode, table: number, flag: number, value: Uint8Array = row.written()): void {
   const key = view.tree.keys.ofInode(table, inode.id);
-  const value = row.written();
   const seen = view.copyOnWrite.visibilityOfRows(inode);
   if (value.length > 0) {
     inode.flags |= flag;

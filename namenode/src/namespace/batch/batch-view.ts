@@ -11,8 +11,10 @@ import type { Directory, Inode } from '../inodes/inode.js';
 import { File, InodeFlag, InodeKind, STICKY_BIT, Symlink } from '../inodes/inode.js';
 import type { Span } from '../inodes/snapshot-spans.js';
 import { NO_SPANS } from '../inodes/snapshot-spans.js';
-import { countChange, countDirectory, countFile, countRest, FileUsage } from '../inodes/usage.js';
+import { addTotalsOf, countChange, countRest, FileUsage } from '../inodes/usage.js';
 import type { Leases } from '../leases/leases.js';
+import type { Federation } from '../mounts/federation.js';
+import { nextOwnId } from '../mounts/ids.js';
 import { MetaRow, Table } from '../rows/keys.js';
 import type { Limits } from '../rows/limits.js';
 import type { BlockRow, IdentityRow, OpenFileRow, StateRow, StoredOpenFile } from '../rows/records.js';
@@ -78,7 +80,7 @@ export class BatchView {
 
   begin(transaction: StoreWriter): void {
     this.transaction = transaction;
-    this.tree.store = transaction;
+    this.tree.use(transaction);
   }
 
   get writer(): StoreWriter {
@@ -194,19 +196,32 @@ export class BatchView {
 
   /** The id and stamp of a block that is not counted until it belongs to a file. */
   reserveBlock(): BlockRow {
-    this.changes++;
-    const state = this.state;
-    return {
-      id: ++state.lastBlockId as BlockId,
-      stamp: ++state.lastStamp as GenerationStamp,
-      lengthBytes: 0,
-      state: 0,
-    };
+    const { state } = this;
+    state.lastBlockId = this.nextId(state.lastBlockId);
+    return { id: state.lastBlockId as BlockId, stamp: this.newStamp(), lengthBytes: 0, state: 0 };
   }
 
   newStamp(): GenerationStamp {
+    this.state.lastStamp = this.nextId(this.state.lastStamp);
+    return this.state.lastStamp as GenerationStamp;
+  }
+
+  newInodeId(): InodeId {
+    this.state.lastInodeId = this.nextId(this.state.lastInodeId);
+    return this.state.lastInodeId as InodeId;
+  }
+
+  private nextId(last: number): number {
+    const { federation } = this.tree;
     this.changes++;
-    return ++this.state.lastStamp as GenerationStamp;
+    return federation === undefined ? last + 1 : nextOwnId(last, federation.self);
+  }
+
+  setFederation(federation: Federation): void {
+    this.changes++;
+    federation.save(this.writer, this.tree.federation);
+    this.tree.federation = federation;
+    this.tree.use(this.writer);
   }
 
   // Open files
@@ -291,7 +306,7 @@ export class BatchView {
 
   /** Creates a directory. It is not added to the cache, because many new directories are not used for a long time. */
   makeDirectory(parent: Directory, name: string, mode: number, owner: number, group: number, flags = 0): void {
-    const id = ++this.state.lastInodeId as InodeId;
+    const id = this.newInodeId();
     const { timeMs: mtimeMs } = this.state;
     this.changes++;
     this.row.reset();
@@ -314,7 +329,7 @@ export class BatchView {
     redundancy: Redundancy,
     blockSizeBytes: number,
   ): File {
-    const id = ++this.state.lastInodeId as InodeId;
+    const id = this.newInodeId();
     const now = this.state.timeMs;
     const file = new File(id, parent, name, mode, owner, group, now, now, redundancy, blockSizeBytes);
     this.putInodeIndex(id, parent, name);
@@ -324,7 +339,7 @@ export class BatchView {
   }
 
   makeSymlink(parent: Directory, name: string, mode: number, owner: number, group: number, target: string): void {
-    const id = ++this.state.lastInodeId as InodeId;
+    const id = this.newInodeId();
     const now = this.state.timeMs;
     this.putInodeIndex(id, parent, name);
     this.entryAdded(parent);
@@ -346,12 +361,17 @@ export class BatchView {
 
   /** Moves an inode to another entry, and updates the totals. `replaced`: another inode was removed from that entry. */
   move(inode: Inode, parent: Directory, name: string, replaced = false): void {
+    this.feed.renamed(inode, parent, name, replaced);
+    this.relocate(inode, parent, name);
+  }
+
+  /** The same without an event. */
+  relocate(inode: Inode, parent: Directory, name: string): void {
     for (let at: Directory | null = parent; at !== null; at = at.parent) {
       assert(at.id !== inode.id, 'a directory is moved into its own subtree');
     }
     assert(this.writer.get(this.tree.keys.entry(parent.id, name)) === undefined, 'a move overwrites an entry');
     const { anywhere } = this.copyOnWrite.visibilityOf(inode);
-    this.feed.renamed(inode, parent, name, replaced);
     // Renaming inside a directory changes no totals.
     const counted = inode.parent !== parent;
     this.unlink(inode, counted, true);
@@ -361,6 +381,38 @@ export class BatchView {
     if (counted && inode.kind === InodeKind.FILE && anywhere.length > 0) {
       moveSnapshotBlocks(this, inode.id, quotaOwnerOf(this, inode, anywhere));
     }
+    this.addEntry(inode, counted);
+  }
+
+  /** Adds an inode to the tree that was not in it. It must not be in the cache, and no snapshot may see `parent`. */
+  link(inode: Inode, parent: Directory, name: string): void {
+    assert(this.writer.get(this.tree.keys.entry(parent.id, name)) === undefined, 'a link overwrites an entry');
+    inode.parent = parent;
+    inode.name = name;
+    parent.pages = null;
+    if (inode.kind === InodeKind.DIRECTORY) this.tree.cache(inode);
+    this.addEntry(inode, true);
+  }
+
+  /** Entries whose rows are there become part of a directory (1), or cease to be (-1). `sums` has their totals, and is used up. */
+  addEntries(directory: Directory, sums: Directory, sign: 1 | -1): void {
+    sums.parent = directory;
+    // It counts as a directory itself.
+    sums.directoryCount--;
+    this.addTotals(sums, sign);
+    directory.childCount += sign * sums.childCount;
+    assert(directory.childCount >= 0, 'more entries are taken from a directory than it has');
+    directory.pages = null;
+    this.accessChanged(directory);
+    this.raiseHeight(directory, sums.levelsBelow, sums.charsBelow);
+    if (directory.childCount > 0) return;
+    directory.levelsBelow = 0;
+    directory.charsBelow = 0;
+  }
+
+  private addEntry(inode: Inode, counted: boolean): void {
+    const { name } = inode;
+    const parent = inode.parent as Directory;
     this.putInodeIndex(inode.id, parent, name);
     this.entryAdded(parent);
     if (counted) this.addTotals(inode, 1);
@@ -518,24 +570,8 @@ export class BatchView {
 
   /** Adds an inode and everything below it (+1) to the totals of the directories above, or subtracts them (-1). */
   private addTotals(inode: Inode, sign: 1 | -1): void {
-    const parent = inode.parent as Directory;
-    if (inode.kind === InodeKind.DIRECTORY) {
-      const { fileCount, directoryCount, lengthBytes, spaceBytes } = inode;
-      this.addUsage(parent, sign * fileCount, sign * (directoryCount + 1), sign * lengthBytes, sign * spaceBytes);
-      if (inode.lengthHigh !== 0 || inode.spaceHigh !== 0) this.addHighs(parent, sign, inode);
-      countDirectory(inode, sign);
-    } else if (inode.kind === InodeKind.FILE) {
-      const share = new FileUsage(inode);
-      this.addUsage(parent, sign, 0, sign * share.lengthBytes, sign * share.spaceBytes);
-      countFile(parent, share, sign);
-    } else this.addUsage(parent, sign, 0, 0, 0);
-  }
-
-  private addHighs(from: Directory, sign: 1 | -1, inode: Directory): void {
-    for (let at: Directory | null = from; at !== null; at = at.parent) {
-      at.lengthHigh += sign * inode.lengthHigh;
-      at.spaceHigh += sign * inode.spaceHigh;
-    }
+    addTotalsOf(inode, sign);
+    for (let at = inode.parent; at !== null; at = at.parent) this.touch(at);
   }
 
   private putInodeIndex(id: InodeId, parent: Directory, name: string): void {

@@ -1,9 +1,9 @@
 import { unreachable } from '@rfs/base/assert';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import type { Redundancy } from '@rfs/protocol/erasure-coding';
-import type { NamespaceEvents, StorageRef } from './events.js';
+import type { ImportedBlock, NamespaceEvents, StorageRef } from './events.js';
 
-type EventKind = keyof NamespaceEvents;
+type EventKind = Exclude<keyof NamespaceEvents, 'blockImported'>;
 
 /** One event. Fields that its kind does not have are 0 or empty. */
 interface KeptEvent {
@@ -26,7 +26,7 @@ const NO_STORAGES: readonly StorageRef[] = [];
 
 /** Collects the events of a batch for the block manager until the batch's transaction is committed. */
 export class EventBuffer implements NamespaceEvents {
-  private events: KeptEvent[] = [];
+  private events: (KeptEvent | ImportedBlock)[] = [];
 
   /** The number of events that are waiting. */
   get count(): number {
@@ -38,7 +38,10 @@ export class EventBuffer implements NamespaceEvents {
     const { events } = this;
     if (events.length === 0) return;
     this.events = [];
-    for (const event of events) tellOne(target, event);
+    for (const event of events) {
+      if ('kind' in event) tellOne(target, event);
+      else target.blockImported(event);
+    }
   }
 
   blockAllocated(
@@ -88,6 +91,18 @@ export class EventBuffer implements NamespaceEvents {
     this.keep('blockMoved', block, NO_STAMP, 0, NO_STORAGES, inode, redundancy);
   }
 
+  blockImported(block: ImportedBlock): void {
+    this.events.push(block);
+  }
+
+  blockReleased(block: BlockId, inode: InodeId): void {
+    this.keep('blockReleased', block, NO_STAMP, 0, NO_STORAGES, inode);
+  }
+
+  ownershipChanged(): void {
+    this.keep('ownershipChanged', 0 as BlockId, NO_STAMP, 0);
+  }
+
   private keep(
     kind: EventKind,
     block: BlockId,
@@ -132,6 +147,12 @@ function tellOne(target: NamespaceEvents, event: KeptEvent): void {
       return;
     case 'blockMoved':
       target.blockMoved(block, inode, redundancy);
+      return;
+    case 'blockReleased':
+      target.blockReleased(block, inode);
+      return;
+    case 'ownershipChanged':
+      target.ownershipChanged();
       return;
     default:
       unreachable(kind);

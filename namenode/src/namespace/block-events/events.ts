@@ -9,6 +9,27 @@ export interface StorageRef {
   readonly storageId: string;
 }
 
+/** A replica, or a unit of a block group. */
+export interface ReplicaRef {
+  readonly storage: StorageRef;
+  readonly unit: number;
+}
+
+/** A block that another nameservice has sent. */
+export interface ImportedBlock {
+  readonly id: BlockId;
+  readonly stamp: GenerationStamp;
+  readonly lengthBytes: number;
+  /** BlockState, as it is stored. */
+  readonly state: 0 | 1 | 2 | 3;
+  readonly inode: InodeId;
+  readonly redundancy: Redundancy;
+  /** The storages in the log for an incomplete block; null for other blocks. */
+  readonly expected: readonly StorageRef[] | null;
+  /** The good replicas that the sender knew a moment ago. */
+  readonly replicas: readonly ReplicaRef[];
+}
+
 /**
  * The events that the applied log sends to the block manager, in the order of the log, after the batch's transaction is
  * committed. The block manager learns everything else from reports. It never writes into the namespace.
@@ -52,4 +73,10 @@ export interface NamespaceEvents {
   replicationChanged(block: BlockId, replication: number): void;
   /** The block now belongs to another file (concat). */
   blockMoved(block: BlockId, inode: InodeId, redundancy: Redundancy): void;
+  /** A block of another nameservice was copied here. Until this one owns its file, it must neither repair nor delete it. */
+  blockImported(block: ImportedBlock): void;
+  /** The file `inode`, which this nameservice does not own, no longer has the block here. Its replicas must stay. */
+  blockReleased(block: BlockId, inode: InodeId): void;
+  /** This nameservice has got files from another one, or has given some away. */
+  ownershipChanged(): void;
 }

@@ -149,6 +149,13 @@ export class ChangeFeed {
     if (isDirectory) this.forgetDirectories();
   }
 
+  /** Directories have other paths now, by work in another group. It must come before the events of its entry. */
+  pathsChanged(): void {
+    this.moves++;
+    // A row names its last two directories only by their ids, and no event in it says that this has ended.
+    if (this.directory !== 0 || this.before !== 0) this.rollRow();
+  }
+
   deleted(inode: Inode): void {
     const flags = inode.kind === InodeKind.DIRECTORY ? FeedFlag.DIRECTORY : 0;
     this.begin(FeedKind.DELETE | flags, inode.parent, inode.name);

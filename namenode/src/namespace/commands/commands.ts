@@ -3,6 +3,7 @@ import { NewerRelease } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import * as messages from '../../generated/command.js';
 import { CommandKind, type CommandOrigin, decodeCommandOrigin, encodeCommandOrigin } from '../../generated/command.js';
+import * as mounts from '../../generated/mounts.js';
 import type { Refusal } from '../refusal.js';
 import { FIRST_VERSION, NEWEST_VERSION, type Release } from '../rows/versions.js';
 import { type Origin, Origins } from './origins.js';
@@ -61,6 +62,11 @@ const commandCodecs = {
   [CommandKind.UPDATE_PIPELINE]: messages.UpdatePipelineCommand,
   [CommandKind.RELEASE_LEASE]: messages.ReleaseLeaseCommand,
   [CommandKind.COMMIT_BLOCK_SYNCHRONIZATION]: messages.CommitBlockSynchronizationCommand,
+  [CommandKind.PREPARE]: mounts.PrepareCommand,
+  [CommandKind.DECIDE]: mounts.DecideCommand,
+  [CommandKind.INSTALL_TABLE]: mounts.InstallTableCommand,
+  [CommandKind.IMPORT_PAGE]: mounts.ImportPageCommand,
+  [CommandKind.ABORT_IMPORT]: mounts.AbortImportCommand,
 } as const satisfies Record<CommandKind, { readonly name: string }>;
 
 type MessageIn<C> = C extends Codec<infer Message> ? Message : never;

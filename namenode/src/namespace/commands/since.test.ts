@@ -9,7 +9,7 @@ import { NEWEST_VERSION, RELEASE } from '../rows/versions.js';
 import { checkSince } from './commands.js';
 
 /** The newest version of the log's rules, and the checksum of the commands that it has. */
-const PINNED = [1, 743_212_131] as const;
+const PINNED = [1, 3301626315] as const;
 
 const ADVICE =
   'A released program does not know changed commands, and would apply them differently or stop. If PINNED has the ' +
@@ -17,7 +17,8 @@ const ADVICE =
   'to RELEASE.since. Then write the new checksum into PINNED.';
 
 test('the commands change only together with the version', () => {
-  const source = readFileSync(new URL('../../../proto/command.proto', import.meta.url), 'utf8');
+  const read = (name: string): string => readFileSync(new URL(`../../../proto/${name}.proto`, import.meta.url), 'utf8');
+  const source = read('command') + read('mounts');
   const commands = source.replace(/\/\/.*/g, '').replace(/\s+/g, ' ');
   assert.deepEqual([NEWEST_VERSION, crc32c(Buffer.from(commands))], PINNED, ADVICE);
 });

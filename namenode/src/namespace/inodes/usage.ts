@@ -1,6 +1,6 @@
 import { isStriped } from '@rfs/protocol/erasure-coding';
 import { addAll, addBytes, type ByteCounts, LOW_BYTES, PolicyUsage, totalLength, totalSpace } from './byte-counts.js';
-import type { Directory, File } from './inode.js';
+import { type Directory, type File, type Inode, InodeKind } from './inode.js';
 
 /** The largest file in bytes. One change of a sum is less than twice this. */
 export const MAX_FILE_BYTES = 2 ** 51;
@@ -49,8 +49,23 @@ export class FileUsage {
   }
 }
 
+/** Adds an inode and everything below it (1) to the totals of all directories above, or subtracts them (-1). */
+export function addTotalsOf(inode: Inode, sign: 1 | -1): void {
+  const share = inode.kind === InodeKind.FILE ? new FileUsage(inode) : undefined;
+  for (let at = inode.parent; at !== null; at = at.parent) {
+    if (inode.kind === InodeKind.DIRECTORY) {
+      at.fileCount += sign * inode.fileCount;
+      at.directoryCount += sign * (inode.directoryCount + 1);
+      addAll(at, inode, sign);
+    } else at.fileCount += sign;
+    if (share !== undefined) addBytes(at, sign * share.lengthBytes, sign * share.spaceBytes);
+  }
+  if (inode.kind === InodeKind.DIRECTORY) countDirectory(inode, sign);
+  else if (share !== undefined) countFile(inode.parent as Directory, share, sign);
+}
+
 /** Adds a file's share (1) to the totals by policy of `from` and all directories above it, or subtracts it (-1). */
-export function countFile(from: Directory, share: FileUsage, sign: 1 | -1): void {
+function countFile(from: Directory, share: FileUsage, sign: 1 | -1): void {
   const { policy, lengthBytes, growthBytes, spaceBytes } = share;
   countBytes(from, policy, sign * lengthBytes, sign * growthBytes, sign * spaceBytes);
 }
@@ -80,7 +95,7 @@ function countBytes(from: Directory, own: number, length: number, growth: number
  * Adds a directory's totals by policy to those of the directories above. They include everything below it that has its
  * own policy.
  */
-export function countDirectory(directory: Directory, sign: 1 | -1): void {
+function countDirectory(directory: Directory, sign: 1 | -1): void {
   const from = directory.parent as Directory;
   for (const sums of directory.byPolicy) {
     for (let at: Directory | null = from; at !== null; at = at.parent) addAll(usageOf(at, sums.policy), sums, sign);

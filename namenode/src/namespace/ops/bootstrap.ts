@@ -11,6 +11,7 @@ import type {
 } from '../../generated/command.js';
 import type { OpContext } from '../batch/context.js';
 import { Directory } from '../inodes/inode.js';
+import { Federation } from '../mounts/federation.js';
 import { MetaRow } from '../rows/keys.js';
 import { encodeLimits, limitsOf } from '../rows/limits.js';
 import { encodeIdentity, type IdentityRow } from '../rows/records.js';
@@ -35,6 +36,7 @@ export function bootstrap(context: OpContext, command: BootstrapCommand): Identi
   const owner = view.intern(command.rootOwner);
   const group = view.intern(command.rootGroup);
   view.makeRoot(new Directory(ROOT_INODE_ID, null, '', command.rootMode, owner, group, view.state.timeMs));
+  if (command.nameservice !== undefined) view.setFederation(Federation.empty(command.nameservice));
   return identity;
 }
 

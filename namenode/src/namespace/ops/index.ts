@@ -13,6 +13,9 @@ import { cancelReencryption, reencryptFiles, startReencryption } from './encrypt
 import { createEncryptionZone } from './encryption/zones.js';
 import { addEcPolicies, setEcPolicy, setEcPolicyState } from './erasure-coding/policies.js';
 import { swapBlocks } from './erasure-coding/swap-blocks.js';
+import { abortImport, importPage } from './federation/import.js';
+import { decide, installTable } from './federation/install.js';
+import { prepare } from './federation/prepare.js';
 import { abandonBlock } from './files/abandon-block.js';
 import { addBlock } from './files/add-block.js';
 import { append } from './files/append.js';
@@ -94,4 +97,9 @@ export const operations: { readonly [K in CommandKind]: Operation<CommandMessage
   [CommandKind.UPDATE_PIPELINE]: updatePipeline,
   [CommandKind.RELEASE_LEASE]: releaseLease,
   [CommandKind.COMMIT_BLOCK_SYNCHRONIZATION]: commitBlockSynchronization,
+  [CommandKind.PREPARE]: prepare,
+  [CommandKind.DECIDE]: decide,
+  [CommandKind.INSTALL_TABLE]: installTable,
+  [CommandKind.IMPORT_PAGE]: importPage,
+  [CommandKind.ABORT_IMPORT]: abortImport,
 };

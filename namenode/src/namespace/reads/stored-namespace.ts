@@ -1,6 +1,7 @@
 import { ByteReader } from '@rfs/base/bytes';
 import { NewerRelease } from '@rfs/base/failure';
 import type { StoreReader } from '@rfs/base/store';
+import { Federation } from '../mounts/federation.js';
 import { Keys, MetaRow } from '../rows/keys.js';
 import { decodeIdentity, decodeState, type StateRow } from '../rows/records.js';
 import { StringTable } from '../rows/string-table.js';
@@ -32,6 +33,8 @@ export function openStored(store: StoreReader): StoredNamespace | undefined {
   const state = decodeState(new ByteReader(row));
   names.load(store);
   tree.snapshots.load(store);
+  tree.federation = Federation.load(store);
+  tree.use(store);
   return { tree, state, clusterId };
 }
 

@@ -89,6 +89,7 @@ export const cachedReplies: { readonly [K in CommandKind]?: CachedReply } = {
   [CommandKind.RENAME]: once,
   [CommandKind.RENAME2]: once,
   [CommandKind.DELETE]: once,
+  [CommandKind.DECIDE]: once,
   [CommandKind.UPDATE_PIPELINE]: once,
   [CommandKind.TRUNCATE]: verdict,
   [CommandKind.RELEASE_LEASE]: verdict,

@@ -58,7 +58,7 @@ export const Table = {
 } as const;
 
 /** The rows of the META table, by their second byte. */
-export const MetaRow = { STATE: 0, IDENTITY: 1, LIMITS: 2 } as const;
+export const MetaRow = { STATE: 0, IDENTITY: 1, LIMITS: 2, MOUNT_TABLE: 3, PARTICIPATION: 4 } as const;
 
 /** The longest name, in bytes, that fits into a key. It applies even if the configured limits are higher. */
 export const HARD_NAME_BYTES = 480;

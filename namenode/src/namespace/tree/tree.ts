@@ -4,6 +4,8 @@ import type { StoreReader } from '@rfs/base/store';
 import { type Directory, type Inode, InodeKind } from '../inodes/inode.js';
 import { storagePolicyOf } from '../inodes/storage-policies.js';
 import { DecodedAcls } from '../inodes/stored-acl.js';
+import type { Federation } from '../mounts/federation.js';
+import { OwnedRows } from '../mounts/owned-rows.js';
 import { Keys, Table } from '../rows/keys.js';
 import { decodeInode } from '../rows/records.js';
 import type { StringTable } from '../rows/string-table.js';
@@ -28,6 +30,8 @@ export class Tree {
   readonly snapshots = new SnapshotManager();
   /** The source of the rows: the store, or the open transaction while a batch is applied. */
   store: StoreReader;
+  /** Undefined for a filesystem with one nameservice. */
+  federation: Federation | undefined;
   private readonly reader = new ByteReader(new Uint8Array(0));
   private readonly directories = new Map<number, Directory>();
   /** The same directories in a circle. `hand` goes through it when the cache must become smaller. */
@@ -41,6 +45,11 @@ export class Tree {
     this.store = store;
     this.names = names;
     this.maxDirectories = options.maxDirectories;
+  }
+
+  /** Reads from `store` from now on. */
+  use(store: StoreReader): void {
+    this.store = this.federation === undefined ? store : new OwnedRows(store, () => this.federation as Federation);
   }
 
   /** The number of directories in memory. */

@@ -64,7 +64,7 @@ export const PURE_MAY_IMPORT: readonly string[] = [
 ];
 
 /** The upper layers of the namenode, from the top down. `node` is above them all. */
-const NAMENODE_LAYERS = ['endpoints', 'routing', 'admin', 'active', 'datanodes', 'clients', 'runtime'];
+const NAMENODE_LAYERS = ['endpoints', 'federation', 'routing', 'admin', 'active', 'datanodes', 'clients', 'runtime'];
 /** What each of these layers may import besides the layers below it. */
 const NAMENODE_CORE = ['generated', 'blocks', 'namespace', 'consensus/peers', 'consensus/replicator', 'store'];
 
@@ -95,6 +95,7 @@ export const INNER_LAYERS: Readonly<Record<string, readonly string[]>> = {
     'block-events',
     'inodes',
     'rows',
+    'mounts',
     'snapshots',
     'tree',
     'permissions',
@@ -105,6 +106,7 @@ export const INNER_LAYERS: Readonly<Record<string, readonly string[]>> = {
     'reads',
     'block-scan',
     'batch',
+    'transfer',
     'commands',
     'ops',
     'retry-cache',

@@ -18,6 +18,9 @@ const NOBODY_HEARS: NamespaceEvents = {
   blockRemoved: ignore,
   replicationChanged: ignore,
   blockMoved: ignore,
+  blockImported: ignore,
+  blockReleased: ignore,
+  ownershipChanged: ignore,
 };
 
 /** All entries of a journal that no process has open. */

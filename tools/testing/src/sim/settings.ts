@@ -66,6 +66,7 @@ export const SERVICE: ServiceConfig = {
   edekCache: { size: 4, lowWatermark: 0.3, expiryMs: 60_000 },
   reencryptionEntries: 3,
   routing: { observerWaitMs: 100, heldCallMs: 5000, maxWaiting: 1000 },
+  federation: { rootName: 'ns1', maxRenamedEntries: 1000, pageEntries: 4 },
 };
 
 /** Datanodes soon count as dead, and orders without a result are soon repeated. */

@@ -124,6 +124,12 @@ export const replicatorOptions = {
     default: '1000',
     help: 'How many entries of a deleted tree one purge command removes. With rfs.store it is at most 100.',
   }),
+  maximumRenamedEntries: option({
+    key: 'rfs.federation.rename.max-entries',
+    type: integer(1),
+    default: '100000',
+    help: 'The most files and directories that one rename takes from one nameservice to another.',
+  }),
   heldCallMs: option({
     key: 'rfs.namenode.held-call.timeout',
     type: duration('ms'),

@@ -3,7 +3,7 @@ import { failure } from '@rfs/protocol/exceptions';
 import type { DeleteCommand } from '../../../generated/command.js';
 import type { OpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
-import { InodeKind } from '../../inodes/inode.js';
+import { type Inode, InodeKind } from '../../inodes/inode.js';
 import { checkParentForRemoval } from '../../permissions/permissions.js';
 import { checkProtected } from '../../permissions/protected.js';
 import { PathUse, resolvePath } from '../../permissions/resolve.js';
@@ -16,6 +16,17 @@ import { checkSubtreeRemoval, removeInode } from './removal.js';
 
 /** Deletes a file or a tree. Returns false when it does not exist, or when it is the root (FSDirDeleteOp.delete). */
 export function remove(context: OpContext, command: DeleteCommand): boolean | Refusal {
+  const { view } = context;
+  const last = planRemoval(context, command);
+  if (last === false || isFailure(last)) return last;
+  removeInode(view, last);
+  view.feed.deleted(last);
+  purgeNow(context, last.id);
+  return true;
+}
+
+/** All checks of a delete. Returns what it removes. */
+export function planRemoval(context: OpContext, command: DeleteCommand): Inode | false | Refusal {
   const { view, caller } = context;
   const refusal = checkSafeMode(context, 'Cannot delete ', command.path);
   if (refusal !== undefined) return refusal;
@@ -34,11 +45,5 @@ export function remove(context: OpContext, command: DeleteCommand): boolean | Re
   const kept = checkProtected(view, path);
   if (kept !== undefined) return kept;
   if (last === undefined || path.depth === 0) return false;
-  const fixed = checkNoSnapshots(view.tree, last);
-  if (fixed !== undefined) return fixed;
-
-  removeInode(view, last);
-  view.feed.deleted(last);
-  purgeNow(context, last.id);
-  return true;
+  return checkNoSnapshots(view.tree, last) ?? last;
 }

@@ -9,6 +9,7 @@ import { commonSpans, NO_SPANS } from '../../inodes/snapshot-spans.js';
 import { idInKey, nameInKey, Table, tableBounds } from '../../rows/keys.js';
 import { type DetachedRow, decodeDetached } from '../../rows/records.js';
 import { findQuotaOwner, NO_QUOTA_OWNER, QuotaMark, type QuotaOwner } from '../../snapshots/quota-owner.js';
+import { evict } from '../federation/foreign-rows.js';
 import { BYTES_PER_ROW, purgeSnapshots } from '../snapshots/purge.js';
 import { removeBlock, removeFileRows } from './removal.js';
 
@@ -23,7 +24,7 @@ interface Detached extends DetachedRow {
  * are removed depends only on the store.
  */
 export function purge({ view }: OpContext, command: PurgeCommand): number {
-  let left = Math.max(1, command.limit);
+  let left = evict(view, Math.max(1, command.limit));
   if (!view.tree.snapshots.idle) view.flushDirectories();
   while (left > 0) {
     const next = firstDetached(view);

@@ -2,7 +2,7 @@ import { isFailure } from '@rfs/base/failure';
 import type { RenameCommand } from '../../../generated/command.js';
 import type { OpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
-import { InodeKind } from '../../inodes/inode.js';
+import { type Directory, type Inode, InodeKind } from '../../inodes/inode.js';
 import { Access } from '../../permissions/access.js';
 import { checkAncestor, checkParentForRemoval, checkTraverse } from '../../permissions/permissions.js';
 import { checkProtected } from '../../permissions/protected.js';
@@ -20,11 +20,24 @@ import { checkDestination, checkQuotaForRename } from './renaming.js';
  */
 export function rename(context: OpContext, command: RenameCommand): boolean | Refusal {
   const { view, caller } = context;
-  const { tree } = view;
   const refusal = checkSafeMode(context, 'Cannot rename ', command.source);
   if (refusal !== undefined) return refusal;
-  const source = resolvePath(tree, caller, command.source, PathUse.CHANGE_LINK);
+  const source = resolvePath(view.tree, caller, command.source, PathUse.CHANGE_LINK);
   if (isFailure(source)) return source;
+  const destination = planRename(context, source, command);
+  if (typeof destination === 'boolean' || isFailure(destination)) return destination;
+  view.move(source.last as Inode, destination.parent as Directory, destination.name);
+  return true;
+}
+
+/** All checks of the call after its source was resolved. Returns the new path, or the answer if nothing changes. */
+export function planRename(
+  context: OpContext,
+  source: ResolvedPath,
+  command: RenameCommand,
+): ResolvedPath | boolean | Refusal {
+  const { view, caller } = context;
+  const { tree } = view;
   const named = resolvePath(tree, caller, command.destination, PathUse.CREATE_LINK);
   if (isFailure(named)) return named;
   const destination = intoDirectory(tree, source, named);
@@ -45,14 +58,12 @@ export function rename(context: OpContext, command: RenameCommand): boolean | Re
   if (misplaced !== undefined) return misplaced.code === 'InvalidPathException' ? misplaced : false;
   const { parent } = destination;
   if (destination.last !== undefined || parent === undefined) return false;
-  const full =
+  return (
     checkMoveInZones(tree, source, destination) ??
     checkMoveNests(tree, source, destination) ??
-    checkQuotaForRename(context, last, destination, parent);
-  if (full !== undefined) return full;
-
-  view.move(last, parent, destination.name);
-  return true;
+    checkQuotaForRename(context, last, destination, parent) ??
+    destination
+  );
 }
 
 /** If the destination is a directory, the real destination is the source's name in it. */

@@ -26,6 +26,16 @@ export function rename2(context: OpContext, command: Rename2Command): true | Ref
   if (refusal !== undefined) return refusal;
   const source = resolvePath(view.tree, caller, command.source, PathUse.CHANGE_LINK);
   if (isFailure(source)) return source;
+  const destination = planRename2(context, source, command);
+  if (isFailure(destination)) return destination;
+  if (destination.last !== undefined) removeInode(view, destination.last);
+  view.move(source.last as Inode, destination.parent as Directory, destination.name, destination.last !== undefined);
+  return true;
+}
+
+/** All checks of the call after its source was resolved. Returns the new path. */
+export function planRename2(context: OpContext, source: ResolvedPath, command: Rename2Command): ResolvedPath | Refusal {
+  const { view, caller } = context;
   const destination = resolvePath(view.tree, caller, command.destination, PathUse.CREATE_LINK);
   if (isFailure(destination)) return destination;
   const trash = command.toTrash === true;
@@ -43,20 +53,16 @@ export function rename2(context: OpContext, command: Rename2Command): true | Ref
     checkParentForRename(destination) ??
     checkMoveInZones(view.tree, source, destination);
   if (denied !== undefined) return denied;
-  const moved = source.last as Inode;
-  const parent = destination.parent as Directory;
-  const full =
+  return (
     checkNoSnapshots(view.tree, destination.last) ??
     checkMoveNests(view.tree, source, destination) ??
-    checkQuotaForRename(context, moved, destination, parent);
-  if (full !== undefined) return full;
-
-  if (destination.last !== undefined) removeInode(view, destination.last);
-  view.move(moved, parent, destination.name, destination.last !== undefined);
-  return true;
+    checkQuotaForRename(context, source.last as Inode, destination, destination.parent as Directory) ??
+    destination
+  );
 }
 
-function checkSource(source: ResolvedPath): Refusal | undefined {
+/** Refuses a source that does not exist, or is the root. */
+export function checkSource(source: ResolvedPath): Refusal | undefined {
   if (source.last === undefined) {
     return failure('FileNotFoundException', `rename source ${source.text} is not found.`);
   }

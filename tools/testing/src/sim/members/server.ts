@@ -94,6 +94,11 @@ export class NamenodeProcess implements SimServer {
       keyProvider: world.kms?.seenBy(process),
       metaFiles: new MetaFiles(member.disk, '/logs'),
       forwarder: this.forwarder,
+      clusterId: () => group.roster.clusterId,
+      links: {
+        call: (_member, _method, _request, done) => done(failure('ConnectException', 'there is one nameservice')),
+        close: () => {},
+      },
       sendAccessTimes: () => {},
       isSteppingDown: () =>
         (replicator.spaceGuard.isFull || replicator.disks.shouldStepDown) && group.members.length > 1,

@@ -1,0 +1,144 @@
+import { maxOf } from '@rfs/base/collections';
+import { FailureError, isFailure } from '@rfs/base/failure';
+import type {
+  ContentSummaryProto,
+  DirectoryListingProto,
+  HdfsFileStatusProto,
+  QuotaUsageProto,
+} from '@rfs/protocol/messages';
+import type { RequestOf, ResponseOf } from '@rfs/protocol/service';
+import { isNotHere, type SharedDirectory } from '../../namespace/index.js';
+import { settleAll, type Task } from '../../runtime/index.js';
+import { askEach, type Parts, sumOf } from './parts.js';
+
+type StatusMethod = 'getFileInfo' | 'getFileLinkInfo' | 'getLocatedFileInfo';
+
+/** The status of a spread directory. Each owner counts its own entries, and the shared ones. */
+export function* spreadStatus(
+  parts: Parts,
+  method: StatusMethod,
+  request: RequestOf<StatusMethod>,
+  directory: SharedDirectory,
+): Task<ResponseOf<StatusMethod>> {
+  const answers = yield* askEach(parts, directory.owners, method, request);
+  const statuses = answers.flatMap(({ fs }) => fs ?? []);
+  return { ...answers[0], fs: statuses.length === 0 ? undefined : joinStatuses(statuses, directory) };
+}
+
+function joinStatuses(statuses: readonly HdfsFileStatusProto[], { children }: SharedDirectory): HdfsFileStatusProto {
+  return {
+    ...(statuses[0] as HdfsFileStatusProto),
+    childrenNum: sumOf(statuses, 'childrenNum') - (statuses.length - 1) * children.size,
+    modification_time: maxOf(statuses.map((status) => status.modification_time)),
+  };
+}
+
+/** A page of a directory that is spread, or has shared directories in it. */
+export function* dividedListing(
+  parts: Parts,
+  request: RequestOf<'getListing'>,
+  directory: SharedDirectory,
+): Task<ResponseOf<'getListing'>> {
+  const answers = yield* askEach(parts, directory.owners, 'getListing', request);
+  const { partialListing, remainingEntries } = joinPages(answers.flatMap(({ dirList }) => dirList ?? []));
+  const shared = partialListing.flatMap((status, at) => {
+    const child = directory.children.get(Buffer.from(status.path).toString());
+    return child === undefined ? [] : [{ child, at }];
+  });
+  const statuses = yield* settleAll(shared.map(({ child }) => ownersStatus(parts, child)));
+  for (const [position, { at }] of shared.entries()) {
+    const status = statuses[position];
+    if (isFailure(status) && isNotHere(status)) throw new FailureError(status);
+    const copy = partialListing[at] as HdfsFileStatusProto;
+    // If its owner is down, the listing shows the copy, which lacks only the time and the number of entries.
+    if (status !== undefined && !isFailure(status) && status.fileId === copy.fileId)
+      partialListing[at] = { ...status, path: copy.path };
+  }
+  return { dirList: { partialListing, remainingEntries } };
+}
+
+function* ownersStatus(parts: Parts, directory: SharedDirectory): Task<HdfsFileStatusProto | undefined> {
+  const statuses: HdfsFileStatusProto[] = [];
+  for (const owner of directory.owners) {
+    const { fs } = yield* parts.ask(owner, 'getFileInfo', { src: directory.path });
+    if (fs === undefined) return undefined;
+    statuses.push(fs);
+  }
+  return joinStatuses(statuses, directory);
+}
+
+/** The page ends where the first of the pages ends that has more. Shared directories are in all of them. */
+function joinPages(pages: readonly DirectoryListingProto[]): DirectoryListingProto {
+  const byName = (a: HdfsFileStatusProto, b: HdfsFileStatusProto): number => Buffer.compare(a.path, b.path);
+  const [end] = pages.flatMap((page) => (page.remainingEntries > 0 ? page.partialListing.slice(-1) : [])).sort(byName);
+  const entries = pages
+    .flatMap(({ partialListing }) => partialListing)
+    .sort(byName)
+    .filter((entry, at, all) => at === 0 || byName(all[at - 1] as HdfsFileStatusProto, entry) !== 0);
+  const limit = end === undefined ? entries.length : maxOf(pages.map(({ partialListing }) => partialListing.length));
+  const partialListing = entries.filter((entry) => end === undefined || byName(entry, end) <= 0).slice(0, limit);
+  const elsewhere = sumOf(pages, 'remainingEntries');
+  return { partialListing, remainingEntries: elsewhere + entries.length - partialListing.length };
+}
+
+/** The sums over all nameservices with entries below a directory. It has no quota. */
+export function* dividedSummary(
+  parts: Parts,
+  request: RequestOf<'getContentSummary'>,
+  directory: SharedDirectory,
+): Task<ResponseOf<'getContentSummary'>> {
+  const { owners, copies } = below(directory);
+  const answers = yield* askEach(parts, owners, 'getContentSummary', request);
+  const summaries = answers.map(({ summary }) => summary);
+  return {
+    summary: {
+      ...(summaries[0] as ContentSummaryProto),
+      length: sumOf(summaries, 'length'),
+      fileCount: sumOf(summaries, 'fileCount'),
+      directoryCount: sumOf(summaries, 'directoryCount') - copies,
+      spaceConsumed: sumOf(summaries, 'spaceConsumed'),
+      typeQuotaInfos: summaries.map(({ typeQuotaInfos }) => typeQuotaInfos).reduce(addTypes),
+      snapshotLength: sumOf(summaries, 'snapshotLength'),
+      snapshotFileCount: sumOf(summaries, 'snapshotFileCount'),
+      snapshotDirectoryCount: sumOf(summaries, 'snapshotDirectoryCount'),
+      snapshotSpaceConsumed: sumOf(summaries, 'snapshotSpaceConsumed'),
+    },
+  };
+}
+
+/** The same for getQuotaUsage. */
+export function* dividedUsage(
+  parts: Parts,
+  request: RequestOf<'getQuotaUsage'>,
+  directory: SharedDirectory,
+): Task<ResponseOf<'getQuotaUsage'>> {
+  const { owners, copies } = below(directory);
+  const answers = yield* askEach(parts, owners, 'getQuotaUsage', request);
+  const usages = answers.map(({ usage }) => usage);
+  return {
+    usage: {
+      ...(usages[0] as QuotaUsageProto),
+      fileAndDirectoryCount: sumOf(usages, 'fileAndDirectoryCount') - copies,
+      spaceConsumed: sumOf(usages, 'spaceConsumed'),
+      typeQuotaInfos: usages.map(({ typeQuotaInfos }) => typeQuotaInfos).reduce(addTypes),
+    },
+  };
+}
+
+/** The nameservices with entries at or below a directory, and how many directories they count too much: each has all shared ones. */
+function below(directory: SharedDirectory): { owners: number[]; copies: number } {
+  const subtree = directory.subtree();
+  const owners = [...new Set(subtree.flatMap((each) => each.owners))];
+  return { owners, copies: (owners.length - 1) * subtree.length };
+}
+
+type TypeInfos = ResponseOf<'getQuotaUsage'>['usage']['typeQuotaInfos'];
+
+function addTypes(some: TypeInfos, others: TypeInfos): TypeInfos {
+  if (some === undefined || others === undefined) return some ?? others;
+  const sums = new Map(some.typeQuotaInfo.map((info) => [info.type, info]));
+  for (const info of others.typeQuotaInfo) {
+    sums.set(info.type, { ...info, consumed: info.consumed + (sums.get(info.type)?.consumed ?? 0) });
+  }
+  return { typeQuotaInfo: [...sums.values()] };
+}

@@ -1,0 +1,248 @@
+import { ByteReader, ByteWriter, type Codec, MalformedBytes } from '@rfs/base/bytes';
+import type { Clock } from '@rfs/base/env';
+import { type Failure, FailureError, isFailure, orThrow } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
+import { protocols } from '@rfs/protocol/rpc';
+import {
+  type CallContext,
+  type ClientMethod,
+  type ClientService,
+  methodTable,
+  type RequestOf,
+  type ResponseOf,
+} from '@rfs/protocol/service';
+import type { LocateRequestProto } from '../../generated/federation.js';
+import type { Nameservice } from '../../generated/mounts.js';
+import {
+  type Federation,
+  isNotHere,
+  NOT_HERE,
+  RETRY_EXPIRY_MS,
+  ROOT_GROUP,
+  type StateMachine,
+} from '../../namespace/index.js';
+import { forwardedCall, hasCallId, isRepeatable } from '../../routing/index.js';
+import { type Sleepers, settle, settleAll, type Task, wait } from '../../runtime/index.js';
+import {
+  isUnanswered,
+  isUnreachable,
+  isUnreachableNameservice,
+  type Leaders,
+  unreachableNameservice,
+} from '../links/index.js';
+import { ANY_EPOCH, type Parts } from './parts.js';
+import { type PathFinder, type Plan, planOf } from './plan.js';
+
+/** The pause before the next attempt starts at the first of these and grows. Most freezes last a few ms. */
+const FIRST_PAUSE_MS = 2;
+const LONGEST_PAUSE_MS = 50;
+/** Each attempt of a procedure freezes paths and writes to the logs. */
+const LONGEST_PROCEDURE_PAUSE_MS = 500;
+
+/** What happened to the calls that reached this namenode since its start. */
+export interface FederatedCounts {
+  /** Sent to another nameservice, as a whole or as one part. */
+  forwarded: number;
+  gathered: number;
+  /** Had to be tried again: frozen, an old mount table, or no leader. */
+  delayed: number;
+}
+
+export interface FederatedCallDeps {
+  readonly machine: StateMachine;
+  /** This nameservice. */
+  readonly local: ClientService;
+  readonly find: PathFinder;
+  readonly leaders: Leaders;
+  readonly clock: Clock;
+  readonly sleepers: Sleepers;
+  readonly counts: FederatedCounts;
+  readonly limits: { readonly heldCallMs: number; readonly maxWaiting: number };
+}
+
+/** A response, or its bytes. They are valid until the task waits again. */
+export type Answer = { readonly response: unknown } | { readonly bytes: Uint8Array };
+
+const writer = new ByteWriter(1024);
+
+/** One call of a client on its way to the nameservices that answer it. */
+export class FederatedCall {
+  private readonly deps: FederatedCallDeps;
+  private readonly method: ClientMethod;
+  private readonly request: unknown;
+  private context: CallContext;
+  /** An earlier attempt may have been done. */
+  private isRepeated: boolean;
+  private isCoordinated = false;
+
+  constructor(deps: FederatedCallDeps, method: ClientMethod, request: unknown, context: CallContext) {
+    this.deps = deps;
+    this.method = method;
+    this.request = request;
+    this.context = context;
+    this.isRepeated = context.retryCount > 0;
+  }
+
+  /** Tries until a nameservice has answered, for as long as a call waits for a leader. */
+  *answer(): Task<Answer> {
+    const { clock, sleepers, limits, counts } = this.deps;
+    let deadlineMs: number | undefined;
+    for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs *= 1.5) {
+      const answer = yield* settle(this.attempt());
+      if (!isFailure(answer)) return answer;
+      if (!this.mayPass(answer)) throw new FailureError(answer);
+      if (deadlineMs === undefined) counts.delayed++;
+      deadlineMs ??= clock.monotonicMs() + limits.heldCallMs;
+      if (clock.monotonicMs() >= deadlineMs || sleepers.count >= limits.maxWaiting) throw new FailureError(answer);
+      this.isRepeated = true;
+      yield* sleepers.sleep(
+        Math.min(Math.ceil(pauseMs), this.isCoordinated ? LONGEST_PROCEDURE_PAUSE_MS : LONGEST_PAUSE_MS),
+      );
+    }
+  }
+
+  private mayPass(refusal: Failure): boolean {
+    return (
+      refusal.code === 'RetriableException' &&
+      (this.isCoordinated || isNotHere(refusal) || isUnreachableNameservice(refusal))
+    );
+  }
+
+  private *attempt(): Task<Answer> {
+    const { machine, find, counts } = this.deps;
+    const federation = machine.federation as Federation;
+    const { method } = this;
+    let plan = planOf(federation, find, method, this.request);
+    let isLocated = false;
+    if (plan.kind === 'LOCATE' && (plan.hint === undefined || this.isRepeated)) {
+      plan = yield* this.locate(federation, plan);
+      isLocated = true;
+    }
+    this.isCoordinated = plan.kind === 'COORDINATOR';
+    if (plan.kind === 'GATHER') {
+      counts.gathered++;
+      return { response: yield* plan.gathering(this.parts(federation)) };
+    }
+    const owner = ownerIn(plan, federation.self);
+    const request = plan.kind === 'COORDINATOR' && isLocated ? withRealPaths(this.request, plan) : this.request;
+    const mayHaveAnswer =
+      this.isRepeated && plan.kind !== 'ANY' && methodTable[method].access === 'change' && hasCallId(this.context);
+    const before = mayHaveAnswer
+      ? yield* this.earlierAnswer(federation, this.isCoordinated ? undefined : owner)
+      : undefined;
+    if (before !== undefined) return before;
+    // With a newer table, yet another group may have the earlier answer, or the inode.
+    const epoch = mayHaveAnswer || (isLocated && plan.kind === 'LOCATE') ? federation.epoch : undefined;
+    return yield* this.send(federation, owner, method, request, epoch);
+  }
+
+  /** Asks all groups for the inodes and blocks that the call names. The plan stays `LOCATE` if none has one. */
+  private *locate(federation: Federation, first: Plan): Task<Plan> {
+    const found = new Map<number | undefined, string>();
+    const find: PathFinder = (query) => found.get(query.inodeId ?? query.blockId) ?? this.deps.find(query);
+    let plan = first;
+    while (plan.kind === 'LOCATE') {
+      const path = yield* this.pathOf(federation, plan.query);
+      if (path === undefined) return plan;
+      found.set(plan.query.inodeId ?? plan.query.blockId, path);
+      plan = planOf(federation, find, this.method, this.request);
+    }
+    return plan;
+  }
+
+  private *pathOf({ table }: Federation, query: LocateRequestProto): Task<string | undefined> {
+    const answers = yield* settleAll(table.nameservices.map((each) => this.deps.leaders.call(each, 'locate', query)));
+    for (const answer of answers) if (!isFailure(answer) && answer.path !== undefined) return answer.path;
+    for (const [at, answer] of answers.entries()) {
+      if (isFailure(answer))
+        throw new FailureError(unreachableNameservice((table.nameservices[at] as Nameservice).name, answer));
+      if (answer.epoch !== table.epoch) throw new FailureError(NOT_HERE);
+    }
+    return undefined;
+  }
+
+  /**
+   * The retry cache stays with the group that has done the call. So a repeated call goes first to the groups that have given
+   * entries away lately. Each answers from its cache, or refuses because it does not own the path.
+   */
+  private *earlierAnswer(federation: Federation, except: number | undefined): Task<Answer | undefined> {
+    const sinceMs = this.deps.clock.nowMs() - RETRY_EXPIRY_MS;
+    for (const [nameservice, { exportedMs = 0 }] of federation.table.nameservices.entries()) {
+      if (nameservice === except || exportedMs <= sinceMs) continue;
+      const answer = yield* settle(this.send(federation, nameservice, this.method, this.request, ANY_EPOCH));
+      if (!isFailure(answer)) return answer;
+      if (isUnreachable(answer) || (answer.code === 'RetriableException' && !isNotHere(answer)))
+        throw new FailureError(answer);
+    }
+    return undefined;
+  }
+
+  private parts(federation: Federation): Parts {
+    const call = this;
+    return {
+      federation,
+      *ask<M extends ClientMethod>(nameservice: number, method: M, request: RequestOf<M>, epoch = federation.epoch) {
+        return responseIn(yield* call.send(federation, nameservice, method, request, epoch), method) as ResponseOf<M>;
+      },
+    };
+  }
+
+  private *send(
+    federation: Federation,
+    to: number,
+    method: ClientMethod,
+    request: unknown,
+    partEpoch?: number,
+  ): Task<Answer> {
+    const { local, leaders, machine, counts } = this.deps;
+    const context = partEpoch === undefined ? this.context : { ...this.context, partEpoch };
+    if (to === federation.self) {
+      return orThrow(
+        yield* wait<Answer | Failure>((done) =>
+          local.call(method, request as never, context, {
+            reply: (response) => done({ response }),
+            replyBytes: (bytes) => done({ bytes }),
+            fail: done,
+          }),
+        ),
+      );
+    }
+    counts.forwarded++;
+    writer.reset();
+    (protocols.client.methods[method].request as Codec<unknown>).encode(writer, request);
+    const message = forwardedCall(machine.identity?.clusterId ?? '', 0, method, writer.copy(), context);
+    const nameservice = federation.table.nameservices[to] as Nameservice;
+    const answer = yield* leaders.call(nameservice, 'forward', message, context.span);
+    if (!isFailure(answer)) return { bytes: answer.response };
+    if (!isUnreachable(answer)) throw new FailureError(answer);
+    const refusal = unreachableNameservice(nameservice.name, answer);
+    if (!isUnanswered(answer)) throw new FailureError(refusal);
+    this.context = { ...this.context, resendCount: (this.context.resendCount ?? 0) + 1 };
+    throw new FailureError(isRepeatable(method, context) ? refusal : failure('StandbyException', refusal.message));
+  }
+}
+
+/** The response as a message. Throws IOException if its bytes are malformed. */
+export function responseIn(answer: Answer, method: ClientMethod): unknown {
+  if ('response' in answer) return answer.response;
+  try {
+    return (protocols.client.methods[method].response as Codec<unknown>).decode(
+      new ByteReader(answer.bytes),
+      answer.bytes.length,
+    );
+  } catch (error) {
+    if (!(error instanceof MalformedBytes)) throw error;
+    throw new FailureError(failure('IOException', `Another nameservice's answer to ${method}: ${error.message}`));
+  }
+}
+
+function ownerIn(plan: Plan, self: number): number {
+  if (plan.kind === 'OWNER') return plan.owner;
+  if (plan.kind === 'COORDINATOR') return ROOT_GROUP;
+  return (plan.kind === 'LOCATE' ? plan.hint : undefined) ?? self;
+}
+
+/** The coordinator does not know where the inodes of other groups are. */
+function withRealPaths(request: unknown, { path, destination = [] }: Plan & { kind: 'COORDINATOR' }): unknown {
+  return { ...(request as object), src: `/${path.join('/')}`, dst: `/${destination.join('/')}` };
+}

@@ -1,0 +1,80 @@
+import { isFailure } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
+import {
+  type CallContext,
+  type ClientMethod,
+  type ClientService,
+  NO_STATE_ID,
+  type ReplySink,
+  type RequestOf,
+  type ResponseOf,
+} from '@rfs/protocol/service';
+import { checkRequestSize } from '../../clients/index.js';
+import { run, Sleepers, type Task } from '../../runtime/index.js';
+import {
+  type Answer,
+  FederatedCall,
+  type FederatedCallDeps,
+  type FederatedCounts,
+  responseIn,
+} from './federated-call.js';
+import { isLocal } from './plan.js';
+
+/** ClientProtocol for the whole tree, as all endpoints call it. With one nameservice it passes every call on. */
+export class FederatedService implements ClientService {
+  readonly counts: FederatedCounts = { forwarded: 0, gathered: 0, delayed: 0 };
+  private readonly deps: FederatedCallDeps;
+
+  constructor(deps: Omit<FederatedCallDeps, 'sleepers' | 'counts'>) {
+    this.deps = { ...deps, sleepers: new Sleepers(deps.clock), counts: this.counts };
+  }
+
+  get stateId(): number {
+    return this.deps.local.stateId;
+  }
+
+  call<M extends ClientMethod>(
+    method: M,
+    request: RequestOf<M>,
+    given: CallContext,
+    sink: ReplySink<ResponseOf<M>>,
+  ): void {
+    const { machine, local } = this.deps;
+    const { federation } = machine;
+    if (federation === undefined) {
+      local.call(method, request, given, sink);
+      return;
+    }
+    // A state id says nothing about another group, or about a subtree that has moved. Without one, a read is linearizable.
+    const context = given.stateId === NO_STATE_ID ? given : { ...given, stateId: NO_STATE_ID };
+    if (isLocal(method)) {
+      local.call(method, request, context, sink);
+      return;
+    }
+    const refusal = federation.self < 0 ? notAdded(federation.part.name) : checkRequestSize(method, request);
+    if (refusal !== undefined) {
+      sink.fail(refusal);
+      return;
+    }
+    run(answerFor(new FederatedCall(this.deps, method, request, context), method, sink), (answer) => {
+      if (isFailure(answer)) sink.fail(answer);
+      else if ('bytes' in answer) sink.replyBytes?.(answer.bytes, this.stateId);
+      else sink.reply(answer.response as ResponseOf<M>);
+    });
+  }
+
+  /** Refuses the calls that wait. */
+  close(): void {
+    this.deps.sleepers.close();
+  }
+}
+
+/** The answer in a form that the sink takes. */
+function* answerFor(call: FederatedCall, method: ClientMethod, sink: ReplySink<never>): Task<Answer> {
+  const answer = yield* call.answer();
+  return sink.replyBytes === undefined ? { response: responseIn(answer, method) } : answer;
+}
+
+function notAdded(name: string) {
+  return failure('IOException', `The nameservice ${name} is not part of its federation yet. Run "rfs federation add"`);
+}

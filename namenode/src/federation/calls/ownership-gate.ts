@@ -1,0 +1,96 @@
+import type { Failure } from '@rfs/base/failure';
+import { type CallContext, type ClientMethod, methodTable, type ReplySink } from '@rfs/protocol/service';
+import type { BlockManager } from '../../blocks/index.js';
+import { type Federation, NOT_HERE, ROOT_GROUP, type StateMachine } from '../../namespace/index.js';
+import type { RouterDeps } from '../../routing/index.js';
+import { withRows } from '../../runtime/index.js';
+import { isUnreachable } from '../links/index.js';
+import { localPaths } from './local-paths.js';
+import { ANY_EPOCH } from './parts.js';
+import { type PathFinder, type Plan, planOf } from './plan.js';
+
+export interface OwnershipGateDeps {
+  readonly machine: StateMachine;
+  readonly blocks: BlockManager;
+  /** Answers from this group's state. */
+  readonly dispatch: RouterDeps['serve'];
+  /** Answers a rename or a delete that changes several groups. */
+  readonly coordinate: RouterDeps['serve'];
+  /** Calls `done` when all groups have the root group's shared attributes, or with the reason why one has not. */
+  readonly whenPublished: (done: (refusal: Failure | undefined) => void) => void;
+}
+
+/**
+ * Stands between the router and the handlers. It refuses with `NOT_HERE` what this nameservice must not answer by the state
+ * from which it would answer. For a change `apply` checks that again.
+ */
+export class OwnershipGate {
+  private readonly deps: OwnershipGateDeps;
+  private readonly find: PathFinder;
+
+  constructor(deps: OwnershipGateDeps) {
+    this.deps = deps;
+    this.find = localPaths(deps.machine, deps.blocks);
+  }
+
+  readonly serve: RouterDeps['serve'] = (method, request, context, sink) => {
+    const { machine, dispatch } = this.deps;
+    if (machine.federation === undefined || context.partEpoch === ANY_EPOCH) dispatch(method, request, context, sink);
+    else withRows(() => this.serveOwned(method, request, context, sink), sink);
+  };
+
+  private serveOwned(method: ClientMethod, request: unknown, context: CallContext, sink: ReplySink<unknown>): void {
+    const { find } = this;
+    const { machine, dispatch, coordinate, whenPublished } = this.deps;
+    const federation = machine.federation as Federation;
+    const plan = planOf(federation, find, method, request);
+    if (!admits(federation, plan, context)) {
+      sink.fail(NOT_HERE);
+      return;
+    }
+    if (plan.kind === 'COORDINATOR') {
+      coordinate(method, request, context, sink);
+      return;
+    }
+    // A handler may read later, when the entries are gone.
+    const isLost = (): boolean => {
+      const now = machine.federation as Federation;
+      return now.table !== federation.table && !admits(now, planOf(now, find, method, request), context);
+    };
+    const isChange = methodTable[method].access === 'change';
+    const { replyBytes } = sink;
+    dispatch(method, request, context, {
+      reply: (response, stateId) => {
+        if (isChange && changesShared(federation, plan, method)) {
+          whenPublished((refusal) => (refusal === undefined ? sink.reply(response, stateId) : sink.fail(refusal)));
+        } else if (!isChange && isLost()) sink.fail(NOT_HERE);
+        else sink.reply(response, stateId);
+      },
+      ...(replyBytes && { replyBytes: replyBytes.bind(sink) }),
+      fail: (refusal, stateId) => sink.fail(!isUnreachable(refusal) && isLost() ? NOT_HERE : refusal, stateId),
+    });
+  }
+}
+
+function admits(federation: Federation, plan: Plan, { partEpoch }: CallContext): boolean {
+  if (plan.kind === 'ANY') return true;
+  if (partEpoch !== undefined && partEpoch !== federation.epoch) return false;
+  switch (plan.kind) {
+    case 'COORDINATOR':
+      return federation.self === ROOT_GROUP;
+    case 'LOCATE':
+      // No group has it, and the handler says so in the words of HDFS.
+      return partEpoch !== undefined;
+    case 'GATHER':
+      return partEpoch !== undefined && !federation.isFrozen(plan.path, plan.reach);
+    case 'OWNER':
+      return plan.owner === federation.self && (plan.path === undefined || !federation.isFrozen(plan.path, plan.reach));
+  }
+}
+
+/** True for a change that the other groups copy from the root group. */
+function changesShared(federation: Federation, plan: Plan, method: ClientMethod): boolean {
+  if (plan.kind !== 'OWNER') return false;
+  if (plan.path === undefined) return method.includes('ErasureCoding');
+  return plan.reach === 'ATTRIBUTES' && federation.sharedAt(plan.path) !== undefined;
+}

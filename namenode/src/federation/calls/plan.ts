@@ -1,0 +1,73 @@
+import type { ClientMethod, RequestOf } from '@rfs/protocol/service';
+import type { LocateRequestProto } from '../../generated/federation.js';
+import { type Federation, type Reach, ROOT_GROUP, renamedPath, splitPath } from '../../namespace/index.js';
+import { type Gathering, gatheringOf } from './gathered.js';
+import { AT_ROOT, hasTarget, targetOf } from './targets.js';
+
+/** Who answers a call. */
+export type Plan =
+  /** Whichever nameservice has got it. */
+  | { readonly kind: 'ANY' }
+  /** `path` is undefined for state that is not in the tree. */
+  | { readonly kind: 'OWNER'; readonly owner: number; readonly path?: readonly string[]; readonly reach: Reach }
+  /** It changes several groups. */
+  | { readonly kind: 'COORDINATOR'; readonly path: readonly string[]; readonly destination?: readonly string[] }
+  | { readonly kind: 'GATHER'; readonly gathering: Gathering; readonly path: readonly string[]; readonly reach: Reach }
+  /** It names an inode or a block whose place is not known. It is probably at `hint`. */
+  | { readonly kind: 'LOCATE'; readonly query: LocateRequestProto; readonly hint: number | undefined };
+
+/** The path of an inode or of a block's file; undefined if it is not known. */
+export type PathFinder = (query: LocateRequestProto) => string | undefined;
+
+const ANY: Plan = { kind: 'ANY' };
+
+/** True for a call that is about nothing in the tree, and that every nameservice answers by itself. */
+export function isLocal(method: ClientMethod): boolean {
+  return !hasTarget(method) && gatheringOf(method, undefined, undefined) === undefined;
+}
+
+/** Decides by the mount table where a call goes. */
+export function planOf(federation: Federation, find: PathFinder, method: ClientMethod, request: unknown): Plan {
+  const target = targetOf(method, request);
+  if (target === AT_ROOT) return { kind: 'OWNER', owner: ROOT_GROUP, reach: 'ENTRY' };
+  if (target === undefined) {
+    const gathering = gatheringOf(method, request, undefined);
+    return gathering === undefined ? ANY : { kind: 'GATHER', gathering, path: [], reach: 'SUBTREE' };
+  }
+  const { inodeId, blockId, reach = 'ENTRY' } = target;
+  const isById = inodeId !== undefined || blockId !== undefined;
+  const text = isById ? find({ inodeId, blockId }) : target.path;
+  if (text === undefined) {
+    const hint = target.path === undefined ? undefined : federation.ownerOf(splitPath(target.path));
+    return { kind: 'LOCATE', query: { inodeId, blockId }, hint };
+  }
+  const path = realPath(text, find);
+  if ('kind' in path) return path;
+  const shared = federation.sharedAt(path);
+  const owner = federation.ownerOf(path, reach);
+  if (method === 'rename' || method === 'rename2') {
+    const named = realPath((request as RequestOf<'rename'>).dst, find);
+    if ('kind' in named) return named.kind === 'LOCATE' ? named : { kind: 'OWNER', owner, path, reach };
+    const destination = renamedPath(federation, path, named, method === 'rename');
+    const leavesGroup = federation.sharedAt(destination) === undefined && federation.ownerOf(destination) !== owner;
+    if (shared === undefined ? leavesGroup : path.length > 0) return { kind: 'COORDINATOR', path, destination: named };
+  } else if (method === 'delete' && shared?.parent !== undefined) return { kind: 'COORDINATOR', path };
+  const gathering = shared === undefined || shared.isUndivided ? undefined : gatheringOf(method, request, shared);
+  return gathering === undefined ? { kind: 'OWNER', owner, path, reach } : { kind: 'GATHER', gathering, path, reach };
+}
+
+/** The components without `/.reserved/raw` and `/.reserved/.inodes`, or what to do if they are not known. */
+function realPath(text: string, find: PathFinder): readonly string[] | Plan {
+  // Every group refuses it.
+  if (!text.startsWith('/')) return ANY;
+  const components = splitPath(text);
+  if (components[0] !== '.reserved') return components;
+  const [, kind, id = '', ...below] = components;
+  if (kind === 'raw') return components.slice(2);
+  if (kind !== '.inodes' || !/^\+?\d{1,15}$/.test(id)) return ANY;
+  const query = { inodeId: Number(id) };
+  const found = find(query);
+  if (found === undefined) return { kind: 'LOCATE', query, hint: undefined };
+  // The parent is either shared, or has the same owner.
+  return below[0] === '..' ? splitPath(found) : [...splitPath(found), ...below];
+}

@@ -1,0 +1,153 @@
+import type { Clock } from '@rfs/base/env';
+import { FailureError } from '@rfs/base/failure';
+import type { ClientMethod, RequestOf } from '@rfs/protocol/service';
+import { Intent, type PrepareAnswer, type PrepareCommand } from '../../generated/mounts.js';
+import {
+  idOfRecord,
+  NOT_HERE,
+  ROOT_GROUP,
+  renamedPath,
+  type SharedDirectory,
+  type StateMachine,
+  splitPath,
+} from '../../namespace/index.js';
+import { hasCallId } from '../../routing/index.js';
+import { retryIdOf, type Task } from '../../runtime/index.js';
+import { type PathFinder, planOf } from '../calls/index.js';
+import type { Copy, CopyOrder } from './copy.js';
+import type { Groups } from './groups.js';
+import type { Client, Procedure } from './procedures.js';
+import { without, withRenamed, withShared } from './tables.js';
+
+export interface ChangeDeps {
+  readonly machine: StateMachine;
+  readonly find: PathFinder;
+  readonly clock: Clock;
+  readonly groups: Groups;
+  readonly startCopy: (order: CopyOrder) => Copy;
+  /** rfs.federation.rename.max-entries */
+  readonly maxRenamedEntries: number;
+}
+
+/** A client's call in the form in which participants get it. */
+type Change = Pick<PrepareCommand, 'rename' | 'rename2' | 'deletion'>;
+
+/** Carries out a rename or a delete that changes several groups. Returns the verdict of the call, or throws its refusal. */
+export function* changeGroups(
+  deps: ChangeDeps,
+  procedure: Procedure,
+  { context }: Client,
+  method: ClientMethod,
+  request: unknown,
+): Task<boolean> {
+  if (hasCallId(context) && deps.machine.wasDecided(retryIdOf(context), context.callId)) return true;
+  const { federation } = procedure;
+  const plan = planOf(federation, deps.find, method, request);
+  if (plan.kind !== 'COORDINATOR') throw new FailureError(NOT_HERE);
+  const change = changeOf(method, request);
+  const shared = federation.sharedAt(plan.path);
+  if (plan.destination === undefined) return yield* deleteShared(deps, procedure, change, shared as SharedDirectory);
+  const target = federation.ownerOf(renamedPath(federation, plan.path, plan.destination, method === 'rename'));
+  if (shared !== undefined) return yield* renameShared(deps, procedure, change, shared, target);
+  return yield* renameAcross(deps, procedure, change, federation.ownerOf(plan.path), target);
+}
+
+function changeOf(method: ClientMethod, request: unknown): Change {
+  if (method === 'delete') {
+    const { src, recursive, rfsIfVersion } = request as RequestOf<'delete'>;
+    return { deletion: { path: src, recursive, ifVersion: rfsIfVersion } };
+  }
+  const { src: source, dst: destination, overwriteDest, moveToTrash, rfsIfVersion } = request as RequestOf<'rename2'>;
+  if (method === 'rename') return { rename: { source, destination } };
+  return { rename2: { source, destination, overwrite: overwriteDest, toTrash: moveToTrash, ifVersion: rfsIfVersion } };
+}
+
+/** The source freezes the entry, its rows are copied, and the destination checks them in the place of the entry. */
+function* renameAcross(
+  deps: ChangeDeps,
+  procedure: Procedure,
+  change: Change,
+  source: number,
+  target: number,
+): Task<boolean> {
+  yield* procedure.needs([source, target]);
+  const from = yield* procedure.prepare(source, {
+    intent: Intent.EXPORT_ENTRY,
+    ...change,
+    maxEntries: deps.maxRenamedEntries,
+  });
+  if (from.verdict !== undefined) return from.verdict;
+  const { path, directories } = from;
+  const copy = deps.startCopy({ procedureId: procedure.id, source, target, entry: directories[0] });
+  try {
+    while (!(yield* copy.step(true)));
+    // The source has checked what a move to the trash needs.
+    const rename2 = change.rename2 && { ...change.rename2, toTrash: false };
+    const to = yield* procedure.prepare(target, { intent: Intent.IMPORT_ENTRY, ...change, rename2, path, directories });
+    if (to.verdict !== undefined) return to.verdict;
+    yield* procedure.decide({ exported: { by: [source, ROOT_GROUP], atMs: deps.clock.nowMs() } });
+    return true;
+  } finally {
+    copy.end();
+  }
+}
+
+/** The directories above the destination become shared. No entry changes its owner. */
+function* renameShared(
+  deps: ChangeDeps,
+  procedure: Procedure,
+  change: Change,
+  directory: SharedDirectory,
+  target: number,
+): Task<boolean> {
+  const { federation } = procedure;
+  const { numbers } = deps.groups;
+  yield* procedure.needs(numbers);
+  const {
+    verdict,
+    path,
+    directories: added,
+  } = yield* procedure.prepare(target, { intent: Intent.RENAME_SHARED_HERE, ...change });
+  if (verdict !== undefined) return verdict;
+  const others = numbers.filter((number) => number !== target);
+  const answers = yield* procedure.prepareEach(others, {
+    intent: Intent.RENAME_SHARED,
+    ...change,
+    path,
+    directories: added,
+  });
+  if (!areAllPrepared(answers)) return false;
+  const components = splitPath(path as string);
+  const last = added.at(-1);
+  const parent =
+    last === undefined ? (federation.sharedAt(components.slice(0, -1)) as SharedDirectory).id : idOfRecord(last);
+  const directories = withRenamed(
+    withShared(federation, added, target),
+    directory,
+    parent,
+    components.at(-1) as string,
+  );
+  yield* procedure.decide({ directories, added, exported: { by: numbers, atMs: deps.clock.nowMs() } });
+  return true;
+}
+
+/** Each group checks and removes its own part. */
+function* deleteShared(
+  deps: ChangeDeps,
+  procedure: Procedure,
+  change: Change,
+  directory: SharedDirectory,
+): Task<boolean> {
+  const { numbers } = deps.groups;
+  yield* procedure.needs(numbers);
+  if (!areAllPrepared(yield* procedure.prepareEach(numbers, { intent: Intent.DELETE_SHARED, ...change }))) return false;
+  yield* procedure.decide({
+    directories: without(procedure.federation, directory),
+    exported: { by: numbers, atMs: deps.clock.nowMs() },
+  });
+  return true;
+}
+
+function areAllPrepared(answers: readonly PrepareAnswer[]): boolean {
+  return answers.every(({ verdict }) => verdict === undefined);
+}

@@ -1,0 +1,149 @@
+import type { Random } from '@rfs/base/env';
+import { FailureError, isFailure } from '@rfs/base/failure';
+import { ROOT_INODE_ID } from '@rfs/base/ids';
+import { failure } from '@rfs/protocol/exceptions';
+import type { ClientMethod } from '@rfs/protocol/service';
+import type { GroupStatusProto } from '../../generated/federation.js';
+import { MoveState, type NameserviceMember } from '../../generated/mounts.js';
+import { Federation, wholeRange } from '../../namespace/index.js';
+import { type Proposer, run, Sleepers, settle, type Task } from '../../runtime/index.js';
+import type { PathFinder } from '../calls/index.js';
+import { changeGroups } from './changes.js';
+import { Copy, type CopyOrder } from './copy.js';
+import { Groups, type GroupsDeps } from './groups.js';
+import { Mover } from './mover.js';
+import { type Client, Procedures } from './procedures.js';
+import { acceptMove, addNameservice, type MoveRequest } from './requests.js';
+
+/** How long a change of shared attributes waits for a group that does not answer, and the pause between two looks. */
+const PUBLISH_MS = 10_000;
+const RETRY_MS = 100;
+
+export interface CoordinatorDeps extends GroupsDeps {
+  readonly proposer: Proposer;
+  readonly find: PathFinder;
+  readonly random: Random;
+  /** The name that this group gets when the first other one is added. */
+  readonly rootName: string;
+  readonly maxRenamedEntries: number;
+}
+
+/** What the leader of the root group does for the federation, during one term. All that it must remember is in the mount table. */
+export class Coordinator {
+  readonly groups: Groups;
+  readonly mover: Mover;
+  private readonly deps: CoordinatorDeps;
+  private readonly procedures: Procedures;
+  private readonly pauses: Sleepers;
+  /** The ids of the copies under way. */
+  private readonly copies = new Set<number>();
+  /** The groups for which a correcting decision waits. */
+  private readonly correcting = new Set<number>();
+  private seen: Federation | undefined;
+
+  constructor(deps: CoordinatorDeps) {
+    this.deps = deps;
+    this.groups = new Groups(deps, (nameservice, status) => this.reported(nameservice, status));
+    const { groups, startCopy } = this;
+    this.procedures = new Procedures({ ...deps, groups, federation: () => this.federation });
+    this.mover = new Mover({ ...deps, groups, procedures: this.procedures, startCopy });
+    this.pauses = new Sleepers(deps.clock);
+  }
+
+  /** Before the first nameservice is added, a table in which this group owns everything. */
+  get federation(): Federation {
+    const { machine, rootName: name, participant } = this.deps;
+    if (machine.federation !== undefined) return machine.federation;
+    const root = { id: ROOT_INODE_ID, parent: 0, name: '', ranges: [wholeRange(0)] };
+    const table = { epoch: 0, nameservices: [{ name, members: participant.members }], directories: [root], moves: [] };
+    return new Federation(table, Federation.empty(name).part);
+  }
+
+  /** More of the log was applied. */
+  applied(): void {
+    const { seen } = this;
+    const { federation } = this.deps.machine;
+    if (federation === undefined) return;
+    this.seen = federation;
+    if (federation.table === seen?.table && federation.part.attributesVersion === seen.part.attributesVersion) return;
+    this.groups.refresh();
+    if (seen === undefined) this.mover.start();
+    else this.mover.wake();
+  }
+
+  /** `contact` are namenodes of the new group. Returns its name. */
+  add(contact: NameserviceMember[], user: string): Task<string> {
+    const { deps, groups } = this;
+    return this.procedures.run((procedure) => addNameservice({ ...deps, groups }, procedure, contact, user));
+  }
+
+  /** Returns the id of the move, which then runs in the background. RetriableException means that it is worth asking again. */
+  move(request: MoveRequest): Task<number> {
+    const { deps, groups } = this;
+    return this.procedures.run((procedure) => acceptMove({ ...deps, groups }, procedure, request));
+  }
+
+  *cancel(moveId: number): Task<void> {
+    if (yield* this.mover.end(moveId, MoveState.CANCELLED)) return;
+    throw new FailureError(failure('HadoopIllegalArgumentException', `No move with the id ${moveId} waits or runs`));
+  }
+
+  /** A rename or a delete that changes several groups. Returns its verdict. */
+  change(client: Client, method: ClientMethod, request: unknown): Task<boolean> {
+    const { deps, groups, startCopy } = this;
+    return this.procedures.run(
+      (procedure) => changeGroups({ ...deps, groups, startCopy }, procedure, client, method, request),
+      client,
+    );
+  }
+
+  /** Waits until every group has the shared attributes as they are now. */
+  *published(): Task<void> {
+    const { groups } = this;
+    const { clock } = this.deps;
+    const deadlineMs = clock.monotonicMs() + PUBLISH_MS;
+    this.applied();
+    for (const nameservice of groups.numbers) {
+      for (let result = yield* settle(groups.current(nameservice)); isFailure(result); ) {
+        if (clock.monotonicMs() >= deadlineMs) {
+          const text = `The change is stored, but does not hold in ${groups.federation.nameOf(nameservice)} yet. ${result.message}`;
+          throw new FailureError(failure('RetriableException', text));
+        }
+        yield* this.pauses.sleep(RETRY_MS);
+        result = yield* settle(groups.current(nameservice));
+      }
+    }
+  }
+
+  close(): void {
+    this.groups.close();
+    this.mover.close();
+    this.pauses.close();
+  }
+
+  private readonly startCopy = (order: CopyOrder): Copy => new Copy(this.groups, this.copies, order);
+
+  /** Ends what an earlier leader or a lost message has left in a group, and follows its members. What fails is seen again. */
+  private reported(nameservice: number, { epoch, preparedId, importIds, members }: GroupStatusProto): void {
+    const { groups, correcting } = this;
+    for (const procedureId of importIds) {
+      if (!this.copies.has(procedureId)) run(groups.ask(nameservice, 'abortImport', { procedureId }), () => undefined);
+    }
+    const known = groups.federation.table.nameservices[nameservice]?.members;
+    if ((preparedId === undefined && addressesOf(members) === addressesOf(known)) || correcting.has(nameservice))
+      return;
+    correcting.add(nameservice);
+    const correction = this.procedures.run(function* (procedure) {
+      const { table } = procedure.federation;
+      if (table.epoch !== epoch) return;
+      yield* procedure.decide({
+        nameservices: table.nameservices.map((each, at) => (at === nameservice ? { ...each, members } : each)),
+      });
+    });
+    run(correction, () => correcting.delete(nameservice));
+  }
+}
+
+function addressesOf(members: readonly NameserviceMember[] = []): string {
+  return members.map(({ name, rpc, http, peer }) => `${name} ${rpc} ${http} ${peer}`).join();
+}

@@ -1,0 +1,1 @@
+export { Coordinator, type CoordinatorDeps } from './coordinator.js';

@@ -1,0 +1,164 @@
+import type { Random } from '@rfs/base/env';
+import { type Failure, FailureError, isFailure, orThrow } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
+import type { CallContext } from '@rfs/protocol/service';
+import type {
+  DecideCommand,
+  EntryRecord,
+  MountTable,
+  Nameservice,
+  PrepareAnswer,
+  PrepareCommand,
+} from '../../generated/mounts.js';
+import { type Caller, CommandKind, type Federation } from '../../namespace/index.js';
+import { type Proposer, ReplyingSink, settle, settleAll, type Task, wait } from '../../runtime/index.js';
+import { isUnreachableNameservice } from '../links/index.js';
+import type { Groups } from './groups.js';
+
+/** The most procedures that wait for their turn. */
+const MAX_WAITING = 256;
+
+/** The call of a client that a procedure carries out. */
+export interface Client {
+  readonly caller: Caller;
+  readonly context: CallContext;
+}
+
+/** What a procedure changes, besides the epoch. */
+export interface Outcome extends Partial<Pick<MountTable, 'nameservices' | 'directories' | 'moves'>> {
+  /** The directories that become shared. */
+  readonly added?: EntryRecord[];
+  /** For a move, see Decision. */
+  readonly totals?: Uint8Array | undefined;
+  /** The groups that may have the answers to repeated calls about entries which they do not own afterwards, and the time. */
+  readonly exported?: { readonly by: readonly number[]; readonly atMs: number };
+}
+
+export interface ProcedureDeps {
+  readonly groups: Groups;
+  readonly proposer: Proposer;
+  readonly random: Random;
+  /** The table of a filesystem that has none yet. */
+  readonly federation: () => Federation;
+}
+
+/**
+ * One two-phase commit. Groups prepare under the present epoch, and one entry of the root group begins the next epoch. A
+ * group commits if that table names the procedure as its last decision, and aborts otherwise. So a new leader needs to know
+ * nothing about its predecessor's procedures: any decision ends them.
+ */
+export class Procedure {
+  readonly id: number;
+  /** It stays the same until the decision. */
+  readonly federation: Federation;
+  private readonly deps: ProcedureDeps;
+  private readonly client: Client | undefined;
+  /** By name, the groups that have prepared, or may have. */
+  private readonly participants = new Set<string>();
+  private isDecided = false;
+
+  constructor(deps: ProcedureDeps, id: number, client: Client | undefined) {
+    this.deps = deps;
+    this.id = id;
+    this.client = client;
+    this.federation = deps.federation();
+  }
+
+  /** Throws unless these groups answer and have the table. Called first, so that nothing is frozen in vain. */
+  *needs(nameservices: readonly number[]): Task<void> {
+    for (const nameservice of nameservices) yield* this.deps.groups.current(nameservice);
+  }
+
+  /** Throws the group's refusal. */
+  *prepare(
+    group: number | Nameservice,
+    part: Pick<PrepareCommand, 'intent'> & Partial<PrepareCommand>,
+  ): Task<PrepareAnswer> {
+    const { groups } = this.deps;
+    const name = typeof group === 'number' ? this.federation.nameOf(group) : group.name;
+    if (typeof group === 'number') yield* groups.current(group);
+    const command = { procedureId: this.id, epoch: this.federation.epoch, directories: [], ...part };
+    const caller = this.client && { user: this.client.caller.user, groups: [...this.client.caller.groups] };
+    const answer = yield* settle(groups.ask(group, 'prepare', { command, caller }));
+    if (isFailure(answer) ? isUnreachableNameservice(answer) : answer.verdict === undefined)
+      this.participants.add(name);
+    return orThrow(answer);
+  }
+
+  /** The same for several groups side by side. */
+  *prepareEach(nameservices: readonly number[], part: Parameters<Procedure['prepare']>[1]): Task<PrepareAnswer[]> {
+    const answers = yield* settleAll(nameservices.map((nameservice) => this.prepare(nameservice, part)));
+    return answers.map((answer) => orThrow(answer));
+  }
+
+  /** Commits. If it throws, the decision may still be made. */
+  *decide({ added = [], totals, exported, ...changes }: Outcome): Task<void> {
+    const { table } = this.federation;
+    const epoch = table.epoch + 1;
+    const decision = { procedureId: this.id, epoch, totals };
+    const nameservices = (changes.nameservices ?? table.nameservices).map((nameservice, number) => ({
+      ...nameservice,
+      ...(this.participants.has(nameservice.name) && { decision }),
+      ...(exported?.by.includes(number) && { exportedMs: exported.atMs }),
+    }));
+    yield* this.propose({ table: { ...table, ...changes, nameservices, epoch }, directories: added }, this.client);
+    this.isDecided = true;
+  }
+
+  /** Aborts unless it was decided, and waits until the participants that answer have thawed. */
+  *end(): Task<void> {
+    const { groups } = this.deps;
+    const { table } = this.federation;
+    if (this.participants.size === 0 || (table.epoch === 0 && !this.isDecided)) return;
+    if (!this.isDecided)
+      yield* this.propose({ table: { ...table, epoch: table.epoch + 1 }, directories: [] }, undefined);
+    const prepared = groups.numbers.filter((number) => this.participants.has(groups.federation.nameOf(number)));
+    yield* settleAll(prepared.map((number) => groups.current(number)));
+  }
+
+  private *propose(command: DecideCommand, client: Client | undefined): Task<void> {
+    const { proposer, groups } = this.deps;
+    orThrow(
+      yield* wait<Failure | true>((done) => {
+        const outcome = new ReplyingSink<true>({ reply: done, fail: done }, () => true);
+        if (client === undefined) proposer.proposeInternal(CommandKind.DECIDE, command, outcome);
+        else proposer.propose(CommandKind.DECIDE, command, client.caller, client.context, outcome);
+      }),
+    );
+    groups.refresh();
+  }
+}
+
+/** Runs procedures one after another. */
+export class Procedures {
+  private readonly deps: ProcedureDeps;
+  /** The first one is running. */
+  private readonly turns: (() => void)[] = [];
+
+  constructor(deps: ProcedureDeps) {
+    this.deps = deps;
+  }
+
+  /** An id that no other procedure has had, except by a chance of 1 in 2^52. */
+  newId(): number {
+    const { random } = this.deps;
+    return 1 + random.below(2 ** 20) * 2 ** 32 + random.uint32();
+  }
+
+  /** Waits for its turn. What `body` has prepared and not decided is aborted. */
+  *run<T>(body: (procedure: Procedure) => Task<T>, client?: Client, id = this.newId()): Task<T> {
+    const { turns } = this;
+    if (turns.length > MAX_WAITING)
+      throw new FailureError(failure('RetriableException', 'Too many renames between nameservices wait'));
+    yield* wait<void>((done) => {
+      if (turns.push(done) === 1) done();
+    });
+    const procedure = new Procedure(this.deps, id, client);
+    const result = yield* settle(body(procedure));
+    // If the abort fails, the participants report that they are prepared, and it is done again.
+    yield* settle(procedure.end());
+    turns.shift();
+    turns[0]?.();
+    return orThrow(result);
+  }
+}

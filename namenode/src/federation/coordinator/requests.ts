@@ -1,0 +1,154 @@
+import type { Clock } from '@rfs/base/env';
+import { FailureError } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
+import {
+  type DirectoryRange,
+  type EntryRecord,
+  Intent,
+  type MountedDirectory,
+  type Move,
+  MoveKind,
+  MoveState,
+  type NameserviceMember,
+} from '../../generated/mounts.js';
+import {
+  type Federation,
+  isValidName,
+  MAX_NAMESERVICES,
+  ownerIn,
+  ROOT_GROUP,
+  type SharedDirectory,
+  type StateMachine,
+  splitPath,
+  wholeRange,
+} from '../../namespace/index.js';
+import type { Task } from '../../runtime/index.js';
+import type { Groups } from './groups.js';
+import { isPending } from './mover.js';
+import type { Procedure } from './procedures.js';
+import { splits, withShared } from './tables.js';
+
+/** The most moves that wait. They are part of the table, which every decision sends to every group. */
+const MAX_PENDING_MOVES = 64;
+
+/** What an operator or the controller asks for. */
+export type MoveRequest = { readonly path: string; readonly user: string } & (
+  | { readonly kind: typeof MoveKind.MOVE; readonly nameservice: string }
+  | { readonly kind: typeof MoveKind.MERGE | typeof MoveKind.SPREAD }
+);
+
+export interface RequestDeps {
+  readonly machine: StateMachine;
+  readonly groups: Groups;
+  readonly clock: Clock;
+}
+
+function illegal(text: string): FailureError {
+  return new FailureError(failure('HadoopIllegalArgumentException', text));
+}
+
+/** Makes an empty group a nameservice, and gives it half of a range of each spread directory. Returns its name. */
+export function* addNameservice(
+  { machine, groups, clock }: RequestDeps,
+  procedure: Procedure,
+  contact: NameserviceMember[],
+  user: string,
+): Task<string> {
+  const { federation } = procedure;
+  const { nameservices, moves } = federation.table;
+  const { name, clusterId, members } = yield* groups.ask(
+    { name: `at ${contact.map(({ rpc }) => rpc)}`, members: contact },
+    'status',
+    {},
+  );
+  if (name === '' || clusterId !== machine.identity?.clusterId) {
+    throw illegal(
+      `The namenode at ${contact[0]?.rpc} has a filesystem of its own. Start a new one with rfs.federation.root`,
+    );
+  }
+  if (nameservices.some((each) => each.name === name)) throw illegal(`There is a nameservice ${name} already`);
+  if (nameservices.length >= MAX_NAMESERVICES)
+    throw illegal(`A federation has at most ${MAX_NAMESERVICES} nameservices`);
+  const added = { name, members };
+  yield* procedure.prepare(added, { intent: Intent.JOIN });
+  const spread = [...federation.shared.values()].filter(({ ranges }) => ranges.length > 1);
+  const parts = spread.flatMap((directory) => splits(directory, [nameservices.length]));
+  const path = spread.length === 1 ? (spread[0] as SharedDirectory).path : 'spread directories';
+  const split = parts.length === 0 ? [] : [newMove(federation, { kind: MoveKind.SPREAD, path, user }, parts, clock)];
+  yield* procedure.decide({ nameservices: [...nameservices, added], moves: [...moves, ...split] });
+  return name;
+}
+
+/** Puts a move into the table, and shares its directory if necessary. Returns the id of the move. */
+export function* acceptMove({ groups, clock }: RequestDeps, procedure: Procedure, request: MoveRequest): Task<number> {
+  const { federation } = procedure;
+  const { nameservices, moves } = federation.table;
+  const components = splitPath(request.path);
+  if (nameservices.length < 2)
+    throw illegal('The filesystem has only one nameservice. Add one with "rfs federation add"');
+  if (!isValidName(request.path) || components[0] === '.reserved')
+    throw illegal(`${request.path} is not a plain absolute path`);
+  if (moves.filter(isPending).length >= MAX_PENDING_MOVES) throw illegal(`${MAX_PENDING_MOVES} moves wait already`);
+  const target = request.kind === MoveKind.MOVE ? numberOf(federation, request.nameservice) : undefined;
+  const shared = federation.sharedAt(components);
+  if (shared === undefined && request.kind === MoveKind.MERGE)
+    throw illegal(`${request.path} is no mount point, and has none below it`);
+  const owner = federation.ownerOf(components);
+  const added = shared === undefined ? yield* share(groups, procedure, request.path, owner) : [];
+  const directories = withShared(federation, added, owner);
+  const top = shared ?? (directories.at(-1) as MountedDirectory);
+  const parts =
+    request.kind === MoveKind.SPREAD
+      ? splits(top, groups.numbers)
+      : shared === undefined
+        ? [{ directory: top.id, range: wholeRange(target as number) }]
+        : wholeDirectories(shared, target);
+  const move = newMove(federation, request, parts, clock);
+  yield* procedure.decide({ directories, added, moves: [...moves, move] });
+  return move.id;
+}
+
+function numberOf({ table: { nameservices } }: Federation, name: string): number {
+  const number = nameservices.findIndex((each) => each.name === name);
+  if (number >= 0) return number;
+  throw illegal(`There is no nameservice ${name}. There are ${nameservices.map((each) => each.name).join(', ')}`);
+}
+
+function* share(groups: Groups, procedure: Procedure, path: string, owner: number): Task<EntryRecord[]> {
+  yield* procedure.needs(groups.numbers);
+  const { directories } = yield* procedure.prepare(owner, { intent: Intent.SHARE, path });
+  const others = groups.numbers.filter((number) => number !== owner);
+  yield* procedure.prepareEach(others, { intent: Intent.COPY_SHARED, directories });
+  return directories;
+}
+
+/** A move to `target` leaves the mount points below where they are. A merge gives everything to the owner of the directory's entry. */
+function wholeDirectories(top: SharedDirectory, target: number | undefined): DirectoryRange[] {
+  const range = wholeRange(target ?? (top.parent === undefined ? ROOT_GROUP : ownerIn(top.parent.ranges, top.name)));
+  const found = [top];
+  for (const { children } of found) {
+    for (const child of children.values()) if (target === undefined || !child.isMountPoint) found.push(child);
+  }
+  return found.map(({ id }) => ({ directory: id, range }));
+}
+
+function newMove(
+  { epoch }: Federation,
+  { kind, path, user }: Pick<Move, 'kind' | 'path' | 'user'>,
+  parts: DirectoryRange[],
+  clock: Clock,
+): Move {
+  const targets = [...new Set(parts.map(({ range }) => range.owner))];
+  return {
+    id: epoch + 1,
+    kind,
+    path,
+    user,
+    parts,
+    targets,
+    state: MoveState.PENDING,
+    acceptedMs: clock.nowMs(),
+    entries: 0,
+    frozenMs: 0,
+  };
+}

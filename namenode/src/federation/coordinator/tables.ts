@@ -1,0 +1,60 @@
+import type { DirectoryRange, EntryRecord, MountedDirectory, OwnedRange } from '../../generated/mounts.js';
+import { type Federation, idOfRecord, type SharedDirectory, wholeRange, withRange } from '../../namespace/index.js';
+
+/** The directories of a table, and new shared ones whose entries all belong to `owner`. */
+export function withShared({ table }: Federation, added: readonly EntryRecord[], owner: number): MountedDirectory[] {
+  const mounted = added.map((record) => ({
+    id: idOfRecord(record),
+    parent: record.parent,
+    name: record.name,
+    ranges: [wholeRange(owner)],
+  }));
+  return [...table.directories, ...mounted];
+}
+
+/** The directories of a table without one, and without those below it. */
+export function without({ table }: Federation, directory: SharedDirectory): MountedDirectory[] {
+  const gone = idsBelow(directory);
+  return table.directories.filter(({ id }) => !gone.has(id));
+}
+
+/** The directories after one of them was renamed. It goes to the end with those below it, so that parents stay first. */
+export function withRenamed(
+  directories: readonly MountedDirectory[],
+  renamed: SharedDirectory,
+  parent: number,
+  name: string,
+): MountedDirectory[] {
+  const moved = idsBelow(renamed);
+  const placed = directories.map((directory) =>
+    directory.id === renamed.id ? { ...directory, parent, name } : directory,
+  );
+  return [...placed.filter(({ id }) => !moved.has(id)), ...placed.filter(({ id }) => moved.has(id))];
+}
+
+/** The directories of a table after a range has gone to its new owner. */
+export function withOwner({ table }: Federation, { directory, range }: DirectoryRange): MountedDirectory[] {
+  return table.directories.map((each) =>
+    each.id === directory ? { ...each, ranges: withRange(each.ranges, range) } : each,
+  );
+}
+
+/** What gives each of the nameservices a range that has none: the upper half of the largest one so far. */
+export function splits(
+  { id, ranges: given }: Pick<MountedDirectory, 'id'> & { readonly ranges: readonly OwnedRange[] },
+  nameservices: readonly number[],
+): DirectoryRange[] {
+  let ranges = given;
+  return nameservices
+    .filter((nameservice) => !given.some(({ owner }) => owner === nameservice))
+    .map((owner) => {
+      const { first, end } = ranges.reduce((a, b) => (b.end - b.first > a.end - a.first ? b : a));
+      const range = { first: (first + end) >>> 1, end, owner };
+      ranges = withRange(ranges, range);
+      return { directory: id, range };
+    });
+}
+
+function idsBelow(directory: SharedDirectory): Set<number> {
+  return new Set(directory.subtree().map(({ id }) => id));
+}

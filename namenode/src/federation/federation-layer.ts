@@ -1,0 +1,125 @@
+import { type Failure, isFailure } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
+import type { CallContext, ClientMethod, ClientService, ReplySink } from '@rfs/protocol/service';
+import type { Handlers } from '../clients/index.js';
+import { type Caller, checkPathLength, ROOT_GROUP } from '../namespace/index.js';
+import type { RoutingLimits } from '../routing/index.js';
+import { run, type Task } from '../runtime/index.js';
+import { FederatedService, localPaths } from './calls/index.js';
+import { Coordinator, type CoordinatorDeps } from './coordinator/index.js';
+import { type FederationLinks, Leaders } from './links/index.js';
+import { Participant, type ParticipantDeps } from './participant.js';
+
+/** The settings of a namenode about its federation. */
+export interface FederationConfig {
+  /** The name of this nameservice, if it becomes the root group. */
+  readonly rootName: string;
+  readonly maxRenamedEntries: number;
+  /** The entries and blocks that are copied between two groups in one log entry. */
+  readonly pageEntries: number;
+}
+
+export interface FederationDeps
+  extends Omit<ParticipantDeps, 'pageEntries' | 'find'>,
+    Pick<CoordinatorDeps, 'random' | 'logger'> {
+  readonly config: FederationConfig;
+  readonly limits: RoutingLimits;
+  readonly links: FederationLinks;
+  /** ClientProtocol for this nameservice. */
+  readonly local: ClientService;
+}
+
+const NOT_COORDINATING = failure('StandbyException', 'This namenode does not lead the root group of the federation');
+
+/** What a namenode does for a federation. With one nameservice it only passes calls on. */
+export class FederationLayer {
+  /** ClientProtocol for the whole tree. */
+  readonly service: FederatedService;
+  readonly participant: Participant;
+  readonly leaders: Leaders;
+  /** Undefined unless this namenode leads the root group, or a group that belongs to no federation. */
+  coordinator: Coordinator | undefined;
+  private readonly deps: FederationDeps;
+  private readonly coordinatorDeps: CoordinatorDeps;
+  private readonly unwatch: () => void;
+
+  constructor(deps: FederationDeps) {
+    const { machine, blocks, config, group } = deps;
+    const find = localPaths(machine, blocks);
+    const leaders = new Leaders(deps.links);
+    this.deps = deps;
+    this.leaders = leaders;
+    this.service = new FederatedService({ ...deps, find, leaders });
+    this.participant = new Participant({ ...deps, ...config, find });
+    this.coordinatorDeps = { ...deps, ...config, find, leaders, participant: this.participant };
+    this.unwatch = group.watch(() => this.applied());
+  }
+
+  /** More of the log was applied, or the leader has changed. */
+  applied(): void {
+    const { machine, group } = this.deps;
+    if (group.leading && (machine.federation?.self ?? ROOT_GROUP) === ROOT_GROUP) {
+      this.coordinator ??= new Coordinator(this.coordinatorDeps);
+      this.coordinator.applied();
+    } else this.resign();
+  }
+
+  /** Runs work of the coordinator. Refused with StandbyException if this namenode is not it. */
+  asCoordinator<T>(work: (coordinator: Coordinator) => Task<T>, done: (result: T | Failure) => void): void {
+    if (this.coordinator === undefined) done(NOT_COORDINATING);
+    else run(work(this.coordinator), done);
+  }
+
+  /** See `Coordinator.published`. */
+  whenPublished(done: (refusal: Failure | undefined) => void): void {
+    this.asCoordinator(
+      (coordinator) => coordinator.published(),
+      (result) => done(isFailure(result) ? result : undefined),
+    );
+  }
+
+  close(): void {
+    this.unwatch();
+    this.resign();
+    this.service.close();
+    this.participant.close();
+    this.deps.links.close();
+  }
+
+  private resign(): void {
+    const { coordinator } = this;
+    this.coordinator = undefined;
+    coordinator?.close();
+  }
+}
+
+export interface CoordinatedDeps {
+  readonly federation: () => FederationLayer;
+}
+
+function coordinated(method: ClientMethod) {
+  return (
+    deps: CoordinatedDeps,
+    request: { src: string; dst?: string },
+    context: CallContext,
+    caller: Caller,
+    sink: ReplySink<{ result: boolean }>,
+  ): void => {
+    const refusal = checkPathLength(request.dst ?? '', 'rename');
+    if (refusal !== undefined) {
+      sink.fail(refusal);
+      return;
+    }
+    deps.federation().asCoordinator(
+      (coordinator) => coordinator.change({ caller, context }, method, request),
+      (result) => (isFailure(result) ? sink.fail(result) : sink.reply({ result })),
+    );
+  };
+}
+
+/** The handlers of the calls that change several groups. */
+export const coordinatedCalls: Handlers<CoordinatedDeps> = {
+  rename: coordinated('rename'),
+  rename2: coordinated('rename2'),
+  delete: coordinated('delete'),
+};

@@ -1,0 +1,7 @@
+// Several nameservices as one filesystem: which of them answers a call, and the procedures that change more than one.
+
+export { OwnershipGate } from './calls/index.js';
+export type { Coordinator } from './coordinator/index.js';
+export { coordinatedCalls, type FederationConfig, FederationLayer } from './federation-layer.js';
+export { type FederationLinks, federationProtocol, type GroupMethod, RpcLinks } from './links/index.js';
+export { PAGE_ENTRIES, type Participant } from './participant.js';

@@ -1,0 +1,11 @@
+export { isUnreachableNameservice, Leaders, unreachableNameservice } from './leaders.js';
+export {
+  type FederationLinks,
+  federationProtocol,
+  type GroupMethod,
+  type GroupRequest,
+  type GroupResponse,
+  isUnanswered,
+  isUnreachable,
+} from './protocol.js';
+export { RpcLinks } from './rpc-links.js';

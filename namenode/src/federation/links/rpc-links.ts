@@ -1,0 +1,71 @@
+import { requireAddress } from '@rfs/base/address';
+import type { Failure } from '@rfs/base/failure';
+import type { Span } from '@rfs/base/tracing';
+import { failure } from '@rfs/protocol/exceptions';
+import { type LivenessProbe, ReconnectingRpcClient } from '@rfs/protocol/rpc';
+import type { NameserviceMember } from '../../generated/mounts.js';
+import type { RpcForwarderDeps } from '../../routing/index.js';
+import {
+  type FederationLinks,
+  federationProtocol,
+  type GroupMethod,
+  type GroupRequest,
+  type GroupResponse,
+} from './protocol.js';
+
+const CONNECT_TIMEOUT_MS = 2000;
+/** A call may wait for replicas or scan a large tree. */
+const CALL_TIMEOUT_MS = 60_000;
+/** A leader is searched all the time while calls wait, so the pause between two attempts is short. */
+const BACKOFF = { firstMs: 20, maxMs: 200 };
+/** Nobody tells this group that another one has left a leader that hangs. */
+const LIVENESS: LivenessProbe = {
+  silenceMs: 1000,
+  answerMs: 2000,
+  ask: (client, done, timeoutMs) => client.call(federationProtocol, 'status', {}, done, { timeoutMs }),
+};
+
+/** One connection to each namenode that was called. */
+export class RpcLinks implements FederationLinks {
+  private readonly deps: Pick<RpcForwarderDeps, 'clock' | 'identity' | 'user' | 'secret'>;
+  private readonly clients = new Map<string, ReconnectingRpcClient>();
+  private closed = false;
+
+  constructor(deps: RpcLinks['deps']) {
+    this.deps = deps;
+  }
+
+  call<M extends GroupMethod>(
+    { peer }: NameserviceMember,
+    method: M,
+    request: GroupRequest<M>,
+    done: (answer: GroupResponse<M> | Failure) => void,
+    span?: Span,
+  ): void {
+    if (this.closed) done(failure('ConnectException', 'This namenode stops'));
+    else this.clientOf(peer).call(federationProtocol, method, request, done, span && { span });
+  }
+
+  close(): void {
+    this.closed = true;
+    for (const client of this.clients.values()) client.close();
+  }
+
+  private clientOf(address: string): ReconnectingRpcClient {
+    const client =
+      this.clients.get(address) ??
+      new ReconnectingRpcClient(
+        {
+          ...requireAddress(address),
+          ...this.deps,
+          protocol: federationProtocol,
+          connectTimeoutMs: CONNECT_TIMEOUT_MS,
+          callTimeoutMs: CALL_TIMEOUT_MS,
+          livenessProbe: LIVENESS,
+        },
+        BACKOFF,
+      );
+    this.clients.set(address, client);
+    return client;
+  }
+}

@@ -1,0 +1,263 @@
+import type { Clock, Timer } from '@rfs/base/env';
+import { Failure, isFailure } from '@rfs/base/failure';
+import type { BlockId } from '@rfs/base/ids';
+import type { Span } from '@rfs/base/tracing';
+import { failure } from '@rfs/protocol/exceptions';
+import type { ReplySink } from '@rfs/protocol/service';
+import type { BlockManager } from '../blocks/index.js';
+import { type Callers, checkSubtree, internalContext, type RemovalDeps } from '../clients/index.js';
+import { type Group, peerAddress } from '../consensus/replicator/index.js';
+import type {
+  ExportRequestProto,
+  GroupStatusProto,
+  LocateRequestProto,
+  LocationProto,
+  PrepareRequestProto,
+} from '../generated/federation.js';
+import {
+  type EntryPage,
+  type EntryRecord,
+  Intent,
+  type NameserviceMember,
+  type PrepareAnswer,
+} from '../generated/mounts.js';
+import {
+  COPY_LOST,
+  CommandKind,
+  checkRangeMovable,
+  type Directory,
+  Exporter,
+  type ReplicaRef,
+  type SubtreeCheck,
+} from '../namespace/index.js';
+import type { ForwardedCalls } from '../routing/index.js';
+import { ReplyingSink, withRows } from '../runtime/index.js';
+import type { PathFinder } from './calls/index.js';
+import type { GroupMethod, GroupRequest, GroupResponse } from './links/index.js';
+
+/** The entries and blocks of a page. Reading it, and storing it, each take about 10 ms. */
+export const PAGE_ENTRIES = 1000;
+/** An export whose coordinator asks for nothing for this long has ended. */
+const EXPORT_IDLE_MS = 60_000;
+/** These depend on where replicas are. */
+const NEEDS_REPORTS: ReadonlySet<Intent> = new Set([
+  Intent.EXPORT_RANGE,
+  Intent.IMPORT_RANGE,
+  Intent.EXPORT_ENTRY,
+  Intent.IMPORT_ENTRY,
+]);
+const NOT_LEADING = failure('StandbyException', 'This namenode does not lead its nameservice');
+const DONE = {};
+
+export interface ParticipantDeps extends RemovalDeps {
+  readonly blocks: BlockManager;
+  readonly find: PathFinder;
+  readonly group: Group;
+  readonly callers: Callers;
+  readonly clock: Clock;
+  readonly forwarded: Pick<ForwardedCalls, 'accept'>;
+  readonly pageEntries: number;
+}
+
+interface RunningExport {
+  readonly procedureId: number;
+  readonly exporter: Exporter;
+  last: EntryPage | undefined;
+  idle: Timer | undefined;
+}
+
+type Handlers = {
+  readonly [M in GroupMethod]: (request: GroupRequest<M>, sink: ReplySink<GroupResponse<M>>, span?: Span) => void;
+};
+
+/** A group's side of FederationProtocol: what its leader does for the coordinator and for the other groups. */
+export class Participant {
+  private readonly deps: ParticipantDeps;
+  /** At most one for a move and one for a rename. They end with the leadership, because only this replica knows their state. */
+  private readonly exports = new Map<'move' | 'rename', RunningExport>();
+  private readonly unwatch: () => void;
+
+  constructor(deps: ParticipantDeps) {
+    this.deps = deps;
+    this.unwatch = deps.group.watch(() => {
+      if (!deps.group.leading) this.endExports(() => true);
+    });
+  }
+
+  call<M extends GroupMethod>(
+    method: M,
+    request: GroupRequest<M>,
+    sink: ReplySink<GroupResponse<M>>,
+    span?: Span,
+  ): void {
+    if (this.deps.group.leading) this.handlers[method](request, sink, span);
+    else sink.fail(NOT_LEADING);
+  }
+
+  /** The namenodes of this group. */
+  get members(): NameserviceMember[] {
+    const namenodes = this.deps.group.members.filter(({ role }) => role === 'namenode');
+    return namenodes.map((member) => ({
+      name: member.name,
+      rpc: member.rpc,
+      http: member.http,
+      peer: peerAddress(member),
+    }));
+  }
+
+  close(): void {
+    this.unwatch();
+    this.endExports(() => true);
+  }
+
+  private readonly handlers: Handlers = {
+    forward: (request, sink, span) => {
+      if (request.clusterId === this.deps.machine.identity?.clusterId) this.deps.forwarded.accept(request, sink, span);
+      else
+        sink.fail(
+          failure('AccessControlException', `A namenode of cluster ${request.clusterId} has called another cluster`),
+        );
+    },
+    locate: (request, sink) =>
+      this.deps.group.readIndex({
+        readable: () => withRows(() => answer(sink, this.locate(request)), sink),
+        refused: () => sink.fail(NOT_LEADING),
+      }),
+    status: (_request, sink) => sink.reply(this.status()),
+    prepare: (request, sink) => withRows(() => this.prepare(request, sink), sink),
+    installTable: (command, sink) =>
+      this.deps.proposer.proposeInternal(
+        CommandKind.INSTALL_TABLE,
+        command,
+        new ReplyingSink(sink, () => this.status()),
+      ),
+    exportPage: (request, sink) => answer(sink, this.exportPage(request)),
+    endExport: ({ procedureId }, sink) => {
+      this.endExports((running) => running.procedureId === procedureId);
+      sink.reply(DONE);
+    },
+    importPage: (command, sink) => {
+      const refusal = this.checkReported();
+      if (refusal !== undefined) sink.fail(refusal);
+      else this.deps.proposer.proposeInternal(CommandKind.IMPORT_PAGE, command, new ReplyingSink(sink, () => DONE));
+    },
+    abortImport: (command, sink) =>
+      this.deps.proposer.proposeInternal(CommandKind.ABORT_IMPORT, command, new ReplyingSink(sink, () => DONE)),
+  };
+
+  private status(): GroupStatusProto {
+    const { federation, identity } = this.deps.machine;
+    const part = federation?.part;
+    return {
+      name: part?.name ?? '',
+      clusterId: identity?.clusterId ?? '',
+      epoch: federation?.epoch ?? 0,
+      attributesVersion: part?.attributesVersion ?? 0,
+      preparedId: part?.prepared?.command.procedureId,
+      importIds: part?.imports.map(({ procedureId }) => procedureId) ?? [],
+      isEvicting: (part?.evictions.length ?? 0) > 0,
+      members: this.members,
+    };
+  }
+
+  private locate(query: LocateRequestProto): LocationProto | Failure {
+    const { machine, find } = this.deps;
+    const path = find(query);
+    // After a start, the block may only be missing in the map so far.
+    const refusal = path === undefined && query.inodeId === undefined ? this.checkReported() : undefined;
+    return refusal ?? { epoch: machine.federation?.epoch ?? 0, path };
+  }
+
+  private prepare({ command, caller: origin }: PrepareRequestProto, sink: ReplySink<PrepareAnswer>): void {
+    const { proposer, callers } = this.deps;
+    const outcome = new ReplyingSink(sink, (prepared: PrepareAnswer) => prepared);
+    const refusal = NEEDS_REPORTS.has(command.intent) || origin !== undefined ? this.checkReported() : undefined;
+    if (refusal !== undefined) sink.fail(refusal);
+    else if (origin === undefined) proposer.proposeInternal(CommandKind.PREPARE, command, outcome);
+    else {
+      const caller = callers.make(origin.user ?? '', origin.groups);
+      const { deletion, rename2 } = command;
+      const propose = (subtreeCheck?: SubtreeCheck): void => {
+        const checked = {
+          deletion: deletion && { ...deletion, subtreeCheck },
+          rename2: rename2 && { ...rename2, subtreeCheck },
+        };
+        proposer.propose(
+          CommandKind.PREPARE,
+          { ...command, ...checked },
+          caller,
+          internalContext(caller.user),
+          outcome,
+        );
+      };
+      const removed = deletion?.recursive ? deletion.path : rename2?.toTrash && rename2.source;
+      if (removed) checkSubtree(this.deps, caller, removed, propose, (denied) => sink.fail(denied));
+      else propose();
+    }
+  }
+
+  private exportPage(request: ExportRequestProto): EntryPage | Failure {
+    const { machine, clock, pageEntries } = this.deps;
+    const { procedureId, page: number } = request;
+    if (request.isFrozen && machine.federation?.part.prepared?.command.procedureId !== procedureId) return COPY_LOST;
+    const known = [...this.exports.values()].find((each) => each.procedureId === procedureId);
+    const running = this.checkReported() ?? known ?? (number === 0 ? this.beginExport(request) : COPY_LOST);
+    if (isFailure(running)) return running;
+    running.idle?.cancel();
+    running.idle = clock.setTimer(EXPORT_IDLE_MS, () => this.endExports((each) => each === running));
+    // It was read a while ago, maybe before the freeze.
+    if (running.last?.number === number) return { ...running.last, isCaughtUp: false };
+    if (number !== (running.last?.number ?? -1) + 1) return COPY_LOST;
+    const page = running.exporter.next(pageEntries);
+    if (isFailure(page)) {
+      this.endExports((each) => each === running);
+      return page;
+    }
+    running.last = page;
+    return page;
+  }
+
+  private beginExport({ procedureId, range, entry }: ExportRequestProto): RunningExport | Failure {
+    const { machine } = this.deps;
+    if (range !== undefined) {
+      if (!machine.federation?.shared.has(range.directory)) return COPY_LOST;
+      const refusal = checkRangeMovable(machine.tree, machine.tree.byId(range.directory) as Directory, range.range);
+      if (refusal !== undefined) return refusal;
+    }
+    const purpose = range === undefined ? 'rename' : 'move';
+    this.endExports((each) => each === this.exports.get(purpose));
+    const exporter = new Exporter(machine, range ?? (entry as EntryRecord), (block) => this.replicasOf(block));
+    const running = { procedureId, exporter, last: undefined, idle: undefined };
+    machine.rowWatchers.add(exporter.rowWritten);
+    this.exports.set(purpose, running);
+    return running;
+  }
+
+  private endExports(isMeant: (running: RunningExport) => boolean): void {
+    for (const [purpose, running] of this.exports) {
+      if (!isMeant(running)) continue;
+      running.idle?.cancel();
+      this.deps.machine.rowWatchers.delete(running.exporter.rowWritten);
+      this.exports.delete(purpose);
+    }
+  }
+
+  private replicasOf(block: BlockId): ReplicaRef[] {
+    const found = this.deps.blocks.locations(block, undefined);
+    if (found === undefined || found.corrupt) return [];
+    return found.storages.map(({ id, datanode }, at) => ({
+      storage: { datanodeUuid: datanode.uuid, storageId: id },
+      unit: found.units?.[at] ?? 0,
+    }));
+  }
+
+  private checkReported(): Failure | undefined {
+    const { machine, checkStartup } = this.deps;
+    return checkStartup(() => `The nameservice ${machine.federation?.part.name} cannot work with others yet`);
+  }
+}
+
+function answer<Response>(sink: ReplySink<Response>, result: Response | Failure): void {
+  if (result instanceof Failure) sink.fail(result);
+  else sink.reply(result);
+}

@@ -1,0 +1,205 @@
+import { ByteReader, ByteWriter, type Codec } from '@rfs/base/bytes';
+import type { Failure } from '@rfs/base/failure';
+import type { StoreReader, StoreWriter } from '@rfs/base/store';
+import { failure } from '@rfs/protocol/exceptions';
+import { type MountedDirectory, MountTable, type OwnedRange, Participation } from '../../generated/mounts.js';
+import { Keys, MetaRow } from '../rows/keys.js';
+import { ownerIn } from './hash-ranges.js';
+import { ROOT_GROUP } from './ids.js';
+
+/** The most shared directories. Every decision sends their list to every group. */
+export const MAX_SHARED_DIRECTORIES = 1024;
+
+/** The refusal of a call that another group must answer, or this one a moment later. */
+export const NOT_HERE = failure(
+  'RetriableException',
+  'This nameservice does not serve the path at the moment: it is being moved or renamed, or belongs to another one',
+);
+/** The refusal of a step of a procedure that has to wait for another one. */
+export const BUSY = failure(
+  'RetriableException',
+  'Entries are being moved between nameservices here. Try again when "rfs federation status" shows no move',
+);
+
+/** True for `NOT_HERE`, also after it has come over the network. */
+export function isNotHere({ message }: Failure): boolean {
+  return message === NOT_HERE.message;
+}
+
+/**
+ * What a call depends on besides the path.
+ * - `ENTRY`: the inode and its entries.
+ * - `SUBTREE`: everything below it.
+ * - `ATTRIBUTES`: it changes what everything below inherits or is checked against. For a shared directory the root group does that.
+ */
+export type Reach = 'ENTRY' | 'SUBTREE' | 'ATTRIBUTES';
+
+/** A directory that every group has a copy of. */
+export class SharedDirectory {
+  readonly id: number;
+  readonly name: string;
+  readonly parent: SharedDirectory | undefined;
+  readonly components: readonly string[];
+  readonly ranges: readonly OwnedRange[];
+  /** The shared directories in it. All other entries belong to the owners of `ranges`. */
+  readonly children = new Map<string, SharedDirectory>();
+
+  constructor({ id, name, ranges }: MountedDirectory, parent: SharedDirectory | undefined) {
+    this.id = id;
+    this.name = name;
+    this.parent = parent;
+    this.components = parent === undefined ? [] : [...parent.components, name];
+    this.ranges = ranges;
+    parent?.children.set(name, this);
+  }
+
+  get path(): string {
+    return `/${this.components.join('/')}`;
+  }
+
+  /** The nameservices with entries in it. The first one answers for the directory itself. */
+  get owners(): number[] {
+    return [...new Set(this.ranges.map(({ owner }) => owner))];
+  }
+
+  /** True when one nameservice has everything below it. Only then can it have quotas, snapshots or a key. */
+  get isUndivided(): boolean {
+    return this.ranges.length === 1 && this.children.size === 0;
+  }
+
+  /** False when it is shared only because of a directory below it, or for no reason any more. */
+  get isMountPoint(): boolean {
+    const above = this.parent === undefined ? ROOT_GROUP : ownerIn(this.parent.ranges, this.name);
+    return this.ranges.some(({ owner }) => owner !== above);
+  }
+
+  /** It and all shared directories below it, parents first. */
+  subtree(): SharedDirectory[] {
+    const found: SharedDirectory[] = [this];
+    for (const directory of found) for (const child of directory.children.values()) found.push(child);
+    return found;
+  }
+}
+
+const NO_TABLE: MountTable = { epoch: 0, nameservices: [], directories: [], moves: [] };
+
+/** A group's copy of the mount table, and its part in procedures. A change makes a new object. */
+export class Federation {
+  readonly table: MountTable;
+  readonly part: Participation;
+  /** The number of this nameservice; -1 until it is added. */
+  readonly self: number;
+  /** By id. */
+  readonly shared: ReadonlyMap<number, SharedDirectory>;
+  private readonly root: SharedDirectory | undefined;
+  private readonly frozen: readonly (readonly string[])[];
+
+  constructor(table: MountTable, part: Participation, shared = indexOf(table)) {
+    this.table = table;
+    this.part = part;
+    this.self = table.nameservices.findIndex(({ name }) => name === part.name);
+    this.shared = shared;
+    [this.root] = shared.values();
+    this.frozen = (part.prepared?.frozen ?? []).map((path) => path.split('/').filter((name) => name !== ''));
+  }
+
+  /** The state of a nameservice before its first table. */
+  static empty(name: string): Federation {
+    return new Federation(NO_TABLE, { name, attributesVersion: 0, imports: [], evictions: [] });
+  }
+
+  /** Undefined for a group that belongs to no federation. */
+  static load(store: StoreReader): Federation | undefined {
+    const part = readRow(store, MetaRow.PARTICIPATION, Participation);
+    return part && new Federation(readRow(store, MetaRow.MOUNT_TABLE, MountTable) ?? NO_TABLE, part);
+  }
+
+  /** Writes what differs from `before`. */
+  save(writer: StoreWriter, before: Federation | undefined): void {
+    if (this.table !== before?.table) writeRow(writer, MetaRow.MOUNT_TABLE, MountTable, this.table);
+    writeRow(writer, MetaRow.PARTICIPATION, Participation, this.part);
+  }
+
+  withPart(changes: Partial<Participation>): Federation {
+    return new Federation(this.table, { ...this.part, ...changes }, this.shared);
+  }
+
+  get epoch(): number {
+    return this.table.epoch;
+  }
+
+  nameOf(nameservice: number): string {
+    return this.table.nameservices[nameservice]?.name ?? `number ${nameservice}`;
+  }
+
+  /** The shared directory at exactly this path. */
+  sharedAt(components: readonly string[]): SharedDirectory | undefined {
+    const directory = this.deepest(components);
+    return directory?.components.length === components.length ? directory : undefined;
+  }
+
+  /** The nameservice that answers for a path, which need not exist. */
+  ownerOf(components: readonly string[], reach: Reach = 'ENTRY'): number {
+    const directory = this.deepest(components);
+    if (directory === undefined) return ROOT_GROUP;
+    const name = components[directory.components.length];
+    if (name !== undefined) return ownerIn(directory.ranges, name);
+    return reach === 'ATTRIBUTES' ? ROOT_GROUP : (directory.ranges[0] as OwnedRange).owner;
+  }
+
+  /** True when this group owns the path, and no procedure has frozen it. */
+  serves(components: readonly string[], reach: Reach): boolean {
+    return this.ownerOf(components, reach) === this.self && !this.isFrozen(components, reach);
+  }
+
+  /** True when a prepared procedure may change what a call about the path sees or relies on. */
+  isFrozen(components: readonly string[], reach: Reach): boolean {
+    return this.frozen.some(
+      (frozen) =>
+        (reach !== 'ENTRY' || components.length >= frozen.length - 1) &&
+        frozen.every((name, depth) => depth >= components.length || components[depth] === name),
+    );
+  }
+
+  /** True for an entry that another group owns. Its rows are here while they are imported or evicted. */
+  isForeign(directory: SharedDirectory, name: string): boolean {
+    return ownerIn(directory.ranges, name) !== this.self && !directory.children.has(name);
+  }
+
+  /** True when a shared directory may have rows of foreign entries. */
+  hasForeignRows(directoryId: number): boolean {
+    const { imports, evictions } = this.part;
+    return (
+      imports.some(({ top }) => top.directory === directoryId) ||
+      evictions.some(({ top }) => top.directory === directoryId)
+    );
+  }
+
+  private deepest(components: readonly string[]): SharedDirectory | undefined {
+    let directory = this.root;
+    for (const name of components) {
+      const child = directory?.children.get(name);
+      if (child === undefined) break;
+      directory = child;
+    }
+    return directory;
+  }
+}
+
+function indexOf({ directories }: MountTable): ReadonlyMap<number, SharedDirectory> {
+  const shared = new Map<number, SharedDirectory>();
+  for (const directory of directories)
+    shared.set(directory.id, new SharedDirectory(directory, shared.get(directory.parent)));
+  return shared;
+}
+
+function readRow<Row>(store: StoreReader, row: number, codec: Codec<Row>): Row | undefined {
+  const value = store.get(new Keys().meta(row));
+  return value && codec.decode(new ByteReader(Uint8Array.from(value)), value.length);
+}
+
+function writeRow<Row>(writer: StoreWriter, row: number, codec: Codec<Row>, value: Row): void {
+  const bytes = new ByteWriter(1024);
+  codec.encode(bytes, value);
+  writer.put(new Keys().meta(row), bytes.written());
+}

@@ -1,0 +1,60 @@
+import type { StoreReader } from '@rfs/base/store';
+import { idInKey, Keys, nameInKey, Table } from '../rows/keys.js';
+import type { Federation, SharedDirectory } from './federation.js';
+
+type Visit = (key: Uint8Array, value: Uint8Array) => boolean;
+
+/**
+ * A store without the entries of shared directories that another group owns. So no path and no id leads to what is being
+ * imported or evicted, and code that reads the tree need not know of a federation.
+ */
+export class OwnedRows implements StoreReader {
+  private readonly store: StoreReader;
+  private readonly federation: () => Federation;
+
+  constructor(store: StoreReader, federation: () => Federation) {
+    this.store = store;
+    this.federation = federation;
+  }
+
+  get(key: Uint8Array): Uint8Array | undefined {
+    return this.isHidden(key) ? undefined : this.store.get(key);
+  }
+
+  range(from: Uint8Array, to: Uint8Array, visit: Visit, reverse = false): void {
+    const federation = this.federation();
+    const { imports, evictions } = federation.part;
+    if (imports.length + evictions.length === 0) this.store.range(from, to, visit, reverse);
+    else {
+      const directory = reverse ? undefined : this.directoryOfRange(from, to);
+      if (directory !== undefined && !directory.owners.includes(federation.self))
+        this.visitShared(directory, from, to, visit);
+      else this.store.range(from, to, (key, value) => this.isHidden(key) || visit(key, value), reverse);
+    }
+  }
+
+  private isHidden(key: Uint8Array): boolean {
+    if (key[0] !== Table.ENTRIES) return false;
+    const federation = this.federation();
+    const directory = federation.shared.get(idInKey(key));
+    return directory !== undefined && federation.isForeign(directory, nameInKey(key));
+  }
+
+  /** The shared directory that has all keys between the bounds. */
+  private directoryOfRange(from: Uint8Array, to: Uint8Array): SharedDirectory | undefined {
+    const directory = from[0] === Table.ENTRIES ? this.federation().shared.get(idInKey(from)) : undefined;
+    return directory && Buffer.compare(to, new Keys().to(Table.ENTRIES, directory.id)) <= 0 ? directory : undefined;
+  }
+
+  /** PERF: a directory of another group may have millions of rows here, and only its shared children are visible. */
+  private visitShared(directory: SharedDirectory, from: Uint8Array, to: Uint8Array, visit: Visit): void {
+    const maker = new Keys();
+    const keys = [...directory.children.keys()]
+      .map((name) => Buffer.from(maker.entry(directory.id, name)))
+      .filter((key) => key.compare(from) >= 0 && key.compare(to) < 0);
+    for (const key of keys.sort(Buffer.compare)) {
+      const value = this.store.get(key);
+      if (value !== undefined && !visit(key, Buffer.from(value))) return;
+    }
+  }
+}

@@ -1,0 +1,151 @@
+import type { InodeId } from '@rfs/base/ids';
+import {
+  type Decision,
+  type DirectoryRange,
+  type EntryRecord,
+  type Import,
+  type InodeRecord,
+  Intent,
+  type PrepareCommand,
+  type Prepared,
+} from '../../../generated/mounts.js';
+import type { BatchView } from '../../batch/batch-view.js';
+import type { OpContext } from '../../batch/context.js';
+import { Directory, type Inode, InodeKind } from '../../inodes/inode.js';
+import { NO_SPANS } from '../../inodes/snapshot-spans.js';
+import type { Federation, SharedDirectory } from '../../mounts/federation.js';
+import { isWhole, wholeRange } from '../../mounts/hash-ranges.js';
+import { ROOT_GROUP } from '../../mounts/ids.js';
+import { resolveInodes } from '../../permissions/resolve.js';
+import { inodeOfRow } from '../../transfer/inode-records.js';
+import { splitPath } from '../../tree/path.js';
+import type { ResolvedPath } from '../../tree/resolved-path.js';
+import type { Tree } from '../../tree/tree.js';
+import { purgeNow } from '../tree/purge.js';
+import { removeInode } from '../tree/removal.js';
+import { entriesOf, evict, putForeignEntry } from './foreign-rows.js';
+import { endImport } from './import.js';
+import { importOf } from './prepare.js';
+import { removeCopy, setOwnerAttributes } from './shared-copies.js';
+
+/** So many rows are evicted at once. The purge does the rest. */
+const AT_ONCE = 500;
+
+/** The path that a prepared procedure changes. It is frozen, so it is what was checked. */
+export function subjectOf(tree: Tree, { frozen: [path] }: Prepared): ResolvedPath | undefined {
+  return path === undefined ? undefined : (resolveInodes(tree, path) as ResolvedPath);
+}
+
+/** Carries out this group's part of a procedure, after it has got the new table. It cannot be refused any more. */
+export function commit(
+  context: OpContext,
+  { command }: Prepared,
+  decision: Decision,
+  subject: ResolvedPath | undefined,
+): void {
+  if (subject === undefined) return;
+  const { view } = context;
+  const federation = view.tree.federation as Federation;
+  const directory = subject.last as Directory;
+  switch (command.intent) {
+    case Intent.UNSHARE:
+      if (federation.ownerOf(subject.components) !== federation.self) removeCopy(view, directory);
+      return;
+    case Intent.DELETE_SHARED:
+      removeInode(view, directory);
+      if (federation.self === ROOT_GROUP) view.feed.deleted(directory);
+      purgeNow(context, directory.id);
+      return;
+    case Intent.RENAME_SHARED_HERE:
+    case Intent.RENAME_SHARED:
+      renameShared(view, federation, directory, command.intent === Intent.RENAME_SHARED_HERE);
+      return;
+    case Intent.EXPORT_RANGE:
+      dropRange(view, federation, directory, command.range as DirectoryRange, decision.totals as Uint8Array);
+      break;
+    case Intent.IMPORT_RANGE:
+      takeRange(view, directory, importOf(federation, command) as Import, command.directories[0] as EntryRecord);
+      break;
+    case Intent.EXPORT_ENTRY:
+      dropEntry(view, federation, subject.last as Inode);
+      break;
+    case Intent.IMPORT_ENTRY:
+      takeEntry(view, subject, importOf(federation, command) as Import, command);
+      break;
+    default:
+      return;
+  }
+  view.events.ownershipChanged();
+  evict(view, AT_ONCE);
+}
+
+function renameShared(view: BatchView, { shared }: Federation, directory: Directory, ownsDestination: boolean): void {
+  const { parent: above, name } = shared.get(directory.id) as SharedDirectory;
+  const parent = view.tree.byId((above as SharedDirectory).id) as Directory;
+  const replaced = view.tree.child(parent, name);
+  if (replaced !== undefined) removeInode(view, replaced);
+  if (ownsDestination) view.feed.renamed(directory, parent, name, replaced !== undefined);
+  else view.feed.pathsChanged();
+  view.relocate(directory, parent, name);
+}
+
+function dropRange(
+  view: BatchView,
+  federation: Federation,
+  directory: Directory,
+  top: DirectoryRange,
+  totals: Uint8Array,
+): void {
+  const shared = federation.shared.get(directory.id) as SharedDirectory;
+  for (const child of [...directory.children.values()])
+    if (federation.isForeign(shared, child.name)) view.tree.drop(child);
+  view.addEntries(directory, inodeOfRow(totals) as Directory, -1);
+  if (isWhole(top.range)) setOwnerAttributes(view, directory, undefined);
+  addEviction(view, federation, top);
+}
+
+function takeRange(view: BatchView, directory: Directory, running: Import, { inode: record }: EntryRecord): void {
+  const { mtimeMs, atimeMs } = inodeOfRow((record as InodeRecord).row);
+  const hadEntries = directory.childCount > (view.tree.federation?.shared.get(directory.id)?.children.size ?? 0);
+  directory.mtimeMs = hadEntries ? Math.max(mtimeMs, directory.mtimeMs) : mtimeMs;
+  directory.atimeMs = atimeMs;
+  view.addEntries(directory, inodeOfRow(running.totals) as Directory, 1);
+  if (isWhole(running.top.range)) setOwnerAttributes(view, directory, record);
+  view.feed.pathsChanged();
+  endImport(view, running);
+}
+
+function dropEntry(view: BatchView, federation: Federation, inode: Inode): void {
+  view.unlink(inode);
+  if (inode.kind === InodeKind.DIRECTORY) view.tree.drop(inode);
+  const directory = view.newInodeId();
+  putForeignEntry(view, directory, inode.name, inode);
+  addEviction(view, federation, { directory, range: wholeRange(federation.self) });
+}
+
+function takeEntry(view: BatchView, destination: ResolvedPath, running: Import, command: PrepareCommand): void {
+  const { directory } = running.top;
+  const [inode] = entriesOf(view, directory, undefined) as [Inode];
+  const parent = destination.parent as Directory;
+  if (destination.last !== undefined) removeInode(view, destination.last);
+  view.setRow(view.tree.keys.entry(directory, inode.name), undefined, NO_SPANS);
+  inode.parent = standIn(
+    splitPath(command.path as string).slice(0, -1),
+    (command.directories[0] as EntryRecord).parent,
+  );
+  view.feed.pathsChanged();
+  view.feed.renamed(inode, parent, destination.name, destination.last !== undefined);
+  view.link(inode, parent, destination.name);
+  endImport(view, running);
+}
+
+/** A directory of another group, with only its path and id, for an event. */
+function standIn(components: readonly string[], id: number): Directory {
+  const named = (parent: Directory | null, name: string): Directory =>
+    new Directory(id as InodeId, parent, name, 0, 0, 0, 0);
+  return components.reduce(named, named(null, ''));
+}
+
+function addEviction(view: BatchView, federation: Federation, top: DirectoryRange): void {
+  view.setFederation(federation.withPart({ evictions: [...federation.part.evictions, { top }] }));
+}

@@ -1,0 +1,128 @@
+import { assert } from '@rfs/base/assert';
+import { ByteWriter } from '@rfs/base/bytes';
+import type { Eviction } from '../../../generated/mounts.js';
+import { deleteAttributes } from '../../batch/attribute-rows.js';
+import type { BatchView } from '../../batch/batch-view.js';
+import { type Inode, InodeKind } from '../../inodes/inode.js';
+import { NO_SPANS } from '../../inodes/snapshot-spans.js';
+import type { Federation } from '../../mounts/federation.js';
+import { inRange } from '../../mounts/hash-ranges.js';
+import { startAfter } from '../../permissions/subtree-scan.js';
+import { nameInKey, Table } from '../../rows/keys.js';
+import { encodeInodeIndex } from '../../rows/records.js';
+import { inodeOfRow, rowOfInode } from '../../transfer/inode-records.js';
+
+/** The entries that are read at once. */
+const BATCH_ENTRIES = 128;
+
+/** An entry that no path leads to, because another group owns it. Its `parent` is not valid. */
+export function foreignEntry({ writer, tree }: BatchView, parent: number, name: string): Inode | undefined {
+  const row = writer.get(tree.keys.entry(parent, name));
+  return row && inodeOfRow(row, name);
+}
+
+/** Writes such an entry, and the row that finds it by its id. */
+export function putForeignEntry(view: BatchView, parent: number, name: string, inode: Inode): void {
+  const { keys } = view.tree;
+  const place = new ByteWriter(64);
+  encodeInodeIndex(place, parent, name);
+  view.setRow(keys.ofInode(Table.INODES, inode.id), place.written(), NO_SPANS);
+  view.setRow(keys.entry(parent, name), rowOfInode(inode), NO_SPANS);
+}
+
+/** Removes all rows of such an inode, but not the entries of a directory. The replicas of its blocks are not deleted. */
+export function removeForeignRows(view: BatchView, parent: number, inode: Inode): void {
+  const { id } = inode;
+  view.setRow(view.tree.keys.entry(parent, inode.name), undefined, NO_SPANS);
+  view.deleteInodeIndex(id, NO_SPANS, inode.flags);
+  deleteAttributes(view, inode, NO_SPANS);
+  if (inode.kind !== InodeKind.FILE) return;
+  if (inode.underConstruction) view.deleteOpenFile(id);
+  for (let index = 0; index < inode.blockCount; index++) {
+    const block = view.block(id, index);
+    if (block === undefined) continue;
+    view.deleteBlock(id, index);
+    view.state.blockCount--;
+    view.events.blockReleased(block.id, id);
+  }
+}
+
+/**
+ * Removes rows of entries that another group owns, about `limit` of them, the newest eviction first. Returns the rest of the
+ * limit.
+ */
+export function evict(view: BatchView, limit: number): number {
+  const { federation } = view.tree;
+  if (federation === undefined || federation.part.evictions.length === 0) return limit;
+  const evictions = [...federation.part.evictions];
+  const budget = { left: limit };
+  while (budget.left > 0 && evictions.length > 0) {
+    const rest = evictSome(view, federation, evictions.pop() as Eviction, budget);
+    if (rest !== undefined) evictions.push(rest);
+  }
+  view.setFederation(federation.withPart({ evictions }));
+  return budget.left;
+}
+
+/** Returns what is left to do. */
+function evictSome(
+  view: BatchView,
+  federation: Federation,
+  eviction: Eviction,
+  budget: { left: number },
+): Eviction | undefined {
+  const { top } = eviction;
+  const shared = federation.shared.get(top.directory);
+  const entries = entriesOf(view, top.directory, eviction.after);
+  let { after } = eviction;
+  for (const inode of entries) {
+    if (inRange(top.range, inode.name) && !shared?.children.has(inode.name)) {
+      assert(shared === undefined || federation.isForeign(shared, inode.name), 'an entry of this group is evicted');
+      if (inode.kind === InodeKind.DIRECTORY && !empty(view, inode.id, budget)) return { top, after };
+      removeForeignRows(view, top.directory, inode);
+    }
+    after = inode.name;
+    budget.left -= costOf(inode);
+    if (budget.left <= 0) return { top, after };
+  }
+  return entries.length < BATCH_ENTRIES ? undefined : { top, after };
+}
+
+/** Removes what is below a directory, from the leaves up, so that no cursor has to be stored. Returns true when it is empty. */
+function empty(view: BatchView, top: number, budget: { left: number }): boolean {
+  const waiting = [top];
+  for (let directory = waiting.at(-1); directory !== undefined; directory = waiting.at(-1)) {
+    const entries = entriesOf(view, directory, undefined);
+    if (entries.length === 0) waiting.pop();
+    for (const inode of entries) {
+      if (budget.left <= 0) return false;
+      if (inode.kind === InodeKind.DIRECTORY && entriesOf(view, inode.id, undefined, 1).length > 0)
+        waiting.push(inode.id);
+      else {
+        removeForeignRows(view, directory, inode);
+        budget.left -= costOf(inode);
+      }
+    }
+  }
+  return true;
+}
+
+function costOf(inode: Inode): number {
+  return inode.kind === InodeKind.FILE ? 1 + inode.blockCount : 1;
+}
+
+/** The next entries under an id, whoever owns them. */
+export function entriesOf(
+  { writer, tree: { keys } }: BatchView,
+  parent: number,
+  after: string | undefined,
+  limit = BATCH_ENTRIES,
+): Inode[] {
+  const entries: Inode[] = [];
+  writer.range(
+    startAfter(keys, parent, after),
+    keys.to(Table.ENTRIES, parent),
+    (key, row) => entries.push(inodeOfRow(row, nameInKey(key))) < limit,
+  );
+  return entries;
+}

@@ -1,0 +1,243 @@
+import { AssertionFailure } from '@rfs/base/assert';
+import { ByteReader, MalformedBytes } from '@rfs/base/bytes';
+import { isFailure } from '@rfs/base/failure';
+import type { InodeId } from '@rfs/base/ids';
+import { failure } from '@rfs/protocol/exceptions';
+import type {
+  AbortImportCommand,
+  DirectoryRange,
+  EntryPage,
+  EntryRecord,
+  Eviction,
+  Import,
+  ImportPageCommand,
+  InodeRecord,
+} from '../../../generated/mounts.js';
+import { putAttributeRows, putZoneRow } from '../../batch/attribute-rows.js';
+import type { BatchView } from '../../batch/batch-view.js';
+import type { OpContext } from '../../batch/context.js';
+import type { StorageRef } from '../../block-events/events.js';
+import { Directory, type File, type Inode, InodeKind } from '../../inodes/inode.js';
+import { NO_SPANS } from '../../inodes/snapshot-spans.js';
+import { addTotalsOf } from '../../inodes/usage.js';
+import { BUSY, type Federation } from '../../mounts/federation.js';
+import { inRange, overlap, wholeRange } from '../../mounts/hash-ranges.js';
+import type { Refusal } from '../../refusal.js';
+import { HARD_NAME_BYTES } from '../../rows/keys.js';
+import { BlockState, decodeBlock, decodeOpenFile } from '../../rows/records.js';
+import { UNITS_PER_STORAGE } from '../../transfer/exporter.js';
+import { inodeOfRow, rowOfInode } from '../../transfer/inode-records.js';
+import { foreignEntry, putForeignEntry, removeForeignRows } from './foreign-rows.js';
+
+/** The most imports at a time. The coordinator has one for a move and one for a rename, and ends those of its predecessors. */
+const MAX_IMPORTS = 8;
+
+/** The refusal of a step for a copy that this group does not have, so that it must begin again. */
+export const COPY_LOST = failure('RetriableException', 'The copy between two nameservices was interrupted');
+
+/**
+ * Stores a page of entries where no path leads to them. A page that is refused with `BUSY` may be stored in part, and can
+ * be sent again.
+ */
+export function importPage({ view }: OpContext, command: ImportPageCommand): true | Refusal {
+  const { federation } = view.tree;
+  if (federation === undefined || federation.self < 0) return BUSY;
+  const { procedureId, page } = command;
+  const known = federation.part.imports.find((each) => each.procedureId === procedureId);
+  if (page.number < (known?.nextPage ?? 0)) return true;
+  if (page.number > (known?.nextPage ?? 0)) return COPY_LOST;
+  // What a prepared procedure has checked must stay true.
+  if (federation.part.prepared !== undefined) return BUSY;
+  const running = checkPage(view, page) ?? known ?? begin(view, federation, command);
+  if (isFailure(running)) return running;
+
+  const { state } = view;
+  // Snapshots rely on the order of inode ids, and datanodes on that of a block's stamps.
+  state.lastInodeId = Math.max(state.lastInodeId, page.counters.lastInodeId);
+  state.lastStamp = Math.max(state.lastStamp, page.counters.lastStamp);
+  const staging = new Staging(view, federation, running, page.storages);
+  const isStored = page.entries.every((entry) => staging.store(entry));
+  const updated = { ...running, nextPage: page.number + (isStored ? 1 : 0), totals: rowOfInode(staging.totals) };
+  const imports = [...federation.part.imports.filter((each) => each !== known), updated];
+  view.setFederation(federation.withPart({ imports }));
+  return isStored || BUSY;
+}
+
+/** Leaves the rows of an import to the purge. Refused while its procedure may still be committed. */
+export function abortImport({ view }: OpContext, { procedureId }: AbortImportCommand): true | Refusal {
+  const { federation } = view.tree;
+  const running = federation?.part.imports.find((each) => each.procedureId === procedureId);
+  if (federation === undefined || running === undefined) return true;
+  if (federation.part.prepared?.command.procedureId === procedureId) return BUSY;
+  endImport(view, running, [{ top: running.top }]);
+  return true;
+}
+
+/** Forgets an import. Its loose directories are evicted, and so is `more`. */
+export function endImport(
+  view: BatchView,
+  { procedureId, looseId, top }: Import,
+  more: readonly Eviction[] = [],
+): void {
+  const federation = view.tree.federation as Federation;
+  const { imports, evictions } = federation.part;
+  view.setFederation(
+    federation.withPart({
+      imports: imports.filter((each) => each.procedureId !== procedureId),
+      evictions: [...evictions, { top: { directory: looseId, range: wholeRange(top.range.owner) } }, ...more],
+    }),
+  );
+}
+
+function begin(
+  view: BatchView,
+  federation: Federation,
+  { procedureId, epoch, range }: ImportPageCommand,
+): Import | Refusal {
+  const { imports, evictions } = federation.part;
+  if (epoch < federation.epoch || imports.length >= MAX_IMPORTS) return BUSY;
+  if (range !== undefined) {
+    const isTaken = (other: DirectoryRange): boolean =>
+      other.directory === range.directory && overlap(other.range, range.range);
+    const ranges = federation.shared.get(range.directory)?.ranges;
+    const isOwn = ranges?.some((each) => each.owner === federation.self && overlap(each, range.range)) ?? true;
+    if (isOwn || [...imports, ...evictions].some(({ top }) => isTaken(top))) return BUSY;
+  }
+  return {
+    procedureId,
+    top: range ?? { directory: view.newInodeId(), range: wholeRange(federation.self) },
+    looseId: view.newInodeId(),
+    nextPage: 0,
+    totals: rowOfInode(new Directory(0 as InodeId, null, '', 0, 0, 0, 0)),
+  };
+}
+
+/** Refuses a page with rows that cannot be decoded or stored. */
+function checkPage({ tree }: BatchView, { entries, storages }: EntryPage): Refusal | undefined {
+  const invalid = (why: string): Refusal =>
+    failure('IOException', `Another nameservice has sent an invalid entry: ${why}`);
+  try {
+    for (const { name, inode } of entries) {
+      if (name === '' || Buffer.byteLength(name) > HARD_NAME_BYTES) return invalid('the length of its name');
+      if (inode === undefined) continue;
+      const decoded = inodeOfRow(inode.row);
+      if (inode.blocks.length !== (decoded.kind === InodeKind.FILE ? decoded.blockCount : 0))
+        return invalid('its blocks');
+      const named = inode.openFile === undefined ? [] : decodeOpenFile(new ByteReader(inode.openFile)).expected;
+      for (const { row, replicas } of inode.blocks) {
+        decodeBlock(new ByteReader(row));
+        for (const replica of replicas) named.push(Math.floor(replica / UNITS_PER_STORAGE));
+      }
+      if (named.some((position) => position >= storages.length)) return invalid('its storages');
+      const full = tree.names.checkRoomFor(inode.owner) ?? tree.names.checkRoomFor(inode.group);
+      if (full !== undefined) return full;
+    }
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof MalformedBytes || error instanceof AssertionFailure)) throw error;
+    return invalid(error.message);
+  }
+}
+
+/** Makes the rows of an import equal to those at the sender, entry by entry. */
+class Staging {
+  readonly totals: Directory;
+  private readonly view: BatchView;
+  private readonly federation: Federation;
+  private readonly running: Import;
+  private readonly storages: readonly StorageRef[];
+  /** Directories that are known to belong to the import. */
+  private readonly parents = new Set<number>();
+
+  constructor(view: BatchView, federation: Federation, running: Import, storages: readonly StorageRef[]) {
+    this.view = view;
+    this.federation = federation;
+    this.running = running;
+    this.storages = storages;
+    this.totals = inodeOfRow(running.totals) as Directory;
+  }
+
+  /** Returns false if the inode is also elsewhere in this group, or the entry does not belong to the import. */
+  store({ parent: named, name, inode: record }: EntryRecord): boolean {
+    const { view } = this;
+    const parent = named === 0 ? this.running.top.directory : named;
+    if (!this.parents.has(parent) && !this.contains(parent, name)) return false;
+    if (parent !== this.running.top.directory) this.parents.add(parent);
+    const inode = record && inodeOfRow(record.row, name);
+    const before = inode && view.tree.entryOf(inode.id);
+    if (inode !== undefined && before !== undefined) {
+      // The pages may show two directories in the opposite order for a moment.
+      if (!this.contains(before.parent, before.name) || !this.contains(parent, name, inode.id)) return false;
+      this.remove(before.parent, foreignEntry(view, before.parent, before.name) as Inode);
+    }
+    const displaced = foreignEntry(view, parent, name);
+    if (displaced !== undefined) this.remove(parent, displaced);
+    // Its entries stay, because the sender goes on following it.
+    if (displaced?.kind === InodeKind.DIRECTORY)
+      putForeignEntry(view, this.running.looseId, `${displaced.id}`, displaced);
+    if (record !== undefined && inode !== undefined) this.put(parent, inode, record);
+    return true;
+  }
+
+  /** True when an entry is part of the import, and not below the directory `unless`. */
+  private contains(parent: number, name: string, unless = 0): boolean {
+    const { top, looseId } = this.running;
+    let place: { parent: number; name: string } | undefined = { parent, name };
+    while (place !== undefined && place.parent !== top.directory && place.parent !== looseId) {
+      place = place.parent === unless ? undefined : this.view.tree.entryOf(place.parent);
+    }
+    if (place?.parent !== top.directory) return place !== undefined;
+    return inRange(top.range, place.name) && !this.federation.shared.get(top.directory)?.children.has(place.name);
+  }
+
+  private remove(parent: number, inode: Inode): void {
+    removeForeignRows(this.view, parent, inode);
+    this.count(parent, inode, -1);
+  }
+
+  private put(parent: number, inode: Inode, record: InodeRecord): void {
+    const { view } = this;
+    inode.owner = view.intern(record.owner);
+    inode.group = view.intern(record.group);
+    if (inode.kind === InodeKind.DIRECTORY) inode.accessChangedIndex = view.state.appliedIndex;
+    if (record.acl ?? record.xattrs) putAttributeRows(view, inode, record);
+    if (record.zone !== undefined) putZoneRow(view, inode, record.zone);
+    if (inode.kind === InodeKind.FILE) this.putBlocks(inode, record);
+    putForeignEntry(view, parent, inode.name, inode);
+    this.count(parent, inode, 1);
+  }
+
+  private putBlocks(file: File, { blocks, openFile }: InodeRecord): void {
+    const { view } = this;
+    const storageAt = (position: number): StorageRef => this.storages[position] as StorageRef;
+    const open = openFile && decodeOpenFile(new ByteReader(openFile));
+    const expected = open?.expected.map(storageAt) ?? [];
+    if (open !== undefined) view.putOpenFile(file.id, { ...open, expected: view.internStorages(expected) });
+    for (const [index, { row, replicas }] of blocks.entries()) {
+      const block = decodeBlock(new ByteReader(row));
+      view.putBlock(file, index, block, NO_SPANS);
+      view.state.blockCount++;
+      view.events.blockImported({
+        ...block,
+        inode: file.id,
+        redundancy: file.redundancy,
+        expected: block.state === BlockState.COMPLETE ? null : expected,
+        replicas: replicas.map((replica) => ({
+          storage: storageAt(Math.floor(replica / UNITS_PER_STORAGE)),
+          unit: replica % UNITS_PER_STORAGE,
+        })),
+      });
+    }
+  }
+
+  private count(parent: number, inode: Inode, sign: 1 | -1): void {
+    const { totals } = this;
+    if (parent !== this.running.top.directory) return;
+    inode.parent = totals;
+    addTotalsOf(inode, sign);
+    totals.childCount += sign;
+    if (inode.kind !== InodeKind.DIRECTORY) return;
+    totals.levelsBelow = Math.max(totals.levelsBelow, 1 + inode.levelsBelow);
+    totals.charsBelow = Math.max(totals.charsBelow, 1 + inode.name.length + inode.charsBelow);
+  }
+}

@@ -1,0 +1,111 @@
+import { failure } from '@rfs/protocol/exceptions';
+import type {
+  DecideCommand,
+  EntryRecord,
+  IdCounters,
+  InstallTableCommand,
+  MountTable,
+  Nameservice,
+} from '../../../generated/mounts.js';
+import type { OpContext } from '../../batch/context.js';
+import { NO_SPANS } from '../../inodes/snapshot-spans.js';
+import { BUSY, Federation, MAX_SHARED_DIRECTORIES } from '../../mounts/federation.js';
+import { ROOT_GROUP } from '../../mounts/ids.js';
+import type { Refusal } from '../../refusal.js';
+import { Table } from '../../rows/keys.js';
+import { idOfRecord } from '../../transfer/inode-records.js';
+import { commit, subjectOf } from './commit.js';
+import { checkSharedAttributes } from './guard.js';
+import { copyAttributes, makeCopy } from './shared-copies.js';
+
+/**
+ * The root group's decision about a procedure, and the only way in which the mount table changes. The first one begins the
+ * federation. Refused with `BUSY` if another decision has come first.
+ */
+export function decide(context: OpContext, { table, directories }: DecideCommand): true | Refusal {
+  const { view } = context;
+  const { lastInodeId, lastBlockId, lastStamp } = view.state;
+  const before = view.tree.federation ?? Federation.empty((table.nameservices[ROOT_GROUP] as Nameservice).name);
+  if (table.epoch !== before.epoch + 1) return BUSY;
+  if (table.directories.length > MAX_SHARED_DIRECTORIES) {
+    const limit = `${MAX_SHARED_DIRECTORIES} mount points and directories above them`;
+    return failure('IOException', `A federation has at most ${limit}. Merge some with "rfs federation merge"`);
+  }
+  const moreBytes = directories.reduce(
+    (bytes, { inode }) => bytes + (inode?.acl?.length ?? 0) + (inode?.xattrs?.length ?? 0),
+    0,
+  );
+  const floor = before.table.floor ?? { lastInodeId, lastBlockId, lastStamp };
+  const version = before.part.attributesVersion + (directories.length > 0 || before.epoch === 0 ? 1 : 0);
+  return (
+    (moreBytes > 0 ? checkSharedAttributes(view, before, moreBytes) : undefined) ??
+    adopt(context, before, { ...table, floor }, directories, version)
+  );
+}
+
+/** Another group learns the decisions and the shared attributes. Older ones than it has change nothing. */
+export function installTable(context: OpContext, { table, attributes }: InstallTableCommand): true | Refusal {
+  const { view } = context;
+  const before = view.tree.federation;
+  if (
+    before === undefined ||
+    before.self === ROOT_GROUP ||
+    !table.nameservices.some(({ name }) => name === before.part.name)
+  ) {
+    return failure('IOException', 'This group is not a nameservice of the federation that has sent its mount table');
+  }
+  if (table.epoch < before.epoch) return true;
+  const newer = attributes !== undefined && attributes.version > before.part.attributesVersion ? attributes : undefined;
+  const adopted = adopt(
+    context,
+    before,
+    table,
+    newer?.directories ?? [],
+    newer?.version ?? before.part.attributesVersion,
+  );
+  if (adopted !== true) return adopted;
+  // The first byte of a policy's row is its id.
+  for (const row of newer?.ecPolicies ?? [])
+    view.setRow(view.tree.keys.small(Table.EC_POLICIES, row[0] as number), row, NO_SPANS);
+  return true;
+}
+
+function adopt(
+  context: OpContext,
+  before: Federation,
+  table: MountTable,
+  directories: readonly EntryRecord[],
+  attributesVersion: number,
+): true | Refusal {
+  const { view } = context;
+  const { name, prepared } = before.part;
+  const { decision } = table.nameservices.find((each) => each.name === name) as Nameservice;
+  const decided = decision !== undefined && decision.epoch > before.epoch ? decision : undefined;
+  if (decided !== undefined && decided.procedureId !== prepared?.command.procedureId) {
+    return failure(
+      'IOException',
+      `The namespace of ${name} has epoch ${before.epoch}, but it has taken part in epoch ${decided.epoch}. It was started ` +
+        'from an old directory or a backup. Start it from its newest directory',
+    );
+  }
+  const described = new Set(directories.map(idOfRecord));
+  if (table.directories.some(({ id, parent }) => parent !== 0 && !before.shared.has(id) && !described.has(id)))
+    return BUSY;
+
+  view.flushDirectories();
+  // With the new table, the old path may lead nowhere.
+  const subject = decided && prepared && subjectOf(view.tree, prepared);
+  const thawed = table.epoch > before.epoch ? undefined : prepared;
+  view.setFederation(new Federation(table, { ...before.part, prepared: thawed, attributesVersion }));
+  if (before.epoch === 0) skipTo(context, table.floor as IdCounters);
+  for (const record of directories) makeCopy(view, record);
+  if (decided !== undefined && prepared !== undefined) commit(context, prepared, decided, subject);
+  for (const record of directories) copyAttributes(view, record);
+  return true;
+}
+
+function skipTo({ view: { state } }: OpContext, floor: IdCounters): void {
+  state.lastInodeId = Math.max(state.lastInodeId, floor.lastInodeId);
+  state.lastBlockId = Math.max(state.lastBlockId, floor.lastBlockId);
+  state.lastStamp = Math.max(state.lastStamp, floor.lastStamp);
+}

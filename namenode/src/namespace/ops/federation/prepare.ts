@@ -1,0 +1,283 @@
+import { isFailure } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
+import type { DeleteCommand, Rename2Command } from '../../../generated/command.js';
+import {
+  type DirectoryRange,
+  type EntryRecord,
+  type Import,
+  Intent,
+  type PrepareAnswer,
+  type PrepareCommand,
+} from '../../../generated/mounts.js';
+import { checkSafeMode, type OpContext } from '../../batch/context.js';
+import { type Directory, type Inode, InodeKind, pathOf } from '../../inodes/inode.js';
+import { BUSY, type Federation, NOT_HERE, type SharedDirectory } from '../../mounts/federation.js';
+import { isWhole } from '../../mounts/hash-ranges.js';
+import { checkParentForRemoval } from '../../permissions/permissions.js';
+import { checkProtected } from '../../permissions/protected.js';
+import { PathUse, resolvePath } from '../../permissions/resolve.js';
+import { entriesOf as countBelow } from '../../permissions/subtree-check.js';
+import type { Refusal } from '../../refusal.js';
+import { directoryRecord, idOfRecord, inodeOfRow } from '../../transfer/inode-records.js';
+import { checkDivisible, checkRangeMovable, inSnapshot, needsOneNameservice } from '../../transfer/movable.js';
+import { splitPath } from '../../tree/path.js';
+import { ResolvedPath } from '../../tree/resolved-path.js';
+import { asDirectory, checkNoSnapshots } from '../../tree/snapshottable.js';
+import { checkMoveInZones } from '../encryption/zones.js';
+import { planRemoval } from '../tree/delete.js';
+import { checkHeight } from '../tree/height.js';
+import { checkSubtreeRemoval } from '../tree/removal.js';
+import { planRename } from '../tree/rename.js';
+import { checkSource, planRename2 } from '../tree/rename2.js';
+import { entriesOf } from './foreign-rows.js';
+import { notReplaceable } from './guard.js';
+import { COPY_LOST } from './import.js';
+
+/** What a group promises: the paths that it freezes, of which the first is the one that it will change. */
+type Vote = Partial<PrepareAnswer> & { readonly frozen: string[] };
+/** A boolean is the answer to a client's call that changes nothing. */
+type Voter = (context: OpContext, command: PrepareCommand, federation: Federation) => Vote | boolean | Refusal;
+
+/**
+ * Checks this group's part of a procedure, and freezes what it relies on. The freeze ends only with a table of a later
+ * epoch, never after a time. Repeating it does no harm.
+ */
+export function prepare(context: OpContext, command: PrepareCommand): PrepareAnswer | Refusal {
+  const { view } = context;
+  const { federation } = view.tree;
+  if (federation === undefined)
+    return failure('IOException', 'This group was not created as a nameservice of a federation');
+  const other = federation.part.prepared?.command;
+  if (command.intent === Intent.JOIN) {
+    if (federation.self >= 0) return failure('IOException', `${federation.part.name} belongs to a federation already`);
+  } else if (command.epoch !== federation.epoch || (other && other.procedureId !== command.procedureId)) return BUSY;
+  view.flushDirectories();
+  const vote = VOTERS[command.intent](context, command, federation);
+  if (isFailure(vote)) return vote;
+  if (typeof vote === 'boolean') return { verdict: vote, directories: [] };
+  const { frozen, ...answer } = vote;
+  view.setFederation(federation.withPart({ prepared: { command, frozen } }));
+  return { directories: [], ...answer };
+}
+
+const share: Voter = (context, { path = '' }, federation) => {
+  const { tree } = context.view;
+  const resolved = resolvePath(tree, context.caller, path, PathUse.CHANGE);
+  if (isFailure(resolved)) return resolved;
+  if (federation.ownerOf(resolved.components) !== federation.self) return NOT_HERE;
+  const directory = asDirectory(resolved.last, path);
+  if (isFailure(directory)) return directory;
+  const directories = newlyShared(context, federation, resolved.dirs, directory);
+  return isFailure(directories) ? directories : { frozen: [resolved.text], directories };
+};
+
+const unshare: Voter = (_context, { path = '' }, federation) => {
+  const shared = federation.sharedAt(splitPath(path));
+  if (shared?.parent === undefined || shared.isMountPoint || shared.children.size > 0) return BUSY;
+  return checkQuiet(federation, [shared, shared.parent]) ?? { frozen: [path] };
+};
+
+const deleteShared: Voter = (context, { deletion }, federation) => {
+  const directory = planRemoval(context, deletion as DeleteCommand);
+  if (directory === false || isFailure(directory)) return directory;
+  const shared = federation.shared.get(directory.id);
+  if (shared === undefined) return NOT_HERE;
+  return checkQuiet(federation, shared.subtree()) ?? { frozen: [shared.path] };
+};
+
+const renameSharedHere: Voter = (context, command, federation) => {
+  const source = checkDeparture(context, command);
+  if (source === false || isFailure(source)) return source;
+  if (federation.sharedAt(source.components) === undefined) return NOT_HERE;
+  const destination = checkArrival(context, command, federation, source);
+  if (typeof destination === 'boolean' || isFailure(destination)) return destination;
+  const directories = newlyShared(context, federation, destination.dirs);
+  if (isFailure(directories)) return directories;
+  const parent = federation.sharedAt(destination.components.slice(0, -1));
+  return (
+    checkQuiet(federation, [parent]) ?? { frozen: [source.text, destination.text], path: destination.text, directories }
+  );
+};
+
+const renameShared: Voter = (context, command, federation) => {
+  const source = checkDeparture(context, command);
+  if (source === false || isFailure(source)) return source;
+  const destination = elsewhere(command.path);
+  return (
+    checkHeight(context.view, source.last as Inode, destination) ??
+    checkQuiet(federation, [federation.sharedAt(destination.components.slice(0, -1))]) ??
+    checkCopies(context, federation, command.directories) ?? { frozen: [source.text] }
+  );
+};
+
+const exportRange: Voter = ({ view }, command, federation) => {
+  const { directory: id, range } = command.range as DirectoryRange;
+  const shared = federation.shared.get(id);
+  const isOwn = shared?.ranges.some(
+    ({ first, end, owner }) => owner === federation.self && first <= range.first && range.end <= end,
+  );
+  if (shared === undefined || !isOwn) return NOT_HERE;
+  const { tree } = view;
+  const directory = tree.byId(id) as Directory;
+  const refusal = checkRangeMovable(tree, directory, range) ?? (tree.snapshots.deleted.size > 0 ? BUSY : undefined);
+  if (refusal !== undefined) return refusal;
+  let entryCount = countBelow(directory);
+  for (const child of shared.children.values()) entryCount -= 1 + countBelow(tree.byId(child.id) as Directory);
+  return {
+    frozen: [shared.path],
+    directories: [directoryRecord(tree, directory)],
+    entryCount: isWhole(range) ? entryCount : undefined,
+  };
+};
+
+const importRange: Voter = (_context, command, federation) => {
+  const running = importOf(federation, command);
+  const shared = running && federation.shared.get(running.top.directory);
+  if (running === undefined || shared === undefined) return COPY_LOST;
+  const entryCount = countBelow(inodeOfRow(running.totals) as Directory);
+  if (entryCount !== (command.entryCount ?? entryCount)) {
+    return failure(
+      'IOException',
+      `The copy of ${shared.path} has ${entryCount} entries instead of ${command.entryCount}`,
+    );
+  }
+  return { frozen: [shared.path], entryCount, totals: running.totals };
+};
+
+const exportEntry: Voter = (context, command, federation) => {
+  const { tree } = context.view;
+  const source = checkDeparture(context, command);
+  if (source === false || isFailure(source)) return source;
+  if (!federation.serves(source.components, 'ENTRY') && federation.part.prepared === undefined) return NOT_HERE;
+  const inode = source.last as Inode;
+  const entryCount = inode.kind === InodeKind.DIRECTORY ? 1 + countBelow(inode) : 1;
+  const { maxEntries = 0 } = command;
+  if (entryCount > maxEntries) {
+    return needsOneNameservice(
+      `${source.text} has ${entryCount} entries, and rfs.federation.rename.max-entries allows ${maxEntries}. Rename it in ` +
+        'parts, or first give it to the nameservice of the destination with "rfs federation move"',
+    );
+  }
+  return (
+    checkMoveInZones(tree, source, elsewhere('/')) ??
+    checkOutsideSnapshots(context, source) ??
+    (tree.snapshots.deleted.size > 0 ? BUSY : undefined) ?? {
+      frozen: [source.text],
+      path: source.text,
+      directories: [{ parent: (source.parent as Directory).id, name: source.name }],
+      entryCount,
+    }
+  );
+};
+
+const importEntry: Voter = (context, command, federation) => {
+  const { view } = context;
+  const running = importOf(federation, command);
+  const [inode] = running === undefined ? [] : entriesOf(view, running.top.directory, undefined);
+  if (inode === undefined) return COPY_LOST;
+  // Only the quotas of the root count both places, and it has none.
+  inode.parent = view.tree.root() as Directory;
+  const destination = checkArrival(context, command, federation, elsewhere(command.path, inode));
+  // The checks may have read directories below it.
+  if (inode.kind === InodeKind.DIRECTORY) view.tree.drop(inode);
+  if (typeof destination === 'boolean' || isFailure(destination)) return destination;
+  return checkOutsideSnapshots(context, destination) ?? { frozen: [destination.text] };
+};
+
+const VOTERS: Readonly<Record<Intent, Voter>> = {
+  [Intent.JOIN]: () => ({ frozen: [] }),
+  [Intent.SHARE]: share,
+  [Intent.COPY_SHARED]: (context, { directories }, federation) =>
+    checkCopies(context, federation, directories) ?? { frozen: [] },
+  [Intent.UNSHARE]: unshare,
+  [Intent.DELETE_SHARED]: deleteShared,
+  [Intent.RENAME_SHARED_HERE]: renameSharedHere,
+  [Intent.RENAME_SHARED]: renameShared,
+  [Intent.EXPORT_RANGE]: exportRange,
+  [Intent.IMPORT_RANGE]: importRange,
+  [Intent.EXPORT_ENTRY]: exportEntry,
+  [Intent.IMPORT_ENTRY]: importEntry,
+};
+
+export function importOf({ part }: Federation, { procedureId }: PrepareCommand): Import | undefined {
+  return part.imports.find((each) => each.procedureId === procedureId);
+}
+
+/** A path whose directories another group has. */
+function elsewhere(path = '/', last?: Inode): ResolvedPath {
+  return new ResolvedPath(splitPath(path), [], last);
+}
+
+/** The checks of a rename that need only its source. */
+function checkDeparture(context: OpContext, { rename, rename2 }: PrepareCommand): ResolvedPath | false | Refusal {
+  const { view, caller } = context;
+  const { source: path } = rename ?? (rename2 as Rename2Command);
+  const source =
+    checkSafeMode(context, 'Cannot rename ', path) ?? resolvePath(view.tree, caller, path, PathUse.CHANGE_LINK);
+  if (isFailure(source)) return source;
+  const denied =
+    checkProtected(view, source) ??
+    checkParentForRemoval(view.tree, caller, source) ??
+    (rename2?.toTrash ? checkSubtreeRemoval(context, source.last, source.text, rename2.subtreeCheck) : undefined);
+  if (denied !== undefined) return denied;
+  const missing = checkSource(source);
+  if (missing !== undefined) return rename === undefined && missing;
+  return checkNoSnapshots(view.tree, source.last) ?? source;
+}
+
+/** The checks of a rename at the owner of its destination. Returns the new path. */
+function checkArrival(
+  context: OpContext,
+  { rename, rename2 }: PrepareCommand,
+  federation: Federation,
+  source: ResolvedPath,
+): ResolvedPath | boolean | Refusal {
+  const destination =
+    checkSafeMode(context, 'Cannot rename ', source.text) ??
+    (rename === undefined
+      ? planRename2(context, source, { ...(rename2 as Rename2Command), toTrash: false })
+      : planRename(context, source, rename));
+  if (typeof destination === 'boolean' || isFailure(destination)) return destination;
+  const shared = federation.sharedAt(destination.components);
+  if (shared !== undefined) return notReplaceable(shared);
+  return federation.ownerOf(destination.components) === federation.self ? destination : NOT_HERE;
+}
+
+function checkOutsideSnapshots({ view }: OpContext, { dirs }: ResolvedPath): Refusal | undefined {
+  const root = dirs.find(({ id }) => view.tree.snapshots.of(id).length > 0);
+  return root && inSnapshot(pathOf(root));
+}
+
+/** The records of the directories that are not shared yet. `divided` will have shared directories in them, and `last` is in the last one. */
+function newlyShared(
+  context: OpContext,
+  federation: Federation,
+  divided: readonly Directory[],
+  last?: Directory,
+): EntryRecord[] | Refusal {
+  for (const directory of divided) {
+    const refusal = checkDivisible(directory);
+    if (refusal !== undefined) return refusal;
+  }
+  const added = [...divided, ...(last ? [last] : [])].filter(({ id }) => !federation.shared.has(id));
+  const parent = federation.shared.get(added[0]?.parent?.id ?? 0);
+  return checkQuiet(federation, [parent]) ?? added.map((directory) => directoryRecord(context.view.tree, directory));
+}
+
+/** This group must be able to make copies of the directories: it has no rows of them, or at their place. */
+function checkCopies(
+  { view }: OpContext,
+  federation: Federation,
+  directories: readonly EntryRecord[],
+): Refusal | undefined {
+  if (directories.some((record) => view.tree.entryOf(idOfRecord(record)) !== undefined)) return BUSY;
+  return checkQuiet(federation, [federation.shared.get(directories[0]?.parent ?? 0)]);
+}
+
+/** Which entries of a directory are shared must not change while foreign rows are in it. */
+function checkQuiet(
+  federation: Federation,
+  directories: readonly (SharedDirectory | undefined)[],
+): Refusal | undefined {
+  return directories.some((directory) => directory && federation.hasForeignRows(directory.id)) ? BUSY : undefined;
+}

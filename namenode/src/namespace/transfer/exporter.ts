@@ -1,0 +1,222 @@
+import { ByteReader, ByteWriter } from '@rfs/base/bytes';
+import { IdMap } from '@rfs/base/collections';
+import { isFailure } from '@rfs/base/failure';
+import type { BlockId } from '@rfs/base/ids';
+import { failure } from '@rfs/protocol/exceptions';
+import type { BlockRecord, DirectoryRange, EntryPage, EntryRecord, InodeRecord } from '../../generated/mounts.js';
+import { CopyOnWrite } from '../batch/copy-on-write.js';
+import type { ReplicaRef, StorageRef } from '../block-events/events.js';
+import { type File, type Inode, InodeFlag, InodeKind } from '../inodes/inode.js';
+import { NO_SPANS } from '../inodes/snapshot-spans.js';
+import { inRange } from '../mounts/hash-ranges.js';
+import { startAfter } from '../permissions/subtree-scan.js';
+import type { Refusal } from '../refusal.js';
+import { idInKey, Keys, nameInKey, Table } from '../rows/keys.js';
+import { decodeBlock, decodeOpenFile, encodeOpenFile, type StateRow } from '../rows/records.js';
+import type { Tree } from '../tree/tree.js';
+import { inodeOfRow, inodeRecord } from './inode-records.js';
+import { checkMovable, describe, inSnapshot } from './movable.js';
+
+/** A record names a replica by this multiple of its storage's position, plus its unit. */
+export const UNITS_PER_STORAGE = 16;
+/** The tables besides the entries whose rows go with an inode. */
+const ROWS_OF_INODES: ReadonlySet<number> = new Set([
+  Table.BLOCKS,
+  Table.OPEN_FILES,
+  Table.XATTRS,
+  Table.ACLS,
+  Table.ENCRYPTION_ZONES,
+]);
+/** With more changes that wait than this, the copy does not catch up. */
+const MAX_CHANGES = 500_000;
+/** A block or so many bytes of attributes cost as much as an entry. */
+const BYTES_PER_ENTRY = 256;
+/** The entries that one range of the store reads. */
+const SCAN_ROWS = 128;
+
+/** What is exported: a range of a shared directory, or one entry, each with everything below. */
+export type ExportScope = DirectoryRange | Pick<EntryRecord, 'parent' | 'name'>;
+
+export interface ExportSource {
+  readonly tree: Tree;
+  readonly state: Readonly<StateRow>;
+}
+
+/**
+ * Reads a subtree page by page while it changes. It follows every directory that it has once sent, even out of the
+ * subtree, and sends each entry of these again that was written since. So a receiver that applies the pages in order has the
+ * same rows after a page that has caught up.
+ */
+export class Exporter {
+  private readonly source: ExportSource;
+  private readonly scope: ExportScope;
+  private readonly replicasOf: (block: BlockId) => readonly ReplicaRef[];
+  private readonly keys = new Keys();
+  private readonly followed = new IdMap();
+  /** The followed directories whose entries were not read yet, and the one that is being read. */
+  private readonly unread: number[] = [];
+  private reading: { readonly directory: number; after: string | undefined } | undefined;
+  /** "parent/name" */
+  private readonly changedEntries = new Set<string>();
+  private readonly changedInodes = new Set<number>();
+  private refusal: Refusal | undefined;
+  private pageCount = 0;
+  /** The page that is being filled. */
+  private entries: EntryRecord[] = [];
+  private storages = new Map<string, StorageRef & { readonly position: number }>();
+  private budget = 0;
+
+  /** `rowWritten` must be called for every row from now on. */
+  constructor(source: ExportSource, scope: ExportScope, replicasOf: Exporter['replicasOf']) {
+    this.source = source;
+    this.scope = scope;
+    this.replicasOf = replicasOf;
+    if ('range' in scope) this.follow(scope.directory);
+    else this.changedEntries.add(`${scope.parent}/${scope.name}`);
+  }
+
+  readonly rowWritten = (key: Uint8Array): void => {
+    if (this.refusal !== undefined) return;
+    if (key[0] === Table.ENTRIES) this.entryChanged(idInKey(key), nameInKey(key));
+    else if (ROWS_OF_INODES.has(key[0] as number)) this.changedInodes.add(idInKey(key));
+    if (this.changedEntries.size + this.changedInodes.size <= MAX_CHANGES) return;
+    this.refusal = failure('RetriableException', 'The subtree changes faster than it is copied');
+  };
+
+  /** The next page, with about `limit` entries and blocks. After a refusal there are no more. */
+  next(limit: number): EntryPage | Refusal {
+    const { tree, state } = this.source;
+    const { changedInodes, changedEntries } = this;
+    this.entries = [];
+    this.storages = new Map();
+    this.budget = limit;
+    for (const id of changedInodes) {
+      if (this.budget <= limit / 2) break;
+      this.budget -= 1 / 16;
+      const place = tree.entryOf(id);
+      if (place !== undefined) this.entryChanged(place.parent, place.name);
+      changedInodes.delete(id);
+    }
+    for (const entry of changedEntries) {
+      if (this.budget <= 0) break;
+      const slash = entry.indexOf('/');
+      const [parent, name] = [Number(entry.slice(0, slash)), entry.slice(slash + 1)];
+      const row = tree.store.get(this.keys.entry(parent, name));
+      this.add(parent, name, row && inodeOfRow(row, name));
+      changedEntries.delete(entry);
+    }
+    while (this.budget > 0 && this.readOn());
+    if (this.refusal !== undefined) return this.refusal;
+    const waiting = changedInodes.size + changedEntries.size + this.unread.length;
+    return {
+      number: this.pageCount++,
+      entries: this.entries,
+      storages: [...this.storages.values()],
+      counters: { lastInodeId: state.lastInodeId, lastBlockId: state.lastBlockId, lastStamp: state.lastStamp },
+      isCaughtUp: waiting === 0 && this.reading === undefined,
+    };
+  }
+
+  private entryChanged(parent: number, name: string): void {
+    if (this.followed.has(parent) || this.isRenamed(parent, name)) this.changedEntries.add(`${parent}/${name}`);
+  }
+
+  private isRenamed(parent: number, name: string): boolean {
+    const { scope } = this;
+    return !('range' in scope) && scope.parent === parent && scope.name === name;
+  }
+
+  private follow(directory: number): void {
+    if (this.followed.has(directory)) return;
+    this.followed.set(directory, 0);
+    this.unread.push(directory);
+  }
+
+  /** Adds some entries of the next unread directory. Returns false when there is none. */
+  private readOn(): boolean {
+    if (this.reading === undefined) {
+      const directory = this.unread.pop();
+      if (directory === undefined) return false;
+      this.reading = { directory, after: undefined };
+    }
+    const { reading, keys } = this;
+    const found: Inode[] = [];
+    this.source.tree.store.range(
+      startAfter(keys, reading.directory, reading.after),
+      keys.to(Table.ENTRIES, reading.directory),
+      (key, row) => found.push(inodeOfRow(row, nameInKey(key))) < SCAN_ROWS,
+    );
+    for (const inode of found) {
+      if (this.budget <= 0) return true;
+      this.add(reading.directory, inode.name, inode);
+      reading.after = inode.name;
+    }
+    if (found.length < SCAN_ROWS) this.reading = undefined;
+    this.budget -= 1 / 4;
+    return true;
+  }
+
+  private add(parent: number, name: string, inode: Inode | undefined): void {
+    const { scope } = this;
+    this.budget--;
+    if ('range' in scope && parent === scope.directory) {
+      const isShared = this.source.tree.federation?.shared.get(parent)?.children.has(name);
+      if (isShared || !inRange(scope.range, name)) return;
+    }
+    const record = inode && this.recordOf(inode);
+    if (isFailure(record)) this.refusal ??= record;
+    else this.entries.push({ parent: this.isRenamed(parent, name) ? 0 : parent, name, inode: record });
+  }
+
+  private recordOf(inode: Inode): InodeRecord | Refusal {
+    const { tree } = this.source;
+    const refusal = checkMovable(tree, inode) ?? checkNotKept(tree, inode);
+    if (refusal !== undefined) return refusal;
+    const record = inodeRecord(tree, inode);
+    this.budget -= ((record.acl?.length ?? 0) + (record.xattrs?.length ?? 0) + record.row.length) / BYTES_PER_ENTRY;
+    if (inode.kind === InodeKind.DIRECTORY) this.follow(inode.id);
+    if (inode.kind !== InodeKind.FILE) return record;
+    return { ...record, blocks: this.blocksOf(inode), openFile: this.openFileOf(inode) };
+  }
+
+  private blocksOf({ id, blockCount }: File): BlockRecord[] {
+    const { keys } = this;
+    const rows: Uint8Array[] = [];
+    if (blockCount > 0) {
+      const add = (_key: Uint8Array, row: Uint8Array): boolean => rows.push(Uint8Array.from(row)) < blockCount;
+      this.source.tree.store.range(keys.from(Table.BLOCKS, id), keys.to(Table.BLOCKS, id), add);
+    }
+    this.budget -= rows.length;
+    return rows.map((row) => ({
+      row,
+      replicas: this.replicasOf(decodeBlock(new ByteReader(row)).id).map(
+        ({ storage, unit }) => this.positionOf(storage) * UNITS_PER_STORAGE + unit,
+      ),
+    }));
+  }
+
+  private openFileOf(file: File): Uint8Array | undefined {
+    const { store, names } = this.source.tree;
+    const row = file.underConstruction ? store.get(this.keys.ofInode(Table.OPEN_FILES, file.id)) : undefined;
+    if (row === undefined) return undefined;
+    const open = decodeOpenFile(new ByteReader(row));
+    const expected = open.expected.map((number) => this.positionOf(names.storage(number)));
+    const writer = new ByteWriter(256);
+    encodeOpenFile(writer, { ...open, expected, frozenUpTo: 0 });
+    return writer.written();
+  }
+
+  private positionOf({ datanodeUuid, storageId }: StorageRef): number {
+    const key = `${datanodeUuid}\n${storageId}`;
+    const known = this.storages.get(key) ?? { datanodeUuid, storageId, position: this.storages.size };
+    this.storages.set(key, known);
+    return known.position;
+  }
+}
+
+/** An inode that was renamed out of a snapshottable directory still shares its rows with the snapshots there. */
+function checkNotKept(tree: Tree, inode: Inode): Refusal | undefined {
+  if ((inode.flags & InodeFlag.MOVED) === 0) return undefined;
+  const { anywhere } = new CopyOnWrite(tree).visibilityBelow(inode, NO_SPANS);
+  return tree.snapshots.newestIn(anywhere) > 0 ? inSnapshot(describe(tree, inode)) : undefined;
+}

@@ -1,0 +1,66 @@
+import { ByteReader, ByteWriter } from '@rfs/base/bytes';
+import type { StoreReader } from '@rfs/base/store';
+import type { EntryRecord, InodeRecord, SharedAttributes } from '../../generated/mounts.js';
+import { type Directory, type Inode, InodeFlag } from '../inodes/inode.js';
+import type { Federation } from '../mounts/federation.js';
+import { Table, tableBounds } from '../rows/keys.js';
+import { decodeInode, encodeInode } from '../rows/records.js';
+import type { Tree } from '../tree/tree.js';
+
+const scratch = new ByteWriter(256);
+
+/** The row of an inode's entry, in memory of its own. */
+export function rowOfInode(inode: Inode): Uint8Array {
+  scratch.reset();
+  encodeInode(scratch, inode);
+  return scratch.copy();
+}
+
+/** Decodes the row of an entry that is not in the tree. Throws MalformedBytes. */
+export function inodeOfRow(row: Uint8Array, name = ''): Inode {
+  return decodeInode(new ByteReader(row), null, name);
+}
+
+/** An inode and its attributes as another group can read them, without blocks. */
+export function inodeRecord({ store, keys, names }: Tree, inode: Inode): InodeRecord {
+  const rowIn = (table: number, flag: number): Uint8Array | undefined => {
+    const row = (inode.flags & flag) === 0 ? undefined : store.get(keys.ofInode(table, inode.id));
+    return row && Uint8Array.from(row);
+  };
+  const neutral = { ...inode, owner: 0, group: 0, flags: inode.flags & ~InodeFlag.MOVED } as Inode;
+  return {
+    row: rowOfInode(neutral),
+    owner: names.text(inode.owner),
+    group: names.text(inode.group),
+    acl: rowIn(Table.ACLS, InodeFlag.HAS_ACL),
+    xattrs: rowIn(Table.XATTRS, InodeFlag.HAS_XATTRS),
+    zone: rowIn(Table.ENCRYPTION_ZONES, InodeFlag.ENCRYPTION_ZONE),
+    isTiered: rowIn(Table.TIERED, InodeFlag.HAS_XATTRS) && true,
+    blocks: [],
+  };
+}
+
+/** A directory of the tree, with its place. */
+export function directoryRecord(tree: Tree, directory: Directory): EntryRecord {
+  return { parent: directory.parent?.id ?? 0, name: directory.name, inode: inodeRecord(tree, directory) };
+}
+
+/** The id of the inode in a record that has one. */
+export function idOfRecord({ inode }: EntryRecord): number {
+  return inodeOfRow((inode as InodeRecord).row).id;
+}
+
+/** What the other groups copy from the root group, whose tree this is. */
+export function sharedAttributes(tree: Tree, { table, part }: Federation): SharedAttributes {
+  return {
+    version: part.attributesVersion,
+    directories: table.directories.map(({ id }) => directoryRecord(tree, tree.byId(id) as Directory)),
+    ecPolicies: valuesOf(tree.store, Table.EC_POLICIES),
+  };
+}
+
+function valuesOf(store: StoreReader, table: number): Uint8Array[] {
+  const values: Uint8Array[] = [];
+  store.range(...tableBounds(table), (_key, value) => values.push(Uint8Array.from(value)) > 0);
+  return values;
+}

@@ -1,0 +1,140 @@
+import assert from 'node:assert/strict';
+import { ByteReader, ByteWriter, type Codec } from '@rfs/base/bytes';
+import { type Failure, isFailure } from '@rfs/base/failure';
+import { seededRandom, VirtualClock } from '@rfs/base/system';
+import { failure } from '@rfs/protocol/exceptions';
+import type { CallContext, ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
+import { type Coordinator, type FederationLinks, federationProtocol } from '../../federation/index.js';
+import { type Move, MoveKind, MoveState } from '../../generated/mounts.js';
+import { type Federation, RELEASE } from '../../namespace/index.js';
+import type { Task } from '../../runtime/index.js';
+import { type Answer, SERVICE_CONFIG, TestGroup, type TestNode } from '../group.fixture.js';
+
+/** Nameservices ns1, ns2 ... of three namenodes each. A message between two of them takes a millisecond of virtual time. */
+export class TestFederation {
+  readonly clock = new VirtualClock();
+  readonly groups: TestGroup[] = [];
+  /** The nameservices that no message reaches. */
+  readonly down = new Set<TestGroup>();
+  /** Called before a message is delivered. If it returns false, the answer is lost. */
+  onMessage: (method: string, target: TestGroup) => boolean | undefined = () => true;
+  private readonly random = seededRandom(1);
+  private lastCall = 0;
+
+  constructor(count: number) {
+    this.start();
+    while (this.groups.length < count) this.add();
+  }
+
+  get root(): TestGroup {
+    return this.groups[0] as TestGroup;
+  }
+
+  get table(): Federation {
+    return (this.root.leader as TestNode).machine.federation as Federation;
+  }
+
+  add(): void {
+    const contact = this.start().node(1).services.federation.participant.members;
+    assert.equal(
+      this.coordinate((coordinator) => coordinator.add(contact, 'root')),
+      `ns${this.groups.length}`,
+    );
+  }
+
+  /** Runs work of the coordinator to its end. */
+  coordinate<T>(work: (coordinator: Coordinator) => Task<T>): T | Failure {
+    const results: (T | Failure)[] = [];
+    (this.root.leader as TestNode).services.federation.asCoordinator(work, (result) => results.push(result));
+    this.until(() => results.length > 0);
+    return results[0] as T | Failure;
+  }
+
+  /** Asks for a move, and returns its id or the refusal. */
+  request(path: string, what: 'merge' | 'spread' | `ns${number}`): number | Failure {
+    const kind = what === 'merge' ? MoveKind.MERGE : MoveKind.SPREAD;
+    const request = what.startsWith('ns') ? { kind: MoveKind.MOVE, nameservice: what } : { kind };
+    return this.coordinate((coordinator) => coordinator.move({ ...request, path, user: 'root' }));
+  }
+
+  /** The same, and waits for its end. */
+  move(path: string, what: 'merge' | 'spread' | `ns${number}`): Move {
+    const id = this.request(path, what);
+    assert.ok(!isFailure(id), (id as Failure).message);
+    const find = (): Move => this.table.table.moves.find((move) => move.id === id) as Move;
+    this.until(() => find().state !== MoveState.PENDING);
+    return find();
+  }
+
+  /** A call at any namenode, by the superuser unless the context says otherwise. Waits for the answer. */
+  call<M extends ClientMethod>(
+    method: M,
+    request: RequestOf<M>,
+    context: Partial<CallContext> = {},
+    at?: TestGroup,
+  ): Answer<ResponseOf<M>> {
+    const group = at ?? (this.groups[this.random.below(this.groups.length)] as TestGroup);
+    const answer = group
+      .node(1 + this.random.below(3))
+      .call(method, request, { user: 'root', callId: ++this.lastCall, ...context });
+    this.until(() => answer.response !== undefined || answer.refusal !== undefined);
+    return answer;
+  }
+
+  /** Waits until nothing is moved, prepared or left over in any group. */
+  settle(): void {
+    this.until(() =>
+      this.groups.every((group) => {
+        const { federation, needsPurge } = group.node(1).machine;
+        const { epoch, part, table } = federation as Federation;
+        const isIdle = part.prepared === undefined && part.imports.length === 0 && !needsPurge;
+        return isIdle && epoch === this.table.epoch && table.moves.every(({ state }) => state !== MoveState.PENDING);
+      }),
+    );
+  }
+
+  until(isDone: () => boolean): void {
+    for (let waitedMs = 0; !isDone(); waitedMs++) {
+      if (waitedMs > 60_000) assert.fail(`it does not end: ${this.describe()}`);
+      this.clock.advance(1);
+    }
+  }
+
+  private describe(): string {
+    const { mover, groups } = this.root.leader?.services.federation.coordinator ?? {};
+    const parts = this.groups.map((group) => group.node(1).machine.federation?.part);
+    return JSON.stringify([mover?.progress?.problem, groups?.states.map(({ problem }) => problem), parts]);
+  }
+
+  private start(): TestGroup {
+    const nameservice = { name: `ns${this.groups.length + 1}`, clock: this.clock, links: this.links };
+    const group = new TestGroup(0, RELEASE, true, undefined, SERVICE_CONFIG, nameservice);
+    this.groups.push(group);
+    return group;
+  }
+
+  private readonly links: FederationLinks = {
+    call: ({ rpc }, method, request, done) => {
+      const node = this.groups.flatMap(({ nodes }) => nodes).find(({ member }) => member.rpc === rpc) as TestNode;
+      const codecs = federationProtocol.methods[method];
+      const sent = copyOf(codecs.request as Codec<unknown>, request);
+      this.clock.setTimer(1, () => {
+        if (this.down.has(node.cluster)) return done(failure('ConnectException', 'it is down'));
+        const isLost = this.onMessage(method, node.cluster) === false;
+        const answer = (result: never): void =>
+          void this.clock.setTimer(1, () => done(isLost ? failure('EOFException', 'lost') : result));
+        node.services.federation.participant.call(method, sent as never, {
+          reply: (response) => answer(copyOf(codecs.response as Codec<unknown>, response) as never),
+          fail: (refusal) => answer(refusal as never),
+        });
+      });
+    },
+    close: () => undefined,
+  };
+}
+
+function copyOf<Message>(codec: Codec<Message>, message: Message): Message {
+  const writer = new ByteWriter(256);
+  codec.encode(writer, message);
+  return codec.decode(new ByteReader(writer.written()), writer.offset);
+}

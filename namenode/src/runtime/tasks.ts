@@ -1,0 +1,119 @@
+import type { Clock, Timer } from '@rfs/base/env';
+import { type Failure, FailureError, isDefect, isFailure } from '@rfs/base/failure';
+import type { Logger } from '@rfs/base/log';
+import { defectRefusal, failure } from '@rfs/protocol/exceptions';
+
+/**
+ * Work with several steps that wait for callbacks, written like an async function with `yield*` for `await`. Unlike a
+ * promise it goes on inside the callback, so the simulator, which has no microtasks, can run it. It throws FailureError
+ * for a refusal.
+ */
+export type Task<T> = Generator<(resume: (value: unknown) => void) => void, T, unknown>;
+
+const CLOSED = failure('StandbyException', 'This namenode stops, or no longer leads');
+
+/** Waits until `start` has called its callback, which it may do at once. */
+export function* wait<T>(start: (done: (value: T) => void) => void): Task<T> {
+  return (yield start as (resume: (value: unknown) => void) => void) as T;
+}
+
+/** Starts a task. `done` gets its result or the refusal that it has thrown. A bug in it becomes a refusal too. */
+export function run<T>(task: Task<T>, done: (result: T | Failure) => void): void {
+  let isRunning = false;
+  const inputs: unknown[] = [];
+  const resume = (value: unknown): void => {
+    inputs.push(value);
+    if (isRunning) return;
+    isRunning = true;
+    while (inputs.length > 0) {
+      const step = advance(task, inputs.pop());
+      if (step.done) done(step.value);
+      else step.value(resume);
+    }
+    isRunning = false;
+  };
+  resume(undefined);
+}
+
+/** Starts a task that runs until its `Sleepers` are closed. Any other end is a bug, and is logged. */
+export function runLoop(task: Task<void>, logger: Pick<Logger, 'error'>): void {
+  run(task, (result) => {
+    if (result !== CLOSED)
+      logger.error('work in the background has ended', { reason: isFailure(result) ? result.message : undefined });
+  });
+}
+
+function advance<T>(
+  task: Task<T>,
+  input: unknown,
+): IteratorResult<(resume: (value: unknown) => void) => void, T | Failure> {
+  try {
+    return task.next(input);
+  } catch (error) {
+    if (error instanceof FailureError) return { done: true, value: error.failure };
+    if (!isDefect(error)) throw error;
+    return { done: true, value: defectRefusal(error) };
+  }
+}
+
+/** The result of a task, or its refusal. */
+export function settle<T>(task: Task<T>): Task<T | Failure> {
+  return wait((done) => run(task, done));
+}
+
+/** Runs tasks side by side, and waits for all of them. */
+export function settleAll<T>(tasks: readonly Task<T>[]): Task<(T | Failure)[]> {
+  return wait((done) => {
+    const results: (T | Failure)[] = [];
+    let left = tasks.length;
+    if (left === 0) done(results);
+    for (const [at, task] of tasks.entries()) {
+      run(task, (result) => {
+        results[at] = result;
+        if (--left === 0) done(results);
+      });
+    }
+  });
+}
+
+/** Lets tasks sleep until a time has passed, or until they are woken. */
+export class Sleepers {
+  private readonly clock: Clock;
+  private readonly sleeping = new Map<Timer, () => void>();
+  private closed = false;
+
+  constructor(clock: Clock) {
+    this.clock = clock;
+  }
+
+  get count(): number {
+    return this.sleeping.size;
+  }
+
+  /** Throws StandbyException once this is closed. */
+  *sleep(delayMs: number): Task<void> {
+    if (!this.closed) {
+      yield* wait<void>((done) => {
+        const timer = this.clock.setTimer(delayMs, () => {
+          this.sleeping.delete(timer);
+          done();
+        });
+        this.sleeping.set(timer, done);
+      });
+    }
+    if (this.closed) throw new FailureError(CLOSED);
+  }
+
+  wakeAll(): void {
+    for (const [timer, done] of [...this.sleeping]) {
+      if (!this.sleeping.delete(timer)) continue;
+      timer.cancel();
+      done();
+    }
+  }
+
+  close(): void {
+    this.closed = true;
+    this.wakeAll();
+  }
+}
