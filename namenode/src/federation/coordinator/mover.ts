@@ -103,14 +103,11 @@ export class Mover {
     const copy = startCopy({ procedureId, source, target: range.range.owner, range });
     const isWanted = (): boolean =>
       JSON.stringify(nextStep(groups.federation, moveId)) === JSON.stringify({ range, source });
-    const switchOwner = (procedure: Procedure): Task<void> => this.switchOwner(procedure, moveId, copy, isWanted);
-    function* advance(): Task<void> {
-      if (yield* copy.step(false)) yield* procedures.run(switchOwner, undefined, procedureId);
-    }
+    const advance = (procedure: Procedure): Task<void> => this.copyPage(procedure, moveId, copy, isWanted);
     progress.copy = copy;
     try {
       for (let advancedMs = clock.monotonicMs(); isWanted(); ) {
-        const result = yield* settle(advance());
+        const result = yield* settle(procedures.run(advance, undefined, procedureId));
         progress.problem = isFailure(result) ? result : undefined;
         if (!isFailure(result)) advancedMs = clock.monotonicMs();
         else if (
@@ -127,12 +124,14 @@ export class Mover {
     }
   }
 
-  private *switchOwner(procedure: Procedure, moveId: number, copy: Copy, isWanted: () => boolean): Task<void> {
+  /** Each page takes a turn among the procedures, so no rename takes its entries elsewhere on its way. The last one changes the owner. */
+  private *copyPage(procedure: Procedure, moveId: number, copy: Copy, isWanted: () => boolean): Task<void> {
     const { clock } = this.deps;
     const { source, target } = copy.order;
     const range = copy.order.range as DirectoryRange;
     if (!isWanted()) return;
     yield* procedure.needs([source, target]);
+    if (!(yield* copy.step(false))) return;
     const beganMs = clock.monotonicMs();
     const { directories, entryCount } = yield* procedure.prepare(source, { intent: Intent.EXPORT_RANGE, range });
     for (let pages = 1; !(yield* copy.step(true)); pages++) if (pages === MAX_FROZEN_PAGES) return;
