@@ -124,7 +124,7 @@ export class FederatedCall {
       return { response: yield* plan.gathering(this.parts(federation)) };
     }
     const owner = ownerIn(plan, federation.self);
-    const request = plan.kind === 'COORDINATOR' && isLocated ? withRealPaths(this.request, plan) : this.request;
+    const request = plan.kind === 'COORDINATOR' ? withRealPaths(this.request, plan) : this.request;
     const mayHaveAnswer =
       this.isRepeated && plan.kind !== 'ANY' && methodTable[method].access === 'change' && hasCallId(this.context);
     const before = mayHaveAnswer
@@ -244,5 +244,8 @@ function ownerIn(plan: Plan, self: number): number {
 
 /** The coordinator does not know where the inodes of other groups are. */
 function withRealPaths(request: unknown, { path, destination = [] }: Plan & { kind: 'COORDINATOR' }): unknown {
-  return { ...(request as object), src: `/${path.join('/')}`, dst: `/${destination.join('/')}` };
+  const { src, dst } = request as { readonly src: string; readonly dst?: string };
+  const real = (text: string, components: readonly string[]): string =>
+    text.includes('/.inodes/') ? `/${components.join('/')}` : text;
+  return { ...(request as object), src: real(src, path), dst: dst && real(dst, destination) };
 }

@@ -68,6 +68,5 @@ function realPath(text: string, find: PathFinder): readonly string[] | Plan {
   const query = { inodeId: Number(id) };
   const found = find(query);
   if (found === undefined) return { kind: 'LOCATE', query, hint: undefined };
-  // The parent is either shared, or has the same owner.
-  return below[0] === '..' ? splitPath(found) : [...splitPath(found), ...below];
+  return below[0] === '..' ? splitPath(found).slice(0, -1) : [...splitPath(found), ...below];
 }

@@ -4,10 +4,8 @@ import { isFailure } from '@rfs/base/failure';
 import type { BlockId } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import type { BlockRecord, DirectoryRange, EntryPage, EntryRecord, InodeRecord } from '../../generated/mounts.js';
-import { CopyOnWrite } from '../batch/copy-on-write.js';
 import type { ReplicaRef, StorageRef } from '../block-events/events.js';
-import { type File, type Inode, InodeFlag, InodeKind } from '../inodes/inode.js';
-import { NO_SPANS } from '../inodes/snapshot-spans.js';
+import { type File, type Inode, InodeKind } from '../inodes/inode.js';
 import { inRange } from '../mounts/hash-ranges.js';
 import { startAfter } from '../permissions/subtree-scan.js';
 import type { Refusal } from '../refusal.js';
@@ -15,7 +13,7 @@ import { idInKey, Keys, nameInKey, Table } from '../rows/keys.js';
 import { decodeBlock, decodeOpenFile, encodeOpenFile, type StateRow } from '../rows/records.js';
 import type { Tree } from '../tree/tree.js';
 import { inodeOfRow, inodeRecord } from './inode-records.js';
-import { checkMovable, describe, inSnapshot } from './movable.js';
+import { checkMovable } from './movable.js';
 
 /** A record names a replica by this multiple of its storage's position, plus its unit. */
 export const UNITS_PER_STORAGE = 16;
@@ -170,7 +168,7 @@ export class Exporter {
 
   private recordOf(inode: Inode): InodeRecord | Refusal {
     const { tree } = this.source;
-    const refusal = checkMovable(tree, inode) ?? checkNotKept(tree, inode);
+    const refusal = checkMovable(tree, inode);
     if (refusal !== undefined) return refusal;
     const record = inodeRecord(tree, inode);
     this.budget -= ((record.acl?.length ?? 0) + (record.xattrs?.length ?? 0) + record.row.length) / BYTES_PER_ENTRY;
@@ -212,11 +210,4 @@ export class Exporter {
     this.storages.set(key, known);
     return known.position;
   }
-}
-
-/** An inode that was renamed out of a snapshottable directory still shares its rows with the snapshots there. */
-function checkNotKept(tree: Tree, inode: Inode): Refusal | undefined {
-  if ((inode.flags & InodeFlag.MOVED) === 0) return undefined;
-  const { anywhere } = new CopyOnWrite(tree).visibilityBelow(inode, NO_SPANS);
-  return tree.snapshots.newestIn(anywhere) > 0 ? inSnapshot(describe(tree, inode)) : undefined;
 }

@@ -1,6 +1,8 @@
 import { failure } from '@rfs/protocol/exceptions';
 import type { OwnedRange } from '../../generated/mounts.js';
+import { CopyOnWrite } from '../batch/copy-on-write.js';
 import { type Directory, type Inode, InodeFlag, InodeKind, NO_QUOTA, pathOf } from '../inodes/inode.js';
+import { NO_SPANS } from '../inodes/snapshot-spans.js';
 import { isWhole } from '../mounts/hash-ranges.js';
 import type { Refusal } from '../refusal.js';
 import { isBeingReencrypted, zoneAt } from '../tree/encryption.js';
@@ -25,25 +27,38 @@ export function checkDivisible(directory: Directory): Refusal | undefined {
 
 /** Refuses to move a range of a directory's entries. */
 export function checkRangeMovable(tree: Tree, directory: Directory, range: OwnedRange): Refusal | undefined {
-  return isWhole(range) ? checkMovable(tree, directory) : checkDivisible(directory);
+  return (isWhole(range) ? checkMovable(tree, directory) : checkDivisible(directory)) ?? checkUnseen(tree, directory);
 }
 
 /** Refuses to give an inode to another group while work of this group depends on it. */
 export function checkMovable(tree: Tree, inode: Inode): Refusal | undefined {
-  if (inode.kind !== InodeKind.DIRECTORY) return undefined;
+  const kept = checkNotKept(tree, inode);
+  if (kept !== undefined || inode.kind !== InodeKind.DIRECTORY) return kept;
   if ((inode.flags & InodeFlag.SNAPSHOTTABLE) !== 0) return snapshottable(describe(tree, inode));
   const zone = zoneAt(tree, inode);
   if (zone === undefined || !isBeingReencrypted(zone)) return undefined;
   return needsOneNameservice(`${describe(tree, inode)} is being re-encrypted. Wait until that has ended`);
 }
 
-/** The refusal for something that a snapshot has. */
-export function inSnapshot(path: string): Refusal {
-  return needsOneNameservice(`a snapshot has ${path}. Copy it, or delete the snapshot`);
+/** Refuses a directory whose entries a snapshot sees. It may have been renamed out of the snapshottable directory since. */
+export function checkUnseen(tree: Tree, directory: Directory): Refusal | undefined {
+  const seen = new CopyOnWrite(tree).visibilityOfRows(directory);
+  return tree.snapshots.newestIn(seen) > 0 ? inSnapshot(pathOf(directory)) : undefined;
+}
+
+/** An inode that was itself renamed out of a snapshottable directory still shares its rows with the snapshots there. */
+function checkNotKept(tree: Tree, inode: Inode): Refusal | undefined {
+  if ((inode.flags & InodeFlag.MOVED) === 0) return undefined;
+  const { anywhere } = new CopyOnWrite(tree).visibilityBelow(inode, NO_SPANS);
+  return tree.snapshots.newestIn(anywhere) > 0 ? inSnapshot(describe(tree, inode)) : undefined;
+}
+
+function inSnapshot(path: string): Refusal {
+  return needsOneNameservice(`a snapshot has ${path}. Copy the files instead, or delete the snapshot`);
 }
 
 /** The path of an inode that was decoded without its parent. */
-export function describe(tree: Tree, { id, name }: Inode): string {
+function describe(tree: Tree, { id, name }: Inode): string {
   const attached = tree.byId(id);
   return attached === undefined ? name : pathOf(attached);
 }

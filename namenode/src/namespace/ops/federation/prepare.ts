@@ -10,7 +10,7 @@ import {
   type PrepareCommand,
 } from '../../../generated/mounts.js';
 import { checkSafeMode, type OpContext } from '../../batch/context.js';
-import { type Directory, type Inode, InodeKind, pathOf } from '../../inodes/inode.js';
+import { type Directory, type Inode, InodeKind } from '../../inodes/inode.js';
 import { BUSY, type Federation, NOT_HERE, type SharedDirectory } from '../../mounts/federation.js';
 import { isWhole } from '../../mounts/hash-ranges.js';
 import { checkParentForRemoval } from '../../permissions/permissions.js';
@@ -19,7 +19,7 @@ import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import { entriesOf as countBelow } from '../../permissions/subtree-check.js';
 import type { Refusal } from '../../refusal.js';
 import { directoryRecord, idOfRecord, inodeOfRow } from '../../transfer/inode-records.js';
-import { checkDivisible, checkRangeMovable, inSnapshot, needsOneNameservice } from '../../transfer/movable.js';
+import { checkDivisible, checkRangeMovable, checkUnseen, needsOneNameservice } from '../../transfer/movable.js';
 import { splitPath } from '../../tree/path.js';
 import { ResolvedPath } from '../../tree/resolved-path.js';
 import { asDirectory, checkNoSnapshots } from '../../tree/snapshottable.js';
@@ -130,7 +130,7 @@ const exportRange: Voter = ({ view }, command, federation) => {
   };
 };
 
-const importRange: Voter = (_context, command, federation) => {
+const importRange: Voter = ({ view: { tree } }, command, federation) => {
   const running = importOf(federation, command);
   const shared = running && federation.shared.get(running.top.directory);
   if (running === undefined || shared === undefined) return COPY_LOST;
@@ -141,7 +141,13 @@ const importRange: Voter = (_context, command, federation) => {
       `The copy of ${shared.path} has ${entryCount} entries instead of ${command.entryCount}`,
     );
   }
-  return { frozen: [shared.path], entryCount, totals: running.totals };
+  return (
+    checkUnseen(tree, tree.byId(shared.id) as Directory) ?? {
+      frozen: [shared.path],
+      entryCount,
+      totals: running.totals,
+    }
+  );
 };
 
 const exportEntry: Voter = (context, command, federation) => {
@@ -160,7 +166,7 @@ const exportEntry: Voter = (context, command, federation) => {
   }
   return (
     checkMoveInZones(tree, source, elsewhere('/')) ??
-    checkOutsideSnapshots(context, source) ??
+    checkUnseen(tree, source.parent as Directory) ??
     (tree.snapshots.deleted.size > 0 ? BUSY : undefined) ?? {
       frozen: [source.text],
       path: source.text,
@@ -181,7 +187,7 @@ const importEntry: Voter = (context, command, federation) => {
   // The checks may have read directories below it.
   if (inode.kind === InodeKind.DIRECTORY) view.tree.drop(inode);
   if (typeof destination === 'boolean' || isFailure(destination)) return destination;
-  return checkOutsideSnapshots(context, destination) ?? { frozen: [destination.text] };
+  return checkUnseen(view.tree, destination.parent as Directory) ?? { frozen: [destination.text] };
 };
 
 const VOTERS: Readonly<Record<Intent, Voter>> = {
@@ -241,11 +247,6 @@ function checkArrival(
   const shared = federation.sharedAt(destination.components);
   if (shared !== undefined) return notReplaceable(shared);
   return federation.ownerOf(destination.components) === federation.self ? destination : NOT_HERE;
-}
-
-function checkOutsideSnapshots({ view }: OpContext, { dirs }: ResolvedPath): Refusal | undefined {
-  const root = dirs.find(({ id }) => view.tree.snapshots.of(id).length > 0);
-  return root && inSnapshot(pathOf(root));
 }
 
 /** The records of the directories that are not shared yet. `divided` will have shared directories in them, and `last` is in the last one. */

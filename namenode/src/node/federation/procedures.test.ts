@@ -1,0 +1,175 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { isFailure } from '@rfs/base/failure';
+import { MoveState } from '../../generated/mounts.js';
+import type { TestGroup } from '../group.fixture.js';
+import { TestFederation } from './federation.fixture.js';
+
+/** Two nameservices. ns2 owns /far, and each of these directories has ten in it. */
+function twoGroups(): TestFederation {
+  const federation = new TestFederation(2);
+  for (const top of ['near', 'far']) for (let i = 0; i < 10; i++) mkdirs(federation, `/${top}/d${i}/below`);
+  assert.equal(federation.move('/far', 'ns2').state, MoveState.DONE);
+  return federation;
+}
+
+function mkdirs(federation: TestFederation, src: string, user = 'root') {
+  return federation.call('mkdirs', { src, masked: { perm: 0o777 }, createParent: true }, { user });
+}
+
+function idOf(federation: TestFederation, src: string): number | undefined {
+  const { response, refusal } = federation.call('getFileInfo', { src });
+  assert.equal(refusal, undefined);
+  return response?.fs?.fileId;
+}
+
+function rename(federation: TestFederation, src: string, dst: string): string | undefined {
+  return federation.call('rename2', { src, dst, overwriteDest: false }).refusal?.message;
+}
+
+function ownerOf(federation: TestFederation, path: string): string {
+  return federation.table.nameOf(federation.table.ownerOf(path.split('/').slice(1)));
+}
+
+test('a move and a rename keep the ids, and the former owner keeps no rows', () => {
+  const federation = twoGroups();
+  const id = idOf(federation, '/near/d1/below') as number;
+  assert.equal(rename(federation, '/near/d1', '/far/new'), undefined);
+  federation.settle();
+  assert.equal(idOf(federation, '/far/new/below'), id);
+  assert.equal(idOf(federation, `/.reserved/.inodes/${id}`), id);
+  assert.equal(federation.root.node(1).machine.tree.entryOf(id), undefined);
+  assert.equal(rename(federation, `/.reserved/.inodes/${id}`, '/near/back'), undefined);
+  assert.equal(idOf(federation, '/near/back'), id);
+});
+
+test('a call that is repeated after a move gets its first answer, and is not done again', () => {
+  const federation = twoGroups();
+  const remove = (retryCount: number) =>
+    federation.call('delete', { src: '/far/d1', recursive: true }, { callId: 9999, retryCount }).response;
+  assert.deepEqual(remove(0), { result: true });
+  mkdirs(federation, '/far/d1');
+  federation.move('/far', 'ns1');
+  assert.deepEqual(remove(1), { result: true });
+  assert.notEqual(idOf(federation, '/far/d1'), undefined);
+});
+
+test('a repeated rename between groups is not done again', () => {
+  const federation = twoGroups();
+  const attempt = (retryCount: number) =>
+    federation.call('rename', { src: '/far/d1', dst: '/near/x' }, { callId: 9999, retryCount }).response;
+  assert.deepEqual(attempt(0), { result: true });
+  mkdirs(federation, '/far/d1');
+  assert.deepEqual(attempt(1), { result: true });
+  assert.notEqual(idOf(federation, '/far/d1'), undefined);
+});
+
+test('a move ends although a leader is replaced at any of its messages', () => {
+  for (const group of [0, 1]) {
+    for (let fatal = 1, isReached = true; isReached; fatal++) {
+      const federation = twoGroups();
+      const failing = federation.groups[group] as TestGroup;
+      const ids = [idOf(federation, '/far/d0/below'), idOf(federation, '/far/d9/below')];
+      assert.ok(!isFailure(federation.request('/far', 'ns1')));
+      let count = 0;
+      federation.onMessage = () => {
+        if (++count === fatal) federation.clock.setTimer(0, () => failing.elect(failing.node(2)));
+        return count !== fatal;
+      };
+      federation.settle();
+      isReached = count >= fatal;
+      assert.equal(ownerOf(federation, '/far/d0'), 'ns1');
+      assert.deepEqual([idOf(federation, '/far/d0/below'), idOf(federation, '/far/d9/below')], ids);
+    }
+  }
+});
+
+test('a cancelled move leaves the entries where they were, and nothing at its target', () => {
+  const federation = twoGroups();
+  const id = idOf(federation, '/near/d0') as number;
+  const target = (federation.groups[1] as TestGroup).node(1).machine;
+  const moveId = federation.request('/near', 'ns2') as number;
+  federation.until(() => target.tree.entryOf(id) !== undefined);
+  assert.equal(
+    federation.coordinate((coordinator) => coordinator.cancel(moveId)),
+    undefined,
+  );
+  federation.settle();
+  assert.equal(ownerOf(federation, '/near/d0'), 'ns1');
+  assert.equal(target.tree.entryOf(id), undefined);
+});
+
+test('the permissions above a mount point hold in its nameservice as soon as they are acknowledged', () => {
+  const federation = twoGroups();
+  assert.equal(mkdirs(federation, '/far/d1/a', 'alice').refusal, undefined);
+  federation.call('setPermission', { src: '/', permission: { perm: 0o700 } });
+  assert.equal(mkdirs(federation, '/far/d1/b', 'alice').refusal?.code, 'AccessControlException');
+});
+
+test('while one nameservice is down the others go on, and calls about it say which one it is', () => {
+  const federation = twoGroups();
+  const { root } = federation;
+  federation.down.add(federation.groups[1] as TestGroup);
+  const list = (src: string) =>
+    federation.call('getListing', { src, startAfter: new Uint8Array(0), needLocation: false }, {}, root);
+  assert.equal(list('/').response?.dirList?.partialListing.length, 2);
+  assert.match(list('/far').refusal?.message ?? '', /No leader answers in the nameservice ns2/);
+  assert.equal(
+    federation.call('rename', { src: '/near/d1', dst: '/far' }, {}, root).refusal?.code,
+    'RetriableException',
+  );
+  assert.equal(list('/near/d1').response?.dirList?.partialListing.length, 1);
+});
+
+test('a quota moves with its directory, and a divided directory gets none', () => {
+  const federation = twoGroups();
+  const setQuota = (path: string) =>
+    federation.call('setQuota', { path, namespaceQuota: 21, storagespaceQuota: -1 }).refusal;
+  assert.equal(setQuota('/far'), undefined);
+  assert.match(setQuota('/')?.message ?? '', /rfs federation merge \//);
+  assert.match(federation.move('/far', 'spread').reason ?? '', /\/far has a quota/);
+  federation.move('/far', 'ns1');
+  assert.equal(mkdirs(federation, '/far/more').refusal?.code, 'NSQuotaExceededException');
+});
+
+test('nothing that a snapshot has leaves its nameservice, wherever it was renamed to', () => {
+  const federation = twoGroups();
+  federation.call('allowSnapshot', { snapshotRoot: '/near/d1' });
+  mkdirs(federation, '/near/d1/below/a/b/c');
+  federation.call('createSnapshot', { snapshotRoot: '/near/d1', snapshotName: 's' });
+  assert.match(federation.move('/near', 'ns2').reason ?? '', /\/near\/d1 is snapshottable/);
+  assert.equal(rename(federation, '/near/d1/below', '/near/d2/out'), undefined);
+  for (const path of ['/near/d2', '/near/d2/out', '/near/d2/out/a']) {
+    assert.match(federation.move(path, 'ns2').reason ?? '', /a snapshot has/, path);
+  }
+  assert.match(rename(federation, '/near/d2/out/a/b/c', '/far/c') ?? '', /a snapshot has/);
+  assert.match(rename(federation, '/far/d1', '/near/d2/out/a/b/in') ?? '', /a snapshot has/);
+});
+
+test('a rename between groups has a limit', () => {
+  const federation = twoGroups();
+  for (let i = 0; i < 10; i++) mkdirs(federation, `/near/d1/${i}${'/x'.repeat(100)}`);
+  assert.match(
+    rename(federation, '/near/d1', '/far/big') ?? '',
+    /1012 entries, and rfs.federation.rename.max-entries allows 1000/,
+  );
+});
+
+test('a new nameservice gets half of a range of a spread directory, whose listing stays whole', () => {
+  const federation = twoGroups();
+  for (let i = 0; i < 240; i++) mkdirs(federation, `/far/e${i}`);
+  federation.move('/far', 'spread');
+  federation.add();
+  federation.settle();
+  const ranges = federation.table.sharedAt(['far'])?.ranges.map(({ first, end }) => end - first);
+  assert.deepEqual(ranges, [16_384, 16_384, 32_768]);
+  const names: string[] = [];
+  for (let more = true; more; ) {
+    const request = { src: '/far', startAfter: Buffer.from(names.at(-1) ?? ''), needLocation: false };
+    const page = federation.call('getListing', request).response?.dirList;
+    for (const { path } of page?.partialListing ?? []) names.push(Buffer.from(path).toString());
+    more = page?.remainingEntries !== 0;
+  }
+  assert.deepEqual(names, [...new Set(names)].sort());
+  assert.equal(names.length, 250);
+});
