@@ -20,7 +20,7 @@ export interface FederationConfig {
 }
 
 export interface FederationDeps
-  extends Omit<ParticipantDeps, 'pageEntries' | 'find'>,
+  extends Omit<ParticipantDeps, 'pageEntries' | 'rootName' | 'find'>,
     Pick<CoordinatorDeps, 'random' | 'logger'> {
   readonly config: FederationConfig;
   readonly limits: RoutingLimits;
@@ -29,7 +29,10 @@ export interface FederationDeps
   readonly local: ClientService;
 }
 
-const NOT_COORDINATING = failure('StandbyException', 'This namenode does not lead the root group of the federation');
+export const NOT_COORDINATING = failure(
+  'StandbyException',
+  'This namenode does not lead the root group of the federation',
+);
 
 /** What a namenode does for a federation. With one nameservice it only passes calls on. */
 export class FederationLayer {

@@ -3,5 +3,6 @@
 export { OwnershipGate } from './calls/index.js';
 export type { Coordinator } from './coordinator/index.js';
 export { coordinatedCalls, type FederationConfig, FederationLayer } from './federation-layer.js';
-export { type FederationLinks, federationProtocol, type GroupMethod, RpcLinks } from './links/index.js';
+export { type FederationLinks, federationProtocol, type GroupMethod, memberAt, RpcLinks } from './links/index.js';
+export { operatorCalls } from './operator-calls.js';
 export { PAGE_ENTRIES, type Participant } from './participant.js';

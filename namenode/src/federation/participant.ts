@@ -10,6 +10,7 @@ import { type Group, peerAddress } from '../consensus/replicator/index.js';
 import type {
   ExportRequestProto,
   GroupStatusProto,
+  IntroductionProto,
   LocateRequestProto,
   LocationProto,
   PrepareRequestProto,
@@ -28,6 +29,7 @@ import {
   type Directory,
   Exporter,
   type ReplicaRef,
+  ROOT_GROUP,
   type SubtreeCheck,
 } from '../namespace/index.js';
 import type { ForwardedCalls } from '../routing/index.js';
@@ -57,6 +59,8 @@ export interface ParticipantDeps extends RemovalDeps {
   readonly clock: Clock;
   readonly forwarded: Pick<ForwardedCalls, 'accept'>;
   readonly pageEntries: number;
+  /** The name that this group gets when the first other one is added. */
+  readonly rootName: string;
 }
 
 interface RunningExport {
@@ -90,7 +94,7 @@ export class Participant {
     sink: ReplySink<GroupResponse<M>>,
     span?: Span,
   ): void {
-    if (this.deps.group.leading) this.handlers[method](request, sink, span);
+    if (this.deps.group.leading || method === 'introduce') this.handlers[method](request, sink, span);
     else sink.fail(NOT_LEADING);
   }
 
@@ -111,6 +115,7 @@ export class Participant {
   }
 
   private readonly handlers: Handlers = {
+    introduce: (_request, sink) => answer(sink, this.introduction()),
     forward: (request, sink, span) => {
       if (request.clusterId === this.deps.machine.identity?.clusterId) this.deps.forwarded.accept(request, sink, span);
       else
@@ -145,8 +150,20 @@ export class Participant {
       this.deps.proposer.proposeInternal(CommandKind.ABORT_IMPORT, command, new ReplyingSink(sink, () => DONE)),
   };
 
-  private status(): GroupStatusProto {
+  private introduction(): IntroductionProto | Failure {
     const { federation, identity } = this.deps.machine;
+    if (identity === undefined) return failure('StandbyException', 'This namenode has no filesystem yet');
+    return {
+      ...identity,
+      isRoot: (federation?.self ?? ROOT_GROUP) === ROOT_GROUP,
+      nameservices: federation?.table.nameservices.map(({ name }) => name) ?? [this.deps.rootName],
+      members: this.members,
+    };
+  }
+
+  status(): GroupStatusProto {
+    const { machine, group } = this.deps;
+    const { federation, identity } = machine;
     const part = federation?.part;
     return {
       name: part?.name ?? '',
@@ -157,6 +174,9 @@ export class Participant {
       importIds: part?.imports.map(({ procedureId }) => procedureId) ?? [],
       isEvicting: (part?.evictions.length ?? 0) > 0,
       members: this.members,
+      leader: group.members.find(({ id }) => id === group.self)?.name ?? '',
+      fileCount: machine.tree.root()?.fileCount ?? 0,
+      frozen: part?.prepared?.frozen ?? [],
     };
   }
 

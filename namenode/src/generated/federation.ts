@@ -33,6 +33,9 @@ export interface GroupStatusProto {
   importIds: number[];
   isEvicting: boolean;
   members: NameserviceMember[];
+  leader: string;
+  fileCount: number;
+  frozen: string[];
 }
 
 export function encodeGroupStatusProto(w: ByteWriter, m: GroupStatusProto): void {
@@ -61,6 +64,14 @@ export function encodeGroupStatusProto(w: ByteWriter, m: GroupStatusProto): void
     encodeNameserviceMember(w, item);
     w.endDelimited(at);
   }
+  w.uint8(74);
+  w.string(m.leader);
+  w.uint8(80);
+  w.varint64(m.fileCount);
+  for (const item of m.frozen) {
+    w.uint8(90);
+    w.string(item);
+  }
 }
 
 export function decodeGroupStatusProto(r: ByteReader, end: number): GroupStatusProto {
@@ -72,6 +83,9 @@ export function decodeGroupStatusProto(r: ByteReader, end: number): GroupStatusP
   const $importIds: number[] = [];
   let $isEvicting: boolean | undefined;
   const $members: NameserviceMember[] = [];
+  let $leader: string | undefined;
+  let $fileCount: number | undefined;
+  const $frozen: string[] = [];
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -104,6 +118,15 @@ export function decodeGroupStatusProto(r: ByteReader, end: number): GroupStatusP
       case 66:
         $members.push(decodeNameserviceMember(r, r.delimitedEnd()));
         break;
+      case 74:
+        $leader = r.utf8(r.varint32());
+        break;
+      case 80:
+        $fileCount = r.varint64();
+        break;
+      case 90:
+        $frozen.push(r.utf8(r.varint32()));
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -114,10 +137,113 @@ export function decodeGroupStatusProto(r: ByteReader, end: number): GroupStatusP
   if ($epoch === undefined) throw new MalformedBytes('GroupStatusProto without its required epoch');
   if ($attributesVersion === undefined) throw new MalformedBytes('GroupStatusProto without its required attributesVersion');
   if ($isEvicting === undefined) throw new MalformedBytes('GroupStatusProto without its required isEvicting');
-  return { name: $name, clusterId: $clusterId, epoch: $epoch, attributesVersion: $attributesVersion, preparedId: $preparedId, importIds: $importIds, isEvicting: $isEvicting, members: $members };
+  if ($leader === undefined) throw new MalformedBytes('GroupStatusProto without its required leader');
+  if ($fileCount === undefined) throw new MalformedBytes('GroupStatusProto without its required fileCount');
+  return { name: $name, clusterId: $clusterId, epoch: $epoch, attributesVersion: $attributesVersion, preparedId: $preparedId, importIds: $importIds, isEvicting: $isEvicting, members: $members, leader: $leader, fileCount: $fileCount, frozen: $frozen };
 }
 
 export const GroupStatusProto: Codec<GroupStatusProto> = { name: 'GroupStatusProto', encode: encodeGroupStatusProto, decode: decodeGroupStatusProto };
+
+export type IntroductionRequestProto = Record<never, never>;
+
+export function encodeIntroductionRequestProto(_w: ByteWriter, _m: IntroductionRequestProto): void {}
+
+export function decodeIntroductionRequestProto(r: ByteReader, end: number): IntroductionRequestProto {
+
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('IntroductionRequestProto runs past its end');
+
+  return {};
+}
+
+export const IntroductionRequestProto: Codec<IntroductionRequestProto> = { name: 'IntroductionRequestProto', encode: encodeIntroductionRequestProto, decode: decodeIntroductionRequestProto };
+
+export interface IntroductionProto {
+  clusterId: string;
+  namespaceId: number;
+  blockPoolId: string;
+  creationTimeMs: number;
+  isRoot: boolean;
+  nameservices: string[];
+  members: NameserviceMember[];
+}
+
+export function encodeIntroductionProto(w: ByteWriter, m: IntroductionProto): void {
+  let at = 0;
+  w.uint8(10);
+  w.string(m.clusterId);
+  w.uint8(16);
+  w.varint32(m.namespaceId);
+  w.uint8(26);
+  w.string(m.blockPoolId);
+  w.uint8(32);
+  w.varint64(m.creationTimeMs);
+  w.uint8(40);
+  w.varint32(m.isRoot ? 1 : 0);
+  for (const item of m.nameservices) {
+    w.uint8(50);
+    w.string(item);
+  }
+  for (const item of m.members) {
+    w.uint8(58);
+    at = w.beginDelimited();
+    encodeNameserviceMember(w, item);
+    w.endDelimited(at);
+  }
+}
+
+export function decodeIntroductionProto(r: ByteReader, end: number): IntroductionProto {
+  let $clusterId: string | undefined;
+  let $namespaceId: number | undefined;
+  let $blockPoolId: string | undefined;
+  let $creationTimeMs: number | undefined;
+  let $isRoot: boolean | undefined;
+  const $nameservices: string[] = [];
+  const $members: NameserviceMember[] = [];
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $clusterId = r.utf8(r.varint32());
+        break;
+      case 16:
+        $namespaceId = r.varint32();
+        break;
+      case 26:
+        $blockPoolId = r.utf8(r.varint32());
+        break;
+      case 32:
+        $creationTimeMs = r.varint64();
+        break;
+      case 40:
+        $isRoot = r.varint32() !== 0;
+        break;
+      case 50:
+        $nameservices.push(r.utf8(r.varint32()));
+        break;
+      case 58:
+        $members.push(decodeNameserviceMember(r, r.delimitedEnd()));
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('IntroductionProto runs past its end');
+  if ($clusterId === undefined) throw new MalformedBytes('IntroductionProto without its required clusterId');
+  if ($namespaceId === undefined) throw new MalformedBytes('IntroductionProto without its required namespaceId');
+  if ($blockPoolId === undefined) throw new MalformedBytes('IntroductionProto without its required blockPoolId');
+  if ($creationTimeMs === undefined) throw new MalformedBytes('IntroductionProto without its required creationTimeMs');
+  if ($isRoot === undefined) throw new MalformedBytes('IntroductionProto without its required isRoot');
+  return { clusterId: $clusterId, namespaceId: $namespaceId, blockPoolId: $blockPoolId, creationTimeMs: $creationTimeMs, isRoot: $isRoot, nameservices: $nameservices, members: $members };
+}
+
+export const IntroductionProto: Codec<IntroductionProto> = { name: 'IntroductionProto', encode: encodeIntroductionProto, decode: decodeIntroductionProto };
 
 export interface PrepareRequestProto {
   command: PrepareCommand;
@@ -354,6 +480,7 @@ export const DoneProto: Codec<DoneProto> = { name: 'DoneProto', encode: encodeDo
 
 /** The calls of FederationProtocol: wire name, request and response. */
 export const FederationProtocolMethods = {
+  introduce: { request: IntroductionRequestProto, response: IntroductionProto },
   forward: { request: ForwardedCallProto, response: ForwardedAnswerProto },
   locate: { request: LocateRequestProto, response: LocationProto },
   status: { request: GroupStatusRequestProto, response: GroupStatusProto },

@@ -28,7 +28,15 @@ export { spaceOf } from './inodes/usage.js';
 export { isSameXAttr, type XAttr, xattrSize } from './inodes/xattr.js';
 export type { Leases } from './leases/leases.js';
 export { openFileRow } from './leases/open-file-row.js';
-export { BUSY, Federation, isNotHere, NOT_HERE, type Reach, type SharedDirectory } from './mounts/federation.js';
+export {
+  BUSY,
+  Federation,
+  groupIdOf,
+  isNotHere,
+  NOT_HERE,
+  type Reach,
+  type SharedDirectory,
+} from './mounts/federation.js';
 export { overlap, ownerIn, wholeRange, withRange } from './mounts/hash-ranges.js';
 export { MAX_NAMESERVICES, ROOT_GROUP } from './mounts/ids.js';
 export { checkMaySetQuota } from './ops/attributes/set-quota.js';

@@ -15,7 +15,7 @@ import { checkRanges } from './commands/ranges.js';
 import { isSameOnAllReplicas, PartialApplyError, refusalOf } from './defects.js';
 import { Leases } from './leases/leases.js';
 import { advanceLogTime } from './log-time.js';
-import { Federation } from './mounts/federation.js';
+import { Federation, groupIdOf } from './mounts/federation.js';
 import { OwnedRows } from './mounts/owned-rows.js';
 import { runIfOwned } from './ops/federation/guard.js';
 import { operations } from './ops/index.js';
@@ -183,6 +183,11 @@ export class StateMachine {
 
   get identity(): IdentityRow | undefined {
     return this.view.identity;
+  }
+
+  /** See `groupIdOf`. Empty while there is no filesystem. */
+  get groupId(): string {
+    return this.identity === undefined ? '' : groupIdOf(this.identity.clusterId, this.federation?.furtherName);
   }
 
   /** Undefined for a filesystem with one nameservice. */

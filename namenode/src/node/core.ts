@@ -3,11 +3,12 @@ import type { Lifecycle } from '@rfs/base/lifecycle';
 import { Metrics } from '@rfs/base/metrics';
 import { orMiss, RowMiss, type Store } from '@rfs/base/store';
 import { BlockManager, type PolicyOf } from '../blocks/index.js';
-import { makeIdentity } from '../consensus/replicator/index.js';
+import { type ClusterIdentity, makeIdentity } from '../consensus/replicator/index.js';
 import { NamenodeMetrics } from '../endpoints/index.js';
 import {
   CommandEncoder,
   CommandKind,
+  groupIdOf,
   NEWEST_VERSION,
   StateMachine,
   storagePolicyById,
@@ -16,6 +17,7 @@ import {
 import type { ReplicatedLog } from '../runtime/index.js';
 import { blockManagerConfig, defaultStoragePolicy } from './config.js';
 import type { NamenodeEnv } from './env.js';
+import { fetchIdentity } from './federation/root-group.js';
 import { openGroup, type RaftMember } from './group.js';
 import type { NodeConfig } from './node-config.js';
 import { rpcAddress } from './ports/addresses.js';
@@ -35,6 +37,8 @@ export interface NamenodeCore extends RaftMember {
   readonly machine: StateMachine;
   readonly metrics: Metrics;
   readonly nodeMetrics: NamenodeMetrics;
+  /** Must have ended before the replicator creates a group. Throws StartRefused. */
+  prepareBootstrap(): Promise<void>;
 }
 
 /** Mode of the root of a new filesystem. */
@@ -77,13 +81,15 @@ export async function openCore(
   const { machine } = state;
   const metrics = new Metrics();
   const nodeMetrics = new NamenodeMetrics(metrics);
+  const { further } = nodeConfig;
+  let fetched: ClusterIdentity | undefined;
   const base = {
     directory,
     ...state.replication,
     observer: nodeMetrics,
     bootstraps,
-    bootstrap: () => bootstrapCommand(config, env),
-    stateClusterId: () => machine.identity?.clusterId ?? '',
+    bootstrap: () => bootstrapCommand(config, env, further?.name, fetched),
+    stateClusterId: () => machine.groupId,
     versions: {
       known: NEWEST_VERSION,
       get valid() {
@@ -92,12 +98,29 @@ export async function openCore(
     },
   };
   const deps = await openGroup(config, env, nodeConfig, base, lifecycle);
-  return { ...deps, state, replicatedLog: state.attach(deps), directory, blocks, machine, metrics, nodeMetrics };
+  const prepareBootstrap = async (): Promise<void> => {
+    fetched = further && (await fetchIdentity(further, deps.secret, env));
+  };
+  return {
+    ...deps,
+    prepareBootstrap,
+    state,
+    replicatedLog: state.attach(deps),
+    directory,
+    blocks,
+    machine,
+    metrics,
+    nodeMetrics,
+  };
 }
 
 /** The first entry of a new log: the identity of this filesystem, and its root directory. */
-function bootstrapCommand(config: Config, env: NamenodeEnv): { clusterId: string; entry: Uint8Array } {
-  const identity = makeIdentity(env.clock, env.random, rpcAddress(config).host);
+function bootstrapCommand(
+  config: Config,
+  env: NamenodeEnv,
+  nameservice: string | undefined,
+  identity = makeIdentity(env.clock, env.random, rpcAddress(config).host),
+): { clusterId: string; entry: Uint8Array } {
   const header = { timeMs: env.clock.nowMs(), user: '', groups: [], superuser: true, callId: -1 };
   const entry = new CommandEncoder().encode(CommandKind.BOOTSTRAP, header, {
     ...identity,
@@ -105,6 +128,7 @@ function bootstrapCommand(config: Config, env: NamenodeEnv): { clusterId: string
     rootGroup: config.get(options.supergroup),
     rootMode: ROOT_MODE,
     version: NEWEST_VERSION,
+    nameservice,
   });
-  return { clusterId: identity.clusterId, entry };
+  return { clusterId: groupIdOf(identity.clusterId, nameservice), entry };
 }

@@ -81,7 +81,7 @@ export async function openGroup(
   const { clock, random, disk, defer, log, user } = env;
   const clusterId = (): string => group.roster.clusterId || base.stateClusterId();
   staysClosed(config, base.directory);
-  const secret = openSecret(config, base.directory, base.bootstraps);
+  const secret = openSecret(config, base.directory, base.bootstraps && nodeConfig.further === undefined);
   const callerFor = (part: string): MemberCaller => ({
     user,
     secret,

@@ -2,6 +2,7 @@ import { formatAddress, isWildcard } from '@rfs/base/address';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { ElectionTiming } from '../consensus/peers/index.js';
 import { type Member, peerAddress } from '../consensus/replicator/index.js';
+import { type FurtherGroup, furtherGroupOf } from './federation/root-group.js';
 import { httpAddress, memberAddress, rpcAddress } from './ports/addresses.js';
 
 /** What the configuration says about this node and the other members of its group. */
@@ -10,6 +11,8 @@ export interface NodeConfig {
   readonly node: Omit<Member, 'id'>;
   /** The member addresses (host:port) of the other members; empty for a single namenode. */
   readonly contacts: readonly string[];
+  /** Undefined unless the group is a further nameservice of a federation. */
+  readonly further: FurtherGroup | undefined;
 }
 
 /**
@@ -38,6 +41,10 @@ export function nodeConfigOf(config: Config): NodeConfig {
   return {
     node: nodeOf(config, { rpc: rpc.port, http: httpAddress(config).port, member: memberAddress(config).port }),
     contacts: members.filter((member) => member.rpc !== own).map(peerAddress),
+    further: furtherGroupOf(
+      config,
+      members.map((member) => member.rpc),
+    ),
   };
 }
 

@@ -54,6 +54,7 @@ export async function startNamenode(config: Config, system: NamenodeEnv, bootstr
   const core = await openCore(config, env, nodeConfig, alone || bootstrap, listener, lifecycle);
   const running = await openServices(config, env, core, lifecycle);
   if (alone) {
+    if (core.replicator.mustJoin) await core.prepareBootstrap();
     const leads = running.begin();
     core.replicator.start(() => undefined);
     await leads;
@@ -77,9 +78,10 @@ export async function startNamenode(config: Config, system: NamenodeEnv, bootstr
   const joining = openJoining(config, env, core, { rpc: rpc.port, http: http.port, member }, lifecycle);
   if (!alone) {
     void running.begin();
-    if (!core.replicator.mustJoin || (bootstrap && (await mayBootstrap(joining, secretPath(config, core.directory))))) {
-      core.replicator.start(() => undefined);
-    }
+    const { mustJoin } = core.replicator;
+    const creates = mustJoin && bootstrap && (await mayBootstrap(joining, secretPath(config, core.directory)));
+    if (creates) await core.prepareBootstrap();
+    if (creates || !mustJoin) core.replicator.start(() => undefined);
   }
   core.membershipManager.start();
   joining.start();

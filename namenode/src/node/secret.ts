@@ -29,7 +29,9 @@ export function openSecret(config: Config, directory: string, bootstraps: boolea
       throw new StartRefused(
         `this node does not know the secret of its cluster: ${path} is missing or incomplete. Copy the file ` +
           `of another member to this path, for example\n  scp MEMBER:${path} ${path}\nand start again. ` +
-          'If there is no cluster yet, create it on one namenode: start that one with --bootstrap.',
+          (config.get(options.federationRoot) === undefined
+            ? 'If there is no cluster yet, create it on one namenode: start that one with --bootstrap.'
+            : 'All nameservices of a federation have the secret of its root group.'),
       );
     }
     text = ClusterSecret.make();

@@ -44,7 +44,13 @@ import {
   LOADER_STEP_ROWS,
   type LoaderPace,
 } from '../datanodes/index.js';
-import { coordinatedCalls, FederationLayer, type FederationLinks, OwnershipGate } from '../federation/index.js';
+import {
+  coordinatedCalls,
+  FederationLayer,
+  type FederationLinks,
+  OwnershipGate,
+  operatorCalls,
+} from '../federation/index.js';
 import type { Limits, StateMachine } from '../namespace/index.js';
 import { ForwardedCalls, type LeaderForwarder, RoutedService, Router, type RouterDeps } from '../routing/index.js';
 import { CooperativeScheduler, Proposer, type ReplicatedLog, ScanScheduler } from '../runtime/index.js';
@@ -250,8 +256,9 @@ export class Services {
         topCalls: this.activity.calls,
         metaFiles: base.metaFiles,
         hostName: base.hostName,
+        federation: () => this.federation,
       },
-      [...clientHandlers, clusterCalls, dfsAdminCalls],
+      [...clientHandlers, clusterCalls, dfsAdminCalls, operatorCalls],
     );
     this.methods = dispatcher.methods;
 

@@ -82,6 +82,28 @@ export function isOpenFilesTypeProto(value: number): value is OpenFilesTypeProto
   return value >= 1 && value <= 2;
 }
 
+export const RfsMoveKindProto = {
+  MOVE: 1,
+  MERGE: 2,
+  SPREAD: 3,
+} as const;
+export type RfsMoveKindProto = (typeof RfsMoveKindProto)[keyof typeof RfsMoveKindProto];
+export function isRfsMoveKindProto(value: number): value is RfsMoveKindProto {
+  return value >= 1 && value <= 3;
+}
+
+export const RfsMoveStateProto = {
+  WAITING: 1,
+  RUNNING: 2,
+  DONE: 3,
+  CANCELLED: 4,
+  FAILED: 5,
+} as const;
+export type RfsMoveStateProto = (typeof RfsMoveStateProto)[keyof typeof RfsMoveStateProto];
+export function isRfsMoveStateProto(value: number): value is RfsMoveStateProto {
+  return value >= 1 && value <= 5;
+}
+
 export interface GetBlockLocationsRequestProto {
   src: string;
   offset: number;
@@ -6694,6 +6716,603 @@ export function decodeRfsGetS3SecretResponseProto(r: ByteReader, end: number): R
 
 export const RfsGetS3SecretResponseProto: Codec<RfsGetS3SecretResponseProto> = { name: 'RfsGetS3SecretResponseProto', encode: encodeRfsGetS3SecretResponseProto, decode: decodeRfsGetS3SecretResponseProto };
 
+export type RfsFederationStatusRequestProto = Record<never, never>;
+
+export function encodeRfsFederationStatusRequestProto(_w: ByteWriter, _m: RfsFederationStatusRequestProto): void {}
+
+export function decodeRfsFederationStatusRequestProto(r: ByteReader, end: number): RfsFederationStatusRequestProto {
+
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsFederationStatusRequestProto runs past its end');
+
+  return {};
+}
+
+export const RfsFederationStatusRequestProto: Codec<RfsFederationStatusRequestProto> = { name: 'RfsFederationStatusRequestProto', encode: encodeRfsFederationStatusRequestProto, decode: decodeRfsFederationStatusRequestProto };
+
+export interface RfsFederationStatusResponseProto {
+  epoch: number;
+  nameservices: RfsNameserviceProto[];
+  hasPaths: boolean;
+  mountPoints: RfsMountPointProto[];
+  moves: RfsMoveProto[];
+}
+
+export function encodeRfsFederationStatusResponseProto(w: ByteWriter, m: RfsFederationStatusResponseProto): void {
+  let at = 0;
+  w.uint8(8);
+  w.varint64(m.epoch);
+  for (const item of m.nameservices) {
+    w.uint8(18);
+    at = w.beginDelimited();
+    encodeRfsNameserviceProto(w, item);
+    w.endDelimited(at);
+  }
+  w.uint8(24);
+  w.varint32(m.hasPaths ? 1 : 0);
+  for (const item of m.mountPoints) {
+    w.uint8(34);
+    at = w.beginDelimited();
+    encodeRfsMountPointProto(w, item);
+    w.endDelimited(at);
+  }
+  for (const item of m.moves) {
+    w.uint8(42);
+    at = w.beginDelimited();
+    encodeRfsMoveProto(w, item);
+    w.endDelimited(at);
+  }
+}
+
+export function decodeRfsFederationStatusResponseProto(r: ByteReader, end: number): RfsFederationStatusResponseProto {
+  let $epoch: number | undefined;
+  const $nameservices: RfsNameserviceProto[] = [];
+  let $hasPaths: boolean | undefined;
+  const $mountPoints: RfsMountPointProto[] = [];
+  const $moves: RfsMoveProto[] = [];
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $epoch = r.varint64();
+        break;
+      case 18:
+        $nameservices.push(decodeRfsNameserviceProto(r, r.delimitedEnd()));
+        break;
+      case 24:
+        $hasPaths = r.varint32() !== 0;
+        break;
+      case 34:
+        $mountPoints.push(decodeRfsMountPointProto(r, r.delimitedEnd()));
+        break;
+      case 42:
+        $moves.push(decodeRfsMoveProto(r, r.delimitedEnd()));
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsFederationStatusResponseProto runs past its end');
+  if ($epoch === undefined) throw new MalformedBytes('RfsFederationStatusResponseProto without its required epoch');
+  if ($hasPaths === undefined) throw new MalformedBytes('RfsFederationStatusResponseProto without its required hasPaths');
+  return { epoch: $epoch, nameservices: $nameservices, hasPaths: $hasPaths, mountPoints: $mountPoints, moves: $moves };
+}
+
+export const RfsFederationStatusResponseProto: Codec<RfsFederationStatusResponseProto> = { name: 'RfsFederationStatusResponseProto', encode: encodeRfsFederationStatusResponseProto, decode: decodeRfsFederationStatusResponseProto };
+
+export interface RfsNameserviceProto {
+  name: string;
+  members: RfsNameserviceMemberProto[];
+  leader?: string | undefined;
+  problem?: string | undefined;
+  epoch?: number | undefined;
+  fileCount?: number | undefined;
+  frozen: string[];
+}
+
+export function encodeRfsNameserviceProto(w: ByteWriter, m: RfsNameserviceProto): void {
+  let at = 0;
+  w.uint8(10);
+  w.string(m.name);
+  for (const item of m.members) {
+    w.uint8(18);
+    at = w.beginDelimited();
+    encodeRfsNameserviceMemberProto(w, item);
+    w.endDelimited(at);
+  }
+  if (m.leader !== undefined) {
+    w.uint8(26);
+    w.string(m.leader);
+  }
+  if (m.problem !== undefined) {
+    w.uint8(34);
+    w.string(m.problem);
+  }
+  if (m.epoch !== undefined) {
+    w.uint8(40);
+    w.varint64(m.epoch);
+  }
+  if (m.fileCount !== undefined) {
+    w.uint8(48);
+    w.varint64(m.fileCount);
+  }
+  for (const item of m.frozen) {
+    w.uint8(58);
+    w.string(item);
+  }
+}
+
+export function decodeRfsNameserviceProto(r: ByteReader, end: number): RfsNameserviceProto {
+  let $name: string | undefined;
+  const $members: RfsNameserviceMemberProto[] = [];
+  let $leader: string | undefined;
+  let $problem: string | undefined;
+  let $epoch: number | undefined;
+  let $fileCount: number | undefined;
+  const $frozen: string[] = [];
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $name = r.utf8(r.varint32());
+        break;
+      case 18:
+        $members.push(decodeRfsNameserviceMemberProto(r, r.delimitedEnd()));
+        break;
+      case 26:
+        $leader = r.utf8(r.varint32());
+        break;
+      case 34:
+        $problem = r.utf8(r.varint32());
+        break;
+      case 40:
+        $epoch = r.varint64();
+        break;
+      case 48:
+        $fileCount = r.varint64();
+        break;
+      case 58:
+        $frozen.push(r.utf8(r.varint32()));
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsNameserviceProto runs past its end');
+  if ($name === undefined) throw new MalformedBytes('RfsNameserviceProto without its required name');
+  return { name: $name, members: $members, leader: $leader, problem: $problem, epoch: $epoch, fileCount: $fileCount, frozen: $frozen };
+}
+
+export const RfsNameserviceProto: Codec<RfsNameserviceProto> = { name: 'RfsNameserviceProto', encode: encodeRfsNameserviceProto, decode: decodeRfsNameserviceProto };
+
+export interface RfsNameserviceMemberProto {
+  name: string;
+  rpc: string;
+  http: string;
+}
+
+export function encodeRfsNameserviceMemberProto(w: ByteWriter, m: RfsNameserviceMemberProto): void {
+  w.uint8(10);
+  w.string(m.name);
+  w.uint8(18);
+  w.string(m.rpc);
+  w.uint8(26);
+  w.string(m.http);
+}
+
+export function decodeRfsNameserviceMemberProto(r: ByteReader, end: number): RfsNameserviceMemberProto {
+  let $name: string | undefined;
+  let $rpc: string | undefined;
+  let $http: string | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $name = r.utf8(r.varint32());
+        break;
+      case 18:
+        $rpc = r.utf8(r.varint32());
+        break;
+      case 26:
+        $http = r.utf8(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsNameserviceMemberProto runs past its end');
+  if ($name === undefined) throw new MalformedBytes('RfsNameserviceMemberProto without its required name');
+  if ($rpc === undefined) throw new MalformedBytes('RfsNameserviceMemberProto without its required rpc');
+  if ($http === undefined) throw new MalformedBytes('RfsNameserviceMemberProto without its required http');
+  return { name: $name, rpc: $rpc, http: $http };
+}
+
+export const RfsNameserviceMemberProto: Codec<RfsNameserviceMemberProto> = { name: 'RfsNameserviceMemberProto', encode: encodeRfsNameserviceMemberProto, decode: decodeRfsNameserviceMemberProto };
+
+export interface RfsMountPointProto {
+  path: string;
+  owners: RfsOwnerProto[];
+}
+
+export function encodeRfsMountPointProto(w: ByteWriter, m: RfsMountPointProto): void {
+  let at = 0;
+  w.uint8(10);
+  w.string(m.path);
+  for (const item of m.owners) {
+    w.uint8(18);
+    at = w.beginDelimited();
+    encodeRfsOwnerProto(w, item);
+    w.endDelimited(at);
+  }
+}
+
+export function decodeRfsMountPointProto(r: ByteReader, end: number): RfsMountPointProto {
+  let $path: string | undefined;
+  const $owners: RfsOwnerProto[] = [];
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $path = r.utf8(r.varint32());
+        break;
+      case 18:
+        $owners.push(decodeRfsOwnerProto(r, r.delimitedEnd()));
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsMountPointProto runs past its end');
+  if ($path === undefined) throw new MalformedBytes('RfsMountPointProto without its required path');
+  return { path: $path, owners: $owners };
+}
+
+export const RfsMountPointProto: Codec<RfsMountPointProto> = { name: 'RfsMountPointProto', encode: encodeRfsMountPointProto, decode: decodeRfsMountPointProto };
+
+export interface RfsOwnerProto {
+  nameservice: string;
+  percent: number;
+}
+
+export function encodeRfsOwnerProto(w: ByteWriter, m: RfsOwnerProto): void {
+  w.uint8(10);
+  w.string(m.nameservice);
+  w.uint8(16);
+  w.varint32(m.percent);
+}
+
+export function decodeRfsOwnerProto(r: ByteReader, end: number): RfsOwnerProto {
+  let $nameservice: string | undefined;
+  let $percent: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $nameservice = r.utf8(r.varint32());
+        break;
+      case 16:
+        $percent = r.varint32();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsOwnerProto runs past its end');
+  if ($nameservice === undefined) throw new MalformedBytes('RfsOwnerProto without its required nameservice');
+  if ($percent === undefined) throw new MalformedBytes('RfsOwnerProto without its required percent');
+  return { nameservice: $nameservice, percent: $percent };
+}
+
+export const RfsOwnerProto: Codec<RfsOwnerProto> = { name: 'RfsOwnerProto', encode: encodeRfsOwnerProto, decode: decodeRfsOwnerProto };
+
+export interface RfsMoveProto {
+  id: number;
+  kind: RfsMoveKindProto;
+  path: string;
+  user: string;
+  targets: string[];
+  state: RfsMoveStateProto;
+  acceptedMs: number;
+  endedMs?: number | undefined;
+  movedEntries: number;
+  copiedEntries: number;
+  frozenMs: number;
+  problem?: string | undefined;
+}
+
+export function encodeRfsMoveProto(w: ByteWriter, m: RfsMoveProto): void {
+  w.uint8(8);
+  w.varint64(m.id);
+  w.uint8(16);
+  w.varint32(m.kind);
+  w.uint8(26);
+  w.string(m.path);
+  w.uint8(34);
+  w.string(m.user);
+  for (const item of m.targets) {
+    w.uint8(42);
+    w.string(item);
+  }
+  w.uint8(48);
+  w.varint32(m.state);
+  w.uint8(56);
+  w.varint64(m.acceptedMs);
+  if (m.endedMs !== undefined) {
+    w.uint8(64);
+    w.varint64(m.endedMs);
+  }
+  w.uint8(72);
+  w.varint64(m.movedEntries);
+  w.uint8(80);
+  w.varint64(m.copiedEntries);
+  w.uint8(88);
+  w.varint32(m.frozenMs);
+  if (m.problem !== undefined) {
+    w.uint8(98);
+    w.string(m.problem);
+  }
+}
+
+export function decodeRfsMoveProto(r: ByteReader, end: number): RfsMoveProto {
+  let $id: number | undefined;
+  let $kind: RfsMoveKindProto | undefined;
+  let $path: string | undefined;
+  let $user: string | undefined;
+  const $targets: string[] = [];
+  let $state: RfsMoveStateProto | undefined;
+  let $acceptedMs: number | undefined;
+  let $endedMs: number | undefined;
+  let $movedEntries: number | undefined;
+  let $copiedEntries: number | undefined;
+  let $frozenMs: number | undefined;
+  let $problem: string | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $id = r.varint64();
+        break;
+      case 16: {
+        const value = r.varint32();
+        if (isRfsMoveKindProto(value)) $kind = value;
+        break;
+      }
+      case 26:
+        $path = r.utf8(r.varint32());
+        break;
+      case 34:
+        $user = r.utf8(r.varint32());
+        break;
+      case 42:
+        $targets.push(r.utf8(r.varint32()));
+        break;
+      case 48: {
+        const value = r.varint32();
+        if (isRfsMoveStateProto(value)) $state = value;
+        break;
+      }
+      case 56:
+        $acceptedMs = r.varint64();
+        break;
+      case 64:
+        $endedMs = r.varint64();
+        break;
+      case 72:
+        $movedEntries = r.varint64();
+        break;
+      case 80:
+        $copiedEntries = r.varint64();
+        break;
+      case 88:
+        $frozenMs = r.varint32();
+        break;
+      case 98:
+        $problem = r.utf8(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsMoveProto runs past its end');
+  if ($id === undefined) throw new MalformedBytes('RfsMoveProto without its required id');
+  if ($kind === undefined) throw new MalformedBytes('RfsMoveProto without its required kind');
+  if ($path === undefined) throw new MalformedBytes('RfsMoveProto without its required path');
+  if ($user === undefined) throw new MalformedBytes('RfsMoveProto without its required user');
+  if ($state === undefined) throw new MalformedBytes('RfsMoveProto without its required state');
+  if ($acceptedMs === undefined) throw new MalformedBytes('RfsMoveProto without its required acceptedMs');
+  if ($movedEntries === undefined) throw new MalformedBytes('RfsMoveProto without its required movedEntries');
+  if ($copiedEntries === undefined) throw new MalformedBytes('RfsMoveProto without its required copiedEntries');
+  if ($frozenMs === undefined) throw new MalformedBytes('RfsMoveProto without its required frozenMs');
+  return { id: $id, kind: $kind, path: $path, user: $user, targets: $targets, state: $state, acceptedMs: $acceptedMs, endedMs: $endedMs, movedEntries: $movedEntries, copiedEntries: $copiedEntries, frozenMs: $frozenMs, problem: $problem };
+}
+
+export const RfsMoveProto: Codec<RfsMoveProto> = { name: 'RfsMoveProto', encode: encodeRfsMoveProto, decode: decodeRfsMoveProto };
+
+export interface RfsAddNameserviceRequestProto {
+  address: string;
+}
+
+export function encodeRfsAddNameserviceRequestProto(w: ByteWriter, m: RfsAddNameserviceRequestProto): void {
+  w.uint8(10);
+  w.string(m.address);
+}
+
+export function decodeRfsAddNameserviceRequestProto(r: ByteReader, end: number): RfsAddNameserviceRequestProto {
+  let $address: string | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $address = r.utf8(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsAddNameserviceRequestProto runs past its end');
+  if ($address === undefined) throw new MalformedBytes('RfsAddNameserviceRequestProto without its required address');
+  return { address: $address };
+}
+
+export const RfsAddNameserviceRequestProto: Codec<RfsAddNameserviceRequestProto> = { name: 'RfsAddNameserviceRequestProto', encode: encodeRfsAddNameserviceRequestProto, decode: decodeRfsAddNameserviceRequestProto };
+
+export interface RfsAddNameserviceResponseProto {
+  name: string;
+}
+
+export function encodeRfsAddNameserviceResponseProto(w: ByteWriter, m: RfsAddNameserviceResponseProto): void {
+  w.uint8(10);
+  w.string(m.name);
+}
+
+export function decodeRfsAddNameserviceResponseProto(r: ByteReader, end: number): RfsAddNameserviceResponseProto {
+  let $name: string | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $name = r.utf8(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsAddNameserviceResponseProto runs past its end');
+  if ($name === undefined) throw new MalformedBytes('RfsAddNameserviceResponseProto without its required name');
+  return { name: $name };
+}
+
+export const RfsAddNameserviceResponseProto: Codec<RfsAddNameserviceResponseProto> = { name: 'RfsAddNameserviceResponseProto', encode: encodeRfsAddNameserviceResponseProto, decode: decodeRfsAddNameserviceResponseProto };
+
+export interface RfsMoveRequestProto {
+  kind: RfsMoveKindProto;
+  path: string;
+  nameservice?: string | undefined;
+}
+
+export function encodeRfsMoveRequestProto(w: ByteWriter, m: RfsMoveRequestProto): void {
+  w.uint8(8);
+  w.varint32(m.kind);
+  w.uint8(18);
+  w.string(m.path);
+  if (m.nameservice !== undefined) {
+    w.uint8(26);
+    w.string(m.nameservice);
+  }
+}
+
+export function decodeRfsMoveRequestProto(r: ByteReader, end: number): RfsMoveRequestProto {
+  let $kind: RfsMoveKindProto | undefined;
+  let $path: string | undefined;
+  let $nameservice: string | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8: {
+        const value = r.varint32();
+        if (isRfsMoveKindProto(value)) $kind = value;
+        break;
+      }
+      case 18:
+        $path = r.utf8(r.varint32());
+        break;
+      case 26:
+        $nameservice = r.utf8(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsMoveRequestProto runs past its end');
+  if ($kind === undefined) throw new MalformedBytes('RfsMoveRequestProto without its required kind');
+  if ($path === undefined) throw new MalformedBytes('RfsMoveRequestProto without its required path');
+  return { kind: $kind, path: $path, nameservice: $nameservice };
+}
+
+export const RfsMoveRequestProto: Codec<RfsMoveRequestProto> = { name: 'RfsMoveRequestProto', encode: encodeRfsMoveRequestProto, decode: decodeRfsMoveRequestProto };
+
+export interface RfsMoveResponseProto {
+  id: number;
+}
+
+export function encodeRfsMoveResponseProto(w: ByteWriter, m: RfsMoveResponseProto): void {
+  w.uint8(8);
+  w.varint64(m.id);
+}
+
+export function decodeRfsMoveResponseProto(r: ByteReader, end: number): RfsMoveResponseProto {
+  let $id: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $id = r.varint64();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsMoveResponseProto runs past its end');
+  if ($id === undefined) throw new MalformedBytes('RfsMoveResponseProto without its required id');
+  return { id: $id };
+}
+
+export const RfsMoveResponseProto: Codec<RfsMoveResponseProto> = { name: 'RfsMoveResponseProto', encode: encodeRfsMoveResponseProto, decode: decodeRfsMoveResponseProto };
+
+export interface RfsCancelMoveRequestProto {
+  id: number;
+}
+
+export function encodeRfsCancelMoveRequestProto(w: ByteWriter, m: RfsCancelMoveRequestProto): void {
+  w.uint8(8);
+  w.varint64(m.id);
+}
+
+export function decodeRfsCancelMoveRequestProto(r: ByteReader, end: number): RfsCancelMoveRequestProto {
+  let $id: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $id = r.varint64();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsCancelMoveRequestProto runs past its end');
+  if ($id === undefined) throw new MalformedBytes('RfsCancelMoveRequestProto without its required id');
+  return { id: $id };
+}
+
+export const RfsCancelMoveRequestProto: Codec<RfsCancelMoveRequestProto> = { name: 'RfsCancelMoveRequestProto', encode: encodeRfsCancelMoveRequestProto, decode: decodeRfsCancelMoveRequestProto };
+
+export type RfsCancelMoveResponseProto = Record<never, never>;
+
+export function encodeRfsCancelMoveResponseProto(_w: ByteWriter, _m: RfsCancelMoveResponseProto): void {}
+
+export function decodeRfsCancelMoveResponseProto(r: ByteReader, end: number): RfsCancelMoveResponseProto {
+
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsCancelMoveResponseProto runs past its end');
+
+  return {};
+}
+
+export const RfsCancelMoveResponseProto: Codec<RfsCancelMoveResponseProto> = { name: 'RfsCancelMoveResponseProto', encode: encodeRfsCancelMoveResponseProto, decode: decodeRfsCancelMoveResponseProto };
+
 export interface RfsSwapBlocksRequestProto {
   fileId: number;
   last?: ExtendedBlockProto | undefined;
@@ -6881,4 +7500,8 @@ export const ClientNamenodeProtocolMethods = {
   rfsListS3Keys: { request: RfsListS3KeysRequestProto, response: RfsListS3KeysResponseProto },
   rfsRevokeS3Key: { request: RfsRevokeS3KeyRequestProto, response: RfsRevokeS3KeyResponseProto },
   rfsGetS3Secret: { request: RfsGetS3SecretRequestProto, response: RfsGetS3SecretResponseProto },
+  rfsFederationStatus: { request: RfsFederationStatusRequestProto, response: RfsFederationStatusResponseProto },
+  rfsAddNameservice: { request: RfsAddNameserviceRequestProto, response: RfsAddNameserviceResponseProto },
+  rfsMove: { request: RfsMoveRequestProto, response: RfsMoveResponseProto },
+  rfsCancelMove: { request: RfsCancelMoveRequestProto, response: RfsCancelMoveResponseProto },
 } as const;

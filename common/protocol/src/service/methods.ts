@@ -156,4 +156,8 @@ export const methodTable: Readonly<Record<ClientMethod, MethodTraits>> = {
   rfsListS3Keys: read,
   rfsRevokeS3Key: once,
   rfsGetS3Secret: activeRead,
+  rfsFederationStatus: activeRead,
+  rfsAddNameservice: change,
+  rfsMove: change,
+  rfsCancelMove: change,
 };

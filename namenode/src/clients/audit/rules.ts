@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import type { TokenProto } from '@rfs/protocol/messages';
-import { SafeModeActionProto } from '@rfs/protocol/messages';
+import { RfsMoveKindProto, SafeModeActionProto } from '@rfs/protocol/messages';
 import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
 import { delegationTokenOf } from '@rfs/protocol/tokens';
 
@@ -76,6 +76,11 @@ function storageCommand({ arg }: RequestOf<'restoreFailedStorage'>): string {
   return arg === 'true' ? 'enableRestoreFailedStorage' : 'disableRestoreFailedStorage';
 }
 
+const MOVE_COMMANDS = {
+  [RfsMoveKindProto.MOVE]: 'moveSubtree',
+  [RfsMoveKindProto.MERGE]: 'mergeSubtree',
+  [RfsMoveKindProto.SPREAD]: 'spreadDirectory',
+};
 const SAFE_MODE_COMMANDS: ReadonlyMap<number, string> = new Map(
   Object.entries(SafeModeActionProto).map(([name, action]) => [action, name.toLowerCase()]),
 );
@@ -200,6 +205,13 @@ export const auditRules: AuditRules = {
   rfsRevokeS3Key: { command: 'revokeS3Key', source: ({ accessKeyId }) => accessKeyId },
   // Gateways ask every second for each key in use, so only refusals get a line.
   rfsGetS3Secret: { command: 'getS3Secret', source: ({ accessKeyId }) => accessKeyId, allowed: never },
+  rfsAddNameservice: {
+    command: 'addNameservice',
+    source: ({ address }) => address,
+    destination: (_request, answer) => answer?.name,
+  },
+  rfsMove: { command: ({ kind }) => MOVE_COMMANDS[kind], source: path, destination: ({ nameservice }) => nameservice },
+  rfsCancelMove: { command: 'cancelMove', source: ({ id }) => String(id) },
 
   getDatanodeReport: { command: 'datanodeReport' },
   getDatanodeStorageReport: { command: 'getDatanodeStorageReport' },

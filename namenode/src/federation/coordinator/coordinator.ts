@@ -13,7 +13,7 @@ import { Copy, type CopyOrder } from './copy.js';
 import { Groups, type GroupsDeps } from './groups.js';
 import { Mover } from './mover.js';
 import { type Client, Procedures } from './procedures.js';
-import { acceptMove, addNameservice, type MoveRequest } from './requests.js';
+import { acceptMove, addNameservice, type MoveRequest, membersOfNewGroup } from './requests.js';
 
 /** How long a change of shared attributes waits for a group that does not answer, and the pause between two looks. */
 const PUBLISH_MS = 10_000;
@@ -71,10 +71,11 @@ export class Coordinator {
     else this.mover.wake();
   }
 
-  /** `contact` are namenodes of the new group. Returns its name. */
-  add(contact: NameserviceMember[], user: string): Task<string> {
+  /** `contact` is any namenode of the new group. Returns its name, also if it was added before. */
+  *add(contact: NameserviceMember, user: string): Task<string> {
     const { deps, groups } = this;
-    return this.procedures.run((procedure) => addNameservice({ ...deps, groups }, procedure, contact, user));
+    const members = yield* membersOfNewGroup(groups, contact);
+    return yield* this.procedures.run((procedure) => addNameservice({ ...deps, groups }, procedure, members, user));
   }
 
   /** Returns the id of the move, which then runs in the background. RetriableException means that it is worth asking again. */
@@ -85,6 +86,7 @@ export class Coordinator {
 
   *cancel(moveId: number): Task<void> {
     if (yield* this.mover.end(moveId, MoveState.CANCELLED)) return;
+    if (this.federation.table.moves.some(({ id, state }) => id === moveId && state === MoveState.CANCELLED)) return;
     throw new FailureError(failure('HadoopIllegalArgumentException', `No move with the id ${moveId} waits or runs`));
   }
 

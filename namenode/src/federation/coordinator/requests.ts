@@ -1,5 +1,5 @@
 import type { Clock } from '@rfs/base/env';
-import { FailureError } from '@rfs/base/failure';
+import { FailureError, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import {
   type DirectoryRange,
@@ -22,7 +22,7 @@ import {
   splitPath,
   wholeRange,
 } from '../../namespace/index.js';
-import type { Task } from '../../runtime/index.js';
+import { settle, type Task } from '../../runtime/index.js';
 import type { Groups } from './groups.js';
 import { isPending } from './mover.js';
 import type { Procedure } from './procedures.js';
@@ -47,6 +47,13 @@ function illegal(text: string): FailureError {
   return new FailureError(failure('HadoopIllegalArgumentException', text));
 }
 
+/** Asks one namenode of a group for all of them. */
+export function* membersOfNewGroup(groups: Groups, contact: NameserviceMember): Task<NameserviceMember[]> {
+  const answer = yield* settle(groups.ask({ name: `at ${contact.rpc}`, members: [contact] }, 'introduce', {}));
+  if (!isFailure(answer)) return answer.members;
+  throw illegal(`${answer.message}. Its namenodes must run, and have the cluster secret of the root group`);
+}
+
 /** Makes an empty group a nameservice, and gives it half of a range of each spread directory. Returns its name. */
 export function* addNameservice(
   { machine, groups, clock }: RequestDeps,
@@ -56,7 +63,7 @@ export function* addNameservice(
 ): Task<string> {
   const { federation } = procedure;
   const { nameservices, moves } = federation.table;
-  const { name, clusterId, members } = yield* groups.ask(
+  const { name, clusterId, members, epoch, preparedId } = yield* groups.ask(
     { name: `at ${contact.map(({ rpc }) => rpc)}`, members: contact },
     'status',
     {},
@@ -66,7 +73,10 @@ export function* addNameservice(
       `The namenode at ${contact[0]?.rpc} has a filesystem of its own. Start a new one with rfs.federation.root`,
     );
   }
-  if (nameservices.some((each) => each.name === name)) throw illegal(`There is a nameservice ${name} already`);
+  if (nameservices.some((each) => each.name === name)) {
+    if (epoch > 0 || preparedId !== undefined) return name;
+    throw illegal(`There is a nameservice ${name} already. Give the new one another dfs.nameservice.id`);
+  }
   if (nameservices.length >= MAX_NAMESERVICES)
     throw illegal(`A federation has at most ${MAX_NAMESERVICES} nameservices`);
   const added = { name, members };
@@ -90,6 +100,16 @@ export function* acceptMove({ groups, clock }: RequestDeps, procedure: Procedure
     throw illegal(`${request.path} is not a plain absolute path`);
   if (moves.filter(isPending).length >= MAX_PENDING_MOVES) throw illegal(`${MAX_PENDING_MOVES} moves wait already`);
   const target = request.kind === MoveKind.MOVE ? numberOf(federation, request.nameservice) : undefined;
+  const last = moves.at(-1);
+  // The answer to an earlier attempt may have been lost.
+  if (
+    last &&
+    isPending(last) &&
+    last.kind === request.kind &&
+    last.path === request.path &&
+    (target ?? last.targets[0]) === last.targets[0]
+  )
+    return last.id;
   const shared = federation.sharedAt(components);
   if (shared === undefined && request.kind === MoveKind.MERGE)
     throw illegal(`${request.path} is no mount point, and has none below it`);

@@ -7,5 +7,6 @@ export {
   type GroupResponse,
   isUnanswered,
   isUnreachable,
+  memberAt,
 } from './protocol.js';
 export { RpcLinks } from './rpc-links.js';

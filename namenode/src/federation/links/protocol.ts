@@ -1,6 +1,7 @@
 import type { Failure } from '@rfs/base/failure';
 import type { Span } from '@rfs/base/tracing';
 import type { MessageOf, Protocol } from '@rfs/protocol/rpc';
+import { peerAddress } from '../../consensus/replicator/index.js';
 import { FederationProtocolMethods } from '../../generated/federation.js';
 import type { NameserviceMember } from '../../generated/mounts.js';
 
@@ -29,6 +30,11 @@ export interface FederationLinks {
     span?: Span,
   ): void;
   close(): void;
+}
+
+/** A namenode of which only the RPC address is known. Its member port is taken to be the next one. */
+export function memberAt(rpc: string): NameserviceMember {
+  return { name: rpc, rpc, http: '', peer: peerAddress({ rpc }) };
 }
 
 /** True when the call may or may not have been done. */

@@ -128,6 +128,11 @@ export class Federation {
     return this.table.epoch;
   }
 
+  /** The name of this nameservice; undefined for the root group. */
+  get furtherName(): string | undefined {
+    return this.self === ROOT_GROUP ? undefined : this.part.name;
+  }
+
   nameOf(nameservice: number): string {
     return this.table.nameservices[nameservice]?.name ?? `number ${nameservice}`;
   }
@@ -184,6 +189,15 @@ export class Federation {
     }
     return directory;
   }
+}
+
+/**
+ * The id by which the members of a group know each other and their remote store. All groups of a federation have one
+ * cluster id, so it would not keep them apart.
+ * @param nameservice undefined for the root group
+ */
+export function groupIdOf(clusterId: string, nameservice: string | undefined): string {
+  return nameservice === undefined ? clusterId : `${clusterId}/${nameservice}`;
 }
 
 function indexOf({ directories }: MountTable): ReadonlyMap<number, SharedDirectory> {

@@ -1,7 +1,7 @@
 import { ByteReader } from '@rfs/base/bytes';
 import { NewerRelease } from '@rfs/base/failure';
 import type { StoreReader } from '@rfs/base/store';
-import { Federation } from '../mounts/federation.js';
+import { Federation, groupIdOf } from '../mounts/federation.js';
 import { Keys, MetaRow } from '../rows/keys.js';
 import { decodeIdentity, decodeState, type StateRow } from '../rows/records.js';
 import { StringTable } from '../rows/string-table.js';
@@ -13,6 +13,7 @@ export interface StoredNamespace {
   readonly tree: Tree;
   readonly state: StateRow;
   readonly clusterId: string;
+  readonly groupId: string;
 }
 
 /** Only the directories on the way to a path are looked up in the tree, so few are enough. */
@@ -35,7 +36,7 @@ export function openStored(store: StoreReader): StoredNamespace | undefined {
   tree.snapshots.load(store);
   tree.federation = Federation.load(store);
   tree.use(store);
-  return { tree, state, clusterId };
+  return { tree, state, clusterId, groupId: groupIdOf(clusterId, tree.federation?.furtherName) };
 }
 
 /**

@@ -5,7 +5,7 @@ import { seededRandom, VirtualClock } from '@rfs/base/system';
 import { failure } from '@rfs/protocol/exceptions';
 import type { CallContext, ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
 import { type Coordinator, type FederationLinks, federationProtocol } from '../../federation/index.js';
-import { type Move, MoveKind, MoveState } from '../../generated/mounts.js';
+import { type Move, MoveKind, MoveState, type NameserviceMember } from '../../generated/mounts.js';
 import { type Federation, RELEASE } from '../../namespace/index.js';
 import type { Task } from '../../runtime/index.js';
 import { type Answer, SERVICE_CONFIG, TestGroup, type TestNode } from '../group.fixture.js';
@@ -35,7 +35,7 @@ export class TestFederation {
   }
 
   add(): void {
-    const contact = this.start().node(1).services.federation.participant.members;
+    const contact = this.start().node(1).services.federation.participant.members.at(-1) as NameserviceMember;
     assert.equal(
       this.coordinate((coordinator) => coordinator.add(contact, 'root')),
       `ns${this.groups.length}`,

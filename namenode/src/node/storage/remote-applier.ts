@@ -67,8 +67,7 @@ export class RemoteApplier implements Applier {
 
   /** Throws StartRefused unless the store and the journal belong together. */
   opened(committed: LogIndex, journal: OpenedJournal): void {
-    const { appliedIndex: index, appliedTerm: term, identity } = this.deps.machine;
-    const clusterId = identity?.clusterId;
+    const { appliedIndex: index, appliedTerm: term, groupId: clusterId } = this.deps.machine;
     const head = this.deps.store.checkpoints.applied;
     if (index !== head.index) throw incomplete(index, head.index);
     const newest = journal.memberships.at(-1);
@@ -89,7 +88,7 @@ export class RemoteApplier implements Applier {
     this.clusterId = clusterId;
     store.start({
       ...pace,
-      clusterId: () => machine.identity?.clusterId ?? '',
+      clusterId: () => machine.groupId,
       isLeader: () => replicator.leader !== 0 && replicator.leader === replicator.self,
     });
     this.watch();

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeHadoopXml } from '@rfs/base/config';
 import { type DirectoryLock, lockDirectory, writePrivateFile } from '@rfs/base/disk';
@@ -6,12 +6,14 @@ import type { Clock, Random, Timer } from '@rfs/base/env';
 import { type CertificateWatcher, clusterCertificate } from '@rfs/base/tls';
 import { ClusterSecret } from '@rfs/protocol/rpc';
 import { Daemon, type DaemonWatcher } from './daemon.js';
+import { addFurtherGroups } from './federation.js';
 import {
   type ClusterOptions,
   type ClusterPlan,
   type ClusterPorts,
   type DaemonPlan,
   datanodeHost,
+  type GroupPorts,
   NAMENODE_HOST,
   planCluster,
 } from './plan.js';
@@ -42,6 +44,8 @@ export interface ClusterDescription {
   readonly s3?: { readonly pid: number; readonly endpoint: string; readonly http: string } & Partial<S3Key>;
   readonly namenodes: readonly {
     readonly id: string;
+    /** Only in a federation. */
+    readonly nameservice?: string | undefined;
     readonly pid: number;
     readonly rpc: string;
     readonly http: string;
@@ -82,6 +86,7 @@ export class Cluster {
   private readonly random: Random;
   private readonly warn: (text: string) => void;
   private readonly descriptionFile: string;
+  private readonly groups: readonly (readonly Daemon[])[];
   private readonly namenodes: readonly Daemon[];
   private readonly datanodes: readonly Daemon[];
   private readonly kms: Daemon | undefined;
@@ -115,7 +120,8 @@ export class Cluster {
     };
     const daemon = (each: DaemonPlan): Daemon => new Daemon(each, { ...env, watcher, restarts });
     this.descriptionFile = join(directory, DESCRIPTION_FILE);
-    this.namenodes = plan.namenodes.map(daemon);
+    this.groups = plan.groups.map((members) => members.map(daemon));
+    this.namenodes = this.groups.flat();
     this.datanodes = plan.datanodes.map(daemon);
     this.kms = plan.kms && daemon(plan.kms);
     this.s3 = plan.s3 && daemon(plan.s3);
@@ -133,7 +139,11 @@ export class Cluster {
   ): Promise<Cluster> {
     const lock = await lockDirectory(join(options.directory, LOCK_FILE));
     const ports = await choosePorts(options, fixed, env.random);
-    const plan = planCluster(options, ports, !hasNamespace(options.directory));
+    const plan = planCluster(
+      options,
+      ports,
+      (ids) => !ids.some((id) => existsSync(join(options.directory, id, 'name', 'journal'))),
+    );
     mkdirSync(join(options.directory, 'logs'), { recursive: true });
     writeFileSync(join(options.directory, PORTS_FILE), `${JSON.stringify(ports)}\n`);
     if (!existsSync(plan.secretFile)) writePrivateFile(plan.secretFile, `${ClusterSecret.make()}\n`);
@@ -142,7 +152,7 @@ export class Cluster {
       await makeCertificates(options.directory, [...new Set(['localhost', NAMENODE_HOST, ...hosts])], env.clock);
     }
     writeConf(plan.clientConfDirectory, plan.clientProperties);
-    for (const daemon of [...plan.namenodes, ...plan.datanodes, plan.kms, plan.s3]) {
+    for (const daemon of [...plan.groups.flat(), ...plan.datanodes, plan.kms, plan.s3]) {
       if (daemon !== undefined) writeConf(daemon.confDirectory, daemon.properties);
     }
     return new Cluster(plan, options.directory, lock, env, restarts);
@@ -155,11 +165,16 @@ export class Cluster {
   async start(): Promise<void> {
     await Promise.all([...this.namenodes, ...this.datanodes, this.kms, this.s3].map((daemon) => daemon?.start()));
     const { clock } = this;
-    const addresses = this.serving().map((daemon) => this.webPortOf(daemon));
     const wanted = (): boolean => !this.stopping;
-    await waitUntilServing(addresses, this.datanodes.length, clock, wanted, this.warn);
-    const members = this.namenodes.map((daemon) => this.webPortOf(daemon));
-    await waitUntilAllVote(members, clock, wanted);
+    const portsOf = (daemons: readonly Daemon[]): WebPort[] => daemons.map((daemon) => this.webPortOf(daemon));
+    for (const [number, members] of this.groups.entries()) {
+      if (number === 1) {
+        await waitUntilAllVote(portsOf(this.namenodes), clock, wanted);
+        if (wanted()) await addFurtherGroups(this.plan, clock, this.random);
+      }
+      await waitUntilServing(portsOf(serving(members)), this.datanodes.length, clock, wanted, this.warn);
+    }
+    await waitUntilAllVote(portsOf(this.namenodes), clock, wanted);
     await this.followRoles();
     if (this.s3 !== undefined && wanted()) this.s3Key = await ownS3Key(this.s3.plan, clock, this.random);
   }
@@ -188,6 +203,7 @@ export class Cluster {
       ...(s3 && { s3: { pid: s3.pid, endpoint: address(s3, 'endpoint'), http: address(s3, 'http'), ...this.s3Key } }),
       namenodes: this.namenodes.map((daemon) => ({
         id: daemon.plan.id,
+        nameservice: daemon.plan.nameservice,
         pid: daemon.pid,
         rpc: address(daemon, 'rpc'),
         http: address(daemon, 'http'),
@@ -211,35 +227,36 @@ export class Cluster {
     return { address: plan.addresses.http as string, tls: this.certificate?.options };
   }
 
-  private serving(): Daemon[] {
-    return this.namenodes.filter(({ plan }) => !plan.isJournal);
+  private get hasElections(): boolean {
+    return this.namenodes.length > this.groups.length;
   }
 
   private stateOf(daemon: Daemon): NamenodeState {
     if (daemon.plan.isJournal) return 'journal';
-    return this.states.get(daemon) ?? (this.namenodes.length === 1 ? 'active' : 'observer');
+    return this.states.get(daemon) ?? (this.hasElections ? 'observer' : 'active');
   }
 
   private lookAgain(): void {
     if (this.readings > 0) void this.followRoles();
   }
 
-  /** Finds the active namenode, and writes it into the description. */
+  /** Finds the active namenodes, and writes them into the description. */
   private async followRoles(): Promise<void> {
-    if (this.namenodes.length === 1 || this.stopping) return;
-    const serving = this.serving();
+    if (!this.hasElections || this.stopping) return;
+    const namenodes = serving(this.namenodes);
     const reading = ++this.readings;
-    const roles = await readRoles(serving.map((daemon) => this.webPortOf(daemon)));
+    const roles = await readRoles(namenodes.map((daemon) => this.webPortOf(daemon)));
     if (reading < this.newestRead) return;
     this.newestRead = reading;
-    for (const [index, daemon] of serving.entries()) {
+    for (const [index, daemon] of namenodes.entries()) {
       this.states.set(daemon, roles[index] === 'active' ? 'active' : 'observer');
     }
     if (this.stopping) return;
     this.writeDescription();
     this.nextReading?.cancel();
     // A leader that was too slow to answer keeps its role, so it will not tell of a change.
-    if (!roles.includes('active')) this.nextReading = this.clock.setTimer(NO_LEADER_MS, () => this.lookAgain());
+    if (roles.filter((role) => role === 'active').length < this.groups.length)
+      this.nextReading = this.clock.setTimer(NO_LEADER_MS, () => this.lookAgain());
   }
 
   private writeDescription(): void {
@@ -250,10 +267,8 @@ export class Cluster {
   }
 }
 
-/** True when a namenode has stored data in the directory. */
-function hasNamespace(directory: string): boolean {
-  if (!existsSync(directory)) return false;
-  return readdirSync(directory).some((name) => existsSync(join(directory, name, 'name', 'journal')));
+function serving(members: readonly Daemon[]): Daemon[] {
+  return members.filter(({ plan }) => !plan.isJournal);
 }
 
 async function choosePorts(
@@ -276,16 +291,23 @@ async function choosePorts(
       throw new Error(`port ${named} or ${named + 1} is in use. Choose another one`);
     return port;
   };
-  const namenodes: ClusterPorts['namenodes'][number][] = [];
-  const { namenodes: counts } = options;
-  for (let index = 0; index < counts.namenodes + counts.journals; index++) {
-    const earlier = before?.namenodes?.[index];
-    const named = index === 0 ? fixed : {};
-    namenodes.push({
-      rpc: await rpcPort(named.rpc, earlier?.rpc),
-      http: named.http === undefined ? await find(NAMENODE_HOST, earlier?.http) : await exactly(named.http),
-      flight: await find(NAMENODE_HOST, earlier?.flight),
-    });
+  const groupPorts = async (earlierPorts: GroupPorts | undefined, first: typeof fixed): Promise<GroupPorts> => {
+    const members: GroupPorts[number][] = [];
+    for (let index = 0; index < options.namenodes.namenodes + options.namenodes.journals; index++) {
+      const earlier = earlierPorts?.[index];
+      const named = index === 0 ? first : {};
+      members.push({
+        rpc: await rpcPort(named.rpc, earlier?.rpc),
+        http: named.http === undefined ? await find(NAMENODE_HOST, earlier?.http) : await exactly(named.http),
+        flight: await find(NAMENODE_HOST, earlier?.flight),
+      });
+    }
+    return members;
+  };
+  const namenodes = await groupPorts(before?.namenodes, fixed);
+  const furtherGroups: GroupPorts[] = [];
+  while (furtherGroups.length < options.nameservices - 1) {
+    furtherGroups.push(await groupPorts(before?.furtherGroups?.[furtherGroups.length], {}));
   }
   const datanodes: ClusterPorts['datanodes'][number][] = [];
   for (let index = 0; index < options.datanodes; index++) {
@@ -302,7 +324,7 @@ async function choosePorts(
   const s3 = options.s3
     ? { api: await find(NAMENODE_HOST, before?.s3?.api), admin: await find(NAMENODE_HOST, before?.s3?.admin) }
     : undefined;
-  return { namenodes, datanodes, kms, s3 };
+  return { namenodes, furtherGroups, datanodes, kms, s3 };
 }
 
 function writeConf(directory: string, properties: Readonly<Record<string, string>>): void {

@@ -10,6 +10,8 @@ export interface NamenodeCounts {
 /** The options that the user has given to `rfs up`. */
 export interface ClusterOptions {
   readonly directory: string;
+  readonly nameservices: number;
+  /** In each nameservice. */
   readonly namenodes: NamenodeCounts;
   readonly datanodes: number;
   /** Give each datanode its own loopback address. */
@@ -30,11 +32,15 @@ export interface ClusterOptions {
   readonly properties: Readonly<Record<string, string>>;
 }
 
+export type GroupPorts = readonly { readonly rpc: number; readonly http: number; readonly flight: number }[];
+
 /** The ports of a cluster. They are stored in its directory, so that it has the same addresses after a restart. */
 export interface ClusterPorts {
   readonly kms?: number | undefined;
   readonly s3?: { readonly api: number; readonly admin: number } | undefined;
-  readonly namenodes: readonly { readonly rpc: number; readonly http: number; readonly flight: number }[];
+  readonly namenodes: GroupPorts;
+  /** Those of the nameservices after the first. */
+  readonly furtherGroups: readonly GroupPorts[];
   readonly datanodes: readonly {
     readonly data: number;
     readonly http: number;
@@ -54,6 +60,8 @@ export interface DaemonPlan {
   readonly bootstraps: boolean;
   /** True for a journal node, which only votes. */
   readonly isJournal: boolean;
+  /** Only the namenodes and journal nodes of a federation have one. */
+  readonly nameservice?: string | undefined;
   readonly addresses: Readonly<Record<string, string>>;
   readonly properties: Readonly<Record<string, string>>;
 }
@@ -68,8 +76,8 @@ export interface ClusterPlan {
   readonly clientProperties: Readonly<Record<string, string>>;
   /** The file with the secret that only the namenodes know. */
   readonly secretFile: string;
-  /** The namenodes, followed by the journal nodes. */
-  readonly namenodes: readonly DaemonPlan[];
+  /** For each nameservice its namenodes, followed by its journal nodes. The first is the root group. */
+  readonly groups: readonly (readonly DaemonPlan[])[];
   readonly datanodes: readonly DaemonPlan[];
   readonly kms: DaemonPlan | undefined;
   readonly s3: DaemonPlan | undefined;
@@ -93,19 +101,26 @@ export function datanodeHost(index: number, ownHosts: boolean): string {
 }
 
 /**
- * Plans the directories, addresses and configuration of a cluster. The first namenode creates the filesystem only in a new
- * cluster. A namenode that has lost its directory joins the others.
+ * Plans the directories, addresses and configuration of a cluster. The first namenode of a group creates it only if
+ * `isNew` says so of their ids. A namenode that has lost its directory joins the others.
  */
-export function planCluster(options: ClusterOptions, ports: ClusterPorts, isNew: boolean): ClusterPlan {
+export function planCluster(
+  options: ClusterOptions,
+  ports: ClusterPorts,
+  isNew: (ids: readonly string[]) => boolean,
+): ClusterPlan {
   const { directory, secure } = options;
   const scheme = secure ? 'https' : 'http';
-  const namenodes = layOutNamenodes(options, ports);
+  const groups = [ports.namenodes, ...ports.furtherGroups].map((each, number) =>
+    layOutNamenodes(options, each, number),
+  );
+  const namenodes = groups[0] as NamenodeLayout[];
   const kmsUri = options.kms ? `kms://${scheme}@${NAMENODE_HOST}:${ports.kms}/kms` : undefined;
   const s3 = ports.s3 && { api: `${NAMENODE_HOST}:${ports.s3.api}`, admin: `${NAMENODE_HOST}:${ports.s3.admin}` };
   const clientProperties: Record<string, string> = {
     ...(kmsUri && { 'hadoop.security.key.provider.path': kmsUri }),
     ...(s3 && { 'rfs.s3.admin-address': s3.admin }),
-    ...addressProperties(namenodes, scheme),
+    ...addressProperties(namenodes, scheme, NAMESERVICE),
     ...(secure && secureClientProperties(directory)),
     ...(options.shortCircuit && {
       'dfs.client.read.shortcircuit': 'true',
@@ -127,7 +142,7 @@ export function planCluster(options: ClusterOptions, ports: ClusterPorts, isNew:
     command: DaemonPlan['command'],
     addresses: Readonly<Record<string, string>>,
     own: Readonly<Record<string, string>>,
-    kind: { readonly bootstraps: boolean; readonly isJournal: boolean } = { bootstraps: false, isJournal: false },
+    kind: Pick<DaemonPlan, 'bootstraps' | 'isJournal' | 'nameservice'> = { bootstraps: false, isJournal: false },
   ): DaemonPlan => ({
     id,
     command,
@@ -161,18 +176,27 @@ export function planCluster(options: ClusterOptions, ports: ClusterPorts, isNew:
             },
           ),
     s3: s3 && daemon('s3', 's3', { endpoint: `${scheme}://${s3.api}`, http: s3.admin }, { 'rfs.s3.address': s3.api }),
-    namenodes: namenodes.map(({ id, rpc, http, flight, isJournal }, index) => {
-      const own = {
-        ...flightProperties(flight),
-        'dfs.namenode.name.dir': fileUrl(directory, `${id}/name`),
-        'rfs.cluster.secret-file': secretFile,
-        ...(namenodes.length === 1 ? {} : memberProperties(namenodes, index, scheme)),
-      };
-      return daemon(id, 'namenode', { rpc, http, ...(flight === undefined ? {} : { flight }) }, own, {
-        bootstraps: isNew && index === 0,
-        isJournal,
-      });
-    }),
+    groups: groups.map((members, number) =>
+      members.map(({ id, rpc, http, flight, isJournal }, index) => {
+        const nameservice = groups.length === 1 ? undefined : nameserviceName(number);
+        const own = {
+          ...flightProperties(flight),
+          'dfs.namenode.name.dir': fileUrl(directory, `${id}/name`),
+          'rfs.cluster.secret-file': secretFile,
+          ...(nameservice && { 'dfs.nameservice.id': nameservice }),
+          ...(number > 0 && {
+            ...addressProperties(members, scheme, nameserviceName(number)),
+            'rfs.federation.root': namenodes.flatMap((each) => (each.isJournal ? [] : [each.rpc])).join(','),
+          }),
+          ...(members.length === 1 ? {} : memberProperties(members, index, scheme)),
+        };
+        return daemon(id, 'namenode', { rpc, http, ...(flight === undefined ? {} : { flight }) }, own, {
+          bootstraps: index === 0 && isNew(members.map((each) => each.id)),
+          isJournal,
+          nameservice,
+        });
+      }),
+    ),
     datanodes: ports.datanodes.map((own, index) => {
       const id = `datanode${index + 1}`;
       const host = datanodeHost(index, options.ownHosts);
@@ -199,12 +223,18 @@ interface NamenodeLayout {
   readonly isJournal: boolean;
 }
 
-function layOutNamenodes(options: ClusterOptions, ports: ClusterPorts): NamenodeLayout[] {
+/** @param number 0 for the root group */
+export function nameserviceName(number: number): string {
+  return `ns${number + 1}`;
+}
+
+function layOutNamenodes(options: ClusterOptions, ports: GroupPorts, number: number): NamenodeLayout[] {
   const { namenodes: counts } = options;
-  return ports.namenodes.map(({ rpc, http, flight }, index) => {
+  const prefix = number === 0 ? '' : `${nameserviceName(number)}-`;
+  return ports.map(({ rpc, http, flight }, index) => {
     const isJournal = index >= counts.namenodes;
     return {
-      id: isJournal ? `journalnode${index + 1 - counts.namenodes}` : `namenode${index + 1}`,
+      id: prefix + (isJournal ? `journalnode${index + 1 - counts.namenodes}` : `namenode${index + 1}`),
       rpc: `${NAMENODE_HOST}:${rpc}`,
       http: `${NAMENODE_HOST}:${http}`,
       flight: options.flight && !isJournal ? `${NAMENODE_HOST}:${flight}` : undefined,
@@ -214,7 +244,7 @@ function layOutNamenodes(options: ClusterOptions, ports: ClusterPorts): Namenode
 }
 
 /** How clients find the namenodes: a single one by its address, several ones as a nameservice. */
-function addressProperties(namenodes: readonly NamenodeLayout[], scheme: string): Record<string, string> {
+function addressProperties(namenodes: readonly NamenodeLayout[], scheme: string, name: string): Record<string, string> {
   const [only] = namenodes;
   if (namenodes.length === 1 && only !== undefined) {
     return {
@@ -225,17 +255,17 @@ function addressProperties(namenodes: readonly NamenodeLayout[], scheme: string)
   }
   const serving = namenodes.filter(({ isJournal }) => !isJournal);
   const properties: Record<string, string> = {
-    'fs.defaultFS': `hdfs://${NAMESERVICE}`,
-    'dfs.nameservices': NAMESERVICE,
-    [`dfs.ha.namenodes.${NAMESERVICE}`]: serving.map(({ id }) => id).join(','),
-    [`dfs.client.failover.proxy.provider.${NAMESERVICE}`]:
+    'fs.defaultFS': `hdfs://${name}`,
+    'dfs.nameservices': name,
+    [`dfs.ha.namenodes.${name}`]: serving.map(({ id }) => id).join(','),
+    [`dfs.client.failover.proxy.provider.${name}`]:
       'org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider',
     // Hadoop's haadmin -failover requires a fencing method. The group of rfs does not need one.
     'dfs.ha.fencing.methods': 'shell(/bin/true)',
   };
   for (const { id, rpc, http } of serving) {
-    properties[`dfs.namenode.rpc-address.${NAMESERVICE}.${id}`] = rpc;
-    properties[`dfs.namenode.${scheme}-address.${NAMESERVICE}.${id}`] = http;
+    properties[`dfs.namenode.rpc-address.${name}.${id}`] = rpc;
+    properties[`dfs.namenode.${scheme}-address.${name}.${id}`] = http;
   }
   return properties;
 }

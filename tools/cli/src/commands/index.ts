@@ -60,6 +60,10 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
     summary: 'manage the group of namenodes: states, failover, status, members',
     load: async () => (await import('./haadmin/index.js')).haadmin,
   },
+  federation: {
+    summary: 'divide the namespace among several groups of namenodes: status, add, move, merge, spread',
+    load: async () => (await import('./federation/index.js')).federation,
+  },
   fsck: {
     summary: 'check the files under a path and list those that lost blocks',
     load: async () => (await import('./fsck/index.js')).fsck,

@@ -5,13 +5,14 @@ import { delimiter, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import yargs from 'yargs';
-import { Cluster, type ClusterDescription, removeDirectory, wasSecure } from '../cluster/index.js';
+import { Cluster, type ClusterDescription, nameservicesIn, removeDirectory, wasSecure } from '../cluster/index.js';
 import { notifyStarted } from '../daemon/index.js';
 import { paragraphs, parseOptions, propertiesOf, refuse, UsageError } from '../options/index.js';
 import type { Command, CommandContext } from '../terminal/index.js';
 
 interface UpOptions {
   readonly dir?: string | undefined;
+  readonly nameservices: number;
   readonly namenodes: string;
   readonly datanodes: number;
   readonly store?: string | undefined;
@@ -64,6 +65,11 @@ async function parse(args: readonly string[], { terminal }: CommandContext): Pro
       choices: Object.keys(NAMENODES),
       describe: 'Number of namenodes; 2+1 means two and a journal node',
     })
+    .option('nameservices', {
+      type: 'number',
+      default: 1,
+      describe: 'Number of such groups, which divide the namespace; a --dir keeps them',
+    })
     .option('datanodes', { type: 'number', default: 1, describe: 'Number of datanodes' })
     .option('store', {
       type: 'string',
@@ -102,6 +108,8 @@ async function parse(args: readonly string[], { terminal }: CommandContext): Pro
   if (typeof found === 'number') return found;
   try {
     if (!Number.isInteger(found.datanodes) || found.datanodes < 0) throw new UsageError('--datanodes must be a number');
+    if (!Number.isInteger(found.nameservices) || found.nameservices < 1)
+      throw new UsageError('--nameservices must be 1 or more');
     const program = ((found as Record<string, unknown>)['--'] as string[] | undefined) ?? [];
     return { ...found, shortCircuit: found['short-circuit'], properties: propertiesOf(found.D ?? []), program };
   } catch (error) {
@@ -148,6 +156,7 @@ function prepareCluster(
   return Cluster.prepare(
     {
       directory,
+      nameservices: Math.max(options.nameservices, nameservicesIn(directory)),
       namenodes: NAMENODES[options.namenodes as keyof typeof NAMENODES],
       datanodes: options.datanodes,
       ownHosts: options.hosts,
@@ -246,6 +255,15 @@ function welcome(description: ClusterDescription, tookMs: number, rfs: string): 
   const { hdfs, webhdfs, conf, tls, kms, s3, namenodes, datanodes } = description;
   const aws = Object.entries(awsVariables(description)).map(([name, value]) => `  export ${name}=${value}\n`);
   const overS3 = s3 ? `\nOver S3, each top-level directory is a bucket:\n\n${aws.join('')}  aws s3 ls\n` : '';
+  const names = new Set(namenodes.flatMap(({ nameservice }) => nameservice ?? []));
+  const groups = [...names].map((name) => {
+    const members = namenodes.filter(({ nameservice }) => nameservice === name);
+    return `\n  ${name.padEnd(13)}  ${members.map(({ id, rpc }) => `${id} ${rpc}`).join(', ')}`;
+  });
+  const move =
+    names.size === 0
+      ? ''
+      : `  ${rfs} fs -mkdir /logs && ${rfs} federation move /logs ns2\n  ${rfs} federation status\n`;
   const login = tls ? '' : `?user.name=${encodeURIComponent(userInfo().username)}`;
   const administrator = tls ? `  export RFS_TLS_DIRECTORY=${tls.directory}\n` : '';
   const users = tls
@@ -260,7 +278,7 @@ The certificate in RFS_TLS_DIRECTORY makes you the administrator. Everybody else
 
   file system    ${hdfs}
   console        ${webhdfs}/${login}
-  configuration  ${conf}${kms ? `\n  KMS            ${kms.uri}` : ''}${s3 ? `\n  S3             ${s3.endpoint}` : ''}
+  configuration  ${conf}${kms ? `\n  KMS            ${kms.uri}` : ''}${s3 ? `\n  S3             ${s3.endpoint}` : ''}${groups.join('')}
 
 Try, in another terminal:
 
@@ -268,7 +286,7 @@ Try, in another terminal:
 ${administrator}  ${rfs} fs -put /etc/hosts /
   ${rfs} fs -ls /
   ${rfs} dfsadmin -report
-${overS3}${users}
+${move}${overS3}${users}
 Ctrl-C ends it.
 `;
 }

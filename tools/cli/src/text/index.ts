@@ -1,2 +1,3 @@
 export { binaryPrefix, javaDate } from '@rfs/base/java-text';
+export { tableLines } from './table.js';
 export { widthOf } from './width.js';

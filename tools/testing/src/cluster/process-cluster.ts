@@ -36,6 +36,8 @@ export interface ClusterDescription {
   readonly tls?: { readonly ca: string; readonly directory: string };
   readonly namenodes: readonly {
     readonly id: string;
+    /** Only with `--nameservices`: ns1, ns2 and so on. */
+    readonly nameservice?: string;
     readonly pid: number;
     readonly rpc: string;
     readonly http: string;

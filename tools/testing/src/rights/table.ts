@@ -150,6 +150,10 @@ const client: Rights<typeof protocols.client.methods> = {
   rfsListS3Keys: { user: 'another' },
   rfsRevokeS3Key: ANYBODY,
   rfsGetS3Secret: { accessKeyId: 'x' },
+  rfsFederationStatus: ANYBODY,
+  rfsAddNameservice: { address: '' },
+  rfsMove: { kind: 1, path },
+  rfsCancelMove: { id: 0 },
 };
 
 /** HDFS without service authorization accepts these calls from everybody. */

@@ -124,6 +124,13 @@ export const replicatorOptions = {
     default: '1000',
     help: 'How many entries of a deleted tree one purge command removes. With rfs.store it is at most 100.',
   }),
+  federationRoot: optional({
+    key: 'rfs.federation.root',
+    type: addresses(),
+    help:
+      'RPC addresses of namenodes of the root group. With it, a new group becomes a further nameservice of that ' +
+      'filesystem, named by dfs.nameservice.id. The root group ignores it if it has these addresses.',
+  }),
   maximumRenamedEntries: option({
     key: 'rfs.federation.rename.max-entries',
     type: integer(1),

@@ -62,7 +62,7 @@ function localPages(store: Store): ReadPage {
 }
 
 export function localSource(store: Store): Source {
-  const position = { ...appliedIn(store), clusterId: openStored(store)?.clusterId ?? '', checksum: 0 };
+  const position = { ...appliedIn(store), clusterId: openStored(store)?.groupId ?? '', checksum: 0 };
   return { position, page: localPages(store) };
 }
 

@@ -1,5 +1,5 @@
-import { maxOf } from '@rfs/base/collections';
 import { FailureError } from '@rfs/base/failure';
+import { tableLines } from '../../text/index.js';
 import type { GroupAdmin, GroupDescription } from './connection.js';
 
 /** A member of the group, as described by itself and by its leader. */
@@ -73,27 +73,19 @@ export async function readStatus(admin: GroupAdmin): Promise<GroupStatus> {
 /** The status as a table for people. */
 export function statusText({ clusterId, leader, term, members, version, nextVersion }: GroupStatus): string {
   const head = ['ID', 'NAME', 'STATE', 'VOTES', 'TERM', 'FIRST', 'LAST', 'COMMITTED', 'APPLIED', 'LAG', 'RPC'];
-  const rows = members.map((each) =>
-    [
-      each.id,
-      each.name,
-      stateText(each),
-      each.votes ? 'yes' : 'no',
-      each.term,
-      each.firstIndex,
-      each.lastIndex,
-      each.committedIndex,
-      each.appliedIndex,
-      each.lag,
-      each.rpc,
-    ].map((cell) => String(cell ?? '-')),
-  );
-  const widths = head.map((title, column) => maxOf([title.length, ...rows.map((row) => row[column]?.length ?? 0)]));
-  const line = (cells: readonly string[]): string =>
-    cells
-      .map((cell, column) => cell.padEnd(widths[column] ?? 0))
-      .join('  ')
-      .trimEnd();
+  const rows = members.map((each) => [
+    each.id,
+    each.name,
+    stateText(each),
+    each.votes ? 'yes' : 'no',
+    each.term,
+    each.firstIndex,
+    each.lastIndex,
+    each.committedIndex,
+    each.appliedIndex,
+    each.lag,
+    each.rpc,
+  ]);
   const title = `Cluster ${clusterId}, term ${term}, leader ${leader ?? 'nobody'}`;
   const upgrade =
     nextVersion === undefined || nextVersion.waitsFor.length === 0
@@ -103,7 +95,7 @@ export function statusText({ clusterId, leader, term, members, version, nextVers
           `The upgrade is not finished: the log keeps version ${version} and gets version ${nextVersion.version} when all`,
           `members have the new release. It waits for ${nextVersion.waitsFor.join(', ')}.`,
         ];
-  return `${[title, '', line(head), ...rows.map(line), ...upgrade].join('\n')}\n`;
+  return `${[title, '', ...tableLines([head, ...rows]), ...upgrade].join('\n')}\n`;
 }
 
 function stateText({ state, fetchedPercent }: MemberStatus): string {

@@ -1,0 +1,88 @@
+import {
+  type RfsFederationStatusResponseProto,
+  type RfsMountPointProto,
+  type RfsMoveProto,
+  RfsMoveStateProto,
+} from '@rfs/protocol/messages';
+import { type Move, MoveState } from '../generated/mounts.js';
+import { type Federation, ROOT_GROUP, type SharedDirectory, wholeRange } from '../namespace/index.js';
+import type { Coordinator } from './coordinator/index.js';
+import type { Participant } from './participant.js';
+
+const STATES = {
+  [MoveState.PENDING]: RfsMoveStateProto.WAITING,
+  [MoveState.DONE]: RfsMoveStateProto.DONE,
+  [MoveState.CANCELLED]: RfsMoveStateProto.CANCELLED,
+  [MoveState.FAILED]: RfsMoveStateProto.FAILED,
+};
+
+/**
+ * What operators see of a federation. The figures of the other groups are up to a second old.
+ * @param hasPaths false leaves out everything that names a path
+ */
+export function federationStatus(
+  coordinator: Coordinator,
+  own: Pick<Participant, 'status'>,
+  hasPaths: boolean,
+): RfsFederationStatusResponseProto {
+  const { federation, groups } = coordinator;
+  const nameservices = federation.table.nameservices.map(({ name, members }, number) => {
+    const { status, problem } =
+      number === ROOT_GROUP ? { status: own.status(), problem: undefined } : (groups.states[number] ?? {});
+    return {
+      name,
+      members: members.map(({ name, rpc, http }) => ({ name, rpc, http })),
+      leader: problem === undefined ? status?.leader : undefined,
+      problem: problem?.message,
+      epoch: status?.epoch,
+      fileCount: status?.fileCount,
+      frozen: (hasPaths && status?.frozen) || [],
+    };
+  });
+  const { epoch } = federation;
+  if (!hasPaths) return { epoch, nameservices, hasPaths, mountPoints: [], moves: [] };
+  const mountPoints = [...federation.shared.values()]
+    .filter(({ parent, isMountPoint }) => parent === undefined || isMountPoint)
+    .map((directory) => mountPointOf(federation, directory))
+    .sort((one, other) => (one.path < other.path ? -1 : 1));
+  return {
+    epoch,
+    nameservices,
+    hasPaths,
+    mountPoints,
+    moves: federation.table.moves.map((move) => moveOf(coordinator, move)),
+  };
+}
+
+function mountPointOf(federation: Federation, { path, ranges, owners }: SharedDirectory): RfsMountPointProto {
+  const hashesOf = (number: number): number =>
+    ranges.reduce((sum, { first, end, owner }) => (owner === number ? sum + end - first : sum), 0);
+  return {
+    path,
+    owners: owners
+      .sort((one, other) => one - other)
+      .map((number) => ({
+        nameservice: federation.nameOf(number),
+        percent: Math.round((100 * hashesOf(number)) / wholeRange(number).end),
+      })),
+  };
+}
+
+function moveOf({ federation, mover }: Coordinator, move: Move): RfsMoveProto {
+  const { id, kind, path, user, acceptedMs, endedMs, frozenMs } = move;
+  const progress = move.state === MoveState.PENDING && mover.progress?.moveId === id ? mover.progress : undefined;
+  return {
+    id,
+    kind,
+    path,
+    user,
+    targets: move.targets.map((number) => federation.nameOf(number)),
+    state: progress === undefined ? STATES[move.state] : RfsMoveStateProto.RUNNING,
+    acceptedMs,
+    endedMs,
+    movedEntries: move.entries,
+    copiedEntries: progress?.copy?.entryCount ?? 0,
+    frozenMs,
+    problem: move.reason ?? progress?.problem?.message,
+  };
+}

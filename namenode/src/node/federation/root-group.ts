@@ -1,0 +1,80 @@
+import { formatAddress } from '@rfs/base/address';
+import { type Config, namenodeOptions as options } from '@rfs/base/config';
+import { type Failure, isFailure, StartRefused } from '@rfs/base/failure';
+import { ClientIdentity, type ClusterSecret, NOT_A_MEMBER } from '@rfs/protocol/rpc';
+import { memberAt, RpcLinks } from '../../federation/index.js';
+import type { IntroductionProto } from '../../generated/federation.js';
+import type { NamenodeEnv } from '../env.js';
+import { rpcAddress } from '../ports/addresses.js';
+
+/** The root group may be starting too. */
+const WAIT_MS = 60_000;
+const RETRY_MS = 100;
+const NAME = /^[A-Za-z0-9][\w-]{0,62}$/;
+
+/** What the configuration says about a group that is not the root group of its federation. */
+export interface FurtherGroup {
+  readonly name: string;
+  /** The RPC addresses of the root group. */
+  readonly root: readonly string[];
+}
+
+/** Undefined for a node of the root group, or of no federation. Throws StartRefused. */
+export function furtherGroupOf(config: Config, members: readonly string[]): FurtherGroup | undefined {
+  const root = config.get(options.federationRoot)?.map(formatAddress) ?? [];
+  // All nodes may have the same configuration.
+  const own = [formatAddress(rpcAddress(config)), ...members];
+  if (root.length === 0 || root.some((address) => own.includes(address))) return undefined;
+  const name = config.get(options.nameserviceId) ?? '';
+  if (NAME.test(name)) return { name, root };
+  throw new StartRefused(
+    `with ${options.federationRoot.key}, this node's nameservice needs a name of letters, digits, - and _. ` +
+      `Set ${options.nameserviceId.key}, for example to ns2`,
+  );
+}
+
+/** Asks the root group for the identity of the filesystem. Throws StartRefused. */
+export async function fetchIdentity(
+  { name, root }: FurtherGroup,
+  secret: ClusterSecret,
+  { clock, random, user, log }: NamenodeEnv,
+): Promise<IntroductionProto> {
+  const links = new RpcLinks({ clock, user, secret, identity: new ClientIdentity(random.fork('root group')) });
+  const deadlineMs = clock.monotonicMs() + WAIT_MS;
+  try {
+    for (let attempt = 0; ; attempt++) {
+      const address = root[attempt % root.length] as string;
+      const answer = await new Promise<IntroductionProto | Failure>((done) =>
+        links.call(memberAt(address), 'introduce', {}, done),
+      );
+      if (!isFailure(answer)) return checked(answer, name, address);
+      if (answer.code === NOT_A_MEMBER) {
+        throw new StartRefused(
+          `${answer.message}. Copy the cluster secret of the root group (${address}) to this node`,
+        );
+      }
+      if (clock.monotonicMs() >= deadlineMs) {
+        throw new StartRefused(
+          `the root group at ${root.join(', ')} does not answer: ${answer.message}. Start it, or correct ${options.federationRoot.key}`,
+        );
+      }
+      if (attempt === root.length - 1) log.warn('waiting for the root group', { root, reason: answer.message });
+      await new Promise<void>((resolve) => clock.setTimer(RETRY_MS, resolve));
+    }
+  } finally {
+    links.close();
+  }
+}
+
+function checked(root: IntroductionProto, name: string, address: string): IntroductionProto {
+  if (!root.isRoot) {
+    throw new StartRefused(
+      `the namenode at ${address} is not in the root group. Correct ${options.federationRoot.key}`,
+    );
+  }
+  if (!root.nameservices.includes(name)) return root;
+  throw new StartRefused(
+    `the filesystem has a nameservice ${name} already, and an empty one cannot replace it. Start this node with that ` +
+      `group's directory or as one of its members, or choose another ${options.nameserviceId.key}`,
+  );
+}

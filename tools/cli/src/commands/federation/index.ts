@@ -1,0 +1,73 @@
+import { RfsMoveKindProto } from '@rfs/protocol/messages';
+import { UsageError } from '../../options/index.js';
+import { adminCommand } from '../dfsadmin/admin-command.js';
+import { requestMove } from './move.js';
+import { statusJson, statusText } from './status.js';
+
+const HELP = `rfs federation status | add ADDRESS | move PATH NAMESERVICE | merge PATH | spread PATH | cancel ID
+
+Several groups of namenodes, the nameservices, serve one tree. Directories move between them while they are used, and no
+block is copied.
+
+status shows the nameservices, which of them owns which directory, and the moves.
+
+add takes in a new group that was started with rfs.federation.root. ADDRESS is the RPC address of one of its namenodes.
+
+move gives a directory to a nameservice. Mount points below it stay where they are.
+
+merge gives a directory, and all mount points below it, to the owner of its parent.
+
+spread divides the entries of a directory among all nameservices, by the hash of their names.
+
+cancel ends a move that runs or waits. What has changed its owner by then stays there.
+
+All but status need a superuser.`;
+
+const KINDS = { move: RfsMoveKindProto.MOVE, merge: RfsMoveKindProto.MERGE, spread: RfsMoveKindProto.SPREAD };
+
+/** `rfs federation`: shows and changes how the namespace is divided among nameservices. */
+export const federation = adminCommand({
+  name: 'rfs federation',
+  help: HELP,
+  options: (parser) =>
+    parser.option('wait', {
+      type: 'boolean',
+      default: true,
+      describe: 'wait for the end of a move; --no-wait only starts it',
+    }),
+  parse([action, ...words], { wait }) {
+    const [word = '', nameservice] = words;
+    if (words.length !== (action === 'status' ? 0 : action === 'move' ? 2 : 1)) return undefined;
+    switch (action) {
+      case 'status':
+        return async ({ namenodes }) => {
+          const status = await namenodes.call('rfsFederationStatus', {});
+          return [statusJson(status), statusText(status)];
+        };
+      case 'add':
+        return async ({ namenodes }) => {
+          const { name } = await namenodes.call('rfsAddNameservice', { address: word });
+          return [
+            { added: name },
+            `${name} is part of the federation. Give it a directory: rfs federation move PATH ${name}`,
+          ];
+        };
+      case 'move':
+      case 'merge':
+      case 'spread':
+        return (admin, { terminal }) => {
+          const { path, calls } = admin.at(word);
+          return requestMove(calls, { kind: KINDS[action], path, nameservice }, wait, terminal);
+        };
+      case 'cancel':
+        if (!/^\d{1,15}$/.test(word))
+          throw new UsageError('cancel needs the id of a move; "rfs federation status" shows them');
+        return async ({ namenodes }) => {
+          await namenodes.call('rfsCancelMove', { id: Number(word) });
+          return [{ cancelled: Number(word) }, `Move ${word} is cancelled.`];
+        };
+      default:
+        return undefined;
+    }
+  },
+});

@@ -1,0 +1,67 @@
+import { FailureError, isFailure } from '@rfs/base/failure';
+import { systemClock } from '@rfs/base/system';
+import type { NamenodeCalls } from '@rfs/client/namenodes';
+import { causesFailover, failure } from '@rfs/protocol/exceptions';
+import { type RfsMoveProto, type RfsMoveRequestProto, RfsMoveStateProto as State } from '@rfs/protocol/messages';
+import { interruptible, type Terminal } from '../../terminal/index.js';
+import type { Outcome } from '../dfsadmin/admin-command.js';
+import { entriesText, moveJson } from './status.js';
+
+/** Most moves end within a few ms. So the pause between two looks starts short, and grows. */
+const FIRST_PAUSE_MS = 20;
+const LONGEST_PAUSE_MS = 500;
+const WIPE = '\r\x1b[K';
+
+/** Starts a move, and with `waits` follows it to its end. Throws FailureError unless it ends well. */
+export async function requestMove(
+  calls: NamenodeCalls,
+  request: RfsMoveRequestProto,
+  waits: boolean,
+  terminal: Terminal,
+): Promise<Outcome> {
+  const { id } = await calls.call('rfsMove', request);
+  const next = `"rfs federation status" shows it, and "rfs federation cancel ${id}" ends it.`;
+  if (!waits) return [{ id }, `Move ${id} is accepted. ${next}`];
+  const move = await interruptible((stop) => follow(calls, id, terminal, stop)).finally(() => {
+    if (terminal.interactive) terminal.err(WIPE);
+  });
+  if (move === undefined) throw refusal(`Move ${id} goes on. ${next}`);
+  if (move.state === State.FAILED) throw refusal(`Move ${id} of ${move.path} has failed: ${move.problem}`);
+  if (move.state === State.CANCELLED) throw refusal(`Move ${id} of ${move.path} was cancelled.`);
+  const { path, targets, movedEntries, frozenMs, acceptedMs, endedMs = acceptedMs } = move;
+  if (targets.length === 0) return [moveJson(move), `${path} is spread over all nameservices already.`];
+  const took = `${((endedMs - acceptedMs) / 1000).toFixed(1)} s`;
+  const text = `Moved ${entriesText(movedEntries)} of ${path} to ${targets.join(', ')} in ${took}. Calls waited for at most ${frozenMs} ms.`;
+  return [moveJson(move), text];
+}
+
+/** Resolves with the move when it has ended. It outlasts its coordinator, so this waits through failovers. */
+async function follow(calls: NamenodeCalls, id: number, terminal: Terminal, stop: AbortSignal): Promise<RfsMoveProto> {
+  const stopped = new Promise<never>((_resolve, reject) => stop.addEventListener('abort', () => reject(stop.reason)));
+  let told: string | undefined;
+  for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(1.5 * pauseMs, LONGEST_PAUSE_MS)) {
+    await Promise.race([new Promise<void>((resolve) => systemClock.setTimer(pauseMs, resolve)), stopped]);
+    const status = await Promise.race([calls.attempt('rfsFederationStatus', {}), stopped]);
+    if (isFailure(status) && status.code !== 'RetriableException' && !causesFailover(status.code)) {
+      throw new FailureError(status);
+    }
+    const move = isFailure(status) ? undefined : status.moves.find((each) => each.id === id);
+    if (move === undefined && !isFailure(status)) throw refusal(`Move ${id} has ended, and is no longer listed.`);
+    if (move?.endedMs !== undefined) return move;
+    const problem = isFailure(status) ? status.message : move?.problem;
+    if (problem !== undefined && problem !== told && pauseMs === LONGEST_PAUSE_MS) {
+      terminal.err(`${terminal.interactive ? WIPE : ''}Move ${id} waits: ${problem}\n`);
+      told = problem;
+    }
+    if (move !== undefined && terminal.interactive) terminal.err(`${WIPE}${progressText(move)}`);
+  }
+}
+
+function progressText({ id, state, movedEntries, copiedEntries }: RfsMoveProto): string {
+  if (state === State.WAITING) return `Move ${id} waits for earlier moves`;
+  return `Move ${id}: ${entriesText(movedEntries + copiedEntries)} copied`;
+}
+
+function refusal(text: string): FailureError {
+  return new FailureError(failure('IOException', text));
+}

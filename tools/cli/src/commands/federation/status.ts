@@ -1,0 +1,86 @@
+import {
+  RfsMoveKindProto,
+  type RfsMoveProto,
+  RfsMoveStateProto,
+  type RfsOwnerProto,
+  type RfsFederationStatusResponseProto as Status,
+} from '@rfs/protocol/messages';
+import { tableLines } from '../../text/index.js';
+
+/** The status for programs. */
+export function statusJson(status: Status): object {
+  return { ...status, moves: status.moves.map(moveJson) };
+}
+
+/** A move with words for its kind and its state. */
+export function moveJson(move: RfsMoveProto) {
+  return { ...move, kind: wordFor(RfsMoveKindProto, move.kind), state: wordFor(RfsMoveStateProto, move.state) };
+}
+
+/** The status as tables for people. */
+export function statusText(status: Status): string {
+  const parts = [nameserviceLines(status)];
+  if (status.epoch === 0)
+    parts.push(['One nameservice has the whole tree. "rfs federation --help" says how to add one.']);
+  else if (!status.hasPaths) parts.push(['Only a superuser sees the mount points and the moves.']);
+  else parts.push(mountPointLines(status), moveLines(status));
+  return parts
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.join('\n'))
+    .join('\n\n');
+}
+
+export function entriesText(count: number): string {
+  return count === 1 ? '1 entry' : `${count.toLocaleString('en-US')} entries`;
+}
+
+function nameserviceLines({ nameservices }: Status): string[] {
+  const rows = nameservices.map(({ name, leader, fileCount, members }) => [
+    name,
+    leader,
+    fileCount?.toLocaleString('en-US'),
+    members.map(({ rpc }) => rpc).join(','),
+  ]);
+  const notes = nameservices.flatMap(({ name, problem, frozen }) => [
+    ...(problem === undefined ? [] : [`${name}: ${problem}`]),
+    ...frozen.map((path) => `${name}: calls about ${path} wait for a move or a rename`),
+  ]);
+  return [...tableLines([['NAMESERVICE', 'LEADER', 'FILES', 'NAMENODES'], ...rows]), ...notes];
+}
+
+function mountPointLines({ mountPoints }: Status): string[] {
+  const ownerText = ({ nameservice, percent }: RfsOwnerProto): string =>
+    percent === 100 ? nameservice : `${nameservice} ${percent}%`;
+  return tableLines([
+    ['MOUNT POINT', 'OWNER'],
+    ...mountPoints.map(({ path, owners }) => [path, owners.map(ownerText).join(', ')]),
+  ]);
+}
+
+function moveLines({ moves }: Status): string[] {
+  if (moves.length === 0) return [];
+  const rows = moves
+    .map(moveJson)
+    .map((move) => [
+      move.id,
+      move.kind,
+      move.path,
+      move.targets.join(',') || undefined,
+      move.state,
+      (move.movedEntries + move.copiedEntries).toLocaleString('en-US'),
+      `${move.frozenMs} ms`,
+      `${new Date(move.acceptedMs).toISOString().slice(0, 19)}Z`,
+      move.user,
+    ]);
+  const notes = moves.flatMap(({ id, problem }) => (problem === undefined ? [] : [`Move ${id}: ${problem}`]));
+  return [
+    ...tableLines([['ID', 'KIND', 'PATH', 'TO', 'STATE', 'ENTRIES', 'FROZEN', 'ACCEPTED', 'USER'], ...rows]),
+    ...notes,
+  ];
+}
+
+function wordFor(names: Readonly<Record<string, number>>, value: number): string | undefined {
+  return Object.keys(names)
+    .find((name) => names[name] === value)
+    ?.toLowerCase();
+}
