@@ -3,7 +3,7 @@ import type { Logger } from '@rfs/base/log';
 import type { DatanodeCommandProto, RecoveringBlockProto } from '@rfs/protocol/messages';
 import { DiskBalancer, type DiskBalancerSettings } from '../disk-balancer/index.js';
 import { Rewriter } from '../reduction/index.js';
-import { AsyncDeleter, type BlockPoolService, CommandProcessor } from '../reports/index.js';
+import { AsyncDeleter, type BlockPoolService, type Commander, CommandProcessor } from '../reports/index.js';
 import { Scanners, type ScanSettings } from '../scanner/index.js';
 import {
   blockText,
@@ -48,7 +48,7 @@ export interface BlockPoolOptions {
   readonly rewriteBytesPerSecond: number;
   /** How long replicas stay in the trash. */
   readonly trashIntervalMs: number;
-  readonly recover: (order: RecoveringBlockProto, store: ReplicaStore) => Promise<void>;
+  readonly recover: (order: RecoveringBlockProto, store: ReplicaStore, commander: Commander) => Promise<void>;
   readonly fatal: (error: Error) => void;
 }
 
@@ -99,7 +99,7 @@ export class BlockPool {
       deletions: this.deletions,
       reconstructions: this.reconstructions,
       pulls,
-      recover: (order) => options.recover(order, store),
+      recover: (order, commander) => options.recover(order, store, commander),
       log,
     });
   }
@@ -163,8 +163,8 @@ export class BlockPool {
     return new BlockPool(namespace, service, digests, scanners, new PullWorker(service, events), options);
   }
 
-  execute(command: DatanodeCommandProto): void {
-    this.commands.execute(command);
+  execute(command: DatanodeCommandProto, commander: Commander): void {
+    this.commands.execute(command, commander);
   }
 
   /** Adds and removes volumes, so that they are those of `wanted`. Only one change may run at a time. */

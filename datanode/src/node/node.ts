@@ -180,7 +180,7 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
         reconstruction: reconstructionSettings(config),
         rewriteBytesPerSecond: config.get(options.rewriteBandwidth),
         trashIntervalMs: config.get(options.trashIntervalMs),
-        recover: recoverWith({ datanodeUuid, namenodes, remote, log }),
+        recover: recoverWith({ datanodeUuid, remote, log }),
         fatal: env.fatal,
       });
       pool.store.onRevoked = (blockId) => slots.invalidate(blockId);
@@ -188,7 +188,7 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
       return pool.store;
     },
     addKeys: (keys) => access.addKeys(keys),
-    execute: (command) => pool?.execute(command),
+    execute: (command, commander) => pool?.execute(command, commander),
     isPendingDeletion: (blockId, generationStamp) => pool?.deletions.isOrdered(blockId, generationStamp) ?? false,
     verify: (blockId) => pool?.scanners.verify(blockId),
     fatal: env.fatal,

@@ -3,12 +3,11 @@ import type { Logger } from '@rfs/base/log';
 import type { CommitBlockSynchronizationRequestProto, RecoveringBlockProto } from '@rfs/protocol/messages';
 import { callAsync, protocols } from '@rfs/protocol/rpc';
 import { LocalPeer, RemotePeer, recoverBlock } from '../recovery/index.js';
-import type { BlockPoolService } from '../reports/index.js';
+import type { Commander } from '../reports/index.js';
 import type { ReplicaStore } from '../store/index.js';
 
 export interface RecoverySettings {
   readonly datanodeUuid: string;
-  readonly namenodes: BlockPoolService;
   readonly remote: ConstructorParameters<typeof RemotePeer>[1];
   readonly log: Logger;
 }
@@ -18,19 +17,19 @@ export interface RecoverySettings {
  * itself.
  */
 export function recoverWith(settings: RecoverySettings) {
-  const { datanodeUuid, namenodes, remote, log } = settings;
-  const commit = async (request: CommitBlockSynchronizationRequestProto): Promise<void> => {
-    const caller = namenodes.activeCaller;
+  const { datanodeUuid, remote, log } = settings;
+  const commit = async (commander: Commander, request: CommitBlockSynchronizationRequestProto): Promise<void> => {
+    const caller = commander();
     if (caller === undefined) throw new Error('no namenode is active');
     const answer = await callAsync(caller, protocols.datanode, 'commitBlockSynchronization', request);
     if (answer instanceof Failure) throw new FailureError(answer);
   };
-  return (order: RecoveringBlockProto, store: ReplicaStore): Promise<void> => {
+  return (order: RecoveringBlockProto, store: ReplicaStore, commander: Commander): Promise<void> => {
     const local = new LocalPeer(store);
     return recoverBlock(order, {
       log,
       peerFor: (id) => (id.datanodeUuid === datanodeUuid ? local : new RemotePeer(id, remote)),
-      commit,
+      commit: (request) => commit(commander, request),
     });
   };
 }

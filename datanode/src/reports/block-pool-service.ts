@@ -32,6 +32,17 @@ import { type DatanodeAddress, datanodeId, registrationOf } from './identity.js'
 
 /** The free space of volumes is requested at most once in this time. */
 const SPACE_FRESH_MS = 1000;
+/** The most failed pulls that wait for a nameservice without an active namenode. */
+const MAX_FAILED_PULLS = 1024;
+
+/** Finds the active namenode of the nameservice that has given a command; undefined while it has none. */
+export type Commander = () => RpcCaller | undefined;
+
+/** The transaction ids and member numbers of one nameservice say nothing about another. */
+interface Nameservice {
+  readonly choice: ActiveNamenodeTracker<Actor>;
+  readonly failedPulls: BlockProto[];
+}
 
 export interface BlockPoolServiceOptions {
   readonly log: Logger;
@@ -40,8 +51,8 @@ export interface BlockPoolServiceOptions {
   readonly address: () => DatanodeAddress;
   /** Opens the replicas of the namespace. Called once, after the first answer of a namenode. */
   readonly open: (namespace: NamespaceIdentity) => Promise<ReplicaStore>;
-  /** Carries out a command of the active namenode. */
-  readonly execute: (command: DatanodeCommandProto) => void;
+  /** Carries out a command of an active namenode. */
+  readonly execute: (command: DatanodeCommandProto, commander: Commander) => void;
   /** Takes the block keys of a namenode. Throws if the datanode must not serve this namenode. */
   readonly addKeys: (keys: ExportedBlockKeysProto) => void;
   /** True for a replica that a namenode has ordered to delete. */
@@ -66,7 +77,9 @@ export interface NamenodeContact {
 /** What the service needs of the actor for one namenode. `NamenodeActor` documents the members. */
 export interface Actor {
   readonly name: string;
+  readonly nameservice: string;
   readonly member: number | undefined;
+  readonly lastHeartbeat: Promise<unknown>;
   readonly caller: RpcCaller;
   readonly isRegistered: boolean;
   readonly isSpare: boolean;
@@ -87,7 +100,7 @@ export interface Actor {
 
 /**
  * The namespace that a datanode serves, with all its namenodes (BPOfferService). All of them get reports about every
- * replica. Only the active one is obeyed.
+ * replica. Only the active one of each nameservice is obeyed.
  */
 export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'fileSkipped'> {
   private readonly options: BlockPoolServiceOptions;
@@ -95,8 +108,7 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   private namespace: NamespaceIdentity | null = null;
   private opening: Promise<ReplicaStore> | null = null;
   private opened: ReplicaStore | null = null;
-  private readonly choice = new ActiveNamenodeTracker<Actor>();
-  private readonly failedPulls: BlockProto[] = [];
+  private readonly nameservices = new Map<string, Nameservice>();
   private spaceMs = Number.NEGATIVE_INFINITY;
   private shuttingDown = false;
 
@@ -111,7 +123,7 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   /** Forgets an actor that has stopped. */
   remove(actor: Actor): void {
     this.actors = this.actors.filter((other) => other !== actor);
-    this.choice.forget(actor);
+    for (const { choice } of this.nameservices.values()) choice.forget(actor);
   }
 
   /** Null until a namenode has told which namespace it serves. */
@@ -136,9 +148,9 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
    * does so already, or else `asking`.
    */
   reporterTo(member: number, asking: Actor): Actor {
-    const all = this.actors.filter((actor) => actor.member === member);
+    const all = this.actors.filter((actor) => actor.member === member && actor.nameservice === asking.nameservice);
     const reporter = all.find(({ isReporting }) => isReporting) ?? asking;
-    for (const other of all) this.choice.replace(other, reporter);
+    for (const other of all) this.nameserviceOf(asking).choice.replace(other, reporter);
     return reporter;
   }
 
@@ -161,12 +173,16 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   }
 
   isActive(namenode: Actor): boolean {
-    return this.choice.active === namenode;
+    return this.nameserviceOf(namenode).choice.active === namenode;
   }
 
-  /** For calls to the active namenode; undefined while there is none. */
-  get activeCaller(): RpcCaller | undefined {
-    return this.choice.active?.caller;
+  /**
+   * The last heartbeats to the namenodes of the other nameservices. An answer that is on its way may order the
+   * deletion of a surplus replica whose block has moved since. The new owner must not get that replica in a full report.
+   */
+  heartbeatsToOthers({ nameservice }: Actor): Promise<unknown>[] {
+    const others = this.actors.filter((actor) => actor.nameservice !== nameservice && actor.isReporting);
+    return others.map(({ lastHeartbeat }) => lastHeartbeat);
   }
 
   /** The registration of this datanode. */
@@ -201,7 +217,7 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
       this.options.fatal(error as Error);
       throw error;
     }
-    if (info.state === HaState.ACTIVE) this.choice.presume(actor);
+    if (info.state === HaState.ACTIVE) this.nameserviceOf(actor).choice.presume(actor);
     return registrationOf(this.options.address(), namespace);
   }
 
@@ -212,7 +228,8 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
 
   /** Handles the role of the namenode in its answer to a heartbeat. */
   onActiveClaim(actor: Actor, { state, txid }: NNHAStatusHeartbeatProto): void {
-    const { choice, options } = this;
+    const { options } = this;
+    const { choice } = this.nameserviceOf(actor);
     const believed = choice.believedTxid;
     const verdict = choice.onHeartbeatResponse(actor, state === HaState.ACTIVE, txid);
     const facts = { namenode: actor.name, txid, believed };
@@ -228,9 +245,10 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
    * the active one (processCommandFromActor).
    */
   processCommands(actor: Actor, command: DatanodeCommandProto): void {
+    const { choice } = this.nameserviceOf(actor);
     if (command.cmdType === CommandType.RegisterCommand) actor.registerAgain();
     else if (command.keyUpdateCmd !== undefined) this.options.addKeys(command.keyUpdateCmd.keys);
-    else if (actor === this.choice.active) this.options.execute(command);
+    else if (actor === choice.active) this.options.execute(command, () => choice.active?.caller);
     else if (command.cmdType !== CommandType.NullDatanodeCommand) {
       this.options.log.debug('a command of a namenode that is not active was ignored', {
         namenode: actor.name,
@@ -277,18 +295,21 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
     for (const actor of this.actors) actor.queueDigest(volume, info);
   }
 
+  /** Every nameservice is told. Those that have not ordered the pull ignore it. */
   pullFailed({ blockId, generationStamp }: Block): void {
-    this.failedPulls.push({ blockId, genStamp: generationStamp });
+    for (const { failedPulls } of this.nameservices.values()) {
+      if (failedPulls.length < MAX_FAILED_PULLS) failedPulls.push({ blockId, genStamp: generationStamp });
+    }
   }
 
   /** The failures for the next heartbeat. Only the active namenode gets them. If they are lost, its orders time out. */
   takeFailedPulls(actor: Actor): BlockProto[] {
-    return actor === this.choice.active ? this.failedPulls.splice(0) : [];
+    return this.isActive(actor) ? this.nameserviceOf(actor).failedPulls.splice(0) : [];
   }
 
   /** Checks replicas for a namenode, but only for the active one. */
   verify(actor: Actor, blocks: readonly BlockProto[]): void {
-    if (actor !== this.choice.active) return;
+    if (!this.isActive(actor)) return;
     for (const { blockId } of blocks) this.options.verify(blockId as BlockId);
   }
 
@@ -313,6 +334,12 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   /** Reports a damaged replica of another datanode, on any of its storages. */
   reportRemoteBad(block: Block, holder: DatanodeInfoProto): void {
     this.broadcastBadBlock(block, holder, []);
+  }
+
+  private nameserviceOf({ nameservice: name }: Actor): Nameservice {
+    const known = this.nameservices.get(name) ?? { choice: new ActiveNamenodeTracker<Actor>(), failedPulls: [] };
+    this.nameservices.set(name, known);
+    return known;
   }
 
   private broadcastBadBlock(block: Block, holder: DatanodeInfoProto, storageIDs: string[]): void {

@@ -10,6 +10,7 @@ import {
 } from '@rfs/protocol/messages';
 import { type Block, blockText, settledState } from '../store/index.js';
 import { copyReplica, type PullWorker, type ReconstructionWorker, type TransferService } from '../transfer/index.js';
+import type { Commander } from './block-pool-service.js';
 import type { AsyncDeleter } from './deletions.js';
 
 /**
@@ -23,7 +24,7 @@ export interface CommandOptions {
   readonly deletions: AsyncDeleter;
   readonly reconstructions: ReconstructionWorker;
   readonly pulls: PullWorker;
-  readonly recover: (order: RecoveringBlockProto) => Promise<void>;
+  readonly recover: (order: RecoveringBlockProto, commander: Commander) => Promise<void>;
   readonly log: Logger;
 }
 
@@ -38,14 +39,14 @@ export class CommandProcessor {
     this.options = options;
   }
 
-  execute(command: DatanodeCommandProto): void {
+  execute(command: DatanodeCommandProto, commander: Commander): void {
     const { log, service, reconstructions, pulls } = this.options;
     switch (command.cmdType) {
       case CommandType.BlockCommand:
         if (command.blkCmd !== undefined) this.blockCommand(command.blkCmd);
         return;
       case CommandType.BlockRecoveryCommand:
-        for (const order of command.recoveryCmd?.blocks ?? []) void this.recover(order);
+        for (const order of command.recoveryCmd?.blocks ?? []) void this.recover(order, commander);
         return;
       case CommandType.BlockECReconstructionCommand:
         for (const order of command.blkECReconstructionCmd?.blockECReconstructioninfo ?? []) reconstructions.add(order);
@@ -128,9 +129,9 @@ export class CommandProcessor {
     return false;
   }
 
-  private async recover(order: RecoveringBlockProto): Promise<void> {
+  private async recover(order: RecoveringBlockProto, commander: Commander): Promise<void> {
     try {
-      await this.options.recover(order);
+      await this.options.recover(order, commander);
     } catch (error) {
       this.options.log.warn('a block could not be recovered', { blockId: idToText(order.block.b.blockId), error });
     }

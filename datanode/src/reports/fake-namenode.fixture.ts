@@ -31,6 +31,9 @@ export class FakeNamenode implements RpcCaller {
   wantsReport = false;
   comparesDigests = false;
   member: number | undefined;
+  nameservice: string | undefined;
+  /** Answers are on their way until this resolves. */
+  delay: Promise<void> | undefined;
   private lease = 100n;
   private readonly waiting: (() => void)[] = [];
 
@@ -41,7 +44,9 @@ export class FakeNamenode implements RpcCaller {
     done: CallDone<MessageOf<Methods[Name]['response']>>,
   ): void {
     const answer = this.reachable ? this.answer(name, request) : failure('ConnectException', 'nobody is there');
-    setImmediate(() => {
+    const { delay } = this;
+    setImmediate(async () => {
+      if (delay !== undefined) await delay;
       done(answer as MessageOf<Methods[Name]['response']>, -1);
       for (const resume of this.waiting.splice(0)) resume();
     });
@@ -70,6 +75,7 @@ export class FakeNamenode implements RpcCaller {
             capabilities: 1,
             rfsDigests: this.comparesDigests,
             rfsMember: this.member,
+            rfsNameservice: this.nameservice,
           },
         };
       case 'registerDatanode':

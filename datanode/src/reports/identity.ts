@@ -50,6 +50,7 @@ export function registrationOf(address: DatanodeAddress, namespace: NamespaceIde
     },
     softwareVersion: SOFTWARE_VERSION,
     rfsPulls: true,
+    rfsFederates: true,
     ...(address.hostNameConfigured && { rfsHostNameConfigured: true }),
   };
 }

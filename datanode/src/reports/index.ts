@@ -1,5 +1,5 @@
 export { ActiveNamenodeTracker } from './active-namenode.js';
-export type { NamenodeContact } from './block-pool-service.js';
+export type { Commander, NamenodeContact } from './block-pool-service.js';
 export { BlockPoolService } from './block-pool-service.js';
 export { CommandProcessor } from './commands.js';
 export { AsyncDeleter } from './deletions.js';

@@ -54,7 +54,7 @@ export interface ActorOptions {
   readonly load: () => DatanodeLoad;
   readonly failedDirectories: () => readonly FailedDirectory[];
   readonly defer: (action: () => void) => void;
-  /** Gets host:port of every namenode of the group, with each heartbeat. Apache's namenodes do not tell this. */
+  /** Gets host:port of every namenode of every nameservice, with each heartbeat. Apache's namenodes do not tell this. */
   readonly onNamenodeList: (addresses: readonly string[]) => void;
 }
 
@@ -64,6 +64,10 @@ export interface ActorOptions {
  */
 export class NamenodeActor implements Actor {
   readonly name: string;
+  /** Empty for the root group of a federation, and for a group that belongs to none. */
+  nameservice = '';
+  /** Settles when the last heartbeat has failed, or when the commands in its answer were accepted. */
+  lastHeartbeat: Promise<unknown> = Promise.resolve();
   /** The number of the namenode in its group. Apache's namenodes have none. */
   member: number | undefined;
   private readonly options: ActorOptions;
@@ -229,7 +233,10 @@ export class NamenodeActor implements Actor {
   private async step(): Promise<void> {
     const nowMs = this.options.clock.monotonicMs();
     const mustTell = this.service.isShuttingDown && !this.announcedShutdown;
-    if (nowMs >= this.heartbeatDueMs || mustTell) await this.heartbeat(nowMs);
+    if (nowMs >= this.heartbeatDueMs || mustTell) {
+      this.lastHeartbeat = this.heartbeat(nowMs);
+      await this.lastHeartbeat;
+    }
     if (!this.registered || this.closed) return;
     if (this.badBlocks.length > 0) await this.reportBad();
     if (!this.reports.isEmpty && nowMs >= this.incrementalDueMs) await this.incremental();
@@ -242,6 +249,7 @@ export class NamenodeActor implements Actor {
 
   private async register(): Promise<void> {
     const { info } = await callNamenode(this.caller, 'versionRequest', {});
+    this.nameservice = info.rfsNameservice ?? '';
     this.member = info.rfsMember;
     // If both reported, the namenode would see a datanode that moves to and fro.
     this.spare = this.member !== undefined && this.service.reporterTo(this.member, this) !== this;
@@ -319,6 +327,8 @@ export class NamenodeActor implements Actor {
   private async full(): Promise<void> {
     const { clock, random, times, defer, log } = this.options;
     const startedMs = clock.monotonicMs();
+    const others = this.service.heartbeatsToOthers(this);
+    if (others.length > 0 && !(await this.settleSoon(others))) return;
     // Events before the full report are sent before it. Events that happen while it is collected are sent after it.
     if (!this.reports.isEmpty) await this.incremental();
     const store = this.service.store!;
@@ -339,6 +349,18 @@ export class NamenodeActor implements Actor {
       namenode: this.name,
       replicas: store.finalizedCount,
       tookMs: Math.round(clock.monotonicMs() - startedMs),
+    });
+  }
+
+  /** False if the calls take longer than the time between two heartbeats, which must go on. */
+  private settleSoon(calls: readonly Promise<unknown>[]): Promise<boolean> {
+    const { clock, times } = this.options;
+    return new Promise((resolve) => {
+      const timer = clock.setTimer(times.heartbeatMs, () => resolve(false));
+      void Promise.allSettled(calls).then(() => {
+        timer.cancel();
+        resolve(true);
+      });
     });
   }
 

@@ -6,7 +6,7 @@ import { silentLogger } from '@rfs/base/log';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
 import type { DatanodeCommandProto } from '@rfs/protocol/messages';
 import { nodeFiles, openStore, RoundRobinPolicy, StorageDirectories, type Volume } from '../store/index.js';
-import { BlockPoolService } from './block-pool-service.js';
+import { BlockPoolService, type Commander } from './block-pool-service.js';
 import { FakeNamenode } from './fake-namenode.fixture.js';
 import { NamenodeActor } from './namenode-actor.js';
 
@@ -23,6 +23,8 @@ export class Fixture {
   readonly clock = new VirtualClock();
   readonly root = fs.mkdtempSync(join(tmpdir(), 'rfs-reports-'));
   readonly executed: DatanodeCommandProto[] = [];
+  /** For each of them, who has given it. */
+  readonly commanders: Commander[] = [];
   readonly fatal: Error[] = [];
   readonly verified: BlockId[] = [];
   readonly warnings: string[] = [];
@@ -72,7 +74,10 @@ export class Fixture {
           },
         });
       },
-      execute: (command) => this.executed.push(command),
+      execute: (command, commander) => {
+        this.executed.push(command);
+        this.commanders.push(commander);
+      },
       isPendingDeletion: (blockId) => this.going.includes(blockId),
       verify: (blockId) => this.verified.push(blockId),
       fatal: (error) => this.fatal.push(error),

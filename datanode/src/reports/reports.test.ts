@@ -167,6 +167,55 @@ test('a namenode with two addresses gets reports at one of them, and at the othe
   await fixture.end();
 });
 
+test('each nameservice has an active namenode of its own, whatever their numbers are', async () => {
+  const fixture = new Fixture([1]).start(3, (namenode, index) => {
+    Object.assign(namenode, { nameservice: index === 0 ? undefined : 'ns2', member: index === 2 ? 2 : 1 });
+    namenode.txid = [500, 7, 6][index] as number;
+  });
+  const { namenodes, service } = fixture;
+  await Promise.all(namenodes.map((namenode) => namenode.until(() => namenode.reports.length === 1)));
+  for (const [index, namenode] of namenodes.entries()) namenode.commands = [invalidateCommand(index)];
+  service.pullFailed(block(9));
+  for (; namenodes.some(({ heartbeats }) => heartbeats.length < 3); await new Promise(setImmediate))
+    fixture.clock.advance(TIMES.heartbeatMs);
+  const orders = fixture.executed.map(({ blkCmd }, at) => [
+    blkCmd?.blocks[0]?.blockId,
+    namenodes.indexOf(fixture.commanders[at]?.() as FakeNamenode),
+  ]);
+  assert.deepEqual(orders.sort(), [
+    [0, 0],
+    [1, 1],
+  ]);
+  const failures = namenodes.map(({ heartbeats }) => heartbeats.flatMap(({ rfsFailedPulls }) => rfsFailedPulls).length);
+  assert.deepEqual(failures, [1, 1, 0]);
+  await fixture.end();
+});
+
+test('a full report waits for the orders that another nameservice has sent', async () => {
+  const fixture = new Fixture([1]).start(2, (namenode, index) => {
+    namenode.nameservice = index === 0 ? undefined : 'ns2';
+  });
+  const [former, owner] = fixture.namenodes as [FakeNamenode, FakeNamenode];
+  await Promise.all([former, owner].map((namenode) => namenode.until(() => namenode.reports.length === 1)));
+  const beatUntil = async (condition: () => boolean): Promise<void> => {
+    for (; !condition(); await new Promise(setImmediate)) fixture.clock.advance(TIMES.heartbeatMs / 10);
+  };
+  let deliver!: () => void;
+  former.delay = new Promise((resolve) => {
+    deliver = resolve;
+  });
+  former.commands = [invalidateCommand(1)];
+  await beatUntil(() => former.commands.length === 0);
+  owner.wantsReport = true;
+  const beats = owner.heartbeats.length;
+  await beatUntil(() => owner.heartbeats.length > beats + 5);
+  assert.deepEqual([owner.reports.length, fixture.executed.length], [1, 0]);
+  deliver();
+  await beatUntil(() => owner.reports.length > 1);
+  assert.equal(fixture.executed.length, 1);
+  await fixture.end();
+});
+
 test('a namenode of another namespace is refused', async () => {
   const fixture = new Fixture().start(2, (namenode, index) => {
     namenode.namespaceId = 7 + index;

@@ -10,6 +10,7 @@ import { BlockContext } from './context.js';
 import type { Datanode, Storage } from './datanodes/datanode.js';
 import { DatanodeManager } from './datanodes/datanode-manager.js';
 import type { ReaderLocation, Topology } from './datanodes/topology.js';
+import type { FederationView } from './federation/federation-view.js';
 import { countUnits, UnitCounts } from './groups/unit-counts.js';
 import { NOT_GOOD } from './map/block-map.js';
 import { PeriodicTasks } from './periodic-tasks.js';
@@ -149,6 +150,18 @@ export class BlockManager {
     this.safeMode.reenter();
     this.datanodes.forget();
     return this.updater.forget(count);
+  }
+
+  get isFederated(): boolean {
+    return this.context.federation !== undefined;
+  }
+
+  /** From now on other nameservices share the datanodes. A follower may learn this after it has got reports of their blocks. */
+  federate(federation: FederationView): void {
+    this.context.federation = federation;
+    this.context.future.forget();
+    Object.assign(this.reportProcessor.messages.highest, { id: 0, stamp: 0 });
+    this.tasks.reprocessAll();
   }
 
   /** The highest numbers of replicas that were reported before the log had created their blocks. */

@@ -5,6 +5,7 @@ import type { Storage } from './datanodes/datanode.js';
 import { StorageTable } from './datanodes/storage-table.js';
 import { Topology } from './datanodes/topology.js';
 import { Digests } from './digests/digests.js';
+import type { FederationView } from './federation/federation-view.js';
 import { BlockMap } from './map/block-map.js';
 import { Replicas } from './map/replicas.js';
 import type { UnderConstruction } from './map/under-construction.js';
@@ -61,6 +62,8 @@ export class BlockContext {
   listeningSinceMs = Number.NEGATIVE_INFINITY;
   /** The highest generation stamp that the applied log has given out. */
   maxStamp = 0;
+  /** Undefined while no other nameservice shares the datanodes. */
+  federation: FederationView | undefined;
 
   constructor(
     config: BlockManagerConfig,
@@ -73,6 +76,11 @@ export class BlockContext {
     this.policyOf = policyOf;
     this.placement =
       placement ?? new PLACEMENT_POLICIES[config.placementPolicy](this.topology, random.fork('placement'), config);
+  }
+
+  /** False for a generation stamp of another nameservice. It says nothing about the log of this one. */
+  isOwnStamp(stamp: number): boolean {
+    return this.federation === undefined || this.federation.issues(stamp);
   }
 
   /**

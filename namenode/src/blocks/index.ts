@@ -8,6 +8,7 @@ export { DEFAULT_RACK } from './datanodes/datanode.js';
 export type { SlowReport } from './datanodes/slow-peer-tracker.js';
 export type { ReaderLocation, Topology } from './datanodes/topology.js';
 export type { DigestDispute } from './digests/digests.js';
+export type { FederationView } from './federation/federation-view.js';
 export {
   type PlacementOutcome,
   type PlacementPolicy,

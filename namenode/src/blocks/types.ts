@@ -45,6 +45,8 @@ export interface DatanodeRegistration {
   readonly hostNameConfigured?: boolean | undefined;
   /** True when it can pull replicas, and others can pull from it. Apache's datanodes cannot. */
   readonly pulls?: boolean | undefined;
+  /** True when it can serve several nameservices with one block pool. Apache's datanodes cannot. */
+  readonly federates?: boolean | undefined;
 }
 
 /** DatanodeStorageProto. */

@@ -31,7 +31,7 @@ import {
   storageReport,
   volumeFailures,
 } from '../clients/index.js';
-import type { IdentityRow, StateMachine } from '../namespace/index.js';
+import { type Federation, type IdentityRow, ROOT_GROUP, type StateMachine } from '../namespace/index.js';
 import { commandMessage } from './commands.js';
 import type { HostManager } from './hosts/host-manager.js';
 import { HDFS_VERSION, storageInfo } from './storage-info.js';
@@ -70,6 +70,7 @@ export class DatanodeService {
   private readonly hosts: HostManager;
   private readonly leadership: Leadership;
   private readonly identity: () => IdentityRow | undefined;
+  private readonly federation: () => Federation | undefined;
   private readonly clock: Clock;
   private readonly logger: Logger;
   /** Called when reports have arrived, so that the block manager has work to do. */
@@ -84,6 +85,7 @@ export class DatanodeService {
     this.hosts = hosts;
     this.leadership = leadership;
     this.identity = () => machine.identity;
+    this.federation = () => machine.federation;
     this.clock = clock;
     this.logger = logger;
     this.wake = wakeBlocks;
@@ -92,6 +94,7 @@ export class DatanodeService {
   versionRequest(): NamespaceInfoProto | Failure {
     const identity = this.identity();
     if (identity === undefined) return failure('RetriableException', RETRY_LATER);
+    const federation = this.federation();
     return {
       buildVersion: HDFS_VERSION,
       unused: 0,
@@ -104,6 +107,7 @@ export class DatanodeService {
       state: undefined,
       rfsDigests: true,
       rfsMember: this.leadership.self || undefined,
+      rfsNameservice: federation?.self === ROOT_GROUP ? undefined : federation?.part.name,
     };
   }
 
@@ -192,7 +196,7 @@ export class DatanodeService {
         numBytes: lengthBytes,
       })),
       rfsWantsReport: answer.wantsReport,
-      rfsNamenodes: this.leadership.namenodes,
+      rfsNamenodes: [...this.leadership.namenodes, ...otherNamenodes(this.federation())],
     };
   }
 
@@ -315,6 +319,12 @@ export class DatanodeService {
   }
 }
 
+/** host:port of the namenodes of the other nameservices. */
+function otherNamenodes(federation: Federation | undefined): string[] {
+  const others = federation?.table.nameservices.filter((_, number) => number !== federation.self) ?? [];
+  return others.flatMap(({ members }) => members.map(({ rpc }) => rpc));
+}
+
 /** The part of a digest that the namenode keeps; undefined when the datanode sent none. */
 function fingerprint(digest: Uint8Array | undefined): Fingerprint | undefined {
   if (digest === undefined || digest.length < 8) return undefined;
@@ -352,6 +362,7 @@ function describe(registration: DatanodeRegistrationProto, address: string): Dat
     softwareVersion: registration.softwareVersion,
     hostNameConfigured: registration.rfsHostNameConfigured,
     pulls: registration.rfsPulls,
+    federates: registration.rfsFederates,
   };
 }
 

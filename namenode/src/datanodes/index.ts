@@ -6,6 +6,7 @@ export { BlockTicker } from './block-ticker.js';
 export { CatchUp } from './catch-up.js';
 export { blockMessage } from './commands.js';
 export { DatanodeService, type Leadership } from './datanode-service.js';
+export { AppliedFederation } from './federation-view.js';
 export { AdminStates, checkNotExcluded, type DatanodeAction } from './hosts/admin-states.js';
 export { readHostFiles } from './hosts/host-files.js';
 export { HostManager } from './hosts/host-manager.js';

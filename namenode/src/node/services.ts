@@ -34,6 +34,7 @@ import {
 import type { Group, NextTurn } from '../consensus/replicator/index.js';
 import {
   AdminStates,
+  AppliedFederation,
   BlockChanges,
   BlockMapLoader,
   BlockTicker,
@@ -321,6 +322,7 @@ export class Services {
 
   /** Must be called before the replicator starts. */
   start(): void {
+    this.noteFederation();
     this.adminStates.refresh();
     this.activity.start();
     this.activeServices.applied();
@@ -333,6 +335,7 @@ export class Services {
 
   /** More of the log was applied. */
   applied(): void {
+    this.noteFederation();
     this.blocks.observeStamp(this.machine.state.lastStamp as GenerationStamp);
     this.purger.wake();
     this.reencrypter?.wake();
@@ -363,6 +366,11 @@ export class Services {
         return true;
       },
     });
+  }
+
+  private noteFederation(): void {
+    const { machine, blocks } = this;
+    if (machine.federation !== undefined && !blocks.isFederated) blocks.federate(new AppliedFederation(machine));
   }
 
   private loadBlockMap(): void {

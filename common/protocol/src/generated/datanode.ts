@@ -69,6 +69,7 @@ export interface DatanodeRegistrationProto {
   softwareVersion: string;
   rfsHostNameConfigured?: boolean | undefined;
   rfsPulls?: boolean | undefined;
+  rfsFederates?: boolean | undefined;
 }
 
 export function encodeDatanodeRegistrationProto(w: ByteWriter, m: DatanodeRegistrationProto): void {
@@ -95,6 +96,10 @@ export function encodeDatanodeRegistrationProto(w: ByteWriter, m: DatanodeRegist
     w.varint32(8016);
     w.varint32(m.rfsPulls ? 1 : 0);
   }
+  if (m.rfsFederates !== undefined) {
+    w.varint32(8024);
+    w.varint32(m.rfsFederates ? 1 : 0);
+  }
 }
 
 export function decodeDatanodeRegistrationProto(r: ByteReader, end: number): DatanodeRegistrationProto {
@@ -104,6 +109,7 @@ export function decodeDatanodeRegistrationProto(r: ByteReader, end: number): Dat
   let $softwareVersion: string | undefined;
   let $rfsHostNameConfigured: boolean | undefined;
   let $rfsPulls: boolean | undefined;
+  let $rfsFederates: boolean | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -125,6 +131,9 @@ export function decodeDatanodeRegistrationProto(r: ByteReader, end: number): Dat
       case 8016:
         $rfsPulls = r.varint32() !== 0;
         break;
+      case 8024:
+        $rfsFederates = r.varint32() !== 0;
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -134,7 +143,7 @@ export function decodeDatanodeRegistrationProto(r: ByteReader, end: number): Dat
   if ($storageInfo === undefined) throw new MalformedBytes('DatanodeRegistrationProto without its required storageInfo');
   if ($keys === undefined) throw new MalformedBytes('DatanodeRegistrationProto without its required keys');
   if ($softwareVersion === undefined) throw new MalformedBytes('DatanodeRegistrationProto without its required softwareVersion');
-  return { datanodeID: $datanodeID, storageInfo: $storageInfo, keys: $keys, softwareVersion: $softwareVersion, rfsHostNameConfigured: $rfsHostNameConfigured, rfsPulls: $rfsPulls };
+  return { datanodeID: $datanodeID, storageInfo: $storageInfo, keys: $keys, softwareVersion: $softwareVersion, rfsHostNameConfigured: $rfsHostNameConfigured, rfsPulls: $rfsPulls, rfsFederates: $rfsFederates };
 }
 
 export const DatanodeRegistrationProto: Codec<DatanodeRegistrationProto> = { name: 'DatanodeRegistrationProto', encode: encodeDatanodeRegistrationProto, decode: decodeDatanodeRegistrationProto };

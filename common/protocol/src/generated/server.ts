@@ -292,6 +292,7 @@ export interface NamespaceInfoProto {
   state?: NNHAStatusHeartbeatProto_State | undefined;
   rfsDigests?: boolean | undefined;
   rfsMember?: number | undefined;
+  rfsNameservice?: string | undefined;
 }
 
 export function encodeNamespaceInfoProto(w: ByteWriter, m: NamespaceInfoProto): void {
@@ -324,6 +325,10 @@ export function encodeNamespaceInfoProto(w: ByteWriter, m: NamespaceInfoProto): 
     w.varint32(8016);
     w.varint64(m.rfsMember);
   }
+  if (m.rfsNameservice !== undefined) {
+    w.varint32(8026);
+    w.string(m.rfsNameservice);
+  }
 }
 
 export function decodeNamespaceInfoProto(r: ByteReader, end: number): NamespaceInfoProto {
@@ -336,6 +341,7 @@ export function decodeNamespaceInfoProto(r: ByteReader, end: number): NamespaceI
   let $state: NNHAStatusHeartbeatProto_State | undefined;
   let $rfsDigests: boolean | undefined;
   let $rfsMember: number | undefined;
+  let $rfsNameservice: string | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -368,6 +374,9 @@ export function decodeNamespaceInfoProto(r: ByteReader, end: number): NamespaceI
       case 8016:
         $rfsMember = r.varint64();
         break;
+      case 8026:
+        $rfsNameservice = r.utf8(r.varint32());
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -378,7 +387,7 @@ export function decodeNamespaceInfoProto(r: ByteReader, end: number): NamespaceI
   if ($blockPoolID === undefined) throw new MalformedBytes('NamespaceInfoProto without its required blockPoolID');
   if ($storageInfo === undefined) throw new MalformedBytes('NamespaceInfoProto without its required storageInfo');
   if ($softwareVersion === undefined) throw new MalformedBytes('NamespaceInfoProto without its required softwareVersion');
-  return { buildVersion: $buildVersion, unused: $unused, blockPoolID: $blockPoolID, storageInfo: $storageInfo, softwareVersion: $softwareVersion, capabilities: $capabilities, state: $state, rfsDigests: $rfsDigests, rfsMember: $rfsMember };
+  return { buildVersion: $buildVersion, unused: $unused, blockPoolID: $blockPoolID, storageInfo: $storageInfo, softwareVersion: $softwareVersion, capabilities: $capabilities, state: $state, rfsDigests: $rfsDigests, rfsMember: $rfsMember, rfsNameservice: $rfsNameservice };
 }
 
 export const NamespaceInfoProto: Codec<NamespaceInfoProto> = { name: 'NamespaceInfoProto', encode: encodeNamespaceInfoProto, decode: decodeNamespaceInfoProto };

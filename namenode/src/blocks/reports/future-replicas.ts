@@ -11,6 +11,7 @@ interface AppliedLog {
   readonly leader: boolean;
   /** The highest generation stamp that the applied log has given out. */
   readonly maxStamp: number;
+  isOwnStamp(stamp: number): boolean;
 }
 
 /**
@@ -46,10 +47,15 @@ export class FutureReplicas {
     return this.exist ? this.unitLengthBytes : 0;
   }
 
+  /** The stamps so far may have been those of other nameservices. */
+  forget(): void {
+    this.highestStamp = 0;
+  }
+
   /** Checks a replica in the first full report of its storage. */
   check(id: BlockId, stamp: number, lengthBytes: number): void {
     const { maxStamp } = this.log;
-    if (!(stamp > maxStamp && stamp < maxStamp + MAX_LEAD)) return;
+    if (!(stamp > maxStamp && stamp < maxStamp + MAX_LEAD && this.log.isOwnStamp(stamp))) return;
     if (this.highestStamp <= maxStamp) {
       this.lengthBytes = 0;
       this.unitLengthBytes = 0;

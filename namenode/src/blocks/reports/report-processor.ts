@@ -273,11 +273,12 @@ export class ReportProcessor {
       return;
     }
     this.messages.supersede(id, storage, stamp);
-    if (this.context.populating) orderOrphanDeletion(this.context, id, stamp, storage.datanode);
+    if (this.context.populating && this.context.federation === undefined)
+      orderOrphanDeletion(this.context, id, stamp, storage.datanode);
   }
 
   private mayStillCome(stamp: GenerationStamp): boolean {
-    return this.context.rebuilding || this.isAhead(stamp);
+    return this.context.rebuilding || (this.isAhead(stamp) && this.context.isOwnStamp(stamp));
   }
 
   /**
@@ -297,15 +298,19 @@ export class ReportProcessor {
     state: ReplicaState | undefined,
     print: Fingerprint | undefined,
   ): void {
+    if (this.context.isOwnStamp(stamp)) this.raiseHighest(id, stamp);
+    const message = { id, storage, storageIndex: storage.index, stamp, lengthBytes, state, print };
+    if (this.messages.add(message)) return;
+    storage.contentsStale = true;
+    this.context.table.refresh(storage);
+  }
+
+  private raiseHighest(id: BlockId, stamp: GenerationStamp): void {
     const { highest } = this.messages;
     if (stamp > highest.stamp && stamp < this.context.maxStamp + MAX_LEAD) highest.stamp = stamp;
     // Block groups take their numbers from the counter of block ids.
     const counted = isStripedId(id) ? LAST_RESERVED_BLOCK_ID + groupNumberOf(id) : id;
     if (counted > highest.id && counted < MAX_LEAD) highest.id = counted;
-    const message = { id, storage, storageIndex: storage.index, stamp, lengthBytes, state, print };
-    if (this.messages.add(message)) return;
-    storage.contentsStale = true;
-    this.context.table.refresh(storage);
   }
 }
 

@@ -1,6 +1,7 @@
 import { type BlockId, LAST_RESERVED_BLOCK_ID } from '@rfs/base/ids';
 import { groupId, isStriped, type Redundancy } from '@rfs/protocol/erasure-coding';
 import type { ProposalSink } from '../../consensus/replicator/index.js';
+import { nextOwnId } from '../../namespace/index.js';
 
 /**
  * Predicts the id of a new block, because its targets are chosen before the log gives out the id. The log counts up, so
@@ -9,7 +10,10 @@ import type { ProposalSink } from '../../consensus/replicator/index.js';
  * misplaced. An error does not outlast the allocations that were under way with it.
  */
 export class BlockIdForecast {
-  private readonly machine: { readonly state: { readonly lastBlockId: number } };
+  private readonly machine: {
+    readonly state: { readonly lastBlockId: number };
+    readonly federation?: { readonly self: number } | undefined;
+  };
   private proposed = 0;
 
   constructor(machine: BlockIdForecast['machine']) {
@@ -18,7 +22,10 @@ export class BlockIdForecast {
 
   /** The id that the next proposed allocation will probably get. */
   next(redundancy: Redundancy): BlockId {
-    const id = this.machine.state.lastBlockId + this.proposed + 1;
+    const { state, federation } = this.machine;
+    let id = state.lastBlockId;
+    if (federation === undefined) id += this.proposed + 1;
+    else for (let left = this.proposed; left >= 0; left--) id = nextOwnId(id, federation.self);
     return isStriped(redundancy) ? groupId(id - LAST_RESERVED_BLOCK_ID) : (id as BlockId);
   }
 

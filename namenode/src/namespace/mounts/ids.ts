@@ -11,3 +11,8 @@ export function nextOwnId(last: number, nameservice: number): number {
   const ahead = (nameservice - (run % MAX_NAMESERVICES) + MAX_NAMESERVICES) % MAX_NAMESERVICES;
   return ahead === 0 ? last + 1 : (run + ahead) * RUN;
 }
+
+/** The nameservice that gives out a number. `floor` is the last one from before the federation. */
+export function issuerOf(id: number, floor: number): number {
+  return id <= floor ? ROOT_GROUP : Math.floor(id / RUN) % MAX_NAMESERVICES;
+}
