@@ -246,11 +246,25 @@ export class TieringService {
     const hasSettings = (id: number): boolean => this.current(id)?.hasStorageSettings === true;
     for (let at = this.after(0); at !== undefined; at = this.after(at.id)) {
       try {
-        if (at.hasStorageSettings) yield* filesBelow(job.connector.namenodes, at.path, hasSettings);
+        if (at.hasStorageSettings) yield* this.ownFiles(job, at.path, hasSettings);
       } catch (error) {
         if (!(error instanceof FailureError)) throw error;
         this.fail(job, 1, `${at.path}: ${error.message}`);
       }
+    }
+  }
+
+  /** Each nameservice has the marks of shared directories, and looks after its own files below them. */
+  private async *ownFiles(job: Job, path: string, skips: (id: number) => boolean): AsyncGenerator<FoundFile, void> {
+    const { machine } = this.deps;
+    const isForeign = (id = 0): boolean => {
+      const { federation } = machine;
+      if (federation === undefined) return false;
+      const shared = federation.shared.get(id);
+      return shared ? !shared.ownersBelow.includes(federation.self) : orMiss(() => machine.tree.byId(id)) === undefined;
+    };
+    for await (const file of filesBelow(job.connector.namenodes, path, (id) => isForeign(id) || skips(id))) {
+      if (!isForeign(file.status.fileId)) yield file;
     }
   }
 
@@ -260,7 +274,7 @@ export class TieringService {
     const rule = tiered.rule as TieringRule;
     const text = JSON.stringify(rule);
     // The nearest rule counts.
-    const files = filesBelow(job.connector.namenodes, path, (below) => this.current(below)?.rule !== undefined);
+    const files = this.ownFiles(job, path, (below) => this.current(below)?.rule !== undefined);
     const isWanted = (): boolean => JSON.stringify(this.current(id)?.rule) === text;
     try {
       // Without enough datanodes, each pass would copy all files in vain.

@@ -91,6 +91,29 @@ export const listCorruptFileBlocks: Handler<'listCorruptFileBlocks', CorruptFile
     deps.scheduler.addForClient(new CorruptFilePage(deps, request.path, slot, sink), (refusal) => sink.fail(refusal));
 };
 
+/** A page of corrupt files, and where the next one begins. */
+export interface CorruptFiles {
+  readonly files: string[];
+  readonly cookie: string;
+}
+
+/**
+ * The next page among `count` nameservices. It yields whom to ask, and is given the answer. The cookie stays one small number,
+ * because `hdfs fsck` reads it as an int.
+ */
+export function* corruptFilesOfAll(
+  count: number,
+  given: string | undefined,
+): Generator<{ readonly nameservice: number; readonly cookie: string }, CorruptFiles, CorruptFiles> {
+  let slot = Math.floor(slotOf(given) / count);
+  for (let nameservice = slotOf(given) % count; nameservice < count; nameservice++) {
+    const { files, cookie } = yield { nameservice, cookie: String(slot) };
+    if (files.length > 0) return { files, cookie: String(slotOf(cookie) * count + nameservice) };
+    slot = 0;
+  }
+  return { files: [], cookie: given ?? '0' };
+}
+
 /** FSNamesystem.getIntCookie: a cookie that is not a number starts from the beginning. */
 function slotOf(cookie: string | undefined): number {
   return cookie !== undefined && /^[0-9]{1,15}$/.test(cookie) ? Number(cookie) : 0;

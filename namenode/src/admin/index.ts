@@ -9,6 +9,7 @@ export { BalancerBlocks } from './balancer-blocks.js';
 export { findOpenFiles, type OpenFiles, type Rights, readRights } from './browsing.js';
 export type { BlockCause } from './causes.js';
 export { clusterCalls } from './cluster.js';
+export { corruptFilesOfAll } from './corrupt-files.js';
 export { dfsAdminCalls } from './dfsadmin.js';
 export { Exports, type RunningExport, type StartExport } from './export/exports.js';
 export { type ExportedState, type ExportRequest, FORMATS, type Format } from './export/job.js';

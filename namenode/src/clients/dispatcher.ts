@@ -90,9 +90,8 @@ export class Dispatcher<Deps extends DispatcherDeps> {
       return;
     }
     const { deps } = this;
-    deps.topCalls.record(method, request, context.user);
     const client = deps.blocks.safeMode.on ? namingHost(sink, deps.hostName) : sink;
-    const answers = deps.audit === undefined ? client : deps.audit.watch(method, request, context, client);
+    const answers = context.isPart ? client : recorded(deps, method, request, context, client);
     const { user, groups, receivedMs } = context;
     const caller = groups === undefined ? deps.callers.cached(user, receivedMs) : deps.callers.make(user, groups);
     if (caller !== undefined) withRows(() => handler(deps, request, context, caller, answers), answers);
@@ -104,6 +103,18 @@ export class Dispatcher<Deps extends DispatcherDeps> {
       );
     }
   }
+}
+
+/** Counts a call. Returns the sink that writes its result to the audit log. */
+export function recorded<Response>(
+  { topCalls, audit }: Pick<DispatcherDeps, 'topCalls' | 'audit'>,
+  method: ClientMethod,
+  request: object,
+  context: CallContext,
+  sink: ReplySink<Response>,
+): ReplySink<Response> {
+  topCalls.record(method, request, context.user);
+  return audit === undefined ? sink : audit.watch(method, request, context, sink);
 }
 
 /** Adds the host to refusals because of safe mode (FSNamesystem.newSafemodeException). The log cannot know it. */

@@ -14,7 +14,7 @@ export {
   storageReportMessage,
   volumeFailures,
 } from './convert/datanodes.js';
-export { clientHandlers, Dispatcher, startupRefusal } from './dispatcher.js';
+export { clientHandlers, Dispatcher, type DispatcherDeps, recorded, startupRefusal } from './dispatcher.js';
 export { EdekCache, type EdekCacheSettings } from './encryption/edek-cache.js';
 export type { KeyProvider } from './encryption/key-provider.js';
 export { EventReader } from './events/event-reader.js';
@@ -23,11 +23,12 @@ export { type Handler, type Handlers, type StartupCheck, treeFor } from './handl
 export { callInternally, type InternalClient, internalContext } from './internal-call.js';
 export { LeaseManager, NAMENODE_HOLDER } from './leases/lease-manager.js';
 export { type LeaseLimits, LeaseTable } from './leases/lease-table.js';
+export { batchedPages } from './listings/batched-listing.js';
 export { ListingCache } from './listings/listing-cache.js';
 export { checkSubtree, type RemovalDeps } from './removals.js';
 export { checkRequestSize } from './request-size.js';
 export { SnapshotDiffs } from './snapshots/snapshot-diffs.js';
-export { DelegationTokenAuthority } from './tokens/authority.js';
+export { DelegationTokenAuthority, expiryOf, type TokenKeeper } from './tokens/authority.js';
 export { TokenSigner } from './tokens/signer.js';
 export { BlockIdForecast } from './writes/block-id-forecast.js';
 export { markBad } from './writes/blocks.js';

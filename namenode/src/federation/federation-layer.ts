@@ -1,7 +1,7 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { CallContext, ClientMethod, ClientService, ReplySink } from '@rfs/protocol/service';
-import type { Handlers } from '../clients/index.js';
+import type { ClientsConfig, DispatcherDeps, Handlers, TokenKeeper } from '../clients/index.js';
 import { type Caller, checkPathLength, ROOT_GROUP } from '../namespace/index.js';
 import type { RoutingLimits } from '../routing/index.js';
 import { run, type Task } from '../runtime/index.js';
@@ -9,6 +9,7 @@ import { FederatedService, localPaths } from './calls/index.js';
 import { Coordinator, type CoordinatorDeps } from './coordinator/index.js';
 import { type FederationLinks, Leaders } from './links/index.js';
 import { Participant, type ParticipantDeps } from './participant.js';
+import { rootTokens } from './root-tokens.js';
 
 /** The settings of a namenode about its federation. */
 export interface FederationConfig {
@@ -21,9 +22,11 @@ export interface FederationConfig {
 
 export interface FederationDeps
   extends Omit<ParticipantDeps, 'pageEntries' | 'rootName' | 'find'>,
+    Pick<DispatcherDeps, 'topCalls' | 'audit'>,
     Pick<CoordinatorDeps, 'random' | 'logger'> {
   readonly config: FederationConfig;
   readonly limits: RoutingLimits;
+  readonly listings: ClientsConfig;
   readonly links: FederationLinks;
   /** ClientProtocol for this nameservice. */
   readonly local: ClientService;
@@ -40,6 +43,7 @@ export class FederationLayer {
   readonly service: FederatedService;
   readonly participant: Participant;
   readonly leaders: Leaders;
+  readonly rootTokens: TokenKeeper;
   /** Undefined unless this namenode leads the root group, or a group that belongs to no federation. */
   coordinator: Coordinator | undefined;
   private readonly deps: FederationDeps;
@@ -52,6 +56,7 @@ export class FederationLayer {
     const leaders = new Leaders(deps.links);
     this.deps = deps;
     this.leaders = leaders;
+    this.rootTokens = rootTokens(machine, leaders);
     this.service = new FederatedService({ ...deps, find, leaders });
     this.participant = new Participant({ ...deps, ...config, find });
     this.coordinatorDeps = { ...deps, ...config, find, leaders, participant: this.participant };

@@ -5,7 +5,7 @@ import type { Span } from '@rfs/base/tracing';
 import { failure } from '@rfs/protocol/exceptions';
 import type { ReplySink } from '@rfs/protocol/service';
 import type { BlockManager } from '../blocks/index.js';
-import { type Callers, checkSubtree, internalContext, type RemovalDeps } from '../clients/index.js';
+import { type Callers, checkSubtree, expiryOf, internalContext, type RemovalDeps } from '../clients/index.js';
 import { type Group, peerAddress } from '../consensus/replicator/index.js';
 import type {
   ExportRequestProto,
@@ -48,6 +48,7 @@ const NEEDS_REPORTS: ReadonlySet<Intent> = new Set([
   Intent.EXPORT_ENTRY,
   Intent.IMPORT_ENTRY,
 ]);
+const FOLLOWERS_ANSWER: ReadonlySet<GroupMethod> = new Set(['introduce', 'forwardToMember']);
 const NOT_LEADING = failure('StandbyException', 'This namenode does not lead its nameservice');
 const DONE = {};
 
@@ -94,7 +95,7 @@ export class Participant {
     sink: ReplySink<GroupResponse<M>>,
     span?: Span,
   ): void {
-    if (this.deps.group.leading || method === 'introduce') this.handlers[method](request, sink, span);
+    if (this.deps.group.leading || FOLLOWERS_ANSWER.has(method)) this.handlers[method](request, sink, span);
     else sink.fail(NOT_LEADING);
   }
 
@@ -123,6 +124,12 @@ export class Participant {
           failure('AccessControlException', `A namenode of cluster ${request.clusterId} has called another cluster`),
         );
     },
+    forwardToMember: (request, sink, span) => this.handlers.forward(request, sink, span),
+    tokenExpiry: (token, sink) =>
+      this.deps.group.readIndex({
+        readable: () => withRows(() => sink.reply({ expiryMs: expiryOf(this.deps.machine, token) }), sink),
+        refused: () => sink.fail(NOT_LEADING),
+      }),
     locate: (request, sink) =>
       this.deps.group.readIndex({
         readable: () => withRows(() => answer(sink, this.locate(request)), sink),

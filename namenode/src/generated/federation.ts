@@ -458,6 +458,96 @@ export function decodeLocationProto(r: ByteReader, end: number): LocationProto {
 
 export const LocationProto: Codec<LocationProto> = { name: 'LocationProto', encode: encodeLocationProto, decode: decodeLocationProto };
 
+export interface TokenNameProto {
+  owner: string;
+  realUser: string;
+  sequenceNumber: number;
+  issueDateMs: number;
+  maxDateMs: number;
+}
+
+export function encodeTokenNameProto(w: ByteWriter, m: TokenNameProto): void {
+  w.uint8(10);
+  w.string(m.owner);
+  w.uint8(18);
+  w.string(m.realUser);
+  w.uint8(24);
+  w.zigzag32(m.sequenceNumber);
+  w.uint8(32);
+  w.varint64(m.issueDateMs);
+  w.uint8(40);
+  w.varint64(m.maxDateMs);
+}
+
+export function decodeTokenNameProto(r: ByteReader, end: number): TokenNameProto {
+  let $owner: string | undefined;
+  let $realUser: string | undefined;
+  let $sequenceNumber: number | undefined;
+  let $issueDateMs: number | undefined;
+  let $maxDateMs: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $owner = r.utf8(r.varint32());
+        break;
+      case 18:
+        $realUser = r.utf8(r.varint32());
+        break;
+      case 24:
+        $sequenceNumber = r.zigzag32();
+        break;
+      case 32:
+        $issueDateMs = r.varint64Signed();
+        break;
+      case 40:
+        $maxDateMs = r.varint64Signed();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('TokenNameProto runs past its end');
+  if ($owner === undefined) throw new MalformedBytes('TokenNameProto without its required owner');
+  if ($realUser === undefined) throw new MalformedBytes('TokenNameProto without its required realUser');
+  if ($sequenceNumber === undefined) throw new MalformedBytes('TokenNameProto without its required sequenceNumber');
+  if ($issueDateMs === undefined) throw new MalformedBytes('TokenNameProto without its required issueDateMs');
+  if ($maxDateMs === undefined) throw new MalformedBytes('TokenNameProto without its required maxDateMs');
+  return { owner: $owner, realUser: $realUser, sequenceNumber: $sequenceNumber, issueDateMs: $issueDateMs, maxDateMs: $maxDateMs };
+}
+
+export const TokenNameProto: Codec<TokenNameProto> = { name: 'TokenNameProto', encode: encodeTokenNameProto, decode: decodeTokenNameProto };
+
+export interface TokenExpiryProto {
+  expiryMs?: number | undefined;
+}
+
+export function encodeTokenExpiryProto(w: ByteWriter, m: TokenExpiryProto): void {
+  if (m.expiryMs !== undefined) {
+    w.uint8(8);
+    w.varint64(m.expiryMs);
+  }
+}
+
+export function decodeTokenExpiryProto(r: ByteReader, end: number): TokenExpiryProto {
+  let $expiryMs: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $expiryMs = r.varint64Signed();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('TokenExpiryProto runs past its end');
+
+  return { expiryMs: $expiryMs };
+}
+
+export const TokenExpiryProto: Codec<TokenExpiryProto> = { name: 'TokenExpiryProto', encode: encodeTokenExpiryProto, decode: decodeTokenExpiryProto };
+
 export type DoneProto = Record<never, never>;
 
 export function encodeDoneProto(_w: ByteWriter, _m: DoneProto): void {}
@@ -482,6 +572,8 @@ export const DoneProto: Codec<DoneProto> = { name: 'DoneProto', encode: encodeDo
 export const FederationProtocolMethods = {
   introduce: { request: IntroductionRequestProto, response: IntroductionProto },
   forward: { request: ForwardedCallProto, response: ForwardedAnswerProto },
+  forwardToMember: { request: ForwardedCallProto, response: ForwardedAnswerProto },
+  tokenExpiry: { request: TokenNameProto, response: TokenExpiryProto },
   locate: { request: LocateRequestProto, response: LocationProto },
   status: { request: GroupStatusRequestProto, response: GroupStatusProto },
   prepare: { request: PrepareRequestProto, response: PrepareAnswer },

@@ -21,6 +21,7 @@ export interface ForwardedCallProto {
   groups?: AssertedGroupsProto | undefined;
   qop?: string | undefined;
   partEpoch?: number | undefined;
+  isPart?: boolean | undefined;
 }
 
 export function encodeForwardedCallProto(w: ByteWriter, m: ForwardedCallProto): void {
@@ -85,6 +86,10 @@ export function encodeForwardedCallProto(w: ByteWriter, m: ForwardedCallProto): 
     w.varint32(152);
     w.varint64(m.partEpoch);
   }
+  if (m.isPart !== undefined) {
+    w.varint32(160);
+    w.varint32(m.isPart ? 1 : 0);
+  }
 }
 
 export function decodeForwardedCallProto(r: ByteReader, end: number): ForwardedCallProto {
@@ -107,6 +112,7 @@ export function decodeForwardedCallProto(r: ByteReader, end: number): ForwardedC
   let $groups: AssertedGroupsProto | undefined;
   let $qop: string | undefined;
   let $partEpoch: number | undefined;
+  let $isPart: boolean | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -167,6 +173,9 @@ export function decodeForwardedCallProto(r: ByteReader, end: number): ForwardedC
       case 152:
         $partEpoch = r.varint64();
         break;
+      case 160:
+        $isPart = r.varint32() !== 0;
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -181,7 +190,7 @@ export function decodeForwardedCallProto(r: ByteReader, end: number): ForwardedC
   if ($callId === undefined) throw new MalformedBytes('ForwardedCallProto without its required callId');
   if ($retryCount === undefined) throw new MalformedBytes('ForwardedCallProto without its required retryCount');
   if ($clientAddress === undefined) throw new MalformedBytes('ForwardedCallProto without its required clientAddress');
-  return { clusterId: $clusterId, member: $member, method: $method, request: $request, user: $user, realUser: $realUser, clientId: $clientId, callId: $callId, retryCount: $retryCount, clientAddress: $clientAddress, callerContext: $callerContext, stateId: $stateId, protocol: $protocol, resendCount: $resendCount, authMethod: $authMethod, principal: $principal, groups: $groups, qop: $qop, partEpoch: $partEpoch };
+  return { clusterId: $clusterId, member: $member, method: $method, request: $request, user: $user, realUser: $realUser, clientId: $clientId, callId: $callId, retryCount: $retryCount, clientAddress: $clientAddress, callerContext: $callerContext, stateId: $stateId, protocol: $protocol, resendCount: $resendCount, authMethod: $authMethod, principal: $principal, groups: $groups, qop: $qop, partEpoch: $partEpoch, isPart: $isPart };
 }
 
 export const ForwardedCallProto: Codec<ForwardedCallProto> = { name: 'ForwardedCallProto', encode: encodeForwardedCallProto, decode: decodeForwardedCallProto };

@@ -135,10 +135,10 @@ export { findToken, isRevoked, MAX_TOKEN_NAME_LENGTH } from './tokens/delegation
 export { ACCESS_KEY_ID_LENGTH, findS3Key, s3KeyIds, s3KeyIdsOf } from './tokens/s3-keys.js';
 export { Exporter } from './transfer/exporter.js';
 export { idOfRecord, sharedAttributes } from './transfer/inode-records.js';
-export { checkRangeMovable } from './transfer/movable.js';
+export { checkRangeMovable, needsOneNameservice } from './transfer/movable.js';
 export { enabledEcPolicies, listEcPolicies } from './tree/ec-policies.js';
 export { type Edek, type EncryptionZone, zoneAt } from './tree/encryption.js';
 export { type FileStatus, statusAt } from './tree/file-status.js';
-export { hasConversions } from './tree/former-blocks.js';
+export { hasConversions, nameForCopy } from './tree/former-blocks.js';
 export { checkPathLength, isRawText, isValidName, splitPath } from './tree/path.js';
 export type { Tree } from './tree/tree.js';

@@ -17,6 +17,7 @@ import { MetaFiles } from '../admin/index.js';
 import { type AuditLog, type BlockTokenSettings, Callers } from '../clients/index.js';
 import { ClusterTopology, HostManager, readHostFiles } from '../datanodes/index.js';
 import { RpcLinks } from '../federation/index.js';
+import { ROOT_GROUP } from '../namespace/index.js';
 import { RpcForwarder } from '../routing/index.js';
 import { openAudit } from './audit.js';
 import { limitsFrom, serviceConfig, trashSettings } from './config.js';
@@ -122,7 +123,14 @@ export async function openServices(
     isSteppingDown: () => (replicator.spaceGuard.isFull || replicator.disks.shouldStepDown) && group.members.length > 1,
   });
   for (const part of services.background) lifecycle.add(part.constructor.name, () => part.close());
-  const trashParts = { service: services.service, group, clock, defer, log, user };
+  // The trash is looked after for the whole tree, so in a federation only by the root group.
+  const keeper = {
+    get leading() {
+      return group.leading && (machine.federation?.self ?? ROOT_GROUP) === ROOT_GROUP;
+    },
+    watch: (listener: () => void) => group.watch(listener),
+  };
+  const trashParts = { service: services.service, group: keeper, clock, defer, log, user };
   const trash: { start(): void; close(): void }[] = [new TrashEmptier(trashParts, trashSettings(config))];
   if (config.get(options.snapshotTrash)) trash.push(new TrashProvisioner(trashParts));
   for (const part of trash) lifecycle.add(part.constructor.name, () => part.close());

@@ -292,11 +292,17 @@ export class Services {
       checkStartup: this.checkStartup,
       config: config.federation,
       limits: config.routing,
+      listings: config,
+      topCalls: this.activity.calls,
+      audit,
       local: new RoutedService(this.router, routing),
       forwarded: this.forwarded,
     });
     this.service = this.federation.service;
-    this.tokens = new DelegationTokenAuthority({ machine, signer, service: this.service, clock }, config.tokens);
+    this.tokens = new DelegationTokenAuthority(
+      { machine, signer, service: this.service, clock, keeper: this.federation.rootTokens },
+      config.tokens,
+    );
 
     this.adminStates = new AdminStates(machine, blocks, hosts, this.service);
     this.activity.watch(() => this.adminStates.refresh());

@@ -79,6 +79,7 @@ export class ForwardedCalls {
       stateId: forwarded.stateId ?? NO_STATE_ID,
       protocol: forwarded.protocol,
       partEpoch: forwarded.partEpoch,
+      isPart: forwarded.isPart,
       span: span?.set('rfs.method', method),
     };
     const answers = new AnswerInBytes(sink, codec.response as Codec<unknown>, this.writer);

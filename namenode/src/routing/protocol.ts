@@ -43,5 +43,6 @@ export function forwardedCall(
     stateId: stateId < 0 ? undefined : stateId,
     protocol: context.protocol,
     partEpoch: context.partEpoch,
+    isPart: context.isPart,
   };
 }

@@ -80,10 +80,10 @@ export async function convertFile(
     );
   }
   const swap = { fileId, last: lastBlock?.b };
-  await namenodes.call('rfsSwapBlocks', swap);
-
   await files.mkdirs(CONVERSIONS_DIRECTORY, 0o700);
-  const name = `${CONVERSIONS_DIRECTORY}/${fileId}.${clock.nowMs()}`;
+  const { copyName } = await namenodes.call('rfsSwapBlocks', swap);
+
+  const name = `${CONVERSIONS_DIRECTORY}/${copyName}`;
   const cellBytes = policy === REPLICATION_POLICY ? 1 : policy.cellSizeBytes;
   const blockSizeBytes = Math.ceil(blocksize / cellBytes) * cellBytes;
   // The bytes of an encrypted file are copied as they are, so the copy must not get a key of its own.

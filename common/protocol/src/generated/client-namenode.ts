@@ -7362,22 +7362,32 @@ export function decodeRfsSwapBlocksRequestProto(r: ByteReader, end: number): Rfs
 
 export const RfsSwapBlocksRequestProto: Codec<RfsSwapBlocksRequestProto> = { name: 'RfsSwapBlocksRequestProto', encode: encodeRfsSwapBlocksRequestProto, decode: decodeRfsSwapBlocksRequestProto };
 
-export type RfsSwapBlocksResponseProto = Record<never, never>;
+export interface RfsSwapBlocksResponseProto {
+  copyName?: string | undefined;
+}
 
-export function encodeRfsSwapBlocksResponseProto(_w: ByteWriter, _m: RfsSwapBlocksResponseProto): void {}
+export function encodeRfsSwapBlocksResponseProto(w: ByteWriter, m: RfsSwapBlocksResponseProto): void {
+  if (m.copyName !== undefined) {
+    w.uint8(10);
+    w.string(m.copyName);
+  }
+}
 
 export function decodeRfsSwapBlocksResponseProto(r: ByteReader, end: number): RfsSwapBlocksResponseProto {
-
+  let $copyName: string | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
+      case 10:
+        $copyName = r.utf8(r.varint32());
+        break;
       default:
         r.skipField(tag & 7);
     }
   }
   if (r.offset !== end) throw new MalformedBytes('RfsSwapBlocksResponseProto runs past its end');
 
-  return {};
+  return { copyName: $copyName };
 }
 
 export const RfsSwapBlocksResponseProto: Codec<RfsSwapBlocksResponseProto> = { name: 'RfsSwapBlocksResponseProto', encode: encodeRfsSwapBlocksResponseProto, decode: decodeRfsSwapBlocksResponseProto };

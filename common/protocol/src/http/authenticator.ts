@@ -122,8 +122,12 @@ export class HttpAuthenticator {
     const sinceMs = clock.nowMs();
     const check = (): void => {
       const shown = token === undefined ? undefined : orThrow(tokenFromUrlString(token));
-      if (shown === undefined ? tokens.isRevoked(user, sinceMs) : tokens.hasEnded(shown.identifier)) response.destroy();
-      else timer = clock.setTimer(RECHECK_MS, check);
+      if (shown === undefined) tokens.isRevoked(user, sinceMs, checked);
+      else checked(tokens.hasEnded(shown.identifier));
+    };
+    const checked = (hasEnded: boolean | Failure): void => {
+      if (hasEnded === true) response.destroy();
+      else if (!response.closed) timer = clock.setTimer(RECHECK_MS, check);
     };
     let timer = clock.setTimer(RECHECK_MS, check);
     response.once('close', () => timer.cancel());
@@ -151,7 +155,7 @@ export class HttpAuthenticator {
   async verifyBearer(ways: LoginWays, request: IncomingMessage, text: string): Promise<Proven | Failure> {
     // The alphabet of delegation tokens has no dot.
     if (!text.includes('.')) return this.counted('TOKEN', request, await verifyToken(ways.tokens, text));
-    const found = await (ways.oidc?.verify(text, (user, issuedMs) => ways.tokens?.isRevoked(user, issuedMs) === true) ??
+    const found = await (ways.oidc?.verify(text, (user, issuedMs) => isRevoked(ways, user, issuedMs)) ??
       unauthenticated('rfs.oidc.issuer is not set, so no JWT is accepted'));
     return this.counted(
       'OIDC',
@@ -185,7 +189,7 @@ export class HttpAuthenticator {
     if (negotiation !== undefined)
       return this.counted('KERBEROS', request, await negotiate(ways, negotiation, response));
     if (isFromMember(request)) return named(parameters, ways.owner, 'CERTIFICATE');
-    const session = sessionIn(ways, cookieOf(headers, SESSION_COOKIE));
+    const session = await sessionIn(ways, cookieOf(headers, SESSION_COOKIE));
     if (session !== undefined) return session;
     const token = ways.cookies && cookieOf(headers, TOKEN_COOKIE);
     if (token === undefined) return unauthenticated(adviceFor(ways));
@@ -223,16 +227,22 @@ export function sessionOf(cookies: SignedCookies, { user, principal, authMethod,
 }
 
 /** A revocation ends older cookies too. Otherwise their holder would just get a new token. */
-function sessionIn({ cookies, tokens }: LoginWays, cookie: string | undefined): Proven | undefined {
+async function sessionIn(ways: LoginWays, cookie: string | undefined): Promise<Proven | undefined | Failure> {
+  const { cookies } = ways;
   const session = cookies?.verify(SESSION_COOKIE, cookie);
   if (cookies === undefined || session === undefined) return undefined;
   const user = session.get('u') as string;
-  if (tokens?.isRevoked(user, cookies.issuedMsOf(session))) return undefined;
+  const revoked = await isRevoked(ways, user, cookies.issuedMsOf(session));
+  if (revoked !== false) return revoked === true ? undefined : revoked;
   if (session.get('t') === 'kerberos') {
     return { user, realUser: undefined, authMethod: 'KERBEROS', principal: session.get('p') as string };
   }
   const groups = session.get('g')?.split(',');
   return { user, realUser: undefined, authMethod: 'OIDC', groups: groups?.filter((group) => group !== '') };
+}
+
+function isRevoked({ tokens }: LoginWays, user: string, sinceMs: number): Promise<boolean | Failure> {
+  return new Promise((done) => (tokens === undefined ? done(false) : tokens.isRevoked(user, sinceMs, done)));
 }
 
 function named(parameters: Parameters, otherwise: string, authMethod: AuthMethod): Proven {

@@ -61,7 +61,10 @@ export class OidcProvider {
   }
 
   /** Checks a bearer token: its signature, issuer, audience, expiry and age. RetriableException while the provider is away. */
-  async verify(jwt: string, isRevoked: (user: string, issuedMs: number) => boolean): Promise<OidcUser | Failure> {
+  async verify(
+    jwt: string,
+    isRevoked: (user: string, issuedMs: number) => Promise<boolean | Failure>,
+  ): Promise<OidcUser | Failure> {
     const provider = await this.discover();
     if (isFailure(provider)) return provider;
     const { jwtVerify, errors } = await import('jose');
@@ -75,7 +78,9 @@ export class OidcProvider {
         currentDate: new Date(this.clock.nowMs()),
       });
       const found = await this.userIn(payload);
-      if (isFailure(found) || !isRevoked(found.user, (payload.iat ?? OLDEST_S) * 1000)) return found;
+      if (isFailure(found)) return found;
+      const revoked = await isRevoked(found.user, (payload.iat ?? OLDEST_S) * 1000);
+      if (revoked !== true) return revoked || found;
       return refused(`the tokens of ${found.user} were revoked, and this one is not newer. Log in again`);
     } catch (error) {
       const isOurs = error instanceof errors.JOSEError && error.code !== 'ERR_JOSE_GENERIC';

@@ -44,7 +44,7 @@ export async function openClosed(t: TestContext, more: Record<string, string> = 
   const revokedAtMs = new Map<string, number>();
   const tokens: TokenAuthority = {
     hasEnded: (identifier) => cancelled.has(Buffer.from(identifier).toString()),
-    isRevoked: (user, sinceMs) => sinceMs <= (revokedAtMs.get(user) ?? 0),
+    isRevoked: (user, sinceMs, done) => done(sinceMs <= (revokedAtMs.get(user) ?? 0)),
     verify: (identifier, done) => {
       const user = Buffer.from(identifier).toString();
       if (cancelled.has(user)) done(failure('InvalidToken', 'it was cancelled'));

@@ -32,6 +32,8 @@ export interface CallContext extends Identity {
    * nameservice answers for its own part, if it has the mount table of this epoch; with 0, whatever table it has.
    */
   readonly partEpoch?: number | undefined;
+  /** It is one of several calls that answer one call of a client. Only that one is counted and audited. */
+  readonly isPart?: boolean | undefined;
   readonly callerContext: string | undefined;
   /** The protocol of the endpoint, as the audit log names it. Hadoop RPC if it is left out. */
   readonly protocol?: string | undefined;

@@ -23,8 +23,11 @@ export interface TokenAuthority {
    * A stateless token ends only by a revocation, because a transfer may take longer than it lives.
    */
   hasEnded(identifier: Uint8Array): boolean;
-  /** True when the tokens of a user were revoked at or after `sinceMs`, as far as this namenode knows. */
-  isRevoked(user: string, sinceMs: number): boolean;
+  /**
+   * True when the tokens of a user were revoked at or after `sinceMs`, as far as this namenode knows. Fails with
+   * RetriableException while the nameservice that has the tokens is away.
+   */
+  isRevoked(user: string, sinceMs: number, done: (result: boolean | Failure) => void): void;
   /**
    * Makes a short-lived token that costs no log entry, for a WebHDFS redirect. It cannot be renewed or cancelled. It must
    * not be given to a caller who came with a token, because they could then go on forever.

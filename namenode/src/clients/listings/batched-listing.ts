@@ -30,6 +30,18 @@ export function batchedListing(
   limit: number,
   list: ListPath,
 ): GetBatchedListingResponseProto | Failure {
+  const pages = batchedPages(request, maxPaths, limit);
+  let step = pages.next();
+  while (!step.done) step = pages.next(list(...step.value));
+  return step.value;
+}
+
+/** The same for a caller that must wait for the pages. It yields what to list, and is given the page. */
+export function* batchedPages(
+  request: GetBatchedListingRequestProto,
+  maxPaths: number,
+  limit: number,
+): Generator<Parameters<ListPath>, GetBatchedListingResponseProto | Failure, ReturnType<ListPath>> {
   const { paths } = request;
   if (paths.length > maxPaths) {
     return failure('IllegalArgumentException', `Too many source paths (${paths.length} > ${maxPaths})`);
@@ -40,7 +52,7 @@ export function batchedListing(
   let entries = 0;
   for (let at = start.path; at < paths.length; at++) {
     const path = paths[at] as string;
-    const page = list(path, at === start.path ? start.after : '') ?? noSuchPath(path);
+    const page = (yield [path, at === start.path ? start.after : '']) ?? noSuchPath(path);
     if (isFailure(page)) {
       const exception = { className: javaClassOf(page.code), message: page.message };
       listings.push({ partialListing: [], parentIdx: at, exception });

@@ -1,3 +1,4 @@
+import { LruCache } from '@rfs/base/collections';
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
@@ -11,6 +12,7 @@ import {
   type TokenOwner,
   type ValidToken,
 } from '@rfs/protocol/tokens';
+import type { TokenNameProto } from '../../generated/federation.js';
 import { findS3Key, findToken, isRevoked, NOBODY, type StateMachine } from '../../namespace/index.js';
 import { internalContext } from '../internal-call.js';
 import { OF_S3_KEY } from './s3-keys.js';
@@ -18,8 +20,23 @@ import { checkTokenNames, type TokenConfig, type TokenSigner } from './signer.js
 
 /** The sequence number of tokens that are in no table. */
 const STATELESS = 0;
+/** How often another nameservice is asked about the token of an open connection, and for how many tokens. */
+const ASK_AGAIN_MS = 5000;
+const MAX_WATCHED = 100_000;
+
+/** In ms since 1970. Undefined for a token that is unknown, cancelled or revoked. */
+type Expiry = number | undefined;
+
+/** The nameservice that has the tokens. */
+export interface TokenKeeper {
+  /** False when that is this one. */
+  readonly isElsewhere: boolean;
+  /** A linearizable read there. Fails with RetriableException. */
+  expiryOf(token: TokenNameProto, done: (expiryMs: Expiry | Failure) => void): void;
+}
 
 export interface TokenAuthorityDeps {
+  readonly keeper: TokenKeeper;
   readonly machine: StateMachine;
   readonly signer: TokenSigner;
   readonly service: ClientService;
@@ -30,6 +47,7 @@ export interface TokenAuthorityDeps {
 export class DelegationTokenAuthority implements TokenAuthority {
   private readonly deps: TokenAuthorityDeps;
   private readonly config: TokenConfig;
+  private readonly watched = new LruCache<string, { hasEnded: boolean; dueMs: number }>(MAX_WATCHED);
 
   constructor(deps: TokenAuthorityDeps, config: TokenConfig) {
     this.deps = deps;
@@ -38,17 +56,23 @@ export class DelegationTokenAuthority implements TokenAuthority {
 
   /** This is a linearizable read. So a token works everywhere once it is issued, and nowhere once it is cancelled. */
   verify(identifier: Uint8Array, done: (result: ValidToken | Failure) => void): void {
-    const { machine, service } = this.deps;
+    const { machine, service, keeper } = this.deps;
     const token = delegationTokenOf({ identifier });
     if (!this.config.enabled || isFailure(token)) {
       done(failure('InvalidToken', 'This is not a delegation token of this cluster'));
       return;
     }
+    const check = (expiryMs: Expiry | Failure): void =>
+      done(isFailure(expiryMs) ? expiryMs : this.check(token, identifier, expiryMs));
+    if (keeper.isElsewhere) {
+      keeper.expiryOf(token, check);
+      return;
+    }
     service.call('msync', {}, internalContext(NOBODY.user), {
       reply: (_nothing, stateId = machine.appliedIndex) =>
-        done(
+        check(
           stateId <= machine.appliedIndex
-            ? this.check(token, identifier)
+            ? expiryOf(machine, token)
             : failure('StandbyException', 'This namenode is too far behind to verify a delegation token'),
         ),
       fail: done,
@@ -58,12 +82,16 @@ export class DelegationTokenAuthority implements TokenAuthority {
   hasEnded(identifier: Uint8Array): boolean {
     const token = delegationTokenOf({ identifier });
     if (isFailure(token)) return true;
-    const expiryMs = this.expiryOf(token);
-    return expiryMs === undefined || (token.sequenceNumber !== STATELESS && expiryMs < this.deps.clock.nowMs());
+    const { machine, keeper } = this.deps;
+    return keeper.isElsewhere ? this.hadEnded(token, identifier) : this.isOver(token, expiryOf(machine, token));
   }
 
-  isRevoked(user: string, sinceMs: number): boolean {
-    return isRevoked(this.deps.machine.tree.store, user, sinceMs);
+  isRevoked(owner: string, sinceMs: number, done: (result: boolean | Failure) => void): void {
+    const { machine, keeper } = this.deps;
+    const token = { owner, realUser: '', sequenceNumber: STATELESS, issueDateMs: Math.ceil(sinceMs), maxDateMs: 1 };
+    const answer = (expiryMs: Expiry | Failure): void => done(isFailure(expiryMs) ? expiryMs : expiryMs === undefined);
+    if (keeper.isElsewhere) keeper.expiryOf(token, answer);
+    else answer(expiryOf(machine, token));
   }
 
   issueStateless(owner: TokenOwner, kind: string, service: string): TokenProto | Failure {
@@ -74,9 +102,8 @@ export class DelegationTokenAuthority implements TokenAuthority {
     return checkTokenNames(owner, '') ?? this.deps.signer.sign(token, kind, service);
   }
 
-  private check(token: DelegationToken, identifier: Uint8Array): ValidToken | Failure {
+  private check(token: DelegationToken, identifier: Uint8Array, expiryMs: Expiry): ValidToken | Failure {
     const { clock, signer } = this.deps;
-    const expiryMs = this.expiryOf(token);
     const named = `token (${describeDelegationToken(token)})`;
     if (expiryMs === undefined) {
       return failure('InvalidToken', `${named} can't be found in cache: it was cancelled, or is of another cluster`);
@@ -90,12 +117,32 @@ export class DelegationTokenAuthority implements TokenAuthority {
     };
   }
 
-  private expiryOf(token: DelegationToken): number | undefined {
-    const { store } = this.deps.machine.tree;
-    if (token.sequenceNumber === OF_S3_KEY) {
-      return findS3Key(store, token.realUser)?.user === token.owner ? token.maxDateMs : undefined;
-    }
-    if (token.sequenceNumber !== STATELESS) return findToken(store, token)?.expiryMs;
-    return this.isRevoked(token.owner, token.issueDateMs) ? undefined : token.maxDateMs;
+  private isOver({ sequenceNumber }: DelegationToken, expiryMs: Expiry): boolean {
+    return expiryMs === undefined || (sequenceNumber !== STATELESS && expiryMs < this.deps.clock.nowMs());
   }
+
+  /** What the keeper has said last. If that is old, it is asked again for the next call. */
+  private hadEnded(token: DelegationToken, identifier: Uint8Array): boolean {
+    const { clock, keeper } = this.deps;
+    const key = Buffer.from(identifier).toString('latin1');
+    const watched = this.watched.get(key) ?? { hasEnded: false, dueMs: 0 };
+    this.watched.set(key, watched);
+    if (clock.monotonicMs() >= watched.dueMs) {
+      watched.dueMs = clock.monotonicMs() + ASK_AGAIN_MS;
+      keeper.expiryOf(token, (expiryMs) => {
+        // While the keeper is away, nobody can cancel the token or renew it.
+        watched.hasEnded = this.isOver(token, isFailure(expiryMs) ? token.maxDateMs : expiryMs);
+      });
+    }
+    return watched.hasEnded;
+  }
+}
+
+/** When a token expires, by the rows of this nameservice. */
+export function expiryOf({ tree: { store } }: StateMachine, token: TokenNameProto): Expiry {
+  if (token.sequenceNumber === OF_S3_KEY) {
+    return findS3Key(store, token.realUser)?.user === token.owner ? token.maxDateMs : undefined;
+  }
+  if (token.sequenceNumber !== STATELESS) return findToken(store, token)?.expiryMs;
+  return isRevoked(store, token.owner, token.issueDateMs) ? undefined : token.maxDateMs;
 }

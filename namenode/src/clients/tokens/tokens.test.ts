@@ -160,7 +160,8 @@ test('open connections end with their token, but a stateless one must be revoked
   assert.deepEqual(ended(), [true, true, false]);
   node.call('cancelDelegationToken', { token: NO_TOKEN, rfsOwner: 'alice' }, { user: 'root' });
   assert.deepEqual(ended(), [true, true, true]);
-  const revoked = [-1, 1].map((ms) => node.services.tokens.isRevoked('alice', group.clock.nowMs() + ms));
+  const revoked: unknown[] = [];
+  for (const ms of [-1, 1]) node.services.tokens.isRevoked('alice', group.clock.nowMs() + ms, (is) => revoked.push(is));
   assert.deepEqual(revoked, [true, false]);
 });
 

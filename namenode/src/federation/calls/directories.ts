@@ -9,7 +9,7 @@ import type {
 import type { RequestOf, ResponseOf } from '@rfs/protocol/service';
 import { isNotHere, type SharedDirectory } from '../../namespace/index.js';
 import { settleAll, type Task } from '../../runtime/index.js';
-import { askEach, type Parts, sumOf } from './parts.js';
+import { askEach, joinSorted, type Parts, sumOf } from './parts.js';
 
 type StatusMethod = 'getFileInfo' | 'getFileLinkInfo' | 'getLocatedFileInfo';
 
@@ -31,6 +31,16 @@ function joinStatuses(statuses: readonly HdfsFileStatusProto[], { children }: Sh
     childrenNum: sumOf(statuses, 'childrenNum') - (statuses.length - 1) * children.size,
     modification_time: maxOf(statuses.map((status) => status.modification_time)),
   };
+}
+
+/** The newest time among the owners counts, so each of them sets it. */
+export function* spreadTimes(
+  parts: Parts,
+  request: RequestOf<'setTimes'>,
+  { owners }: SharedDirectory,
+): Task<ResponseOf<'setTimes'>> {
+  yield* askEach(parts, owners, 'setTimes', request);
+  return {};
 }
 
 /** A page of a directory that is spread, or has shared directories in it. */
@@ -67,18 +77,15 @@ function* ownersStatus(parts: Parts, directory: SharedDirectory): Task<HdfsFileS
   return joinStatuses(statuses, directory);
 }
 
-/** The page ends where the first of the pages ends that has more. Shared directories are in all of them. */
+/** Shared directories are in the pages of all owners. Only while there are more pages, the rest may count them twice. */
 function joinPages(pages: readonly DirectoryListingProto[]): DirectoryListingProto {
-  const byName = (a: HdfsFileStatusProto, b: HdfsFileStatusProto): number => Buffer.compare(a.path, b.path);
-  const [end] = pages.flatMap((page) => (page.remainingEntries > 0 ? page.partialListing.slice(-1) : [])).sort(byName);
-  const entries = pages
-    .flatMap(({ partialListing }) => partialListing)
-    .sort(byName)
-    .filter((entry, at, all) => at === 0 || byName(all[at - 1] as HdfsFileStatusProto, entry) !== 0);
-  const limit = end === undefined ? entries.length : maxOf(pages.map(({ partialListing }) => partialListing.length));
-  const partialListing = entries.filter((entry) => end === undefined || byName(entry, end) <= 0).slice(0, limit);
   const elsewhere = sumOf(pages, 'remainingEntries');
-  return { partialListing, remainingEntries: elsewhere + entries.length - partialListing.length };
+  const { entries, leftOut } = joinSorted(
+    pages.map((page) => ({ entries: page.partialListing, hasMore: page.remainingEntries > 0 })),
+    (a, b) => Buffer.compare(a.path, b.path),
+    elsewhere === 0 ? Number.POSITIVE_INFINITY : undefined,
+  );
+  return { partialListing: entries, remainingEntries: elsewhere + leftOut };
 }
 
 /** The sums over all nameservices with entries below a directory. It has no quota. */
@@ -127,9 +134,8 @@ export function* dividedUsage(
 
 /** The nameservices with entries at or below a directory, and how many directories they count too much: each has all shared ones. */
 function below(directory: SharedDirectory): { owners: number[]; copies: number } {
-  const subtree = directory.subtree();
-  const owners = [...new Set(subtree.flatMap((each) => each.owners))];
-  return { owners, copies: (owners.length - 1) * subtree.length };
+  const owners = directory.ownersBelow;
+  return { owners, copies: (owners.length - 1) * directory.subtree().length };
 }
 
 type TypeInfos = ResponseOf<'getQuotaUsage'>['usage']['typeQuotaInfos'];

@@ -12,6 +12,7 @@ import {
   type ResponseOf,
 } from '@rfs/protocol/service';
 import type { LocateRequestProto } from '../../generated/federation.js';
+import type { ForwardedCallProto } from '../../generated/forward.js';
 import type { Nameservice } from '../../generated/mounts.js';
 import {
   type Federation,
@@ -57,6 +58,7 @@ export interface FederatedCallDeps {
   readonly clock: Clock;
   readonly sleepers: Sleepers;
   readonly counts: FederatedCounts;
+  readonly listings: Parts['listings'];
   readonly limits: { readonly heldCallMs: number; readonly maxWaiting: number };
 }
 
@@ -67,6 +69,8 @@ const writer = new ByteWriter(1024);
 
 /** One call of a client on its way to the nameservices that answer it. */
 export class FederatedCall {
+  /** Its last attempt was answered from parts, so no nameservice has counted or audited it. */
+  isGathered = false;
   private readonly deps: FederatedCallDeps;
   private readonly method: ClientMethod;
   private readonly request: unknown;
@@ -119,6 +123,7 @@ export class FederatedCall {
       isLocated = true;
     }
     this.isCoordinated = plan.kind === 'COORDINATOR';
+    this.isGathered = plan.kind === 'GATHER';
     if (plan.kind === 'GATHER') {
       counts.gathered++;
       return { response: yield* plan.gathering(this.parts(federation)) };
@@ -181,6 +186,16 @@ export class FederatedCall {
     const call = this;
     return {
       federation,
+      listings: this.deps.listings,
+      *route<M extends ClientMethod>(method: M, request: RequestOf<M>) {
+        const part = new FederatedCall(call.deps, method, request, { ...call.context, isPart: true });
+        return responseIn(yield* part.answer(), method) as ResponseOf<M>;
+      },
+      askMembers: (nameservice, method, request) => {
+        const context = { ...this.context, partEpoch: ANY_EPOCH, isPart: true };
+        const { members } = federation.table.nameservices[nameservice] as Nameservice;
+        return this.deps.leaders.callAll(members, 'forwardToMember', this.message(method, request, context));
+      },
       *ask<M extends ClientMethod>(nameservice: number, method: M, request: RequestOf<M>, epoch = federation.epoch) {
         return responseIn(yield* call.send(federation, nameservice, method, request, epoch), method) as ResponseOf<M>;
       },
@@ -194,8 +209,11 @@ export class FederatedCall {
     request: unknown,
     partEpoch?: number,
   ): Task<Answer> {
-    const { local, leaders, machine, counts } = this.deps;
-    const context = partEpoch === undefined ? this.context : { ...this.context, partEpoch };
+    const { local, leaders, counts } = this.deps;
+    const context =
+      partEpoch === undefined
+        ? this.context
+        : { ...this.context, partEpoch, isPart: this.context.isPart || this.isGathered || undefined };
     if (to === federation.self) {
       return orThrow(
         yield* wait<Answer | Failure>((done) =>
@@ -208,17 +226,20 @@ export class FederatedCall {
       );
     }
     counts.forwarded++;
-    writer.reset();
-    (protocols.client.methods[method].request as Codec<unknown>).encode(writer, request);
-    const message = forwardedCall(machine.identity?.clusterId ?? '', 0, method, writer.copy(), context);
     const nameservice = federation.table.nameservices[to] as Nameservice;
-    const answer = yield* leaders.call(nameservice, 'forward', message, context.span);
+    const answer = yield* leaders.call(nameservice, 'forward', this.message(method, request, context), context.span);
     if (!isFailure(answer)) return { bytes: answer.response };
     if (!isUnreachable(answer)) throw new FailureError(answer);
     const refusal = unreachableNameservice(nameservice.name, answer);
     if (!isUnanswered(answer)) throw new FailureError(refusal);
     this.context = { ...this.context, resendCount: (this.context.resendCount ?? 0) + 1 };
     throw new FailureError(isRepeatable(method, context) ? refusal : failure('StandbyException', refusal.message));
+  }
+
+  private message(method: ClientMethod, request: unknown, context: CallContext): ForwardedCallProto {
+    writer.reset();
+    (protocols.client.methods[method].request as Codec<unknown>).encode(writer, request);
+    return forwardedCall(this.deps.machine.identity?.clusterId ?? '', 0, method, writer.copy(), context);
   }
 }
 

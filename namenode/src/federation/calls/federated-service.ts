@@ -9,7 +9,7 @@ import {
   type RequestOf,
   type ResponseOf,
 } from '@rfs/protocol/service';
-import { checkRequestSize } from '../../clients/index.js';
+import { checkRequestSize, type DispatcherDeps, recorded } from '../../clients/index.js';
 import { run, Sleepers, type Task } from '../../runtime/index.js';
 import {
   type Answer,
@@ -20,12 +20,14 @@ import {
 } from './federated-call.js';
 import { isLocal } from './plan.js';
 
+type Recorders = Pick<DispatcherDeps, 'topCalls' | 'audit'>;
+
 /** ClientProtocol for the whole tree, as all endpoints call it. With one nameservice it passes every call on. */
 export class FederatedService implements ClientService {
   readonly counts: FederatedCounts = { forwarded: 0, gathered: 0, delayed: 0 };
-  private readonly deps: FederatedCallDeps;
+  private readonly deps: FederatedCallDeps & Recorders;
 
-  constructor(deps: Omit<FederatedCallDeps, 'sleepers' | 'counts'>) {
+  constructor(deps: Omit<FederatedCallDeps, 'sleepers' | 'counts'> & Recorders) {
     this.deps = { ...deps, sleepers: new Sleepers(deps.clock), counts: this.counts };
   }
 
@@ -56,10 +58,12 @@ export class FederatedService implements ClientService {
       sink.fail(refusal);
       return;
     }
-    run(answerFor(new FederatedCall(this.deps, method, request, context), method, sink), (answer) => {
-      if (isFailure(answer)) sink.fail(answer);
-      else if ('bytes' in answer) sink.replyBytes?.(answer.bytes, this.stateId);
-      else sink.reply(answer.response as ResponseOf<M>);
+    const call = new FederatedCall(this.deps, method, request, context);
+    run(answerFor(call, method, sink), (answer) => {
+      const client = call.isGathered ? recorded(this.deps, method, request, context, sink) : sink;
+      if (isFailure(answer)) client.fail(answer);
+      else if ('bytes' in answer) client.replyBytes?.(answer.bytes, this.stateId);
+      else client.reply(answer.response as ResponseOf<M>);
     });
   }
 

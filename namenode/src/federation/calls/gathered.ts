@@ -1,8 +1,18 @@
-import { isFailure, orThrow } from '@rfs/base/failure';
+import { type Failure, isFailure, orThrow } from '@rfs/base/failure';
 import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
 import type { SharedDirectory } from '../../namespace/index.js';
-import { settleAll, type Task } from '../../runtime/index.js';
-import { dividedListing, dividedSummary, dividedUsage, spreadStatus } from './directories.js';
+import { run, settleAll, type Task, wait } from '../../runtime/index.js';
+import { dividedListing, dividedSummary, dividedUsage, spreadStatus, spreadTimes } from './directories.js';
+import { dividedKeys, spreadEntry } from './keys.js';
+import {
+  batchedListing,
+  corruptFiles,
+  encryptionZones,
+  openFiles,
+  reencryptions,
+  snapshottableDirectories,
+} from './lists.js';
+import { doEverywhere, inotify, refreshNodes, safeMode } from './operators.js';
 import { ANY_EPOCH, everyNameservice, type Parts } from './parts.js';
 
 /** Answers one call from the answers of several nameservices. */
@@ -16,17 +26,34 @@ const OF_DIRECTORIES: {
     directory: SharedDirectory,
   ) => Task<ResponseOf<M>>;
 } = {
-  getFileInfo: (parts, request, directory) => spreadStatus(parts, 'getFileInfo', request, directory),
+  getFileInfo: (parts, request, directory) =>
+    request.rfsQuery === undefined
+      ? spreadStatus(parts, 'getFileInfo', request, directory)
+      : spreadEntry(parts, request, directory),
   getFileLinkInfo: (parts, request, directory) => spreadStatus(parts, 'getFileLinkInfo', request, directory),
   getLocatedFileInfo: (parts, request, directory) => spreadStatus(parts, 'getLocatedFileInfo', request, directory),
-  getListing: dividedListing,
+  getListing: (parts, request, directory) =>
+    (request.rfsRange === undefined ? dividedListing : dividedKeys)(parts, request, directory),
   getContentSummary: dividedSummary,
   getQuotaUsage: dividedUsage,
+  setTimes: spreadTimes,
 };
 
 /** The calls about the whole filesystem. */
 const OF_FILESYSTEM: { readonly [M in ClientMethod]?: (parts: Parts, request: RequestOf<M>) => Task<ResponseOf<M>> } = {
-  renewLease: (parts, request) => tellAll(parts, 'renewLease', request),
+  getBatchedListing: batchedListing,
+  listOpenFiles: openFiles,
+  listEncryptionZones: encryptionZones,
+  listReencryptionStatus: reencryptions,
+  getSnapshottableDirListing: snapshottableDirectories,
+  listCorruptFileBlocks: corruptFiles,
+  setSafeMode: safeMode,
+  saveNamespace: (parts, request) => doEverywhere(parts, 'saveNamespace', request),
+  metaSave: (parts, request) => doEverywhere(parts, 'metaSave', request),
+  refreshNodes,
+  getCurrentEditLogTxid: (parts, request) => inotify(parts, 'getCurrentEditLogTxid', request),
+  getEditsFromTxid: (parts, request) => inotify(parts, 'getEditsFromTxid', request),
+  renewLease,
   reportBadBlocks: (parts, request) => tellAll(parts, 'reportBadBlocks', request),
 };
 
@@ -42,7 +69,23 @@ export function gatheringOf(
   return gather && ((parts) => gather(parts, request, directory));
 }
 
-/** One nameservice that is down does not stop the others. When it is back, its leases count as renewed, and readers report again. */
+/** The first renewal is the answer, so a nameservice that hangs delays no writer. When it is back, its leases count as renewed. */
+function* renewLease(parts: Parts, request: RequestOf<'renewLease'>): Task<ResponseOf<'renewLease'>> {
+  const all = everyNameservice(parts);
+  const first = yield* wait<ResponseOf<'renewLease'> | Failure>((done) => {
+    let left = all.length;
+    for (const each of all) {
+      run(parts.ask(each, 'renewLease', request, ANY_EPOCH), (answer) => {
+        if (left === 0) return;
+        left = isFailure(answer) ? left - 1 : 0;
+        if (left === 0) done(answer);
+      });
+    }
+  });
+  return orThrow(first);
+}
+
+/** One nameservice that is down does not stop the others. When it is back, readers report again. */
 function* tellAll<M extends ClientMethod>(parts: Parts, method: M, request: RequestOf<M>): Task<ResponseOf<M>> {
   const answers = yield* settleAll(everyNameservice(parts).map((each) => parts.ask(each, method, request, ANY_EPOCH)));
   const denied = answers.find((answer) => isFailure(answer) && answer.code === 'AccessControlException');

@@ -1,5 +1,7 @@
+import { maxOf } from '@rfs/base/collections';
 import { orThrow } from '@rfs/base/failure';
 import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
+import type { ClientsConfig } from '../../clients/index.js';
 import type { Federation } from '../../namespace/index.js';
 import { settleAll, type Task } from '../../runtime/index.js';
 
@@ -9,6 +11,7 @@ export const ANY_EPOCH = 0;
 /** How a gathered call asks single nameservices, in the name of its client. */
 export interface Parts {
   readonly federation: Federation;
+  readonly listings: Pick<ClientsConfig, 'listingLimit' | 'batchedListingLimit'>;
   /**
    * The answer of a nameservice about its own part. By default it must have the same mount table, so all answers are from
    * between the same two procedures. Throws its refusal. If that may pass, the whole call is tried again.
@@ -19,6 +22,10 @@ export interface Parts {
     request: RequestOf<M>,
     epoch?: number,
   ): Task<ResponseOf<M>>;
+  /** The answer to a call that goes wherever its path is. Throws its refusal. */
+  route<M extends ClientMethod>(method: M, request: RequestOf<M>): Task<ResponseOf<M>>;
+  /** The answers of all namenodes of a nameservice, to a call that each answers by itself. */
+  askMembers<M extends ClientMethod>(nameservice: number, method: M, request: RequestOf<M>): Task<unknown[]>;
 }
 
 /** The numbers of all nameservices. */
@@ -32,8 +39,9 @@ export function* askEach<M extends ClientMethod>(
   nameservices: readonly number[],
   method: M,
   request: RequestOf<M>,
+  epoch?: number,
 ): Task<ResponseOf<M>[]> {
-  const answers = yield* settleAll(nameservices.map((nameservice) => parts.ask(nameservice, method, request)));
+  const answers = yield* settleAll(nameservices.map((nameservice) => parts.ask(nameservice, method, request, epoch)));
   return answers.map((answer) => orThrow(answer));
 }
 
@@ -43,4 +51,22 @@ export function sumOf<Field extends string>(
   field: Field,
 ): number {
   return answers.reduce((sum, answer) => sum + (answer[field] ?? 0), 0);
+}
+
+/**
+ * One page of at most `limit` entries from those of several nameservices. It ends where the first of them ends that has more.
+ * Equal entries count once.
+ */
+export function joinSorted<Entry>(
+  pages: readonly { readonly entries: readonly Entry[]; readonly hasMore: boolean }[],
+  compare: (a: Entry, b: Entry) => number,
+  limit = maxOf(pages.map(({ entries }) => entries.length)),
+): { entries: Entry[]; leftOut: number; hasMore: boolean } {
+  const [end] = pages.flatMap(({ entries, hasMore }) => (hasMore ? entries.slice(-1) : [])).sort(compare);
+  const all = pages
+    .flatMap(({ entries }) => entries)
+    .sort(compare)
+    .filter((entry, at, sorted) => at === 0 || compare(sorted[at - 1] as Entry, entry) !== 0);
+  const entries = all.filter((entry) => end === undefined || compare(entry, end) <= 0).slice(0, limit);
+  return { entries, leftOut: all.length - entries.length, hasMore: end !== undefined || entries.length < all.length };
 }

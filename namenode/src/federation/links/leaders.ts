@@ -2,7 +2,7 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Span } from '@rfs/base/tracing';
 import { failure, type HdfsFailure } from '@rfs/protocol/exceptions';
 import type { Nameservice, NameserviceMember } from '../../generated/mounts.js';
-import { type Task, wait } from '../../runtime/index.js';
+import { settleAll, type Task, wait } from '../../runtime/index.js';
 import {
   type FederationLinks,
   type GroupMethod,
@@ -42,6 +42,19 @@ export class Leaders {
       if (isLeader || isUnanswered(answer as Failure)) break;
     }
     return answer;
+  }
+
+  /** Calls each of the namenodes, whether it leads or not. */
+  callAll<M extends GroupMethod>(
+    members: readonly NameserviceMember[],
+    method: M,
+    request: GroupRequest<M>,
+  ): Task<(GroupResponse<M> | Failure)[]> {
+    return settleAll(
+      members.map((member) =>
+        wait<GroupResponse<M> | Failure>((done) => this.links.call(member, method, request, done)),
+      ),
+    );
   }
 }
 

@@ -139,12 +139,12 @@ export class ChangeFeed {
     this.open.varint64(lengthBytes);
   }
 
-  /** Called before the inode is moved to the entry `name` of `parent`. */
-  renamed(inode: Inode, parent: Directory, name: string, replaced: boolean): void {
+  /** Called before the inode is moved to the entry `name` of `parent`. `from` is null when that is in another group. */
+  renamed(inode: Inode, parent: Directory, name: string, replaced: boolean, from = inode.parent): void {
     const isDirectory = inode.kind === InodeKind.DIRECTORY;
     if (isDirectory) this.moves++;
     const flags = (isDirectory ? FeedFlag.DIRECTORY : 0) | (replaced ? FeedFlag.REPLACED : 0);
-    this.begin(FeedKind.RENAME | flags, inode.parent, inode.name);
+    this.begin(FeedKind.RENAME | flags, from, inode.name);
     this.entry(parent, name);
     if (isDirectory) this.forgetDirectories();
   }

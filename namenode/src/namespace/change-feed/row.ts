@@ -91,7 +91,8 @@ export class FeedRow {
     const code = reader.varint64();
     if (code === DirectoryCode.NONE) {
       this.aboveId = 0;
-      return '/';
+      // The root is never renamed. This source was in another nameservice.
+      return this.kind === FeedKind.RENAME ? '' : '/';
     }
     if (code !== DirectoryCode.SAME) {
       const { above, aboveId, before, beforeId } = this;

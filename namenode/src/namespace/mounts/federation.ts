@@ -62,6 +62,11 @@ export class SharedDirectory {
     return [...new Set(this.ranges.map(({ owner }) => owner))];
   }
 
+  /** The nameservices with entries in it or anywhere below. */
+  get ownersBelow(): number[] {
+    return [...new Set(this.subtree().flatMap(({ owners }) => owners))];
+  }
+
   /** True when one nameservice has everything below it. Only then can it have quotas, snapshots or a key. */
   get isUndivided(): boolean {
     return this.ranges.length === 1 && this.children.size === 0;

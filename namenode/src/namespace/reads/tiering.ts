@@ -1,6 +1,7 @@
 import { parseTieringRule, RULE_XATTR, SATISFY_XATTR, STORAGE_XATTR, type TieringRule } from '@rfs/protocol/attributes';
 import { pathOf } from '../inodes/inode.js';
 import { isSameXAttr } from '../inodes/xattr.js';
+import { ROOT_GROUP } from '../mounts/ids.js';
 import { Table } from '../rows/keys.js';
 import { xattrsOf } from '../tree/attributes.js';
 import type { Tree } from '../tree/tree.js';
@@ -23,7 +24,9 @@ export function tieredAfter(tree: Tree, afterId: number): Tiered | undefined {
   const inode = tree.byId(id);
   const xattrs = inode === undefined ? [] : xattrsOf(tree, inode);
   const rule = xattrs.find((xattr) => isSameXAttr(xattr, RULE_XATTR));
-  const request = xattrs.find((xattr) => isSameXAttr(xattr, SATISFY_XATTR));
+  // The root group ends the request of a shared directory, so it carries out all of it.
+  const isCopy = tree.federation?.shared.has(id) && tree.federation.self !== ROOT_GROUP;
+  const request = isCopy ? undefined : xattrs.find((xattr) => isSameXAttr(xattr, SATISFY_XATTR));
   return {
     id,
     path: inode === undefined ? '' : pathOf(inode),

@@ -10,6 +10,8 @@ import type { Tree } from './tree.js';
 
 /** The copies of one file that are looked at. It has more than one only after several conversions in a row. */
 const MAX_COPIES = 64;
+/** Enough to find the smallest range of a spread directory. */
+const MAX_NAMES = 4096;
 
 /**
  * The mark of a copy that has the former blocks of the file. It names the file's last block, so it is void once the file
@@ -19,6 +21,19 @@ export function formerBlocksMark(tree: Tree, file: File): XAttr {
   const last = blockFromEnd(tree, file, 1);
   const value = Buffer.from(last === undefined ? '' : `${idToText(last.id)} ${last.stamp} ${last.lengthBytes}`);
   return { namespace: XAttrNamespace.SYSTEM, name: 'rfs.former-blocks', value };
+}
+
+/**
+ * A name for the copy of a file, which this nameservice owns: a swap needs both in one. Undefined if it has no part of the
+ * directory with the copies.
+ */
+export function nameForCopy({ federation }: Tree, fileId: number, timeMs: number): string | undefined {
+  const directory = splitPath(CONVERSIONS_DIRECTORY);
+  for (let tried = 0; tried < MAX_NAMES; tried++) {
+    const name = `${fileId}.${Math.floor(timeMs) + tried}`;
+    if (federation === undefined || federation.ownerOf([...directory, name]) === federation.self) return name;
+  }
+  return undefined;
 }
 
 /** The directory with the copies; undefined when there are none. */

@@ -19,9 +19,11 @@ export class TestFederation {
   /** Called before a message is delivered. If it returns false, the answer is lost. */
   onMessage: (method: string, target: TestGroup) => boolean | undefined = () => true;
   private readonly random = seededRandom(1);
+  private readonly config: typeof SERVICE_CONFIG;
   private lastCall = 0;
 
-  constructor(count: number) {
+  constructor(count: number, config = SERVICE_CONFIG) {
+    this.config = config;
     this.start();
     while (this.groups.length < count) this.add();
   }
@@ -108,7 +110,7 @@ export class TestFederation {
 
   private start(): TestGroup {
     const nameservice = { name: `ns${this.groups.length + 1}`, clock: this.clock, links: this.links };
-    const group = new TestGroup(0, RELEASE, true, undefined, SERVICE_CONFIG, nameservice);
+    const group = new TestGroup(0, RELEASE, true, undefined, this.config, nameservice);
     this.groups.push(group);
     return group;
   }

@@ -1,4 +1,3 @@
-import type { InodeId } from '@rfs/base/ids';
 import {
   type Decision,
   type DirectoryRange,
@@ -6,19 +5,17 @@ import {
   type Import,
   type InodeRecord,
   Intent,
-  type PrepareCommand,
   type Prepared,
 } from '../../../generated/mounts.js';
 import type { BatchView } from '../../batch/batch-view.js';
 import type { OpContext } from '../../batch/context.js';
-import { Directory, type Inode, InodeKind } from '../../inodes/inode.js';
+import { type Directory, type Inode, InodeKind } from '../../inodes/inode.js';
 import { NO_SPANS } from '../../inodes/snapshot-spans.js';
 import type { Federation, SharedDirectory } from '../../mounts/federation.js';
 import { isWhole, wholeRange } from '../../mounts/hash-ranges.js';
 import { ROOT_GROUP } from '../../mounts/ids.js';
 import { resolveInodes } from '../../permissions/resolve.js';
 import { inodeOfRow } from '../../transfer/inode-records.js';
-import { splitPath } from '../../tree/path.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
 import type { Tree } from '../../tree/tree.js';
 import { purgeNow } from '../tree/purge.js';
@@ -70,7 +67,7 @@ export function commit(
       dropEntry(view, federation, subject.last as Inode);
       break;
     case Intent.IMPORT_ENTRY:
-      takeEntry(view, subject, importOf(federation, command) as Import, command);
+      takeEntry(view, subject, importOf(federation, command) as Import);
       break;
     default:
       return;
@@ -115,7 +112,9 @@ function takeRange(view: BatchView, directory: Directory, running: Import, { ino
   endImport(view, running);
 }
 
+/** The events of a group name only its own paths, so readers need no order between the two sides. */
 function dropEntry(view: BatchView, federation: Federation, inode: Inode): void {
+  view.feed.deleted(inode);
   view.unlink(inode);
   if (inode.kind === InodeKind.DIRECTORY) view.tree.drop(inode);
   const directory = view.newInodeId();
@@ -123,27 +122,16 @@ function dropEntry(view: BatchView, federation: Federation, inode: Inode): void 
   addEviction(view, federation, { directory, range: wholeRange(federation.self) });
 }
 
-function takeEntry(view: BatchView, destination: ResolvedPath, running: Import, command: PrepareCommand): void {
+function takeEntry(view: BatchView, destination: ResolvedPath, running: Import): void {
   const { directory } = running.top;
   const [inode] = entriesOf(view, directory, undefined) as [Inode];
   const parent = destination.parent as Directory;
   if (destination.last !== undefined) removeInode(view, destination.last);
   view.setRow(view.tree.keys.entry(directory, inode.name), undefined, NO_SPANS);
-  inode.parent = standIn(
-    splitPath(command.path as string).slice(0, -1),
-    (command.directories[0] as EntryRecord).parent,
-  );
   view.feed.pathsChanged();
-  view.feed.renamed(inode, parent, destination.name, destination.last !== undefined);
+  view.feed.renamed(inode, parent, destination.name, destination.last !== undefined, null);
   view.link(inode, parent, destination.name);
   endImport(view, running);
-}
-
-/** A directory of another group, with only its path and id, for an event. */
-function standIn(components: readonly string[], id: number): Directory {
-  const named = (parent: Directory | null, name: string): Directory =>
-    new Directory(id as InodeId, parent, name, 0, 0, 0, 0);
-  return components.reduce(named, named(null, ''));
 }
 
 function addEviction(view: BatchView, federation: Federation, top: DirectoryRange): void {

@@ -69,8 +69,12 @@ export function runIfOwned(
   const reach = REACH.get(kind) ?? 'ENTRY';
   const path = subjectOf(view.tree, kind, operands);
   const shared = path && federation.sharedAt(path);
-  if (path !== undefined && !federation.serves(path, operands.source === undefined ? reach : 'SUBTREE'))
-    return NOT_HERE;
+  // Each owner of a spread directory has its own times.
+  const isServed =
+    kind === CommandKind.SET_TIMES && shared !== undefined
+      ? shared.owners.includes(federation.self) && !federation.isFrozen(shared.components, reach)
+      : path === undefined || federation.serves(path, operands.source === undefined ? reach : 'SUBTREE');
+  if (!isServed) return NOT_HERE;
   const refusal =
     (shared && checkShared(view, federation, kind, operands, shared)) ??
     (path && checkOtherOperands(view.tree, federation, kind, operands, path));

@@ -1,0 +1,47 @@
+import { compareUtf8 } from '@rfs/base/bytes';
+import { maxOf } from '@rfs/base/collections';
+import { FailureError, isFailure } from '@rfs/base/failure';
+import type { RfsEntryProto, RfsKeyRangeProto } from '@rfs/protocol/messages';
+import type { RequestOf, ResponseOf } from '@rfs/protocol/service';
+import { InodeKind, isNotHere, type SharedDirectory } from '../../namespace/index.js';
+import { settle, type Task } from '../../runtime/index.js';
+import { askEach, joinSorted, type Parts, sumOf } from './parts.js';
+
+/** The entry of a spread directory, as the S3 gateway asks for it. */
+export function* spreadEntry(
+  parts: Parts,
+  request: RequestOf<'getFileInfo'>,
+  { owners, children }: SharedDirectory,
+): Task<ResponseOf<'getFileInfo'>> {
+  const answers = yield* askEach(parts, owners, 'getFileInfo', request);
+  const entries = answers.flatMap(({ rfsEntry }) => rfsEntry ?? []);
+  const childCount = sumOf(entries, 'childCount') - (entries.length - 1) * children.size;
+  const modifiedMs = maxOf(entries.map((entry) => entry.modifiedMs));
+  return { rfsEntry: entries[0] && { ...entries[0], childCount, modifiedMs } };
+}
+
+/** A page of a divided directory in the order of S3's keys. */
+export function* dividedKeys(
+  parts: Parts,
+  request: RequestOf<'getListing'>,
+  directory: SharedDirectory,
+): Task<ResponseOf<'getListing'>> {
+  const { limit, query } = request.rfsRange as RfsKeyRangeProto;
+  const answers = yield* askEach(parts, directory.owners, 'getListing', request);
+  const pages = answers.flatMap(({ rfsPage }) => rfsPage ?? []);
+  const { entries, hasMore } = joinSorted(pages, (a, b) => compareUtf8(keyOf(a), keyOf(b)), Math.max(1, limit));
+  for (const [at, copy] of entries.entries()) {
+    const child = directory.children.get(copy.name);
+    if (child === undefined) continue;
+    const found = yield* settle(spreadEntry(parts, { src: child.path, rfsQuery: query }, child));
+    if (isFailure(found) && isNotHere(found)) throw new FailureError(found);
+    // Without its owner, the directory must not look empty: S3 has no empty prefixes.
+    const { childCount = 1, modifiedMs = copy.modifiedMs } = (isFailure(found) ? undefined : found.rfsEntry) ?? {};
+    entries[at] = { ...copy, childCount, modifiedMs };
+  }
+  return { rfsPage: { entries, hasMore } };
+}
+
+function keyOf({ name, fileType }: RfsEntryProto): string {
+  return fileType === InodeKind.DIRECTORY ? `${name}/` : name;
+}

@@ -1,0 +1,48 @@
+import { type Failure, FailureError, isFailure, orThrow } from '@rfs/base/failure';
+import { SafeModeActionProto } from '@rfs/protocol/messages';
+import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
+import { needsOneNameservice, ROOT_GROUP } from '../../namespace/index.js';
+import { settleAll, type Task } from '../../runtime/index.js';
+import { isUnreachable, unreachableNameservice } from '../links/index.js';
+import { ANY_EPOCH, askEach, everyNameservice, type Parts } from './parts.js';
+
+/** The filesystem is in safe mode while any nameservice is. */
+export function* safeMode(parts: Parts, request: RequestOf<'setSafeMode'>): Task<ResponseOf<'setSafeMode'>> {
+  const answers = yield* askEach(parts, everyNameservice(parts), 'setSafeMode', request, ANY_EPOCH);
+  const on = answers.filter(({ result }) => result).length;
+  return { result: request.action === SafeModeActionProto.SAFEMODE_ENTER ? on === answers.length : on > 0 };
+}
+
+/** An order that all nameservices must carry out, and that may be repeated. */
+export function* doEverywhere<M extends ClientMethod>(
+  parts: Parts,
+  method: M,
+  request: RequestOf<M>,
+): Task<ResponseOf<M>> {
+  const [answer] = yield* askEach(parts, everyNameservice(parts), method, request, ANY_EPOCH);
+  return answer as ResponseOf<M>;
+}
+
+/** Each namenode has its own lists of hosts, and tools ask only those that they know. One that is down reads them at its start. */
+export function* refreshNodes(parts: Parts, request: RequestOf<'refreshNodes'>): Task<ResponseOf<'refreshNodes'>> {
+  const { federation } = parts;
+  const own = yield* parts.ask(federation.self, 'refreshNodes', request, ANY_EPOCH);
+  const others = everyNameservice(parts).filter((each) => each !== federation.self);
+  const groups = yield* settleAll(others.map((each) => parts.askMembers(each, 'refreshNodes', request)));
+  for (const [at, group] of groups.entries()) {
+    const answers = orThrow(group);
+    const refusals = answers.filter((answer): answer is Failure => isFailure(answer));
+    const refusal = refusals.find((each) => !isUnreachable(each));
+    if (refusal !== undefined) throw new FailureError(refusal);
+    if (refusals[0] === undefined || refusals.length < answers.length) continue;
+    throw new FailureError(unreachableNameservice(federation.nameOf(others[at] as number), refusals[0]));
+  }
+  return own;
+}
+
+/** A transaction id is a position in one log. */
+export function* inotify<M extends ClientMethod>(parts: Parts, method: M, request: RequestOf<M>): Task<ResponseOf<M>> {
+  if (everyNameservice(parts).length === 1) return yield* parts.ask(ROOT_GROUP, method, request);
+  const next = 'Use "rfs events", or /events at the HTTP port of any namenode';
+  throw new FailureError(needsOneNameservice(`inotify would show the changes of only one of them. ${next}`));
+}

@@ -1,0 +1,154 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { isFailure } from '@rfs/base/failure';
+import { OpenFilesTypeProto, SafeModeActionProto, type TokenProto } from '@rfs/protocol/messages';
+import { type ClientMethod, methodTable, type RequestOf, type ResponseOf } from '@rfs/protocol/service';
+import { isLocal } from '../../federation/calls/plan.js';
+import { SERVICE_CONFIG, type TestGroup } from '../group.fixture.js';
+import { TestFederation } from './federation.fixture.js';
+
+const CONFIG = {
+  ...SERVICE_CONFIG,
+  listingLimit: 3,
+  tokens: { ...SERVICE_CONFIG.tokens, enabled: true, renewIntervalMs: 100_000, maxLifetimeMs: 100_000 },
+};
+const NAMES = ['a', 'a.b', 'a0', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i', 'j'];
+const masked = { perm: 0o777 };
+
+/** `/s` is spread and has open files, and the directory `a`. `/s/m` and `/m` belong to ns2, and have one file each. */
+function divided() {
+  const federation = new TestFederation(3, CONFIG);
+  const ask = <M extends ClientMethod>(method: M, request: RequestOf<M>): ResponseOf<M> => {
+    const { response, refusal } = federation.call(method, request);
+    assert.equal(refusal, undefined);
+    return response as ResponseOf<M>;
+  };
+  const file = { masked, clientName: 'c', createFlag: 1, createParent: true, replication: 1, blockSize: 1 << 20 };
+  ask('mkdirs', { src: '/s/a', masked, createParent: true });
+  for (const src of ['/m/f', '/s/m/f', ...NAMES.slice(1).map((name) => `/s/${name}`)]) {
+    ask('create', { ...file, src, cryptoProtocolVersion: [] });
+  }
+  federation.move('/s', 'spread');
+  federation.move('/s/m', 'ns2');
+  federation.move('/m', 'ns2');
+  federation.settle();
+  const [root, second, third] = federation.groups as [TestGroup, TestGroup, TestGroup];
+  return { federation, ask, root, second, third };
+}
+
+test('only these calls are answered by whichever nameservice gets them', () => {
+  const local = (Object.keys(methodTable) as ClientMethod[]).filter(isLocal);
+  const expected = `getServerDefaults getDataEncryptionKey getHAServiceState msync
+    getStoragePolicies getErasureCodingPolicies getErasureCodingCodecs getECTopologyResultForPolicies
+    rollEdits restoreFailedStorage finalizeUpgrade upgradeStatus rollingUpgrade setBalancerBandwidth`;
+  const aboutDatanodes = /^getFs|Datanode/;
+  const others = local.filter((method) => !method.includes('Cache') && !aboutDatanodes.test(method));
+  assert.deepEqual(others.sort(), expected.split(/\s+/).sort());
+});
+
+test('a spread directory is listed in the order of S3, page by page, with the entries of its mount points', () => {
+  const { ask } = divided();
+  const query = { xattrNames: [] };
+  const keys: string[] = [];
+  for (let from = '', hasMore = true; hasMore; ) {
+    const rfsRange = { query, prefix: '', from, limit: 2 };
+    const { rfsPage } = ask('getListing', { src: '/s', startAfter: new Uint8Array(0), needLocation: false, rfsRange });
+    assert.ok(rfsPage !== undefined && rfsPage.entries.length <= 2);
+    for (const { name, fileType, childCount } of rfsPage.entries)
+      keys.push(fileType === 1 ? `${name}/${childCount}` : name);
+    from = `${keys.at(-1)}\0`;
+    hasMore = rfsPage.hasMore;
+  }
+  assert.deepEqual(keys, ['a.b', 'a/0', ...NAMES.slice(2), 'm/1']);
+  assert.equal(ask('getFileInfo', { src: '/s', rfsQuery: query }).rfsEntry?.childCount, NAMES.length + 1);
+});
+
+test('a batched listing has the paths of all nameservices, and a refusal for each missing one', () => {
+  const { ask } = divided();
+  const found: string[] = [];
+  for (let page = { hasMore: true, startAfter: new Uint8Array(0) as Uint8Array }; page.hasMore; ) {
+    const next = ask('getBatchedListing', {
+      paths: ['/m', '/no', '/s'],
+      startAfter: page.startAfter,
+      needLocation: false,
+    });
+    for (const { partialListing, exception } of next.listings) {
+      found.push(...(exception ? ['missing'] : partialListing.map(({ path }) => Buffer.from(path).toString())));
+    }
+    page = next;
+  }
+  assert.deepEqual(found, ['f', 'missing', ...NAMES, 'm']);
+});
+
+test('the lists of open files and of snapshottable directories have all nameservices', () => {
+  const { ask } = divided();
+  const open: string[] = [];
+  for (let id = 0, hasMore = true; hasMore; ) {
+    const page = ask('listOpenFiles', { id, types: [OpenFilesTypeProto.ALL_OPEN_FILES], path: '/' });
+    open.push(...page.entries.map(({ path }) => path));
+    id = page.entries.at(-1)?.id ?? 0;
+    hasMore = page.hasMore;
+  }
+  assert.deepEqual(open, ['/m/f', '/s/m/f', ...NAMES.slice(1).map((name) => `/s/${name}`)]);
+  ask('mkdirs', { src: '/z', masked, createParent: true });
+  for (const snapshotRoot of ['/z', '/m']) ask('allowSnapshot', { snapshotRoot });
+  const listed = ask('getSnapshottableDirListing', {}).snapshottableDirList?.snapshottableDirListing;
+  assert.deepEqual(
+    listed?.map(({ dirStatus }) => Buffer.from(dirStatus.path).toString()),
+    ['m', 'z'],
+  );
+});
+
+test('a spread directory can get an earlier time', () => {
+  const { ask } = divided();
+  ask('setTimes', { src: '/s', mtime: 1, atime: -1 });
+  assert.equal(ask('getFileInfo', { src: '/s' }).fs?.modification_time, 1);
+});
+
+test('safe mode is entered and left in all nameservices, and is not reported while one is away', () => {
+  const { federation, ask, root, third } = divided();
+  const states = () => federation.groups.map((group) => group.node(1).machine.state.safeMode);
+  assert.equal(ask('setSafeMode', { action: SafeModeActionProto.SAFEMODE_ENTER }).result, true);
+  assert.deepEqual(states(), [true, true, true]);
+  ask('saveNamespace', {});
+  ask('setSafeMode', { action: SafeModeActionProto.SAFEMODE_LEAVE });
+  assert.deepEqual(states(), [false, false, false]);
+  federation.down.add(third);
+  const { refusal } = federation.call('setSafeMode', { action: SafeModeActionProto.SAFEMODE_GET }, {}, root);
+  assert.match(refusal?.message ?? '', /No leader answers in the nameservice ns3/);
+});
+
+test('renewLease waits for no other nameservice, a gathered call counts once, and inotify is refused', () => {
+  const { federation, ask, root } = divided();
+  assert.deepEqual(root.node(1).call('renewLease', { clientName: 'c', namespaces: [] }).response, {});
+  ask('getContentSummary', { path: '/' });
+  const counts = federation.groups
+    .flatMap(({ nodes }) => nodes.flatMap(({ services }) => services.activity.calls.of(5).operations))
+    .filter(({ name }) => name === 'getContentSummary');
+  assert.deepEqual(counts, [{ name: 'getContentSummary', count: 1 }]);
+  assert.match(federation.call('getCurrentEditLogTxid', {}).refusal?.message ?? '', /Use "rfs events"/);
+});
+
+test('another nameservice verifies tokens at the root group, and notices their end', () => {
+  const { federation, ask, root, second } = divided();
+  const { tokens } = second.node(2).services;
+  const answerOf = (start: (done: (result: unknown) => void) => void): unknown => {
+    const results: unknown[] = [];
+    start((result) => results.push(isFailure(result) ? result.code : result));
+    federation.until(() => results.length > 0);
+    return results[0];
+  };
+  const token = federation.call('getDelegationToken', { renewer: 'yarn' }, { user: 'alice' }, second).response
+    ?.token as TokenProto;
+  const verified = () => answerOf((done) => tokens.verify(token.identifier, done));
+  const revoked = () => answerOf((done) => tokens.isRevoked('alice', 1, done));
+  assert.deepEqual((verified() as { password: Uint8Array }).password, Buffer.from(token.password));
+  assert.deepEqual([tokens.hasEnded(token.identifier), revoked()], [false, false]);
+
+  federation.down.add(root);
+  assert.deepEqual([verified(), revoked()], ['RetriableException', 'RetriableException']);
+  federation.down.clear();
+  ask('cancelDelegationToken', { token, rfsOwner: 'alice' });
+  assert.deepEqual([verified(), revoked()], ['InvalidToken', true]);
+  federation.until(() => tokens.hasEnded(token.identifier));
+});
