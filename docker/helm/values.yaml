@@ -7,6 +7,11 @@ image:
 # Clients use hdfs://NAMESERVICE.
 nameservice: rfs
 
+# The names of more groups of namenodes, such as [ns2, ns3], among which `rfs federation` divides the namespace
+# (docs/federation.md). Each is like `namenode`, and joins by itself. Clients need no change. Never remove a name.
+# With `secure`, the certificate must be for the new pods too: see secure.hosts.
+furtherNameservices: []
+
 namenode:
   replicas: 3         # 3 or 5
   storage: { size: 50Gi, className: "" }

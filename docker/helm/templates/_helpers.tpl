@@ -18,10 +18,10 @@ app.kubernetes.io/instance: {{ (index . 0).Release.Name }}
 app.kubernetes.io/component: {{ index . 1 }}
 {{- end }}
 
-{{/* What the pods of all roles have in common; give a list of the root and the role. */}}
+{{/* What the pods of all roles have in common; give a list of the root and the role. namenode-NAME is like namenode. */}}
 {{- define "rfs.pod" -}}
 {{- $root := index . 0 }}
-{{- $values := index $root.Values (index . 1) }}
+{{- $values := index $root.Values (index . 1 | splitList "-" | first) }}
 # A daemon needs some seconds to hand over its work.
 terminationGracePeriodSeconds: 30
 securityContext:
@@ -43,6 +43,13 @@ nodeSelector: {{- toYaml . | nindent 2 }}
 {{- with $values.tolerations }}
 tolerations: {{- toYaml . | nindent 2 }}
 {{- end }}
+{{- end }}
+
+{{/* The RPC addresses of a group of namenodes; give a list of the root and the role. */}}
+{{- define "rfs.addresses" -}}
+{{- $root := index . 0 }}
+{{- $group := printf "%s-%s" (include "rfs.name" $root) (index . 1) }}
+{{- range $i := until (int $root.Values.namenode.replicas) }}{{ if $i }},{{ end }}{{ $group }}-{{ $i }}.{{ $group }}.{{ $root.Release.Namespace }}.svc:8020{{ end }}
 {{- end }}
 
 {{- define "rfs.claim" -}}

@@ -92,7 +92,9 @@ data:
   {{- if and .Values.outside.enabled (eq (len $addresses) 1) }}
   {{- fail "With outside.enabled, HTTPS clients reach datanodes by the IP addresses of their nodes. List these in secure.hosts, or set secure.existingSecret" }}
   {{- end }}
-  {{- range $role := list "namenode" "datanode" "s3" }}
+  {{- $roles := list "namenode" "datanode" "s3" }}
+  {{- range .Values.furtherNameservices }}{{ $roles = append $roles (printf "namenode-%s" .) }}{{ end }}
+  {{- range $role := $roles }}
   {{- $domain := printf "%s-%s.%s.svc" $name $role $.Release.Namespace }}
   {{- $hosts = concat $hosts (list $domain (printf "*.%s" $domain)) }}
   {{- end }}

@@ -1,9 +1,14 @@
 {{- $name := include "rfs.name" . }}
 {{- $labels := include "rfs.labels" (list . "namenode") }}
+{{- range $further := prepend .Values.furtherNameservices "" }}
+{{- $role := printf "namenode-%s" $further | trimSuffix "-" }}
+{{- $labels := include "rfs.labels" (list $ $role) }}
+{{- with $ }}
+---
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ $name }}-namenode
+  name: {{ $name }}-{{ $role }}
   labels: {{- $labels | nindent 4 }}
 spec:
   clusterIP: None
@@ -18,7 +23,7 @@ spec:
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ $name }}-namenode
+  name: {{ $name }}-{{ $role }}
   labels: {{- $labels | nindent 4 }}
 spec:
   maxUnavailable: 1
@@ -28,10 +33,10 @@ spec:
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ $name }}-namenode
+  name: {{ $name }}-{{ $role }}
   labels: {{- $labels | nindent 4 }}
 spec:
-  serviceName: {{ $name }}-namenode
+  serviceName: {{ $name }}-{{ $role }}
   replicas: {{ .Values.namenode.replicas }}
   # All start together, because changes need a majority. Updates still restart one after another.
   podManagementPolicy: Parallel
@@ -46,7 +51,7 @@ spec:
         # A changed configuration restarts the daemons.
         rfs/configuration: {{ list .Values.settings .Values.secure .Values.nameservice .Values.namenode.replicas .Values.rackLabel | toJson | sha256sum }}
     spec:
-      {{- include "rfs.pod" (list . "namenode") | nindent 6 }}
+      {{- include "rfs.pod" (list . $role) | nindent 6 }}
       {{- if .Values.rackLabel }}
       serviceAccountName: {{ $name }}-namenode
       {{- else }}
@@ -64,6 +69,14 @@ spec:
               install -m 600 /secret/cluster-secret /tmp/cluster-secret
               number=${HOSTNAME##*-}
               [ "$number" != 0 ] || set -- --bootstrap
+              {{- if $further }}
+              host=$HOSTNAME.{{ $name }}-{{ $role }}.{{ .Release.Namespace }}.svc
+              set -- "$@" -D dfs.nameservice.id={{ $further }} -D "dfs.namenode.rpc-address=$host:8020" \
+                -D "dfs.namenode.{{ include "rfs.scheme" . }}-address=$host:9870" \
+                -D rfs.raft.peers={{ include "rfs.addresses" (list . $role) }} \
+                -D rfs.federation.root={{ include "rfs.addresses" (list . "namenode") }}
+              [ "$number" != 0 ] || until rfs federation add "$host:8020"; do sleep 5; done &
+              {{- end }}
               exec rfs namenode --id "nn$number" "$@"
           env:
             - { name: HADOOP_CONF_DIR, value: /conf }
@@ -126,6 +139,8 @@ spec:
         - { name: tls, secret: { secretName: {{ include "rfs.tlsSecret" . }}, defaultMode: 0440 } }
         {{- end }}
   volumeClaimTemplates: {{- include "rfs.claim" .Values.namenode.storage | nindent 4 }}
+{{- end }}
+{{- end }}
 {{- if .Values.outside.enabled }}
 {{- range $i := until (int .Values.namenode.replicas) }}
 ---

@@ -49,6 +49,19 @@ start_store() {
   export RFS_STORE
 }
 
+# FEDERATION=moving runs a script on two nameservices, between which random directories are moved, spread and merged all the time.
+mover_pid=
+export MOVES=$work/moves
+keep_moving=(node "$project/tools/testing/dist/moving/main.js" "$MOVES")
+
+# Fails unless entries have really changed their owner.
+count_moves() {
+  local moves entries
+  read -r moves entries < <(awk '$1 == "DONE" && $2 > 0 { moves++; entries += $2 } END { print moves + 0, entries + 0 }' "$MOVES")
+  [ "$moves" -ge 10 ] || { echo "WRONG only $moves moves: $(tail -n 5 "$MOVES")" >&2; return 1; }
+  ok "$moves moves have taken $entries entries to the other nameservice; $(grep -c '^FAILED' "$MOVES") have failed"
+}
+
 ok() { rm -f "$work/timed-out"; echo "ok $*"; }
 
 wrong() { echo "WRONG $*" >&2; exit 1; }
@@ -88,7 +101,7 @@ start_cluster() {
     CONF=$CLUSTER/conf
   else
     local settings=(); local each; for each in "$@"; do settings+=(-D "$each"); done
-    "$rfs" up --json --dir "$CLUSTER" --datanodes "$datanodes" ${UP_OPTIONS:-} "${settings[@]}" > "$work/up.json" 2> "$work/up.log" &
+    "$rfs" up --json --dir "$CLUSTER" --datanodes "$datanodes" ${UP_OPTIONS:-} ${FEDERATION:+--nameservices 2} "${settings[@]}" > "$work/up.json" 2> "$work/up.log" &
     up_pid=$!
     until [ -s "$work/up.json" ]; do
       kill -0 "$up_pid" 2>/dev/null || { cat "$work/up.log" >&2; wrong "rfs up"; }
@@ -99,6 +112,7 @@ start_cluster() {
   fi
   export HADOOP_CONF_DIR=$CONF
   [ -z "${storage[*]}" ] || "$rfs" storage set / --compression lz4 --dedup > /dev/null
+  [ -z "${FEDERATION:-}" ] || { "${keep_moving[@]}" 100 & mover_pid=$!; }
 }
 
 # from_maven GROUP:NAME:VERSION...: fetches jars without their dependencies, and prints their class path
@@ -149,6 +163,8 @@ finish() {
   crashed=$(crashes || true)
   [ -z "$crashed" ] || { echo "$crashed" >&2; code=1; }
   [ -z "${storage[*]}" ] || [ -z "$up_pid" ] || "$rfs" storage get / || code=1
+  [ -z "$mover_pid" ] || kill "$mover_pid" || code=1
+  [ -z "${FEDERATION:-}" ] || count_moves || code=1
   cleanup || true
   stop_cluster || true
   [ -z "${POSTGRES_DIRECTORY:-}" ] || "$compat/postgres.sh" down "$POSTGRES_DIRECTORY" || true

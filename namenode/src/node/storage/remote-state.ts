@@ -3,6 +3,7 @@ import { StartRefused } from '@rfs/base/failure';
 import { RESIDENT_ROWS } from '../../namespace/index.js';
 import { type Connection, type EngineSettings, RemoteStore, ThreadConnection } from '../../store/index.js';
 import type { NamenodeEnv } from '../env.js';
+import { nodeConfigOf } from '../node-config.js';
 import { PrefetchingLog } from './prefetching-log.js';
 import { RemoteApplier } from './remote-applier.js';
 import type { NamenodeState, StateDeps } from './state.js';
@@ -21,7 +22,11 @@ const START_WAIT_MS = 120_000;
 const START_RETRY_MS = 500;
 
 export function engineSettings(config: Config): EngineSettings {
-  return { url: config.get(options.store), timeoutMs: config.get(options.storeTimeoutMs) };
+  return {
+    url: config.get(options.store),
+    timeoutMs: config.get(options.storeTimeoutMs),
+    nameservice: nodeConfigOf(config).further?.name,
+  };
 }
 
 /** Opens the namespace at the newest checkpoint of the remote store. Throws StartRefused. */

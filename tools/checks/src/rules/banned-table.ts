@@ -265,6 +265,11 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     reason: 'records processes, and starts them on what power loss leaves',
   },
   {
+    path: 'tools/testing/src/moving/',
+    kinds: ['clock', 'timer', 'fs', 'environment'],
+    reason: 'a program beside real daemons',
+  },
+  {
     path: 'tools/testing/src/soak/',
     kinds: ['clock', 'timer', 'fs', 'process', 'exit', 'environment'],
     reason: 'real daemons, and what fails around them',

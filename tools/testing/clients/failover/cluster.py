@@ -76,7 +76,7 @@ class Cluster:
 
     def whole(self, timeout_s=120):
         """Waits until all members are up, vote and have almost caught up, and one is the leader."""
-        count = len(self.now()["namenodes"])
+        count = sum(node.get("nameservice", "ns1") == "ns1" for node in self.now()["namenodes"])
 
         def well():
             members = self.members()

@@ -4,6 +4,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 cd "$project"
 [ -z "${storage[*]}" ] || export RFS_NAMENODE=$clients/storage/namenode.sh MARKED=$work/marked
 [ -z "${store[*]}" ] || RFS_NAMENODE="$clients/stores/namenode.sh -D ${store[*]}"
+[ -z "${FEDERATION:-}" ] || export RFS_NAMENODE=$clients/federation/namenode.sh RFS_DATANODE=$clients/federation/datanode.sh
 export RFS_NAMENODE=${RFS_NAMENODE:-$rfs namenode}
 list=$compat/classes/${1:-first.txt}
 [ "${1:-}" != short-circuit.txt ] || use_libhadoop

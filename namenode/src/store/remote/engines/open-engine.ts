@@ -10,19 +10,22 @@ export interface EngineSettings {
   readonly url: string;
   /** The deadline of each call. */
   readonly timeoutMs: number;
+  /** A further nameservice of a federation has its namespace beside the one that the URL names. */
+  readonly nameservice?: string | undefined;
 }
 
 /** Loads the code of the engine that the URL names. It does not connect yet. */
 export async function openEngine(
-  { url, timeoutMs }: EngineSettings,
+  { url, timeoutMs, nameservice }: EngineSettings,
   log: Logger = silentLogger,
 ): Promise<RemoteEngine> {
   const location = parseStoreUrl(url);
   assert(location !== undefined, `${withoutPassword(url)} is the URL of a store`);
+  const suffix = nameservice === undefined ? '' : `_${nameservice.toLowerCase().replace(/\W/g, '_')}`;
   if (location.engine === 'postgres') {
     const { PostgresEngine } = await import('./postgres.js');
-    return new PostgresEngine(location, timeoutMs, systemClock);
+    return new PostgresEngine({ ...location, table: location.table + suffix }, timeoutMs, systemClock);
   }
   const { TikvEngine } = await import('./tikv.js');
-  return new TikvEngine(location, timeoutMs, systemClock, log);
+  return new TikvEngine({ ...location, name: location.name + suffix }, timeoutMs, systemClock, log);
 }

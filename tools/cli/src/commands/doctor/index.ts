@@ -10,6 +10,7 @@ import { Admin } from '../dfsadmin/index.js';
 import { checkCertificate, checkShownCertificates } from './certificate.js';
 import { checkCluster, httpsPortsOf } from './cluster.js';
 import { checkErasureCoding, EC_OPTIONS } from './erasure-coding.js';
+import { checkFederation } from './federation.js';
 import type { Finding } from './finding.js';
 import { checkKerberos } from './kerberos.js';
 import { checkKms } from './kms.js';
@@ -58,6 +59,7 @@ export const doctor: Command = {
         if (credentials.certificate) report(checkCertificate(credentials.certificate, systemClock.nowMs()));
         report(await checkKerberos(clientConfig(generic, context), namenodesOf(authority, config)));
         const askLeader = async () => [
+          ...(await checkFederation(new Admin(generic, context), systemClock)),
           ...(await checkReplicaTrash(new Admin(generic, context), systemClock)),
           ...(await checkErasureCoding(new Admin(generic, context), config, systemClock)),
           ...(await checkKms(new Admin(generic, context), client, systemClock)),

@@ -1,0 +1,38 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type RfsMoveProto, RfsMoveStateProto, type RfsNameserviceProto } from '@rfs/protocol/messages';
+import { federationFindings } from './federation.js';
+
+function status(epoch: number, second: Partial<RfsNameserviceProto> = {}, moves: Partial<RfsMoveProto>[] = []) {
+  const group = { members: [], epoch, frozen: [] };
+  const nameservices = [
+    { ...group, name: 'ns1' },
+    { ...group, name: 'ns2', ...second },
+  ];
+  return { epoch, nameservices, hasPaths: true, mountPoints: [], moves: moves as RfsMoveProto[] };
+}
+
+function said(before: ReturnType<typeof status>, now = before): string {
+  return federationFindings(before, now)
+    .map(({ level, text }) => `${level}: ${text}`)
+    .join('\n');
+}
+
+test('a nameservice that is down or stays behind is an error', () => {
+  assert.equal(said(status(0)), '');
+  assert.match(said(status(5, { problem: 'No leader' })), /^error: The directories of ns2 cannot be used. No leader$/);
+  assert.match(said(status(5, { epoch: 4 })), /^error: .* ns2 still has the mount table of epoch 4/);
+  assert.match(said(status(5, { epoch: 4 }), status(7, { epoch: 6 })), /^fine/);
+});
+
+test('a frozen path counts only if one procedure holds it at both looks', () => {
+  const frozen = ['/a'];
+  assert.match(said(status(5, { frozen })), /^advice: Calls about \/a /);
+  assert.match(said(status(5, { frozen }), status(6, { frozen })), /^fine/);
+});
+
+test('a failed move counts until the path is moved again', () => {
+  const failed = { id: 2, path: '/a', state: RfsMoveStateProto.FAILED, problem: 'It has a quota' };
+  assert.match(said(status(5, {}, [failed])), /^advice: Move 2 of \/a has failed: It has a quota$/);
+  assert.match(said(status(5, {}, [failed, { id: 4, path: '/a', state: RfsMoveStateProto.DONE }])), /^fine/);
+});
