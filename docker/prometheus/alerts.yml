@@ -11,6 +11,22 @@ groups:
           summary: 'No namenode leads. Clients cannot change anything.'
           action: 'Run "rfs haadmin -status" and start the members that are unreachable.'
           runbook: docs/operations.md#checklist
+      - alert: RfsFederationNameserviceSilent
+        expr: max(rfs_federation_silent_nameservices and on (instance) rfs_raft_is_leader == 1) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'A nameservice of the federation has no leader. Its files cannot be used.'
+          action: '"rfs federation status" names it, unless it is the root group. Start its namenodes.'
+          runbook: docs/operations.md#checklist
+      - alert: RfsFederationAdvice
+        expr: max(rfs_federation_advice) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The controller of the federation has advice that nobody follows.'
+          action: '"rfs federation status" shows it.'
+          runbook: docs/operations.md#checklist
       - alert: RfsNamenodeDown
         expr: up{job="rfs-namenode"} == 0
         for: 2m
@@ -28,7 +44,9 @@ groups:
           action: '"rfs doctor" says why. Usually, start the datanodes that are down.'
           runbook: docs/operations.md#checklist
       - alert: RfsNamenodeBehind
-        expr: max(rfs_committed_index) - on () group_right () rfs_applied_index > 100000
+        expr: >-
+          max by (group) (rfs_committed_index * on (instance) group_left (group) rfs_raft_group_info)
+          - on (group) group_right () (rfs_applied_index * on (instance) group_left (group) rfs_raft_group_info) > 100000
         for: 10m
         labels: { severity: warning }
         annotations:

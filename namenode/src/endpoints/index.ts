@@ -1,4 +1,5 @@
 export { type AskPeer, openConsole, Pages, type RunBalancer } from './console/index.js';
+export { watchFederation } from './federation-metrics.js';
 export { fsckEndpoint, hadoopPages, MachineView, openHttp } from './http/index.js';
 export { NamenodeMetrics } from './metrics.js';
 export {

@@ -13,6 +13,7 @@ function setUp() {
   const blocks = new BlockManager(DEFAULT_BLOCK_MANAGER_CONFIG, seededRandom(1));
   const machine = new StateMachine(new MemoryStore(), blocks.events);
   const sources = {
+    groupId: () => 'CID',
     replication: {
       leading: true,
       term: 3,

@@ -59,6 +59,8 @@ export interface MetricSources {
     readonly disks: { readonly stalledMs: number };
     readonly journalBytes: number;
   };
+  /** Empty while this node belongs to no group. */
+  readonly groupId: () => string;
   readonly rpc: { readonly stats: RpcServerStats };
   /** The fetched share of another member's state, from 0 to 1; undefined while no state is being fetched. */
   readonly fetched: () => number | undefined;
@@ -86,7 +88,7 @@ export interface MetricSources {
 }
 
 /** The sources that a journal node has too. */
-type GroupSources = Pick<MetricSources, 'replication' | 'rpc' | 'fetched'>;
+type GroupSources = Pick<MetricSources, 'replication' | 'groupId' | 'rpc' | 'fetched'>;
 
 type Reading<Source> = readonly [name: string, help: string, read: (source: Source) => number];
 
@@ -303,6 +305,7 @@ export class NamenodeMetrics implements ReplicationObserver {
 
   /** Adds the metrics that every member of a group has: its role in the group, its journal and its RPC server. */
   watchGroup(sources: GroupSources): void {
+    this.metrics.describe('rfs_raft_group_info', 'Always 1; the label names the Raft group', 'group', sources.groupId);
     for (const [name, help, read] of GROUP_GAUGES) this.metrics.measure(name, help, () => read(sources));
     for (const [name, help, read] of RPC_TOTALS) this.metrics.measureTotal(name, help, () => read(sources));
   }

@@ -6,10 +6,13 @@ import { type Caller, checkPathLength, ROOT_GROUP } from '../namespace/index.js'
 import type { RoutingLimits } from '../routing/index.js';
 import { run, type Task } from '../runtime/index.js';
 import { FederatedService, localPaths } from './calls/index.js';
+import { type ControlDeps, Controller, controlHandlers } from './controller/index.js';
 import { Coordinator, type CoordinatorDeps } from './coordinator/index.js';
 import { type FederationLinks, Leaders } from './links/index.js';
+import { LoadReporter, type ReporterDeps } from './load/index.js';
 import { Participant, type ParticipantDeps } from './participant.js';
 import { rootTokens } from './root-tokens.js';
+import { FederationView } from './view.js';
 
 /** The settings of a namenode about its federation. */
 export interface FederationConfig {
@@ -21,13 +24,16 @@ export interface FederationConfig {
 }
 
 export interface FederationDeps
-  extends Omit<ParticipantDeps, 'pageEntries' | 'rootName' | 'find'>,
+  extends Omit<ParticipantDeps, 'pageEntries' | 'rootName' | 'find' | 'control'>,
+    Pick<ReporterDeps, 'clusterId' | 'callCount'>,
     Pick<DispatcherDeps, 'topCalls' | 'audit'>,
     Pick<CoordinatorDeps, 'random' | 'logger'> {
   readonly config: FederationConfig;
   readonly limits: RoutingLimits;
   readonly listings: ClientsConfig;
   readonly links: FederationLinks;
+  /** Without it there are no load reports and no controller. */
+  readonly control?: ControlDeps | undefined;
   /** ClientProtocol for this nameservice. */
   readonly local: ClientService;
 }
@@ -46,6 +52,12 @@ export class FederationLayer {
   readonly rootTokens: TokenKeeper;
   /** Undefined unless this namenode leads the root group, or a group that belongs to no federation. */
   coordinator: Coordinator | undefined;
+  /** Beside the coordinator, once there is a second nameservice or a spare. */
+  controller: Controller | undefined;
+  readonly reporter: LoadReporter | undefined;
+  readonly view: FederationView;
+  /** The renames that this namenode has coordinated since its start. */
+  renames = 0;
   private readonly deps: FederationDeps;
   private readonly coordinatorDeps: CoordinatorDeps;
   private readonly unwatch: () => void;
@@ -58,7 +70,11 @@ export class FederationLayer {
     this.leaders = leaders;
     this.rootTokens = rootTokens(machine, leaders);
     this.service = new FederatedService({ ...deps, find, leaders });
-    this.participant = new Participant({ ...deps, ...config, find });
+    const host = deps.control?.host;
+    this.reporter = host && new LoadReporter({ ...deps, host });
+    this.view = new FederationView(machine, this.reporter, deps.clock);
+    const control = controlHandlers(this.reporter, host, () => this.startController());
+    this.participant = new Participant({ ...deps, ...config, find, control });
     this.coordinatorDeps = { ...deps, ...config, find, leaders, participant: this.participant };
     this.unwatch = group.watch(() => this.applied());
   }
@@ -69,6 +85,7 @@ export class FederationLayer {
     if (group.leading && (machine.federation?.self ?? ROOT_GROUP) === ROOT_GROUP) {
       this.coordinator ??= new Coordinator(this.coordinatorDeps);
       this.coordinator.applied();
+      if (machine.federation !== undefined) this.startController();
     } else this.resign();
   }
 
@@ -94,7 +111,15 @@ export class FederationLayer {
     this.deps.links.close();
   }
 
+  private startController(): Controller | undefined {
+    const { coordinator, deps } = this;
+    this.controller ??= coordinator && deps.control && new Controller({ ...deps, ...deps.control, coordinator });
+    return this.controller;
+  }
+
   private resign(): void {
+    this.controller?.close();
+    this.controller = undefined;
     const { coordinator } = this;
     this.coordinator = undefined;
     coordinator?.close();
@@ -120,7 +145,11 @@ function coordinated(method: ClientMethod) {
     }
     deps.federation().asCoordinator(
       (coordinator) => coordinator.change({ caller, context }, method, request),
-      (result) => (isFailure(result) ? sink.fail(result) : sink.reply({ result })),
+      (result) => {
+        if (result === true && method !== 'delete') deps.federation().renames++;
+        if (isFailure(result)) sink.fail(result);
+        else sink.reply({ result });
+      },
     );
   };
 }

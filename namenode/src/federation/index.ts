@@ -1,8 +1,17 @@
 // Several nameservices as one filesystem: which of them answers a call, and the procedures that change more than one.
 
 export { OwnershipGate } from './calls/index.js';
+export type { ControlDeps } from './controller/index.js';
 export type { Coordinator } from './coordinator/index.js';
 export { coordinatedCalls, type FederationConfig, FederationLayer } from './federation-layer.js';
-export { type FederationLinks, federationProtocol, type GroupMethod, memberAt, RpcLinks } from './links/index.js';
+export {
+  type FederationLinks,
+  federationProtocol,
+  type GroupMethod,
+  Leaders,
+  memberAt,
+  RpcLinks,
+} from './links/index.js';
 export { operatorCalls } from './operator-calls.js';
 export { PAGE_ENTRIES, type Participant } from './participant.js';
+export type { FederationView, Neighbours } from './view.js';

@@ -7,7 +7,7 @@ import { MoveKind } from '../generated/mounts.js';
 import { checkPathLength, checkSuperuser } from '../namespace/index.js';
 import type { Task } from '../runtime/index.js';
 import type { Coordinator } from './coordinator/index.js';
-import { type CoordinatedDeps, NOT_COORDINATING } from './federation-layer.js';
+import { type CoordinatedDeps, type FederationLayer, NOT_COORDINATING } from './federation-layer.js';
 import { memberAt } from './links/index.js';
 import { federationStatus } from './status.js';
 
@@ -16,7 +16,7 @@ const MAX_RPC_PORT = 65_534;
 
 /** A superuser's request to the coordinator. Repeating it does no harm. */
 function order<M extends ClientMethod>(
-  work: (coordinator: Coordinator, request: RequestOf<M>, user: string) => Task<ResponseOf<M>>,
+  work: (coordinator: Coordinator, request: RequestOf<M>, user: string, layer: FederationLayer) => Task<ResponseOf<M>>,
 ): Handler<M, CoordinatedDeps> {
   return (deps, request, _context, caller, sink) => {
     const refusal = checkSuperuser(caller);
@@ -25,7 +25,7 @@ function order<M extends ClientMethod>(
       return;
     }
     deps.federation().asCoordinator(
-      (coordinator) => work(coordinator, request, caller.user),
+      (coordinator) => work(coordinator, request, caller.user, deps.federation()),
       (result) => (isFailure(result) ? sink.fail(result) : sink.reply(result)),
     );
   };
@@ -34,9 +34,11 @@ function order<M extends ClientMethod>(
 /** The calls of `rfs federation`. */
 export const operatorCalls: Handlers<CoordinatedDeps> = {
   rfsFederationStatus(deps, _request, _context, caller, sink) {
-    const { coordinator, participant } = deps.federation();
+    const { coordinator, controller, participant } = deps.federation();
+    const hasPaths = checkSuperuser(caller) === undefined;
     if (coordinator === undefined) sink.fail(NOT_COORDINATING);
-    else sink.reply(federationStatus(coordinator, participant, checkSuperuser(caller) === undefined));
+    else
+      sink.reply({ ...federationStatus(coordinator, participant, hasPaths), controller: controller?.status(hasPaths) });
   },
   rfsAddNameservice: order<'rfsAddNameservice'>(function* (coordinator, { address }, user) {
     const { host = '', port = 0 } = parseAuthority(address) ?? {};
@@ -53,6 +55,12 @@ export const operatorCalls: Handlers<CoordinatedDeps> = {
     return {
       id: yield* coordinator.move(kind === MoveKind.MOVE ? { kind, path, user, nameservice } : { kind, path, user }),
     };
+  }),
+  rfsFollowAdvice: order<'rfsFollowAdvice'>(function* (_coordinator, { id }, user, { controller }) {
+    if (controller === undefined)
+      throw new FailureError(failure('HadoopIllegalArgumentException', 'There is no advice'));
+    yield* controller.follow(id, user);
+    return {};
   }),
   rfsCancelMove: order<'rfsCancelMove'>(function* (coordinator, { id }) {
     yield* coordinator.cancel(id);

@@ -48,7 +48,7 @@ const NEEDS_REPORTS: ReadonlySet<Intent> = new Set([
   Intent.EXPORT_ENTRY,
   Intent.IMPORT_ENTRY,
 ]);
-const FOLLOWERS_ANSWER: ReadonlySet<GroupMethod> = new Set(['introduce', 'forwardToMember']);
+const FOLLOWERS_ANSWER: ReadonlySet<GroupMethod> = new Set(['introduce', 'load', 'forwardToMember']);
 const NOT_LEADING = failure('StandbyException', 'This namenode does not lead its nameservice');
 const DONE = {};
 
@@ -59,6 +59,7 @@ export interface ParticipantDeps extends RemovalDeps {
   readonly callers: Callers;
   readonly clock: Clock;
   readonly forwarded: Pick<ForwardedCalls, 'accept'>;
+  readonly control: ControlHandlers;
   readonly pageEntries: number;
   /** The name that this group gets when the first other one is added. */
   readonly rootName: string;
@@ -75,8 +76,12 @@ type Handlers = {
   readonly [M in GroupMethod]: (request: GroupRequest<M>, sink: ReplySink<GroupResponse<M>>, span?: Span) => void;
 };
 
+export type ControlHandlers = Pick<Handlers, 'load' | 'announceSpare' | 'releaseSpare'>;
+
 /** A group's side of FederationProtocol: what its leader does for the coordinator and for the other groups. */
 export class Participant {
+  /** Since the start, for moves and renames. */
+  importedEntries = 0;
   private readonly deps: ParticipantDeps;
   /** At most one for a move and one for a rename. They end with the leadership, because only this replica knows their state. */
   private readonly exports = new Map<'move' | 'rename', RunningExport>();
@@ -116,6 +121,9 @@ export class Participant {
   }
 
   private readonly handlers: Handlers = {
+    load: (request, sink) => this.deps.control.load(request, sink),
+    announceSpare: (request, sink) => this.deps.control.announceSpare(request, sink),
+    releaseSpare: (request, sink) => this.deps.control.releaseSpare(request, sink),
     introduce: (_request, sink) => answer(sink, this.introduction()),
     forward: (request, sink, span) => {
       if (request.clusterId === this.deps.machine.identity?.clusterId) this.deps.forwarded.accept(request, sink, span);
@@ -151,7 +159,10 @@ export class Participant {
     importPage: (command, sink) => {
       const refusal = this.checkReported();
       if (refusal !== undefined) sink.fail(refusal);
-      else this.deps.proposer.proposeInternal(CommandKind.IMPORT_PAGE, command, new ReplyingSink(sink, () => DONE));
+      else {
+        this.importedEntries += command.page.entries.length;
+        this.deps.proposer.proposeInternal(CommandKind.IMPORT_PAGE, command, new ReplyingSink(sink, () => DONE));
+      }
     },
     abortImport: (command, sink) =>
       this.deps.proposer.proposeInternal(CommandKind.ABORT_IMPORT, command, new ReplyingSink(sink, () => DONE)),

@@ -39,22 +39,22 @@ export function federationStatus(
       frozen: (hasPaths && status?.frozen) || [],
     };
   });
-  const { epoch } = federation;
-  if (!hasPaths) return { epoch, nameservices, hasPaths, mountPoints: [], moves: [] };
-  const mountPoints = [...federation.shared.values()]
-    .filter(({ parent, isMountPoint }) => parent === undefined || isMountPoint)
-    .map((directory) => mountPointOf(federation, directory))
-    .sort((one, other) => (one.path < other.path ? -1 : 1));
-  return {
-    epoch,
-    nameservices,
-    hasPaths,
-    mountPoints,
-    moves: federation.table.moves.map((move) => moveOf(coordinator, move)),
-  };
+  const moves = hasPaths ? federation.table.moves.map((move) => moveOf(coordinator, move)) : [];
+  return { ...statusOfTable(federation, hasPaths), nameservices, moves };
 }
 
-function mountPointOf(federation: Federation, { path, ranges, owners }: SharedDirectory): RfsMountPointProto {
+/** What the mount table alone says, without the moves. */
+export function statusOfTable(federation: Federation, hasPaths: boolean): RfsFederationStatusResponseProto {
+  const mountPoints = [...federation.shared.values()]
+    .filter(({ parent, isMountPoint }) => hasPaths && (parent === undefined || isMountPoint))
+    .map((directory) => mountPointOf(federation, directory))
+    .sort((one, other) => (one.path < other.path ? -1 : 1));
+  const nameservices = federation.table.nameservices.map(({ name, members }) => ({ name, members, frozen: [] }));
+  return { epoch: federation.epoch, nameservices, hasPaths, mountPoints, moves: [] };
+}
+
+/** The owners of a shared directory, with their shares of its entries. */
+export function mountPointOf(federation: Federation, { path, ranges, owners }: SharedDirectory): RfsMountPointProto {
   const hashesOf = (number: number): number =>
     ranges.reduce((sum, { first, end, owner }) => (owner === number ? sum + end - first : sum), 0);
   return {

@@ -2,6 +2,7 @@
 import { type ByteReader, type ByteWriter, type Codec, MalformedBytes } from '@rfs/base/bytes';
 import { type CommandOrigin, decodeCommandOrigin, encodeCommandOrigin } from './command.js';
 import { ForwardedAnswerProto, ForwardedCallProto } from './forward.js';
+import { AnnounceSpareRequestProto, AnnounceSpareResponseProto, LoadRequestProto, NamenodeLoadProto, ReleaseSpareRequestProto } from './load.js';
 import { AbortImportCommand, type DirectoryRange, EntryPage, type EntryRecord, ImportPageCommand, InstallTableCommand, type NameserviceMember, PrepareAnswer, type PrepareCommand, decodeDirectoryRange, decodeEntryRecord, decodeNameserviceMember, decodePrepareCommand, encodeDirectoryRange, encodeEntryRecord, encodeNameserviceMember, encodePrepareCommand } from './mounts.js';
 
 export type GroupStatusRequestProto = Record<never, never>;
@@ -570,6 +571,7 @@ export const DoneProto: Codec<DoneProto> = { name: 'DoneProto', encode: encodeDo
 
 /** The calls of FederationProtocol: wire name, request and response. */
 export const FederationProtocolMethods = {
+  load: { request: LoadRequestProto, response: NamenodeLoadProto },
   introduce: { request: IntroductionRequestProto, response: IntroductionProto },
   forward: { request: ForwardedCallProto, response: ForwardedAnswerProto },
   forwardToMember: { request: ForwardedCallProto, response: ForwardedAnswerProto },
@@ -581,5 +583,7 @@ export const FederationProtocolMethods = {
   exportPage: { request: ExportRequestProto, response: EntryPage },
   endExport: { request: EndExportRequestProto, response: DoneProto },
   importPage: { request: ImportPageCommand, response: DoneProto },
+  announceSpare: { request: AnnounceSpareRequestProto, response: AnnounceSpareResponseProto },
+  releaseSpare: { request: ReleaseSpareRequestProto, response: DoneProto },
   abortImport: { request: AbortImportCommand, response: DoneProto },
 } as const;

@@ -320,6 +320,7 @@ export interface MountedDirectory {
   parent: number;
   name: string;
   ranges: OwnedRange[];
+  isAutomatic?: boolean | undefined;
 }
 
 export function encodeMountedDirectory(w: ByteWriter, m: MountedDirectory): void {
@@ -336,6 +337,10 @@ export function encodeMountedDirectory(w: ByteWriter, m: MountedDirectory): void
     encodeOwnedRange(w, item);
     w.endDelimited(at);
   }
+  if (m.isAutomatic !== undefined) {
+    w.uint8(40);
+    w.varint32(m.isAutomatic ? 1 : 0);
+  }
 }
 
 export function decodeMountedDirectory(r: ByteReader, end: number): MountedDirectory {
@@ -343,6 +348,7 @@ export function decodeMountedDirectory(r: ByteReader, end: number): MountedDirec
   let $parent: number | undefined;
   let $name: string | undefined;
   const $ranges: OwnedRange[] = [];
+  let $isAutomatic: boolean | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -358,6 +364,9 @@ export function decodeMountedDirectory(r: ByteReader, end: number): MountedDirec
       case 34:
         $ranges.push(decodeOwnedRange(r, r.delimitedEnd()));
         break;
+      case 40:
+        $isAutomatic = r.varint32() !== 0;
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -366,7 +375,7 @@ export function decodeMountedDirectory(r: ByteReader, end: number): MountedDirec
   if ($id === undefined) throw new MalformedBytes('MountedDirectory without its required id');
   if ($parent === undefined) throw new MalformedBytes('MountedDirectory without its required parent');
   if ($name === undefined) throw new MalformedBytes('MountedDirectory without its required name');
-  return { id: $id, parent: $parent, name: $name, ranges: $ranges };
+  return { id: $id, parent: $parent, name: $name, ranges: $ranges, isAutomatic: $isAutomatic };
 }
 
 export const MountedDirectory: Codec<MountedDirectory> = { name: 'MountedDirectory', encode: encodeMountedDirectory, decode: decodeMountedDirectory };

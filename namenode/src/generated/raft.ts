@@ -34,6 +34,8 @@ export interface MemberProto {
   rpc: string;
   http: string;
   peer?: string | undefined;
+  isReader?: boolean | undefined;
+  replaces?: string | undefined;
 }
 
 export function encodeMemberProto(w: ByteWriter, m: MemberProto): void {
@@ -51,6 +53,14 @@ export function encodeMemberProto(w: ByteWriter, m: MemberProto): void {
     w.uint8(50);
     w.string(m.peer);
   }
+  if (m.isReader !== undefined) {
+    w.uint8(56);
+    w.varint32(m.isReader ? 1 : 0);
+  }
+  if (m.replaces !== undefined) {
+    w.uint8(66);
+    w.string(m.replaces);
+  }
 }
 
 export function decodeMemberProto(r: ByteReader, end: number): MemberProto {
@@ -60,6 +70,8 @@ export function decodeMemberProto(r: ByteReader, end: number): MemberProto {
   let $rpc: string | undefined;
   let $http: string | undefined;
   let $peer: string | undefined;
+  let $isReader: boolean | undefined;
+  let $replaces: string | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -83,6 +95,12 @@ export function decodeMemberProto(r: ByteReader, end: number): MemberProto {
       case 50:
         $peer = r.utf8(r.varint32());
         break;
+      case 56:
+        $isReader = r.varint32() !== 0;
+        break;
+      case 66:
+        $replaces = r.utf8(r.varint32());
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -93,7 +111,7 @@ export function decodeMemberProto(r: ByteReader, end: number): MemberProto {
   if ($role === undefined) throw new MalformedBytes('MemberProto without its required role');
   if ($rpc === undefined) throw new MalformedBytes('MemberProto without its required rpc');
   if ($http === undefined) throw new MalformedBytes('MemberProto without its required http');
-  return { id: $id, name: $name, role: $role, rpc: $rpc, http: $http, peer: $peer };
+  return { id: $id, name: $name, role: $role, rpc: $rpc, http: $http, peer: $peer, isReader: $isReader, replaces: $replaces };
 }
 
 export const MemberProto: Codec<MemberProto> = { name: 'MemberProto', encode: encodeMemberProto, decode: decodeMemberProto };
@@ -1004,6 +1022,7 @@ export const DescribeGroupResponseProto: Codec<DescribeGroupResponseProto> = { n
 export interface JoinRequestProto {
   member: MemberProto;
   knownVersion?: number | undefined;
+  clusterId?: string | undefined;
 }
 
 export function encodeJoinRequestProto(w: ByteWriter, m: JoinRequestProto): void {
@@ -1016,11 +1035,16 @@ export function encodeJoinRequestProto(w: ByteWriter, m: JoinRequestProto): void
     w.uint8(16);
     w.varint32(m.knownVersion);
   }
+  if (m.clusterId !== undefined) {
+    w.uint8(26);
+    w.string(m.clusterId);
+  }
 }
 
 export function decodeJoinRequestProto(r: ByteReader, end: number): JoinRequestProto {
   let $member: MemberProto | undefined;
   let $knownVersion: number | undefined = 0;
+  let $clusterId: string | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -1030,13 +1054,16 @@ export function decodeJoinRequestProto(r: ByteReader, end: number): JoinRequestP
       case 16:
         $knownVersion = r.varint32();
         break;
+      case 26:
+        $clusterId = r.utf8(r.varint32());
+        break;
       default:
         r.skipField(tag & 7);
     }
   }
   if (r.offset !== end) throw new MalformedBytes('JoinRequestProto runs past its end');
   if ($member === undefined) throw new MalformedBytes('JoinRequestProto without its required member');
-  return { member: $member, knownVersion: $knownVersion };
+  return { member: $member, knownVersion: $knownVersion, clusterId: $clusterId };
 }
 
 export const JoinRequestProto: Codec<JoinRequestProto> = { name: 'JoinRequestProto', encode: encodeJoinRequestProto, decode: decodeJoinRequestProto };

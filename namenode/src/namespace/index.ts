@@ -135,7 +135,7 @@ export { findToken, isRevoked, MAX_TOKEN_NAME_LENGTH } from './tokens/delegation
 export { ACCESS_KEY_ID_LENGTH, findS3Key, s3KeyIds, s3KeyIdsOf } from './tokens/s3-keys.js';
 export { Exporter } from './transfer/exporter.js';
 export { idOfRecord, sharedAttributes } from './transfer/inode-records.js';
-export { checkRangeMovable, needsOneNameservice } from './transfer/movable.js';
+export { checkDivisible, checkRangeMovable, needsOneNameservice } from './transfer/movable.js';
 export { enabledEcPolicies, listEcPolicies } from './tree/ec-policies.js';
 export { type Edek, type EncryptionZone, zoneAt } from './tree/encryption.js';
 export { type FileStatus, statusAt } from './tree/file-status.js';

@@ -73,7 +73,7 @@ export async function openCore(
     config,
     env,
     directory,
-    isAlone: nodeConfig.contacts.length === 0,
+    isAlone: nodeConfig.isAlone,
     openMachine,
     listener,
     lifecycle,

@@ -24,7 +24,7 @@ import type { LeaseTable } from '../clients/leases/lease-table.js';
 import type { Group, Member, ProposalSink, ReadSink } from '../consensus/replicator/index.js';
 import { HostManager } from '../datanodes/hosts/host-manager.js';
 import { NO_HOSTS } from '../datanodes/hosts/hosts.js';
-import type { FederationLinks } from '../federation/index.js';
+import type { ControlDeps, FederationLinks } from '../federation/index.js';
 import type { ForwardedAnswerProto } from '../generated/forward.js';
 import {
   COMMAND_ENTRY,
@@ -101,6 +101,7 @@ export interface TestNameservice {
   readonly name: string;
   readonly clock: VirtualClock;
   readonly links: FederationLinks;
+  readonly control?: ControlDeps | undefined;
 }
 
 const NO_LINKS: FederationLinks = {
@@ -270,6 +271,7 @@ export class TestNode implements Group, LeaderForwarder {
       forwarder: this,
       clusterId: () => machine.identity?.clusterId ?? '',
       links: cluster.nameservice?.links ?? NO_LINKS,
+      control: cluster.nameservice?.control,
       sendAccessTimes: (ids) => this.touchLeader(ids),
       isSteppingDown: () => false,
     });

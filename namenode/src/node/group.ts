@@ -25,6 +25,7 @@ import {
   Replicator,
 } from '../consensus/replicator/index.js';
 import { SnapshotFetcher, SnapshotSource, type StateEngine } from '../consensus/state-transfer/index.js';
+import type { AssignmentProto } from '../generated/load.js';
 import type { NamenodeEnv } from './env.js';
 import { type BoundPorts, electionClock, type NodeConfig, nodeOf } from './node-config.js';
 import { openSecret, staysClosed } from './secret.js';
@@ -243,14 +244,16 @@ export function openJoining(
   deps: RaftMember,
   ports: BoundPorts,
   lifecycle: Lifecycle,
+  spare?: AssignmentProto & { readonly removed: () => void },
 ): GroupJoiner {
   const { replicator, group, nodeConfig, secret, versions } = deps;
   const { clock, log, user, random } = env;
   const joining = new GroupJoiner({
     replicator,
     group,
-    contacts: nodeConfig.contacts,
-    node: nodeOf(config, ports),
+    contacts: (spare ?? nodeConfig).contacts,
+    node: { ...nodeOf(config, ports), replaces: spare?.replaces, isReader: spare && spare.replaces === undefined },
+    spare,
     knownVersion: versions.known,
     user,
     secret,

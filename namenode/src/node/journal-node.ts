@@ -89,7 +89,7 @@ export async function startJournalNode(config: Config, system: NamenodeEnv): Pro
   );
   const member = await openPeerServer(config, env, deps, { onCall: nodeMetrics.onCall }, lifecycle);
   await openProcessMetrics(metrics, lifecycle, clock);
-  nodeMetrics.watchGroup({ replication: replicator, rpc: server, fetched: deps.fetched });
+  nodeMetrics.watchGroup({ replication: replicator, groupId: deps.clusterId, rpc: server, fetched: deps.fetched });
   const web = httpAddress(config);
   const httpServer = await lifecycle.open(
     'http server',

@@ -9,8 +9,10 @@ import { httpAddress, memberAddress, rpcAddress } from './ports/addresses.js';
 export interface NodeConfig {
   /** The node's addresses for others, with the ports as configured. */
   readonly node: Omit<Member, 'id'>;
-  /** The member addresses (host:port) of the other members; empty for a single namenode. */
+  /** The member addresses (host:port) of the other members; empty for a single namenode and for a spare. */
   readonly contacts: readonly string[];
+  /** True for a single namenode. */
+  readonly isAlone: boolean;
   /** Undefined unless the group is a further nameservice of a federation. */
   readonly further: FurtherGroup | undefined;
 }
@@ -38,14 +40,14 @@ export function nodeConfigOf(config: Config): NodeConfig {
   const own = formatAddress(rpc);
   const members =
     config.get(options.peers)?.map((address) => ({ rpc: formatAddress(address) })) ?? namenodesOfService(config);
-  return {
-    node: nodeOf(config, { rpc: rpc.port, http: httpAddress(config).port, member: memberAddress(config).port }),
-    contacts: members.filter((member) => member.rpc !== own).map(peerAddress),
-    further: furtherGroupOf(
-      config,
-      members.map((member) => member.rpc),
-    ),
-  };
+  const node = nodeOf(config, { rpc: rpc.port, http: httpAddress(config).port, member: memberAddress(config).port });
+  if (config.get(options.isSpare)) return { node, contacts: [], isAlone: false, further: undefined };
+  const contacts = members.filter((member) => member.rpc !== own).map(peerAddress);
+  const further = furtherGroupOf(
+    config,
+    members.map((member) => member.rpc),
+  );
+  return { node, contacts, isAlone: contacts.length === 0, further };
 }
 
 /** The port numbers that the node really listens on. */
@@ -77,7 +79,7 @@ export function electionClock(config: Config, nodeConfig: NodeConfig): ElectionT
     heartbeatTicks: TICKS_PER_HEARTBEAT,
     electionTicks,
     leaseTicks: Math.min(LEASE_TICKS, electionTicks),
-    cacheBytes: nodeConfig.contacts.length === 0 ? 0 : CACHE_BYTES,
+    cacheBytes: nodeConfig.isAlone ? 0 : CACHE_BYTES,
   };
 }
 

@@ -7,6 +7,7 @@ import type { GroupJoiner } from '../consensus/peers/index.js';
 import { addFederationProtocol, addForwardProtocol } from '../endpoints/index.js';
 import { openCore } from './core.js';
 import type { NamenodeEnv } from './env.js';
+import { awaitAssignment, runSpare } from './federation/spare.js';
 import { openJoining, transferLeadership } from './group.js';
 import { nodeConfigOf } from './node-config.js';
 import { openServices } from './open-services.js';
@@ -40,12 +41,23 @@ async function mayBootstrap(joining: GroupJoiner, path: string): Promise<boolean
  * leader.
  * @param bootstrap an empty directory becomes a new filesystem even though other members are configured
  */
-export async function startNamenode(config: Config, system: NamenodeEnv, bootstrap = false): Promise<RunningNamenode> {
+export function startNamenode(config: Config, system: NamenodeEnv, bootstrap = false): Promise<RunningNamenode> {
+  if (!config.get(options.isSpare)) return startMember(config, system, bootstrap);
+  return runSpare(config, system, (removed) => startMember(config, system, false, removed));
+}
+
+/** @param removed only for a spare; called when its group has removed it */
+async function startMember(
+  config: Config,
+  system: NamenodeEnv,
+  bootstrap: boolean,
+  removed?: () => void,
+): Promise<RunningNamenode> {
   const { clock, log } = system;
   const lifecycle = new Lifecycle(clock, log, config.get(options.closeTimeoutMs));
   const env = { ...system, ...logIn(config, 'namenode', rpcAddress(config).host, system, lifecycle) };
   const nodeConfig = nodeConfigOf(config);
-  const alone = nodeConfig.contacts.length === 0;
+  const alone = nodeConfig.isAlone;
   // The services are built on the core, and the core reports to them once the replicator has started.
   const listener: StateListener = {
     applied: () => running.services.applied(),
@@ -75,7 +87,8 @@ export async function startNamenode(config: Config, system: NamenodeEnv, bootstr
     lifecycle,
   );
   const http = await openHttpServer(config, env, core, running, rpc, lifecycle);
-  const joining = openJoining(config, env, core, { rpc: rpc.port, http: http.port, member }, lifecycle);
+  const ports = { rpc: rpc.port, http: http.port, member };
+  const joining = openJoining(config, env, core, ports, lifecycle);
   if (!alone) {
     void running.begin();
     const { mustJoin } = core.replicator;
@@ -84,7 +97,12 @@ export async function startNamenode(config: Config, system: NamenodeEnv, bootstr
     if (creates || !mustJoin) core.replicator.start(() => undefined);
   }
   core.membershipManager.start();
-  joining.start();
+  if (removed === undefined) joining.start();
+  else {
+    awaitAssignment(config, env, core, lifecycle, (assignment) =>
+      openJoining(config, env, core, ports, lifecycle, { ...assignment, removed }).start(),
+    );
+  }
   startTiering(config, env, core, formatAddress(rpc), lifecycle);
   log.info('namenode serves', {
     rpc: formatAddress(rpc),

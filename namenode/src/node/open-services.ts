@@ -23,6 +23,7 @@ import { openAudit } from './audit.js';
 import { limitsFrom, serviceConfig, trashSettings } from './config.js';
 import type { NamenodeCore } from './core.js';
 import type { NamenodeEnv } from './env.js';
+import { controlOf } from './federation/control.js';
 import { openKeyProvider } from './key-provider.js';
 import { rpcAddress } from './ports/addresses.js';
 import { Services } from './services.js';
@@ -116,6 +117,7 @@ export async function openServices(
     forwarder,
     clusterId,
     links: new RpcLinks({ clock, identity, user, secret: core.secret }),
+    control: controlOf(config, core),
     onActive,
     sendAccessTimes: (inodeIds) => {
       if (group.leader !== undefined) forwarder.touchAccessTimes(group.leader, inodeIds);

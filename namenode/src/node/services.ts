@@ -46,6 +46,7 @@ import {
   type LoaderPace,
 } from '../datanodes/index.js';
 import {
+  type ControlDeps,
   coordinatedCalls,
   FederationLayer,
   type FederationLinks,
@@ -93,6 +94,8 @@ export interface ServiceDeps {
   /** The id by which the members of this group know each other. */
   readonly clusterId: () => string;
   readonly links: FederationLinks;
+  /** Without it there are no load reports and no controller. */
+  readonly control?: ControlDeps | undefined;
   readonly sendAccessTimes: SendAccessTimes;
   /** This node's disk is full, so other members of its group should serve. */
   readonly isSteppingDown: () => boolean;
@@ -279,6 +282,7 @@ export class Services {
       blocks,
       dispatch: dispatcher.serve.bind(dispatcher) as RouterDeps['serve'],
       coordinate: coordinating.serve.bind(coordinating) as RouterDeps['serve'],
+      count: (path) => this.federation.reporter?.count(path),
       whenPublished: (done) => this.federation.whenPublished(done),
     });
     const notReady = (): boolean => blocks.safeMode.startup || base.isSteppingDown();
@@ -297,6 +301,7 @@ export class Services {
       audit,
       local: new RoutedService(this.router, routing),
       forwarded: this.forwarded,
+      callCount: () => this.activity.calls.total,
     });
     this.service = this.federation.service;
     this.tokens = new DelegationTokenAuthority(

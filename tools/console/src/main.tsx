@@ -4,6 +4,7 @@ import { listen, needsLogin, readSession, watchMe } from './api/index.js';
 import { LoginPage, Shell } from './app/index.js';
 import { ChangesPage } from './changes/index.js';
 import { DatanodesPage } from './datanodes/index.js';
+import { FederationPage } from './federation/index.js';
 import { FilesPage } from './files/index.js';
 import { NodePage } from './nodes/index.js';
 import { OverviewPage } from './overview/index.js';
@@ -25,6 +26,8 @@ function Page() {
       return <FilesPage />;
     case 'datanodes':
       return <DatanodesPage />;
+    case 'federation':
+      return <FederationPage />;
     case 'space':
       return <SpacePage />;
     case 'problems':

@@ -36,6 +36,8 @@ const NAMENODE: readonly Row[] = [
   ['/api/v1/s3-keys', 'user', 'POST /api/v1/s3-keys'],
   ['/api/v1/s3-keys/revoke', 'user', 'POST /api/v1/s3-keys/revoke'],
   ...posts('zone'),
+  ...gets('user', api('federation federation/owners')),
+  ...posts('federation/moves federation/cancel federation/follow'),
   ['/api/v1/export', 'user', 'GET /api/v1/export?rows=false&format=csv'],
   ['/webhdfs/v1', 'user', 'OPTIONS /webhdfs/v1'],
   ['/webhdfs/v1/*', 'user', 'GET /webhdfs/v1/?op=LISTSTATUS'],

@@ -6,6 +6,7 @@ export { type DiskFault, type DiskOperation, type FaultPlan, PowerLost } from '.
 export { nodeDisk } from './node-disk.js';
 export { setPermissions } from './permissions.js';
 export { readPrivateText, writePrivateFile } from './private-file.js';
+export { removeEntries } from './remove-entries.js';
 export { readText, replaceFile } from './replace-file.js';
 export { SimulatedDisk, type SimulatedDiskOptions } from './simulated-disk.js';
 export { socketPathProblem } from './socket-path.js';

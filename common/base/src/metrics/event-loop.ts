@@ -80,3 +80,8 @@ export class EventLoopDelay {
     this.timer = this.wait();
   };
 }
+
+/** How long the event loop of this thread has worked since its start. */
+export function eventLoopBusyMs(): number {
+  return performance.eventLoopUtilization().active;
+}

@@ -1,4 +1,4 @@
-export { EventLoopDelay } from './event-loop.js';
+export { EventLoopDelay, eventLoopBusyMs } from './event-loop.js';
 export { type Instruments, LATENCY_BUCKETS, Metrics, type MetricTable } from './metrics.js';
 export { maxFiles, openFiles, openProcessMetrics, threads } from './process.js';
 export { CounterSeries, HistogramSeries, SeriesFamily } from './series.js';

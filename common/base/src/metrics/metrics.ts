@@ -72,6 +72,20 @@ export class Metrics {
     });
   }
 
+  /** Adds a gauge that is always 1. The value of its label comes from `read` each time the metrics are read. */
+  describe(name: string, help: string, label: string, read: () => string): void {
+    new Gauge({
+      name,
+      help,
+      labelNames: [label],
+      registers: [this.registry],
+      collect() {
+        this.reset();
+        this.set({ [label]: read() }, 1);
+      },
+    });
+  }
+
   /**
    * Adds a counter without labels. Its value comes from `read` each time the metrics are read, and must never decrease.
    */

@@ -1,6 +1,7 @@
 export * from '../generated/acl.js';
 export * from '../generated/client-datanode.js';
 export * from '../generated/client-namenode.js';
+export * from '../generated/controller.js';
 export * from '../generated/data-transfer.js';
 export * from '../generated/datanode.js';
 export * from '../generated/encryption.js';

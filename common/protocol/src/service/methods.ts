@@ -160,4 +160,5 @@ export const methodTable: Readonly<Record<ClientMethod, MethodTraits>> = {
   rfsAddNameservice: change,
   rfsMove: change,
   rfsCancelMove: change,
+  rfsFollowAdvice: change,
 };

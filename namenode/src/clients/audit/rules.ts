@@ -211,6 +211,7 @@ export const auditRules: AuditRules = {
     destination: (_request, answer) => answer?.name,
   },
   rfsMove: { command: ({ kind }) => MOVE_COMMANDS[kind], source: path, destination: ({ nameservice }) => nameservice },
+  rfsFollowAdvice: { command: 'followAdvice', source: ({ id }) => id },
   rfsCancelMove: { command: 'cancelMove', source: ({ id }) => String(id) },
 
   getDatanodeReport: { command: 'datanodeReport' },

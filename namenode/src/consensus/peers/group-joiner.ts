@@ -17,6 +17,7 @@ import { groupProtocol, type MemberCaller } from './protocol.js';
 /** The first pause is short, because the others may just be starting. Each further one is longer, up to the limit. */
 const FIRST_PAUSE_MS = 25;
 const LONGEST_PAUSE_MS = 200;
+const SPARE_PAUSE_MS = 2000;
 const CONNECT_MS = 2000;
 const CALL_MS = 5000;
 /** Number of attempts between two log lines. */
@@ -32,6 +33,8 @@ export interface GroupJoinerOptions extends MemberCaller {
   /** The newest version of the log's rules that this program knows. */
   readonly knownVersion: number;
   readonly log: Logger;
+  /** Only for a spare. It keeps asking whether it is still a member, because nobody talks to one that was removed. */
+  readonly spare?: { readonly groupId: string; readonly removed: () => void } | undefined;
 }
 
 /**
@@ -42,6 +45,7 @@ export class GroupJoiner {
   private readonly options: GroupJoinerOptions;
   private timer: Timer | null = null;
   private closed = false;
+  private wasAdmitted = false;
   private attempts = 0;
   private pauseMs = FIRST_PAUSE_MS;
 
@@ -55,7 +59,7 @@ export class GroupJoiner {
   }
 
   private again(): void {
-    if (!this.isKnown()) this.start();
+    if (!this.isKnown() || this.options.spare !== undefined) this.start();
   }
 
   close(): void {
@@ -90,7 +94,8 @@ export class GroupJoiner {
   }
 
   private async attempt(): Promise<void> {
-    const { group, node, knownVersion } = this.options;
+    const { group, node, knownVersion, spare, clock } = this.options;
+    const clusterId = spare?.groupId ?? group.roster.clusterId;
     const queue = [...(group.leading ? [peerAddress(node)] : []), ...this.others()];
     const asked = new Set<string>();
     let refusal: Failure | undefined;
@@ -100,17 +105,22 @@ export class GroupJoiner {
       asked.add(contact);
       const member = memberMessage({ ...node, id: group.self });
       const answer = await this.call(contact, (client) =>
-        callAsync(client, groupProtocol, 'join', { member, knownVersion }),
+        callAsync(client, groupProtocol, 'join', { member, knownVersion, clusterId }),
       );
       if (this.closed) return;
       if (isFailure(answer)) {
         refusal = answer;
-        removed = answer.code === 'AccessControlException' && group.self !== 0;
+        removed ||= answer.code === 'AccessControlException' && group.self !== 0;
       } else if (answer.leaderPeer !== undefined) queue.unshift(answer.leaderPeer);
       else if (answer.membership !== undefined) {
         this.onAdmitted(answer.id, answer.membership);
+        if (spare !== undefined) this.timer = clock.setTimer(SPARE_PAUSE_MS, () => this.start());
         return;
       }
+    }
+    if (removed && spare !== undefined) {
+      spare.removed();
+      return;
     }
     if (removed) {
       this.options.log.error(
@@ -124,13 +134,14 @@ export class GroupJoiner {
     if (!this.isKnown() && this.attempts++ % ATTEMPTS_PER_LINE === 0) {
       this.options.log.info('the group does not accept this node yet', { asked: [...asked], refusal });
     }
-    this.timer = this.options.clock.setTimer(this.pauseMs, () => this.again());
+    this.timer = clock.setTimer(this.pauseMs, () => this.again());
     this.pauseMs = Math.min(2 * this.pauseMs, LONGEST_PAUSE_MS);
   }
 
   private onAdmitted(id: number, membership: Uint8Array): void {
     const { replicator, log } = this.options;
-    log.info('the group knows this node', { id });
+    if (!this.wasAdmitted) log.info('the group knows this node', { id });
+    this.wasAdmitted = true;
     if (replicator.mustJoin && replicator.membership === undefined) replicator.join(id, decodeMembership(membership));
   }
 

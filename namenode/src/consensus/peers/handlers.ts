@@ -82,8 +82,11 @@ export function addMemberProtocols(table: ProtocolTable, services: MemberService
   });
   table.add(groupProtocol, {
     describe: (call) => call.reply(describeGroup(services)),
-    join: (call, { member, knownVersion = 0 }) => {
-      const elsewhere = leaderElsewhere(services);
+    join: (call, { member, knownVersion = 0, clusterId }) => {
+      const isMeant = !clusterId || clusterId === services.clusterId();
+      const elsewhere = isMeant
+        ? leaderElsewhere(services)
+        : failure('IOException', `This node is not in ${clusterId}`);
       if (isFailure(elsewhere)) call.fail(elsewhere);
       else if (elsewhere !== undefined)
         call.reply({ leaderPeer: peerAddress(elsewhere), id: 0, membership: undefined });

@@ -256,3 +256,43 @@ test('a leader with a hung disk transfers leadership in time, is no candidate ag
   assert.equal(before.appliedIndex, replicator.appliedIndex);
   membershipManager.close();
 });
+
+test('a reader stays a learner, also at a new address, and only a member without a vote is released', () => {
+  const managed = new ManagedGroup();
+  const { replicator } = managed.group.leader!;
+  managed.membershipManager.start();
+  managed.begin(admitted(managed.join({ ...NEW_MEMBER, isReader: true })));
+  admitted(managed.join({ ...NEW_MEMBER, id: 4, rpc: 'elsewhere:1' }));
+  managed.group.run(2000);
+  assert.deepEqual([replicator.membership!.voters, replicator.membership!.learners], [VOTERS, [4]]);
+  const answers: (string | undefined)[] = [];
+  for (const name of [memberOf(managed.followerIds[0]!).name, 'n9'])
+    managed.membershipManager.release(name, (refusal) => answers.push(refusal?.code));
+  assert.equal((managed.join({ ...NEW_MEMBER, id: 4 }) as Failure).code, 'RetriableException', 'not committed yet');
+  assert.deepEqual(answers, ['IOException', undefined]);
+  assert.equal((managed.join({ ...NEW_MEMBER, id: 4 }) as Failure).code, 'AccessControlException');
+  managed.membershipManager.close();
+});
+
+for (const comesBack of [false, true]) {
+  test(`a substitute that has caught up ${comesBack ? 'leaves if the member is back' : "gets the dead member's vote"}`, () => {
+    const managed = new ManagedGroup();
+    const { replicator } = managed.group.leader!;
+    const dead = managed.followerIds[0]!;
+    managed.membershipManager.start();
+    managed.group.down.add(dead);
+    const taken = admitted(managed.join({ ...NEW_MEMBER, replaces: memberOf(dead).name }));
+    managed.group.run(2000);
+    assert.deepEqual(replicator.membership!.voters, VOTERS, 'nobody is removed before that');
+    if (comesBack) managed.group.down.delete(dead);
+    managed.group.run(2000);
+    managed.begin(taken);
+    const voters = comesBack ? VOTERS : [...VOTERS.filter((id) => id !== dead), 4];
+    assert.deepEqual([replicator.membership!.voters, replicator.membership!.learners], [voters, []]);
+    assert.deepEqual(
+      managed.view.members.map(({ id, replaces }) => [id, replaces]),
+      voters.map((id) => [id, undefined]),
+    );
+    managed.membershipManager.close();
+  });
+}

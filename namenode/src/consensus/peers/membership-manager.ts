@@ -112,7 +112,9 @@ export class MembershipManager {
       return;
     }
     if (node.id !== 0) {
-      done(failure('AccessControlException', `Member ${node.id} was removed from the group`));
+      // A spare deletes its state after this answer. So the removal must be committed, and this must be no deposed leader.
+      const isCertain = !this.changing && this.group.leased();
+      done(isCertain ? failure('AccessControlException', `Member ${node.id} was removed from the group`) : notNow());
       return;
     }
     const tooOld = refusalForVersion(node.name, knownVersion, this.versions);
@@ -164,6 +166,13 @@ export class MembershipManager {
     const members = roster.members.filter(({ id }) => stays(id));
     this.log.info('a member leaves the group', { id: member.id, name: member.name });
     this.change(membership.voters.filter(stays), membership.learners.filter(stays), { ...roster, members }, done);
+  }
+
+  /** Removes a member that has no vote. */
+  release(name: string, done: Done): void {
+    const votes = this.replicator.membership?.voters.includes(this.find(name)?.id ?? NO_PEER);
+    if (votes) done(failure('IOException', `${name} has a vote`));
+    else this.remove(name, done);
   }
 
   /**
@@ -221,9 +230,14 @@ export class MembershipManager {
   }
 
   private isIdle(): boolean {
-    const { membership, appliedIndex, lastIndex } = this.replicator;
+    const { appliedIndex, lastIndex } = this.replicator;
     const isStill = lastIndex === this.checkedAtIndex && appliedIndex === lastIndex;
-    return isStill && membership?.learners.length === 0 && !this.shouldStepDown();
+    return isStill && this.futureVoters().length === 0 && !this.shouldStepDown();
+  }
+
+  private futureVoters(): PeerId[] {
+    const isReader = (id: PeerId): boolean => this.group.members.some((member) => member.id === id && member.isReader);
+    return this.replicator.membership?.learners.filter((id) => !isReader(id)) ?? [];
   }
 
   /**
@@ -275,7 +289,7 @@ export class MembershipManager {
     const { replicator } = this;
     const { membership } = replicator;
     if (membership === undefined || membership.outgoing.length > 0) return;
-    const ready = membership.learners.filter((id) => {
+    const ready = this.futureVoters().filter((id) => {
       const progress = replicator.progressOf(id);
       if (progress === undefined || !progress.reachable || progress.match === 0) return false;
       // Journals must reach back to what the states of all voters hold, including this one. A journal node alone must
@@ -284,9 +298,30 @@ export class MembershipManager {
       return replicator.lastIndex - progress.match <= CAUGHT_UP_ENTRIES;
     });
     if (ready.length === 0) return;
+    const substitute = this.group.members.find(({ id, replaces }) => replaces !== undefined && ready.includes(id));
+    if (substitute !== undefined) {
+      this.exchange(substitute, membership);
+      return;
+    }
     const learners = membership.learners.filter((id) => !ready.includes(id));
     this.change([...membership.voters, ...ready], learners, this.group.roster, (refusal) => {
       if (refusal === undefined) this.log.info('members have caught up and can vote now', { ids: ready });
+    });
+  }
+
+  /** One change gives a dead member's vote to its substitute. If that member is back or gone, the substitute leaves. */
+  private exchange(substitute: Member, { voters, learners }: Membership): void {
+    const { roster } = this.group;
+    const { replaces, ...voter } = substitute;
+    const dead = roster.members.find(({ name }) => name === replaces);
+    if (dead === undefined || this.replicator.progressOf(dead.id)?.reachable === true) {
+      this.remove(substitute.name, () => undefined);
+      return;
+    }
+    const stays = (id: PeerId): boolean => id !== dead.id && id !== voter.id;
+    const members = [...roster.members.filter(({ id }) => stays(id)), voter];
+    this.change([...voters.filter(stays), voter.id], learners.filter(stays), { ...roster, members }, (refusal) => {
+      if (refusal === undefined) this.log.info('a spare has replaced a member', { spare: voter.name, replaces });
     });
   }
 
@@ -302,7 +337,8 @@ export class MembershipManager {
       done(this.admitted(node.id));
       return;
     }
-    const members = [...roster.members.filter(({ id }) => id !== node.id), node];
+    const moved = { ...node, isReader: known?.isReader, replaces: known?.replaces };
+    const members = [...roster.members.filter(({ id }) => id !== node.id), moved];
     const lastId = Math.max(roster.lastId, node.id);
     this.change(membership.voters, membership.learners, { clusterId: this.clusterId(), lastId, members }, (refusal) =>
       done(refusal ?? this.admitted(node.id)),

@@ -68,6 +68,7 @@ async function open(t: TestContext, directory?: string, leader?: () => string | 
               ),
             ),
     },
+    federation: { neighbours: () => undefined, status: () => undefined, ownersOf: () => [] },
     orders: {
       transfer: (_to, done) => done(undefined),
       remove: (member, done) => done(failure('IOException', member)),

@@ -5,6 +5,7 @@ import type { Logger } from '@rfs/base/log';
 import type { HttpPlugin } from '@rfs/protocol/http';
 import type { Activity } from '../../admin/index.js';
 import { Queries, type QuerySettings, type StartExport } from '../../admin/index.js';
+import type { FederationView } from '../../federation/index.js';
 import type { DescribeGroupResponseProto } from '../../generated/raft.js';
 import { COMMON_HEADERS, type NamenodeView } from '../http/index.js';
 import { Balancing, type RunBalancer } from './balancing.js';
@@ -25,6 +26,7 @@ import { adminRoutes, type GroupAdmin, type Refreshing } from './routes/admin.js
 import { balanceRoutes } from './routes/balance.js';
 import { type DatanodeAdmin, datanodeRoutes } from './routes/datanodes.js';
 import { type DiagnosticOptions, diagnosticRoutes, type FindProblems } from './routes/diagnostics.js';
+import { federationRoutes } from './routes/federation.js';
 import { type FileOptions, fileRoutes } from './routes/files.js';
 import { monitoringRoutes } from './routes/monitoring.js';
 import { overviewRoutes } from './routes/overview.js';
@@ -41,6 +43,7 @@ export interface ConsoleOptions extends FileOptions {
   readonly watchGroup: (listener: () => void) => () => void;
   readonly activity: Activity;
   readonly orders: GroupAdmin;
+  readonly federation: Pick<FederationView, keyof FederationView>;
   readonly datanodes: DatanodeAdmin;
   readonly readUsage: ReadUsage;
   readonly findQuotas: FindQuotas;
@@ -139,6 +142,7 @@ function routesOf(options: ConsoleOptions, watcher: Watcher): Route[] {
     ...fileRoutes(options),
     ...queryRoutes(new Queries(options), options.service),
     ...s3KeyRoutes(options.service),
+    ...federationRoutes(options),
     ...adminRoutes({ ...options, watcher }),
   ];
 }

@@ -16,6 +16,8 @@ export interface OwnershipGateDeps {
   readonly dispatch: RouterDeps['serve'];
   /** Answers a rename or a delete that changes several groups. */
   readonly coordinate: RouterDeps['serve'];
+  /** Gets the path of each call that this nameservice answers. */
+  readonly count: (path: readonly string[]) => void;
   /** Calls `done` when all groups have the root group's shared attributes, or with the reason why one has not. */
   readonly whenPublished: (done: (refusal: Failure | undefined) => void) => void;
 }
@@ -52,6 +54,7 @@ export class OwnershipGate {
       coordinate(method, request, context, sink);
       return;
     }
+    if ('path' in plan && plan.path !== undefined) this.deps.count(plan.path);
     // A handler may read later, when the entries are gone.
     const isLost = (): boolean => {
       const now = machine.federation as Federation;

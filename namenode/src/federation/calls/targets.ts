@@ -102,6 +102,7 @@ const TARGETS: { readonly [M in ClientMethod]?: ((request: RequestOf<M>) => Targ
   rfsAddNameservice: AT_ROOT,
   rfsMove: AT_ROOT,
   rfsCancelMove: AT_ROOT,
+  rfsFollowAdvice: AT_ROOT,
   addErasureCodingPolicies: AT_ROOT,
   removeErasureCodingPolicy: AT_ROOT,
   enableErasureCodingPolicy: AT_ROOT,

@@ -31,6 +31,9 @@ import { splits, withShared } from './tables.js';
 /** The most moves that wait. They are part of the table, which every decision sends to every group. */
 const MAX_PENDING_MOVES = 64;
 
+/** The user of the controller's moves. */
+export const CONTROLLER = 'the controller';
+
 /** What an operator or the controller asks for. */
 export type MoveRequest = { readonly path: string; readonly user: string } & (
   | { readonly kind: typeof MoveKind.MOVE; readonly nameservice: string }
@@ -124,7 +127,9 @@ export function* acceptMove({ groups, clock }: RequestDeps, procedure: Procedure
         ? [{ directory: top.id, range: wholeRange(target as number) }]
         : wholeDirectories(shared, target);
   const move = newMove(federation, request, parts, clock);
-  yield* procedure.decide({ directories, added, moves: [...moves, move] });
+  const isAutomatic = request.user === CONTROLLER;
+  const marked = directories.map((each) => (each.id === top.id ? { ...each, isAutomatic } : each));
+  yield* procedure.decide({ directories: marked, added, moves: [...moves, move] });
   return move.id;
 }
 

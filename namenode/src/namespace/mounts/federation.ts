@@ -41,15 +41,18 @@ export class SharedDirectory {
   readonly parent: SharedDirectory | undefined;
   readonly components: readonly string[];
   readonly ranges: readonly OwnedRange[];
+  /** The controller has asked for its last move. */
+  readonly isAutomatic: boolean;
   /** The shared directories in it. All other entries belong to the owners of `ranges`. */
   readonly children = new Map<string, SharedDirectory>();
 
-  constructor({ id, name, ranges }: MountedDirectory, parent: SharedDirectory | undefined) {
+  constructor({ id, name, ranges, isAutomatic = false }: MountedDirectory, parent: SharedDirectory | undefined) {
     this.id = id;
     this.name = name;
     this.parent = parent;
     this.components = parent === undefined ? [] : [...parent.components, name];
     this.ranges = ranges;
+    this.isAutomatic = isAutomatic;
     parent?.children.set(name, this);
   }
 

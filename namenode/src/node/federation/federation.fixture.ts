@@ -4,7 +4,12 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
 import { failure } from '@rfs/protocol/exceptions';
 import type { CallContext, ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
-import { type Coordinator, type FederationLinks, federationProtocol } from '../../federation/index.js';
+import {
+  type ControlDeps,
+  type Coordinator,
+  type FederationLinks,
+  federationProtocol,
+} from '../../federation/index.js';
 import { type Move, MoveKind, MoveState, type NameserviceMember } from '../../generated/mounts.js';
 import { type Federation, RELEASE } from '../../namespace/index.js';
 import type { Task } from '../../runtime/index.js';
@@ -21,9 +26,12 @@ export class TestFederation {
   private readonly random = seededRandom(1);
   private readonly config: typeof SERVICE_CONFIG;
   private lastCall = 0;
+  private readonly control: ControlDeps | undefined;
 
-  constructor(count: number, config = SERVICE_CONFIG) {
+  /** Without `control` there is no controller. */
+  constructor(count: number, config = SERVICE_CONFIG, control?: ControlDeps) {
     this.config = config;
+    this.control = control;
     this.start();
     while (this.groups.length < count) this.add();
   }
@@ -109,7 +117,12 @@ export class TestFederation {
   }
 
   private start(): TestGroup {
-    const nameservice = { name: `ns${this.groups.length + 1}`, clock: this.clock, links: this.links };
+    const nameservice = {
+      name: `ns${this.groups.length + 1}`,
+      clock: this.clock,
+      links: this.links,
+      control: this.control,
+    };
     const group = new TestGroup(0, RELEASE, true, undefined, this.config, nameservice);
     this.groups.push(group);
     return group;

@@ -58,7 +58,5 @@ export async function openPeerServer(
 
 /** True when nobody has asked for a certain port, and no other member looks for this node. */
 function mayUseAnyPort(config: Config, { nodeConfig, group }: RaftMember): boolean {
-  return (
-    config.get(options.memberAddress) === undefined && nodeConfig.contacts.length === 0 && group.members.length === 1
-  );
+  return config.get(options.memberAddress) === undefined && nodeConfig.isAlone && group.members.length === 1;
 }

@@ -48,6 +48,7 @@ import {
   openHttp,
   Pages,
   recordActions,
+  watchFederation,
   watchRemoteStore,
 } from '../../endpoints/index.js';
 import { oldestEvent } from '../../namespace/index.js';
@@ -144,6 +145,7 @@ export async function openRpcServer(
   await openProcessMetrics(metrics, lifecycle, clock);
   nodeMetrics.watch({
     replication: replicator,
+    groupId: core.clusterId,
     rpc: server,
     fetched: core.fetched,
     blocks,
@@ -155,6 +157,7 @@ export async function openRpcServer(
     outdatedMembers: () => describeGroup(core).nextVersion?.waitsFor.length ?? 0,
     clock,
   });
+  watchFederation(metrics, machine, running.services.federation);
   if (core.state.remote) watchRemoteStore(metrics, core.state.remote);
   nodeMetrics.timeClients(running.services.activity.latencies);
   const leaving = failure('StandbyException', 'This namenode stops; ask another one');
@@ -257,6 +260,7 @@ export async function openHttpServer(
     activity,
     service,
     orders: core.membershipManager,
+    federation: running.services.federation.view,
     datanodes: {
       set: (names, action, who) => adminStates.set(names, action, who),
       checkNotExcluded: (name) => checkNotExcluded(hosts, name),

@@ -54,6 +54,14 @@ export interface ClusterDescription {
     readonly state: NamenodeState;
     readonly dir: string;
   }[];
+  /** The controller may have given them to nameservices. */
+  readonly spares?: readonly {
+    readonly id: string;
+    readonly pid: number;
+    readonly rpc: string;
+    readonly http: string;
+    readonly dir: string;
+  }[];
   readonly datanodes: readonly {
     readonly id: string;
     readonly pid: number;
@@ -88,6 +96,7 @@ export class Cluster {
   private readonly descriptionFile: string;
   private readonly groups: readonly (readonly Daemon[])[];
   private readonly namenodes: readonly Daemon[];
+  private readonly spares: readonly Daemon[];
   private readonly datanodes: readonly Daemon[];
   private readonly kms: Daemon | undefined;
   private readonly s3: Daemon | undefined;
@@ -122,6 +131,7 @@ export class Cluster {
     this.descriptionFile = join(directory, DESCRIPTION_FILE);
     this.groups = plan.groups.map((members) => members.map(daemon));
     this.namenodes = this.groups.flat();
+    this.spares = plan.spares.map(daemon);
     this.datanodes = plan.datanodes.map(daemon);
     this.kms = plan.kms && daemon(plan.kms);
     this.s3 = plan.s3 && daemon(plan.s3);
@@ -152,7 +162,7 @@ export class Cluster {
       await makeCertificates(options.directory, [...new Set(['localhost', NAMENODE_HOST, ...hosts])], env.clock);
     }
     writeConf(plan.clientConfDirectory, plan.clientProperties);
-    for (const daemon of [...plan.groups.flat(), ...plan.datanodes, plan.kms, plan.s3]) {
+    for (const daemon of [...plan.groups.flat(), ...plan.spares, ...plan.datanodes, plan.kms, plan.s3]) {
       if (daemon !== undefined) writeConf(daemon.confDirectory, daemon.properties);
     }
     return new Cluster(plan, options.directory, lock, env, restarts);
@@ -163,7 +173,9 @@ export class Cluster {
    * votes.
    */
   async start(): Promise<void> {
-    await Promise.all([...this.namenodes, ...this.datanodes, this.kms, this.s3].map((daemon) => daemon?.start()));
+    await Promise.all(
+      [...this.namenodes, ...this.spares, ...this.datanodes, this.kms, this.s3].map((daemon) => daemon?.start()),
+    );
     const { clock } = this;
     const wanted = (): boolean => !this.stopping;
     const portsOf = (daemons: readonly Daemon[]): WebPort[] => daemons.map((daemon) => this.webPortOf(daemon));
@@ -184,7 +196,7 @@ export class Cluster {
     this.stopping = true;
     this.nextReading?.cancel();
     await Promise.all([...this.datanodes, this.kms, this.s3].map((daemon) => daemon?.stop(DATANODE_TIMEOUT_MS)));
-    await Promise.all(this.namenodes.map((daemon) => daemon.stop(NAMENODE_TIMEOUT_MS)));
+    await Promise.all([...this.namenodes, ...this.spares].map((daemon) => daemon.stop(NAMENODE_TIMEOUT_MS)));
     await this.lock.release();
   }
 
@@ -194,6 +206,13 @@ export class Cluster {
     const flight = ({ plan }: Daemon): { readonly flight?: string } =>
       plan.addresses.flight === undefined ? {} : { flight: `${tls ? 'grpc+tls' : 'grpc'}://${plan.addresses.flight}` };
     const { kms, s3 } = this;
+    const spares = this.spares.map((daemon) => ({
+      id: daemon.plan.id,
+      pid: daemon.pid,
+      rpc: address(daemon, 'rpc'),
+      http: address(daemon, 'http'),
+      dir: daemon.plan.directory,
+    }));
     return {
       hdfs,
       webhdfs,
@@ -211,6 +230,7 @@ export class Cluster {
         state: this.stateOf(daemon),
         dir: daemon.plan.directory,
       })),
+      ...(spares.length > 0 && { spares }),
       datanodes: this.datanodes.map((daemon) => ({
         id: daemon.plan.id,
         pid: daemon.pid,
@@ -291,9 +311,13 @@ async function choosePorts(
       throw new Error(`port ${named} or ${named + 1} is in use. Choose another one`);
     return port;
   };
-  const groupPorts = async (earlierPorts: GroupPorts | undefined, first: typeof fixed): Promise<GroupPorts> => {
+  const groupPorts = async (
+    earlierPorts: GroupPorts | undefined,
+    first: typeof fixed,
+    count = options.namenodes.namenodes + options.namenodes.journals,
+  ): Promise<GroupPorts> => {
     const members: GroupPorts[number][] = [];
-    for (let index = 0; index < options.namenodes.namenodes + options.namenodes.journals; index++) {
+    for (let index = 0; index < count; index++) {
       const earlier = earlierPorts?.[index];
       const named = index === 0 ? first : {};
       members.push({
@@ -309,6 +333,7 @@ async function choosePorts(
   while (furtherGroups.length < options.nameservices - 1) {
     furtherGroups.push(await groupPorts(before?.furtherGroups?.[furtherGroups.length], {}));
   }
+  const spares = await groupPorts(before?.spares, {}, options.spares);
   const datanodes: ClusterPorts['datanodes'][number][] = [];
   for (let index = 0; index < options.datanodes; index++) {
     const host = datanodeHost(index, options.ownHosts);
@@ -324,7 +349,7 @@ async function choosePorts(
   const s3 = options.s3
     ? { api: await find(NAMENODE_HOST, before?.s3?.api), admin: await find(NAMENODE_HOST, before?.s3?.admin) }
     : undefined;
-  return { namenodes, furtherGroups, datanodes, kms, s3 };
+  return { namenodes, furtherGroups, spares, datanodes, kms, s3 };
 }
 
 function writeConf(directory: string, properties: Readonly<Record<string, string>>): void {

@@ -13,6 +13,13 @@ export function nameservicesIn(directory: string): number {
   return count;
 }
 
+/** How many spares have run in a directory. Each of them may have a vote. */
+export function sparesIn(directory: string): number {
+  let count = 0;
+  while (existsSync(join(directory, `spare${count + 1}`, 'name'))) count++;
+  return count;
+}
+
 /** Adds the groups after the first to the federation, unless they are in it. Each must have a leader. */
 export async function addFurtherGroups({ groups }: ClusterPlan, clock: Clock, random: Random): Promise<void> {
   const [root, ...further] = groups.map((members) => members[0] as DaemonPlan);

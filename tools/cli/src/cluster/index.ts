@@ -1,3 +1,3 @@
 export { Cluster, type ClusterDescription, removeDirectory } from './cluster.js';
-export { nameservicesIn } from './federation.js';
+export { nameservicesIn, sparesIn } from './federation.js';
 export { wasSecure } from './security.js';

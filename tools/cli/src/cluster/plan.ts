@@ -13,6 +13,7 @@ export interface ClusterOptions {
   readonly nameservices: number;
   /** In each nameservice. */
   readonly namenodes: NamenodeCounts;
+  readonly spares: number;
   readonly datanodes: number;
   /** Give each datanode its own loopback address. */
   readonly ownHosts: boolean;
@@ -41,6 +42,7 @@ export interface ClusterPorts {
   readonly namenodes: GroupPorts;
   /** Those of the nameservices after the first. */
   readonly furtherGroups: readonly GroupPorts[];
+  readonly spares: GroupPorts;
   readonly datanodes: readonly {
     readonly data: number;
     readonly http: number;
@@ -78,6 +80,7 @@ export interface ClusterPlan {
   readonly secretFile: string;
   /** For each nameservice its namenodes, followed by its journal nodes. The first is the root group. */
   readonly groups: readonly (readonly DaemonPlan[])[];
+  readonly spares: readonly DaemonPlan[];
   readonly datanodes: readonly DaemonPlan[];
   readonly kms: DaemonPlan | undefined;
   readonly s3: DaemonPlan | undefined;
@@ -94,6 +97,12 @@ const FULL_REPLICATION = 3;
  * is 15 s, because HDFS's default of 10.5 minutes is too long for trying things out.
  */
 const QUICK_DEATH = { 'dfs.heartbeat.interval': '1', 'dfs.namenode.heartbeat.recheck-interval': '2500' };
+
+/** Who starts spares wants to see them used, and not after ten minutes. */
+const QUICK_REPLACEMENT = {
+  'rfs.federation.controller.acts': 'members',
+  'rfs.federation.controller.dead-member': '15s',
+};
 
 /** The address a datanode listens on. */
 export function datanodeHost(index: number, ownHosts: boolean): string {
@@ -131,6 +140,7 @@ export function planCluster(
   };
   const common = {
     ...QUICK_DEATH,
+    ...(options.spares > 0 && QUICK_REPLACEMENT),
     'dfs.namenode.safemode.extension': '0',
     'dfs.namenode.datanode.registration.ip-hostname-check': 'false',
     'hadoop.tmp.dir': join(directory, 'tmp'),
@@ -154,6 +164,11 @@ export function planCluster(
     properties: { ...common, ...own },
   });
   const secretFile = join(directory, 'cluster-secret');
+  const root = { 'rfs.federation.root': namenodes.flatMap((each) => (each.isJournal ? [] : [each.rpc])).join(',') };
+  const storage = (id: string) => ({
+    'dfs.namenode.name.dir': fileUrl(directory, `${id}/name`),
+    'rfs.cluster.secret-file': secretFile,
+  });
   return {
     hdfs: clientProperties['fs.defaultFS'] as string,
     webhdfs: `${scheme}://${namenodes[0]?.http}`,
@@ -181,12 +196,11 @@ export function planCluster(
         const nameservice = groups.length === 1 ? undefined : nameserviceName(number);
         const own = {
           ...flightProperties(flight),
-          'dfs.namenode.name.dir': fileUrl(directory, `${id}/name`),
-          'rfs.cluster.secret-file': secretFile,
+          ...storage(id),
           ...(nameservice && { 'dfs.nameservice.id': nameservice }),
           ...(number > 0 && {
             ...addressProperties(members, scheme, nameserviceName(number)),
-            'rfs.federation.root': namenodes.flatMap((each) => (each.isJournal ? [] : [each.rpc])).join(','),
+            ...root,
           }),
           ...(members.length === 1 ? {} : memberProperties(members, index, scheme)),
         };
@@ -197,6 +211,18 @@ export function planCluster(
         });
       }),
     ),
+    spares: ports.spares.map((own, index) => {
+      const id = `spare${index + 1}`;
+      const addresses = { rpc: `${NAMENODE_HOST}:${own.rpc}`, http: `${NAMENODE_HOST}:${own.http}` };
+      return daemon(id, 'namenode', addresses, {
+        ...storage(id),
+        ...root,
+        'rfs.federation.spare': 'true',
+        'dfs.ha.namenode.id': id,
+        'dfs.namenode.rpc-address': addresses.rpc,
+        [`dfs.namenode.${scheme}-address`]: addresses.http,
+      });
+    }),
     datanodes: ports.datanodes.map((own, index) => {
       const id = `datanode${index + 1}`;
       const host = datanodeHost(index, options.ownHosts);

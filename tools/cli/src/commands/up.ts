@@ -5,7 +5,14 @@ import { delimiter, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import yargs from 'yargs';
-import { Cluster, type ClusterDescription, nameservicesIn, removeDirectory, wasSecure } from '../cluster/index.js';
+import {
+  Cluster,
+  type ClusterDescription,
+  nameservicesIn,
+  removeDirectory,
+  sparesIn,
+  wasSecure,
+} from '../cluster/index.js';
 import { notifyStarted } from '../daemon/index.js';
 import { paragraphs, parseOptions, propertiesOf, refuse, UsageError } from '../options/index.js';
 import type { Command, CommandContext } from '../terminal/index.js';
@@ -14,6 +21,7 @@ interface UpOptions {
   readonly dir?: string | undefined;
   readonly nameservices: number;
   readonly namenodes: string;
+  readonly spares: number;
   readonly datanodes: number;
   readonly store?: string | undefined;
   readonly hosts: boolean;
@@ -70,6 +78,7 @@ async function parse(args: readonly string[], { terminal }: CommandContext): Pro
       default: 1,
       describe: 'Number of such groups, which divide the namespace; a --dir keeps them',
     })
+    .option('spares', { type: 'number', default: 0, describe: 'Number of spare namenodes, which replace dead ones' })
     .option('datanodes', { type: 'number', default: 1, describe: 'Number of datanodes' })
     .option('store', {
       type: 'string',
@@ -108,6 +117,7 @@ async function parse(args: readonly string[], { terminal }: CommandContext): Pro
   if (typeof found === 'number') return found;
   try {
     if (!Number.isInteger(found.datanodes) || found.datanodes < 0) throw new UsageError('--datanodes must be a number');
+    if (!Number.isInteger(found.spares) || found.spares < 0) throw new UsageError('--spares must be a number');
     if (!Number.isInteger(found.nameservices) || found.nameservices < 1)
       throw new UsageError('--nameservices must be 1 or more');
     const program = ((found as Record<string, unknown>)['--'] as string[] | undefined) ?? [];
@@ -158,6 +168,7 @@ function prepareCluster(
       directory,
       nameservices: Math.max(options.nameservices, nameservicesIn(directory)),
       namenodes: NAMENODES[options.namenodes as keyof typeof NAMENODES],
+      spares: Math.max(options.spares, sparesIn(directory)),
       datanodes: options.datanodes,
       ownHosts: options.hosts,
       flight: options.flight,

@@ -1,4 +1,4 @@
-import { getJson, type Namenode, superuserOnly, user } from '../api/index.js';
+import { getJson, isFederated, type Namenode, overview, superuserOnly, user } from '../api/index.js';
 import { Button, ChangeDialog, Command, MemberList, notify, Section, showDialog, useAnswer } from '../parts/index.js';
 
 interface MembersProps {
@@ -32,7 +32,7 @@ export function Members({ members, leader }: MembersProps) {
   );
   return (
     <section aria-labelledby="members-title">
-      <h2 id="members-title">Namenodes</h2>
+      <h2 id="members-title">Namenodes{isFederated.value && ` of ${overview.value?.nameservice}`}</h2>
       <MemberList members={members} leader={leader} actions={buttons} />
       <NewMember />
     </section>

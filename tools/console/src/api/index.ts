@@ -1,7 +1,8 @@
 export { change, getJson, openEvents, warningsOf } from './console.js';
 export { Refusal, textOf } from './failure.js';
+export type { Federation, FederationAdvice, Move, Nameservice, NameserviceMember, Owner } from './federation.js';
 export { actAs, user } from './identity.js';
-export { datanodeChanges, listen, outdated, overview, sample } from './live.js';
+export { datanodeChanges, isFederated, listen, outdated, overview, sample } from './live.js';
 export { me, superuserOnly, watchMe } from './me.js';
 export { connection, origin } from './namenodes.js';
 export { type LoginMethods, logIn, loginMethods, logOut, needsLogin, readSession, session } from './session.js';

@@ -1,10 +1,12 @@
-import { effect, signal } from '@preact/signals';
+import { computed, effect, signal } from '@preact/signals';
 import { goOn, knowNamenodes, origin } from './namenodes.js';
 import { credentialsFor, needsLogin } from './session.js';
 import type { Overview, Sample } from './shapes.js';
 
 /** How the cluster is, always the newest; undefined before the first answer. */
 export const overview = signal<Overview | undefined>(undefined);
+/** True with more than one nameservice. */
+export const isFederated = computed(() => typeof overview.value?.nameservice === 'string');
 /** True while no updates arrive, so that `overview` may no longer be true. */
 export const outdated = signal(false);
 /** The newest measurement. */

@@ -47,6 +47,8 @@ export interface Overview {
   readonly startedMs: number;
   readonly answeredBy: string;
   readonly leader: string | null;
+  /** That of `namenodes`; null unless there are several. */
+  readonly nameservice: string | null;
   /** False when blocks may be missing that are not counted yet. */
   readonly blocksKnown: boolean;
   readonly state: {

@@ -6,13 +6,14 @@ import {
   History,
   KeyRound,
   LayoutDashboard,
+  Network,
   Radio,
   Search,
   Settings,
 } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import { connection, origin } from '../api/index.js';
+import { connection, isFederated, origin } from '../api/index.js';
 import { DialogHost, NoticeHost, notify, route } from '../parts/index.js';
 import { TransferPanel } from '../transfers/index.js';
 import { HealthBar } from './health.jsx';
@@ -25,6 +26,7 @@ const PAGES = [
   { path: '/space/', text: 'Space', Icon: ChartPie },
   { path: '/query', text: 'Query', Icon: Search },
   { path: '/datanodes', text: 'Datanodes', Icon: HardDrive },
+  { path: '/federation', text: 'Federation', Icon: Network },
   { path: '/problems', text: 'Problems', Icon: CircleAlert },
   { path: '/timeline', text: 'Timeline', Icon: History },
   { path: '/changes', text: 'Changes', Icon: Radio },
@@ -43,7 +45,7 @@ export function Shell({ children }: { readonly children: ComponentChildren }) {
         <a class="brand" href="/">
           rfs
         </a>
-        {PAGES.map(({ path, text, Icon }) => (
+        {PAGES.filter(({ path }) => path !== '/federation' || isFederated.value).map(({ path, text, Icon }) => (
           <a key={path} class="page-link" href={path} aria-current={isOpen(path) ? 'page' : undefined}>
             <Icon size={18} aria-hidden="true" />
             <span>{text}</span>

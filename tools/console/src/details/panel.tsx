@@ -1,7 +1,7 @@
 import { X } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
-import { hdfs, statusOf } from '../api/index.js';
-import { counted, nameOf, sizeText, timeText, useAnswer, useRefusals } from '../parts/index.js';
+import { getJson, hdfs, isFederated, type Owner, statusOf } from '../api/index.js';
+import { counted, nameOf, ownersText, sizeText, timeText, useAnswer, useRefusals } from '../parts/index.js';
 import { AccessList } from './access-list.jsx';
 import { Attributes } from './attributes.jsx';
 import { Compression } from './compression.jsx';
@@ -68,6 +68,7 @@ function Sections(props: SectionProps) {
         <Fact name="Changed">{timeText(status.modificationTime)}</Fact>
         {status.accessTime > 0 && <Fact name="Read">{timeText(status.accessTime)}</Fact>}
         {!isDirectory && <Fact name="Block size">{sizeText(status.blockSize)}</Fact>}
+        {isFederated.value && <Owners path={path} />}
       </dl>
       <Rights {...props} />
       <AccessList {...props} />
@@ -80,6 +81,12 @@ function Sections(props: SectionProps) {
       {isDirectory && <Snapshots {...props} />}
     </>
   );
+}
+
+function Owners({ path }: { readonly path: string }) {
+  type Answer = { readonly owners: readonly Owner[] };
+  const { value } = useAnswer(() => getJson<Answer>(`/federation/owners?${new URLSearchParams({ path })}`), [path]);
+  return <Fact name="Nameservice">{value && <a href="/federation">{ownersText(value.owners)}</a>}</Fact>;
 }
 
 function Fact({ name, children }: { readonly name: string; readonly children: ComponentChildren }) {

@@ -16,7 +16,7 @@ export function OverviewPage() {
   const events = <RecentEvents key="events" limit={5} />;
   const members = (
     <section key="namenodes" aria-labelledby="namenodes-title">
-      <h2 id="namenodes-title">Namenodes</h2>
+      <h2 id="namenodes-title">Namenodes{now.nameservice !== null && ` of ${now.nameservice}`}</h2>
       <MemberList members={now.namenodes} leader={now.leader} />
     </section>
   );

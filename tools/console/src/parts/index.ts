@@ -29,5 +29,5 @@ export { followLinks, navigate, parameters, route } from './router.js';
 export { useVisibleRows } from './rows.js';
 export { Section, SmallForm } from './section.jsx';
 export { SpaceShares } from './shares.jsx';
-export { clusterState, nodePage, sentenceText } from './state.js';
+export { clusterState, nodePage, ownersText, sentenceText } from './state.js';
 export { useTicks } from './ticks.js';

@@ -42,6 +42,11 @@ export function roleText({ name, role, state, votes, lag, fetchedPercent }: Name
 /** Says whose numbers these are. With a single namenode there is no question. */
 export function LeaderNote() {
   const namenodes = overview.value?.namenodes.filter(({ role }) => role === 'namenode') ?? [];
-  if (namenodes.length < 2) return null;
-  return <p class="muted">Each namenode has its own numbers. These are from the leader.</p>;
+  const nameservice = overview.value?.nameservice ?? null;
+  if (namenodes.length < 2 && nameservice === null) return null;
+  return (
+    <p class="muted">
+      Each namenode has its own numbers. These are from the leader{nameservice !== null && ` of ${nameservice}`}.
+    </p>
+  );
 }

@@ -1,5 +1,5 @@
 import { computed } from '@preact/signals';
-import { connection, type Overview, outdated, overview, type Sentence } from '../api/index.js';
+import { connection, type Overview, type Owner, outdated, overview, type Sentence } from '../api/index.js';
 import { momentText } from './format.js';
 
 /** How the cluster is. It does not go on saying that all is well when no updates arrive. */
@@ -37,4 +37,11 @@ export function sentenceText({ text, sinceMs }: Sentence): string {
 /** The address of the page of a member or a datanode. */
 export function nodePage(name: string): string {
   return `/nodes/${encodeURIComponent(name)}`;
+}
+
+/** "ns2", or for a spread directory "ns1 50 %, ns2 50 %". */
+export function ownersText(owners: readonly Owner[]): string {
+  return owners
+    .map(({ nameservice, percent }) => (percent === 100 ? nameservice : `${nameservice}\u00a0${percent}\u00a0%`))
+    .join(', ');
 }

@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import type { Balance, Busiest, Datanode, Setting } from '../api/index.js';
 import { mockDatanodes } from './datanodes.js';
 import { directoryStatus, mockListing, mockQuotas, mockSpace } from './directories.js';
+import { mockFederation } from './federation.js';
 import { mockNamespace } from './namespace.js';
 import { HOUR_MS, TIB } from './numbers.js';
 import { mockDetails, mockEvents, mockHealth, mockNodeHistory } from './operations.js';
@@ -86,6 +87,8 @@ function answer(path: string, query: URLSearchParams, nodes: readonly Datanode[]
       return { quotas: mockQuotas(usedBytes) };
     case '/balance':
       return balanceOf(nodes, nowMs);
+    case '/federation':
+      return mockFederation(nowMs);
     case '/problems':
       return mockHealth(now);
     case '/timeline':

@@ -19,6 +19,7 @@ export function mockOverview(nodes: readonly Datanode[], nowMs: number): Overvie
     startedMs: nowMs - 41 * DAY_MS,
     answeredBy: 'namenode1',
     leader: 'namenode1',
+    nameservice: nodes.length > 100 ? 'ns1' : null,
     state: stateOf(nodes, dead, toCopy),
     blocksKnown: true,
     healing: toCopy === 0 ? null : { blocks: toCopy, blocksPerSecond: 5, leftMs: 240_000 },

@@ -7,6 +7,7 @@ export const PAGES = {
   changes: '/changes',
   's3-keys': '/s3-keys',
   datanodes: '/datanodes',
+  federation: '/federation',
   problems: '/problems',
   timeline: '/timeline',
   namenode: '/nodes/namenode3',

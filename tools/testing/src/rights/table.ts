@@ -154,6 +154,7 @@ const client: Rights<typeof protocols.client.methods> = {
   rfsAddNameservice: { address: '' },
   rfsMove: { kind: 1, path },
   rfsCancelMove: { id: 0 },
+  rfsFollowAdvice: { id: '' },
 };
 
 /** HDFS without service authorization accepts these calls from everybody. */

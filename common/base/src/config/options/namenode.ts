@@ -6,6 +6,7 @@ import { auditOptions } from './audit.js';
 import { commonOptions } from './common.js';
 import { flightOptions } from './flight.js';
 import { attributeOptions } from './namespace/attributes.js';
+import { controllerOptions } from './namespace/controller.js';
 import { eventOptions } from './namespace/events.js';
 import { queryOptions } from './namespace/queries.js';
 import { snapshotOptions } from './namespace/snapshots.js';
@@ -30,6 +31,7 @@ export const namenodeOptions = {
   ...attributeOptions,
   ...auditOptions,
   ...commonOptions,
+  ...controllerOptions,
   ...encryptionZoneOptions,
   ...dataPortOptions,
   ...portProtectionOptions,

@@ -16,6 +16,10 @@ export interface Member {
   readonly http: string;
   /** host:port where the other members connect to it. Absent in entries that are older than the member port. */
   readonly peer?: string | undefined;
+  /** It stays a learner: it answers reads, and never votes. */
+  readonly isReader?: boolean | undefined;
+  /** For a learner: the name of the dead member whose vote it gets when it has caught up. */
+  readonly replaces?: string | undefined;
 }
 
 /** host:port where other members connect to this member. By default it is the port after the RPC port. */

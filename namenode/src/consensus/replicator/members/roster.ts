@@ -33,16 +33,25 @@ export function decodeRoster(context: Uint8Array): Roster {
 }
 
 /** Encodes a member for the wire. */
-export function memberMessage({ id, name, role, rpc, http, peer }: Member): MemberProto {
-  return { id, name, role: role === 'journal' ? MemberRole.JOURNAL : MemberRole.NAMENODE, rpc, http, peer };
+export function memberMessage({ role, ...member }: Member): MemberProto {
+  return { ...member, role: role === 'journal' ? MemberRole.JOURNAL : MemberRole.NAMENODE };
 }
 
 /** Decodes a member from the wire. Throws MalformedBytes for a role that this version does not know. */
 export function memberOf(message: MemberProto): Member {
-  const { id, name, role, rpc, http, peer } = message;
+  const { id, name, role, rpc, http, peer, isReader, replaces } = message;
   if (role !== MemberRole.JOURNAL && role !== MemberRole.NAMENODE) {
     throw new MalformedBytes(`member ${id} has the unknown role ${role}`);
   }
   const known = role === MemberRole.JOURNAL ? 'journal' : 'namenode';
-  return { id, name, role: known, rpc, http, ...(peer === undefined ? {} : { peer }) };
+  return {
+    id,
+    name,
+    role: known,
+    rpc,
+    http,
+    ...(peer === undefined ? {} : { peer }),
+    ...(isReader && { isReader }),
+    ...(replaces && { replaces }),
+  };
 }

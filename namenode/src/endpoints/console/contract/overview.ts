@@ -20,7 +20,7 @@ const request = Type.Object({
 
 const nextStep = Type.Object({
   text,
-  page: orNull(oneOf(['datanodes', 'problems', 'admin', 'space'])),
+  page: orNull(oneOf(['datanodes', 'problems', 'admin', 'space', 'federation'])),
   request: orNull(request),
 });
 export type NextStep = Static<typeof nextStep>;
@@ -49,6 +49,8 @@ export const overview = Type.Object({
   startedMs: count,
   answeredBy: text,
   leader: orNull(text),
+  /** That of `namenodes`; null unless there are several. */
+  nameservice: orNull(text),
   state: Type.Object({ level, text, sentences: list(sentence), next: orNull(nextStep) }),
   /** False when blocks may be missing that are not counted yet. */
   blocksKnown: flag,

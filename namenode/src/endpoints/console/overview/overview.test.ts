@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Value } from '@sinclair/typebox/value';
+import type { Neighbours } from '../../../federation/index.js';
 import type { DescribeGroupResponseProto } from '../../../generated/raft.js';
 import { DATANODE, SNAPSHOT } from '../../http/snapshot.fixture.js';
 import type { DatanodeFacts, NamenodeSnapshot } from '../../http/view.js';
@@ -37,12 +38,13 @@ interface Change {
   readonly snapshot?: Partial<NamenodeSnapshot>;
   readonly group?: Partial<DescribeGroupResponseProto>;
   readonly forecast?: Overview['forecast'];
+  readonly neighbours?: Neighbours;
   readonly faulty?: string;
   readonly lacked?: readonly number[];
 }
 
 /** The overview of a cluster of four datanodes with data, with some facts changed. */
-function stateOf({ stats, datanodes, snapshot, group, lacked = [], forecast = null, faulty }: Change) {
+function stateOf({ stats, datanodes, snapshot, group, lacked = [], forecast = null, faulty, neighbours }: Change) {
   const all = { ...GROUP, ...group };
   const trends = new Trends();
   lacked.forEach((blocks, look) => {
@@ -57,6 +59,7 @@ function stateOf({ stats, datanodes, snapshot, group, lacked = [], forecast = nu
       stats: { ...SNAPSHOT.stats, blocks: 5000, ...stats },
     },
     group: all,
+    neighbours,
     trends,
     forecast,
     faultOf: (name) => (name === faulty ? `${name} has a full disk.` : undefined),
@@ -255,4 +258,27 @@ test('an unusually busy datanode is called slow, and a leaving one shows the tim
     sinceMs: NOW - 30_000,
     leftMs: 10_000,
   });
+});
+
+test('the overview says that all is well only if it is in every nameservice', () => {
+  const counts = { term: 1, directories: 1, files: 1, blocks: 1, missingBlocks: 0, changes: 0 };
+  const facts = { ...counts, areBlocksKnown: true, isInSafeMode: false, members: [] };
+  const said = (other: Omit<Neighbours['others'][number], 'name'>, silentMs?: number, root = 'ns1'): string => {
+    const others = [{ name: 'ns1', ...other }];
+    const { level, text } = stateOf({
+      neighbours: { self: 'ns2', root, copiedDirectories: 1, silentMs, others },
+    });
+    return `${level}: ${text}`;
+  };
+  assert.equal(said({ facts }), 'ok: All data is safe.');
+  assert.equal(said({ silentMs: 6000 }), 'danger: No leader answers in ns1. The files there cannot be used.');
+  assert.equal(said({ facts: { ...facts, missingBlocks: 2 } }), 'danger: 2 blocks are missing in ns1.');
+  assert.equal(said({}), 'warning: It is not known yet whether all data of ns1 is there.');
+  assert.match(said({}, 6000), /^danger: The root nameservice ns1 does not answer/);
+  assert.match(said({}, 6000, 'ns2'), /^warning: It is not known yet/, 'a root leader that was paused');
+  const dead = { name: 'nn7', isJournal: false, isLeader: false, votes: true, isReader: false, deadMs: 0 };
+  assert.equal(
+    said({ facts: { ...facts, members: [dead] } }),
+    'warning: All data is safe. nn7 of ns1 does not answer.',
+  );
 });

@@ -3,6 +3,7 @@ import type { DescribeGroupResponseProto } from '../../../generated/raft.js';
 import { checkpointLag } from '../../../store/index.js';
 import type { DatanodeFacts, NamenodeSnapshot } from '../../http/index.js';
 import type { Overview } from '../contract/overview.js';
+import { otherFacts } from './nameservices.js';
 import { blocksAreKnown, type Condition, findingsOf, RANK } from './sentences.js';
 
 type Member = Overview['namenodes'][number];
@@ -12,13 +13,15 @@ const JOURNAL = 2;
 
 /** The state of the cluster, as this namenode knows it. */
 export function overviewOf(condition: Condition): Overview {
-  const { snapshot, group, trends } = condition;
+  const { snapshot, group, trends, neighbours } = condition;
   const { stats, datanodes, nowMs } = snapshot;
   const findings = findingsOf(condition);
   const worst = findings.reduce((a, b) => (RANK[b.level] < RANK[a.level] ? b : a));
   const lacking = stats.lowRedundancyBlocks;
   const pace = trends.healedPerSecond;
   const nodes = (test: (node: DatanodeFacts) => boolean): number => datanodes.filter(test).length;
+  const elsewhere = (what: 'files' | 'directories' | 'blocks' | 'missingBlocks'): number =>
+    otherFacts(neighbours).reduce((sum, facts) => sum + (facts?.[what] ?? 0), 0);
   return {
     atMs: nowMs,
     clusterId: snapshot.filesystem?.clusterId ?? '',
@@ -27,6 +30,7 @@ export function overviewOf(condition: Condition): Overview {
     startedMs: snapshot.startedMs,
     answeredBy: nameOf(group, group.self) ?? '',
     leader: nameOf(group, group.leader) ?? null,
+    nameservice: neighbours?.self ?? null,
     state: {
       level: worst.level,
       text: findings.map(({ text, sinceMs }) => text.replace('{since}', utc(sinceMs))).join(' '),
@@ -51,9 +55,9 @@ export function overviewOf(condition: Condition): Overview {
     saved: { compressionBytes: stats.compressionSavedBytes, dedupBytes: stats.sharingSavedBytes },
     store: snapshot.store === undefined ? null : storeOf(snapshot.store),
     counts: {
-      files: snapshot.inodes - snapshot.directories,
-      directories: snapshot.directories,
-      blocks: stats.blocks,
+      files: snapshot.inodes - snapshot.directories + elsewhere('files'),
+      directories: snapshot.directories - (neighbours?.copiedDirectories ?? 0) + elsewhere('directories'),
+      blocks: stats.blocks + elsewhere('blocks'),
       openFiles: snapshot.openFiles,
       writers: snapshot.writers,
       datanodes: {
@@ -64,7 +68,7 @@ export function overviewOf(condition: Condition): Overview {
         maintenance: nodes(({ adminState }) => adminState.endsWith('MAINTENANCE')),
       },
       blocksUnderReplicated: lacking,
-      blocksMissing: stats.missingBlocks,
+      blocksMissing: stats.missingBlocks + elsewhere('missingBlocks'),
       blocksCorrupt: stats.corruptReplicaBlocks,
       blocksPendingReconstruction: stats.pendingReconstructionBlocks,
       deletionsPending: stats.pendingDeletionBlocks,

@@ -1,9 +1,11 @@
 import { formatAddress } from '@rfs/base/address';
 import { maxOf, minOf } from '@rfs/base/collections';
+import type { Neighbours } from '../../../federation/index.js';
 import type { DescribeGroupResponseProto } from '../../../generated/raft.js';
 import type { DatanodeFacts, NamenodeSnapshot } from '../../http/index.js';
 import type { Level, NextStep, Overview, Sentence } from '../contract/overview.js';
 import { ADVICE, replaceDisks } from './advice.js';
+import { nameserviceFindings, otherFacts } from './nameservices.js';
 import type { Trends } from './trends.js';
 import { about, counted, countedFirst, datanodeLabel, named } from './words.js';
 
@@ -11,6 +13,8 @@ import { about, counted, countedFirst, datanodeLabel, named } from './words.js';
 export interface Condition {
   readonly snapshot: NamenodeSnapshot;
   readonly group: DescribeGroupResponseProto;
+  /** Undefined with one nameservice. */
+  readonly neighbours?: Neighbours | undefined;
   readonly trends: Trends;
   /** Raft does not tell the leader that another namenode cannot do its work. The timeline of that one does. */
   readonly faultOf: (member: string) => string | undefined;
@@ -51,6 +55,7 @@ export function findingsOf(condition: Condition): Finding[] {
     otherFaults,
     remoteStore,
     lostBlocks,
+    otherNameservices,
     safeMode,
     datanodes,
     volumes,
@@ -80,8 +85,9 @@ function openPage(text: string, page: NonNullable<NextStep['page']>): NextStep {
  * Whether the counts of missing blocks can be trusted. They cannot before the leader has checked all blocks. Nor can they
  * while a datanode is stale, because its replicas count as good until it is declared dead, ten minutes later.
  */
-export function blocksAreKnown({ snapshot, group }: Condition): boolean {
-  return group.leading && snapshot.hasCheckedAllBlocks && staleWithReplicas(snapshot).length === 0;
+export function blocksAreKnown({ snapshot, group, neighbours }: Condition): boolean {
+  const isKnownElsewhere = otherFacts(neighbours).every((facts) => facts?.areBlocksKnown);
+  return group.leading && isKnownElsewhere && snapshot.hasCheckedAllBlocks && staleWithReplicas(snapshot).length === 0;
 }
 
 function staleWithReplicas(snapshot: NamenodeSnapshot): DatanodeFacts[] {
@@ -93,9 +99,11 @@ function expectedDatanodes({ datanodes }: NamenodeSnapshot): DatanodeFacts[] {
 }
 
 /** The first sentence, when no data is known to be lost. */
-function safety({ snapshot, group }: Condition): Finding | undefined {
+function safety({ snapshot, group, neighbours }: Condition): Finding | undefined {
   const { stats, safeMode, safeModeByHand, datanodes } = snapshot;
-  const isLost = stats.missingBlocks > 0 || stats.disputedBlocks > 0;
+  const others = otherFacts(neighbours);
+  const isSafeElsewhere = others.every((facts) => facts?.areBlocksKnown && facts.missingBlocks === 0);
+  const isLost = stats.missingBlocks > 0 || stats.disputedBlocks > 0 || !isSafeElsewhere;
   if (!group.leading || isLost || (safeMode !== undefined && !safeModeByHand)) return undefined;
   if (datanodes.length === 0) {
     const next = openPage('See how a datanode is started', 'datanodes');
@@ -124,7 +132,13 @@ function safety({ snapshot, group }: Condition): Finding | undefined {
     const text = `All data is there, but ${counted(last, 'block has', 'blocks have')} ${left} left.`;
     return finding('one-replica-left', 'warning', text, openPage('See which files', 'problems'));
   }
-  return finding('safe', 'ok', stats.blocks === 0 ? 'All is well. There is no data yet.' : 'All data is safe.');
+  const isEmpty = stats.blocks === 0 && others.every((facts) => facts?.blocks === 0);
+  return finding('safe', 'ok', isEmpty ? 'All is well. There is no data yet.' : 'All data is safe.');
+}
+
+function otherNameservices({ neighbours }: Condition): Finding[] {
+  const next = openPage('See the nameservices', 'federation');
+  return nameserviceFindings(neighbours).map(({ kind, level, text }) => finding(kind, level, text, next));
 }
 
 function leadership({ group }: Condition): Finding[] {

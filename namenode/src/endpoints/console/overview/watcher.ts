@@ -1,5 +1,6 @@
 import { crc32c } from '@rfs/base/checksum';
 import { type Activity, type Growth, growthOf, NORMAL, subjectOf } from '../../../admin/index.js';
+import type { FederationView } from '../../../federation/index.js';
 import type { DescribeGroupResponseProto } from '../../../generated/raft.js';
 import type { NamenodeSnapshot, NamenodeView } from '../../http/index.js';
 import type { Overview } from '../contract/overview.js';
@@ -11,6 +12,7 @@ import { Trends } from './trends.js';
 export interface WatcherOptions {
   readonly view: NamenodeView;
   readonly group: () => DescribeGroupResponseProto;
+  readonly federation: Pick<FederationView, 'neighbours'>;
   readonly activity: Activity;
   /** dfs.replication */
   readonly replication: number;
@@ -52,7 +54,17 @@ export class Watcher {
       const event = activity.timeline.latest(subjectOf('health', member));
       return event?.state === NORMAL ? undefined : event?.text;
     };
-    return overviewOf({ snapshot, group: this.group(), trends: this.trends, faultOf, forecast, replication, scheme });
+    const neighbours = this.options.federation.neighbours();
+    return overviewOf({
+      snapshot,
+      group: this.group(),
+      neighbours,
+      trends: this.trends,
+      faultOf,
+      forecast,
+      replication,
+      scheme,
+    });
   }
 
   datanodes(): ReturnType<typeof datanodesOf> {

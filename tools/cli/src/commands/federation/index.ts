@@ -4,12 +4,12 @@ import { adminCommand } from '../dfsadmin/admin-command.js';
 import { requestMove } from './move.js';
 import { statusJson, statusText } from './status.js';
 
-const HELP = `rfs federation status | add ADDRESS | move PATH NAMESERVICE | merge PATH | spread PATH | cancel ID
+const HELP = `rfs federation status | add ADDRESS | move PATH NAMESERVICE | merge PATH | spread PATH | cancel ID | follow ID
 
 Several groups of namenodes, the nameservices, serve one tree. Directories move between them while they are used, and no
 block is copied.
 
-status shows the nameservices, which of them owns which directory, and the moves.
+status shows the nameservices and their load, which of them owns which directory, the moves, and the controller's advice.
 
 add takes in a new group that was started with rfs.federation.root. ADDRESS is the RPC address of one of its namenodes.
 
@@ -20,6 +20,8 @@ merge gives a directory, and all mount points below it, to the owner of its pare
 spread divides the entries of a directory among all nameservices, by the hash of their names.
 
 cancel ends a move that runs or waits. What has changed its owner by then stays there.
+
+follow does what a piece of advice says.
 
 All but status need a superuser.`;
 
@@ -65,6 +67,11 @@ export const federation = adminCommand({
         return async ({ namenodes }) => {
           await namenodes.call('rfsCancelMove', { id: Number(word) });
           return [{ cancelled: Number(word) }, `Move ${word} is cancelled.`];
+        };
+      case 'follow':
+        return async ({ namenodes }) => {
+          await namenodes.call('rfsFollowAdvice', { id: word });
+          return [{ followed: word }, 'It has begun. "rfs federation status" shows how it goes on.'];
         };
       default:
         return undefined;

@@ -1,4 +1,5 @@
 import {
+  RfsAdviceKindProto,
   RfsMoveKindProto,
   type RfsMoveProto,
   RfsMoveStateProto,
@@ -6,10 +7,13 @@ import {
   type RfsFederationStatusResponseProto as Status,
 } from '@rfs/protocol/messages';
 import { tableLines } from '../../text/index.js';
+import { adviceLines, loadLines } from './load.js';
 
 /** The status for programs. */
 export function statusJson(status: Status): object {
-  return { ...status, moves: status.moves.map(moveJson) };
+  const { controller } = status;
+  const advice = controller?.advice.map((each) => ({ ...each, kind: wordFor(RfsAdviceKindProto, each.kind) }));
+  return { ...status, moves: status.moves.map(moveJson), controller: controller && { ...controller, advice } };
 }
 
 /** A move with words for its kind and its state. */
@@ -19,11 +23,13 @@ export function moveJson(move: RfsMoveProto) {
 
 /** The status as tables for people. */
 export function statusText(status: Status): string {
-  const parts = [nameserviceLines(status)];
+  const { controller } = status;
+  const parts = [nameserviceLines(status), controller ? loadLines(controller) : []];
   if (status.epoch === 0)
     parts.push(['One nameservice has the whole tree. "rfs federation --help" says how to add one.']);
   else if (!status.hasPaths) parts.push(['Only a superuser sees the mount points and the moves.']);
   else parts.push(mountPointLines(status), moveLines(status));
+  if (controller) parts.push(adviceLines(controller));
   return parts
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.join('\n'))

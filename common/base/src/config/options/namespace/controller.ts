@@ -1,0 +1,42 @@
+import { option } from '../../option.js';
+import { boolean, choice, duration, integer } from '../../types.js';
+
+/** Settings of the federation's controller. Except for the last one, only those of the root group count. */
+export const controllerOptions = {
+  controllerActs: option({
+    key: 'rfs.federation.controller.acts',
+    type: choice('never', 'members', 'always'),
+    default: 'never',
+    help: 'When the controller follows its own advice. With members it gives out and takes back spares, but moves nothing.',
+  }),
+  controllerMaxCalls: option({
+    key: 'rfs.federation.controller.max-calls',
+    type: integer(1),
+    default: '30000',
+    help: 'The calls a second above which a nameservice should give a subtree away.',
+  }),
+  controllerMaxEntries: option({
+    key: 'rfs.federation.controller.max-entries',
+    type: integer(1),
+    default: '100000000',
+    help: 'The files and directories above which a nameservice should give a subtree away.',
+  }),
+  controllerPatienceMs: option({
+    key: 'rfs.federation.controller.patience',
+    type: duration('ms', 1000),
+    default: '1m',
+    help: 'How long a load must last before the controller advises anything. Its pauses between moves are multiples of this.',
+  }),
+  deadMemberMs: option({
+    key: 'rfs.federation.controller.dead-member',
+    type: duration('ms', 1000),
+    default: '10m',
+    help: 'How long a member must be silent before a spare should replace it.',
+  }),
+  isSpare: option({
+    key: 'rfs.federation.spare',
+    type: boolean(),
+    default: 'false',
+    help: 'This namenode waits until the controller at rfs.federation.root gives it to a nameservice.',
+  }),
+};

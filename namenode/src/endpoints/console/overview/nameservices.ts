@@ -1,0 +1,66 @@
+import type { RfsGroupFactsProto } from '@rfs/protocol/messages';
+import type { Neighbours } from '../../../federation/index.js';
+import type { Level, Sentence } from '../contract/overview.js';
+import { countedFirst, named } from './words.js';
+
+type Said = Pick<Sentence, 'kind' | 'level' | 'text'>;
+
+/** The reports of the other nameservices; undefined for one whose state is not known. */
+export function otherFacts(neighbours: Neighbours | undefined): (RfsGroupFactsProto | undefined)[] {
+  return neighbours?.others.map(({ facts }) => facts) ?? [];
+}
+
+/** What is wrong in the other nameservices. Their own consoles have the details. */
+export function nameserviceFindings(neighbours: Neighbours | undefined): Said[] {
+  if (neighbours === undefined) return [];
+  const { self, root, silentMs, others } = neighbours;
+  if (silentMs !== undefined && self !== root) {
+    const text =
+      `The root nameservice ${root} does not answer. Its files cannot be used, renames between nameservices wait, ` +
+      'and the state of the others is not known.';
+    return [{ kind: 'root-silent', level: 'danger', text }];
+  }
+  const about = (
+    kind: string,
+    level: Level,
+    is: (other: (typeof others)[number]) => unknown,
+    say: (names: string) => string,
+  ): Said[] => {
+    const names = others.filter(is).map(({ name }) => name);
+    return names.length === 0 ? [] : [{ kind: `nameservice-${kind}`, level, text: say(named(names)) }];
+  };
+  const missing = others.reduce((sum, { facts }) => sum + (facts?.missingBlocks ?? 0), 0);
+  const dead = others.flatMap(({ facts }) => facts?.members.filter(({ deadMs }) => deadMs !== undefined) ?? []);
+  return [
+    ...about(
+      'silent',
+      'danger',
+      (other) => other.silentMs !== undefined,
+      (names) => `No leader answers in ${names}. The files there cannot be used.`,
+    ),
+    ...about(
+      'blocks-missing',
+      'danger',
+      ({ facts }) => facts?.missingBlocks,
+      (names) => `${countedFirst(missing, 'block is', 'blocks are')} missing in ${names}.`,
+    ),
+    ...about(
+      'unchecked',
+      'warning',
+      (other) => other.silentMs === undefined && !other.facts?.areBlocksKnown,
+      (names) => `It is not known yet whether all data of ${names} is there.`,
+    ),
+    ...about(
+      'safe-mode',
+      'warning',
+      ({ facts }) => facts?.isInSafeMode,
+      (names) => `Safe mode is on in ${names}. Nothing can be changed there.`,
+    ),
+    ...about(
+      'member-missing',
+      'warning',
+      ({ facts }) => facts?.members.some((member) => dead.includes(member)),
+      (names) => `${named(dead.map(({ name }) => name))} of ${names} ${dead.length === 1 ? 'does' : 'do'} not answer.`,
+    ),
+  ];
+}

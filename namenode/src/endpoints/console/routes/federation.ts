@@ -1,0 +1,194 @@
+import { isFailure } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
+import {
+  type RfsFederationStatusResponseProto,
+  type RfsMemberLoadProto,
+  RfsMoveKindProto,
+  type RfsMoveProto,
+  RfsMoveStateProto,
+  type RfsNameserviceLoadProto,
+  type RfsNameserviceProto,
+} from '@rfs/protocol/messages';
+import type { ClientService } from '@rfs/protocol/service';
+import { Type } from '@sinclair/typebox';
+import type { FederationView } from '../../../federation/index.js';
+import { ask, call } from '../calls.js';
+import { done } from '../contract/admin.js';
+import {
+  cancelRequest,
+  type Federation,
+  federation,
+  followRequest,
+  moveRequest,
+  owners,
+} from '../contract/federation.js';
+import { absolutePath, count } from '../contract/schema.js';
+import { get, post, type Route } from '../route.js';
+
+type Nameservice = Federation['nameservices'][number];
+
+const KINDS = { move: RfsMoveKindProto.MOVE, merge: RfsMoveKindProto.MERGE, spread: RfsMoveKindProto.SPREAD } as const;
+const STATES = {
+  [RfsMoveStateProto.WAITING]: 'waiting',
+  [RfsMoveStateProto.RUNNING]: 'running',
+  [RfsMoveStateProto.DONE]: 'done',
+  [RfsMoveStateProto.CANCELLED]: 'cancelled',
+  [RfsMoveStateProto.FAILED]: 'failed',
+} as const;
+
+export interface FederationOptions {
+  readonly service: ClientService;
+  readonly federation: Pick<FederationView, keyof FederationView>;
+  readonly scheme: string;
+}
+
+/** What `rfs federation` shows and does. The service finds the root group. */
+export function federationRoutes({ service, federation: view, scheme }: FederationOptions): readonly Route[] {
+  return [
+    get('/federation', {
+      summary: 'The nameservices with their load, the mount points, the moves, and the advice of the controller.',
+      by: 'here',
+      query: {},
+      reply: federation,
+      run: async (question) => {
+        const { root, silentMs } = view.neighbours() ?? {};
+        const status =
+          silentMs === undefined
+            ? await ask(service, 'rfsFederationStatus', {}, question)
+            : failure('RetriableException', `The root nameservice ${root} does not answer`);
+        if (!isFailure(status)) return federationOf(status, scheme, null);
+        const known = view.status(question.caller.superuser);
+        return known === undefined ? status : federationOf(known, scheme, status.message);
+      },
+    }),
+    get('/federation/owners', {
+      summary: 'The nameservice that has a file, or those that have the entries of a directory.',
+      by: 'here',
+      query: { path: absolutePath },
+      reply: Type.Object({ owners }),
+      run: async (question) => {
+        const { path } = question.query;
+        const found = await ask(service, 'getFileInfo', { src: path }, question);
+        if (isFailure(found)) return found;
+        return found.fs
+          ? { owners: view.ownersOf(path) }
+          : failure('FileNotFoundException', `File does not exist: ${path}`);
+      },
+    }),
+    post('/federation/moves', {
+      summary: 'Starts to move a directory to a nameservice, to merge it into its parent, or to spread it.',
+      by: 'here',
+      body: moveRequest,
+      reply: Type.Object({ id: count }),
+      action: ({ body: { kind } }) => `Asked to ${kind} a directory.`,
+      run: (question) => ask(service, 'rfsMove', { ...question.body, kind: KINDS[question.body.kind] }, question),
+    }),
+    post('/federation/cancel', {
+      summary: 'Cancels a move. What has changed its owner by then stays there.',
+      by: 'here',
+      body: cancelRequest,
+      reply: done,
+      action: ({ body: { id } }) => `Cancelled the move ${id}.`,
+      run: (question) => call(service, 'rfsCancelMove', question.body, question),
+    }),
+    post('/federation/follow', {
+      summary: 'Follows a piece of advice of the controller.',
+      by: 'here',
+      body: followRequest,
+      reply: done,
+      action: () => 'Followed advice of the controller.',
+      run: (question) => call(service, 'rfsFollowAdvice', question.body, question),
+    }),
+  ];
+}
+
+function federationOf(status: RfsFederationStatusResponseProto, scheme: string, problem: string | null): Federation {
+  const { hasPaths, mountPoints, controller } = status;
+  return {
+    problem,
+    hasPaths,
+    nameservices: status.nameservices.map((each, number) => nameserviceOf(each, controller?.loads[number], scheme)),
+    mountPoints,
+    moves: status.moves.map((move) => moveOf(move, controller?.loads ?? [])),
+    controller:
+      controller === undefined
+        ? null
+        : {
+            acts: controller.acts,
+            maxCalls: controller.maxCalls,
+            maxEntries: controller.maxEntries,
+            spares: controller.spares,
+            advice: controller.advice.map(({ id, action, reason, canBeFollowed }) => ({
+              id,
+              action,
+              reason,
+              canBeFollowed,
+            })),
+          },
+  };
+}
+
+function nameserviceOf(
+  { name, members, problem }: RfsNameserviceProto,
+  load: RfsNameserviceLoadProto | undefined,
+  scheme: string,
+): Nameservice {
+  const facts = problem === undefined && load?.silentMs === undefined ? load?.facts : undefined;
+  const urlOf = (member: string): string | null => {
+    const found = members.find((each) => each.name === member);
+    return found === undefined ? null : `${scheme}://${found.http}`;
+  };
+  if (load === undefined || facts === undefined) {
+    const unknown = members.map(({ name }) => ({
+      name,
+      role: 'unknown' as const,
+      url: urlOf(name),
+      deadMs: null,
+      cpu: null,
+    }));
+    return { name, problem: problem ?? null, load: null, members: unknown, subtrees: [] };
+  }
+  const { changes, files, directories, blocks, missingBlocks, isInSafeMode: safeMode } = facts;
+  return {
+    name,
+    problem: null,
+    load: { calls: load.calls, changes, entries: files + directories, blocks, missingBlocks, safeMode },
+    members: facts.members.map((member) => ({
+      name: member.name,
+      role: roleOf(member),
+      url: urlOf(member.name),
+      deadMs: member.deadMs ?? null,
+      cpu: member.cpu ?? null,
+    })),
+    subtrees: load.subtrees.map(({ path, calls, entries }) => ({ path, calls, entries })),
+  };
+}
+
+function roleOf({ isLeader, isJournal, isReader, votes }: RfsMemberLoadProto): Nameservice['members'][number]['role'] {
+  if (isJournal) return 'journal';
+  if (isLeader) return 'leader';
+  if (isReader) return 'reader';
+  return votes ? 'follower' : 'learner';
+}
+
+function moveOf(move: RfsMoveProto, loads: readonly RfsNameserviceLoadProto[]): Federation['moves'][number] {
+  const { id, path, user, targets, acceptedMs, frozenMs } = move;
+  const sources = move.endedMs === undefined && move.kind !== KINDS.spread ? loads : [];
+  const left = sources
+    .filter(({ name }) => !targets.includes(name))
+    .flatMap(({ subtrees }) => subtrees.filter((subtree) => subtree.path === path));
+  return {
+    id,
+    kind: move.kind === KINDS.move ? 'move' : move.kind === KINDS.merge ? 'merge' : 'spread',
+    path,
+    user,
+    targets,
+    state: STATES[move.state],
+    acceptedMs,
+    endedMs: move.endedMs ?? null,
+    entries: move.movedEntries + move.copiedEntries,
+    expectedEntries: left.length === 0 ? null : left.reduce((sum, { entries }) => sum + entries, move.movedEntries),
+    frozenMs,
+    problem: move.problem ?? null,
+  };
+}

@@ -1,0 +1,50 @@
+import type { Metrics } from '@rfs/base/metrics';
+import type { FederationLayer } from '../federation/index.js';
+import { MoveState } from '../generated/mounts.js';
+import type { StateMachine } from '../namespace/index.js';
+
+/** Adds the metrics about a federation. With one nameservice they are 0. */
+export function watchFederation(metrics: Metrics, machine: StateMachine, layer: FederationLayer): void {
+  const { counts } = layer.service;
+  const moves = (state: MoveState): number =>
+    machine.federation?.table.moves.filter((move) => move.state === state).length ?? 0;
+  const silent = (): number => {
+    const { silentMs, others = [] } = layer.view.neighbours() ?? {};
+    return silentMs === undefined ? others.filter((other) => other.silentMs !== undefined).length : 1;
+  };
+  const totals: [string, string, () => number][] = [
+    ['calls_forwarded', 'Calls, or parts of calls, that were sent to another nameservice', () => counts.forwarded],
+    ['calls_gathered', 'Calls that several nameservices answered together', () => counts.gathered],
+    ['calls_delayed', 'Calls that waited for a move, a rename or another nameservice', () => counts.delayed],
+    [
+      'entries_copied',
+      'Entries that this namenode has got for moves and renames',
+      () => layer.participant.importedEntries,
+    ],
+    ['renames', 'Renames of more than one nameservice that this namenode has coordinated', () => layer.renames],
+  ];
+  const gauges: [string, string, () => number][] = [
+    ['epoch', "Epoch of this nameservice's mount table", () => machine.federation?.epoch ?? 0],
+    ['shared_directories', 'Mount points and the directories above them', () => machine.federation?.shared.size ?? 0],
+    [
+      'frozen_paths',
+      'Paths whose calls wait for a move or a rename',
+      () => machine.federation?.part.prepared?.frozen.length ?? 0,
+    ],
+    ['moves_pending', 'Moves that run or wait', () => moves(MoveState.PENDING)],
+    ['moves_failed', 'Moves that have failed, among the last 20', () => moves(MoveState.FAILED)],
+    ['silent_nameservices', 'Other nameservices that are known to have no leader', silent],
+    [
+      'advice',
+      "Pieces of advice; 0 on all but the root group's leader",
+      () => layer.controller?.status().advice.length ?? 0,
+    ],
+    [
+      'spares',
+      "Spares that wait; 0 on all but the root group's leader",
+      () => layer.controller?.status().spares.length ?? 0,
+    ],
+  ];
+  for (const [name, help, read] of totals) metrics.measureTotal(`rfs_federation_${name}_total`, help, read);
+  for (const [name, help, read] of gauges) metrics.measure(`rfs_federation_${name}`, help, read);
+}

@@ -1,0 +1,91 @@
+import { RfsAdviceKindProto as Kind, type RfsGroupFactsProto, type RfsMemberLoadProto } from '@rfs/protocol/messages';
+import { type Proposal, percent, type Situation } from './situation.js';
+
+/** A group gets a reader above the first share of CPU, and loses one if the rest would stay under the second. */
+const ADD_READER_CPU = 0.95;
+const REMOVE_READER_CPU = 0.85;
+/** A reader has to copy the whole state, so it is taken away only after this many times the patience. */
+const KEEP_READER = 10;
+
+interface Reporting {
+  readonly name: string;
+  readonly calls: number;
+  readonly facts: RfsGroupFactsProto;
+}
+
+/** Dead members that spares should replace, and more or fewer readers. A group without a leader cannot change its members. */
+export function proposeMembers(situation: Situation): Proposal[] {
+  const groups = situation.loads.flatMap(({ name, calls, facts, silentMs }) =>
+    facts === undefined || silentMs !== undefined || situation.expecting.has(name) ? [] : [{ name, calls, facts }],
+  );
+  const repairs = groups.flatMap((group) => repair(situation, group));
+  const isSpareNeeded = repairs.some(({ kind }) => kind === Kind.REPLACE_MEMBER);
+  // A vote counts more than a reader.
+  const lender = isSpareNeeded && situation.spares === 0 ? groups.find(liveReader) : undefined;
+  if (lender !== undefined) {
+    const reader = liveReader(lender) as RfsMemberLoadProto;
+    return [
+      ...repairs,
+      release(lender, reader, 'It is needed to replace a dead member.', situation.settings.patienceMs),
+    ];
+  }
+  return isSpareNeeded ? repairs : [...repairs, ...groups.flatMap((group) => readers(situation, group))];
+}
+
+function repair({ settings, spares }: Situation, group: Reporting): Proposal[] {
+  const { name, facts } = group;
+  return facts.members.flatMap((member): Proposal[] => {
+    if (member.deadMs === undefined || member.deadMs < settings.deadMemberMs) return [];
+    const reason = `${member.name} has not answered for ${Math.round(member.deadMs / 1000)} s.`;
+    if (member.isReader || member.replaces !== undefined) return [release(group, member, reason, 0)];
+    if (!member.votes || facts.members.some(({ replaces }) => replaces === member.name)) return [];
+    const action =
+      spares > 0
+        ? `Replace ${member.name} of ${name} by a spare.`
+        : `Start ${member.name} of ${name} again, or start a spare.`;
+    const advice = { kind: Kind.REPLACE_MEMBER, nameservice: name, target: member.name, action, reason };
+    return [{ ...advice, canBeFollowed: spares > 0, topic: `dead ${name} ${member.name}`, holdMs: 0 }];
+  });
+}
+
+function readers({ settings, spares }: Situation, group: Reporting): Proposal[] {
+  const { name, calls, facts } = group;
+  const namenodes = facts.members.filter(({ isJournal, deadMs }) => !isJournal && deadMs === undefined);
+  if (namenodes.some(({ cpu }) => cpu === undefined)) return [];
+  const total = namenodes.reduce((sum, { cpu = 0 }) => sum + cpu, 0);
+  const reader = liveReader(group);
+  if (reader !== undefined && total < REMOVE_READER_CPU * (namenodes.length - 1)) {
+    const reason = `The other namenodes would use ${percent(total / (namenodes.length - 1))} of their CPU.`;
+    return [release(group, reader, reason, KEEP_READER * settings.patienceMs)];
+  }
+  // Every namenode applies every change, so a reader helps only with reads.
+  if (total <= ADD_READER_CPU * namenodes.length || 2 * facts.changes > calls) return [];
+  return [
+    {
+      kind: Kind.ADD_READER,
+      nameservice: name,
+      action: spares > 0 ? `Give ${name} a spare as a reader.` : `Start a spare, so that ${name} can get a reader.`,
+      reason: `Its namenodes use ${percent(total / namenodes.length)} of their CPU, mostly for reads.`,
+      canBeFollowed: spares > 0,
+      topic: `readers ${name} ${namenodes.length}`,
+      holdMs: settings.patienceMs,
+    },
+  ];
+}
+
+function liveReader({ facts }: Reporting): RfsMemberLoadProto | undefined {
+  return facts.members.findLast(({ isReader, deadMs }) => isReader && deadMs === undefined);
+}
+
+function release({ name }: Reporting, member: RfsMemberLoadProto, reason: string, holdMs: number): Proposal {
+  return {
+    kind: Kind.RELEASE_SPARE,
+    nameservice: name,
+    target: member.name,
+    action: `Take the spare ${member.name} out of ${name}.`,
+    reason,
+    canBeFollowed: true,
+    topic: `release ${name} ${member.name}`,
+    holdMs,
+  };
+}

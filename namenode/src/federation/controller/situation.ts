@@ -1,0 +1,44 @@
+import type { RfsAdviceProto, RfsNameserviceLoadProto } from '@rfs/protocol/messages';
+import type { Move } from '../../generated/mounts.js';
+import type { Federation } from '../../namespace/index.js';
+
+/** The settings `rfs.federation.controller.*`. */
+export interface ControllerSettings {
+  readonly acts: 'never' | 'members' | 'always';
+  readonly maxCalls: number;
+  readonly maxEntries: number;
+  /** How long a load must last before it counts. All other times of the controller are multiples of it. */
+  readonly patienceMs: number;
+  readonly deadMemberMs: number;
+}
+
+export type PastMove = Pick<Move, 'kind' | 'path' | 'user' | 'state' | 'endedMs'>;
+
+/** Everything that advice depends on. */
+export interface Situation {
+  readonly settings: ControllerSettings;
+  /** On the wall clock, like the times of moves. */
+  readonly nowMs: number;
+  readonly federation: Federation;
+  /** By nameservice. */
+  readonly loads: readonly RfsNameserviceLoadProto[];
+  /** The moves of the table, and those that were refused before they got there. */
+  readonly moves: readonly PastMove[];
+  /** The number of spares that wait. */
+  readonly spares: number;
+  /** The nameservices that were just given a spare, and may not have reported it yet. */
+  readonly expecting: ReadonlySet<string>;
+}
+
+/** What would be right if the present load lasted. */
+export interface Proposal extends Omit<RfsAdviceProto, 'id'> {
+  /** The problem. It stays the same when another move becomes the best one. */
+  readonly topic: string;
+  /** How long the problem must last. */
+  readonly holdMs: number;
+}
+
+/** "95 %" */
+export function percent(share: number): string {
+  return `${Math.round(100 * share)} %`;
+}

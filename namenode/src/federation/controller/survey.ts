@@ -1,0 +1,115 @@
+import type { Clock } from '@rfs/base/env';
+import { isFailure } from '@rfs/base/failure';
+import type { RfsNameserviceLoadProto, RfsSubtreeLoadProto } from '@rfs/protocol/messages';
+import type { NamenodeLoadProto } from '../../generated/load.js';
+import type { Nameservice } from '../../generated/mounts.js';
+import type { FederationLinks } from '../links/index.js';
+
+/** An older report says nothing about the present. */
+export const REPORT_LIFETIME_MS = 5000;
+
+interface Report extends NamenodeLoadProto {
+  /** On the monotonic clock. */
+  readonly atMs: number;
+}
+
+/** What is known of one nameservice. */
+class Reports {
+  /** By member. */
+  readonly newest = new Map<string, Report>();
+  /** The members whose answers are still missing. */
+  readonly asked = new Set<string>();
+  /** The newest report of the leader with the highest term. */
+  leader: Report | undefined;
+  readonly sinceMs: number;
+
+  constructor(sinceMs: number) {
+    this.sinceMs = sinceMs;
+  }
+}
+
+/** Asks every namenode for its load, because followers answer reads too. One that hangs delays no other. */
+export class Survey {
+  private readonly links: FederationLinks;
+  private readonly clock: Clock;
+  /** By nameservice. */
+  private readonly groups: Reports[] = [];
+
+  constructor(links: FederationLinks, clock: Clock) {
+    this.links = links;
+    this.clock = clock;
+  }
+
+  /** Tells each namenode what is `known`. */
+  ask(nameservices: readonly Nameservice[], known: readonly RfsNameserviceLoadProto[], halfLifeMs: number): void {
+    const request = { halfLifeMs, nameservices: known.map((load) => ({ ...load, subtrees: [] })) };
+    for (const [number, { name, members }] of nameservices.entries()) {
+      const reports = this.reportsOf(number);
+      for (const member of members.filter((each) => !reports.asked.has(each.name))) {
+        reports.asked.add(member.name);
+        this.links.call(member, 'load', request, (answer) => {
+          reports.asked.delete(member.name);
+          // A spare may have gone to another group.
+          if (isFailure(answer) || (answer.nameservice !== name && nameservices.length > 1)) return;
+          const report = { ...answer, atMs: this.clock.monotonicMs() };
+          const { leader } = reports;
+          reports.newest.set(member.name, report);
+          const isDeposed = leader !== undefined && this.isFresh(leader) && termOf(report) < termOf(leader);
+          if (report.facts !== undefined && !isDeposed) reports.leader = report;
+        });
+      }
+    }
+  }
+
+  loads(nameservices: readonly Nameservice[]): RfsNameserviceLoadProto[] {
+    return nameservices.map(({ name }, number) => {
+      const { newest, leader, sinceMs } = this.reportsOf(number);
+      for (const [member, report] of newest) if (!this.isFresh(report)) newest.delete(member);
+      const silentMs = Math.round(this.clock.monotonicMs() - (leader?.atMs ?? sinceMs));
+      const facts = leader?.facts;
+      return {
+        name,
+        silentMs: silentMs < REPORT_LIFETIME_MS ? undefined : silentMs,
+        facts: facts && {
+          ...facts,
+          members: facts.members.map((each) => ({ ...each, cpu: newest.get(each.name)?.cpu })),
+        },
+        calls: [...newest.values()].reduce((sum, { calls }) => sum + calls, 0),
+        subtrees: together([...newest.values()].flatMap(({ subtrees }) => subtrees)),
+      };
+    });
+  }
+
+  /** The id by which the members of a group know each other; undefined before its first report. */
+  groupIdOf(nameservice: number): string | undefined {
+    return this.groups[nameservice]?.leader?.groupId;
+  }
+
+  private reportsOf(nameservice: number): Reports {
+    this.groups[nameservice] ??= new Reports(this.clock.monotonicMs());
+    return this.groups[nameservice];
+  }
+
+  private isFresh({ atMs }: Report): boolean {
+    return this.clock.monotonicMs() - atMs < REPORT_LIFETIME_MS;
+  }
+}
+
+function termOf({ facts }: Report): number {
+  return facts?.term ?? 0;
+}
+
+/** The namenodes of a group have the same entries, and different calls. */
+function together(subtrees: readonly RfsSubtreeLoadProto[]): RfsSubtreeLoadProto[] {
+  const byPath = new Map<string, RfsSubtreeLoadProto>();
+  for (const subtree of subtrees) {
+    const other = byPath.get(subtree.path);
+    byPath.set(subtree.path, {
+      ...subtree,
+      calls: subtree.calls + (other?.calls ?? 0),
+      spreadableCalls: subtree.spreadableCalls + (other?.spreadableCalls ?? 0),
+      spreadableEntries: Math.max(subtree.spreadableEntries, other?.spreadableEntries ?? 0),
+    });
+  }
+  return [...byPath.values()].sort((a, b) => b.calls - a.calls || b.entries - a.entries);
+}

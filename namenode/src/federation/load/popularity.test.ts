@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { decayOver, Popularity } from './popularity.js';
+
+const SECOND = decayOver(1000, 2000);
+
+test('a rate settles at the calls a second, and halves in each half-life without calls', () => {
+  const popularity = new Popularity();
+  for (let second = 0; second < 40; second++) {
+    popularity.record(['a', 'b'], 100);
+    popularity.decay(SECOND);
+  }
+  assert.equal(Math.round(popularity.at(['a', 'b']).calls), 100);
+  popularity.decay(decayOver(4000, 2000));
+  assert.equal(Math.round(popularity.at(['a']).calls), 25);
+});
+
+test('many files neither fill the memory nor hide a hot path, and only their calls can be spread', () => {
+  const popularity = new Popularity();
+  for (let call = 1; call <= 30_000; call++) {
+    popularity.record(['flat', `file${call}`], 2);
+    popularity.record(['flat'], 1);
+    popularity.record(['x', 'y', 'hot'], 1);
+    if (call % 1000 === 0) popularity.decay(SECOND);
+    assert.ok(popularity.size <= 2048);
+  }
+  assert.deepEqual(popularity.hottest(0.05), [['flat'], ['x'], ['x', 'y'], ['x', 'y', 'hot']]);
+  const rounded = (path: string[]): number[] => Object.values(popularity.at(path)).map(Math.round);
+  assert.deepEqual(rounded(['flat']), [3000, 2000]);
+  assert.deepEqual(rounded(['x', 'y']), [1000, 0]);
+});

@@ -1,0 +1,157 @@
+import type { Clock } from '@rfs/base/env';
+import type { Failure } from '@rfs/base/failure';
+import { orMiss, RowMiss } from '@rfs/base/store';
+import type {
+  RfsGroupFactsProto,
+  RfsMemberLoadProto,
+  RfsNameserviceLoadProto,
+  RfsSubtreeLoadProto,
+} from '@rfs/protocol/messages';
+import type { BlockManager } from '../../blocks/index.js';
+import type { Group } from '../../consensus/replicator/index.js';
+import type { LoadRequestProto, NamenodeLoadProto } from '../../generated/load.js';
+import { type Federation, ROOT_GROUP, type StateMachine, splitPath } from '../../namespace/index.js';
+import { type Decay, decayOver, Popularity } from './popularity.js';
+import { largestDirectories, NOTABLE, subtreeLoad } from './subtrees.js';
+
+/** PERF: one call in 2 to the power of this is counted by its path. */
+const SAMPLE_BITS = 3;
+/** Multiples of the golden ratio do not fall in step with a client that repeats a few calls. */
+const GOLDEN_RATIO = 0x9e3779b1;
+const MAX_HOT_PATHS = 64;
+const SEARCH_EVERY_MS = 10_000;
+/** After a longer pause between two reports, a dead member may have been alive meanwhile. */
+const MAX_PAUSE_MS = 10_000;
+
+/** What the controller needs of a namenode's process and of its Raft group. */
+export interface NamenodeHost {
+  /** How long the main thread has worked since the start. */
+  busyMs(): number;
+  term(): number;
+  /** On the leader. */
+  standingOf(memberId: number): { readonly votes: boolean; readonly answers: boolean };
+  /** On the leader: removes a member that has no vote. */
+  release(name: string, done: (refusal: Failure | undefined) => void): void;
+}
+
+export interface ReporterDeps {
+  readonly machine: StateMachine;
+  readonly blocks: BlockManager;
+  readonly group: Group;
+  readonly clock: Clock;
+  readonly clusterId: () => string;
+  /** The calls that this namenode has answered from its own state since the start. */
+  readonly callCount: () => number;
+  readonly host: NamenodeHost;
+}
+
+/** The growth of a counter per second. */
+class Rate {
+  perSecond = 0;
+  private total: number | undefined;
+
+  update(total: number, { kept, gain }: Decay): number {
+    this.perSecond = this.perSecond * kept + (total - (this.total ?? total)) * gain;
+    this.total = total;
+    return this.perSecond;
+  }
+}
+
+/** Measures the load of one namenode. It has no timer: a period ends when the controller asks. */
+export class LoadReporter {
+  /** What the controller has last told, and when, on the monotonic clock. */
+  heard: { readonly atMs: number; readonly nameservices: readonly RfsNameserviceLoadProto[] } | undefined;
+  private readonly deps: ReporterDeps;
+  private readonly popularity = new Popularity();
+  private readonly rates = { calls: new Rate(), changes: new Rate(), busyMs: new Rate() };
+  private sample = 0;
+  private largest: { readonly atMs: number; readonly found: ReadonlyMap<string, number> } | undefined;
+  /** By `term/id`, since when members do not answer this leader. */
+  private deadSince = new Map<string, number>();
+
+  constructor(deps: ReporterDeps) {
+    this.deps = deps;
+  }
+
+  /** This namenode answers a call about the path. */
+  count(components: readonly string[]): void {
+    this.sample = (this.sample + GOLDEN_RATIO) >>> 0;
+    if (this.sample >>> (32 - SAMPLE_BITS) === 0) this.popularity.record(components, 1 << SAMPLE_BITS);
+  }
+
+  report({ halfLifeMs, nameservices }: LoadRequestProto): NamenodeLoadProto {
+    const { machine, group, clock, host, clusterId, callCount } = this.deps;
+    const { federation } = machine;
+    const nowMs = clock.monotonicMs();
+    const elapsedMs = nowMs - (this.heard?.atMs ?? nowMs);
+    const decay = decayOver(elapsedMs, halfLifeMs);
+    this.heard = { atMs: nowMs, nameservices };
+    if (elapsedMs > MAX_PAUSE_MS) this.deadSince.clear();
+    this.popularity.decay(decay);
+    const changes = this.rates.changes.update(machine.appliedIndex, decay);
+    const subtrees = federation === undefined ? [] : orMiss(() => this.subtrees(federation, nowMs));
+    const facts = group.leading ? orMiss(() => this.facts(changes, nowMs)) : undefined;
+    return {
+      groupId: clusterId(),
+      nameservice: federation?.part.name ?? '',
+      calls: this.rates.calls.update(callCount(), decay),
+      cpu: Math.min(1, this.rates.busyMs.update(host.busyMs(), decay) / 1000),
+      // A remote store has the rows ready for the next report.
+      subtrees: subtrees instanceof RowMiss ? [] : subtrees,
+      facts: facts instanceof RowMiss ? undefined : facts,
+    };
+  }
+
+  private subtrees(federation: Federation, nowMs: number): RfsSubtreeLoadProto[] {
+    const { machine, group } = this.deps;
+    const { popularity } = this;
+    if (!group.leading) this.largest = undefined;
+    else if (this.largest === undefined || nowMs - this.largest.atMs >= SEARCH_EVERY_MS)
+      this.largest = { atMs: nowMs, found: largestDirectories(machine.tree) };
+    const large = this.largest?.found;
+    const hot = popularity.hottest(NOTABLE).slice(0, MAX_HOT_PATHS);
+    const automatic = [...federation.shared.values()].filter(({ isAutomatic }) => isAutomatic);
+    const paths = new Set([
+      ...hot.map((components) => `/${components.join('/')}`),
+      ...(large?.keys() ?? []),
+      ...automatic.map(({ path }) => path),
+    ]);
+    return [...paths].flatMap(
+      (path) =>
+        subtreeLoad(machine.tree, federation, path, popularity.at(splitPath(path)), large?.get(path) ?? 0) ?? [],
+    );
+  }
+
+  private facts(changes: number, nowMs: number): RfsGroupFactsProto {
+    const { machine, blocks, host } = this.deps;
+    const { federation } = machine;
+    const { fileCount = 0, directoryCount = 0 } = machine.tree.root() ?? {};
+    const copies = federation === undefined || federation.self === ROOT_GROUP ? 0 : federation.shared.size;
+    const stats = blocks.stats(nowMs);
+    return {
+      term: host.term(),
+      directories: Math.max(0, directoryCount + 1 - copies),
+      files: fileCount,
+      blocks: stats.blocks,
+      missingBlocks: stats.missingBlocks,
+      areBlocksKnown: blocks.hasCheckedAllBlocks,
+      isInSafeMode: blocks.safeMode.on,
+      changes,
+      members: this.members(nowMs),
+    };
+  }
+
+  private members(nowMs: number): RfsMemberLoadProto[] {
+    const { group, host } = this.deps;
+    const before = this.deadSince;
+    this.deadSince = new Map();
+    return group.members.map(({ id, name, role, isReader = false, replaces }) => {
+      const { votes, answers } = host.standingOf(id);
+      const key = `${host.term()}/${id}`;
+      const sinceMs = before.get(key) ?? nowMs;
+      if (!answers) this.deadSince.set(key, sinceMs);
+      const deadMs = answers ? undefined : Math.round(nowMs - sinceMs);
+      return { name, isJournal: role === 'journal', isLeader: id === group.self, votes, isReader, replaces, deadMs };
+    });
+  }
+}

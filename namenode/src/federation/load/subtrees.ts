@@ -1,0 +1,84 @@
+import type { RfsSubtreeLoadProto } from '@rfs/protocol/messages';
+import {
+  checkDivisible,
+  checkRangeMovable,
+  type Directory,
+  type Federation,
+  type Inode,
+  InodeKind,
+  pathOf,
+  SpaceScan,
+  spaceOfInode,
+  splitPath,
+  type Tree,
+  wholeRange,
+} from '../../namespace/index.js';
+import { type Heat, SMALL_CHILD } from './popularity.js';
+
+/** A subtree is reported if it has this share of a namenode's calls or entries. */
+export const NOTABLE = 0.05;
+/** A directory with fewer children is not worth spreading. */
+const MIN_SPREAD_CHILDREN = 32;
+/** A directory with more children is not read. They count as equally large. */
+const MAX_READ_CHILDREN = 1000;
+/** The most entries that one search reads. That takes a few ms. */
+const MAX_READ_ENTRIES = 4000;
+
+/** The notable directories by their size, each with the entries below its small children. */
+export function largestDirectories(tree: Tree): Map<string, number> {
+  const root = tree.root() as Directory;
+  const found = new Map<string, number>();
+  const queue = [root];
+  let budget = MAX_READ_ENTRIES;
+  for (const directory of queue) {
+    const isWide = directory.childCount > MAX_READ_CHILDREN;
+    let spreadable = isWide ? entriesBelow(directory) : 0;
+    if (!isWide && budget >= directory.childCount) {
+      budget -= directory.childCount;
+      const scan = new SpaceScan(tree, directory, 'files', 1 / NOTABLE, spaceOfInode);
+      scan.step(MAX_READ_CHILDREN);
+      spreadable = entriesBelow(directory);
+      for (const child of scan.largest) {
+        if (entriesBelow(child) > SMALL_CHILD * entriesBelow(directory)) spreadable -= entriesBelow(child);
+        if (entriesBelow(child) > NOTABLE * entriesBelow(root)) queue.push(child as Directory);
+      }
+    }
+    if (directory !== root) found.set(pathOf(directory), spreadable);
+  }
+  return found;
+}
+
+/** What this group has of a path; undefined if it has nothing. */
+export function subtreeLoad(
+  tree: Tree,
+  federation: Federation,
+  path: string,
+  heat: Heat,
+  spreadableEntries: number,
+): RfsSubtreeLoadProto | undefined {
+  let inode = tree.root() as Inode | undefined;
+  // The directories above a mount point become shared.
+  let mayShare = true;
+  for (const name of splitPath(path)) {
+    if (inode?.kind !== InodeKind.DIRECTORY) return undefined;
+    mayShare &&= inode.parent === null || checkDivisible(inode) === undefined;
+    inode = tree.child(inode, name);
+  }
+  if (inode === undefined || federation.shared.get(inode.id)?.owners.includes(federation.self) === false)
+    return undefined;
+  const directory = mayShare && inode.kind === InodeKind.DIRECTORY ? inode : undefined;
+  const isMovable = directory !== undefined && checkRangeMovable(tree, directory, wholeRange(0)) === undefined;
+  const maySpread = isMovable && directory.childCount >= MIN_SPREAD_CHILDREN && checkDivisible(directory) === undefined;
+  return {
+    path,
+    calls: heat.calls,
+    entries: entriesBelow(inode),
+    isMovable,
+    spreadableCalls: maySpread ? heat.spreadableCalls : 0,
+    spreadableEntries: maySpread ? spreadableEntries : 0,
+  };
+}
+
+function entriesBelow(inode: Inode): number {
+  return inode.kind === InodeKind.DIRECTORY ? inode.fileCount + inode.directoryCount : 0;
+}

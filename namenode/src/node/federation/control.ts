@@ -1,0 +1,26 @@
+import { type Config, namenodeOptions as options } from '@rfs/base/config';
+import { eventLoopBusyMs } from '@rfs/base/metrics';
+import type { ControlDeps } from '../../federation/index.js';
+import type { RaftMember } from '../group.js';
+
+/** What a real namenode gives to the controller and to its load reports. */
+export function controlOf(config: Config, { replicator, membershipManager }: RaftMember): ControlDeps {
+  return {
+    settings: {
+      acts: config.get(options.controllerActs),
+      maxCalls: config.get(options.controllerMaxCalls),
+      maxEntries: config.get(options.controllerMaxEntries),
+      patienceMs: config.get(options.controllerPatienceMs),
+      deadMemberMs: config.get(options.deadMemberMs),
+    },
+    host: {
+      busyMs: eventLoopBusyMs,
+      term: () => replicator.term,
+      standingOf: (id) => ({
+        votes: replicator.membership?.voters.includes(id) === true,
+        answers: replicator.progressOf(id)?.reachable === true,
+      }),
+      release: (name, done) => membershipManager.release(name, done),
+    },
+  };
+}

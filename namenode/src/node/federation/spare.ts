@@ -1,0 +1,141 @@
+import { join } from 'node:path';
+import { formatAddress } from '@rfs/base/address';
+import { type Config, namenodeOptions as options } from '@rfs/base/config';
+import { readPrivateText, removeEntries, writePrivateFile } from '@rfs/base/disk';
+import { pause } from '@rfs/base/env';
+import { type Failure, isFailure, StartRefused } from '@rfs/base/failure';
+import { Lifecycle } from '@rfs/base/lifecycle';
+import { ClientIdentity } from '@rfs/protocol/rpc';
+import { Leaders, memberAt, RpcLinks } from '../../federation/index.js';
+import type { AnnounceSpareResponseProto, AssignmentProto } from '../../generated/load.js';
+import { run } from '../../runtime/index.js';
+import type { NamenodeCore } from '../core.js';
+import type { NamenodeEnv } from '../env.js';
+import { lockNameDirectory } from '../storage/directory.js';
+
+/** Has the spare's assignment as JSON. It is written before the spare joins, so that its Raft id never meets another group. */
+const ASSIGNMENT_FILE = 'assignment';
+/** The content of that file from the removal until the state is deleted. */
+const REMOVED = 'removed';
+/** What a member has of its group. */
+const GROUP_ENTRIES = /^(journal|copies|store|state-.*|installed-state.*|monitoring\.json)$/;
+const ANNOUNCE_MS = 1000;
+const ATTEMPTS_PER_LINE = 60;
+
+interface Running {
+  close(): Promise<void>;
+}
+
+/**
+ * Runs a namenode as a spare. When its group has removed it, it stops, deletes its state, and starts again to wait for the
+ * next group. Throws StartRefused.
+ */
+export async function runSpare<Node extends Running>(
+  config: Config,
+  env: NamenodeEnv,
+  start: (removed: () => void) => Promise<Node>,
+): Promise<Node> {
+  if (config.get(options.federationRoot) === undefined || config.get(options.store) !== '') {
+    throw new StartRefused(`a spare needs ${options.federationRoot.key}, and cannot use ${options.store.key}`);
+  }
+  let isClosed = false;
+  const begin = async (isRemoved: boolean): Promise<Node> => {
+    await prepareDirectory(config, env, isRemoved);
+    return start(() => {
+      if (isClosed) return;
+      env.log.info('the group has removed this spare; it deletes its state and waits again');
+      current = current.then((node) => node.close()).then(() => begin(true));
+      current.catch(env.fatal);
+    });
+  };
+  let current = begin(false);
+  const close = async (): Promise<void> => {
+    isClosed = true;
+    await (await current).close();
+  };
+  return { ...(await current), close };
+}
+
+async function prepareDirectory(config: Config, env: NamenodeEnv, isRemoved: boolean): Promise<void> {
+  const lock = new Lifecycle(env.clock, env.log, config.get(options.closeTimeoutMs));
+  try {
+    const directory = await lockNameDirectory(config, env, lock);
+    const path = join(directory, ASSIGNMENT_FILE);
+    if (isRemoved) writePrivateFile(path, REMOVED);
+    if (readPrivateText(path) !== REMOVED) return;
+    await removeEntries(directory, GROUP_ENTRIES);
+    env.disk.syncDirectorySync(directory);
+    env.disk.removeSync(path);
+  } finally {
+    await lock.close();
+  }
+}
+
+/**
+ * Calls `join` with the group that this spare was given to: at once after a restart, or else when the controller says so.
+ * Throws StartRefused.
+ */
+export function awaitAssignment(
+  config: Config,
+  env: NamenodeEnv,
+  core: NamenodeCore,
+  lifecycle: Lifecycle,
+  joinGroup: (assignment: AssignmentProto) => void,
+): void {
+  const path = join(core.directory, ASSIGNMENT_FILE);
+  const stored = readPrivateText(path);
+  if (stored !== undefined) {
+    joinGroup(JSON.parse(stored) as AssignmentProto);
+    return;
+  }
+  if (!core.replicator.mustJoin) {
+    throw new StartRefused(`${core.directory} belongs to a member that is no spare. Give the spare an empty directory`);
+  }
+  const stop = new AbortController();
+  lifecycle.add('announcements of the spare', () => stop.abort());
+  const assigned = (assignment: AssignmentProto | undefined): void => {
+    if (assignment === undefined) return;
+    writePrivateFile(path, JSON.stringify(assignment));
+    env.log.info('this spare joins a nameservice', {
+      nameservice: assignment.nameservice,
+      replaces: assignment.replaces,
+    });
+    joinGroup(assignment);
+  };
+  announce(config, env, core, stop.signal).then(assigned).catch(env.fatal);
+}
+
+/** Undefined when it is stopped. */
+async function announce(
+  config: Config,
+  { clock, random, user, log }: NamenodeEnv,
+  { secret, nodeConfig }: NamenodeCore,
+  stop: AbortSignal,
+): Promise<AssignmentProto | undefined> {
+  const links = new RpcLinks({ clock, user, secret, identity: new ClientIdentity(random.fork('spare')) });
+  const leaders = new Leaders(links);
+  const configured = config.get(options.federationRoot)?.map((address) => memberAt(formatAddress(address))) ?? [];
+  let members = configured;
+  stop.addEventListener('abort', () => links.close());
+  for (let refusals = 0; !stop.aborted; await pause(clock, ANNOUNCE_MS, stop)) {
+    const answer = await new Promise<AnnounceSpareResponseProto | Failure>((done) =>
+      run<AnnounceSpareResponseProto | Failure>(
+        leaders.call({ name: 'root', members }, 'announceSpare', { name: nodeConfig.node.name }),
+        done,
+      ),
+    );
+    if (stop.aborted) break;
+    if (isFailure(answer)) {
+      if (++refusals % ATTEMPTS_PER_LINE === 5)
+        log.warn('this spare cannot reach the controller', { reason: answer.message });
+    } else if (answer.assignment === undefined) {
+      refusals = 0;
+      // Spares may have replaced the configured ones.
+      members = [...configured, ...answer.root.filter(({ rpc }) => !configured.some((each) => each.rpc === rpc))];
+    } else {
+      links.close();
+      return answer.assignment;
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,51 @@
+import { change, type Federation, type FederationAdvice, superuserOnly } from '../api/index.js';
+import { Button, counted, Dialog, showDialog } from '../parts/index.js';
+
+const ACTS: Readonly<Record<string, string>> = {
+  never: 'The controller only advises.',
+  members: 'The controller gives out spares by itself, and only advises about directories.',
+  always: 'The controller follows its advice by itself.',
+};
+
+interface AdviceProps {
+  readonly controller: NonNullable<Federation['controller']>;
+  readonly changed: () => void;
+}
+
+/** What the controller would do. */
+export function AdviceSection({ controller: { acts, advice, spares }, changed }: AdviceProps) {
+  const ask = ({ id, action, reason }: FederationAdvice) =>
+    showDialog(
+      <Dialog title={action} action="Follow" run={() => change('/federation/follow', { id }).then(changed)}>
+        <p>{reason}</p>
+      </Dialog>,
+    );
+  return (
+    <section aria-labelledby="advice-title">
+      <h2 id="advice-title">Advice</h2>
+      {advice.length > 0 && (
+        <ul class="federation-advice">
+          {advice.map((each) => (
+            <li key={each.id}>
+              <p>
+                <strong>{each.action}</strong> {each.reason}
+              </p>
+              {each.canBeFollowed && (
+                <Button refusal={superuserOnly()} aria-label={`Follow: ${each.action}`} onClick={() => ask(each)}>
+                  Follow
+                </Button>
+              )}
+            </li>
+          ))}
+        </ul>
+      )}
+      <p class="muted">
+        {advice.length === 0 && 'There is none now. '}
+        {ACTS[acts]}{' '}
+        {spares.length === 0
+          ? 'No spare waits.'
+          : `${counted(spares.length, 'spare waits', 'spares wait')}: ${spares.join(', ')}.`}
+      </p>
+    </section>
+  );
+}

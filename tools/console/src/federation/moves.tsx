@@ -1,0 +1,78 @@
+import { change, type Move } from '../api/index.js';
+import { counted, Dialog, durationText, FileLink, momentText, showDialog } from '../parts/index.js';
+
+interface MovesProps {
+  readonly moves: readonly Move[];
+  readonly changed: () => void;
+}
+
+/** The moves that run or wait, and then those that have ended, the newest first. */
+export function Moves({ moves, changed }: MovesProps) {
+  const askCancel = ({ id, path }: Move) =>
+    showDialog(
+      <Dialog
+        title={`Stop moving ${path}?`}
+        action="Stop the move"
+        run={() => change('/federation/cancel', { id }).then(changed)}
+      >
+        <p>What has changed its owner so far stays where it is. Nothing is lost.</p>
+      </Dialog>,
+    );
+  const ended = moves.filter(({ endedMs }) => endedMs !== null).reverse();
+  return (
+    <section aria-labelledby="moves-title">
+      <h2 id="moves-title">Moves</h2>
+      <ul class="moves">
+        {[...moves.filter(({ endedMs }) => endedMs === null), ...ended].map((move) => (
+          <li key={move.id}>
+            <div>
+              <p>
+                <FileLink path={move.path} /> {whereText(move)}
+              </p>
+              <p class="muted">
+                {momentText(move.acceptedMs, Date.now())}, by {move.user}
+              </p>
+            </div>
+            <div>
+              {move.state === 'running' && <Progress move={move} />}
+              <p class={move.state === 'failed' ? 'failure' : undefined}>{stateText(move)}</p>
+              {move.problem !== null && <p class="muted">{move.problem}</p>}
+            </div>
+            {move.endedMs === null && (
+              <button type="button" aria-label={`Cancel the move of ${move.path}`} onClick={() => askCancel(move)}>
+                Cancel
+              </button>
+            )}
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}
+
+function Progress({ move: { entries, expectedEntries } }: { readonly move: Move }) {
+  // An entry that changes is copied again, so there may be more than expected.
+  const known = expectedEntries ? { value: Math.min(entries, expectedEntries), max: expectedEntries } : {};
+  return <progress aria-label="Copied entries" {...known} />;
+}
+
+function whereText({ kind, targets }: Move): string {
+  if (kind === 'spread') return 'over all nameservices';
+  return `${kind === 'merge' ? 'merged into' : 'to'} ${targets.join(', ')}`;
+}
+
+function stateText({ state, entries, frozenMs, acceptedMs, endedMs }: Move): string {
+  const amount = counted(entries, 'entry', 'entries');
+  switch (state) {
+    case 'waiting':
+      return 'Waits for its turn';
+    case 'running':
+      return `${amount} copied`;
+    case 'done':
+      return `${amount} in ${durationText(Math.max(1000, (endedMs ?? 0) - acceptedMs))}. Calls waited for at most ${frozenMs}\u00a0ms.`;
+    case 'cancelled':
+      return 'Cancelled';
+    case 'failed':
+      return 'Failed';
+  }
+}

@@ -1,0 +1,103 @@
+import type { Federation, Nameservice, NameserviceMember } from '../api/index.js';
+import { Bar, counted, durationText, FileLink, shortCount } from '../parts/index.js';
+import { colorOf } from './colors.js';
+
+const SHOWN_SUBTREES = 4;
+const ROLES: Readonly<Record<NameserviceMember['role'], string>> = {
+  leader: 'leads',
+  follower: 'follows',
+  journal: 'keeps the journal',
+  reader: 'answers reads',
+  learner: 'catches up',
+  unknown: '',
+};
+
+interface CardProps {
+  readonly federation: Federation;
+  readonly nameservice: Nameservice;
+}
+
+/** The load of one nameservice against its limits, its members, and where its calls go. */
+export function NameserviceCard({ federation, nameservice: { name, problem, load, members, subtrees } }: CardProps) {
+  const { controller, nameservices } = federation;
+  return (
+    <article class={`nameservice ${colorOf(federation, name)}`} aria-label={name}>
+      <header>
+        <h3>{name}</h3>
+        {name === nameservices[0]?.name && <span class="muted">root group</span>}
+      </header>
+      {problem !== null && <p class="failure">{problem}</p>}
+      {load !== null && controller !== null && (
+        <>
+          {load.missingBlocks > 0 && (
+            <p class="failure">{counted(load.missingBlocks, 'block is', 'blocks are')} missing.</p>
+          )}
+          {load.safeMode && <p class="level-warning">Safe mode is on.</p>}
+          <div class="nameservice-load">
+            <Amount
+              value={load.calls}
+              max={controller.maxCalls}
+              unit="calls/s"
+              more={`${rate(load.changes)} changes/s`}
+            />
+            <Amount
+              value={load.entries}
+              max={controller.maxEntries}
+              unit="entries"
+              more={`${shortCount(load.blocks)} blocks`}
+            />
+          </div>
+        </>
+      )}
+      <ul aria-label="Members">
+        {members.map((member) => (
+          <Member key={member.name} member={member} />
+        ))}
+      </ul>
+      {subtrees.length > 0 && (
+        <ul aria-label="The hottest and largest subtrees">
+          {subtrees.slice(0, SHOWN_SUBTREES).map(({ path, calls, entries }) => (
+            <li key={path}>
+              <FileLink path={path} />
+              <span class="muted">{rate(calls)} calls/s</span>
+              <span class="muted">{shortCount(entries)} entries</span>
+            </li>
+          ))}
+        </ul>
+      )}
+    </article>
+  );
+}
+
+interface AmountProps {
+  readonly value: number;
+  readonly max: number;
+  readonly unit: string;
+  readonly more: string;
+}
+
+function Amount({ value, max, unit, more }: AmountProps) {
+  return (
+    <div>
+      <p>
+        <strong>{rate(value)}</strong> {unit}
+      </p>
+      <Bar share={value / max} label={`of ${shortCount(max)}, above which the controller advises a move`} />
+      <p class="muted">{more}</p>
+    </div>
+  );
+}
+
+function Member({ member: { name, role, url, deadMs, cpu } }: { readonly member: NameserviceMember }) {
+  return (
+    <li>
+      {url === null ? <span>{name}</span> : <a href={url}>{name}</a>}
+      {deadMs === null ? <span>{ROLES[role]}</span> : <span class="failure">silent for {durationText(deadMs)}</span>}
+      {deadMs === null && <span class="muted">{cpu !== null && `${Math.round(100 * cpu)}\u00a0% CPU`}</span>}
+    </li>
+  );
+}
+
+function rate(value: number): string {
+  return shortCount(Math.round(value));
+}
