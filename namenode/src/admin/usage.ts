@@ -117,6 +117,7 @@ export function mayKnow({ machine: { tree } }: UsageDeps, caller: Caller, path: 
 /** A directory that is being listed, and where its result is stored. */
 interface DirectoryUsage {
   readonly scan: SpaceScan;
+  readonly shared: readonly Directory[];
   readonly depth: number;
   readonly into: Usage[];
 }
@@ -151,7 +152,10 @@ class SpaceWork implements SlicedWork {
     }
     if (!directory.scan.step(STEP_ENTRIES)) return false;
     this.waiting.shift();
-    for (const inode of directory.scan.largest) directory.into.push(this.useOf(inode, directory.depth - 1, false));
+    // The size of a shared directory is known only with the answers of the other nameservices.
+    const { largest } = directory.scan;
+    const shared = directory.shared.filter(({ id }) => largest.every((entry) => entry.id !== id));
+    for (const inode of [...largest, ...shared]) directory.into.push(this.useOf(inode, directory.depth - 1, false));
     return false;
   }
 
@@ -164,6 +168,7 @@ class SpaceWork implements SlicedWork {
       largest = [];
       this.waiting.push({
         scan: new SpaceScan(tree, inode, question.order, top, (entry) => sums.of(entry)),
+        shared: sums.sharedIn(inode),
         depth,
         into: largest,
       });

@@ -2,6 +2,7 @@ export { type AskPeer, openConsole, Pages, type RunBalancer } from './console/in
 export { watchFederation } from './federation-metrics.js';
 export { fsckEndpoint, hadoopPages, MachineView, openHttp } from './http/index.js';
 export { NamenodeMetrics } from './metrics.js';
+export { Nameservices } from './nameservices/index.js';
 export {
   addClientProtocol,
   addDatanodeProtocol,

@@ -39,6 +39,7 @@ export {
 } from './mounts/federation.js';
 export { overlap, ownerIn, wholeRange, withRange } from './mounts/hash-ranges.js';
 export { issuerOf, MAX_NAMESERVICES, nextOwnId, ROOT_GROUP } from './mounts/ids.js';
+export { type Scope, scopeOf } from './mounts/scope.js';
 export { checkMaySetQuota } from './ops/attributes/set-quota.js';
 export type { AddedEcPolicies } from './ops/erasure-coding/policies.js';
 export { convertibleFile } from './ops/erasure-coding/swap-blocks.js';

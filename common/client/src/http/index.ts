@@ -7,5 +7,6 @@ export {
   webAddresses,
 } from './addresses.js';
 export { HttpClient } from './client.js';
+export { type Change, EventParser } from './event-parser.js';
 export { type ExportClient, openExport } from './export.js';
 export { noAnswer, reasonOf, refusalIn } from './refusal.js';

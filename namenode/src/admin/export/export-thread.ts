@@ -4,14 +4,16 @@ import { isFailure } from '@rfs/base/failure';
 import { lowerThreadPriority } from '@rfs/base/system';
 import type { ReplicaLocations } from '../../blocks/index.js';
 import { openLmdbView, openRemoteView } from '../../store/index.js';
-import { ExportJob } from './job.js';
-import type { FromThread, ThreadStart, ToThread } from './messages.js';
+import { ExportJob, factsOf, WRITERS } from './job.js';
+import type { FromThread, MergeStart, ThreadStart, ToThread } from './messages.js';
+import { mergeParts } from './parts/merge.js';
 
 /** Receives messages, and lets the export wait for them. */
 class Inbox {
   private readonly port: MessagePort;
   private allowed = 0;
   private places: ReplicaLocations | undefined;
+  private bytes: Uint8Array | null | undefined;
   private stopped = false;
   private wake: () => void = () => undefined;
 
@@ -47,6 +49,18 @@ class Inbox {
     return this.places;
   }
 
+  /** The bytes of a part. Only one part is read at a time. */
+  async *read(part: number): AsyncGenerator<Uint8Array, void> {
+    for (;;) {
+      this.post({ reads: part });
+      while (this.bytes === undefined) await this.next();
+      const { bytes } = this;
+      this.bytes = undefined;
+      if (bytes === null) return;
+      yield bytes;
+    }
+  }
+
   close(): void {
     this.port.close();
   }
@@ -54,6 +68,7 @@ class Inbox {
   private receive(message: ToThread): void {
     if ('more' in message) this.allowed++;
     else if ('places' in message) this.places = message.places;
+    else if ('bytes' in message) this.bytes = message.bytes;
     else this.stopped = true;
     this.wake();
   }
@@ -96,7 +111,25 @@ async function run({ location, request }: ThreadStart, inbox: Inbox): Promise<vo
   }
 }
 
+/** It has no store open, so it is stopped from outside. */
+async function merge({ partCount, request, state }: MergeStart, inbox: Inbox): Promise<void> {
+  const parts = Array.from({ length: partCount }, (_, part) => inbox.read(part));
+  const pieces = mergeParts(
+    parts,
+    request.columns,
+    (columns) => new WRITERS[request.format](columns),
+    factsOf(request, state),
+  );
+  let next = await pieces.next();
+  for (; !next.done; next = await pieces.next()) {
+    await inbox.awaitCredit();
+    inbox.post({ piece: next.value }, [next.value.buffer as ArrayBuffer]);
+  }
+  inbox.post({ rows: next.value });
+}
+
 assert(parentPort !== null, 'the thread of an export that is not a thread');
 lowerThreadPriority();
 const inbox = new Inbox(parentPort);
-await run(workerData as ThreadStart, inbox).finally(() => inbox.close());
+const start = workerData as ThreadStart | MergeStart;
+await ('partCount' in start ? merge(start, inbox) : run(start, inbox)).finally(() => inbox.close());

@@ -1,9 +1,10 @@
 import { Worker } from 'node:worker_threads';
 import { Failure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
+import type { Identity } from '@rfs/protocol/service';
 import type { BlockManager, Storage } from '../../blocks/index.js';
 import type { ExportedState, ExportRequest } from './job.js';
-import type { FromThread, ThreadStart, ToThread } from './messages.js';
+import type { FromThread, MergeStart, ThreadStart, ToThread } from './messages.js';
 import type { TableName } from './tables/table.js';
 
 /** Receives the output of an export. */
@@ -25,8 +26,12 @@ export interface RunningExport {
   stop(): void;
 }
 
-/** Starts an export with the namenode's default storage policy. */
-export type StartExport = (request: Omit<ExportRequest, 'defaultPolicy'>, listener: ExportListener) => RunningExport;
+/** Starts an export with the namenode's default storage policy. Other nameservices are asked in the name of `identity`. */
+export type StartExport = (
+  request: Omit<ExportRequest, 'defaultPolicy'>,
+  listener: ExportListener,
+  identity?: Identity,
+) => RunningExport;
 
 /** What exports need from the namenode. */
 export interface ExportDeps {
@@ -85,7 +90,25 @@ export class Exports {
     };
   }
 
-  private open(start: ThreadStart, listener: ExportListener): Worker {
+  /** Makes one table from the parts of several nameservices. `begun` is not called. */
+  merge(
+    start: Omit<MergeStart, 'partCount'>,
+    parts: readonly AsyncIterator<Uint8Array, void>[],
+    listener: ExportListener,
+  ): RunningExport {
+    const worker = this.open({ ...start, partCount: parts.length }, listener);
+    const send = (message: ToThread): void => worker.postMessage(message);
+    worker.on('message', (message: FromThread) => {
+      if (!('reads' in message)) return;
+      parts[message.reads]?.next().then(
+        ({ value }) => send({ bytes: value ?? null }),
+        (error: Error) => listener.failed(error),
+      );
+    });
+    return { more: () => send({ more: true }), stop: () => void worker.terminate() };
+  }
+
+  private open(start: ThreadStart | MergeStart, listener: ExportListener): Worker {
     const worker = new Worker(THREAD, { workerData: start, resourceLimits: { maxOldGenerationSizeMb: MEMORY_MB } });
     const known = new Map<number, Storage>();
     worker.on('message', (message: FromThread) => {
@@ -93,7 +116,7 @@ export class Exports {
       else if ('asks' in message) this.answer(worker, message.asks, known, listener);
       else if ('state' in message) listener.begun(message.state);
       else if ('refused' in message) listener.refused(new Failure(message.refused.code, message.refused.message));
-      else listener.ended(message.rows);
+      else if ('rows' in message) listener.ended(message.rows);
     });
     worker.on('error', (error) => listener.failed(error));
     return worker;

@@ -2,10 +2,20 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import type { StoreReader } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
 import type { ReplicaLocations } from '../../blocks/index.js';
-import { Caller, getReadable, openStored, storagePolicyById, TreeWalk, treeAt } from '../../namespace/index.js';
+import {
+  Caller,
+  getReadable,
+  openStored,
+  scopeOf,
+  storagePolicyById,
+  TreeWalk,
+  treeAt,
+} from '../../namespace/index.js';
+import { OWNERS_CHANGED } from '../parts.js';
 import { ArrowWriter } from './arrow/arrow.js';
 import type { Column } from './columns/column.js';
 import { ParquetWriter } from './parquet/parquet.js';
+import { PartWriter } from './parts/part-writer.js';
 import { BlocksTable, ReplicasTable } from './tables/blocks.js';
 import { DirectoriesTable } from './tables/directories.js';
 import { FilesTable } from './tables/files.js';
@@ -18,7 +28,7 @@ import type { TableWriter } from './writer.js';
 export const FORMATS = ['parquet', 'arrow', 'csv', 'jsonl'] as const;
 export type Format = (typeof FORMATS)[number];
 
-const WRITERS: Readonly<Record<Format, new (columns: readonly Column[]) => TableWriter>> = {
+export const WRITERS: Readonly<Record<Format, new (columns: readonly Column[]) => TableWriter>> = {
   parquet: ParquetWriter,
   arrow: ArrowWriter,
   csv: CsvWriter,
@@ -46,12 +56,14 @@ export interface ExportRequest {
   readonly superuser: boolean;
   /** The id of the storage policy of files for which none is set. */
   readonly defaultPolicy: number;
+  /** Set for the part of one nameservice: the fingerprint of the path's `Scope`. Then `format` does not count. */
+  readonly fingerprint?: string | undefined;
 }
 
 /** The state of the namespace that an export shows. */
 export interface ExportedState {
-  /** The index of the last log entry, and the time of that entry. */
-  readonly index: number;
+  /** The index of the last log entry, and the time of that entry. A federation has a position (docs/events.md). */
+  readonly index: number | string;
   readonly timeMs: number;
   readonly clusterId: string;
 }
@@ -78,14 +90,18 @@ export class ExportJob {
     this.table = new TABLES[request.table]({ ...source, walk: this.walk });
     const { columns } = this.table;
     for (const each of columns) each.isUsed = request.columns?.includes(each.facts.name) ?? true;
-    this.writer = new WRITERS[request.format](columns.filter(({ isUsed }) => isUsed));
+    const Writer = request.fingerprint === undefined ? WRITERS[request.format] : PartWriter;
+    this.writer = new Writer(columns.filter(({ isUsed }) => isUsed));
   }
 
   /** Finds the path, and refuses what the user may not read. */
   static begin(store: StoreReader, request: ExportRequest): ExportJob | Failure {
     const stored = openStored(store);
     if (stored === undefined) return failure('RetriableException', 'There is no filesystem yet');
-    const { path } = request;
+    const { path, fingerprint } = request;
+    const { federation } = stored.tree;
+    if (fingerprint !== undefined && fingerprint !== (federation && scopeOf(federation, path).fingerprint))
+      return OWNERS_CHANGED;
     const caller = new Caller(request.user, request.groups, request.superuser);
     const tree = treeAt(stored.tree, path);
     const top = getReadable(tree, caller, path, 'File does not exist: ');
@@ -126,15 +142,22 @@ export class ExportJob {
   }
 
   end(): Uint8Array {
-    const { index, timeMs, clusterId } = this.state;
-    return this.writer.end({
-      'rfs.index': String(index),
-      'rfs.time': new Date(timeMs).toISOString(),
-      'rfs.cluster': clusterId,
-      'rfs.path': this.request.path,
-      'rfs.table': this.request.table,
-    });
+    return this.writer.end(factsOf(this.request, this.state));
   }
+}
+
+/** What a file says about itself, if its format has room for that. */
+export function factsOf(
+  { path, table }: Pick<ExportRequest, 'path' | 'table'>,
+  { index, timeMs, clusterId }: ExportedState,
+): Record<string, string> {
+  return {
+    'rfs.index': String(index),
+    'rfs.time': new Date(timeMs).toISOString(),
+    'rfs.cluster': clusterId,
+    'rfs.path': path,
+    'rfs.table': table,
+  };
 }
 
 type MakeWalk = (visit: ConstructorParameters<typeof TreeWalk>[4]) => TreeWalk;

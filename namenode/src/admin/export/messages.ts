@@ -9,13 +9,25 @@ export interface ThreadStart {
   readonly request: ExportRequest;
 }
 
-/** Messages to the thread. `more`: it may send one more chunk. `places` answers `asks`. */
-export type ToThread = { readonly more: true } | { readonly places: ReplicaLocations } | { readonly stop: true };
+/** What the thread is started with that makes one table from the parts of several nameservices. */
+export interface MergeStart {
+  readonly partCount: number;
+  readonly request: Pick<ExportRequest, 'path' | 'table' | 'format' | 'columns'>;
+  readonly state: ExportedState;
+}
 
-/** Messages from the thread, in this order: `state` or `refused`, then chunks and questions about blocks, then `rows`. */
+/** Messages to the thread. `more`: it may send one more chunk. `places` answers `asks`, and `bytes` answers `reads`: null is the end. */
+export type ToThread =
+  | { readonly more: true }
+  | { readonly places: ReplicaLocations }
+  | { readonly bytes: Uint8Array | null }
+  | { readonly stop: true };
+
+/** Messages from the thread, in this order: `state` or `refused`, then chunks and questions about blocks or parts, then `rows`. */
 export type FromThread =
   | { readonly state: ExportedState }
   | { readonly refused: { readonly code: string; readonly message: string } }
   | { readonly piece: Uint8Array }
   | { readonly asks: Float64Array }
+  | { readonly reads: number }
   | { readonly rows: number };

@@ -6,12 +6,17 @@ import type { FsckDeps } from './deps.js';
 import type { FsckOptions } from './options.js';
 import { healthOf, type StaleRule } from './replicas.js';
 
-/** Describes one block that is identified by its name (NamenodeFsck.blockIdCK). */
-export function blockText({ blocks, machine }: FsckDeps, name: string, options: FsckOptions, rule: StaleRule): string {
+/** Describes one block that is identified by its name (NamenodeFsck.blockIdCK). Null if it does not exist. */
+export function blockText(
+  { blocks, machine }: FsckDeps,
+  name: string,
+  options: FsckOptions,
+  rule: StaleRule,
+): string | null {
   if (!name.includes('blk_')) return `Incorrect blockId format: ${name}\n`;
   const block = blocks.inspect(owningBlockId(blockIdOf(name)));
   const owner = block === undefined ? undefined : machine.tree.byId(block.owner);
-  if (block === undefined || owner === undefined) return `\nBlock ${name} does not exist\n`;
+  if (block === undefined || owner === undefined) return null;
   const { numbers, wanted } = healthOf(blocks, block.redundancy, block.lengthBytes, block.replicas);
   const { maintenance } = options;
   const lines = [

@@ -7,6 +7,7 @@ import {
   pathOf,
   type Snapshot,
 } from '../../namespace/index.js';
+import type { CorruptFiles } from '../corrupt-files.js';
 import type { FsckDeps } from './deps.js';
 
 /** The number of slots of the block map that one step checks. It takes well under a millisecond. */
@@ -64,11 +65,8 @@ export class CorruptList {
     return this.places.length === 0 && (this.atEnd || this.lines.length >= config.corruptFilesLimit);
   }
 
-  text(): string {
-    const count = this.lines.length;
-    const filler = count > 0 ? String(count) : this.cookie === '0' ? 'no' : 'no more';
-    const lines = [`Cookie:\t${this.cookie}`, ...this.lines];
-    return `${lines.join('\n')}\n\n\nThe filesystem under path '${this.under}' has ${filler} CORRUPT files\n\n`;
+  get page(): CorruptFiles {
+    return { files: this.lines, cookie: this.cookie };
   }
 
   private add(owner: number, block: number): void {

@@ -1,15 +1,21 @@
-import { isFailure } from '@rfs/base/failure';
+import { type Failure, isFailure } from '@rfs/base/failure';
 import type { CallContext, ClientService, Identity } from '@rfs/protocol/service';
 import { type Callers, internalContext } from '../../clients/index.js';
 import type { FsckDeps } from './deps.js';
 import type { LossyFile, LostFound } from './lost-found.js';
 import { fsckOptions } from './options.js';
-import { type FsckOutput, FsckRun, type FsckSettings } from './run.js';
+import { type FsckSettings, PART_REPORT, TextReport } from './report.js';
+import { type FsckOutput, FsckRun } from './run.js';
+import { checkWholeTree, type FsckParts } from './whole-tree.js';
 
 /** A request to `/fsck`. */
 export interface FsckRequest {
   readonly parameters: URLSearchParams;
   readonly identity: Identity;
+  /** Set in a federation: those who do the check. */
+  readonly parts?: FsckParts | undefined;
+  /** Set instead when only this nameservice's part is wanted. It refuses once that is another one. */
+  readonly checkPart?: (() => Failure | undefined) | undefined;
 }
 
 /** Checks of the namespace for operators (`hdfs fsck`). They run in the background of the namenode. */
@@ -35,22 +41,28 @@ export class Fsck {
   }
 
   /** Starts a check. Its text is written to `output` incrementally. */
-  start({ parameters, identity }: FsckRequest, output: FsckOutput): void {
+  start({ parameters, identity, parts, checkPart }: FsckRequest, output: FsckOutput): void {
     const { user, clientAddress: address } = identity;
     const context = { ...internalContext(user), ...identity };
     const options = fsckOptions(parameters);
     const source = options.blockIds === undefined ? options.path : `blocksIds=[${options.blockIds.join(', ')}]`;
     // In HDFS this line has no protocol.
     this.deps.audit?.write('fsck', true, { ...context, protocol: 'null' }, source);
+    const report = checkPart ? PART_REPORT : new TextReport(this.deps, this.settings, options, user, address);
+    if (parts !== undefined) {
+      void checkWholeTree(parts, options, report, output);
+      return;
+    }
     this.callers.resolveIdentity(identity, (caller) => {
       if (isFailure(caller)) {
-        output.write(`${caller.message}\n\nFsck on path '${options.path}' FAILED\n`);
+        const text = `${caller.message}\n\nFsck on path '${options.path}' FAILED\n`;
+        output.write(checkPart ? report.ending({ kind: 'failed', message: caller.message }) : text);
         output.end();
         return;
       }
       const remove = (path: string, done: (gone: boolean) => void): void => this.remove(path, context, done);
       const rescue = (file: LossyFile, done: (whole: boolean) => void): void => this.lostFound.rescue(file, user, done);
-      const question = { options, caller, address, remove, rescue };
+      const question = { options, caller, report, checkStep: checkPart, remove, rescue };
       new FsckRun(this.deps, this.settings, question, output).schedule();
     });
   }

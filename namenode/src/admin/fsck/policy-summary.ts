@@ -5,10 +5,14 @@ import { STORAGE_POLICIES, type StoragePolicy, storagePolicyById } from '../../n
 /** Blocks with the same storage types and the same policy. */
 interface Combination {
   readonly description: string;
-  readonly specified: StoragePolicy;
+  /** The name of the files' policy. */
+  readonly specified: string;
   readonly matches: boolean;
   count: number;
 }
+
+/** By the policy and the storage types. */
+export type PolicyCounts = Record<string, Combination>;
 
 /** The order in Java's enum StorageType, which differs from the numbers on the wire. */
 const ENUM_ORDER: readonly number[] = [
@@ -22,8 +26,7 @@ const ENUM_ORDER: readonly number[] = [
 
 /** Counts the storage types that blocks are on, compared with the policies of their files (StoragePolicySummary). */
 export class PolicySummary {
-  private readonly combinations = new Map<string, Combination>();
-  private blocks = 0;
+  readonly counts: PolicyCounts = {};
 
   /** The policy of files without a storage policy. */
   private readonly unset: StoragePolicy;
@@ -36,46 +39,43 @@ export class PolicySummary {
     const specified = storagePolicyById(policyId, this.unset);
     const types = inOrder(storages.map((storage) => storage.type));
     const key = `${specified.id}|${types.join()}`;
-    this.blocks++;
-    const known = this.combinations.get(key);
+    const known = this.counts[key];
     if (known !== undefined) {
       known.count++;
       return;
     }
     const actual = STORAGE_POLICIES.find((policy) => isLaidOutBy(policy, types));
     const description = describe(types) + (actual === undefined ? '' : `(${actual.name})`);
-    this.combinations.set(key, { description, specified, matches: actual?.id === specified.id, count: 1 });
+    this.counts[key] = { description, specified: specified.name, matches: actual?.id === specified.id, count: 1 };
   }
+}
 
-  /** Both tables, in HDFS's format. */
-  text(): string {
-    const sorted = [...this.combinations.values()].sort((a, b) => b.count - a.count);
-    const satisfied = sorted.filter(({ matches }) => matches).map((row) => row.description.padEnd(25) + this.tail(row));
-    const others = sorted
-      .filter(({ matches }) => !matches)
-      .map((row) => `${row.description.padEnd(35)} ${row.specified.name.padEnd(20)}${this.tail(row)}`);
-    const first = [
-      '',
-      'Blocks satisfying the specified storage policy:',
-      'Storage Policy                  # of blocks       % of blocks',
-      ...satisfied,
-    ];
-    const second =
-      others.length === 0
-        ? ['', 'All blocks satisfy specified storage policy.']
-        : [
-            '',
-            'Blocks NOT satisfying the specified storage policy:',
-            'Storage Policy                  Specified Storage Policy      # of blocks       % of blocks',
-            ...others,
-          ];
-    return `${[...first, ...second].join('\n')}\n`;
-  }
-
-  private tail({ count }: Combination): string {
-    const percent = ((count / this.blocks) * 100).toFixed(4);
-    return ` ${String(count).padStart(10)}  ${`${percent}%`.padStart(20)}`;
-  }
+/** Both tables, in HDFS's format. */
+export function policyText(counts: PolicyCounts): string {
+  const sorted = Object.values(counts).sort((a, b) => b.count - a.count);
+  const blocks = sorted.reduce((sum, { count }) => sum + count, 0);
+  const tail = ({ count }: Combination): string =>
+    ` ${String(count).padStart(10)}  ${`${((count / blocks) * 100).toFixed(4)}%`.padStart(20)}`;
+  const satisfied = sorted.filter(({ matches }) => matches).map((row) => row.description.padEnd(25) + tail(row));
+  const others = sorted
+    .filter(({ matches }) => !matches)
+    .map((row) => `${row.description.padEnd(35)} ${row.specified.padEnd(20)}${tail(row)}`);
+  const first = [
+    '',
+    'Blocks satisfying the specified storage policy:',
+    'Storage Policy                  # of blocks       % of blocks',
+    ...satisfied,
+  ];
+  const second =
+    others.length === 0
+      ? ['', 'All blocks satisfy specified storage policy.']
+      : [
+          '',
+          'Blocks NOT satisfying the specified storage policy:',
+          'Storage Policy                  Specified Storage Policy      # of blocks       % of blocks',
+          ...others,
+        ];
+  return `${[...first, ...second].join('\n')}\n`;
 }
 
 function inOrder(types: readonly StorageType[]): StorageType[] {

@@ -1,5 +1,4 @@
-import { isFailure } from '@rfs/base/failure';
-import { javaDate } from '@rfs/base/java-text';
+import { type Failure, isFailure } from '@rfs/base/failure';
 import { usedDataUnits } from '@rfs/protocol/erasure-coding';
 import {
   type Caller,
@@ -10,7 +9,6 @@ import {
   getFileInfo,
   InodeKind,
   listSnapshottable,
-  type StoragePolicy,
   treeAt,
 } from '../../namespace/index.js';
 import type { SlicedWork } from '../../runtime/index.js';
@@ -21,7 +19,8 @@ import { checkFile, type FileCheckDeps } from './file-check.js';
 import type { LossyBlock, LossyFile } from './lost-found.js';
 import type { FsckOptions } from './options.js';
 import { PolicySummary } from './policy-summary.js';
-import { erasureCodedText, type ReportFactors, replicatedText, statusOf, Tally } from './tally.js';
+import type { Ending, FsckSettings, Report } from './report.js';
+import { Tally } from './tally.js';
 import { Walk, type WalkedEntry } from './walk.js';
 
 /** The number of entries and blocks that one step checks. It takes about a millisecond. */
@@ -37,19 +36,13 @@ export interface FsckOutput {
   readonly closed: boolean;
 }
 
-/** The settings that a check uses. */
-export interface FsckSettings extends ReportFactors {
-  readonly staleIntervalMs: number;
-  /** The policy of files without a storage policy. */
-  readonly defaultStoragePolicy: StoragePolicy;
-}
-
 /** A check that a caller has requested. */
 export interface FsckJob {
   readonly options: FsckOptions;
   readonly caller: Caller;
-  /** The numeric address of the caller. */
-  readonly address: string;
+  readonly report: Report;
+  /** Is asked before each step. A refusal ends the check. */
+  readonly checkStep?: (() => Failure | undefined) | undefined;
   /** Deletes a file for the caller. `gone` tells whether it was deleted. */
   readonly remove: (path: string, done: (gone: boolean) => void) => void;
   /** Copies what is left of a file to /lost+found for the caller. `whole` tells whether everything was copied. */
@@ -63,7 +56,6 @@ export interface FsckJob {
  */
 export class FsckRun implements SlicedWork {
   private readonly deps: FsckDeps;
-  private readonly settings: FsckSettings;
   private readonly question: FsckJob;
   private readonly output: FsckOutput;
   private readonly walk: Walk;
@@ -72,13 +64,12 @@ export class FsckRun implements SlicedWork {
   private readonly striped = new Tally();
   private directories = 0;
   private symlinks = 0;
-  private readonly startedMs: number;
   /** The directories whose snapshots are checked too. */
   private readonly snapshottable = new Set<string>();
   private corrupt: CorruptList | undefined;
   private text = '';
   private begun = false;
-  private ended = false;
+  private ending: Ending | undefined;
   private failed = false;
   /** A file is being copied or deleted. The walk continues after that. */
   private handling = false;
@@ -87,11 +78,9 @@ export class FsckRun implements SlicedWork {
   constructor(deps: FsckDeps, settings: FsckSettings, question: FsckJob, output: FsckOutput) {
     const { clock } = deps;
     this.deps = deps;
-    this.settings = settings;
     this.question = question;
     this.output = output;
     this.walk = new Walk(deps.machine.tree, question.caller);
-    this.startedMs = clock.monotonicMs();
     this.check = {
       wallMinusMonotonicMs: clock.nowMs() - clock.monotonicMs(),
       blocks: deps.blocks,
@@ -107,49 +96,52 @@ export class FsckRun implements SlicedWork {
   schedule(): void {
     this.deps.scheduler.addForClient(this, ({ message }) => {
       this.fail(message);
-      this.output.write(this.text);
-      this.output.end();
+      this.flush();
     });
   }
 
   /** Always yields: if work remains, the check is added to the end of the queue again. */
   step(): boolean {
     if (this.output.closed) return true;
+    const refusal = this.question.checkStep?.();
     this.stepping = true;
-    if (!this.begun) this.begin();
+    if (refusal !== undefined) this.fail(refusal.message);
+    else if (!this.begun) this.begin();
     else if (this.corrupt !== undefined) this.listMore(this.corrupt);
     else this.walkOn();
     this.stepping = false;
-    const ready = this.text === '' || this.output.write(this.text);
-    this.text = '';
-    if (this.ended) this.output.end();
-    else if (this.handling) return true;
-    else if (ready) this.schedule();
+    const ready = this.flush();
+    if (this.ending !== undefined || this.handling) return true;
+    if (ready) this.schedule();
     else this.output.onceReady(() => this.schedule());
     return true;
   }
 
-  private begin(): void {
-    const { options, caller, address } = this.question;
+  /** Returns false when the reader is behind. */
+  private flush(): boolean {
+    const { ending, question, output } = this;
+    const { report } = question;
+    const text =
+      (this.begun ? '' : report.opening()) + report.progress(this.text) + (ending ? report.ending(ending) : '');
     this.begun = true;
+    this.text = '';
+    const ready = text === '' || output.write(text);
+    if (ending !== undefined) output.end();
+    return ready;
+  }
+
+  private begin(): void {
+    const { options, caller } = this.question;
     const { blockIds, path } = options;
-    if (options.showProgress) {
-      this.text +=
-        'The fsck switch -showprogress is deprecated and no longer has any effect. Progress is now shown by default.\n';
-    }
-    const started = `FSCK started by ${caller.user} (auth:SIMPLE) from /${address}`;
     if (blockIds !== undefined) {
-      this.checkBlockIds(blockIds, started);
+      this.checkBlockIds(blockIds);
       return;
     }
-    this.text += `${started} for path ${path} at ${this.date()}\n`;
     const { tree } = this.deps.machine;
     const status = getFileInfo(treeAt(tree, path), caller, path);
     if (isFailure(status)) this.fail(status.message);
-    else if (status === undefined) {
-      this.text += `\n\nPath '${path}' does not exist`;
-      this.ended = true;
-    } else if (options.listCorrupt) this.beginList();
+    else if (status === undefined) this.ending = { kind: 'missing' };
+    else if (options.listCorrupt) this.beginList();
     else {
       if (options.includeSnapshots) {
         for (const { parent, status: found } of listSnapshottable(tree, caller)) {
@@ -160,17 +152,15 @@ export class FsckRun implements SlicedWork {
     }
   }
 
-  private checkBlockIds(names: readonly string[], started: string): void {
+  private checkBlockIds(names: readonly string[]): void {
     const { caller, options } = this.question;
     const denied = checkSuperuser(caller);
-    if (denied !== undefined) {
-      this.fail(`${denied.message} for operation fsck`);
-      return;
-    }
-    const { rule } = this.check;
-    this.text += `${started} at ${this.date()}\n`;
-    for (const name of names) this.text += blockText(this.deps, name, options, rule);
-    this.ended = true;
+    if (denied !== undefined) this.fail(`${denied.message} for operation fsck`);
+    else
+      this.ending = {
+        kind: 'blocks',
+        texts: names.map((name) => blockText(this.deps, name, options, this.check.rule)),
+      };
   }
 
   private beginList(): void {
@@ -186,9 +176,7 @@ export class FsckRun implements SlicedWork {
   }
 
   private listMore(list: CorruptList): void {
-    if (!list.step()) return;
-    this.text += list.text();
-    this.ended = true;
+    if (list.step()) this.ending = { kind: 'corrupt', page: list.page };
   }
 
   private walkOn(): void {
@@ -204,7 +192,7 @@ export class FsckRun implements SlicedWork {
         return;
       }
       left -= this.visit(entry);
-      if (this.ended) return;
+      if (this.ending !== undefined) return;
     }
   }
 
@@ -220,9 +208,10 @@ export class FsckRun implements SlicedWork {
     if (again === undefined && this.entries % 1000 === 0) this.text += '\n';
     if (status.kind === InodeKind.DIRECTORY) {
       if (again === undefined && this.snapshottable.has(path)) return this.visitSnapshots(entry);
+      this.walk.enter(path);
+      if (this.deps.machine.federation?.isCopy(status.id)) return 1;
       if (options.files) this.text += `${path} <dir>\n`;
       this.directories++;
-      this.walk.enter(path);
       return 1;
     }
     if (status.kind === InodeKind.SYMLINK) {
@@ -299,42 +288,13 @@ export class FsckRun implements SlicedWork {
   }
 
   private summarize(): void {
-    const { blocks } = this.deps;
-    const { options, policies } = this.check;
-    const status = statusOf([this.replicated, this.striped]);
-    const { path } = options;
-    const lines = [
-      `\nStatus: ${status}`,
-      ` Number of data-nodes:\t${blocks.datanodeReport('LIVE').length}`,
-      ` Number of racks:\t\t${blocks.topology.rackCount}`,
-      ` Total dirs:\t\t\t${this.directories}`,
-      ` Total symlinks:\t\t${this.symlinks}`,
-      '\nReplicated Blocks:',
-      `${replicatedText(this.replicated, this.settings)}\nErasure Coded Block Groups:`,
-    ];
-    this.text += `${lines.join('\n')}\n${erasureCodedText(this.striped)}`;
-    if (options.storagePolicies) this.text += policies.text();
-    this.text += this.endLine();
-    if (this.failed) {
-      this.fail('fsck encountered internal errors!');
-      return;
-    }
-    this.text += `\n\nThe filesystem under path '${path}' is ${status}`;
-    this.ended = true;
+    const { replicated, striped, directories, symlinks, failed: hasFailed } = this;
+    const policies = this.check.policies.counts;
+    this.ending = { kind: 'walked', findings: { replicated, striped, directories, symlinks, policies, hasFailed } };
   }
 
   private fail(message: string): void {
-    this.text += `${this.endLine()}${message}\n\n\nFsck on path '${this.check.options.path}' FAILED`;
-    this.ended = true;
-  }
-
-  private endLine(): string {
-    const tookMs = Math.trunc(this.deps.clock.monotonicMs() - this.startedMs);
-    return `FSCK ended at ${this.date()} in ${tookMs} milliseconds\n`;
-  }
-
-  private date(): string {
-    return javaDate(this.deps.clock.nowMs());
+    this.ending = { kind: 'failed', message };
   }
 }
 

@@ -3,6 +3,7 @@ import type { Clock } from '@rfs/base/env';
 import { type Failure, FailureError } from '@rfs/base/failure';
 import { type Answer, shortColumns, snapshotPath } from '@rfs/client/sql';
 import { failure } from '@rfs/protocol/exceptions';
+import type { Identity } from '@rfs/protocol/service';
 import type { Caller } from '../../namespace/index.js';
 import type { StartExport } from '../export/exports.js';
 import { TABLE_NAMES, type TableName } from '../export/tables/table.js';
@@ -29,6 +30,8 @@ export interface Query {
   readonly path: string;
   /** The snapshot of `path` whose files are the table `earlier`; empty if there is none. */
   readonly snapshot: string;
+  /** In this name other nameservices are asked. */
+  readonly identity?: Identity;
 }
 
 export interface QueryAnswer extends Answer {
@@ -91,7 +94,12 @@ export class Queries {
       const request = exportFor(caller, query, table);
       const file = await openExportFile();
       files.push(file);
-      roomBytes -= await writeExport(file, (listener) => this.deps.startExport(request, listener), roomBytes, signal);
+      roomBytes -= await writeExport(
+        file,
+        (listener) => this.deps.startExport(request, listener, query.identity),
+        roomBytes,
+        signal,
+      );
     }
     const descriptors = files.map(({ fd }) => fd);
     const { columns, rows } = await runSandboxed<Answer>({ ...task, tables }, descriptors, signal);

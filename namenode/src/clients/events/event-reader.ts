@@ -9,6 +9,7 @@ import {
   mayList,
   pathOf,
   type StateMachine,
+  splitPath,
 } from '../../namespace/index.js';
 import { eventJson } from './json.js';
 import type { DecodedEvent, EventPage, EventPages } from './pages.js';
@@ -97,7 +98,7 @@ export class EventReader {
       const { event, json, digestOf } = events[i] as DecodedEvent;
       if (below !== '' && !concerns(event, below)) continue;
       const whole = digestOf === undefined || this.mayRead(digestOf) ? json : eventJson(event);
-      const text = caller.superuser ? whole : this.visiblePart(event, whole, known);
+      const text = caller.superuser ? whole : (this.visiblePart(event, whole, known) ?? this.missed(event, known));
       if (text !== undefined) told.push({ index: event.index, json: text });
     }
     return streamText(told);
@@ -119,6 +120,25 @@ export class EventReader {
     // Otherwise the wanted path would tell whether the hidden path is below it.
     if (!concerns(part, this.question.below)) return undefined;
     return eventJson(part);
+  }
+
+  /**
+   * Nobody here knows the permissions of a directory that has gone to another nameservice. So the caller is told, once for a
+   * page, below which shared directory events are left out.
+   */
+  private missed(
+    { index, timeMs, path, directory, details }: FeedEvent,
+    known: Map<string, boolean>,
+  ): string | undefined {
+    const { tree, federation } = this.machine;
+    if (federation === undefined || tree.byId(details.toDirectory ?? directory) !== undefined) return undefined;
+    const components = splitPath(details.destination ?? path).slice(0, -1);
+    const shared = federation.deepest(components);
+    if (shared === undefined || federation.ownerOf(components) === federation.self || known.has(shared.path))
+      return undefined;
+    known.set(shared.path, true);
+    if (!mayList(tree, this.question.caller, tree.byId(shared.id) as Directory)) return undefined;
+    return JSON.stringify({ index, type: 'missed', path: shared.path, time: timeMs });
   }
 
   /** Whether the caller may read the file with this id now. A short content can be found from its digest by trying. */

@@ -2,14 +2,17 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure, superuserRefusal } from '@rfs/protocol/exceptions';
 import { CSRF_HEADER, loginOf, missingCsrfHeader, refuse } from '@rfs/protocol/http';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { type Nameservices, partAskedIn } from '../nameservices/index.js';
 import { type CallerOptions, callerOf } from './callers.js';
 import { HANDED, type PeerEndpoints } from './peer-endpoints.js';
 import { API, type Route } from './route.js';
 import { readQuery, validate } from './validation.js';
+import { answerPart, joinParts } from './whole-tree/reads.js';
 
 export interface ApiOptions {
   readonly callers: CallerOptions;
   readonly others: PeerEndpoints;
+  readonly nameservices: Nameservices | undefined;
   readonly recordAction: (user: string, text: string) => void;
 }
 
@@ -42,7 +45,7 @@ async function answerTo(
   request: FastifyRequest,
   reply: FastifyReply,
   route: Route,
-  { callers, others, recordAction }: ApiOptions,
+  { callers, others, nameservices, recordAction }: ApiOptions,
 ): Promise<unknown> {
   if (route.method === 'POST' && request.headers[CSRF_HEADER] === undefined) return missingCsrfHeader();
   const caller = await callerOf(request, callers);
@@ -57,6 +60,11 @@ async function answerTo(
   const { identity } = loginOf(request);
   const isForwarded = request.headers[HANDED] !== undefined;
   const question = { caller, identity, isForwarded, query, body: request.body ?? {}, signal: gone.signal };
+  if (route.parts !== undefined && nameservices !== undefined) {
+    const fingerprint = partAskedIn(request);
+    if (fingerprint !== undefined) return answerPart(nameservices, route, question, fingerprint);
+    if (nameservices.count > 1) return joinParts(nameservices, route, question);
+  }
   const run = async (): Promise<unknown> => {
     const answer = await route.run(question);
     const isRepeated = route.by === 'everyone' && isForwarded;

@@ -4,7 +4,7 @@ import { Permits } from '@rfs/base/collections';
 import type { Clock, Timer } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
-import { refuse } from '@rfs/protocol/http';
+import { loginOf, refuse } from '@rfs/protocol/http';
 import type { ClientService } from '@rfs/protocol/service';
 import { Type } from '@sinclair/typebox';
 import type { FastifyInstance, FastifyReply } from 'fastify';
@@ -19,15 +19,16 @@ import {
 } from '../../admin/index.js';
 import { internalContext } from '../../clients/index.js';
 import type { DescribeGroupResponseProto } from '../../generated/raft.js';
+import { partAskedIn } from '../nameservices/index.js';
 import { type CallerOptions, callerOf } from './callers.js';
 import { oneOf } from './contract/schema.js';
 import { refuseOthers } from './endpoint.js';
 import { API } from './route.js';
 import { readQuery } from './validation.js';
+import { type WholeTreeExportOptions, wholeTreeExports } from './whole-tree/export.js';
 
-export interface ExportEndpointOptions {
+export interface ExportEndpointOptions extends WholeTreeExportOptions {
   readonly clock: Clock;
-  readonly startExport: StartExport;
   readonly service: ClientService;
   readonly group: () => DescribeGroupResponseProto;
   readonly callers: CallerOptions;
@@ -72,31 +73,41 @@ export class ExportEndpoint {
   addTo(scope: FastifyInstance): void {
     refuseOthers(scope, `${API}/export`, ['GET']);
     scope.get(`${API}/export`, async (request, reply) => {
-      const { callers, service, startExport, clock, group } = this.options;
+      const { callers, service, startExport, nameservices, clock, group } = this.options;
       const caller = await callerOf(request, callers);
       if (isFailure(caller)) return refuse(reply, caller);
       const query = readQuery(EXPORT_QUERY, request.query);
       if (isFailure(query)) return refuse(reply, query);
-      const late = await newest(service, caller.user);
+      const fingerprint = partAskedIn(request);
+      const late =
+        (fingerprint === undefined ? undefined : nameservices?.checkPart(query.path, fingerprint)) ??
+        (await newest(service, caller.user));
       if (late !== undefined) return refuse(reply, late);
-      const present = tagOf(service.stateId, group().clusterId);
-      if (request.headers['if-none-match'] === present) return reply.code(304).send();
+      // Then this namenode only joins the parts, and their namenodes count the exports.
+      const isJoined = fingerprint === undefined && (nameservices?.count ?? 1) > 1;
+      const known = request.headers['if-none-match'];
+      if (!isJoined && known === tagOf(service.stateId, group().clusterId)) return reply.code(304).send();
       const { columns, ...wanted } = query;
       const { user, groups, superuser } = caller;
-      const full = this.permits.acquire(user);
+      const full = isJoined ? undefined : this.permits.acquire(user);
       if (full !== undefined) return refuse(reply, failure('RetriableException', full));
-      const made = new Export(startExport, clock, {
-        ...{ ...wanted, user, groups, superuser },
+      const start: StartExport = isJoined
+        ? (asked, listener) => wholeTreeExports(this.options)(asked, listener, loginOf(request).identity)
+        : startExport;
+      const made = new Export(start, clock, {
+        ...{ ...wanted, user, groups, superuser, fingerprint },
         columns: columns === '' ? undefined : columns.split(','),
       });
       this.running.add(made);
       made.once('close', () => {
         this.running.delete(made);
-        this.permits.release(user);
+        if (!isJoined) this.permits.release(user);
       });
       const state = await made.state;
       if (isFailure(state)) return refuse(reply, state);
-      return send(reply, made, state, wanted.format);
+      if (known !== tagOf(state.index, state.clusterId)) return send(reply, made, state, wanted.format);
+      made.destroy();
+      return reply.code(304).send();
     });
     scope.addHook('preClose', (done) => {
       for (const each of this.running) each.destroy();
@@ -113,7 +124,7 @@ export function newest(service: ClientService, user: string): Promise<Failure | 
 }
 
 /** Identifies a state. Other clusters at the same address may have the same log index. */
-function tagOf(index: number, clusterId: string): string {
+function tagOf(index: number | string, clusterId: string): string {
   return `"${clusterId}:${index}"`;
 }
 
@@ -126,6 +137,7 @@ function send(
   const headers: OutgoingHttpHeaders = {
     'Content-Type': MEDIA_TYPES[format],
     ETag: tagOf(index, clusterId),
+    'X-Rfs-Cluster': clusterId,
     'X-Rfs-Index': String(index),
     'X-Rfs-Time': new Date(timeMs).toISOString(),
   };

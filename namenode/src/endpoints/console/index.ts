@@ -4,7 +4,7 @@ import type { Clock } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { HttpPlugin } from '@rfs/protocol/http';
 import type { Activity } from '../../admin/index.js';
-import { Queries, type QuerySettings, type StartExport } from '../../admin/index.js';
+import { Queries, type QuerySettings } from '../../admin/index.js';
 import type { FederationView } from '../../federation/index.js';
 import type { DescribeGroupResponseProto } from '../../generated/raft.js';
 import { COMMON_HEADERS, type NamenodeView } from '../http/index.js';
@@ -33,10 +33,11 @@ import { overviewRoutes } from './routes/overview.js';
 import { queryRoutes } from './routes/query.js';
 import { s3KeyRoutes } from './routes/s3-keys.js';
 import { type FindQuotas, type ReadUsage, spaceRoutes } from './routes/space.js';
+import { type WholeTreeExportOptions, wholeTreeExports } from './whole-tree/export.js';
 
 export { type AskPeer, Pages, type RunBalancer };
 
-export interface ConsoleOptions extends FileOptions {
+export interface ConsoleOptions extends FileOptions, WholeTreeExportOptions {
   readonly clock: Clock;
   readonly view: NamenodeView;
   readonly group: () => DescribeGroupResponseProto;
@@ -52,7 +53,6 @@ export interface ConsoleOptions extends FileOptions {
   readonly settings: () => readonly SettingFacts[];
   readonly refresh: Refreshing;
   readonly runBalancer: RunBalancer;
-  readonly startExport: StartExport;
   readonly querySettings: QuerySettings;
   readonly callers: CallerOptions;
   readonly askPeer: AskPeer;
@@ -108,7 +108,7 @@ export function openConsole(options: ConsoleOptions): Console {
     });
     const recordAction = (user: string, text: string): void =>
       options.activity.timeline.recordAction(options.clock.nowMs(), user, text);
-    addApi(scope, routes, { callers: options.callers, others, recordAction });
+    addApi(scope, routes, { callers: options.callers, others, nameservices: options.nameservices, recordAction });
     scope.addHook('onReady', () => monitor.start());
     scope.addHook('preClose', () => monitor.close());
     events.addTo(scope);
@@ -140,7 +140,7 @@ function routesOf(options: ConsoleOptions, watcher: Watcher): Route[] {
     ...diagnosticRoutes({ ...options, watcher, name }),
     ...spaceRoutes(options.readUsage, options.findQuotas),
     ...fileRoutes(options),
-    ...queryRoutes(new Queries(options), options.service),
+    ...queryRoutes(new Queries({ ...options, startExport: wholeTreeExports(options) }), options.service),
     ...s3KeyRoutes(options.service),
     ...federationRoutes(options),
     ...adminRoutes({ ...options, watcher }),

@@ -40,10 +40,20 @@ export interface Route {
   /** Without it, only superusers may POST. With it, `run` must check the permissions. */
   readonly anyUser?: true;
   run(question: ApiRequest): unknown;
+  /** For a read of the tree. In a federation, the nameservices answer for their parts. */
+  readonly parts?: RouteParts;
   /** What the timeline says when the change has succeeded. */
   action?(question: ApiRequest): string;
   /** The consequences that a change would have, as sentences. Called for bodies with `ask`. */
   warn?(question: ApiRequest): Answer<readonly string[]>;
+}
+
+/** How a read of the tree is divided among nameservices. */
+export interface RouteParts<Query = unknown, Reply = unknown> {
+  /** The answer is about what is at and below this path. */
+  path(query: Query): string;
+  /** Without it, the answer is about the path itself, and one owner is asked. */
+  join?(replies: readonly Reply[], query: Query): Reply;
 }
 
 interface Facts<R> {
@@ -57,7 +67,11 @@ type Answer<R> = R | Failure | Promise<R | Failure>;
 /** Declares a path that returns information. */
 export function get<R extends TSchema, P extends TProperties>(
   path: string,
-  facts: Facts<R> & { readonly query: P; run(question: ApiRequest<Static<TObject<P>>>): Answer<Static<R>> },
+  facts: Facts<R> & {
+    readonly query: P;
+    readonly parts?: RouteParts<Static<TObject<P>>, Static<R>>;
+    run(question: ApiRequest<Static<TObject<P>>>): Answer<Static<R>>;
+  },
 ): Route {
   return { method: 'GET', path, body: undefined, ...facts, query: Type.Object(facts.query) } as unknown as Route;
 }

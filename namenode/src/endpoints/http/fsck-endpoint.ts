@@ -1,7 +1,9 @@
 import type { ServerResponse } from 'node:http';
 import { isFromBrowser } from '@rfs/base/http';
-import { type HttpPlugin, loginOf } from '@rfs/protocol/http';
+import { type HttpPlugin, loginOf, refuse } from '@rfs/protocol/http';
 import type { Identity } from '@rfs/protocol/service';
+import type { FsckParts, FsckRequest } from '../../admin/index.js';
+import { type Nameservices, type PathScope, partAskedIn } from '../nameservices/index.js';
 import { COMMON_HEADERS } from './server.js';
 
 /** Receives the text of an answer, at the speed of the reader. */
@@ -15,10 +17,8 @@ export interface TextOutput {
 }
 
 export interface FsckEndpointOptions {
-  readonly start: (
-    request: { readonly parameters: URLSearchParams; readonly identity: Identity },
-    output: TextOutput,
-  ) => void;
+  readonly start: (request: FsckRequest, output: TextOutput) => void;
+  readonly nameservices?: Nameservices;
 }
 
 /** Parameters that make a check change files. */
@@ -28,7 +28,7 @@ const CHANGES = ['delete', 'move', 'replicate'];
  * FsckServlet: sends text while the check is running. With a GET it can change files, and any page can make a browser
  * send a GET. So requests from browsers may not change files.
  */
-export function fsckEndpoint({ start }: FsckEndpointOptions): HttpPlugin {
+export function fsckEndpoint({ start, nameservices }: FsckEndpointOptions): HttpPlugin {
   return (scope) => {
     // `hdfs fsck` logs in with this request (KerberosAuthenticator).
     scope.options('/fsck', (_request, reply) => reply.header('Allow', 'GET, HEAD, OPTIONS').send());
@@ -40,11 +40,51 @@ export function fsckEndpoint({ start }: FsckEndpointOptions): HttpPlugin {
         const text = `Web pages may not use ${changes.join(', ')}: run "rfs fsck" instead.\n`;
         return reply.code(403).headers(COMMON_HEADERS).type('text/plain;charset=utf-8').send(text);
       }
+      const { identity } = loginOf(request);
+      const fingerprint = partAskedIn(request);
+      const checkPart =
+        fingerprint === undefined ? undefined : () => nameservices?.checkPart(pathIn(parameters), fingerprint);
+      const refusal = checkPart?.();
+      if (refusal !== undefined) return refuse(reply, refusal);
+      const isDivided = checkPart === undefined && nameservices !== undefined && nameservices.count > 1;
+      const parts = isDivided ? partsOf(nameservices, parameters, identity, reply.raw) : undefined;
       reply.hijack();
       reply.raw.writeHead(200, { 'Content-Type': 'text/plain;charset=utf-8', ...COMMON_HEADERS });
-      start({ parameters, identity: loginOf(request).identity }, outputTo(reply.raw));
+      start({ parameters, identity, parts, checkPart }, outputTo(reply.raw));
       return reply;
     });
+  };
+}
+
+/** A block may be anywhere. */
+function pathIn(parameters: URLSearchParams): string {
+  return (parameters.has('blockId') ? null : parameters.get('path')) ?? '/';
+}
+
+function partsOf(
+  nameservices: Nameservices,
+  parameters: URLSearchParams,
+  identity: Identity,
+  response: ServerResponse,
+): FsckParts {
+  const gone = new AbortController();
+  response.once('close', () => gone.abort());
+  // Of a repeated parameter the first value counts.
+  const own = [...parameters].filter(([name]) => !/^(?:doas|user\.name|delegation|ugi)$/i.test(name)).reverse();
+  let scope: PathScope | undefined;
+  return {
+    count: nameservices.count,
+    owners: () => {
+      scope ??= nameservices.scopeOf(pathIn(parameters));
+      return scope.owners;
+    },
+    async *ask(nameservice, changes) {
+      const url = `/fsck?${new URLSearchParams({ ...Object.fromEntries(own), ...changes })}`;
+      yield* nameservices.bodyOf(
+        nameservice,
+        await nameservices.ask(nameservice, { url, identity, scope, signal: gone.signal }),
+      );
+    },
   };
 }
 

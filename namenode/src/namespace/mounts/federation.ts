@@ -179,6 +179,17 @@ export class Federation {
     return ownerIn(directory.ranges, name) !== this.self && !directory.children.has(name);
   }
 
+  /** True for a shared directory that another group answers for. Only that one counts it. */
+  isCopy(id: number): boolean {
+    const directory = this.shared.get(id);
+    return directory !== undefined && directory.owners[0] !== this.self;
+  }
+
+  /** The modification time of an inode; 0 for a shared directory in which this group has no entries, so that it misses changes. */
+  timeOf({ id, mtimeMs }: { readonly id: number; readonly mtimeMs: number }): number {
+    return this.shared.get(id)?.owners.includes(this.self) === false ? 0 : mtimeMs;
+  }
+
   /** True when a shared directory may have rows of foreign entries. */
   hasForeignRows(directoryId: number): boolean {
     const { imports, evictions } = this.part;
@@ -188,7 +199,8 @@ export class Federation {
     );
   }
 
-  private deepest(components: readonly string[]): SharedDirectory | undefined {
+  /** The last shared directory on a path. */
+  deepest(components: readonly string[]): SharedDirectory | undefined {
     let directory = this.root;
     for (const name of components) {
       const child = directory?.children.get(name);

@@ -52,12 +52,33 @@ export class ReadableUsage {
   /** The totals of an inode of the tree, after the last step. Undefined for a directory that the caller may not read. */
   of(inode: Inode): Space | undefined {
     if (inode.kind !== InodeKind.DIRECTORY) return spaceOfInode(inode);
-    return this.mayRead(inode) ? (this.partial.get(inode.id) ?? spaceOfInode(inode)) : undefined;
+    if (!this.mayRead(inode)) return undefined;
+    const space = this.partial.get(inode.id) ?? spaceOfInode(inode);
+    const copies = this.copiesBelow(inode);
+    return copies === 0 ? space : { ...space, directories: space.directories - copies };
+  }
+
+  /** The shared directories in a directory. */
+  sharedIn({ id }: Directory): Directory[] {
+    const { tree } = this;
+    const shared = tree.isSnapshot ? undefined : tree.federation?.shared.get(id);
+    return [...(shared?.children.values() ?? [])].flatMap(
+      (child) => (tree.byId(child.id) as Directory | undefined) ?? [],
+    );
   }
 
   /** True when the totals of an inode leave something out. */
   isPartial(inode: Inode): boolean {
     return this.partial.has(inode.id);
+  }
+
+  /** Another nameservice counts these directories. So the totals of all of them add up. */
+  private copiesBelow(directory: Directory): number {
+    const { federation } = this.tree;
+    if (federation === undefined) return 0;
+    const copiesAt = (child: Directory): number =>
+      Number(federation.isCopy(child.id)) + (this.mayRead(child) ? this.copiesBelow(child) : 0);
+    return this.sharedIn(directory).reduce((sum, child) => sum + copiesAt(child), 0);
   }
 
   private mayRead(directory: Directory): boolean {

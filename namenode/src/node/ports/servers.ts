@@ -44,6 +44,7 @@ import {
   fsckEndpoint,
   hadoopPages,
   MachineView,
+  Nameservices,
   openConsole,
   openHttp,
   Pages,
@@ -252,6 +253,8 @@ export async function openHttpServer(
   });
   const shownSettings = () => settingsOf(config, options);
   const monitoringPath = join(core.directory, 'monitoring.json');
+  const askPeer = peerRequests(config, env, authenticator);
+  const nameservices = new Nameservices({ machine, group: core.group, clock, askPeer });
   const { plugin, paths } = openConsole({
     clock,
     view,
@@ -276,6 +279,7 @@ export async function openHttpServer(
     runBalancer: (threshold, listener) => env.runBalancer(rpcText, threshold, listener),
     startExport: (request, listener) =>
       exports.start({ ...request, defaultPolicy: defaultStoragePolicy(config).id }, listener),
+    mergeExports: (merge, parts, listener) => exports.merge(merge, parts, listener),
     querySettings: {
       enabled: config.get(options.queriesEnabled),
       memoryBytes: config.get(options.queryMemoryBytes),
@@ -289,7 +293,8 @@ export async function openHttpServer(
       userPattern: config.get(options.webUserPattern),
       resolve: (identity, done) => callers.resolveIdentity(identity, done),
     },
-    askPeer: peerRequests(config, env, authenticator),
+    askPeer,
+    nameservices,
     scheme,
     logger: env.log,
     feed: {
@@ -315,6 +320,7 @@ export async function openHttpServer(
     hadoopPages(view, shownSettings),
     fsckEndpoint({
       start: (request, output) => fsck.start(request, output),
+      nameservices,
     }),
     webHdfs(config, env, {
       service,

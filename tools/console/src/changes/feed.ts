@@ -25,9 +25,9 @@ const SHOW_EVERY_MS = 250;
 /** The changes below a path from now on. At another namenode, it goes on after the last one. */
 export function useFeed(path: string): Feed {
   const [feed, setFeed] = useState<Feed>({ changes: [], count: 0, state: 'connecting' });
-  const from = useRef('now');
+  const last = useRef<string | undefined>(undefined);
   useEffect(() => {
-    const source = openEvents(path, from.current);
+    const source = openEvents(path, last.current);
     let arrived: Change[] = [];
     const show = () => {
       const fresh = arrived.reverse();
@@ -41,7 +41,7 @@ export function useFeed(path: string): Feed {
     };
     source.onmessage = ({ data, lastEventId }) => {
       arrived.push(JSON.parse(data) as Change);
-      from.current = String(Number(lastEventId) + 1);
+      last.current = lastEventId;
     };
     const timer = setInterval(show, SHOW_EVERY_MS);
     return () => {

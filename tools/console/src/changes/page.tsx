@@ -99,7 +99,7 @@ function LiveChanges({ path }: { readonly path: string }) {
   );
 }
 
-function rowOf({ index: _, time, type, path, ...fields }: Change) {
+function rowOf({ index: _, position: _position, time, type, path, ...fields }: Change) {
   const details = Object.entries(fields).map(([name, value]) => {
     if (value === true) return name;
     if (name === 'length' || name === 'blockSize') return `${name} ${sizeText(value as number)}`;

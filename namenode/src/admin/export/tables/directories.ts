@@ -35,9 +35,10 @@ export class DirectoriesTable implements Table {
   add(inode: Inode): void {
     if (inode.kind !== InodeKind.DIRECTORY) return;
     this.entry.add(inode);
-    this.entries.add(inode.childCount);
     // The first directory is the top of the export.
     this.sums ??= this.sumsBelow(inode);
+    const copies = this.sums.sharedIn(inode).filter(({ id }) => this.source.tree.federation?.isCopy(id));
+    this.entries.add(inode.childCount - copies.length);
     const sums = this.sums.of(inode);
     this.files.add(sums?.files ?? Number.NaN);
     this.directories.add(sums?.directories ?? Number.NaN);

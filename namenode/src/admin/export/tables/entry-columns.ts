@@ -36,7 +36,7 @@ export class EntryColumns {
     this.owner.add(tree.names.text(inode.owner));
     this.group.add(tree.names.text(inode.group));
     this.mode.add(this.textOf(inode.mode));
-    this.modified.add(inode.mtimeMs);
+    this.modified.add(tree.federation?.timeOf(inode) ?? inode.mtimeMs);
     this.policy.add(this.policyOf(walk.policy));
     this.acl.add(accessListText(tree, inode));
     this.attributes.add(xattrsText(readableXAttrs(tree, caller, inode)));

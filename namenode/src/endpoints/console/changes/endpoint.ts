@@ -5,12 +5,15 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { orMiss, RowMiss } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
-import { refuse } from '@rfs/protocol/http';
+import { loginOf, refuse } from '@rfs/protocol/http';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Caller } from '../../../namespace/index.js';
 import { CooperativeScheduler, storeUnavailable } from '../../../runtime/index.js';
+import { type Nameservices, partAskedIn } from '../../nameservices/index.js';
 import { type CallerOptions, callerOf } from '../callers.js';
 import { refuseOthers } from '../endpoint.js';
+import { MergedStream } from './merged-stream.js';
+import { type EventRange, rangeOf } from './range.js';
 import { type EventSource, EventStream } from './stream.js';
 
 /** The changes of the namespace, as this namenode has them. */
@@ -30,6 +33,7 @@ export interface ChangesOptions {
   readonly logger: Pick<Logger, 'error'>;
   readonly feed: ChangeFeed;
   readonly callers: CallerOptions;
+  readonly nameservices?: Nameservices;
 }
 
 /** The path of the events. */
@@ -44,17 +48,13 @@ const MAX_READERS = 1000;
 const MAX_OF_ONE_USER = 250;
 const GONE = 410;
 
-/** Where and how long a request wants to read. */
-interface EventRange {
-  readonly below: string;
-  readonly from: number | 'now' | undefined;
-  readonly follows: boolean;
-}
-
 /** Serves the changes of the namespace as server-sent events. */
 export class ChangeStreams {
   private readonly options: ChangesOptions;
   private readonly streams = new Map<FastifyReply['raw'], EventStream>();
+  private readonly merged = new Set<MergedStream>();
+  /** The number of nameservices that the open streams know. */
+  private nameserviceCount = 1;
   private readonly permits = new Permits({
     what: 'readers of events',
     max: MAX_READERS,
@@ -73,6 +73,7 @@ export class ChangeStreams {
     this.options = options;
     this.scheduler = new CooperativeScheduler(options.clock, options.defer, options.logger);
     options.feed.watch(() => {
+      this.countNameservices();
       if (this.streams.size > 0) this.timer ??= options.clock.setTimer(GATHER_MS, this.resume);
     });
   }
@@ -88,6 +89,7 @@ export class ChangeStreams {
       this.timer?.cancel();
       this.heartbeatTimer?.cancel();
       for (const stream of this.streams.values()) stream.stop();
+      for (const stream of this.merged) stream.abort();
       done();
     });
   }
@@ -96,16 +98,19 @@ export class ChangeStreams {
     const { feed, callers, clock } = this.options;
     const caller = await callerOf(request, callers);
     if (isFailure(caller)) return caller;
-    const wanted = queryOf(request);
+    const count = this.countNameservices();
+    const wanted = rangeOf(request, count);
     if (isFailure(wanted)) return wanted;
+    if (count > 1 && partAskedIn(request) === undefined) return this.startMerged(request, reply, caller, wanted);
     const { below, follows } = wanted;
     let newest: number | Failure | undefined;
     if (!follows || wanted.from === 'now') newest = await new Promise((done) => feed.newest(caller, done));
     if (isFailure(newest)) return newest;
+    if (count !== this.nameserviceCount) return failure('RetriableException', 'A nameservice has just been added');
     const oldest = orMiss(() => feed.oldest());
     if (oldest instanceof RowMiss) return storeUnavailable();
     if (oldest === undefined) return failure('RetriableException', 'There is no filesystem yet');
-    const from = wanted.from === 'now' ? (newest ?? 0) + 1 : Math.max(1, wanted.from ?? oldest);
+    const from = wanted.from === 'now' ? (newest ?? 0) + 1 : Math.max(1, wanted.from[0] ?? oldest);
     if (from < oldest) return missing(from, oldest);
     const response = reply.raw;
     // The client may have gone while the newest index was looked up. Then there is no `close` event any more.
@@ -115,10 +120,7 @@ export class ChangeStreams {
 
     reply.hijack();
     if (isGone) return undefined;
-    response.writeHead(200, {
-      ...(reply.getHeaders() as OutgoingHttpHeaders),
-      'Content-Type': 'text/event-stream; charset=utf-8',
-    });
+    writeHead(reply);
     // With this id, a reader whose connection breaks before the first event resumes at the right position.
     response.write(`retry: 1000\nid: ${from - 1}\n\n`);
     const stream = new EventStream(
@@ -137,6 +139,40 @@ export class ChangeStreams {
     this.heartbeatTimer ??= clock.setTimer(BEAT_MS, this.beat);
     this.wake(stream);
     return undefined;
+  }
+
+  private async startMerged(
+    request: FastifyRequest,
+    reply: FastifyReply,
+    { user }: Caller,
+    range: EventRange,
+  ): Promise<Failure | undefined> {
+    const { nameservices, clock } = this.options;
+    const response = reply.raw;
+    const full = response.destroyed ? 'The reader has gone' : this.permits.acquire(user);
+    if (full !== undefined) return failure('RetriableException', full);
+    const stream = new MergedStream(response, range, clock);
+    this.merged.add(stream);
+    response.on('close', () => {
+      this.merged.delete(stream);
+      this.permits.release(user);
+    });
+    const refusal = await stream.open(nameservices as Nameservices, loginOf(request).identity);
+    if (refusal !== undefined) return refusal;
+    reply.hijack();
+    if (response.destroyed) return undefined;
+    writeHead(reply);
+    stream.start();
+    return undefined;
+  }
+
+  /** A stream would miss the events of a new nameservice. So it is broken off, and its reader asks again. */
+  private countNameservices(): number {
+    const count = this.options.nameservices?.count ?? 1;
+    if (count !== this.nameserviceCount)
+      for (const stream of [...this.streams.values(), ...this.merged]) stream.abort();
+    this.nameserviceCount = count;
+    return count;
   }
 
   private readonly resume = (): void => {
@@ -173,33 +209,17 @@ export class ChangeStreams {
   };
 }
 
+function writeHead(reply: FastifyReply): void {
+  reply.raw.writeHead(200, {
+    ...(reply.getHeaders() as OutgoingHttpHeaders),
+    'Content-Type': 'text/event-stream; charset=utf-8',
+  });
+}
+
 function missing(from: number, oldest: number): Failure {
   return failure(
     'MissingEventsException',
     `Events from index ${from} on are no longer kept; the oldest is ${oldest}. Export the namespace with ` +
       '"rfs meta export", and continue after the index that it prints',
   );
-}
-
-/** A client that reconnects sends the last id that it has seen. It counts more than the query, which stays the same. */
-function queryOf({ query, headers }: FastifyRequest): EventRange | Failure {
-  const { path = '/', from, follow = 'true' } = query as Readonly<Record<string, unknown>>;
-  if (typeof path !== 'string' || !path.startsWith('/')) return invalid('path', 'an absolute path');
-  if (follow !== 'true' && follow !== 'false') return invalid('follow', 'true or false');
-  const last = headers['last-event-id'];
-  const first = from === undefined || from === 'now' ? from : indexIn(from);
-  if (isFailure(first)) return first;
-  const seen = last === undefined || last === '' ? undefined : indexIn(last);
-  if (isFailure(seen)) return seen;
-  const below = path.replace(/\/+/g, '/').replace(/\/$/, '');
-  return { below, from: seen === undefined ? (first as EventRange['from']) : seen + 1, follows: follow === 'true' };
-}
-
-function indexIn(text: unknown): number | Failure {
-  const index = typeof text === 'string' && /^\d{1,15}$/.test(text) ? Number(text) : undefined;
-  return index ?? invalid('from', 'the index of an event, or "now"');
-}
-
-function invalid(name: string, expected: string): Failure {
-  return failure('IllegalArgumentException', `Invalid value for ${name}: it must be ${expected}`);
 }

@@ -9,6 +9,7 @@ import { settings } from '../contract/settings.js';
 import { causesOf } from '../overview/causes.js';
 import type { Watcher } from '../overview/watcher.js';
 import { get, type Route } from '../route.js';
+import { joinProblems } from '../whole-tree/joins.js';
 
 const MAX_PROBLEMS = 1000;
 /** As many minutes as are recorded. */
@@ -65,6 +66,10 @@ export function diagnosticRoutes({
         }),
       },
       reply: health,
+      parts: {
+        path: () => '/',
+        join: (parts, { limit, directory }) => joinProblems(parts, Math.min(limit, MAX_PROBLEMS), directory),
+      },
       run: ({ caller, query: { limit, directory } }) =>
         new Promise((resolve) => {
           findProblems(

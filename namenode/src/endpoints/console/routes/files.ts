@@ -24,6 +24,7 @@ export function fileRoutes({ service, readRights, findOpenFiles }: FileOptions):
       by: 'here',
       query: { path: absolutePath },
       reply: Type.Object({ read: flag, write: flag, execute: flag, ownersSetQuota: flag }),
+      parts: { path: ({ path }) => path },
       run: ({ caller, query }) => new Promise<Rights | Failure>((resolve) => readRights(caller, query.path, resolve)),
     }),
     get('/open-files', {
@@ -34,6 +35,13 @@ export function fileRoutes({ service, readRights, findOpenFiles }: FileOptions):
         files: list(Type.Object({ path: text, client: orNull(text), machine: orNull(text) })),
         complete: flag,
       }),
+      parts: {
+        path: ({ path }) => path,
+        join: (parts) => ({
+          files: parts.flatMap(({ files }) => files),
+          complete: parts.every(({ complete }) => complete),
+        }),
+      },
       run: ({ caller, query }) =>
         new Promise<OpenFiles | Failure>((resolve) => findOpenFiles(caller, query.path, resolve)),
     }),

@@ -51,8 +51,8 @@ export function queryRoutes(queries: Queries, service: ClientService): readonly 
         snapshot: Type.Optional(Type.String({ description: `A snapshot of the path, for the table ${EARLIER}.` })),
       }),
       reply: answer,
-      run: async ({ caller, body, signal }) => {
-        const query = { path: '/', snapshot: '', ...body };
+      run: async ({ caller, identity, body, signal }) => {
+        const query = { path: '/', snapshot: '', ...body, identity };
         const found = (await newest(service, caller.user)) ?? (await queries.answer(caller, query, signal));
         if (isFailure(found)) return found;
         return {

@@ -5,6 +5,7 @@ import { type Caller, type Directory, InodeKind, pathOf, type Space, spaceOfInod
 import { absolutePath, oneOf } from '../contract/schema.js';
 import { MAX_DEPTH, quotas, type SpaceJson, space } from '../contract/space.js';
 import { get, type Route } from '../route.js';
+import { joinSpace } from '../whole-tree/joins.js';
 
 const KINDS = { [InodeKind.DIRECTORY]: 'directory', [InodeKind.FILE]: 'file', [InodeKind.SYMLINK]: 'symlink' } as const;
 
@@ -25,9 +26,12 @@ export function spaceRoutes(read: ReadUsage, findQuotas: FindQuotas): readonly R
       by: 'here',
       query: { path: absolutePath },
       reply: quotas,
+      parts: { path: ({ path }) => path, join: (parts) => ({ quotas: fullest(parts.flatMap((part) => part.quotas)) }) },
       run: ({ caller, query: { path } }) =>
         new Promise((resolve) => {
-          findQuotas(caller, path, (found) => resolve(isFailure(found) ? found : { quotas: fullest(found) }));
+          findQuotas(caller, path, (found) =>
+            resolve(isFailure(found) ? found : { quotas: fullest(found.flatMap(quotaAt)) }),
+          );
         }),
     }),
     get('/space', {
@@ -55,6 +59,7 @@ export function spaceRoutes(read: ReadUsage, findQuotas: FindQuotas): readonly R
         }),
       },
       reply: space,
+      parts: { path: ({ path }) => path, join: (parts, { path, by, top }) => ({ path, ...joinSpace(parts, by, top) }) },
       run: ({ caller, query: { path, by, top, depth } }) =>
         new Promise<Static<typeof space> | Failure>((resolve) => {
           read(caller, { path, order: by, top, depth }, (found) => {
@@ -83,12 +88,15 @@ function jsonOf({ inode, owner, group, space, isPartial, largest }: Usage): Spac
   };
 }
 
-function fullest(directories: readonly Directory[]) {
-  const found = directories.flatMap((directory) => {
-    const quota = quotaOf(directory, spaceOfInode(directory));
-    return quota === null ? [] : [{ path: pathOf(directory), ...quota }];
-  });
-  const share = ({ names, namesUsed, spaceBytes, spaceUsedBytes }: (typeof found)[number]): number =>
+type QuotaJson = Static<typeof quotas>['quotas'][number];
+
+function quotaAt(directory: Directory): QuotaJson[] {
+  const quota = quotaOf(directory, spaceOfInode(directory));
+  return quota === null ? [] : [{ path: pathOf(directory), ...quota }];
+}
+
+function fullest(found: QuotaJson[]): QuotaJson[] {
+  const share = ({ names, namesUsed, spaceBytes, spaceUsedBytes }: QuotaJson): number =>
     Math.max(names === null ? 0 : namesUsed / names, spaceBytes === null ? 0 : spaceUsedBytes / spaceBytes);
   return found.sort((a, b) => share(b) - share(a)).slice(0, MAX_QUOTAS);
 }

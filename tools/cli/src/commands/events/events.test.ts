@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
+import { EventParser } from '@rfs/client/http';
 import { told } from '../told.fixture.js';
 import { events } from './index.js';
-import { EventParser } from './parser.js';
 import { eventLine } from './text.js';
 
 test('a change is complete with its id, wherever the pieces of the answer end', () => {
@@ -14,8 +14,8 @@ test('a change is complete with its id, wherever the pieces of the answer end', 
     const changes = [];
     for (let at = 0; at < answer.length; at += size) changes.push(...parser.take(answer.slice(at, at + size)));
     assert.deepEqual(changes, [
-      { index: 7, lines: ['{"a":1}', '{"b":"x: y"}'] },
-      { index: 9, lines: [] },
+      { position: '7', lines: ['{"a":1}', '{"b":"x: y"}'] },
+      { position: '9', lines: [] },
     ]);
     assert.equal(parser.gone, undefined);
   }
@@ -23,7 +23,7 @@ test('a change is complete with its id, wherever the pieces of the answer end', 
 
 test('names may contain characters that end a line for JavaScript, but not in server-sent events', () => {
   const line = JSON.stringify({ path: '/a\u2028b\u2029c' });
-  assert.deepEqual(new EventParser().take(`id: 7\ndata: ${line}\n\n`), [{ index: 7, lines: [line] }]);
+  assert.deepEqual(new EventParser().take(`id: 7\ndata: ${line}\n\n`), [{ position: '7', lines: [line] }]);
 });
 
 test('the namenode may say that the next events are gone', () => {
@@ -75,6 +75,6 @@ test('when the next events have been deleted, the user reads which are left', as
     '/',
   );
   assert.equal(code, 1);
-  assert.equal(queries[1]?.get('from'), '5');
+  assert.equal(queries[1]?.get('after'), '4');
   assert.match(err, /\nevents: the oldest is 9\n$/);
 });

@@ -13,7 +13,8 @@ const HELP = `rfs events [PATH]
 
 Prints the changes of the namespace, in one order: what was created, closed, appended to, renamed and deleted, and
 which attributes were changed. PATH limits them to this path and everything below it. Each change has an index. To go
-on where you stopped, add 1 to the last index that you have seen, and pass it with --from.`;
+on where you stopped, add 1 to the last index that you have seen, and pass it with --from. With several
+nameservices, each has an order of its own: pass the position of the last change with --after.`;
 
 /** `rfs events`: prints changes of the namespace, and can follow them. */
 export const events: Command = {
@@ -28,6 +29,11 @@ export const events: Command = {
           type: 'string',
           describe: 'the index of the first change, or "now"; without it, the oldest one that is kept',
         })
+        .option('after', {
+          type: 'string',
+          conflicts: 'from',
+          describe: 'the index or the position of the last change that you have',
+        })
         .option('follow', { alias: 'f', type: 'boolean', default: false, describe: 'wait for more changes at the end' })
         .option('json', { type: 'boolean', default: generic.json, describe: 'one line of JSON for each event' });
       const parsed = await parseOptions('rfs events', parser, generic.rest, terminal);
@@ -37,7 +43,7 @@ export const events: Command = {
       const { config, user, credentials, defaultFs } = clientConfig(generic, context);
       const { authority, path } = locate(paths[0] ?? '/', defaultFs, `${clientSettings(config).homePrefix}/${user}`);
       const client = new HttpClient({ authority, config, user, credentials });
-      const query = { path, client, from: indexOf(parsed.from), follow: parsed.follow };
+      const query = { path, client, from: indexOf(parsed.from), after: parsed.after, follow: parsed.follow };
       await print(await allHttpAddresses(authority, client), query, parsed.json, context);
       return 0;
     } catch (error) {

@@ -1,15 +1,16 @@
 import type { Address } from '@rfs/base/config';
 import { FailureError } from '@rfs/base/failure';
 import { systemClock } from '@rfs/base/system';
-import { type HttpClient, reasonOf, refusalIn } from '@rfs/client/http';
+import { type Change, EventParser, type HttpClient, reasonOf, refusalIn } from '@rfs/client/http';
 import { failure } from '@rfs/protocol/exceptions';
-import { type Change, EventParser } from './parser.js';
 
 export interface EventQuery {
   readonly path: string;
   readonly client: HttpClient;
   /** The index of the first event; undefined: the oldest that is kept. */
   readonly from: number | 'now' | undefined;
+  /** The position of the last event that is not wanted. It counts more than `from`. */
+  readonly after?: string | undefined;
   readonly follow: boolean;
 }
 
@@ -34,16 +35,16 @@ export async function readEvents(
   warn: (text: string) => void,
   ended: AbortSignal,
 ): Promise<void> {
-  let { from } = query;
+  let { after } = query;
   let lastContactMs = systemClock.monotonicMs();
   const deliver: ChangeHandler = async (changes) => {
     lastContactMs = systemClock.monotonicMs();
-    from = (changes.at(-1) as Change).index + 1;
+    after = (changes.at(-1) as Change).position;
     await onChanges(changes);
   };
   for (let at = 0; ; at++) {
     const url = query.client.urlOf(namenodes[at % namenodes.length] as Address, '/events');
-    const problem = await readFrom(url, { ...query, from }, deliver, ended);
+    const problem = await readFrom(url, { ...query, after }, deliver, ended);
     if (ended.aborted || (problem === undefined && !query.follow)) return;
     if ((at + 1) % namenodes.length !== 0) continue;
     if (!query.follow && systemClock.monotonicMs() - lastContactMs > TIMEOUT_MS) {
@@ -57,12 +58,13 @@ export async function readEvents(
 /** Returns why the connection broke; undefined when the namenode has ended the answer. */
 async function readFrom(
   url: URL,
-  { path, client, from, follow }: EventQuery,
+  { path, client, from, after, follow }: EventQuery,
   onChanges: ChangeHandler,
   ended: AbortSignal,
 ): Promise<string | undefined> {
   url.search = String(new URLSearchParams({ path, follow: String(follow) }));
-  if (from !== undefined) url.searchParams.set('from', String(from));
+  if (after !== undefined) url.searchParams.set('after', after);
+  else if (from !== undefined) url.searchParams.set('from', String(from));
   const stop = new AbortController();
   let silence = systemClock.setTimer(SILENCE_MS, () => stop.abort());
   try {

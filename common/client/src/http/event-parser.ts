@@ -1,6 +1,7 @@
 /** All events of one change, as lines of JSON. */
 export interface Change {
-  readonly index: number;
+  /** Its index. In a federation, the index of each nameservice up to it, with dots between them. */
+  readonly position: string;
   readonly lines: readonly string[];
 }
 
@@ -10,14 +11,14 @@ export interface Change {
  */
 export class EventParser {
   private rest = '';
-  private id: number | undefined;
+  private id: string | undefined;
   private kind = '';
   private data: string[] = [];
   private waiting: string[] = [];
   /** Set when the namenode has said that the next events are no longer kept. */
   gone: string | undefined;
 
-  /** Returns the changes that are complete now. A change without events only moves the index on. */
+  /** Returns the changes that are complete now. A change without events only moves the position on. */
   take(piece: string): Change[] {
     const lines = (this.rest + piece).split('\n');
     this.rest = lines.pop() ?? '';
@@ -34,7 +35,7 @@ export class EventParser {
 
   private field(line: string): void {
     const [, name = '', value = ''] = /^([a-z]*): ?(.*)$/s.exec(line) ?? [];
-    if (name === 'id') this.id = Number(value);
+    if (name === 'id') this.id = value;
     else if (name === 'event') this.kind = value;
     else if (name === 'data') this.data.push(value);
   }
@@ -49,6 +50,6 @@ export class EventParser {
     if (id === undefined) return undefined;
     const lines = this.waiting;
     this.waiting = [];
-    return { index: id, lines };
+    return { position: id, lines };
   }
 }
