@@ -88,7 +88,8 @@ export class Nameservices {
 
   /** Refuses to answer a part, unless this namenode leads and knows the same owners as the sender. */
   checkPart(path: string, fingerprint: string): Failure | undefined {
-    if (!this.deps.group.leading) return failure('RetriableException', 'this namenode does not lead');
+    if (!this.deps.group.leading)
+      return failure('RetriableException', 'This namenode does not lead its nameservice now');
     return this.checkOwners(path, fingerprint);
   }
 

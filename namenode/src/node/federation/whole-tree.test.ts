@@ -3,7 +3,9 @@ import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import { OpenFilesTypeProto, SafeModeActionProto, type TokenProto } from '@rfs/protocol/messages';
 import { type ClientMethod, methodTable, type RequestOf, type ResponseOf } from '@rfs/protocol/service';
+import { EventReader } from '../../clients/index.js';
 import { isLocal } from '../../federation/calls/plan.js';
+import { Caller, scopeOf } from '../../namespace/index.js';
 import { SERVICE_CONFIG, type TestGroup } from '../group.fixture.js';
 import { TestFederation } from './federation.fixture.js';
 
@@ -151,4 +153,41 @@ test('another nameservice verifies tokens at the root group, and notices their e
   ask('cancelDelegationToken', { token, rfsOwner: 'alice' });
   assert.deepEqual([verified(), revoked()], ['InvalidToken', true]);
   federation.until(() => tokens.hasEnded(token.identifier));
+});
+
+test('the fingerprint of a path changes with its owners, and not with other decisions', () => {
+  const { federation, ask } = divided();
+  const fingerprints = () => ['/', '/s', '/m/f'].map((path) => scopeOf(federation.table, path).fingerprint);
+  const before = fingerprints();
+  ask('rename', { src: '/m/f', dst: '/f' });
+  assert.deepEqual(fingerprints(), before);
+  federation.move('/m', 'ns3');
+  assert.deepEqual(
+    fingerprints().map((each, at) => each === before[at]),
+    [false, true, false],
+  );
+});
+
+test('a rename between groups is an event in each, and users are told of events that have lost their directory', () => {
+  const { federation, ask, root, second } = divided();
+  const from = federation.groups.map((group) => group.node(1).machine.appliedIndex + 1);
+  const eventsOf = (group: TestGroup): string[] => {
+    const { machine, services } = group.node(1);
+    const question = {
+      caller: new Caller('alice', [], false),
+      below: '',
+      from: from[federation.groups.indexOf(group)] ?? 0,
+    };
+    const reader = new EventReader(services.events, machine, question);
+    let text = '';
+    while (!reader.isAtEnd) text += reader.read();
+    return (text.match(/{.*}/g) ?? [])
+      .map((line) => JSON.parse(line))
+      .map(({ type, path, destination = '' }) => `${type} ${path} ${destination}`.trim());
+  };
+  ask('rename', { src: '/m/f', dst: '/f' });
+  ask('mkdirs', { src: '/m/a/b', masked, createParent: true });
+  federation.move('/m', 'ns3');
+  assert.deepEqual(eventsOf(root), ['rename null /f']);
+  assert.deepEqual(eventsOf(second), ['delete /m/f', 'mkdir /m/a', 'missed /m']);
 });

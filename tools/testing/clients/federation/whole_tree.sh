@@ -45,6 +45,13 @@ for path in deep/mount deep/private/mount zones/at zones/below; do admin federat
 answers > after
 diff before after >&2 || wrong "the answers about a divided tree differ"
 ok "fsck, exports, SQL, space, quotas, rights and zones are the same for the divided tree ($(wc -l < after) lines)"
+{ for target in ns1 ns2 ns1 ns2; do admin federation move /t/deep/mount $target > /dev/null; done; touch moved; } &
+until [ -e moved ]; do
+  get "$root" '/fsck?path=/t' | grep -E 'Total files:.26$|have changed their nameservice' > /dev/null || wrong "fsck during a move"
+  same "$(get "$root" '/api/v1/export?path=/t&format=jsonl' | wc -l)" 26 "an export during a move" > /dev/null
+  kill -0 $! 2> /dev/null || [ -e moved ] || wrong "a move has failed"
+done
+ok "while a directory moves, fsck and exports have each file once, or say why not"
 there meta export /t -o files.parquet 2> exported
 position=$(sed 's/.*log index \(.*\))\./\1/' exported)
 

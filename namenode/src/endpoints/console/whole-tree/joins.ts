@@ -1,3 +1,4 @@
+import { compareUtf8 } from '@rfs/base/bytes';
 import { maxOf } from '@rfs/base/collections';
 import type { Static } from '@sinclair/typebox';
 import { PROBLEM_KINDS } from '../../../admin/index.js';
@@ -29,7 +30,7 @@ export function joinSpace(parts: readonly SpaceJson[], by: 'bytes' | 'files', to
     by === 'bytes' ? (entry.spaceBytes ?? 0) : (entry.files ?? 0) + (entry.directories ?? 0);
   const children = entries
     .map((same) => joinSpace(same, by, top))
-    .sort((a, b) => weight(b) - weight(a))
+    .sort((a, b) => weight(b) - weight(a) || compareUtf8(a.name, b.name))
     .slice(0, top);
   const rest = sizesOf((size) => sizes[size] - sum(children, (child) => child[size] ?? 0));
   rest.directories -= children.filter(({ kind, files }) => kind === 'directory' && files !== null).length;

@@ -13,7 +13,7 @@ export function joinParts(
   const url = `${API}${route.path}?${new URLSearchParams(parameters)}`;
   return nameservices.underOneScope(parts.path(query), async (scope) => {
     const ask = async (owner: number): Promise<unknown> =>
- JSON.parse(await nameservices.read(owner, { url, identity, scope, signal }));
+      JSON.parse(await nameservices.read(owner, { url, identity, scope, signal }));
     if (parts.join === undefined || scope.owners.length === 1) return ask(scope.owners[0] as number);
     return parts.join(await Promise.all(scope.owners.map(ask)), query);
   });

@@ -1,0 +1,53 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { fsckOptions } from './options.js';
+import { type Ending, PART_REPORT } from './report.js';
+import { checkWholeTree } from './whole-tree.js';
+
+type Answer = (nameservice: number, cookie: number) => Ending | undefined;
+
+/** The end of a check in which the first and the last of three nameservices take part. */
+async function endOf(query: string, answer: Answer): Promise<Ending> {
+  let text = '';
+  const write = (more: string): boolean => {
+    text += more;
+    return true;
+  };
+  async function* ask(nameservice: number, { startblockafter }: Readonly<Record<string, string>>) {
+    const ending = answer(nameservice, Number(startblockafter));
+    if (ending !== undefined) yield Buffer.from(PART_REPORT.ending(ending));
+  }
+  const output = { write, onceReady: () => undefined, end: () => undefined, closed: false };
+  await checkWholeTree(
+    { count: 3, owners: () => [0, 2], ask },
+    fsckOptions(new URLSearchParams(query)),
+    PART_REPORT,
+    output,
+  );
+  return JSON.parse(text);
+}
+
+test('the list of corrupt files goes through the pages of all owners, with one number as its cookie', async () => {
+  const onePerPage: Answer = (nameservice, slot) => ({
+    kind: 'corrupt',
+    page: { files: slot < 2 ? [`${nameservice}.${slot}`] : [], cookie: String(slot + 1) },
+  });
+  const found: string[] = [];
+  for (let cookie = '0'; ; ) {
+    const ending = await endOf(`listcorruptfileblocks&startblockafter=${cookie}`, onePerPage);
+    assert.equal(ending.kind, 'corrupt');
+    if (ending.page.files.length === 0) break;
+    found.push(...ending.page.files);
+    cookie = ending.page.cookie;
+  }
+  assert.deepEqual(found, ['0.0', '0.1', '2.0', '2.1']);
+});
+
+test('a check fails if one of its parts fails or breaks off', async () => {
+  for (const last of [{ kind: 'failed', message: 'no' } as const, undefined]) {
+    const ending = await endOf('blockId=blk_1', (nameservice) =>
+      nameservice === 0 ? { kind: 'blocks', texts: [null] } : last,
+    );
+    assert.equal(ending.kind, 'failed');
+  }
+});
