@@ -10,7 +10,9 @@ import { BlockContext } from './context.js';
 import type { Datanode, Storage } from './datanodes/datanode.js';
 import { DatanodeManager } from './datanodes/datanode-manager.js';
 import type { ReaderLocation, Topology } from './datanodes/topology.js';
-import type { FederationView } from './federation/federation-view.js';
+import type { FederationFacts } from './federation/federation-facts.js';
+import { LocationHints } from './federation/location-hints.js';
+import { SharedPool } from './federation/shared-pool.js';
 import { countUnits, UnitCounts } from './groups/unit-counts.js';
 import { NOT_GOOD } from './map/block-map.js';
 import { PeriodicTasks } from './periodic-tasks.js';
@@ -57,6 +59,7 @@ export class BlockManager {
   readonly datanodes: DatanodeManager;
   /** Receives the messages of datanodes. */
   readonly datanodeHandler: DatanodeHandler;
+  readonly pool: SharedPool;
   private readonly context: BlockContext;
   private readonly redundancy: RedundancyMonitor;
   private readonly reportProcessor: ReportProcessor;
@@ -98,15 +101,17 @@ export class BlockManager {
     });
     this.recovery = new BlockRecovery(context, this.datanodes);
     this.located = new Locations(context, this.recovery);
-    this.updater = new BlockMapUpdater(context, this.redundancy, this.reportProcessor, this.datanodes, this.recovery);
-    this.events = this.updater;
     const { redundancy, sweeper, work, reports, reportProcessor, safeMode, recovery, datanodes } = this;
+    const hints = new LocationHints(context, { datanodes, redundancy, reports });
+    this.updater = new BlockMapUpdater(context, redundancy, reportProcessor, datanodes, recovery, hints);
+    this.events = this.updater;
     this.adminManager = new DatanodeAdminManager(context, { datanodes, redundancy, sweeper, recovery });
     const { adminManager } = this;
+    this.pool = new SharedPool(context, { datanodes, adminManager, imports: this.updater.imports, hints });
     const dispatcher = new CommandDispatcher(context, redundancy, recovery);
-    const receivers = { datanodes, leases, adminManager, dispatcher, reports, reportProcessor, safeMode };
+    const receivers = { datanodes, leases, adminManager, dispatcher, reports, reportProcessor, safeMode, hints };
     this.datanodeHandler = new DatanodeHandler(context, receivers);
-    const parts = { redundancy, sweeper, adminManager, work, reports, reportProcessor, safeMode };
+    const parts = { redundancy, sweeper, adminManager, work, reports, reportProcessor, safeMode, pool: this.pool };
     this.tasks = new PeriodicTasks(context, datanodes, parts);
   }
 
@@ -157,7 +162,7 @@ export class BlockManager {
   }
 
   /** From now on other nameservices share the datanodes. A follower may learn this after it has got reports of their blocks. */
-  federate(federation: FederationView): void {
+  federate(federation: FederationFacts): void {
     this.context.federation = federation;
     this.context.future.forget();
     Object.assign(this.reportProcessor.messages.highest, { id: 0, stamp: 0 });
@@ -187,6 +192,7 @@ export class BlockManager {
     this.context.leader = leader;
     if (leader) {
       this.datanodes.markAllStale();
+      this.reports.outdate();
       this.tasks.reprocessAll();
       this.recovery.disown();
     }

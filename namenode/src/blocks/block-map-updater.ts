@@ -5,6 +5,8 @@ import type { ImportedBlock, NamespaceEvents, StorageRef } from '../namespace/in
 import type { BlockContext } from './context.js';
 import type { Storage } from './datanodes/datanode.js';
 import type { DatanodeManager } from './datanodes/datanode-manager.js';
+import { Imports } from './federation/imports.js';
+import type { LocationHints } from './federation/location-hints.js';
 import { CORRUPT, MISMATCHED, NOT_GOOD, OTHER_DIGEST, RBW, SAME_DIGEST } from './map/block-map.js';
 import { type ReportedReplica, UnderConstruction } from './map/under-construction.js';
 import type { BlockRecovery } from './redundancy/block-recovery.js';
@@ -24,6 +26,7 @@ export interface EarlyChanges {
 export class BlockMapUpdater implements NamespaceEvents {
   /** Undefined while no blocks are restored. */
   early: EarlyChanges | undefined;
+  readonly imports: Imports;
   /** The number of slots in the map that `forget` has checked. */
   private forgotten = 0;
   private readonly context: BlockContext;
@@ -38,15 +41,18 @@ export class BlockMapUpdater implements NamespaceEvents {
     reportProcessor: ReportProcessor,
     datanodes: DatanodeManager,
     recovery: BlockRecovery,
+    hints: LocationHints,
   ) {
     this.context = context;
     this.redundancy = redundancy;
     this.reportProcessor = reportProcessor;
     this.datanodes = datanodes;
     this.recovery = recovery;
+    const remove = (block: BlockId): void => this.remove(block, false);
+    this.imports = new Imports(context, { redundancy, reportProcessor, recovery, hints, remove });
   }
 
-  /** Adds a block from the store. Ignored when an event has already added it. */
+  /** Adds a block from the store. Ignored when an event has already added it, unless that was for an import. */
   restore(
     block: BlockId,
     inode: InodeId,
@@ -57,7 +63,9 @@ export class BlockMapUpdater implements NamespaceEvents {
     expected: readonly StorageRef[],
   ): void {
     const { map, open } = this.context;
-    if (map.slotOf(block) >= 0) return;
+    const taken = map.slotOf(block);
+    if (taken >= 0 && !map.isImported(taken)) return;
+    if (taken >= 0) this.remove(block, false);
     this.observeStamp(stamp);
     const slot = map.insert(block, inode, stamp, lengthBytes, redundancy, state);
     if (state !== BlockState.COMPLETE) open.set(slot, new UnderConstruction(expected, isStriped(redundancy)));
@@ -71,6 +79,7 @@ export class BlockMapUpdater implements NamespaceEvents {
     const { map } = this.context;
     this.context.rebuilding = true;
     this.early = undefined;
+    this.imports.forget();
     const end = Math.min(map.highSlot, this.forgotten + count);
     for (; this.forgotten < end; this.forgotten++) {
       if (map.inUse(this.forgotten)) this.blockRemoved(map.idOf(this.forgotten));
@@ -144,9 +153,7 @@ export class BlockMapUpdater implements NamespaceEvents {
   ): void {
     this.blockReopened(block, stamp, lengthBytes, expected);
     this.observeStamp(recoveryStamp);
-    const id = copy === 0 ? block : copy;
-    const truncateTo = truncateBytes < 0 ? undefined : { id, stamp: recoveryStamp, lengthBytes: truncateBytes };
-    this.recovery.order(block, recoveryStamp, truncateTo);
+    this.recovery.order(block, recoveryStamp, truncateBytes, copy);
   }
 
   blockCommitted(block: BlockId, stamp: GenerationStamp, lengthBytes: number): void {
@@ -173,31 +180,22 @@ export class BlockMapUpdater implements NamespaceEvents {
   }
 
   blockRemoved(block: BlockId): void {
+    if (this.context.federation !== undefined) this.imports.removed(block);
     this.remove(block, this.context.populating);
   }
 
-  blockImported({ id, inode, stamp, lengthBytes, redundancy, expected, replicas }: ImportedBlock): void {
-    const { map } = this.context;
-    this.remove(id, false);
-    const state = expected === null ? BlockState.COMPLETE : BlockState.UNDER_CONSTRUCTION;
-    this.restore(id, inode, stamp, lengthBytes, redundancy, state, expected ?? []);
-    const slot = map.slotOf(id);
-    for (const { storage: ref, unit } of expected === null ? replicas : []) {
-      const storage = this.datanodes.storage(ref.datanodeUuid, ref.storageId);
-      if (storage !== undefined && map.find(slot, storage.index, unit) < 0)
-        this.context.replicas.add(slot, storage, unit, 0, storage.epoch);
-    }
-    this.redundancy.refresh(slot);
+  blockImported(block: ImportedBlock): void {
+    this.early?.blocks.set(block.id, 0);
+    this.imports.add(block);
   }
 
   blockReleased(block: BlockId, inode: InodeId): void {
-    const { map } = this.context;
-    const slot = map.slotOf(block);
-    if (slot < 0 || map.inodeOf(slot) === inode) this.remove(block, false);
+    this.early?.blocks.set(block, 0);
+    this.imports.release(block, inode);
   }
 
-  ownershipChanged(): void {
-    this.datanodes.markAllStale();
+  importEnded(importId: number, isCommitted: boolean): void {
+    this.imports.end(importId, isCommitted);
   }
 
   private remove(block: BlockId, deletesReplicas: boolean): void {
@@ -230,10 +228,8 @@ export class BlockMapUpdater implements NamespaceEvents {
 
   blockMoved(block: BlockId, inode: InodeId, redundancy: Redundancy): void {
     const slot = this.slotToChange(block);
-    if (slot < 0) {
-      this.early?.receivers.add(inode);
-      return;
-    }
+    if (slot < 0 || this.context.map.isImported(slot)) this.early?.receivers.add(inode);
+    if (slot < 0) return;
     this.context.map.setOwner(slot, inode);
     if (!isStriped(redundancy)) this.context.map.setReplication(slot, redundancy);
     this.redundancy.refresh(slot);
@@ -242,7 +238,10 @@ export class BlockMapUpdater implements NamespaceEvents {
   /** The slot of a block that an event changes; -1 when it is not in the map. */
   private slotToChange(block: BlockId): number {
     const slot = this.context.map.slotOf(block);
-    if (slot < 0) this.early?.blocks.set(block, 0);
+    if (slot >= 0 && !this.context.map.isImported(slot)) return slot;
+    // While blocks are restored, an import may have the slot of a block whose own file is still to be read.
+    if (this.early !== undefined) this.early.blocks.set(block, 0);
+    else if (slot >= 0) this.imports.adopt(slot);
     return slot;
   }
 

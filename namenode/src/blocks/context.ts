@@ -5,7 +5,9 @@ import type { Storage } from './datanodes/datanode.js';
 import { StorageTable } from './datanodes/storage-table.js';
 import { Topology } from './datanodes/topology.js';
 import { Digests } from './digests/digests.js';
-import type { FederationView } from './federation/federation-view.js';
+import type { FederationFacts } from './federation/federation-facts.js';
+import { Orphans } from './federation/orphans.js';
+import { RecentReports } from './federation/recent-reports.js';
 import { BlockMap } from './map/block-map.js';
 import { Replicas } from './map/replicas.js';
 import type { UnderConstruction } from './map/under-construction.js';
@@ -43,6 +45,8 @@ export class BlockContext {
   readonly pending = new PendingReconstruction();
   readonly pulls: Pulls = new Pulls(this);
   readonly future: FutureReplicas = new FutureReplicas(this);
+  readonly orphans: Orphans = new Orphans(this);
+  readonly recent = new RecentReports();
   readonly placement: PlacementPolicy;
   readonly policyOf: PolicyOf;
   /**
@@ -63,7 +67,7 @@ export class BlockContext {
   /** The highest generation stamp that the applied log has given out. */
   maxStamp = 0;
   /** Undefined while no other nameservice shares the datanodes. */
-  federation: FederationView | undefined;
+  federation: FederationFacts | undefined;
 
   constructor(
     config: BlockManagerConfig,
@@ -76,6 +80,13 @@ export class BlockContext {
     this.policyOf = policyOf;
     this.placement =
       placement ?? new PLACEMENT_POLICIES[config.placementPolicy](this.topology, random.fork('placement'), config);
+  }
+
+  /** True for a block that another nameservice looks after: its file is being imported, or was given away. */
+  isPassive(slot: number): boolean {
+    const { map, federation, populating } = this;
+    if (map.isImported(slot)) return true;
+    return populating && federation?.isEvicting === true && federation.isHidden(map.inodeOf(slot)) !== false;
   }
 
   /** False for a generation stamp of another nameservice. It says nothing about the log of this one. */

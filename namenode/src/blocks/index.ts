@@ -8,7 +8,8 @@ export { DEFAULT_RACK } from './datanodes/datanode.js';
 export type { SlowReport } from './datanodes/slow-peer-tracker.js';
 export type { ReaderLocation, Topology } from './datanodes/topology.js';
 export type { DigestDispute } from './digests/digests.js';
-export type { FederationView } from './federation/federation-view.js';
+export type { FederationFacts } from './federation/federation-facts.js';
+export type { Nominee } from './federation/orphans.js';
 export {
   type PlacementOutcome,
   type PlacementPolicy,

@@ -2,6 +2,7 @@ import type { BlockId } from '@rfs/base/ids';
 import { MAX_UNITS } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from './context.js';
 import type { DatanodeManager } from './datanodes/datanode-manager.js';
+import type { SharedPool } from './federation/shared-pool.js';
 import { ParityScan } from './groups/parity-scan.js';
 import type { DatanodeAdminManager } from './redundancy/datanode-admin-manager.js';
 import { InvalidationRetrier } from './redundancy/invalidation-retrier.js';
@@ -27,6 +28,7 @@ export class PeriodicTasks {
   private readonly reports: FullReportProcessor;
   private readonly reportProcessor: ReportProcessor;
   private readonly safeMode: SafeMode;
+  private readonly pool: SharedPool;
   private readonly invalidationRetrier: InvalidationRetrier;
   private readonly parityScan: ParityScan;
   private livenessMs = Number.NEGATIVE_INFINITY;
@@ -46,6 +48,7 @@ export class PeriodicTasks {
       readonly reports: FullReportProcessor;
       readonly reportProcessor: ReportProcessor;
       readonly safeMode: SafeMode;
+      readonly pool: SharedPool;
     },
   ) {
     this.context = context;
@@ -57,6 +60,7 @@ export class PeriodicTasks {
     this.reports = parts.reports;
     this.reportProcessor = parts.reportProcessor;
     this.safeMode = parts.safeMode;
+    this.pool = parts.pool;
     this.invalidationRetrier = new InvalidationRetrier(context, datanodes);
     this.parityScan = new ParityScan(context);
   }
@@ -87,6 +91,7 @@ export class PeriodicTasks {
     }
     left = this.sweeper.step(left);
     this.updatePopulating();
+    left = this.pool.step(left);
     left = this.scanBlocks(left);
     left = this.adminManager.step(left);
     left = this.invalidationRetrier.step(left);
@@ -115,6 +120,7 @@ export class PeriodicTasks {
     if (populating) return;
     this.redundancy.postponed.clear();
     this.context.pending.clear();
+    this.context.orphans.clear();
     this.context.digests.forgetOrders();
     for (const datanode of this.datanodes.all()) datanode.clearWork();
   }
@@ -159,7 +165,8 @@ export class PeriodicTasks {
   private repair(): void {
     const { digests, suspects, pulls, nowMs, config } = this.context;
     digests.order(nowMs, config.pendingTimeoutMs);
-    for (const slot of suspects.order(nowMs, config.pendingTimeoutMs)) pulls.orderLastResort(slot);
+    for (const slot of suspects.order(nowMs, config.pendingTimeoutMs))
+      if (!this.context.isPassive(slot)) pulls.orderLastResort(slot);
     this.work.expire();
     this.work.begin(this.datanodes.liveCount * this.context.config.replicationWorkMultiplier);
     this.rescanPostponed();

@@ -1,4 +1,5 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import { BlockState as StoredState } from '../namespace/index.js';
 import type { SlowTimes } from './datanodes/slow-peer-tracker.js';
 
 /** HDFS's StorageType, with the numbers of StorageTypeProto. */
@@ -12,6 +13,14 @@ export type ReplicaState = (typeof ReplicaState)[keyof typeof ReplicaState];
 /** The state of a block (HdfsServerConstants.BlockUCState, without its state for recovery). */
 export const BlockState = { UNDER_CONSTRUCTION: 1, COMMITTED: 2, COMPLETE: 3 } as const;
 export type BlockState = (typeof BlockState)[keyof typeof BlockState];
+
+/** The state in the block map, by the state in the namespace. */
+export const MAP_STATES = {
+  [StoredState.UNDER_CONSTRUCTION]: BlockState.UNDER_CONSTRUCTION,
+  [StoredState.UNDER_RECOVERY]: BlockState.UNDER_CONSTRUCTION,
+  [StoredState.COMMITTED]: BlockState.COMMITTED,
+  [StoredState.COMPLETE]: BlockState.COMPLETE,
+} as const;
 
 /** DatanodeInfo.AdminStates. */
 export type AdminState =

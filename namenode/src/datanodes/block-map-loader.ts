@@ -1,6 +1,6 @@
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import { orMiss, type RowMiss } from '@rfs/base/store';
-import { type BlockManager, type EarlyChanges, BlockState as MapState } from '../blocks/index.js';
+import { type BlockManager, type EarlyChanges, MAP_STATES, BlockState as MapState } from '../blocks/index.js';
 import {
   type BlockScan,
   BlockState,
@@ -14,13 +14,6 @@ import type { CooperativeScheduler, SlicedWork } from '../runtime/index.js';
 /** So many rows take well under a millisecond. */
 export const LOADER_STEP_ROWS = 500;
 const NOWHERE: readonly never[] = [];
-
-const mapStates = {
-  [BlockState.UNDER_CONSTRUCTION]: MapState.UNDER_CONSTRUCTION,
-  [BlockState.UNDER_RECOVERY]: MapState.UNDER_CONSTRUCTION,
-  [BlockState.COMMITTED]: MapState.COMMITTED,
-  [BlockState.COMPLETE]: MapState.COMPLETE,
-} as const;
 
 /** The queue that runs the steps of a rebuild, and the maximum number of rows that one step reads. */
 export interface LoaderPace {
@@ -88,12 +81,14 @@ export class BlockMapLoader implements SlicedWork {
 
   /**
    * The replicas of a block that is not in the map are deleted. The map also has the copies that truncates are making. While
-   * a purge runs the numbers say nothing, because the map may lack blocks of deleted files that are still counted.
+   * a purge runs the numbers say nothing, because the map may lack blocks of deleted files that are still counted. The
+   * same is true for the files of other nameservices.
    */
   private checkCount(): void {
     const found = this.blocks.blockCount;
-    const { blockCount, detachedCount } = this.machine.state;
-    if (found >= blockCount || detachedCount > 0) return;
+    const { state, needsPurge, federation } = this.machine;
+    const { blockCount } = state;
+    if (found >= blockCount || needsPurge || (federation?.part.imports.length ?? 0) > 0) return;
     throw new Error(
       `the namespace has ${blockCount} blocks, but its store has the rows of only ${found}. The store has lost rows, or ` +
         'its restore has not ended. No replica was deleted because of that. Restore the store',
@@ -117,7 +112,12 @@ export class BlockMapLoader implements SlicedWork {
   }
 
   private readAgain(inode: InodeId): void {
-    for (const block of this.present.ofFile(inode)) this.restore(block);
+    const { present, blocks } = this;
+    const hiding = this.machine.hidingOf(inode);
+    if (hiding === undefined) for (const block of present.ofFile(inode)) this.restore(block);
+    // Rows that wait for their eviction never belong to this group again, and their owner has the blocks.
+    else if (hiding !== 'EVICTION')
+      for (const block of present.ofImportedFile(inode, hiding.procedureId)) blocks.events.blockImported(block);
     this.lastRead = inode;
     this.unread.delete(inode);
   }
@@ -131,7 +131,7 @@ export class BlockMapLoader implements SlicedWork {
   private restore(block: MappedBlock): void {
     const { blocks } = this;
     const expected = block.expected ?? NOWHERE;
-    const state = mapStates[block.state];
+    const state = MAP_STATES[block.state];
     blocks.restore(block.id, block.inode, block.stamp, block.lengthBytes, block.redundancy, state, expected);
     if (block.state !== BlockState.UNDER_RECOVERY) return;
     const open = openFileRow(this.machine.tree, block.inode);

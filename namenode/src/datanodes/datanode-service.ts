@@ -120,7 +120,7 @@ export class DatanodeService {
     const foreign = this.checkFilesystem(registration.storageInfo, identity);
     if (foreign !== undefined) return foreign;
     const described = describe(registration, address);
-    const invalid = checkNames(described) ?? checkPorts(described);
+    const invalid = checkNames(described) ?? checkPorts(described) ?? this.checkFederates(registration);
     if (invalid !== undefined) return invalid;
     const refused = this.hosts.check(address, described.xferPort, registrationText(described, registration));
     if (refused !== undefined) return refused;
@@ -139,7 +139,9 @@ export class DatanodeService {
     const identity = this.identity();
     if (identity === undefined) return failure('RetriableException', RETRY_LATER);
     const { datanodeID } = request.registration;
-    const refused = this.rejectIfNotIncluded(datanodeID.datanodeUuid, address, datanodeID.xferPort);
+    const refused =
+      this.rejectIfNotIncluded(datanodeID.datanodeUuid, address, datanodeID.xferPort) ??
+      this.checkFederates(request.registration);
     if (refused !== undefined) return refused;
     const digests = (this.isRegistered(request.registration, address) ? request.rfsDigests : []).map(
       ({ storageUuid, count, entries }) => ({
@@ -307,6 +309,15 @@ export class DatanodeService {
     const identity = this.identity();
     if (identity === undefined || !this.leadership.leading) return { cmd: undefined };
     return { cmd: { cmdType: CommandType.FinalizeCommand, finalizeCmd: { blockPoolId: identity.blockPoolId } } };
+  }
+
+  /** Another datanode would obey only one nameservice, and the others would count replicas that they cannot manage. */
+  private checkFederates({ rfsFederates }: DatanodeRegistrationProto): Failure | undefined {
+    if (rfsFederates === true || this.federation() === undefined) return undefined;
+    return failure(
+      'IOException',
+      "This cluster has several nameservices with one block pool. Apache's datanodes and those of older releases cannot serve it. Run a datanode of this release on the same directories",
+    );
   }
 
   private checkFilesystem(info: StorageInfoProto, identity: IdentityRow): Failure | undefined {

@@ -23,7 +23,7 @@ export class TestDatanode {
     this.xferPort = xferPort;
     const names = { hostName: uuid, peerHostName: uuid, softwareVersion: '3.4.1' };
     const ports = { xferPort, infoPort: 9864, infoSecurePort: 0, ipcPort: 9867 };
-    blocks.datanodeHandler.register({ uuid, ipAddr: IP, ...names, ...ports }, clock.monotonicMs());
+    blocks.datanodeHandler.register({ uuid, ipAddr: IP, federates: true, ...names, ...ports }, clock.monotonicMs());
     this.beat();
   }
 

@@ -1,12 +1,12 @@
 // DatanodeProtocol, the include and exclude lists, rack awareness, and what keeps the block map going.
 
+export { AppliedFederation } from './applied-federation.js';
 export { BlockChanges } from './block-changes.js';
 export { BlockMapLoader, LOADER_STEP_ROWS, type LoaderPace } from './block-map-loader.js';
 export { BlockTicker } from './block-ticker.js';
 export { CatchUp } from './catch-up.js';
 export { blockMessage } from './commands.js';
 export { DatanodeService, type Leadership } from './datanode-service.js';
-export { AppliedFederation } from './federation-view.js';
 export { AdminStates, checkNotExcluded, type DatanodeAction } from './hosts/admin-states.js';
 export { readHostFiles } from './hosts/host-files.js';
 export { HostManager } from './hosts/host-manager.js';

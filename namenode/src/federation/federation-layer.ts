@@ -8,6 +8,7 @@ import { run, type Task } from '../runtime/index.js';
 import { FederatedService, localPaths } from './calls/index.js';
 import { type ControlDeps, Controller, controlHandlers } from './controller/index.js';
 import { Coordinator, type CoordinatorDeps } from './coordinator/index.js';
+import { Inquirer } from './datanodes/index.js';
 import { type FederationLinks, Leaders } from './links/index.js';
 import { LoadReporter, type ReporterDeps } from './load/index.js';
 import { Participant, type ParticipantDeps } from './participant.js';
@@ -58,6 +59,8 @@ export class FederationLayer {
   readonly view: FederationView;
   /** The renames that this namenode has coordinated since its start. */
   renames = 0;
+  /** Undefined unless this namenode leads a nameservice of a federation. */
+  private inquirer: Inquirer | undefined;
   private readonly deps: FederationDeps;
   private readonly coordinatorDeps: CoordinatorDeps;
   private readonly unwatch: () => void;
@@ -87,6 +90,9 @@ export class FederationLayer {
       this.coordinator.applied();
       if (machine.federation !== undefined) this.startController();
     } else this.resign();
+    if (group.leading && (machine.federation?.self ?? -1) >= 0)
+      this.inquirer ??= new Inquirer({ ...this.deps, leaders: this.leaders, participant: this.participant });
+    else this.endInquiries();
   }
 
   /** Runs work of the coordinator. Refused with StandbyException if this namenode is not it. */
@@ -106,6 +112,7 @@ export class FederationLayer {
   close(): void {
     this.unwatch();
     this.resign();
+    this.endInquiries();
     this.service.close();
     this.participant.close();
     this.deps.links.close();
@@ -115,6 +122,11 @@ export class FederationLayer {
     const { coordinator, deps } = this;
     this.controller ??= coordinator && deps.control && new Controller({ ...deps, ...deps.control, coordinator });
     return this.controller;
+  }
+
+  private endInquiries(): void {
+    this.inquirer?.close();
+    this.inquirer = undefined;
   }
 
   private resign(): void {

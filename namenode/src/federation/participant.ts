@@ -1,6 +1,5 @@
 import type { Clock, Timer } from '@rfs/base/env';
 import { Failure, isFailure } from '@rfs/base/failure';
-import type { BlockId } from '@rfs/base/ids';
 import type { Span } from '@rfs/base/tracing';
 import { failure } from '@rfs/protocol/exceptions';
 import type { ReplySink } from '@rfs/protocol/service';
@@ -14,6 +13,7 @@ import type {
   LocateRequestProto,
   LocationProto,
   PrepareRequestProto,
+  VetoesProto,
 } from '../generated/federation.js';
 import {
   type EntryPage,
@@ -28,13 +28,13 @@ import {
   checkRangeMovable,
   type Directory,
   Exporter,
-  type ReplicaRef,
   ROOT_GROUP,
   type SubtreeCheck,
 } from '../namespace/index.js';
 import type { ForwardedCalls } from '../routing/index.js';
 import { ReplyingSink, withRows } from '../runtime/index.js';
 import type { PathFinder } from './calls/index.js';
+import { blocksHere, checkDatanodesKnown, datanodesNeeded } from './datanodes/index.js';
 import type { GroupMethod, GroupRequest, GroupResponse } from './links/index.js';
 
 /** The entries and blocks of a page. Reading it, and storing it, each take about 10 ms. */
@@ -143,6 +143,8 @@ export class Participant {
         readable: () => withRows(() => answer(sink, this.locate(request)), sink),
         refused: () => sink.fail(NOT_LEADING),
       }),
+    findBlocks: (request, sink) => this.veto(sink, () => blocksHere(this.deps.blocks, request)),
+    checkLeaving: (request, sink) => this.veto(sink, () => datanodesNeeded(this.deps.blocks, request)),
     status: (_request, sink) => sink.reply(this.status()),
     prepare: (request, sink) => withRows(() => this.prepare(request, sink), sink),
     installTable: (command, sink) =>
@@ -157,7 +159,8 @@ export class Participant {
       sink.reply(DONE);
     },
     importPage: (command, sink) => {
-      const refusal = this.checkReported();
+      const { blocks, clock } = this.deps;
+      const refusal = this.checkReported() ?? checkDatanodesKnown(blocks, command.page, clock.monotonicMs());
       if (refusal !== undefined) sink.fail(refusal);
       else {
         this.importedEntries += command.page.entries.length;
@@ -264,7 +267,9 @@ export class Participant {
     }
     const purpose = range === undefined ? 'rename' : 'move';
     this.endExports((each) => each === this.exports.get(purpose));
-    const exporter = new Exporter(machine, range ?? (entry as EntryRecord), (block) => this.replicasOf(block));
+    const exporter = new Exporter(machine, range ?? (entry as EntryRecord), (block) =>
+      this.deps.blocks.pool.hintsOf(block),
+    );
     const running = { procedureId, exporter, last: undefined, idle: undefined };
     machine.rowWatchers.add(exporter.rowWritten);
     this.exports.set(purpose, running);
@@ -280,13 +285,13 @@ export class Participant {
     }
   }
 
-  private replicasOf(block: BlockId): ReplicaRef[] {
-    const found = this.deps.blocks.locations(block, undefined);
-    if (found === undefined || found.corrupt) return [];
-    return found.storages.map(({ id, datanode }, at) => ({
-      storage: { datanodeUuid: datanode.uuid, storageId: id },
-      unit: found.units?.[at] ?? 0,
-    }));
+  private veto(sink: ReplySink<VetoesProto>, positions: () => number[]): void {
+    const { group, machine } = this.deps;
+    group.readIndex({
+      readable: () =>
+        answer(sink, this.checkReported() ?? { epoch: machine.federation?.epoch ?? 0, positions: positions() }),
+      refused: () => sink.fail(NOT_LEADING),
+    });
   }
 
   private checkReported(): Failure | undefined {

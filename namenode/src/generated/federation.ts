@@ -549,6 +549,163 @@ export function decodeTokenExpiryProto(r: ByteReader, end: number): TokenExpiryP
 
 export const TokenExpiryProto: Codec<TokenExpiryProto> = { name: 'TokenExpiryProto', encode: encodeTokenExpiryProto, decode: decodeTokenExpiryProto };
 
+export interface FindBlocksRequestProto {
+  ids: number[];
+}
+
+export function encodeFindBlocksRequestProto(w: ByteWriter, m: FindBlocksRequestProto): void {
+  for (const item of m.ids) {
+    w.uint8(8);
+    w.varintId(item);
+  }
+}
+
+export function decodeFindBlocksRequestProto(r: ByteReader, end: number): FindBlocksRequestProto {
+  const $ids: number[] = [];
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $ids.push(r.varintId());
+        break;
+      case 10: {
+        const stop = r.delimitedEnd();
+        while (r.offset < stop) $ids.push(r.varintId());
+        break;
+      }
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('FindBlocksRequestProto runs past its end');
+
+  return { ids: $ids };
+}
+
+export const FindBlocksRequestProto: Codec<FindBlocksRequestProto> = { name: 'FindBlocksRequestProto', encode: encodeFindBlocksRequestProto, decode: decodeFindBlocksRequestProto };
+
+export interface LeavingRequestProto {
+  datanodes: LeavingDatanode[];
+}
+
+export function encodeLeavingRequestProto(w: ByteWriter, m: LeavingRequestProto): void {
+  let at = 0;
+  for (const item of m.datanodes) {
+    w.uint8(10);
+    at = w.beginDelimited();
+    encodeLeavingDatanode(w, item);
+    w.endDelimited(at);
+  }
+}
+
+export function decodeLeavingRequestProto(r: ByteReader, end: number): LeavingRequestProto {
+  const $datanodes: LeavingDatanode[] = [];
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $datanodes.push(decodeLeavingDatanode(r, r.delimitedEnd()));
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('LeavingRequestProto runs past its end');
+
+  return { datanodes: $datanodes };
+}
+
+export const LeavingRequestProto: Codec<LeavingRequestProto> = { name: 'LeavingRequestProto', encode: encodeLeavingRequestProto, decode: decodeLeavingRequestProto };
+
+export interface LeavingDatanode {
+  uuid: string;
+  isMaintenance: boolean;
+  isAlive: boolean;
+}
+
+export function encodeLeavingDatanode(w: ByteWriter, m: LeavingDatanode): void {
+  w.uint8(10);
+  w.string(m.uuid);
+  w.uint8(16);
+  w.varint32(m.isMaintenance ? 1 : 0);
+  w.uint8(24);
+  w.varint32(m.isAlive ? 1 : 0);
+}
+
+export function decodeLeavingDatanode(r: ByteReader, end: number): LeavingDatanode {
+  let $uuid: string | undefined;
+  let $isMaintenance: boolean | undefined;
+  let $isAlive: boolean | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $uuid = r.utf8(r.varint32());
+        break;
+      case 16:
+        $isMaintenance = r.varint32() !== 0;
+        break;
+      case 24:
+        $isAlive = r.varint32() !== 0;
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('LeavingDatanode runs past its end');
+  if ($uuid === undefined) throw new MalformedBytes('LeavingDatanode without its required uuid');
+  if ($isMaintenance === undefined) throw new MalformedBytes('LeavingDatanode without its required isMaintenance');
+  if ($isAlive === undefined) throw new MalformedBytes('LeavingDatanode without its required isAlive');
+  return { uuid: $uuid, isMaintenance: $isMaintenance, isAlive: $isAlive };
+}
+
+export const LeavingDatanode: Codec<LeavingDatanode> = { name: 'LeavingDatanode', encode: encodeLeavingDatanode, decode: decodeLeavingDatanode };
+
+export interface VetoesProto {
+  epoch: number;
+  positions: number[];
+}
+
+export function encodeVetoesProto(w: ByteWriter, m: VetoesProto): void {
+  let at = 0;
+  w.uint8(8);
+  w.varint64(m.epoch);
+  if (m.positions.length > 0) {
+    w.uint8(18);
+    at = w.beginDelimited();
+    for (const item of m.positions) w.varint32(item);
+    w.endDelimited(at);
+  }
+}
+
+export function decodeVetoesProto(r: ByteReader, end: number): VetoesProto {
+  let $epoch: number | undefined;
+  const $positions: number[] = [];
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $epoch = r.varint64();
+        break;
+      case 16:
+        $positions.push(r.varint32());
+        break;
+      case 18: {
+        const stop = r.delimitedEnd();
+        while (r.offset < stop) $positions.push(r.varint32());
+        break;
+      }
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('VetoesProto runs past its end');
+  if ($epoch === undefined) throw new MalformedBytes('VetoesProto without its required epoch');
+  return { epoch: $epoch, positions: $positions };
+}
+
+export const VetoesProto: Codec<VetoesProto> = { name: 'VetoesProto', encode: encodeVetoesProto, decode: decodeVetoesProto };
+
 export type DoneProto = Record<never, never>;
 
 export function encodeDoneProto(_w: ByteWriter, _m: DoneProto): void {}
@@ -577,6 +734,8 @@ export const FederationProtocolMethods = {
   forwardToMember: { request: ForwardedCallProto, response: ForwardedAnswerProto },
   tokenExpiry: { request: TokenNameProto, response: TokenExpiryProto },
   locate: { request: LocateRequestProto, response: LocationProto },
+  findBlocks: { request: FindBlocksRequestProto, response: VetoesProto },
+  checkLeaving: { request: LeavingRequestProto, response: VetoesProto },
   status: { request: GroupStatusRequestProto, response: GroupStatusProto },
   prepare: { request: PrepareRequestProto, response: PrepareAnswer },
   installTable: { request: InstallTableCommand, response: GroupStatusProto },

@@ -912,6 +912,7 @@ export const InodeRecord: Codec<InodeRecord> = { name: 'InodeRecord', encode: en
 export interface BlockRecord {
   row: Uint8Array;
   replicas: number[];
+  progress: ReplicaProgress[];
 }
 
 export function encodeBlockRecord(w: ByteWriter, m: BlockRecord): void {
@@ -924,11 +925,18 @@ export function encodeBlockRecord(w: ByteWriter, m: BlockRecord): void {
     for (const item of m.replicas) w.varint32(item);
     w.endDelimited(at);
   }
+  for (const item of m.progress) {
+    w.uint8(26);
+    at = w.beginDelimited();
+    encodeReplicaProgress(w, item);
+    w.endDelimited(at);
+  }
 }
 
 export function decodeBlockRecord(r: ByteReader, end: number): BlockRecord {
   let $row: Uint8Array | undefined;
   const $replicas: number[] = [];
+  const $progress: ReplicaProgress[] = [];
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -943,16 +951,63 @@ export function decodeBlockRecord(r: ByteReader, end: number): BlockRecord {
         while (r.offset < stop) $replicas.push(r.varint32());
         break;
       }
+      case 26:
+        $progress.push(decodeReplicaProgress(r, r.delimitedEnd()));
+        break;
       default:
         r.skipField(tag & 7);
     }
   }
   if (r.offset !== end) throw new MalformedBytes('BlockRecord runs past its end');
   if ($row === undefined) throw new MalformedBytes('BlockRecord without its required row');
-  return { row: $row, replicas: $replicas };
+  return { row: $row, replicas: $replicas, progress: $progress };
 }
 
 export const BlockRecord: Codec<BlockRecord> = { name: 'BlockRecord', encode: encodeBlockRecord, decode: decodeBlockRecord };
+
+export interface ReplicaProgress {
+  stamp: number;
+  lengthBytes: number;
+  finalized: boolean;
+}
+
+export function encodeReplicaProgress(w: ByteWriter, m: ReplicaProgress): void {
+  w.uint8(8);
+  w.varint64(m.stamp);
+  w.uint8(16);
+  w.varint64(m.lengthBytes);
+  w.uint8(24);
+  w.varint32(m.finalized ? 1 : 0);
+}
+
+export function decodeReplicaProgress(r: ByteReader, end: number): ReplicaProgress {
+  let $stamp: number | undefined;
+  let $lengthBytes: number | undefined;
+  let $finalized: boolean | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $stamp = r.varint64();
+        break;
+      case 16:
+        $lengthBytes = r.varint64();
+        break;
+      case 24:
+        $finalized = r.varint32() !== 0;
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('ReplicaProgress runs past its end');
+  if ($stamp === undefined) throw new MalformedBytes('ReplicaProgress without its required stamp');
+  if ($lengthBytes === undefined) throw new MalformedBytes('ReplicaProgress without its required lengthBytes');
+  if ($finalized === undefined) throw new MalformedBytes('ReplicaProgress without its required finalized');
+  return { stamp: $stamp, lengthBytes: $lengthBytes, finalized: $finalized };
+}
+
+export const ReplicaProgress: Codec<ReplicaProgress> = { name: 'ReplicaProgress', encode: encodeReplicaProgress, decode: decodeReplicaProgress };
 
 export interface EntryRecord {
   parent: number;

@@ -144,7 +144,7 @@ function recorder(told: string[]): NamespaceEvents {
     blockMoved: record('moved'),
     blockImported: ({ id, inode }) => record('imported')(id, inode),
     blockReleased: record('released'),
-    ownershipChanged: record('ownership'),
+    importEnded: record('import ended'),
   };
 }
 

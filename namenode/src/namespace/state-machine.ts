@@ -31,6 +31,7 @@ import { DEFAULT_LIMITS, decodeLimits, type Limits } from './rows/limits.js';
 import { decodeIdentity, type IdentityRow, type StateRow } from './rows/records.js';
 import { StringTable } from './rows/string-table.js';
 import { FIRST_VERSION, RELEASE, type Release } from './rows/versions.js';
+import { type Hiding, hidingOf } from './transfer/hidden-files.js';
 import { watched } from './transfer/watched-writer.js';
 import { Tree } from './tree/tree.js';
 
@@ -165,6 +166,11 @@ export class StateMachine {
   /** Begins a scan of all blocks, for the block map. Entries may be applied between its batches. */
   blockScan(): BlockScan {
     return new BlockScan(this.store);
+  }
+
+  /** Why this group has the rows of an inode although another nameservice owns it; undefined if none does. */
+  hidingOf(inodeId: number): Hiding | undefined {
+    return hidingOf(this.tree, this.store, inodeId);
   }
 
   /** Reads the blocks of single files for the block map. */

@@ -134,6 +134,11 @@ export class Datanode {
     return this.adminState === 'DECOMMISSION_INPROGRESS' || this.adminState === 'DECOMMISSIONED';
   }
 
+  /** True when a working storage may have changed since its last full report. */
+  get owesReport(): boolean {
+    return this.storages.some(({ contentsStale, health }) => contentsStale && health !== 'FAILED');
+  }
+
   /** True when there was no heartbeat for `staleIntervalMs`. */
   isStale(nowMs: number, staleIntervalMs: number): boolean {
     return nowMs - this.lastUpdateMs >= staleIntervalMs;
@@ -296,6 +301,8 @@ export class LeavingServiceStatus {
   outOfServiceOnlyBlocks = 0;
   /** After the pass had checked a block, the block lost replicas and now has too few. */
   unsure = false;
+  /** No block of this nameservice needs the datanode any more. It waits for the other nameservices. */
+  isReleased = false;
 
   constructor(sinceMs: number) {
     this.sinceMs = sinceMs;

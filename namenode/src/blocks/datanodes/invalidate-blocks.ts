@@ -3,10 +3,17 @@ import { isStripedId } from '@rfs/protocol/erasure-coding';
 
 const CHUNK = 1024;
 
+/**
+ * Why a replica is deleted: the log has removed its block, its block can do without it, or the namespace has no such block
+ * and this namenode has not seen its deletion.
+ */
+export const DeletionReason = { REMOVED: 0, SURPLUS: 1, UNKNOWN: 2 } as const;
+export type DeletionReason = (typeof DeletionReason)[keyof typeof DeletionReason];
+
 interface Chunk {
   readonly ids: Float64Array;
   readonly stamps: Float64Array;
-  readonly unknown: Uint8Array;
+  readonly reasons: Uint8Array;
   next: Chunk | undefined;
 }
 
@@ -25,10 +32,9 @@ export class InvalidateBlocks {
   /** The fields of the entry that `shift` returned last. */
   id = 0 as BlockId;
   stamp = 0 as GenerationStamp;
-  unknown = false;
+  reason: DeletionReason = DeletionReason.REMOVED;
 
-  /** @param unknown true when the namespace has no such block, and this namenode has not seen its deletion */
-  push(id: BlockId, stamp: GenerationStamp, unknown = false): void {
+  push(id: BlockId, stamp: GenerationStamp, reason: DeletionReason = DeletionReason.REMOVED): void {
     if (this.end === CHUNK) {
       const grown = chunk();
       this.tail.next = grown;
@@ -37,7 +43,7 @@ export class InvalidateBlocks {
     }
     this.tail.ids[this.end] = id;
     this.tail.stamps[this.end] = stamp;
-    this.tail.unknown[this.end] = Number(unknown);
+    this.tail.reasons[this.end] = reason;
     this.end++;
     this.size++;
     if (isStripedId(id)) this.units++;
@@ -58,12 +64,12 @@ export class InvalidateBlocks {
     return entries;
   }
 
-  /** Moves the oldest entry into `id`, `stamp` and `unknown`. Returns false when the queue is empty. */
+  /** Moves the oldest entry into `id`, `stamp` and `reason`. Returns false when the queue is empty. */
   shift(): boolean {
     if (this.size === 0) return false;
     this.id = this.head.ids[this.first] as BlockId;
     this.stamp = this.head.stamps[this.first] as GenerationStamp;
-    this.unknown = this.head.unknown[this.first] === 1;
+    this.reason = this.head.reasons[this.first] as DeletionReason;
     this.first++;
     this.size--;
     if (isStripedId(this.id)) this.units--;
@@ -92,7 +98,7 @@ function chunk(): Chunk {
   return {
     ids: new Float64Array(CHUNK),
     stamps: new Float64Array(CHUNK),
-    unknown: new Uint8Array(CHUNK),
+    reasons: new Uint8Array(CHUNK),
     next: undefined,
   };
 }

@@ -48,7 +48,7 @@ export class ParityScan {
     const { context } = this;
     const { map } = context;
     const policy = map.inUse(slot) ? map.codingOf(slot) : undefined;
-    if (policy === undefined || map.stateOf(slot) !== BlockState.COMPLETE) return 0;
+    if (policy === undefined || map.stateOf(slot) !== BlockState.COMPLETE || map.isImported(slot)) return 0;
     const { live, wanted } = this.units.count(context, slot);
     if (live !== wanted) return 0;
     const sources = replicasOf(context, slot).filter(

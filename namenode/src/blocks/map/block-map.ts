@@ -39,6 +39,12 @@ export const SAFE = 4;
 export const HAS_CORRUPT = 8;
 /** The block is a block group. This never changes. */
 export const GROUP = 16;
+/** The block is being imported from another nameservice, which still looks after it. */
+export const IMPORTED = 32;
+/** With either bit, the block's replicas are what another nameservice has said. Rounds of reports use the bits in turn. */
+export const HINTED = 64 | 128;
+/** Added to a state in the index of `counts`. */
+const IMPORTED_COUNTS = 4;
 
 const UNIT_SHIFT = 8;
 const FLAGS_MASK = (1 << UNIT_SHIFT) - 1;
@@ -55,7 +61,7 @@ export class BlockMap {
   private readonly segments: Segment[] = [];
   private readonly overflow = new OverflowNodes();
   private readonly index = new IdIndex(this);
-  private readonly counts = [0, 0, 0, 0];
+  private readonly counts = [0, 0, 0, 0, 0, 0, 0, 0];
   private readonly policies = new Map<number, ErasureCodingPolicy>();
   /** The number of blocks that are block groups. */
   groupCount = 0;
@@ -70,7 +76,12 @@ export class BlockMap {
     return this.index.size;
   }
 
-  /** Number of blocks in a state. */
+  /** Number of blocks that are being imported. */
+  get importedCount(): number {
+    return this.counts.slice(IMPORTED_COUNTS).reduce((sum, count) => sum + count);
+  }
+
+  /** Number of blocks in a state, without those that are being imported. */
   count(state: BlockState): number {
     return this.counts[state] as number;
   }
@@ -133,7 +144,7 @@ export class BlockMap {
     const segment = this.at(slot);
     const i = slot & SLOT_MASK;
     this.index.delete(segment.ids[i] as number);
-    this.counts[this.stateOf(slot)]!--;
+    this.tally(slot, -1);
     if (this.isGroup(slot)) this.groupCount--;
     segment.marks[i] = 0;
     segment.chains[i] = this.free;
@@ -168,6 +179,14 @@ export class BlockMap {
 
   isGroup(slot: number): boolean {
     return (this.marksOf(slot) & GROUP) !== 0;
+  }
+
+  isImported(slot: number): boolean {
+    return (this.marksOf(slot) & IMPORTED) !== 0;
+  }
+
+  isHinted(slot: number): boolean {
+    return (this.marksOf(slot) & HINTED) !== 0;
   }
 
   /** The policy of a block group; undefined for a replicated block. */
@@ -232,10 +251,16 @@ export class BlockMap {
   }
 
   setState(slot: number, state: BlockState): void {
-    const segment = this.at(slot);
-    this.counts[this.stateOf(slot)]!--;
-    this.counts[state]!++;
-    segment.marks[slot & SLOT_MASK] = ((segment.marks[slot & SLOT_MASK] as number) & ~STATE_MASK) | state;
+    this.tally(slot, -1);
+    this.setMarks(slot, (this.marksOf(slot) & ~STATE_MASK) | state);
+    this.tally(slot, 1);
+  }
+
+  /** `origin` is IMPORTED, one bit of HINTED, or 0. */
+  setOrigin(slot: number, origin: number): void {
+    this.tally(slot, -1);
+    this.setMarks(slot, (this.marksOf(slot) & ~(IMPORTED | HINTED)) | origin);
+    this.tally(slot, 1);
   }
 
   setQueues(slot: number, bits: number): void {
@@ -334,6 +359,10 @@ export class BlockMap {
   /** The size of all arrays in bytes. */
   byteLength(): number {
     return this.segments.length * SEGMENT_BYTES + this.index.byteLength() + this.overflow.byteLength();
+  }
+
+  private tally(slot: number, change: 1 | -1): void {
+    this.counts[this.stateOf(slot) + (this.isImported(slot) ? IMPORTED_COUNTS : 0)]! += change;
   }
 
   /** The flags of a replica together with its unit. */

@@ -96,6 +96,8 @@ export class BlockListing {
     const ref = this.ownRef(slot);
     if (ref < 0) return;
     this.unmet--;
+    // Nobody would delete the source of a move.
+    if (map.isImported(slot) || map.isHinted(slot)) return;
     if (map.stateOf(slot) !== BlockState.COMPLETE || map.lengthOf(slot) < this.request.minBlockBytes) return;
     if ((map.flagsAt(slot, ref) & NOT_GOOD) !== 0 || !this.isWanted(map.storageAt(slot, ref))) return;
     let block: ListedBlock = {

@@ -60,7 +60,7 @@ export function clusterStats(
     liveDatanodes: datanodes.liveCount,
     deadDatanodes,
     staleDatanodes: datanodes.staleCount(nowMs),
-    blocks: context.map.size,
+    blocks: context.map.size - context.map.importedCount,
     completeBlocks: context.map.count(BlockState.COMPLETE),
     safeBlocks: redundancy.safeBlocks,
     lowRedundancyBlocks: low.lowCount,

@@ -4,7 +4,6 @@ import type { RecoveryItem } from '../datanodes/commands.js';
 import type { Datanode, Storage, UnitLocation } from '../datanodes/datanode.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
 import type { UnderConstruction } from '../map/under-construction.js';
-import type { BlockRef } from '../types.js';
 import { type ExpectedLocations, expectedLocationsOf, NO_EXPECTED_LOCATIONS } from './expected-locations.js';
 
 /** A recovery that has not ended after this many heartbeats is started again (BLOCK_RECOVERY_TIMEOUT_MULTIPLIER). */
@@ -22,13 +21,15 @@ export class BlockRecovery {
 
   /**
    * The block must be recovered and get `newStamp`. If this node is the leader that has ordered it, the recovery
-   * starts.
+   * starts. See `blockRecoveryStarted` for the other arguments.
    */
-  order(block: BlockId, newStamp: GenerationStamp, truncateTo: BlockRef | undefined): void {
+  order(block: BlockId, newStamp: GenerationStamp, truncateBytes: number, copy: BlockId): void {
     const construction = this.find(block);
     if (construction === undefined) return;
-    const { leader, rebuilding, nowMs } = this.context;
-    const isOwn = leader && !rebuilding;
+    const id = copy === 0 ? block : copy;
+    const truncateTo = truncateBytes < 0 ? undefined : { id, stamp: newStamp, lengthBytes: truncateBytes };
+    const { leader, rebuilding, nowMs, map } = this.context;
+    const isOwn = leader && !rebuilding && !map.isImported(map.slotOf(block));
     const sinceMs = isOwn ? nowMs : Number.NEGATIVE_INFINITY;
     construction.recovery = { newStamp, truncateTo, sinceMs, primary: undefined, sentTo: undefined };
     if (isOwn) this.start(block);
@@ -53,7 +54,7 @@ export class BlockRecovery {
     const inodes: InodeId[] = [];
     for (const [slot, construction] of this.context.open) {
       const { recovery } = construction;
-      if (recovery === undefined) continue;
+      if (recovery === undefined || this.context.isPassive(slot)) continue;
       if (!this.maySucceed(slot, construction, nowMs)) inodes.push(this.context.map.inodeOf(slot));
       else if (recovery.primary === undefined) this.start(this.context.map.idOf(slot));
     }

@@ -1,9 +1,10 @@
 import { assert } from '@rfs/base/assert';
-import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import type { BlockId } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from '../context.js';
 import type { DatanodeCommand } from '../datanodes/commands.js';
 import type { Datanode } from '../datanodes/datanode.js';
+import { DeletionReason } from '../datanodes/invalidate-blocks.js';
 import { EXCESS, unitOf } from '../map/block-map.js';
 import type { BlockRef } from '../types.js';
 import type { BlockRecovery } from './block-recovery.js';
@@ -86,27 +87,28 @@ export class CommandDispatcher {
     const known: BlockRef[] = [];
     const unknown: BlockRef[] = [];
     const limit = this.context.config.invalidateLimit;
-    for (
-      let looked = 0;
-      looked < limit * LOOKS_PER_ORDER && known.length + unknown.length < limit && queue.shift();
-      looked++
-    ) {
-      if (!this.isStillInvalid(datanode, queue.id)) continue;
-      (queue.unknown ? unknown : known).push({ id: queue.id, stamp: queue.stamp as GenerationStamp, lengthBytes: 0 });
+    const looks = Math.min(queue.size, limit * LOOKS_PER_ORDER);
+    const holdsSurplus = this.context.federation?.isExporting === true;
+    for (let looked = 0; looked < looks && known.length + unknown.length < limit && queue.shift(); looked++) {
+      const { id, stamp, reason } = queue;
+      if (holdsSurplus && reason === DeletionReason.SURPLUS) queue.push(id, stamp, reason);
+      else if (this.isStillInvalid(datanode, id, reason))
+        (reason === DeletionReason.UNKNOWN ? unknown : known).push({ id, stamp, lengthBytes: 0 });
     }
     return { known, unknown };
   }
 
   /** Checks a deletion again at the last moment. An excess replica that is needed again stays. */
-  private isStillInvalid(datanode: Datanode, id: BlockId): boolean {
+  private isStillInvalid(datanode: Datanode, id: BlockId, reason: DeletionReason): boolean {
     const { map, table, replicas } = this.context;
     const slot = map.slotOf(owningBlockId(id));
-    if (slot < 0) return true;
+    // The block of a surplus replica may have gone to another nameservice. If it was removed, there is another order.
+    if (slot < 0) return reason !== DeletionReason.SURPLUS;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       if (table.owners[map.storageAt(slot, ref)] !== datanode.index || map.replicaIdAt(slot, ref) !== id) continue;
       const flags = map.flagsAt(slot, ref);
       if ((flags & EXCESS) === 0) return false;
-      if (isDispensable(this.context, slot, ref)) return true;
+      if (!this.context.isPassive(slot) && isDispensable(this.context, slot, ref)) return true;
       replicas.setFlags(slot, ref, flags & ~EXCESS);
       this.redundancy.refresh(slot);
       return false;

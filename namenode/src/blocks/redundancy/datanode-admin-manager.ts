@@ -98,8 +98,22 @@ export class DatanodeAdminManager {
   /** A dead datanode is back. It may have the only replicas of some blocks, whatever was decided without it. */
   revived(datanode: Datanode): void {
     if (datanode.adminState !== 'DECOMMISSIONED') return;
-    this.datanodes.setAdminState(datanode, 'DECOMMISSION_INPROGRESS');
-    this.restart();
+    this.move(datanode, 'DECOMMISSION_INPROGRESS');
+  }
+
+  /** The datanodes that are leaving service, and that no block of this nameservice needs. */
+  released(): Datanode[] {
+    return [...this.datanodes.all()].filter((datanode) => this.isReleased(datanode));
+  }
+
+  /** No block needs the datanode, also in other nameservices. Ignored if that is no longer true for this one. */
+  finish(datanode: Datanode): void {
+    if (!this.isReleased(datanode)) return;
+    this.datanodes.setAdminState(datanode, datanode.underMaintenance ? 'IN_MAINTENANCE' : 'DECOMMISSIONED');
+  }
+
+  isReleased(datanode: Datanode): boolean {
+    return this.context.populating && leaves(datanode) && datanode.leavingServiceStatus?.isReleased === true;
   }
 
   /** Checks up to four times `budget` blocks. Returns the rest of the budget. */
@@ -108,6 +122,7 @@ export class DatanodeAdminManager {
     if (context.nowMs >= this.nextExpiryMs) this.expire();
     if (!context.populating) {
       if (this.cursor >= 0) this.restart();
+      if (context.federation !== undefined) this.withdrawReleases();
       return budget;
     }
     if (this.cursor < 0) {
@@ -151,6 +166,12 @@ export class DatanodeAdminManager {
     this.nextPassMs = Number.NEGATIVE_INFINITY;
   }
 
+  /** Only a leader notices when a block needs a datanode again. */
+  private withdrawReleases(): void {
+    for (const { leavingServiceStatus: status } of this.datanodes.all())
+      if (status !== undefined) status.isReleased = false;
+  }
+
   private begin(): void {
     this.cursor = 0;
     this.tallies.clear();
@@ -170,9 +191,9 @@ export class DatanodeAdminManager {
     let left = 0;
     for (const [datanode, tally] of this.tallies) {
       datanode.leavingServiceStatus = tally;
-      if (tally.blocks === 0 && !tally.unsure && this.mayEnd(datanode)) {
-        this.datanodes.setAdminState(datanode, datanode.underMaintenance ? 'IN_MAINTENANCE' : 'DECOMMISSIONED');
-      } else left++;
+      tally.isReleased = tally.blocks === 0 && !tally.unsure && this.mayEnd(datanode);
+      if (tally.isReleased && this.context.federation === undefined) this.finish(datanode);
+      else left++;
     }
     this.tallies.clear();
     const { nowMs, config } = this.context;
@@ -196,7 +217,7 @@ export class DatanodeAdminManager {
     const holders = this.leavingHolders(slot);
     if (holders.length === 0 && !this.onMoved(slot)) return PASSED_BY;
     this.redundancy.refresh(slot);
-    if (holders.length === 0) return 1;
+    if (holders.length === 0 || this.context.isPassive(slot)) return 1;
     const { counts } = this;
     counts.count(this.context.map, this.context.table, slot);
     const open = this.context.map.stateOf(slot) !== BlockState.COMPLETE;
@@ -208,15 +229,18 @@ export class DatanodeAdminManager {
     return 1;
   }
 
-  /** A block that the running pass has already checked has changed. */
+  /** A block has changed. That matters if the running pass has already checked it, or a datanode waits for other nameservices. */
   private changed(slot: number): void {
-    if (slot >= this.cursor || this.tallies.size === 0) return;
+    const isChecked = slot < this.cursor && this.tallies.size > 0;
+    if (!isChecked && (this.context.federation === undefined || !this.context.populating)) return;
     const holders = this.leavingHolders(slot);
-    if (holders.length === 0) return;
+    if (holders.length === 0 || this.context.isPassive(slot)) return;
     this.counts.count(this.context.map, this.context.table, slot);
     for (const datanode of holders) {
-      const tally = this.tallies.get(datanode);
-      if (tally !== undefined && !this.isSufficient(slot, datanode)) tally.unsure = true;
+      if (this.isSufficient(slot, datanode)) continue;
+      const tally = isChecked ? this.tallies.get(datanode) : undefined;
+      if (tally !== undefined) tally.unsure = true;
+      if (datanode.leavingServiceStatus !== undefined) datanode.leavingServiceStatus.isReleased = false;
     }
   }
 

@@ -3,6 +3,7 @@ import { type BlockId, type GenerationStamp, idToText } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from '../context.js';
 import type { Datanode } from '../datanodes/datanode.js';
+import { DeletionReason } from '../datanodes/invalidate-blocks.js';
 import { isUnitDispensable } from '../groups/surplus-units.js';
 import { CORRUPT, EXCESS } from '../map/block-map.js';
 import { BlockState } from '../types.js';
@@ -12,15 +13,16 @@ const counts = new ReplicaCounts();
 
 /**
  * Orders the deletion of an excess or corrupt replica on `datanode`. Stops the node if the replica is still needed: the
- * caller must have checked that (docs/deletions.md).
+ * caller must have checked that (docs/deletions.md). Does nothing while the block's replicas are only hints.
  */
 export function orderDeletion(context: BlockContext, slot: number, ref: number, datanode: Datanode): void {
   const { map, replicas } = context;
+  if (map.isHinted(slot)) return;
   const id = map.replicaIdAt(slot, ref);
   replicas.setFlags(slot, ref, map.flagsAt(slot, ref) | EXCESS);
   assert(context.populating, `a namenode that does not know all replicas deletes one of blk_${idToText(id)}`);
   assert(isDispensable(context, slot, ref), `the replica of blk_${idToText(id)} on ${datanode.name} is needed`);
-  datanode.invalidates.push(id, replicas.stampAt(slot, ref));
+  datanode.invalidates.push(id, replicas.stampAt(slot, ref), DeletionReason.SURPLUS);
 }
 
 /**
@@ -41,7 +43,7 @@ export function orderOrphanDeletion(
     context.map.slotOf(owningBlockId(id)) < 0 && !(stamp > context.maxStamp),
     `blk_${idToText(id)}_${stamp} is not an orphan`,
   );
-  datanode.invalidates.push(id, stamp, true);
+  datanode.invalidates.push(id, stamp, DeletionReason.UNKNOWN);
 }
 
 /**

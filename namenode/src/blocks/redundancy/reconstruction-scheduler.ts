@@ -64,6 +64,11 @@ export class ReconstructionScheduler {
         this.entriesLeft--;
         const slot = low.poll(this.queue);
         if (slot < 0) continue;
+        if (this.context.isPassive(slot)) {
+          this.redundancy.refresh(slot);
+          low.enqueue(slot, false);
+          continue;
+        }
         const outcome = map.isGroup(slot) ? this.groups.orderFor(slot) : this.orderFor(slot);
         if (outcome === 'ordered') this.blocksLeft--;
         else this.skipsLeft--;

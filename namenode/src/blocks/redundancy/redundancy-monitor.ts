@@ -4,7 +4,17 @@ import { ALIVE, MAINTENANCE, SERVICE_MASK, STALE_CONTENTS } from '../datanodes/s
 import { priorityOfGroup } from '../groups/group-redundancy.js';
 import { surplusUnit } from '../groups/surplus-units.js';
 import { UnitCounts } from '../groups/unit-counts.js';
-import { CORRUPT, EXCESS, GROUP, HAS_CORRUPT, MISMATCHED, NOT_GOOD, SAFE, STATE_MASK } from '../map/block-map.js';
+import {
+  CORRUPT,
+  EXCESS,
+  GROUP,
+  HAS_CORRUPT,
+  IMPORTED,
+  MISMATCHED,
+  NOT_GOOD,
+  SAFE,
+  STATE_MASK,
+} from '../map/block-map.js';
 import { excessTypes } from '../placement/index.js';
 import { BlockState } from '../types.js';
 import { ReplicaCounts } from './counts.js';
@@ -45,7 +55,8 @@ export class RedundancyMonitor {
   /** `added` is the datanode whose report is the reason. `hint` is the datanode that should lose its replica first. */
   refresh(slot: number, added?: Datanode, hint?: Datanode): void {
     this.context.digests.compare(slot);
-    if (this.context.map.isGroup(slot)) this.evaluateGroup(slot, hint);
+    if (this.context.isPassive(slot)) this.evaluatePassive(slot);
+    else if (this.context.map.isGroup(slot)) this.evaluateGroup(slot, hint);
     else this.evaluate(slot, added, hint);
     this.changed?.(slot);
   }
@@ -58,7 +69,7 @@ export class RedundancyMonitor {
     const { map, config } = this.context;
     const marks = map.marksOf(slot);
     const ordinary =
-      (marks & (STATE_MASK | HAS_CORRUPT | GROUP)) === BlockState.COMPLETE &&
+      (marks & (STATE_MASK | HAS_CORRUPT | GROUP | IMPORTED)) === BlockState.COMPLETE &&
       ((marks & SAFE) !== 0 || config.safeModeMinReplication === 1) &&
       slot >= this.fastPathFrom(storage);
     if (!ordinary) this.refresh(slot, storage.datanode, hint);
@@ -128,7 +139,9 @@ export class RedundancyMonitor {
       low.set(slot, Priority.NONE);
       return;
     }
-    for (let ref = surplusUnit(context, slot, units, hint); ref >= 0; ref = surplusUnit(context, slot, units, hint)) {
+    while (!map.isHinted(slot)) {
+      const ref = surplusUnit(context, slot, units, hint);
+      if (ref < 0) break;
       orderDeletion(context, slot, ref, (table.get(map.storageAt(slot, ref)) as Storage).datanode);
       units.count(context, slot);
     }
@@ -136,6 +149,14 @@ export class RedundancyMonitor {
     if (units.live === units.wanted && units.corruptReplicas === 0) history.forget(map.idOf(slot));
     if (units.hasStale && (units.duplicated !== 0 || units.corruptReplicas > 0)) this.postponed.add(slot);
     else if (this.postponed.size > 0) this.postponed.delete(slot);
+  }
+
+  private evaluatePassive(slot: number): void {
+    this.cancelDeletions(slot);
+    this.updateCounters(slot, false, false);
+    this.context.low.set(slot, Priority.NONE);
+    // It may be passive only because a remote store has not said who owns it.
+    if (!this.context.map.isImported(slot)) this.postponed.add(slot);
   }
 
   /**

@@ -5,6 +5,7 @@ import type { HeartbeatAnswer } from '../datanodes/commands.js';
 import type { Datanode, Storage } from '../datanodes/datanode.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
 import { checkRegistration, checkStorages } from '../datanodes/identity.js';
+import type { LocationHints } from '../federation/location-hints.js';
 import { NOT_GOOD } from '../map/block-map.js';
 import type { CommandDispatcher } from '../redundancy/command-dispatcher.js';
 import type { DatanodeAdminManager } from '../redundancy/datanode-admin-manager.js';
@@ -39,6 +40,7 @@ export class DatanodeHandler {
   private readonly reports: FullReportProcessor;
   private readonly reportProcessor: ReportProcessor;
   private readonly safeMode: SafeMode;
+  private readonly hints: LocationHints;
 
   constructor(
     context: BlockContext,
@@ -50,6 +52,7 @@ export class DatanodeHandler {
       readonly reports: FullReportProcessor;
       readonly reportProcessor: ReportProcessor;
       readonly safeMode: SafeMode;
+      readonly hints: LocationHints;
     },
   ) {
     this.context = context;
@@ -60,6 +63,7 @@ export class DatanodeHandler {
     this.reports = parts.reports;
     this.reportProcessor = parts.reportProcessor;
     this.safeMode = parts.safeMode;
+    this.hints = parts.hints;
   }
 
   /** Refuses a datanode whose uuid another one has (REFUSED). */
@@ -99,7 +103,7 @@ export class DatanodeHandler {
       commands: obeys ? this.dispatcher.commands(datanode, report.xmitsInProgress) : [],
       fullReportLeaseId,
       verify: obeys && datanode.verifies.length > 0 ? this.dispatcher.verifies(datanode) : [],
-      wantsReport: leads && owesReport(datanode),
+      wantsReport: (leads || this.hints.awaitsReports) && datanode.owesReport,
     };
   }
 
@@ -173,10 +177,6 @@ export class DatanodeHandler {
     }
     return failure;
   }
-}
-
-function owesReport({ storages }: Datanode): boolean {
-  return storages.some(({ contentsStale, health }) => contentsStale && health !== 'FAILED');
 }
 
 /**

@@ -72,6 +72,11 @@ export class FullReportProcessor {
     this.queue.push({ storage, index, epoch, cursor, done, fresh, sweep: -1, started: false });
   }
 
+  /** The reports that have arrived so far do not end the staleness of their storages. */
+  outdate(): void {
+    for (const job of this.queue) job.fresh = false;
+  }
+
   /** Processes up to `budget` entries. Returns the rest of the budget. Does nothing while the map is being rebuilt. */
   step(budget: number): number {
     let left = budget;

@@ -2,6 +2,7 @@ import { type BlockId, type GenerationStamp, LAST_RESERVED_BLOCK_ID } from '@rfs
 import { groupNumberOf, isStripedId, owningBlockId, widthOf } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from '../context.js';
 import type { Datanode, Storage } from '../datanodes/datanode.js';
+import { DeletionReason } from '../datanodes/invalidate-blocks.js';
 import { CORRUPT, EPOCH_MASK, EXCESS, MISMATCHED, RBW, unitOf } from '../map/block-map.js';
 import { orderOrphanDeletion } from '../redundancy/deletion.js';
 import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
@@ -9,7 +10,7 @@ import { isSuspect } from '../redundancy/suspect-replicas.js';
 import type { BlockRef, Fingerprint, IncrementalEntry } from '../types.js';
 import { BlockState, ReplicaState } from '../types.js';
 import { MAX_LEAD } from './future-replicas.js';
-import { PendingDatanodeMessages } from './pending-messages.js';
+import { PendingDatanodeMessages, type QueuedMessage } from './pending-messages.js';
 import type { Watchers } from './watchers.js';
 
 /**
@@ -86,6 +87,7 @@ export class ReportProcessor {
   /** Processes one entry of an incremental report. `hint` is the datanode that the entry's delete hint names. */
   incremental(storage: Storage, entry: IncrementalEntry, hint: Datanode | undefined): void {
     const { id, stamp, lengthBytes } = entry.block;
+    if (this.context.federation !== undefined) this.context.recent.add(storage, entry);
     if (entry.status === 'DELETED') {
       this.deleted(storage, id, stamp);
       return;
@@ -170,7 +172,11 @@ export class ReportProcessor {
   /** Processes the messages that are queued for a block, after the log has added or changed it. */
   reprocess(block: BlockId): void {
     const queue = this.messages.poll(block);
-    if (queue === undefined) return;
+    if (queue !== undefined) this.replay(block, queue);
+  }
+
+  /** Processes messages about a block that have arrived earlier. */
+  replay(block: BlockId, queue: readonly QueuedMessage[]): void {
     const { map, table } = this.context;
     for (const message of queue) {
       if (table.get(message.storageIndex) !== message.storage) continue;
@@ -233,7 +239,7 @@ export class ReportProcessor {
       if ((before & RBW) !== 0 && isSuspect(healed)) suspects.add(slot);
       if ((healed & ~EPOCH_MASK) === (before & ~EPOCH_MASK)) {
         if ((healed & EXCESS) !== 0 && this.context.populating)
-          storage.datanode.invalidates.push(map.replicaIdAt(slot, ref), stamp);
+          storage.datanode.invalidates.push(map.replicaIdAt(slot, ref), stamp, DeletionReason.SURPLUS);
         digests.compare(slot);
         return;
       }
@@ -273,8 +279,9 @@ export class ReportProcessor {
       return;
     }
     this.messages.supersede(id, storage, stamp);
-    if (this.context.populating && this.context.federation === undefined)
-      orderOrphanDeletion(this.context, id, stamp, storage.datanode);
+    if (!this.context.populating) return;
+    if (this.context.federation === undefined) orderOrphanDeletion(this.context, id, stamp, storage.datanode);
+    else this.context.orphans.nominate(storage.datanode, id, stamp);
   }
 
   private mayStillCome(stamp: GenerationStamp): boolean {

@@ -2,6 +2,7 @@ import { type Failure, isFailure, orThrow } from '@rfs/base/failure';
 import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
 import type { SharedDirectory } from '../../namespace/index.js';
 import { run, settleAll, type Task, wait } from '../../runtime/index.js';
+import { blockStats, datanodeReport, fsStats, storageReport } from './datanodes.js';
 import { dividedListing, dividedSummary, dividedUsage, spreadStatus, spreadTimes } from './directories.js';
 import { dividedKeys, spreadEntry } from './keys.js';
 import {
@@ -47,6 +48,11 @@ const OF_FILESYSTEM: { readonly [M in ClientMethod]?: (parts: Parts, request: Re
   listReencryptionStatus: reencryptions,
   getSnapshottableDirListing: snapshottableDirectories,
   listCorruptFileBlocks: corruptFiles,
+  getFsStats: fsStats,
+  getFsReplicatedBlockStats: (parts, request) => blockStats(parts, 'getFsReplicatedBlockStats', request),
+  getFsECBlockGroupStats: (parts, request) => blockStats(parts, 'getFsECBlockGroupStats', request),
+  getDatanodeReport: datanodeReport,
+  getDatanodeStorageReport: storageReport,
   setSafeMode: safeMode,
   saveNamespace: (parts, request) => doEverywhere(parts, 'saveNamespace', request),
   metaSave: (parts, request) => doEverywhere(parts, 'metaSave', request),

@@ -1,13 +1,15 @@
 import type { Random } from '@rfs/base/env';
-import { FailureError, isFailure } from '@rfs/base/failure';
+import { FailureError, isFailure, orThrow } from '@rfs/base/failure';
 import { ROOT_INODE_ID } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import type { ClientMethod } from '@rfs/protocol/service';
+import type { BlockManager } from '../../blocks/index.js';
 import type { GroupStatusProto } from '../../generated/federation.js';
 import { MoveState, type NameserviceMember } from '../../generated/mounts.js';
 import { Federation, wholeRange } from '../../namespace/index.js';
 import { type Proposer, run, Sleepers, settle, type Task } from '../../runtime/index.js';
 import type { PathFinder } from '../calls/index.js';
+import { checkDatanodesFederate } from '../datanodes/index.js';
 import { changeGroups } from './changes.js';
 import { Copy, type CopyOrder } from './copy.js';
 import { Groups, type GroupsDeps } from './groups.js';
@@ -23,6 +25,7 @@ export interface CoordinatorDeps extends GroupsDeps {
   readonly proposer: Proposer;
   readonly find: PathFinder;
   readonly random: Random;
+  readonly blocks: Pick<BlockManager, 'datanodeReport'>;
   /** The name that this group gets when the first other one is added. */
   readonly rootName: string;
   readonly maxRenamedEntries: number;
@@ -74,6 +77,7 @@ export class Coordinator {
   /** `contact` is any namenode of the new group. Returns its name, also if it was added before. */
   *add(contact: NameserviceMember, user: string): Task<string> {
     const { deps, groups } = this;
+    orThrow(checkDatanodesFederate(deps.blocks));
     const members = yield* membersOfNewGroup(groups, contact);
     return yield* this.procedures.run((procedure) => addNameservice({ ...deps, groups }, procedure, members, user));
   }

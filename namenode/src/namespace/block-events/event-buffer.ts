@@ -3,7 +3,7 @@ import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import type { Redundancy } from '@rfs/protocol/erasure-coding';
 import type { ImportedBlock, NamespaceEvents, StorageRef } from './events.js';
 
-type EventKind = Exclude<keyof NamespaceEvents, 'blockImported'>;
+type EventKind = Exclude<keyof NamespaceEvents, 'blockImported' | 'importEnded'>;
 
 /** One event. Fields that its kind does not have are 0 or empty. */
 interface KeptEvent {
@@ -26,7 +26,7 @@ const NO_STORAGES: readonly StorageRef[] = [];
 
 /** Collects the events of a batch for the block manager until the batch's transaction is committed. */
 export class EventBuffer implements NamespaceEvents {
-  private events: (KeptEvent | ImportedBlock)[] = [];
+  private events: (KeptEvent | ((target: NamespaceEvents) => void))[] = [];
 
   /** The number of events that are waiting. */
   get count(): number {
@@ -39,8 +39,8 @@ export class EventBuffer implements NamespaceEvents {
     if (events.length === 0) return;
     this.events = [];
     for (const event of events) {
-      if ('kind' in event) tellOne(target, event);
-      else target.blockImported(event);
+      if (typeof event === 'function') event(target);
+      else tellOne(target, event);
     }
   }
 
@@ -92,15 +92,15 @@ export class EventBuffer implements NamespaceEvents {
   }
 
   blockImported(block: ImportedBlock): void {
-    this.events.push(block);
+    this.events.push((target) => target.blockImported(block));
   }
 
   blockReleased(block: BlockId, inode: InodeId): void {
     this.keep('blockReleased', block, NO_STAMP, 0, NO_STORAGES, inode);
   }
 
-  ownershipChanged(): void {
-    this.keep('ownershipChanged', 0 as BlockId, NO_STAMP, 0);
+  importEnded(importId: number, isCommitted: boolean): void {
+    this.events.push((target) => target.importEnded(importId, isCommitted));
   }
 
   private keep(
@@ -150,9 +150,6 @@ function tellOne(target: NamespaceEvents, event: KeptEvent): void {
       return;
     case 'blockReleased':
       target.blockReleased(block, inode);
-      return;
-    case 'ownershipChanged':
-      target.ownershipChanged();
       return;
     default:
       unreachable(kind);

@@ -1,5 +1,6 @@
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import type { Redundancy } from '@rfs/protocol/erasure-coding';
+import type { ReplicaProgress } from '../../generated/mounts.js';
 
 /**
  * One storage of one datanode, as in the log: the `uuid` of the datanode, and the `storageId` ("DS-...") of its volume.
@@ -13,10 +14,14 @@ export interface StorageRef {
 export interface ReplicaRef {
   readonly storage: StorageRef;
   readonly unit: number;
+  /** Only for a block that is not complete. */
+  readonly progress?: ReplicaProgress | undefined;
 }
 
 /** A block that another nameservice has sent. */
 export interface ImportedBlock {
+  /** The procedure that copies it. */
+  readonly importId: number;
   readonly id: BlockId;
   readonly stamp: GenerationStamp;
   readonly lengthBytes: number;
@@ -28,6 +33,8 @@ export interface ImportedBlock {
   readonly expected: readonly StorageRef[] | null;
   /** The good replicas that the sender knew a moment ago. */
   readonly replicas: readonly ReplicaRef[];
+  /** Only for a block under recovery. See `blockRecoveryStarted`. */
+  readonly recovery?: { readonly recoveryStamp: number; readonly truncateBytes: number; readonly copyId: number };
 }
 
 /**
@@ -77,6 +84,6 @@ export interface NamespaceEvents {
   blockImported(block: ImportedBlock): void;
   /** The file `inode`, which this nameservice does not own, no longer has the block here. Its replicas must stay. */
   blockReleased(block: BlockId, inode: InodeId): void;
-  /** This nameservice has got files from another one, or has given some away. */
-  ownershipChanged(): void;
+  /** This nameservice now owns the files of an import, or it has given the import up. */
+  importEnded(importId: number, isCommitted: boolean): void;
 }

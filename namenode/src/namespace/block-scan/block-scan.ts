@@ -4,7 +4,7 @@ import type { StoreReader } from '@rfs/base/store';
 import type { Redundancy } from '@rfs/protocol/erasure-coding';
 import { InodeKind } from '../inodes/inode.js';
 import { openStored } from '../reads/stored-namespace.js';
-import { idInKey, Table } from '../rows/keys.js';
+import { idInKey, nameInKey, Table } from '../rows/keys.js';
 import { type BlockRow, BlockState, decodeBlock, decodeFile, type FoundFile } from '../rows/records.js';
 import type { Tree } from '../tree/tree.js';
 import { FileRedundancies } from './file-redundancies.js';
@@ -27,7 +27,7 @@ export interface ScannedBlock {
  */
 export class BlockScan {
   private readonly store: StoreReader;
-  /** Undefined when no deleted directory has entries. */
+  /** Undefined when all entries are in the tree: no deleted directory has any, and no other nameservice owns any. */
   private readonly tree: Tree | undefined;
   private readonly reader = new ByteReader(new Uint8Array(0));
   private readonly redundancies = new FileRedundancies();
@@ -40,7 +40,8 @@ export class BlockScan {
   constructor(store: StoreReader) {
     const stored = openStored(store);
     this.store = store;
-    this.tree = stored?.state.detachedCount === 0 ? undefined : stored?.tree;
+    const { imports = [], evictions = [] } = stored?.tree.federation?.part ?? {};
+    this.tree = stored?.state.detachedCount === 0 && imports.length + evictions.length === 0 ? undefined : stored?.tree;
     this.from = Uint8Array.of(stored?.state.blockCount === 0 ? Table.BLOCKS : Table.ENTRIES);
   }
 
@@ -74,7 +75,7 @@ export class BlockScan {
   private readEntry(key: Uint8Array): void {
     const { found, tree } = this;
     decodeFile(this.reader, found);
-    if (found.redundancy !== 0 && (tree === undefined || this.isInTree(tree, idInKey(key)))) {
+    if (found.redundancy !== 0 && (tree === undefined || this.isInTree(tree, key))) {
       this.redundancies.set(found.inode, found.redundancy);
     }
   }
@@ -85,7 +86,10 @@ export class BlockScan {
     return { row, inode, redundancy: row.state === BlockState.COMPLETE ? this.redundancies.get(inode) : 0 };
   }
 
-  private isInTree(tree: Tree, directory: number): boolean {
+  private isInTree(tree: Tree, key: Uint8Array): boolean {
+    const directory = idInKey(key);
+    const shared = tree.federation?.shared.get(directory);
+    if (shared !== undefined) return !tree.federation?.isForeign(shared, nameInKey(key));
     if (directory !== this.parent) {
       this.parentInTree = tree.byId(directory)?.kind === InodeKind.DIRECTORY;
       this.parent = directory;

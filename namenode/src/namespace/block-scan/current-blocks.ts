@@ -2,7 +2,9 @@ import { ByteReader } from '@rfs/base/bytes';
 import type { InodeId } from '@rfs/base/ids';
 import type { StoreReader } from '@rfs/base/store';
 import type { Redundancy } from '@rfs/protocol/erasure-coding';
+import type { ImportedBlock } from '../block-events/events.js';
 import { InodeKind } from '../inodes/inode.js';
+import { openFileRow } from '../leases/open-file-row.js';
 import { expectedOf } from '../reads/blocks.js';
 import { HARD_NAME_BYTES, idInKey, NAME_IN_KEY, Table } from '../rows/keys.js';
 import type { BlockRow, FoundFile } from '../rows/records.js';
@@ -10,6 +12,7 @@ import { BlockState, decodeBlock, decodeDetached, decodeFile } from '../rows/rec
 import type { MappedBlock } from '../snapshots/snapshot-blocks.js';
 import { SnapshotBlockScan } from '../snapshots/snapshot-blocks.js';
 import type { Tree } from '../tree/tree.js';
+import { withRecovery } from './imported-recovery.js';
 
 /** Reads the blocks that a BlockScan leaves out, or that have changed since it has read them, as they are now. */
 export class CurrentBlocks {
@@ -27,8 +30,23 @@ export class CurrentBlocks {
 
   /** All blocks of one file. A deleted file has none, except if there are snapshots, because these may have them. */
   ofFile(inode: InodeId): MappedBlock[] {
+    return this.read(inode, this.redundancyOf(inode, false));
+  }
+
+  /** All blocks of a file that is being imported. */
+  ofImportedFile(inode: InodeId, importId: number): ImportedBlock[] {
+    const open = openFileRow(this.tree, inode);
+    const blocks = this.read(inode, this.redundancyOf(inode, true));
+    return blocks.flatMap((block) => withRecovery({ ...block, importId, replicas: [] }, open));
+  }
+
+  /** Passes the next `limit` blocks that only snapshots have to `take`. Returns false when there are no more. */
+  stepSnapshotBlocks(limit: number, take: (block: MappedBlock) => void): boolean {
+    return this.kept.step(this.store, limit, take);
+  }
+
+  private read(inode: InodeId, redundancy: Redundancy): MappedBlock[] {
     const { reader, store, tree } = this;
-    const redundancy = this.redundancyOf(inode);
     if (redundancy === 0) return [];
     const rows: BlockRow[] = [];
     store.range(tree.keys.from(Table.BLOCKS, inode), tree.keys.to(Table.BLOCKS, inode), (_key, value) => {
@@ -41,13 +59,8 @@ export class CurrentBlocks {
     });
   }
 
-  /** Passes the next `limit` blocks that only snapshots have to `take`. Returns false when there are no more. */
-  stepSnapshotBlocks(limit: number, take: (block: MappedBlock) => void): boolean {
-    return this.kept.step(this.store, limit, take);
-  }
-
   /** 0 for a file whose blocks nobody has. */
-  private redundancyOf(inode: InodeId): Redundancy {
+  private redundancyOf(inode: InodeId, isHidden: boolean): Redundancy {
     const { tree, store, reader, found, entryKey } = this;
     const place = store.get(tree.keys.ofInode(Table.INODES, inode));
     const { idle } = tree.snapshots;
@@ -56,7 +69,7 @@ export class CurrentBlocks {
     entryKey[0] = Table.ENTRIES;
     entryKey.set(place, 1);
     const length = 1 + place.length;
-    if (idle && tree.byId(idInKey(entryKey))?.kind !== InodeKind.DIRECTORY) return 0;
+    if (idle && !isHidden && tree.byId(idInKey(entryKey))?.kind !== InodeKind.DIRECTORY) return 0;
     const entry = store.get(entryKey.subarray(0, length));
     if (entry !== undefined) {
       reader.reset(entry);

@@ -185,12 +185,14 @@ export class Exporter {
       this.source.tree.store.range(keys.from(Table.BLOCKS, id), keys.to(Table.BLOCKS, id), add);
     }
     this.budget -= rows.length;
-    return rows.map((row) => ({
-      row,
-      replicas: this.replicasOf(decodeBlock(new ByteReader(row)).id).map(
-        ({ storage, unit }) => this.positionOf(storage) * UNITS_PER_STORAGE + unit,
-      ),
-    }));
+    return rows.map((row) => {
+      const known = this.replicasOf(decodeBlock(new ByteReader(row)).id);
+      return {
+        row,
+        replicas: known.map(({ storage, unit }) => this.positionOf(storage) * UNITS_PER_STORAGE + unit),
+        progress: known.flatMap(({ progress }) => progress ?? []),
+      };
+    });
   }
 
   private openFileOf(file: File): Uint8Array | undefined {

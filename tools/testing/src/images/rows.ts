@@ -20,7 +20,7 @@ const NOBODY_HEARS: NamespaceEvents = {
   blockMoved: ignore,
   blockImported: ignore,
   blockReleased: ignore,
-  ownershipChanged: ignore,
+  importEnded: ignore,
 };
 
 /** All entries of a journal that no process has open. */

@@ -72,7 +72,6 @@ export function commit(
     default:
       return;
   }
-  view.events.ownershipChanged();
   evict(view, AT_ONCE);
 }
 

@@ -1,10 +1,12 @@
 import { assert } from '@rfs/base/assert';
 import { ByteWriter } from '@rfs/base/bytes';
+import type { BlockId } from '@rfs/base/ids';
 import type { Eviction } from '../../../generated/mounts.js';
 import { deleteAttributes } from '../../batch/attribute-rows.js';
 import type { BatchView } from '../../batch/batch-view.js';
 import { type Inode, InodeKind } from '../../inodes/inode.js';
 import { NO_SPANS } from '../../inodes/snapshot-spans.js';
+import { openFileRow } from '../../leases/open-file-row.js';
 import type { Federation } from '../../mounts/federation.js';
 import { inRange } from '../../mounts/hash-ranges.js';
 import { startAfter } from '../../permissions/subtree-scan.js';
@@ -37,7 +39,11 @@ export function removeForeignRows(view: BatchView, parent: number, inode: Inode)
   view.deleteInodeIndex(id, NO_SPANS, inode.flags);
   deleteAttributes(view, inode, NO_SPANS);
   if (inode.kind !== InodeKind.FILE) return;
-  if (inode.underConstruction) view.deleteOpenFile(id);
+  if (inode.underConstruction) {
+    const copy = (openFileRow(view.tree, id)?.copyId ?? 0) as BlockId;
+    if (copy > 0) view.events.blockReleased(copy, id);
+    view.deleteOpenFile(id);
+  }
   for (let index = 0; index < inode.blockCount; index++) {
     const block = view.block(id, index);
     if (block === undefined) continue;

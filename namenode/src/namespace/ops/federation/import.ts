@@ -17,6 +17,7 @@ import { putAttributeRows, putZoneRow } from '../../batch/attribute-rows.js';
 import type { BatchView } from '../../batch/batch-view.js';
 import type { OpContext } from '../../batch/context.js';
 import type { StorageRef } from '../../block-events/events.js';
+import { withRecovery } from '../../block-scan/imported-recovery.js';
 import { Directory, type File, type Inode, InodeKind } from '../../inodes/inode.js';
 import { NO_SPANS } from '../../inodes/snapshot-spans.js';
 import { addTotalsOf } from '../../inodes/usage.js';
@@ -69,18 +70,16 @@ export function abortImport({ view }: OpContext, { procedureId }: AbortImportCom
   const running = federation?.part.imports.find((each) => each.procedureId === procedureId);
   if (federation === undefined || running === undefined) return true;
   if (federation.part.prepared?.command.procedureId === procedureId) return BUSY;
-  endImport(view, running, [{ top: running.top }]);
+  endImport(view, running, false);
   return true;
 }
 
-/** Forgets an import. Its loose directories are evicted, and so is `more`. */
-export function endImport(
-  view: BatchView,
-  { procedureId, looseId, top }: Import,
-  more: readonly Eviction[] = [],
-): void {
+/** Forgets an import. Its loose directories are evicted, and unless it is committed, so is the rest. */
+export function endImport(view: BatchView, { procedureId, looseId, top }: Import, isCommitted = true): void {
   const federation = view.tree.federation as Federation;
   const { imports, evictions } = federation.part;
+  const more: Eviction[] = isCommitted ? [] : [{ top }];
+  view.events.importEnded(procedureId, isCommitted);
   view.setFederation(
     federation.withPart({
       imports: imports.filter((each) => each.procedureId !== procedureId),
@@ -213,20 +212,23 @@ class Staging {
     const open = openFile && decodeOpenFile(new ByteReader(openFile));
     const expected = open?.expected.map(storageAt) ?? [];
     if (open !== undefined) view.putOpenFile(file.id, { ...open, expected: view.internStorages(expected) });
-    for (const [index, { row, replicas }] of blocks.entries()) {
+    for (const [index, { row, replicas, progress }] of blocks.entries()) {
       const block = decodeBlock(new ByteReader(row));
       view.putBlock(file, index, block, NO_SPANS);
       view.state.blockCount++;
-      view.events.blockImported({
+      const imported = {
         ...block,
+        importId: this.running.procedureId,
         inode: file.id,
         redundancy: file.redundancy,
         expected: block.state === BlockState.COMPLETE ? null : expected,
-        replicas: replicas.map((replica) => ({
+        replicas: replicas.map((replica, at) => ({
           storage: storageAt(Math.floor(replica / UNITS_PER_STORAGE)),
           unit: replica % UNITS_PER_STORAGE,
+          progress: progress[at],
         })),
-      });
+      };
+      for (const each of withRecovery(imported, open)) view.events.blockImported(each);
     }
   }
 

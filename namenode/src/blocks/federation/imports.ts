@@ -1,0 +1,156 @@
+import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
+import { isStriped } from '@rfs/protocol/erasure-coding';
+import type { ImportedBlock } from '../../namespace/index.js';
+import type { BlockContext } from '../context.js';
+import { IMPORTED } from '../map/block-map.js';
+import { UnderConstruction } from '../map/under-construction.js';
+import type { BlockRecovery } from '../redundancy/block-recovery.js';
+import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
+import type { ReportProcessor } from '../reports/report-processor.js';
+import { BlockState, MAP_STATES } from '../types.js';
+import type { LocationHints } from './location-hints.js';
+
+/** The cost of finding out who owns a block and of checking it, in entries of the budget. */
+const ADOPTION_COST = 2;
+
+interface Parts {
+  readonly redundancy: RedundancyMonitor;
+  readonly reportProcessor: ReportProcessor;
+  readonly recovery: BlockRecovery;
+  readonly hints: LocationHints;
+  /** Removes a block from the map, and leaves its replicas on their datanodes. */
+  readonly remove: (block: BlockId) => void;
+}
+
+/**
+ * The blocks that come from other nameservices. They are in the map and get reports, so readers find them at once when
+ * their import is committed. Then they are adopted in slices, and only from then on does this nameservice look after them.
+ *
+ * A concat during a copy lets several files list one block for a while. The first has the slot. When an import is
+ * committed, its list is that of one moment at the former owner, so it wins.
+ */
+export class Imports {
+  private readonly context: BlockContext;
+  private readonly parts: Parts;
+  /** By import, the blocks that it has brought. Some may have been released since. */
+  private readonly running = new Map<number, BlockId[]>();
+  /** The same for committed imports, until they are adopted. */
+  private readonly committed: BlockId[][] = [];
+  /** The blocks whose slot another file has. */
+  private readonly shadowed = new Map<BlockId, ImportedBlock[]>();
+
+  constructor(context: BlockContext, parts: Parts) {
+    this.context = context;
+    this.parts = parts;
+  }
+
+  /** True while this nameservice owns blocks that it has not looked at. */
+  get isAdopting(): boolean {
+    return this.committed.length > 0;
+  }
+
+  add(block: ImportedBlock): void {
+    const { map } = this.context;
+    const slot = map.slotOf(block.id);
+    if (slot < 0) this.insert(block);
+    else if (map.inodeOf(slot) !== block.inode) {
+      const others = this.shadowed.get(block.id) ?? [];
+      if (!others.some(({ inode }) => inode === block.inode)) this.shadowed.set(block.id, [...others, block]);
+    }
+  }
+
+  /** A file that this nameservice does not own no longer lists the block. */
+  release(block: BlockId, inode: InodeId): void {
+    const { map } = this.context;
+    const slot = map.slotOf(block);
+    this.unshadow(block, (other) => other.inode === inode);
+    if (slot < 0 || map.inodeOf(slot) !== inode) return;
+    this.parts.remove(block);
+    const next = this.unshadow(block, (_, at) => at === 0);
+    if (next !== undefined) this.insert(next);
+  }
+
+  /** A block of this nameservice is about to be removed. What other files say about it is outdated. */
+  removed(block: BlockId): void {
+    const { map, orphans } = this.context;
+    const slot = map.slotOf(block);
+    this.shadowed.delete(block);
+    if (slot >= 0 && (map.isImported(slot) || map.isHinted(slot))) orphans.expect(block);
+    if (slot >= 0 && map.isImported(slot)) this.parts.hints.takeOver(slot);
+  }
+
+  end(importId: number, isCommitted: boolean): void {
+    for (const id of this.shadowed.keys()) {
+      const block = this.unshadow(id, (other) => other.importId === importId);
+      if (block === undefined || !isCommitted) continue;
+      this.parts.remove(id);
+      this.insert(block);
+    }
+    const blocks = this.running.get(importId);
+    this.running.delete(importId);
+    if (isCommitted && blocks !== undefined) this.committed.push(blocks);
+    // The blocks that are still to be restored will look as if they had always been here.
+    if (isCommitted && this.context.rebuilding) this.parts.hints.distrustReports();
+  }
+
+  /** This nameservice owns the imported block. */
+  adopt(slot: number): void {
+    this.parts.hints.takeOver(slot);
+    this.parts.redundancy.refresh(slot);
+  }
+
+  /** Adopts blocks of committed imports. Returns the rest of the budget. */
+  step(budget: number): number {
+    const { map, federation } = this.context;
+    let left = budget;
+    for (; left > 0 && this.isAdopting; left -= ADOPTION_COST) {
+      // The newest import is first, so that a rename does not wait for a large move.
+      const blocks = this.committed.at(-1) as BlockId[];
+      const slot = map.slotOf(blocks.at(-1) as BlockId);
+      const isHidden = slot < 0 || !map.isImported(slot) || federation?.isHidden(map.inodeOf(slot));
+      if (isHidden === undefined) break;
+      if (!isHidden) this.adopt(slot);
+      blocks.pop();
+      if (blocks.length === 0) this.committed.pop();
+    }
+    return left;
+  }
+
+  /** The state was replaced. */
+  forget(): void {
+    this.running.clear();
+    this.committed.length = 0;
+    this.shadowed.clear();
+  }
+
+  private insert(block: ImportedBlock): void {
+    const { map, open, recent } = this.context;
+    const { reportProcessor, recovery, hints } = this.parts;
+    const { id, inode, stamp, lengthBytes, redundancy, importId, recovery: ordered } = block;
+    const state = MAP_STATES[block.state];
+    const slot = map.insert(id, inode, stamp, lengthBytes, redundancy, state);
+    map.setOrigin(slot, IMPORTED);
+    const blocks = this.running.get(importId) ?? [];
+    this.running.set(importId, blocks);
+    blocks.push(id);
+    this.context.maxStamp = Math.max(this.context.maxStamp, stamp, ordered?.recoveryStamp ?? 0);
+    if (state !== BlockState.COMPLETE)
+      open.set(slot, new UnderConstruction(block.expected ?? [], isStriped(redundancy)));
+    if (ordered !== undefined)
+      recovery.order(id, ordered.recoveryStamp as GenerationStamp, ordered.truncateBytes, ordered.copyId as BlockId);
+    hints.apply(slot, block);
+    reportProcessor.reprocess(id);
+    // Datanodes do not report the new stamp of a recovered pipeline, so an older one says nothing.
+    const reports = recent.of(id).filter((report) => report.state === undefined || report.stamp >= stamp);
+    reportProcessor.replay(id, reports);
+  }
+
+  /** Removes and returns the first shadowed listing of a block that `isMeant`. */
+  private unshadow(id: BlockId, isMeant: (block: ImportedBlock, at: number) => boolean): ImportedBlock | undefined {
+    const others = this.shadowed.get(id);
+    const at = others?.findIndex(isMeant) ?? -1;
+    if (others === undefined || at < 0) return undefined;
+    if (others.length === 1) this.shadowed.delete(id);
+    return others.splice(at, 1)[0];
+  }
+}

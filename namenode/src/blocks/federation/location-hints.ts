@@ -1,0 +1,136 @@
+import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import type { ImportedBlock, ReplicaRef } from '../../namespace/index.js';
+import type { BlockContext } from '../context.js';
+import type { DatanodeManager } from '../datanodes/datanode-manager.js';
+import { CORRUPT, EXCESS, HINTED, MISMATCHED, RBW } from '../map/block-map.js';
+import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
+import type { FullReportProcessor } from '../reports/full-report-processor.js';
+
+/** The time from a take-over to its round of reports: a millisecond for each block that the round may report, within these. */
+const MIN_DELAY_MS = 10_000;
+const MAX_DELAY_MS = 3_600_000;
+/** When this share of the map waits, the round is worth its cost at once. */
+const LARGE_SHARE = 0.1;
+/** How often a running round checks whether it has ended. */
+const CHECK_MS = 1000;
+
+interface Parts {
+  readonly datanodes: DatanodeManager;
+  readonly redundancy: RedundancyMonitor;
+  readonly reports: FullReportProcessor;
+}
+
+/**
+ * The locations that go with a block to another nameservice. They serve readers and repairs at once, but they may be
+ * outdated, so no replica is deleted because of them. A round of full reports confirms or corrects them, and brings the
+ * digests. One round serves all blocks that were taken over before it.
+ */
+export class LocationHints {
+  private readonly context: BlockContext;
+  private readonly parts: Parts;
+  /** The blocks for the next round, since when there are any, and the bit of HINTED that they have. */
+  private waiting: BlockId[] = [];
+  private waitingSinceMs = 0;
+  private bit = HINTED & -HINTED;
+  /** The blocks of the running round. They have the other bit. */
+  private checking: BlockId[] = [];
+  /** When to look for the end of the running round's reports; infinite while none are awaited. */
+  private checkMs = Number.POSITIVE_INFINITY;
+
+  constructor(context: BlockContext, parts: Parts) {
+    this.context = context;
+    this.parts = parts;
+  }
+
+  /** True while this node needs full reports, also if it does not lead. */
+  get awaitsReports(): boolean {
+    return this.checkMs < Number.POSITIVE_INFINITY;
+  }
+
+  /** What another nameservice is told about a block. */
+  of(block: BlockId): ReplicaRef[] {
+    const { map, table, open } = this.context;
+    const slot = map.slotOf(block);
+    const construction = open.get(slot);
+    const hints: ReplicaRef[] = [];
+    for (let ref = slot < 0 ? -1 : map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
+      const storage = table.get(map.storageAt(slot, ref));
+      if (storage === undefined || (map.flagsAt(slot, ref) & (CORRUPT | EXCESS | MISMATCHED)) !== 0) continue;
+      const unit = map.unitAt(slot, ref);
+      const progress = construction?.of(storage, unit);
+      if (construction === undefined ? (map.flagsAt(slot, ref) & RBW) !== 0 : progress === undefined) continue;
+      hints.push({
+        storage: { datanodeUuid: storage.datanode.uuid, storageId: storage.id },
+        unit,
+        progress: progress && {
+          stamp: progress.stamp,
+          lengthBytes: progress.lengthBytes,
+          finalized: progress.finalized,
+        },
+      });
+    }
+    return hints;
+  }
+
+  /** Adds the replicas that came with a block that has none yet. Datanodes that this node does not know will report theirs. */
+  apply(slot: number, { replicas: hints }: ImportedBlock): void {
+    const { map, replicas, open } = this.context;
+    for (const { storage: named, unit, progress } of hints) {
+      const storage = this.parts.datanodes.storage(named.datanodeUuid, named.storageId);
+      if (storage === undefined || storage.health === 'FAILED' || map.find(slot, storage.index, unit) >= 0) continue;
+      replicas.add(slot, storage, unit, progress?.finalized === false ? RBW : 0, storage.epoch);
+      if (progress === undefined) continue;
+      const { stamp, lengthBytes, finalized } = progress;
+      open.get(slot)?.addReported(storage, unit, stamp as GenerationStamp, lengthBytes, finalized);
+    }
+  }
+
+  /** This nameservice now owns the block. */
+  takeOver(slot: number): void {
+    const { map, nowMs } = this.context;
+    if (this.waiting.length === 0) this.waitingSinceMs = nowMs;
+    this.waiting.push(map.idOf(slot));
+    map.setOrigin(slot, this.bit);
+  }
+
+  /** No replica is deleted because of what a storage has reported so far. */
+  distrustReports(): void {
+    this.parts.datanodes.markAllStale();
+    this.parts.reports.outdate();
+  }
+
+  /** Begins and ends rounds, and confirms up to `budget` blocks. Returns the rest of the budget. */
+  step(budget: number): number {
+    const { nowMs, map, orphans } = this.context;
+    if (this.checking.length === 0 && this.isDue()) this.begin();
+    if (nowMs >= this.checkMs) {
+      const hasEnded = this.parts.datanodes.areAllFresh();
+      this.checkMs = hasEnded ? Number.POSITIVE_INFINITY : nowMs + CHECK_MS;
+      if (hasEnded) orphans.roundEnded(this.waiting.length === 0);
+    }
+    let left = budget;
+    for (; left > 0 && !this.awaitsReports && this.checking.length > 0; left--) {
+      const slot = map.slotOf(this.checking.pop() as BlockId);
+      // It may have left and come back since the round began.
+      if (slot < 0 || (map.marksOf(slot) & HINTED & ~this.bit) === 0) continue;
+      map.setOrigin(slot, 0);
+      this.parts.redundancy.refresh(slot);
+    }
+    return left;
+  }
+
+  private isDue(): boolean {
+    const { map, nowMs, federation } = this.context;
+    if (this.waiting.length === 0) return false;
+    const costMs = this.waiting.length >= LARGE_SHARE * map.size ? 0 : map.size * (federation?.nameserviceCount ?? 1);
+    return nowMs - this.waitingSinceMs >= Math.min(Math.max(costMs, MIN_DELAY_MS), MAX_DELAY_MS);
+  }
+
+  private begin(): void {
+    this.checking = this.waiting;
+    this.waiting = [];
+    this.bit ^= HINTED;
+    this.checkMs = this.context.nowMs;
+    this.distrustReports();
+  }
+}

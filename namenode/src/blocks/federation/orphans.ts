@@ -1,0 +1,85 @@
+import { IdMap } from '@rfs/base/collections';
+import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import { owningBlockId } from '@rfs/protocol/erasure-coding';
+import type { Datanode } from '../datanodes/datanode.js';
+import { DeletionReason, InvalidateBlocks } from '../datanodes/invalidate-blocks.js';
+import type { BlockMap } from '../map/block-map.js';
+
+/** The most replicas that wait: 70 MB outside the heap. Later full reports nominate the others again. */
+const MAX_NOMINEES = 4_000_000;
+
+/** A replica whose block this nameservice does not have. Another one may. */
+export interface Nominee {
+  readonly datanode: Datanode;
+  readonly id: BlockId;
+  readonly stamp: GenerationStamp;
+}
+
+interface Owner {
+  readonly map: BlockMap;
+  readonly populating: boolean;
+  isOwnStamp(stamp: number): boolean;
+}
+
+/**
+ * The replicas that a leader in a federation asks the other nameservices about. Each replica is nominated by the one that
+ * has given out its stamp, because only that one knows that the block is not still to come.
+ */
+export class Orphans {
+  private readonly owner: Owner;
+  private readonly queues = new Map<Datanode, InvalidateBlocks>();
+  private count = 0;
+  /** Blocks that were removed while their replicas were only hints, in this round of reports and in the last one. */
+  private removed: [IdMap | undefined, IdMap | undefined] = [undefined, undefined];
+
+  constructor(owner: Owner) {
+    this.owner = owner;
+  }
+
+  /** The datanode has reported a replica of a block that is not in the map, and that the log will not add. */
+  nominate(datanode: Datanode, id: BlockId, stamp: GenerationStamp): void {
+    const [newer, older] = this.removed;
+    const block = owningBlockId(id);
+    if (this.count >= MAX_NOMINEES || !(this.owner.isOwnStamp(stamp) || newer?.has(block) || older?.has(block))) return;
+    const queue = this.queues.get(datanode) ?? new InvalidateBlocks();
+    this.queues.set(datanode, queue);
+    queue.push(id, stamp);
+    this.count++;
+  }
+
+  /** The block was removed, and may have replicas that no hint has named. The next round of reports finds them. */
+  expect(block: BlockId): void {
+    this.removed[0] ??= new IdMap();
+    this.removed[0].set(block, 0);
+  }
+
+  /** `isLast` is true when no block waits for another round. */
+  roundEnded(isLast: boolean): void {
+    this.removed = [undefined, isLast ? undefined : this.removed[0]];
+  }
+
+  /** Removes and returns up to `limit` replicas. */
+  take(limit: number): Nominee[] {
+    const taken: Nominee[] = [];
+    for (const [datanode, queue] of this.queues) {
+      while (taken.length < limit && queue.shift()) taken.push({ datanode, id: queue.id, stamp: queue.stamp });
+      if (queue.size > 0) break;
+      this.queues.delete(datanode);
+    }
+    this.count -= taken.length;
+    return taken;
+  }
+
+  /** Orders a deletion. Every nameservice must have denied having the block, under one epoch (docs/deletions.md). */
+  delete({ datanode, id, stamp }: Nominee): void {
+    const { map, populating } = this.owner;
+    if (populating && datanode.alive && map.slotOf(owningBlockId(id)) < 0)
+      datanode.invalidates.push(id, stamp, DeletionReason.UNKNOWN);
+  }
+
+  /** This node no longer leads. */
+  clear(): void {
+    this.queues.clear();
+    this.count = 0;
+  }
+}

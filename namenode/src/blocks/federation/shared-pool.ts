@@ -1,0 +1,86 @@
+import type { BlockId } from '@rfs/base/ids';
+import { owningBlockId } from '@rfs/protocol/erasure-coding';
+import type { ReplicaRef, StorageRef } from '../../namespace/index.js';
+import type { BlockContext } from '../context.js';
+import type { Datanode } from '../datanodes/datanode.js';
+import type { DatanodeManager } from '../datanodes/datanode-manager.js';
+import type { DatanodeAdminManager } from '../redundancy/datanode-admin-manager.js';
+import type { Imports } from './imports.js';
+import type { LocationHints } from './location-hints.js';
+import type { Orphans } from './orphans.js';
+
+/** A datanode that another nameservice knows registers here within so many heartbeats, if it runs. */
+const REGISTRATION_HEARTBEATS = 5;
+const MAX_AWAITED = 65_536;
+
+interface Parts {
+  readonly datanodes: DatanodeManager;
+  readonly adminManager: DatanodeAdminManager;
+  readonly imports: Imports;
+  readonly hints: LocationHints;
+}
+
+/** The side of a block manager that faces the other nameservices of its block pool. */
+export class SharedPool {
+  readonly orphans: Orphans;
+  private readonly context: BlockContext;
+  private readonly parts: Parts;
+  /** By id, when a storage that this node does not know was first named. */
+  private readonly awaited = new Map<string, number>();
+
+  constructor(context: BlockContext, parts: Parts) {
+    this.context = context;
+    this.parts = parts;
+    this.orphans = context.orphans;
+  }
+
+  /** True when this node leads, and has looked at all blocks that it has got from others. Only then do its answers count. */
+  get isSettled(): boolean {
+    return this.context.populating && !this.parts.imports.isAdopting;
+  }
+
+  /** True if the block of this replica is in the map, whoever owns it. */
+  has(replica: BlockId): boolean {
+    return this.context.map.slotOf(owningBlockId(replica)) >= 0;
+  }
+
+  /** The replicas that go with a block to another nameservice. */
+  hintsOf(block: BlockId): ReplicaRef[] {
+    return this.parts.hints.of(block);
+  }
+
+  knows({ datanodeUuid, storageId }: StorageRef): boolean {
+    return this.parts.datanodes.storage(datanodeUuid, storageId) !== undefined;
+  }
+
+  /** True while a storage that this node does not know will probably be registered soon. */
+  awaits({ storageId }: StorageRef, nowMs: number): boolean {
+    if (this.awaited.size >= MAX_AWAITED) this.awaited.clear();
+    const sinceMs = this.awaited.get(storageId) ?? nowMs;
+    this.awaited.set(storageId, sinceMs);
+    return nowMs - sinceMs < REGISTRATION_HEARTBEATS * this.context.config.heartbeatIntervalMs;
+  }
+
+  /** The datanodes that are leaving service, and wait only for the other nameservices. */
+  released(): Datanode[] {
+    return this.parts.adminManager.released();
+  }
+
+  /** True when the datanode has left service here, or no block of this nameservice keeps it from that. */
+  allowsLeaving(datanode: Datanode): boolean {
+    const { adminState } = datanode;
+    return (
+      adminState === 'DECOMMISSIONED' || adminState === 'IN_MAINTENANCE' || this.parts.adminManager.isReleased(datanode)
+    );
+  }
+
+  /** Every nameservice has allowed the datanode to leave, under one epoch. */
+  finishLeaving(datanode: Datanode): void {
+    this.parts.adminManager.finish(datanode);
+  }
+
+  /** Does sliced work. Returns the rest of the budget. */
+  step(budget: number): number {
+    return this.parts.hints.step(this.parts.imports.step(budget));
+  }
+}

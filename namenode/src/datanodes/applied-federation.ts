@@ -1,0 +1,41 @@
+import type { InodeId } from '@rfs/base/ids';
+import { orMiss, RowMiss } from '@rfs/base/store';
+import type { FederationFacts } from '../blocks/index.js';
+import { Intent } from '../generated/mounts.js';
+import { type Federation, issuerOf, type StateMachine } from '../namespace/index.js';
+
+/** Shows the block manager the state of a group that belongs to a federation. */
+export class AppliedFederation implements FederationFacts {
+  private readonly machine: StateMachine;
+
+  constructor(machine: StateMachine) {
+    this.machine = machine;
+  }
+
+  get nameserviceCount(): number {
+    return this.federation.table.nameservices.length;
+  }
+
+  get isExporting(): boolean {
+    const intent = this.federation.part.prepared?.command.intent;
+    return intent === Intent.EXPORT_RANGE || intent === Intent.EXPORT_ENTRY;
+  }
+
+  get isEvicting(): boolean {
+    return this.federation.part.evictions.length > 0;
+  }
+
+  isHidden(inode: InodeId): boolean | undefined {
+    const hiding = orMiss(() => this.machine.hidingOf(inode));
+    return hiding instanceof RowMiss ? undefined : hiding !== undefined;
+  }
+
+  issues(stamp: number): boolean {
+    const { table, self } = this.federation;
+    return issuerOf(stamp, table.floor?.lastStamp ?? 0) === self;
+  }
+
+  private get federation(): Federation {
+    return this.machine.federation as Federation;
+  }
+}

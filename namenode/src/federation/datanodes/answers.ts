@@ -1,0 +1,62 @@
+import type { Failure } from '@rfs/base/failure';
+import type { BlockId } from '@rfs/base/ids';
+import { failure } from '@rfs/protocol/exceptions';
+import type { BlockManager } from '../../blocks/index.js';
+import type { FindBlocksRequestProto, LeavingRequestProto } from '../../generated/federation.js';
+import type { EntryPage } from '../../generated/mounts.js';
+import { type StorageRef, UNITS_PER_STORAGE } from '../../namespace/index.js';
+
+/** The positions of the blocks that this group has, also for files that it is importing. Its map must be complete. */
+export function blocksHere({ pool }: BlockManager, { ids }: FindBlocksRequestProto): number[] {
+  return [...ids.keys()].filter((at) => pool.has(ids[at] as BlockId));
+}
+
+/** The positions of the datanodes that this group needs, or has not been asked to take out of service in the same way. */
+export function datanodesNeeded({ pool, datanodes }: BlockManager, request: LeavingRequestProto): number[] {
+  return request.datanodes.flatMap(({ uuid, isMaintenance, isAlive }, at) => {
+    const datanode = datanodes.get(uuid);
+    const mayLeave =
+      datanode === undefined ? !isAlive : datanode.underMaintenance === isMaintenance && pool.allowsLeaving(datanode);
+    return mayLeave && pool.isSettled ? [] : [at];
+  });
+}
+
+/**
+ * Refuses a page with replicas on datanodes that have not registered here. It waits for a short time for any of them, and
+ * without end if a block would have no replica.
+ */
+export function checkDatanodesKnown({ pool }: BlockManager, page: EntryPage, nowMs: number): Failure | undefined {
+  // A unit that has failed has no datanode.
+  const unknown = new Set(page.storages.filter((storage) => storage.datanodeUuid !== '' && !pool.knows(storage)));
+  if (unknown.size === 0) return undefined;
+  const storageOf = (replica: number) => page.storages[Math.floor(replica / UNITS_PER_STORAGE)] as StorageRef;
+  const [lost] =
+    page.entries
+      .flatMap(({ inode }) => inode?.blocks ?? [])
+      .find(({ replicas }) => replicas.length > 0 && replicas.every((replica) => unknown.has(storageOf(replica))))
+      ?.replicas ?? [];
+  const [awaited] =
+    lost === undefined ? [...unknown].filter((storage) => pool.awaits(storage, nowMs)) : [storageOf(lost)];
+  return (
+    awaited &&
+    failure(
+      'RetriableException',
+      `The datanode ${awaited.datanodeUuid} has not registered with the nameservice that shall get its blocks. If that ` +
+        'lasts, see in its log why it cannot reach these namenodes',
+    )
+  );
+}
+
+/** Refuses to begin a federation while a datanode cannot serve one. */
+export function checkDatanodesFederate(blocks: Pick<BlockManager, 'datanodeReport'>): Failure | undefined {
+  const names = blocks
+    .datanodeReport('LIVE')
+    .filter(({ registration }) => registration.federates !== true)
+    .map(({ name }) => name);
+  if (names.length === 0) return undefined;
+  return failure(
+    'IOException',
+    `${names.length} datanodes, such as ${names[0]}, are Apache's or of an older release. They cannot serve several ` +
+      'nameservices from one block pool. Replace them with datanodes of this release first',
+  );
+}

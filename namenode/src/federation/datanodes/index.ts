@@ -1,0 +1,2 @@
+export { blocksHere, checkDatanodesFederate, checkDatanodesKnown, datanodesNeeded } from './answers.js';
+export { Inquirer } from './inquirer.js';

@@ -1,0 +1,112 @@
+import type { Clock } from '@rfs/base/env';
+import { type Failure, isFailure } from '@rfs/base/failure';
+import type { Logger } from '@rfs/base/log';
+import type { ReplySink } from '@rfs/protocol/service';
+import type { BlockManager, Nominee } from '../../blocks/index.js';
+import type { VetoesProto } from '../../generated/federation.js';
+import type { Nameservice } from '../../generated/mounts.js';
+import type { Federation, StateMachine } from '../../namespace/index.js';
+import { runLoop, Sleepers, settleAll, type Task, wait } from '../../runtime/index.js';
+import type { GroupRequest, Leaders } from '../links/index.js';
+
+/** The replicas in one question. Answering it takes about a millisecond. */
+const BATCH_REPLICAS = 4096;
+const PAUSE_MS = 1000;
+/** So often a question is repeated at once when a procedure has come between the answers. */
+const ATTEMPTS = 5;
+
+type Question = 'findBlocks' | 'checkLeaving';
+
+export interface InquirerDeps {
+  readonly machine: StateMachine;
+  readonly blocks: BlockManager;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly leaders: Leaders;
+  readonly participant: {
+    call<M extends Question>(method: M, request: GroupRequest<M>, sink: ReplySink<VetoesProto>): void;
+  };
+}
+
+/**
+ * A leader's work that needs the consent of all nameservices: deleting a replica of an unknown block, and taking a
+ * datanode out of service. The answers must be from one epoch. Otherwise a block that moves could be missed by both sides.
+ */
+export class Inquirer {
+  private readonly deps: InquirerDeps;
+  private readonly pauses: Sleepers;
+  /** They stay here while a nameservice does not answer. */
+  private nominees: Nominee[] = [];
+
+  /** Works until it is closed. */
+  constructor(deps: InquirerDeps) {
+    this.deps = deps;
+    this.pauses = new Sleepers(deps.clock);
+    runLoop(this.work(), deps.logger);
+  }
+
+  close(): void {
+    this.pauses.close();
+  }
+
+  private *work(): Task<void> {
+    for (;;) {
+      yield* this.pauses.sleep(PAUSE_MS);
+      yield* this.finishLeaving();
+      while (yield* this.deleteOrphans()) yield* this.pauses.sleep(0);
+    }
+  }
+
+  /** Returns true if more may be waiting. */
+  private *deleteOrphans(): Task<boolean> {
+    const { orphans } = this.deps.blocks.pool;
+    if (this.nominees.length === 0) this.nominees = orphans.take(BATCH_REPLICAS);
+    const { nominees } = this;
+    if (nominees.length === 0) return false;
+    const held = yield* this.vetoes('findBlocks', { ids: nominees.map(({ id }) => id) });
+    if (held === undefined) return false;
+    for (const [at, nominee] of nominees.entries()) if (!held.has(at)) orphans.delete(nominee);
+    this.nominees = [];
+    return nominees.length === BATCH_REPLICAS;
+  }
+
+  private *finishLeaving(): Task<void> {
+    const { pool } = this.deps.blocks;
+    const released = pool.released();
+    if (released.length === 0) return;
+    const datanodes = released.map(({ uuid, underMaintenance, alive }) => ({
+      uuid,
+      isMaintenance: underMaintenance,
+      isAlive: alive,
+    }));
+    const needed = yield* this.vetoes('checkLeaving', { datanodes });
+    for (const [at, datanode] of released.entries()) if (needed?.has(at) === false) pool.finishLeaving(datanode);
+  }
+
+  /** The positions that any nameservice names, this one included; undefined unless all have answered under one epoch. */
+  private *vetoes<M extends Question>(question: M, request: GroupRequest<M>): Task<Set<number> | undefined> {
+    for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+      const federation = this.deps.machine.federation as Federation;
+      const numbers = [...federation.table.nameservices.keys()];
+      const answers = yield* settleAll(numbers.map((number) => this.ask(federation, number, question, request)));
+      const given = answers.filter((answer): answer is VetoesProto => !isFailure(answer));
+      if (given.length < numbers.length) break;
+      // A nameservice may have been added meanwhile.
+      const isWhole = this.deps.machine.federation?.table.nameservices.length === numbers.length;
+      if (isWhole && given.every((answer) => answer.epoch === given[0]?.epoch))
+        return new Set(given.flatMap(({ positions }) => positions));
+    }
+    return undefined;
+  }
+
+  private ask(
+    { table, self }: Federation,
+    number: number,
+    question: Question,
+    request: GroupRequest<Question>,
+  ): Task<VetoesProto | Failure> {
+    const { leaders, participant } = this.deps;
+    if (number !== self) return leaders.call(table.nameservices[number] as Nameservice, question, request);
+    return wait((done) => participant.call(question, request, { reply: done, fail: done }));
+  }
+}

@@ -1,0 +1,13 @@
+import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import type { ImportedBlock } from '../block-events/events.js';
+import { BlockState, type OpenFileRow } from '../rows/records.js';
+
+/** A block with the recovery that its file's row names, and the block to which that recovery copies it. */
+export function withRecovery(block: ImportedBlock, open: OpenFileRow | undefined): ImportedBlock[] {
+  if (block.state !== BlockState.UNDER_RECOVERY || open === undefined || open.recoveryStamp === 0) return [block];
+  const recovering = { ...block, recovery: open };
+  if (open.copyId === 0) return [recovering];
+  const names = { id: open.copyId as BlockId, stamp: open.recoveryStamp as GenerationStamp };
+  const empty = { lengthBytes: 0, state: BlockState.UNDER_CONSTRUCTION, expected: [], replicas: [] };
+  return [recovering, { ...block, ...names, ...empty }];
+}

@@ -1,0 +1,30 @@
+import type { StoreReader } from '@rfs/base/store';
+import type { Import } from '../../generated/mounts.js';
+import { inRange } from '../mounts/hash-ranges.js';
+import type { Tree } from '../tree/tree.js';
+import { inodeOfRow } from './inode-records.js';
+
+/** Why a group has the rows of an inode that it does not own. */
+export type Hiding = Import | 'EVICTION';
+
+/** Undefined for an inode that this group owns, or that is deleted. `store` is that of `tree`, with the hidden rows. */
+export function hidingOf(tree: Tree, store: StoreReader, inodeId: number): Hiding | undefined {
+  const { federation } = tree;
+  if (federation === undefined) return undefined;
+  const { imports, evictions } = federation.part;
+  for (let id = inodeId; imports.length + evictions.length > 0; ) {
+    const place = tree.entryOf(id);
+    const row = place && store.get(tree.keys.entry(place.parent, place.name));
+    if (place === undefined || row === undefined || inodeOfRow(row).id !== id) break;
+    const { parent, name } = place;
+    const shared = federation.shared.get(parent);
+    if (shared !== undefined && !federation.isForeign(shared, name)) break;
+    const running = imports.find(
+      ({ top, looseId }) => looseId === parent || (top.directory === parent && inRange(top.range, name)),
+    );
+    if (running !== undefined) return running;
+    if (evictions.some(({ top }) => top.directory === parent)) return 'EVICTION';
+    id = parent;
+  }
+  return undefined;
+}

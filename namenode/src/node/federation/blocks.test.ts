@@ -1,0 +1,195 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type Failure, isFailure } from '@rfs/base/failure';
+import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import { seededRandom } from '@rfs/base/system';
+import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
+import { BlockManager, type BlockRef, type Datanode, DEFAULT_BLOCK_MANAGER_CONFIG } from '../../blocks/index.js';
+import { manualLoader } from '../../datanodes/block-map-loader.fixture.js';
+import { MoveState } from '../../generated/mounts.js';
+import type { TestGroup, TestNode } from '../group.fixture.js';
+import { SharedDatanode } from './datanodes.fixture.js';
+import { TestFederation } from './federation.fixture.js';
+
+const MASKED = { perm: 0o755 };
+
+/** Two nameservices and a datanode. The second one may not know it. */
+class Cluster extends TestFederation {
+  readonly datanode: SharedDatanode;
+
+  constructor(isKnown = true) {
+    super(2);
+    this.datanode = new SharedDatanode(this, 1, isKnown ? this.groups : [this.root]);
+    this.clock.advance(2000);
+    this.must('mkdirs', { src: '/d', masked: MASKED, createParent: true });
+  }
+
+  get second(): TestGroup {
+    return this.groups[1] as TestGroup;
+  }
+
+  must<M extends ClientMethod>(method: M, request: Partial<RequestOf<M>>): ResponseOf<M> {
+    const { response, refusal } = this.call(method, request as RequestOf<M>);
+    assert.equal(refusal?.message, undefined);
+    return response as ResponseOf<M>;
+  }
+
+  /** Creates a file with one block. The function closes it. */
+  open(src: string): [BlockRef, () => void] {
+    const layout = { replication: 1, blockSize: 1 << 20, cryptoProtocolVersion: [] };
+    const { fs } = this.must('create', {
+      src,
+      masked: MASKED,
+      clientName: 'c',
+      createFlag: 1,
+      createParent: true,
+      ...layout,
+    });
+    const file = { src, clientName: 'c', fileId: fs?.fileId };
+    const { b } = this.must('addBlock', { ...file, excludeNodes: [], favoredNodes: [], flags: [] }).block;
+    const block = { id: b.blockId as BlockId, stamp: b.generationStamp as GenerationStamp, lengthBytes: 10 };
+    this.datanode.store(block);
+    return [block, () => assert.ok(this.must('complete', { ...file, last: { ...b, numBytes: 10 } }).result)];
+  }
+
+  write(src: string): BlockRef {
+    const [block, close] = this.open(src);
+    close();
+    return block;
+  }
+
+  /** All namenodes get a full report, and have time to act on it. */
+  report(): void {
+    for (const node of this.groups.flatMap(({ nodes }) => nodes)) this.datanode.report(node);
+    this.clock.advance(5000);
+  }
+}
+
+test('readers and writers find the replicas at once after a move, and a delete leaves none', () => {
+  const cluster = new Cluster();
+  const closed = cluster.write('/d/closed');
+  const [open, close] = cluster.open('/d/open');
+  cluster.move('/d', 'ns2');
+  close();
+  cluster.must('rename', { src: '/d/closed', dst: '/closed' });
+  cluster.settle();
+  for (const [group, { id }] of [
+    [cluster.root, closed],
+    [cluster.second, open],
+  ] as const) {
+    for (const { blocks } of group.nodes)
+      assert.deepEqual([blocks.blockCount, blocks.locations(id, undefined)?.storages.length], [1, 1]);
+  }
+  assert.equal(cluster.must('getDatanodeReport', { type: 1 }).di[0]?.numBlocks, 2);
+  for (const src of ['/closed', '/d']) cluster.must('delete', { src, recursive: true });
+  cluster.until(() => cluster.datanode.replicas.size === 0);
+});
+
+test('an orphan is deleted when all nameservices deny it, and a moved block never', () => {
+  const cluster = new Cluster();
+  const moved = cluster.write('/d/f');
+  cluster.move('/d', 'ns2');
+  cluster.settle();
+  cluster.down.add(cluster.second);
+  cluster.datanode.store({ ...moved, id: (moved.id + 1) as BlockId });
+  cluster.report();
+  assert.equal(cluster.datanode.replicas.size, 2);
+  cluster.down.clear();
+  cluster.report();
+  assert.deepEqual([...cluster.datanode.replicas.keys()], [moved.id]);
+});
+
+test('a block that moves between the answers about it is no orphan', () => {
+  const cluster = new Cluster();
+  const block = cluster.write('/d/f');
+  cluster.move('/d', 'ns2');
+  cluster.settle();
+  const { participant } = (cluster.second.leader as TestNode).services.federation;
+  const call = participant.call.bind(participant);
+  const held: (() => void)[] = [];
+  participant.call = (method, request, sink) => {
+    if (method !== 'findBlocks' || held.length > 0) return call(method, request, sink);
+    const reply = (answer: unknown): void => void held.push(() => sink.reply(answer as never));
+    held.push(() => call(method, request, { reply, fail: (refusal) => sink.fail(refusal) }));
+  };
+  // Each group denies the block while the other one has it.
+  cluster.report();
+  cluster.must('rename', { src: '/d/f', dst: '/f' });
+  cluster.settle();
+  held[0]?.();
+  cluster.must('rename', { src: '/f', dst: '/d/f' });
+  cluster.settle();
+  held[1]?.();
+  cluster.clock.advance(5000);
+  assert.deepEqual([held.length, [...cluster.datanode.replicas.keys()]], [2, [block.id]]);
+});
+
+test('a start during a copy or an eviction loads the blocks that are or may become its own', () => {
+  const cluster = new Cluster();
+  cluster.write('/stays');
+  for (let i = 0; i < 12; i++) cluster.write(`/d/${i % 2 === 0 ? '' : 'below/'}f${i}`);
+  const loaded = ({ leader }: TestGroup): number[] => {
+    const blocks = new BlockManager(DEFAULT_BLOCK_MANAGER_CONFIG, seededRandom(1));
+    for (const loader = manualLoader((leader as TestNode).machine, blocks, 3); loader.step() !== true; );
+    return [blocks.blockCount, blocks.stats(0).completeBlocks];
+  };
+  const seen: number[][] = [];
+  cluster.onMessage = (method, target) => {
+    if (method === 'prepare' && target === cluster.second) seen.push(loaded(target));
+    return true;
+  };
+  cluster.move('/d', 'ns2');
+  assert.deepEqual(
+    [seen.at(-1), loaded(cluster.second), loaded(cluster.root)],
+    [
+      [12, 0],
+      [12, 12],
+      [1, 1],
+    ],
+  );
+});
+
+test('a move waits until its target knows the datanodes', () => {
+  const cluster = new Cluster(false);
+  cluster.write('/d/f');
+  assert.ok(!isFailure(cluster.request('/d', 'ns2')));
+  cluster.clock.advance(20_000);
+  assert.equal(cluster.table.table.moves[0]?.state, MoveState.PENDING);
+  cluster.datanode.join(cluster.second);
+  cluster.until(() => cluster.table.table.moves[0]?.state === MoveState.DONE);
+});
+
+test('a datanode is decommissioned only when no nameservice needs it', () => {
+  const cluster = new Cluster();
+  cluster.move('/d', 'ns2');
+  const block = cluster.write('/d/f');
+  const leaders = cluster.groups.map(({ leader }) => (leader as TestNode).blocks);
+  const leaving = leaders.map(({ datanodes }) => datanodes.get(cluster.datanode.uuid) as Datanode);
+  for (const [at, blocks] of leaders.entries())
+    blocks.setDecommissioning(leaving[at] as Datanode, true, cluster.clock.monotonicMs());
+  cluster.clock.advance(40_000);
+  assert.deepEqual(
+    leaving.map(({ adminState }) => adminState),
+    ['DECOMMISSION_INPROGRESS', 'DECOMMISSION_INPROGRESS'],
+  );
+  assert.equal(cluster.must('getFsReplicatedBlockStats', {}).low_redundancy, 1);
+  new SharedDatanode(cluster, 2).store(block);
+  cluster.until(() => leaving.every(({ adminState }) => adminState === 'DECOMMISSIONED'));
+});
+
+test("a federation and Apache's datanodes exclude each other", () => {
+  const federation = new TestFederation(1);
+  const { blocks, services } = federation.root.node(1);
+  const datanodeID = { ipAddr: '', hostName: 'h', datanodeUuid: 'u', xferPort: 1, infoPort: 2, ipcPort: 3 };
+  const storageInfo = { layoutVersion: 0, namespceID: 7, clusterID: 'CID-1', cTime: 0 };
+  const register = () =>
+    services.datanodes.register({ datanodeID, storageInfo, softwareVersion: '3.4.1' } as never, '10.0.0.9');
+  assert.ok(!isFailure(register()));
+  const refusal = federation.coordinate((coordinator) =>
+    coordinator.add({ name: '', rpc: '', http: '', peer: '' }, 'root'),
+  );
+  assert.match((refusal as Failure).message, /such as 10.0.0.9:1, are Apache's/);
+  blocks.expel(blocks.datanodes.get('u') as Datanode);
+  federation.add();
+  assert.match((register() as Failure).message, /Apache's datanodes .* cannot serve it/);
+});
