@@ -7,6 +7,7 @@ import { checkSafeMode } from '../../batch/context.js';
 import type { StorageRef } from '../../block-events/events.js';
 import type { File } from '../../inodes/inode.js';
 import { MAX_FILE_BYTES } from '../../inodes/usage.js';
+import { NOT_HERE } from '../../mounts/federation.js';
 import { resolveFile } from '../../permissions/resolve.js';
 import { checkFileGrowth } from '../../quotas/quota.js';
 import type { Refusal } from '../../refusal.js';
@@ -57,6 +58,8 @@ export function addBlock(context: OpContext, command: AddBlockCommand): Allocate
   }
   const denied = checkProgress(context, command, path.text, file, last, before);
   if (denied !== undefined) return denied;
+  // The leader has chosen no storages because the file was in another nameservice, from which it has come since.
+  if (command.targets.length === 0 && view.tree.federation !== undefined) return NOT_HERE;
 
   const edit = new FileEdit(view, file);
   if (before?.state === BlockState.COMMITTED) edit.commit(file.blockCount - 2, before, before.lengthBytes, true);
