@@ -9,7 +9,7 @@ import { startRfs } from './rfs.js';
 import { startRfsQuorum } from './rfs-quorum.js';
 import { startSecured } from './secured.js';
 
-export { classPath } from './apache.js';
+export { classPath, startApache } from './apache.js';
 export { keepMemoryReady } from './memory.js';
 export { readMetrics } from './metrics.js';
 export { NamenodeProcess } from './namenode-process.js';
@@ -19,6 +19,7 @@ export { anonymousMb, cpuMs, endedProgramsMs, peakMb, pin, pinLoad, runProgram, 
 export type { Daemon, Quorum } from './quorum.js';
 export { describeNow, PROGRAM, rfsUp } from './rfs.js';
 export { startRfsQuorum } from './rfs-quorum.js';
+export { startRouter } from './router.js';
 export { type S3Peer, startRfsS3, startSeaweed } from './s3.js';
 
 /** Options of every benchmark. */

@@ -34,9 +34,15 @@ export interface Description {
     readonly rpc: string;
     readonly http: string;
     readonly state: string;
+    readonly nameservice?: string;
     readonly dir: string;
   }[];
-  readonly datanodes: readonly { readonly pid: number; readonly data: string; readonly flight: string }[];
+  readonly datanodes: readonly {
+    readonly pid: number;
+    readonly data: string;
+    readonly flight: string;
+    readonly dir: string;
+  }[];
 }
 
 /** How `rfs up` in `directory` describes its daemons now. Restarted daemons have new process ids. */

@@ -1,0 +1,236 @@
+import { mkdirSync } from 'node:fs';
+import { userInfo } from 'node:os';
+import { join } from 'node:path';
+import process from 'node:process';
+import { parseArgs } from 'node:util';
+import { protocols } from '@rfs/protocol/rpc';
+import { Load, LoadConnection, type Work } from '../load/index.js';
+import {
+  anyReply,
+  complete,
+  create,
+  fileStatusReply,
+  getFileInfo,
+  mkdirs,
+  remove,
+  rename,
+  trueReply,
+} from '../operations/index.js';
+import {
+  BOTH_CORES,
+  cpuMs,
+  type Daemon,
+  inScratch,
+  PROGRAM,
+  pin,
+  rfsUp,
+  runProgram,
+  sleep,
+  startApache,
+  startRouter,
+} from '../peers/index.js';
+import { table } from '../report/index.js';
+
+/**
+ * What does a federation cost? First two nameservices, each on a core and each with its own clients, take turns with a single
+ * one. Then calls that reach the wrong nameservice, a rename between the two and a move are compared with Apache's Router
+ * in front of two Apache clusters. The CPU time is that of all namenodes and the Router.
+ */
+const { values } = parseArgs({
+  options: { count: { type: 'string', default: '100000' }, 'no-apache': { type: 'boolean', default: false } },
+});
+const COUNT = Number(values.count);
+const TURNS = 5;
+const RENAMES = 1000;
+/** Apache copies the files, which takes much longer than a move. */
+const COPIED_FILES = 3000;
+const MOUNTS = ['/near', '/far'] as const;
+const { username: user } = userInfo();
+
+const fileIn = (top: string, name: string) => (index: number) => `${top}/${name}/d${Math.floor(index / 100)}/f${index}`;
+const OPERATIONS: Readonly<Record<string, (top: string) => Omit<Work, 'count'>>> = {
+  mkdirs: (top) => ({ make: (index) => mkdirs(fileIn(top, 'made')(index)), check: trueReply }),
+  create: (top) => ({ make: (index) => create(fileIn(top, 'files')(index)), check: fileStatusReply }),
+  complete: (top) => ({ make: (index) => complete(fileIn(top, 'files')(index)), check: trueReply }),
+  getFileInfo: (top) => ({ make: (index) => getFileInfo(fileIn(top, 'files')(index)), check: fileStatusReply }),
+  rename: (top) => ({
+    make: (index) => rename(fileIn(top, 'files')(index), `${fileIn(top, 'files')(index)}.done`),
+    check: anyReply,
+  }),
+  delete: (top) => ({ make: (index) => remove(`${fileIn(top, 'files')(index)}.done`), check: trueReply }),
+};
+
+/** Clients, the directories that they work in, and the processes that work for them. */
+interface Side {
+  readonly clients: readonly (readonly [Load, string])[];
+  readonly daemons: readonly Daemon[];
+}
+
+await inScratch('federation', async (scratch) => {
+  const stops: (() => Promise<void>)[] = [];
+  const up = async (name: string, nameservices: number) => {
+    const { description, stop } = await rfsUp(
+      ['--dir', join(scratch, name), '--nameservices', `${nameservices}`, '--datanodes', '0'],
+      BOTH_CORES,
+    );
+    stops.push(stop);
+    for (const [core, { pid }] of description.namenodes.entries()) pin(pid, core);
+    return description.namenodes as readonly Daemon[];
+  };
+  try {
+    const [single] = (await up('one', 1)) as readonly [Daemon];
+    const both = (await up('two', 2)) as readonly [Daemon, Daemon];
+    const [near, far] = both;
+    await makeMounts(near);
+    await move(near, '/far', 'ns2');
+    const one = { clients: [[await open(single), '/near'] as const], daemons: [single] };
+    const two = { clients: [[await open(near), '/near'] as const, [await open(far), '/far'] as const], daemons: both };
+    await compare(['one group', 'two groups'], [one, two], COUNT);
+
+    const forwarded = { clients: [[await open(near), '/far/forwarded'] as const], daemons: both };
+    if (values['no-apache'])
+      await compare(
+        ['one group', 'forwarded'],
+        [{ ...one, clients: [[await open(single), '/again']] }, forwarded],
+        COUNT / 4,
+      );
+    else await besideRouter(scratch, forwarded, stops);
+    await renamesAndMove(near, both);
+  } finally {
+    await Promise.all(stops.map((stop) => stop()));
+  }
+});
+process.exit(0);
+
+function open({ rpc }: Daemon, connections = 8, clients = 32): Promise<Load> {
+  return Load.open(rpc, protocols.client, { connections, clients, user });
+}
+
+async function makeMounts(daemon: Daemon): Promise<void> {
+  await (await open(daemon, 1, 1)).run({
+    count: MOUNTS.length,
+    make: (index) => mkdirs(MOUNTS[index] as string),
+    check: trueReply,
+  });
+}
+
+function move({ rpc }: Daemon, path: string, nameservice: string): Promise<string> {
+  return runProgram(process.execPath, [
+    PROGRAM,
+    'federation',
+    '-fs',
+    `hdfs://${rpc}`,
+    'move',
+    path,
+    nameservice,
+    '--json',
+  ]);
+}
+
+function usedMs(daemons: readonly Daemon[]): number {
+  return daemons.reduce((sum, { pid }) => sum + cpuMs(pid), 0);
+}
+
+/** The sides take turns, so that other work on the machine disturbs both alike. The first turn only warms up. */
+async function compare(names: readonly [string, string], sides: readonly [Side, Side], count: number): Promise<void> {
+  const rows = [['', `${names[0]} /s`, 'cpu us', `${names[1]} /s`, 'cpu us', 'ratio of cpu']];
+  const perTurn = Math.floor(count / TURNS);
+  for (const [name, operation] of Object.entries(OPERATIONS)) {
+    const sums = sides.map(() => ({ calls: 0, tookMs: 0, cpuMs: 0 }));
+    for (let turn = 0; turn <= TURNS; turn++) {
+      for (const [at, { clients, daemons }] of sides.entries()) {
+        const beforeMs = usedMs(daemons);
+        const runs = clients.map(([load, top]) => {
+          const { make, check } = operation(top);
+          return load.run({ count: perTurn, make: (index) => make(turn * perTurn + index), check });
+        });
+        const rates = (await Promise.all(runs)).map(({ perSecond }) => perSecond);
+        // What the store writes later belongs to this side.
+        await sleep(300);
+        const sum = sums[at] as (typeof sums)[number];
+        if (turn === 0) continue;
+        sum.calls += perTurn * clients.length;
+        sum.tookMs += (1000 * perTurn) / rates.reduce((a, b) => Math.min(a, b));
+        sum.cpuMs += usedMs(daemons) - beforeMs;
+      }
+    }
+    const [first, second] = sums.map((sum) => (1000 * sum.cpuMs) / sum.calls) as [number, number];
+    const figures = sums.flatMap((sum) => [
+      ((1000 * sum.calls) / sum.tookMs).toFixed(0),
+      ((1000 * sum.cpuMs) / sum.calls).toFixed(1),
+    ]);
+    rows.push([name, ...figures, (second / first).toFixed(2)]);
+  }
+  process.stdout.write(`${table(rows)}\n`);
+}
+
+async function makeFiles(load: Load, path: (index: number) => string, count: number): Promise<void> {
+  await load.run({ count, make: (index) => create(path(index)), check: fileStatusReply });
+  await load.run({ count, make: (index) => complete(path(index)), check: trueReply });
+}
+
+async function besideRouter(scratch: string, forwarded: Side, stops: (() => Promise<void>)[]): Promise<void> {
+  const start = async (name: string) => {
+    mkdirSync(join(scratch, name));
+    const peer = await startApache({ directory: join(scratch, name), datanodes: 0, properties: {}, cores: BOTH_CORES });
+    stops.push(peer.stop);
+    const namenode = { pid: peer.namenodePid, rpc: peer.rpc };
+    await makeMounts(namenode);
+    return { peer, namenode };
+  };
+  const [near, far] = [await start('near'), await start('far')];
+  const router = await startRouter(join(scratch, 'router'), [near.peer, far.peer], MOUNTS);
+  stops.push(router.stop);
+  const load = await open(router);
+  await compare(
+    ['Router', 'forwarded'],
+    [{ clients: [[load, '/far/forwarded']], daemons: [router, far.namenode] }, forwarded],
+    COUNT / 4,
+  );
+
+  await makeFiles(load, fileIn('/near', 'tree'), COPIED_FILES);
+  const connection = await LoadConnection.open(router.rpc, protocols.client, user);
+  const { method, message } = rename(fileIn('/near', 'tree')(0), '/far/renamed');
+  const answer = await connection.call(method, message).then(
+    () => 'done',
+    (error: Error) => `refused (${error.message})`,
+  );
+  const shell = async (...args: string[]): Promise<number> => {
+    const startMs = performance.now();
+    await runProgram('java', ['-cp', router.classes, 'org.apache.hadoop.fs.FsShell', ...args]);
+    return performance.now() - startMs;
+  };
+  const copyMs =
+    (await shell('-cp', '-p', '-t', '16', '/near/tree', '/far/tree')) - (await shell('-test', '-d', '/near'));
+  process.stdout.write(`Router: a rename between nameservices is ${answer}\n`);
+  process.stdout.write(
+    `Router: ${((1000 * COPIED_FILES) / copyMs).toFixed(0)} empty files a second are copied, by 16 threads\n`,
+  );
+}
+
+async function renamesAndMove(near: Daemon, daemons: readonly Daemon[]): Promise<void> {
+  const timed = async (what: string, count: number, work: () => Promise<unknown>): Promise<void> => {
+    const [startMs, beforeMs] = [performance.now(), usedMs(daemons)];
+    await work();
+    const tookMs = performance.now() - startMs;
+    // The former owner evicts the rows afterwards.
+    await sleep(tookMs);
+    const cpuUs = (1000 * (usedMs(daemons) - beforeMs)) / count;
+    process.stdout.write(
+      `rfs: ${what}: ${((1000 * count) / tookMs).toFixed(0)} files a second, ${cpuUs.toFixed(0)} us of CPU each\n`,
+    );
+  };
+  const load = await open(near, 1, 8);
+  const file = fileIn('/near', 'tree');
+  const files = Math.min(COUNT, 99_000);
+  await makeFiles(await open(near), file, files);
+  const renameFile = (index: number) => rename(file(index), `/far/renamed${index}`);
+  await timed('renames between nameservices', RENAMES, () =>
+    load.run({ count: RENAMES, make: renameFile, check: anyReply }),
+  );
+  const renameTree = () => rename('/near/tree', '/far/tree');
+  await timed('the rename of a directory', files - RENAMES, () =>
+    load.run({ count: 1, make: renameTree, check: anyReply }),
+  );
+  await timed('a move', files - RENAMES, () => move(near, '/far/tree', 'ns1'));
+}

@@ -1,0 +1,43 @@
+import { spawn } from 'node:child_process';
+import { mkdirSync, openSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join, resolve } from 'node:path';
+import process from 'node:process';
+import { classPath } from './apache.js';
+import type { Peer } from './peer.js';
+import { endProcess, freePort, runProgram, sleep, waitForPort } from './processes.js';
+import type { Daemon } from './quorum.js';
+
+/** Writes the settings of a Router. */
+const SETTINGS = resolve(import.meta.dirname, '../../../tools/testing/clients/hadoop/router/settings.py');
+/** tools/testing/clients/hadoop/router.sh fetches these. */
+const JARS = join(process.env.RFS_CLIENTS_CACHE ?? join(homedir(), '.cache/rfs-clients'), 'router/lib/*');
+/** The Router reads its mount table and asks the namenodes for their roles once a second. */
+const SETTLE_MS = 3000;
+
+/** Apache's Router in front of two clusters. Each path of `mounts` is the same path in its cluster. */
+export async function startRouter(
+  directory: string,
+  clusters: readonly [Peer, Peer],
+  mounts: readonly [string, string],
+): Promise<Daemon & { readonly classes: string; stop(): Promise<void> }> {
+  mkdirSync(join(directory, 'webapps/router'), { recursive: true });
+  const ports = [await freePort(), await freePort(), await freePort()].map(String);
+  const described = clusters.map(({ rpc, http }) => JSON.stringify({ namenodes: [{ id: 'nn', rpc, http }] }));
+  await runProgram('python3', [SETTINGS, directory, ...described, ...ports]);
+  const classes = `${await classPath(directory)}:${JARS}`;
+  const log = openSync(join(directory, 'log'), 'a');
+  // With its default of 10 handlers, calls would wait for a thread.
+  const router = [
+    'org.apache.hadoop.hdfs.server.federation.router.DFSRouter',
+    '-Ddfs.federation.router.handler.count=64',
+  ];
+  const pid = spawn('java', ['-Xmx1g', '-cp', classes, ...router], { stdio: ['ignore', log, log] }).pid as number;
+  await waitForPort(`127.0.0.1:${ports[1]}`);
+  for (const [at, path] of mounts.entries()) {
+    const mount = ['-add', path, at === 0 ? 'first' : 'second', path];
+    await runProgram('java', ['-cp', classes, 'org.apache.hadoop.hdfs.tools.federation.RouterAdmin', ...mount]);
+  }
+  await sleep(SETTLE_MS);
+  return { pid, rpc: `127.0.0.1:${ports[0]}`, classes, stop: () => endProcess(pid) };
+}
