@@ -239,8 +239,9 @@ export class Participant {
 
   private exportPage(request: ExportRequestProto): EntryPage | Failure {
     const { machine, clock, pageEntries } = this.deps;
-    const { procedureId, page: number } = request;
-    if (request.isFrozen && machine.federation?.part.prepared?.command.procedureId !== procedureId) return COPY_LOST;
+    const { procedureId, page: number, withdrawal } = request;
+    const preparedId = machine.federation?.part.prepared?.command.procedureId;
+    if (request.isFrozen && preparedId !== (withdrawal?.procedureId ?? procedureId)) return COPY_LOST;
     const known = [...this.exports.values()].find((each) => each.procedureId === procedureId);
     const running = this.checkReported() ?? known ?? (number === 0 ? this.beginExport(request) : COPY_LOST);
     if (isFailure(running)) return running;
@@ -249,7 +250,10 @@ export class Participant {
     // It was read a while ago, maybe before the freeze.
     if (running.last?.number === number) return { ...running.last, isCaughtUp: false };
     if (number !== (running.last?.number ?? -1) + 1) return COPY_LOST;
-    const page = running.exporter.next(pageEntries);
+    const { exporter } = running;
+    const page = withdrawal
+      ? exporter.withdraw(withdrawal.procedureId, withdrawal.entry, pageEntries)
+      : exporter.next(pageEntries);
     if (isFailure(page)) {
       this.endExports((each) => each === running);
       return page;

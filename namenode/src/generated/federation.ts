@@ -294,6 +294,7 @@ export interface ExportRequestProto {
   range?: DirectoryRange | undefined;
   entry?: EntryRecord | undefined;
   isFrozen: boolean;
+  withdrawal?: WithdrawalProto | undefined;
 }
 
 export function encodeExportRequestProto(w: ByteWriter, m: ExportRequestProto): void {
@@ -316,6 +317,12 @@ export function encodeExportRequestProto(w: ByteWriter, m: ExportRequestProto): 
   }
   w.uint8(40);
   w.varint32(m.isFrozen ? 1 : 0);
+  if (m.withdrawal !== undefined) {
+    w.uint8(50);
+    at = w.beginDelimited();
+    encodeWithdrawalProto(w, m.withdrawal);
+    w.endDelimited(at);
+  }
 }
 
 export function decodeExportRequestProto(r: ByteReader, end: number): ExportRequestProto {
@@ -324,6 +331,7 @@ export function decodeExportRequestProto(r: ByteReader, end: number): ExportRequ
   let $range: DirectoryRange | undefined;
   let $entry: EntryRecord | undefined;
   let $isFrozen: boolean | undefined;
+  let $withdrawal: WithdrawalProto | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -342,6 +350,9 @@ export function decodeExportRequestProto(r: ByteReader, end: number): ExportRequ
       case 40:
         $isFrozen = r.varint32() !== 0;
         break;
+      case 50:
+        $withdrawal = decodeWithdrawalProto(r, r.delimitedEnd());
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -350,10 +361,49 @@ export function decodeExportRequestProto(r: ByteReader, end: number): ExportRequ
   if ($procedureId === undefined) throw new MalformedBytes('ExportRequestProto without its required procedureId');
   if ($page === undefined) throw new MalformedBytes('ExportRequestProto without its required page');
   if ($isFrozen === undefined) throw new MalformedBytes('ExportRequestProto without its required isFrozen');
-  return { procedureId: $procedureId, page: $page, range: $range, entry: $entry, isFrozen: $isFrozen };
+  return { procedureId: $procedureId, page: $page, range: $range, entry: $entry, isFrozen: $isFrozen, withdrawal: $withdrawal };
 }
 
 export const ExportRequestProto: Codec<ExportRequestProto> = { name: 'ExportRequestProto', encode: encodeExportRequestProto, decode: decodeExportRequestProto };
+
+export interface WithdrawalProto {
+  procedureId: number;
+  entry: EntryRecord;
+}
+
+export function encodeWithdrawalProto(w: ByteWriter, m: WithdrawalProto): void {
+  let at = 0;
+  w.uint8(8);
+  w.varint64(m.procedureId);
+  w.uint8(18);
+  at = w.beginDelimited();
+    encodeEntryRecord(w, m.entry);
+    w.endDelimited(at);
+}
+
+export function decodeWithdrawalProto(r: ByteReader, end: number): WithdrawalProto {
+  let $procedureId: number | undefined;
+  let $entry: EntryRecord | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $procedureId = r.varint64();
+        break;
+      case 18:
+        $entry = decodeEntryRecord(r, r.delimitedEnd());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('WithdrawalProto runs past its end');
+  if ($procedureId === undefined) throw new MalformedBytes('WithdrawalProto without its required procedureId');
+  if ($entry === undefined) throw new MalformedBytes('WithdrawalProto without its required entry');
+  return { procedureId: $procedureId, entry: $entry };
+}
+
+export const WithdrawalProto: Codec<WithdrawalProto> = { name: 'WithdrawalProto', encode: encodeWithdrawalProto, decode: decodeWithdrawalProto };
 
 export interface EndExportRequestProto {
   procedureId: number;

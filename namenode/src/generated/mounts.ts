@@ -1063,6 +1063,7 @@ export interface EntryPage {
   storages: LoggedStorage[];
   counters: IdCounters;
   isCaughtUp: boolean;
+  withdrawnIds: number[];
 }
 
 export function encodeEntryPage(w: ByteWriter, m: EntryPage): void {
@@ -1087,6 +1088,12 @@ export function encodeEntryPage(w: ByteWriter, m: EntryPage): void {
     w.endDelimited(at);
   w.uint8(40);
   w.varint32(m.isCaughtUp ? 1 : 0);
+  if (m.withdrawnIds.length > 0) {
+    w.uint8(50);
+    at = w.beginDelimited();
+    for (const item of m.withdrawnIds) w.varint64(item);
+    w.endDelimited(at);
+  }
 }
 
 export function decodeEntryPage(r: ByteReader, end: number): EntryPage {
@@ -1095,6 +1102,7 @@ export function decodeEntryPage(r: ByteReader, end: number): EntryPage {
   const $storages: LoggedStorage[] = [];
   let $counters: IdCounters | undefined;
   let $isCaughtUp: boolean | undefined;
+  const $withdrawnIds: number[] = [];
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -1113,6 +1121,14 @@ export function decodeEntryPage(r: ByteReader, end: number): EntryPage {
       case 40:
         $isCaughtUp = r.varint32() !== 0;
         break;
+      case 48:
+        $withdrawnIds.push(r.varint64());
+        break;
+      case 50: {
+        const stop = r.delimitedEnd();
+        while (r.offset < stop) $withdrawnIds.push(r.varint64());
+        break;
+      }
       default:
         r.skipField(tag & 7);
     }
@@ -1121,7 +1137,7 @@ export function decodeEntryPage(r: ByteReader, end: number): EntryPage {
   if ($number === undefined) throw new MalformedBytes('EntryPage without its required number');
   if ($counters === undefined) throw new MalformedBytes('EntryPage without its required counters');
   if ($isCaughtUp === undefined) throw new MalformedBytes('EntryPage without its required isCaughtUp');
-  return { number: $number, entries: $entries, storages: $storages, counters: $counters, isCaughtUp: $isCaughtUp };
+  return { number: $number, entries: $entries, storages: $storages, counters: $counters, isCaughtUp: $isCaughtUp, withdrawnIds: $withdrawnIds };
 }
 
 export const EntryPage: Codec<EntryPage> = { name: 'EntryPage', encode: encodeEntryPage, decode: decodeEntryPage };

@@ -1,7 +1,7 @@
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { ClientMethod, RequestOf } from '@rfs/protocol/service';
-import { Intent, type PrepareAnswer, type PrepareCommand } from '../../generated/mounts.js';
+import { type EntryRecord, Intent, type PrepareAnswer, type PrepareCommand } from '../../generated/mounts.js';
 import {
   idOfRecord,
   NOT_HERE,
@@ -16,6 +16,7 @@ import { retryIdOf, type Task } from '../../runtime/index.js';
 import { type PathFinder, planOf } from '../calls/index.js';
 import type { Copy, CopyOrder } from './copy.js';
 import type { Groups } from './groups.js';
+import type { Mover } from './mover.js';
 import type { Client, Procedure } from './procedures.js';
 import { without, withRenamed, withShared } from './tables.js';
 
@@ -24,6 +25,7 @@ export interface ChangeDeps {
   readonly find: PathFinder;
   readonly clock: Clock;
   readonly groups: Groups;
+  readonly mover: Pick<Mover, 'progress'>;
   readonly startCopy: (order: CopyOrder) => Copy;
   /** rfs.federation.rename.max-entries */
   readonly maxRenamedEntries: number;
@@ -78,6 +80,11 @@ function* renameAcross(
   });
   if (from.verdict !== undefined) return from.verdict;
   const { path, directories } = from;
+  const move = deps.mover.progress?.copy;
+  if (move?.order.source === source && move.order.target === target) {
+    const withdrawal = { procedureId: procedure.id, entry: directories[0] as EntryRecord };
+    while (!(yield* move.step(true, withdrawal)));
+  }
   const copy = deps.startCopy({ procedureId: procedure.id, source, target, entry: directories[0] });
   try {
     while (!(yield* copy.step(true)));

@@ -96,9 +96,9 @@ export class Coordinator {
 
   /** A rename or a delete that changes several groups. Returns its verdict. */
   change(client: Client, method: ClientMethod, request: unknown): Task<boolean> {
-    const { deps, groups, startCopy } = this;
+    const { deps, groups, mover, startCopy } = this;
     return this.procedures.run(
-      (procedure) => changeGroups({ ...deps, groups, startCopy }, procedure, client, method, request),
+      (procedure) => changeGroups({ ...deps, groups, mover, startCopy }, procedure, client, method, request),
       client,
     );
   }

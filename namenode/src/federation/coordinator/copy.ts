@@ -1,4 +1,4 @@
-import type { ExportRequestProto } from '../../generated/federation.js';
+import type { ExportRequestProto, WithdrawalProto } from '../../generated/federation.js';
 import type { EntryPage } from '../../generated/mounts.js';
 import { run, type Task } from '../../runtime/index.js';
 import type { Groups } from './groups.js';
@@ -32,7 +32,7 @@ export class Copy {
    * called again, except after `COPY_LOST`.
    * @param isFrozen the source has prepared, so after it has caught up nothing changes any more
    */
-  *step(isFrozen: boolean): Task<boolean> {
+  *step(isFrozen: boolean, withdrawal?: WithdrawalProto): Task<boolean> {
     const { groups } = this;
     const { procedureId, range, entry, source, target } = this.order;
     const isFresh = this.unsent === undefined;
@@ -42,6 +42,7 @@ export class Copy {
       range,
       entry,
       isFrozen,
+      withdrawal,
     });
     const page = this.unsent;
     yield* groups.ask(target, 'importPage', { procedureId, epoch: groups.federation.epoch, range, page });

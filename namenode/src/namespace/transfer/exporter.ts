@@ -11,6 +11,7 @@ import { startAfter } from '../permissions/subtree-scan.js';
 import type { Refusal } from '../refusal.js';
 import { idInKey, Keys, nameInKey, Table } from '../rows/keys.js';
 import { decodeBlock, decodeOpenFile, encodeOpenFile, type StateRow } from '../rows/records.js';
+import { inSteps } from '../snapshots/new-entries.js';
 import type { Tree } from '../tree/tree.js';
 import { inodeOfRow, inodeRecord } from './inode-records.js';
 import { checkMovable } from './movable.js';
@@ -33,7 +34,8 @@ const BYTES_PER_ENTRY = 256;
 const SCAN_ROWS = 128;
 
 /** What is exported: a range of a shared directory, or one entry, each with everything below. */
-export type ExportScope = DirectoryRange | Pick<EntryRecord, 'parent' | 'name'>;
+export type ExportScope = DirectoryRange | Place;
+type Place = Pick<EntryRecord, 'parent' | 'name'>;
 
 export interface ExportSource {
   readonly tree: Tree;
@@ -57,6 +59,7 @@ export class Exporter {
   /** "parent/name" */
   private readonly changedEntries = new Set<string>();
   private readonly changedInodes = new Set<number>();
+  private withdrawing: { readonly key: number; readonly steps: Generator<number[], undefined> } | undefined;
   private refusal: Refusal | undefined;
   private pageCount = 0;
   /** The page that is being filled. */
@@ -83,13 +86,63 @@ export class Exporter {
 
   /** The next page, with about `limit` entries and blocks. After a refusal there are no more. */
   next(limit: number): EntryPage | Refusal {
-    const { tree, state } = this.source;
-    const { changedInodes, changedEntries } = this;
+    this.withdrawing = undefined;
+    this.beginPage(limit);
+    const hasAllChanges = this.addChanges();
+    while (this.budget > 0 && this.readOn());
+    return this.endPage(hasAllChanges && this.unread.length === 0 && this.reading === undefined);
+  }
+
+  /**
+   * The next page that takes back an entry and everything below it, which must not change until a page has caught up. If
+   * they are still in the subtree afterwards, they are sent again.
+   * @param key the same for all pages about one entry
+   */
+  withdraw(key: number, entry: Place, limit: number): EntryPage | Refusal {
+    this.beginPage(limit);
+    if (this.withdrawing?.key !== key) {
+      // Otherwise the receiver may have entries in these directories that are gone here.
+      if (!this.addChanges()) return this.endPage(false);
+      this.withdrawing = { key, steps: fromLeaves(this.source.tree, entry, limit) };
+    }
+    const { done = false, value: ids = [] } = this.withdrawing.steps.next();
+    for (const id of ids) {
+      this.followed.delete(id);
+      this.changedInodes.add(id);
+      if (this.reading?.directory === id) this.reading = undefined;
+    }
+    return this.endPage(done || (ids.length > 0 && ids.length < limit), ids);
+  }
+
+  private beginPage(limit: number): void {
     this.entries = [];
     this.storages = new Map();
     this.budget = limit;
+  }
+
+  private endPage(isCaughtUp: boolean, withdrawnIds: number[] = []): EntryPage | Refusal {
+    const { lastInodeId, lastBlockId, lastStamp } = this.source.state;
+    const { entries, storages, refusal } = this;
+    const counters = { lastInodeId, lastBlockId, lastStamp };
+    return (
+      refusal ?? {
+        number: this.pageCount++,
+        entries,
+        storages: [...storages.values()],
+        counters,
+        isCaughtUp,
+        withdrawnIds,
+      }
+    );
+  }
+
+  /** Adds entries that were written since they were sent. Returns true when none is left. */
+  private addChanges(): boolean {
+    const { changedInodes, changedEntries } = this;
+    const { tree } = this.source;
+    const kept = this.budget / 2;
     for (const id of changedInodes) {
-      if (this.budget <= limit / 2) break;
+      if (this.budget <= kept) break;
       this.budget -= 1 / 16;
       const place = tree.entryOf(id);
       if (place !== undefined) this.entryChanged(place.parent, place.name);
@@ -100,23 +153,18 @@ export class Exporter {
       const slash = entry.indexOf('/');
       const [parent, name] = [Number(entry.slice(0, slash)), entry.slice(slash + 1)];
       const row = tree.store.get(this.keys.entry(parent, name));
-      this.add(parent, name, row && inodeOfRow(row, name));
+      if (this.isFollowed(parent, name)) this.add(parent, name, row && inodeOfRow(row, name));
       changedEntries.delete(entry);
     }
-    while (this.budget > 0 && this.readOn());
-    if (this.refusal !== undefined) return this.refusal;
-    const waiting = changedInodes.size + changedEntries.size + this.unread.length;
-    return {
-      number: this.pageCount++,
-      entries: this.entries,
-      storages: [...this.storages.values()],
-      counters: { lastInodeId: state.lastInodeId, lastBlockId: state.lastBlockId, lastStamp: state.lastStamp },
-      isCaughtUp: waiting === 0 && this.reading === undefined,
-    };
+    return changedInodes.size + changedEntries.size === 0;
+  }
+
+  private isFollowed(parent: number, name: string): boolean {
+    return this.followed.has(parent) || this.isRenamed(parent, name);
   }
 
   private entryChanged(parent: number, name: string): void {
-    if (this.followed.has(parent) || this.isRenamed(parent, name)) this.changedEntries.add(`${parent}/${name}`);
+    if (this.isFollowed(parent, name)) this.changedEntries.add(`${parent}/${name}`);
   }
 
   private isRenamed(parent: number, name: string): boolean {
@@ -135,6 +183,7 @@ export class Exporter {
     if (this.reading === undefined) {
       const directory = this.unread.pop();
       if (directory === undefined) return false;
+      if (!this.followed.has(directory)) return true;
       this.reading = { directory, after: undefined };
     }
     const { reading, keys } = this;
@@ -212,4 +261,27 @@ export class Exporter {
     this.storages.set(key, known);
     return known.position;
   }
+}
+
+/** The ids of an entry and of all below it, `limit` at a time, each directory after its entries. The first steps only read. */
+function* fromLeaves({ store }: Tree, { parent, name }: Place, limit: number): Generator<number[], undefined> {
+  const keys = new Keys();
+  const ids: number[] = [];
+  const directories: number[] = [];
+  const add = (_key: unknown, row: Uint8Array): void => {
+    const { id, kind } = inodeOfRow(row);
+    ids.push(id);
+    if (kind === InodeKind.DIRECTORY) directories.push(id);
+  };
+  add(undefined, store.get(keys.entry(parent, name)) as Uint8Array);
+  let readCount = 0;
+  for (const directory of directories) {
+    const from = Uint8Array.from(keys.from(Table.ENTRIES, directory));
+    for (const _ of inSteps(store, from, keys.to(Table.ENTRIES, directory), add)) {
+      if (ids.length - readCount < limit) continue;
+      readCount = ids.length;
+      yield [];
+    }
+  }
+  while (ids.length > 0) yield ids.splice(-limit).reverse();
 }

@@ -99,6 +99,21 @@ test('a cancelled move leaves the entries where they were, and nothing at its ta
   assert.equal(target.tree.entryOf(id), undefined);
 });
 
+test('a rename out of a moving subtree, to the target of the move, does not wait for it', () => {
+  const federation = twoGroups();
+  for (let i = 0; i < 300; i++) mkdirs(federation, `/near/d${i % 10}/e${i}/below`);
+  const target = (federation.groups[1] as TestGroup).node(1).machine;
+  const copied = [idOf(federation, '/near/d9/e9/below'), idOf(federation, '/near/d8/e8/below')] as number[];
+  const moveId = federation.request('/near', 'ns2');
+  federation.until(() => copied.every((id) => target.tree.entryOf(id) !== undefined));
+  assert.equal(rename(federation, '/near/d9', '/far/taken'), undefined);
+  assert.match(rename(federation, '/near/d8', '/far/d1') ?? '', /already exists/);
+  assert.equal(federation.table.table.moves.find(({ id }) => id === moveId)?.state, MoveState.PENDING);
+  federation.settle();
+  assert.deepEqual([idOf(federation, '/far/taken/e9/below'), idOf(federation, '/near/d8/e8/below')], copied);
+  assert.equal(federation.call('getContentSummary', { path: '/near' }).response?.summary.directoryCount, 1 + 9 * 62);
+});
+
 test('the permissions above a mount point hold in its nameservice as soon as they are acknowledged', () => {
   const federation = twoGroups();
   assert.equal(mkdirs(federation, '/far/d1/a', 'alice').refusal, undefined);

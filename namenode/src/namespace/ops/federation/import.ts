@@ -58,6 +58,7 @@ export function importPage({ view }: OpContext, command: ImportPageCommand): tru
   state.lastStamp = Math.max(state.lastStamp, page.counters.lastStamp);
   const staging = new Staging(view, federation, running, page.storages);
   const isStored = page.entries.every((entry) => staging.store(entry));
+  if (isStored) for (const id of page.withdrawnIds) staging.withdraw(id);
   const updated = { ...running, nextPage: page.number + (isStored ? 1 : 0), totals: rowOfInode(staging.totals) };
   const imports = [...federation.part.imports.filter((each) => each !== known), updated];
   view.setFederation(federation.withPart({ imports }));
@@ -176,6 +177,13 @@ class Staging {
       putForeignEntry(view, this.running.looseId, `${displaced.id}`, displaced);
     if (record !== undefined && inode !== undefined) this.put(parent, inode, record);
     return true;
+  }
+
+  /** Removes an inode, unless it is not part of the import. */
+  withdraw(id: number): void {
+    const place = this.view.tree.entryOf(id);
+    if (place === undefined || !this.contains(place.parent, place.name)) return;
+    this.remove(place.parent, foreignEntry(this.view, place.parent, place.name) as Inode);
   }
 
   /** True when an entry is part of the import, and not below the directory `unless`. */
