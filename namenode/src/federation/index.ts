@@ -1,5 +1,6 @@
 // Several nameservices as one filesystem: which of them answers a call, and the procedures that change more than one.
 
+export { Intent, MoveKind, MoveState } from '../generated/mounts.js';
 export { OwnershipGate } from './calls/index.js';
 export type { ControlDeps } from './controller/index.js';
 export type { Coordinator } from './coordinator/index.js';

@@ -118,6 +118,7 @@ export { safeModeText } from './refusal.js';
 export { usesRetryCache } from './retry-cache/replies.js';
 export { RETRY_EXPIRY_MS } from './retry-cache/retry-cache.js';
 export { StateHash, stateHash } from './rows/hash.js';
+export { Table, tableBounds } from './rows/keys.js';
 export type { Limits } from './rows/limits.js';
 export { BlockState, type IdentityRow } from './rows/records.js';
 export { RESIDENT_ROWS } from './rows/resident-rows.js';

@@ -9,7 +9,8 @@ import { MemoryStore, openLmdbStore } from '@rfs/namenode/store';
 
 const BATCH = 1000;
 const ignore = (): void => undefined;
-const NOBODY_HEARS: NamespaceEvents = {
+/** For a state machine without a block map. */
+export const NOBODY_HEARS: NamespaceEvents = {
   blockAllocated: ignore,
   blockReopened: ignore,
   blockRecoveryStarted: ignore,

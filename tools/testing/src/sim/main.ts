@@ -14,6 +14,7 @@ Runs whole clusters in one process, with faults; the same seed does the same.
   --faults MS  between two faults, on average; 0 for none [as the seed says]
   --think MS   between two wishes of a client, on average [as the seed says]
   --datanodes N  0 for files without blocks [as the seed says]
+  --nameservices N  a federation of so many groups, whose subtrees move [1]
   --upgrades   the members are upgraded one by one; then there are no snapshots
   --zones      clients make encryption zones [as the seed says]
   --groups     most files are erasure-coded
@@ -31,6 +32,7 @@ const { values } = parseArgs({
     faults: { type: 'string' },
     think: { type: 'string' },
     datanodes: { type: 'string' },
+    nameservices: { type: 'string' },
     upgrades: { type: 'boolean', default: false },
     zones: { type: 'boolean' },
     groups: { type: 'boolean' },
@@ -54,12 +56,13 @@ else if (values.bug === undefined) simulateAll();
 else for (const bug of PLANTED_BUGS) if (values.bug === 'all' || bug.name.includes(values.bug)) tryAll(bug);
 
 function simulateAll(): void {
-  const { faults, think, datanodes } = values;
+  const { faults, think, datanodes, nameservices } = values;
   const options = {
     events: Number(values.events),
     ...(faults !== undefined && { faultMs: Number(faults) }),
     ...(think !== undefined && { thinkMs: Number(think) }),
     ...(datanodes !== undefined && { datanodes: Number(datanodes) }),
+    ...(nameservices !== undefined && { nameservices: Number(nameservices) }),
     ...(values.upgrades && UPGRADES),
     ...(values.groups && { groups: true }),
     ...(values.ring && { ring: true }),
@@ -88,7 +91,7 @@ async function simulateAllVolumes(starts: number): Promise<void> {
 
 /** The command that repeats this run. */
 function again(seed: number): string {
-  const given = (['events', 'faults', 'think', 'datanodes'] as const).filter((name) => values[name] !== undefined);
+  const given = (['events', 'faults', 'think', 'datanodes', 'nameservices'] as const).filter((name) => values[name] !== undefined);
   return [
     'npm run sim -- --seed',
     seed,
@@ -115,10 +118,11 @@ function tryAll(bug: PlantedBug): void {
 
 function lineOf(report: SimReport): string {
   const { seed, events, simulatedMs, committed, changes, reads, blocks, blockReads, keptBlocks, emptied } = report;
-  const { groups, decodedUnits, leaders, trace, violation } = report;
+  const { groups, decodedUnits, leaders, movedRanges, coordinatedChanges, trace, violation } = report;
+  const across = values.nameservices === undefined ? '' : `${movedRanges} ranges moved, ${coordinatedChanges} changes in several groups, `;
   const outcome = violation === undefined ? 'well' : `${violation.check} at event ${violation.atEvent}`;
   return (
     `seed ${seed}: ${outcome}; ${events} events, ${Math.round(simulatedMs / 1000)} s simulated, ${committed} entries, ` +
-    `${changes} changes and ${reads} reads answered, ${blocks} blocks written, ${blockReads} read, ${keptBlocks} kept, ${groups} groups written, ${decodedUnits} units decoded, ${emptied} datanodes emptied, ${report.jumps} jumps to a checkpoint, ${leaders} leaders, trace ${trace}`
+    `${changes} changes and ${reads} reads answered, ${blocks} blocks written, ${blockReads} read, ${keptBlocks} kept, ${groups} groups written, ${decodedUnits} units decoded, ${emptied} datanodes emptied, ${report.jumps} jumps to a checkpoint, ${leaders} leaders, ${across}trace ${trace}`
   );
 }

@@ -7,6 +7,8 @@ export interface SimOptions {
    * Number of events during which faults happen. The time after that, in which the cluster recovers, does not count.
    */
   readonly events: number;
+  /** More than one make a federation. It has no snapshots, zones, block groups, remote store or upgrade. */
+  readonly nameservices?: number;
   readonly voters?: number;
   /** How many of the voters are journal nodes. */
   readonly journalNodes?: number;
@@ -64,6 +66,9 @@ export interface SimReport {
   /** Number of leaders until the faults ended. */
   readonly leaders: number;
   readonly faults: Readonly<Record<string, number>>;
+  /** In a federation: the ranges that have changed their owner, and the renames and deletes in several groups. */
+  readonly movedRanges: number;
+  readonly coordinatedChanges: number;
   /** The error that was found; undefined for a good run. */
   readonly violation: { readonly check: string; readonly message: string; readonly atEvent: number } | undefined;
 }

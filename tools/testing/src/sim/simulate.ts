@@ -1,5 +1,6 @@
 import type { PlantedBug } from './bugs/planted-bugs.js';
 import { Nemesis } from './faults/nemesis.js';
+import { SimFederation } from './federation/sim-federation.js';
 import type { SimOptions, SimReport } from './options.js';
 import { SimCluster } from './world/cluster.js';
 import { Violation } from './world/failure.js';
@@ -26,28 +27,30 @@ export function findPlantedBug({ events, options, bugHooks }: PlantedBug, seed: 
  * the simulator itself are thrown.
  */
 export function simulate(options: SimOptions, bugHooks: BugHooks = {}): SimReport {
-  const world = new SimCluster(options, bugHooks);
   const everyMs = options.faultMs ?? FAULT_MS;
-  const nemesis = everyMs === 0 ? undefined : new Nemesis(world, everyMs, options.focus ?? []);
+  const federation = (options.nameservices ?? 1) > 1 ? new SimFederation(options, everyMs, bugHooks) : undefined;
+  const world = federation?.root ?? new SimCluster(options, bugHooks);
+  const nemesis = everyMs === 0 || federation !== undefined ? undefined : new Nemesis(world, everyMs, options.focus ?? []);
   let violation: SimReport['violation'];
   let leaders: number | undefined;
   try {
-    world.run(options.events);
+    (federation ?? world).run(options.events);
     leaders = world.raftChecker.leadersSeen;
-    world.converge();
+    (federation ?? world).converge();
   } catch (error) {
     if (!(error instanceof Violation)) throw error;
     violation = { check: error.check, message: error.message, atEvent: world.scheduler.eventCount };
   }
   const { scheduler } = world;
+  const { clients } = federation ?? world;
   return {
     seed: options.seed,
     events: scheduler.eventCount,
     simulatedMs: scheduler.nowMs,
     trace: scheduler.trace,
     committed: world.history.lastIndex,
-    changes: world.clients.reduce((sum, { changes }) => sum + changes, 0),
-    reads: world.clients.reduce((sum, { reads }) => sum + reads, 0),
+    changes: clients.reduce((sum, { changes }) => sum + changes, 0),
+    reads: clients.reduce((sum, { reads }) => sum + reads, 0),
     blocks: world.blockChecker.completedCount,
     blockReads: world.blockChecker.readCount,
     groups: world.groupChecker.completedCount,
@@ -57,6 +60,8 @@ export function simulate(options: SimOptions, bugHooks: BugHooks = {}): SimRepor
     jumps: world.remote?.jumps ?? 0,
     leaders: leaders ?? world.raftChecker.leadersSeen,
     faults: nemesis?.struck ?? {},
+    movedRanges: federation?.ledger.movedRanges ?? 0,
+    coordinatedChanges: federation?.ledger.coordinatedChanges ?? 0,
     violation,
   };
 }

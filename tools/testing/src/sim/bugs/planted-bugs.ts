@@ -15,6 +15,7 @@ import {
   trustVersions,
   verifyWithoutCatchingUp,
 } from './consensus.js';
+import { forgetFormerOwners, keepAfterFailover, purgeOnThaw, trustOldTable } from './federations.js';
 import { compactApplied, compactCommitted, diskWithoutSync, forgetVote, keepJournal } from './journals.js';
 import { cutBeforeCheckpoint, ignoreUndoLog, refuseOnMiss } from './remote-stores.js';
 import {
@@ -60,6 +61,8 @@ const DAMAGE: Partial<SimOptions> = {
   faultMs: 2000,
   focus: ['damage replicas'],
 };
+
+const FEDERATION: Partial<SimOptions> = { nameservices: 2, datanodes: 0, clients: 12 };
 
 /** The bugs are planted from outside, between the parts of the product. The product itself has no switches for them. */
 export const PLANTED_BUGS: readonly PlantedBug[] = [
@@ -333,5 +336,29 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     events: 100_000,
     options: { remote: true, datanodes: 0, journalNodes: 0, clients: 12, focus: ['uncertain commits'] },
     bugHooks: { inside: cutBeforeCheckpoint },
+  },
+  {
+    name: 'federation: a group answers reads that an old mount table has sent to it',
+    events: 300_000,
+    options: FEDERATION,
+    bugHooks: { inside: trustOldTable },
+  },
+  {
+    name: 'federation: a source purges its entries without a decision',
+    events: 300_000,
+    options: FEDERATION,
+    bugHooks: { inside: purgeOnThaw },
+  },
+  {
+    name: 'federation: a rename is half done after a failover',
+    events: 300_000,
+    options: FEDERATION,
+    bugHooks: { inside: keepAfterFailover },
+  },
+  {
+    name: 'federation: a repeated call is carried out again after a move',
+    events: 300_000,
+    options: FEDERATION,
+    bugHooks: { inside: forgetFormerOwners },
   },
 ];

@@ -205,6 +205,17 @@ export class BlockChecker {
    */
   disorder(): string | undefined {
     const { leaving } = this.world;
+    const leader = this.world.leader()?.running;
+    return (
+      this.misreplicated() ??
+      this.groups.disorder(this.serving) ??
+      this.mistaken() ??
+      (leader && (this.undone(leader) ?? leaving.unfinished(leader.server!)))
+    );
+  }
+
+  /** Describes a block that is not complete, or does not have exactly its number of good replicas. */
+  misreplicated(): string | undefined {
     const { serving } = this;
     for (const block of this.replicated) {
       if (this.isUnfinished(block)) continue;
@@ -216,12 +227,7 @@ export class BlockChecker {
       if (right !== wanted)
         return `${blockText(block)} has ${right} replicas, not ${wanted}: ${this.locationsOf(block.id)}`;
     }
-    const leader = this.world.leader()?.running;
-    return (
-      this.groups.disorder(serving) ??
-      this.mistaken() ??
-      (leader && (this.undone(leader) ?? leaving.unfinished(leader.server!)))
-    );
+    return undefined;
   }
 
   /** Replicas that should not exist. Some of them are only found with the regular full reports. */

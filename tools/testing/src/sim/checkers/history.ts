@@ -15,7 +15,7 @@ import {
 import { must } from '../world/failure.js';
 
 /** The parts of a log entry that must be the same on all replicas. */
-interface Entry {
+export interface Entry {
   readonly index: number;
   readonly term: number;
   readonly kind: number;
@@ -90,7 +90,7 @@ const ALSO_FALSE: readonly number[] = [CommandKind.TRUNCATE, CommandKind.RELEASE
  * began. This is a special case of the search by Wing and Gong, in which nothing has to be tried twice.
  */
 export class History {
-  private readonly model = new ModelFiles();
+  private readonly model: ModelFiles;
   private readonly entries: { term: number; hash: number; kind: number }[] = [];
   private readonly answers: string[] = [];
   private readonly rows: number[] = [];
@@ -99,7 +99,8 @@ export class History {
   /** A linearizable operation that has finished has seen everything up to this index. */
   private floor = 0;
 
-  constructor() {
+  constructor(model = new ModelFiles()) {
+    this.model = model;
     for (const path of [...PATHS, ...SNAPSHOT_PATHS]) {
       this.versions.set(path, {
         names: namesOf(path),
@@ -246,25 +247,33 @@ export class History {
   }
 
   /** The first member has applied this entry. */
-  private first({ index, term, kind: entryKind, data }: Entry, hash: number, result: unknown): void {
+  private first(entry: Entry, hash: number, result: unknown): void {
+    const { term, kind: entryKind, data } = entry;
     const isCommand = entryKind === COMMAND_ENTRY;
     const change = isCommand ? decodeChange(data) : undefined;
     const kind = change?.command.kind ?? 0;
     const answer = isCommand ? answerOf(kind, result) : '';
     this.entries.push({ term, hash, kind });
     this.answers.push(answer);
-    if (change !== undefined) this.predict(index, change, outcomeOf(kind, result), answer);
+    this.committed(entry, change, result);
+  }
+
+  /** The entry has taken effect. `change` is undefined for those of Raft. */
+  protected committed({ index }: Entry, change: LoggedChange | undefined, result: unknown): void {
+    if (change === undefined) return;
+    const { kind } = change.command;
+    this.predict(index, change, outcomeOf(kind, result), answerOf(kind, result));
   }
 
   private predict(index: number, { command, client, serial }: LoggedChange, outcome: string, answer: string): void {
     const { kind, header, message } = command;
-    this.model.advance(header.timeMs);
+    this.model.counters.advance(header.timeMs);
     if (client >= 0) {
       const callId = callIdOf(serial);
       const times = this.timesOf(client, callId);
       const attempt = (header.callId ?? -1) >= 0 ? (header.attempt ?? 0) : undefined;
       const before = times.filter((time) => time.kind === kind);
-      const kept = before.find(isKept);
+      const kept = before.find(isRemembered);
       times.push({ serial, index, kind, answer, attempt, isLast: false });
       if (kept !== undefined) {
         const what = (): string => `call ${callId} of client ${client}: first "${kept.answer}", then "${answer}"`;
@@ -321,7 +330,8 @@ export class History {
   }
 }
 
-function isKept({ kind, answer, attempt }: Time): boolean {
+/** True when the retry cache has this answer. */
+export function isRemembered({ kind, answer, attempt }: Pick<Time, 'kind' | 'answer' | 'attempt'>): boolean {
   if (answer.startsWith(REFUSED)) return false;
   if (kind === CommandKind.MKDIRS || kind === CommandKind.FSYNC) return (attempt ?? 0) > 0;
   return ALSO_FALSE.includes(kind) || (REMEMBERED.includes(kind) && answer !== 'false');

@@ -28,7 +28,7 @@ const COLLIDES_ONE_IN = 40;
 const OVERWRITE_ONE_IN = 3;
 
 /** The call that the client is waiting for. */
-interface Open {
+export interface Open {
   readonly method: ClientMethod;
   readonly request: unknown;
   readonly user: string;
@@ -81,7 +81,7 @@ export class SimClient {
     this.random = world.random.fork(`client ${number}`);
     this.holder = `client-${number}`;
     this.process = new SimProcess(world.scheduler, { rate: 1, wallMs: 0 }, (work) => work());
-    this.server = this.random.below(world.members.length);
+    this.server = this.random.below(world.everyMember.length);
     this.rest();
   }
 
@@ -106,11 +106,11 @@ export class SimClient {
     this.open = undefined;
     const { method, first } = open;
     const text = answerText(method, reply.answer);
-    this.check(open, text, reply.stateId);
+    this.check(open, reply);
     this.stateId = Math.max(this.stateId, reply.stateId);
     if (isChange(method) && first === undefined && this.random.below(REPEAT_ONE_IN) === 0) {
       this.moveOn();
-      this.begin({ ...open, first: { text, answer: reply.answer } });
+      this.repeat({ ...open, first: { text, answer: reply.answer } });
       return;
     }
     const { history } = this.world;
@@ -119,11 +119,16 @@ export class SimClient {
     this.goOn(first === undefined ? reply.answer : first.answer);
   }
 
-  private check(
+  /** Sends a call again that was answered. */
+  protected repeat(open: Open): void {
+    this.begin(open);
+  }
+
+  protected check(
     { method, serial, coordinated, path, linear, session, first }: Open,
-    text: string,
-    stateId: number,
+    { answer, stateId }: Reply,
   ): void {
+    const text = answerText(method, answer);
     const { history } = this.world;
     const { number } = this;
     this.world.scheduler.note(number, stateId);
@@ -169,7 +174,7 @@ export class SimClient {
     });
   }
 
-  private jobFor(wish: Operation): Job {
+  protected jobFor(wish: Operation): Job {
     switch (wish.type) {
       case 'write': {
         const overwrites = this.random.below(OVERWRITE_ONE_IN) === 0;
@@ -218,7 +223,7 @@ export class SimClient {
 
   private logIn(identifier: Uint8Array): void {
     this.moveOn();
-    const member = this.world.members[this.server]!;
+    const member = this.world.everyMember[this.server]!;
     const verify = (back: (result: unknown) => void): void => {
       const { running } = member;
       running?.process.receive(this.endpoint, () => running.server?.services.tokens.verify(identifier, back));
@@ -305,7 +310,7 @@ export class SimClient {
   }
 
   private moveOn(): void {
-    this.server = this.random.below(this.world.members.length);
+    this.server = this.random.below(this.world.everyMember.length);
   }
 }
 

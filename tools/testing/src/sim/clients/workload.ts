@@ -5,9 +5,9 @@ import type { ClientMethod } from '@rfs/protocol/service';
 import type { Asked } from './calls.js';
 import { drawInvalidCall } from './wild-calls.js';
 
-const TOPS = ['/d0', '/d1', '/d2'];
+export const TOPS = ['/d0', '/d1', '/d2'];
 /** Most files are in these directories. */
-const DIRECTORIES = TOPS.flatMap((top) => ['a', 'b', 'c'].map((name) => `${top}/${name}`));
+export const DIRECTORIES = TOPS.flatMap((top) => ['a', 'b', 'c'].map((name) => `${top}/${name}`));
 /** All paths that the simulated clients use. There are only a few, so that the clients affect each other. */
 export const PATHS: readonly string[] = [...TOPS, ...DIRECTORIES.flatMap((path) => [path, `${path}/x`, `${path}/y`])];
 
@@ -264,6 +264,6 @@ function mode(random: Random): { perm: number } {
   return { perm: pick(random, MODES) };
 }
 
-function pick<T>(random: Random, list: readonly T[]): T {
+export function pick<T>(random: Random, list: readonly T[]): T {
   return list[random.below(list.length)]!;
 }

@@ -35,7 +35,8 @@ export class Nemesis {
   private readonly faults: readonly Fault[];
   private readonly weights: number;
 
-  constructor(world: SimCluster, everyMs: number, focus: readonly string[]) {
+  /** `focus` and `without` are names of faults. */
+  constructor(world: SimCluster, everyMs: number, focus: readonly string[], without: readonly string[] = []) {
     this.world = world;
     this.random = world.random.fork('nemesis');
     this.everyMs = everyMs;
@@ -78,7 +79,7 @@ export class Nemesis {
       { name: 'flip a bit', weight: 3, strike: () => this.flip(this.pick()) },
       ...(world.remote === undefined ? [] : this.storeFaults(world.remote)),
     ];
-    this.faults = faults.map((fault) => ({
+    this.faults = faults.filter(({ name }) => !without.includes(name)).map((fault) => ({
       ...fault,
       weight: fault.weight * (focus.includes(fault.name) ? FOCUS : 1),
     }));
@@ -157,8 +158,8 @@ export class Nemesis {
   /** Cuts the datanode off from some namenodes or from some datanodes. */
   private cutDatanode(node: SimDatanode | undefined): void {
     if (node === undefined) return;
-    const { members, datanodes, network } = this.world;
-    const others = this.random.below(3) === 0 ? datanodes : members;
+    const { everyMember, datanodes, network } = this.world;
+    const others = this.random.below(3) === 0 ? datanodes : everyMember;
     network.divide(
       [node.endpoint],
       others.filter(() => this.random.below(2) === 0).map(({ endpoint }) => endpoint),

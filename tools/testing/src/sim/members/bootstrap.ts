@@ -17,17 +17,17 @@ const TERM = 1 as Term;
  * A disk with a journal of `owner` that has the first entries of every log: the identity of the cluster and its
  * members.
  */
-export function bootstrappedDisk(owner: PeerId, members: readonly Member[], random: Random): SimulatedDisk {
+export function bootstrappedDisk(owner: PeerId, members: readonly Member[], random: Random, nameservice?: string): SimulatedDisk {
   const disk = new SimulatedDisk();
   const membership = encodeMembership({
     voters: members.map(({ id }) => id),
     outgoing: [],
     learners: [],
     learnersNext: [],
-    context: encodeRoster({ clusterId: CLUSTER_ID, lastId: members.length, members }),
+    context: encodeRoster({ clusterId: CLUSTER_ID, lastId: members.at(-1)!.id, members }),
   });
   const entries: LogEntry[] = [
-    { index: 1 as LogIndex, term: TERM, kind: EntryKind.identity, data: bootstrapData() },
+    { index: 1 as LogIndex, term: TERM, kind: EntryKind.identity, data: bootstrapData(nameservice) },
     { index: 2 as LogIndex, term: TERM, kind: EntryKind.membership, data: membership },
   ];
   writeJournal(disk, random, (journal) => {

@@ -95,7 +95,7 @@ export class NamenodeProcess implements SimServer {
       metaFiles: new MetaFiles(member.disk, '/logs'),
       forwarder: this.forwarder,
       clusterId: () => group.roster.clusterId,
-      links: {
+      links: world.place?.linksOf(member, process) ?? {
         call: (_member, _method, _request, done) => done(failure('ConnectException', 'there is one nameservice')),
         close: () => {},
       },
@@ -150,7 +150,8 @@ export class NamenodeProcess implements SimServer {
       fail: (refusal, stateId) =>
         reply(ELSEWHERE.includes(refusal.code) ? undefined : refusal, stateId ?? machine.appliedIndex),
     };
-    this.services.router.admit(method, request, contextOf(call), sink);
+    if (world.place === undefined) this.services.router.admit(method, request, contextOf(call), sink);
+    else this.services.service.call(method, request as never, contextOf(call), sink);
   }
 
   setSafeMode(on: boolean): void {

@@ -21,8 +21,8 @@ export interface LoggedChange {
   readonly serial: number;
 }
 
-/** The first entry of every simulated log. */
-export function bootstrapData(): Uint8Array {
+/** The first entry of every simulated log. A group with a `nameservice` waits to be added to a federation. */
+export function bootstrapData(nameservice?: string): Uint8Array {
   return encoder.encode(
     CommandKind.BOOTSTRAP,
     { timeMs: 1, user: 'sim', groups: [], superuser: true, callId: -1 },
@@ -35,6 +35,7 @@ export function bootstrapData(): Uint8Array {
       rootGroup: 'supergroup',
       rootMode: 0o777,
       version: NEWEST_VERSION,
+      nameservice,
     },
   );
 }

@@ -1,5 +1,6 @@
 import type { CommandKind, CommandMessage, CommandKind as Kind } from '@rfs/namenode/namespace';
 import { groupId } from '@rfs/protocol/erasure-coding';
+import { FIRST_BLOCK, type ModelCounters } from './model-counters.js';
 import { lengthOf, type ModelBlock, type ModelNode } from './model-files.js';
 import { hasRoomFor, reservedBy } from './model-quotas.js';
 
@@ -9,8 +10,6 @@ export const REFUSED = 'refused';
 type Message<K extends CommandKind> = CommandMessage<K>;
 type LoggedBlock = Message<typeof Kind.ABANDON_BLOCK>['block'];
 
-const FIRST_BLOCK = 1_073_741_825;
-const FIRST_STAMP = 1001;
 /** FileFlag of an append that begins a new block. */
 const NEW_BLOCK = 32;
 
@@ -31,11 +30,11 @@ export class ModelBlocks {
   cut: (block: ModelBlock, keepBytes: number) => void = () => {};
   copied: (block: ModelBlock, copyId: number, keepBytes: number) => void = () => {};
   missing: (block: ModelBlock) => void = () => {};
-  private nextBlock = FIRST_BLOCK;
-  private nextStamp = FIRST_STAMP;
+  private readonly counters: ModelCounters;
   private readonly isInSnapshot: (id: number) => boolean;
 
-  constructor(isInSnapshot: (id: number) => boolean) {
+  constructor(counters: ModelCounters, isInSnapshot: (id: number) => boolean) {
+    this.counters = counters;
     this.isInSnapshot = isInSnapshot;
   }
 
@@ -58,9 +57,9 @@ export class ModelBlocks {
       const length = last.state === 'committed' ? last.lengthBytes : (m.previous.lengthBytes ?? 0);
       this.commit(last, length, isMinimal(m.minimal, last, length));
     }
-    const next = this.nextBlock++;
+    const next = this.counters.newBlockId();
     const id = file.isStriped ? groupId(next - FIRST_BLOCK + 1) : next;
-    const block: ModelBlock = { id, stamp: this.nextStamp++, lengthBytes: 0, state: 'open', file };
+    const block: ModelBlock = { id, stamp: this.counters.newStamp(), lengthBytes: 0, state: 'open', file };
     file.blocks.push(block);
     this.byId.set(block.id, block);
     file.expected = m.targets;
@@ -109,7 +108,7 @@ export class ModelBlocks {
   }
 
   updateBlockForPipeline(file: ModelNode | undefined, m: Message<typeof Kind.UPDATE_BLOCK_FOR_PIPELINE>): string {
-    return written(file, m.block, m.clientName) === undefined ? REFUSED : `stamp ${this.nextStamp++}`;
+    return written(file, m.block, m.clientName) === undefined ? REFUSED : `stamp ${this.counters.newStamp()}`;
   }
 
   updatePipeline(file: ModelNode | undefined, m: Message<typeof Kind.UPDATE_PIPELINE>): string {
@@ -160,7 +159,7 @@ export class ModelBlocks {
     if (shortened === undefined) return 'true';
     file.holder = m.clientName;
     file.expected = m.storages;
-    file.recoveryStamp = this.nextStamp++;
+    file.recoveryStamp = this.counters.newStamp();
     file.cutTo = shortened.lengthBytes - (end - wanted);
     shortened.state = 'recovering';
     if (this.isInSnapshot(shortened.id)) this.orderCopy(file, shortened);
@@ -254,7 +253,7 @@ export class ModelBlocks {
     file.holder = m.newHolder ?? file.holder;
     if (m.startRecovery === false) return 'false';
     file.expected = expected;
-    file.recoveryStamp = this.nextStamp++;
+    file.recoveryStamp = this.counters.newStamp();
     last.state = 'recovering';
     if (file.copyId > 0) this.orderCopy(file, last);
     return 'false';
@@ -262,7 +261,7 @@ export class ModelBlocks {
 
   /** A new block gets the first bytes of `whole`, because a snapshot needs all of them. */
   private orderCopy(file: ModelNode, whole: ModelBlock): void {
-    file.copyId = this.nextBlock++;
+    file.copyId = this.counters.newBlockId();
     this.copied(whole, file.copyId, file.cutTo);
   }
 

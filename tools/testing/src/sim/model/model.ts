@@ -2,6 +2,7 @@ import { CommandKind, type CommandMessage, type DecodedCommand } from '@rfs/name
 import { type ModelCaller, may, mayMake, mayMark, mayRemoveBelow, mayTake, mayWalk, WRITE } from './model-access.js';
 import { changeList, inherit, setXAttr } from './model-attributes.js';
 import { ModelBlocks, REFUSED } from './model-blocks.js';
+import { ModelCounters } from './model-counters.js';
 import { edekText, type ModelNode, newDirectory, newFile, newLink, put, zoneOf } from './model-files.js';
 import { leaveDeleted } from './model-gone.js';
 import { concat, rename, rename2 } from './model-moves.js';
@@ -12,7 +13,6 @@ import { DOT_SNAPSHOT, followWriter, freeze, ModelSnapshots } from './model-snap
 import { ModelTokens } from './model-tokens.js';
 import { changeZone, fitsZone, reencrypt } from './model-zones.js';
 
-const FIRST_INODE = 16385;
 /** Limits for what clients may request (dfs.replication.max, dfs.namenode.fs-limits.min-block-size). */
 const MAX_REPLICAS = 512;
 const MIN_BLOCK_BYTES = 1 << 20;
@@ -26,29 +26,20 @@ type Message<K extends CommandKind> = CommandMessage<K>;
  * reads may return.
  */
 export class ModelFiles {
-  readonly root = newDirectory(FIRST_INODE, { owner: 'sim', group: 'supergroup', mode: 0o777 });
+  readonly counters = new ModelCounters();
+  readonly root = newDirectory(this.counters.lastInodeId, { owner: 'sim', group: 'supergroup', mode: 0o777 });
   /** Files that have not been deleted. */
-  private readonly files = new Map<number, ModelNode>();
-  private lastId = FIRST_INODE;
-  private timeMs = 0;
+  readonly files = new Map<number, ModelNode>();
   private readonly protection = new ModelProtection();
   private readonly tokens = new ModelTokens();
   private readonly snapshots = new ModelSnapshots();
-  readonly blocks = new ModelBlocks(this.snapshots.hasBlock);
+  readonly blocks = new ModelBlocks(this.counters, this.snapshots.hasBlock);
   /** The owner of a directory may set quotas on its subdirectories (dfs.permissions.allow.owner.set.quota). */
   private ownersSetQuota = false;
   /** The state of the one erasure coding policy that clients add. */
   private ecPolicy: 'unknown' | 'added' | 'enabled' = 'unknown';
   /** Safe mode is on: changes are refused. */
   isSafe = false;
-
-  /**
-   * The next command was made by a leader whose clock showed `timeMs`. The time of the log goes back only if the
-   * difference is more than a minute.
-   */
-  advance(timeMs: number): void {
-    if (timeMs > this.timeMs || timeMs < this.timeMs - 60_000) this.timeMs = timeMs;
-  }
 
   /**
    * Carries out a command. Returns the outcome, in the same form as `outcomeOf` returns that of the namenode, which is
@@ -91,7 +82,8 @@ export class ModelFiles {
   }
 
   private change(kind: CommandKind, caller: ModelCaller, message: unknown, told: string): string {
-    const { root, protection, timeMs } = this;
+    const { root, protection } = this;
+    const { timeMs } = this.counters;
     switch (kind) {
       case CommandKind.MKDIRS:
         return this.mkdirs(caller, message as Message<typeof kind>);
@@ -186,7 +178,8 @@ export class ModelFiles {
   }
 
   private changeBlocks(kind: CommandKind, caller: ModelCaller, message: unknown): string {
-    const { blocks, timeMs } = this;
+    const { blocks } = this;
+    const { timeMs } = this.counters;
     switch (kind) {
       case CommandKind.ADD_BLOCK: {
         const m = message as Message<typeof kind>;
@@ -238,7 +231,7 @@ export class ModelFiles {
     if (!this.mayAdd(caller, to)) return REFUSED;
     const parent = this.makeAbove(caller, to, mode, unmaskedMode);
     const ownership = { owner: caller.user, group: parent.group, mode: mode & 0o1777 };
-    put(parent, to.names.at(-1)!, inherit(newDirectory(++this.lastId, ownership), parent, unmaskedMode ?? mode));
+    put(parent, to.names.at(-1)!, inherit(newDirectory(this.counters.newInodeId(), ownership), parent, unmaskedMode ?? mode));
     return 'true';
   }
 
@@ -255,8 +248,8 @@ export class ModelFiles {
     if (replaced !== undefined) this.removeNode(replaced);
     const parent = this.makeAbove(caller, to, to.above.at(-1)!.mode);
     const ownership = { owner: caller.user, group: parent.group, mode: mode & 0o1777 };
-    const file = inherit(newFile(++this.lastId, ownership, blockSizeBytes), parent, command.unmaskedMode ?? mode);
-    file.mtimeMs = this.timeMs;
+    const file = inherit(newFile(this.counters.newInodeId(), ownership, blockSizeBytes), parent, command.unmaskedMode ?? mode);
+    file.mtimeMs = this.counters.timeMs;
     file.holder = clientName;
     file.edek = zoneOf(parent) && edekText(command.edek!);
     file.isStriped = isStriped;
@@ -270,7 +263,7 @@ export class ModelFiles {
     const to = walkTo(this.root, path, true);
     if (!mayWalk(caller, to) || to.last !== undefined || !this.mayAdd(caller, to)) return REFUSED;
     const parent = this.makeAbove(caller, to, to.above.at(-1)!.mode);
-    put(parent, to.names.at(-1)!, newLink(++this.lastId, caller.user, parent.group, target));
+    put(parent, to.names.at(-1)!, newLink(this.counters.newInodeId(), caller.user, parent.group, target));
     return 'true';
   }
 
@@ -287,7 +280,7 @@ export class ModelFiles {
     let at = above.at(-1)!;
     for (const name of names.slice(above.length - 1, -1)) {
       const ownership = { owner: user, group: at.group, mode: (mode & 0o777) | 0o300 };
-      const made = inherit(newDirectory(++this.lastId, ownership), at, unmasked ?? ownership.mode);
+      const made = inherit(newDirectory(this.counters.newInodeId(), ownership), at, unmasked ?? ownership.mode);
       put(at, name, made);
       at = made;
     }
@@ -364,7 +357,7 @@ export class ModelFiles {
       if (!mayWalk(caller, to) || found === undefined || found.children !== undefined) return REFUSED;
       if (found.holder !== undefined && !may(caller, found, WRITE)) return REFUSED;
     }
-    return this.blocks.releaseLease(found?.holder === undefined ? undefined : found, m, this.timeMs);
+    return this.blocks.releaseLease(found?.holder === undefined ? undefined : found, m, this.counters.timeMs);
   }
 
   /** The node with this id, without a permission check; or the node at the path when the id is 0. */

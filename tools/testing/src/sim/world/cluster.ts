@@ -25,11 +25,11 @@ import { SimKms } from './kms.js';
 import { FAIR, SimNetwork } from './network.js';
 import { SimRemoteStore } from './remote-store.js';
 import { Scheduler } from './scheduler.js';
-import type { BugHooks, Call, ForwardedCall, Reply, Running, SimDatanode, SimMember, World } from './types.js';
+import type { BugHooks, Call, ForwardedCall, Place, Reply, Running, SimDatanode, SimMember, World } from './types.js';
 
 /** The endpoints of datanodes begin at this number, those of clients at the next one. Members have lower numbers. */
 const FIRST_DATANODE_ENDPOINT = 50;
-const FIRST_CLIENT_ENDPOINT = 100;
+export const FIRST_CLIENT_ENDPOINT = 100;
 /** If the cluster begins with one namenode, the others join within this time. */
 const JOIN_MS = 60_000;
 const COMPARE_EVERY = 64;
@@ -43,12 +43,14 @@ const CHECK_MS = 500;
 
 /** @inheritdoc World */
 export class SimCluster implements World {
-  readonly scheduler = new Scheduler();
-  readonly history = new History();
+  readonly scheduler: Scheduler;
+  readonly history: History;
   readonly raftChecker = new RaftChecker();
   readonly random: Random;
   readonly network: SimNetwork;
   readonly members: SimMember[] = [];
+  readonly everyMember: SimMember[];
+  readonly place: Place | undefined;
   readonly leases = new LeaseChecker(this.members);
   readonly datanodes: SimDatanode[] = [];
   readonly clients: SimClient[] = [];
@@ -74,12 +76,16 @@ export class SimCluster implements World {
   /** Called for every message between members. It may cause a fault. */
   onMessage: (member: SimMember, message: Message) => void = () => {};
 
-  constructor(options: SimOptions, bugHooks: BugHooks) {
+  constructor(options: SimOptions, bugHooks: BugHooks, place?: Place) {
+    this.place = place;
+    this.scheduler = place?.scheduler ?? new Scheduler();
+    this.history = place?.history ?? new History();
+    this.everyMember = place?.everyMember ?? [];
     this.random = seededRandom(options.seed);
     this.bugHooks = bugHooks;
     this.thinkMs = options.thinkMs ?? 100;
     this.ring = options.ring === true;
-    this.network = new SimNetwork(this.scheduler, this.random.fork('network'));
+    this.network = place?.network ?? new SimNetwork(this.scheduler, this.random.fork('network'));
     this.remote = options.remote
       ? new SimRemoteStore(this.scheduler, this.history, this.random.fork('store'))
       : undefined;
@@ -87,8 +93,10 @@ export class SimCluster implements World {
     const count = options.voters ?? (shape.below(3) === 0 ? 5 : 3);
     this.losesDisks = options.losesDisks ?? shape.below(2) === 0;
     const journalNodes = options.journalNodes ?? (count === 3 ? shape.below(2) : shape.below(3));
-    for (let endpoint = 0; endpoint < count; endpoint++) {
-      this.members.push(new MemberMachine(this, endpoint, endpoint >= count - journalNodes));
+    for (let number = 0; number < count; number++) {
+      const member = new MemberMachine(this, (place?.firstEndpoint ?? 0) + number, number >= count - journalNodes);
+      this.members.push(member);
+      this.everyMember[member.endpoint] = member;
     }
     this.upgrade = new Upgrade(this, options.upgrades === true);
     const groups = options.groups === true;
@@ -133,12 +141,9 @@ export class SimCluster implements World {
     }
   }
 
-  /**
-   * No new faults happen. Some members may stay down forever, as long as a quorum is left. All others must agree, and
-   * every client must get an answer.
-   */
-  converge(): void {
-    const { scheduler, network } = this;
+  /** No new faults happen. Some members may stay down forever, as long as a quorum is left. */
+  endFaults(): void {
+    const { network } = this;
     this.isEnding = true;
     this.onMessage = () => {};
     network.heal();
@@ -156,6 +161,12 @@ export class SimCluster implements World {
       node.process?.resume(this.random);
       if (!node.isOn) this.restartDatanodeAfter(node, 100);
     }
+  }
+
+  /** After the faults, the members must agree, and every client must get an answer. */
+  converge(): void {
+    const { scheduler } = this;
+    this.endFaults();
     const until = scheduler.nowMs + CONVERGE_MS;
     while (!this.isConverged() && scheduler.nowMs < until && scheduler.step());
     must(this.isConverged(), 'liveness', () => this.describeState());
@@ -181,7 +192,8 @@ export class SimCluster implements World {
     blockChecker.check();
   }
 
-  private waitUntilHealthy(inspect: () => string | undefined): void {
+  /** Runs until `inspect` finds nothing wrong. */
+  waitUntilHealthy(inspect: () => string | undefined, check = 'redundancy'): void {
     const { scheduler } = this;
     const until = scheduler.nowMs + SETTLE_MS;
     let wrong = inspect();
@@ -190,7 +202,7 @@ export class SimCluster implements World {
       while (scheduler.nowMs < nextMs && scheduler.step());
       wrong = inspect();
     }
-    must(wrong === undefined, 'redundancy', () => `after ${SETTLE_MS} ms: ${wrong}`);
+    must(wrong === undefined, check, () => `after ${SETTLE_MS} ms: ${wrong}`);
   }
 
   /** Clients begin nothing new for a while. */
@@ -263,7 +275,7 @@ export class SimCluster implements World {
 
   ask(client: number, endpoint: number, call: Call): void {
     const from = FIRST_CLIENT_ENDPOINT + client;
-    const to = this.members[endpoint]!;
+    const to = this.everyMember[endpoint]!;
     this.network.send(from, endpoint, () => {
       const { running } = to;
       if (running?.server === undefined)
@@ -298,7 +310,7 @@ export class SimCluster implements World {
   }
 
   reply(from: SimMember, client: number, reply: Reply): void {
-    const to = this.clients[client - 1]!;
+    const to = (this.place ?? this).clients[client - 1]!;
     this.network.send(from.endpoint, FIRST_CLIENT_ENDPOINT + client, () => to.receive(reply));
   }
 
@@ -362,7 +374,7 @@ export class SimCluster implements World {
     orMiss(() => this.eventChecker.follow(server));
   }
 
-  private isConverged(): boolean {
+  isConverged(): boolean {
     if (this.clients.some((client) => client.waits) || this.leader() === undefined) return false;
     if (this.operator.isBusy || !this.upgrade.isDone) return false;
     const { lastIndex, isSafe } = this.history;
@@ -372,7 +384,7 @@ export class SimCluster implements World {
     );
   }
 
-  private describeState(): string {
+  describeState(): string {
     const members = this.members.map(({ id, running }) => {
       const core = running === undefined ? undefined : insideOf(running.replicator).core;
       return `${id} ${core === undefined ? 'down' : `${core.role} of ${core.term}, applied ${running!.replicator.appliedIndex}`}`;

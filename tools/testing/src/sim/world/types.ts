@@ -9,6 +9,7 @@ import type { LogEntry, Message, PeerId } from '@rfs/namenode/consensus/raft';
 import type { DurableIndexReport, LogVersions, Member, Replicator } from '@rfs/namenode/consensus/replicator';
 import type { SnapshotSource } from '@rfs/namenode/consensus/state-transfer';
 import type { HostManager } from '@rfs/namenode/datanodes';
+import type { FederationLinks } from '@rfs/namenode/federation';
 import type { Limits, Release, StateMachine } from '@rfs/namenode/namespace';
 import type { Services } from '@rfs/namenode/node';
 import type { ForwardCallback, LeaderForwarder } from '@rfs/namenode/routing';
@@ -46,6 +47,10 @@ export interface World {
   readonly random: Random;
   readonly network: SimNetwork;
   readonly members: SimMember[];
+  /** Those whom clients and datanodes call, by endpoint: in a federation the members of all groups. */
+  readonly everyMember: readonly SimMember[];
+  /** Undefined unless this is one group of a federation. */
+  readonly place: Place | undefined;
   readonly leases: LeaseCheckerView;
   readonly datanodes: SimDatanode[];
   readonly blockChecker: BlockCheckerView;
@@ -97,6 +102,20 @@ export interface World {
     done: (result: T) => void,
   ): void;
   reply(from: SimMember, client: number, reply: Reply): void;
+}
+
+/** What a group of a federation shares with the others. */
+export interface Place {
+  /** The name of its nameservice; undefined for the root group. */
+  readonly joinsAs: string | undefined;
+  readonly firstEndpoint: number;
+  readonly scheduler: Scheduler;
+  readonly network: SimNetwork;
+  readonly history: History;
+  /** Each group enters its own. */
+  readonly everyMember: SimMember[];
+  readonly clients: readonly { receive(reply: Reply): void }[];
+  linksOf(member: SimMember, process: SimProcess): FederationLinks;
 }
 
 /** One machine of the cluster: its disk, the state that its store would have after power loss, and its program. */

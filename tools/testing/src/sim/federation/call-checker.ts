@@ -1,0 +1,64 @@
+import { isRemembered } from '../checkers/history.js';
+import { callIdOf, type LoggedChange } from '../model/commands.js';
+import { REFUSED } from '../model/model-blocks.js';
+import { must } from '../world/failure.js';
+
+/** An attempt of a call that a group has decided. */
+export interface Outcome {
+  readonly group: string;
+  readonly kind: number;
+  readonly attempt: number | undefined;
+  readonly answer: string;
+  /** Every group must have this version of the shared attributes before the client gets the answer. */
+  readonly attributesVersion: number;
+}
+
+/** Checks that a call is carried out at most once, in whichever groups it is tried, and that its client is told so. */
+export class CallChecker {
+  /** By client and serial. */
+  private readonly outcomes = new Map<string, Outcome[]>();
+
+  /** Returns false for an attempt of a call that was carried out before. It must not have changed anything. */
+  isNew(change: LoggedChange, { group, kind, answer }: Outcome): boolean {
+    const done = this.of(change).find((before) => before.kind === kind && isRemembered(before));
+    if (done === undefined) return true;
+    const isRight = done.group === group ? answer === done.answer : isNegative(answer);
+    must(isRight, 'retry cache', () => `${nameOf(change)}: "${done.answer}" in ${done.group}, "${answer}" in ${group}`);
+    return false;
+  }
+
+  add(change: LoggedChange, outcome: Outcome): void {
+    if (change.client >= 0) this.outcomes.set(nameOf(change), [...this.of(change), outcome]);
+  }
+
+  /**
+   * A client got `answer`. `isVerdict` says that a participant of a procedure gave that answer while the client waited.
+   * Returns undefined for such an answer, and for a refusal that never reached a log.
+   */
+  answered(call: Caller, answer: string, isVerdict: boolean): Outcome | undefined {
+    const outcomes = this.of(call);
+    const found = outcomes.find((outcome) => outcome.answer === answer);
+    const wasDone = outcomes.some((outcome) => isRemembered(outcome) && !isNegative(outcome.answer));
+    must(
+      found !== undefined || (!wasDone && (isVerdict || answer.startsWith(REFUSED))),
+      'acknowledged change',
+      () => `${nameOf(call)} was answered with "${answer}"; the logs have ${JSON.stringify(outcomes)}`,
+    );
+    return found;
+  }
+
+  private of(call: Caller): readonly Outcome[] {
+    return this.outcomes.get(nameOf(call)) ?? [];
+  }
+}
+
+type Caller = Pick<LoggedChange, 'client' | 'serial'>;
+
+/** True for the answer to a call that has changed nothing. */
+export function isNegative(answer: string): boolean {
+  return answer === 'false' || answer.startsWith(REFUSED);
+}
+
+function nameOf({ client, serial }: Caller): string {
+  return `${serial % 2 === 0 ? '' : 'the second '}call ${callIdOf(serial)} of client ${client}`;
+}

@@ -1,0 +1,90 @@
+import { isFailure } from '@rfs/base/failure';
+import { answerText, isChange, isKept } from '../clients/calls.js';
+import { type Open, SimClient } from '../clients/client.js';
+import { ask, type Job } from '../clients/steps.js';
+import { DIRECTORIES, type Operation, pick, TOPS } from '../clients/workload.js';
+import { FIRST_CLIENT_ENDPOINT } from '../world/cluster.js';
+import { must } from '../world/failure.js';
+import type { Reply, World } from '../world/types.js';
+import type { Ledger } from './ledger.js';
+import { checkNoDefect } from './links.js';
+import { readListing, readStatus, readSummary } from './read-jobs.js';
+
+/** The directories that the operator divides among the groups. */
+export const MOUNT_POINTS: readonly string[] = ['/', ...TOPS, ...TOPS, ...DIRECTORIES];
+/** The longest pause before an answered call is sent again. Its path may move meanwhile. */
+const REPEAT_MS = 2000;
+const OPEN_TO_ALL = { perm: 0o777 };
+
+/** A client that calls any namenode of any group, and whose answers are compared with the ledger. */
+export class FederatedClient extends SimClient {
+  private readonly ledger: Ledger;
+  /** The ledger's index at the last answer. */
+  private answeredIndex = 0;
+
+  constructor(world: World, ledger: Ledger, number: number) {
+    super(world, number, FIRST_CLIENT_ENDPOINT + number);
+    this.ledger = ledger;
+  }
+
+  protected override jobFor(wish: Operation): Job {
+    const { ledger, random } = this;
+    if (wish.type === 'token' || wish.type === 's3Key') return this.fill();
+    if (wish.type !== 'status') return super.jobFor(wish);
+    if (!wish.coordinated) return readStatus(ledger, wish.path);
+    const path = pick(random, MOUNT_POINTS);
+    return pick(random, [
+      () => readStatus(ledger, path),
+      () => readListing(ledger, path),
+      () => readSummary(ledger, path),
+      () => this.fill(),
+      () => this.nest(),
+    ])();
+  }
+
+  protected override repeat(open: Open): void {
+    this.process.setTimer(this.random.below(REPEAT_MS), () => super.repeat(open));
+  }
+
+  protected override check({ method, request, serial, first }: Open, { answer }: Reply): void {
+    const { ledger, number, answeredIndex } = this;
+    const text = answerText(method, answer);
+    const what = (): string => `client ${number}, ${method} ${JSON.stringify(request)}: ${isFailure(answer) ? answer.message : text}`;
+    const { src, fileId = 0 } = request as { src?: string; fileId?: number };
+    this.answeredIndex = ledger.index;
+    checkNoDefect(answer);
+    const isMissed = isFailure(answer) && answer.code === 'FileNotFoundException' && ledger.model.files.has(fileId);
+    must(!isMissed, 'one tree', () => `${what()}, although the file exists`);
+    if (!isChange(method)) {
+      this.reads++;
+      return;
+    }
+    this.changes++;
+    if (first !== undefined) {
+      must(text === first.text || !isKept(method, first.text), 'retry cache', () => `${what()}, and first ${first.text}`);
+      return;
+    }
+    const outcome = ledger.calls.answered({ client: number, serial }, text, ledger.hasVerdict(text, src, answeredIndex));
+    const isPublished = ledger.added.every(
+      ({ epoch, attributesVersion }) => epoch === 0 || attributesVersion >= (outcome?.attributesVersion ?? 0),
+    );
+    must(isPublished, 'shared attributes', () => `${what()}, before it holds in all groups`);
+  }
+
+  /** Makes a subtree that needs several pages. */
+  private *fill(): Job {
+    const { random } = this;
+    const top = pick(random, [...TOPS, ...DIRECTORIES]);
+    for (let count = 1 + random.below(3); count > 0; count--) {
+      const src = `${top}/e${random.below(6)}/f${random.below(3)}`;
+      yield* ask('mkdirs', { src, masked: OPEN_TO_ALL, createParent: true });
+    }
+  }
+
+  /** Renames one of a few directories into another one. Other clients do the opposite at the same time. */
+  private *nest(): Job {
+    const [src, dst] = [0, 1].map(() => `${pick(this.random, TOPS)}/a`);
+    yield* ask('mkdirs', { src: dst, masked: OPEN_TO_ALL, createParent: true });
+    yield* ask('rename', { src, dst });
+  }
+}

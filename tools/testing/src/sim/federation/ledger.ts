@@ -1,0 +1,195 @@
+import { isFailure } from '@rfs/base/failure';
+import { Intent, MoveState } from '@rfs/namenode/federation';
+import { CommandKind, type CommandMessage, type DecodedCommand, nextOwnId, ROOT_GROUP } from '@rfs/namenode/namespace';
+import { type Entry, History } from '../checkers/history.js';
+import { answerOf, type LoggedChange, outcomeOf } from '../model/commands.js';
+import { ModelFiles } from '../model/model.js';
+import { namesOf } from '../model/model-files.js';
+import { must } from '../world/failure.js';
+import { CallChecker, isNegative, type Outcome } from './call-checker.js';
+import { attributesOf, StaleCopies } from './stale-copies.js';
+import { Witness } from './witness.js';
+
+type Prepare = CommandMessage<typeof CommandKind.PREPARE>;
+
+/** These move rows between groups, which the model does not see. */
+const INVISIBLE: readonly number[] = [CommandKind.INSTALL_TABLE, CommandKind.IMPORT_PAGE, CommandKind.ABORT_IMPORT];
+/** One group would not refuse this. */
+const UNSUPPORTED = /not supported across nameservices/;
+
+/**
+ * Puts the changes of all groups in one order, and compares each with the one model. An ordinary command takes effect when
+ * the first member of its group applies it. A rename or a delete in several groups does so with its decision.
+ */
+export class Ledger {
+  readonly model = new ModelFiles();
+  readonly calls = new CallChecker();
+  readonly witnesses: readonly Witness[];
+  /** Each is called after every command. */
+  readonly readers = new Set<() => void>();
+  /** The number of commands in all logs. */
+  index = 0;
+  movedRanges = 0;
+  coordinatedChanges = 0;
+  private readonly copies = new StaleCopies();
+  /** The last index at which a group lacked a change of a shared directory. */
+  private staleIndex = 0;
+  /** By procedure, what its first participant has prepared, and when. */
+  private readonly procedures = new Map<number, { readonly prepare: Prepare; readonly index: number }>();
+  /** By answer and path, the last index at which a participant has found that a call changes nothing. */
+  private readonly verdicts = new Map<string, number>();
+
+  constructor(groupCount: number) {
+    this.witnesses = Array.from({ length: groupCount }, (_, number) => new Witness(number));
+  }
+
+  get root(): Witness {
+    return this.witnesses[ROOT_GROUP]!;
+  }
+
+  /** The groups in the mount table. */
+  get added(): readonly Witness[] {
+    return this.witnesses.slice(0, this.root.federation?.table.nameservices.length ?? 1);
+  }
+
+  /** The version of the shared attributes that every group has. */
+  get publishedVersion(): number {
+    return Math.min(...this.added.map(({ attributesVersion }) => attributesVersion));
+  }
+
+  /** The history of a group. It compares the members with each other, and leaves the model to this ledger. */
+  historyOf(witness: Witness): History {
+    const ledger = this;
+    return new (class extends History {
+      protected override committed(entry: Entry, change: LoggedChange | undefined): void {
+        if (change === undefined) witness.apply(entry);
+        else ledger.follow(witness, entry, change);
+      }
+    })(this.modelFor(witness));
+  }
+
+  /** The results of `look` for the model as each group has it. */
+  views<T>(look: () => T): T[] {
+    return this.copies.isEmpty ? [look()] : this.added.map((group) => this.copies.at(group.attributesVersion, look));
+  }
+
+  /** True when a participant has given this answer for a rename or a delete of `path` after the index `since`. */
+  hasVerdict(answer: string, path: string | undefined, since: number): boolean {
+    return (this.verdicts.get(`${answer} ${path}`) ?? 0) > since;
+  }
+
+  /** The datanodes belong to the root group's cluster, so its checker of blocks needs those of all groups. */
+  private modelFor(witness: Witness): ModelFiles {
+    return witness === this.root ? this.model : new ModelFiles();
+  }
+
+  private follow(group: Witness, entry: Entry, change: LoggedChange): void {
+    const { kind } = change.command;
+    this.index++;
+    if (kind === CommandKind.PREPARE) this.prepare(group, entry, change.command);
+    else if (kind === CommandKind.DECIDE) this.decide(entry, change);
+    else if (INVISIBLE.includes(kind)) group.apply(entry);
+    else this.change(group, entry, change);
+    if (!this.copies.isEmpty) this.staleIndex = this.index;
+    this.copies.published(this.publishedVersion);
+    for (const reader of this.readers) reader();
+  }
+
+  private change(group: Witness, entry: Entry, change: LoggedChange): void {
+    const { model, copies } = this;
+    const { machine, federation, attributesVersion } = group;
+    const { kind, header, message } = change.command;
+    const { path, fileId, inodeId } = message as { path?: string; fileId?: number; inodeId?: number };
+    const id = fileId || inodeId || 0;
+    // The group says that there is no such file. The client must not get that answer.
+    const isElsewhere = model.files.has(id) && machine.tree.byId(id) === undefined;
+    const { lastInodeId, lastBlockId, lastStamp } = machine.state;
+    const result = group.apply(entry);
+    const isChangedAttribute = group.attributesVersion > attributesVersion;
+    const outcome: Outcome = {
+      group: group.name,
+      kind,
+      attempt: header.attempt,
+      answer: answerOf(kind, result),
+      attributesVersion: isChangedAttribute ? group.attributesVersion : 0,
+    };
+    if (isElsewhere || isTransient(result) || !this.calls.isNew(change, outcome)) return;
+    this.calls.add(change, outcome);
+    if (isUnsupported(result)) return;
+
+    const after = (last: number): number => (federation === undefined ? last + 1 : nextOwnId(last, group.number));
+    Object.assign(model.counters, { lastInodeId, lastBlockId, lastStamp, after, timeMs: machine.state.timeMs });
+    const shared = isChangedAttribute && path !== undefined ? model.find(namesOf(path)) : undefined;
+    const before = shared && attributesOf(shared);
+    const told = outcomeOf(kind, result);
+    const predicted = copies.at(attributesVersion, () => model.apply(change.command, told));
+    must(predicted === told, 'model', () => describe(group, change.command, result, predicted));
+    if (shared !== undefined && before !== undefined) copies.changed(group.attributesVersion, shared, before);
+  }
+
+  private prepare(group: Witness, entry: Entry, { header, message }: DecodedCommand): void {
+    const prepare = message as Prepare;
+    const result = group.apply(entry);
+    const verdict = isFailure(result) ? result : (result as { verdict?: boolean }).verdict;
+    if (verdict === undefined) {
+      if (!this.procedures.has(prepare.procedureId))
+        this.procedures.set(prepare.procedureId, { prepare, index: this.index });
+      return;
+    }
+    const command = clientCommand(prepare, header);
+    // Nobody waits for a procedure of an earlier epoch.
+    if (command === undefined || isTransient(result) || isUnsupported(result) || prepare.epoch < this.root.epoch) return;
+    const answer = answerOf(command.kind, verdict);
+    const predicted = this.copies.at(group.attributesVersion, () => this.model.apply(command, answer));
+    // Of two reasons against a call, one group may name another one than the participant.
+    must(isNegative(predicted) === isNegative(answer), 'model', () => describe(group, command, verdict, predicted));
+    const { rename, rename2, deletion } = prepare;
+    this.verdicts.set(`${answer} ${(rename ?? rename2)?.source ?? deletion?.path}`, this.index);
+  }
+
+  private decide(entry: Entry, change: LoggedChange): void {
+    const { root } = this;
+    const { header, message } = change.command;
+    const { table } = message as CommandMessage<typeof CommandKind.DECIDE>;
+    const { epoch } = root;
+    root.apply(entry);
+    if (root.epoch === epoch) return;
+    for (const { state, path, reason = '' } of table.moves)
+      must(state !== MoveState.FAILED || UNSUPPORTED.test(reason), 'move', () => `${path} has failed: ${reason}`);
+    const decision = table.nameservices.find((each) => each.decision?.epoch === table.epoch)?.decision;
+    const procedure = decision && this.procedures.get(decision.procedureId);
+    if (procedure?.prepare.intent === Intent.EXPORT_RANGE) this.movedRanges++;
+    // The participants have checked the permissions earlier, each with its own copies of the shared directories.
+    const superuser = header.superuser === true || this.staleIndex >= (procedure?.index ?? 0);
+    const command = procedure && clientCommand(procedure.prepare, { ...header, superuser });
+    if (command === undefined) return;
+    this.coordinatedChanges++;
+    const outcome = { group: root.name, kind: command.kind, attempt: header.attempt, answer: 'true', attributesVersion: 0 };
+    must(this.calls.isNew(change, outcome), 'retry cache', () => describe(root, command, true, 'from the cache'));
+    this.calls.add(change, outcome);
+    const predicted = this.model.apply(command, 'true');
+    must(predicted === 'true', 'model', () => describe(root, command, true, predicted));
+  }
+}
+
+/** The ordinary command that does what a procedure does for a client. */
+function clientCommand(prepare: Prepare, header: DecodedCommand['header']): DecodedCommand | undefined {
+  const { rename, rename2, deletion } = prepare;
+  if (rename !== undefined) return { kind: CommandKind.RENAME, header, message: rename };
+  if (rename2 !== undefined) return { kind: CommandKind.RENAME2, header, message: rename2 };
+  return deletion && { kind: CommandKind.DELETE, header, message: deletion };
+}
+
+function isTransient(result: unknown): boolean {
+  return isFailure(result) && result.code === 'RetriableException';
+}
+
+function isUnsupported(result: unknown): boolean {
+  return isFailure(result) && UNSUPPORTED.test(result.message);
+}
+
+function describe(group: Witness, { kind, header, message }: DecodedCommand, result: unknown, wanted: string): string {
+  const entry = `entry ${group.machine.appliedIndex} of ${group.name}`;
+  const answer = isFailure(result) ? result.message : outcomeOf(kind, result);
+  return `${entry}, ${kind} ${JSON.stringify(message)} by ${header.user}: ${answer}, not ${wanted}`;
+}

@@ -1,0 +1,72 @@
+import { ByteReader, type Codec, encoded } from '@rfs/base/bytes';
+import { Failure, isFailure } from '@rfs/base/failure';
+import { type FederationLinks, federationProtocol, type GroupMethod } from '@rfs/namenode/federation';
+import { defectRefusal, failure } from '@rfs/protocol/exceptions';
+import { must } from '../world/failure.js';
+import type { SimProcess } from '../world/process.js';
+import type { SimMember } from '../world/types.js';
+
+/** After this long the outcome of a call is unknown. It may still arrive. */
+const TIMEOUT_MS = 3000;
+const DEFECT = defectRefusal(new Error()).message;
+
+/** The product answers a bug of its own with a refusal, and goes on. */
+export function checkNoDefect(answer: unknown): void {
+  must(!isFailure(answer) || !answer.message.includes(DEFECT), 'exception', () => (answer as Failure).message);
+}
+
+/**
+ * The connections of a namenode to the other groups. Requests and answers get lost and come late, and the steps of
+ * procedures also come twice. `overheard` is called for each request that arrives.
+ */
+export function simLinks(
+  from: SimMember,
+  process: SimProcess,
+  overheard: (method: GroupMethod, from: SimMember, to: SimMember) => void,
+): FederationLinks {
+  const { network, everyMember, scheduler, random } = from.world;
+  return {
+    call({ rpc }, method, request, done) {
+      const to = everyMember.find(({ member }) => member.rpc === rpc)!;
+      const codecs = federationProtocol.methods[method] as { request: Codec<unknown>; response: Codec<unknown> };
+      const sent = encoded(codecs.request, request);
+      const late = process.setTimer(TIMEOUT_MS, () => end(failure('SocketTimeoutException', `${rpc} does not answer`)));
+      let waits = true;
+      const end = (answer: Uint8Array | Failure): void => {
+        if (!waits) return;
+        waits = false;
+        late.cancel();
+        done((answer instanceof Failure ? answer : decoded(codecs.response, answer)) as never);
+      };
+      const back = (answer: Uint8Array | Failure): void => {
+        checkNoDefect(answer);
+        network.carry(to.endpoint, from.endpoint, () => process.receive(to.endpoint, () => end(answer)));
+      };
+      const serve = (answer: typeof back): void => {
+        const { running } = to;
+        running?.process.receive(from.endpoint, () =>
+          running.server!.services.federation.participant.call(method, decoded(codecs.request, sent) as never, {
+            reply: (response) => answer(encoded(codecs.response, response)),
+            fail: answer,
+          }),
+        );
+      };
+      network.carry(from.endpoint, to.endpoint, () => {
+        if (to.running === undefined) {
+          back(failure('ConnectException', `${rpc} is down`));
+          return;
+        }
+        overheard(method, from, to);
+        serve(back);
+        const { repeatOneIn } = network.linkFaults;
+        if (method !== 'forward' && repeatOneIn > 0 && random.below(repeatOneIn) === 0)
+          scheduler.after(random.below(TIMEOUT_MS), () => serve(checkNoDefect));
+      });
+    },
+    close: () => {},
+  };
+}
+
+function decoded(codec: Codec<unknown>, bytes: Uint8Array): unknown {
+  return codec.decode(new ByteReader(bytes), bytes.length);
+}

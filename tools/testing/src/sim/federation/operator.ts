@@ -1,0 +1,54 @@
+import type { Random } from '@rfs/base/env';
+import { type Coordinator, MoveKind, MoveState } from '@rfs/namenode/federation';
+import type { Task } from '@rfs/namenode/runtime';
+import { SUPERUSER } from '../clients/calls.js';
+import { pick } from '../clients/workload.js';
+import type { World } from '../world/types.js';
+import { MOUNT_POINTS } from './client.js';
+import { checkNoDefect } from './links.js';
+
+/** The longest pause between two requests. */
+const PAUSE_MS = 800;
+/** With so many moves waiting, the operator asks for no more. */
+const MAX_PENDING = 3;
+/** The second group is added at once. For each further one, one in so many requests does it. */
+const ADDS_ONE_IN = 12;
+
+/** Adds the groups one by one. Moves, spreads and merges directories, and cancels that, until the run ends. */
+export class FederationOperator {
+  private readonly groups: readonly World[];
+  private readonly random: Random;
+
+  /** The root group comes first. */
+  constructor(groups: readonly World[], random: Random) {
+    this.groups = groups;
+    this.random = random;
+    this.next();
+  }
+
+  private next(): void {
+    const root = this.groups[0]!;
+    root.scheduler.after(this.random.below(PAUSE_MS), () => {
+      if (root.isEnding) return;
+      const { process, server } = root.leader()?.running ?? {};
+      process?.run(() => server?.services.federation.asCoordinator((each) => this.request(each), checkNoDefect));
+      this.next();
+    });
+  }
+
+  private *request(coordinator: Coordinator): Task<void> {
+    const { random, groups } = this;
+    const { nameservices, moves } = coordinator.federation.table;
+    const contact = groups[nameservices.length]?.leader()?.running?.server?.services.federation.participant.members[0];
+    const pending = moves.filter(({ state }) => state === MoveState.PENDING);
+    const asked = { path: pick(random, MOUNT_POINTS), user: SUPERUSER };
+    const draw = random.below(10);
+    if (contact !== undefined && (nameservices.length === 1 || random.below(ADDS_ONE_IN) === 0))
+      yield* coordinator.add(contact, SUPERUSER);
+    else if (pending.length > 0 && draw < 2) yield* coordinator.cancel(pick(random, pending).id);
+    else if (pending.length >= MAX_PENDING) return;
+    else if (draw < 6)
+      yield* coordinator.move({ ...asked, kind: MoveKind.MOVE, nameservice: pick(random, nameservices).name });
+    else yield* coordinator.move({ ...asked, kind: draw < 8 ? MoveKind.MERGE : MoveKind.SPREAD });
+  }
+}

@@ -1,0 +1,73 @@
+import { isFailure } from '@rfs/base/failure';
+import type { ResponseOf } from '@rfs/protocol/service';
+import { answerText } from '../clients/calls.js';
+import { ask, type Job } from '../clients/steps.js';
+import { type ModelNode, namesOf, statusOf, statusText } from '../model/model-files.js';
+import { must } from '../world/failure.js';
+import type { Ledger } from './ledger.js';
+
+/** The status of a path must be one that it had while the client waited. */
+export function* readStatus(ledger: Ledger, path: string): Job {
+  const end = watch(ledger, path, (node) => statusText(node && statusOf(node)));
+  const seen = answerText('getFileInfo', yield { type: 'status', path, coordinated: false });
+  const states = new Set(end());
+  must(states.has(seen), 'linearizability', () => `${path} is read as "${seen}"; it was ${[...states].join(', ')}`);
+}
+
+/**
+ * The owners of a divided directory answer at different moments. So a listing has only entries that existed at some time,
+ * and exactly once each inode that was there all the time, however it was renamed.
+ */
+export function* readListing(ledger: Ledger, src: string): Job {
+  const end = watch(ledger, src, (node) => node?.children && new Map([...node.children].map(([name, { id }]) => [id, name])));
+  const request = { src, startAfter: new Uint8Array(0), needLocation: false };
+  const answer = yield* ask<ResponseOf<'getListing'>>('getListing', request);
+  const states = end();
+  if (!states.every((state) => state !== undefined) || isDenied(answer)) return;
+  const listing = isFailure(answer) ? undefined : answer.dirList?.partialListing;
+  must(listing !== undefined, 'listing', () => `${src} cannot be listed: ${JSON.stringify(answer)}`);
+  for (const { path, fileId = 0 } of listing) {
+    const name = Buffer.from(path).toString();
+    must(states.some((state) => state.get(fileId) === name), 'listing', () => `${src} never had ${name} as ${fileId}`);
+  }
+  for (const id of inAll(states)) {
+    const count = listing.filter(({ fileId }) => fileId === id).length;
+    must(count === 1, 'listing', () => `${src} has the inode ${id} ${count} times`);
+  }
+}
+
+/** Likewise, a summary counts all that was below the directory all the time, and nothing that never was. */
+export function* readSummary(ledger: Ledger, path: string): Job {
+  const end = watch(ledger, path, (node) => node?.children && new Set(idsOf(node)));
+  const answer = yield* ask<ResponseOf<'getContentSummary'>>('getContentSummary', { path });
+  const states = end();
+  if (!states.every((state) => state !== undefined) || isDenied(answer)) return;
+  must(!isFailure(answer), 'summary', () => `${path} has none: ${JSON.stringify(answer)}`);
+  const count = answer.summary.fileCount + answer.summary.directoryCount;
+  const [least, most] = [inAll(states).length, new Set(states.flatMap((state) => [...state])).size];
+  must(least <= count && count <= most, 'summary', () => `${path} has ${count} inodes, not ${least} to ${most}`);
+}
+
+/** Looks at a path now and after every command. The returned function ends that, and returns what was seen. */
+function watch<T>(ledger: Ledger, path: string, look: (node: ModelNode | undefined) => T): () => T[] {
+  const states: T[] = [];
+  const reader = (): void => void states.push(...ledger.views(() => look(ledger.model.find(namesOf(path)))));
+  ledger.readers.add(reader);
+  reader();
+  return () => {
+    ledger.readers.delete(reader);
+    return states;
+  };
+}
+
+function inAll(states: readonly (ReadonlyMap<number, string> | ReadonlySet<number>)[]): number[] {
+  return [...states[0]!.keys()].filter((id) => states.every((state) => state.has(id)));
+}
+
+function idsOf({ id, children }: ModelNode): number[] {
+  return [id, ...[...(children?.values() ?? [])].flatMap(idsOf)];
+}
+
+function isDenied(answer: unknown): boolean {
+  return isFailure(answer) && answer.code === 'AccessControlException';
+}

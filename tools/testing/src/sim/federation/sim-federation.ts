@@ -1,0 +1,149 @@
+import type { Random } from '@rfs/base/env';
+import { seededRandom } from '@rfs/base/system';
+import { type GroupMethod, MoveState } from '@rfs/namenode/federation';
+import { pick } from '../clients/workload.js';
+import { Nemesis } from '../faults/nemesis.js';
+import type { SimOptions } from '../options.js';
+import { SimCluster } from '../world/cluster.js';
+import { SimNetwork } from '../world/network.js';
+import { Scheduler } from '../world/scheduler.js';
+import type { BugHooks, SimMember } from '../world/types.js';
+import { FederatedClient } from './client.js';
+import { Ledger } from './ledger.js';
+import { simLinks } from './links.js';
+import { FederationOperator } from './operator.js';
+import { checkRows, checkTrees } from './tree-checker.js';
+import type { Witness } from './witness.js';
+
+const VOTERS = 3;
+/** The trees and the replicas are checked after so many events. */
+const CHECK_EVERY = 500;
+/** Faults that need one leader, or one configuration, for the whole model. */
+const WITHOUT_FAULTS = ['safe mode', 'other settings', 'empty a datanode', 'damage replicas', 'nobody asks', 'disk hangs'];
+/** After these messages, one in so many is followed by a fault of its sender or its receiver. */
+const STEPS: readonly GroupMethod[] = ['prepare', 'installTable', 'exportPage', 'importPage', 'abortImport'];
+const STRUCK_ONE_IN = 60;
+
+/** Several groups on one network. The datanodes and the clients of all belong to the root group's cluster. */
+export class SimFederation {
+  readonly ledger: Ledger;
+  readonly root: SimCluster;
+  readonly clients: FederatedClient[] = [];
+  private readonly groups: SimCluster[] = [];
+  private readonly scheduler = new Scheduler();
+  private readonly network: SimNetwork;
+  private readonly random: Random;
+  private readonly everyMember: SimMember[] = [];
+  private readonly faultMs: number;
+
+  /** `faultMs` is the average time between two faults; 0 for none. */
+  constructor(options: SimOptions, faultMs: number, bugHooks: BugHooks) {
+    const count = options.nameservices!;
+    this.random = seededRandom(options.seed);
+    this.network = new SimNetwork(this.scheduler, this.random.fork('network'));
+    this.ledger = new Ledger(count);
+    this.faultMs = faultMs;
+    // The root group comes last, because its datanodes call the members of all groups.
+    for (const witness of this.ledger.witnesses.slice().reverse()) this.groups.unshift(this.start(witness, options, bugHooks));
+    this.root = this.groups[0]!;
+    const clients = options.clients ?? 4 + this.random.below(8);
+    for (let number = 1; number <= clients; number++) this.clients.push(new FederatedClient(this.root, this.ledger, number));
+    new FederationOperator(this.groups, this.random.fork('operator'));
+    if (faultMs === 0) return;
+    for (const group of this.groups) new Nemesis(group, 2 * faultMs * count, options.focus ?? [], WITHOUT_FAULTS);
+  }
+
+  /** Runs the simulation until `events` events have happened. */
+  run(events: number): void {
+    const { scheduler } = this;
+    while (scheduler.eventCount < events && scheduler.step()) if (scheduler.eventCount % CHECK_EVERY === 0) this.check();
+  }
+
+  /** After the faults, every call is answered and every move ends. Nothing is left frozen, hidden, or on the datanodes. */
+  converge(): void {
+    const { root, ledger } = this;
+    const { blockChecker } = root;
+    for (const group of this.groups) group.endFaults();
+    root.waitUntilHealthy(() => this.unfinished(), 'liveness');
+    root.waitUntilHealthy(() => blockChecker.misreplicated() ?? this.mistaken());
+    for (const { links } of root.datanodes) for (const link of links) link.reportSoon();
+    root.waitUntilHealthy(() => blockChecker.strays() ?? this.unfinished());
+    this.check();
+    for (const witness of ledger.added) checkRows(witness);
+  }
+
+  private start(witness: Witness, options: SimOptions, bugHooks: BugHooks): SimCluster {
+    const { scheduler, network, everyMember, clients, ledger } = this;
+    const isRoot = witness === ledger.root;
+    const own = { seed: `${options.seed} ${witness.name}`, voters: VOTERS, clients: 0, snapshots: false, zones: false };
+    return new SimCluster({ ...options, ...own, ...(!isRoot && { datanodes: 0 }) }, bugHooks, {
+      joinsAs: isRoot ? undefined : witness.name,
+      firstEndpoint: witness.number * VOTERS,
+      scheduler,
+      network,
+      history: ledger.historyOf(witness),
+      everyMember,
+      clients,
+      linksOf: (member, process) => simLinks(member, process, (method, from, to) => this.overhear(method, from, to)),
+    });
+  }
+
+  /** Faults in the middle of procedures: a process ends, or two groups lose each other. */
+  private overhear(method: GroupMethod, from: SimMember, to: SimMember): void {
+    const { random, scheduler, network } = this;
+    if (this.faultMs === 0 || this.root.isEnding || !STEPS.includes(method) || random.below(STRUCK_ONE_IN) > 0) return;
+    const victim = pick(random, [from, to, to, undefined]);
+    scheduler.after(random.below(20), () => {
+      const outageMs = 20 + random.below(4000);
+      if (victim === undefined) {
+        const [some, others] = [from, to].map(({ world }) => world.members.map(({ endpoint }) => endpoint));
+        network.divide(some!, others!);
+        scheduler.after(outageMs, () => network.heal());
+      } else if (victim.isOn && !this.root.isEnding) victim.world.crash(victim, outageMs);
+    });
+  }
+
+  private check(): void {
+    checkTrees(this.ledger);
+    this.root.blockChecker.check();
+  }
+
+  /** Describes a call, a procedure or a purge that has not ended. */
+  private unfinished(): string | undefined {
+    const { root, added, publishedVersion } = this.ledger;
+    const { progress } = this.root.leader()?.running?.server?.services.federation.coordinator?.mover ?? {};
+    for (const { name, epoch, federation, machine } of added) {
+      const { prepared, imports = [] } = federation?.part ?? {};
+      if (epoch < root.epoch) return `${name} has the epoch ${epoch}, not ${root.epoch}`;
+      if (prepared !== undefined) return `${name} has frozen [${prepared.frozen}]`;
+      if (imports.length > 0 || machine.needsPurge) return `${name} has hidden rows: ${progress?.problem?.message}`;
+    }
+    const move = root.federation?.table.moves.find(({ state }) => state === MoveState.PENDING);
+    if (move !== undefined) return `the move of ${move.path} waits: ${progress?.problem?.message}`;
+    if (publishedVersion < root.attributesVersion) return 'a group lacks the attributes of shared directories';
+    const client = this.clients.find(({ waits }) => waits);
+    if (client !== undefined) return `client ${client.number} waits`;
+    return this.groups.find((group) => !group.isConverged())?.describeState();
+  }
+
+  /** Every namenode must know the replicas of its group's blocks, and no other blocks. */
+  private mistaken(): string | undefined {
+    const { datanodes, blockChecker } = this.root;
+    for (const { number, machine } of this.ledger.added) {
+      const { members, gone } = this.groups[number]!;
+      const blocks = [...this.ledger.model.blocks.byId.values()].filter(({ file }) => machine.tree.byId(file.id));
+      for (const member of members) {
+        const server = gone.has(member) ? undefined : member.running?.server;
+        if (server === undefined) continue;
+        const { blockCount } = server.blocks;
+        if (blockCount !== blocks.length) return `${server.name} has ${blockCount} blocks, not ${blocks.length}`;
+        for (const block of blocks) {
+          const real = datanodes.filter((node) => blockChecker.isRightAt(block, node)).map(({ id }) => id.datanodeUuid);
+          const known = server.locationsOf(block.id).sort().join();
+          if (known !== real.sort().join()) return `${server.name} knows block ${block.id} at ${known}, not ${real}`;
+        }
+      }
+    }
+    return undefined;
+  }
+}

@@ -1,0 +1,105 @@
+import {
+  blocksOfFile,
+  type Directory,
+  type Inode,
+  InodeKind,
+  listEntries,
+  pathOf,
+  spaceOf,
+  splitPath,
+  Table,
+  type Tree,
+  tableBounds,
+} from '@rfs/namenode/namespace';
+import type { ModelNode } from '../model/model-files.js';
+import { must } from '../world/failure.js';
+import type { Ledger } from './ledger.js';
+import type { Witness } from './witness.js';
+
+const TOTALS = ['childCount', 'fileCount', 'directoryCount', 'lengthBytes', 'spaceBytes'] as const;
+
+/**
+ * The trees of the groups together must be the model: a shared directory is in all of them, and everything else only at its
+ * owner. So no file is in two places or in none, and no directory is its own ancestor, because the root would not lead to it.
+ * Nothing is compared while a decision or an attribute is on its way to a group.
+ */
+export function checkTrees({ model, root, added, publishedVersion }: Ledger): void {
+  if (added.some(({ epoch }) => epoch < root.epoch) || publishedVersion < root.attributesVersion) return;
+  const wanted = new Map<string, string>();
+  const collect = (node: ModelNode, path: string): void => {
+    wanted.set(path || '/', modelText(node));
+    for (const [name, child] of node.children ?? []) collect(child, `${path}/${name}`);
+  };
+  collect(model.root, '');
+  const { federation } = root;
+  for (const group of added) {
+    const { tree } = group.machine;
+    const found = new Map(inodesOf(group).map((inode) => [pathOf(inode), inodeText(tree, inode)]));
+    for (const path of new Set([...wanted.keys(), ...found.keys()])) {
+      const names = splitPath(path);
+      const isHere = federation === undefined || federation.sharedAt(names) || federation.ownerOf(names) === group.number;
+      const [has, should] = [found.get(path), isHere ? wanted.get(path) : undefined];
+      must(has === should, 'one tree', () => `${path} in ${group.name} is ${has ?? 'absent'}, not ${should ?? 'absent'}`);
+    }
+  }
+}
+
+/** A group that has nothing to import, evict or purge must have no rows besides those of its tree. */
+export function checkRows(group: Witness): void {
+  const inodes = inodesOf(group);
+  const files = inodes.filter((inode) => inode.kind === InodeKind.FILE);
+  const wanted = {
+    ENTRIES: inodes.length,
+    INODES: inodes.length - 1,
+    BLOCKS: files.reduce((sum, { blockCount }) => sum + blockCount, 0),
+    OPEN_FILES: files.filter(({ underConstruction }) => underConstruction).length,
+  };
+  for (const [table, count] of Object.entries(wanted)) {
+    let rows = 0;
+    group.store.range(...tableBounds(Table[table as keyof typeof wanted]), () => ++rows > 0);
+    must(rows === count, 'hidden rows', () => `${group.name} has ${rows} rows in ${table}, and its tree needs ${count}`);
+  }
+  const { blockCount } = group.machine.state;
+  must(blockCount === wanted.BLOCKS, 'totals', () => `${group.name} counts ${blockCount} of ${wanted.BLOCKS} blocks`);
+}
+
+/** All that a group's root leads to. Checks that each is found by its id, and that the totals of each directory are right. */
+function inodesOf({ name, machine: { tree } }: Witness): Inode[] {
+  const inodes: Inode[] = [tree.root()!];
+  for (const inode of inodes) {
+    const byId = tree.byId(inode.id);
+    must(byId !== undefined && pathOf(byId) === pathOf(inode), 'one tree', () => `${name} has lost the id of ${pathOf(inode)}`);
+    if (inode.kind !== InodeKind.DIRECTORY) continue;
+    const children = listEntries(tree, inode, '').entries.map((entry) => tree.child(inode, entry.name)!);
+    const shares = children.map(shareOf);
+    for (const total of TOTALS) {
+      const sum = shares.reduce((before, share) => before + share[total], 0);
+      must(inode[total] === sum, 'totals', () => `${pathOf(inode)} in ${name} has ${total} ${inode[total]}, not ${sum}`);
+    }
+    inodes.push(...children);
+  }
+  return inodes;
+}
+
+/** What an entry adds to the totals of its directory. */
+function shareOf(inode: Inode): Pick<Directory, (typeof TOTALS)[number]> {
+  if (inode.kind === InodeKind.DIRECTORY) return { ...inode, childCount: 1, directoryCount: inode.directoryCount + 1 };
+  const [lengthBytes, spaceBytes] = inode.kind === InodeKind.FILE ? [inode.lengthBytes, spaceOf(inode)] : [0, 0];
+  return { childCount: 1, fileCount: 1, directoryCount: 0, lengthBytes, spaceBytes };
+}
+
+function inodeText(tree: Tree, inode: Inode): string {
+  const text = `${inode.id} ${tree.names.text(inode.owner)}:${tree.names.text(inode.group)} ${inode.mode}`;
+  if (inode.kind !== InodeKind.FILE) return text;
+  const { blocks } = blocksOfFile(tree, inode, 0, Number.MAX_SAFE_INTEGER);
+  return `${text} ${fileText(inode.underConstruction, blocks)}`;
+}
+
+function modelText({ id, owner, group, mode, children, target, holder, blocks }: ModelNode): string {
+  const text = `${id} ${owner}:${group} ${mode}`;
+  return children === undefined && target === undefined ? `${text} ${fileText(holder !== undefined, blocks)}` : text;
+}
+
+function fileText(isOpen: boolean, blocks: readonly { readonly id: number; readonly lengthBytes: number }[]): string {
+  return `${isOpen ? 'open' : 'closed'} [${blocks.filter(({ lengthBytes }) => lengthBytes > 0).map(({ id }) => id)}]`;
+}

@@ -1,0 +1,45 @@
+import { type Federation, StateMachine } from '@rfs/namenode/namespace';
+import { MemoryStore } from '@rfs/namenode/store';
+import { NOBODY_HEARS } from '../../images/rows.js';
+import type { Entry } from '../checkers/history.js';
+import { Violation } from '../world/failure.js';
+
+/**
+ * One more replica of a group, for the checks. It never fails, and applies each entry as soon as any member has. So the
+ * witnesses together show the whole federation at one moment.
+ */
+export class Witness {
+  /** The number that its nameservice has, or gets when it is added. */
+  readonly number: number;
+  readonly name: string;
+  readonly store = new MemoryStore();
+  readonly machine = new StateMachine(this.store, NOBODY_HEARS, {
+    defectFound: (index, error) => {
+      throw new Violation('exception', `entry ${index} of ${this.name}: ${error.stack}`);
+    },
+  });
+
+  constructor(number: number) {
+    this.number = number;
+    this.name = `ns${number + 1}`;
+  }
+
+  get federation(): Federation | undefined {
+    return this.machine.federation;
+  }
+
+  get epoch(): number {
+    return this.federation?.epoch ?? 0;
+  }
+
+  get attributesVersion(): number {
+    return this.federation?.part.attributesVersion ?? 0;
+  }
+
+  /** Returns the reply or the refusal. */
+  apply(entry: Entry): unknown {
+    const results: unknown[] = [];
+    this.machine.applyBatch([entry], results);
+    return results[0];
+  }
+}

@@ -1,0 +1,36 @@
+export const FIRST_BLOCK = 1_073_741_825;
+const ROOT_INODE = 16385;
+const FIRST_STAMP = 1001;
+
+/** The time of a log, and the numbers that it has given out. */
+export class ModelCounters {
+  timeMs = 0;
+  lastInodeId = ROOT_INODE;
+  lastBlockId = FIRST_BLOCK - 1;
+  lastStamp = FIRST_STAMP - 1;
+  /** The number that follows `last`. The groups of a federation leave out those of the others. */
+  after = (last: number): number => last + 1;
+
+  /**
+   * The next command was made by a leader whose clock showed `timeMs`. The time of the log goes back only if the
+   * difference is more than a minute.
+   */
+  advance(timeMs: number): void {
+    if (timeMs > this.timeMs || timeMs < this.timeMs - 60_000) this.timeMs = timeMs;
+  }
+
+  newInodeId(): number {
+    this.lastInodeId = this.after(this.lastInodeId);
+    return this.lastInodeId;
+  }
+
+  newBlockId(): number {
+    this.lastBlockId = this.after(this.lastBlockId);
+    return this.lastBlockId;
+  }
+
+  newStamp(): number {
+    this.lastStamp = this.after(this.lastStamp);
+    return this.lastStamp;
+  }
+}
