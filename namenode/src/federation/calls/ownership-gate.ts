@@ -2,7 +2,7 @@ import type { Failure } from '@rfs/base/failure';
 import { type CallContext, type ClientMethod, methodTable, type ReplySink } from '@rfs/protocol/service';
 import type { BlockManager } from '../../blocks/index.js';
 import { type Federation, NOT_HERE, ROOT_GROUP, type StateMachine } from '../../namespace/index.js';
-import type { RouterDeps } from '../../routing/index.js';
+import { hasCallId, type RouterDeps } from '../../routing/index.js';
 import { withRows } from '../../runtime/index.js';
 import { isUnreachable } from '../links/index.js';
 import { localPaths } from './local-paths.js';
@@ -46,7 +46,7 @@ export class OwnershipGate {
     const { machine, dispatch, coordinate, whenPublished } = this.deps;
     const federation = machine.federation as Federation;
     const plan = planOf(federation, find, method, request);
-    if (!admits(federation, plan, context)) {
+    if (!admits(federation, plan, context) || isUnsearched(plan, method, context)) {
       sink.fail(NOT_HERE);
       return;
     }
@@ -89,6 +89,12 @@ function admits(federation: Federation, plan: Plan, { partEpoch }: CallContext):
     case 'OWNER':
       return plan.owner === federation.self && (plan.path === undefined || !federation.isFrozen(plan.path, plan.reach));
   }
+}
+
+/** True for a repeated change from a namenode that has no mount table yet. It has not asked the former owners for their answer. */
+function isUnsearched(plan: Plan, method: ClientMethod, context: CallContext): boolean {
+  if (context.retryCount <= 0 || context.partEpoch !== undefined || plan.kind === 'ANY') return false;
+  return methodTable[method].access === 'change' && hasCallId(context);
 }
 
 /** True for a change that the other groups copy from the root group. */

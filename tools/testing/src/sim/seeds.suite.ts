@@ -46,3 +46,15 @@ export function testSeedsOfVariants(first: number, last: number): void {
     });
   }
 }
+
+/** Declares a test for each seed, with a federation of two or three groups. */
+export function testSeedsOfFederations(first: number, last: number, events: number): void {
+  for (let seed = first; seed <= last; seed++) {
+    const nameservices = 2 + (seed % 2);
+    test(`seed ${seed} with ${nameservices} nameservices`, () => {
+      const { violation, movedRanges } = simulate({ seed, events, nameservices });
+      assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${events} --nameservices ${nameservices}`);
+      assert.ok(movedRanges > 0);
+    });
+  }
+}

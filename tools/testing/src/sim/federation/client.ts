@@ -1,8 +1,9 @@
 import { isFailure } from '@rfs/base/failure';
 import { answerText, isChange, isKept } from '../clients/calls.js';
 import { type Open, SimClient } from '../clients/client.js';
+import { writeFile } from '../clients/file-jobs.js';
 import { ask, type Job } from '../clients/steps.js';
-import { DIRECTORIES, type Operation, pick, TOPS } from '../clients/workload.js';
+import { DIRECTORIES, drawReplication, type Operation, pick, TOPS } from '../clients/workload.js';
 import { FIRST_CLIENT_ENDPOINT } from '../world/cluster.js';
 import { must } from '../world/failure.js';
 import type { Reply, World } from '../world/types.js';
@@ -14,6 +15,8 @@ import { readListing, readStatus, readSummary } from './read-jobs.js';
 export const MOUNT_POINTS: readonly string[] = ['/', ...TOPS, ...TOPS, ...DIRECTORIES];
 /** The longest pause before an answered call is sent again. Its path may move meanwhile. */
 const REPEAT_MS = 2000;
+/** One in so many jobs makes a top directory usable again. */
+const CLEARS_ONE_IN = 20;
 const OPEN_TO_ALL = { perm: 0o777 };
 
 /** A client that calls any namenode of any group, and whose answers are compared with the ledger. */
@@ -29,16 +32,18 @@ export class FederatedClient extends SimClient {
 
   protected override jobFor(wish: Operation): Job {
     const { ledger, random } = this;
+    if (random.below(CLEARS_ONE_IN) === 0) return this.clear();
     if (wish.type === 'token' || wish.type === 's3Key') return this.fill();
     if (wish.type !== 'status') return super.jobFor(wish);
-    if (!wish.coordinated) return readStatus(ledger, wish.path);
     const path = pick(random, MOUNT_POINTS);
     return pick(random, [
+      () => readStatus(ledger, wish.path),
       () => readStatus(ledger, path),
       () => readListing(ledger, path),
       () => readSummary(ledger, path),
       () => this.fill(),
       () => this.nest(),
+      () => this.publish(),
     ])();
   }
 
@@ -71,6 +76,14 @@ export class FederatedClient extends SimClient {
     must(isPublished, 'shared attributes', () => `${what()}, before it holds in all groups`);
   }
 
+  /** A file or a narrow mode at the top would keep most other calls from changing anything. */
+  private *clear(): Job {
+    const src = pick(this.random, TOPS);
+    const made = yield* ask('mkdirs', { src, masked: OPEN_TO_ALL, createParent: true });
+    if (isFailure(made)) yield* ask('delete', { src, recursive: false });
+    else yield* ask('setPermission', { src, permission: OPEN_TO_ALL });
+  }
+
   /** Makes a subtree that needs several pages. */
   private *fill(): Job {
     const { random } = this;
@@ -84,7 +97,18 @@ export class FederatedClient extends SimClient {
   /** Renames one of a few directories into another one. Other clients do the opposite at the same time. */
   private *nest(): Job {
     const [src, dst] = [0, 1].map(() => `${pick(this.random, TOPS)}/a`);
-    yield* ask('mkdirs', { src: dst, masked: OPEN_TO_ALL, createParent: true });
+    for (const path of [src, dst]) yield* ask('mkdirs', { src: path, masked: OPEN_TO_ALL, createParent: true });
     yield* ask('rename', { src, dst });
+  }
+
+  /** Writes a file, and renames it into another directory. */
+  private *publish(): Job {
+    const { random, world } = this;
+    const [from, to] = [0, 1].map(() => pick(random, [...TOPS, ...DIRECTORIES]));
+    const [src, dst] = [`${from}/t${this.number}`, `${to}/${pick(random, ['x', 'y'])}`];
+    yield* writeFile(this, src, drawReplication(random, world.bounds), true);
+    yield* ask('mkdirs', { src: to, masked: OPEN_TO_ALL, createParent: true });
+    yield* ask('rename2', { src, dst, overwriteDest: true });
+    world.files.add(dst);
   }
 }

@@ -22,6 +22,8 @@ import { call } from './rpc.js';
 const TIMEOUT_MS = 3000;
 /** Pause before the next attempt, when a namenode does not answer. */
 const PAUSE_MS = 500;
+/** A full report that waits for another link looks again after this time. */
+const WAIT_MS = 20;
 /** The first full report is sent within this time. */
 const FIRST_REPORT_MS = 1000;
 /** The default of dfs.blockreport.intervalMsec. Runs are shorter, so nothing may depend on the regular reports. */
@@ -33,6 +35,8 @@ const FULL_REPORT_MS = 21_600_000;
  */
 export class NamenodeLink {
   readonly member: SimMember;
+  /** True while the answer to a heartbeat may still come. */
+  isBeating = false;
   private readonly world: World;
   private readonly datanode: SimDatanode;
   private readonly process: SimProcess;
@@ -129,6 +133,7 @@ export class NamenodeLink {
   }
 
   private heartbeat(nowMs: number): void {
+    this.isBeating = true;
     const request = this.datanode.heartbeatRequest(
       this,
       this.registration!,
@@ -179,6 +184,11 @@ export class NamenodeLink {
   }
 
   private full(nowMs: number): void {
+    // Another nameservice may be ordering the deletion of a replica whose block has moved here since.
+    if (this.datanode.links.some(({ member, isBeating }) => isBeating && member.world !== this.member.world)) {
+      this.sleep(WAIT_MS);
+      return;
+    }
     const { leaseId, random } = this;
     this.leaseId = 0n;
     const { report, finalized } = this.datanode.fullReport();
@@ -238,6 +248,7 @@ export class NamenodeLink {
         else running.process.receive(this.datanode.endpoint, () => work(running.server!, back));
       },
       (result) => {
+        this.isBeating = false;
         const refused = result instanceof Failure ? result : undefined;
         if (result !== undefined && refused === undefined) {
           this.busy = false;

@@ -36,6 +36,13 @@ const SLOW_MS = 6000;
 /** The datanode with this number is like Apache's, which take no part in pulls. */
 const APACHE_NUMBER = 3;
 
+/** What a datanode knows about one group of namenodes. */
+interface Nameservice {
+  readonly choice: ActiveNamenodeTracker<NamenodeLink>;
+  /** The newest term in which a namenode said that it is the leader. */
+  newestTerm: number;
+}
+
 /** @inheritdoc SimDatanode */
 export class DatanodeMachine implements SimDatanode, ReplicaListener {
   readonly endpoint: number;
@@ -51,9 +58,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
   private readonly world: World;
   private readonly random: Random;
   private readonly clock: ClockFaults;
-  private choice = new ActiveNamenodeTracker<NamenodeLink>();
-  /** The newest term in which a namenode said that it is the leader. */
-  private newestTerm = 0;
+  private readonly nameservices = new Map<World, Nameservice>();
   private deletions: BlockName[] = [];
   private copies = 0;
 
@@ -90,9 +95,8 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
     });
     this.process = process;
     afterRestart(this.replicas);
-    this.choice = new ActiveNamenodeTracker();
-    this.newestTerm = 0;
-    this.links = world.members
+    this.nameservices.clear();
+    this.links = world.everyMember
       .filter(({ isJournalNode }) => !isJournalNode)
       .map((member) => new NamenodeLink(world, this, process, member, this.random));
     for (const link of this.links) link.wake();
@@ -132,14 +136,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
       currentKey: { keyId: 0, expiryDate: 0 },
       allKeys: [],
     };
-    return {
-      datanodeID: this.id,
-      storageInfo,
-      keys,
-      softwareVersion: '3.4.1',
-      rfsPulls: this.pulls.isEnabled,
-      rfsFederates: true,
-    };
+    return { datanodeID: this.id, storageInfo, keys, softwareVersion: '3.4.1', rfsPulls: this.pulls.isEnabled, rfsFederates: true };
   }
 
   heartbeatRequest(
@@ -170,7 +167,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
       slowPeers: [],
       slowDisks: [],
       rfsDigests: [],
-      rfsFailedPulls: link === this.choice.active ? this.pulls.failed.splice(0) : [],
+      rfsFailedPulls: link === this.nameserviceOf(link).choice.active ? this.pulls.failed.splice(0) : [],
     };
   }
 
@@ -188,20 +185,22 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
 
   heard(link: NamenodeLink, { status, term }: HeartbeatStatus): void {
     const claims = status.state === HaState.ACTIVE;
-    if (this.choice.onHeartbeatResponse(link, claims, status.txid) === 'taken') link.reportToLeader();
-    if (claims) this.newestTerm = Math.max(this.newestTerm, term);
+    const known = this.nameserviceOf(link);
+    if (known.choice.onHeartbeatResponse(link, claims, status.txid) === 'taken') link.reportToLeader();
+    if (claims) known.newestTerm = Math.max(known.newestTerm, term);
   }
 
   obey(link: NamenodeLink, command: DatanodeCommandProto, term: number): void {
-    if (link !== this.choice.active) return;
+    const { choice, newestTerm } = this.nameserviceOf(link);
+    if (link !== choice.active) return;
     must(
-      term >= this.newestTerm,
+      term >= newestTerm,
       'deposed leader',
-      () => `${this.uuid} obeys ${link.member.id}, leader of ${term}, after it has heard of ${this.newestTerm}`,
+      () => `${this.uuid} obeys ${link.member.id}, leader of ${term}, after it has heard of ${newestTerm}`,
     );
     if (command.cmdType === CommandType.BlockRecoveryCommand) {
       for (const order of command.recoveryCmd?.blocks ?? []) {
-        new SimBlockRecovery(this.world, this, order, () => this.choice.active?.member).run();
+        new SimBlockRecovery(this.world, this, order, () => choice.active?.member).run();
       }
     } else if (command.cmdType === CommandType.BlockECReconstructionCommand) {
       for (const order of command.blkECReconstructionCmd?.blockECReconstructioninfo ?? []) {
@@ -225,6 +224,12 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
 
   verify(id: number): void {
     for (const link of this.links) link.verify(id);
+  }
+
+  private nameserviceOf({ member: { world } }: NamenodeLink): Nameservice {
+    const known = this.nameservices.get(world) ?? { choice: new ActiveNamenodeTracker(), newestTerm: 0 };
+    this.nameservices.set(world, known);
+    return known;
   }
 
   private reportReplica(id: number, stamp: number, lengthBytes: number, status: BlockStatus): void {

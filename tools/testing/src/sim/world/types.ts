@@ -288,6 +288,7 @@ interface LeaseCheckerView {
 interface NamenodeLinkView {
   hasReported(server: SimServer, id: number, stamp: number): boolean;
   readonly member: SimMember;
+  readonly isBeating: boolean;
   note(info: ReceivedDeletedBlockInfoProto): void;
   reportToLeader(): void;
   reportSoon(): void;
