@@ -80,5 +80,8 @@ function* answerFor(call: FederatedCall, method: ClientMethod, sink: ReplySink<n
 }
 
 function notAdded(name: string) {
-  return failure('StandbyException', `The nameservice ${name} is not part of its federation yet. Run "rfs federation add"`);
+  return failure(
+    'StandbyException',
+    `The nameservice ${name} is not part of its federation yet. Run "rfs federation add"`,
+  );
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import { MoveState } from '../../generated/mounts.js';
-import type { TestGroup } from '../group.fixture.js';
+import type { TestGroup, TestNode } from '../group.fixture.js';
 import { TestFederation } from './federation.fixture.js';
 
 /** Two nameservices. ns2 owns /far, and each of these directories has ten in it. */
@@ -52,6 +52,30 @@ test('a call that is repeated after a move gets its first answer, and is not don
   federation.move('/far', 'ns1');
   assert.deepEqual(remove(1), { result: true });
   assert.notEqual(idOf(federation, '/far/d1'), undefined);
+});
+
+test('nor is it done again through a namenode that has no mount table yet', () => {
+  const federation = new TestFederation(1);
+  const behind = federation.root.node(2);
+  behind.lags = true;
+  federation.add();
+  const leader = federation.root.node(1);
+  const at = (node: TestNode, method: 'mkdirs' | 'delete', callId: number, retryCount = 0) => {
+    const request = { src: '/far/d', recursive: true, masked: { perm: 0o777 }, createParent: true };
+    const answer = node.call(method, request, { user: 'root', callId, retryCount });
+    federation.until(() => answer.response !== undefined || answer.refusal !== undefined);
+    return answer;
+  };
+  at(leader, 'mkdirs', 1);
+  federation.move('/far', 'ns2');
+  assert.deepEqual(at(leader, 'delete', 2).response, { result: true });
+  at(leader, 'mkdirs', 3);
+  federation.move('/far', 'ns1');
+  assert.equal(at(behind, 'delete', 2, 1).refusal?.code, 'RetriableException');
+  behind.catchUp(true);
+  behind.lags = false;
+  assert.deepEqual(at(behind, 'delete', 2, 2).response, { result: true });
+  assert.notEqual(idOf(federation, '/far/d'), undefined);
 });
 
 test('a repeated rename between groups is not done again', () => {

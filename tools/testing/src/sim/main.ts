@@ -91,7 +91,9 @@ async function simulateAllVolumes(starts: number): Promise<void> {
 
 /** The command that repeats this run. */
 function again(seed: number): string {
-  const given = (['events', 'faults', 'think', 'datanodes', 'nameservices'] as const).filter((name) => values[name] !== undefined);
+  const given = (['events', 'faults', 'think', 'datanodes', 'nameservices'] as const).filter(
+    (name) => values[name] !== undefined,
+  );
   return [
     'npm run sim -- --seed',
     seed,
@@ -119,7 +121,10 @@ function tryAll(bug: PlantedBug): void {
 function lineOf(report: SimReport): string {
   const { seed, events, simulatedMs, committed, changes, reads, blocks, blockReads, keptBlocks, emptied } = report;
   const { groups, decodedUnits, leaders, movedRanges, coordinatedChanges, trace, violation } = report;
-  const across = values.nameservices === undefined ? '' : `${movedRanges} ranges moved, ${coordinatedChanges} changes in several groups, `;
+  const across =
+    values.nameservices === undefined
+      ? ''
+      : `${movedRanges} ranges moved, ${coordinatedChanges} changes in several groups, `;
   const outcome = violation === undefined ? 'well' : `${violation.check} at event ${violation.atEvent}`;
   return (
     `seed ${seed}: ${outcome}; ${events} events, ${Math.round(simulatedMs / 1000)} s simulated, ${committed} entries, ` +

@@ -1,5 +1,6 @@
-import { testSeeds, testSeedsOfVariants } from './seeds.suite.js';
+import { testSeeds, testSeedsOfFederations, testSeedsOfVariants } from './seeds.suite.js';
 
 // The lower seeds are in sim.sim.test.ts.
 testSeeds(7, 40);
 testSeedsOfVariants(2, 6);
+testSeedsOfFederations(3, 20, 100_000);

@@ -52,8 +52,12 @@ export function testSeedsOfFederations(first: number, last: number, events: numb
   for (let seed = first; seed <= last; seed++) {
     const nameservices = 2 + (seed % 2);
     test(`seed ${seed} with ${nameservices} nameservices`, () => {
-      const { violation, movedRanges } = simulate({ seed, events, nameservices });
-      assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${events} --nameservices ${nameservices}`);
+      const { violation, movedRanges } = simulate({ seed, events, nameservices, datanodes: 0 });
+      assert.equal(
+        violation,
+        undefined,
+        `npm run sim -- --seed ${seed} --events ${events} --nameservices ${nameservices} --datanodes 0`,
+      );
       assert.ok(movedRanges > 0);
     });
   }

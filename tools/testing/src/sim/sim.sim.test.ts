@@ -2,12 +2,13 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { simulate } from './index.js';
 import { KNOWN_RUNS } from './seeds.js';
-import { runsWell, testSeeds, testSeedsOfVariants } from './seeds.suite.js';
+import { runsWell, testSeeds, testSeedsOfFederations, testSeedsOfVariants } from './seeds.suite.js';
 
 describe('a simulated cluster under faults', () => {
   // More seeds are in seeds.slow.test.ts.
   testSeeds(1, 6);
   testSeedsOfVariants(1, 1);
+  testSeedsOfFederations(1, 2, 30_000);
   for (const { seed, events, found } of KNOWN_RUNS) test(`seed ${seed}: ${found}`, () => void runsWell(seed, events));
 
   test('the same seed gives the same run, and another seed gives another run', () => {

@@ -30,7 +30,8 @@ export function simulate(options: SimOptions, bugHooks: BugHooks = {}): SimRepor
   const everyMs = options.faultMs ?? FAULT_MS;
   const federation = (options.nameservices ?? 1) > 1 ? new SimFederation(options, everyMs, bugHooks) : undefined;
   const world = federation?.root ?? new SimCluster(options, bugHooks);
-  const nemesis = everyMs === 0 || federation !== undefined ? undefined : new Nemesis(world, everyMs, options.focus ?? []);
+  const nemesis =
+    everyMs === 0 || federation !== undefined ? undefined : new Nemesis(world, everyMs, options.focus ?? []);
   let violation: SimReport['violation'];
   let leaders: number | undefined;
   try {

@@ -79,10 +79,12 @@ export class Nemesis {
       { name: 'flip a bit', weight: 3, strike: () => this.flip(this.pick()) },
       ...(world.remote === undefined ? [] : this.storeFaults(world.remote)),
     ];
-    this.faults = faults.filter(({ name }) => !without.includes(name)).map((fault) => ({
-      ...fault,
-      weight: fault.weight * (focus.includes(fault.name) ? FOCUS : 1),
-    }));
+    this.faults = faults
+      .filter(({ name }) => !without.includes(name))
+      .map((fault) => ({
+        ...fault,
+        weight: fault.weight * (focus.includes(fault.name) ? FOCUS : 1),
+      }));
     this.weights = this.faults.reduce((sum, { weight }) => sum + weight, 0);
     world.onMessage = (member, message) => this.overhear(member, message);
     this.next();

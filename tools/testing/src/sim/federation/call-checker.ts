@@ -9,6 +9,8 @@ export interface Outcome {
   readonly kind: number;
   readonly attempt: number | undefined;
   readonly answer: string;
+  /** Each owner of a spread directory has its own times, so a call that sets them is carried out once in each. */
+  readonly isPart: boolean;
   /** Every group must have this version of the shared attributes before the client gets the answer. */
   readonly attributesVersion: number;
 }
@@ -19,8 +21,9 @@ export class CallChecker {
   private readonly outcomes = new Map<string, Outcome[]>();
 
   /** Returns false for an attempt of a call that was carried out before. It must not have changed anything. */
-  isNew(change: LoggedChange, { group, kind, answer }: Outcome): boolean {
-    const done = this.of(change).find((before) => before.kind === kind && isRemembered(before));
+  isNew(change: LoggedChange, { group, kind, answer, isPart }: Outcome): boolean {
+    const earlier = this.of(change).filter((before) => before.group === group || !(isPart || before.isPart));
+    const done = earlier.find((before) => before.kind === kind && isRemembered(before));
     if (done === undefined) return true;
     const isRight = done.group === group ? answer === done.answer : isNegative(answer);
     must(isRight, 'retry cache', () => `${nameOf(change)}: "${done.answer}" in ${done.group}, "${answer}" in ${group}`);

@@ -54,7 +54,8 @@ export class FederatedClient extends SimClient {
   protected override check({ method, request, serial, first }: Open, { answer }: Reply): void {
     const { ledger, number, answeredIndex } = this;
     const text = answerText(method, answer);
-    const what = (): string => `client ${number}, ${method} ${JSON.stringify(request)}: ${isFailure(answer) ? answer.message : text}`;
+    const what = (): string =>
+      `client ${number}, ${method} ${JSON.stringify(request)}: ${isFailure(answer) ? answer.message : text}`;
     const { src, fileId = 0 } = request as { src?: string; fileId?: number };
     this.answeredIndex = ledger.index;
     checkNoDefect(answer);
@@ -66,10 +67,18 @@ export class FederatedClient extends SimClient {
     }
     this.changes++;
     if (first !== undefined) {
-      must(text === first.text || !isKept(method, first.text), 'retry cache', () => `${what()}, and first ${first.text}`);
+      must(
+        text === first.text || !isKept(method, first.text),
+        'retry cache',
+        () => `${what()}, and first ${first.text}`,
+      );
       return;
     }
-    const outcome = ledger.calls.answered({ client: number, serial }, text, ledger.hasVerdict(text, src, answeredIndex));
+    const outcome = ledger.calls.answered(
+      { client: number, serial },
+      text,
+      ledger.hasVerdict(text, src, answeredIndex),
+    );
     const isPublished = ledger.added.every(
       ({ epoch, attributesVersion }) => epoch === 0 || attributesVersion >= (outcome?.attributesVersion ?? 0),
     );

@@ -111,6 +111,7 @@ export class Ledger {
       kind,
       attempt: header.attempt,
       answer: answerOf(kind, result),
+      isPart: kind === CommandKind.SET_TIMES && federation?.sharedAt(namesOf(path!)) !== undefined,
       attributesVersion: isChangedAttribute ? group.attributesVersion : 0,
     };
     if (isElsewhere || isTransient(result) || !this.calls.isNew(change, outcome)) return;
@@ -138,7 +139,8 @@ export class Ledger {
     }
     const command = clientCommand(prepare, header);
     // Nobody waits for a procedure of an earlier epoch.
-    if (command === undefined || isTransient(result) || isUnsupported(result) || prepare.epoch < this.root.epoch) return;
+    if (command === undefined || isTransient(result) || isUnsupported(result) || prepare.epoch < this.root.epoch)
+      return;
     const answer = answerOf(command.kind, verdict);
     const predicted = this.copies.at(group.attributesVersion, () => this.model.apply(command, answer));
     // Of two reasons against a call, one group may name another one than the participant.
@@ -164,7 +166,14 @@ export class Ledger {
     const command = procedure && clientCommand(procedure.prepare, { ...header, superuser });
     if (command === undefined) return;
     this.coordinatedChanges++;
-    const outcome = { group: root.name, kind: command.kind, attempt: header.attempt, answer: 'true', attributesVersion: 0 };
+    const outcome = {
+      group: root.name,
+      kind: command.kind,
+      attempt: header.attempt,
+      answer: 'true',
+      isPart: false,
+      attributesVersion: 0,
+    };
     must(this.calls.isNew(change, outcome), 'retry cache', () => describe(root, command, true, 'from the cache'));
     this.calls.add(change, outcome);
     const predicted = this.model.apply(command, 'true');

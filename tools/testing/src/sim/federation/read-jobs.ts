@@ -19,7 +19,11 @@ export function* readStatus(ledger: Ledger, path: string): Job {
  * and exactly once each inode that was there all the time, however it was renamed.
  */
 export function* readListing(ledger: Ledger, src: string): Job {
-  const end = watch(ledger, src, (node) => node?.children && new Map([...node.children].map(([name, { id }]) => [id, name])));
+  const end = watch(
+    ledger,
+    src,
+    (node) => node?.children && new Map([...node.children].map(([name, { id }]) => [id, name])),
+  );
   const request = { src, startAfter: new Uint8Array(0), needLocation: false };
   const answer = yield* ask<ResponseOf<'getListing'>>('getListing', request);
   const states = end();
@@ -28,7 +32,11 @@ export function* readListing(ledger: Ledger, src: string): Job {
   must(listing !== undefined, 'listing', () => `${src} cannot be listed: ${JSON.stringify(answer)}`);
   for (const { path, fileId = 0 } of listing) {
     const name = Buffer.from(path).toString();
-    must(states.some((state) => state.get(fileId) === name), 'listing', () => `${src} never had ${name} as ${fileId}`);
+    must(
+      states.some((state) => state.get(fileId) === name),
+      'listing',
+      () => `${src} never had ${name} as ${fileId}`,
+    );
   }
   for (const id of inAll(states)) {
     const count = listing.filter(({ fileId }) => fileId === id).length;

@@ -19,7 +19,14 @@ const VOTERS = 3;
 /** The trees and the replicas are checked after so many events. */
 const CHECK_EVERY = 500;
 /** Faults that need one leader, or one configuration, for the whole model. */
-const WITHOUT_FAULTS = ['safe mode', 'other settings', 'empty a datanode', 'damage replicas', 'nobody asks', 'disk hangs'];
+const WITHOUT_FAULTS = [
+  'safe mode',
+  'other settings',
+  'empty a datanode',
+  'damage replicas',
+  'nobody asks',
+  'disk hangs',
+];
 /** After these messages, one in so many is followed by a fault of its sender or its receiver. */
 const STEPS: readonly GroupMethod[] = ['prepare', 'installTable', 'exportPage', 'importPage', 'abortImport'];
 const STRUCK_ONE_IN = 60;
@@ -44,10 +51,12 @@ export class SimFederation {
     this.ledger = new Ledger(count);
     this.faultMs = faultMs;
     // The root group comes last, because its datanodes call the members of all groups.
-    for (const witness of this.ledger.witnesses.slice().reverse()) this.groups.unshift(this.start(witness, options, bugHooks));
+    for (const witness of this.ledger.witnesses.slice().reverse())
+      this.groups.unshift(this.start(witness, options, bugHooks));
     this.root = this.groups[0]!;
     const clients = options.clients ?? 4 + this.random.below(8);
-    for (let number = 1; number <= clients; number++) this.clients.push(new FederatedClient(this.root, this.ledger, number));
+    for (let number = 1; number <= clients; number++)
+      this.clients.push(new FederatedClient(this.root, this.ledger, number));
     new FederationOperator(this.groups, this.random.fork('operator'));
     if (faultMs === 0) return;
     for (const group of this.groups) new Nemesis(group, 2 * faultMs * count, options.focus ?? [], WITHOUT_FAULTS);
@@ -56,7 +65,8 @@ export class SimFederation {
   /** Runs the simulation until `events` events have happened. */
   run(events: number): void {
     const { scheduler } = this;
-    while (scheduler.eventCount < events && scheduler.step()) if (scheduler.eventCount % CHECK_EVERY === 0) this.check();
+    while (scheduler.eventCount < events && scheduler.step())
+      if (scheduler.eventCount % CHECK_EVERY === 0) this.check();
   }
 
   /** After the faults, every call is answered and every move ends. Nothing is left frozen, hidden, or on the datanodes. */

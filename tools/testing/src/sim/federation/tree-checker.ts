@@ -37,9 +37,14 @@ export function checkTrees({ model, root, added, publishedVersion }: Ledger): vo
     const found = new Map(inodesOf(group).map((inode) => [pathOf(inode), inodeText(tree, inode)]));
     for (const path of new Set([...wanted.keys(), ...found.keys()])) {
       const names = splitPath(path);
-      const isHere = federation === undefined || federation.sharedAt(names) || federation.ownerOf(names) === group.number;
+      const isHere =
+        federation === undefined || federation.sharedAt(names) || federation.ownerOf(names) === group.number;
       const [has, should] = [found.get(path), isHere ? wanted.get(path) : undefined];
-      must(has === should, 'one tree', () => `${path} in ${group.name} is ${has ?? 'absent'}, not ${should ?? 'absent'}`);
+      must(
+        has === should,
+        'one tree',
+        () => `${path} in ${group.name} is ${has ?? 'absent'}, not ${should ?? 'absent'}`,
+      );
     }
   }
 }
@@ -57,7 +62,11 @@ export function checkRows(group: Witness): void {
   for (const [table, count] of Object.entries(wanted)) {
     let rows = 0;
     group.store.range(...tableBounds(Table[table as keyof typeof wanted]), () => ++rows > 0);
-    must(rows === count, 'hidden rows', () => `${group.name} has ${rows} rows in ${table}, and its tree needs ${count}`);
+    must(
+      rows === count,
+      'hidden rows',
+      () => `${group.name} has ${rows} rows in ${table}, and its tree needs ${count}`,
+    );
   }
   const { blockCount } = group.machine.state;
   must(blockCount === wanted.BLOCKS, 'totals', () => `${group.name} counts ${blockCount} of ${wanted.BLOCKS} blocks`);
@@ -68,13 +77,21 @@ function inodesOf({ name, machine: { tree } }: Witness): Inode[] {
   const inodes: Inode[] = [tree.root()!];
   for (const inode of inodes) {
     const byId = tree.byId(inode.id);
-    must(byId !== undefined && pathOf(byId) === pathOf(inode), 'one tree', () => `${name} has lost the id of ${pathOf(inode)}`);
+    must(
+      byId !== undefined && pathOf(byId) === pathOf(inode),
+      'one tree',
+      () => `${name} has lost the id of ${pathOf(inode)}`,
+    );
     if (inode.kind !== InodeKind.DIRECTORY) continue;
     const children = listEntries(tree, inode, '').entries.map((entry) => tree.child(inode, entry.name)!);
     const shares = children.map(shareOf);
     for (const total of TOTALS) {
       const sum = shares.reduce((before, share) => before + share[total], 0);
-      must(inode[total] === sum, 'totals', () => `${pathOf(inode)} in ${name} has ${total} ${inode[total]}, not ${sum}`);
+      must(
+        inode[total] === sum,
+        'totals',
+        () => `${pathOf(inode)} in ${name} has ${total} ${inode[total]}, not ${sum}`,
+      );
     }
     inodes.push(...children);
   }

@@ -17,7 +17,12 @@ const TERM = 1 as Term;
  * A disk with a journal of `owner` that has the first entries of every log: the identity of the cluster and its
  * members.
  */
-export function bootstrappedDisk(owner: PeerId, members: readonly Member[], random: Random, nameservice?: string): SimulatedDisk {
+export function bootstrappedDisk(
+  owner: PeerId,
+  members: readonly Member[],
+  random: Random,
+  nameservice?: string,
+): SimulatedDisk {
   const disk = new SimulatedDisk();
   const membership = encodeMembership({
     voters: members.map(({ id }) => id),

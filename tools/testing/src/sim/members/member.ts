@@ -99,7 +99,10 @@ export class MemberMachine implements SimMember {
 
   bootstrap(initialMembers: readonly Member[]): void {
     const random = this.random.fork(`founded ${this.id}`);
-    this.disk = bootstrappedDisk(this.id, initialMembers, random, this.world.place?.joinsAs).crash(this.random, this.diskOptions());
+    this.disk = bootstrappedDisk(this.id, initialMembers, random, this.world.place?.joinsAs).crash(
+      this.random,
+      this.diskOptions(),
+    );
   }
 
   get isOn(): boolean {

@@ -231,7 +231,11 @@ export class ModelFiles {
     if (!this.mayAdd(caller, to)) return REFUSED;
     const parent = this.makeAbove(caller, to, mode, unmaskedMode);
     const ownership = { owner: caller.user, group: parent.group, mode: mode & 0o1777 };
-    put(parent, to.names.at(-1)!, inherit(newDirectory(this.counters.newInodeId(), ownership), parent, unmaskedMode ?? mode));
+    put(
+      parent,
+      to.names.at(-1)!,
+      inherit(newDirectory(this.counters.newInodeId(), ownership), parent, unmaskedMode ?? mode),
+    );
     return 'true';
   }
 
@@ -248,7 +252,11 @@ export class ModelFiles {
     if (replaced !== undefined) this.removeNode(replaced);
     const parent = this.makeAbove(caller, to, to.above.at(-1)!.mode);
     const ownership = { owner: caller.user, group: parent.group, mode: mode & 0o1777 };
-    const file = inherit(newFile(this.counters.newInodeId(), ownership, blockSizeBytes), parent, command.unmaskedMode ?? mode);
+    const file = inherit(
+      newFile(this.counters.newInodeId(), ownership, blockSizeBytes),
+      parent,
+      command.unmaskedMode ?? mode,
+    );
     file.mtimeMs = this.counters.timeMs;
     file.holder = clientName;
     file.edek = zoneOf(parent) && edekText(command.edek!);

@@ -136,7 +136,14 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
       currentKey: { keyId: 0, expiryDate: 0 },
       allKeys: [],
     };
-    return { datanodeID: this.id, storageInfo, keys, softwareVersion: '3.4.1', rfsPulls: this.pulls.isEnabled, rfsFederates: true };
+    return {
+      datanodeID: this.id,
+      storageInfo,
+      keys,
+      softwareVersion: '3.4.1',
+      rfsPulls: this.pulls.isEnabled,
+      rfsFederates: true,
+    };
   }
 
   heartbeatRequest(
