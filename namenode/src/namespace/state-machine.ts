@@ -23,7 +23,7 @@ import { type Caller, NOBODY } from './permissions/permissions.js';
 import type { PreparedState } from './prepared-state.js';
 import { stateIn } from './reads/stored-namespace.js';
 import { notBootstrapped } from './refusal.js';
-import { cachedReplies, storesSuccess } from './retry-cache/replies.js';
+import { cachedReplies, storesSuccess, usesRetryCache } from './retry-cache/replies.js';
 import { RetryCache } from './retry-cache/retry-cache.js';
 import { hashOfClient } from './retry-cache/retry-index.js';
 import { MetaRow } from './rows/keys.js';
@@ -45,6 +45,7 @@ const OWNED: ReadonlySet<CommandKind> = new Set([
   CommandKind.CHANGE_ACL,
 ]);
 
+const CACHED_KINDS = Object.values(CommandKind).filter(usesRetryCache);
 const DECIDED: ReadonlySet<CommandKind> = new Set([CommandKind.RENAME, CommandKind.RENAME2, CommandKind.DELETE]);
 
 /**
@@ -215,11 +216,14 @@ export class StateMachine {
     return this.view.state;
   }
 
-  /** True when a procedure of the federation has carried out this call. */
-  wasDecided(clientId: Uint8Array, callId: number): boolean {
+  /** True when the retry cache has a success of this call as one of these commands; by default as any. */
+  wasCarriedOut(clientId: Uint8Array, callId: number, kinds: readonly CommandKind[] = CACHED_KINDS): boolean {
     const { store, keys } = this.tree;
-    return (
-      this.retries.find(store, keys, hashOfClient(clientId, 0), clientId, 0, callId, CommandKind.DECIDE, 0) === true
+    const client = hashOfClient(clientId, 0);
+    // No attempt is later than this one, so none that has failed counts.
+    const attempt = Number.POSITIVE_INFINITY;
+    return kinds.some(
+      (kind) => this.retries.find(store, keys, client, clientId, 0, callId, kind, attempt) !== undefined,
     );
   }
 

@@ -279,6 +279,7 @@ export class Services {
     );
     const gate = new OwnershipGate({
       machine,
+      group,
       blocks,
       dispatch: dispatcher.serve.bind(dispatcher) as RouterDeps['serve'],
       coordinate: coordinating.serve.bind(coordinating) as RouterDeps['serve'],

@@ -78,6 +78,8 @@ export class FederatedCall {
   /** An earlier attempt may have been done. */
   private isRepeated: boolean;
   private isCoordinated = false;
+  /** By nameservice, the epoch in which it had no answer to an earlier attempt. */
+  private readonly searched: number[] = [];
 
   constructor(deps: FederatedCallDeps, method: ClientMethod, request: unknown, context: CallContext) {
     this.deps = deps;
@@ -168,16 +170,17 @@ export class FederatedCall {
 
   /**
    * The retry cache stays with the group that has done the call. So a repeated call goes first to the groups that have given
-   * entries away lately. Each answers from its cache, or refuses because it does not own the path.
+   * entries away lately. Each answers from its cache, or refuses with `NOT_HERE`.
    */
   private *earlierAnswer(federation: Federation, except: number | undefined): Task<Answer | undefined> {
     const sinceMs = this.deps.clock.nowMs() - RETRY_EXPIRY_MS;
     for (const [nameservice, { exportedMs = 0 }] of federation.table.nameservices.entries()) {
-      if (nameservice === except || exportedMs <= sinceMs) continue;
+      if (nameservice === except || exportedMs <= sinceMs || this.searched[nameservice] === federation.epoch) continue;
       const answer = yield* settle(this.send(federation, nameservice, this.method, this.request, ANY_EPOCH));
       if (!isFailure(answer)) return answer;
       if (isUnreachable(answer) || (answer.code === 'RetriableException' && !isNotHere(answer)))
         throw new FailureError(answer);
+      this.searched[nameservice] = federation.epoch;
     }
     return undefined;
   }

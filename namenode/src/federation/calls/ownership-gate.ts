@@ -1,17 +1,20 @@
 import type { Failure } from '@rfs/base/failure';
 import { type CallContext, type ClientMethod, methodTable, type ReplySink } from '@rfs/protocol/service';
 import type { BlockManager } from '../../blocks/index.js';
+import type { Group } from '../../consensus/replicator/index.js';
 import { type Federation, NOT_HERE, ROOT_GROUP, type StateMachine } from '../../namespace/index.js';
 import { hasCallId, type RouterDeps } from '../../routing/index.js';
-import { withRows } from '../../runtime/index.js';
+import { retryIdOf, withRows } from '../../runtime/index.js';
 import { isUnreachable } from '../links/index.js';
 import { localPaths } from './local-paths.js';
 import { ANY_EPOCH } from './parts.js';
 import { type PathFinder, type Plan, planOf } from './plan.js';
+import { hasTarget } from './targets.js';
 
 export interface OwnershipGateDeps {
   readonly machine: StateMachine;
   readonly blocks: BlockManager;
+  readonly group: Pick<Group, 'readIndex'>;
   /** Answers from this group's state. */
   readonly dispatch: RouterDeps['serve'];
   /** Answers a rename or a delete that changes several groups. */
@@ -37,9 +40,26 @@ export class OwnershipGate {
 
   readonly serve: RouterDeps['serve'] = (method, request, context, sink) => {
     const { machine, dispatch } = this.deps;
-    if (machine.federation === undefined || context.partEpoch === ANY_EPOCH) dispatch(method, request, context, sink);
-    else withRows(() => this.serveOwned(method, request, context, sink), sink);
+    if (machine.federation === undefined) dispatch(method, request, context, sink);
+    else if (context.partEpoch !== ANY_EPOCH) withRows(() => this.serveOwned(method, request, context, sink), sink);
+    else if (hasTarget(method)) this.serveRemembered(method, request, context, sink);
+    else dispatch(method, request, context, sink);
   };
+
+  /** The search for the answer to a repeated call. It must not carry the call out, even if the path is back here. */
+  private serveRemembered(
+    method: ClientMethod,
+    request: unknown,
+    context: CallContext,
+    sink: ReplySink<unknown>,
+  ): void {
+    const { machine, group, dispatch } = this.deps;
+    const serve = (): void => {
+      if (machine.wasCarriedOut(retryIdOf(context), context.callId)) dispatch(method, request, context, sink);
+      else sink.fail(NOT_HERE);
+    };
+    group.readIndex({ readable: () => withRows(serve, sink), refused: (refusal) => sink.fail(refusal) });
+  }
 
   private serveOwned(method: ClientMethod, request: unknown, context: CallContext, sink: ReplySink<unknown>): void {
     const { find } = this;

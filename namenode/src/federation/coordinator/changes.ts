@@ -3,6 +3,7 @@ import { FailureError } from '@rfs/base/failure';
 import type { ClientMethod, RequestOf } from '@rfs/protocol/service';
 import { type EntryRecord, Intent, type PrepareAnswer, type PrepareCommand } from '../../generated/mounts.js';
 import {
+  CommandKind,
   idOfRecord,
   NOT_HERE,
   ROOT_GROUP,
@@ -42,7 +43,8 @@ export function* changeGroups(
   method: ClientMethod,
   request: unknown,
 ): Task<boolean> {
-  if (hasCallId(context) && deps.machine.wasDecided(retryIdOf(context), context.callId)) return true;
+  if (hasCallId(context) && deps.machine.wasCarriedOut(retryIdOf(context), context.callId, [CommandKind.DECIDE]))
+    return true;
   const { federation } = procedure;
   const plan = planOf(federation, deps.find, method, request);
   if (plan.kind !== 'COORDINATOR') throw new FailureError(NOT_HERE);

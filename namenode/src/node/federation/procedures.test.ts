@@ -78,6 +78,22 @@ test('nor is it done again through a namenode that has no mount table yet', () =
   assert.notEqual(idOf(federation, '/far/d'), undefined);
 });
 
+test('nor by the group that is asked for an earlier answer, and owns the path again', () => {
+  const federation = twoGroups();
+  const request = { src: '/far/d1', recursive: true };
+  federation.move('/far', 'ns1');
+  assert.deepEqual(federation.call('delete', request, { callId: 9999 }).response, { result: true });
+  mkdirs(federation, '/far/d1');
+  const behind = federation.root.node(2);
+  behind.lags = true;
+  federation.move('/far', 'ns2');
+  behind.call('delete', request, { user: 'root', callId: 9999, retryCount: 1 });
+  federation.clock.advance(100);
+  behind.lags = false;
+  behind.catchUp();
+  assert.notEqual(idOf(federation, '/far/d1'), undefined);
+});
+
 test('a repeated rename between groups is not done again', () => {
   const federation = twoGroups();
   const attempt = (retryCount: number) =>

@@ -1,5 +1,6 @@
 import { type GroupMethod, Intent } from '@rfs/namenode/federation';
-import { type CommandKind, type CommandMessage, NOT_HERE } from '@rfs/namenode/namespace';
+import { type CommandKind, type CommandMessage, isNotHere, NOT_HERE } from '@rfs/namenode/namespace';
+import type { RouterDeps } from '@rfs/namenode/routing';
 import { isChange } from '../clients/calls.js';
 import type { SimMember } from '../world/types.js';
 
@@ -7,16 +8,25 @@ type Install = CommandMessage<typeof CommandKind.INSTALL_TABLE>;
 type Prepare = CommandMessage<typeof CommandKind.PREPARE>;
 type Decision = Install['table']['nameservices'][number]['decision'];
 
-/** The `partEpoch` with which a group answers without asking whether it owns the path. */
+/** The `partEpoch` with which a group is asked for its answer to an earlier attempt. */
 const ANY_EPOCH = 0;
 
-/** A namenode answers the status of every path that it is asked for, as if the sender's mount table were always right. */
+/** A former owner trusts the old mount table by which a call was sent to it, and says that the path does not exist. */
 export function trustOldTable({ running }: SimMember): void {
   const router = running?.server?.services.router;
-  if (router === undefined) return;
-  const admit = router.admit.bind(router);
-  router.admit = (method, request, context, ...rest) =>
-    admit(method, request, method === 'getFileInfo' ? { ...context, partEpoch: ANY_EPOCH } : context, ...rest);
+  if (running === undefined || router === undefined) return;
+  const { deps } = router as unknown as { deps: { serve: RouterDeps['serve'] } };
+  const { serve } = deps;
+  deps.serve = (method, request, context, sink) =>
+    serve(method, request, context, {
+      reply: (response, stateId) => sink.reply(response, stateId),
+      fail: (refusal, stateId) => {
+        const isMissing =
+          method === 'getFileInfo' && isNotHere(refusal) && running.machine.federation?.part.prepared === undefined;
+        if (isMissing) sink.reply({}, stateId);
+        else sink.fail(refusal, stateId);
+      },
+    });
 }
 
 /** A group that has given entries away does not look into its retry cache for calls about them. */
