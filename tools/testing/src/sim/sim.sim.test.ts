@@ -8,7 +8,7 @@ describe('a simulated cluster under faults', () => {
   // More seeds are in seeds.slow.test.ts.
   testSeeds(1, 6);
   testSeedsOfVariants(1, 1);
-  testSeedsOfFederations(1, 2, 30_000);
+  testSeedsOfFederations(1, 2, 15_000);
   for (const { seed, events, found } of KNOWN_RUNS) test(`seed ${seed}: ${found}`, () => void runsWell(seed, events));
 
   test('the same seed gives the same run, and another seed gives another run', () => {
