@@ -9,8 +9,7 @@ import { MemoryStore, openLmdbStore } from '@rfs/namenode/store';
 
 const BATCH = 1000;
 const ignore = (): void => undefined;
-/** For a state machine without a block map. */
-export const NOBODY_HEARS: NamespaceEvents = {
+const NOBODY_HEARS: NamespaceEvents = {
   blockAllocated: ignore,
   blockReopened: ignore,
   blockRecoveryStarted: ignore,

@@ -1,8 +1,10 @@
-import { type Federation, StateMachine } from '@rfs/namenode/namespace';
+import { type Federation, type NamespaceEvents, StateMachine } from '@rfs/namenode/namespace';
 import { MemoryStore } from '@rfs/namenode/store';
-import { NOBODY_HEARS } from '../../images/rows.js';
 import type { Entry } from '../checkers/history.js';
 import { Violation } from '../world/failure.js';
+
+/** A witness has no block map, so it ignores every event. */
+const NOBODY_HEARS = new Proxy({}, { get: () => () => {} }) as NamespaceEvents;
 
 /**
  * One more replica of a group, for the checks. It never fails, and applies each entry as soon as any member has. So the
