@@ -123,7 +123,12 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   /** Forgets an actor that has stopped. */
   remove(actor: Actor): void {
     this.actors = this.actors.filter((other) => other !== actor);
-    for (const { choice } of this.nameservices.values()) choice.forget(actor);
+    this.dismiss(actor);
+  }
+
+  /** The actor no longer speaks for its nameservice. */
+  dismiss(actor: Actor): void {
+    this.nameserviceOf(actor).choice.forget(actor);
   }
 
   /** Null until a namenode has told which namespace it serves. */

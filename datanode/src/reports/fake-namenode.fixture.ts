@@ -89,6 +89,7 @@ export class FakeNamenode implements RpcCaller {
           cmds,
           rfsVerify: this.verify.splice(0),
           rfsWantsReport: this.wantsReport,
+          rfsNameservice: this.nameservice,
           rfsNamenodes: ['nn0:8020'],
           haStatus: { state: this.state, txid: this.txid },
           fullBlockReportLeaseId: heartbeat.requestFullBlockReportLease ? this.lease++ : 0n,

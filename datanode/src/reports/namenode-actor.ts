@@ -249,7 +249,9 @@ export class NamenodeActor implements Actor {
 
   private async register(): Promise<void> {
     const { info } = await callNamenode(this.caller, 'versionRequest', {});
-    this.nameservice = info.rfsNameservice ?? '';
+    const nameservice = info.rfsNameservice ?? '';
+    if (nameservice !== this.nameservice) this.service.dismiss(this);
+    this.nameservice = nameservice;
     this.member = info.rfsMember;
     // If both reported, the namenode would see a datanode that moves to and fro.
     this.spare = this.member !== undefined && this.service.reporterTo(this.member, this) !== this;
@@ -297,6 +299,7 @@ export class NamenodeActor implements Actor {
       ...request,
       rfsFailedPulls,
     });
+    if ((response.rfsNameservice ?? '') !== this.nameservice) return this.registerAgain();
     this.announcedShutdown = shuttingDown;
     this.heartbeatAtMs = nowMs;
     this.heartbeatDueMs = nextMs;

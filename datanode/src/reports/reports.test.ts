@@ -191,6 +191,19 @@ test('each nameservice has an active namenode of its own, whatever their numbers
   await fixture.end();
 });
 
+test('a namenode that comes back in another nameservice does not take the place of the active one in its former', async () => {
+  const fixture = new Fixture([1]).start(2, (namenode, index) => Object.assign(namenode, { txid: 9 - index }));
+  const [active, spare] = fixture.namenodes as [FakeNamenode, FakeNamenode];
+  await Promise.all([active, spare].map((namenode) => namenode.until(() => namenode.reports.length === 1)));
+  Object.assign(spare, { nameservice: 'ns2', txid: 500 });
+  for (; spare.reports.length < 2; await new Promise(setImmediate)) fixture.clock.advance(TIMES.heartbeatMs / 10);
+  assert.deepEqual(
+    fixture.service.namenodes.map((actor) => fixture.service.isActive(actor)),
+    [true, true],
+  );
+  await fixture.end();
+});
+
 test('a full report waits for the orders that another nameservice has sent', async () => {
   const fixture = new Fixture([1]).start(2, (namenode, index) => {
     namenode.nameservice = index === 0 ? undefined : 'ns2';

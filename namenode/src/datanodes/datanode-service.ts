@@ -94,7 +94,6 @@ export class DatanodeService {
   versionRequest(): NamespaceInfoProto | Failure {
     const identity = this.identity();
     if (identity === undefined) return failure('RetriableException', RETRY_LATER);
-    const federation = this.federation();
     return {
       buildVersion: HDFS_VERSION,
       unused: 0,
@@ -107,7 +106,7 @@ export class DatanodeService {
       state: undefined,
       rfsDigests: true,
       rfsMember: this.leadership.self || undefined,
-      rfsNameservice: federation?.self === ROOT_GROUP ? undefined : federation?.part.name,
+      rfsNameservice: nameserviceOf(this.federation()),
     };
   }
 
@@ -198,6 +197,7 @@ export class DatanodeService {
         numBytes: lengthBytes,
       })),
       rfsWantsReport: answer.wantsReport,
+      rfsNameservice: nameserviceOf(this.federation()),
       rfsNamenodes: [...this.leadership.namenodes, ...otherNamenodes(this.federation())],
     };
   }
@@ -328,6 +328,11 @@ export class DatanodeService {
         `${identity.clusterId}, namespace ${identity.namespaceId}: it has the data directory of another filesystem.`,
     );
   }
+}
+
+/** The root group has no name for datanodes, because they have served it before it got one. */
+function nameserviceOf(federation: Federation | undefined): string | undefined {
+  return federation?.self === ROOT_GROUP ? undefined : federation?.part.name;
 }
 
 /** host:port of the namenodes of the other nameservices. */

@@ -1,6 +1,7 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { CallContext, ClientMethod, ClientService, ReplySink } from '@rfs/protocol/service';
+import type { BalancerBlocks } from '../admin/index.js';
 import type { ClientsConfig, DispatcherDeps, Handlers, TokenKeeper } from '../clients/index.js';
 import { type Caller, checkPathLength, ROOT_GROUP } from '../namespace/index.js';
 import type { RoutingLimits } from '../routing/index.js';
@@ -8,7 +9,7 @@ import { run, type Task } from '../runtime/index.js';
 import { FederatedService, localPaths } from './calls/index.js';
 import { type ControlDeps, Controller, controlHandlers } from './controller/index.js';
 import { Coordinator, type CoordinatorDeps } from './coordinator/index.js';
-import { Inquirer } from './datanodes/index.js';
+import { FederatedListings, Inquirer } from './datanodes/index.js';
 import { type FederationLinks, Leaders } from './links/index.js';
 import { LoadReporter, type ReporterDeps } from './load/index.js';
 import { Participant, type ParticipantDeps } from './participant.js';
@@ -25,7 +26,7 @@ export interface FederationConfig {
 }
 
 export interface FederationDeps
-  extends Omit<ParticipantDeps, 'pageEntries' | 'rootName' | 'find' | 'control'>,
+  extends Omit<ParticipantDeps, 'blockListings' | 'pageEntries' | 'rootName' | 'find' | 'control'>,
     Pick<ReporterDeps, 'clusterId' | 'callCount'>,
     Pick<DispatcherDeps, 'topCalls' | 'audit'>,
     Pick<CoordinatorDeps, 'random' | 'logger'> {
@@ -33,6 +34,7 @@ export interface FederationDeps
   readonly limits: RoutingLimits;
   readonly listings: ClientsConfig;
   readonly links: FederationLinks;
+  readonly balancerBlocks: BalancerBlocks;
   /** Without it there are no load reports and no controller. */
   readonly control?: ControlDeps | undefined;
   /** ClientProtocol for this nameservice. */
@@ -50,6 +52,7 @@ export class FederationLayer {
   readonly service: FederatedService;
   readonly participant: Participant;
   readonly leaders: Leaders;
+  readonly blockListings: FederatedListings;
   readonly rootTokens: TokenKeeper;
   /** Undefined unless this namenode leads the root group, or a group that belongs to no federation. */
   coordinator: Coordinator | undefined;
@@ -71,13 +74,14 @@ export class FederationLayer {
     const leaders = new Leaders(deps.links);
     this.deps = deps;
     this.leaders = leaders;
+    this.blockListings = new FederatedListings(machine, deps.balancerBlocks, leaders);
     this.rootTokens = rootTokens(machine, leaders);
     this.service = new FederatedService({ ...deps, find, leaders });
     const host = deps.control?.host;
     this.reporter = host && new LoadReporter({ ...deps, host });
     this.view = new FederationView(machine, this.reporter, deps.clock);
     const control = controlHandlers(this.reporter, host, () => this.startController());
-    this.participant = new Participant({ ...deps, ...config, find, control });
+    this.participant = new Participant({ ...deps, blockListings: this.blockListings, ...config, find, control });
     this.coordinatorDeps = { ...deps, ...config, find, leaders, participant: this.participant };
     this.unwatch = group.watch(() => this.applied());
   }

@@ -34,7 +34,7 @@ import {
 import type { ForwardedCalls } from '../routing/index.js';
 import { ReplyingSink, withRows } from '../runtime/index.js';
 import type { PathFinder } from './calls/index.js';
-import { blocksHere, checkDatanodesKnown, datanodesNeeded } from './datanodes/index.js';
+import { blocksHere, checkDatanodesKnown, datanodesNeeded, type FederatedListings } from './datanodes/index.js';
 import type { GroupMethod, GroupRequest, GroupResponse } from './links/index.js';
 
 /** The entries and blocks of a page. Reading it, and storing it, each take about 10 ms. */
@@ -54,6 +54,7 @@ const DONE = {};
 
 export interface ParticipantDeps extends RemovalDeps {
   readonly blocks: BlockManager;
+  readonly blockListings: Pick<FederatedListings, 'listBlocks'>;
   readonly find: PathFinder;
   readonly group: Group;
   readonly callers: Callers;
@@ -143,6 +144,7 @@ export class Participant {
         readable: () => withRows(() => answer(sink, this.locate(request)), sink),
         refused: () => sink.fail(NOT_LEADING),
       }),
+    listBlocks: (request, sink) => this.deps.blockListings.listBlocks(request, sink),
     findBlocks: (request, sink) => this.veto(sink, () => blocksHere(this.deps.blocks, request)),
     checkLeaving: (request, sink) => this.veto(sink, () => datanodesNeeded(this.deps.blocks, request)),
     status: (_request, sink) => sink.reply(this.status()),

@@ -711,6 +711,34 @@ export function decodeLeavingDatanode(r: ByteReader, end: number): LeavingDatano
 
 export const LeavingDatanode: Codec<LeavingDatanode> = { name: 'LeavingDatanode', encode: encodeLeavingDatanode, decode: decodeLeavingDatanode };
 
+export interface BlockListingProto {
+  message: Uint8Array;
+}
+
+export function encodeBlockListingProto(w: ByteWriter, m: BlockListingProto): void {
+  w.uint8(10);
+  w.delimited(m.message);
+}
+
+export function decodeBlockListingProto(r: ByteReader, end: number): BlockListingProto {
+  let $message: Uint8Array | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $message = r.bytesCopy(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('BlockListingProto runs past its end');
+  if ($message === undefined) throw new MalformedBytes('BlockListingProto without its required message');
+  return { message: $message };
+}
+
+export const BlockListingProto: Codec<BlockListingProto> = { name: 'BlockListingProto', encode: encodeBlockListingProto, decode: decodeBlockListingProto };
+
 export interface VetoesProto {
   epoch: number;
   positions: number[];
@@ -786,6 +814,7 @@ export const FederationProtocolMethods = {
   locate: { request: LocateRequestProto, response: LocationProto },
   findBlocks: { request: FindBlocksRequestProto, response: VetoesProto },
   checkLeaving: { request: LeavingRequestProto, response: VetoesProto },
+  listBlocks: { request: BlockListingProto, response: BlockListingProto },
   status: { request: GroupStatusRequestProto, response: GroupStatusProto },
   prepare: { request: PrepareRequestProto, response: PrepareAnswer },
   installTable: { request: InstallTableCommand, response: GroupStatusProto },

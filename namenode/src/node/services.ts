@@ -5,7 +5,7 @@ import type { ClusterSecret } from '@rfs/protocol/rpc';
 import type { ClientMethod, ClientService } from '@rfs/protocol/service';
 import type { TokenAuthority } from '@rfs/protocol/tokens';
 import { ActiveServices, LeaseMonitor, LostIds, Purger, Reencrypter } from '../active/index.js';
-import { Activity, clusterCalls, dfsAdminCalls, type MetaFiles } from '../admin/index.js';
+import { Activity, BalancerBlocks, clusterCalls, dfsAdminCalls, type MetaFiles } from '../admin/index.js';
 import type { BlockManager } from '../blocks/index.js';
 import {
   AccessTimes,
@@ -296,6 +296,7 @@ export class Services {
       scans,
       checkStartup: this.checkStartup,
       config: config.federation,
+      balancerBlocks: new BalancerBlocks({ machine, blocks, scheduler, clock, checkStartup: this.checkStartup }),
       limits: config.routing,
       listings: config,
       topCalls: this.activity.calls,

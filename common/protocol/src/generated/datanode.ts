@@ -1039,6 +1039,7 @@ export interface HeartbeatResponseProto {
   rfsVerify: BlockProto[];
   rfsWantsReport?: boolean | undefined;
   rfsNamenodes: string[];
+  rfsNameservice?: string | undefined;
 }
 
 export function encodeHeartbeatResponseProto(w: ByteWriter, m: HeartbeatResponseProto): void {
@@ -1087,6 +1088,10 @@ export function encodeHeartbeatResponseProto(w: ByteWriter, m: HeartbeatResponse
     w.varint32(8026);
     w.string(item);
   }
+  if (m.rfsNameservice !== undefined) {
+    w.varint32(8034);
+    w.string(m.rfsNameservice);
+  }
 }
 
 export function decodeHeartbeatResponseProto(r: ByteReader, end: number): HeartbeatResponseProto {
@@ -1099,6 +1104,7 @@ export function decodeHeartbeatResponseProto(r: ByteReader, end: number): Heartb
   const $rfsVerify: BlockProto[] = [];
   let $rfsWantsReport: boolean | undefined = false;
   const $rfsNamenodes: string[] = [];
+  let $rfsNameservice: string | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -1129,13 +1135,16 @@ export function decodeHeartbeatResponseProto(r: ByteReader, end: number): Heartb
       case 8026:
         $rfsNamenodes.push(r.utf8(r.varint32()));
         break;
+      case 8034:
+        $rfsNameservice = r.utf8(r.varint32());
+        break;
       default:
         r.skipField(tag & 7);
     }
   }
   if (r.offset !== end) throw new MalformedBytes('HeartbeatResponseProto runs past its end');
   if ($haStatus === undefined) throw new MalformedBytes('HeartbeatResponseProto without its required haStatus');
-  return { cmds: $cmds, haStatus: $haStatus, rollingUpgradeStatus: $rollingUpgradeStatus, rollingUpgradeStatusV2: $rollingUpgradeStatusV2, fullBlockReportLeaseId: $fullBlockReportLeaseId, isSlownode: $isSlownode, rfsVerify: $rfsVerify, rfsWantsReport: $rfsWantsReport, rfsNamenodes: $rfsNamenodes };
+  return { cmds: $cmds, haStatus: $haStatus, rollingUpgradeStatus: $rollingUpgradeStatus, rollingUpgradeStatusV2: $rollingUpgradeStatusV2, fullBlockReportLeaseId: $fullBlockReportLeaseId, isSlownode: $isSlownode, rfsVerify: $rfsVerify, rfsWantsReport: $rfsWantsReport, rfsNamenodes: $rfsNamenodes, rfsNameservice: $rfsNameservice };
 }
 
 export const HeartbeatResponseProto: Codec<HeartbeatResponseProto> = { name: 'HeartbeatResponseProto', encode: encodeHeartbeatResponseProto, decode: decodeHeartbeatResponseProto };

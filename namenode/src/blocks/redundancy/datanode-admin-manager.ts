@@ -40,6 +40,8 @@ export class DatanodeAdminManager {
    * excess.
    */
   private readonly moved = new Set<Datanode>();
+  /** This leader has released a datanode. */
+  private hasReleased = false;
   /** When the first maintenance ends, in monotonic ms. */
   private nextExpiryMs = Number.POSITIVE_INFINITY;
 
@@ -122,7 +124,7 @@ export class DatanodeAdminManager {
     if (context.nowMs >= this.nextExpiryMs) this.expire();
     if (!context.populating) {
       if (this.cursor >= 0) this.restart();
-      if (context.federation !== undefined) this.withdrawReleases();
+      if (this.hasReleased) this.withdrawReleases();
       return budget;
     }
     if (this.cursor < 0) {
@@ -168,6 +170,7 @@ export class DatanodeAdminManager {
 
   /** Only a leader notices when a block needs a datanode again. */
   private withdrawReleases(): void {
+    this.hasReleased = false;
     for (const { leavingServiceStatus: status } of this.datanodes.all())
       if (status !== undefined) status.isReleased = false;
   }
@@ -194,6 +197,7 @@ export class DatanodeAdminManager {
       tally.isReleased = tally.blocks === 0 && !tally.unsure && this.mayEnd(datanode);
       if (tally.isReleased && this.context.federation === undefined) this.finish(datanode);
       else left++;
+      this.hasReleased ||= tally.isReleased;
     }
     this.tallies.clear();
     const { nowMs, config } = this.context;

@@ -11,7 +11,7 @@ export interface ServerProtocolDeps {
   readonly datanodes: DatanodeService;
   readonly blockTokens: BlockTokens;
   readonly callers: Callers;
-  readonly listings: BalancerBlocks;
+  readonly listings: Pick<BalancerBlocks, 'getBlocks'>;
 }
 
 /**

@@ -149,6 +149,28 @@ test('a start during a copy or an eviction loads the blocks that are or may beco
   );
 });
 
+test('a balancer gets the blocks of all nameservices that are up', () => {
+  const cluster = new Cluster();
+  cluster.move('/d', 'ns2');
+  const ids = ['/f', '/d/f'].map((path) => cluster.write(path).id);
+  const datanode = cluster.must('getDatanodeReport', { type: 1 }).di[0]?.id as never;
+  const listed = (): unknown => {
+    const answers: unknown[] = [];
+    cluster.root.node(2).services.federation.blockListings.getBlocks(
+      { datanode, size: 1000, minBlockSize: 0 },
+      {
+        reply: ({ blocks }) => answers.push(blocks.blocks.map(({ block }) => block.blockId)),
+        fail: (refusal) => answers.push(refusal),
+      },
+    );
+    cluster.until(() => answers.length > 0);
+    return answers[0];
+  };
+  assert.deepEqual(listed(), ids);
+  cluster.down.add(cluster.second);
+  assert.deepEqual(listed(), ids.slice(0, 1));
+});
+
 test('a move waits until its target knows the datanodes', () => {
   const cluster = new Cluster(false);
   cluster.write('/d/f');

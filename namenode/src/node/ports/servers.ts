@@ -20,7 +20,6 @@ import { openAuthenticator } from '@rfs/protocol/http';
 import { ProtocolTable, protocols, type RpcServerStats, rpcLimitsFrom, rpcSecurity } from '@rfs/protocol/rpc';
 import { DELEGATION_TOKEN_KIND } from '@rfs/protocol/tokens';
 import {
-  BalancerBlocks,
   Exports,
   Fsck,
   findOpenFiles,
@@ -93,8 +92,7 @@ export async function openRpcServer(
   const { clock, log, tracer } = env;
   const { machine, blocks, replicator, nodeMetrics, metrics } = core;
   const { callers, impersonation, racks, acls, failedLogins } = running;
-  const { service, methods, datanodes, blockChanges, router, scheduler, scans, replicaWaits, checkStartup } =
-    running.services;
+  const { service, methods, datanodes, blockChanges, router, scheduler, scans, replicaWaits } = running.services;
   const table = new ProtocolTable();
   addClientProtocol(table, service, methods);
   addDatanodeProtocol(table, datanodes, blockChanges, racks, running.datanodePolicy);
@@ -104,7 +102,7 @@ export async function openRpcServer(
     blockTokens: running.services.blockTokens,
     datanodes,
     callers,
-    listings: new BalancerBlocks({ machine, blocks, scheduler, clock, checkStartup }),
+    listings: running.services.federation.blockListings,
   });
   const settings = new Reconfiguration(running.services.activeServices, config, env.reread, clock);
   addRefreshProtocols(table, { callers, impersonation, acls, settings, clock, reread: env.reread });

@@ -1,0 +1,63 @@
+import { ByteReader, type Codec, encoded } from '@rfs/base/bytes';
+import { type Failure, isFailure, orThrow } from '@rfs/base/failure';
+import { GetBlocksRequestProto, GetBlocksResponseProto } from '@rfs/protocol/messages';
+import type { ReplySink } from '@rfs/protocol/service';
+import type { BalancerBlocks } from '../../admin/index.js';
+import type { BlockListingProto } from '../../generated/federation.js';
+import type { Nameservice } from '../../generated/mounts.js';
+import type { Federation, StateMachine } from '../../namespace/index.js';
+import { run, settleAll, type Task, wait } from '../../runtime/index.js';
+import type { Leaders } from '../links/index.js';
+
+type Listed = GetBlocksResponseProto | Failure;
+
+/** Gives a balancer the blocks of all nameservices, whichever namenode it asks. */
+export class FederatedListings {
+  private readonly machine: StateMachine;
+  private readonly own: Pick<BalancerBlocks, 'getBlocks'>;
+  private readonly leaders: Leaders;
+
+  constructor(machine: StateMachine, own: Pick<BalancerBlocks, 'getBlocks'>, leaders: Leaders) {
+    this.machine = machine;
+    this.own = own;
+    this.leaders = leaders;
+  }
+
+  /** NamenodeProtocol.getBlocks. */
+  getBlocks(request: GetBlocksRequestProto, sink: ReplySink<GetBlocksResponseProto>): void {
+    const { federation } = this.machine;
+    if (federation === undefined) this.own.getBlocks(request, sink);
+    else
+      run(this.gather(federation, request), (listed) => (isFailure(listed) ? sink.fail(listed) : sink.reply(listed)));
+  }
+
+  /** The part of this nameservice, for a namenode of another one. */
+  listBlocks(request: BlockListingProto, sink: ReplySink<BlockListingProto>): void {
+    this.own.getBlocks(contentOf(GetBlocksRequestProto, request), {
+      reply: (listed) => sink.reply({ message: encoded(GetBlocksResponseProto, listed) }),
+      fail: (refusal) => sink.fail(refusal),
+    });
+  }
+
+  /** A nameservice that is down is left out, unless the balancer would conclude that none of its replicas is misplaced. */
+  private *gather({ table, self }: Federation, request: GetBlocksRequestProto): Task<GetBlocksResponseProto> {
+    const others = table.nameservices.filter((_, number) => number !== self);
+    const share = { ...request, size: Math.ceil(request.size / (others.length + 1)) };
+    const local = wait<Listed>((done) => this.own.getBlocks(share, { reply: done, fail: done }));
+    const answers = yield* settleAll([local, ...others.map((other) => this.ask(other, share))]);
+    const counted = answers.filter((answer, at) => at === 0 || request.rfsMisplaced === true || !isFailure(answer));
+    const listings = counted.map((answer) => orThrow(answer));
+    return { ...listings[0], blocks: { blocks: listings.flatMap(({ blocks }) => blocks.blocks) } };
+  }
+
+  private *ask(nameservice: Nameservice, request: GetBlocksRequestProto): Task<Listed> {
+    const answer = yield* this.leaders.call(nameservice, 'listBlocks', {
+      message: encoded(GetBlocksRequestProto, request),
+    });
+    return isFailure(answer) ? answer : contentOf(GetBlocksResponseProto, answer);
+  }
+}
+
+function contentOf<Message>(codec: Codec<Message>, { message }: BlockListingProto): Message {
+  return codec.decode(new ByteReader(Uint8Array.from(message)), message.length);
+}
