@@ -6,7 +6,7 @@ import { chromiumPath } from '../pictures/chromium.js';
 /** A superuser: the one who started the namenodes. */
 const OPERATOR = process.env.USER ?? 'root';
 
-/** A real cluster of three namenodes and three datanodes, and a browser that shows its console. */
+/** A real cluster, by default of three namenodes and three datanodes, and a browser that shows its console. */
 export class Stage {
   readonly cluster: ProcessCluster;
   readonly page: Page;
@@ -36,9 +36,10 @@ export class Stage {
     });
   }
 
-  static async start(): Promise<Stage> {
+  /** @param words for `rfs up` */
+  static async start(words = ['--namenodes', '3', '--datanodes', '3']): Promise<Stage> {
     const looksEverySecond = ['-D', 'dfs.namenode.decommission.interval=1'];
-    const cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '3', ...looksEverySecond);
+    const cluster = await ProcessCluster.start(...words, ...looksEverySecond);
     const browser = await chromium.launch({ executablePath: chromiumPath as string });
     const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, acceptDownloads: true });
     return new Stage(cluster, browser, await context.newPage());

@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { chromiumPath } from '../pictures/chromium.js';
+import { lookForBarriers } from './barriers.fixture.js';
+import { Stage } from './stage.fixture.js';
+
+const skip = chromiumPath === undefined && 'no Chromium: apt install chromium';
+const SETTINGS = ['max-entries=9', 'patience=1s'].flatMap((each) => ['-D', `rfs.federation.controller.${each}`]);
+
+test('an operator follows advice, merges a directory, and learns that a nameservice is down', { skip }, async (t) => {
+  const stage = await Stage.start(['--nameservices', '2', '--no-restart', ...SETTINGS]);
+  t.after(() => stage.stop());
+  const { page, cluster } = stage;
+  const other = cluster.description.namenodes[1] ?? assert.fail('there is no ns2');
+  for (const path of ['/logs/1/2/3/4', '/secret/1/2/3/4/5']) await stage.hdfs('PUT', path, 'MKDIRS');
+  await stage.open(`http://${other.http}/`);
+  await page.getByRole('link', { name: 'Federation' }).click();
+  await page.getByRole('button', { name: 'Follow: Move /secret to ns2.' }).click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Follow' }).click();
+  await page.getByText(/^5 entries in/).waitFor();
+  await lookForBarriers(page);
+
+  const asStranger = (path: string) => fetch(`http://${other.http}/api/v1/${path}user.name=ann`);
+  await stage.hdfs('PUT', '/secret', 'SETPERMISSION&permission=700');
+  assert.doesNotMatch(await (await asStranger('federation?')).text(), /secret/);
+  assert.equal((await asStranger('federation/owners?path=/secret/1&')).status, 403);
+
+  await stage.open('/files/secret');
+  await page.getByRole('button', { name: 'Details' }).click();
+  await page.getByRole('complementary', { name: 'Details' }).getByRole('link', { name: 'ns2' }).click();
+  await page.getByRole('button', { name: 'Move /secret', exact: true }).click();
+  await page.getByLabel('Where to').selectOption('merge');
+  await page.getByRole('dialog').getByRole('button', { name: 'Move' }).click();
+  await page.getByRole('button', { name: 'Move /secret', exact: true }).waitFor({ state: 'detached' });
+
+  process.kill(other.pid, 'SIGKILL');
+  await stage.open('/');
+  await page.getByRole('heading', { name: 'No leader answers in ns2. The files there cannot be used.' }).waitFor();
+  assert.deepEqual(stage.complaints, []);
+});
