@@ -83,7 +83,11 @@ export class FederationLayer {
     const control = controlHandlers(this.reporter, host, () => this.startController());
     this.participant = new Participant({ ...deps, blockListings: this.blockListings, ...config, find, control });
     this.coordinatorDeps = { ...deps, ...config, find, leaders, participant: this.participant };
-    this.unwatch = group.watch(() => this.applied());
+    this.unwatch = group.watch(() => {
+      this.applied();
+      // With one nameservice, a new leader must go on looking after the spares that its group has.
+      if (group.members.some(({ isReader, replaces }) => isReader || replaces)) this.startController();
+    });
   }
 
   /** More of the log was applied, or the leader has changed. */

@@ -102,6 +102,7 @@ export class Controller {
         federation,
         loads,
         moves: [...moves, ...this.refused],
+        advice: this.advice,
         spares: spares.waiting.length,
         expecting: spares.expecting,
       });

@@ -33,8 +33,8 @@ export class Loop {
   fileEntries = 1;
   advisor = new Advisor();
   advice: RfsAdviceProto[] = [];
-  /** By nameservice, in the last step. */
-  calls: number[] = [];
+  /** False: it only advises. */
+  acts = true;
   /** Plants a bug. */
   distort = (situation: Situation): Situation => situation;
   private nowMs = 0;
@@ -68,12 +68,13 @@ export class Loop {
         federation,
         loads,
         moves,
+        advice: this.advice,
         spares: 0,
         expecting: new Set<string>(),
       };
       this.advice = this.advisor.advise(this.distort(situation));
       const next = this.advice.find(({ canBeFollowed }) => canBeFollowed);
-      if (next !== undefined) this.move(moveOf(next, CONTROLLER) as MoveRequest);
+      if (next !== undefined && this.acts) this.move(moveOf(next, CONTROLLER) as MoveRequest);
     }
     return this.moves.slice(before);
   }
@@ -104,6 +105,17 @@ export class Loop {
     this.federation = new Federation({ ...table, directories }, part);
   }
 
+  /** The sum of the squares of the groups' calls, without noise. */
+  imbalance(rates: ReturnType<Workload>): number {
+    const calls = this.popularities.map((_, number) =>
+      Object.entries(rates).reduce(
+        (sum, [path, rate]) => sum + (this.federation.ownerOf(splitPath(path)) === number ? rate : 0),
+        0,
+      ),
+    );
+    return calls.reduce((sum, each) => sum + each ** 2, 0);
+  }
+
   /** Throws if a directory was moved again within an hour, or if two moves followed each other within four minutes. */
   assertCalm(): void {
     for (const [at, { path, endedMs = 0 }] of this.moves.entries()) {
@@ -124,12 +136,10 @@ export class Loop {
         return { path: each, components, owner: federation.ownerOf(components), rate: noisy / paths.length };
       });
     });
-    this.calls = [];
     return popularities.map((popularity, number) => {
       const own = files.filter(({ owner }) => owner === number);
       for (const { components, rate } of own) popularity.record(components, (rate * STEP_MS) / 1000);
       popularity.decay(decayOver(STEP_MS, SETTINGS.patienceMs / 6));
-      this.calls.push(own.reduce((sum, { rate }) => sum + rate, 0));
       const paths = new Set([
         ...popularity.hottest(0.05).map((components) => `/${components.join('/')}`),
         ...own.map(({ components }) => `/${components[0]}`),

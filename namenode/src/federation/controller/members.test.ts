@@ -16,7 +16,7 @@ function proposed(changed: Partial<RfsMemberLoadProto>[], { spares = 1, changes 
   const facts = { ...counts, areBlocksKnown: true, isInSafeMode: false, members };
   const loads = [{ name: 'ns1', calls: 100, facts, subtrees: [] }];
   const situation = { settings: SETTINGS, nowMs: 0, federation: Federation.empty('ns1'), loads, moves: [], spares };
-  return proposeMembers({ ...situation, expecting: new Set([expecting]) }).map(({ action }) => action);
+  return proposeMembers({ ...situation, advice: [], expecting: new Set([expecting]) }).map(({ action }) => action);
 }
 
 test('a member that has been dead for long enough gets one substitute', () => {

@@ -23,6 +23,8 @@ const FEW_CALLS = 0.1;
 const SPREAD_COST = 1.25;
 /** Deep directories live shorter, and more renames leave them. */
 const LEVEL_COST = 0.02;
+/** The advised move stays until another is clearly better. Otherwise it would change while an operator reads it. */
+const ADVISED_COST = 0.85;
 
 type Dimension = 'calls' | 'entries';
 type Amounts = Readonly<Record<Dimension, number>>;
@@ -127,7 +129,9 @@ function bestSplit(situation: Situation, hosts: readonly Host[], source: Host, b
       );
       const given = gains.reduce((sum, [, share]) => sum + share * amounts[by], 0);
       const highest = maxOf([source[by] - given, ...gains.map(([host, share]) => host[by] + share * subtree[by])]);
-      const cost = highest * (target === undefined ? SPREAD_COST : 1) * (1 + LEVEL_COST * components.length);
+      const isAdvised = situation.advice.some((each) => each.path === subtree.path && each.target === target?.name);
+      const weight = (target === undefined ? SPREAD_COST : 1) * (isAdvised ? ADVISED_COST : 1);
+      const cost = highest * weight * (1 + LEVEL_COST * components.length);
       if (hasRoom && highest <= IMPROVED * source[by]) found.push({ subtree, target, cost });
     };
     // The mount points below it would stay where they are.

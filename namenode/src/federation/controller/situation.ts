@@ -24,6 +24,8 @@ export interface Situation {
   readonly loads: readonly RfsNameserviceLoadProto[];
   /** The moves of the table, and those that were refused before they got there. */
   readonly moves: readonly PastMove[];
+  /** That of the last round. */
+  readonly advice: readonly RfsAdviceProto[];
   /** The number of spares that wait. */
   readonly spares: number;
   /** The nameservices that were just given a spare, and may not have reported it yet. */

@@ -69,12 +69,12 @@ export class Popularity {
     this.gain = gain || this.gain;
   }
 
-  /** The paths with at least `share` of all calls, parents first, without the root. */
+  /** The paths with at least `share` of all calls and one a second, parents first, without the root. */
   hottest(share: number): (readonly string[])[] {
     const found = [{ node: this.root, components: [] as string[] }];
     for (const { node, components } of found) {
       for (const [name, child] of node.children ?? []) {
-        if (name !== '' && child.calls > share * this.root.calls)
+        if (name !== '' && child.calls > Math.max(1, share * this.root.calls))
           found.push({ node: child, components: [...components, name] });
       }
     }

@@ -60,7 +60,7 @@ test('when it acts it makes one move, and the next leader stays quiet', () => {
   const federation = start({ acts: 'always' }, '/a', '/b');
   read(federation, 8, '/a/f', '/b/f');
   federation.root.elect(federation.root.node(2));
-  read(federation, 20, '/a/f', '/b/f');
+  read(federation, 16, '/a/f', '/b/f');
   const moves = federation.table.table.moves.map(({ user, state }) => [user, state]);
   assert.deepEqual(moves, [['the controller', MoveState.DONE]]);
   assert.deepEqual(statusOf(federation).advice, []);

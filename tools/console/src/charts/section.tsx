@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { getJson, type History } from '../api/index.js';
+import { getJson, type History, overview } from '../api/index.js';
 import { later, useAnswer, useTicks } from '../parts/index.js';
 import { type Range, useHistory } from './history.js';
 import { type Measurements, measurements } from './measurements.js';
@@ -12,7 +12,17 @@ const NODE_READ_EVERY_MS = 10_000;
 /** The charts of the cluster. */
 export function ClusterCharts() {
   const [range, setRange] = useState<Range>('hour');
-  return <OverTime data={useHistory(range)} ranges={['hour', 'day', 'month']} range={range} choose={setRange} />;
+  const nameservice = overview.value?.nameservice;
+  const title = nameservice ? `${nameservice} over time` : undefined;
+  return (
+    <OverTime
+      title={title}
+      data={useHistory(range)}
+      ranges={['hour', 'day', 'month']}
+      range={range}
+      choose={setRange}
+    />
+  );
 }
 
 /** The charts of one namenode or datanode. */
@@ -27,17 +37,18 @@ export function NodeCharts({ name }: { readonly name: string }) {
 }
 
 interface OverTimeProps {
+  readonly title?: string | undefined;
   readonly data: Measurements | undefined;
   readonly ranges: readonly Range[];
   readonly range: Range;
   readonly choose: (range: Range) => void;
 }
 
-function OverTime({ data, ranges, range, choose }: OverTimeProps) {
+function OverTime({ title = 'Over time', data, ranges, range, choose }: OverTimeProps) {
   return (
     <section class="charts" aria-labelledby="charts-title">
       <header>
-        <h2 id="charts-title">Over time</h2>
+        <h2 id="charts-title">{title}</h2>
         <div class="switch">
           {ranges.map((each) => (
             <button key={each} type="button" aria-pressed={range === each} onClick={() => choose(each)}>

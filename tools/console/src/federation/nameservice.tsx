@@ -3,6 +3,7 @@ import { Bar, counted, durationText, FileLink, shortCount } from '../parts/index
 import { colorOf } from './colors.js';
 
 const SHOWN_SUBTREES = 4;
+const MOST = 0.9;
 const ROLES: Readonly<Record<NameserviceMember['role'], string>> = {
   leader: 'leads',
   follower: 'follows',
@@ -50,22 +51,37 @@ export function NameserviceCard({ federation, nameservice: { name, problem, load
         </>
       )}
       <ul aria-label="Members">
-        {members.map((member) => (
-          <Member key={member.name} member={member} />
-        ))}
+        {members
+          .toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }))
+          .map((member) => (
+            <Member key={member.name} member={member} />
+          ))}
       </ul>
       {subtrees.length > 0 && (
         <ul aria-label="The hottest and largest subtrees">
-          {subtrees.slice(0, SHOWN_SUBTREES).map(({ path, calls, entries }) => (
-            <li key={path}>
-              <FileLink path={path} />
-              <span class="muted">{rate(calls)} calls/s</span>
-              <span class="muted">{shortCount(entries)} entries</span>
-            </li>
-          ))}
+          {telling(subtrees)
+            .slice(0, SHOWN_SUBTREES)
+            .map(({ path, calls, entries }) => (
+              <li key={path}>
+                <FileLink path={path} />
+                <span class="muted">{rate(calls)} calls/s</span>
+                <span class="muted">{shortCount(entries)} entries</span>
+              </li>
+            ))}
         </ul>
       )}
     </article>
+  );
+}
+
+/** Without the directories that only lead to another subtree. */
+function telling(subtrees: Nameservice['subtrees']): Nameservice['subtrees'] {
+  return subtrees.filter(
+    (outer) =>
+      !subtrees.some(
+        ({ path, calls, entries }) =>
+          path.startsWith(`${outer.path}/`) && calls >= MOST * outer.calls && entries >= MOST * outer.entries,
+      ),
   );
 }
 
@@ -80,9 +96,9 @@ function Amount({ value, max, unit, more }: AmountProps) {
   return (
     <div>
       <p>
-        <strong>{rate(value)}</strong> {unit}
+        <strong>{rate(value)}</strong> of {shortCount(max)} {unit}
       </p>
-      <Bar share={value / max} label={`of ${shortCount(max)}, above which the controller advises a move`} />
+      <Bar share={value / max} label="Above this limit the controller advises a move" />
       <p class="muted">{more}</p>
     </div>
   );

@@ -1,9 +1,9 @@
 """controller.py SCENARIO PROJECT WORK DESCRIPTION RFS: see controller.sh."""
 import contextlib
 import getpass
+import http.client
 import json
 import signal
-import socket
 import subprocess
 import sys
 import threading
@@ -60,19 +60,15 @@ def check(what, got, wanted):
 
 
 @contextlib.contextmanager
-def reading(paths, batch, pause):
-    """For each path a client of namenode1, which sends `batch` calls at once after each pause."""
+def reading(paths, pause):
+    """For each path a client of namenode1, which lists it after each pause."""
     stop = threading.Event()
 
     def read(path):
-        host, port = nodes["namenode1"].http.split(":")
-        request = f"GET /webhdfs/v1{path}?op=GETFILESTATUS&{USER} HTTP/1.1\r\nHost: {host}\r\n\r\n".encode()
-        with socket.create_connection((host, int(port))) as connection:
-            while not stop.wait(pause):
-                connection.sendall(request * batch)
-                answers = b""
-                while answers.count(b"HTTP/1.1 ") < batch:
-                    answers += connection.recv(1 << 20) or fail("the namenode has closed a connection")
+        connection = http.client.HTTPConnection(nodes["namenode1"].http)
+        while not stop.wait(pause):
+            connection.request("GET", f"/webhdfs/v1{path}?op=LISTSTATUS&{USER}")
+            connection.getresponse().read()
 
     threads = [threading.Thread(target=read, args=(path,), daemon=True) for path in paths]
     for thread in threads:
@@ -88,7 +84,7 @@ def splits():
     for directory in ("/a", "/b"):
         run("fs", "-mkdir", directory)
         run("fs", "-put", "-", f"{directory}/f", text="data")
-    with reading(["/a/f", "/b/f"], 20, 0.4):
+    with reading(["/a", "/b"] * 10, 0.2):
         until("the controller moves a hot directory", lambda: [each["state"] for each in status()["moves"]] == ["done"])
         time.sleep(30)
         now = status()
@@ -141,11 +137,11 @@ def federation():
 
 
 def readers():
-    run("fs", "-mkdir", "/a")
+    run("fs", "-mkdir", "-p", *(f"/a/{number}" for number in range(500)))
     for _ in range(2):
         until("the spare waits", lambda: controller()["spares"] == ["spare1"])
         check("its directory has no assignment", (nodes["spare1"].directory / "name/assignment").exists(), False)
-        with reading(["/a"] * 4, 300, 0):
+        with reading(["/a"] * 32, 0):
             until("a busy namenode gets it as a reader", lambda: roles(0).get("spare1") == "reader")
         until("it answers reads", lambda: ask("spare1", "/webhdfs/v1/a?op=GETFILESTATUS"))
         until("it is taken away after the load", lambda: "spare1" not in roles(0))

@@ -7,6 +7,7 @@ const MAKE_SPACE = advice(
   'Delete files, or add datanodes or disks. Files in the trash take space too; this empties your own trash:',
   'rfs fs -expunge -immediate',
 );
+const START_NAMESERVICE = advice('Start the namenodes of that nameservice. The Federation page lists them.');
 
 /**
  * The one next step for each cause, by the kind of its sentence. A sentence without one is a consequence of another, or
@@ -21,6 +22,10 @@ export const ADVICE: Readonly<Record<string, Advice>> = {
   'member-missing': advice(
     'Start the namenode or journal node with its old name directory. Its log says why it ended.',
   ),
+  'root-silent': START_NAMESERVICE,
+  'nameservice-silent': START_NAMESERVICE,
+  'nameservice-member-missing': START_NAMESERVICE,
+  'nameservice-blocks-missing': advice('This lists the files:', 'rfs fsck / -list-corruptfileblocks'),
   'namenode-unhealthy': CHECK_DISK,
   'member-unhealthy': CHECK_DISK,
   'store-unavailable': advice(
