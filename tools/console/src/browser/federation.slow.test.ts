@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { killHard } from '@rfs/testing/cluster';
 import { chromiumPath } from '../pictures/chromium.js';
 import { lookForBarriers } from './barriers.fixture.js';
 import { Stage } from './stage.fixture.js';
@@ -33,7 +34,7 @@ test('an operator follows advice, merges a directory, and learns that a nameserv
   await page.getByRole('dialog').getByRole('button', { name: 'Move' }).click();
   await page.getByRole('button', { name: 'Move /secret', exact: true }).waitFor({ state: 'detached' });
 
-  process.kill(other.pid, 'SIGKILL');
+  killHard(other.pid);
   await stage.open('/');
   await page.getByRole('heading', { name: 'No leader answers in ns2. The files there cannot be used.' }).waitFor();
   assert.deepEqual(stage.complaints, []);
