@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { Failure } from '@rfs/base/failure';
+import { ROOT_INODE_ID } from '@rfs/base/ids';
 import { callerOf, Harness } from './harness.fixture.js';
 import { CommandKind, getFileBlocks, getFileInfo, isFileClosed, listOpenFiles } from './index.js';
+import { NOT_HERE } from './mounts/federation.js';
+import { wholeRange } from './mounts/hash-ranges.js';
 import type { AllocatedBlock } from './ops/files/add-block.js';
 import type { AppendedFile } from './ops/files/append.js';
 
@@ -391,4 +394,14 @@ describe('a writer that is gone', () => {
         'by client2 on 10.0.0.1',
     );
   });
+});
+
+test('a file that came from another nameservice after the leader had looked for it gets no block without storages', () => {
+  const harness = Harness.made();
+  harness.run('alice', CommandKind.CREATE, create('/f'));
+  const directories = [{ id: ROOT_INODE_ID, parent: 0, name: '', ranges: [wholeRange(0)] }];
+  const table = { epoch: 1, nameservices: [{ name: 'ns1', members: [] }], directories, moves: [] };
+  harness.run('root', CommandKind.DECIDE, { table, directories: [] });
+  const command = { path: '/f', fileId: 0, clientName: 'client', targets: [], minimal: [] };
+  assert.equal(harness.run('alice', CommandKind.ADD_BLOCK, command), NOT_HERE);
 });
