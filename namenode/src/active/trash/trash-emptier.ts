@@ -76,6 +76,7 @@ export class TrashEmptier {
   }
 
   private async empty(): Promise<void> {
+    if (!this.isActive) return;
     for await (const root of this.roots()) {
       if (!this.isActive) return;
       const refusal = (await this.deleteExpired(root)) ?? (await this.createCheckpoint(root));

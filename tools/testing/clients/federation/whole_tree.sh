@@ -8,7 +8,7 @@ start_s3 3 dfs.blocksize=1048576 dfs.heartbeat.interval=1 fs.trash.interval=1 fs
 CA=$(describe "d['tls']['ca']") member=$(describe "d['tls']['directory']")
 read -r rpc web <<< "$(describe "*[(n['rpc'], n['http']) for n in d['namenodes'] if n.get('nameservice') == 'ns2'][-1]")"
 admin() { RFS_TLS_DIRECTORY=$member "$rfs" "$@"; }
-there() { admin "$1" -fs "hdfs://$rpc" "${@:2}"; }
+there() { admin "$1" -fs "hdfs://$rpc" -D "dfs.namenode.https-address=$web" "${@:2}"; }
 # get USER PATH [OPTION...]
 get() { curl -sSL --fail-with-body --cacert "$CA" -H "Authorization: Bearer $(cat "$1.url")" "https://$web$2" "${@:3}"; }
 root=$(id -un)
@@ -20,6 +20,8 @@ echo secret > local/deep/private/mount/f
 admin fs -put local /t
 admin fs -chmod 700 /t/deep/private
 admin dfsadmin -setQuota 100 /t/deep/mount/inner /t/wide/d1 /t/wide/d2
+echo '<configuration><property><name>key.acl.sales.DECRYPT_EEK</name><value>alice</value></property></configuration>' > "$CLUSTER/kms/kms-acls.xml"
+admin fs -chmod -R 777 /t/zones
 admin key create sales > /dev/null
 for zone in at below/zone; do admin crypto -createZone -keyName sales -path /t/zones/$zone > /dev/null; done
 for user in "$root" alice; do admin token create "$user" -o "$user.token" > /dev/null; "$rfs" token show "$user.token" --url > "$user.url"; done
@@ -56,8 +58,8 @@ there meta export /t -o files.parquet 2> exported
 position=$(sed 's/.*log index \(.*\))\./\1/' exported)
 
 for zone in at below/zone; do
-  there fs -put data /t/zones/$zone/f
-  same "$(get "$root" "/webhdfs/v1/t/zones/$zone/f?op=OPEN" --location-trusted | digest)" "$(digest < data)" "WebHDFS decrypts in zones/$zone"
+  HADOOP_TOKEN_FILE_LOCATION=alice.token "$rfs" fs -put data /t/zones/$zone/f
+  same "$(get alice "/webhdfs/v1/t/zones/$zone/f?op=OPEN" | digest)" "$(digest < data)" "WebHDFS decrypts in zones/$zone"
 done
 same "$(HADOOP_TOKEN_FILE_LOCATION=alice.token fs -cat "hdfs://$rpc/t/deep/mount/inner/big" | digest)" "$(digest < data)" \
   "Hadoop reads with the root group's token and the second group's block tokens"
@@ -109,7 +111,7 @@ blocks=$(for path in deep deep/mount; do get "$root" "/fsck?path=/t/$path/lost&f
 same "$(there fsck -blockId "$(xargs <<< "$blocks")" 2> /dev/null | grep -c 'Block belongs to')" 2 "-blockId finds blocks in both nameservices"
 for block in $blocks; do find "$CLUSTER"/datanode* -name "$block" -exec dd if=/dev/zero of={} bs=512 count=1 conv=notrunc status=none \;; done
 are_listed() {
-  for path in deep deep/mount; do admin fs -D dfs.client.max.block.acquire.failures=0 -cat /t/$path/lost > /dev/null 2>&1 || true; done
+  for path in deep deep/mount; do admin fs -cat /t/$path/lost > /dev/null 2>> unreadable || true; done
   [ "$(there fsck / -list-corruptfileblocks 2> /dev/null | grep -c '/lost$')" = 2 ]
 }
 wait_for are_listed
