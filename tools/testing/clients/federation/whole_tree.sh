@@ -61,7 +61,9 @@ for zone in at below/zone; do
   HADOOP_TOKEN_FILE_LOCATION=alice.token "$rfs" fs -put data /t/zones/$zone/f
   same "$(get alice "/webhdfs/v1/t/zones/$zone/f?op=OPEN" | digest)" "$(digest < data)" "WebHDFS decrypts in zones/$zone"
 done
-same "$(HADOOP_TOKEN_FILE_LOCATION=alice.token fs -cat "hdfs://$rpc/t/deep/mount/inner/big" | digest)" "$(digest < data)" \
+# Hadoop chooses a token by the address that it was asked for at.
+there token create alice -o there.token > /dev/null
+same "$(HADOOP_TOKEN_FILE_LOCATION=there.token fs -cat "hdfs://$rpc/t/deep/mount/inner/big" | digest)" "$(digest < data)" \
   "Hadoop reads with the root group's token and the second group's block tokens"
 
 admin fs -rm -skipTrash /t/zones/{at,below/zone}/f > /dev/null
