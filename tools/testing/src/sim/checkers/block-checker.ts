@@ -249,19 +249,24 @@ export class BlockChecker {
     return this.groups.strays();
   }
 
+  /** The uuids of the datanodes with a right replica of the block, or with a unit of the block group. */
+  holdersOf(block: ModelBlock): string[] {
+    const holders = block.file.isStriped
+      ? this.groups.holdersOf(block)
+      : this.world.datanodes.filter((node) => this.isRightAt(block, node));
+    return holders.map((node) => node.id.datanodeUuid);
+  }
+
   /** Where a namenode’s information about the replicas of complete blocks is wrong. */
   private mistaken(): string | undefined {
-    const { members, gone, history, datanodes } = this.world;
+    const { members, gone, history } = this.world;
     for (const member of members) {
       const server = gone.has(member) ? undefined : member.running?.server;
       if (server === undefined) continue;
       for (const block of history.blocks.byId.values()) {
         const { id } = block;
         if (this.isUnfinished(block)) continue;
-        const holders = block.file.isStriped
-          ? this.groups.holdersOf(block)
-          : datanodes.filter((node) => this.isRightAt(block, node));
-        const real = holders.map((node) => node.id.datanodeUuid);
+        const real = this.holdersOf(block);
         const known = server.locationsOf(id);
         if (real.sort().join() !== known.sort().join()) {
           return `${server.name} knows block ${id} at ${known.join()}, and it is at ${real.join()}`;

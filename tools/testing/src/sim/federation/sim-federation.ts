@@ -138,7 +138,7 @@ export class SimFederation {
 
   /** Every namenode must know the replicas of its group's blocks, and no other blocks. */
   private mistaken(): string | undefined {
-    const { datanodes, blockChecker } = this.root;
+    const { blockChecker } = this.root;
     for (const { number, machine } of this.ledger.added) {
       const { members, gone } = this.groups[number]!;
       const blocks = [...this.ledger.model.blocks.byId.values()].filter(({ file }) => machine.tree.byId(file.id));
@@ -148,7 +148,7 @@ export class SimFederation {
         const { blockCount } = server.blocks;
         if (blockCount !== blocks.length) return `${server.name} has ${blockCount} blocks, not ${blocks.length}`;
         for (const block of blocks) {
-          const real = datanodes.filter((node) => blockChecker.isRightAt(block, node)).map(({ id }) => id.datanodeUuid);
+          const real = blockChecker.holdersOf(block);
           const known = server.locationsOf(block.id).sort().join();
           if (known !== real.sort().join()) return `${server.name} knows block ${block.id} at ${known}, not ${real}`;
         }
