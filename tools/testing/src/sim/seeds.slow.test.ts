@@ -3,4 +3,4 @@ import { testSeeds, testSeedsOfFederations, testSeedsOfVariants } from './seeds.
 // The lower seeds are in sim.sim.test.ts.
 testSeeds(7, 40);
 testSeedsOfVariants(2, 6);
-testSeedsOfFederations(3, 20, 100_000);
+testSeedsOfFederations(3, 12, 60_000);

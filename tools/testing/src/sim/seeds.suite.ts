@@ -52,11 +52,11 @@ export function testSeedsOfFederations(first: number, last: number, events: numb
   for (let seed = first; seed <= last; seed++) {
     const nameservices = 2 + (seed % 2);
     test(`seed ${seed} with ${nameservices} nameservices`, () => {
-      const { violation, movedRanges } = simulate({ seed, events, nameservices, datanodes: 0 });
+      const { violation, movedRanges } = simulate({ seed, events, nameservices });
       assert.equal(
         violation,
         undefined,
-        `npm run sim -- --seed ${seed} --events ${events} --nameservices ${nameservices} --datanodes 0`,
+        `npm run sim -- --seed ${seed} --events ${events} --nameservices ${nameservices}`,
       );
       assert.ok(movedRanges > 0);
     });

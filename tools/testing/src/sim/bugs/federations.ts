@@ -1,6 +1,5 @@
 import { type GroupMethod, Intent } from '@rfs/namenode/federation';
-import { type CommandKind, type CommandMessage, isNotHere, NOT_HERE } from '@rfs/namenode/namespace';
-import type { RouterDeps } from '@rfs/namenode/routing';
+import { type CommandKind, type CommandMessage, type Federation, NOT_HERE, splitPath } from '@rfs/namenode/namespace';
 import { isChange } from '../clients/calls.js';
 import type { SimMember } from '../world/types.js';
 
@@ -10,23 +9,26 @@ type Decision = Install['table']['nameservices'][number]['decision'];
 
 /** The `partEpoch` with which a group is asked for its answer to an earlier attempt. */
 const ANY_EPOCH = 0;
+const OLD_TABLE_MS = 5000;
 
-/** A former owner trusts the old mount table by which a call was sent to it, and says that the path does not exist. */
+/** A namenode renews its mount table only now and then. It looks for a path in its own tree if the old table says so. */
 export function trustOldTable({ running }: SimMember): void {
-  const router = running?.server?.services.router;
-  if (running === undefined || router === undefined) return;
-  const { deps } = router as unknown as { deps: { serve: RouterDeps['serve'] } };
-  const { serve } = deps;
-  deps.serve = (method, request, context, sink) =>
-    serve(method, request, context, {
-      reply: (response, stateId) => sink.reply(response, stateId),
-      fail: (refusal, stateId) => {
-        const isMissing =
-          method === 'getFileInfo' && isNotHere(refusal) && running.machine.federation?.part.prepared === undefined;
-        if (isMissing) sink.reply({}, stateId);
-        else sink.fail(refusal, stateId);
-      },
-    });
+  const service = running?.server?.services.service;
+  if (running === undefined || service === undefined) return;
+  const { machine, process } = running;
+  let old = machine.federation;
+  const renew = (): void => {
+    old = machine.federation;
+    process.setTimer(OLD_TABLE_MS, renew);
+  };
+  renew();
+  const call = service.call.bind(service);
+  service.call = (method, request, context, sink) => {
+    const path = method === 'getFileInfo' ? splitPath((request as { src: string }).src) : [];
+    const owns = (federation: Federation | undefined): boolean => federation?.ownerOf(path) === federation?.self;
+    if (path.length > 0 && owns(old) && !owns(machine.federation)) sink.reply({} as never);
+    else call(method, request, context, sink);
+  };
 }
 
 /** A group that has given entries away does not look into its retry cache for calls about them. */
@@ -45,30 +47,26 @@ export function purgeOnThaw(member: SimMember): void {
   misreadDecisions(member, ({ procedureId }, { table }) => ({ procedureId, epoch: table.epoch }));
 }
 
-/** A new leader of the source does not know that its predecessor has prepared a rename, and keeps the entry. */
-export function keepAfterFailover(member: SimMember): void {
-  misreadDecisions(member, (_prepared, _install, decision, hasPrepared) => (hasPrepared ? decision : undefined));
+/** With the old form of rename, the source takes the decision for an abort. It keeps the entry that the destination has taken. */
+export function keepRenamed(member: SimMember): void {
+  misreadDecisions(member, ({ rename }, _install, decision) => (rename === undefined ? decision : undefined));
 }
 
 /** While the member's group is the prepared source of a rename, `misread` gives it another decision than the table has. */
 function misreadDecisions(
   { running }: SimMember,
-  misread: (prepared: Prepare, install: Install, decision: Decision, hasPrepared: boolean) => Decision,
+  misread: (prepared: Prepare, install: Install, decision: Decision) => Decision,
 ): void {
   const participant = running?.server?.services.federation.participant;
   if (running === undefined || participant === undefined) return;
   const call = participant.call.bind(participant);
-  const seen = new Set<number>();
   const changed = (method: GroupMethod, request: unknown): unknown => {
     const { part, self } = running.machine.federation ?? {};
     const prepared = part?.prepared?.command;
     const install = request as Install;
-    if (method === 'prepare') seen.add((request as { command: Prepare }).command.procedureId);
     if (method !== 'installTable' || prepared?.intent !== Intent.EXPORT_ENTRY) return request;
     const nameservices = install.table.nameservices.map((each, number) =>
-      number === self
-        ? { ...each, decision: misread(prepared, install, each.decision, seen.has(prepared.procedureId)) }
-        : each,
+      number === self ? { ...each, decision: misread(prepared, install, each.decision) } : each,
     );
     return install.table.epoch > prepared.epoch ? { ...install, table: { ...install.table, nameservices } } : request;
   };

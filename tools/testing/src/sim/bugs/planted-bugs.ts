@@ -15,7 +15,7 @@ import {
   trustVersions,
   verifyWithoutCatchingUp,
 } from './consensus.js';
-import { forgetFormerOwners, keepAfterFailover, purgeOnThaw, trustOldTable } from './federations.js';
+import { forgetFormerOwners, keepRenamed, purgeOnThaw, trustOldTable } from './federations.js';
 import { compactApplied, compactCommitted, diskWithoutSync, forgetVote, keepJournal } from './journals.js';
 import { cutBeforeCheckpoint, ignoreUndoLog, refuseOnMiss } from './remote-stores.js';
 import {
@@ -62,7 +62,7 @@ const DAMAGE: Partial<SimOptions> = {
   focus: ['damage replicas'],
 };
 
-const FEDERATION: Partial<SimOptions> = { nameservices: 2, datanodes: 0, clients: 12 };
+const FEDERATION: Partial<SimOptions> = { nameservices: 2, datanodes: 0, clients: 12, faultMs: 0, beginsAlone: false };
 
 /** The bugs are planted from outside, between the parts of the product. The product itself has no switches for them. */
 export const PLANTED_BUGS: readonly PlantedBug[] = [
@@ -338,26 +338,26 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     bugHooks: { inside: cutBeforeCheckpoint },
   },
   {
-    name: 'federation: a group answers reads that an old mount table has sent to it',
-    events: 300_000,
+    name: 'federation: a namenode answers by an old mount table',
+    events: 150_000,
     options: FEDERATION,
     bugHooks: { inside: trustOldTable },
   },
   {
     name: 'federation: a source purges its entries without a decision',
-    events: 300_000,
+    events: 150_000,
     options: FEDERATION,
     bugHooks: { inside: purgeOnThaw },
   },
   {
-    name: 'federation: a rename is half done after a failover',
-    events: 300_000,
+    name: 'federation: a rename is half done',
+    events: 150_000,
     options: FEDERATION,
-    bugHooks: { inside: keepAfterFailover },
+    bugHooks: { inside: keepRenamed },
   },
   {
     name: 'federation: a repeated call is carried out again after a move',
-    events: 300_000,
+    events: 150_000,
     options: FEDERATION,
     bugHooks: { inside: forgetFormerOwners },
   },
