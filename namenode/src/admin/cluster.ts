@@ -127,10 +127,7 @@ export const clusterCalls: Handlers<ClusterDeps> = {
           // Uses the present state and not `on`: a repeated call gets its old result, and safe mode may have been changed
           // since then.
           blocks.setManualSafeMode(machine.state.safeMode);
-          new ReplyingSink(sink, (now: boolean) => ({ result: now || blocks.safeMode.needsForceExit })).applied(
-            result,
-            index,
-          );
+          new ReplyingSink(sink, (now: boolean) => ({ result: now || blocks.safeMode.startup })).applied(result, index);
         },
         refused: (refused) => sink.fail(refused),
       });

@@ -16,10 +16,15 @@ const LEAVE_HINT = 'Use "hdfs dfsadmin -safemode leave" to turn safe mode off.';
 
 /**
  * The startup safe mode ends when enough complete blocks have their minimum of replicas and enough datanodes are alive
- * (BlockManagerSafeMode). It is on again, or still, while the leader knows replicas with future generation stamps. The
- * manual safe mode is switched by the log.
+ * (BlockManagerSafeMode). It is on again, or still, while the leader knows replicas with future generation stamps, and
+ * for good once the namespace is `outdated`. The manual safe mode is switched by the log.
  */
 export class SafeMode {
+  /**
+   * Says how another nameservice has shown that this namespace is older than the mount table. Files that it believes to
+   * own may live elsewhere, with the same replicas, so no command ends this safe mode.
+   */
+  outdated: string | undefined;
   private readonly config: BlockManagerConfig;
   private readonly future: FutureReplicas;
   private phase: Phase = 'WAITING';
@@ -37,7 +42,7 @@ export class SafeMode {
   }
 
   get startup(): boolean {
-    return this.phase !== 'OFF' || this.future.exist;
+    return this.phase !== 'OFF' || this.future.exist || this.outdated !== undefined;
   }
 
   /** True when the namespace is older than the data on the datanodes. Then only `-safemode forceExit` ends safe mode. */
@@ -79,6 +84,7 @@ export class SafeMode {
 
   /** HDFS's text about the safe mode (FSNamesystem.getSafeModeTip). */
   tip(facts: SafeModeFacts, nowMs: number): string {
+    if (this.outdated !== undefined) return `${this.outdated}.`;
     if (this.future.exist) return futureTip(this.future.bytes);
     if (this.manual) return `It was turned on manually. ${LEAVE_HINT}`;
     const threshold = this.config.safeModeThreshold.toFixed(4);

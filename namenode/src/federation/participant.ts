@@ -18,6 +18,7 @@ import type {
 import {
   type EntryPage,
   type EntryRecord,
+  type InstallTableCommand,
   Intent,
   type NameserviceMember,
   type PrepareAnswer,
@@ -28,6 +29,9 @@ import {
   checkRangeMovable,
   type Directory,
   Exporter,
+  type Federation,
+  isOutdated,
+  outdated,
   ROOT_GROUP,
   type SubtreeCheck,
 } from '../namespace/index.js';
@@ -116,6 +120,18 @@ export class Participant {
     }));
   }
 
+  /** For the root group: another one has a table of this epoch. That is harmless only if a newer leader has made it. */
+  foundEpoch(epoch: number): void {
+    const { group, machine, blocks } = this.deps;
+    group.readIndex({
+      readable: () => {
+        const federation = machine.federation as Federation;
+        if (federation.epoch < epoch) blocks.safeMode.outdated = outdated(federation, epoch).message;
+      },
+      refused: () => undefined,
+    });
+  }
+
   close(): void {
     this.unwatch();
     this.endExports(() => true);
@@ -149,12 +165,7 @@ export class Participant {
     checkLeaving: (request, sink) => this.veto(sink, () => datanodesNeeded(this.deps.blocks, request)),
     status: (_request, sink) => sink.reply(this.status()),
     prepare: (request, sink) => withRows(() => this.prepare(request, sink), sink),
-    installTable: (command, sink) =>
-      this.deps.proposer.proposeInternal(
-        CommandKind.INSTALL_TABLE,
-        command,
-        new ReplyingSink(sink, () => this.status()),
-      ),
+    installTable: (command, sink) => this.installTable(command, sink),
     exportPage: (request, sink) => answer(sink, this.exportPage(request)),
     endExport: ({ procedureId }, sink) => {
       this.endExports((running) => running.procedureId === procedureId);
@@ -201,6 +212,16 @@ export class Participant {
       fileCount: machine.tree.root()?.fileCount ?? 0,
       frozen: part?.prepared?.frozen ?? [],
     };
+  }
+
+  private installTable(command: InstallTableCommand, sink: ReplySink<GroupStatusProto>): void {
+    const { proposer, blocks } = this.deps;
+    const fail = (refusal: Failure): void => {
+      if (isOutdated(refusal)) blocks.safeMode.outdated = refusal.message;
+      sink.fail(refusal);
+    };
+    const outcome = new ReplyingSink({ reply: () => sink.reply(this.status()), fail }, () => DONE);
+    proposer.proposeInternal(CommandKind.INSTALL_TABLE, command, outcome);
   }
 
   private locate(query: LocateRequestProto): LocationProto | Failure {

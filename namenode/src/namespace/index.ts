@@ -33,7 +33,9 @@ export {
   Federation,
   groupIdOf,
   isNotHere,
+  isOutdated,
   NOT_HERE,
+  outdated,
   type Reach,
   type SharedDirectory,
 } from './mounts/federation.js';

@@ -25,7 +25,7 @@ export interface CoordinatorDeps extends GroupsDeps {
   readonly proposer: Proposer;
   readonly find: PathFinder;
   readonly random: Random;
-  readonly blocks: Pick<BlockManager, 'datanodeReport'>;
+  readonly blocks: Pick<BlockManager, 'datanodeReport' | 'safeMode'>;
   /** The name that this group gets when the first other one is added. */
   readonly rootName: string;
   readonly maxRenamedEntries: number;

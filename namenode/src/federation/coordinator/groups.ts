@@ -4,7 +4,7 @@ import type { Logger } from '@rfs/base/log';
 import { failure } from '@rfs/protocol/exceptions';
 import type { GroupStatusProto } from '../../generated/federation.js';
 import type { Nameservice } from '../../generated/mounts.js';
-import { type Federation, ROOT_GROUP, type StateMachine, sharedAttributes } from '../../namespace/index.js';
+import { type Federation, outdated, ROOT_GROUP, type StateMachine, sharedAttributes } from '../../namespace/index.js';
 import { runLoop, Sleepers, settle, type Task, wait } from '../../runtime/index.js';
 import {
   type GroupMethod,
@@ -26,7 +26,7 @@ export interface GroupsDeps {
   readonly logger: Logger;
   readonly leaders: Leaders;
   /** The root group's own. */
-  readonly participant: Pick<Participant, 'call' | 'members'>;
+  readonly participant: Pick<Participant, 'call' | 'members' | 'foundEpoch'>;
 }
 
 /** What the coordinator knows of one group. */
@@ -146,13 +146,8 @@ export class Groups {
       );
     }
     if (status.epoch <= this.federation.epoch) return status;
-    throw new FailureError(
-      failure(
-        'IOException',
-        `${name} has the mount table of epoch ${status.epoch}, which is newer than that of the root group. The root group ` +
-          'was started from an old directory or a backup. Start it from its newest directory',
-      ),
-    );
+    this.deps.participant.foundEpoch(status.epoch);
+    throw new FailureError(outdated(this.federation, status.epoch));
   }
 
   private isBehind({ epoch, attributesVersion }: GroupStatusProto): boolean {

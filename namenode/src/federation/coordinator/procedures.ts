@@ -2,6 +2,7 @@ import type { Random } from '@rfs/base/env';
 import { type Failure, FailureError, isFailure, orThrow } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { CallContext } from '@rfs/protocol/service';
+import type { BlockManager } from '../../blocks/index.js';
 import type {
   DecideCommand,
   EntryRecord,
@@ -36,6 +37,7 @@ export interface Outcome extends Partial<Pick<MountTable, 'nameservices' | 'dire
 
 export interface ProcedureDeps {
   readonly groups: Groups;
+  readonly blocks: Pick<BlockManager, 'safeMode'>;
   readonly proposer: Proposer;
   readonly random: Random;
   /** The table of a filesystem that has none yet. */
@@ -117,7 +119,10 @@ export class Procedure {
   }
 
   private *propose(command: DecideCommand, client: Client | undefined): Task<void> {
-    const { proposer, groups } = this.deps;
+    const { proposer, groups, blocks } = this.deps;
+    // With each decision it would come closer to the epoch of the others, and then look current to them.
+    const { outdated } = blocks.safeMode;
+    if (outdated !== undefined) throw new FailureError(failure('IOException', outdated));
     orThrow(
       yield* wait<Failure | true>((done) => {
         const outcome = new ReplyingSink<true>({ reply: done, fail: done }, () => true);

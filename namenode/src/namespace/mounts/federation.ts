@@ -3,6 +3,7 @@ import type { Failure } from '@rfs/base/failure';
 import type { StoreReader, StoreWriter } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
 import { type MountedDirectory, MountTable, type OwnedRange, Participation } from '../../generated/mounts.js';
+import type { Refusal } from '../refusal.js';
 import { Keys, MetaRow } from '../rows/keys.js';
 import { ownerIn } from './hash-ranges.js';
 import { ROOT_GROUP } from './ids.js';
@@ -24,6 +25,21 @@ export const BUSY = failure(
 /** True for `NOT_HERE`, also after it has come over the network. */
 export function isNotHere({ message }: Failure): boolean {
   return message === NOT_HERE.message;
+}
+
+const OUTDATED = 'It was started from an old directory or a backup. Start it from its newest directory';
+
+/** The refusal to go on with a nameservice that has forgotten the decision of `missedEpoch`. */
+export function outdated({ part, epoch }: Federation, missedEpoch: number): Refusal {
+  return failure(
+    'IOException',
+    `The namespace of ${part.name} has epoch ${epoch}, but it has taken part in epoch ${missedEpoch}. ${OUTDATED}`,
+  );
+}
+
+/** True for the refusals of `outdated`. */
+export function isOutdated({ message }: Failure): boolean {
+  return message.endsWith(OUTDATED);
 }
 
 /**

@@ -9,7 +9,7 @@ import type {
 } from '../../../generated/mounts.js';
 import type { OpContext } from '../../batch/context.js';
 import { NO_SPANS } from '../../inodes/snapshot-spans.js';
-import { BUSY, Federation, MAX_SHARED_DIRECTORIES } from '../../mounts/federation.js';
+import { BUSY, Federation, MAX_SHARED_DIRECTORIES, outdated } from '../../mounts/federation.js';
 import { ROOT_GROUP } from '../../mounts/ids.js';
 import type { Refusal } from '../../refusal.js';
 import { Table } from '../../rows/keys.js';
@@ -82,11 +82,7 @@ function adopt(
   const { decision } = table.nameservices.find((each) => each.name === name) as Nameservice;
   const decided = decision !== undefined && decision.epoch > before.epoch ? decision : undefined;
   if (decided !== undefined && decided.procedureId !== prepared?.command.procedureId) {
-    return failure(
-      'IOException',
-      `The namespace of ${name} has epoch ${before.epoch}, but it has taken part in epoch ${decided.epoch}. It was started ` +
-        'from an old directory or a backup. Start it from its newest directory',
-    );
+    return outdated(before, decided.epoch);
   }
   const described = new Set(directories.map(idOfRecord));
   if (table.directories.some(({ id, parent }) => parent !== 0 && !before.shared.has(id) && !described.has(id)))

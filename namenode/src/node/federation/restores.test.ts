@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Failure } from '@rfs/base/failure';
+import { SafeModeActionProto } from '@rfs/protocol/messages';
+import { RELEASE } from '../../namespace/index.js';
+import { type TestGroup, TestNode } from '../group.fixture.js';
+import { TestFederation } from './federation.fixture.js';
+
+/** Starts the namenodes of a group again with only the first entries of its log. */
+function restore(group: TestGroup, logLength: number): void {
+  group.loseLeader();
+  group.log.length = logLength;
+  for (const at of group.nodes.keys()) group.nodes[at] = new TestNode(group, at + 1, false, RELEASE);
+  group.elect(group.node(1));
+}
+
+for (const [former, present] of [
+  ['ns1', 'ns2'],
+  ['ns2', 'ns1'],
+] as const) {
+  test(`${former}, restored from before it gave a directory away, changes nothing and says what to do`, () => {
+    const federation = new TestFederation(2);
+    const group = federation.groups[former === 'ns1' ? 0 : 1] as TestGroup;
+    federation.call('mkdirs', { src: '/d/living', masked: { perm: 0o777 }, createParent: true });
+    federation.move('/d', former);
+    federation.settle();
+    const backup = group.log.length;
+    federation.move('/d', present);
+    federation.settle();
+    restore(group, backup);
+    federation.clock.advance(1500);
+
+    const advice = new RegExp(`${former} has epoch .* Start it from its newest directory`);
+    federation.call('setSafeMode', { action: SafeModeActionProto.SAFEMODE_FORCE_EXIT, checked: false }, {}, group);
+    const { refusal } = federation.call('delete', { src: '/d/living', recursive: true }, {}, group);
+    assert.match(refusal?.message ?? 'it was deleted', advice);
+    if (group === federation.root) assert.match((federation.request('/', 'ns2') as Failure).message, advice);
+  });
+}
