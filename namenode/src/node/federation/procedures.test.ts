@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import { MoveState } from '../../generated/mounts.js';
-import type { TestGroup, TestNode } from '../group.fixture.js';
+import { SERVICE_CONFIG, type TestGroup, type TestNode } from '../group.fixture.js';
 import { TestFederation } from './federation.fixture.js';
 
 /** Two nameservices. ns2 owns /far, and each of these directories has ten in it. */
@@ -227,4 +227,14 @@ test('a new nameservice gets half of a range of a spread directory, whose listin
   }
   assert.deepEqual(names, [...new Set(names)].sort());
   assert.equal(names.length, 250);
+});
+
+test('the copy of a deep tree does not walk to its top for each entry', (context) => {
+  const config = { ...SERVICE_CONFIG, federation: { ...SERVICE_CONFIG.federation, pageEntries: 1000 } };
+  const federation = new TestFederation(2, config);
+  const depth = 200;
+  mkdirs(federation, '/d'.repeat(depth));
+  const lookups = context.mock.method((federation.groups[1] as TestGroup).node(1).machine.tree, 'entryOf');
+  assert.equal(federation.move('/d', 'ns2').state, MoveState.DONE);
+  assert.ok(lookups.mock.callCount() > depth / 2 && lookups.mock.callCount() < 10 * depth);
 });

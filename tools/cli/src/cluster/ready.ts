@@ -23,7 +23,8 @@ const BLOCKS_IN_FUTURE =
   'name directory, or give up these blocks: rfs dfsadmin -safemode forceExit';
 const BLOCKS_MISSING =
   'Waiting for safe mode to end. If it does not, blocks are missing: start again with as many --datanodes as before, ' +
-  'or bring back deleted replicas (rfs dfsadmin -replicaTrash restore), or go on without them (rfs dfsadmin -safemode leave)';
+  'or bring back deleted replicas (rfs dfsadmin -replicaTrash restore), or go on without them (rfs dfsadmin -safemode leave). ' +
+  'If a nameservice was restored from a backup, see rfs federation status';
 const STILL_SAFE_MODE = 'Safe mode is still on, so nothing can be changed. To see why: rfs doctor';
 
 /**

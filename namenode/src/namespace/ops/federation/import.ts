@@ -146,7 +146,7 @@ class Staging {
   private readonly federation: Federation;
   private readonly running: Import;
   private readonly storages: readonly StorageRef[];
-  /** Directories that are known to belong to the import. */
+  /** Directories that are known to belong to the import. Without them, each entry of a deep tree would walk to its top. */
   private readonly parents = new Set<number>();
 
   constructor(view: BatchView, federation: Federation, running: Import, storages: readonly StorageRef[]) {
@@ -161,8 +161,7 @@ class Staging {
   store({ parent: named, name, inode: record }: EntryRecord): boolean {
     const { view } = this;
     const parent = named === 0 ? this.running.top.directory : named;
-    if (!this.parents.has(parent) && !this.contains(parent, name)) return false;
-    if (parent !== this.running.top.directory) this.parents.add(parent);
+    if (!this.contains(parent, name)) return false;
     const inode = record && inodeOfRow(record.row, name);
     const before = inode && view.tree.entryOf(inode.id);
     if (inode !== undefined && before !== undefined) {
@@ -189,12 +188,20 @@ class Staging {
   /** True when an entry is part of the import, and not below the directory `unless`. */
   private contains(parent: number, name: string, unless = 0): boolean {
     const { top, looseId } = this.running;
+    const passed: number[] = [];
     let place: { parent: number; name: string } | undefined = { parent, name };
-    while (place !== undefined && place.parent !== top.directory && place.parent !== looseId) {
+    const isKnown = (id: number): boolean => id === looseId || (unless === 0 && this.parents.has(id));
+    while (place !== undefined && place.parent !== top.directory && !isKnown(place.parent)) {
+      passed.push(place.parent);
       place = place.parent === unless ? undefined : this.view.tree.entryOf(place.parent);
     }
-    if (place?.parent !== top.directory) return place !== undefined;
-    return inRange(top.range, place.name) && !this.federation.shared.get(top.directory)?.children.has(place.name);
+    if (place === undefined) return false;
+    if (place.parent === top.directory) {
+      const isShared = this.federation.shared.get(top.directory)?.children.has(place.name);
+      if (isShared || !inRange(top.range, place.name)) return false;
+    }
+    for (const id of passed) this.parents.add(id);
+    return true;
   }
 
   private remove(parent: number, inode: Inode): void {
