@@ -29,7 +29,7 @@ import {
   checkRangeMovable,
   type Directory,
   Exporter,
-  type Federation,
+  Federation,
   isOutdated,
   outdated,
   ROOT_GROUP,
@@ -122,11 +122,14 @@ export class Participant {
 
   /** For the root group: another one has a table of this epoch. That is harmless only if a newer leader has made it. */
   foundEpoch(epoch: number): void {
-    const { group, machine, blocks } = this.deps;
+    const { group, machine, blocks, rootName } = this.deps;
+    const isBehind = (): boolean =>
+      (machine.federation?.self ?? ROOT_GROUP) === ROOT_GROUP && (machine.federation?.epoch ?? 0) < epoch;
+    if (!isBehind()) return;
     group.readIndex({
       readable: () => {
-        const federation = machine.federation as Federation;
-        if (federation.epoch < epoch) blocks.safeMode.outdated = outdated(federation, epoch).message;
+        const federation = machine.federation ?? Federation.empty(rootName);
+        if (isBehind()) blocks.safeMode.outdated = outdated(federation, epoch).message;
       },
       refused: () => undefined,
     });
@@ -164,6 +167,10 @@ export class Participant {
     findBlocks: (request, sink) => this.veto(sink, () => blocksHere(this.deps.blocks, request)),
     checkLeaving: (request, sink) => this.veto(sink, () => datanodesNeeded(this.deps.blocks, request)),
     status: (_request, sink) => sink.reply(this.status()),
+    announceEpoch: ({ clusterId, epoch }, sink) => {
+      if (clusterId === this.deps.machine.identity?.clusterId) this.foundEpoch(epoch);
+      sink.reply(DONE);
+    },
     prepare: (request, sink) => withRows(() => this.prepare(request, sink), sink),
     installTable: (command, sink) => this.installTable(command, sink),
     exportPage: (request, sink) => answer(sink, this.exportPage(request)),

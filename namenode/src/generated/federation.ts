@@ -784,6 +784,42 @@ export function decodeVetoesProto(r: ByteReader, end: number): VetoesProto {
 
 export const VetoesProto: Codec<VetoesProto> = { name: 'VetoesProto', encode: encodeVetoesProto, decode: decodeVetoesProto };
 
+export interface EpochProto {
+  clusterId: string;
+  epoch: number;
+}
+
+export function encodeEpochProto(w: ByteWriter, m: EpochProto): void {
+  w.uint8(10);
+  w.string(m.clusterId);
+  w.uint8(16);
+  w.varint64(m.epoch);
+}
+
+export function decodeEpochProto(r: ByteReader, end: number): EpochProto {
+  let $clusterId: string | undefined;
+  let $epoch: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $clusterId = r.utf8(r.varint32());
+        break;
+      case 16:
+        $epoch = r.varint64();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('EpochProto runs past its end');
+  if ($clusterId === undefined) throw new MalformedBytes('EpochProto without its required clusterId');
+  if ($epoch === undefined) throw new MalformedBytes('EpochProto without its required epoch');
+  return { clusterId: $clusterId, epoch: $epoch };
+}
+
+export const EpochProto: Codec<EpochProto> = { name: 'EpochProto', encode: encodeEpochProto, decode: decodeEpochProto };
+
 export type DoneProto = Record<never, never>;
 
 export function encodeDoneProto(_w: ByteWriter, _m: DoneProto): void {}
@@ -816,6 +852,7 @@ export const FederationProtocolMethods = {
   checkLeaving: { request: LeavingRequestProto, response: VetoesProto },
   listBlocks: { request: BlockListingProto, response: BlockListingProto },
   status: { request: GroupStatusRequestProto, response: GroupStatusProto },
+  announceEpoch: { request: EpochProto, response: DoneProto },
   prepare: { request: PrepareRequestProto, response: PrepareAnswer },
   installTable: { request: InstallTableCommand, response: GroupStatusProto },
   exportPage: { request: ExportRequestProto, response: EntryPage },

@@ -5,7 +5,7 @@ import type { ReplySink } from '@rfs/protocol/service';
 import type { BlockManager, Nominee } from '../../blocks/index.js';
 import type { VetoesProto } from '../../generated/federation.js';
 import type { Nameservice } from '../../generated/mounts.js';
-import type { Federation, StateMachine } from '../../namespace/index.js';
+import { type Federation, ROOT_GROUP, type StateMachine } from '../../namespace/index.js';
 import { runLoop, Sleepers, settleAll, type Task, wait } from '../../runtime/index.js';
 import type { GroupRequest, Leaders } from '../links/index.js';
 
@@ -52,9 +52,19 @@ export class Inquirer {
   private *work(): Task<void> {
     for (;;) {
       yield* this.pauses.sleep(PAUSE_MS);
+      yield* this.announceEpoch();
       yield* this.finishLeaving();
       while (yield* this.deleteOrphans()) yield* this.pauses.sleep(0);
     }
+  }
+
+  /** A root group from before the federation would take the replicas of this one for its own, or for orphans. */
+  private *announceEpoch(): Task<void> {
+    const { machine, leaders } = this.deps;
+    const { self, table, epoch } = machine.federation as Federation;
+    if (self === ROOT_GROUP) return;
+    const clusterId = machine.identity?.clusterId ?? '';
+    yield* leaders.call(table.nameservices[ROOT_GROUP] as Nameservice, 'announceEpoch', { clusterId, epoch });
   }
 
   /** Returns true if more may be waiting. */

@@ -37,3 +37,17 @@ for (const [former, present] of [
     if (group === federation.root) assert.match((federation.request('/', 'ns2') as Failure).message, advice);
   });
 }
+
+test('nor does a root group that was restored from before the federation began', () => {
+  const federation = new TestFederation(1);
+  federation.call('mkdirs', { src: '/d/living', masked: { perm: 0o777 }, createParent: true });
+  const { root } = federation;
+  const backup = root.log.length;
+  federation.add();
+  federation.move('/d', 'ns2');
+  federation.settle();
+  restore(root, backup);
+  federation.clock.advance(1500);
+  const { refusal } = federation.call('delete', { src: '/d/living', recursive: true }, {}, root);
+  assert.match(refusal?.message ?? 'it was deleted', /ns1 has epoch 0, .* Start it from its newest directory/);
+});

@@ -49,7 +49,9 @@ export function prepare(context: OpContext, command: PrepareCommand): PrepareAns
     return failure('IOException', 'This group was not created as a nameservice of a federation');
   const other = federation.part.prepared?.command;
   if (command.intent === Intent.JOIN) {
-    if (federation.self >= 0) return failure('IOException', `${federation.part.name} belongs to a federation already`);
+    const advice = 'If it is this one, the root group was started from an old directory. Start it from its newest one';
+    if (federation.self >= 0)
+      return failure('IOException', `${federation.part.name} belongs to a federation already. ${advice}`);
   } else if (command.epoch !== federation.epoch || (other && other.procedureId !== command.procedureId)) return BUSY;
   view.flushDirectories();
   const vote = VOTERS[command.intent](context, command, federation);
