@@ -131,7 +131,9 @@ export const clusterCalls: Handlers<ClusterDeps> = {
         },
         refused: (refused) => sink.fail(refused),
       });
-    if (action !== SafeModeAction.SAFEMODE_FORCE_EXIT || !blocks.safeMode.needsForceExit) change();
+    // For an outdated nameservice, the newer blocks may be those of living files elsewhere.
+    const mayGiveUpBlocks = blocks.safeMode.needsForceExit && blocks.safeMode.outdated === undefined;
+    if (action !== SafeModeAction.SAFEMODE_FORCE_EXIT || !mayGiveUpBlocks) change();
     else deps.lostIds.skip((refused) => (refused === undefined ? change() : sink.fail(refused)));
   },
 
