@@ -94,12 +94,14 @@ export class FederatedCall {
     const { clock, sleepers, limits, counts } = this.deps;
     let deadlineMs: number | undefined;
     for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs *= 1.5) {
-      const answer = yield* settle(this.attempt());
-      if (!isFailure(answer)) return answer;
-      if (!this.mayPass(answer)) throw new FailureError(answer);
-      if (deadlineMs === undefined) counts.delayed++;
-      deadlineMs ??= clock.monotonicMs() + limits.heldCallMs;
-      if (clock.monotonicMs() >= deadlineMs || sleepers.count >= limits.maxWaiting) throw new FailureError(answer);
+      try {
+        return yield* this.attempt();
+      } catch (error) {
+        if (!(error instanceof FailureError && this.mayPass(error.failure))) throw error;
+        if (deadlineMs === undefined) counts.delayed++;
+        deadlineMs ??= clock.monotonicMs() + limits.heldCallMs;
+        if (clock.monotonicMs() >= deadlineMs || sleepers.count >= limits.maxWaiting) throw error;
+      }
       this.isRepeated = true;
       yield* sleepers.sleep(
         Math.min(Math.ceil(pauseMs), this.isCoordinated ? LONGEST_PROCEDURE_PAUSE_MS : LONGEST_PAUSE_MS),
