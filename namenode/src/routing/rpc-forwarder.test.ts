@@ -76,6 +76,8 @@ function mkdirs(src: string): RoutedCall {
     callerContext: 'job_1',
     protocol: 'webhdfs',
     stateId: 41,
+    partEpoch: 5,
+    isPart: true,
   };
   const request = { src, masked: { perm: 0o755 }, createParent: true };
   const nobody = { readable: () => undefined, unreadable: () => undefined, rejected: () => undefined };
@@ -126,6 +128,8 @@ test('the leader gets the complete call, and its answer has the id of the state 
       callerContext: 'job_1',
       protocol: 'webhdfs',
       stateId: 41,
+      partEpoch: 5,
+      isPart: true,
     },
   );
   assert.equal(way.inFlight, 0);

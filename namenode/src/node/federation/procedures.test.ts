@@ -201,6 +201,15 @@ test('nothing that a snapshot has leaves its nameservice, wherever it was rename
   assert.match(rename(federation, '/far/d1', '/near/d2/out/a/b/in') ?? '', /a snapshot has/);
 });
 
+test('a plain user cannot take all shared directories by renaming a mount point into a deep tree', () => {
+  const federation = twoGroups();
+  const deep = '/x'.repeat(600);
+  mkdirs(federation, deep, 'alice');
+  const request = { src: '/far', dst: `${deep}/far`, overwriteDest: false };
+  assert.match(federation.call('rename2', request, { user: 'alice' }).refusal?.message ?? '', /at most 512/);
+  assert.equal(federation.call('rename2', request).refusal, undefined);
+});
+
 test('a rename between groups has a limit', () => {
   const federation = twoGroups();
   for (let i = 0; i < 10; i++) mkdirs(federation, `/near/d1/${i}${'/x'.repeat(100)}`);

@@ -2,7 +2,6 @@ import { isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { CommandKind } from '../../../generated/command.js';
 import { attributeBytes } from '../../batch/attribute-rows.js';
-import type { BatchView } from '../../batch/batch-view.js';
 import type { OpContext, Operation } from '../../batch/context.js';
 import { type Directory, pathOf } from '../../inodes/inode.js';
 import { XAttrNamespace } from '../../inodes/xattr.js';
@@ -76,7 +75,7 @@ export function runIfOwned(
       : path === undefined || federation.serves(path, operands.source === undefined ? reach : 'SUBTREE');
   if (!isServed) return NOT_HERE;
   const refusal =
-    (shared && checkShared(view, federation, kind, operands, shared)) ??
+    (shared && checkShared(context, federation, kind, operands, shared)) ??
     (path && checkOtherOperands(view.tree, federation, kind, operands, path));
   if (refusal !== undefined) return refusal;
   const reply = operation(context, command);
@@ -102,12 +101,19 @@ export function notReplaceable({ path }: SharedDirectory): Refusal {
   return needsOneNameservice(`${path} is or has a mount point, so a rename cannot replace it. Delete it first`);
 }
 
+/** Plain users get half of a limit that the whole federation shares, so that they cannot keep operators from working. */
+export function limitFor({ caller }: OpContext, limit: number): number {
+  return caller.superuser ? limit : limit / 2;
+}
+
 /** Refuses more attributes on shared directories once they have reached their limit, or would with `moreBytes`. */
-export function checkSharedAttributes(view: BatchView, { shared }: Federation, moreBytes = 0): Refusal | undefined {
+export function checkSharedAttributes(context: OpContext, { shared }: Federation, moreBytes = 0): Refusal | undefined {
+  const { view } = context;
+  const maxBytes = limitFor(context, MAX_SHARED_ATTRIBUTE_BYTES);
   let bytes = moreBytes;
   for (const id of shared.keys()) bytes += attributeBytes(view, view.tree.byId(id) as Directory);
-  if (bytes <= MAX_SHARED_ATTRIBUTE_BYTES) return undefined;
-  const limit = `${MAX_SHARED_ATTRIBUTE_BYTES} bytes of ACLs and extended attributes`;
+  if (bytes <= maxBytes) return undefined;
+  const limit = `${maxBytes} bytes of ACLs and extended attributes`;
   return failure('IOException', `Mount points and the directories above them have more than ${limit}. Remove some`);
 }
 
@@ -119,7 +125,7 @@ function subjectOf(tree: Tree, kind: CommandKind, operands: Operands): readonly 
 }
 
 function checkShared(
-  view: BatchView,
+  context: OpContext,
   federation: Federation,
   kind: CommandKind,
   { source, namespace, entries }: Operands,
@@ -133,7 +139,7 @@ function checkShared(
     return needsOneNameservice(`${path} is divided among nameservices. Run "rfs federation merge ${path}" first`);
   }
   const grows = kind === CommandKind.SET_XATTR || (kind === CommandKind.CHANGE_ACL && entries?.length !== 0);
-  return grows ? checkSharedAttributes(view, federation) : undefined;
+  return grows ? checkSharedAttributes(context, federation) : undefined;
 }
 
 function checkOtherOperands(

@@ -15,7 +15,7 @@ import type { Refusal } from '../../refusal.js';
 import { Table } from '../../rows/keys.js';
 import { idOfRecord } from '../../transfer/inode-records.js';
 import { commit, subjectOf } from './commit.js';
-import { checkSharedAttributes } from './guard.js';
+import { checkSharedAttributes, limitFor } from './guard.js';
 import { copyAttributes, makeCopy } from './shared-copies.js';
 
 /**
@@ -27,8 +27,9 @@ export function decide(context: OpContext, { table, directories }: DecideCommand
   const { lastInodeId, lastBlockId, lastStamp } = view.state;
   const before = view.tree.federation ?? Federation.empty((table.nameservices[ROOT_GROUP] as Nameservice).name);
   if (table.epoch !== before.epoch + 1) return BUSY;
-  if (table.directories.length > MAX_SHARED_DIRECTORIES) {
-    const limit = `${MAX_SHARED_DIRECTORIES} mount points and directories above them`;
+  const maxDirectories = limitFor(context, MAX_SHARED_DIRECTORIES);
+  if (directories.length > 0 && table.directories.length > maxDirectories) {
+    const limit = `${maxDirectories} mount points and directories above them`;
     return failure('IOException', `A federation has at most ${limit}. Merge some with "rfs federation merge"`);
   }
   const moreBytes = directories.reduce(
@@ -38,7 +39,7 @@ export function decide(context: OpContext, { table, directories }: DecideCommand
   const floor = before.table.floor ?? { lastInodeId, lastBlockId, lastStamp };
   const version = before.part.attributesVersion + (directories.length > 0 || before.epoch === 0 ? 1 : 0);
   return (
-    (moreBytes > 0 ? checkSharedAttributes(view, before, moreBytes) : undefined) ??
+    (moreBytes > 0 ? checkSharedAttributes(context, before, moreBytes) : undefined) ??
     adopt(context, before, { ...table, floor }, directories, version)
   );
 }
