@@ -172,7 +172,7 @@ async function makeFiles(load: Load, path: (index: number) => string, count: num
 async function besideRouter(scratch: string, forwarded: Side, stops: (() => Promise<void>)[]): Promise<void> {
   const start = async (name: string) => {
     mkdirSync(join(scratch, name));
-    const peer = await startApache({ directory: join(scratch, name), datanodes: 0, properties: {}, cores: BOTH_CORES });
+    const peer = await startApache({ directory: join(scratch, name), datanodes: 1, properties: {}, cores: BOTH_CORES });
     stops.push(peer.stop);
     const namenode = { pid: peer.namenodePid, rpc: peer.rpc };
     await makeMounts(namenode);
@@ -193,7 +193,7 @@ async function besideRouter(scratch: string, forwarded: Side, stops: (() => Prom
   const { method, message } = rename(fileIn('/near', 'tree')(0), '/far/renamed');
   const answer = await connection.call(method, message).then(
     () => 'done',
-    (error: Error) => `refused (${error.message})`,
+    (error: Error) => `refused (${error.message.split('\n')[0]})`,
   );
   const shell = async (...args: string[]): Promise<number> => {
     const startMs = performance.now();
