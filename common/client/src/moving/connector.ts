@@ -54,8 +54,10 @@ export class NamenodeConnector {
     const { connectTimeoutMs, callTimeoutMs, pingMs, maxResponseBytes: maxFrameBytes } = settings;
     const timing = { connectTimeoutMs, callTimeoutMs, pingMs, maxFrameBytes };
     const identity = new ClientIdentity(random);
-    this.files = new DfsClient({ authority, config, user, credentials, clock, random: random.fork('files') });
-    this.namenodes = new NamenodeGroup({ addresses, name: authority, user, credentials, settings, clock, random });
+    // Each of the two reads what the other has just changed, which its own state id would not cover.
+    const login = { user, credentials, clock, linearizableReads: true };
+    this.files = new DfsClient({ ...login, authority, config, random: random.fork('files') });
+    this.namenodes = new NamenodeGroup({ ...login, addresses, name: authority, settings, random });
     const fetchKey = async () => (await this.namenodes.call('getDataEncryptionKey', {})).dataEncryptionKey;
     this.dialer = new DatanodeDialer(settings, clock, fetchKey);
     this.clock = clock;
