@@ -14,7 +14,8 @@ for bytes in 0 1 1048576 3145729 5000000 7000000 9000001 12000000; do head -c $b
 "$rfs" ec -enablePolicy -policy $RS > /dev/null 2>&1
 # Everything of the files but their layout.
 facts() {
-  curl -sSf "$WEB/webhdfs/v1/data?op=LISTSTATUS&user.name=$(id -un)" | python3 -c "import json, sys
+  # This namenode may be the one that was killed, and still be starting.
+  curl -sSf --retry 60 --retry-delay 1 --retry-all-errors "$WEB/webhdfs/v1/data?op=LISTSTATUS&user.name=$(id -un)" | python3 -c "import json, sys
 for f in json.load(sys.stdin)['FileStatuses']['FileStatus']:
   print([f[k] for k in 'pathSuffix fileId length modificationTime owner permission'.split()])"
   "$rfs" fs -getfattr -d /data/f5000000
