@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '@rfs/base/env';
-import { type Failure, FailureError, isDefect, isFailure } from '@rfs/base/failure';
+import { type Failure, FailureError, isDefect, isFailure, orThrow } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { defectRefusal, failure } from '@rfs/protocol/exceptions';
 
@@ -74,6 +74,11 @@ export function settleAll<T>(tasks: readonly Task<T>[]): Task<(T | Failure)[]> {
       });
     }
   });
+}
+
+/** The same for tasks that must all succeed. Throws the first refusal, when all have ended. */
+export function* runAll<T>(tasks: readonly Task<T>[]): Task<T[]> {
+  return (yield* settleAll(tasks)).map((result) => orThrow(result));
 }
 
 /** Lets tasks sleep until a time has passed, or until they are woken. */

@@ -1,9 +1,8 @@
 import { maxOf } from '@rfs/base/collections';
-import { orThrow } from '@rfs/base/failure';
 import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
 import type { ClientsConfig } from '../../clients/index.js';
 import type { Federation } from '../../namespace/index.js';
-import { settleAll, type Task } from '../../runtime/index.js';
+import { runAll, type Task } from '../../runtime/index.js';
 
 /** The `partEpoch` of a call that a group answers whatever mount table it has. */
 export const ANY_EPOCH = 0;
@@ -41,8 +40,7 @@ export function* askEach<M extends ClientMethod>(
   request: RequestOf<M>,
   epoch?: number,
 ): Task<ResponseOf<M>[]> {
-  const answers = yield* settleAll(nameservices.map((nameservice) => parts.ask(nameservice, method, request, epoch)));
-  return answers.map((answer) => orThrow(answer));
+  return yield* runAll(nameservices.map((nameservice) => parts.ask(nameservice, method, request, epoch)));
 }
 
 /** The sum of one field over the answers. */

@@ -81,18 +81,19 @@ function* renameAcross(
     maxEntries: deps.maxRenamedEntries,
   });
   if (from.verdict !== undefined) return from.verdict;
-  const { path, directories } = from;
+  const { path } = from;
+  const entry = from.directories[0] as EntryRecord;
   const move = deps.mover.progress?.copy;
   if (move?.order.source === source && move.order.target === target) {
-    const withdrawal = { procedureId: procedure.id, entry: directories[0] as EntryRecord };
+    const withdrawal = { procedureId: procedure.id, entry };
     while (!(yield* move.step(true, withdrawal)));
   }
-  const copy = deps.startCopy({ procedureId: procedure.id, source, target, entry: directories[0] });
+  const copy = deps.startCopy({ procedureId: procedure.id, source, target, entry });
   try {
     while (!(yield* copy.step(true)));
     // The source has checked what a move to the trash needs.
     const rename2 = change.rename2 && { ...change.rename2, toTrash: false };
-    const to = yield* procedure.prepare(target, { intent: Intent.IMPORT_ENTRY, ...change, rename2, path, directories });
+    const to = yield* procedure.prepare(target, { intent: Intent.IMPORT_ENTRY, ...change, rename2, path });
     if (to.verdict !== undefined) return to.verdict;
     yield* procedure.decide({ exported: { by: [source, ROOT_GROUP], atMs: deps.clock.nowMs() } });
     return true;

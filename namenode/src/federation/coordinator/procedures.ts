@@ -12,7 +12,7 @@ import type {
   PrepareCommand,
 } from '../../generated/mounts.js';
 import { type Caller, CommandKind, type Federation } from '../../namespace/index.js';
-import { type Proposer, ReplyingSink, settle, settleAll, type Task, wait } from '../../runtime/index.js';
+import { type Proposer, ReplyingSink, runAll, settle, settleAll, type Task, wait } from '../../runtime/index.js';
 import { isUnreachableNameservice } from '../links/index.js';
 import type { Groups } from './groups.js';
 
@@ -89,8 +89,7 @@ export class Procedure {
 
   /** The same for several groups side by side. */
   *prepareEach(nameservices: readonly number[], part: Parameters<Procedure['prepare']>[1]): Task<PrepareAnswer[]> {
-    const answers = yield* settleAll(nameservices.map((nameservice) => this.prepare(nameservice, part)));
-    return answers.map((answer) => orThrow(answer));
+    return yield* runAll(nameservices.map((nameservice) => this.prepare(nameservice, part)));
   }
 
   /** Commits. If it throws, the decision may still be made. */
