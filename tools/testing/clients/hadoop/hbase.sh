@@ -61,7 +61,15 @@ wait "$hbase" 2>/dev/null || true
 start_hbase second.log
 found=$("${java[@]}" Rows check 2> client.log) || { grep Exception client.log | head -20 >&2; wrong "reading from HBase $version"; }
 same "$found" "8000 rows, 5000 in the snapshot" "HBase $version: all rows are there after its process was killed"
-direct=$(curl -s "http://127.0.0.1:$info_port/jmx?qry=Hadoop:service=HBase,name=RegionServer,sub=Server" | sed -n 's/.*"shortCircuitBytesRead" *: *\([0-9]*\).*/\1/p')
+# HBase counts the bytes of a file when it closes it, and its JMX shows values that are up to ten seconds old.
+counter() { sed -n "s/.*\"$1\" *: *\([0-9]*\).*/\1/p" jmx; }
+has_counted_the_table() {
+  curl -sSf -o jmx "http://127.0.0.1:$info_port/jmx?qry=Hadoop:service=HBase,name=RegionServer,sub=Server" &&
+    [ "$(counter totalBytesRead)" -gt 1000000 ]
+}
+wait_for has_counted_the_table
+direct=$(counter shortCircuitBytesRead)
+counted="HBase $version counts $direct short-circuit bytes of $(counter totalBytesRead)"
 # Compressed replicas are read through the socket.
-[ "${direct:-0}" -gt $((${#storage[@]} ? 0 : 1000000)) ] || wrong "HBase $version counts ${direct:-no} short-circuit bytes"
-ok "HBase $version counts $direct short-circuit bytes"
+[ "$direct" -gt $((${#storage[@]} ? 0 : 1000000)) ] || wrong "$counted"
+ok "$counted"
