@@ -10,7 +10,7 @@ export const SUBTREE_CHECK_ENTRIES = 4096;
 
 /** True when the leader must scan `inode` before its removal. */
 export function needsScanBefore(inode: Inode, superuser: boolean): boolean {
-  return !superuser && inode.kind === InodeKind.DIRECTORY && entriesOf(inode) > SUBTREE_CHECK_ENTRIES;
+  return !superuser && inode.kind === InodeKind.DIRECTORY && countBelow(inode) > SUBTREE_CHECK_ENTRIES;
 }
 
 /**
@@ -22,6 +22,7 @@ export function isStillValid({ inodeId, appliedIndex }: SubtreeCheck, inode: Ino
   return inode?.kind === InodeKind.DIRECTORY && inode.id === inodeId && inode.accessChangedIndex <= appliedIndex;
 }
 
-export function entriesOf(directory: Directory): number {
+/** The files and directories below a directory, at any depth. */
+export function countBelow(directory: Directory): number {
   return directory.fileCount + directory.directoryCount;
 }

@@ -13,10 +13,8 @@ import { checkSafeMode, type OpContext } from '../../batch/context.js';
 import { type Directory, type Inode, InodeKind } from '../../inodes/inode.js';
 import { BUSY, type Federation, NOT_HERE, type SharedDirectory } from '../../mounts/federation.js';
 import { isWhole } from '../../mounts/hash-ranges.js';
-import { checkParentForRemoval } from '../../permissions/permissions.js';
-import { checkProtected } from '../../permissions/protected.js';
 import { PathUse, resolvePath } from '../../permissions/resolve.js';
-import { entriesOf as countBelow } from '../../permissions/subtree-check.js';
+import { countBelow } from '../../permissions/subtree-check.js';
 import type { Refusal } from '../../refusal.js';
 import { directoryRecord, idOfRecord, inodeOfRow } from '../../transfer/inode-records.js';
 import { checkDivisible, checkRangeMovable, checkUnseen, needsOneNameservice } from '../../transfer/movable.js';
@@ -26,9 +24,9 @@ import { asDirectory, checkNoSnapshots } from '../../tree/snapshottable.js';
 import { checkMoveInZones } from '../encryption/zones.js';
 import { planRemoval } from '../tree/delete.js';
 import { checkHeight } from '../tree/height.js';
-import { checkSubtreeRemoval } from '../tree/removal.js';
 import { planRename } from '../tree/rename.js';
 import { checkSource, planRename2 } from '../tree/rename2.js';
+import { checkMayLeave } from '../tree/renaming.js';
 import { entriesOf } from './foreign-rows.js';
 import { notReplaceable } from './guard.js';
 import { COPY_LOST } from './import.js';
@@ -223,10 +221,7 @@ function checkDeparture(context: OpContext, { rename, rename2 }: PrepareCommand)
   const source =
     checkSafeMode(context, 'Cannot rename ', path) ?? resolvePath(view.tree, caller, path, PathUse.CHANGE_LINK);
   if (isFailure(source)) return source;
-  const denied =
-    checkProtected(view, source) ??
-    checkParentForRemoval(view.tree, caller, source) ??
-    (rename2?.toTrash ? checkSubtreeRemoval(context, source.last, source.text, rename2.subtreeCheck) : undefined);
+  const denied = checkMayLeave(context, source, rename2);
   if (denied !== undefined) return denied;
   const missing = checkSource(source);
   if (missing !== undefined) return rename === undefined && missing;

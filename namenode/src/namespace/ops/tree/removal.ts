@@ -15,7 +15,7 @@ import type { Directory, File, Inode } from '../../inodes/inode.js';
 import { InodeFlag, InodeKind } from '../../inodes/inode.js';
 import type { Span } from '../../inodes/snapshot-spans.js';
 import { Access } from '../../permissions/access.js';
-import { entriesOf, isStillValid, SUBTREE_CHECK_ENTRIES } from '../../permissions/subtree-check.js';
+import { countBelow, isStillValid, SUBTREE_CHECK_ENTRIES } from '../../permissions/subtree-check.js';
 import { SubtreeAccessScan } from '../../permissions/subtree-scan.js';
 import type { Refusal } from '../../refusal.js';
 import type { QuotaOwner } from '../../snapshots/quota-owner.js';
@@ -120,7 +120,7 @@ export function checkSubtreeRemoval(
   if (inode === undefined || inode.kind !== InodeKind.DIRECTORY || caller.superuser) return undefined;
   // PERF: the scan would check nothing in an empty directory, and it requires all rows to be written first.
   if (inode.childCount === 0) return undefined;
-  if (entriesOf(inode) > SUBTREE_CHECK_ENTRIES) {
+  if (countBelow(inode) > SUBTREE_CHECK_ENTRIES) {
     if (check !== undefined && isStillValid(check, inode)) return undefined;
     return failure('RetriableException', `${path} has changed while the permissions below it were checked; try again`);
   }

@@ -4,15 +4,14 @@ import type { OpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
 import { type Directory, type Inode, InodeKind } from '../../inodes/inode.js';
 import { Access } from '../../permissions/access.js';
-import { checkAncestor, checkParentForRemoval, checkTraverse } from '../../permissions/permissions.js';
-import { checkProtected } from '../../permissions/protected.js';
+import { checkAncestor, checkTraverse } from '../../permissions/permissions.js';
 import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
 import { ResolvedPath } from '../../tree/resolved-path.js';
 import { checkMoveNests, checkNoSnapshots } from '../../tree/snapshottable.js';
 import type { Tree } from '../../tree/tree.js';
 import { checkMoveInZones } from '../encryption/zones.js';
-import { checkDestination, checkQuotaForRename } from './renaming.js';
+import { checkDestination, checkMayLeave, checkQuotaForRename } from './renaming.js';
 
 /**
  * The old rename call. If the destination is a directory, the source is moved into it. It never overwrites anything.
@@ -36,14 +35,13 @@ export function planRename(
   source: ResolvedPath,
   command: RenameCommand,
 ): ResolvedPath | boolean | Refusal {
-  const { view, caller } = context;
-  const { tree } = view;
+  const { caller } = context;
+  const { tree } = context.view;
   const named = resolvePath(tree, caller, command.destination, PathUse.CREATE_LINK);
   if (isFailure(named)) return named;
   const destination = intoDirectory(tree, source, named);
   const denied =
-    checkProtected(view, source) ??
-    checkParentForRemoval(tree, caller, source) ??
+    checkMayLeave(context, source) ??
     // This is checked again, because if the destination is a directory, the new path now leads through it.
     checkTraverse(tree, caller, destination) ??
     checkAncestor(tree, caller, destination, Access.WRITE);

@@ -6,15 +6,14 @@ import { checkSafeMode } from '../../batch/context.js';
 import { type Directory, type Inode, InodeKind } from '../../inodes/inode.js';
 import { Access } from '../../permissions/access.js';
 import { checkAncestor, checkParentForRemoval } from '../../permissions/permissions.js';
-import { checkProtected } from '../../permissions/protected.js';
 import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
 import { checkVersion } from '../../tree/content-version.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
 import { checkMoveNests, checkNoSnapshots } from '../../tree/snapshottable.js';
 import { checkMoveInZones } from '../encryption/zones.js';
-import { checkSubtreeRemoval, removeInode } from './removal.js';
-import { checkDestination, checkQuotaForRename } from './renaming.js';
+import { removeInode } from './removal.js';
+import { checkDestination, checkMayLeave, checkQuotaForRename } from './renaming.js';
 
 /**
  * The rename call with POSIX behaviour: it moves to exactly the destination, and overwrites it if requested
@@ -38,11 +37,8 @@ export function planRename2(context: OpContext, source: ResolvedPath, command: R
   const { view, caller } = context;
   const destination = resolvePath(view.tree, caller, command.destination, PathUse.CREATE_LINK);
   if (isFailure(destination)) return destination;
-  const trash = command.toTrash === true;
   const denied =
-    checkProtected(view, source) ??
-    checkParentForRemoval(view.tree, caller, source) ??
-    (trash ? checkSubtreeRemoval(context, source.last, source.text, command.subtreeCheck) : undefined) ??
+    checkMayLeave(context, source, command) ??
     checkAncestor(view.tree, caller, destination, Access.WRITE) ??
     checkSource(source) ??
     checkNoSnapshots(view.tree, source.last) ??

@@ -1,10 +1,13 @@
 import { failure } from '@rfs/protocol/exceptions';
+import type { Rename2Command } from '../../../generated/command.js';
 import type { BatchView } from '../../batch/batch-view.js';
 import type { OpContext } from '../../batch/context.js';
 import { totalSpace } from '../../inodes/byte-counts.js';
 import { type Directory, type Inode, InodeKind } from '../../inodes/inode.js';
 import { storagePolicyOf } from '../../inodes/storage-policies.js';
 import { snapshotOnlyInodes, snapshotOnlySpace, spaceOf } from '../../inodes/usage.js';
+import { checkParentForRemoval } from '../../permissions/permissions.js';
+import { checkProtected } from '../../permissions/protected.js';
 import { checkQuota } from '../../quotas/quota.js';
 import { hasTypeQuota, TypeSpaces } from '../../quotas/type-spaces.js';
 import type { Refusal } from '../../refusal.js';
@@ -12,6 +15,17 @@ import { invalidPath, isExactReserved } from '../../tree/path.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
 import { checkHeight } from './height.js';
 import { checkDirectoryItems, checkName } from './new-entries.js';
+import { checkSubtreeRemoval } from './removal.js';
+
+/** The caller may take the source out of its directory. A move to the trash needs the permissions of a delete. */
+export function checkMayLeave(context: OpContext, source: ResolvedPath, command?: Rename2Command): Refusal | undefined {
+  const { view, caller } = context;
+  return (
+    checkProtected(view, source) ??
+    checkParentForRemoval(view.tree, caller, source) ??
+    (command?.toTrash ? checkSubtreeRemoval(context, source.last, source.text, command.subtreeCheck) : undefined)
+  );
+}
 
 /** Refuses destinations that are never allowed for `source` (FSDirRenameOp.validateDestination). */
 export function checkDestination(source: ResolvedPath, destination: ResolvedPath): Refusal | undefined {
