@@ -9,7 +9,7 @@ import { run, type Task } from '../runtime/index.js';
 import { FederatedService, localPaths } from './calls/index.js';
 import { type ControlDeps, Controller, controlHandlers } from './controller/index.js';
 import { Coordinator, type CoordinatorDeps } from './coordinator/index.js';
-import { FederatedListings, Inquirer } from './datanodes/index.js';
+import { EpochCheck, FederatedListings, Inquirer } from './datanodes/index.js';
 import { type FederationLinks, Leaders } from './links/index.js';
 import { LoadReporter, type ReporterDeps } from './load/index.js';
 import { Participant, type ParticipantDeps } from './participant.js';
@@ -64,6 +64,8 @@ export class FederationLayer {
   renames = 0;
   /** Undefined unless this namenode leads a nameservice of a federation. */
   private inquirer: Inquirer | undefined;
+  /** Undefined unless this namenode belongs to a nameservice of a federation. */
+  private epochCheck: EpochCheck | undefined;
   private readonly deps: FederationDeps;
   private readonly coordinatorDeps: CoordinatorDeps;
   private readonly unwatch: () => void;
@@ -98,7 +100,9 @@ export class FederationLayer {
       this.coordinator.applied();
       if (machine.federation !== undefined) this.startController();
     } else this.resign();
-    if (group.leading && (machine.federation?.self ?? -1) >= 0)
+    const isFederated = (machine.federation?.self ?? -1) >= 0;
+    if (isFederated) this.epochCheck ??= new EpochCheck({ ...this.deps, leaders: this.leaders });
+    if (isFederated && group.leading)
       this.inquirer ??= new Inquirer({ ...this.deps, leaders: this.leaders, participant: this.participant });
     else this.endInquiries();
   }
@@ -121,6 +125,7 @@ export class FederationLayer {
     this.unwatch();
     this.resign();
     this.endInquiries();
+    this.epochCheck?.close();
     this.service.close();
     this.participant.close();
     this.deps.links.close();

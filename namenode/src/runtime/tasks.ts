@@ -35,11 +35,11 @@ export function run<T>(task: Task<T>, done: (result: T | Failure) => void): void
   resume(undefined);
 }
 
-/** Starts a task that runs until its `Sleepers` are closed. Any other end is a bug, and is logged. */
+/** Starts a task that runs until it returns or its `Sleepers` are closed. Any other end is a bug, and is logged. */
 export function runLoop(task: Task<void>, logger: Pick<Logger, 'error'>): void {
   run(task, (result) => {
-    if (result !== CLOSED)
-      logger.error('work in the background has ended', { reason: isFailure(result) ? result.message : undefined });
+    if (isFailure(result) && result !== CLOSED)
+      logger.error('work in the background has ended', { reason: result.message });
   });
 }
 

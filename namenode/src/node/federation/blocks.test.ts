@@ -1,69 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Failure, isFailure } from '@rfs/base/failure';
-import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import type { BlockId } from '@rfs/base/ids';
 import { seededRandom } from '@rfs/base/system';
-import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
-import { BlockManager, type BlockRef, type Datanode, DEFAULT_BLOCK_MANAGER_CONFIG } from '../../blocks/index.js';
+import { BlockManager, type Datanode, DEFAULT_BLOCK_MANAGER_CONFIG } from '../../blocks/index.js';
 import { manualLoader } from '../../datanodes/block-map-loader.fixture.js';
 import { MoveState } from '../../generated/mounts.js';
 import type { TestGroup, TestNode } from '../group.fixture.js';
-import { SharedDatanode } from './datanodes.fixture.js';
+import { Cluster, SharedDatanode } from './datanodes.fixture.js';
 import { TestFederation } from './federation.fixture.js';
-
-const MASKED = { perm: 0o755 };
-
-/** Two nameservices and a datanode. The second one may not know it. */
-class Cluster extends TestFederation {
-  readonly datanode: SharedDatanode;
-
-  constructor(isKnown = true) {
-    super(2);
-    this.datanode = new SharedDatanode(this, 1, isKnown ? this.groups : [this.root]);
-    this.clock.advance(2000);
-    this.must('mkdirs', { src: '/d', masked: MASKED, createParent: true });
-  }
-
-  get second(): TestGroup {
-    return this.groups[1] as TestGroup;
-  }
-
-  must<M extends ClientMethod>(method: M, request: Partial<RequestOf<M>>): ResponseOf<M> {
-    const { response, refusal } = this.call(method, request as RequestOf<M>);
-    assert.equal(refusal?.message, undefined);
-    return response as ResponseOf<M>;
-  }
-
-  /** Creates a file with one block. The function closes it. */
-  open(src: string): [BlockRef, () => void] {
-    const layout = { replication: 1, blockSize: 1 << 20, cryptoProtocolVersion: [] };
-    const { fs } = this.must('create', {
-      src,
-      masked: MASKED,
-      clientName: 'c',
-      createFlag: 1,
-      createParent: true,
-      ...layout,
-    });
-    const file = { src, clientName: 'c', fileId: fs?.fileId };
-    const { b } = this.must('addBlock', { ...file, excludeNodes: [], favoredNodes: [], flags: [] }).block;
-    const block = { id: b.blockId as BlockId, stamp: b.generationStamp as GenerationStamp, lengthBytes: 10 };
-    this.datanode.store(block);
-    return [block, () => assert.ok(this.must('complete', { ...file, last: { ...b, numBytes: 10 } }).result)];
-  }
-
-  write(src: string): BlockRef {
-    const [block, close] = this.open(src);
-    close();
-    return block;
-  }
-
-  /** All namenodes get a full report, and have time to act on it. */
-  report(): void {
-    for (const node of this.groups.flatMap(({ nodes }) => nodes)) this.datanode.report(node);
-    this.clock.advance(5000);
-  }
-}
 
 test('readers and writers find the replicas at once after a move, and a delete leaves none', () => {
   const cluster = new Cluster();

@@ -1,16 +1,21 @@
-import type { BlockId } from '@rfs/base/ids';
+import assert from 'node:assert/strict';
+import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
 import { encodeReport } from '../../blocks/cluster.fixture.js';
 import type { BlockRef, IncrementalEntry } from '../../blocks/index.js';
 import { TestDatanode } from '../../datanodes/datanode.fixture.js';
 import type { TestGroup, TestNode } from '../group.fixture.js';
-import type { TestFederation } from './federation.fixture.js';
+import { TestFederation } from './federation.fixture.js';
 
 const HEARTBEAT_MS = 1000;
+const MASKED = { perm: 0o755 };
 
 /** A datanode that reports to the namenodes of several groups, and deletes what they order. */
 export class SharedDatanode {
   readonly uuid: string;
   readonly replicas = new Map<BlockId, BlockRef>();
+  /** The kinds of the orders that it has got. */
+  readonly orders = new Set<string>();
   private readonly links = new Map<TestNode, TestDatanode>();
   private readonly federation: TestFederation;
   private readonly port: number;
@@ -44,6 +49,7 @@ export class SharedDatanode {
   private beat(): void {
     for (const [node, link] of this.links) {
       const { commands, wantsReport } = link.beat();
+      for (const { kind } of commands) this.orders.add(kind);
       for (const block of commands.flatMap((command) => (command.kind === 'invalidate' ? command.blocks : []))) {
         if (this.replicas.delete(block.id)) this.tell(block, 'DELETED');
       }
@@ -56,5 +62,57 @@ export class SharedDatanode {
     const entry = { block, status, deleteHint: '', print: undefined, verified: false };
     for (const [{ blocks, cluster }, { storage }] of this.links)
       blocks.datanodeHandler.incrementalReport(this.uuid, storage, [entry], cluster.clock.monotonicMs());
+  }
+}
+
+/** Two nameservices and a datanode. The second one may not know it. */
+export class Cluster extends TestFederation {
+  readonly datanode: SharedDatanode;
+
+  constructor(isKnown = true) {
+    super(2);
+    this.datanode = new SharedDatanode(this, 1, isKnown ? this.groups : [this.root]);
+    this.clock.advance(2000);
+    this.must('mkdirs', { src: '/d', masked: MASKED, createParent: true });
+  }
+
+  get second(): TestGroup {
+    return this.groups[1] as TestGroup;
+  }
+
+  must<M extends ClientMethod>(method: M, request: Partial<RequestOf<M>>, at?: TestGroup): ResponseOf<M> {
+    const { response, refusal } = this.call(method, request as RequestOf<M>, {}, at);
+    assert.equal(refusal?.message, undefined);
+    return response as ResponseOf<M>;
+  }
+
+  /** Creates a file with one block. The function closes it. */
+  open(src: string): [BlockRef, () => void] {
+    const layout = { replication: 1, blockSize: 1 << 20, cryptoProtocolVersion: [] };
+    const { fs } = this.must('create', {
+      src,
+      masked: MASKED,
+      clientName: 'c',
+      createFlag: 1,
+      createParent: true,
+      ...layout,
+    });
+    const file = { src, clientName: 'c', fileId: fs?.fileId };
+    const { b } = this.must('addBlock', { ...file, excludeNodes: [], favoredNodes: [], flags: [] }).block;
+    const block = { id: b.blockId as BlockId, stamp: b.generationStamp as GenerationStamp, lengthBytes: 10 };
+    this.datanode.store(block);
+    return [block, () => assert.ok(this.must('complete', { ...file, last: { ...b, numBytes: 10 } }).result)];
+  }
+
+  write(src: string): BlockRef {
+    const [block, close] = this.open(src);
+    close();
+    return block;
+  }
+
+  /** All namenodes get a full report, and have time to act on it. */
+  report(): void {
+    for (const node of this.groups.flatMap(({ nodes }) => nodes)) this.datanode.report(node);
+    this.clock.advance(5000);
   }
 }

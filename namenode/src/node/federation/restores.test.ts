@@ -4,6 +4,7 @@ import type { Failure } from '@rfs/base/failure';
 import { SafeModeActionProto } from '@rfs/protocol/messages';
 import { RELEASE } from '../../namespace/index.js';
 import { type TestGroup, TestNode } from '../group.fixture.js';
+import { Cluster } from './datanodes.fixture.js';
 import { TestFederation } from './federation.fixture.js';
 
 /** Starts the namenodes of a group again with only the first entries of its log. */
@@ -12,6 +13,7 @@ function restore(group: TestGroup, logLength: number): void {
   group.log.length = logLength;
   for (const at of group.nodes.keys()) group.nodes[at] = new TestNode(group, at + 1, false, RELEASE);
   group.elect(group.node(1));
+  group.commit();
 }
 
 for (const [former, present] of [
@@ -36,7 +38,59 @@ for (const [former, present] of [
     assert.match(refusal?.message ?? 'it was deleted', advice);
     if (group === federation.root) assert.match((federation.request('/', 'ns2') as Failure).message, advice);
   });
+
+  test(`${former}, restored while ${present} is down, removes no byte of the files that it has given away`, () => {
+    const cluster = new Cluster();
+    const [group, other] = (former === 'ns1' ? cluster.groups : cluster.groups.toReversed()) as [TestGroup, TestGroup];
+    cluster.move('/d', former);
+    for (const path of ['/d/deleted', '/d/truncated']) cluster.write(path);
+    cluster.settle();
+    const backup = group.log.length;
+    cluster.move('/d', present);
+    cluster.settle();
+    cluster.down.add(other);
+    // Nor does the other one call.
+    other.loseLeader();
+    restore(group, backup);
+    cluster.datanode.join(group);
+    cluster.clock.advance(40_000);
+
+    assert.ok(cluster.must('delete', { src: '/d/deleted', recursive: false }, group).result);
+    assert.ok(!cluster.must('truncate', { src: '/d/truncated', newLength: 1, clientName: 'c' }, group).result);
+    cluster.clock.advance(40_000);
+    cluster.down.clear();
+    other.elect(other.node(1));
+    cluster.clock.advance(40_000);
+    assert.deepEqual([...cluster.datanode.orders], []);
+    assert.ok(group.leader?.blocks.safeMode.outdated);
+  });
 }
+
+test('a group that starts while another is down deletes when that is back, and a failover does not wait', () => {
+  const cluster = new Cluster();
+  const { root, second, datanode } = cluster;
+  for (const path of ['/first', '/second']) cluster.write(path);
+  const deleteWhileDown = (src: string, change: () => void): number => {
+    cluster.down.add(second);
+    change();
+    cluster.clock.advance(40_000);
+    cluster.must('delete', { src, recursive: false }, root);
+    cluster.clock.advance(5000);
+    return datanode.replicas.size;
+  };
+  const failOver = (): void => {
+    root.loseLeader();
+    root.elect(root.node(2));
+    root.commit();
+  };
+  const restart = (): void => {
+    restore(root, root.log.length);
+    datanode.join(root);
+  };
+  assert.deepEqual([deleteWhileDown('/first', failOver), deleteWhileDown('/second', restart)], [1, 1]);
+  cluster.down.clear();
+  cluster.until(() => datanode.replicas.size === 0);
+});
 
 test('nor does a root group that was restored from before the federation began', () => {
   const federation = new TestFederation(1);
