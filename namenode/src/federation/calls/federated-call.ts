@@ -145,10 +145,13 @@ export class FederatedCall {
     return yield* this.send(federation, owner, method, request, epoch);
   }
 
-  /** Asks all groups for the inodes and blocks that the call names. The plan stays `LOCATE` if none has one. */
+  /**
+   * Asks all groups for the inodes and blocks that the call names. The plan stays `LOCATE` if none has one. Only answers under
+   * the epoch of `federation` count: by an older table the call could go to a group that says that there is no such file.
+   */
   private *locate(federation: Federation, first: Plan): Task<Plan> {
     const found = new Map<number | undefined, string>();
-    const find: PathFinder = (query) => found.get(query.inodeId ?? query.blockId) ?? this.deps.find(query);
+    const find: PathFinder = (query) => found.get(query.inodeId ?? query.blockId);
     let plan = first;
     while (plan.kind === 'LOCATE') {
       const path = yield* this.pathOf(federation, plan.query);
@@ -161,7 +164,8 @@ export class FederatedCall {
 
   private *pathOf({ table }: Federation, query: LocateRequestProto): Task<string | undefined> {
     const answers = yield* settleAll(table.nameservices.map((each) => this.deps.leaders.call(each, 'locate', query)));
-    for (const answer of answers) if (!isFailure(answer) && answer.path !== undefined) return answer.path;
+    for (const answer of answers)
+      if (!isFailure(answer) && answer.epoch === table.epoch && answer.path !== undefined) return answer.path;
     for (const [at, answer] of answers.entries()) {
       if (isFailure(answer))
         throw new FailureError(unreachableNameservice((table.nameservices[at] as Nameservice).name, answer));

@@ -30,6 +30,34 @@ test('readers and writers find the replicas at once after a move, and a delete l
   cluster.until(() => cluster.datanode.replicas.size === 0);
 });
 
+test('the former owner, with its old table, does not tell a writer that its new file is missing', () => {
+  const cluster = new Cluster();
+  cluster.move('/d', 'ns2');
+  cluster.settle();
+  const { participant } = (cluster.second.leader as TestNode).services.federation;
+  const call = participant.call.bind(participant);
+  const held: (() => void)[] = [];
+  participant.call = (method, request, sink) => {
+    const isDecision = method === 'installTable' && cluster.table.ownerOf(['d', 'f']) === 0;
+    if (isDecision && held.length === 0) held.push(() => call(method, request, sink));
+    else call(method, request, sink);
+  };
+  cluster.request('/d', 'ns1');
+  cluster.until(() => held.length > 0);
+  const file = { src: '/d/f', clientName: 'c' };
+  const layout = {
+    masked: { perm: 0o644 },
+    createFlag: 1,
+    replication: 1,
+    blockSize: 1 << 20,
+    cryptoProtocolVersion: [],
+  };
+  const { fs } = cluster.must('create', { ...file, ...layout, createParent: false }, cluster.root);
+  cluster.clock.setTimer(100, held[0] as () => void);
+  const repeated = cluster.call('complete', { ...file, fileId: fs?.fileId }, { retryCount: 1 }, cluster.second);
+  assert.deepEqual([repeated.refusal?.message, repeated.response], [undefined, { result: true }]);
+});
+
 test('an orphan is deleted when all nameservices deny it, and a moved block never', () => {
   const cluster = new Cluster();
   const moved = cluster.write('/d/f');
