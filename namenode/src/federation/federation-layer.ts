@@ -3,7 +3,7 @@ import { failure } from '@rfs/protocol/exceptions';
 import type { CallContext, ClientMethod, ClientService, ReplySink } from '@rfs/protocol/service';
 import type { BalancerBlocks } from '../admin/index.js';
 import type { ClientsConfig, DispatcherDeps, Handlers, TokenKeeper } from '../clients/index.js';
-import { type Caller, checkPathLength, ROOT_GROUP } from '../namespace/index.js';
+import { type Caller, CommandKind, checkPathLength, ROOT_GROUP } from '../namespace/index.js';
 import type { RoutingLimits } from '../routing/index.js';
 import { run, type Task } from '../runtime/index.js';
 import { FederatedService, localPaths } from './calls/index.js';
@@ -155,7 +155,7 @@ export interface CoordinatedDeps {
   readonly federation: () => FederationLayer;
 }
 
-function coordinated(method: ClientMethod) {
+function coordinated(method: ClientMethod, kind: CommandKind) {
   return (
     deps: CoordinatedDeps,
     request: { src: string; dst?: string },
@@ -169,7 +169,7 @@ function coordinated(method: ClientMethod) {
       return;
     }
     deps.federation().asCoordinator(
-      (coordinator) => coordinator.change({ caller, context }, method, request),
+      (coordinator) => coordinator.change({ caller, context, kind }, method, request),
       (result) => {
         if (result === true && method !== 'delete') deps.federation().renames++;
         if (isFailure(result)) sink.fail(result);
@@ -181,7 +181,7 @@ function coordinated(method: ClientMethod) {
 
 /** The handlers of the calls that change several groups. */
 export const coordinatedCalls: Handlers<CoordinatedDeps> = {
-  rename: coordinated('rename'),
-  rename2: coordinated('rename2'),
-  delete: coordinated('delete'),
+  rename: coordinated('rename', CommandKind.RENAME),
+  rename2: coordinated('rename2', CommandKind.RENAME2),
+  delete: coordinated('delete', CommandKind.DELETE),
 };

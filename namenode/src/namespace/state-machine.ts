@@ -23,7 +23,7 @@ import { type Caller, NOBODY } from './permissions/permissions.js';
 import type { PreparedState } from './prepared-state.js';
 import { stateIn } from './reads/stored-namespace.js';
 import { notBootstrapped } from './refusal.js';
-import { cachedReplies, storesSuccess, usesRetryCache } from './retry-cache/replies.js';
+import { cachedKindOf, cachedReplies, storesSuccess, usesRetryCache } from './retry-cache/replies.js';
 import { RetryCache } from './retry-cache/retry-cache.js';
 import { hashOfClient } from './retry-cache/retry-index.js';
 import { MetaRow } from './rows/keys.js';
@@ -46,7 +46,6 @@ const OWNED: ReadonlySet<CommandKind> = new Set([
 ]);
 
 const CACHED_KINDS = Object.values(CommandKind).filter(usesRetryCache);
-const DECIDED: ReadonlySet<CommandKind> = new Set([CommandKind.RENAME, CommandKind.RENAME2, CommandKind.DELETE]);
 
 /**
  * A batch ends after the entry with which it has written this much. The size of the commands does not tell: a small one can
@@ -341,8 +340,11 @@ export class StateMachine {
     const kept = cachedReplies[kind];
     const cached = kept !== undefined && callId >= 0;
     const client = cached ? hashOfClient(entry.data, clientIdAt) : 0;
+    const cachedKind = cachedKindOf(kind, command.message);
+    const { attempt } = origin;
     if (cached) {
-      const before = this.answerBefore(entry, client, kind) ?? (federation && this.decidedBefore(entry, client));
+      const { store, keys } = this.tree;
+      const before = this.retries.find(store, keys, client, entry.data, clientIdAt, callId, cachedKind, attempt);
       if (before !== undefined) return before;
     }
     const outOfRange = checkRanges(kind, command.message as never);
@@ -357,25 +359,13 @@ export class StateMachine {
         ? operation(context, command.message)
         : runIfOwned(context, federation, kind, command.message, operation);
     if (!cached) return reply;
-    const { attempt } = origin;
     if (isFailure(reply) || !kept.isCached(reply)) {
-      if (attempt > 0) this.retries.addFailedAttempt(client, entry.data, clientIdAt, callId, state, kind, attempt);
+      if (attempt > 0)
+        this.retries.addFailedAttempt(client, entry.data, clientIdAt, callId, state, cachedKind, attempt);
     } else if (storesSuccess(kind, attempt)) {
-      this.retries.add(client, entry.data, clientIdAt, callId, state, kind, reply);
+      this.retries.add(client, entry.data, clientIdAt, callId, state, cachedKind, reply);
     }
     return reply;
-  }
-
-  private answerBefore({ data }: CommittedEntry, client: number, kind: CommandKind): unknown {
-    const { clientIdAt, callId, origin } = this.command;
-    return this.retries.find(this.tree.store, this.tree.keys, client, data, clientIdAt, callId, kind, origin.attempt);
-  }
-
-  /** The success of a rename or a delete in several groups is stored with its decision. */
-  private decidedBefore(entry: CommittedEntry, client: number): true | undefined {
-    return (
-      (DECIDED.has(this.command.kind) && this.answerBefore(entry, client, CommandKind.DECIDE) === true) || undefined
-    );
   }
 
   private load(): BatchView {

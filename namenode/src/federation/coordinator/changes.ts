@@ -3,7 +3,6 @@ import { FailureError } from '@rfs/base/failure';
 import type { ClientMethod, RequestOf } from '@rfs/protocol/service';
 import { type EntryRecord, Intent, type PrepareAnswer, type PrepareCommand } from '../../generated/mounts.js';
 import {
-  CommandKind,
   idOfRecord,
   NOT_HERE,
   ROOT_GROUP,
@@ -39,12 +38,11 @@ type Change = Pick<PrepareCommand, 'rename' | 'rename2' | 'deletion'>;
 export function* changeGroups(
   deps: ChangeDeps,
   procedure: Procedure,
-  { context }: Client,
+  { context, kind }: Client,
   method: ClientMethod,
   request: unknown,
 ): Task<boolean> {
-  if (hasCallId(context) && deps.machine.wasCarriedOut(retryIdOf(context), context.callId, [CommandKind.DECIDE]))
-    return true;
+  if (hasCallId(context) && deps.machine.wasCarriedOut(retryIdOf(context), context.callId, [kind])) return true;
   const { federation } = procedure;
   const plan = planOf(federation, deps.find, method, request);
   if (plan.kind !== 'COORDINATOR') throw new FailureError(NOT_HERE);

@@ -23,6 +23,8 @@ const MAX_WAITING = 256;
 export interface Client {
   readonly caller: Caller;
   readonly context: CallContext;
+  /** The command that would do it in one group. */
+  readonly kind: CommandKind;
 }
 
 /** What a procedure changes, besides the epoch. */
@@ -126,7 +128,10 @@ export class Procedure {
       yield* wait<Failure | true>((done) => {
         const outcome = new ReplyingSink<true>({ reply: done, fail: done }, () => true);
         if (client === undefined) proposer.proposeInternal(CommandKind.DECIDE, command, outcome);
-        else proposer.propose(CommandKind.DECIDE, command, client.caller, client.context, outcome);
+        else {
+          const { kind: standsFor, caller, context } = client;
+          proposer.propose(CommandKind.DECIDE, { ...command, standsFor }, caller, context, outcome);
+        }
       }),
     );
     groups.refresh();

@@ -8,6 +8,7 @@ import {
   encodeFileStatusRecord,
   type FileStatusRecord,
 } from '../../generated/command.js';
+import type { DecideCommand } from '../../generated/mounts.js';
 import type { AllocatedBlock } from '../ops/files/add-block.js';
 import type { AppendedFile } from '../ops/files/append.js';
 import type { FileStatus } from '../tree/file-status.js';
@@ -123,6 +124,15 @@ export const cachedReplies: { readonly [K in CommandKind]?: CachedReply } = {
   [CommandKind.CREATE_S3_KEY]: textReply,
   [CommandKind.REVOKE_S3_KEY]: once,
 };
+
+const DECIDED: ReadonlySet<unknown> = new Set([CommandKind.RENAME, CommandKind.RENAME2, CommandKind.DELETE]);
+
+/** The kind under which a command is stored. A rename or a delete is the same call whether it changes one nameservice or several. */
+export function cachedKindOf(kind: CommandKind, command: unknown): CommandKind {
+  if (kind !== CommandKind.DECIDE) return kind;
+  const { standsFor } = command as DecideCommand;
+  return DECIDED.has(standsFor) ? (standsFor as CommandKind) : kind;
+}
 
 /** True for commands that are proposed with the id of their call. */
 export function usesRetryCache(kind: CommandKind): boolean {

@@ -104,6 +104,16 @@ test('a repeated rename between groups is not done again', () => {
   assert.notEqual(idOf(federation, '/far/d1'), undefined);
 });
 
+test('a delete with the call id of a rename between groups is another call', () => {
+  const federation = twoGroups();
+  for (const [at, src] of ['/near/d2', '/far'].entries()) {
+    const call = { callId: 9990 + at };
+    assert.ok(federation.call('rename', { src: `/near/d${at}`, dst: `/far/new${at}` }, call).response?.result);
+    assert.ok(federation.call('delete', { src, recursive: true }, call).response?.result);
+    assert.equal(idOf(federation, src), undefined);
+  }
+});
+
 test('a move ends although a leader is replaced at any of its messages', () => {
   for (const group of [0, 1]) {
     for (let fatal = 1, isReached = true; isReached; fatal++) {
