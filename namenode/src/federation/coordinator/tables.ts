@@ -44,15 +44,14 @@ export function splits(
   { id, ranges: given }: Pick<MountedDirectory, 'id'> & { readonly ranges: readonly OwnedRange[] },
   nameservices: readonly number[],
 ): DirectoryRange[] {
+  const added = nameservices.filter((nameservice) => !given.some(({ owner }) => owner === nameservice));
   let ranges = given;
-  return nameservices
-    .filter((nameservice) => !given.some(({ owner }) => owner === nameservice))
-    .map((owner) => {
-      const { first, end } = ranges.reduce((a, b) => (b.end - b.first > a.end - a.first ? b : a));
-      const range = { first: (first + end) >>> 1, end, owner };
-      ranges = withRange(ranges, range);
-      return { directory: id, range };
-    });
+  for (const owner of added) {
+    const { first, end } = ranges.reduce((a, b) => (b.end - b.first > a.end - a.first ? b : a));
+    ranges = withRange(ranges, { first: (first + end) >>> 1, end, owner });
+  }
+  // A later split may halve an earlier one. Parts that overlap would take the entries from each other for ever.
+  return ranges.filter(({ owner }) => added.includes(owner)).map((range) => ({ directory: id, range }));
 }
 
 function idsBelow(directory: SharedDirectory): Set<number> {
