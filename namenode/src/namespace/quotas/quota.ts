@@ -7,6 +7,10 @@ import { snapshotOnlyInodes, snapshotOnlySpace } from '../inodes/usage.js';
 import type { Refusal } from '../refusal.js';
 import { growthByType, type TypeSpaces, typeSpacesOf } from './type-spaces.js';
 
+export function hasQuota({ namespaceQuota, spaceQuota, typeQuotas }: Directory): boolean {
+  return namespaceQuota >= 0 || spaceQuota >= 0 || typeQuotas.length > 0;
+}
+
 /**
  * Checks every quota from `from` up to the root, or up to `common` (not included): a move does not change the totals from
  * there on (FSDirectory.verifyQuota). The namespace quota counts the directory itself.

@@ -11,6 +11,7 @@ import { Access } from '../permissions/access.js';
 import { type Caller, checkAccess } from '../permissions/permissions.js';
 import { PathUse, resolvePath } from '../permissions/resolve.js';
 import { SubtreeAccessScan } from '../permissions/subtree-scan.js';
+import { hasQuota } from '../quotas/quota.js';
 import { QUOTA_TYPES, typeSpacesOf } from '../quotas/type-spaces.js';
 import type { Tree } from '../tree/tree.js';
 import { type SnapshotScopes, snapshotScopes } from './snapshots/snapshot-summary.js';
@@ -79,7 +80,8 @@ export function getQuotaUsage(
   const resolved = resolvePath(tree, caller, path, PathUse.USE_LINK);
   if (isFailure(resolved)) return resolved;
   const { last } = resolved;
-  if (tree.isSnapshot || last?.kind !== InodeKind.DIRECTORY || !hasQuota(last)) {
+  // The root always has a quota.
+  if (tree.isSnapshot || last?.kind !== InodeKind.DIRECTORY || !(last.parent === null || hasQuota(last))) {
     return getContentSummary(tree, store, caller, path, 'File/Directory');
   }
   const denied = checkAccess(tree, caller, resolved, Access.READ_EXECUTE);
@@ -91,11 +93,6 @@ export function getQuotaUsage(
     spaceBytes: spaceBytes + snapshotOnlySpace(last),
     snapshots: undefined,
   };
-}
-
-/** The root always has a quota. */
-function hasQuota({ parent, namespaceQuota, spaceQuota, typeQuotas }: Directory): boolean {
-  return parent === null || namespaceQuota !== NO_QUOTA || spaceQuota !== NO_QUOTA || typeQuotas.length > 0;
 }
 
 function summaryOf(tree: Tree, inode: Inode): ContentSummary {

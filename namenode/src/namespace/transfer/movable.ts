@@ -1,9 +1,10 @@
 import { failure } from '@rfs/protocol/exceptions';
 import type { OwnedRange } from '../../generated/mounts.js';
 import { CopyOnWrite } from '../batch/copy-on-write.js';
-import { type Directory, type Inode, InodeFlag, InodeKind, NO_QUOTA, pathOf } from '../inodes/inode.js';
+import { type Directory, type Inode, InodeFlag, InodeKind, pathOf } from '../inodes/inode.js';
 import { NO_SPANS } from '../inodes/snapshot-spans.js';
 import { isWhole } from '../mounts/hash-ranges.js';
+import { hasQuota } from '../quotas/quota.js';
 import type { Refusal } from '../refusal.js';
 import { isBeingReencrypted, zoneAt } from '../tree/encryption.js';
 import type { Tree } from '../tree/tree.js';
@@ -15,12 +16,10 @@ export function needsOneNameservice(why: string): Refusal {
 
 /** Refuses to divide a directory whose quotas, snapshots or key need all that is below it. */
 export function checkDivisible(directory: Directory): Refusal | undefined {
-  const { namespaceQuota, spaceQuota, typeQuotas, flags } = directory;
+  const { flags } = directory;
   const because = (what: string, step: string): Refusal =>
     needsOneNameservice(`${pathOf(directory)} ${what}. Move it as a whole${step}`);
-  if (namespaceQuota !== NO_QUOTA || spaceQuota !== NO_QUOTA || typeQuotas.length > 0) {
-    return because('has a quota', ', or clear the quota');
-  }
+  if (hasQuota(directory)) return because('has a quota', ', or clear the quota');
   if ((flags & InodeFlag.SNAPSHOTTABLE) !== 0) return snapshottable(pathOf(directory));
   return (flags & InodeFlag.ENCRYPTION_ZONE) === 0 ? undefined : because('is an encryption zone', '');
 }

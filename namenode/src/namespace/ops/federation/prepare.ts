@@ -10,11 +10,12 @@ import {
   type PrepareCommand,
 } from '../../../generated/mounts.js';
 import { checkSafeMode, type OpContext } from '../../batch/context.js';
-import { type Directory, type Inode, InodeKind } from '../../inodes/inode.js';
+import { type Directory, type Inode, InodeKind, pathOf } from '../../inodes/inode.js';
 import { BUSY, type Federation, NOT_HERE, type SharedDirectory } from '../../mounts/federation.js';
 import { isWhole } from '../../mounts/hash-ranges.js';
 import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import { countBelow } from '../../permissions/subtree-check.js';
+import { hasQuota } from '../../quotas/quota.js';
 import type { Refusal } from '../../refusal.js';
 import { directoryRecord, idOfRecord, inodeOfRow } from '../../transfer/inode-records.js';
 import { checkDivisible, checkRangeMovable, checkUnseen, needsOneNameservice } from '../../transfer/movable.js';
@@ -187,7 +188,10 @@ const importEntry: Voter = (context, command, federation) => {
   // The checks may have read directories below it.
   if (inode.kind === InodeKind.DIRECTORY) view.tree.drop(inode);
   if (typeof destination === 'boolean' || isFailure(destination)) return destination;
-  return checkUnseen(view.tree, destination.parent as Directory) ?? { frozen: [destination.text] };
+  // Nothing else may use up the room that was checked.
+  const limited = destination.dirs.find(hasQuota);
+  const frozen = [destination.text, ...(limited ? [pathOf(limited)] : [])];
+  return checkUnseen(view.tree, destination.parent as Directory) ?? { frozen };
 };
 
 const VOTERS: Readonly<Record<Intent, Voter>> = {
