@@ -64,7 +64,7 @@ function realPath(text: string, find: PathFinder): readonly string[] | Plan {
   if (components[0] !== '.reserved') return components;
   const [, kind, id = '', ...below] = components;
   if (kind === 'raw') return components.slice(2);
-  if (kind !== '.inodes' || !/^\+?\d{1,15}$/.test(id)) return ANY;
+  if (kind !== '.inodes' || !/^\+?\d{1,15}$/.test(id)) return components;
   const query = { inodeId: Number(id) };
   const found = find(query);
   if (found === undefined) return { kind: 'LOCATE', query, hint: undefined };

@@ -121,6 +121,7 @@ export function checkSharedAttributes(context: OpContext, { shared }: Federation
 function subjectOf(tree: Tree, kind: CommandKind, operands: Operands): readonly string[] | undefined {
   const id = operands.fileId || operands.inodeId;
   if (id) return pathById(tree, id);
+  if (operands.destination !== undefined && componentsOf(tree, operands.destination) === undefined) return undefined;
   return componentsOf(tree, kind === CommandKind.CONCAT ? operands.target : (operands.path ?? operands.source));
 }
 
