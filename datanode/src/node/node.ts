@@ -276,7 +276,7 @@ async function build(config: Config, env: DatanodeEnv, lifecycle: Lifecycle): Pr
         logger: log,
         flight: env.flight && { ...env.flight, host: advertisedHost(config, env.flight.host) },
         sites: { ...sitePolicyOf(config, [hostName, web.http.host, web.https.host, dataAddress.host]), datanodeUuid },
-        plugins: [openWebHdfs(config, env, lifecycle, localReplicas, dataAddress.host)],
+        plugins: [openWebHdfs(config, env, lifecycle, localReplicas, dataAddress.host, namenodes)],
       }),
     (opened) => opened.close(),
   );

@@ -1,9 +1,10 @@
-import { formatAddress } from '@rfs/base/address';
+import { type Address, formatAddress } from '@rfs/base/address';
 import { type Config, isSecure, webOptions } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { isConfigured, namenodesOf, ownAuthority } from '@rfs/client/namenodes';
 import type { HttpPlugin } from '@rfs/protocol/http';
 import { ClientPool, datanodeWebHdfs } from '@rfs/webhdfs/datanode';
+import type { BlockPoolService } from '../reports/index.js';
 import type { LocalReads } from '../transfer/index.js';
 import { callingAddress } from './addresses.js';
 import type { DatanodeEnv } from './env.js';
@@ -18,8 +19,15 @@ export function openWebHdfs(
   lifecycle: Lifecycle,
   localReplicas: LocalReads,
   dataHost: string,
+  service: Pick<BlockPoolService, 'namenodes'>,
 ): HttpPlugin {
   const callFrom = (host: string): string | undefined => callingAddress(dataHost, host);
+  // Another nameservice's files can be used while the configured one is down.
+  const unlisted = (authority: string): Address[] | undefined => {
+    const named = service.namenodes.find(({ name, nameservice }) => name === authority && nameservice !== '');
+    const others = service.namenodes.filter((each) => each !== named && each.nameservice === named?.nameservice);
+    return named && [named, ...others].flatMap(({ name }) => namenodesOf(name, config));
+  };
   const fileSystems = new ClientPool({
     credentials,
     config,
@@ -28,6 +36,7 @@ export function openWebHdfs(
     tracer,
     localReplicas,
     callFrom,
+    unlisted,
   });
   lifecycle.add('WebHDFS clients', () => fileSystems.close());
   const isClosed = isSecure(config);
@@ -38,7 +47,8 @@ export function openWebHdfs(
     fileSystems,
     defaultAuthority: ownAuthority(config),
     // The settings may name other clusters too, which must not get the tokens of this one.
-    isOwnNamenode: (authority) => isConfigured(authority, config) && (!isClosed || isOwn(authority)),
+    isOwnNamenode: (authority) =>
+      unlisted(authority) !== undefined || (isConfigured(authority, config) && (!isClosed || isOwn(authority))),
     isClosed,
     staticUser: config.get(webOptions.staticWebUser),
     patterns: { user: config.get(webOptions.webUserPattern), acl: config.get(webOptions.webAclPattern) },

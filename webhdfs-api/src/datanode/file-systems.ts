@@ -1,3 +1,4 @@
+import type { Address } from '@rfs/base/address';
 import type { Config } from '@rfs/base/config';
 import type { Clock, Random, Timer } from '@rfs/base/env';
 import type { Tracer } from '@rfs/base/tracing';
@@ -25,6 +26,8 @@ export interface ClientPoolOptions {
    * with this address.
    */
   readonly callFrom?: (host: string) => string | undefined;
+  /** The namenodes for an authority that the configuration does not have; undefined for all others. */
+  readonly unlisted?: (authority: string) => Address[] | undefined;
   /** How long an unused client keeps its connections. */
   readonly idleMs?: number;
 }
@@ -98,7 +101,7 @@ export class ClientPool implements FileSystems {
     // Each client gets a random stream of its own. If a client id were used twice, the second client would get answers
     // from the namenode's retry cache.
     const own = random.fork(`client ${this.opened++}`);
-    const namenodes = namenodesFrom(authority, config);
+    const namenodes = this.options.unlisted?.(authority) ?? namenodesFrom(authority, config);
     const client = new DfsClient({
       authority,
       namenodes,
