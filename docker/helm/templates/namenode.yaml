@@ -3,6 +3,11 @@
 {{- range $further := prepend .Values.furtherNameservices "" }}
 {{- $role := printf "namenode-%s" $further | trimSuffix "-" }}
 {{- $labels := include "rfs.labels" (list $ $role) }}
+{{- if eq $further $.Values.nameservice }}
+  {{- fail (printf "%s is the name of the root group. Choose another one in furtherNameservices" $further) }}
+{{- else if gt (add (len $name) (len $role)) 51 }}
+  {{- fail (printf "The name of a StatefulSet has at most 52 characters, and %s-%s is longer. Shorten the release or the nameservice" $name $role) }}
+{{- end }}
 {{- with $ }}
 ---
 apiVersion: v1
