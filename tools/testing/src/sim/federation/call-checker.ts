@@ -23,7 +23,9 @@ export class CallChecker {
   /** Returns false for an attempt of a call that was carried out before. It must not have changed anything. */
   isNew(change: LoggedChange, { group, kind, answer, isPart }: Outcome): boolean {
     const earlier = this.of(change).filter((before) => before.group === group || !(isPart || before.isPart));
-    const done = earlier.find((before) => before.kind === kind && isRemembered(before));
+    const remembered = earlier.filter((before) => before.kind === kind && isRemembered(before));
+    // A group that has done a part of the call answers from its own cache.
+    const done = remembered.find((before) => before.group === group) ?? remembered[0];
     if (done === undefined) return true;
     const isRight = done.group === group ? answer === done.answer : isNegative(answer);
     must(isRight, 'retry cache', () => `${nameOf(change)}: "${done.answer}" in ${done.group}, "${answer}" in ${group}`);

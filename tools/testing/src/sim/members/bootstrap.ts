@@ -5,6 +5,7 @@ import { VirtualClock } from '@rfs/base/system';
 import { Journal } from '@rfs/namenode/consensus/journal';
 import { EntryKind, encodeMembership, type LogEntry, type PeerId } from '@rfs/namenode/consensus/raft';
 import { encodeRoster, type Member } from '@rfs/namenode/consensus/replicator';
+import { groupIdOf } from '@rfs/namenode/namespace';
 import { bootstrapData } from '../model/commands.js';
 
 export const CLUSTER_ID = 'CID-sim';
@@ -29,7 +30,7 @@ export function bootstrappedDisk(
     outgoing: [],
     learners: [],
     learnersNext: [],
-    context: encodeRoster({ clusterId: CLUSTER_ID, lastId: members.at(-1)!.id, members }),
+    context: encodeRoster({ clusterId: groupIdOf(CLUSTER_ID, nameservice), lastId: members.at(-1)!.id, members }),
   });
   const entries: LogEntry[] = [
     { index: 1 as LogIndex, term: TERM, kind: EntryKind.identity, data: bootstrapData(nameservice) },

@@ -24,7 +24,7 @@ import {
   staleStates,
   stateDirectory,
 } from '@rfs/namenode/consensus/state-transfer';
-import { appliedIn, StateMachine } from '@rfs/namenode/namespace';
+import { appliedIn, groupIdOf, StateMachine } from '@rfs/namenode/namespace';
 import { BLOCKS, LIMITS, LINKS } from '../settings.js';
 import { must, Violation } from '../world/failure.js';
 import { type ClockFaults, SimProcess } from '../world/process.js';
@@ -288,7 +288,7 @@ export class MemberMachine implements SimMember {
     const membershipManager = new MembershipManager(
       replicator,
       group,
-      () => CLUSTER_ID,
+      () => groupIdOf(CLUSTER_ID, this.world.place?.joinsAs),
       versions,
       process,
       silentLogger,

@@ -3,7 +3,7 @@ import type { LogIndex } from '@rfs/base/ids';
 import { silentLogger } from '@rfs/base/log';
 import type { Store } from '@rfs/base/store';
 import { JournalNodeTransfer } from '@rfs/namenode/consensus/peers';
-import { RESIDENT_ROWS, type StateMachine } from '@rfs/namenode/namespace';
+import { groupIdOf, RESIDENT_ROWS, type StateMachine } from '@rfs/namenode/namespace';
 import { PrefetchingLog, RemoteApplier } from '@rfs/namenode/node';
 import { must } from '../world/failure.js';
 import type { SimProcess } from '../world/process.js';
@@ -70,7 +70,10 @@ export function remoteState(remote: SimRemoteStore, parts: Parts): MemberState {
     applier,
     transfer: new JournalNodeTransfer(parts.transport, (index, done) => applier.skipTo(index, done)),
     attach: (replicator) => {
-      applier.start(replicator, () => CLUSTER_ID, { intervalMs: 100 + random.below(1000), undoRows: UNDO_ROWS });
+      applier.start(replicator, () => groupIdOf(CLUSTER_ID, member.world.place?.joinsAs), {
+        intervalMs: 100 + random.below(1000),
+        undoRows: UNDO_ROWS,
+      });
       return new PrefetchingLog(replicator, machine, store);
     },
     compact: (replicator) => {
