@@ -126,6 +126,7 @@ export const clusterCalls: Handlers<ClusterDeps> = {
         applied: (result, index) => {
           // Uses the present state and not `on`: a repeated call gets its old result, and safe mode may have been changed
           // since then.
+          if (action === SafeModeAction.SAFEMODE_FORCE_EXIT) blocks.safeMode.confirmEpoch();
           blocks.setManualSafeMode(machine.state.safeMode);
           new ReplyingSink(sink, (now: boolean) => ({ result: now || blocks.safeMode.startup })).applied(result, index);
         },

@@ -68,8 +68,6 @@ export class BlockContext {
   maxStamp = 0;
   /** Undefined while no other nameservice shares the datanodes. */
   federation: FederationFacts | undefined;
-  /** Since this node has started, the other nameservices have shown that this one has missed no move and no rename. */
-  isEpochConfirmed = false;
 
   constructor(
     config: BlockManagerConfig,
@@ -82,11 +80,6 @@ export class BlockContext {
     this.policyOf = policyOf;
     this.placement =
       placement ?? new PLACEMENT_POLICIES[config.placementPolicy](this.topology, random.fork('placement'), config);
-  }
-
-  /** False while this namespace may be a backup whose files live in another nameservice by now (docs/deletions.md). */
-  get mayRemoveBytes(): boolean {
-    return this.federation === undefined || this.isEpochConfirmed;
   }
 
   /** True for a block that another nameservice looks after: its file is being imported, or was given away. */

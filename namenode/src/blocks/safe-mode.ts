@@ -16,8 +16,8 @@ const LEAVE_HINT = 'Use "hdfs dfsadmin -safemode leave" to turn safe mode off.';
 
 /**
  * The startup safe mode ends when enough complete blocks have their minimum of replicas and enough datanodes are alive
- * (BlockManagerSafeMode). It is on again, or still, while the leader knows replicas with future generation stamps, and
- * for good once the namespace is `outdated`. The manual safe mode is switched by the log.
+ * (BlockManagerSafeMode). It is on again, or still, while the leader knows replicas with future generation stamps,
+ * while it waits for other nameservices, and for good once the namespace is `outdated`. The manual safe mode is switched by the log.
  */
 export class SafeMode {
   /**
@@ -30,6 +30,8 @@ export class SafeMode {
   private phase: Phase = 'WAITING';
   private reachedMs = 0;
   private manual = false;
+  private awaited: readonly string[] = [];
+  private isConfirmed = false;
 
   constructor(config: BlockManagerConfig, future: FutureReplicas) {
     this.config = config;
@@ -42,7 +44,28 @@ export class SafeMode {
   }
 
   get startup(): boolean {
-    return this.phase !== 'OFF' || this.future.exist || this.outdated !== undefined;
+    return this.phase !== 'OFF' || this.future.exist || this.outdated !== undefined || this.awaited.length > 0;
+  }
+
+  /** True once this namespace is known to have missed no move and no rename between nameservices. */
+  get isEpochConfirmed(): boolean {
+    return this.isConfirmed && this.outdated === undefined;
+  }
+
+  /** Says why the mount table may be outdated; undefined if nothing speaks for that. */
+  get doubt(): string | undefined {
+    return this.outdated ?? (this.awaited.length > 0 ? awaitedTip(this.awaited) : undefined);
+  }
+
+  /** These nameservices have not yet confirmed the epoch. */
+  awaitNameservices(names: readonly string[]): void {
+    this.awaited = names;
+  }
+
+  /** They have, or an operator has said that this namespace is the newest one. */
+  confirmEpoch(): void {
+    this.isConfirmed = true;
+    this.awaited = [];
   }
 
   /** True when the namespace is older than the data on the datanodes. Then only `-safemode forceExit` ends safe mode. */
@@ -84,7 +107,7 @@ export class SafeMode {
 
   /** HDFS's text about the safe mode (FSNamesystem.getSafeModeTip). */
   tip(facts: SafeModeFacts, nowMs: number): string {
-    if (this.outdated !== undefined) return `${this.outdated}.`;
+    if (this.doubt !== undefined) return `${this.doubt}.`;
     if (this.future.exist) return futureTip(this.future.bytes);
     if (this.manual) return `It was turned on manually. ${LEAVE_HINT}`;
     const threshold = this.config.safeModeThreshold.toFixed(4);
@@ -139,6 +162,13 @@ export class SafeMode {
     if (facts.safeBlocks < this.neededBlocks(facts)) return false;
     return facts.liveDatanodes >= this.config.safeModeMinDatanodes;
   }
+}
+
+function awaitedTip(names: readonly string[]): string {
+  return (
+    `After its start, this namenode waits until ${names.join(', ')} confirm${names.length === 1 ? 's' : ''} its mount table. ` +
+    'If it was certainly not restored from a backup, "hdfs dfsadmin -safemode forceExit" ends the wait'
+  );
 }
 
 /** Begins with the words that HDFS's operators search for. */

@@ -11,6 +11,7 @@ export {
   addHaProtocol,
   addRefreshProtocols,
   addServerProtocols,
+  localRefresh,
   recordActions,
 } from './rpc/index.js';
 export { watchRemoteStore } from './store-metrics.js';

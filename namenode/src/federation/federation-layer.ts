@@ -3,14 +3,16 @@ import { failure } from '@rfs/protocol/exceptions';
 import type { CallContext, ClientMethod, ClientService, ReplySink } from '@rfs/protocol/service';
 import type { BalancerBlocks } from '../admin/index.js';
 import type { ClientsConfig, DispatcherDeps, Handlers, TokenKeeper } from '../clients/index.js';
+import type { Refreshed } from '../generated/federation.js';
 import { type Caller, CommandKind, checkPathLength, ROOT_GROUP } from '../namespace/index.js';
 import type { RoutingLimits } from '../routing/index.js';
-import { run, type Task } from '../runtime/index.js';
+import { run, runAll, type Task } from '../runtime/index.js';
 import { FederatedService, localPaths } from './calls/index.js';
 import { type ControlDeps, Controller, controlHandlers } from './controller/index.js';
 import { Coordinator, type CoordinatorDeps } from './coordinator/index.js';
-import { EpochCheck, FederatedListings, Inquirer } from './datanodes/index.js';
-import { type FederationLinks, Leaders } from './links/index.js';
+import { FederatedListings, Inquirer } from './datanodes/index.js';
+import { EpochCheck } from './epoch-check.js';
+import { type FederationLinks, Leaders, refusalOfMembers } from './links/index.js';
 import { LoadReporter, type ReporterDeps } from './load/index.js';
 import { Participant, type ParticipantDeps } from './participant.js';
 import { rootTokens } from './root-tokens.js';
@@ -64,8 +66,7 @@ export class FederationLayer {
   renames = 0;
   /** Undefined unless this namenode leads a nameservice of a federation. */
   private inquirer: Inquirer | undefined;
-  /** Undefined unless this namenode belongs to a nameservice of a federation. */
-  private epochCheck: EpochCheck | undefined;
+  private readonly epochCheck: EpochCheck;
   private readonly deps: FederationDeps;
   private readonly coordinatorDeps: CoordinatorDeps;
   private readonly unwatch: () => void;
@@ -77,6 +78,7 @@ export class FederationLayer {
     this.deps = deps;
     this.leaders = leaders;
     this.blockListings = new FederatedListings(machine, deps.balancerBlocks, leaders);
+    this.epochCheck = new EpochCheck({ ...deps, leaders });
     this.rootTokens = rootTokens(machine, leaders);
     this.service = new FederatedService({ ...deps, find, leaders });
     const host = deps.control?.host;
@@ -95,14 +97,13 @@ export class FederationLayer {
   /** More of the log was applied, or the leader has changed. */
   applied(): void {
     const { machine, group } = this.deps;
+    this.epochCheck.review();
     if (group.leading && (machine.federation?.self ?? ROOT_GROUP) === ROOT_GROUP) {
       this.coordinator ??= new Coordinator(this.coordinatorDeps);
       this.coordinator.applied();
       if (machine.federation !== undefined) this.startController();
     } else this.resign();
-    const isFederated = (machine.federation?.self ?? -1) >= 0;
-    if (isFederated) this.epochCheck ??= new EpochCheck({ ...this.deps, leaders: this.leaders });
-    if (isFederated && group.leading)
+    if (group.leading && (machine.federation?.self ?? -1) >= 0)
       this.inquirer ??= new Inquirer({ ...this.deps, leaders: this.leaders, participant: this.participant });
     else this.endInquiries();
   }
@@ -121,11 +122,21 @@ export class FederationLayer {
     );
   }
 
+  /** Makes the namenodes of the other nameservices refresh. Tools ask only those that they know. Returns the first refusal. */
+  refreshOthers(what: Refreshed, done: (refusal: Failure | undefined) => void): void {
+    const { table, self } = this.deps.machine.federation ?? {};
+    const others = table?.nameservices.filter((_, number) => number !== self) ?? [];
+    run(runAll(others.map(({ members }) => this.leaders.callAll(members, 'refresh', { what }))), (groups) => {
+      if (isFailure(groups)) done(groups);
+      else done(others.map(({ name }, at) => refusalOfMembers(name, groups[at] ?? [])).find(isFailure));
+    });
+  }
+
   close(): void {
     this.unwatch();
     this.resign();
     this.endInquiries();
-    this.epochCheck?.close();
+    this.epochCheck.close();
     this.service.close();
     this.participant.close();
     this.deps.links.close();

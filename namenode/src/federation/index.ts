@@ -1,5 +1,6 @@
 // Several nameservices as one filesystem: which of them answers a call, and the procedures that change more than one.
 
+export { Refreshed } from '../generated/federation.js';
 export { Intent, MoveKind, MoveState } from '../generated/mounts.js';
 export { OwnershipGate } from './calls/index.js';
 export type { ControlDeps } from './controller/index.js';
@@ -14,5 +15,6 @@ export {
   RpcLinks,
 } from './links/index.js';
 export { operatorCalls } from './operator-calls.js';
+export type { Refresh } from './participant.js';
 export { PAGE_ENTRIES, type Participant } from './participant.js';
 export type { FederationView, Neighbours } from './view.js';

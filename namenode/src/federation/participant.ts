@@ -13,6 +13,7 @@ import type {
   LocateRequestProto,
   LocationProto,
   PrepareRequestProto,
+  Refreshed,
   VetoesProto,
 } from '../generated/federation.js';
 import {
@@ -52,9 +53,12 @@ const NEEDS_REPORTS: ReadonlySet<Intent> = new Set([
   Intent.EXPORT_ENTRY,
   Intent.IMPORT_ENTRY,
 ]);
-const FOLLOWERS_ANSWER: ReadonlySet<GroupMethod> = new Set(['introduce', 'load', 'forwardToMember']);
+const FOLLOWERS_ANSWER: ReadonlySet<GroupMethod> = new Set(['introduce', 'load', 'forwardToMember', 'refresh']);
 const NOT_LEADING = failure('StandbyException', 'This namenode does not lead its nameservice');
 const DONE = {};
+
+/** Reads groups, proxy users or service ACLs again. */
+export type Refresh = (what: Refreshed, done: (refusal: Failure | undefined) => void) => void;
 
 export interface ParticipantDeps extends RemovalDeps {
   readonly blocks: BlockManager;
@@ -65,6 +69,7 @@ export interface ParticipantDeps extends RemovalDeps {
   readonly clock: Clock;
   readonly forwarded: Pick<ForwardedCalls, 'accept'>;
   readonly control: ControlHandlers;
+  readonly refresh: Refresh;
   readonly pageEntries: number;
   /** The name that this group gets when the first other one is added. */
   readonly rootName: string;
@@ -153,6 +158,7 @@ export class Participant {
         );
     },
     forwardToMember: (request, sink, span) => this.handlers.forward(request, sink, span),
+    refresh: ({ what }, sink) => this.deps.refresh(what, (refusal) => answer(sink, refusal ?? DONE)),
     tokenExpiry: (token, sink) =>
       this.deps.group.readIndex({
         readable: () => withRows(() => sink.reply({ expiryMs: expiryOf(this.deps.machine, token) }), sink),
@@ -173,7 +179,7 @@ export class Participant {
     },
     prepare: (request, sink) => withRows(() => this.prepare(request, sink), sink),
     installTable: (command, sink) => this.installTable(command, sink),
-    exportPage: (request, sink) => answer(sink, this.exportPage(request)),
+    exportPage: (request, sink) => withRows(() => answer(sink, this.exportPage(request)), sink),
     endExport: ({ procedureId }, sink) => {
       this.endExports((running) => running.procedureId === procedureId);
       sink.reply(DONE);
@@ -199,11 +205,12 @@ export class Participant {
       isRoot: (federation?.self ?? ROOT_GROUP) === ROOT_GROUP,
       nameservices: federation?.table.nameservices.map(({ name }) => name) ?? [this.deps.rootName],
       members: this.members,
+      name: federation?.part.name,
     };
   }
 
   status(): GroupStatusProto {
-    const { machine, group } = this.deps;
+    const { machine, group, blocks } = this.deps;
     const { federation, identity } = machine;
     const part = federation?.part;
     return {
@@ -218,6 +225,7 @@ export class Participant {
       leader: group.members.find(({ id }) => id === group.self)?.name ?? '',
       fileCount: machine.tree.root()?.fileCount ?? 0,
       frozen: part?.prepared?.frozen ?? [],
+      isEpochConfirmed: blocks.safeMode.isEpochConfirmed,
     };
   }
 

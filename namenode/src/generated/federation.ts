@@ -5,6 +5,16 @@ import { ForwardedAnswerProto, ForwardedCallProto } from './forward.js';
 import { AnnounceSpareRequestProto, AnnounceSpareResponseProto, LoadRequestProto, NamenodeLoadProto, ReleaseSpareRequestProto } from './load.js';
 import { AbortImportCommand, type DirectoryRange, EntryPage, type EntryRecord, ImportPageCommand, InstallTableCommand, type NameserviceMember, PrepareAnswer, type PrepareCommand, decodeDirectoryRange, decodeEntryRecord, decodeNameserviceMember, decodePrepareCommand, encodeDirectoryRange, encodeEntryRecord, encodeNameserviceMember, encodePrepareCommand } from './mounts.js';
 
+export const Refreshed = {
+  GROUPS: 1,
+  PROXY_USERS: 2,
+  SERVICE_ACLS: 3,
+} as const;
+export type Refreshed = (typeof Refreshed)[keyof typeof Refreshed];
+export function isRefreshed(value: number): value is Refreshed {
+  return value >= 1 && value <= 3;
+}
+
 export type GroupStatusRequestProto = Record<never, never>;
 
 export function encodeGroupStatusRequestProto(_w: ByteWriter, _m: GroupStatusRequestProto): void {}
@@ -37,6 +47,7 @@ export interface GroupStatusProto {
   leader: string;
   fileCount: number;
   frozen: string[];
+  isEpochConfirmed: boolean;
 }
 
 export function encodeGroupStatusProto(w: ByteWriter, m: GroupStatusProto): void {
@@ -73,6 +84,8 @@ export function encodeGroupStatusProto(w: ByteWriter, m: GroupStatusProto): void
     w.uint8(90);
     w.string(item);
   }
+  w.uint8(96);
+  w.varint32(m.isEpochConfirmed ? 1 : 0);
 }
 
 export function decodeGroupStatusProto(r: ByteReader, end: number): GroupStatusProto {
@@ -87,6 +100,7 @@ export function decodeGroupStatusProto(r: ByteReader, end: number): GroupStatusP
   let $leader: string | undefined;
   let $fileCount: number | undefined;
   const $frozen: string[] = [];
+  let $isEpochConfirmed: boolean | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -128,6 +142,9 @@ export function decodeGroupStatusProto(r: ByteReader, end: number): GroupStatusP
       case 90:
         $frozen.push(r.utf8(r.varint32()));
         break;
+      case 96:
+        $isEpochConfirmed = r.varint32() !== 0;
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -140,7 +157,8 @@ export function decodeGroupStatusProto(r: ByteReader, end: number): GroupStatusP
   if ($isEvicting === undefined) throw new MalformedBytes('GroupStatusProto without its required isEvicting');
   if ($leader === undefined) throw new MalformedBytes('GroupStatusProto without its required leader');
   if ($fileCount === undefined) throw new MalformedBytes('GroupStatusProto without its required fileCount');
-  return { name: $name, clusterId: $clusterId, epoch: $epoch, attributesVersion: $attributesVersion, preparedId: $preparedId, importIds: $importIds, isEvicting: $isEvicting, members: $members, leader: $leader, fileCount: $fileCount, frozen: $frozen };
+  if ($isEpochConfirmed === undefined) throw new MalformedBytes('GroupStatusProto without its required isEpochConfirmed');
+  return { name: $name, clusterId: $clusterId, epoch: $epoch, attributesVersion: $attributesVersion, preparedId: $preparedId, importIds: $importIds, isEvicting: $isEvicting, members: $members, leader: $leader, fileCount: $fileCount, frozen: $frozen, isEpochConfirmed: $isEpochConfirmed };
 }
 
 export const GroupStatusProto: Codec<GroupStatusProto> = { name: 'GroupStatusProto', encode: encodeGroupStatusProto, decode: decodeGroupStatusProto };
@@ -173,6 +191,7 @@ export interface IntroductionProto {
   isRoot: boolean;
   nameservices: string[];
   members: NameserviceMember[];
+  name?: string | undefined;
 }
 
 export function encodeIntroductionProto(w: ByteWriter, m: IntroductionProto): void {
@@ -197,6 +216,10 @@ export function encodeIntroductionProto(w: ByteWriter, m: IntroductionProto): vo
     encodeNameserviceMember(w, item);
     w.endDelimited(at);
   }
+  if (m.name !== undefined) {
+    w.uint8(66);
+    w.string(m.name);
+  }
 }
 
 export function decodeIntroductionProto(r: ByteReader, end: number): IntroductionProto {
@@ -207,6 +230,7 @@ export function decodeIntroductionProto(r: ByteReader, end: number): Introductio
   let $isRoot: boolean | undefined;
   const $nameservices: string[] = [];
   const $members: NameserviceMember[] = [];
+  let $name: string | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -231,6 +255,9 @@ export function decodeIntroductionProto(r: ByteReader, end: number): Introductio
       case 58:
         $members.push(decodeNameserviceMember(r, r.delimitedEnd()));
         break;
+      case 66:
+        $name = r.utf8(r.varint32());
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -241,7 +268,7 @@ export function decodeIntroductionProto(r: ByteReader, end: number): Introductio
   if ($blockPoolId === undefined) throw new MalformedBytes('IntroductionProto without its required blockPoolId');
   if ($creationTimeMs === undefined) throw new MalformedBytes('IntroductionProto without its required creationTimeMs');
   if ($isRoot === undefined) throw new MalformedBytes('IntroductionProto without its required isRoot');
-  return { clusterId: $clusterId, namespaceId: $namespaceId, blockPoolId: $blockPoolId, creationTimeMs: $creationTimeMs, isRoot: $isRoot, nameservices: $nameservices, members: $members };
+  return { clusterId: $clusterId, namespaceId: $namespaceId, blockPoolId: $blockPoolId, creationTimeMs: $creationTimeMs, isRoot: $isRoot, nameservices: $nameservices, members: $members, name: $name };
 }
 
 export const IntroductionProto: Codec<IntroductionProto> = { name: 'IntroductionProto', encode: encodeIntroductionProto, decode: decodeIntroductionProto };
@@ -820,6 +847,36 @@ export function decodeEpochProto(r: ByteReader, end: number): EpochProto {
 
 export const EpochProto: Codec<EpochProto> = { name: 'EpochProto', encode: encodeEpochProto, decode: decodeEpochProto };
 
+export interface RefreshRequestProto {
+  what: Refreshed;
+}
+
+export function encodeRefreshRequestProto(w: ByteWriter, m: RefreshRequestProto): void {
+  w.uint8(8);
+  w.varint32(m.what);
+}
+
+export function decodeRefreshRequestProto(r: ByteReader, end: number): RefreshRequestProto {
+  let $what: Refreshed | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8: {
+        const value = r.varint32();
+        if (isRefreshed(value)) $what = value;
+        break;
+      }
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RefreshRequestProto runs past its end');
+  if ($what === undefined) throw new MalformedBytes('RefreshRequestProto without its required what');
+  return { what: $what };
+}
+
+export const RefreshRequestProto: Codec<RefreshRequestProto> = { name: 'RefreshRequestProto', encode: encodeRefreshRequestProto, decode: decodeRefreshRequestProto };
+
 export type DoneProto = Record<never, never>;
 
 export function encodeDoneProto(_w: ByteWriter, _m: DoneProto): void {}
@@ -846,6 +903,7 @@ export const FederationProtocolMethods = {
   introduce: { request: IntroductionRequestProto, response: IntroductionProto },
   forward: { request: ForwardedCallProto, response: ForwardedAnswerProto },
   forwardToMember: { request: ForwardedCallProto, response: ForwardedAnswerProto },
+  refresh: { request: RefreshRequestProto, response: DoneProto },
   tokenExpiry: { request: TokenNameProto, response: TokenExpiryProto },
   locate: { request: LocateRequestProto, response: LocationProto },
   findBlocks: { request: FindBlocksRequestProto, response: VetoesProto },

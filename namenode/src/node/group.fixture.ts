@@ -24,7 +24,7 @@ import type { LeaseTable } from '../clients/leases/lease-table.js';
 import type { Group, Member, ProposalSink, ReadSink } from '../consensus/replicator/index.js';
 import { HostManager } from '../datanodes/hosts/host-manager.js';
 import { NO_HOSTS } from '../datanodes/hosts/hosts.js';
-import type { ControlDeps, FederationLinks } from '../federation/index.js';
+import type { ControlDeps, FederationLinks, Refreshed } from '../federation/index.js';
 import type { ForwardedAnswerProto } from '../generated/forward.js';
 import {
   COMMAND_ENTRY,
@@ -231,6 +231,8 @@ export class TestNode implements Group, LeaderForwarder {
   deaf = false;
   /** The files that other namenodes reported as read. */
   readonly touched: number[][] = [];
+  /** What other nameservices have made it read again. */
+  readonly refreshed: Refreshed[] = [];
   inFlight = 0;
   readonly loop = { batchSinceMs: 0 };
   leader: Member | undefined;
@@ -271,6 +273,10 @@ export class TestNode implements Group, LeaderForwarder {
       forwarder: this,
       clusterId: () => machine.identity?.clusterId ?? '',
       links: cluster.nameservice?.links ?? NO_LINKS,
+      refresh: (what, done) => {
+        this.refreshed.push(what);
+        done(undefined);
+      },
       control: cluster.nameservice?.control,
       sendAccessTimes: (ids) => this.touchLeader(ids),
       isSteppingDown: () => false,

@@ -16,6 +16,8 @@ import { TrashEmptier, TrashProvisioner } from '../active/index.js';
 import { MetaFiles } from '../admin/index.js';
 import { type AuditLog, type BlockTokenSettings, Callers } from '../clients/index.js';
 import { ClusterTopology, HostManager, readHostFiles } from '../datanodes/index.js';
+import { localRefresh } from '../endpoints/index.js';
+import type { Refresh } from '../federation/index.js';
 import { RpcLinks } from '../federation/index.js';
 import { ROOT_GROUP } from '../namespace/index.js';
 import { RpcForwarder } from '../routing/index.js';
@@ -38,6 +40,7 @@ export interface NamenodeServices {
   readonly audit: AuditLog | undefined;
   readonly impersonation: Impersonation;
   readonly acls: ServiceAcls;
+  readonly refresh: Refresh;
   readonly failedLogins: FailedLogins;
   /** Who may run datanodes. */
   readonly datanodePolicy: ServicePolicy;
@@ -78,6 +81,8 @@ export async function openServices(
   const superusers = superuserRule(config, user);
   const callers = new Callers(groups, superusers);
   const impersonation = await Impersonation.open(config, groups, log);
+  const acls = await ServiceAcls.open(config, groups, log);
+  const refresh = localRefresh({ callers, impersonation, acls, clock, reread: env.reread });
 
   const identity = new ClientIdentity(random.fork('forwarding'));
   const forwarder = new RpcForwarder({ group, clock, identity, user, secret: core.secret, clusterId });
@@ -117,6 +122,7 @@ export async function openServices(
     forwarder,
     clusterId,
     links: new RpcLinks({ clock, identity, user, secret: core.secret }),
+    refresh,
     control: controlOf(config, core),
     onActive,
     sendAccessTimes: (inodeIds) => {
@@ -144,7 +150,8 @@ export async function openServices(
     hosts,
     audit,
     impersonation,
-    acls: await ServiceAcls.open(config, groups, log),
+    acls,
+    refresh,
     failedLogins: new FailedLogins(core.metrics, log, clock, (login) => audit?.writeFailedLogin(login)),
     datanodePolicy: datanodePolicy(
       groups,

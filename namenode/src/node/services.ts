@@ -52,6 +52,7 @@ import {
   type FederationLinks,
   OwnershipGate,
   operatorCalls,
+  type Refresh,
 } from '../federation/index.js';
 import type { Limits, StateMachine } from '../namespace/index.js';
 import { ForwardedCalls, type LeaderForwarder, RoutedService, Router, type RouterDeps } from '../routing/index.js';
@@ -94,6 +95,7 @@ export interface ServiceDeps {
   /** The id by which the members of this group know each other. */
   readonly clusterId: () => string;
   readonly links: FederationLinks;
+  readonly refresh: Refresh;
   /** Without it there are no load reports and no controller. */
   readonly control?: ControlDeps | undefined;
   readonly sendAccessTimes: SendAccessTimes;
@@ -336,6 +338,7 @@ export class Services {
   /** Must be called before the replicator starts. */
   start(): void {
     this.noteFederation();
+    this.federation.applied();
     this.adminStates.refresh();
     this.activity.start();
     this.activeServices.applied();

@@ -1,4 +1,4 @@
-import { type Failure, isDefect } from '@rfs/base/failure';
+import { type Failure, FailureError, isDefect } from '@rfs/base/failure';
 import { orMiss, RowMiss } from '@rfs/base/store';
 import { defectRefusal, failure } from '@rfs/protocol/exceptions';
 
@@ -30,4 +30,11 @@ export function withRows(work: () => void, sink: { fail(refusal: Failure): void 
       sink.fail(defectRefusal(error));
     }
   });
+}
+
+/** For a read in a task that cannot start again. Throws RetriableException if a remote store does not answer quickly. */
+export function rowsOrRefusal<T>(read: () => T): T {
+  const result = orMiss(read);
+  if (result instanceof RowMiss) throw new FailureError(storeUnavailable());
+  return result;
 }

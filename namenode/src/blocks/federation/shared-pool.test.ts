@@ -26,7 +26,6 @@ class Member extends TestCluster {
     super();
     this.blocks.federate(this.view);
     this.start(4);
-    this.blocks.pool.confirmEpoch();
   }
 
   import(holders: readonly number[], more: Partial<ImportedBlock> = {}): void {

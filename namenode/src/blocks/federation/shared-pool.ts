@@ -39,11 +39,6 @@ export class SharedPool {
     return this.context.populating && !this.parts.imports.isAdopting;
   }
 
-  /** This namespace is as new as the others. Until then, deletions and truncations stay queued. */
-  confirmEpoch(): void {
-    this.context.isEpochConfirmed = true;
-  }
-
   /** True if the block of this replica is in the map, whoever owns it. */
   has(replica: BlockId): boolean {
     return this.context.map.slotOf(owningBlockId(replica)) >= 0;

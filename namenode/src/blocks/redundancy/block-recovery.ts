@@ -118,10 +118,6 @@ export class BlockRecovery {
       const construction = this.find(id);
       const recovery = construction?.recovery;
       if (construction === undefined || recovery === undefined) continue;
-      if (recovery.truncateTo !== undefined && !this.context.mayRemoveBytes) {
-        datanode.recoveries.push(id);
-        continue;
-      }
       const slot = map.slotOf(id);
       const policy = map.codingOf(slot);
       const all = this.units(slot, construction);

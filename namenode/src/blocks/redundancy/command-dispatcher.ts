@@ -87,7 +87,7 @@ export class CommandDispatcher {
     const known: BlockRef[] = [];
     const unknown: BlockRef[] = [];
     const limit = this.context.config.invalidateLimit;
-    const looks = this.context.mayRemoveBytes ? Math.min(queue.size, limit * LOOKS_PER_ORDER) : 0;
+    const looks = Math.min(queue.size, limit * LOOKS_PER_ORDER);
     const holdsSurplus = this.context.federation?.isExporting === true;
     for (let looked = 0; looked < looks && known.length + unknown.length < limit && queue.shift(); looked++) {
       const { id, stamp, reason } = queue;

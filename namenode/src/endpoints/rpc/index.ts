@@ -5,4 +5,5 @@ export { addFederationProtocol } from './federation-protocol.js';
 export { addForwardProtocol } from './forward-protocol.js';
 export { addHaProtocol } from './ha-protocol.js';
 export { addRefreshProtocols } from './refresh-protocols.js';
+export { localRefresh } from './refreshes.js';
 export { addServerProtocols } from './server-protocols.js';

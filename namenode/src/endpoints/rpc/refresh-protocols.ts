@@ -1,22 +1,21 @@
-import type { Config } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
+import type { Failure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
-import { guarded, type ProtocolTable, protocols } from '@rfs/protocol/rpc';
-import type { Impersonation, ServiceAcls } from '@rfs/protocol/users';
+import { guarded, type ProtocolTable, protocols, type RpcCall } from '@rfs/protocol/rpc';
 import { Reconfiguration } from '../../admin/index.js';
 import type { Callers } from '../../clients/index.js';
-import { CoalescedAction } from './coalesced-action.js';
+import { type FederationLayer, type Refresh, Refreshed } from '../../federation/index.js';
+import { coalesced } from './refreshes.js';
 
 const NOTHING = {};
 
 export interface RefreshDeps {
   readonly callers: Callers;
-  readonly impersonation: Impersonation;
-  readonly acls: ServiceAcls;
   readonly settings: Reconfiguration;
   readonly clock: Clock;
-  /** Reads the configuration again from its files. Throws ConfigError if it is invalid. */
-  readonly reread: () => Config;
+  /** In this namenode. */
+  readonly refresh: Refresh;
+  readonly federation: Pick<FederationLayer, 'refreshOthers'>;
 }
 
 /**
@@ -24,19 +23,18 @@ export interface RefreshDeps {
  * -reconfig).
  */
 export function addRefreshProtocols(table: ProtocolTable, deps: RefreshDeps): void {
-  const { callers, impersonation, acls, settings, clock, reread } = deps;
+  const { callers, settings, clock, refresh, federation } = deps;
   const { superusers } = callers;
-  // As in HDFS, every user may make these calls (NameNodeRpcServer). So they must not cost much, however many there are.
-  const groups = new CoalescedAction(clock, async () => callers.refresh());
-  const proxyUsers = new CoalescedAction(clock, () => impersonation.refresh(reread));
-  const serviceAcls = new CoalescedAction(clock, () => acls.refresh(reread));
+  // Any namenode takes any call, so a right that one of them keeps is not revoked.
+  const refreshOthers = coalesced(clock, (what) => new Promise((done) => federation.refreshOthers(what, done)));
+  const everywhere = (what: Refreshed) => (call: RpcCall<typeof NOTHING>) => {
+    const answer = (refusal: Failure | undefined): void =>
+      refusal === undefined ? call.reply(NOTHING) : call.fail(refusal);
+    refresh(what, (refusal) => (refusal === undefined ? refreshOthers(what, answer) : answer(refusal)));
+  };
   table.add(protocols.refreshUserMappings, {
-    refreshUserToGroupsMappings: (call) => groups.request(() => call.reply(NOTHING)),
-    refreshSuperUserGroupsConfiguration: (call) =>
-      proxyUsers.request((refusal) => {
-        if (refusal === undefined) call.reply(NOTHING);
-        else call.fail(refusal);
-      }),
+    refreshUserToGroupsMappings: everywhere(Refreshed.GROUPS),
+    refreshSuperUserGroupsConfiguration: everywhere(Refreshed.PROXY_USERS),
   });
   table.add(
     protocols.reconfiguration,
@@ -50,13 +48,7 @@ export function addRefreshProtocols(table: ProtocolTable, deps: RefreshDeps): vo
       },
     }),
   );
-  table.add(protocols.refreshAuthorizationPolicy, {
-    refreshServiceAcl: (call) =>
-      serviceAcls.request((refusal) => {
-        if (refusal === undefined) call.reply(NOTHING);
-        else call.fail(refusal);
-      }),
-  });
+  table.add(protocols.refreshAuthorizationPolicy, { refreshServiceAcl: everywhere(Refreshed.SERVICE_ACLS) });
   // There is no call queue whose rules could be changed.
   table.add(protocols.refreshCallQueue, { refreshCallQueue: (call) => call.reply(NOTHING) });
   // Hadoop's registry for things that plug-ins refresh by name. It is empty here.

@@ -1,6 +1,7 @@
 import { ByteReader, ByteWriter, type Codec, MalformedBytes } from '@rfs/base/bytes';
 import type { Clock } from '@rfs/base/env';
 import { type Failure, FailureError, isFailure, orThrow } from '@rfs/base/failure';
+import { orMiss, RowMiss } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
 import { protocols } from '@rfs/protocol/rpc';
 import {
@@ -109,6 +110,12 @@ export class FederatedCall {
     }
   }
 
+  /** Does not wait for a remote store. The call then goes its way as if the inode were in another group. */
+  private findInMemory(query: LocateRequestProto): string | undefined {
+    const path = orMiss(() => this.deps.find(query), 'THROW');
+    return path instanceof RowMiss ? undefined : path;
+  }
+
   private mayPass(refusal: Failure): boolean {
     return (
       refusal.code === 'RetriableException' &&
@@ -117,10 +124,10 @@ export class FederatedCall {
   }
 
   private *attempt(): Task<Answer> {
-    const { machine, find, counts } = this.deps;
+    const { machine, counts } = this.deps;
     const federation = machine.federation as Federation;
     const { method } = this;
-    let plan = planOf(federation, find, method, this.request);
+    let plan = planOf(federation, (query) => this.findInMemory(query), method, this.request);
     let isLocated = false;
     if (plan.kind === 'LOCATE' && (plan.hint === undefined || this.isRepeated)) {
       plan = yield* this.locate(federation, plan);

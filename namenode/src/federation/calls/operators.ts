@@ -1,9 +1,9 @@
-import { type Failure, FailureError, isFailure, orThrow } from '@rfs/base/failure';
+import { FailureError, orThrow } from '@rfs/base/failure';
 import { SafeModeActionProto } from '@rfs/protocol/messages';
 import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
 import { needsOneNameservice, ROOT_GROUP } from '../../namespace/index.js';
 import { settleAll, type Task } from '../../runtime/index.js';
-import { isUnreachable, unreachableNameservice } from '../links/index.js';
+import { refusalOfMembers } from '../links/index.js';
 import { ANY_EPOCH, askEach, everyNameservice, type Parts } from './parts.js';
 
 /** The filesystem is in safe mode while any nameservice is. */
@@ -30,12 +30,7 @@ export function* refreshNodes(parts: Parts, request: RequestOf<'refreshNodes'>):
   const others = everyNameservice(parts).filter((each) => each !== federation.self);
   const groups = yield* settleAll(others.map((each) => parts.askMembers(each, 'refreshNodes', request)));
   for (const [at, group] of groups.entries()) {
-    const answers = orThrow(group);
-    const refusals = answers.filter((answer): answer is Failure => isFailure(answer));
-    const refusal = refusals.find((each) => !isUnreachable(each));
-    if (refusal !== undefined) throw new FailureError(refusal);
-    if (refusals[0] === undefined || refusals.length < answers.length) continue;
-    throw new FailureError(unreachableNameservice(federation.nameOf(others[at] as number), refusals[0]));
+    orThrow(refusalOfMembers(federation.nameOf(others[at] as number), orThrow(group)));
   }
   return own;
 }

@@ -12,7 +12,7 @@ import {
   splitPath,
 } from '../../namespace/index.js';
 import { hasCallId } from '../../routing/index.js';
-import { retryIdOf, type Task } from '../../runtime/index.js';
+import { retryIdOf, rowsOrRefusal, type Task } from '../../runtime/index.js';
 import { type PathFinder, planOf } from '../calls/index.js';
 import type { Copy, CopyOrder } from './copy.js';
 import type { Groups } from './groups.js';
@@ -42,9 +42,10 @@ export function* changeGroups(
   method: ClientMethod,
   request: unknown,
 ): Task<boolean> {
-  if (hasCallId(context) && deps.machine.wasCarriedOut(retryIdOf(context), context.callId, [kind])) return true;
+  const wasDone = (): boolean => deps.machine.wasCarriedOut(retryIdOf(context), context.callId, [kind]);
+  if (hasCallId(context) && rowsOrRefusal(wasDone)) return true;
   const { federation } = procedure;
-  const plan = planOf(federation, deps.find, method, request);
+  const plan = rowsOrRefusal(() => planOf(federation, deps.find, method, request));
   if (plan.kind !== 'COORDINATOR') throw new FailureError(NOT_HERE);
   const change = changeOf(method, request);
   const shared = federation.sharedAt(plan.path);

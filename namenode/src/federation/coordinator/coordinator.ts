@@ -79,6 +79,8 @@ export class Coordinator {
     const { deps, groups } = this;
     orThrow(checkDatanodesFederate(deps.blocks));
     const members = yield* membersOfNewGroup(groups, contact);
+    // Before the first decision there is none that this group could have missed.
+    if (deps.machine.federation === undefined) deps.blocks.safeMode.confirmEpoch();
     return yield* this.procedures.run((procedure) => addNameservice({ ...deps, groups }, procedure, members, user));
   }
 

@@ -5,7 +5,7 @@ import { failure } from '@rfs/protocol/exceptions';
 import type { GroupStatusProto } from '../../generated/federation.js';
 import type { Nameservice } from '../../generated/mounts.js';
 import { type Federation, outdated, ROOT_GROUP, type StateMachine, sharedAttributes } from '../../namespace/index.js';
-import { runLoop, Sleepers, settle, type Task, wait } from '../../runtime/index.js';
+import { rowsOrRefusal, runLoop, Sleepers, settle, type Task, wait } from '../../runtime/index.js';
 import {
   type GroupMethod,
   type GroupRequest,
@@ -130,7 +130,9 @@ export class Groups {
     if (nameservice === ROOT_GROUP || !this.isBehind(known)) return known;
     const { federation } = this;
     const lacksAttributes = known.attributesVersion < federation.part.attributesVersion;
-    const attributes = lacksAttributes ? sharedAttributes(this.deps.machine.tree, federation) : undefined;
+    const attributes = lacksAttributes
+      ? rowsOrRefusal(() => sharedAttributes(this.deps.machine.tree, federation))
+      : undefined;
     return this.verified(
       nameservice,
       yield* this.ask(nameservice, 'installTable', { table: federation.table, attributes }),

@@ -120,10 +120,8 @@ export class Procedure {
   }
 
   private *propose(command: DecideCommand, client: Client | undefined): Task<void> {
-    const { proposer, groups, blocks } = this.deps;
-    // With each decision it would come closer to the epoch of the others, and then look current to them.
-    const { outdated } = blocks.safeMode;
-    if (outdated !== undefined) throw new FailureError(failure('IOException', outdated));
+    const { proposer, groups } = this.deps;
+    refuseIfOutdated(this.deps);
     orThrow(
       yield* wait<Failure | true>((done) => {
         const outcome = new ReplyingSink<true>({ reply: done, fail: done }, () => true);
@@ -157,6 +155,7 @@ export class Procedures {
   /** Waits for its turn. What `body` has prepared and not decided is aborted. */
   *run<T>(body: (procedure: Procedure) => Task<T>, client?: Client, id = this.newId()): Task<T> {
     const { turns } = this;
+    refuseIfOutdated(this.deps);
     if (turns.length > MAX_WAITING)
       throw new FailureError(failure('RetriableException', 'Too many renames between nameservices wait'));
     yield* wait<void>((done) => {
@@ -170,4 +169,11 @@ export class Procedures {
     turns[0]?.();
     return orThrow(result);
   }
+}
+
+/** The decisions of a root group that was restored would give old epochs a second meaning, and then look current to the others. */
+function refuseIfOutdated({ blocks: { safeMode } }: ProcedureDeps): void {
+  const { doubt, outdated } = safeMode;
+  if (doubt !== undefined)
+    throw new FailureError(failure(outdated === undefined ? 'RetriableException' : 'IOException', doubt));
 }

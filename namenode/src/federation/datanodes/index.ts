@@ -1,4 +1,3 @@
 export { blocksHere, checkDatanodesFederate, checkDatanodesKnown, datanodesNeeded } from './answers.js';
-export { EpochCheck } from './epoch-check.js';
 export { Inquirer } from './inquirer.js';
 export { FederatedListings } from './listings.js';

@@ -26,22 +26,40 @@ export class Leaders {
 
   /** Calls the leader. Each member is tried at most once, and none after one that may have done the call. */
   *call<M extends GroupMethod>(
-    { name, members }: Nameservice,
+    { name, members: listed }: Nameservice,
     method: M,
     request: GroupRequest<M>,
     span?: Span,
   ): Task<GroupResponse<M> | Failure> {
     let answer: GroupResponse<M> | Failure = failure('ConnectException', 'it has no namenode');
+    let members = listed;
+    let follower: NameserviceMember | undefined;
     const first = this.guesses.get(name) ?? 0;
     for (let tried = 0; tried < members.length; tried++) {
-      const at = (first + tried) % members.length;
+      const at = tried < listed.length ? (first + tried) % listed.length : tried;
       const member = members[at] as NameserviceMember;
       answer = yield* wait<GroupResponse<M> | Failure>((done) => this.links.call(member, method, request, done, span));
       const isLeader = !isFailure(answer) || !isUnreachable(answer);
       this.guesses.set(name, isLeader ? at : at + 1);
       if (isLeader || isUnanswered(answer as Failure)) break;
+      if ((answer as Failure).code === 'StandbyException') follower = member;
+      if (tried === listed.length - 1 && follower !== undefined)
+        members = [...listed, ...(yield* this.unlisted(follower, name, listed))];
     }
     return answer;
+  }
+
+  /** A new member may lead before the mount table has it. And the table gets it only from an answer of the leader. */
+  private *unlisted(
+    follower: NameserviceMember,
+    name: string,
+    listed: readonly NameserviceMember[],
+  ): Task<NameserviceMember[]> {
+    const answer = yield* wait<GroupResponse<'introduce'> | Failure>((done) =>
+      this.links.call(follower, 'introduce', {}, done),
+    );
+    if (isFailure(answer) || answer.name !== name) return [];
+    return answer.members.filter(({ peer }) => !listed.some((member) => member.peer === peer));
   }
 
   /** Calls each of the namenodes, whether it leads or not. */
@@ -61,6 +79,16 @@ export class Leaders {
 /** What a client is told when a nameservice has not answered. */
 export function unreachableNameservice(name: string, { message }: Failure): HdfsFailure {
   return failure('RetriableException', `${NO_LEADER} ${name}: ${message}`);
+}
+
+/** For an order to all members of a nameservice. Those that are down do not count, unless all are. */
+export function refusalOfMembers(name: string, answers: readonly unknown[]): Failure | undefined {
+  const refusals = answers.filter((answer): answer is Failure => isFailure(answer));
+  const isDown = refusals.length === answers.length;
+  return (
+    refusals.find((each) => !isUnreachable(each)) ??
+    (isDown ? refusals[0] && unreachableNameservice(name, refusals[0]) : undefined)
+  );
 }
 
 export function isUnreachableNameservice({ message }: Failure): boolean {

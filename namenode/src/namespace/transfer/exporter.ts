@@ -2,6 +2,7 @@ import { ByteReader, ByteWriter } from '@rfs/base/bytes';
 import { IdMap } from '@rfs/base/collections';
 import { isFailure } from '@rfs/base/failure';
 import type { BlockId } from '@rfs/base/ids';
+import { orMiss, RowMiss } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
 import type { BlockRecord, DirectoryRange, EntryPage, EntryRecord, InodeRecord } from '../../generated/mounts.js';
 import type { ReplicaRef, StorageRef } from '../block-events/events.js';
@@ -87,10 +88,11 @@ export class Exporter {
   /** The next page, with about `limit` entries and blocks. After a refusal there are no more. */
   next(limit: number): EntryPage | Refusal {
     this.withdrawing = undefined;
-    this.beginPage(limit);
-    const hasAllChanges = this.addChanges();
-    while (this.budget > 0 && this.readOn());
-    return this.endPage(hasAllChanges && this.unread.length === 0 && this.reading === undefined);
+    return this.page(limit, () => {
+      const hasAllChanges = this.addChanges();
+      while (this.budget > 0 && this.readOn());
+      return this.endPage(hasAllChanges && this.unread.length === 0 && this.reading === undefined);
+    });
   }
 
   /**
@@ -99,7 +101,10 @@ export class Exporter {
    * @param key the same for all pages about one entry
    */
   withdraw(key: number, entry: Place, limit: number): EntryPage | Refusal {
-    this.beginPage(limit);
+    return this.page(limit, () => this.withdrawSome(key, entry, limit));
+  }
+
+  private withdrawSome(key: number, entry: Place, limit: number): EntryPage | Refusal {
     if (this.withdrawing?.key !== key) {
       // Otherwise the receiver may have entries in these directories that are gone here.
       if (!this.addChanges()) return this.endPage(false);
@@ -114,10 +119,16 @@ export class Exporter {
     return this.endPage(done || (ids.length > 0 && ids.length < limit), ids);
   }
 
-  private beginPage(limit: number): void {
+  /** A row that a remote store does not deliver ends the page. If it is still empty, this throws RowMiss, and can be repeated. */
+  private page(limit: number, fill: () => EntryPage | Refusal): EntryPage | Refusal {
     this.entries = [];
     this.storages = new Map();
     this.budget = limit;
+    const page = orMiss(fill);
+    if (!(page instanceof RowMiss)) return page;
+    this.withdrawing = undefined;
+    if (this.entries.length === 0) throw page;
+    return this.endPage(false);
   }
 
   private endPage(isCaughtUp: boolean, withdrawnIds: number[] = []): EntryPage | Refusal {

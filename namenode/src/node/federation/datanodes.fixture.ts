@@ -14,8 +14,6 @@ const MASKED = { perm: 0o755 };
 export class SharedDatanode {
   readonly uuid: string;
   readonly replicas = new Map<BlockId, BlockRef>();
-  /** The kinds of the orders that it has got. */
-  readonly orders = new Set<string>();
   private readonly links = new Map<TestNode, TestDatanode>();
   private readonly federation: TestFederation;
   private readonly port: number;
@@ -49,7 +47,6 @@ export class SharedDatanode {
   private beat(): void {
     for (const [node, link] of this.links) {
       const { commands, wantsReport } = link.beat();
-      for (const { kind } of commands) this.orders.add(kind);
       for (const block of commands.flatMap((command) => (command.kind === 'invalidate' ? command.blocks : []))) {
         if (this.replicas.delete(block.id)) this.tell(block, 'DELETED');
       }

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
+import { Refreshed } from '../../federation/index.js';
 import { MoveState } from '../../generated/mounts.js';
-import { SERVICE_CONFIG, type TestGroup, type TestNode } from '../group.fixture.js';
+import { type Answer, SERVICE_CONFIG, type TestGroup, type TestNode } from '../group.fixture.js';
 import { TestFederation } from './federation.fixture.js';
 
 /** Two nameservices. ns2 owns /far, and each of these directories has ten in it. */
@@ -218,6 +219,70 @@ test('a plain user cannot take all shared directories by renaming a mount point 
   const request = { src: '/far', dst: `${deep}/far`, overwriteDest: false };
   assert.match(federation.call('rename2', request, { user: 'alice' }).refusal?.message ?? '', /at most 512/);
   assert.equal(federation.call('rename2', request).refusal, undefined);
+});
+
+test('nothing uses up a quota between the check of a rename and its commit', () => {
+  const federation = twoGroups();
+  federation.call('setQuota', { path: '/far/d1', namespaceQuota: 4, storagespaceQuota: -1 });
+  federation.settle();
+  const racing: Answer<unknown>[] = [];
+  federation.onMessage = (method, target) => {
+    const request = { src: '/far/d1/below/racing', masked: { perm: 0o777 }, createParent: false };
+    if (method === 'installTable' && racing.length === 0)
+      racing.push(target.node(1).call('mkdirs', request, { user: 'root' }));
+    return true;
+  };
+  assert.equal(rename(federation, '/near/d1', '/far/d1/new'), undefined);
+  federation.clock.advance(1000);
+  assert.equal(racing[0]?.refusal?.code, 'NSQuotaExceededException');
+});
+
+test('a reserved path gets the same refusal as in one nameservice', () => {
+  const [federation, alone] = [twoGroups(), new TestFederation(1)];
+  mkdirs(alone, '/far/d1');
+  for (const dst of ['/.reserved', '/.reserved/foo', '/.reserved/.inodes/999999', '/.reserved/.inodes/x']) {
+    for (const src of ['/far/d1', '/far']) assert.equal(rename(federation, src, dst), rename(alone, src, dst));
+    for (const group of federation.groups) {
+      const request = { src: dst, masked: { perm: 0o777 }, createParent: true };
+      assert.equal(federation.call('mkdirs', request, {}, group).refusal?.message, mkdirs(alone, dst).refusal?.message);
+    }
+  }
+});
+
+test('a directory is spread over many nameservices, and each gets a part', () => {
+  const federation = new TestFederation(6);
+  mkdirs(federation, '/wide');
+  assert.equal(federation.move('/wide', 'spread').state, MoveState.DONE);
+  assert.equal(federation.table.sharedAt(['wide'])?.owners.length, 6);
+});
+
+test('a leader that the mount table does not have yet is found through its followers', () => {
+  const federation = twoGroups();
+  const far = federation.groups[1] as TestGroup;
+  const listed = (): number | undefined => federation.table.table.nameservices[1]?.members.length;
+  far.node(3).isMember = false;
+  federation.until(() => listed() === 2);
+  far.node(3).isMember = true;
+  far.elect(far.node(3));
+  assert.equal(federation.call('getFileInfo', { src: '/far/d1' }, {}, federation.root).refusal, undefined);
+  federation.until(() => listed() === 3);
+});
+
+test('a refresh of rights reaches every namenode of the other nameservices, or names the one that is down', () => {
+  const federation = twoGroups();
+  const far = federation.groups[1] as TestGroup;
+  const refresh = (): string | undefined => {
+    const answers: (string | undefined)[] = [];
+    federation.root
+      .node(2)
+      .services.federation.refreshOthers(Refreshed.PROXY_USERS, (refusal) => answers.push(refusal?.message));
+    federation.until(() => answers.length > 0);
+    return answers[0];
+  };
+  assert.equal(refresh(), undefined);
+  for (const { refreshed } of far.nodes) assert.deepEqual(refreshed, [Refreshed.PROXY_USERS]);
+  federation.down.add(far);
+  assert.match(refresh() ?? 'it has worked', /nameservice ns2/);
 });
 
 test('a rename between groups has a limit', () => {

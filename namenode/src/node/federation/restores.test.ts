@@ -39,11 +39,11 @@ for (const [former, present] of [
     if (group === federation.root) assert.match((federation.request('/', 'ns2') as Failure).message, advice);
   });
 
-  test(`${former}, restored while ${present} is down, removes no byte of the files that it has given away`, () => {
+  test(`${former}, restored while ${present} is down, changes no file that it has given away`, () => {
     const cluster = new Cluster();
     const [group, other] = (former === 'ns1' ? cluster.groups : cluster.groups.toReversed()) as [TestGroup, TestGroup];
     cluster.move('/d', former);
-    for (const path of ['/d/deleted', '/d/truncated']) cluster.write(path);
+    cluster.write('/d/f');
     cluster.settle();
     const backup = group.log.length;
     cluster.move('/d', present);
@@ -55,41 +55,58 @@ for (const [former, present] of [
     cluster.datanode.join(group);
     cluster.clock.advance(40_000);
 
-    assert.ok(cluster.must('delete', { src: '/d/deleted', recursive: false }, group).result);
-    assert.ok(!cluster.must('truncate', { src: '/d/truncated', newLength: 1, clientName: 'c' }, group).result);
-    cluster.clock.advance(40_000);
+    const file = { src: '/d/f', clientName: 'c', newLength: 1, recursive: false };
+    const waits = new RegExp(`waits until ${present} confirms its mount table`);
+    for (const method of ['delete', 'truncate', 'append'] as const)
+      assert.match(cluster.call(method, file, {}, group).refusal?.message ?? 'it was done', waits);
+    if (group === cluster.root) assert.match((cluster.request('/d', 'ns1') as Failure).message, waits);
     cluster.down.clear();
     other.elect(other.node(1));
-    cluster.clock.advance(40_000);
-    assert.deepEqual([...cluster.datanode.orders], []);
+    cluster.clock.advance(5000);
     assert.ok(group.leader?.blocks.safeMode.outdated);
   });
 }
 
-test('a group that starts while another is down deletes when that is back, and a failover does not wait', () => {
+test('a root group that was restored from the middle of a rename does not abort it', () => {
   const cluster = new Cluster();
-  const { root, second, datanode } = cluster;
-  for (const path of ['/first', '/second']) cluster.write(path);
-  const deleteWhileDown = (src: string, change: () => void): number => {
-    cluster.down.add(second);
-    change();
-    cluster.clock.advance(40_000);
-    cluster.must('delete', { src, recursive: false }, root);
-    cluster.clock.advance(5000);
-    return datanode.replicas.size;
+  cluster.move('/d', 'ns2');
+  cluster.write('/f');
+  cluster.settle();
+  let backup = 0;
+  cluster.onMessage = (method) => {
+    if (method === 'prepare') backup = cluster.root.log.length;
+    return true;
   };
-  const failOver = (): void => {
-    root.loseLeader();
-    root.elect(root.node(2));
-    root.commit();
+  cluster.must('rename', { src: '/f', dst: '/d/f' });
+  cluster.settle();
+  restore(cluster.root, backup);
+  cluster.datanode.join(cluster.root);
+  cluster.clock.advance(5000);
+  assert.match(cluster.root.leader?.blocks.safeMode.outdated ?? 'it works', /ns1 has epoch/);
+});
+
+test('while a nameservice is down, only a restart of the whole root group needs it, or an operator', () => {
+  const federation = new TestFederation(3);
+  const [root, second, third] = federation.groups as [TestGroup, TestGroup, TestGroup];
+  const isConfirmed = (group: TestGroup): boolean => {
+    federation.clock.advance(1000);
+    return group.nodes.every(({ blocks }) => blocks.safeMode.isEpochConfirmed);
   };
-  const restart = (): void => {
-    restore(root, root.log.length);
-    datanode.join(root);
-  };
-  assert.deepEqual([deleteWhileDown('/first', failOver), deleteWhileDown('/second', restart)], [1, 1]);
-  cluster.down.clear();
-  cluster.until(() => datanode.replicas.size === 0);
+  assert.ok(federation.groups.every(isConfirmed));
+  federation.down.add(third);
+  restore(second, second.log.length);
+  assert.ok(isConfirmed(second));
+  root.nodes[0] = new TestNode(root, 1, false, RELEASE);
+  root.elect(root.node(2));
+  root.commit();
+  assert.ok(isConfirmed(root));
+
+  restore(root, root.log.length);
+  const leave = (action: SafeModeActionProto) => federation.call('setSafeMode', { action, checked: false }, {}, root);
+  leave(SafeModeActionProto.SAFEMODE_LEAVE);
+  assert.ok(!isConfirmed(root));
+  leave(SafeModeActionProto.SAFEMODE_FORCE_EXIT);
+  assert.ok(isConfirmed(root));
 });
 
 test('nor does a root group that was restored from before the federation began', () => {

@@ -91,7 +91,7 @@ export async function openRpcServer(
 ): Promise<RpcEndpoint> {
   const { clock, log, tracer } = env;
   const { machine, blocks, replicator, nodeMetrics, metrics } = core;
-  const { callers, impersonation, racks, acls, failedLogins } = running;
+  const { callers, impersonation, racks, acls, failedLogins, refresh } = running;
   const { service, methods, datanodes, blockChanges, router, scheduler, scans, replicaWaits } = running.services;
   const table = new ProtocolTable();
   addClientProtocol(table, service, methods);
@@ -105,7 +105,7 @@ export async function openRpcServer(
     listings: running.services.federation.blockListings,
   });
   const settings = new Reconfiguration(running.services.activeServices, config, env.reread, clock);
-  addRefreshProtocols(table, { callers, impersonation, acls, settings, clock, reread: env.reread });
+  addRefreshProtocols(table, { callers, settings, clock, refresh, federation: running.services.federation });
   recordActions(table, {
     leading: () => core.group.leading,
     record: ({ user }, text) => running.services.activity.timeline.recordAction(clock.nowMs(), user, text),

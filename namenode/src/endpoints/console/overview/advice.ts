@@ -37,6 +37,7 @@ export const ADVICE: Readonly<Record<string, Advice>> = {
     'Start the namenode from its newest directory. Only if that is lost, give up the newer files:',
     'rfs dfsadmin -safemode forceExit',
   ),
+  'mount-table': advice('This names the nameservices that do not answer. Start them:', 'rfs federation status'),
   'upgrade-unfinished': advice('Install the new release on these members, and restart them one after the other.'),
   'datanode-dead': advice(
     'Start the datanode on its machine, with its old data directories. Its log says why it ended. If it never ' +

@@ -209,8 +209,11 @@ function lostBlocks({ snapshot: { stats } }: Condition): Finding[] {
   return found;
 }
 
-function safeMode({ snapshot: { safeMode, safeModeByHand, needsForceExit } }: Condition): Finding[] {
+function safeMode({ snapshot }: Condition): Finding[] {
+  const { safeMode, safeModeByHand, needsForceExit, mountTableDoubt } = snapshot;
   if (safeMode === undefined) return [];
+  if (mountTableDoubt !== undefined)
+    return [finding('mount-table', 'danger', `Nothing can be changed. ${mountTableDoubt}.`)];
   if (needsForceExit) {
     const text =
       'Datanodes have blocks that are newer than the namespace: the namenode was started from an old directory or a ' +

@@ -19,6 +19,7 @@ import { GroupMapping } from '@rfs/protocol/users';
 import { ALL_GROUPS, SUPERUSER } from '../clients/calls.js';
 import { callerAddress, callIdOf, clientIdOf } from '../model/commands.js';
 import { SERVICE } from '../settings.js';
+import { must } from '../world/failure.js';
 import type { SimProcess } from '../world/process.js';
 import type { Call, ForwardedCall, SimDatanode, SimMember, SimServer, World } from '../world/types.js';
 import { SimForwarder } from './forwarder.js';
@@ -95,6 +96,7 @@ export class NamenodeProcess implements SimServer {
       metaFiles: new MetaFiles(member.disk, '/logs'),
       forwarder: this.forwarder,
       clusterId: () => group.roster.clusterId,
+      refresh: () => must(false, 'exception', () => 'nobody has asked for a refresh'),
       links: world.place?.linksOf(member, process) ?? {
         call: (_member, _method, _request, done) => done(failure('ConnectException', 'there is one nameservice')),
         close: () => {},

@@ -1,0 +1,39 @@
+import type { Config } from '@rfs/base/config';
+import type { Clock } from '@rfs/base/env';
+import type { Failure } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
+import type { Impersonation, ServiceAcls } from '@rfs/protocol/users';
+import type { Callers } from '../../clients/index.js';
+import { type Refresh, Refreshed } from '../../federation/index.js';
+import { CoalescedAction } from './coalesced-action.js';
+
+export interface RefreshesDeps {
+  readonly callers: Callers;
+  readonly impersonation: Impersonation;
+  readonly acls: ServiceAcls;
+  readonly clock: Clock;
+  /** Reads the configuration again from its files. Throws ConfigError if it is invalid. */
+  readonly reread: () => Config;
+}
+
+/** Reads again, in this namenode, who may do what. */
+export function localRefresh({ callers, impersonation, acls, clock, reread }: RefreshesDeps): Refresh {
+  return coalesced(clock, async (what) => {
+    if (what === Refreshed.PROXY_USERS) return impersonation.refresh(reread);
+    if (what === Refreshed.SERVICE_ACLS) return acls.refresh(reread);
+    callers.refresh();
+    return undefined;
+  });
+}
+
+/** As in HDFS, every user may ask for a refresh (NameNodeRpcServer). So it must not cost much, however many do. */
+export function coalesced(clock: Clock, refresh: (what: Refreshed) => Promise<Failure | undefined>): Refresh {
+  const actions = new Map(
+    Object.values(Refreshed).map((what) => [what, new CoalescedAction(clock, () => refresh(what))]),
+  );
+  return (what, done) => {
+    const action = actions.get(what);
+    if (action === undefined) done(failure('IOException', `This namenode cannot refresh number ${what}`));
+    else action.request(done);
+  };
+}
