@@ -148,7 +148,7 @@ export class Mover {
   }
 
   private unshareOne(exceptMove?: number): Task<void> {
-    const { groups, procedures } = this.deps;
+    const { groups, procedures, clock } = this.deps;
     return procedures.run(function* (procedure) {
       const { federation } = procedure;
       const directory = unneeded(federation, exceptMove);
@@ -160,7 +160,9 @@ export class Mover {
       // From here on its attributes do not change, so the others get the last ones.
       yield* procedure.prepare(ROOT_GROUP, part);
       yield* procedure.prepareEach(groups.numbers.slice(1), part);
-      yield* procedure.decide({ directories: without(federation, directory) });
+      // Its owner takes the changes of its attributes over.
+      const exported = { by: [ROOT_GROUP], atMs: clock.nowMs() };
+      yield* procedure.decide({ directories: without(federation, directory), exported });
     });
   }
 

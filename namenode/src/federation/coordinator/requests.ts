@@ -129,7 +129,9 @@ export function* acceptMove({ groups, clock }: RequestDeps, procedure: Procedure
   const move = newMove(federation, request, parts, clock);
   const isAutomatic = request.user === CONTROLLER;
   const marked = directories.map((each) => (each.id === top.id ? { ...each, isAutomatic } : each));
-  yield* procedure.decide({ directories: marked, added, moves: [...moves, move] });
+  // From now on the root group changes the attributes of the added directories.
+  const exported = { by: added.length > 0 && owner !== ROOT_GROUP ? [owner] : [], atMs: clock.nowMs() };
+  yield* procedure.decide({ directories: marked, added, moves: [...moves, move], exported });
   return move.id;
 }
 

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import { Refreshed } from '../../federation/index.js';
 import { MoveState } from '../../generated/mounts.js';
+import { RETRY_EXPIRY_MS } from '../../namespace/index.js';
 import { type Answer, SERVICE_CONFIG, type TestGroup, type TestNode } from '../group.fixture.js';
 import { TestFederation } from './federation.fixture.js';
 
@@ -53,6 +54,21 @@ test('a call that is repeated after a move gets its first answer, and is not don
   federation.move('/far', 'ns1');
   assert.deepEqual(remove(1), { result: true });
   assert.notEqual(idOf(federation, '/far/d1'), undefined);
+});
+
+test('nor is a change of attributes, after its directory has become shared or is no longer', () => {
+  const federation = twoGroups();
+  const chmod = (perm: number, callId: number, retryCount: number) =>
+    assert.ok(federation.call('setPermission', { src: '/far/d1', permission: { perm } }, { callId, retryCount }).response);
+  for (const [callId, target] of [[9000, 'ns1'], [9010, 'ns2']] as const) {
+    federation.clock.advance(RETRY_EXPIRY_MS);
+    chmod(0o777, callId, 0);
+    chmod(0o700, callId + 1, 0);
+    federation.move('/far/d1/below', target);
+    federation.until(() => (federation.table.sharedAt(['far', 'd1']) === undefined) === (target === 'ns2'));
+    chmod(0o777, callId, 1);
+    assert.equal(federation.call('getFileInfo', { src: '/far/d1' }).response?.fs?.permission.perm, 0o700);
+  }
 });
 
 test('nor is it done again through a namenode that has no mount table yet', () => {
