@@ -4,7 +4,7 @@ import type { Logger } from '@rfs/base/log';
 import type { BlockManager } from '../blocks/index.js';
 import type { GroupStatusProto } from '../generated/federation.js';
 import type { Nameservice } from '../generated/mounts.js';
-import { type Federation, ROOT_GROUP, type StateMachine } from '../namespace/index.js';
+import { checkNotBehind, type Federation, ROOT_GROUP, type StateMachine } from '../namespace/index.js';
 import { runLoop, Sleepers, type Task } from '../runtime/index.js';
 import type { Leaders } from './links/index.js';
 
@@ -20,13 +20,14 @@ export interface EpochCheckDeps {
 
 /**
  * Keeps a namenode in safe mode after its start, until it is known that it was not restored from before a move or a rename. It
- * must reach the epoch of every other nameservice, or that of a confirmed leader of its own group or the root group. Such a
- * backup never does, because it refuses their mount table. Followers check this too, so a failover needs no other nameservice.
+ * must catch up with the leader of every other nameservice, or with a confirmed leader of the root group, or with a confirmed
+ * member of its own group. Such a backup never does, because it refuses their mount table. Followers check this too, so a failover
+ * needs no other nameservice.
  */
 export class EpochCheck {
   private readonly deps: EpochCheckDeps;
   private readonly pauses: Sleepers;
-  /** By nameservice, what its leader has said. There is a place for each one that is being asked. */
+  /** By nameservice, what it has said. There is a place for each one that is being asked. */
   private readonly answers: (GroupStatusProto | undefined)[] = [];
 
   constructor(deps: EpochCheckDeps) {
@@ -40,9 +41,12 @@ export class EpochCheck {
     const { machine, blocks, logger } = this.deps;
     const { federation } = machine;
     if (federation === undefined || federation.self < 0 || blocks.safeMode.isEpochConfirmed) return;
-    const { table, self, epoch } = federation;
-    while (answers.length < table.nameservices.length) runLoop(this.ask(answers.push(undefined) - 1), logger);
-    const isReached = (number: number): boolean => epoch >= (answers[number]?.epoch ?? Number.POSITIVE_INFINITY);
+    const { table, self } = federation;
+    while (answers.length < table.nameservices.length) runLoop(this.follow(answers.push(undefined) - 1), logger);
+    const isReached = (number: number): boolean => {
+      const answer = answers[number];
+      return answer !== undefined && checkNotBehind(federation, answer) === undefined;
+    };
     const awaited = table.nameservices.filter((_, number) => number !== self && !isReached(number));
     const isVouchedFor = [self, ROOT_GROUP].some((number) => answers[number]?.isEpochConfirmed && isReached(number));
     if (isVouchedFor || awaited.length === 0) blocks.safeMode.confirmEpoch();
@@ -53,17 +57,30 @@ export class EpochCheck {
     this.pauses.close();
   }
 
-  private *ask(number: number): Task<void> {
-    const { machine, blocks, leaders } = this.deps;
-    for (let pauseMs = 0; !blocks.safeMode.isEpochConfirmed; pauseMs = PAUSE_MS) {
+  private *follow(number: number): Task<void> {
+    const { answers } = this;
+    for (let pauseMs = 0; !this.deps.blocks.safeMode.isEpochConfirmed; pauseMs = PAUSE_MS) {
       yield* this.pauses.sleep(pauseMs);
-      const nameservice = (machine.federation as Federation).table.nameservices[number] as Nameservice;
-      const status = yield* leaders.call(nameservice, 'status', {});
-      if (isFailure(status) || status.name !== nameservice.name || status.clusterId !== machine.identity?.clusterId)
-        continue;
-      // While renames raise the epoch all the time, a follower might never reach the newest answer.
-      if (status.isEpochConfirmed !== this.answers[number]?.isEpochConfirmed) this.answers[number] = status;
+      for (const status of yield* this.ask(number)) {
+        // The first answer stays. While renames raise the epoch all the time, a follower might never reach the newest one.
+        answers[number] ??= status;
+        if (status.isEpochConfirmed && !answers[number].isEpochConfirmed) answers[number] = status;
+      }
       this.review();
     }
+  }
+
+  private *ask(number: number): Task<GroupStatusProto[]> {
+    const { machine, leaders } = this.deps;
+    const { table, self } = machine.federation as Federation;
+    const nameservice = table.nameservices[number] as Nameservice;
+    const answers =
+      number === self
+        ? yield* leaders.callAll(nameservice.members, 'memberStatus', {})
+        : [yield* leaders.call(nameservice, 'status', {})];
+    return answers.filter(
+      (answer): answer is GroupStatusProto =>
+        !isFailure(answer) && answer.name === nameservice.name && answer.clusterId === machine.identity?.clusterId,
+    );
   }
 }

@@ -28,7 +28,7 @@ export interface FederationConfig {
 }
 
 export interface FederationDeps
-  extends Omit<ParticipantDeps, 'blockListings' | 'pageEntries' | 'rootName' | 'find' | 'control'>,
+  extends Omit<ParticipantDeps, 'blockListings' | 'pageEntries' | 'rootName' | 'find' | 'control' | 'leaders'>,
     Pick<ReporterDeps, 'clusterId' | 'callCount'>,
     Pick<DispatcherDeps, 'topCalls' | 'audit'>,
     Pick<CoordinatorDeps, 'random' | 'logger'> {
@@ -85,7 +85,14 @@ export class FederationLayer {
     this.reporter = host && new LoadReporter({ ...deps, host });
     this.view = new FederationView(machine, this.reporter, deps.clock);
     const control = controlHandlers(this.reporter, host, () => this.startController());
-    this.participant = new Participant({ ...deps, blockListings: this.blockListings, ...config, find, control });
+    this.participant = new Participant({
+      ...deps,
+      blockListings: this.blockListings,
+      ...config,
+      find,
+      control,
+      leaders,
+    });
     this.coordinatorDeps = { ...deps, ...config, find, leaders, participant: this.participant };
     this.unwatch = group.watch(() => {
       this.applied();
@@ -122,13 +129,12 @@ export class FederationLayer {
     );
   }
 
-  /** Makes the namenodes of the other nameservices refresh. Tools ask only those that they know. Returns the first refusal. */
-  refreshOthers(what: Refreshed, done: (refusal: Failure | undefined) => void): void {
-    const { table, self } = this.deps.machine.federation ?? {};
-    const others = table?.nameservices.filter((_, number) => number !== self) ?? [];
-    run(runAll(others.map(({ members }) => this.leaders.callAll(members, 'refresh', { what }))), (groups) => {
+  /** Makes all namenodes of a federation refresh. Tools ask only those that they know. `done` gets the first refusal. */
+  refreshAll(what: Refreshed, done: (refusal: Failure | undefined) => void): void {
+    const all = this.deps.machine.federation?.table.nameservices ?? [];
+    run(runAll(all.map(({ members }) => this.leaders.callAll(members, 'refresh', { what }))), (groups) => {
       if (isFailure(groups)) done(groups);
-      else done(others.map(({ name }, at) => refusalOfMembers(name, groups[at] ?? [])).find(isFailure));
+      else done(all.map(({ name }, at) => refusalOfMembers(name, groups[at] ?? [])).find(isFailure));
     });
   }
 

@@ -27,12 +27,12 @@ import {
 import {
   COPY_LOST,
   CommandKind,
+  checkNotBehind,
   checkRangeMovable,
   type Directory,
   Exporter,
   Federation,
   isOutdated,
-  outdated,
   ROOT_GROUP,
   type SubtreeCheck,
 } from '../namespace/index.js';
@@ -40,7 +40,7 @@ import type { ForwardedCalls } from '../routing/index.js';
 import { ReplyingSink, withRows } from '../runtime/index.js';
 import type { PathFinder } from './calls/index.js';
 import { blocksHere, checkDatanodesKnown, datanodesNeeded, type FederatedListings } from './datanodes/index.js';
-import type { GroupMethod, GroupRequest, GroupResponse } from './links/index.js';
+import type { GroupMethod, GroupRequest, GroupResponse, Leaders } from './links/index.js';
 
 /** The entries and blocks of a page. Reading it, and storing it, each take about 10 ms. */
 export const PAGE_ENTRIES = 1000;
@@ -53,7 +53,13 @@ const NEEDS_REPORTS: ReadonlySet<Intent> = new Set([
   Intent.EXPORT_ENTRY,
   Intent.IMPORT_ENTRY,
 ]);
-const FOLLOWERS_ANSWER: ReadonlySet<GroupMethod> = new Set(['introduce', 'load', 'forwardToMember', 'refresh']);
+const FOLLOWERS_ANSWER: ReadonlySet<GroupMethod> = new Set([
+  'introduce',
+  'load',
+  'memberStatus',
+  'forwardToMember',
+  'refresh',
+]);
 const NOT_LEADING = failure('StandbyException', 'This namenode does not lead its nameservice');
 const DONE = {};
 
@@ -70,6 +76,7 @@ export interface ParticipantDeps extends RemovalDeps {
   readonly forwarded: Pick<ForwardedCalls, 'accept'>;
   readonly control: ControlHandlers;
   readonly refresh: Refresh;
+  readonly leaders: Pick<Leaders, 'announce'>;
   readonly pageEntries: number;
   /** The name that this group gets when the first other one is added. */
   readonly rootName: string;
@@ -125,16 +132,17 @@ export class Participant {
     }));
   }
 
-  /** For the root group: another one has a table of this epoch. That is harmless only if a newer leader has made it. */
-  foundEpoch(epoch: number): void {
+  /** For the root group: another one has this status. If it is ahead, that is harmless only if a newer leader has caused it. */
+  heardOf(status: GroupStatusProto): void {
     const { group, machine, blocks, rootName } = this.deps;
-    const isBehind = (): boolean =>
-      (machine.federation?.self ?? ROOT_GROUP) === ROOT_GROUP && (machine.federation?.epoch ?? 0) < epoch;
-    if (!isBehind()) return;
+    const refusal = (): Failure | undefined => {
+      const federation = machine.federation ?? Federation.empty(rootName);
+      return (machine.federation?.self ?? ROOT_GROUP) === ROOT_GROUP ? checkNotBehind(federation, status) : undefined;
+    };
+    if (refusal() === undefined) return;
     group.readIndex({
       readable: () => {
-        const federation = machine.federation ?? Federation.empty(rootName);
-        if (isBehind()) blocks.safeMode.outdated = outdated(federation, epoch).message;
+        blocks.safeMode.outdated ??= refusal()?.message;
       },
       refused: () => undefined,
     });
@@ -173,8 +181,13 @@ export class Participant {
     findBlocks: (request, sink) => this.veto(sink, () => blocksHere(this.deps.blocks, request)),
     checkLeaving: (request, sink) => this.veto(sink, () => datanodesNeeded(this.deps.blocks, request)),
     status: (_request, sink) => sink.reply(this.status()),
-    announceEpoch: ({ clusterId, epoch }, sink) => {
-      if (clusterId === this.deps.machine.identity?.clusterId) this.foundEpoch(epoch);
+    memberStatus: (_request, sink) => sink.reply(this.status()),
+    announce: (status, sink) => {
+      const { machine, leaders } = this.deps;
+      if (status.clusterId === machine.identity?.clusterId) {
+        this.heardOf(status);
+        if (machine.federation?.table.nameservices.some(({ name }) => name === status.name)) leaders.announce(status);
+      }
       sink.reply(DONE);
     },
     prepare: (request, sink) => withRows(() => this.prepare(request, sink), sink),
@@ -205,7 +218,6 @@ export class Participant {
       isRoot: (federation?.self ?? ROOT_GROUP) === ROOT_GROUP,
       nameservices: federation?.table.nameservices.map(({ name }) => name) ?? [this.deps.rootName],
       members: this.members,
-      name: federation?.part.name,
     };
   }
 

@@ -191,7 +191,6 @@ export interface IntroductionProto {
   isRoot: boolean;
   nameservices: string[];
   members: NameserviceMember[];
-  name?: string | undefined;
 }
 
 export function encodeIntroductionProto(w: ByteWriter, m: IntroductionProto): void {
@@ -216,10 +215,6 @@ export function encodeIntroductionProto(w: ByteWriter, m: IntroductionProto): vo
     encodeNameserviceMember(w, item);
     w.endDelimited(at);
   }
-  if (m.name !== undefined) {
-    w.uint8(66);
-    w.string(m.name);
-  }
 }
 
 export function decodeIntroductionProto(r: ByteReader, end: number): IntroductionProto {
@@ -230,7 +225,6 @@ export function decodeIntroductionProto(r: ByteReader, end: number): Introductio
   let $isRoot: boolean | undefined;
   const $nameservices: string[] = [];
   const $members: NameserviceMember[] = [];
-  let $name: string | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -255,9 +249,6 @@ export function decodeIntroductionProto(r: ByteReader, end: number): Introductio
       case 58:
         $members.push(decodeNameserviceMember(r, r.delimitedEnd()));
         break;
-      case 66:
-        $name = r.utf8(r.varint32());
-        break;
       default:
         r.skipField(tag & 7);
     }
@@ -268,7 +259,7 @@ export function decodeIntroductionProto(r: ByteReader, end: number): Introductio
   if ($blockPoolId === undefined) throw new MalformedBytes('IntroductionProto without its required blockPoolId');
   if ($creationTimeMs === undefined) throw new MalformedBytes('IntroductionProto without its required creationTimeMs');
   if ($isRoot === undefined) throw new MalformedBytes('IntroductionProto without its required isRoot');
-  return { clusterId: $clusterId, namespaceId: $namespaceId, blockPoolId: $blockPoolId, creationTimeMs: $creationTimeMs, isRoot: $isRoot, nameservices: $nameservices, members: $members, name: $name };
+  return { clusterId: $clusterId, namespaceId: $namespaceId, blockPoolId: $blockPoolId, creationTimeMs: $creationTimeMs, isRoot: $isRoot, nameservices: $nameservices, members: $members };
 }
 
 export const IntroductionProto: Codec<IntroductionProto> = { name: 'IntroductionProto', encode: encodeIntroductionProto, decode: decodeIntroductionProto };
@@ -811,42 +802,6 @@ export function decodeVetoesProto(r: ByteReader, end: number): VetoesProto {
 
 export const VetoesProto: Codec<VetoesProto> = { name: 'VetoesProto', encode: encodeVetoesProto, decode: decodeVetoesProto };
 
-export interface EpochProto {
-  clusterId: string;
-  epoch: number;
-}
-
-export function encodeEpochProto(w: ByteWriter, m: EpochProto): void {
-  w.uint8(10);
-  w.string(m.clusterId);
-  w.uint8(16);
-  w.varint64(m.epoch);
-}
-
-export function decodeEpochProto(r: ByteReader, end: number): EpochProto {
-  let $clusterId: string | undefined;
-  let $epoch: number | undefined;
-  while (r.offset < end) {
-    const tag = r.varint32();
-    switch (tag) {
-      case 10:
-        $clusterId = r.utf8(r.varint32());
-        break;
-      case 16:
-        $epoch = r.varint64();
-        break;
-      default:
-        r.skipField(tag & 7);
-    }
-  }
-  if (r.offset !== end) throw new MalformedBytes('EpochProto runs past its end');
-  if ($clusterId === undefined) throw new MalformedBytes('EpochProto without its required clusterId');
-  if ($epoch === undefined) throw new MalformedBytes('EpochProto without its required epoch');
-  return { clusterId: $clusterId, epoch: $epoch };
-}
-
-export const EpochProto: Codec<EpochProto> = { name: 'EpochProto', encode: encodeEpochProto, decode: decodeEpochProto };
-
 export interface RefreshRequestProto {
   what: Refreshed;
 }
@@ -902,6 +857,7 @@ export const FederationProtocolMethods = {
   load: { request: LoadRequestProto, response: NamenodeLoadProto },
   introduce: { request: IntroductionRequestProto, response: IntroductionProto },
   forward: { request: ForwardedCallProto, response: ForwardedAnswerProto },
+  memberStatus: { request: GroupStatusRequestProto, response: GroupStatusProto },
   forwardToMember: { request: ForwardedCallProto, response: ForwardedAnswerProto },
   refresh: { request: RefreshRequestProto, response: DoneProto },
   tokenExpiry: { request: TokenNameProto, response: TokenExpiryProto },
@@ -910,7 +866,7 @@ export const FederationProtocolMethods = {
   checkLeaving: { request: LeavingRequestProto, response: VetoesProto },
   listBlocks: { request: BlockListingProto, response: BlockListingProto },
   status: { request: GroupStatusRequestProto, response: GroupStatusProto },
-  announceEpoch: { request: EpochProto, response: DoneProto },
+  announce: { request: GroupStatusProto, response: DoneProto },
   prepare: { request: PrepareRequestProto, response: PrepareAnswer },
   installTable: { request: InstallTableCommand, response: GroupStatusProto },
   exportPage: { request: ExportRequestProto, response: EntryPage },

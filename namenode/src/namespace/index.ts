@@ -30,12 +30,12 @@ export type { Leases } from './leases/leases.js';
 export { openFileRow } from './leases/open-file-row.js';
 export {
   BUSY,
+  checkNotBehind,
   Federation,
   groupIdOf,
   isNotHere,
   isOutdated,
   NOT_HERE,
-  outdated,
   type Reach,
   type SharedDirectory,
 } from './mounts/federation.js';

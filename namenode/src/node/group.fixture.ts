@@ -124,6 +124,8 @@ export class TestGroup {
   /** Entries that are proposed but not committed. */
   proposed: { data: Uint8Array; sink: ProposalSink }[] = [];
   leader: TestNode | undefined;
+  /** The RPC port of all its namenodes. */
+  port = 8020;
   /** If true, proposals are committed and applied at once by all namenodes that are not behind. */
   flows = true;
   /** dfs.permissions.enabled */
@@ -300,7 +302,7 @@ export class TestNode implements Group, LeaderForwarder {
       id: this.self,
       name: `nn${this.self}`,
       role: 'namenode',
-      rpc: `${this.cluster.nameservice?.name ?? ''}nn${this.self}:8020`,
+      rpc: `${this.cluster.nameservice?.name ?? ''}nn${this.self}:${this.cluster.port}`,
       http: '',
     };
   }

@@ -15,7 +15,7 @@ export interface RefreshDeps {
   readonly clock: Clock;
   /** In this namenode. */
   readonly refresh: Refresh;
-  readonly federation: Pick<FederationLayer, 'refreshOthers'>;
+  readonly federation: Pick<FederationLayer, 'refreshAll'>;
 }
 
 /**
@@ -26,11 +26,11 @@ export function addRefreshProtocols(table: ProtocolTable, deps: RefreshDeps): vo
   const { callers, settings, clock, refresh, federation } = deps;
   const { superusers } = callers;
   // Any namenode takes any call, so a right that one of them keeps is not revoked.
-  const refreshOthers = coalesced(clock, (what) => new Promise((done) => federation.refreshOthers(what, done)));
+  const refreshAll = coalesced(clock, (what) => new Promise((done) => federation.refreshAll(what, done)));
   const everywhere = (what: Refreshed) => (call: RpcCall<typeof NOTHING>) => {
     const answer = (refusal: Failure | undefined): void =>
       refusal === undefined ? call.reply(NOTHING) : call.fail(refusal);
-    refresh(what, (refusal) => (refusal === undefined ? refreshOthers(what, answer) : answer(refusal)));
+    refresh(what, (refusal) => (refusal === undefined ? refreshAll(what, answer) : answer(refusal)));
   };
   table.add(protocols.refreshUserMappings, {
     refreshUserToGroupsMappings: everywhere(Refreshed.GROUPS),

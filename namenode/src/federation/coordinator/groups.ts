@@ -1,10 +1,16 @@
 import type { Clock } from '@rfs/base/env';
-import { type Failure, FailureError, isFailure } from '@rfs/base/failure';
+import { type Failure, FailureError, isFailure, orThrow } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { failure } from '@rfs/protocol/exceptions';
 import type { GroupStatusProto } from '../../generated/federation.js';
 import type { Nameservice } from '../../generated/mounts.js';
-import { type Federation, outdated, ROOT_GROUP, type StateMachine, sharedAttributes } from '../../namespace/index.js';
+import {
+  checkNotBehind,
+  type Federation,
+  ROOT_GROUP,
+  type StateMachine,
+  sharedAttributes,
+} from '../../namespace/index.js';
 import { rowsOrRefusal, runLoop, Sleepers, settle, type Task, wait } from '../../runtime/index.js';
 import {
   type GroupMethod,
@@ -26,7 +32,7 @@ export interface GroupsDeps {
   readonly logger: Logger;
   readonly leaders: Leaders;
   /** The root group's own. */
-  readonly participant: Pick<Participant, 'call' | 'members' | 'foundEpoch'>;
+  readonly participant: Pick<Participant, 'call' | 'members' | 'heardOf'>;
 }
 
 /** What the coordinator knows of one group. */
@@ -147,9 +153,9 @@ export class Groups {
         failure('IOException', `Another group answers at the addresses of the nameservice ${name}`),
       );
     }
-    if (status.epoch <= this.federation.epoch) return status;
-    this.deps.participant.foundEpoch(status.epoch);
-    throw new FailureError(outdated(this.federation, status.epoch));
+    this.deps.participant.heardOf(status);
+    orThrow(checkNotBehind(this.federation, status));
+    return status;
   }
 
   private isBehind({ epoch, attributesVersion }: GroupStatusProto): boolean {

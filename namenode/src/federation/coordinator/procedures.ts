@@ -121,7 +121,7 @@ export class Procedure {
 
   private *propose(command: DecideCommand, client: Client | undefined): Task<void> {
     const { proposer, groups } = this.deps;
-    refuseIfOutdated(this.deps);
+    refuseInDoubt(this.deps);
     orThrow(
       yield* wait<Failure | true>((done) => {
         const outcome = new ReplyingSink<true>({ reply: done, fail: done }, () => true);
@@ -155,7 +155,7 @@ export class Procedures {
   /** Waits for its turn. What `body` has prepared and not decided is aborted. */
   *run<T>(body: (procedure: Procedure) => Task<T>, client?: Client, id = this.newId()): Task<T> {
     const { turns } = this;
-    refuseIfOutdated(this.deps);
+    refuseInDoubt(this.deps);
     if (turns.length > MAX_WAITING)
       throw new FailureError(failure('RetriableException', 'Too many renames between nameservices wait'));
     yield* wait<void>((done) => {
@@ -172,7 +172,7 @@ export class Procedures {
 }
 
 /** The decisions of a root group that was restored would give old epochs a second meaning, and then look current to the others. */
-function refuseIfOutdated({ blocks: { safeMode } }: ProcedureDeps): void {
+function refuseInDoubt({ blocks: { safeMode } }: ProcedureDeps): void {
   const { doubt, outdated } = safeMode;
   if (doubt !== undefined)
     throw new FailureError(failure(outdated === undefined ? 'RetriableException' : 'IOException', doubt));

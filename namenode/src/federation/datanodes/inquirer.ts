@@ -3,7 +3,7 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import type { ReplySink } from '@rfs/protocol/service';
 import type { BlockManager, Nominee } from '../../blocks/index.js';
-import type { VetoesProto } from '../../generated/federation.js';
+import type { GroupStatusProto, VetoesProto } from '../../generated/federation.js';
 import type { Nameservice } from '../../generated/mounts.js';
 import { type Federation, ROOT_GROUP, type StateMachine } from '../../namespace/index.js';
 import { runLoop, Sleepers, settleAll, type Task, wait } from '../../runtime/index.js';
@@ -24,6 +24,7 @@ export interface InquirerDeps {
   readonly logger: Logger;
   readonly leaders: Leaders;
   readonly participant: {
+    status(): GroupStatusProto;
     call<M extends Question>(method: M, request: GroupRequest<M>, sink: ReplySink<VetoesProto>): void;
   };
 }
@@ -52,19 +53,18 @@ export class Inquirer {
   private *work(): Task<void> {
     for (;;) {
       yield* this.pauses.sleep(PAUSE_MS);
-      yield* this.announceEpoch();
+      yield* this.announce();
       yield* this.finishLeaving();
       while (yield* this.deleteOrphans()) yield* this.pauses.sleep(0);
     }
   }
 
   /** A root group from before the federation would take the replicas of this one for its own, or for orphans. */
-  private *announceEpoch(): Task<void> {
-    const { machine, leaders } = this.deps;
-    const { self, table, epoch } = machine.federation as Federation;
+  private *announce(): Task<void> {
+    const { machine, leaders, participant } = this.deps;
+    const { self, table } = machine.federation as Federation;
     if (self === ROOT_GROUP) return;
-    const clusterId = machine.identity?.clusterId ?? '';
-    yield* leaders.call(table.nameservices[ROOT_GROUP] as Nameservice, 'announceEpoch', { clusterId, epoch });
+    yield* leaders.call(table.nameservices[ROOT_GROUP] as Nameservice, 'announce', participant.status());
   }
 
   /** Returns true if more may be waiting. */

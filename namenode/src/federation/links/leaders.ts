@@ -1,6 +1,7 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Span } from '@rfs/base/tracing';
 import { failure, type HdfsFailure } from '@rfs/protocol/exceptions';
+import type { GroupStatusProto } from '../../generated/federation.js';
 import type { Nameservice, NameserviceMember } from '../../generated/mounts.js';
 import { settleAll, type Task, wait } from '../../runtime/index.js';
 import {
@@ -19,6 +20,8 @@ export class Leaders {
   private readonly links: FederationLinks;
   /** By nameservice, the position of the member that is asked first. */
   private readonly guesses = new Map<string, number>();
+  /** By nameservice, the members that its leader has last named by itself. */
+  private readonly announced = new Map<string, readonly NameserviceMember[]>();
 
   constructor(links: FederationLinks) {
     this.links = links;
@@ -43,23 +46,27 @@ export class Leaders {
       this.guesses.set(name, isLeader ? at : at + 1);
       if (isLeader || isUnanswered(answer as Failure)) break;
       if ((answer as Failure).code === 'StandbyException') follower = member;
-      if (tried === listed.length - 1 && follower !== undefined)
-        members = [...listed, ...(yield* this.unlisted(follower, name, listed))];
+      if (tried === listed.length - 1) members = [...listed, ...(yield* this.unlisted(name, listed, follower))];
     }
     return answer;
   }
 
-  /** A new member may lead before the mount table has it. And the table gets it only from an answer of the leader. */
+  announce({ name, members }: Pick<Nameservice, 'name' | 'members'>): void {
+    this.announced.set(name, members);
+  }
+
+  /** A namenode may lead before the mount table has its address. And the table gets that only from an answer of the leader. */
   private *unlisted(
-    follower: NameserviceMember,
     name: string,
     listed: readonly NameserviceMember[],
+    follower: NameserviceMember | undefined,
   ): Task<NameserviceMember[]> {
-    const answer = yield* wait<GroupResponse<'introduce'> | Failure>((done) =>
-      this.links.call(follower, 'introduce', {}, done),
-    );
-    if (isFailure(answer) || answer.name !== name) return [];
-    return answer.members.filter(({ peer }) => !listed.some((member) => member.peer === peer));
+    const answer =
+      follower &&
+      (yield* wait<GroupStatusProto | Failure>((done) => this.links.call(follower, 'memberStatus', {}, done)));
+    const isTold = answer !== undefined && !isFailure(answer) && answer.name === name;
+    const members = isTold ? answer.members : (this.announced.get(name) ?? []);
+    return members.filter(({ peer }) => !listed.some((member) => member.peer === peer));
   }
 
   /** Calls each of the namenodes, whether it leads or not. */

@@ -37,6 +37,20 @@ export function outdated({ part, epoch }: Federation, missedEpoch: number): Refu
   );
 }
 
+/** Refuses if another group has a newer table or newer shared attributes. For the root group, that proves a restore. */
+export function checkNotBehind(
+  federation: Federation,
+  other: { readonly epoch: number; readonly attributesVersion: number },
+): Refusal | undefined {
+  const { epoch, part } = federation;
+  if (other.epoch > epoch) return outdated(federation, other.epoch);
+  if (other.attributesVersion <= part.attributesVersion) return undefined;
+  return failure(
+    'IOException',
+    `The namespace of ${part.name} lacks changes of the attributes of mount points. ${OUTDATED}`,
+  );
+}
+
 /** True for the refusals of `outdated`. */
 export function isOutdated({ message }: Failure): boolean {
   return message.endsWith(OUTDATED);

@@ -130,11 +130,11 @@ export class TestFederation {
 
   private readonly links: FederationLinks = {
     call: ({ rpc }, method, request, done) => {
-      const node = this.groups.flatMap(({ nodes }) => nodes).find(({ member }) => member.rpc === rpc) as TestNode;
+      const node = this.groups.flatMap(({ nodes }) => nodes).find(({ member }) => member.rpc === rpc);
       const codecs = federationProtocol.methods[method];
       const sent = copyOf(codecs.request as Codec<unknown>, request);
       this.clock.setTimer(1, () => {
-        if (this.down.has(node.cluster)) return done(failure('ConnectException', 'it is down'));
+        if (node === undefined || this.down.has(node.cluster)) return done(failure('ConnectException', 'it is down'));
         const isLost = this.onMessage(method, node.cluster) === false;
         const answer = (result: never): void =>
           void this.clock.setTimer(1, () => done(isLost ? failure('EOFException', 'lost') : result));

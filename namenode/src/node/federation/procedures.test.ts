@@ -59,8 +59,13 @@ test('a call that is repeated after a move gets its first answer, and is not don
 test('nor is a change of attributes, after its directory has become shared or is no longer', () => {
   const federation = twoGroups();
   const chmod = (perm: number, callId: number, retryCount: number) =>
-    assert.ok(federation.call('setPermission', { src: '/far/d1', permission: { perm } }, { callId, retryCount }).response);
-  for (const [callId, target] of [[9000, 'ns1'], [9010, 'ns2']] as const) {
+    assert.ok(
+      federation.call('setPermission', { src: '/far/d1', permission: { perm } }, { callId, retryCount }).response,
+    );
+  for (const [callId, target] of [
+    [9000, 'ns1'],
+    [9010, 'ns2'],
+  ] as const) {
     federation.clock.advance(RETRY_EXPIRY_MS);
     chmod(0o777, callId, 0);
     chmod(0o700, callId + 1, 0);
@@ -291,7 +296,7 @@ test('a refresh of rights reaches every namenode of the other nameservices, or n
     const answers: (string | undefined)[] = [];
     federation.root
       .node(2)
-      .services.federation.refreshOthers(Refreshed.PROXY_USERS, (refusal) => answers.push(refusal?.message));
+      .services.federation.refreshAll(Refreshed.PROXY_USERS, (refusal) => answers.push(refusal?.message));
     federation.until(() => answers.length > 0);
     return answers[0];
   };

@@ -85,6 +85,28 @@ test('a root group that was restored from the middle of a rename does not abort 
   assert.match(cluster.root.leader?.blocks.safeMode.outdated ?? 'it works', /ns1 has epoch/);
 });
 
+test('a root group that was restored from before a change of shared attributes changes none', () => {
+  const federation = new TestFederation(2);
+  const { root } = federation;
+  const chmod = (perm: number) => federation.call('setPermission', { src: '/', permission: { perm } }, {}, root);
+  federation.settle();
+  const backup = root.log.length;
+  chmod(0o755);
+  restore(root, backup);
+  federation.clock.advance(1500);
+  assert.match(chmod(0o700).refusal?.message ?? 'it was changed', /lacks changes of the attributes/);
+});
+
+test('a nameservice is found at new addresses, also by a root group that has just started', () => {
+  const federation = new TestFederation(2);
+  const { root } = federation;
+  federation.settle();
+  (federation.groups[1] as TestGroup).port = 9020;
+  restore(root, root.log.length);
+  federation.until(() => federation.table.table.nameservices[1]?.members[0]?.rpc.endsWith(':9020') === true);
+  assert.ok(root.leader?.blocks.safeMode.isEpochConfirmed);
+});
+
 test('while a nameservice is down, only a restart of the whole root group needs it, or an operator', () => {
   const federation = new TestFederation(3);
   const [root, second, third] = federation.groups as [TestGroup, TestGroup, TestGroup];
@@ -97,7 +119,7 @@ test('while a nameservice is down, only a restart of the whole root group needs 
   restore(second, second.log.length);
   assert.ok(isConfirmed(second));
   root.nodes[0] = new TestNode(root, 1, false, RELEASE);
-  root.elect(root.node(2));
+  root.elect(root.node(1));
   root.commit();
   assert.ok(isConfirmed(root));
 

@@ -47,16 +47,17 @@ export function testSeedsOfVariants(first: number, last: number): void {
   }
 }
 
-/** Declares a test for each seed, with a federation of two or three groups. */
+/** Declares a test for each seed, with a federation of two to five groups. Every third one has a remote store. */
 export function testSeedsOfFederations(first: number, last: number, events: number): void {
   for (let seed = first; seed <= last; seed++) {
-    const nameservices = 2 + (seed % 2);
+    const nameservices = 2 + (seed % 4);
+    const remote = seed % 3 === 0;
     test(`seed ${seed} with ${nameservices} nameservices`, () => {
-      const { violation, movedRanges } = simulate({ seed, events, nameservices });
+      const { violation, movedRanges } = simulate({ seed, events, nameservices, remote });
       assert.equal(
         violation,
         undefined,
-        `npm run sim -- --seed ${seed} --events ${events} --nameservices ${nameservices}`,
+        `npm run sim -- --seed ${seed} --events ${events} --nameservices ${nameservices}${remote ? ' --remote' : ''}`,
       );
       assert.ok(movedRanges > 0);
     });
