@@ -124,9 +124,9 @@ export const clusterCalls: Handlers<ClusterDeps> = {
     const change = (): void =>
       proposer.propose(CommandKind.SET_SAFE_MODE, { on }, caller, context, {
         applied: (result, index) => {
+          if (action === SafeModeAction.SAFEMODE_FORCE_EXIT) blocks.safeMode.confirmEpoch();
           // Uses the present state and not `on`: a repeated call gets its old result, and safe mode may have been changed
           // since then.
-          if (action === SafeModeAction.SAFEMODE_FORCE_EXIT) blocks.safeMode.confirmEpoch();
           blocks.setManualSafeMode(machine.state.safeMode);
           new ReplyingSink(sink, (now: boolean) => ({ result: now || blocks.safeMode.startup })).applied(result, index);
         },

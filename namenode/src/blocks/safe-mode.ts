@@ -17,7 +17,8 @@ const LEAVE_HINT = 'Use "hdfs dfsadmin -safemode leave" to turn safe mode off.';
 /**
  * The startup safe mode ends when enough complete blocks have their minimum of replicas and enough datanodes are alive
  * (BlockManagerSafeMode). It is on again, or still, while the leader knows replicas with future generation stamps,
- * while it waits for other nameservices, and for good once the namespace is `outdated`. The manual safe mode is switched by the log.
+ * while it waits for other nameservices, and for good once the namespace is `outdated`. The manual safe mode is
+ * switched by the log.
  */
 export class SafeMode {
   /**

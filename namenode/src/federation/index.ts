@@ -15,6 +15,5 @@ export {
   RpcLinks,
 } from './links/index.js';
 export { operatorCalls } from './operator-calls.js';
-export type { Refresh } from './participant.js';
-export { PAGE_ENTRIES, type Participant } from './participant.js';
+export { PAGE_ENTRIES, type Participant, type Refresh } from './participant.js';
 export type { FederationView, Neighbours } from './view.js';

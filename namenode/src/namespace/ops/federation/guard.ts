@@ -117,7 +117,7 @@ export function checkSharedAttributes(context: OpContext, { shared }: Federation
   return failure('IOException', `Mount points and the directories above them have more than ${limit}. Remove some`);
 }
 
-/** Undefined when the command names nothing that exists here by id, or an invalid path. The operation refuses these itself. */
+/** Undefined when the command names an id that is not here, or an invalid path or destination. The operation refuses these itself. */
 function subjectOf(tree: Tree, kind: CommandKind, operands: Operands): readonly string[] | undefined {
   const id = operands.fileId || operands.inodeId;
   if (id) return pathById(tree, id);
