@@ -1,3 +1,4 @@
+import { assert } from '@rfs/base/assert';
 import type { Clock, Timer } from '@rfs/base/env';
 import { type Failure, FailureError, isDefect, isFailure, orThrow } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
@@ -12,9 +13,16 @@ export type Task<T> = Generator<(resume: (value: unknown) => void) => void, T, u
 
 const CLOSED = failure('StandbyException', 'This namenode stops, or no longer leads');
 
-/** Waits until `start` has called its callback, which it may do at once. */
+/** Waits until `start` has called its callback, which it may do at once. A second call throws AssertionFailure. */
 export function* wait<T>(start: (done: (value: T) => void) => void): Task<T> {
-  return (yield start as (resume: (value: unknown) => void) => void) as T;
+  let isAnswered = false;
+  return (yield (resume) =>
+    start((value) => {
+      // A later step would take it for its own answer.
+      assert(!isAnswered, 'a step of a task is answered once');
+      isAnswered = true;
+      resume(value);
+    })) as T;
 }
 
 /** Starts a task. `done` gets its result or the refusal that it has thrown. A bug in it becomes a refusal too. */

@@ -44,8 +44,16 @@ export class SimProcess implements Clock {
     return this.scheduler.nowMs * this.clock.rate;
   }
 
+  /** As in Node.js, a timer that became due during a pause can be cancelled until it has run. */
   setTimer(delayMs: number, action: () => void): Timer {
-    return this.scheduler.after(Math.max(0, delayMs) / this.clock.rate, () => this.run(action));
+    let pending: (() => void) | undefined = action;
+    const event = this.scheduler.after(Math.max(0, delayMs) / this.clock.rate, () => this.run(() => pending?.()));
+    return {
+      cancel: () => {
+        pending = undefined;
+        event.cancel();
+      },
+    };
   }
 
   /**

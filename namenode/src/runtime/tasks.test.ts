@@ -1,0 +1,17 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { run, type Task, wait } from './tasks.js';
+
+test('a second answer to a step does not become the answer to the next one', () => {
+  const steps: ((value: string) => void)[] = [];
+  function* twoSteps(): Task<string> {
+    const first = yield* wait<string>((done) => steps.push(done));
+    return first + (yield* wait<string>((done) => steps.push(done)));
+  }
+  const results: unknown[] = [];
+  run(twoSteps(), (result) => results.push(result));
+  steps[0]?.('a');
+  assert.throws(() => steps[0]?.('x'), /answered once/);
+  steps[1]?.('b');
+  assert.deepEqual(results, ['ab']);
+});
