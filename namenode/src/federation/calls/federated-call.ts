@@ -144,7 +144,7 @@ export class FederatedCall {
     const mayHaveAnswer =
       this.isRepeated && plan.kind !== 'ANY' && methodTable[method].access === 'change' && hasCallId(this.context);
     const before = mayHaveAnswer
-      ? yield* this.earlierAnswer(federation, this.isCoordinated ? undefined : owner)
+      ? yield* this.earlierAnswer(federation, plan, this.isCoordinated ? undefined : owner)
       : undefined;
     if (before !== undefined) return before;
     // With a newer table, yet another group may have the earlier answer, or the inode.
@@ -183,10 +183,10 @@ export class FederatedCall {
 
   /**
    * The retry cache stays with the group that has done the call. So a repeated call goes first to the groups that have given
-   * entries away lately. Each answers from its cache, or refuses with `NOT_HERE`.
+   * entries away lately, or to all if its inode or block is gone. Each answers from its cache, or refuses with `NOT_HERE`.
    */
-  private *earlierAnswer(federation: Federation, except: number | undefined): Task<Answer | undefined> {
-    const sinceMs = this.deps.clock.nowMs() - RETRY_EXPIRY_MS;
+  private *earlierAnswer(federation: Federation, plan: Plan, except: number | undefined): Task<Answer | undefined> {
+    const sinceMs = plan.kind === 'LOCATE' ? Number.NEGATIVE_INFINITY : this.deps.clock.nowMs() - RETRY_EXPIRY_MS;
     for (const [nameservice, { exportedMs = 0 }] of federation.table.nameservices.entries()) {
       if (nameservice === except || exportedMs <= sinceMs || this.searched[nameservice] === federation.epoch) continue;
       const answer = yield* settle(this.send(federation, nameservice, this.method, this.request, ANY_EPOCH));

@@ -89,7 +89,9 @@ export class OwnershipGate {
         } else if (!isChange && isLost()) sink.fail(NOT_HERE);
         else sink.reply(response, stateId);
       },
-      ...(replyBytes && { replyBytes: replyBytes.bind(sink) }),
+      ...(replyBytes && {
+        replyBytes: (bytes, stateId) => (isLost() ? sink.fail(NOT_HERE) : replyBytes.call(sink, bytes, stateId)),
+      }),
       fail: (refusal, stateId) => sink.fail(!isUnreachable(refusal) && isLost() ? NOT_HERE : refusal, stateId),
     });
   }

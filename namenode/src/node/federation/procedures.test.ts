@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
-import { Refreshed } from '../../federation/index.js';
+import type { CallContext, ReplySink } from '@rfs/protocol/service';
+import { OwnershipGate, Refreshed } from '../../federation/index.js';
 import { MoveState } from '../../generated/mounts.js';
-import { RETRY_EXPIRY_MS } from '../../namespace/index.js';
+import { NOT_HERE, RETRY_EXPIRY_MS } from '../../namespace/index.js';
 import { type Answer, SERVICE_CONFIG, type TestGroup, type TestNode } from '../group.fixture.js';
 import { TestFederation } from './federation.fixture.js';
 
@@ -45,6 +46,30 @@ test('a move and a rename keep the ids, and the former owner keeps no rows', () 
   assert.equal(idOf(federation, '/near/back'), id);
 });
 
+test('a read that ends after its directory has moved away is refused, in whichever form it answers', () => {
+  const federation = twoGroups();
+  const leader = federation.root.leader as TestNode;
+  const handlers: ReplySink<unknown>[] = [];
+  const gate = new OwnershipGate({
+    machine: leader.machine,
+    blocks: leader.blocks,
+    group: leader,
+    dispatch: (_method, _request, _context, sink) => handlers.push(sink),
+    coordinate: () => assert.fail('it is a read'),
+    whenPublished: () => assert.fail('it is a read'),
+    count: () => undefined,
+  });
+  const answers: unknown[] = [];
+  const take = (answer: unknown): number => answers.push(answer);
+  const request = { src: '/near', startAfter: new Uint8Array(0), needLocation: false };
+  for (let i = 0; i < 2; i++)
+    gate.serve('getListing', request, { retryCount: 0 } as CallContext, { reply: take, replyBytes: take, fail: take });
+  federation.move('/near', 'ns2');
+  handlers[0]?.reply({});
+  handlers[1]?.replyBytes?.(new Uint8Array(0), 0);
+  assert.deepEqual(answers, [NOT_HERE, NOT_HERE]);
+});
+
 test('a call that is repeated after a move gets its first answer, and is not done again', () => {
   const federation = twoGroups();
   const remove = (retryCount: number) =>
@@ -73,6 +98,18 @@ test('nor is a change of attributes, after its directory has become shared or is
     federation.until(() => (federation.table.sharedAt(['far', 'd1']) === undefined) === (target === 'ns2'));
     chmod(0o777, callId, 1);
     assert.equal(federation.call('getFileInfo', { src: '/far/d1' }).response?.fs?.permission.perm, 0o700);
+  }
+});
+
+test('a repeated call gets its first answer at every nameservice when its inode is gone', () => {
+  const federation = twoGroups();
+  for (const top of ['near', 'far']) {
+    federation.clock.advance(RETRY_EXPIRY_MS);
+    const request = { src: `/.reserved/.inodes/${idOf(federation, `/${top}/d1`)}`, recursive: true };
+    const callId = top === 'near' ? 9000 : 9001;
+    assert.deepEqual(federation.call('delete', request, { callId }).response, { result: true });
+    for (const group of federation.groups)
+      assert.deepEqual(federation.call('delete', request, { callId, retryCount: 1 }, group).response, { result: true });
   }
 });
 
