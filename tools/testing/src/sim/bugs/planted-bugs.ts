@@ -315,7 +315,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'a new release changes the version of the log before all members know it',
-    events: 60_000,
+    events: 200_000,
     options: { upgrades: true, beginsAlone: false, focus: ['crash'] },
     bugHooks: { inside: trustVersions },
   },
