@@ -17,6 +17,7 @@ import { copyReplica } from './sending/replica-copier.js';
 import { checksumsToRead, readVerified } from './sending/verified-read.js';
 import type { TransferService } from './service.js';
 import { type Connection, peerText } from './wire/connection.js';
+import { isConnectionError } from './wire/connection-lost.js';
 
 /** The space that a moved replica may need if the request does not have its length. */
 const ESTIMATED_BLOCK_BYTES = 128 * 1024 * 1024;
@@ -24,6 +25,10 @@ const ESTIMATED_BLOCK_BYTES = 128 * 1024 * 1024;
 /**
  * TRANSFER_BLOCK: a client asks for a copy of this replica on a new datanode of its pipeline
  * (DataXceiver.transferBlock).
+ *
+ * The answer is SUCCESS also if the target has closed the connection, as in DataNode.DataTransfer. A target does that
+ * when it has the replica already, which the namenode may not know yet in an append right after a close. The set-up of
+ * the pipeline comes next: it checks the stamp and length of each replica, and names a datanode without the right one.
  */
 export async function transferBlock(
   service: TransferService,
@@ -53,6 +58,9 @@ export async function transferBlock(
         stage: view.state === 'RBW' ? Stage.TRANSFER_RBW : Stage.TRANSFER_FINALIZED,
         clientName: request.header.clientName,
       });
+    } catch (error) {
+      if (!isConnectionError(error)) throw error;
+      service.log.info('the new datanode of a pipeline has not confirmed its copy', { block: blockText(asked), error });
     } finally {
       counters.copies--;
     }

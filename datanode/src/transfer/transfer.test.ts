@@ -282,6 +282,18 @@ test('when a client says that a replica is damaged, it is checked before it is r
   await node!.end();
 });
 
+/** Asks for a copy as a client does that adds a datanode to its pipeline. */
+async function transfer(from: TestNode, to: TestNode, id: number): Promise<Status> {
+  const connection = await Connection.connect(client, '127.0.0.1', from.port, 60_000);
+  connection.sendOp(Op.TRANSFER_BLOCK, OpTransferBlockProto, {
+    header: { baseHeader: { block: blockToProto(testBlock(id)) }, clientName: 'client' },
+    targets: [to.info],
+    targetStorageTypes: [StorageTypeProto.DISK],
+    targetStorageIds: [],
+  });
+  return (await connection.nextMessage(BlockOpResponseProto)).status;
+}
+
 test('a client can copy a replica that is being written to a new datanode of its pipeline', async () => {
   const all = await nodes(2);
   const [from, to] = all as [TestNode, TestNode];
@@ -289,14 +301,7 @@ test('a client can copy a replica that is being written to a new datanode of its
   const writer = await BlockWriter.open(client, [from.info], testBlock(10));
   await writer.send(data.subarray(0, 70_001), 65_024);
   writer.connection.destroy();
-  const connection = await Connection.connect(client, '127.0.0.1', from.port, 60_000);
-  connection.sendOp(Op.TRANSFER_BLOCK, OpTransferBlockProto, {
-    header: { baseHeader: { block: blockToProto(testBlock(10)) }, clientName: 'client' },
-    targets: [to.info],
-    targetStorageTypes: [StorageTypeProto.DISK],
-    targetStorageIds: [],
-  });
-  assert.equal((await connection.nextMessage(BlockOpResponseProto)).status, Status.SUCCESS);
+  assert.equal(await transfer(from, to, 10), Status.SUCCESS);
   const copy = to.store.view(10 as BlockId)!;
   assert.deepEqual([copy.state, copy.visibleBytes], ['RBW', 70_001]);
   const again = await BlockWriter.open(client, [from.info, to.info], testBlock(10), {
@@ -309,6 +314,44 @@ test('a client can copy a replica that is being written to a new datanode of its
   await again.send(data, 65_024, 70_001 - (70_001 % 512));
   await again.finish(data.length);
   for (const node of all) assert.deepEqual(fs.readFileSync(dataPath(node, 10)), data);
+  for (const node of all) await node.end();
+});
+
+// The longer block does not fit into the buffers of the connection, so the refusal comes while it is sent.
+for (const length of [1024, 32 << 20]) {
+  test(`an append to ${length} bytes adds a datanode that has the replica, but has not reported it yet`, async () => {
+    const all = await nodes(2);
+    const [from, to] = all as [TestNode, TestNode];
+    const data = testData(length + 100);
+    await writeBlock(client, all, 10, data.subarray(0, length));
+    assert.equal(await transfer(from, to, 10), Status.SUCCESS);
+    const options = { stage: Stage.PIPELINE_SETUP_APPEND, newStamp: 1002, minBytes: length, maxBytes: length };
+    const writer = await BlockWriter.open(client, [from.info, to.info], testBlock(10), options);
+    await writer.send(data, 65_024, length);
+    await writer.finish(data.length);
+    for (const node of all) assert.ok(fs.readFileSync(dataPath(node, 10)).equals(data));
+    for (const node of all) await node.end();
+  });
+}
+
+test('a datanode that has refused a copy and has another replica is named as bad by the next pipeline', async () => {
+  const all = await nodes(2);
+  const [from, to] = all as [TestNode, TestNode];
+  await writeBlock(client, [from], 10, testData(1024));
+  await writeBlock(client, [to], 10, testData(512));
+  assert.equal(await transfer(from, to, 10), Status.SUCCESS);
+  const options = { stage: Stage.PIPELINE_SETUP_APPEND, newStamp: 1002, minBytes: 1024, maxBytes: 1024 };
+  const { reply } = await BlockWriter.open(client, [from.info, to.info], testBlock(10), options);
+  assert.deepEqual([reply?.status, reply?.firstBadLink], [Status.ERROR, `127.0.0.1:${to.port}`]);
+  for (const node of all) await node.end();
+});
+
+test('a copy of a damaged replica fails, so the client tries another source', async () => {
+  const all = await nodes(2);
+  const [from, to] = all as [TestNode, TestNode];
+  await writeBlock(client, [from], 10, testData(1024));
+  fs.writeFileSync(dataPath(from, 10), testData(1024, 2));
+  await assert.rejects(transfer(from, to, 10), ConnectionLost);
   for (const node of all) await node.end();
 });
 

@@ -280,7 +280,7 @@ export async function transferReplica(
       }
       return true;
     },
-    // HDFS's datanodes close the connection when a copy fails.
+    // HDFS's datanodes close the connection when they have no replica to copy.
     closed: (error) => (error === null ? told('the datanode closed the connection') : done(unresponsive(error))),
   });
   if (socket instanceof Error) return unresponsive(socket);

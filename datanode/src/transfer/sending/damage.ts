@@ -1,10 +1,7 @@
 import { type Block, isMediaError, type ReadableReplica } from '../../store/index.js';
 import type { TransferService } from '../service.js';
-import { ConnectionLost } from '../wire/connection-lost.js';
+import { isConnectionError } from '../wire/connection-lost.js';
 import { CorruptReplica } from './verified-read.js';
-
-/** Errors of the reader's connection. They do not mean that the replica has a problem. */
-const SOCKET_ERRORS: ReadonlySet<string> = new Set(['EPIPE', 'ECONNRESET', 'ECONNABORTED', 'ETIMEDOUT']);
 
 /**
  * Reports damage, unless the replica has changed during the read, which may look the same. A truncation cuts the file
@@ -18,8 +15,7 @@ export function reportIfDamaged(
 ): void {
   const { view } = replica;
   const { store } = service;
-  const code = (error as NodeJS.ErrnoException).code ?? '';
-  if (error instanceof ConnectionLost || SOCKET_ERRORS.has(code)) return;
+  if (isConnectionError(error)) return;
   // Somebody may have put a good file in the place of the damaged one. The next reader must get that.
   store.revokeFiles(block.blockId);
   void store.serialized(block.blockId, async () => {

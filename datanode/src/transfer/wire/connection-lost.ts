@@ -9,3 +9,10 @@ export class ConnectionLost extends Error {
     this.hungUp = hungUp;
   }
 }
+
+const SOCKET_ERRORS: ReadonlySet<string> = new Set(['EPIPE', 'ECONNRESET', 'ECONNABORTED', 'ETIMEDOUT']);
+
+/** True for an error of the connection. It does not mean that the replica that was sent has a problem. */
+export function isConnectionError(error: unknown): boolean {
+  return error instanceof ConnectionLost || SOCKET_ERRORS.has((error as NodeJS.ErrnoException).code ?? '');
+}
