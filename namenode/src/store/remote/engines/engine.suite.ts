@@ -94,6 +94,20 @@ export function engineSuite(name: string, newStore: NewStore): void {
     assert.deepEqual(ranges, [{ hasMore: true, rows: rows.slice(3000).reverse() }]);
   });
 
+  test(`${name}: a first commit that comes late is refused, also while another writer goes on`, async (t) => {
+    const open = await newStore(t);
+    const [winner, late] = await Promise.all([open(), open()]);
+    assert.equal(await winner.commit(undefined, bytes('0'), []), true);
+    const goOn = async (): Promise<void> => {
+      for (let count = 0; count < 200; count++)
+        assert.equal(await winner.commit(bytes(`${count}`), bytes(`${count + 1}`), []), true);
+    };
+    const begin = async (): Promise<void> => {
+      for (let count = 0; count < 200; count++) assert.equal(await late.commit(undefined, bytes('late'), []), false);
+    };
+    await Promise.all([goOn(), begin()]);
+  });
+
   test(`${name}: of writers that race, one wins each head, and readers see only whole commits`, async (t) => {
     const open = await newStore(t);
     const keys = ['\x01', 'a', 'm', 'z', '\xff'];

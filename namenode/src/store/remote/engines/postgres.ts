@@ -51,7 +51,10 @@ function statementsFor(table: string) {
     create: `CREATE TABLE "${table}" (key bytea PRIMARY KEY, value bytea NOT NULL) WITH (fillfactor = 90)`,
     read: `SELECT 0::int4 AS n, key, value FROM "${table}" WHERE key = ANY($1::bytea[])
       UNION ALL ${scan(false)} UNION ALL ${scan(true)}`,
-    firstCommit: commit(`INSERT INTO "${table}" VALUES ('', $4) ON CONFLICT DO NOTHING`),
+    // A conflict with a head that is newer than the snapshot is an error, at each attempt while another writer goes on.
+    // So the snapshot is asked first.
+    firstCommit: commit(`INSERT INTO "${table}" SELECT ''::bytea, $4::bytea
+      WHERE NOT EXISTS (SELECT 1 FROM "${table}" WHERE key = '') ON CONFLICT DO NOTHING`),
     commit: commit(`UPDATE "${table}" SET value = $4 WHERE key = '' AND value = $5`),
   };
 }
