@@ -95,6 +95,8 @@ read_back got "Hadoop's client reads what rfs has written, with two dead datanod
 same "$(digest < interrupted)" "$(digest < all)" "and the file whose datanode died"
 "$rfs" fs -get /ec/hadoop got
 read_back got "rfs reads what Hadoop's client has written, with two dead datanodes"
+# Apache's namenode ignores an excluded datanode that is named by its HTTP port, and redirects to it until it counts as dead.
+[ "$TARGET" = rfs ] || wait_for shows NumDeadDataNodes=2
 "$rfs" fs -get "webhdfs://${WEB#http://}/ec/hadoop" got
 read_back got "WebHDFS reads it too"
 
