@@ -95,8 +95,12 @@ read_back got "Hadoop's client reads what rfs has written, with two dead datanod
 same "$(digest < interrupted)" "$(digest < all)" "and the file whose datanode died"
 "$rfs" fs -get /ec/hadoop got
 read_back got "rfs reads what Hadoop's client has written, with two dead datanodes"
-# Apache's namenode ignores an excluded datanode that is named by its HTTP port, and redirects to it until it counts as dead.
-[ "$TARGET" = rfs ] || wait_for shows NumDeadDataNodes=2
+# Apache's namenode ignores an excluded datanode that is named by its HTTP port, and redirects to it until it has removed
+# its replicas. That is some seconds after it counts as dead.
+only_four_holders() {
+  [ "$(curl -s "$WEB/fsck?ugi=$(whoami)&path=/ec/hadoop&files=1&blocks=1&locations=1" | grep -oE '127\.0\.0\.1:[0-9]+,' | sort -u | wc -l)" = 4 ]
+}
+[ "$TARGET" = rfs ] || wait_for only_four_holders
 "$rfs" fs -get "webhdfs://${WEB#http://}/ec/hadoop" got
 read_back got "WebHDFS reads it too"
 
