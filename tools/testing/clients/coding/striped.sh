@@ -35,6 +35,8 @@ shows() {
   local bean each; bean=$(curl -s "$WEB/jmx?qry=Hadoop:service=NameNode,name=FSNamesystemState")
   for each; do grep -E "\"${each%=*}\" *: *${each#*=}\b" <<< "$bean" > /dev/null || return 1; done
 }
+# fsck PATH[&OPTION=1...]: the namenode's report
+fsck() { curl -s "$WEB/fsck?ugi=$(whoami)&path=$1"; }
 javac -proc:none -cp "$(jars)" -d classes "$here/Shell.java"
 hdfs() { java -Xmx1g -XX:TieredStopAtLevel=1 -cp "$work/classes:$(jars)" Shell "$@" 2>> hadoop.log || { tail -20 hadoop.log >&2; return 1; }; }
 # units: one digest for the different contents of all block files and meta files
@@ -98,7 +100,7 @@ read_back got "rfs reads what Hadoop's client has written, with two dead datanod
 # Apache's namenode ignores an excluded datanode that is named by its HTTP port, and redirects to it until it has removed
 # its replicas. That is some seconds after it counts as dead.
 only_four_holders() {
-  [ "$(curl -s "$WEB/fsck?ugi=$(whoami)&path=/ec/hadoop&files=1&blocks=1&locations=1" | grep -oE '127\.0\.0\.1:[0-9]+,' | sort -u | wc -l)" = 4 ]
+  [ "$(fsck '/ec/hadoop&files=1&blocks=1&locations=1' | grep -oE '127\.0\.0\.1:[0-9]+,' | sort -u | wc -l)" = 4 ]
 }
 [ "$TARGET" = rfs ] || wait_for only_four_holders
 "$rfs" fs -get "webhdfs://${WEB#http://}/ec/hadoop" got
@@ -106,10 +108,9 @@ read_back got "WebHDFS reads it too"
 
 start_datanode 7
 wait_for shows NumLiveDataNodes=5 NumDeadDataNodes=2
-fsck() { curl -s "$WEB/fsck?ugi=$(whoami)&path=/ec"; }
-whole() { fsck | grep -E 'Under-erasure-coded block groups:\s+0 ' > /dev/null && shows UnderReplicatedBlocks=0 PendingReplicationBlocks=0; }
+whole() { fsck /ec | grep -E 'Under-erasure-coded block groups:\s+0 ' > /dev/null && shows UnderReplicatedBlocks=0 PendingReplicationBlocks=0; }
 wait_for whole
-fsck | grep 'is HEALTHY' > /dev/null || wrong "fsck: $(fsck)"
+fsck /ec | grep 'is HEALTHY' > /dev/null || wrong "fsck: $(fsck /ec)"
 ok "the lost units are reconstructed, and fsck is healthy"
 "$python" "$here/native.py" "$HDFS" get got /ec/hadoop
 read_back got "hdfs-native reads the reconstructed files"
