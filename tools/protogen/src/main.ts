@@ -8,6 +8,7 @@ const top = resolve(dirname(fileURLToPath(import.meta.url)), '../../..');
 
 const packages: Package[] = [
   { directory: 'common/protocol', importName: '@rfs/protocol/messages' },
+  { directory: 'common/apache', importName: '@rfs/apache/image' },
   { directory: 'common/tikv', importName: '@rfs/tikv/messages' },
   { directory: 'namenode', importName: '@rfs/namenode/messages' },
   { directory: 'gateways/flight', importName: '@rfs/flight/messages' },

@@ -81,6 +81,14 @@ export function kindOf(field: protobuf.Field): FieldKind {
       write: (value) => `w.varint32(${value} ? 1 : 0);`,
     };
   }
+  if (field.type === 'fixed64' && field.options?.['(rfs_halves)'] === true) {
+    return {
+      type: '{ readonly low: number; readonly high: number }',
+      wireType: 1,
+      read: '{ low: r.fixed32(), high: r.fixed32() }',
+      write: (value) => `w.fixed32(${value}.low);\n    w.fixed32(${value}.high);`,
+    };
+  }
   const scalar = scalarsFor(field)[field.type];
   if (!scalar) throw new Error(`${field.fullName}: type ${field.type} is not supported`);
   return {

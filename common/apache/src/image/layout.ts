@@ -1,0 +1,25 @@
+/** The first bytes of an image (FSImageUtil.MAGIC_HEADER). */
+export const IMAGE_MAGIC = 'HDFSIMG1';
+
+/** The version of the file's frame (FSImageUtil.FILE_VERSION). */
+export const IMAGE_FILE_VERSION = 1;
+
+/** The layout of Hadoop 3.4 (NameNodeLayoutVersion). Newer layouts have lower numbers. */
+export const LAYOUT_VERSION = -67;
+
+/** The sections of an image, in the order in which Apache loads them (FSImageFormatProtobuf.SectionName). */
+export const SECTION_NAMES = [
+  'NS_INFO',
+  'STRING_TABLE',
+  'ERASURE_CODING',
+  'INODE',
+  'INODE_REFERENCE',
+  'SNAPSHOT',
+  'INODE_DIR',
+  'FILES_UNDERCONSTRUCTION',
+  'SNAPSHOT_DIFF',
+  'SECRET_MANAGER',
+  'CACHE_MANAGER',
+] as const;
+
+export type SectionName = (typeof SECTION_NAMES)[number];
