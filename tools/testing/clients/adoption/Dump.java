@@ -1,0 +1,97 @@
+import java.io.PrintStream;
+import java.util.*;
+import java.util.concurrent.Callable;
+import java.util.zip.CRC32;
+import org.apache.hadoop.fs.*;
+import org.apache.hadoop.hdfs.*;
+import org.apache.hadoop.hdfs.protocol.*;
+import org.apache.hadoop.ipc.RemoteException;
+
+/**
+ * Prints all that a superuser can see of the default file system, also in snapshots, in a stable order. Each line is
+ * "KIND PATH FACTS". A question that fails gives "KIND PATH ERROR class".
+ */
+public class Dump {
+  static final PrintStream OUT = new PrintStream(System.out, false, java.nio.charset.StandardCharsets.UTF_8);
+  static DistributedFileSystem fs;
+
+  public static void main(String[] none) throws Exception {
+    FileSystem.enableSymlinks();
+    var conf = new HdfsConfiguration();
+    conf.setInt("dfs.client.retry.window.base", 100);
+    fs = (DistributedFileSystem) FileSystem.get(conf);
+    walk("/", (HdfsFileStatus) fs.getFileStatus(new Path("/")));
+    var roots = fs.getSnapshottableDirListing();
+    if (roots != null) for (var root : Arrays.stream(roots).map(each -> each.getFullPath()).sorted().toList()) snapshots(root);
+    var rest = new TreeSet<String>();
+    for (var each : fs.getAllErasureCodingPolicies()) rest.add("ecPolicy " + each.getPolicy().getName() + " " + each.getPolicy().getId() + " " + each.getState());
+    for (var all = fs.listEncryptionZones(); all.hasNext(); ) rest.add("zone " + all.next());
+    for (var all = fs.listCachePools(); all.hasNext(); ) rest.add("pool " + all.next().getInfo());
+    for (var all = fs.listCacheDirectives(null); all.hasNext(); ) rest.add("directive " + all.next().getInfo());
+    for (var all = fs.listOpenFiles(EnumSet.of(OpenFilesIterator.OpenFilesType.ALL_OPEN_FILES), "/"); all.hasNext(); ) {
+      var each = all.next();
+      rest.add("open " + each.getFilePath() + " " + each.getId() + " " + each.getClientName() + " " + each.getClientMachine());
+    }
+    rest.forEach(OUT::println);
+    OUT.flush();
+  }
+
+  static void snapshots(Path root) throws Exception {
+    var all = fs.getSnapshotListing(root);
+    if (all == null) return;
+    Arrays.sort(all, Comparator.comparingInt(SnapshotStatus::getSnapshotID));
+    for (int at = 0; at < all.length; at++) {
+      var path = all[at].getFullPath();
+      OUT.println("snapshot " + path + " " + all[at].getSnapshotID());
+      walk(path.toString(), (HdfsFileStatus) fs.getFileStatus(path));
+      var next = at + 1 < all.length ? all[at + 1].getFullPath().getName() : "";
+      print("diff", path, () -> fs.getSnapshotDiffReport(root, path.getName(), next).getDiffList().stream().map(Object::toString).sorted().toList());
+    }
+  }
+
+  static void walk(String name, HdfsFileStatus status) throws Exception {
+    var path = new Path(name);
+    boolean present = !name.contains("/.snapshot/");
+    print("inode", path, () -> List.of(status.getFileId(), status.getPermission(), status.getOwner(), status.getGroup(), status.getLen(),
+        status.getReplication(), status.getBlockSize(), status.isSymlink() ? status.getSymlink() : "-", status.isEncrypted()));
+    print("times", path, () -> List.of(status.getModificationTime(), status.getAccessTime()));
+    if (status.isSymlink()) return;
+    var striping = status.getErasureCodingPolicy();
+    print("policy", path, () -> List.of(status.getStoragePolicy(), striping == null ? "-" : striping.getName()));
+    print("acl", path, () -> fs.getAclStatus(path).getEntries());
+    print("xattrs", path, () -> {
+      var all = new TreeMap<String, String>();
+      fs.getXAttrs(new Path("/.reserved/raw" + name)).forEach((key, value) -> all.put(key, value == null ? "" : HexFormat.of().formatHex(value)));
+      return all;
+    });
+    if (status.isFile()) {
+      print("blocks", path, () -> fs.getClient().getLocatedBlocks(name, 0, Long.MAX_VALUE / 2).getLocatedBlocks().stream()
+          .map(each -> each.getBlock().getLocalBlock() + ":" + each.getBlockSize()).toList());
+      print("content", path, () -> {
+        try (var in = fs.open(path)) {
+          var sum = new CRC32();
+          var bytes = in.readAllBytes();
+          sum.update(bytes);
+          return List.of(bytes.length, sum.getValue());
+        }
+      });
+      return;
+    }
+    if (present) {
+      var usage = fs.getQuotaUsage(path);
+      print("quota", path, () -> List.of(usage.getQuota(), usage.getSpaceQuota(), usage.getTypeQuota(StorageType.DISK), usage.getTypeQuota(StorageType.SSD)));
+      print("usage", path, () -> List.of(usage.getFileAndDirectoryCount(), usage.getSpaceConsumed()));
+    }
+    for (var child : fs.listStatus(path)) walk(new Path(path, child.getPath().getName()).toString(), (HdfsFileStatus) child);
+  }
+
+  static void print(String kind, Path path, Callable<Object> facts) {
+    Object answer;
+    try {
+      answer = facts.call();
+    } catch (Exception error) {
+      answer = "ERROR " + (error instanceof RemoteException remote ? remote.getClassName() : error.getClass().getName());
+    }
+    OUT.println(kind + " " + path + " " + answer);
+  }
+}

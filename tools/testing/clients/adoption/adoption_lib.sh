@@ -1,0 +1,16 @@
+# For the scripts that move a cluster between Apache HDFS and rfs. Both functions use the cluster of $CONF.
+need java javac
+
+# The settings that Workload.java asks for.
+workload_settings=(dfs.namenode.fs-limits.min-block-size=16 dfs.heartbeat.interval=1 dfs.namenode.acls.enabled=true)
+
+adoption_tool() {
+  [ -d "$work/classes" ] || javac -nowarn -proc:none -cp "$(jars)" -d "$work/classes" "$clients"/adoption/{Workload,Dump}.java 2> >(grep -v '^Note' >&2)
+  java -Xmx400m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dfile.encoding=UTF-8 -cp "$work/classes:$(jars)" "$@"
+}
+
+# workload SEED N [KIND...] | workload thaw: see Workload.java
+workload() { adoption_tool Workload "$@"; }
+
+# dump: see Dump.java
+dump() { adoption_tool Dump; }
