@@ -57,6 +57,12 @@ export const CommandKind = {
   SET_EC_POLICY_STATE: 71,
   SET_EC_POLICY: 72,
   SWAP_BLOCKS: 73,
+  ADD_CACHE_POOL: 110,
+  MODIFY_CACHE_POOL: 111,
+  REMOVE_CACHE_POOL: 112,
+  ADD_CACHE_DIRECTIVE: 113,
+  MODIFY_CACHE_DIRECTIVE: 114,
+  REMOVE_CACHE_DIRECTIVE: 115,
   PREPARE: 80,
   DECIDE: 81,
   INSTALL_TABLE: 82,
@@ -66,7 +72,7 @@ export const CommandKind = {
 } as const;
 export type CommandKind = (typeof CommandKind)[keyof typeof CommandKind];
 export function isCommandKind(value: number): value is CommandKind {
-  return value >= 1 && value <= 6 || value >= 10 && value <= 28 || value >= 30 && value <= 38 || value >= 40 && value <= 44 || value >= 50 && value <= 55 || value >= 60 && value <= 63 || value >= 70 && value <= 73 || value >= 80 && value <= 85 || value >= 90 && value <= 91;
+  return value >= 1 && value <= 6 || value >= 10 && value <= 28 || value >= 30 && value <= 38 || value >= 40 && value <= 44 || value >= 50 && value <= 55 || value >= 60 && value <= 63 || value >= 70 && value <= 73 || value >= 80 && value <= 85 || value >= 90 && value <= 91 || value >= 110 && value <= 115;
 }
 
 export const AclChange = {
@@ -3117,6 +3123,468 @@ export function decodeS3KeyRecord(r: ByteReader, end: number): S3KeyRecord {
 }
 
 export const S3KeyRecord: Codec<S3KeyRecord> = { name: 'S3KeyRecord', encode: encodeS3KeyRecord, decode: decodeS3KeyRecord };
+
+export interface CachePoolCommand {
+  name: string;
+  owner?: string | undefined;
+  group?: string | undefined;
+  mode?: number | undefined;
+  limitBytes?: number | undefined;
+  defaultReplication?: number | undefined;
+  maxTtlMs?: bigint | undefined;
+}
+
+export function encodeCachePoolCommand(w: ByteWriter, m: CachePoolCommand): void {
+  w.uint8(10);
+  w.string(m.name);
+  if (m.owner !== undefined) {
+    w.uint8(18);
+    w.string(m.owner);
+  }
+  if (m.group !== undefined) {
+    w.uint8(26);
+    w.string(m.group);
+  }
+  if (m.mode !== undefined) {
+    w.uint8(32);
+    w.varint32(m.mode);
+  }
+  if (m.limitBytes !== undefined) {
+    w.uint8(40);
+    w.varint64(m.limitBytes);
+  }
+  if (m.defaultReplication !== undefined) {
+    w.uint8(48);
+    w.varint32(m.defaultReplication);
+  }
+  if (m.maxTtlMs !== undefined) {
+    w.uint8(56);
+    w.varintExact(m.maxTtlMs);
+  }
+}
+
+export function decodeCachePoolCommand(r: ByteReader, end: number): CachePoolCommand {
+  let $name: string | undefined;
+  let $owner: string | undefined;
+  let $group: string | undefined;
+  let $mode: number | undefined;
+  let $limitBytes: number | undefined;
+  let $defaultReplication: number | undefined;
+  let $maxTtlMs: bigint | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $name = r.utf8(r.varint32());
+        break;
+      case 18:
+        $owner = r.utf8(r.varint32());
+        break;
+      case 26:
+        $group = r.utf8(r.varint32());
+        break;
+      case 32:
+        $mode = r.varint32() | 0;
+        break;
+      case 40:
+        $limitBytes = r.varint64Signed();
+        break;
+      case 48:
+        $defaultReplication = r.varint32() | 0;
+        break;
+      case 56:
+        $maxTtlMs = BigInt.asIntN(64, r.varintExact());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('CachePoolCommand runs past its end');
+  if ($name === undefined) throw new MalformedBytes('CachePoolCommand without its required name');
+  return { name: $name, owner: $owner, group: $group, mode: $mode, limitBytes: $limitBytes, defaultReplication: $defaultReplication, maxTtlMs: $maxTtlMs };
+}
+
+export const CachePoolCommand: Codec<CachePoolCommand> = { name: 'CachePoolCommand', encode: encodeCachePoolCommand, decode: decodeCachePoolCommand };
+
+export interface RemoveCachePoolCommand {
+  name: string;
+}
+
+export function encodeRemoveCachePoolCommand(w: ByteWriter, m: RemoveCachePoolCommand): void {
+  w.uint8(10);
+  w.string(m.name);
+}
+
+export function decodeRemoveCachePoolCommand(r: ByteReader, end: number): RemoveCachePoolCommand {
+  let $name: string | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $name = r.utf8(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RemoveCachePoolCommand runs past its end');
+  if ($name === undefined) throw new MalformedBytes('RemoveCachePoolCommand without its required name');
+  return { name: $name };
+}
+
+export const RemoveCachePoolCommand: Codec<RemoveCachePoolCommand> = { name: 'RemoveCachePoolCommand', encode: encodeRemoveCachePoolCommand, decode: decodeRemoveCachePoolCommand };
+
+export interface CacheDirectiveCommand {
+  id?: number | undefined;
+  path?: string | undefined;
+  replication?: number | undefined;
+  pool?: string | undefined;
+  expiration?: CacheExpiration | undefined;
+  demand?: CacheDemand | undefined;
+}
+
+export function encodeCacheDirectiveCommand(w: ByteWriter, m: CacheDirectiveCommand): void {
+  let at = 0;
+  if (m.id !== undefined) {
+    w.uint8(8);
+    w.varint64(m.id);
+  }
+  if (m.path !== undefined) {
+    w.uint8(18);
+    w.string(m.path);
+  }
+  if (m.replication !== undefined) {
+    w.uint8(24);
+    w.varint32(m.replication);
+  }
+  if (m.pool !== undefined) {
+    w.uint8(34);
+    w.string(m.pool);
+  }
+  if (m.expiration !== undefined) {
+    w.uint8(42);
+    at = w.beginDelimited();
+    encodeCacheExpiration(w, m.expiration);
+    w.endDelimited(at);
+  }
+  if (m.demand !== undefined) {
+    w.uint8(50);
+    at = w.beginDelimited();
+    encodeCacheDemand(w, m.demand);
+    w.endDelimited(at);
+  }
+}
+
+export function decodeCacheDirectiveCommand(r: ByteReader, end: number): CacheDirectiveCommand {
+  let $id: number | undefined;
+  let $path: string | undefined;
+  let $replication: number | undefined;
+  let $pool: string | undefined;
+  let $expiration: CacheExpiration | undefined;
+  let $demand: CacheDemand | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $id = r.varint64Signed();
+        break;
+      case 18:
+        $path = r.utf8(r.varint32());
+        break;
+      case 24:
+        $replication = r.varint32() | 0;
+        break;
+      case 34:
+        $pool = r.utf8(r.varint32());
+        break;
+      case 42:
+        $expiration = decodeCacheExpiration(r, r.delimitedEnd());
+        break;
+      case 50:
+        $demand = decodeCacheDemand(r, r.delimitedEnd());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('CacheDirectiveCommand runs past its end');
+
+  return { id: $id, path: $path, replication: $replication, pool: $pool, expiration: $expiration, demand: $demand };
+}
+
+export const CacheDirectiveCommand: Codec<CacheDirectiveCommand> = { name: 'CacheDirectiveCommand', encode: encodeCacheDirectiveCommand, decode: decodeCacheDirectiveCommand };
+
+export interface CacheExpiration {
+  millis: bigint;
+  isRelative: boolean;
+}
+
+export function encodeCacheExpiration(w: ByteWriter, m: CacheExpiration): void {
+  w.uint8(8);
+  w.varintExact(m.millis);
+  w.uint8(16);
+  w.varint32(m.isRelative ? 1 : 0);
+}
+
+export function decodeCacheExpiration(r: ByteReader, end: number): CacheExpiration {
+  let $millis: bigint | undefined;
+  let $isRelative: boolean | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $millis = BigInt.asIntN(64, r.varintExact());
+        break;
+      case 16:
+        $isRelative = r.varint32() !== 0;
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('CacheExpiration runs past its end');
+  if ($millis === undefined) throw new MalformedBytes('CacheExpiration without its required millis');
+  if ($isRelative === undefined) throw new MalformedBytes('CacheExpiration without its required isRelative');
+  return { millis: $millis, isRelative: $isRelative };
+}
+
+export const CacheExpiration: Codec<CacheExpiration> = { name: 'CacheExpiration', encode: encodeCacheExpiration, decode: decodeCacheExpiration };
+
+export interface CacheDemand {
+  pathBytes: number;
+  poolBytes: number;
+}
+
+export function encodeCacheDemand(w: ByteWriter, m: CacheDemand): void {
+  w.uint8(8);
+  w.varint64(m.pathBytes);
+  w.uint8(16);
+  w.varint64(m.poolBytes);
+}
+
+export function decodeCacheDemand(r: ByteReader, end: number): CacheDemand {
+  let $pathBytes: number | undefined;
+  let $poolBytes: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $pathBytes = r.varint64();
+        break;
+      case 16:
+        $poolBytes = r.varint64();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('CacheDemand runs past its end');
+  if ($pathBytes === undefined) throw new MalformedBytes('CacheDemand without its required pathBytes');
+  if ($poolBytes === undefined) throw new MalformedBytes('CacheDemand without its required poolBytes');
+  return { pathBytes: $pathBytes, poolBytes: $poolBytes };
+}
+
+export const CacheDemand: Codec<CacheDemand> = { name: 'CacheDemand', encode: encodeCacheDemand, decode: decodeCacheDemand };
+
+export interface RemoveCacheDirectiveCommand {
+  id: number;
+}
+
+export function encodeRemoveCacheDirectiveCommand(w: ByteWriter, m: RemoveCacheDirectiveCommand): void {
+  w.uint8(8);
+  w.varint64(m.id);
+}
+
+export function decodeRemoveCacheDirectiveCommand(r: ByteReader, end: number): RemoveCacheDirectiveCommand {
+  let $id: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $id = r.varint64Signed();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RemoveCacheDirectiveCommand runs past its end');
+  if ($id === undefined) throw new MalformedBytes('RemoveCacheDirectiveCommand without its required id');
+  return { id: $id };
+}
+
+export const RemoveCacheDirectiveCommand: Codec<RemoveCacheDirectiveCommand> = { name: 'RemoveCacheDirectiveCommand', encode: encodeRemoveCacheDirectiveCommand, decode: decodeRemoveCacheDirectiveCommand };
+
+export interface CachePoolRecord {
+  name: string;
+  owner: string;
+  group: string;
+  mode: number;
+  limitBytes: number;
+  defaultReplication: number;
+  maxTtlMs: bigint;
+}
+
+export function encodeCachePoolRecord(w: ByteWriter, m: CachePoolRecord): void {
+  w.uint8(10);
+  w.string(m.name);
+  w.uint8(18);
+  w.string(m.owner);
+  w.uint8(26);
+  w.string(m.group);
+  w.uint8(32);
+  w.varint32(m.mode);
+  w.uint8(40);
+  w.varint64(m.limitBytes);
+  w.uint8(48);
+  w.varint32(m.defaultReplication);
+  w.uint8(56);
+  w.varintExact(m.maxTtlMs);
+}
+
+export function decodeCachePoolRecord(r: ByteReader, end: number): CachePoolRecord {
+  let $name: string | undefined;
+  let $owner: string | undefined;
+  let $group: string | undefined;
+  let $mode: number | undefined;
+  let $limitBytes: number | undefined;
+  let $defaultReplication: number | undefined;
+  let $maxTtlMs: bigint | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $name = r.utf8(r.varint32());
+        break;
+      case 18:
+        $owner = r.utf8(r.varint32());
+        break;
+      case 26:
+        $group = r.utf8(r.varint32());
+        break;
+      case 32:
+        $mode = r.varint32();
+        break;
+      case 40:
+        $limitBytes = r.varint64();
+        break;
+      case 48:
+        $defaultReplication = r.varint32();
+        break;
+      case 56:
+        $maxTtlMs = r.varintExact();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('CachePoolRecord runs past its end');
+  if ($name === undefined) throw new MalformedBytes('CachePoolRecord without its required name');
+  if ($owner === undefined) throw new MalformedBytes('CachePoolRecord without its required owner');
+  if ($group === undefined) throw new MalformedBytes('CachePoolRecord without its required group');
+  if ($mode === undefined) throw new MalformedBytes('CachePoolRecord without its required mode');
+  if ($limitBytes === undefined) throw new MalformedBytes('CachePoolRecord without its required limitBytes');
+  if ($defaultReplication === undefined) throw new MalformedBytes('CachePoolRecord without its required defaultReplication');
+  if ($maxTtlMs === undefined) throw new MalformedBytes('CachePoolRecord without its required maxTtlMs');
+  return { name: $name, owner: $owner, group: $group, mode: $mode, limitBytes: $limitBytes, defaultReplication: $defaultReplication, maxTtlMs: $maxTtlMs };
+}
+
+export const CachePoolRecord: Codec<CachePoolRecord> = { name: 'CachePoolRecord', encode: encodeCachePoolRecord, decode: decodeCachePoolRecord };
+
+export interface CacheDirectiveRecord {
+  id: number;
+  path: string;
+  replication: number;
+  pool: string;
+  expiresMs: bigint;
+}
+
+export function encodeCacheDirectiveRecord(w: ByteWriter, m: CacheDirectiveRecord): void {
+  w.uint8(8);
+  w.varint64(m.id);
+  w.uint8(18);
+  w.string(m.path);
+  w.uint8(24);
+  w.varint32(m.replication);
+  w.uint8(34);
+  w.string(m.pool);
+  w.uint8(40);
+  w.varintExact(m.expiresMs);
+}
+
+export function decodeCacheDirectiveRecord(r: ByteReader, end: number): CacheDirectiveRecord {
+  let $id: number | undefined;
+  let $path: string | undefined;
+  let $replication: number | undefined;
+  let $pool: string | undefined;
+  let $expiresMs: bigint | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $id = r.varint64();
+        break;
+      case 18:
+        $path = r.utf8(r.varint32());
+        break;
+      case 24:
+        $replication = r.varint32();
+        break;
+      case 34:
+        $pool = r.utf8(r.varint32());
+        break;
+      case 40:
+        $expiresMs = r.varintExact();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('CacheDirectiveRecord runs past its end');
+  if ($id === undefined) throw new MalformedBytes('CacheDirectiveRecord without its required id');
+  if ($path === undefined) throw new MalformedBytes('CacheDirectiveRecord without its required path');
+  if ($replication === undefined) throw new MalformedBytes('CacheDirectiveRecord without its required replication');
+  if ($pool === undefined) throw new MalformedBytes('CacheDirectiveRecord without its required pool');
+  if ($expiresMs === undefined) throw new MalformedBytes('CacheDirectiveRecord without its required expiresMs');
+  return { id: $id, path: $path, replication: $replication, pool: $pool, expiresMs: $expiresMs };
+}
+
+export const CacheDirectiveRecord: Codec<CacheDirectiveRecord> = { name: 'CacheDirectiveRecord', encode: encodeCacheDirectiveRecord, decode: decodeCacheDirectiveRecord };
+
+export interface CacheDirectiveCounters {
+  nextId: number;
+  count: number;
+}
+
+export function encodeCacheDirectiveCounters(w: ByteWriter, m: CacheDirectiveCounters): void {
+  w.uint8(8);
+  w.varint64(m.nextId);
+  w.uint8(16);
+  w.varint32(m.count);
+}
+
+export function decodeCacheDirectiveCounters(r: ByteReader, end: number): CacheDirectiveCounters {
+  let $nextId: number | undefined;
+  let $count: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $nextId = r.varint64();
+        break;
+      case 16:
+        $count = r.varint32();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('CacheDirectiveCounters runs past its end');
+  if ($nextId === undefined) throw new MalformedBytes('CacheDirectiveCounters without its required nextId');
+  if ($count === undefined) throw new MalformedBytes('CacheDirectiveCounters without its required count');
+  return { nextId: $nextId, count: $count };
+}
+
+export const CacheDirectiveCounters: Codec<CacheDirectiveCounters> = { name: 'CacheDirectiveCounters', encode: encodeCacheDirectiveCounters, decode: decodeCacheDirectiveCounters };
 
 export interface SetTimesCommand {
   path: string;

@@ -25,6 +25,8 @@ const WITHOUT_SUBJECT: readonly (keyof typeof CommandKind)[] = [
     'SET_EC_POLICY_STATE',
   ] as const),
   ...(['ISSUE_TOKEN', 'RENEW_TOKEN', 'CANCEL_TOKEN', 'REVOKE_TOKENS', 'CREATE_S3_KEY', 'REVOKE_S3_KEY'] as const),
+  ...(['ADD_CACHE_POOL', 'MODIFY_CACHE_POOL', 'REMOVE_CACHE_POOL'] as const),
+  ...(['ADD_CACHE_DIRECTIVE', 'MODIFY_CACHE_DIRECTIVE', 'REMOVE_CACHE_DIRECTIVE'] as const),
   ...(['PREPARE', 'DECIDE', 'INSTALL_TABLE', 'IMPORT_PAGE', 'ABORT_IMPORT', 'RECOVER'] as const),
 ];
 

@@ -70,6 +70,22 @@ const block = fc
     lengthBytes: one.lengthBytes,
   }));
 const maybe = <T>(value: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> => fc.option(value, { nil: undefined });
+const ttlMs = mostly(fc.constantFrom(1n, 1000n), fc.constantFrom(-1n, 2n ** 61n - 1n, 2n ** 61n, 2n ** 63n - 1n), 4);
+const cachePool = fc.record({
+  name: text,
+  owner: maybe(text),
+  mode: maybe(mode),
+  limitBytes: maybe(bytes),
+  defaultReplication: maybe(replication),
+  maxTtlMs: maybe(ttlMs),
+});
+const cacheDirective = {
+  path: maybe(path),
+  pool: maybe(text),
+  replication: maybe(replication),
+  expiration: maybe(fc.record({ millis: ttlMs, isRelative: fc.boolean() })),
+  demand: maybe(fc.record({ pathBytes: bytes, poolBytes: bytes })),
+};
 const storage = fc.record({ datanodeUuid: text, storageId: text });
 const storages = fc.array(storage, { maxLength: 3 });
 const minimal = fc.array(block, { maxLength: 4 });
@@ -274,6 +290,12 @@ const messages: Messages = {
     groups: fc.constantFrom(undefined, { names: ['staff'] }),
   }),
   [CommandKind.REVOKE_S3_KEY]: fc.record({ accessKeyId, user: fc.option(text, { nil: undefined }) }),
+  [CommandKind.ADD_CACHE_POOL]: cachePool,
+  [CommandKind.MODIFY_CACHE_POOL]: cachePool,
+  [CommandKind.REMOVE_CACHE_POOL]: fc.record({ name: text }),
+  [CommandKind.ADD_CACHE_DIRECTIVE]: fc.record({ ...cacheDirective, path, pool: text }),
+  [CommandKind.MODIFY_CACHE_DIRECTIVE]: fc.record({ ...cacheDirective, id: replication }),
+  [CommandKind.REMOVE_CACHE_DIRECTIVE]: fc.record({ id: replication }),
   [CommandKind.ADD_BLOCK]: fc.record({
     path,
     fileId,

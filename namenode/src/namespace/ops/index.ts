@@ -13,6 +13,8 @@ import { quotaCommands } from './attributes/set-quota.js';
 import { replicationCommands } from './attributes/set-replication.js';
 import { storagePolicyCommands } from './attributes/set-storage-policy.js';
 import { bootstrapCommands } from './bootstrap.js';
+import { cacheDirectiveCommands } from './caching/directives.js';
+import { cachePoolCommands } from './caching/pools.js';
 import { reencryptionCommands } from './encryption/reencryption.js';
 import { zoneCommands } from './encryption/zones.js';
 import { ecPolicyCommands } from './erasure-coding/policies.js';
@@ -53,6 +55,8 @@ const commands = {
   ...replicationCommands,
   ...storagePolicyCommands,
   ...bootstrapCommands,
+  ...cacheDirectiveCommands,
+  ...cachePoolCommands,
   ...reencryptionCommands,
   ...zoneCommands,
   ...ecPolicyCommands,

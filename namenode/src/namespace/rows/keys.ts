@@ -61,6 +61,10 @@ export const Table = {
   EC_POLICIES: 0x50,
   /** inode with tiering or lifecycle rules, with storage settings, or with a request to satisfy its storage policy → nothing. */
   TIERED: 0x51,
+  /** name → cache pool. */
+  CACHE_POOLS: 0x58,
+  /** id → cache directive. The empty key has the next id, and the number of directives. */
+  CACHE_DIRECTIVES: 0x59,
 } as const;
 
 /** The rows of the META table, by their second byte. */

@@ -27,6 +27,8 @@ export const RESIDENT_ROWS: readonly (readonly [Uint8Array, Uint8Array])[] = [
     Table.ENCRYPTION_ZONES,
     Table.REENCRYPTIONS,
     Table.EC_POLICIES,
+    Table.CACHE_POOLS,
+    Table.CACHE_DIRECTIVES,
   ].map(tableBounds),
   // The root's own entry, and its attributes.
   rowsOf(Table.ENTRIES, 0),

@@ -1,0 +1,159 @@
+import { MAX_LONG } from '@rfs/base/bytes';
+import { isFailure } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
+import {
+  type CacheDemand,
+  CacheDirectiveCommand,
+  type CacheDirectiveRecord,
+  type CacheExpiration,
+  type CachePoolRecord,
+  CommandKind,
+  RemoveCacheDirectiveCommand,
+} from '../../../generated/command.js';
+import { checkSafeMode, type OpContext } from '../../batch/context.js';
+import {
+  cacheDirectiveCounters,
+  deleteCacheDirective,
+  findCacheDirective,
+  findCachePool,
+  MAX_CACHE_DIRECTIVES,
+  mayUsePool,
+  putCacheDirective,
+  TTL_NEVER_MS,
+} from '../../caching/cache-rows.js';
+import { command } from '../../commands/command.js';
+import { NO_INODE } from '../../commands/footprint.js';
+import { NO_RANGES } from '../../commands/ranges.js';
+import { type CachedReply, SUCCESS } from '../../commands/replies.js';
+import { Access } from '../../permissions/access.js';
+import type { Refusal } from '../../refusal.js';
+import { checkPathLength, isValidName } from '../../tree/path.js';
+import { cacheReplicationRange, invalidRequest } from './pools.js';
+
+const NEW_ID: CachedReply<number> = {
+  isCached: () => true,
+  encode: (writer, id) => writer.varint64(id),
+  decode: (reader) => reader.varint64(),
+};
+
+const directiveChange = {
+  codec: CacheDirectiveCommand,
+  ranges: ({ replication = 1, path = '' }: CacheDirectiveCommand) =>
+    cacheReplicationRange(replication) ?? checkPathLength(path, 'addCacheDirective'),
+  // A directive has the text of a path, which need not exist.
+  footprint: () => NO_INODE,
+};
+
+/** The commands of CacheManager about directives. */
+export const cacheDirectiveCommands = {
+  [CommandKind.ADD_CACHE_DIRECTIVE]: command({ ...directiveChange, reply: NEW_ID, apply: addDirective }),
+  [CommandKind.MODIFY_CACHE_DIRECTIVE]: command({ ...directiveChange, reply: SUCCESS, apply: modifyDirective }),
+  [CommandKind.REMOVE_CACHE_DIRECTIVE]: command({
+    codec: RemoveCacheDirectiveCommand,
+    ranges: NO_RANGES,
+    footprint: () => NO_INODE,
+    reply: SUCCESS,
+    apply: removeDirective,
+  }),
+};
+
+/** Adds a directive, and returns its id. */
+function addDirective(context: OpContext, change: CacheDirectiveCommand): number | Refusal {
+  const refusal = checkSafeMode(context, 'Cannot add cache directive');
+  if (refusal !== undefined) return refusal;
+  if (change.id !== undefined) {
+    return failure('IOException', 'addDirective: you cannot specify an ID for this operation.');
+  }
+  const pool = writablePool(context, change.pool);
+  if (isFailure(pool)) return pool;
+  const { path, replication = pool.defaultReplication, expiration } = change;
+  if (path === undefined) return invalidRequest('No path specified.');
+  const { nextId, count } = cacheDirectiveCounters(context.view.writer);
+  if (count >= MAX_CACHE_DIRECTIVES) {
+    return invalidRequest(`There are ${count} cache directives already. Remove those that have expired.`);
+  }
+  const expires = expiration ?? { millis: pool.maxTtlMs, isRelative: true };
+  return save(context, pool, { id: nextId, path, replication }, expires, change.demand) ?? nextId;
+}
+
+function modifyDirective(context: OpContext, change: CacheDirectiveCommand): true | Refusal {
+  const before = checkSafeMode(context, 'Cannot add cache directive') ?? writableDirective(context, change.id);
+  if (isFailure(before)) return before;
+  const pool = writablePool(context, change.pool ?? before.pool);
+  if (isFailure(pool)) return pool;
+  const { path = before.path, replication = before.replication } = change;
+  const expiration = change.expiration ?? { millis: before.expiresMs, isRelative: false };
+  // As in HDFS, a directive that stays in its pool may exceed the limit. The monitor still keeps to it.
+  const demand = pool.name === before.pool ? undefined : change.demand;
+  return save(context, pool, { id: before.id, path, replication }, expiration, demand) ?? true;
+}
+
+function removeDirective(context: OpContext, { id }: RemoveCacheDirectiveCommand): true | Refusal {
+  const directive = checkSafeMode(context, 'Cannot remove cache directives') ?? writableDirective(context, id);
+  if (isFailure(directive)) return directive;
+  context.view.changes++;
+  deleteCacheDirective(context.view.writer, id);
+  return true;
+}
+
+/** Stores a directive, unless it is not valid in this pool. */
+function save(
+  { view, timeMs }: OpContext,
+  pool: CachePoolRecord,
+  { id, path, replication }: Pick<CacheDirectiveRecord, 'id' | 'path' | 'replication'>,
+  expiration: CacheExpiration,
+  demand: CacheDemand | undefined,
+): Refusal | undefined {
+  if (!isValidName(path)) return invalidRequest(`Invalid path '${path}'.`);
+  if (replication <= 0) return invalidRequest(`Invalid replication factor ${replication} <= 0`);
+  const expiresMs = expiryIn(pool, expiration, BigInt(timeMs));
+  if (typeof expiresMs !== 'bigint') return expiresMs;
+  if (demand !== undefined && pool.limitBytes !== MAX_LONG) {
+    const remainingBytes = pool.limitBytes - demand.poolBytes;
+    if (demand.pathBytes * replication > remainingBytes) {
+      return invalidRequest(
+        `Caching path ${path} of size ${demand.pathBytes} bytes at replication ${replication} would exceed ` +
+          `pool ${pool.name}'s remaining capacity of ${remainingBytes} bytes.`,
+      );
+    }
+  }
+  view.changes++;
+  putCacheDirective(view.writer, { id, path, replication, pool: pool.name, expiresMs });
+  return undefined;
+}
+
+/** CacheManager.validateExpiryTime. Returns ms since 1970. */
+function expiryIn(pool: CachePoolRecord, expiration: CacheExpiration, nowMs: bigint): bigint | Refusal {
+  const millis = BigInt.asIntN(64, expiration.millis);
+  if (millis < 0n) return invalidRequest(`Cannot set a negative expiration: ${millis}`);
+  const ttlMs = expiration.isRelative ? millis : millis - nowMs;
+  // A "never" of an earlier leader, whose clock was ahead, is a little more than TTL_NEVER_MS from now.
+  if (ttlMs > TTL_NEVER_MS + (expiration.isRelative ? 0n : nowMs)) {
+    return invalidRequest(`Expiration in ${ttlMs} ms is too far in the future!`);
+  }
+  if (ttlMs > pool.maxTtlMs && pool.maxTtlMs !== TTL_NEVER_MS) {
+    return invalidRequest(`Expiration in ${ttlMs} ms exceeds the max relative expiration time of ${pool.maxTtlMs} ms.`);
+  }
+  return nowMs + ttlMs;
+}
+
+function writablePool({ view, caller }: OpContext, name: string | undefined): CachePoolRecord | Refusal {
+  if (name === undefined) return invalidRequest('No pool specified.');
+  if (name === '') return invalidRequest('Invalid empty pool name.');
+  const pool = findCachePool(view.writer, name);
+  if (pool === undefined) return invalidRequest(`Unknown pool ${name}`);
+  if (mayUsePool(caller, pool, Access.WRITE)) return pool;
+  return failure(
+    'AccessControlException',
+    `Permission denied while accessing pool ${name}: user ${caller.user} does not have WRITE permissions.`,
+  );
+}
+
+function writableDirective(context: OpContext, id: number | undefined): CacheDirectiveRecord | Refusal {
+  if (id === undefined) return invalidRequest('Must supply an ID.');
+  if (id <= 0) return invalidRequest('Invalid negative ID.');
+  const directive = findCacheDirective(context.view.writer, id);
+  if (directive === undefined) return invalidRequest(`No directive with ID ${id} found.`);
+  const pool = writablePool(context, directive.pool);
+  return isFailure(pool) ? pool : directive;
+}

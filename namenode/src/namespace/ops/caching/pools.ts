@@ -1,0 +1,116 @@
+import { MAX_LONG } from '@rfs/base/bytes';
+import { failure } from '@rfs/protocol/exceptions';
+import {
+  CachePoolCommand,
+  type CachePoolRecord,
+  CommandKind,
+  RemoveCachePoolCommand,
+} from '../../../generated/command.js';
+import { checkSafeMode, type OpContext } from '../../batch/context.js';
+import {
+  cachePools,
+  deleteCachePool,
+  findCachePool,
+  MAX_CACHE_POOLS,
+  MAX_POOL_NAME_LENGTH,
+  putCachePool,
+  TTL_NEVER_MS,
+} from '../../caching/cache-rows.js';
+import { command } from '../../commands/command.js';
+import { NO_INODE } from '../../commands/footprint.js';
+import { range } from '../../commands/ranges.js';
+import { SUCCESS } from '../../commands/replies.js';
+import type { Refusal } from '../../refusal.js';
+import { MAX_NAME_LENGTH } from '../../rows/string-table.js';
+
+/** The refusal of most that CacheManager does not accept. */
+export const invalidRequest = (text: string): Refusal => failure('InvalidRequestException', text);
+
+/** Java's clients have a short for it. */
+export const cacheReplicationRange = range('cache replication', -(2 ** 15), 2 ** 15 - 1, 'InvalidRequestException');
+const poolNameRange = range('length of the name of a cache pool', 1, MAX_POOL_NAME_LENGTH, 'InvalidRequestException');
+const principalRange = range('length of the owner or group of a pool', 0, MAX_NAME_LENGTH, 'InvalidRequestException');
+
+const poolChange = { codec: CachePoolCommand, ranges: poolRanges, footprint: () => NO_INODE, reply: SUCCESS };
+
+/** The commands of CacheManager about pools. The leader has checked that the caller is a superuser. */
+export const cachePoolCommands = {
+  [CommandKind.ADD_CACHE_POOL]: command({ ...poolChange, apply: addPool }),
+  [CommandKind.MODIFY_CACHE_POOL]: command({ ...poolChange, apply: modifyPool }),
+  [CommandKind.REMOVE_CACHE_POOL]: command({
+    codec: RemoveCachePoolCommand,
+    ranges: ({ name }) => nameRange(name),
+    footprint: () => NO_INODE,
+    reply: SUCCESS,
+    apply: removePool,
+  }),
+};
+
+/** CachePoolInfo.validate */
+function poolRanges(pool: CachePoolCommand): Refusal | undefined {
+  const { limitBytes = 0, defaultReplication = 0, owner = '', group = '' } = pool;
+  const maxTtlMs = BigInt.asIntN(64, pool.maxTtlMs ?? 0n);
+  if (!(limitBytes >= 0)) return invalidRequest('Limit is negative.');
+  if (defaultReplication < 0) return invalidRequest('Default Replication is negative');
+  if (maxTtlMs < 0n) return invalidRequest('Max relative expiry is negative.');
+  if (maxTtlMs > TTL_NEVER_MS) return invalidRequest('Max relative expiry is too big.');
+  return (
+    nameRange(pool.name) ??
+    cacheReplicationRange(defaultReplication) ??
+    principalRange(Math.max(owner.length, group.length))
+  );
+}
+
+function nameRange(name: string): Refusal | undefined {
+  return name === '' ? failure('IOException', 'invalid empty cache pool name') : poolNameRange(name.length);
+}
+
+function addPool(context: OpContext, change: CachePoolCommand): true | Refusal {
+  const { view, caller } = context;
+  const { name } = change;
+  const refusal = checkSafeMode(context, 'Cannot add cache pool ', name);
+  if (refusal !== undefined) return refusal;
+  if (findCachePool(view.writer, name) !== undefined) return invalidRequest(`Cache pool ${name} already exists.`);
+  if (cachePools(view.writer, '', MAX_CACHE_POOLS).length === MAX_CACHE_POOLS) {
+    return invalidRequest(`There are ${MAX_CACHE_POOLS} cache pools already. Remove those that are not used.`);
+  }
+  const group = change.group ?? caller.groups[0];
+  if (group === undefined) {
+    return failure('IOException', `There is no primary group for UGI ${caller.user}. Name the group of the pool.`);
+  }
+  const defaults = { mode: 0o755, limitBytes: MAX_LONG, defaultReplication: 1, maxTtlMs: TTL_NEVER_MS };
+  return save(context, { name, owner: caller.user, group, ...defaults }, change);
+}
+
+function modifyPool(context: OpContext, change: CachePoolCommand): true | Refusal {
+  const refusal = checkSafeMode(context, 'Cannot modify cache pool ', change.name);
+  if (refusal !== undefined) return refusal;
+  const pool = findCachePool(context.view.writer, change.name);
+  return pool === undefined ? invalidRequest(`Cache pool ${change.name} does not exist.`) : save(context, pool, change);
+}
+
+function save({ view }: OpContext, pool: CachePoolRecord, change: CachePoolCommand): true {
+  view.changes++;
+  putCachePool(view.writer, {
+    name: pool.name,
+    owner: change.owner ?? pool.owner,
+    group: change.group ?? pool.group,
+    mode: (change.mode ?? pool.mode) & 0o1777,
+    limitBytes: change.limitBytes ?? pool.limitBytes,
+    defaultReplication: change.defaultReplication ?? pool.defaultReplication,
+    maxTtlMs: change.maxTtlMs ?? pool.maxTtlMs,
+  });
+  return true;
+}
+
+function removePool(context: OpContext, { name }: RemoveCachePoolCommand): true | Refusal {
+  const { view } = context;
+  const refusal = checkSafeMode(context, 'Cannot remove cache pool ', name);
+  if (refusal !== undefined) return refusal;
+  if (findCachePool(view.writer, name) === undefined) {
+    return invalidRequest(`Cannot remove non-existent cache pool ${name}`);
+  }
+  view.changes++;
+  deleteCachePool(view.writer, name);
+  return true;
+}
