@@ -1,6 +1,7 @@
 import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { DatanodeVolumeInfoProto, ExtendedBlockProto, RfsReplicaTrashResponseProto } from '@rfs/protocol/messages';
+import { reconfigurationCalls } from '@rfs/protocol/reconfiguration';
 import { type ProtocolTable, protocols, type RpcCall } from '@rfs/protocol/rpc';
 import { describeReplicas } from '../compress-dedup/index.js';
 import { SOFTWARE_VERSION } from '../reports/index.js';
@@ -9,7 +10,6 @@ import { blockFromProto, storageTypeToProto, toRead } from '../transfer/index.js
 import { answer, ready, readyStore } from './answer.js';
 import { privileged } from './guard.js';
 import type { IpcNode } from './ipc-node.js';
-import { Reconfiguration } from './reconfiguration.js';
 
 const NOTHING = {};
 /**
@@ -60,13 +60,7 @@ export function addClientDatanodeProtocol(table: ProtocolTable, node: IpcNode): 
       void answer(call, async () => ({
         outcome: await ready(node.rewriter()).share(blockFromProto(block), blockFromProto(source)),
       })),
-    listReconfigurableProperties: (call) => call.reply({ name: [...Reconfiguration.properties] }),
-    getReconfigurationStatus: (call) => call.reply(node.settings.status),
-    startReconfiguration: (call) => {
-      const refusal = node.settings.start();
-      if (refusal === undefined) call.reply(NOTHING);
-      else call.fail(refusal);
-    },
+    ...reconfigurationCalls(node.settings),
     submitDiskBalancerPlan: noDiskBalancer,
     cancelDiskBalancerPlan: noDiskBalancer,
     queryDiskBalancerPlan: noDiskBalancer,

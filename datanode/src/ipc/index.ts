@@ -2,4 +2,3 @@ export { addClientDatanodeProtocol } from './client-datanode.js';
 export { blockTokenLogins } from './guard.js';
 export { addInterDatanodeProtocol } from './inter-datanode.js';
 export type { IpcNode } from './ipc-node.js';
-export { Reconfiguration } from './reconfiguration.js';

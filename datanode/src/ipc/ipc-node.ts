@@ -1,8 +1,8 @@
+import type { Reconfiguration } from '@rfs/protocol/reconfiguration';
 import type { ServicePolicy } from '@rfs/protocol/users';
 import type { Rewriter } from '../compress-dedup/index.js';
 import type { ReplicaStore } from '../store/index.js';
 import type { AccessControl } from '../transfer/index.js';
-import type { Reconfiguration } from './reconfiguration.js';
 
 /** What the RPC port needs from its datanode. */
 export interface IpcNode {

@@ -1,25 +1,21 @@
-import { type Config, datanodeOptions, loadConfig } from '@rfs/base/config';
+import { datanodeOptions, loadConfig } from '@rfs/base/config';
+import { silentLogger } from '@rfs/base/log';
 import { seededRandom, systemClock } from '@rfs/base/system';
 import { superuserRefusal } from '@rfs/protocol/exceptions';
 import type { DatanodeIDProto } from '@rfs/protocol/messages';
+import { Reconfiguration } from '@rfs/protocol/reconfiguration';
 import { ClientIdentity, ProtocolTable, protocols, ReconnectingRpcClient, RpcServer } from '@rfs/protocol/rpc';
 import type { ServicePolicy } from '@rfs/protocol/users';
 import { Rewriter } from '../compress-dedup/index.js';
 import { Fixture } from '../store/store.fixture.js';
 import { testAccess } from '../transfer/access.fixture.js';
-import { addClientDatanodeProtocol, addInterDatanodeProtocol, Reconfiguration } from './index.js';
+import { addClientDatanodeProtocol, addInterDatanodeProtocol } from './index.js';
 
 export const USER = 'hdfs';
 /** A user that may run datanodes, but may not give orders. */
 export const DATANODE_USER = 'dn';
 
-/** A configuration with this data directory. */
-export function configWith(dataDirectory: string, others: Readonly<Record<string, string>> = {}): Config {
-  return loadConfig(datanodeOptions, {
-    properties: { 'dfs.datanode.data.dir': dataDirectory, ...others },
-    system: { 'user.name': USER },
-  });
-}
+const config = loadConfig(datanodeOptions, { system: { 'user.name': USER } });
 
 function gateFor(...users: readonly string[]): ServicePolicy {
   return {
@@ -34,10 +30,6 @@ export class IpcFixture {
   /** The orders that the datanode got. */
   readonly orders: string[] = [];
   registered = true;
-  /** The configuration that the datanode finds when it reads its files again. */
-  configured = configWith('/a');
-  changeVolumes: (config: Config) => Promise<boolean> = async () => false;
-  private readonly started = this.configured;
   private readonly uuid: string;
   private server!: RpcServer;
   private readonly clients: ReconnectingRpcClient[] = [];
@@ -91,12 +83,14 @@ export class IpcFixture {
       access: testAccess({}, systemClock, () => undefined),
       superusers: gateFor(USER),
       datanodes: gateFor(USER, DATANODE_USER),
-      settings: new Reconfiguration(
-        this.started,
-        () => this.configured,
-        systemClock,
-        (config) => this.changeVolumes(config),
-      ),
+      settings: new Reconfiguration({
+        config,
+        options: datanodeOptions,
+        reread: () => config,
+        clock: systemClock,
+        log: silentLogger,
+        steps: {},
+      }),
       refreshNamenodes: async () => void this.orders.push('refresh'),
       uptimeMs: () => 61_999,
       pause: () => new Promise<void>(setImmediate),

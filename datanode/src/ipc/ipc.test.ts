@@ -5,7 +5,7 @@ import { callAsync, type MessageOf, protocols } from '@rfs/protocol/rpc';
 import { checksumsOf } from '../store/index.js';
 import { block, bytes, create, FORMAT, stored } from '../store/store.fixture.js';
 import { blockToProto } from '../transfer/index.js';
-import { configWith, DATANODE_USER, IpcFixture } from './ipc.fixture.js';
+import { DATANODE_USER, IpcFixture } from './ipc.fixture.js';
 
 type Methods = typeof protocols.clientDatanode.methods;
 
@@ -52,33 +52,6 @@ test('operators can see the version and the volumes', async () => {
   const { path, numBlocks, reservedSpace, usedSpace } = report.volumeInfo[0]!;
   assert.deepEqual([path, numBlocks, reservedSpace, usedSpace], [volume?.directory, 2, 0, volume?.usedBytes]);
   assert.deepEqual(await ask(node, 'getBalancerBandwidth', {}), { bandwidth: 12_345 });
-  await node.end();
-});
-
-test('a reconfiguration changes the volumes, one at a time, and tells which settings need a restart', async () => {
-  const node = await IpcFixture.start();
-  const status = async () => {
-    const found = await ask(node, 'getReconfigurationStatus', {});
-    assert.ok(typeof found !== 'string');
-    return found;
-  };
-  assert.deepEqual(await status(), { startTime: 0, endTime: undefined, changes: [] });
-  node.configured = configWith('/b', { 'dfs.heartbeat.interval': '9' });
-  let refuse = (_: Error): void => undefined;
-  node.changeVolumes = () =>
-    new Promise((_, reject) => {
-      refuse = reject;
-    });
-  assert.deepEqual(await ask(node, 'startReconfiguration', {}), {});
-  assert.deepEqual([await ask(node, 'startReconfiguration', {}), (await status()).endTime], ['IOException', undefined]);
-  refuse(new Error('/b: broken'));
-  const change = { name: 'dfs.datanode.data.dir', oldValue: '/a', newValue: '/b' };
-  const [first, second] = (await status()).changes;
-  assert.deepEqual(first, { ...change, errorMessage: '/b: broken' });
-  assert.equal(second?.errorMessage, 'The datanode must be restarted to use this value');
-  node.changeVolumes = async () => true;
-  await ask(node, 'startReconfiguration', {});
-  assert.deepEqual((await status()).changes[0], { ...change, errorMessage: undefined });
   await node.end();
 });
 

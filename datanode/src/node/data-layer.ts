@@ -64,7 +64,7 @@ export class DataLayer {
     const { clock } = env;
     this.base = base;
     this.disks = disks;
-    this.settings = transferSettings(config);
+    this.settings = config.live(transferSettings);
     this.counters = newCounters(config);
     this.balancing = new Throttle(clock, config.get(options.balanceBandwidth));
     this.context = {
@@ -130,7 +130,7 @@ export class DataLayer {
       directories,
       choice: volumeChoice(config, random.fork('volumes')),
       toleratedFailures: config.get(options.failedVolumesTolerated),
-      diskBalancer: diskBalancerSettings(config),
+      diskBalancer: config.live(diskBalancerSettings),
       transfers: {
         access,
         context,
@@ -181,6 +181,6 @@ function newCounters(config: Config): TransferCounters {
     blocksRead: 0,
     blocksWritten: 0,
     corruptFound: 0,
-    peers: new PeerLatencies(slowPeerLimits(config)),
+    peers: new PeerLatencies(config.live(slowPeerLimits)),
   };
 }

@@ -1,5 +1,6 @@
 import { parseAddress, requireAddress } from '@rfs/base/address';
 import { type Address, type Config, datanodeOptions as options } from '@rfs/base/config';
+import { Reconfiguration } from '@rfs/protocol/reconfiguration';
 import { ProtocolTable, RpcServer, rpcLimitsFrom, rpcSecurity } from '@rfs/protocol/rpc';
 import {
   datanodePolicy,
@@ -9,13 +10,7 @@ import {
   superuserPolicy,
   superuserRule,
 } from '@rfs/protocol/users';
-import {
-  addClientDatanodeProtocol,
-  addInterDatanodeProtocol,
-  blockTokenLogins,
-  type IpcNode,
-  Reconfiguration,
-} from '../ipc/index.js';
+import { addClientDatanodeProtocol, addInterDatanodeProtocol, blockTokenLogins, type IpcNode } from '../ipc/index.js';
 import type { BlockPoolService } from '../reports/index.js';
 import { type DatanodeBase, hostNameOf } from './base.js';
 import type { BlockPool } from './block-pool.js';
@@ -32,14 +27,14 @@ export async function openIpcServer(
   refreshNamenodes: IpcNode['refreshNamenodes'],
 ): Promise<Address> {
   const { config, env, lifecycle, groups, access } = base;
-  const { clock, defer } = env;
+  const { clock, defer, log, reread } = env;
   const { namenodes, balancing } = data;
   const startedMs = clock.monotonicMs();
   const address = config.get(options.ipcAddress);
   const superusers = superuserRule(config, env.user);
-  const reconfiguration = new Reconfiguration(config, env.reread, clock, (now) =>
-    useVolumes(now, data.pool, namenodes),
-  );
+  // The step runs also with the same value as before, because a disk that had failed may have been replaced.
+  const steps = { [options.dataDirs.key]: (newer: Config) => useVolumes(newer, data.pool, namenodes) };
+  const reconfiguration = new Reconfiguration({ config, options, reread, clock, log, steps });
   lifecycle.add('reconfiguration', () => reconfiguration.idle());
   const ipcNode: IpcNode = {
     access,

@@ -36,6 +36,7 @@ export function reportToNamenodes(
 ): NamenodeConnections {
   const { clock, random, log, defer, user } = env;
   const dataHost = config.get(options.dataAddress).host;
+  const times = config.live(actorTimes);
   const stallMs = config.get(options.rpcSilenceMs);
   const connectTimeoutMs = Math.min(config.get(options.rpcConnectTimeoutMs), CONNECT_SILENCES * stallMs);
   // After a network failure, a connection can stay silent for a long time although the network works again.
@@ -76,7 +77,7 @@ export function reportToNamenodes(
       clock,
       random: random.fork(`reports to ${name}`),
       log,
-      times: actorTimes(config),
+      times,
       load: () => ({
         copies: counters.copies + counters.reconstructionXmits,
         transfers: counters.active,

@@ -177,6 +177,8 @@ export class TransferServer {
   /** Counts a connection for the user of its token. All others count as one user's. Throws if it is one too many. */
   private admit(connection: Connection, { token }: RequestedAccess): void {
     const user = grantOf(token).user ?? '';
+    // After the limit was lowered, running transfers may end in peace.
+    this.ofUsers.max = Math.max(this.settings.maxConnections, this.ofUsers.size);
     this.ofUsers.add(connection, user, () => connection.destroy());
     void connection.gone().then(() => this.ofUsers.remove(connection));
     if (!this.ofUsers.has(connection)) {

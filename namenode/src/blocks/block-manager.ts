@@ -54,7 +54,6 @@ export class BlockManager {
   /** Receives the events of the applied log. */
   readonly events: NamespaceEvents;
   readonly topology: Topology;
-  readonly placement: PlacementPolicy;
   readonly safeMode: SafeMode;
   readonly watchers = new Watchers();
   readonly datanodes: DatanodeManager;
@@ -81,7 +80,6 @@ export class BlockManager {
     context.rebuilding = true;
     this.context = context;
     this.topology = context.topology;
-    this.placement = context.placement;
     this.safeMode = new SafeMode(config, context.future);
     this.redundancy = new RedundancyMonitor(context);
     this.sweeper = new LostStorageSweeper(context, this.redundancy);
@@ -114,6 +112,10 @@ export class BlockManager {
     this.datanodeHandler = new DatanodeHandler(context, receivers);
     const parts = { redundancy, sweeper, adminManager, work, reports, reportProcessor, safeMode, pool: this.pool };
     this.tasks = new PeriodicTasks(context, datanodes, parts);
+  }
+
+  get placement(): PlacementPolicy {
+    return this.context.placement;
   }
 
   /** About `count` blocks will be restored. The result is kept up to date until `endRestoring`. */

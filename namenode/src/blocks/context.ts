@@ -52,7 +52,7 @@ export class BlockContext {
   readonly future: FutureReplicas = new FutureReplicas(this);
   readonly orphans: Orphans = new Orphans(this);
   readonly recent = new RecentReports();
-  readonly placement: PlacementPolicy;
+  private readonly placements: Readonly<Record<BlockManagerConfig['placementPolicy'], PlacementPolicy>>;
   readonly policyOf: PolicyOf;
   /**
    * True while this node leads. Only then do reports about unknown blocks mean orphans, and only then do datanodes
@@ -83,8 +83,15 @@ export class BlockContext {
     this.config = config;
     this.random = random;
     this.policyOf = policyOf;
-    this.placement =
-      placement ?? new PLACEMENT_POLICIES[config.placementPolicy](this.topology, random.fork('placement'), config);
+    const forPlacement = random.fork('placement');
+    const make = (name: BlockManagerConfig['placementPolicy']): PlacementPolicy =>
+      placement ?? new PLACEMENT_POLICIES[name](this.topology, forPlacement, config);
+    this.placements = { default: make('default'), ring: make('ring') };
+  }
+
+  /** The policy that the settings name now. */
+  get placement(): PlacementPolicy {
+    return this.placements[this.config.placementPolicy];
   }
 
   /** True for a block that another nameservice looks after: its file is being imported, or was given away. */

@@ -31,9 +31,11 @@ export async function openAudit(
     'Lines of the audit log that could not be written, because its disk is full or too slow',
     () => file.lost,
   );
-  const contextLength = config.get(options.callerContextLogged) ? config.get(options.callerContextLength) : undefined;
   return new AuditLog(
     { machine, clock, write: (line) => file.write(line) },
-    { skipped: config.get(options.auditSkipped), contextLength },
+    config.live((now) => ({
+      skipped: now.get(options.auditSkipped),
+      contextLength: now.get(options.callerContextLogged) ? now.get(options.callerContextLength) : undefined,
+    })),
   );
 }

@@ -60,8 +60,9 @@ export async function openCore(
     const inode = machine.misses.orMiss(() => machine.tree.byId(owner));
     return storagePolicyById(inode === undefined || inode instanceof RowMiss ? 0 : storagePolicyOf(inode), unset);
   };
+  const startedMs = env.clock.monotonicMs();
   const blocks = new BlockManager(
-    blockManagerConfig(config, env.clock.monotonicMs()),
+    config.live((now) => blockManagerConfig(now, startedMs)),
     env.random.fork('blocks'),
     policyOf,
   );

@@ -193,18 +193,16 @@ describe('rfs dfsadmin on a cluster', () => {
     }
   });
 
-  test('a namenode reads its protected directories again, and a datanode its data directories', async () => {
+  test('-reconfig lists what can change, starts a reconfiguration and shows its status', async () => {
     const properties = (type: string, address: string) => told('-reconfig', type, address, 'properties');
-    const disks = `Node [${ipc(0)}] Reconfigurable properties:\ndfs.datanode.data.dir\n`;
-    assert.equal(await properties('datanode', ipc(0)), disks);
+    assert.match(await properties('datanode', ipc(0)), /properties:\n(\S+\n)*dfs.datanode.data.dir\n/);
     assert.equal(
       await told('-reconfig', 'datanode', ipc(0), 'start'),
       `Started reconfiguration task on node [${ipc(0)}].\n`,
     );
     assert.match(await told('-reconfig', 'datanode', ipc(0), 'status'), /: started at \S+ and finished at \S+\.\n$/);
 
-    const one = `Node [${cluster.rpc}] Reconfigurable properties:\nfs.protected.directories\n`;
-    assert.equal(await properties('namenode', cluster.rpc), one);
+    assert.match(await properties('namenode', cluster.rpc), /properties:\n(\S+\n)*fs.protected.directories\n/);
     const status = () => told('-reconfig', 'namenode', cluster.rpc, 'status');
     assert.equal(await status(), `Reconfiguring status for node [${cluster.rpc}]: no task was found.\n`);
     await told('-reconfig', 'namenode', cluster.rpc, 'start');

@@ -32,11 +32,12 @@ export interface ConfigRule {
 
 /** Settings that were checked. */
 export class Config {
-  private readonly values: ReadonlyMap<string, unknown>;
+  private readonly values: Map<string, unknown>;
   private readonly properties: Properties;
+  private readonly updates: (() => void)[] = [];
 
   /** @param values the parsed values by key */
-  constructor(values: ReadonlyMap<string, unknown>, properties: Properties) {
+  constructor(values: Map<string, unknown>, properties: Properties) {
     this.values = values;
     this.properties = properties;
   }
@@ -45,6 +46,23 @@ export class Config {
   get<T>(option: Option<T>): T {
     assert(this.values.has(option.key), `${option.key} is not in the loaded table of options`);
     return this.values.get(option.key) as T;
+  }
+
+  /**
+   * The settings that `read` makes, as an object whose fields follow each reconfiguration. Its users must read a field
+   * when they need it, and keep no copy.
+   */
+  live<T extends object>(read: (config: Config) => T): T {
+    const settings = read(this);
+    this.updates.push(() => Object.assign(settings, read(this)));
+    return settings;
+  }
+
+  /** Takes the value of one option from a newer configuration with the same table. */
+  adopt(key: string, newer: Config): void {
+    this.values.set(key, newer.values.get(key));
+    this.properties.adopt(key, newer.properties);
+    for (const update of this.updates) update();
   }
 
   /**

@@ -15,6 +15,8 @@ export interface Option<T> {
   readonly variable: string | undefined;
   /** True when `key.<nameservice>.<node>` and `key.<nameservice>` override `key` (DFSUtil.setGenericConf). */
   readonly scoped: boolean;
+  /** True when a running daemon takes a new value (dfsadmin -reconfig). Its users must get it from Config.live. */
+  readonly reconfigurable: boolean;
 }
 
 /** Options by the names that the code uses for them. */
@@ -27,6 +29,7 @@ interface Declaration<T> {
   readonly flag?: string;
   readonly variable?: string;
   readonly scoped?: boolean;
+  readonly reconfigurable?: boolean;
 }
 
 /** Declares an option that always has a value. */
@@ -53,5 +56,6 @@ function declare<T>(declaration: Declaration<T & {}>, defaultText: string | unde
     flag: declaration.flag,
     variable: declaration.variable,
     scoped: declaration.scoped ?? false,
+    reconfigurable: declaration.reconfigurable ?? false,
   };
 }

@@ -54,6 +54,13 @@ export class Properties {
     if (!this.values.has(key)) this.values.set(key, { value, source: 'default' });
   }
 
+  /** Replaces the value of a key by the one in `other`, whose references are replaced there. */
+  adopt(key: string, other: Properties): void {
+    const value = other.get(key);
+    if (value === undefined) this.values.delete(key);
+    else this.values.set(key, value);
+  }
+
   get(key: string): RawValue | undefined {
     const found = this.values.get(currentKey(key));
     if (found === undefined || !found.value.includes('${')) return found;

@@ -35,13 +35,13 @@ type AnyRule = AuditRule<unknown, unknown>;
 export class AuditLog {
   private readonly deps: AuditDeps;
   private readonly skipped: ReadonlySet<string>;
-  private readonly contextLength: number | undefined;
+  private readonly settings: AuditSettings;
   private readonly times = new LineTimes();
 
-  constructor(deps: AuditDeps, { skipped, contextLength }: AuditSettings) {
+  constructor(deps: AuditDeps, settings: AuditSettings) {
     this.deps = deps;
-    this.skipped = new Set(skipped);
-    this.contextLength = contextLength;
+    this.skipped = new Set(settings.skipped);
+    this.settings = settings;
   }
 
   /** The sink that a handler must answer, so that the call is written to the log once its result is known. */
@@ -81,8 +81,9 @@ export class AuditLog {
   }
 
   private contextText(context: string | undefined): string | undefined {
-    if (this.contextLength === undefined || context === undefined || context === '') return undefined;
-    return escapeJava(context).slice(0, this.contextLength);
+    const { contextLength } = this.settings;
+    if (contextLength === undefined || context === undefined || context === '') return undefined;
+    return escapeJava(context).slice(0, contextLength);
   }
 
   private attributesOf(path: string): string | undefined {

@@ -1,8 +1,8 @@
 import type { Clock } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
+import { type Reconfiguration, reconfigurationCalls } from '@rfs/protocol/reconfiguration';
 import { guarded, type ProtocolTable, protocols, type RpcCall } from '@rfs/protocol/rpc';
-import { Reconfiguration } from '../../admin/index.js';
 import type { Callers } from '../../clients/index.js';
 import { type FederationLayer, type Refresh, Refreshed } from '../../federation/index.js';
 import { coalesced } from './refreshes.js';
@@ -38,15 +38,7 @@ export function addRefreshProtocols(table: ProtocolTable, deps: RefreshDeps): vo
   });
   table.add(
     protocols.reconfiguration,
-    guarded<typeof protocols.reconfiguration.methods>(superusers, {
-      listReconfigurableProperties: (call) => call.reply({ name: [...Reconfiguration.properties] }),
-      getReconfigurationStatus: (call) => call.reply({ ...settings.status, changes: [...settings.status.changes] }),
-      startReconfiguration: (call) => {
-        const refusal = settings.start();
-        if (refusal === undefined) call.reply(NOTHING);
-        else call.fail(refusal);
-      },
-    }),
+    guarded<typeof protocols.reconfiguration.methods>(superusers, reconfigurationCalls(settings)),
   );
   table.add(protocols.refreshAuthorizationPolicy, { refreshServiceAcl: everywhere(Refreshed.SERVICE_ACLS) });
   // There is no call queue whose rules could be changed.

@@ -3,7 +3,6 @@ import type { Lifecycle } from '@rfs/base/lifecycle';
 import { openProcessMetrics } from '@rfs/base/metrics';
 import { failure } from '@rfs/protocol/exceptions';
 import { ProtocolTable, protocols, type RpcServerStats, rpcLimitsFrom, rpcSecurity } from '@rfs/protocol/rpc';
-import { Reconfiguration } from '../../admin/index.js';
 import { addGroupProtocol, describeGroup } from '../../consensus/peers/index.js';
 import {
   addClientProtocol,
@@ -19,6 +18,7 @@ import { serviceConfig } from '../config.js';
 import type { NamenodeCore } from '../core.js';
 import type { NamenodeEnv } from '../env.js';
 import type { NamenodeServices } from '../open-services.js';
+import { reconfigurationOf } from '../reconfiguration.js';
 import { settled } from '../storage/storage.js';
 import { rpcAddress } from './addresses.js';
 import { listen } from './listening.js';
@@ -64,7 +64,7 @@ export async function openRpcServer(
     callers,
     listings: running.services.federation.blockListings,
   });
-  const settings = new Reconfiguration(running.services.active.services, config, env.reread, clock);
+  const settings = reconfigurationOf(config, env, running.services.active.services);
   addRefreshProtocols(table, { callers, settings, clock, refresh, federation: running.services.federation });
   recordActions(table, {
     leading: () => core.group.leading,

@@ -9,7 +9,7 @@ import { clientOf, ProcessCluster, runRfs, until } from '../cluster/index.js';
 const DATA = Buffer.from(seededRandom(7).bytes(300_000));
 const FILES = ['/0', '/1', '/2', '/3', '/4', '/5'];
 
-describe('a datanode is reconfigured while it runs', () => {
+describe('daemons are reconfigured while they run', () => {
   let cluster: ProcessCluster;
   let client: DfsClient;
   before(async () => {
@@ -33,9 +33,9 @@ describe('a datanode is reconfigured while it runs', () => {
     assert.equal(code, 0, err);
     return out;
   };
-  /** Sets properties in the datanode's hdfs-site.xml. A later one wins. */
-  const configure = (properties: Readonly<Record<string, string>>): void => {
-    const file = join(datanode().dir, 'conf/hdfs-site.xml');
+  /** Sets properties in a daemon's hdfs-site.xml. A later one wins. */
+  const configure = (properties: Readonly<Record<string, string>>, dir = datanode().dir): void => {
+    const file = join(dir, 'conf/hdfs-site.xml');
     const xml = Object.entries(properties).map(
       ([name, value]) => `<property><name>${name}</name><value>${value}</value></property>`,
     );
@@ -44,16 +44,21 @@ describe('a datanode is reconfigured while it runs', () => {
       fs.readFileSync(file, 'utf8').replace('</configuration>', `${xml.join('')}</configuration>`),
     );
   };
-  const useDisks = async (...names: readonly string[]): Promise<string> => {
-    configure({ 'dfs.datanode.data.dir': names.map((name) => join(datanode().dir, name)).join(',') });
-    await admin('-reconfig', 'datanode', datanode().ipc, 'start');
+  /** Resolves to the status at the end. */
+  const reconfigure = async (type: 'namenode' | 'datanode', properties: Readonly<Record<string, string>>) => {
+    const [dir, address] =
+      type === 'namenode' ? [cluster.description.namenodes[0]!.dir, cluster.rpc] : [datanode().dir, datanode().ipc];
+    configure(properties, dir);
+    await admin('-reconfig', type, address, 'start');
     let status = '';
     await until('the end of the reconfiguration', async () => {
-      status = await admin('-reconfig', 'datanode', datanode().ipc, 'status');
+      status = await admin('-reconfig', type, address, 'status');
       return status.includes('finished');
     });
     return status;
   };
+  const useDisks = (...names: readonly string[]): Promise<string> =>
+    reconfigure('datanode', { 'dfs.datanode.data.dir': names.map((name) => join(datanode().dir, name)).join(',') });
   const storageId = (name: string) =>
     /storageID=(\S+)/.exec(fs.readFileSync(join(datanode().dir, name, 'current/VERSION'), 'utf8'))![1]!;
   /** How many of the files the namenode knows on the volume. */
@@ -96,6 +101,43 @@ describe('a datanode is reconfigured while it runs', () => {
     assert.ok(DATA.equals(await read('/open')));
     assert.equal(await filesOn('data'), 0);
     assert.match(await (await fetch(`http://${datanode().http}/metrics`)).text(), /^rfs_datanode_volumes_failed 0$/m);
+  });
+
+  test('a namenode protects other directories, and asks for more free space', async () => {
+    const key = 'dfs.namenode.block-placement.min-blocks-for.write';
+    const write = async (path: string): Promise<void> => {
+      const out = await client.create(path);
+      await out.write(DATA);
+      await out.close();
+    };
+    await write('/protected/file');
+    const status = await reconfigure('namenode', { 'fs.protected.directories': '/protected', [key]: '1000000000' });
+    assert.equal(status.match(/^SUCCESS/gm)?.length, 2);
+    assert.match(await (await fetch(`${cluster.description.webhdfs}/conf?name=${key}`)).text(), />1000000000</);
+    await assert.rejects(client.delete('/protected', true), /non-empty protected directory/);
+    await assert.rejects(write('/refused'), /could only be written to 0 of the 1/);
+    await reconfigure('namenode', { [key]: '1' });
+    await write('/accepted');
+  });
+
+  test('a datanode takes fewer connections, and lets the running transfers end', async () => {
+    const key = 'dfs.datanode.max.transfer.threads';
+    const writersAt = async (): Promise<number> => {
+      const metrics = await (await fetch(`http://${datanode().http}/metrics`)).text();
+      return Number(/^rfs_datanode_writers (\d+)$/m.exec(metrics)?.[1]);
+    };
+    const open = async (path: string) => {
+      const out = await client.create(path);
+      await out.write(DATA);
+      await out.hflush();
+      return out;
+    };
+    const writers = [await open('/w1'), await open('/w2')];
+    assert.match(await reconfigure('datanode', { [key]: '1' }), /SUCCESS: Changed property dfs.datanode.max.transfer/);
+    writers.push(await open('/w3'));
+    assert.equal(await writersAt(), 2);
+    for (const writer of writers) await writer.close();
+    await reconfigure('datanode', { [key]: '4096' });
   });
 
   test('-refreshNamenodes adds a namenode and removes it again', async () => {

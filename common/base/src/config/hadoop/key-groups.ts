@@ -46,7 +46,7 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
     'missing',
     'rfs.namenode.placement.policy chooses the placement. New replicas always avoid slow datanodes; reads do not. Slow disks are not found.',
     `dfs.block.replicator.classname dfs.block.placement.ec.classname dfs.namenode.*block-placement-policy*
-    dfs.namenode.block-placement.min-blocks-for.write dfs.namenode.redundancy.considerLoadBy*
+    dfs.namenode.redundancy.considerLoadBy*
     dfs.namenode.read.consider* dfs.namenode.avoid.read.slow.datanode dfs.namenode.upgrade.domain.factor
     dfs.datanode.min.outlier.detection.disks dfs.datanode.slowdisk.* dfs.datanode.slow.io.* dfs.datanode.max.nodes.to.report
     dfs.datanode.max.disks.to.report dfs.datanode.max.slowdisks.to.exclude

@@ -34,6 +34,7 @@ export const auditOptions = {
     type: boolean(),
     default: 'false',
     help: "Whether the audit log contains the callers' contexts, such as the names of jobs.",
+    reconfigurable: true,
   }),
   callerContextLength: option({
     key: 'hadoop.caller.context.max.size',

@@ -40,6 +40,7 @@ export const datanodeOptions = {
     default: 'file://${hadoop.tmp.dir}/dfs/data',
     help: 'Directories for blocks, one for each disk.',
     flag: 'data-dir',
+    reconfigurable: true,
   }),
   interDatanodeAccess: option({
     key: 'security.inter.datanode.protocol.acl',
@@ -117,6 +118,7 @@ export const datanodeOptions = {
     type: integer(1),
     default: '4096',
     help: 'The most connections that transfer data at the same time. With more, the user who has the most loses one.',
+    reconfigurable: true,
   }),
   reservedBytes: option({
     key: 'dfs.datanode.du.reserved',
@@ -166,6 +168,7 @@ export const datanodeOptions = {
     type: boolean(),
     default: 'true',
     help: 'Fill a volume that is much emptier than the others of its storage type, such as a new disk, from these.',
+    reconfigurable: true,
   }),
   diskBalancerThreshold: option({
     key: 'dfs.disk.balancer.plan.threshold.percent',
@@ -212,18 +215,21 @@ export const datanodeOptions = {
     type: duration('ms', 1),
     default: '21600000',
     help: 'Time between full block reports.',
+    reconfigurable: true,
   }),
   fullReportDelayMs: option({
     key: 'dfs.blockreport.initialDelay',
     type: duration('s'),
     default: '0',
     help: 'The first full report is delayed by a random time up to this.',
+    reconfigurable: true,
   }),
   reportSplitThreshold: option({
     key: 'dfs.blockreport.split.threshold',
     type: integer(0),
     default: '1000000',
     help: 'A datanode with more blocks than this reports each storage in a separate message.',
+    reconfigurable: true,
   }),
   incrementalReportIntervalMs: option({
     key: 'dfs.blockreport.incremental.intervalMsec',
@@ -242,6 +248,7 @@ export const datanodeOptions = {
     type: integer(1),
     default: '100',
     help: 'The most replicas that are moved for the balancer at the same time.',
+    reconfigurable: true,
   }),
   reconstructions: option({
     key: 'dfs.datanode.ec.reconstruction.threads',
@@ -324,24 +331,28 @@ export const datanodeOptions = {
     type: boolean(),
     default: 'true',
     help: 'Whether a datanode reports others that take data much more slowly than the rest. (In HDFS the default is false.)',
+    reconfigurable: true,
   }),
   slowPeerMinimumPeers: option({
     key: 'dfs.datanode.min.outlier.detection.nodes',
     type: integer(1),
     default: '2',
     help: 'A datanode compares others only when it has sent data to at least this many. (In HDFS the default is 10.)',
+    reconfigurable: true,
   }),
   slowPeerMinimumPackets: option({
     key: 'dfs.datanode.peer.metrics.min.outlier.detection.samples',
     type: integer(1),
     default: '1000',
     help: 'The packets that a datanode must have sent to another one before it compares it.',
+    reconfigurable: true,
   }),
   slowPeerMinimumMs: option({
     key: 'dfs.datanode.slowpeer.low.threshold.ms',
     type: integer(1),
     default: '5',
     help: 'A datanode that takes a packet in less time than this (ms) is never called slow.',
+    reconfigurable: true,
   }),
   socketKeepaliveMs: option({
     key: 'dfs.datanode.socket.reuse.keepalive',

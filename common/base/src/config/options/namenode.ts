@@ -150,18 +150,21 @@ export const namenodeOptions = {
     type: integer(0),
     default: '2',
     help: 'The most replicas that one datanode copies at the same time. Blocks that may soon be lost are not counted.',
+    reconfigurable: true,
   }),
   replicationStreamsHardLimit: option({
     key: 'dfs.namenode.replication.max-streams-hard-limit',
     type: integer(0),
     default: '4',
     help: 'The most replicas that one datanode copies at the same time, with all blocks counted.',
+    reconfigurable: true,
   }),
   replicationWorkMultiplier: option({
     key: 'dfs.namenode.replication.work.multiplier.per.iteration',
     type: integer(1),
     default: '2',
     help: 'How many copies one pass starts for each live datanode.',
+    reconfigurable: true,
   }),
   redundancyIntervalMs: option({
     key: 'dfs.namenode.redundancy.interval.seconds',
@@ -174,12 +177,14 @@ export const namenodeOptions = {
     type: duration('s', 1),
     default: '300',
     help: 'If a copy is not reported within this time, it is started again.',
+    reconfigurable: true,
   }),
   invalidateLimit: option({
     key: 'dfs.block.invalidate.limit',
     type: integer(1),
     default: '1000',
     help: 'The most replicas that the answer to one heartbeat tells a datanode to delete.',
+    reconfigurable: true,
   }),
   deletionDelayMs: option({
     key: 'dfs.namenode.startup.delay.block.deletion.sec',
@@ -206,6 +211,14 @@ export const namenodeOptions = {
     type: choice('default', 'ring'),
     default: 'default',
     help: "How datanodes are chosen for replicas: by HDFS's rule, or by consistent hashing. Use the same on all namenodes.",
+    reconfigurable: true,
+  }),
+  minBlocksForWrite: option({
+    key: 'dfs.namenode.block-placement.min-blocks-for.write',
+    type: integer(1),
+    default: '1',
+    help: 'A disk gets a new replica only if it has space for so many blocks of that size.',
+    reconfigurable: true,
   }),
   preferLocalNode: option({
     key: 'dfs.namenode.block-placement-policy.default.prefer-local-node',
@@ -218,18 +231,21 @@ export const namenodeOptions = {
     type: duration('s', 1),
     default: '3',
     help: 'Time between heartbeats of datanodes.',
+    reconfigurable: true,
   }),
   slowReportIntervalMs: option({
     key: 'dfs.datanode.outliers.report.interval',
     type: duration('ms', 1),
     default: '30m',
     help: 'A datanode counts as slow until three times this long after others have last reported it.',
+    reconfigurable: true,
   }),
   heartbeatRecheckMs: option({
     key: 'dfs.namenode.heartbeat.recheck-interval',
     type: duration('ms', 1),
     default: '300000',
     help: 'A datanode counts as dead when it sends no heartbeat for twice this time plus ten heartbeat intervals.',
+    reconfigurable: true,
   }),
   staleDatanodeMs: option({
     key: 'dfs.namenode.stale.datanode.interval',

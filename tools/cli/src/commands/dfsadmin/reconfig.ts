@@ -47,7 +47,7 @@ const OPERATIONS: Readonly<Record<string, Operation>> = {
 
 export const reconfig: Subcommand = {
   usage: '-reconfig <namenode|datanode> <host:ipc_port|livenodes> <start|status|properties>',
-  help: 'Makes a daemon apply changed settings. In rfs this works only for fs.protected.directories of a namenode.',
+  help: 'Makes a daemon use changed settings without a restart (start), shows the result (status), or lists the settings that can change (properties).',
   arity: [3, 3],
   async run([type = '', address = '', word = ''], admin, terminal) {
     const operation = OPERATIONS[word];

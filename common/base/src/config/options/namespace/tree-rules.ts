@@ -8,6 +8,7 @@ export const treeRuleOptions = {
     type: list(),
     default: '',
     help: 'Directories that nobody can delete or rename while they are not empty. The same holds for their parent directories.',
+    reconfigurable: true,
   }),
   protectedSubdirectories: option({
     key: 'dfs.protected.subdirectories.enable',

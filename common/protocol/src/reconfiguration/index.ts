@@ -1,0 +1,1 @@
+export { Reconfiguration, reconfigurationCalls } from './reconfiguration.js';
