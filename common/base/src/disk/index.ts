@@ -1,6 +1,6 @@
 export { hasCode, unlessAbsent } from './absent.js';
 export { descriptorLimit } from './descriptor-limit.js';
-export { type DirectoryLock, lockDirectory } from './directory-lock.js';
+export { type DirectoryLock, lockDirectory, lockHolder } from './directory-lock.js';
 export { makeDurableDirectory } from './durable-directory.js';
 export { type DiskFault, type DiskOperation, type FaultPlan, PowerLost } from './faults.js';
 export { nodeDisk } from './node-disk.js';

@@ -3,3 +3,4 @@ export { checkpointName, checkpointTime } from './checkpoints.js';
 export { javaDate } from './dates.js';
 export { JavaNumber, javaDouble, javaFloat } from './numbers.js';
 export { type JavaPattern, javaPattern } from './pattern.js';
+export { formatProperties, parseProperties } from './properties.js';

@@ -269,6 +269,7 @@ export interface GetServiceStatusResponseProto {
   state: HAServiceStateProto;
   readyToBecomeActive?: boolean | undefined;
   notReadyReason?: string | undefined;
+  rfsIsRfs?: boolean | undefined;
 }
 
 export function encodeGetServiceStatusResponseProto(w: ByteWriter, m: GetServiceStatusResponseProto): void {
@@ -282,12 +283,17 @@ export function encodeGetServiceStatusResponseProto(w: ByteWriter, m: GetService
     w.uint8(26);
     w.string(m.notReadyReason);
   }
+  if (m.rfsIsRfs !== undefined) {
+    w.varint32(8008);
+    w.varint32(m.rfsIsRfs ? 1 : 0);
+  }
 }
 
 export function decodeGetServiceStatusResponseProto(r: ByteReader, end: number): GetServiceStatusResponseProto {
   let $state: HAServiceStateProto | undefined;
   let $readyToBecomeActive: boolean | undefined;
   let $notReadyReason: string | undefined;
+  let $rfsIsRfs: boolean | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -302,13 +308,16 @@ export function decodeGetServiceStatusResponseProto(r: ByteReader, end: number):
       case 26:
         $notReadyReason = r.utf8(r.varint32());
         break;
+      case 8008:
+        $rfsIsRfs = r.varint32() !== 0;
+        break;
       default:
         r.skipField(tag & 7);
     }
   }
   if (r.offset !== end) throw new MalformedBytes('GetServiceStatusResponseProto runs past its end');
   if ($state === undefined) throw new MalformedBytes('GetServiceStatusResponseProto without its required state');
-  return { state: $state, readyToBecomeActive: $readyToBecomeActive, notReadyReason: $notReadyReason };
+  return { state: $state, readyToBecomeActive: $readyToBecomeActive, notReadyReason: $notReadyReason, rfsIsRfs: $rfsIsRfs };
 }
 
 export const GetServiceStatusResponseProto: Codec<GetServiceStatusResponseProto> = { name: 'GetServiceStatusResponseProto', encode: encodeGetServiceStatusResponseProto, decode: decodeGetServiceStatusResponseProto };

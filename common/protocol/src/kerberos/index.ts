@@ -13,5 +13,6 @@ export {
   type DialledServer,
   daemonKeytab,
   isDatanodePrincipal,
+  type ServerKind,
 } from './principals.js';
 export { GssSaslClient, GssSaslServer } from './sasl.js';

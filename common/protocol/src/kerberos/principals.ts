@@ -6,6 +6,8 @@ import { defaultRealm } from './login.js';
 import { withHost } from './names.js';
 
 export type DaemonKind = 'namenode' | 'datanode';
+/** A journal node of Apache is only called when its cluster moves in or back. */
+export type ServerKind = DaemonKind | 'journalnode';
 
 const SETTINGS = {
   namenode: {
@@ -18,6 +20,7 @@ const SETTINGS = {
     keytab: options.datanodeKeytab,
     pattern: options.datanodePrincipalPattern,
   },
+  journalnode: { principal: options.journalnodePrincipal, pattern: options.journalnodePrincipalPattern },
 };
 
 /** The principal of a daemon on `host`, and the file with its keys. Throws StartRefused if a setting is missing. */
@@ -43,7 +46,7 @@ export function isDatanodePrincipal(config: Config, principal: string): boolean 
 /** A server as a client sees it. */
 export interface DialledServer {
   /** What the server may be. */
-  readonly kinds: readonly DaemonKind[];
+  readonly kinds: readonly ServerKind[];
   /** The name that was dialled, and the numeric address. */
   readonly host: string;
   readonly address: string;

@@ -36,18 +36,23 @@ export function delegationTokenOf({ identifier }: Pick<TokenProto, 'identifier'>
   return readToken<DelegationToken | HdfsFailure>(identifier, (reader) => {
     const version = reader.uint8();
     if (version !== VERSION) return failure('IOException', `Unknown version of delegation token ${version}`);
-    const token = {
-      owner: readText(reader),
-      renewer: readText(reader),
-      realUser: readText(reader),
-      issueDateMs: readVariableLong(reader),
-      maxDateMs: readVariableLong(reader),
-      sequenceNumber: readVariableLong(reader),
-      masterKeyId: readVariableLong(reader),
-    };
+    const token = readIdentifier(reader);
     if (reader.remaining > 0) return { ...token, ...readGroups(reader) };
     return looksLikePrincipal(token.owner) ? { ...token, ownerIsPrincipal: true } : token;
   });
+}
+
+/** Reads Hadoop's fields of an identifier, which follow its version. Throws MalformedBytes. */
+export function readIdentifier(reader: ByteReader): DelegationToken {
+  return {
+    owner: readText(reader),
+    renewer: readText(reader),
+    realUser: readText(reader),
+    issueDateMs: readVariableLong(reader),
+    maxDateMs: readVariableLong(reader),
+    sequenceNumber: readVariableLong(reader),
+    masterKeyId: readVariableLong(reader),
+  };
 }
 
 function readGroups(reader: ByteReader): { groups?: string[] } {

@@ -9,7 +9,9 @@ export {
   delegationTokenOf,
   describeDelegationToken,
   encodeDelegationToken,
+  readIdentifier,
 } from './delegation.js';
 export { isSamePassword, tokenPassword } from './password.js';
 export { tokenFromUrlString, tokenUrlString } from './token.js';
 export { readTokenFile, writeTokenFile } from './token-file.js';
+export { readSized, readText, readVariableLong } from './writable.js';

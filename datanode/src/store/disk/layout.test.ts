@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type BlockId, type GenerationStamp, idFromText } from '@rfs/base/ids';
+import { formatProperties, parseProperties } from '@rfs/base/java-text';
 import { blockFileName, metaFileName, readFileName, subdirOf, subdirPath } from './layout.js';
-import { formatProperties, parseProperties } from './version-file.js';
 
 test('a block is stored in the same directory as with Apache', () => {
   // DatanodeUtil.idToBlockDir: (id >> 16) & 0x1f, (id >> 8) & 0x1f

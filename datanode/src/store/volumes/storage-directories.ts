@@ -1,10 +1,10 @@
 import type { DirectoryLock } from '@rfs/base/disk';
 import type { Random } from '@rfs/base/env';
 import { StartRefused } from '@rfs/base/failure';
+import { formatProperties, parseProperties } from '@rfs/base/java-text';
 import { type CatalogRecord, DigestCatalog } from '../content/catalog.js';
 import type { FileSystem } from '../disk/files.js';
 import { blockPoolDirectories, DATANODE_LAYOUT_VERSION } from '../disk/layout.js';
-import { formatProperties, parseProperties } from '../disk/version-file.js';
 import { type Reservation, Volume, type VolumeLocation } from './volume.js';
 
 /** The replica map has one byte for the volume of a replica. */

@@ -50,6 +50,7 @@ export function addHaProtocol(table: ProtocolTable, node: HighAvailability, supe
         state: node.leading ? HAServiceStateProto.ACTIVE : HAServiceStateProto.STANDBY,
         readyToBecomeActive: node.unfit === undefined,
         notReadyReason: node.unfit,
+        rfsIsRfs: true,
       }),
   });
 }

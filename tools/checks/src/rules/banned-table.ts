@@ -142,6 +142,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   { path: 'common/client/src/network/data-socket.ts', kinds: ['net'], reason: 'the TCP to datanodes' },
   { path: 'common/client/src/kms/cipher.ts', kinds: ['chance'], reason: 'the cipher of encrypted files' },
   { path: 'common/client/src/checksums/md5.ts', kinds: ['chance'], reason: 'MD5, which file checksums need' },
+  { path: 'common/apache/src/storage/', kinds: ['fs', 'chance'], reason: "Apache's name directories, and MD5" },
   { path: 'common/tikv/src/grpc/', kinds: ['fs', 'concat'], reason: 'reads certificates, and whole messages' },
   { path: 'datanode/src/store/disk/node-files.ts', kinds: ['fs', 'timer'], reason: 'the files of the volumes' },
   { path: 'datanode/src/node/unlisted.ts', kinds: ['net'], reason: 'resolves the names of namenodes' },

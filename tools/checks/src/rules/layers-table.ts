@@ -6,7 +6,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@rfs/base': [],
   '@rfs/protocol': ['@rfs/base'],
   '@rfs/client': ['@rfs/base', '@rfs/protocol'],
-  '@rfs/apache': ['@rfs/base', '@rfs/protocol'],
+  '@rfs/apache': ['@rfs/base', '@rfs/protocol', '@rfs/client'],
   '@rfs/tikv': ['@rfs/base'],
   '@rfs/namenode': ['@rfs/base', '@rfs/protocol', '@rfs/client', '@rfs/tikv', '@rfs/apache'],
   '@rfs/datanode': ['@rfs/base', '@rfs/protocol', '@rfs/client'],

@@ -210,7 +210,7 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
     'Namenodes replicate their own journal and elect their leader themselves. They need no ZooKeeper, fencing ' +
       'or shared edits, but three members to survive the loss of one.',
     `ha.* dfs.ha.fencing.* dfs.ha.zkfc.* dfs.ha.automatic-failover.enabled dfs.ha.log-roll.* dfs.ha.tail-edits.*
-    dfs.ha.standby.checkpoints dfs.ha.allow.stale.reads dfs.namenode.shared.edits.dir dfs.journalnode.* dfs.qjournal.*
+    dfs.ha.standby.checkpoints dfs.ha.allow.stale.reads dfs.journalnode.* dfs.qjournal.*
     dfs.qjm.* dfs.namenode.observer.enabled dfs.namenode.state.context.enabled`,
   ),
   group(

@@ -94,12 +94,12 @@ describe('settings in a configuration', () => {
       'dfs.namenode.top.enabled': 'false',
       'dfs.datanode.max.locked.memory': '0',
       'dfs.namenode.handler.count': '100',
-      'dfs.namenode.shared.edits.dir.ns1': 'qjournal://a:8485/ns1',
+      'dfs.ha.fencing.methods.ns1': 'qjournal://a:8485/ns1',
       'fs.s3a.endpoint': 'here',
       'dfs.replication': '2',
     });
     assert.deepEqual([...missing.values()], [['dfs.namenode.audit.loggers'], ['dfs.namenode.top.enabled']]);
-    assert.deepEqual(needless, ['dfs.namenode.handler.count', 'dfs.namenode.shared.edits.dir.ns1']);
+    assert.deepEqual(needless, ['dfs.namenode.handler.count', 'dfs.ha.fencing.methods.ns1']);
     assert.equal(misspelt.size, 0);
   });
 

@@ -1,7 +1,7 @@
 import { kerberosOptions } from '@rfs/base/config';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { failure } from '../../exceptions/index.js';
-import { checkServerPrincipal, type DaemonKind, type GssContext, GssSaslClient } from '../../kerberos/index.js';
+import { checkServerPrincipal, type GssContext, GssSaslClient, type ServerKind } from '../../kerberos/index.js';
 import {
   type RpcSaslProto,
   type RpcSaslProto_SaslAuth as SaslAuth,
@@ -33,7 +33,8 @@ export interface LoginTarget {
 }
 
 /** The servers of the protocols that are not only a namenode's. */
-const SERVERS: Readonly<Record<string, readonly DaemonKind[]>> = {
+const SERVERS: Readonly<Record<string, readonly ServerKind[]>> = {
+  'org.apache.hadoop.hdfs.qjournal.protocol.QJournalProtocol': ['journalnode'],
   [protocols.clientDatanode.name]: ['datanode'],
   [protocols.interDatanode.name]: ['datanode'],
   [protocols.reconfiguration.name]: ['namenode', 'datanode'],

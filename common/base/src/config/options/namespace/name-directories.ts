@@ -1,5 +1,5 @@
 import { option, optional } from '../../option.js';
-import { boolean, directories, duration, integer, permissions } from '../../types.js';
+import { boolean, directories, duration, integer, permissions, text } from '../../types.js';
 
 /** Settings of a node's directories, and of creating a file system in them. */
 export const nameDirectoryOptions = {
@@ -22,6 +22,12 @@ export const nameDirectoryOptions = {
     key: 'dfs.namenode.edits.dir',
     type: directories(),
     help: 'Further name directories. Unlike in HDFS, they get the namespace besides the journal.',
+    scoped: true,
+  }),
+  sharedEdits: optional({
+    key: 'dfs.namenode.shared.edits.dir',
+    type: text(),
+    help: "Where Apache's namenodes share their edits. It is only used when a cluster moves in or back.",
     scoped: true,
   }),
   requiredDirs: optional({

@@ -42,6 +42,17 @@ export const kerberosOptions = {
     type: text(),
     help: 'A client accepts every datanode whose principal matches this glob pattern, and not only the configured principal.',
   }),
+  journalnodePrincipal: optional({
+    key: 'dfs.journalnode.kerberos.principal',
+    type: text(),
+    help: "The principal of Apache's journal nodes, from which a cluster that moves in reads its last edits.",
+    scoped: true,
+  }),
+  journalnodePrincipalPattern: optional({
+    key: 'dfs.journalnode.kerberos.principal.pattern',
+    type: text(),
+    help: 'Every journal node of Apache whose principal matches this glob pattern is accepted.',
+  }),
   datanodeKeytab: optional({
     key: 'dfs.datanode.keytab.file',
     type: text(),

@@ -1,0 +1,111 @@
+import { open } from 'node:fs/promises';
+import { unlessAbsent } from '@rfs/base/disk';
+import { StartRefused } from '@rfs/base/failure';
+import type { EditOp, Segment } from '../edits/index.js';
+import { type ApacheStorage, filesIn, READ_BYTES } from './directories.js';
+import type { ApacheEnv } from './journal-node.js';
+import { type EditSource, Quorum, sourceOf } from './quorum.js';
+
+/** No segment has the transactions from `firstTxid` on. Apache purges old edits, so a newer image may have them. */
+export class MissingEdits extends StartRefused {
+  readonly firstTxid: number;
+
+  constructor(firstTxid: number, lastTxid: number, storage: ApacheStorage) {
+    const places = [...storage.directories, ...(storage.journal === undefined ? [] : ['the journal nodes'])];
+    super(
+      `the edits from transaction ${firstTxid} to ${lastTxid} are not in ${places.join(', ')}. Without them, files ` +
+        'would be lost and their blocks deleted. Bring back their segments, or a newer image',
+    );
+    this.firstTxid = firstTxid;
+  }
+}
+
+/**
+ * All ops after `txid`, without a gap. If a copy of a segment is damaged, another one takes its place.
+ *
+ * With `'committed'`, Apache may run and nothing is changed. The ops are those that no crash and no failover can take
+ * back. With `'final'`, Apache is stopped, and the ops are those that its next start would replay. That fences the journal
+ * nodes for good, so read the committed ops first: most refusals then come while Apache can still start.
+ *
+ * Throws DamagedEdits, MissingEdits or another StartRefused, after the last good op.
+ */
+export async function* editsAfter(
+  storage: ApacheStorage,
+  txid: number,
+  extent: 'committed' | 'final',
+  env: ApacheEnv,
+): AsyncGenerator<EditOp, void> {
+  const sources = await sourcesOf(storage, txid + 1, extent === 'final', env);
+  let next = txid + 1;
+  // The last transaction that a failed copy should have had.
+  let failed: { readonly txid: number; readonly error: StartRefused } | undefined;
+  const failure = () => (failed !== undefined && failed.txid >= next ? failed.error : undefined);
+  for (const source of sources) {
+    if (source.lastTxid !== undefined && source.lastTxid < next) continue;
+    if (source.firstTxid > next) throw failure() ?? new MissingEdits(next, source.firstTxid - 1, storage);
+    let reached = source.firstTxid;
+    try {
+      for await (const op of source.read()) {
+        reached = op.txid + 1;
+        if (op.txid < next) continue;
+        next = reached;
+        yield op;
+      }
+    } catch (error) {
+      if (!(error instanceof StartRefused)) throw error;
+      // Another copy must get past the damage of a segment in progress, and to the end of a finalized one.
+      const needed = source.lastTxid ?? reached;
+      if (needed >= (failed?.txid ?? 0)) failed = { txid: needed, error };
+    }
+  }
+  const error = failure();
+  if (error !== undefined) throw error;
+  const mustReach = extent === 'final' ? storage.seenTxid : (storage.images[0]?.txid ?? 0);
+  if (next <= mustReach) throw new MissingEdits(next, mustReach, storage);
+}
+
+/** In the order of their first transactions. */
+async function sourcesOf(storage: ApacheStorage, txid: number, isFinal: boolean, env: ApacheEnv) {
+  const { journal, sharedDirectory, editsDirectories } = storage;
+  const sources: EditSource[] = [];
+  for (const directory of new Set([...editsDirectories, ...(sharedDirectory === undefined ? [] : [sharedDirectory])])) {
+    // With shared edits, the end of a namenode's own log may be what a failover has taken back.
+    const decides = journal === undefined && directory === (sharedDirectory ?? directory);
+    for (const segment of await segmentsIn(directory, !isFinal)) {
+      if (decides || segment.lastTxid !== undefined) sources.push(sourceOf(segment));
+    }
+  }
+  const quorum = journal && new Quorum(journal, storage, env);
+  const all = sources.concat((await (isFinal ? quorum?.recovered(txid) : quorum?.committed(txid))) ?? []);
+  // A directory that has failed keeps the segment of that time in progress.
+  const lastFinalized = all.reduce((last, { lastTxid = 0 }) => Math.max(last, lastTxid), 0);
+  return all
+    .filter(({ firstTxid, lastTxid }) => lastTxid !== undefined || firstTxid > lastFinalized)
+    .sort((a, b) => a.firstTxid - b.firstTxid);
+}
+
+async function segmentsIn(directory: string, mayGrow: boolean): Promise<Segment[]> {
+  const files = [
+    ...(await filesIn(directory, /^edits_inprogress_(\d+)$/)),
+    ...(await filesIn(directory, /^edits_(\d+)-(\d+)$/)),
+  ];
+  return files.map(({ path, numbers: [firstTxid = 0, lastTxid] }) => {
+    const isGrowing = mayGrow && lastTxid === undefined;
+    return { name: path, firstTxid, lastTxid, isGrowing, open: () => bytesOf(path, isGrowing) };
+  });
+}
+
+/** A file that Apache has renamed or purged since the listing has no bytes. */
+async function* bytesOf(path: string, isGrowing: boolean): AsyncGenerator<Uint8Array> {
+  const file = await unlessAbsent(open(path, 'r'), undefined);
+  if (file === undefined) return;
+  try {
+    for await (const piece of file.createReadStream({ highWaterMark: READ_BYTES, autoClose: false })) {
+      // Apache may not have synced these bytes yet, and a power loss must not take back what was read.
+      if (isGrowing) await file.datasync();
+      yield piece;
+    }
+  } finally {
+    await file.close();
+  }
+}

@@ -1,0 +1,82 @@
+import { chown, stat } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { formatAddress } from '@rfs/base/address';
+import { type Config, namenodeOptions as options } from '@rfs/base/config';
+import { lockHolder, nodeDisk, replaceFile } from '@rfs/base/disk';
+import { isFailure, StartRefused } from '@rfs/base/failure';
+import { formatProperties } from '@rfs/base/java-text';
+import { ownNameservice } from '@rfs/client/namenodes';
+import { hasSubcode } from '@rfs/protocol/exceptions';
+import { protocols } from '@rfs/protocol/rpc';
+import { type ApacheStorage, locationsOf, openApacheStorage } from './directories.js';
+import { type ApacheEnv, callOnce } from './journal-node.js';
+import { Quorum } from './quorum.js';
+import { FENCED, NAME_NODE, versionEntries, versionPath } from './version.js';
+
+/**
+ * Throws StartRefused while one of Apache's namenodes runs, or may run. Call it before this process locks the name
+ * directories: rfs uses the same `in_use.lock`, which then keeps Apache from starting here.
+ */
+export async function checkApacheStopped(config: Config, env: ApacheEnv): Promise<void> {
+  const { directories, journal } = locationsOf(config);
+  for (const path of directories.map((directory) => join(directory, 'in_use.lock'))) {
+    const holder = await lockHolder(path);
+    if (holder !== undefined) throw new StartRefused(`${path} is locked by ${holder}. Stop that namenode first`);
+  }
+  const nameservice = ownNameservice(config) ?? '';
+  const checks = (config.suffixed(options.namenodeIds, nameservice) ?? []).map(async (id) => {
+    const address = config.suffixed(options.namenodeRpcAddress, nameservice, id);
+    if (address === undefined) return;
+    const named = `${id} at ${formatAddress(address)}`;
+    const status = await callOnce(env, address, protocols.haService, 'getServiceStatus', {});
+    if (!isFailure(status)) {
+      if (status.rfsIsRfs) return;
+      throw new StartRefused(`Apache's namenode ${named} runs, and can still write. Stop it and its ZKFC first`);
+    }
+    // Fenced journal nodes take no edits from a namenode that cannot be reached from here.
+    if (hasSubcode(status, 'CONNECTION_REFUSED') || (status.code === 'ConnectException' && journal !== undefined))
+      return;
+    throw new StartRefused(
+      `Apache's namenode ${named} may still run: ${status.message}. Stop it. If it is gone for good, leave it out of ` +
+        `${options.namenodeIds.key}.${nameservice}`,
+    );
+  });
+  await Promise.all(checks);
+}
+
+/**
+ * Keeps Apache's namenodes from serving their stale image. Those of this machine, and all that share a directory with it,
+ * end at their start. With journal nodes, no other one can become active. No image and no edits change. It can be
+ * repeated. Throws StartRefused if no majority of the journal nodes answers.
+ */
+export async function fenceApache(storage: ApacheStorage, env: ApacheEnv): Promise<void> {
+  if (storage.journal !== undefined) await new Quorum(storage.journal, storage, env).fence();
+  for (const directory of storage.directories) await fenceDirectory(directory);
+}
+
+/** Keeps Apache's namenode from starting with this name directory. */
+export function fenceDirectory(directory: string): Promise<void> {
+  return setStorageType(directory, FENCED);
+}
+
+/**
+ * Undoes `fenceApache`. Call it when the newest image has all changes. It formats the journal on fenced journal nodes,
+ * since nothing else resets their epoch. It can be repeated. Throws StartRefused unless all of them answer.
+ */
+export async function unfenceApache(config: Config, env: ApacheEnv): Promise<void> {
+  const storage = await openApacheStorage(config);
+  const { journal, images, directories } = storage;
+  if (journal !== undefined) await new Quorum(journal, storage, env).unfence(images[0]?.txid ?? 0);
+  for (const directory of directories) await setStorageType(directory, NAME_NODE);
+}
+
+async function setStorageType(directory: string, type: string): Promise<void> {
+  const entries = await versionEntries(directory);
+  if (entries === undefined || entries.get('storageType') === type) return;
+  const path = versionPath(directory);
+  const before = await stat(path);
+  await replaceFile(path, formatProperties(entries.set('storageType', type), 'rfs'));
+  // Apache opens the file for writing, also when it only reads it.
+  if ((await stat(path)).uid !== before.uid) await chown(path, before.uid, before.gid);
+  nodeDisk.syncDirectorySync(dirname(path));
+}

@@ -1,0 +1,115 @@
+import { isDeepStrictEqual } from 'node:util';
+import { StartRefused } from '@rfs/base/failure';
+import { type EditOp, readSegment, type Segment } from '../edits/index.js';
+import type { ApacheStorage, QuorumJournal } from './directories.js';
+import { type ApacheEnv, JournalNode } from './journal-node.js';
+
+/** One way to read the transactions from `firstTxid` to `lastTxid`, which is undefined if it is not known yet. */
+export interface EditSource extends Pick<Segment, 'firstTxid' | 'lastTxid'> {
+  read(): AsyncIterable<EditOp>;
+}
+
+export function sourceOf(segment: Segment): EditSource {
+  return { firstTxid: segment.firstTxid, lastTxid: segment.lastTxid, read: () => readSegment(segment) };
+}
+
+/** Apache's journal nodes together. All methods throw StartRefused if too few of them answer. */
+export class Quorum {
+  private readonly nodes: readonly JournalNode[];
+  private readonly majority: number;
+
+  constructor(journal: QuorumJournal, storage: ApacheStorage, env: ApacheEnv) {
+    this.nodes = journal.nodes.map((address) => new JournalNode(address, journal, storage, env));
+    this.majority = Math.floor(this.nodes.length / 2) + 1;
+  }
+
+  /** Returns the nodes that are fenced now. They are a majority, so every writer needs one of them. */
+  fence(): Promise<JournalNode[]> {
+    return ask(this.nodes, this.majority, (node) => node.fence().then(() => node));
+  }
+
+  /** Formats the journal if it is fenced. Its edits must all be in the image with `imageTxid`. */
+  async unfence(imageTxid: number): Promise<void> {
+    const states = await ask(this.nodes, this.nodes.length, async (node) => {
+      return { node, isFenced: await node.isFenced(), later: await node.segmentsFrom(imageTxid + 1) };
+    });
+    if (!states.some(({ isFenced }) => isFenced)) return;
+    const ahead = states.find(({ later }) => later.some(({ endTxid }) => endTxid > imageTxid));
+    if (ahead !== undefined) {
+      throw new StartRefused(
+        `journal node ${ahead.node.name} has edits after transaction ${imageTxid}, which no image here has. To go back to ` +
+          'them, stop each journal node and copy its file last-writer-epoch over last-promised-epoch',
+      );
+    }
+    // The fenced nodes come last, so that a repetition finds work that was interrupted.
+    for (const { node } of states.sort((a, b) => Number(a.isFenced) - Number(b.isFenced))) await node.format();
+  }
+
+  /** The edits from `txid` on that no recovery can take back: finalized segments, and what a majority has of the last. */
+  async committed(txid: number): Promise<EditSource[]> {
+    const segments = (await ask(this.nodes, this.majority, (node) => node.segmentsFrom(txid))).flat();
+    const lastStart = lastStartOf(segments);
+    const open = segments
+      .filter(({ firstTxid, lastTxid }) => firstTxid === lastStart && lastTxid === undefined)
+      .sort((a, b) => b.endTxid - a.endTxid)
+      .slice(0, this.majority);
+    const agreed = { firstTxid: lastStart, lastTxid: undefined, read: () => commonOps(open) };
+    return [...finalized(segments), ...(open.length === this.majority ? [agreed] : [])];
+  }
+
+  /** Fences the journal. Returns the edits from `txid` on that a new writer would keep (recoverUnclosedSegment). */
+  async recovered(txid: number): Promise<EditSource[]> {
+    const listed = await ask(await this.fence(), this.majority, async (node) => {
+      return { node, segments: await node.segmentsFrom(txid) };
+    });
+    const all = listed.flatMap(({ segments }) => segments);
+    const lastStart = lastStartOf(all);
+    if (!all.some(({ firstTxid }) => firstTxid === lastStart)) return [];
+    const states = await ask(listed, this.majority, async ({ node, segments }) => {
+      const { segmentState, acceptedInEpoch = 0, lastWriterEpoch } = await node.recoveryState(lastStart);
+      const segment = segments.find(({ firstTxid }) => firstTxid === lastStart);
+      if (segment === undefined || segmentState === undefined) return [];
+      const epoch = segmentState.isInProgress ? Math.max(acceptedInEpoch, lastWriterEpoch) : Number.MAX_VALUE;
+      return [{ ...segment, epoch, lastTxid: segmentState.endTxId }];
+    });
+    // SegmentRecoveryComparator: a finalized copy wins, then that of the latest writer, then the longest.
+    const copies = states.flat().sort((a, b) => b.epoch - a.epoch || b.lastTxid - a.lastTxid);
+    const best = copies.filter(({ epoch, lastTxid }) => epoch === copies[0]?.epoch && lastTxid === copies[0].lastTxid);
+    return [...finalized(all), ...best.map(sourceOf)];
+  }
+}
+
+function lastStartOf(segments: readonly Segment[]): number {
+  return segments.reduce((last, { firstTxid }) => Math.max(last, firstTxid), 0);
+}
+
+function finalized(segments: readonly Segment[]): EditSource[] {
+  return segments.filter(({ lastTxid }) => lastTxid !== undefined).map(sourceOf);
+}
+
+/** The ops that all copies have. A node that has missed a failover may have others at the same txids. */
+async function* commonOps(copies: readonly Segment[]): AsyncGenerator<EditOp> {
+  const readers = copies.map((copy) => readSegment({ ...copy, isGrowing: true }));
+  try {
+    for (;;) {
+      const [op, ...others] = await Promise.all(readers.map(async (reader) => (await reader.next()).value));
+      if (op === undefined || !others.every((other) => isDeepStrictEqual(other, op))) return;
+      yield op;
+    }
+  } finally {
+    await Promise.all(readers.map((reader) => reader.return()));
+  }
+}
+
+/** The answers of those that give one. Throws StartRefused if they are fewer than `needed`. */
+async function ask<Node, Answer>(nodes: readonly Node[], needed: number, question: (node: Node) => Promise<Answer>) {
+  const answers: Answer[] = [];
+  const problems: string[] = [];
+  for (const result of await Promise.allSettled(nodes.map(question))) {
+    if (result.status === 'fulfilled') answers.push(result.value);
+    else if (result.reason instanceof StartRefused) problems.push(result.reason.message);
+    else throw result.reason;
+  }
+  if (answers.length >= needed) return answers;
+  throw new StartRefused(`${needed} of Apache's journal nodes must answer: ${problems.join('; ')}. Start them`);
+}

@@ -1,0 +1,152 @@
+import assert from 'node:assert/strict';
+import { readFileSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { MAX_LONG } from '@rfs/base/bytes';
+import { lockDirectory } from '@rfs/base/disk';
+import { HAServiceStateProto } from '@rfs/protocol/messages';
+import { ProtocolTable, protocols, RpcServer } from '@rfs/protocol/rpc';
+import { newestImage, openApacheStorage } from './directories.js';
+import { checkApacheStopped, fenceApache, unfenceApache } from './fencing.js';
+import { QJOURNAL } from './journal-node.js';
+import { edits, env, nameDirectories } from './storage.fixture.js';
+
+function flipped(bytes: Buffer, at: number): Buffer {
+  return Buffer.from(bytes).fill(0x55, at, at + 1);
+}
+
+async function serve(t: TestContext, table: ProtocolTable): Promise<string> {
+  const server = await new Promise<RpcServer>((resolve, reject) =>
+    RpcServer.listen({ host: '127.0.0.1', port: 0, table, clock: env.clock }, (result) =>
+      result instanceof Error ? reject(result) : resolve(result),
+    ),
+  );
+  t.after(() => new Promise<void>((resolve) => server.close(resolve)));
+  return `127.0.0.1:${server.port}`;
+}
+
+/** A journal node with segments by their first txids. Only the last one is in progress. */
+async function journalNode(t: TestContext, writer: number, ranges: readonly (readonly [number, number])[]) {
+  const state = { epoch: writer, ranges };
+  const http = createServer((request, response) => {
+    const first = Number(/segmentTxId=(\d+)/.exec(request.url ?? '')?.[1]);
+    response.setHeader('connection', 'close');
+    response.end(edits(first, ranges.find(([start]) => start === first)?.[1] ?? 0, writer));
+  });
+  await new Promise<void>((resolve) => http.listen(0, '127.0.0.1', resolve));
+  t.after(() => http.close());
+  const logs = () =>
+    state.ranges.map(([startTxId, endTxId], at) => ({ startTxId, endTxId, isInProgress: at === ranges.length - 1 }));
+  const table = new ProtocolTable();
+  table.add(QJOURNAL, {
+    getJournalState: (call) => call.reply({ lastPromisedEpoch: state.epoch }),
+    getEditLogManifest: (call) =>
+      call.reply({ manifest: { logs: logs() }, httpPort: (http.address() as AddressInfo).port }),
+    newEpoch: (call, { epoch }) => call.reply(Object.assign(state, { epoch })),
+    prepareRecovery: (call, { segmentTxId }) =>
+      call.reply({ segmentState: logs().find(({ startTxId }) => startTxId === segmentTxId), lastWriterEpoch: writer }),
+    format: (call) => call.reply(Object.assign(state, { epoch: 0, ranges: [] })),
+  });
+  return { address: await serve(t, table), state };
+}
+
+const sharing = (...addresses: string[]) => ({
+  'dfs.namenode.shared.edits.dir': `qjournal://${addresses.join(';')}/ns`,
+});
+
+test('the newest image comes from a directory in which it is intact', async (t) => {
+  const { config, path, put, putImage } = nameDirectories(t);
+  putImage('a', 10);
+  putImage('b', 10);
+  put('a', 'fsimage_10', 'imagE');
+  const storage = await openApacheStorage(config);
+  assert.deepEqual(await newestImage(storage), { path: path('b', 'fsimage_10'), txid: 10 });
+  assert.equal(storage.version.cTime, 1_700_000_000_000);
+  rmSync(path('b', 'fsimage_10.md5'));
+  await assert.rejects(newestImage(storage), /fsimage_10 is damaged.*fsimage_10.md5 does not exist/);
+  rmSync(path('b', 'seen_txid'));
+  await assert.rejects(openApacheStorage(config), /b\/current\/seen_txid does not exist/);
+});
+
+test('edits come from whichever directory has them, and none may be missing', async (t) => {
+  const { path, put, last } = nameDirectories(t);
+  put('a', 'edits_1-5', flipped(edits(1, 5), 100));
+  assert.match(await last('final'), /edits_1-5 is damaged at offset 83/);
+  put('b', 'edits_1-5', edits(1, 5));
+  put('a', 'edits_inprogress_9', edits(9, 10));
+  put('b', 'edits_inprogress_9', edits(9, 12).subarray(0, -1));
+  assert.match(await last('final'), /the edits from transaction 6 to 8 are not in/);
+  put('a', 'edits_6-8', edits(6, 8));
+  put('b', 'edits_inprogress_6', edits(6, 7));
+  assert.equal(await last('final'), '11 by 1');
+  assert.equal(await last('committed', 10), '11 by 1');
+  put('b', 'edits_inprogress_9', flipped(edits(9, 12), 70));
+  assert.match(await last('final'), /edits_inprogress_9 is damaged at offset 58/);
+  put('a', 'seen_txid', '9');
+  for (const directory of ['a', 'b']) rmSync(path(directory, 'edits_inprogress_9'));
+  assert.match(await last('final'), /the edits from transaction 9 to 9 are not in/);
+});
+
+test("with a shared directory, the end of a namenode's own log does not count", async (t) => {
+  const { put, last } = nameDirectories(t, (top) => ({ 'dfs.namenode.shared.edits.dir.ns': `file://${top}/shared` }));
+  put('a', 'edits_inprogress_3', edits(3, 9));
+  put('shared', 'edits_inprogress_3', edits(3, 5, 2));
+  assert.equal(await last('final'), '5 by 2');
+});
+
+test('journal nodes give what a majority agrees on, and at the switch what a recovery would choose', async (t) => {
+  const [stale, long, short] = [
+    await journalNode(t, 1, [[3, 20]]),
+    await journalNode(t, 2, [[3, 9]]),
+    await journalNode(t, 2, [[3, 6]]),
+  ];
+  const all = nameDirectories(t, () => sharing(stale.address, long.address, short.address));
+  const two = nameDirectories(t, () => sharing('127.0.0.1:1', long.address, short.address));
+  assert.equal(await all.last('committed'), 'none');
+  assert.equal(await two.last('committed'), '6 by 2');
+  assert.equal(long.state.epoch, 2);
+  assert.equal(await all.last('final'), '9 by 2');
+  assert.equal(await all.last('final', 9), 'none');
+  assert.equal(long.state.epoch, MAX_LONG);
+  const one = nameDirectories(t, () => sharing('127.0.0.1:1', '127.0.0.1:2', short.address));
+  assert.match(await one.last('committed'), /2 of Apache's journal nodes must answer/);
+});
+
+test('fencing can be repeated, and is undone only when an image has all edits', async (t) => {
+  const node = await journalNode(t, 1, [
+    [1, 4],
+    [5, 6],
+  ]);
+  const { config, path, putImage } = nameDirectories(t, () => sharing(node.address));
+  const { version } = await openApacheStorage(config);
+  for (const _ of [1, 2]) await fenceApache(await openApacheStorage(config), env);
+  assert.deepEqual((await openApacheStorage(config)).version, { ...version, isFenced: true });
+  assert.match(readFileSync(path('b', 'VERSION'), 'utf8'), /storageType=NAME_NODE.+--export/);
+  await assert.rejects(unfenceApache(config, env), /has edits after transaction 2/);
+  putImage('a', 100);
+  for (const _ of [1, 2]) await unfenceApache(config, env);
+  assert.deepEqual((await openApacheStorage(config)).version, version);
+  assert.equal(node.state.epoch, 0);
+});
+
+test("Apache counts as running while a directory is locked, or another namenode answers that is not rfs's", async (t) => {
+  let rfsIsRfs: boolean | undefined;
+  const table = new ProtocolTable();
+  table.add(protocols.haService, {
+    getServiceStatus: (call) => call.reply({ state: HAServiceStateProto.STANDBY, rfsIsRfs }),
+  });
+  const other = await serve(t, table);
+  const { top, config } = nameDirectories(t, () => ({
+    'dfs.ha.namenodes.ns': 'nn1,nn2',
+    'dfs.namenode.rpc-address.ns.nn1': '127.0.0.1:1',
+    'dfs.namenode.rpc-address.ns.nn2': other,
+  }));
+  const lock = await lockDirectory(join(top, 'b', 'in_use.lock'));
+  await assert.rejects(checkApacheStopped(config, env), /in_use.lock is locked by \d+@/);
+  await lock.release();
+  await assert.rejects(checkApacheStopped(config, env), /Apache's namenode nn2 at \S+ runs/);
+  rfsIsRfs = true;
+  await checkApacheStopped(config, env);
+});
