@@ -139,9 +139,10 @@ with_dependencies() {
       echo '<project><modelVersion>4.0.0</modelVersion><groupId>rfs</groupId><artifactId>clients</artifactId><version>1</version><dependencies>'
       for each in "$@"; do
         IFS=: read -r group name version <<< "$each"
-        # Hadoop 2 asks for the tools.jar of Java 8.
-        echo "<dependency><groupId>$group</groupId><artifactId>$name</artifactId><version>$version</version>"
-        echo '<exclusions><exclusion><groupId>jdk.tools</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>'
+        echo "<dependency><groupId>$group</groupId><artifactId>$name</artifactId><version>$version</version><exclusions>"
+        # Maven Central has neither the tools.jar of Java 8, which Hadoop 2 asks for, nor Restlet, which Solr asks for.
+        printf '<exclusion><groupId>%s</groupId><artifactId>*</artifactId></exclusion>\n' jdk.tools org.restlet.jee
+        echo '</exclusions></dependency>'
       done
       echo '</dependencies></project>'
     } > "$directory/pom.xml"
@@ -149,6 +150,25 @@ with_dependencies() {
     touch "$directory/complete"
   fi
   echo "$directory/*"
+}
+
+# hadoop_client VERSION|presto|trino: the class path of that version of Hadoop's client, or of the copy in that engine
+hadoop_client() {
+  case $1 in
+    presto) with_dependencies com.facebook.presto.hadoop:hadoop-apache2:2.7.4-12 org.slf4j:slf4j-nop:1.7.36 ;;
+    # Later versions need a newer Java than 17.
+    trino) with_dependencies io.trino.hadoop:hadoop-apache:3.3.5-1 org.slf4j:slf4j-nop:1.7.36 ;;
+    2.*) with_dependencies "org.apache.hadoop:hadoop-common:$1" "org.apache.hadoop:hadoop-hdfs-client:$1" ;;
+    *) with_dependencies "org.apache.hadoop:hadoop-client-api:$1" "org.apache.hadoop:hadoop-client-runtime:$1" ;;
+  esac
+}
+
+# hadoop_xml NAME=VALUE...: prints a file of Hadoop's settings
+hadoop_xml() {
+  local each
+  echo '<configuration>'
+  for each in "$@"; do echo "<property><name>${each%%=*}</name><value>${each#*=}</value></property>"; done
+  echo '</configuration>'
 }
 
 # free_port: a free port of 127.0.0.1, a different one each time. It is below the range for outgoing connections, so
@@ -162,6 +182,26 @@ free_port() {
 
 # describe EXPRESSION: the value of a Python expression, in which the description of rfs up is d
 describe() { python3 -c "import json,sys; d=json.loads(sys.argv[1]); print($1)" "$DESCRIPTION"; }
+
+# start_killer FILE [SPARED]: once the job has written to FILE, kills the leader again and again (failover/killer.py).
+# PAUSE_S is the time for which the group stays whole in between.
+killer_pid=
+start_killer() {
+  touch "$1" "$work/killed"
+  PYTHONDONTWRITEBYTECODE=1 python3 "$clients/failover/killer.py" "$CLUSTER" "$rfs" "$1" "$work/killed" "${@:2}" > "$work/killer.log" 2>&1 &
+  killer_pid=$!
+}
+
+# stop_killer NAME: checks that the leader has been killed at least twice
+stop_killer() {
+  local kills; kills=$(wc -l < "$work/killed")
+  kill "$killer_pid" && [ "$kills" -ge 2 ] || wrong "the leader was killed $kills times: $(cat "$work/killer.log")"
+  killer_pid=
+  ok "$1: the leader was killed $kills times in the middle of the job"
+}
+
+# standby_first: makes sure that the first of several namenodes, which clients ask first, does not lead
+standby_first() { "$rfs" haadmin -transfer "$(describe "d['namenodes'][-1]['id']")" > /dev/null; }
 
 stop_cluster() {
   if [ "$TARGET" = apache ]; then [ ! -d "${CLUSTER:-}" ] || "$compat/apache.sh" down "$CLUSTER"
@@ -190,6 +230,7 @@ finish() {
   [ -z "${storage[*]}" ] || [ -z "$up_pid" ] || "$rfs" storage get / || code=1
   [ -z "$mover_pid" ] || kill "$mover_pid" || code=1
   [ -z "${FEDERATION:-}" ] || count_moves || code=1
+  [ -z "$killer_pid" ] || kill "$killer_pid" 2> /dev/null || true
   cleanup || true
   stop_cluster || true
   [ -z "${POSTGRES_DIRECTORY:-}" ] || "$compat/postgres.sh" down "$POSTGRES_DIRECTORY" || true
@@ -221,6 +262,12 @@ use_libhadoop() {
 # maven ARGUMENTS...: runs Maven, for one script at a time, because its local repository has no locks
 # Maven ends with colour codes and no line break, which would hide the "ok" of the next check.
 maven() { mkdir -p "$HOME/.m2"; flock "$HOME/.m2/rfs.lock" mvn -q -B "$@" >&2 && echo >&2; }
+
+# Options for a Java process that lives for a short time, and those that Hadoop needs on Java 17.
+SMALL_JVM="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData"
+SMALL_JVM+=" --add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED"
+
+java_home() { echo "${JAVA_HOME:-$(dirname "$(dirname "$(readlink -f "$(command -v java)")")")}"; }
 
 # hadoop CLASS ARGUMENTS...: runs a Hadoop class with the cluster's configuration
 hadoop() { java -Xmx1g -XX:TieredStopAtLevel=1 ${JAVA_SETTINGS:-} -cp "$(jars)" "$@"; }

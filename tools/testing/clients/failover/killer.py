@@ -1,6 +1,7 @@
 """python killer.py CLUSTER_DIRECTORY RFS SAID KILLED [SPARED]: waits until a job has written to the file SAID.
 Then kills the leader with -9 again and again, and writes a line to KILLED each time. The namenode SPARED is never
 killed: if it is the leader, it transfers leadership first."""
+import os
 import sys
 import time
 
@@ -16,4 +17,4 @@ while True:
         print(leader, file=file)
     until("it is started again", lambda: cluster.node(leader)["pid"] != 0)
     cluster.whole()
-    time.sleep(1)
+    time.sleep(float(os.environ.get("PAUSE_S", 1)))

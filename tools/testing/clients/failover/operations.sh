@@ -6,8 +6,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 kills=${1:-10}
 settings=(dfs.replication=1 dfs.namenode.fs-limits.min-block-size=16 dfs.heartbeat.interval=1 fs.trash.interval=60)
 apache=$work/apache
-killer=
-cleanup() { [ -z "$killer" ] || kill "$killer" 2>/dev/null; "$compat/apache.sh" down "$apache"; }
+cleanup() { "$compat/apache.sh" down "$apache"; }
 CONF=/nowhere
 classes=$(jars)
 mkdir "$work/classes"
@@ -29,9 +28,7 @@ java -Xmx600m -XX:TieredStopAtLevel=1 -cp "$work/classes:$(jars)" Operations "${
 job=$!
 if [ "$kills" = 0 ]; then sleep 30
 else
-  PYTHONDONTWRITEBYTECODE=1 python3 "$clients/failover/killer.py" "$CLUSTER" "$rfs" "$work/answers" "$work/killed" "$spared" \
-    > "$work/killer.log" 2>&1 &
-  killer=$!
+  start_killer "$work/answers" "$spared"
   while kill -0 $job && [ "$(wc -l < "$work/killed")" -lt "$kills" ]; do sleep 0.5; done
 fi
 touch "$work/stop"

@@ -4,18 +4,14 @@
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 need java mvn
 version=$1
-if [[ $version = 2.* ]]; then
-  client=$(with_dependencies "org.apache.hadoop:hadoop-common:$version" "org.apache.hadoop:hadoop-hdfs-client:$version")
-else
-  client=$(with_dependencies "org.apache.hadoop:hadoop-client-api:$version" "org.apache.hadoop:hadoop-client-runtime:$version")
-fi
+client=$(hadoop_client "$version")
 UP_OPTIONS="--namenodes 3 --no-flight"
 # A pause of the standby or a busy machine must not cause an election.
 start_cluster 1 rfs.raft.election-timeout=5000
 read -ra standby <<< "$(describe "next(f\"{n['pid']} {n['id']} {n['rpc']} {n['http']}\" for n in d['namenodes'] if n['state'] != 'active')")"
 leader=$(describe "next(n['rpc'] for n in d['namenodes'] if n['state'] == 'active')")
 cleanup() { kill -CONT "${standby[0]}"; }
-java -Xmx400m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --add-opens=java.base/java.lang=ALL-UNNAMED -cp "$CONF:$client" \
+java -Xmx400m $SMALL_JVM -cp "$CONF:$client" \
   "$here/Providers.java" "${standby[@]:0:3}" "$leader" 2> "$work/java.log" | sed "s/^ok /ok Hadoop $version: /" ||
   wrong "Hadoop $version: $(tail -n 30 "$work/java.log")"
 curl -s "http://${standby[3]}/fsck?ugi=$(id -un)&path=/" | grep 'is HEALTHY' > /dev/null || wrong "fsck at a standby"

@@ -14,10 +14,7 @@ UP_OPTIONS="--namenodes 3"
 start_cluster 3
 cd "$work"
 javac -cp "$cache/lib/*" -d classes "$here/flink/Numbers.java"
-touch said
-PYTHONDONTWRITEBYTECODE=1 python3 "$clients/failover/killer.py" "$CLUSTER" "$rfs" "$work/said" "$work/killed" > killer.log 2>&1 &
-killer=$!
-cleanup() { kill "$killer" 2>/dev/null; }
+start_killer "$work/said"
 java -Xmx1g -XX:TieredStopAtLevel=1 -cp "classes:$cache/lib/*:$(jars)" Numbers "$HDFS/flink" "$count" 2> flink.log > said &
 wait $! || { grep -E "Exception|Caused" flink.log | head -20 >&2; wrong "Flink $version"; }
 [ -s killed ] || { cat killer.log >&2; wrong "no leader was killed"; }

@@ -37,11 +37,7 @@ case $scheme in
 esac
 cd "$work"
 touch said
-if [ "$scheme" = failover ]; then
-  PYTHONDONTWRITEBYTECODE=1 python3 "$clients/failover/killer.py" "$CLUSTER" "$rfs" "$work/said" "$work/killed" > killer.log 2>&1 &
-  killer=$!
-  cleanup() { kill "$killer" 2>/dev/null; }
-fi
+[ "$scheme" != failover ] || start_killer "$work/said"
 if [ "$scheme" = striped ]; then
   # The first datanode stays for Flight.
   for each in 1 2; do
@@ -52,11 +48,7 @@ if [ "$scheme" = striped ]; then
   cleanup() { kill "$killer" 2>/dev/null; }
 fi
 "$python" "$here/spark_job.py" "$root" "$version" 2> spark.log > >(tee said) || { grep -E "Error|Exception|Caused" "$work/spark.log" | head -20 >&2; tail -20 "$work/spark.log" >&2; wrong "Spark $version"; }
-if [ "$scheme" = failover ]; then
-  kills=$(wc -l < killed)
-  [ "$kills" -ge 2 ] || { cat killer.log >&2; wrong "the leader was killed $kills times"; }
-  ok "Spark $version: the leader was killed $kills times in the middle of the job"
-fi
+[ "$scheme" != failover ] || stop_killer "Spark $version"
 if [ "$scheme" = local ]; then
   total() { for http in $(describe "' '.join(n['http'] for n in d['datanodes'])"); do curl -s "$http/metrics"; done | awk -v name="$1" '$1 == name { sum += $2 } END { print sum }'; }
   opens=$(total rfs_datanode_short_circuit_opens_total)
