@@ -76,7 +76,7 @@ await inScratch('large-move', async (directory) => {
     ['--nameservices', '2', '--namenodes', '3', '--datanodes', '2', '--dir', directory],
     BOTH_CORES,
   );
-  const [leader, follower] = ['active', 'observer'].map((role) => namenodeOf(directory, 'ns1', role).rpc) as [
+  const [leader, follower] = ['active', 'standby'].map((role) => namenodeOf(directory, 'ns1', role).rpc) as [
     string,
     string,
   ];

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { answerJmx } from '@rfs/base/jmx';
+import { Metrics, ProcessActivity } from '@rfs/base/metrics';
+import { VirtualClock } from '@rfs/base/system';
+import { declareLatencies } from '../node/latencies.js';
 import type { BlockPoolService, NamenodeActor } from '../reports/index.js';
 import { type BeanSource, datanodeBeans } from './beans.js';
 
@@ -38,6 +41,10 @@ const SOURCE: BeanSource = {
   failedDirectories: () => [{ directory: '/d3', failedAtMs: 5 }],
   counters: { active: 1, copies: 0, reconstructionXmits: 0 } as BeanSource['counters'],
   scans: () => undefined,
+  reconstructions: () => undefined,
+  latencies: declareLatencies(new Metrics()),
+  process: new ProcessActivity(new VirtualClock()),
+  monotonicMs: () => 0,
   version: '3.4.1',
   isSecure: false,
   hostName: 'dn',

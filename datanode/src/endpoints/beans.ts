@@ -1,20 +1,18 @@
 import { requireAddress } from '@rfs/base/address';
 import { type Bean, compactJson, type JmxObject, makeBean, processBeans } from '@rfs/base/jmx';
+import type { ProcessActivity } from '@rfs/base/metrics';
 import { type BlockPoolService, type FailedDirectory, failureSummary } from '../reports/index.js';
-import type { ScanCounters } from '../scanner/index.js';
 import type { Volume } from '../store/index.js';
-import type { TransferCounters } from '../transfer/index.js';
+import { type ActivitySource, dataNodeActivity } from './activity.js';
 
 const MS_PER_SECOND = 1000;
 
 /** The data that the beans show. */
-export interface BeanSource {
+export interface BeanSource extends ActivitySource {
   readonly uuid: string;
   readonly namenodes: BlockPoolService;
   readonly failedDirectories: () => readonly FailedDirectory[];
-  readonly counters: TransferCounters;
-  /** Undefined until the replicas are open. */
-  scans(): ScanCounters | undefined;
+  readonly process: ProcessActivity;
   readonly version: string;
   readonly isSecure: boolean;
   readonly hostName: string;
@@ -28,7 +26,8 @@ export interface BeanSource {
 
 /** The datanode's beans that tools read. They have Apache's names (DataNodeInfo, FSDatasetState, DataNodeActivity). */
 export function datanodeBeans(source: BeanSource): readonly Bean<void>[] {
-  const { hostName, counters } = source;
+  const { hostName } = source;
+  const readActivity = dataNodeActivity(source);
   const activity = `DataNodeActivity-${hostName}-${source.dataPort}`;
   return [
     bean('DataNodeInfo', 'org.apache.hadoop.hdfs.server.datanode.DataNode', () => dataNodeInfo(source)),
@@ -48,16 +47,10 @@ export function datanodeBeans(source: BeanSource): readonly Bean<void>[] {
       'tag.SessionId': null,
       'tag.Context': 'dfs',
       'tag.Hostname': hostName,
-      BytesWritten: counters.bytesWritten,
-      BytesRead: counters.bytesRead,
-      BlocksWritten: counters.blocksWritten,
-      BlocksRead: counters.blocksRead,
-      BlocksVerified: source.scans()?.verified ?? 0,
-      BlockVerificationFailures: counters.corruptFound + (source.scans()?.damaged ?? 0),
+      ...readActivity(),
       VolumeFailures: failures(source)?.failedStorageLocations.length ?? 0,
-      DataNodeActiveXceiversCount: counters.active,
     })),
-    ...processBeans({ service: 'DataNode', hostName, nowMs: source.nowMs }),
+    ...processBeans({ service: 'DataNode', hostName, nowMs: source.nowMs, activity: source.process }),
   ];
 }
 
@@ -95,7 +88,7 @@ function namenodeContacts(pool: BlockPoolService): readonly JmxObject[] {
     const { namenode, connected, heartbeatMs, reportMs } = actor.contact;
     return {
       NamenodeAddress: namenode,
-      NamenodeHaState: pool.isActive(actor) ? 'active' : 'observer',
+      NamenodeHaState: pool.isActive(actor) ? 'active' : connected ? 'standby' : 'Unknown',
       BlockPoolID: pool.poolId,
       ActorState: connected ? 'RUNNING' : 'CONNECTING',
       LastHeartbeat: seconds(heartbeatMs),

@@ -1,2 +1,3 @@
+export type { Latencies } from './activity.js';
 export { datanodeBeans } from './beans.js';
 export { openHttp } from './http.js';

@@ -4,8 +4,10 @@ import type { Lifecycle } from '@rfs/base/lifecycle';
 import { Metrics } from '@rfs/base/metrics';
 import { watchRevocations } from '@rfs/client/dfs';
 import { FailedLogins, type GroupMapping, openGroups } from '@rfs/protocol/users';
+import type { Latencies } from '../endpoints/index.js';
 import { AccessControl } from '../transfer/index.js';
 import type { DatanodeEnv } from './env.js';
+import { declareLatencies } from './latencies.js';
 import { recordRefusals } from './metrics.js';
 import { accessSettings } from './settings.js';
 
@@ -15,6 +17,7 @@ export interface DatanodeBase {
   readonly env: DatanodeEnv;
   readonly lifecycle: Lifecycle;
   readonly metrics: Metrics;
+  readonly latencies: Latencies;
   readonly failedLogins: FailedLogins;
   readonly groups: GroupMapping;
   readonly revocations: ReturnType<typeof watchRevocations>;
@@ -34,7 +37,17 @@ export function openBase(config: Config, env: DatanodeEnv, lifecycle: Lifecycle)
     recordRefusals(metrics, failedLogins),
   );
   const groups = openGroups(config, clock, log);
-  return { config, env, lifecycle, metrics, failedLogins, groups, revocations, access };
+  return {
+    config,
+    env,
+    lifecycle,
+    metrics,
+    latencies: declareLatencies(metrics),
+    failedLogins,
+    groups,
+    revocations,
+    access,
+  };
 }
 
 /** The name that the datanode registers with, and that its Kerberos principal has. */

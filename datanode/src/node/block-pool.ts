@@ -125,7 +125,10 @@ export class BlockPool {
           if (digest === null) digests.want(block);
         },
         digestComputed: (block, volume, digest) => events.digestComputed(block, volume, digest),
-        deleted: (blockId, generationStamp, volume) => events.deleted(blockId, generationStamp, volume),
+        deleted: (blockId, generationStamp, volume) => {
+          transfers.counters.blocksRemoved++;
+          events.deleted(blockId, generationStamp, volume);
+        },
         mistaken: (view) => events.mistaken(view),
         fileSkipped: (path, error) => log.warn('a file that cannot be used was skipped', { path, error }),
         volumeFailed: (volume, volumes) => volumeFailed(volume, volumes, events, options),

@@ -1,4 +1,4 @@
-import { type Address, type Config, datanodeOptions as options } from '@rfs/base/config';
+import { type Address, datanodeOptions as options } from '@rfs/base/config';
 import { Throttle } from '@rfs/base/env';
 import { BlockPoolService, ClusterDatanodes, type DatanodeAddress } from '../reports/index.js';
 import type { NamespaceIdentity, ReplicaStore } from '../store/index.js';
@@ -8,9 +8,8 @@ import {
   DomainServer,
   LocalReads,
   LoopbackConnection,
+  newCounters,
   nodeNetwork,
-  ParityFindings,
-  PeerLatencies,
   RemoteInternalBlocks,
   SegmentPool,
   ShortCircuitRegistry,
@@ -65,7 +64,7 @@ export class DataLayer {
     this.base = base;
     this.disks = disks;
     this.settings = config.live(transferSettings);
-    this.counters = newCounters(config);
+    this.counters = newCounters(base.latencies.transfers, config.live(slowPeerLimits));
     this.balancing = new Throttle(clock, config.get(options.balanceBandwidth));
     this.context = {
       clock,
@@ -166,21 +165,4 @@ export class DataLayer {
     publishPullMetrics(metrics, () => this.pool?.pulls);
     publishScanMetrics(metrics, () => this.pool?.scanners.counters);
   }
-}
-
-function newCounters(config: Config): TransferCounters {
-  return {
-    active: 0,
-    writers: 0,
-    copies: 0,
-    reconstructionXmits: 0,
-    parity: new ParityFindings(),
-    moves: 0,
-    bytesRead: 0,
-    bytesWritten: 0,
-    blocksRead: 0,
-    blocksWritten: 0,
-    corruptFound: 0,
-    peers: new PeerLatencies(config.live(slowPeerLimits)),
-  };
 }

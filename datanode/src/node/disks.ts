@@ -13,13 +13,20 @@ export interface Disks {
 }
 
 /** Locks the data directories. Their replicas are read later, when a namenode has named the block pool. */
-export async function openDisks({ config, env, lifecycle }: DatanodeBase): Promise<Disks> {
+export async function openDisks({ config, env, lifecycle, latencies }: DatanodeBase): Promise<Disks> {
   const { clock, random, log, threads } = env;
   const paths = config.get(options.dataDirs).map(({ path }) => path);
   // This must be shorter than the client's timeout. Otherwise the client would blame a neighbour in the pipeline.
   const stallMs = transferSettings(config).readTimeoutMs / 2;
   const timeouts = { stallMs, failureMs: config.get(options.diskTimeoutMs) };
-  const files = new QueuedFiles({ files: nodeFiles, clock, directories: paths, timeouts, threads });
+  const files = new QueuedFiles({
+    files: nodeFiles,
+    clock,
+    directories: paths,
+    timeouts,
+    threads,
+    latencies: latencies.disks,
+  });
   env.mayHang(() => files.isStuck);
   lifecycle.add('disks', () => files.stop());
   const directories = await lifecycle.open(

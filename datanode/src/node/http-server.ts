@@ -19,14 +19,14 @@ import { openWebHdfs } from './webhdfs.js';
 
 /** Opens the HTTP ports: WebHDFS, JMX and metrics. `host` and `port` of the result are those that clients use. */
 export async function openHttpServer(
-  { config, env, lifecycle, metrics, failedLogins, groups, revocations }: DatanodeBase,
+  { config, env, lifecycle, metrics, latencies, failedLogins, groups, revocations }: DatanodeBase,
   { directories: { datanodeUuid }, failedDirectories }: Disks,
   data: DataLayer,
   addresses: { readonly data: Address; readonly ipc: Address },
 ): Promise<Address & Pick<HttpServer, 'httpPort' | 'httpsPort'>> {
   const { clock, log, user } = env;
   const { namenodes, counters, localReplicas } = data;
-  await openProcessMetrics(metrics, lifecycle, clock);
+  const process = await openProcessMetrics(metrics, lifecycle, clock);
   const web = { http: config.get(options.httpAddress), https: config.get(options.httpsAddress) };
   const hostName = hostNameOf(config);
   const http = await lifecycle.open(
@@ -42,6 +42,10 @@ export async function openHttpServer(
             failedDirectories,
             counters,
             scans: () => data.pool?.scanners.counters,
+            reconstructions: () => data.pool?.reconstructions.counters,
+            latencies,
+            process,
+            monotonicMs: () => clock.monotonicMs(),
             version: SOFTWARE_VERSION,
             isSecure: isSecure(config),
             hostName,

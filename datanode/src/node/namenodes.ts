@@ -4,7 +4,7 @@ import { ClientIdentity, type LivenessProbe, protocols, ReconnectingRpcClient } 
 import { type BlockPoolService, type FailedDirectory, NamenodeActor } from '../reports/index.js';
 import type { TransferCounters } from '../transfer/index.js';
 import { callingAddress, namenodeAddresses } from './addresses.js';
-import type { DatanodeEnv } from './env.js';
+import type { DatanodeBase } from './base.js';
 import { actorTimes } from './settings.js';
 import { resolveHost, unlistedNamenodes } from './unlisted.js';
 
@@ -28,8 +28,7 @@ export interface NamenodeConnections {
 
 /** Starts to report to all namenodes. */
 export function reportToNamenodes(
-  config: Config,
-  env: DatanodeEnv,
+  { config, env, latencies }: DatanodeBase,
   pool: BlockPoolService,
   counters: TransferCounters,
   failedDirectories: () => readonly FailedDirectory[],
@@ -78,6 +77,7 @@ export function reportToNamenodes(
       random: random.fork(`reports to ${name}`),
       log,
       times,
+      latencies: latencies.reports,
       load: () => ({
         copies: counters.copies + counters.reconstructionXmits,
         transfers: counters.active,

@@ -8,4 +8,4 @@ export { stateToProto, VolumeReport } from './full-report.js';
 export { type DatanodeLoad, type FailedDirectory, failureSummary } from './heartbeat.js';
 export { type DatanodeAddress, SOFTWARE_VERSION } from './identity.js';
 export { IncrementalReports, incrementalProto, type ReportedVolume } from './incremental.js';
-export { type ActorTimes, NamenodeActor } from './namenode-actor.js';
+export { type ActorTimes, NamenodeActor, type ReportLatencies } from './namenode-actor.js';

@@ -1,6 +1,7 @@
 import { type Clock, type Random, untilNextMs } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
+import type { HistogramSeries } from '@rfs/base/metrics';
 import type {
   DatanodeCommandProto,
   DatanodeRegistrationProto,
@@ -43,6 +44,13 @@ export interface ActorTimes {
   readonly splitThreshold: number;
 }
 
+/** In seconds, how long it takes to collect a report, to send it and to get the answer. */
+export interface ReportLatencies {
+  readonly heartbeat: HistogramSeries;
+  readonly incremental: HistogramSeries;
+  readonly full: HistogramSeries;
+}
+
 export interface ActorOptions {
   /** host:port, for messages. */
   readonly name: string;
@@ -51,6 +59,7 @@ export interface ActorOptions {
   readonly random: Random;
   readonly log: Logger;
   readonly times: ActorTimes;
+  readonly latencies: ReportLatencies;
   readonly load: () => DatanodeLoad;
   readonly failedDirectories: () => readonly FailedDirectory[];
   readonly defer: (action: () => void) => void;
@@ -301,6 +310,7 @@ export class NamenodeActor implements Actor {
     if ((response.rfsNameservice ?? '') !== this.nameservice) return this.registerAgain();
     this.announcedShutdown = shuttingDown;
     this.heartbeatAtMs = nowMs;
+    this.recordTime('heartbeat', nowMs);
     this.heartbeatDueMs = nextMs;
     this.leaseId = response.fullBlockReportLeaseId ?? 0n;
     this.service.onActiveClaim(this, response.haStatus);
@@ -313,17 +323,23 @@ export class NamenodeActor implements Actor {
 
   private async incremental(): Promise<void> {
     const taken = this.reports.take();
-    this.incrementalDueMs = this.options.clock.monotonicMs() + this.options.times.incrementalMs;
+    const startedMs = this.options.clock.monotonicMs();
+    this.incrementalDueMs = startedMs + this.options.times.incrementalMs;
     try {
       await callNamenode(this.caller, 'blockReceivedAndDeleted', {
         registration: this.registration!,
         blockPoolId: this.service.poolId,
         blocks: incrementalProto(taken),
       });
+      this.recordTime('incremental', startedMs);
     } catch (error) {
       this.reports.putBack(taken);
       throw error;
     }
+  }
+
+  private recordTime(report: keyof ReportLatencies, startedMs: number): void {
+    this.options.latencies[report].observe((this.options.clock.monotonicMs() - startedMs) / 1000);
   }
 
   private async full(): Promise<void> {
@@ -345,6 +361,7 @@ export class NamenodeActor implements Actor {
       if (cmd !== undefined) this.processCommands([cmd]);
     }
     this.reportAtMs = startedMs;
+    this.recordTime('full', startedMs);
     this.fullReportDueMs = startedMs + times.fullReportMs;
     if (this.comparesDigests) this.digests.begin();
     log.info('sent a full block report', {

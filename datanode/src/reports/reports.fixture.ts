@@ -3,8 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { silentLogger } from '@rfs/base/log';
+import { Metrics } from '@rfs/base/metrics';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
 import type { DatanodeCommandProto } from '@rfs/protocol/messages';
+import { declareLatencies } from '../node/latencies.js';
 import { nodeFiles, openStore, RoundRobinPolicy, StorageDirectories, type Volume } from '../store/index.js';
 import { BlockPoolService, type Commander } from './block-pool-service.js';
 import { FakeNamenode } from './fake-namenode.fixture.js';
@@ -91,6 +93,7 @@ export class Fixture {
       setUp(namenode, i);
       this.namenodes.push(namenode);
       const actor = new NamenodeActor(this.service, {
+        latencies: declareLatencies(new Metrics()).reports,
         name: `nn${i}`,
         caller: namenode,
         clock: this.clock,

@@ -37,7 +37,7 @@ export {
   META_HEADER_BYTES,
 } from './disk/meta-header.js';
 export { nodeFiles } from './disk/node-files.js';
-export { QueuedFiles } from './disk/queued-files.js';
+export { type DiskLatencies, QueuedFiles } from './disk/queued-files.js';
 export { OpenReplica, type ReplicaOwner, type ReplicaState, settledState } from './open-replica.js';
 export { openStore } from './open-store.js';
 export { isPinned, isShared, pinReplica } from './pinning.js';

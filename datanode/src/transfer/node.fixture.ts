@@ -5,9 +5,11 @@ import { clientOptions, loadConfig } from '@rfs/base/config';
 import { Throttle } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
+import { Metrics } from '@rfs/base/metrics';
 import { seededRandom, systemClock } from '@rfs/base/system';
 import { clientSettings } from '@rfs/client/settings';
 import type { DatanodeInfoProto } from '@rfs/protocol/messages';
+import { declareLatencies } from '../node/latencies.js';
 import {
   type Block,
   blockText,
@@ -20,9 +22,8 @@ import {
   type StorageType,
 } from '../store/index.js';
 import { type TestSecurity, testAccess } from './access.fixture.js';
-import { ParityFindings } from './groups/parity-findings.js';
+import { newCounters } from './counters.js';
 import { RemoteInternalBlocks } from './groups/remote-internal-blocks.js';
-import { PeerLatencies } from './receiving/peer-latencies.js';
 import { TransferServer } from './server.js';
 import type { TransferCounters, TransferService } from './service.js';
 import type { Connection, TransferContext } from './wire/connection.js';
@@ -57,20 +58,11 @@ export class TestNode {
   readonly suspects: string[] = [];
   readonly missing: BlockId[] = [];
   readonly justRead: BlockId[] = [];
-  readonly counters: TransferCounters = {
-    active: 0,
-    writers: 0,
-    copies: 0,
-    reconstructionXmits: 0,
-    parity: new ParityFindings(),
-    moves: 0,
-    bytesRead: 0,
-    bytesWritten: 0,
-    blocksRead: 0,
-    blocksWritten: 0,
-    corruptFound: 0,
-    peers: new PeerLatencies({ minPeers: 2, minPackets: 10, minMs: 5 }),
-  };
+  readonly counters: TransferCounters = newCounters(declareLatencies(new Metrics()).transfers, {
+    minPeers: 2,
+    minPackets: 10,
+    minMs: 5,
+  });
   /** The causes for which requests were refused. */
   readonly refusals: string[] = [];
   readonly uuid: string;

@@ -18,6 +18,7 @@ import {
 } from '@rfs/protocol/messages';
 import { grantOf } from '@rfs/protocol/tokens';
 import { Op } from '@rfs/protocol/transfer';
+import { countRequest } from './counters.js';
 import { checksumGroup } from './groups/group-checksum.js';
 import { acceptHandshake } from './handshake.js';
 import { replaceBlock, transferBlock } from './move-operation.js';
@@ -108,8 +109,13 @@ export class TransferServer {
         const service = this.service();
         if (service === null) throw new Error('the datanode has not registered yet');
         service.counters.active++;
+        const beganMs = this.context.clock.monotonicMs();
         try {
           await this.request(service, connection, op);
+          countRequest(service.counters, op, connection, this.context.clock.monotonicMs() - beganMs);
+        } catch (error) {
+          if (error instanceof ConnectionLost) service.counters.networkErrors++;
+          throw error;
         } finally {
           service.counters.active--;
         }

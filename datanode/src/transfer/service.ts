@@ -1,6 +1,7 @@
 import type { Clock, Throttle } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
+import type { HistogramSeries } from '@rfs/base/metrics';
 import type { Tracer } from '@rfs/base/tracing';
 import type { DatanodeInfoProto } from '@rfs/protocol/messages';
 import type { Block, ReplicaStore, Volume } from '../store/index.js';
@@ -26,6 +27,17 @@ export interface TransferSettings {
   readonly useHostname: boolean;
 }
 
+/** In seconds, the times of the requests on the data port. */
+export interface TransferLatencies {
+  readonly read: HistogramSeries;
+  readonly write: HistogramSeries;
+  readonly copy: HistogramSeries;
+  readonly replace: HistogramSeries;
+  readonly checksum: HistogramSeries;
+  /** From forwarding a packet to the ack of the next datanode. Each pipeline times one packet at a time. */
+  readonly packetAck: HistogramSeries;
+}
+
 /** Counters of finished and running transfers. */
 export interface TransferCounters {
   /** Requests that are being served. */
@@ -43,7 +55,14 @@ export interface TransferCounters {
   bytesWritten: number;
   blocksRead: number;
   blocksWritten: number;
+  blocksRemoved: number;
   corruptFound: number;
+  /** Requests by where they came from: this machine or another one. */
+  readonly reads: { local: number; remote: number };
+  readonly writes: { local: number; remote: number };
+  /** Requests that ended because a connection was lost. */
+  networkErrors: number;
+  readonly latencies: TransferLatencies;
   /** How fast other datanodes take data. */
   readonly peers: PeerLatencies;
 }

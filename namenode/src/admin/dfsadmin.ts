@@ -1,32 +1,21 @@
-import type { Failure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
-import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
+import type { ClientMethod, RequestOf } from '@rfs/protocol/service';
 import type { Calls, Handler } from '../clients/index.js';
 import type { HostManager } from '../datanodes/index.js';
-import { checkSuperuser, safeModeRefusal } from '../namespace/index.js';
+import { checkSuperuser, NEWEST_VERSION } from '../namespace/index.js';
 import type { MetaSaveDeps } from './metasave/metasave.js';
 
 export interface DfsAdminDeps extends MetaSaveDeps {
   readonly hosts: HostManager;
   readonly wakeBlocks: () => void;
+  /** Makes the store durable with all that was applied, and compacts the log. */
+  readonly saveNamespace: (done: (error: Error | null) => void) => void;
 }
 
 /** HdfsServerConstants.MAX_BANDWIDTH_PER_DATANODE */
 const MAX_BANDWIDTH_BYTES = 1024 ** 4;
 
-/** Makes a handler for an operators' call that does not change the namespace. */
-function forSuperusers<M extends ClientMethod>(
-  /** The name of the call in HDFS's audit log. */
-  operation: string,
-  check: (deps: DfsAdminDeps, request: RequestOf<M>) => Failure | undefined,
-  respond: (deps: DfsAdminDeps, request: RequestOf<M>) => ResponseOf<M>,
-): Handler<M, DfsAdminDeps> {
-  return (deps, request, _context, caller, sink) => {
-    const refusal = checkSuperuser(caller, operation) ?? check(deps, request);
-    if (refusal === undefined) sink.reply(respond(deps, request));
-    else sink.fail(refusal);
-  };
-}
+const NOT_IN_SAFE_MODE = failure('IOException', 'Safe mode should be turned ON in order to create namespace image.');
 
 /** FSNamesystem.getFailedStorageCommand. */
 function restoreOperation({ arg }: RequestOf<'restoreFailedStorage'>): string {
@@ -34,38 +23,41 @@ function restoreOperation({ arg }: RequestOf<'restoreFailedStorage'>): string {
   return arg === 'true' ? 'enableRestoreFailedStorage' : 'disableRestoreFailedStorage';
 }
 
-const always = (): undefined => undefined;
-const nothing = (): Record<never, never> => ({});
+/** Makes the handler of a call for which rfs has no work. Hadoop's tools would print "successful" for any answer. */
+function refused<M extends ClientMethod>(operation: string, why: string): Handler<M, DfsAdminDeps> {
+  return (_deps, _request, _context, caller, sink) =>
+    sink.fail(checkSuperuser(caller, operation) ?? failure('IOException', why));
+}
 
 /**
  * The calls of operators (hdfs dfsadmin). In HDFS some of them manage images and edit files. Here the log and the store
  * do that by themselves.
  */
 export const dfsAdminCalls = {
-  // Nothing has to be saved, because every answered change is already in the log.
   saveNamespace: {
     route: 'LEADER',
     target: 'ALL',
     audit: { command: 'saveNamespace' },
-    handler: forSuperusers(
-      'saveNamespace',
-      ({ blocks }) =>
-        blocks.safeMode.on
-          ? undefined
-          : failure('IOException', 'Safe mode should be turned ON in order to create namespace image.'),
-      () => ({ saved: true }),
-    ),
+    handler: ({ blocks, saveNamespace }, _request, _context, caller, sink) => {
+      const denied = checkSuperuser(caller, 'saveNamespace');
+      if (denied !== undefined) sink.fail(denied);
+      else if (!blocks.safeMode.on) sink.fail(NOT_IN_SAFE_MODE);
+      else {
+        saveNamespace((error) =>
+          error === null
+            ? sink.reply({ saved: true })
+            : sink.fail(failure('IOException', `The namespace could not be saved: ${error.message}`)),
+        );
+      }
+    },
   },
-  // Operators cannot start new segments of the log. The answer is the next entry, where a new segment would start.
   rollEdits: {
     route: 'CHANGE',
     target: 'ANY',
     audit: { command: 'rollEditLog' },
-    handler: forSuperusers(
+    handler: refused(
       'rollEditLog',
-      ({ blocks, clock }) =>
-        blocks.safeMode.on ? safeModeRefusal('Log not rolled', blocks.safeModeTip(clock.monotonicMs())) : undefined,
-      ({ machine }) => ({ newSegmentTxId: machine.appliedIndex + 1 }),
+      'The log cannot be rolled: its segments are of no use without the store. For a backup, use "rfs backup FILE".',
     ),
   },
   // Each namenode has its own lists of hosts, so operators' tools ask all of them (DFSAdmin.refreshNodes).
@@ -97,36 +89,36 @@ export const dfsAdminCalls = {
       else sink.fail(denied);
     },
   },
-  // There is no older layout of the files that could be restored.
   finalizeUpgrade: {
     route: 'LEADER',
     target: 'ANY',
     audit: { command: 'finalizeUpgrade' },
-    handler: forSuperusers('finalizeUpgrade', always, nothing),
+    handler: refused(
+      'finalizeUpgrade',
+      'There is nothing to finalize: an upgrade ends by itself once all namenodes run the newer version. See "rfs haadmin -status".',
+    ),
   },
   upgradeStatus: {
     route: 'LEADER',
     target: 'ANY',
     audit: 'NONE',
-    handler: (_deps, _request, _context, _caller, sink) => sink.reply({ upgradeFinalized: true }),
+    handler: ({ machine }, _request, _context, _caller, sink) =>
+      sink.reply({ upgradeFinalized: machine.state.version >= NEWEST_VERSION }),
   },
   setBalancerBandwidth: {
     route: 'CHANGE',
     target: 'ANY',
     audit: { command: 'setBalancerBandwidth' },
-    handler: forSuperusers(
-      'setBalancerBandwidth',
-      (_deps, { bandwidth }) =>
-        bandwidth <= MAX_BANDWIDTH_BYTES
-          ? undefined
-          : failure(
-              'IllegalArgumentException',
-              `Bandwidth should not exceed maximum limit ${MAX_BANDWIDTH_BYTES} bytes per second`,
-            ),
-      ({ blocks }, { bandwidth }) => {
+    handler: ({ blocks }, { bandwidth }, _context, caller, sink) => {
+      const denied = checkSuperuser(caller, 'setBalancerBandwidth');
+      if (denied !== undefined) sink.fail(denied);
+      else if (bandwidth > MAX_BANDWIDTH_BYTES) {
+        const text = `Bandwidth should not exceed maximum limit ${MAX_BANDWIDTH_BYTES} bytes per second`;
+        sink.fail(failure('IllegalArgumentException', text));
+      } else {
         for (const datanode of blocks.datanodeReport('LIVE')) datanode.balancerBandwidth = bandwidth;
-        return {};
-      },
-    ),
+        sink.reply({});
+      }
+    },
   },
 } satisfies Calls<DfsAdminDeps>;

@@ -190,6 +190,8 @@ export interface ClusterStats {
   readonly liveDatanodes: number;
   readonly deadDatanodes: number;
   readonly staleDatanodes: number;
+  /** How often a datanode was declared dead for its silence, since the start. */
+  readonly expiredHeartbeats: number;
   readonly blocks: number;
   readonly completeBlocks: number;
   readonly safeBlocks: number;
@@ -199,6 +201,8 @@ export interface ClusterStats {
   readonly missingBlocksReplicationOne: number;
   readonly highestPriorityLowRedundancyBlocks: number;
   readonly pendingReconstructionBlocks: number;
+  /** How often ordered copies have not arrived in time, since the start. */
+  readonly timedOutReconstructions: number;
   readonly pendingDeletionBlocks: number;
   readonly postponedBlocks: number;
   readonly excessReplicas: number;

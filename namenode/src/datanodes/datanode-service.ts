@@ -195,7 +195,7 @@ export class DatanodeService {
     return {
       cmds,
       haStatus: {
-        state: this.leadership.leading ? HaState.ACTIVE : HaState.OBSERVER,
+        state: this.leadership.leading ? HaState.ACTIVE : HaState.STANDBY,
         txid: this.leadership.appliedIndex,
       },
       rollingUpgradeStatus: undefined,

@@ -146,6 +146,7 @@ export {
   type StateMachineOptions,
 } from './state-machine.js';
 export {
+  countTokens,
   findToken,
   isRevoked,
   listTokens,

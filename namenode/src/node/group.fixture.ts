@@ -273,6 +273,7 @@ export class TestNode implements Group, LeaderForwarder {
       callers: new Callers(groups, { owner: 'root', supergroup: 'supergroup', permissionsEnabled }),
       hosts: new HostManager(blocks, clock, async () => NO_HOSTS),
       metaFiles: new MetaFiles(new SimulatedDisk(), '/logs'),
+      saveNamespace: (done) => store.whenDurable(done),
       openReader: () => new SnapshotReader(() => store.snapshot(), 256),
       keyProvider: cluster.keyProvider,
       forwarder: this,

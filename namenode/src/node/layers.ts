@@ -82,6 +82,8 @@ export interface ServiceDeps {
   /** Without them there are no block tokens. */
   readonly blockTokens?: BlockTokenSettings | undefined;
   readonly metaFiles: MetaFiles;
+  /** Carries out `dfsadmin -saveNamespace`. */
+  readonly saveNamespace: (done: (error: Error | null) => void) => void;
   /** Reads the store for a backup. */
   readonly openReader: () => StateReader;
   readonly forwarder: LeaderForwarder;
@@ -205,6 +207,7 @@ export function adminLayer(
     hosts,
     shortName,
     metaFiles,
+    saveNamespace: deps.saveNamespace,
     hostName,
     proposer,
     scheduler,

@@ -1,9 +1,11 @@
 import { dirname, join, resolve } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
+import { isFailure } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { ClientIdentity, type ClusterSecret } from '@rfs/protocol/rpc';
 import {
+  configurationOf,
   datanodePolicy,
   datanodeUsers,
   FailedLogins,
@@ -30,6 +32,8 @@ import { openKeyProvider } from './key-provider.js';
 import { rpcAddress } from './ports/addresses.js';
 import { Services } from './services.js';
 import { JournalTrimmer, type Stored } from './storage/storage.js';
+
+const HOST_LISTS = [options.hostsFile, options.excludedHostsFile, options.hostsProvider];
 
 /** The services between the core and the endpoints. */
 export interface NamenodeServices {
@@ -67,14 +71,18 @@ export async function openServices(
     scriptArguments: config.get(options.topologyScriptArguments),
     logger: log,
   });
-  const hosts = new HostManager(blocks, clock, () =>
-    readHostFiles({
+  // As in HDFS, a refresh also finds lists that the settings did not name at the start.
+  const hosts = new HostManager(blocks, clock, async () => {
+    const newer = configurationOf(env.reread);
+    if (isFailure(newer)) return newer;
+    for (const { key } of HOST_LISTS) config.adopt(key, newer);
+    return readHostFiles({
       included: config.get(options.hostsFile),
       excluded: config.get(options.excludedHostsFile),
       combined: config.get(options.hostsProvider).endsWith('.CombinedHostFileManager'),
       logger: log,
-    }),
-  );
+    });
+  });
   // Unreadable lists of hosts do not prevent a namenode's start; `refresh` logs what it cannot read.
   await hosts.refresh();
   const groups = openGroups(config, clock, log);
@@ -120,6 +128,7 @@ export async function openServices(
     keyProvider: openKeyProvider(config, env, lifecycle),
     blockTokens: blockTokenSettings(config, core.secret),
     metaFiles: new MetaFiles(env.disk, logDirectory(config, core.directories.first)),
+    saveNamespace: (done) => trimmer.save(done),
     openReader: () => new ThreadReader(state.location, (done) => state.store.whenDurable(done)),
     forwarder,
     clusterId,

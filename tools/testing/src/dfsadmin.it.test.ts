@@ -162,9 +162,12 @@ describe('rfs dfsadmin on a cluster', () => {
     await told('-safemode', 'enter');
     assert.equal(await told('-saveNamespace'), 'Save namespace successful\n');
     await told('-safemode', 'leave');
-    assert.match(await told('-rollEdits'), /^Successfully rolled edit logs\.\nNew segment starts at txid \d+\n$/);
     assert.equal(await told('-refreshNodes'), 'Refresh nodes successful\n');
-    assert.equal(await told('-finalizeUpgrade'), 'Finalize upgrade successful\n');
+    for (const idle of ['-rollEdits', '-finalizeUpgrade']) {
+      const { code, out, err } = await admin(idle);
+      assert.deepEqual([code, out], [255, '']);
+      assert.match(err, /cannot be rolled|nothing to finalize/);
+    }
     assert.equal(await told('-upgrade', 'query'), 'Upgrade finalized\n');
     assert.equal(await told('-refreshUserToGroupsMappings'), 'Refresh user to groups mapping successful\n');
     assert.equal(await told('-refreshServiceAcl'), 'Refresh service acl successful\n');

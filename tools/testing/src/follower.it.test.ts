@@ -51,7 +51,7 @@ async function metric(http: string, name: string): Promise<number> {
 
 test('a client that knows only one follower keeps working when the leader is killed', async () => {
   const cluster = await start();
-  const follower = inState(cluster, 'observer');
+  const follower = inState(cluster, 'standby');
   const client = clientOf(cluster, follower.rpc);
   const caller = new NamenodeCaller(follower.rpc);
   const load = new AcknowledgedLoad(caller, '/load');
@@ -96,7 +96,7 @@ test('a client that knows only one follower keeps working when the leader is kil
 test('a leader that was paused gives no outdated answers when it continues', async () => {
   const cluster = await start();
   const paused = inState(cluster, 'active');
-  const other = rpcOf(cluster, inState(cluster, 'observer').rpc);
+  const other = rpcOf(cluster, inState(cluster, 'standby').rpc);
   const callers = await Promise.all(Array.from({ length: 4 }, () => connected(paused.rpc)));
   try {
     // Half of the clients have seen a state id; the others send none. All must see the newest state.
@@ -123,7 +123,7 @@ test('when answers are lost with the leader, the next leader gives the same answ
   const leader = inState(cluster, 'active');
   const [toLeader, toOther] = await Promise.all([
     connected(leader.rpc, identity),
-    connected(inState(cluster, 'observer').rpc, identity),
+    connected(inState(cluster, 'standby').rpc, identity),
   ]);
   const numbers = Array.from({ length: 3000 }, (_, i) => i);
   const path = (i: number): string => `/tmp-${i}`;

@@ -115,7 +115,7 @@ test('the table has every route', () => {
 
 test('each daemon admits the callers of the table, and no others', async () => {
   const { namenodes, datanodes } = cluster.description;
-  assert.deepEqual(namenodes.map(({ state }) => state).sort(), ['active', 'journal', 'observer']);
+  assert.deepEqual(namenodes.map(({ state }) => state).sort(), ['active', 'journal', 'standby']);
   for (const { http, state } of namenodes) await check(http, state === 'journal' ? JOURNAL_NODE : NAMENODE);
   for (const { http } of datanodes) await check(http, DATANODE);
   await check(new URL(cluster.description.kms?.uri ?? '').host, KMS);

@@ -98,11 +98,7 @@ test('three namenodes: changes continue when the leader is killed, hangs, or tra
   const cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '0');
   const load = new Load(cluster);
   try {
-    assert.deepEqual(cluster.description.namenodes.map(({ state }) => state).sort(), [
-      'active',
-      'observer',
-      'observer',
-    ]);
+    assert.deepEqual(cluster.description.namenodes.map(({ state }) => state).sort(), ['active', 'standby', 'standby']);
     await load.goesOn();
     const killed = await activeOf(cluster);
     killHard(killed.pid);

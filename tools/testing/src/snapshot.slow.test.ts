@@ -122,7 +122,7 @@ class Group {
 test('a namenode that was away too long, and one without its directory, fetch the state of another one', async () => {
   const group = new Group(await ProcessCluster.start('--namenodes', '3', '--datanodes', '1', ...FORGETFUL));
   try {
-    const sleeper = group.node('observer');
+    const sleeper = group.node('standby');
     const active = group.node('active');
     group.askOnly(active.rpc);
     hang(sleeper.pid);
@@ -163,7 +163,7 @@ test('a namenode that was away too long, and one without its directory, fetch th
 test('with a journal node, entries that a missing namenode needs are not cut until it is back', async () => {
   const group = new Group(await ProcessCluster.start('--namenodes', '2+1', '--datanodes', '0', ...FORGETFUL));
   try {
-    const sleeper = group.node('observer');
+    const sleeper = group.node('standby');
     const active = group.node('active');
     const journal = group.node('journal');
     group.askOnly(active.rpc);

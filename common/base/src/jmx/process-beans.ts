@@ -1,7 +1,7 @@
 import { arch, availableParallelism, freemem, loadavg, platform, release, totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import { javaDouble, javaFloat } from '../java-text/index.js';
-import { maxFiles, openFiles, threads } from '../metrics/index.js';
+import { type Collections, maxFiles, openFiles, type ProcessActivity, threads } from '../metrics/index.js';
 import { type Bean, makeBean } from './answer.js';
 
 const MIB = 1024 ** 2;
@@ -15,6 +15,7 @@ export interface ProcessFacts {
   readonly hostName: string;
   /** Wall clock, ms since the epoch. */
   readonly nowMs: () => number;
+  readonly activity: ProcessActivity;
 }
 
 /**
@@ -22,7 +23,8 @@ export interface ProcessFacts {
  * those of a Java process. The heap is that of JavaScript, and everything else in memory is "NonHeap". Attributes that
  * make no sense outside of Java are left out.
  */
-export function processBeans({ service, hostName, nowMs }: ProcessFacts): readonly Bean<unknown>[] {
+export function processBeans({ service, hostName, nowMs, activity }: ProcessFacts): readonly Bean<unknown>[] {
+  const { minor, major } = activity;
   return [
     makeBean('java.lang:type=Runtime', 'sun.management.RuntimeImpl', () => {
       const uptimeMs = Math.round(process.uptime() * MS_PER_SECOND);
@@ -39,17 +41,20 @@ export function processBeans({ service, hostName, nowMs }: ProcessFacts): readon
     makeBean('java.lang:type=Memory', 'sun.management.MemoryImpl', () => {
       const { heap, other } = memory();
       return {
-        HeapMemoryUsage: { committed: heap.committed, init: 0, max: heap.max, used: heap.used },
-        NonHeapMemoryUsage: { committed: other, init: 0, max: -1, used: other },
+        HeapMemoryUsage: { committed: heap.committed, max: heap.max, used: heap.used },
+        NonHeapMemoryUsage: { committed: other, used: other },
         ObjectName: 'java.lang:type=Memory',
       };
     }),
     makeBean('java.lang:type=OperatingSystem', 'com.sun.management.internal.OperatingSystemImpl', async () => {
       const { user, system } = process.cpuUsage();
+      const load = activity.cpuLoad();
       return {
         OpenFileDescriptorCount: known(await openFiles()),
         MaxFileDescriptorCount: known(await maxFiles()),
         ProcessCpuTime: (user + system) * NS_PER_MICROSECOND,
+        SystemCpuLoad: javaDouble(load.system),
+        ProcessCpuLoad: javaDouble(load.process),
         FreePhysicalMemorySize: freemem(),
         TotalPhysicalMemorySize: totalmem(),
         Name: platform() === 'linux' ? 'Linux' : platform(),
@@ -64,8 +69,11 @@ export function processBeans({ service, hostName, nowMs }: ProcessFacts): readon
       ThreadCount: known(await threads()),
       ObjectName: 'java.lang:type=Threading',
     })),
+    collectorBean('Scavenge', minor),
+    collectorBean('Mark-Compact', major),
     makeBean(`Hadoop:service=${service},name=JvmMetrics`, 'JvmMetrics', () => {
       const { heap, other } = memory();
+      const { pauses } = activity.delay;
       return {
         'tag.Context': 'jvm',
         'tag.ProcessName': service,
@@ -73,14 +81,28 @@ export function processBeans({ service, hostName, nowMs }: ProcessFacts): readon
         'tag.Hostname': hostName,
         MemNonHeapUsedM: javaFloat(other / MIB),
         MemNonHeapCommittedM: javaFloat(other / MIB),
-        MemNonHeapMaxM: javaFloat(-1),
         MemHeapUsedM: javaFloat(heap.used / MIB),
         MemHeapCommittedM: javaFloat(heap.committed / MIB),
         MemHeapMaxM: javaFloat(heap.max / MIB),
         MemMaxM: javaFloat(heap.max / MIB),
+        GcCount: minor.count + major.count,
+        GcTimeMillis: Math.round(minor.totalMs + major.totalMs),
+        GcNumWarnThresholdExceeded: pauses.longCount,
+        GcNumInfoThresholdExceeded: pauses.count - pauses.longCount,
+        GcTotalExtraSleepTime: Math.round(pauses.totalMs),
       };
     }),
   ];
+}
+
+function collectorBean(name: string, collections: Collections): Bean<unknown> {
+  const objectName = `java.lang:type=GarbageCollector,name=${name}`;
+  return makeBean(objectName, 'com.sun.management.internal.GarbageCollectorExtImpl', () => ({
+    CollectionCount: collections.count,
+    CollectionTime: Math.round(collections.totalMs),
+    Name: name,
+    ObjectName: objectName,
+  }));
 }
 
 /** JSON has no NaN. Java answers -1 for numbers that the system does not tell. */

@@ -9,6 +9,9 @@ const SHORTEST_MS = 20;
 const LONGEST_MS = 1000;
 /** A daemon is idle while its event loop works for less than this share of the time. */
 const IDLE = 0.25;
+/** The thresholds of Hadoop's JvmPauseMonitor. */
+const INFO_PAUSE_MS = 1000;
+const WARN_PAUSE_MS = 10_000;
 
 /**
  * Measures how late the event loop runs its timers. A pause can show too short by the time between two samples, because
@@ -18,6 +21,8 @@ const IDLE = 0.25;
  * 20 ms, an idle daemon needed 0.3 % of a processor core for it. So samples are rare here while there is no work.
  */
 export class EventLoopDelay {
+  /** The delays above one second, those above ten seconds among them, and their sum. */
+  readonly pauses = { count: 0, longCount: 0, totalMs: 0 };
   private readonly histogram = createHistogram({ figures: 2 });
   private sumMs = 0;
   private intervalMs = SHORTEST_MS;
@@ -73,6 +78,11 @@ export class EventLoopDelay {
     // A histogram only takes whole numbers from 1 on.
     this.histogram.record(Math.max(1, Math.round(delayMs * NS_PER_MS)));
     this.sumMs += delayMs;
+    if (delayMs > INFO_PAUSE_MS) {
+      this.pauses.count++;
+      this.pauses.totalMs += delayMs;
+      if (delayMs > WARN_PAUSE_MS) this.pauses.longCount++;
+    }
     const work = performance.eventLoopUtilization();
     const { utilization } = performance.eventLoopUtilization(work, this.work);
     this.work = work;

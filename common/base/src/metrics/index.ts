@@ -1,5 +1,7 @@
 export { EventLoopDelay, eventLoopBusyMs } from './event-loop.js';
 export { type Instruments, LATENCY_BUCKETS, Metrics, type MetricTable } from './metrics.js';
 export { maxFiles, openFiles, openProcessMetrics, threads } from './process.js';
+export { type Collections, ProcessActivity } from './process-activity.js';
+export { RecentAverage } from './recent-average.js';
 export { CounterSeries, HistogramSeries, SeriesFamily } from './series.js';
 export { RFS_VERSION } from './version.js';

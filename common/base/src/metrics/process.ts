@@ -3,24 +3,34 @@ import { acceptedConnections } from '../connections/index.js';
 import { descriptorLimit } from '../disk/index.js';
 import type { Clock } from '../env/index.js';
 import type { Lifecycle } from '../lifecycle/index.js';
-import { EventLoopDelay } from './event-loop.js';
 import type { Metrics } from './metrics.js';
+import { ProcessActivity } from './process-activity.js';
 import { RFS_VERSION } from './version.js';
 
 const MICROSECONDS = 1e6;
 
 /**
- * Adds what every daemon tells about its process, until `lifecycle` closes: the delays of its event loop, and CPU
- * time, memory and file descriptors under the names that all Prometheus clients use. PERF: `collectDefaultMetrics` of
- * prom-client has these too, but also watches each garbage collection, and wakes the process 100 times a second.
+ * Adds what every daemon tells about its process, until `lifecycle` closes: the delays of its event loop, garbage
+ * collections, and CPU time, memory and file descriptors under the names that all Prometheus clients use.
+ * PERF: `collectDefaultMetrics` of prom-client has these too, but wakes the process 100 times a second.
  */
-export async function openProcessMetrics(metrics: Metrics, lifecycle: Lifecycle, clock: Clock): Promise<void> {
-  const delay = await lifecycle.open(
-    'event loop delay',
-    () => new EventLoopDelay(clock),
+export async function openProcessMetrics(
+  metrics: Metrics,
+  lifecycle: Lifecycle,
+  clock: Clock,
+): Promise<ProcessActivity> {
+  const activity = await lifecycle.open(
+    'process activity',
+    () => new ProcessActivity(clock),
     (opened) => opened.close(),
   );
+  const { delay, minor, major } = activity;
   delay.publish(metrics);
+  metrics.measureTotal(
+    'rfs_gc_seconds_total',
+    'Pauses for garbage collection',
+    () => (minor.totalMs + major.totalMs) / 1000,
+  );
   const { build } = metrics.declare({
     build: {
       kind: 'gauge',
@@ -54,6 +64,7 @@ export async function openProcessMetrics(metrics: Metrics, lifecycle: Lifecycle,
     'Connections that were closed because users had too many of the file descriptors',
     () => acceptedConnections.ofUsers.evicted,
   );
+  return activity;
 }
 
 /** The number of open file descriptors. NaN means unknown to Prometheus. Only Linux has these files. */

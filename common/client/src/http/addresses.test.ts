@@ -48,7 +48,7 @@ test('a namenode that hangs does not hold up the others, and comes after them', 
 
 test('the active namenode is found although the configuration does not have it', async (t) => {
   const namenodes = [
-    { state: 'observer', url: 'http://nn1:9870' },
+    { state: 'standby', url: 'http://nn1:9870' },
     { state: 'active', url: 'http://nn5:9871' },
   ];
   const web = createWebServer((_request, response) => response.end(JSON.stringify({ namenodes })));

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Metrics } from '@rfs/base/metrics';
 import { VirtualClock } from '@rfs/base/system';
+import { declareLatencies } from '../../node/latencies.js';
 import type { BlockFile, FileSystem } from './files.js';
 import { QueuedFiles } from './queued-files.js';
 
@@ -10,6 +12,7 @@ class Disks {
   /** Calls that have begun and were not answered yet, oldest first. */
   readonly asked: { path: string; answer: (error?: Error) => void }[] = [];
   readonly files = new QueuedFiles({
+    latencies: declareLatencies(new Metrics()).disks,
     files: {
       open: (path: string) => this.ask(path).then(() => this.file(path)),
       sizeBytes: (path: string) => this.ask(path).then(() => 7),

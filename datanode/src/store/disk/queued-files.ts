@@ -1,11 +1,19 @@
 import { pushAll } from '@rfs/base/collections';
 import type { Clock } from '@rfs/base/env';
+import type { HistogramSeries } from '@rfs/base/metrics';
 import { type CallTimeout, DiskCall, type DiskResult } from './disk-call.js';
 import { DiskQueue, type DiskTimeouts } from './disk-queue.js';
 import type { BlockFile, FileStats, FileSystem, NextWrite, OpenMode, WriteDone } from './files.js';
 import { isOutOfFiles } from './shortage.js';
 
+/** In seconds, how long writes to replicas and their syncs take, with the time in the disk's queue. */
+export interface DiskLatencies {
+  readonly write: HistogramSeries;
+  readonly sync: HistogramSeries;
+}
+
 export interface QueuedFilesOptions {
+  readonly latencies: DiskLatencies;
   readonly files: FileSystem;
   readonly clock: Clock;
   /** One directory for each disk. */
@@ -14,6 +22,9 @@ export interface QueuedFilesOptions {
   /** The number of threads that the process has for disk calls and everything else. */
   readonly threads: number;
 }
+
+/** Wraps the callback of a call that begins now, so that its time is recorded. */
+type Timed = (kind: keyof DiskLatencies, done: WriteDone) => WriteDone;
 
 /** More calls at the same time do not make a disk faster. */
 const MAX_THREADS_PER_DISK = 16;
@@ -38,12 +49,14 @@ export class QueuedFiles implements FileSystem {
   private readonly clock: Clock;
   private readonly diskTimeouts: DiskTimeouts;
   private readonly threads: number;
+  private readonly latencies: DiskLatencies;
   /** The queue of a disk that is gone stays, because calls may still be in it. */
   private readonly queues: DiskQueue[] = [];
   /** While the datanode starts, no work can be interrupted halfway. So it does not wait for a stalled disk. */
   private timeouts: CallTimeout = 'leaves';
 
-  constructor({ files, clock, directories, timeouts, threads }: QueuedFilesOptions) {
+  constructor({ files, clock, directories, timeouts, threads, latencies }: QueuedFilesOptions) {
+    this.latencies = latencies;
     this.files = files;
     this.clock = clock;
     this.endOfTurn = files.endOfTurn;
@@ -84,8 +97,16 @@ export class QueuedFiles implements FileSystem {
   async open(path: string, mode: OpenMode): Promise<BlockFile> {
     const queue = this.queueOf(path);
     const file = await this.run(path, () => this.files.open(path, mode), mode === 'read' ? 'leaves' : undefined);
-    return new QueuedFile(queue, file, mode === 'read');
+    return new QueuedFile(queue, file, mode === 'read', this.timed);
   }
+
+  private readonly timed: Timed = (kind, done) => {
+    const beganMs = this.clock.monotonicMs();
+    return (error) => {
+      this.latencies[kind].observe((this.clock.monotonicMs() - beganMs) / 1000);
+      done(error);
+    };
+  };
 
   list(directory: string): Promise<string[]> {
     return this.run(directory, () => this.files.list(directory));
@@ -198,11 +219,13 @@ class QueuedFile implements BlockFile {
   private readonly queue: DiskQueue;
   private readonly file: BlockFile;
   private readonly isReader: boolean;
+  private readonly timed: Timed;
   /** The number of system calls that are still running, even if their callers already got an error. */
   private calls = 0;
   private idle: (() => void) | null = null;
 
-  constructor(queue: DiskQueue, file: BlockFile, isReader: boolean) {
+  constructor(queue: DiskQueue, file: BlockFile, isReader: boolean, timed: Timed) {
+    this.timed = timed;
     this.queue = queue;
     this.file = file;
     this.isReader = isReader;
@@ -221,11 +244,14 @@ class QueuedFile implements BlockFile {
   }
 
   write(pieces: readonly Uint8Array[], position: number, done: WriteDone, next?: NextWrite): void {
-    this.enter((answer: DiskResult<void>) => this.file.write(pieces, position, answer, next), done);
+    this.enter(
+      (answer: DiskResult<void>) => this.file.write(pieces, position, answer, next),
+      this.timed('write', done),
+    );
   }
 
   sync(done: WriteDone): void {
-    this.enter((answer: DiskResult<void>) => this.file.sync(answer), done);
+    this.enter((answer: DiskResult<void>) => this.file.sync(answer), this.timed('sync', done));
   }
 
   truncate(lengthBytes: number): Promise<void> {

@@ -1,4 +1,5 @@
 import { RingBuffer } from '@rfs/base/collections';
+import type { HistogramSeries } from '@rfs/base/metrics';
 import {
   BlockOpResponseProto,
   type DatanodeInfoProto,
@@ -46,9 +47,13 @@ export class Mirror {
   readonly times: ForwardLatency = { packets: 0, waitedMs: 0 };
   /** Since when the kernel has not accepted all packets; -1 when it has. */
   private waitingSinceMs = -1;
+  private readonly ackSeconds: HistogramSeries;
+  /** The packet whose ack is being timed. */
+  private timed: { readonly seqno: number; readonly sentMs: number } | null = null;
 
   /** @param connection to the next datanode, which has answered the request for a write. Others use {@link open} */
-  constructor(connection: Connection, readTimeoutMs: number) {
+  constructor(connection: Connection, readTimeoutMs: number, ackSeconds: HistogramSeries) {
+    this.ackSeconds = ackSeconds;
     this.connection = connection;
     this.readTimeoutMs = readTimeoutMs;
   }
@@ -71,7 +76,7 @@ export class Mirror {
     try {
       connection.sendOp(Op.WRITE_BLOCK, OpWriteBlockProto, withoutFirstTarget(request));
       const reply = awaitReply ? await connection.nextMessage(BlockOpResponseProto) : undefined;
-      return { mirror: new Mirror(connection, readTimeoutMs), reply };
+      return { mirror: new Mirror(connection, readTimeoutMs, service.counters.latencies.packetAck), reply };
     } catch (error) {
       connection.destroy();
       throw error;
@@ -106,6 +111,9 @@ export class Mirror {
         const ack = this.connection.inbound.nextMessage(PipelineAckProto);
         if (ack === null) break;
         acks.push(ack);
+        if (ack.seqno !== this.timed?.seqno) continue;
+        this.ackSeconds.observe((this.connection.context.clock.monotonicMs() - this.timed.sentMs) / 1000);
+        this.timed = null;
       }
       if (acks.length > 0) listener.mirrorAcks(acks);
     });
@@ -117,6 +125,7 @@ export class Mirror {
     this.unsent.push(packet);
     this.unsentBytes += packet.lengthBytes;
     this.times.packets++;
+    this.timed ??= { seqno: packet.seqno, sentMs: this.connection.context.clock.monotonicMs() };
     this.connection.send(packet.bytes, this.sent);
   }
 

@@ -17,6 +17,8 @@ const OWNERS_AT_ONCE = 100;
 /** The number of snapshots that one step looks into. */
 const SNAPSHOTS_AT_ONCE = 100;
 
+export type CorruptListDeps = Pick<FsckDeps, 'machine' | 'blocks' | 'config'>;
+
 /** A snapshot that may have the file of a missing block. `top` is the path of its directory, empty for the root. */
 interface Place {
   readonly top: string;
@@ -27,7 +29,7 @@ interface Place {
 
 /** A page of the blocks without any good replica, with their files (NamenodeFsck.listCorruptFileBlocks). */
 export class CorruptList {
-  private readonly deps: FsckDeps;
+  private readonly deps: CorruptListDeps;
   private readonly under: string;
   private readonly lines: string[] = [];
   private cookie: string;
@@ -38,7 +40,7 @@ export class CorruptList {
   private readonly places: Place[] = [];
 
   /** @param cookie the cookie of the previous page; undefined for the first one */
-  constructor(deps: FsckDeps, under: string, cookie: string | undefined, searcher: Caller | undefined) {
+  constructor(deps: CorruptListDeps, under: string, cookie: string | undefined, searcher: Caller | undefined) {
     this.deps = deps;
     this.searcher = searcher;
     this.under = under;

@@ -31,6 +31,8 @@ export interface LossListener {
  * HeartbeatManager).
  */
 export class DatanodeManager {
+  /** How often `checkLiveness` has declared a datanode dead. */
+  expiredHeartbeats = 0;
   private readonly context: BlockContext;
   private readonly config: BlockManagerConfig;
   private readonly losses: LossListener;
@@ -222,6 +224,7 @@ export class DatanodeManager {
       this.markDead(datanode);
       died++;
     }
+    this.expiredHeartbeats += died;
     return died;
   }
 

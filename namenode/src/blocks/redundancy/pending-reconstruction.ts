@@ -12,6 +12,8 @@ interface Pending {
  * completed are here too.
  */
 export class PendingReconstruction {
+  /** How many blocks `expire` has removed. */
+  timedOut = 0;
   private readonly bySlot = new Map<number, Pending>();
 
   get size(): number {
@@ -83,6 +85,7 @@ export class PendingReconstruction {
       expired.push(slot);
     }
     for (const slot of expired) this.bySlot.delete(slot);
+    this.timedOut += expired.length;
     return expired;
   }
 

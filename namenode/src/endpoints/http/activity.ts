@@ -36,6 +36,7 @@ export function nameNodeActivity({ hostName, rpc, journal }: NamenodeSnapshot): 
       .filter(({ protocol, name }) => protocol === protocols.client.name && names.includes(name as ClientMethod))
       .reduce((sum, { calls, failures }) => sum + calls - failures, 0);
   const operations = Object.entries(OPERATIONS).map(([attribute, names]) => [attribute, done(names)] as const);
+  const incremental = rpc.methods.find(({ name }) => name === 'blockReceivedAndDeleted');
   const reports = rpc.methods.find(({ name }) => name === 'blockReport');
   return {
     'tag.ProcessName': 'NameNode',
@@ -44,6 +45,7 @@ export function nameNodeActivity({ hostName, rpc, journal }: NamenodeSnapshot): 
     'tag.Hostname': hostName,
     ...Object.fromEntries(operations),
     FilesCreated: done(['create', 'mkdirs']),
+    BlockReceivedAndDeletedOps: incremental?.calls ?? 0,
     StorageBlockReportNumOps: reports?.calls ?? 0,
     StorageBlockReportAvgTime: javaDouble(reports?.averageMs ?? 0),
     SyncsNumOps: journal.syncs,

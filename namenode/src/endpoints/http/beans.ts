@@ -17,13 +17,19 @@ import type { DatanodeFacts, NamenodeSnapshot } from './view.js';
 
 const FS_NAMESYSTEM = 'org.apache.hadoop.hdfs.server.namenode.FSNamesystem';
 const GIB = 1024 ** 3;
+/** The attributes that come from the check of all blocks, which only the leader makes. */
+const FROM_CHECK = /Missing|LowRedundancy|UnderReplicated|CorruptFiles/;
 
 /**
  * The namenode's beans, with the names and types of the attributes in Apache 3.4.1. Things that do not exist in
- * rfs (edit log streams, locks of the namespace) are left out. Numbers of HDFS features that rfs does not have
- * (provided storage) are 0. The namespace on disk counts as the last checkpoint.
+ * rfs (edit log streams, locks of the namespace, provided storage) are left out. The namespace on disk counts as the last checkpoint.
  */
-export const namenodeBeans = ({ rpc, hostName, nowMs }: NamenodeSnapshot): readonly Bean<NamenodeSnapshot>[] => [
+export const namenodeBeans = ({
+  rpc,
+  hostName,
+  nowMs,
+  process,
+}: NamenodeSnapshot): readonly Bean<NamenodeSnapshot>[] => [
   bean('NameNodeStatus', 'org.apache.hadoop.hdfs.server.namenode.NameNode', nameNodeStatus),
   bean('NameNodeInfo', FS_NAMESYSTEM, nameNodeInfo),
   bean('FSNamesystem', 'FSNamesystem', fsNamesystem),
@@ -33,7 +39,7 @@ export const namenodeBeans = ({ rpc, hostName, nowMs }: NamenodeSnapshot): reado
   bean('NameNodeActivity', 'NameNodeActivity', nameNodeActivity),
   bean(`RpcActivityForPort${rpc.port}`, `RpcActivityForPort${rpc.port}`, rpcActivity),
   bean(`RpcDetailedActivityForPort${rpc.port}`, `RpcDetailedActivityForPort${rpc.port}`, rpcDetailedActivity),
-  ...processBeans({ service: 'NameNode', hostName, nowMs: () => nowMs }),
+  ...processBeans({ service: 'NameNode', hostName, nowMs: () => nowMs, activity: process }),
 ];
 
 function bean(
@@ -41,7 +47,13 @@ function bean(
   modelerType: string,
   attributes: Bean<NamenodeSnapshot>['attributes'],
 ): Bean<NamenodeSnapshot> {
-  return makeBean(`Hadoop:service=NameNode,name=${name}`, modelerType, attributes);
+  return makeBean(`Hadoop:service=NameNode,name=${name}`, modelerType, async (from) => {
+    const all = await attributes(from);
+    // Apache's standby says 0 here, which looks like a healthy cluster.
+    return from.hasCheckedAllBlocks
+      ? all
+      : Object.fromEntries(Object.entries(all).filter(([key]) => !FROM_CHECK.test(key)));
+  });
 }
 
 function nameNodeStatus(from: NamenodeSnapshot): JmxObject {
@@ -53,12 +65,12 @@ function nameNodeStatus(from: NamenodeSnapshot): JmxObject {
     LastHATransitionTime: from.lastTransitionMs,
     BytesWithFutureGenerationStamps: from.stats.bytesInFuture,
     SlowPeersReport: slowPeersReport(from.datanodes),
-    SlowDisksReport: null,
   };
 }
 
-function nameNodeInfo(from: NamenodeSnapshot): JmxObject {
+async function nameNodeInfo(from: NamenodeSnapshot): Promise<JmxObject> {
   const { stats, datanodes } = from;
+  const corruptFiles = await from.corruptFiles();
   const replicated = replicatedStats(stats);
   const versions = distinctVersions(datanodes);
   const sum = (of: (node: DatanodeFacts) => number): number =>
@@ -67,13 +79,12 @@ function nameNodeInfo(from: NamenodeSnapshot): JmxObject {
     Version: `${from.version}, rfs`,
     BlockPoolId: from.filesystem?.blockPoolId ?? '',
     ClusterId: from.filesystem?.clusterId ?? '',
-    UpgradeFinalized: true,
+    UpgradeFinalized: from.isUpgraded,
     HighestPriorityLowRedundancyReplicatedBlocks: replicated.highestPriorityLowRedundancyBlocks,
     HighestPriorityLowRedundancyECBlocks: stats.groups.highestPriorityLowRedundancyBlocks,
     Used: stats.usedBytes,
     Free: stats.remainingBytes,
     Total: stats.capacityBytes,
-    ProvidedCapacity: 0,
     Safemode: from.safeMode === undefined ? '' : `Safe mode is ON. ${from.safeMode}`,
     NonDfsUsedSpace: stats.nonDfsUsedBytes,
     PercentUsed: javaFloat(percentUsed(stats.usedBytes, stats.capacityBytes)),
@@ -97,13 +108,13 @@ function nameNodeInfo(from: NamenodeSnapshot): JmxObject {
       active: storageTypes(from.nameDirs.active),
       failed: storageTypes(from.nameDirs.failed),
     }),
+    ...(corruptFiles && { CorruptFiles: compactJson(corruptFiles), CorruptFilesCount: corruptFiles.length }),
     NodeUsage: nodeUsage(datanodes),
     NNStartedTimeInMillis: from.startedMs,
     NumberOfSnapshottableDirs: from.snapshottableDirectories,
     DistinctVersionCount: versions.length,
     DistinctVersions: versions,
     SoftwareVersion: from.version,
-    RollingUpgradeStatus: null,
   };
 }
 
@@ -117,6 +128,8 @@ function fsNamesystem(from: NamenodeSnapshot): JmxObject {
     'tag.Hostname': from.hostName,
     MissingBlocks: stats.missingBlocks,
     MissingReplOneBlocks: stats.missingBlocksReplicationOne,
+    ExpiredHeartbeats: stats.expiredHeartbeats,
+    TotalSyncCount: from.journal.syncs,
     TransactionsSinceLastCheckpoint: from.appliedIndex - from.journal.storedIndex,
     LastWrittenTransactionId: from.appliedIndex,
     LastCheckpointTime: from.journal.storedMs,
@@ -125,15 +138,13 @@ function fsNamesystem(from: NamenodeSnapshot): JmxObject {
     CapacityUsed: stats.usedBytes,
     CapacityUsedGB: wholeGib(stats.usedBytes),
     CapacityRemaining: stats.remainingBytes,
-    ProvidedCapacityTotal: 0,
     CapacityRemainingGB: wholeGib(stats.remainingBytes),
     CapacityUsedNonDFS: stats.nonDfsUsedBytes,
     TotalLoad: stats.xceiverCount,
     SnapshottableDirectories: from.snapshottableDirectories,
     Snapshots: from.snapshots,
     NumEncryptionZones: from.encryptionZones,
-    CurrentTokensCount: 0,
-    PendingSPSPaths: 0,
+    CurrentTokensCount: from.tokens,
     BlocksTotal: stats.blocks,
     NumFilesUnderConstruction: from.openFiles,
     NumActiveClients: from.writers,
@@ -149,6 +160,7 @@ function fsNamesystem(from: NamenodeSnapshot): JmxObject {
     ...ecBlockGroupsState(from),
     HighestPriorityLowRedundancyReplicatedBlocks: replicatedStats(stats).highestPriorityLowRedundancyBlocks,
     HighestPriorityLowRedundancyECBlocks: stats.groups.highestPriorityLowRedundancyBlocks,
+    NumTimedOutPendingReconstructions: stats.timedOutReconstructions,
     ExcessBlocks: stats.excessReplicas,
     PostponedMisreplicatedBlocks: stats.postponedBlocks,
     PendingDataNodeMessageCount: stats.queuedMessages,
@@ -164,16 +176,13 @@ function fsNamesystemState(from: NamenodeSnapshot): JmxObject {
     CapacityTotal: stats.capacityBytes,
     CapacityUsed: stats.usedBytes,
     CapacityRemaining: stats.remainingBytes,
-    ProvidedCapacityTotal: 0,
     TotalLoad: stats.xceiverCount,
     SnapshotStats: compactJson({
       SnapshottableDirectories: from.snapshottableDirectories,
       Snapshots: from.snapshots,
     }),
     NumEncryptionZones: from.encryptionZones,
-    CurrentTokensCount: 0,
-    PendingSPSPaths: 0,
-    FsLockQueueLength: 0,
+    CurrentTokensCount: from.tokens,
     BlocksTotal: stats.blocks,
     MaxObjects: from.maxObjects,
     FilesTotal: from.inodes,
@@ -183,7 +192,7 @@ function fsNamesystemState(from: NamenodeSnapshot): JmxObject {
     LowRedundancyBlocks: stats.lowRedundancyBlocks,
     ScheduledReplicationBlocks: stats.pendingReconstructionBlocks,
     PendingDeletionBlocks: stats.pendingDeletionBlocks,
-    BlockDeletionStartTime: from.startedMs,
+    BlockDeletionStartTime: from.deletesFromMs,
     FSState: from.safeMode === undefined ? 'Operational' : 'safeMode',
     ...datanodeCountAttributes(counts, 'NumStaleDataNodes'),
     ...maintenanceAttributes(counts),

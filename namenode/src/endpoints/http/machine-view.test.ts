@@ -12,6 +12,7 @@ import {
 } from '../../namespace/index.js';
 import { MemoryStore } from '../../store/index.js';
 import { MachineView } from './index.js';
+import { SNAPSHOT } from './snapshot.fixture.js';
 
 const HEADER = {
   timeMs: 1,
@@ -32,7 +33,7 @@ function setUp() {
     machine,
     blocks,
     clock,
-    role: () => 'observer',
+    role: () => 'standby',
     votes: () => true,
     fault: () => undefined,
     lastTransitionMs: () => 5,
@@ -42,6 +43,9 @@ function setUp() {
     minFreeRatio: 0.1,
     isSecure: false,
     startedMs: clock.nowMs(),
+    deletesFromMs: 0,
+    process: SNAPSHOT.process,
+    corruptFiles: SNAPSHOT.corruptFiles,
     maxObjects: 0,
     nameDirs: () => ({ active: ['/name'], failed: [] }),
     staleIntervalMs: 30_000,
@@ -144,7 +148,7 @@ test('the snapshot follows the namespace, the datanodes and the clock', () => {
   assert.equal(snapshot.inodes, 3, 'the root, a and b');
   assert.equal(snapshot.appliedIndex, 5);
   assert.deepEqual([snapshot.snapshottableDirectories, snapshot.snapshots], [1, 2]);
-  assert.equal(snapshot.role, 'observer');
+  assert.equal(snapshot.role, 'standby');
   assert.equal(snapshot.nowMs - snapshot.startedMs, 40_000);
   const [node] = snapshot.datanodes;
   assert.ok(node !== undefined);

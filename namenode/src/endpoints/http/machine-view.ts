@@ -1,9 +1,9 @@
 import type { Clock } from '@rfs/base/env';
+import { type ProcessActivity, RecentAverage } from '@rfs/base/metrics';
 import { type BlockManager, type Datanode, StorageType } from '../../blocks/index.js';
-import { countZones, retainedSpace, type StateMachine } from '../../namespace/index.js';
+import { countTokens, countZones, NEWEST_VERSION, retainedSpace, type StateMachine } from '../../namespace/index.js';
 import type { MethodTotals } from '../metrics.js';
 import { percentUsed } from './percents.js';
-import { RecentAverage } from './recent-average.js';
 import type {
   DatanodeFacts,
   JournalActivity,
@@ -33,6 +33,9 @@ export interface MachineViewOptions {
   readonly isSecure: boolean;
   readonly minFreeRatio: number;
   readonly startedMs: number;
+  readonly deletesFromMs: number;
+  readonly process: ProcessActivity;
+  readonly corruptFiles: NamenodeSnapshot['corruptFiles'];
   readonly maxObjects: number;
   readonly nameDirs: () => NamenodeSnapshot['nameDirs'];
   /** dfs.namenode.stale.datanode.interval */
@@ -74,6 +77,10 @@ export class MachineView implements NamenodeView {
       isSecure: fixed.isSecure,
       nowMs: clock.nowMs(),
       startedMs: fixed.startedMs,
+      deletesFromMs: fixed.deletesFromMs,
+      process: fixed.process,
+      corruptFiles: fixed.corruptFiles,
+      isUpgraded: machine.state.version >= NEWEST_VERSION,
       lastTransitionMs: fixed.lastTransitionMs(),
       filesystem: machine.identity,
       safeMode: blocks.safeMode.on ? blocks.safeModeTip(monotonicMs) : undefined,
@@ -89,9 +96,12 @@ export class MachineView implements NamenodeView {
       retainedBytes: retainedSpace(machine.tree).spaceBytes,
       openFiles: machine.leases.fileCount,
       writers: machine.leases.holderCount,
-      // PERF: this reads the store, and the console asks for a snapshot every two seconds.
+      // PERF: these two read the store, and the console asks for a snapshot every two seconds.
       get encryptionZones() {
         return countZones(machine.tree);
+      },
+      get tokens() {
+        return countTokens(machine.tree.store);
       },
       snapshottableDirectories: snapshots.rootCount,
       snapshots: snapshots.count,

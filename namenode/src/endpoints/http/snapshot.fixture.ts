@@ -1,3 +1,5 @@
+import { ProcessActivity } from '@rfs/base/metrics';
+import { VirtualClock } from '@rfs/base/system';
 import type { DatanodeFacts, NamenodeSnapshot } from './view.js';
 
 /** The facts of an Apache cluster with one datanode. The tests expect that cluster's answers. */
@@ -48,6 +50,10 @@ export const SNAPSHOT: NamenodeSnapshot = {
   isSecure: false,
   nowMs: 1795263640000,
   startedMs: 1795263601297,
+  deletesFromMs: 1795263601297,
+  process: new ProcessActivity(new VirtualClock()),
+  corruptFiles: async () => [],
+  isUpgraded: true,
   lastTransitionMs: 0,
   filesystem: { clusterId: 'CID-8e2c054c', blockPoolId: 'BP-2118960127-127.0.0.1-1795263595472' },
   safeMode: undefined,
@@ -63,6 +69,7 @@ export const SNAPSHOT: NamenodeSnapshot = {
   openFiles: 0,
   writers: 0,
   encryptionZones: 0,
+  tokens: 0,
   snapshottableDirectories: 0,
   snapshots: 0,
   rpc: {
@@ -93,6 +100,7 @@ export const SNAPSHOT: NamenodeSnapshot = {
     liveDatanodes: 1,
     deadDatanodes: 0,
     staleDatanodes: 0,
+    expiredHeartbeats: 0,
     blocks: 0,
     completeBlocks: 0,
     safeBlocks: 0,
@@ -102,6 +110,7 @@ export const SNAPSHOT: NamenodeSnapshot = {
     missingBlocksReplicationOne: 0,
     highestPriorityLowRedundancyBlocks: 0,
     pendingReconstructionBlocks: 0,
+    timedOutReconstructions: 0,
     pendingDeletionBlocks: 0,
     postponedBlocks: 0,
     excessReplicas: 0,

@@ -1,3 +1,4 @@
+import type { ProcessActivity } from '@rfs/base/metrics';
 import type {
   AdminState,
   ClusterStats,
@@ -15,7 +16,7 @@ export interface NamenodeView {
 }
 
 /** The role of a node in its group, with the names that HDFS's bean NameNodeStatus uses. */
-export type NamenodeRole = 'active' | 'observer';
+export type NamenodeRole = 'active' | 'standby';
 
 /** The calls of one method since the start. */
 export interface MethodActivity {
@@ -84,6 +85,13 @@ export interface NamenodeSnapshot {
   /** Wall clock, ms since the epoch. */
   readonly nowMs: number;
   readonly startedMs: number;
+  /** Before this time no replica is deleted (dfs.namenode.startup.delay.block.deletion.sec). */
+  readonly deletesFromMs: number;
+  readonly process: ProcessActivity;
+  /** Lines about the first blocks without a good replica; undefined while the namespace cannot be read. */
+  readonly corruptFiles: () => Promise<readonly string[] | undefined>;
+  /** False while the log is still written in an older version than this node's program knows. */
+  readonly isUpgraded: boolean;
   /** The time of the last change of the role; 0 if it never changed. */
   readonly lastTransitionMs: number;
   /** Undefined until the filesystem was created. */
@@ -96,7 +104,7 @@ export interface NamenodeSnapshot {
   readonly needsForceExit: boolean;
   /** Why the mount table may be outdated. That keeps safe mode on. */
   readonly mountTableReason?: string | undefined;
-  /** False while the counts of missing and under-replicated blocks in `stats` are too low, as on an observer. */
+  /** False while the counts of missing and under-replicated blocks in `stats` are too low, as on a standby. */
   readonly hasCheckedAllBlocks: boolean;
   readonly appliedIndex: number;
   /** Directories (the root among them), files and symbolic links. */
@@ -112,6 +120,8 @@ export interface NamenodeSnapshot {
   /** The number of clients that hold leases. */
   readonly writers: number;
   readonly encryptionZones: number;
+  /** The delegation tokens that are stored. */
+  readonly tokens: number;
   readonly snapshottableDirectories: number;
   /** Snapshots of all directories together. */
   readonly snapshots: number;

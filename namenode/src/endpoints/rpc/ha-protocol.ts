@@ -22,7 +22,7 @@ const NOTHING = {};
 
 /**
  * Serves HAServiceProtocol. A follower reports that it is STANDBY and ready, because FailoverController refuses any
- * other target. Clients get OBSERVER from ClientProtocol.getHAServiceState. Transitions transfer the leadership: the
+ * other target. Only ObserverReadProxyProvider is told OBSERVER (ClientProtocol.getHAServiceState). Transitions transfer the leadership: the
  * group always has one leader, so making one namenode standby makes another one active. Any user may ask for the
  * status.
  */

@@ -71,6 +71,16 @@ export function listTokens(store: StoreReader, startAfter: number, limit: number
   return { found, lastNumber: numbers.length === limit ? numbers.at(-1) : undefined };
 }
 
+/** The number of stored tokens. It reads one row for each owner. */
+export function countTokens(store: StoreReader): number {
+  let total = 0;
+  store.range(ownerKey(''), Uint8Array.of(Table.TOKEN_OWNERS + 1), (_key, value) => {
+    total += TokenOwnerRecord.decode(new ByteReader(value), value.length).count;
+    return true;
+  });
+  return total;
+}
+
 export function tokenRow(store: StoreReader, sequenceNumber: number): TokenRecord | undefined {
   return readRow(store, tokenKey(sequenceNumber), TokenRecord);
 }

@@ -2,6 +2,7 @@ import { formatAddress } from '@rfs/base/address';
 import { httpSchemeOf, namenodeOptions as options, settingsOf } from '@rfs/base/config';
 import { sitePolicyOf } from '@rfs/base/http';
 import type { Lifecycle } from '@rfs/base/lifecycle';
+import { openProcessMetrics } from '@rfs/base/metrics';
 import { type HttpAuthenticator, openAuthenticator } from '@rfs/protocol/http';
 import { describeGroup } from '../../consensus/peers/index.js';
 import { fsckEndpoint, hadoopPages, Nameservices, openHttp, Pages } from '../../endpoints/index.js';
@@ -21,7 +22,7 @@ export async function openHttpServer(
   lifecycle: Lifecycle,
 ): Promise<ListenAddress> {
   const { config, env, core, running, rpc } = namenode;
-  const view = viewOf(namenode);
+  const view = viewOf(namenode, await openProcessMetrics(core.metrics, lifecycle, env.clock));
   const authenticator = authenticatorOf(namenode);
   const askPeer = peerRequests(config, env, authenticator);
   const nameservices = new Nameservices({ gatherer: running.services.federation.gatherer, clock: env.clock, askPeer });

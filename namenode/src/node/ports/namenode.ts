@@ -1,8 +1,11 @@
 import { hostname } from 'node:os';
 import { formatAddress } from '@rfs/base/address';
 import { type Config, isSecure, namenodeOptions as options, withoutPassword } from '@rfs/base/config';
+import type { ProcessActivity } from '@rfs/base/metrics';
+import { SharedCorruptList } from '../../admin/index.js';
 import { HDFS_VERSION } from '../../datanodes/index.js';
 import { type BackupStatus, MachineView } from '../../endpoints/index.js';
+import { serviceConfig } from '../config.js';
 import type { NamenodeCore } from '../core.js';
 import type { NamenodeEnv } from '../env.js';
 import type { NamenodeServices } from '../open-services.js';
@@ -19,20 +22,34 @@ export interface Namenode {
 }
 
 /** What the JMX beans and the pages show of a namenode. */
-export function viewOf({ config, env: { clock }, core, running, rpc, backupStatus }: Namenode): MachineView {
+export function viewOf(
+  { config, env: { clock }, core, running, rpc, backupStatus }: Namenode,
+  process: ProcessActivity,
+): MachineView {
   const { machine, blocks, replicator, nodeMetrics, directories } = core;
   const startedMs = clock.nowMs();
+  let leads = replicator.leading;
+  let lastTransitionMs = startedMs;
+  core.group.watch(() => {
+    if (leads !== replicator.leading) lastTransitionMs = clock.nowMs();
+    leads = replicator.leading;
+  });
+  const { scheduler } = running.services.runtime;
+  const corruptFiles = new SharedCorruptList({ machine, blocks, config: serviceConfig(config) }, scheduler, clock);
   return new MachineView({
     machine,
     blocks,
     clock,
-    role: () => (replicator.leading ? 'active' : 'observer'),
+    role: () => (replicator.leading ? 'active' : 'standby'),
     votes: () => core.group.votes,
     fault: () => core.group.fault,
     store: () =>
       core.state.remote && { ...core.state.remote.status(), url: withoutPassword(config.get(options.store)) },
     backups: backupStatus,
-    lastTransitionMs: () => startedMs,
+    lastTransitionMs: () => lastTransitionMs,
+    deletesFromMs: startedMs + config.get(options.deletionDelayMs),
+    process,
+    corruptFiles: () => corruptFiles.read(),
     hostAndPort: formatAddress(rpc),
     hostName: hostname(),
     version: HDFS_VERSION,

@@ -1,6 +1,5 @@
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
-import { openProcessMetrics } from '@rfs/base/metrics';
 import { failure } from '@rfs/protocol/exceptions';
 import { ProtocolTable, protocols, type RpcServerStats, rpcLimitsFrom, rpcSecurity } from '@rfs/protocol/rpc';
 import { addGroupProtocol, describeGroup } from '../../consensus/peers/index.js';
@@ -101,7 +100,6 @@ export async function openRpcServer(
       }),
     (opened) => settled((done) => opened.close(() => done(null))),
   );
-  await openProcessMetrics(metrics, lifecycle, clock);
   nodeMetrics.watch({
     replication: replicator,
     groupId: core.clusterId,

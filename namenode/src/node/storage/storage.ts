@@ -56,19 +56,27 @@ export class JournalTrimmer {
     this.timer = null;
   }
 
-  private flush(): void {
+  /** Makes the store durable now, and then truncates the journal. */
+  save(done: (error: Error | null) => void): void {
     const index = this.machine.appliedIndex;
-    if (index === this.last.storedIndex) {
-      this.last = { storedIndex: index, storedMs: this.clock.nowMs() };
+    this.store.whenDurable((error) => {
+      if (error === null && this.timer !== null && index >= this.last.storedIndex) {
+        this.last = { storedIndex: index, storedMs: this.clock.nowMs() };
+        this.compactBelow(index + 1);
+      }
+      done(error);
+    });
+  }
+
+  private flush(): void {
+    if (this.machine.appliedIndex === this.last.storedIndex) {
+      this.last = { ...this.last, storedMs: this.clock.nowMs() };
       this.start();
       return;
     }
-    this.store.whenDurable((error) => {
+    this.save((error) => {
       if (this.timer === null) return;
-      if (error === null) {
-        this.last = { storedIndex: index, storedMs: this.clock.nowMs() };
-        this.compactBelow(index + 1);
-      } else this.log.error('the store could not be flushed; the journal is kept', { error });
+      if (error !== null) this.log.error('the store could not be flushed; the journal is kept', { error });
       this.start();
     });
   }

@@ -30,7 +30,7 @@ const PORTS_FILE = 'ports.json';
 /** The present description. Process ids change when a daemon is restarted. */
 const DESCRIPTION_FILE = 'cluster.json';
 
-type NamenodeState = 'active' | 'observer' | 'journal';
+type NamenodeState = 'active' | 'standby' | 'journal';
 
 /** What `rfs up --json` prints. */
 export interface ClusterDescription {
@@ -255,7 +255,7 @@ export class Cluster {
 
   private stateOf(daemon: Daemon): NamenodeState {
     if (daemon.plan.isJournal) return 'journal';
-    return this.states.get(daemon) ?? (this.hasElections ? 'observer' : 'active');
+    return this.states.get(daemon) ?? (this.hasElections ? 'standby' : 'active');
   }
 
   private lookAgain(): void {
@@ -271,7 +271,7 @@ export class Cluster {
     if (reading < this.newestRead) return;
     this.newestRead = reading;
     for (const [index, daemon] of namenodes.entries()) {
-      this.states.set(daemon, roles[index] === 'active' ? 'active' : 'observer');
+      this.states.set(daemon, roles[index] === 'active' ? 'active' : 'standby');
     }
     if (this.stopping) return;
     this.writeDescription();

@@ -103,7 +103,7 @@ interface Health {
 }
 
 interface NamenodeStatus {
-  /** active, observer or standby. */
+  /** active or standby. */
   readonly State: string;
   readonly BytesWithFutureGenerationStamps: number;
 }

@@ -95,7 +95,7 @@ function member(name: string, index: number): Namenode {
     id: index + 1,
     name,
     role: 'namenode',
-    state: index === 0 ? 'active' : 'observer',
+    state: index === 0 ? 'active' : 'standby',
     votes: true,
     self: index === 0,
     rpc: `10.0.0.${index + 1}:8020`,

@@ -16,7 +16,7 @@ of() { ours -status --json | python3 -c "import json,sys; print(' '.join(sorted(
 its() { ours -status --json | python3 -c "import json,sys; print(*[f\"{m['id']} {m['votes']}\" for m in json.load(sys.stdin)['members'] if m['name'] == sys.argv[1]])" "$1"; }
 
 leader=$(of active)
-follower=$(of observer)
+follower=$(of standby)
 same "$(apache -getServiceState "$leader") $(apache -getServiceState "$follower")" "active standby" "hdfs haadmin -getServiceState"
 states=$(apache -getAllServiceState | awk '{ print $2 }' | sort | tr '\n' ' ')
 same "$states" "active standby " "hdfs haadmin -getAllServiceState"

@@ -8,7 +8,7 @@ import { chromium } from 'playwright-core';
 
 const [description, rfs, bobToken, directory] = process.argv.slice(2);
 const { namenodes } = JSON.parse(description);
-const first = namenodes.find(({ state }) => state === 'observer');
+const first = namenodes.find(({ state }) => state === 'standby');
 const web = `https://${first.http}`;
 const executablePath = execFileSync('which', [process.env.CHROMIUM ?? 'chromium'], { encoding: 'utf8' }).trim();
 const browser = await chromium.launch({ executablePath });

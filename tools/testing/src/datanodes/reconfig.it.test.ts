@@ -140,6 +140,18 @@ describe('daemons are reconfigured while they run', () => {
     await reconfigure('datanode', { [key]: '4096' });
   });
 
+  test('-refreshNodes finds a list of hosts that the settings did not name at the start', async () => {
+    const { dir } = cluster.description.namenodes[0]!;
+    const refresh = async (excluded: string): Promise<string> => {
+      configure({ 'dfs.hosts.exclude': excluded }, dir);
+      await admin('-refreshNodes');
+      return admin('-report');
+    };
+    fs.writeFileSync(join(dir, 'excluded'), '127.0.0.1\n');
+    assert.match(await refresh(join(dir, 'excluded')), /Status : Decommission/);
+    assert.doesNotMatch(await refresh(''), /Status : Decommission/);
+  });
+
   test('-refreshNamenodes adds a namenode and removes it again', async () => {
     const refresh = async (ids: string): Promise<string[]> => {
       configure({ 'dfs.ha.namenodes.ns': ids });

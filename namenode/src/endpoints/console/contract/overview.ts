@@ -29,7 +29,7 @@ const member = Type.Object({
   id: count,
   name: text,
   role: oneOf(['namenode', 'journal']),
-  state: oneOf(['active', 'observer', 'journal', 'unreachable', 'unknown']),
+  state: oneOf(['active', 'standby', 'journal', 'unreachable', 'unknown']),
   votes: flag,
   self: flag,
   rpc: text,

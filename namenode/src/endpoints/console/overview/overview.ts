@@ -140,5 +140,5 @@ function stateOf(role: Member['role'], leads: boolean, answers: boolean | undefi
   if (answers === false) return 'unreachable';
   if (leads) return 'active';
   if (answers === undefined) return 'unknown';
-  return role === 'journal' ? 'journal' : 'observer';
+  return role === 'journal' ? 'journal' : 'standby';
 }

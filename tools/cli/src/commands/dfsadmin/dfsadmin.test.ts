@@ -187,7 +187,7 @@ describe('errors that need no cluster', () => {
     }
     assert.equal(
       (await run('-help', 'rollEdits')).out,
-      '  -rollEdits\n        Starts a new segment of the edit log.\n',
+      '  -rollEdits\n        Starts a new segment of the edit log of an Apache namenode. rfs refuses it.\n',
     );
   });
 });

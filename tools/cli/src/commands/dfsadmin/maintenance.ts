@@ -33,7 +33,7 @@ export const saveNamespace: Subcommand = {
 
 export const rollEdits: Subcommand = {
   usage: '-rollEdits',
-  help: 'Starts a new segment of the edit log.',
+  help: 'Starts a new segment of the edit log of an Apache namenode. rfs refuses it.',
   arity: [0, 0],
   async run(_words, { namenodes }, terminal, json) {
     const { newSegmentTxId } = await namenodes.call('rollEdits', {});
@@ -54,7 +54,7 @@ export const fetchImage: Subcommand = {
 
 export const finalizeUpgrade: Subcommand = {
   usage: '-finalizeUpgrade',
-  help: 'Deletes the data that was kept for undoing an upgrade.',
+  help: 'Makes an Apache namenode delete what it has kept for undoing an upgrade. rfs refuses it, because its upgrades end by themselves.',
   arity: [0, 0],
   run: (_words, admin, terminal) =>
     everyNamenode(admin, terminal, {

@@ -45,7 +45,7 @@ export const refreshSuperUserGroupsConfiguration = refresh(
 
 export const refreshServiceAcl = refresh(
   '-refreshServiceAcl',
-  'Refused: rfs has no access lists for protocols (hadoop.security.authorization).',
+  'Makes the namenode read hadoop-policy.xml again. It needs hadoop.security.authorization.',
   'Refresh service acl',
   (admin, { address }) => admin.ask(protocols.refreshAuthorizationPolicy, address, 'refreshServiceAcl', {}),
 );

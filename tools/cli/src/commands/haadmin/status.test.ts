@@ -23,7 +23,7 @@ test('a member counts as unreachable when a different node answers at its addres
     [
       ['namenode1', 'active', 3],
       ['namenode2', 'unreachable', undefined],
-      ['namenode3', 'observer', 3],
+      ['namenode3', 'standby', 3],
     ],
   );
 });

@@ -8,7 +8,7 @@ export interface MemberStatus {
   readonly id: number;
   readonly name: string;
   readonly role: 'namenode' | 'journal';
-  readonly state: 'active' | 'observer' | 'journal' | 'unreachable';
+  readonly state: 'active' | 'standby' | 'journal' | 'unreachable';
   readonly votes: boolean;
   readonly rpc: string;
   readonly http: string;
@@ -51,7 +51,7 @@ export async function readStatus(admin: GroupAdmin): Promise<GroupStatus> {
         id: member.id,
         name: member.name,
         role,
-        state: own === undefined ? 'unreachable' : role === 'journal' ? role : own.leading ? 'active' : 'observer',
+        state: own === undefined ? 'unreachable' : role === 'journal' ? role : own.leading ? 'active' : 'standby',
         votes: listed.voter,
         rpc: member.rpc,
         http: member.http,

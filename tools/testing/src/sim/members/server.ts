@@ -95,6 +95,7 @@ export class NamenodeProcess implements SimServer {
       hosts: this.hosts,
       keyProvider: world.kms?.seenBy(process),
       metaFiles: new MetaFiles(member.disk, '/logs'),
+      saveNamespace: (done) => member.running!.store.whenDurable(done),
       openReader: () => slowReader(member, process),
       forwarder: this.forwarder,
       clusterId: () => group.roster.clusterId,

@@ -1,0 +1,84 @@
+import { javaDouble } from '@rfs/base/java-text';
+import type { JmxObject } from '@rfs/base/jmx';
+import { type HistogramSeries, RecentAverage } from '@rfs/base/metrics';
+import type { ReportLatencies } from '../reports/index.js';
+import type { ScanCounters } from '../scanner/index.js';
+import type { DiskLatencies } from '../store/index.js';
+import type { ReconstructionWorker, TransferCounters, TransferLatencies } from '../transfer/index.js';
+
+const MS_PER_SECOND = 1e3;
+const NS_PER_SECOND = 1e9;
+
+/** The times of a datanode's operations, in seconds. */
+export interface Latencies {
+  readonly transfers: TransferLatencies;
+  readonly reports: ReportLatencies;
+  readonly disks: DiskLatencies;
+}
+
+/** What the bean DataNodeActivity shows. */
+export interface ActivitySource {
+  readonly counters: TransferCounters;
+  readonly latencies: Latencies;
+  /** Undefined until the replicas are open. */
+  scans(): ScanCounters | undefined;
+  reconstructions(): ReconstructionWorker['counters'] | undefined;
+  readonly monotonicMs: () => number;
+}
+
+/** Returns what reads the counters and latencies of the bean DataNodeActivity (DataNodeMetrics). */
+export function dataNodeActivity(source: ActivitySource): () => JmxObject {
+  const { counters } = source;
+  const { transfers, reports, disks } = source.latencies;
+  const rates = Object.entries({
+    ReadBlockOp: transfers.read,
+    WriteBlockOp: transfers.write,
+    CopyBlockOp: transfers.copy,
+    ReplaceBlockOp: transfers.replace,
+    BlockChecksumOp: transfers.checksum,
+    PacketAckRoundTripTimeNanos: transfers.packetAck,
+    Heartbeats: reports.heartbeat,
+    IncrementalBlockReports: reports.incremental,
+    BlockReports: reports.full,
+    FlushNanos: disks.write,
+    FsyncNanos: disks.sync,
+  }).map(([name, series]) => rate(name, series));
+  return () => {
+    const nowMs = source.monotonicMs();
+    const scans = source.scans();
+    const reconstructions = source.reconstructions();
+    return {
+      BytesWritten: counters.bytesWritten,
+      TotalWriteTime: Math.round(transfers.write.sum * MS_PER_SECOND),
+      BytesRead: counters.bytesRead,
+      TotalReadTime: Math.round(transfers.read.sum * MS_PER_SECOND),
+      BlocksWritten: counters.blocksWritten,
+      BlocksRead: counters.blocksRead,
+      BlocksRemoved: counters.blocksRemoved,
+      BlocksVerified: scans?.verified ?? 0,
+      BlockVerificationFailures: counters.corruptFound + (scans?.damaged ?? 0),
+      ReadsFromLocalClient: counters.reads.local,
+      ReadsFromRemoteClient: counters.reads.remote,
+      WritesFromLocalClient: counters.writes.local,
+      WritesFromRemoteClient: counters.writes.remote,
+      FsyncCount: disks.sync.count,
+      DatanodeNetworkErrors: counters.networkErrors,
+      DataNodeActiveXceiversCount: counters.active,
+      EcFailedReconstructionTasks: reconstructions?.failed ?? 0,
+      EcInvalidReconstructionTasks: reconstructions?.invalid ?? 0,
+      EcReconstructionBytesWritten: reconstructions?.bytes ?? 0,
+      ...Object.fromEntries(rates.flatMap((read) => read(nowMs))),
+    };
+  };
+}
+
+/** Reads the two attributes of Hadoop's MutableRate. Its times are in ms, unless the name says otherwise. */
+function rate(name: string, series: HistogramSeries) {
+  const average = new RecentAverage();
+  const unit = name.endsWith('Nanos') ? NS_PER_SECOND : MS_PER_SECOND;
+  return (nowMs: number) =>
+    [
+      [`${name}NumOps`, series.count],
+      [`${name}AvgTime`, javaDouble(average.next(series.count, series.sum, nowMs) * unit)],
+    ] as const;
+}

@@ -1,0 +1,48 @@
+import type { Clock } from '@rfs/base/env';
+import type { ClientScheduler } from '../../runtime/index.js';
+import { CorruptList, type CorruptListDeps } from './corrupt-list.js';
+
+/** Hadoop's metrics are as old. */
+const VALID_MS = 10_000;
+
+/**
+ * The first page of corrupt files, for JMX (FSNamesystem.getCorruptFiles). A page may pass the whole block map, so all
+ * callers share one for some time.
+ */
+export class SharedCorruptList {
+  private readonly deps: CorruptListDeps;
+  private readonly scheduler: ClientScheduler;
+  private readonly clock: Clock;
+  private lines: Promise<readonly string[] | undefined> | undefined;
+  private validUntilMs = Number.NEGATIVE_INFINITY;
+
+  constructor(deps: CorruptListDeps, scheduler: ClientScheduler, clock: Clock) {
+    this.deps = deps;
+    this.scheduler = scheduler;
+    this.clock = clock;
+  }
+
+  /** The lines of `fsck -list-corruptfileblocks`; undefined while the namespace cannot be read. */
+  async read(): Promise<readonly string[] | undefined> {
+    if (this.deps.blocks.missingBlocks === 0) return [];
+    if (this.clock.monotonicMs() >= this.validUntilMs) {
+      this.validUntilMs = Number.POSITIVE_INFINITY;
+      this.lines = this.search().finally(() => {
+        this.validUntilMs = this.clock.monotonicMs() + VALID_MS;
+      });
+    }
+    return this.lines;
+  }
+
+  private search(): Promise<readonly string[] | undefined> {
+    const list = new CorruptList(this.deps, '/', undefined, undefined);
+    return new Promise((resolve) => {
+      const step = (): boolean => {
+        const isDone = list.step();
+        if (isDone) resolve(list.page.files);
+        return isDone;
+      };
+      this.scheduler.addForClient({ step }, () => resolve(undefined));
+    });
+  }
+}
