@@ -66,7 +66,7 @@ export class BlockPool {
   readonly pulls: PullWorker;
   private readonly digests: DigestWorker;
   private readonly commands: CommandProcessor;
-  private readonly trashEmptier: TrashEmptier;
+  readonly trashEmptier: TrashEmptier;
 
   private constructor(
     namespace: NamespaceIdentity,

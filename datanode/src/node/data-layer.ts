@@ -81,6 +81,7 @@ export class DataLayer {
       open: (namespace) => this.openPool(namespace),
       addKeys: (keys) => access.addKeys(keys),
       execute: (command, commander) => this.pool?.execute(command, commander),
+      followTrial: (isFinalized) => this.pool?.trashEmptier.follow(isFinalized),
       isPendingDeletion: (blockId, generationStamp) =>
         this.pool?.deletions.isOrdered(blockId, generationStamp) ?? false,
       verify: (blockId) => this.pool?.scanners.verify(blockId),

@@ -13,6 +13,7 @@ import {
   type NamespaceInfoProto,
   type NNHAStatusHeartbeatProto,
   type ReceivedDeletedBlockInfoProto,
+  type RollingUpgradeStatusProto,
 } from '@rfs/protocol/messages';
 import type { RpcCaller } from '@rfs/protocol/rpc';
 import { EMPTY_TOKEN } from '@rfs/protocol/tokens';
@@ -61,6 +62,8 @@ export interface BlockPoolServiceOptions {
   readonly isPendingDeletion: ReplicaTest;
   /** Checks a replica before all others. */
   readonly verify: (blockId: BlockId) => void;
+  /** Takes the status of a trial or a rolling upgrade. */
+  readonly followTrial: (isFinalized: boolean) => void;
   /** Called when the datanode cannot serve this namespace. */
   readonly fatal: (error: Error) => void;
 }
@@ -254,6 +257,12 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
       options.log.info('another namenode is active', facts);
       actor.reportToLeader();
     }
+  }
+
+  /** Handles the status of a rolling upgrade in the answer to a heartbeat, before the commands in it. */
+  onUpgradeStatus(actor: Actor, status: RollingUpgradeStatusProto | undefined): void {
+    if (status?.blockPoolId === this.poolId && this.isActive(actor))
+      this.options.followTrial(status.finalized === true);
   }
 
   /**

@@ -80,6 +80,7 @@ export class Fixture {
         this.executed.push(command);
         this.commanders.push(commander);
       },
+      followTrial: () => undefined,
       isPendingDeletion: (blockId) => this.going.includes(blockId),
       verify: (blockId) => this.verified.push(blockId),
       fatal: (error) => this.fatal.push(error),

@@ -83,6 +83,7 @@ export async function scanVolume(files: FileSystem, volume: Volume, sink: ScanSi
   const { tmp } = volume.directories;
   for (const name of await files.list(tmp)) await guard(`${tmp}/${name}`, () => files.removeTree(`${tmp}/${name}`));
   await volume.trash.load(nowMs, guard);
+  volume.keepsDeleted = (await files.sizeBytes(volume.directories.upgradeMarker)) !== null;
   // A replica that was skipped has no mark of the power loss yet.
   if (!sameBoot && hasAllUnfinished) await guard(bootFile, () => files.replace(bootFile, bootId));
 }

@@ -9,3 +9,4 @@ export { type RetentionLimits, RetentionMonitor } from './retention-monitor.js';
 export { TieringService } from './tiering.js';
 export { TrashEmptier, type TrashSettings } from './trash/trash-emptier.js';
 export { TrashProvisioner } from './trash/trash-provisioner.js';
+export { TrialMonitor } from './trial-monitor.js';

@@ -118,6 +118,11 @@ export class BlockManager {
     return this.context.placement;
   }
 
+  /** @inheritdoc BlockContext */
+  get deletedBytes(): number {
+    return this.context.deletedBytes;
+  }
+
   /** About `count` blocks will be restored. The result is kept up to date until `endRestoring`. */
   beginRestoring(count: number): EarlyChanges {
     this.context.map.reserve(count);

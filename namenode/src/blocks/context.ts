@@ -65,6 +65,8 @@ export class BlockContext {
    * This node leads and is out of the startup safe mode, so it checks and repairs redundancy (isPopulatingReplQueues).
    */
   populating = false;
+  /** The bytes of all replicas whose deletion this node has queued, without those of unknown blocks. */
+  deletedBytes = 0;
   /** The latest time that a call has passed, in monotonic ms. */
   nowMs = 0;
   /** The time since when this node can receive heartbeats. Silence before that is not the fault of the datanodes. */

@@ -33,10 +33,18 @@ import {
   storageReport,
   volumeFailures,
 } from '../clients/index.js';
-import { type Federation, type IdentityRow, ROOT_GROUP, type StateMachine } from '../namespace/index.js';
+import {
+  type Federation,
+  type IdentityRow,
+  ROOT_GROUP,
+  runningTrial,
+  type StateMachine,
+  trialOf,
+} from '../namespace/index.js';
 import { commandMessage } from './commands.js';
 import type { HostManager } from './hosts/host-manager.js';
 import { HDFS_VERSION, storageInfo } from './storage-info.js';
+import { TrialStatus } from './trial-status.js';
 
 export interface DatanodeServiceDeps {
   readonly machine: StateMachine;
@@ -75,6 +83,8 @@ export class DatanodeService {
   private readonly leadership: Leadership;
   private readonly identity: () => IdentityRow | undefined;
   private readonly federation: () => Federation | undefined;
+  private readonly tree: StateMachine['tree'];
+  private readonly trialStatus = new TrialStatus();
   private readonly clock: Clock;
   private readonly logger: Logger;
   /** Called when reports have arrived, so that the block manager has work to do. */
@@ -90,6 +100,7 @@ export class DatanodeService {
     this.leadership = leadership;
     this.identity = () => machine.identity;
     this.federation = () => machine.federation;
+    this.tree = machine.tree;
     this.clock = clock;
     this.logger = logger;
     this.wake = wakeBlocks;
@@ -192,14 +203,14 @@ export class DatanodeService {
     const datanode = this.blocks.datanodes.atAddress(address, datanodeID.xferPort);
     const keys = datanode?.uuid === datanodeID.datanodeUuid ? this.blockTokens.updateFor(datanode) : undefined;
     if (keys !== undefined) cmds.unshift({ cmdType: CommandType.KeyUpdateCommand, keyUpdateCmd: { keys } });
+    const trial = this.leadership.leading ? trialOf(this.tree.store) : undefined;
     return {
       cmds,
       haStatus: {
         state: this.leadership.leading ? HaState.ACTIVE : HaState.STANDBY,
         txid: this.leadership.appliedIndex,
       },
-      rollingUpgradeStatus: undefined,
-      rollingUpgradeStatusV2: undefined,
+      ...this.trialStatus.next(trial, identity.blockPoolId, datanode?.registration),
       fullBlockReportLeaseId: BigInt(answer.fullReportLeaseId),
       isSlownode: false,
       rfsVerify: answer.verify.map(({ id, stamp, lengthBytes }) => ({
@@ -314,11 +325,11 @@ export class DatanodeService {
 
   /**
    * If a datanode's directories are still in the state of an old upgrade, it is finalized once the leader has the report
-   * (DNA_FINALIZE).
+   * (DNA_FINALIZE), but not during a trial.
    */
   private finalizeCommand(): BlockReportResponseProto {
     const identity = this.identity();
-    if (identity === undefined || !this.leadership.leading) return { cmd: undefined };
+    if (identity === undefined || !this.leadership.leading || runningTrial(this.tree.store)) return { cmd: undefined };
     return { cmd: { cmdType: CommandType.FinalizeCommand, finalizeCmd: { blockPoolId: identity.blockPoolId } } };
   }
 

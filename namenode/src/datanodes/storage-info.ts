@@ -8,15 +8,12 @@ export const HDFS_VERSION = '3.4.1';
 /** NameNodeLayoutVersion of 3.4.1: -67, as its unsigned 32 bits. */
 const NAMENODE_LAYOUT_VERSION = -67 >>> 0;
 
-/**
- * The identity in the form that datanodes keep in their VERSION files. cTime 0 means that the filesystem was never
- * upgraded, like a newly formatted one of Apache.
- */
+/** The identity in the form that datanodes keep in their VERSION files. */
 export function storageInfo(identity: IdentityRow): StorageInfoProto {
   return {
     layoutVersion: NAMENODE_LAYOUT_VERSION,
     namespceID: identity.namespaceId,
     clusterID: identity.clusterId,
-    cTime: 0,
+    cTime: identity.cTime ?? 0,
   };
 }

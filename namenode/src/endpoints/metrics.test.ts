@@ -57,6 +57,7 @@ function setUp() {
     scheduler: { length: 0 },
     scans: { length: 0 },
     outdatedMembers: () => 2,
+    trial: { heldBytes: undefined },
     retention: { space: { lengthBytes: 0, spaceBytes: 0, files: 0, directories: 0 }, purgedEarlyCount: 0 },
     clock,
   };

@@ -2,7 +2,7 @@ import type { Clock } from '@rfs/base/env';
 import type { CounterSeries, Instruments } from '@rfs/base/metrics';
 import { type HistogramSeries, LATENCY_BUCKETS, type Metrics, type SeriesFamily } from '@rfs/base/metrics';
 import { protocols, type RpcServerStats } from '@rfs/protocol/rpc';
-import type { RetentionMonitor } from '../active/index.js';
+import type { RetentionMonitor, TrialMonitor } from '../active/index.js';
 import type { Latencies } from '../admin/index.js';
 import type { ClusterStats } from '../blocks/index.js';
 import type { ReplicationObserver } from '../consensus/replicator/index.js';
@@ -88,6 +88,7 @@ export interface MetricSources {
   /** On the leader: the members that block the next version of the log's rules. */
   readonly outdatedMembers: () => number;
   readonly retention: Pick<RetentionMonitor, 'space' | 'purgedEarlyCount'>;
+  readonly trial: Pick<TrialMonitor, 'heldBytes'>;
   readonly clock: Clock;
 }
 
@@ -131,6 +132,8 @@ const GAUGES: readonly Reading<MetricSources>[] = [
   ['rfs_files', 'Files, directories and links', ({ namespace }) => namespace.tree.root()?.fileCount ?? 0],
   ['rfs_retained_files', 'Deleted files that can be undeleted', ({ retention }) => retention.space.files],
   ['rfs_retained_bytes', 'Space of those files with all replicas', ({ retention }) => retention.space.spaceBytes],
+  ['rfs_trial', '1 while the cluster can go back to Apache HDFS', ({ trial }) => Number(trial.heldBytes !== undefined)],
+  ['rfs_trial_held_bytes', 'Deleted replicas that datanodes keep for the trial', ({ trial }) => trial.heldBytes ?? 0],
   ['rfs_open_files', 'Files being written', ({ namespace }) => namespace.leases.fileCount],
   ['rfs_lease_holders', 'Clients that hold leases', ({ namespace }) => namespace.leases.holderCount],
   ['rfs_retry_cache_entries', 'Replies kept for repeated calls', ({ namespace }) => namespace.retryEntries],

@@ -63,6 +63,8 @@ export const CommandKind = {
   ADD_CACHE_DIRECTIVE: 113,
   MODIFY_CACHE_DIRECTIVE: 114,
   REMOVE_CACHE_DIRECTIVE: 115,
+  FINALIZE_TRIAL: 130,
+  COUNT_TRIAL_TRASH: 131,
   PREPARE: 80,
   DECIDE: 81,
   INSTALL_TABLE: 82,
@@ -72,7 +74,7 @@ export const CommandKind = {
 } as const;
 export type CommandKind = (typeof CommandKind)[keyof typeof CommandKind];
 export function isCommandKind(value: number): value is CommandKind {
-  return value >= 1 && value <= 6 || value >= 10 && value <= 28 || value >= 30 && value <= 38 || value >= 40 && value <= 44 || value >= 50 && value <= 55 || value >= 60 && value <= 63 || value >= 70 && value <= 73 || value >= 80 && value <= 85 || value >= 90 && value <= 91 || value >= 110 && value <= 115;
+  return value >= 1 && value <= 6 || value >= 10 && value <= 28 || value >= 30 && value <= 38 || value >= 40 && value <= 44 || value >= 50 && value <= 55 || value >= 60 && value <= 63 || value >= 70 && value <= 73 || value >= 80 && value <= 85 || value >= 90 && value <= 91 || value >= 110 && value <= 115 || value >= 130 && value <= 131;
 }
 
 export const AclChange = {
@@ -244,6 +246,7 @@ export interface BootstrapCommand {
   rootMode: number;
   version?: number | undefined;
   nameservice?: string | undefined;
+  cTime?: number | undefined;
 }
 
 export function encodeBootstrapCommand(w: ByteWriter, m: BootstrapCommand): void {
@@ -269,6 +272,10 @@ export function encodeBootstrapCommand(w: ByteWriter, m: BootstrapCommand): void
     w.uint8(74);
     w.string(m.nameservice);
   }
+  if (m.cTime !== undefined) {
+    w.uint8(80);
+    w.varint64(m.cTime);
+  }
 }
 
 export function decodeBootstrapCommand(r: ByteReader, end: number): BootstrapCommand {
@@ -281,6 +288,7 @@ export function decodeBootstrapCommand(r: ByteReader, end: number): BootstrapCom
   let $rootMode: number | undefined;
   let $version: number | undefined = 1;
   let $nameservice: string | undefined;
+  let $cTime: number | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -311,6 +319,9 @@ export function decodeBootstrapCommand(r: ByteReader, end: number): BootstrapCom
       case 74:
         $nameservice = r.utf8(r.varint32());
         break;
+      case 80:
+        $cTime = r.varint64();
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -323,7 +334,7 @@ export function decodeBootstrapCommand(r: ByteReader, end: number): BootstrapCom
   if ($rootOwner === undefined) throw new MalformedBytes('BootstrapCommand without its required rootOwner');
   if ($rootGroup === undefined) throw new MalformedBytes('BootstrapCommand without its required rootGroup');
   if ($rootMode === undefined) throw new MalformedBytes('BootstrapCommand without its required rootMode');
-  return { clusterId: $clusterId, namespaceId: $namespaceId, blockPoolId: $blockPoolId, creationTimeMs: $creationTimeMs, rootOwner: $rootOwner, rootGroup: $rootGroup, rootMode: $rootMode, version: $version, nameservice: $nameservice };
+  return { clusterId: $clusterId, namespaceId: $namespaceId, blockPoolId: $blockPoolId, creationTimeMs: $creationTimeMs, rootOwner: $rootOwner, rootGroup: $rootGroup, rootMode: $rootMode, version: $version, nameservice: $nameservice, cTime: $cTime };
 }
 
 export const BootstrapCommand: Codec<BootstrapCommand> = { name: 'BootstrapCommand', encode: encodeBootstrapCommand, decode: decodeBootstrapCommand };
@@ -2650,6 +2661,7 @@ export interface IssueTokenCommand {
   intervalMs: number;
   limit: number;
   issuers: string[];
+  apacheRealUser?: string | undefined;
 }
 
 export function encodeIssueTokenCommand(w: ByteWriter, m: IssueTokenCommand): void {
@@ -2667,6 +2679,10 @@ export function encodeIssueTokenCommand(w: ByteWriter, m: IssueTokenCommand): vo
     w.uint8(50);
     w.string(item);
   }
+  if (m.apacheRealUser !== undefined) {
+    w.uint8(58);
+    w.string(m.apacheRealUser);
+  }
 }
 
 export function decodeIssueTokenCommand(r: ByteReader, end: number): IssueTokenCommand {
@@ -2676,6 +2692,7 @@ export function decodeIssueTokenCommand(r: ByteReader, end: number): IssueTokenC
   let $intervalMs: number | undefined;
   let $limit: number | undefined;
   const $issuers: string[] = [];
+  let $apacheRealUser: string | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -2697,6 +2714,9 @@ export function decodeIssueTokenCommand(r: ByteReader, end: number): IssueTokenC
       case 50:
         $issuers.push(r.utf8(r.varint32()));
         break;
+      case 58:
+        $apacheRealUser = r.utf8(r.varint32());
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -2707,7 +2727,7 @@ export function decodeIssueTokenCommand(r: ByteReader, end: number): IssueTokenC
   if ($lifetimeMs === undefined) throw new MalformedBytes('IssueTokenCommand without its required lifetimeMs');
   if ($intervalMs === undefined) throw new MalformedBytes('IssueTokenCommand without its required intervalMs');
   if ($limit === undefined) throw new MalformedBytes('IssueTokenCommand without its required limit');
-  return { owner: $owner, renewer: $renewer, lifetimeMs: $lifetimeMs, intervalMs: $intervalMs, limit: $limit, issuers: $issuers };
+  return { owner: $owner, renewer: $renewer, lifetimeMs: $lifetimeMs, intervalMs: $intervalMs, limit: $limit, issuers: $issuers, apacheRealUser: $apacheRealUser };
 }
 
 export const IssueTokenCommand: Codec<IssueTokenCommand> = { name: 'IssueTokenCommand', encode: encodeIssueTokenCommand, decode: decodeIssueTokenCommand };
@@ -2827,9 +2847,11 @@ export interface TokenRecord {
   maxDateMs: number;
   expiryMs: number;
   issuers: string[];
+  apache?: ApacheTokenRecord | undefined;
 }
 
 export function encodeTokenRecord(w: ByteWriter, m: TokenRecord): void {
+  let at = 0;
   w.uint8(10);
   w.string(m.owner);
   w.uint8(18);
@@ -2844,6 +2866,12 @@ export function encodeTokenRecord(w: ByteWriter, m: TokenRecord): void {
     w.uint8(50);
     w.string(item);
   }
+  if (m.apache !== undefined) {
+    w.uint8(58);
+    at = w.beginDelimited();
+    encodeApacheTokenRecord(w, m.apache);
+    w.endDelimited(at);
+  }
 }
 
 export function decodeTokenRecord(r: ByteReader, end: number): TokenRecord {
@@ -2853,6 +2881,7 @@ export function decodeTokenRecord(r: ByteReader, end: number): TokenRecord {
   let $maxDateMs: number | undefined;
   let $expiryMs: number | undefined;
   const $issuers: string[] = [];
+  let $apache: ApacheTokenRecord | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -2874,6 +2903,9 @@ export function decodeTokenRecord(r: ByteReader, end: number): TokenRecord {
       case 50:
         $issuers.push(r.utf8(r.varint32()));
         break;
+      case 58:
+        $apache = decodeApacheTokenRecord(r, r.delimitedEnd());
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -2884,10 +2916,191 @@ export function decodeTokenRecord(r: ByteReader, end: number): TokenRecord {
   if ($issueDateMs === undefined) throw new MalformedBytes('TokenRecord without its required issueDateMs');
   if ($maxDateMs === undefined) throw new MalformedBytes('TokenRecord without its required maxDateMs');
   if ($expiryMs === undefined) throw new MalformedBytes('TokenRecord without its required expiryMs');
-  return { owner: $owner, renewer: $renewer, issueDateMs: $issueDateMs, maxDateMs: $maxDateMs, expiryMs: $expiryMs, issuers: $issuers };
+  return { owner: $owner, renewer: $renewer, issueDateMs: $issueDateMs, maxDateMs: $maxDateMs, expiryMs: $expiryMs, issuers: $issuers, apache: $apache };
 }
 
 export const TokenRecord: Codec<TokenRecord> = { name: 'TokenRecord', encode: encodeTokenRecord, decode: decodeTokenRecord };
+
+export interface ApacheTokenRecord {
+  owner: string;
+  realUser: string;
+  masterKeyId: number;
+}
+
+export function encodeApacheTokenRecord(w: ByteWriter, m: ApacheTokenRecord): void {
+  w.uint8(10);
+  w.string(m.owner);
+  w.uint8(18);
+  w.string(m.realUser);
+  w.uint8(24);
+  w.varint32(m.masterKeyId);
+}
+
+export function decodeApacheTokenRecord(r: ByteReader, end: number): ApacheTokenRecord {
+  let $owner: string | undefined;
+  let $realUser: string | undefined;
+  let $masterKeyId: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $owner = r.utf8(r.varint32());
+        break;
+      case 18:
+        $realUser = r.utf8(r.varint32());
+        break;
+      case 24:
+        $masterKeyId = r.varint32() | 0;
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('ApacheTokenRecord runs past its end');
+  if ($owner === undefined) throw new MalformedBytes('ApacheTokenRecord without its required owner');
+  if ($realUser === undefined) throw new MalformedBytes('ApacheTokenRecord without its required realUser');
+  if ($masterKeyId === undefined) throw new MalformedBytes('ApacheTokenRecord without its required masterKeyId');
+  return { owner: $owner, realUser: $realUser, masterKeyId: $masterKeyId };
+}
+
+export const ApacheTokenRecord: Codec<ApacheTokenRecord> = { name: 'ApacheTokenRecord', encode: encodeApacheTokenRecord, decode: decodeApacheTokenRecord };
+
+export interface MasterKeyRecord {
+  id: number;
+  expiryMs: number;
+  key: Uint8Array;
+}
+
+export function encodeMasterKeyRecord(w: ByteWriter, m: MasterKeyRecord): void {
+  w.uint8(8);
+  w.varint32(m.id);
+  w.uint8(16);
+  w.varint64(m.expiryMs);
+  w.uint8(26);
+  w.delimited(m.key);
+}
+
+export function decodeMasterKeyRecord(r: ByteReader, end: number): MasterKeyRecord {
+  let $id: number | undefined;
+  let $expiryMs: number | undefined;
+  let $key: Uint8Array | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $id = r.varint32() | 0;
+        break;
+      case 16:
+        $expiryMs = r.varint64Signed();
+        break;
+      case 26:
+        $key = r.bytesCopy(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('MasterKeyRecord runs past its end');
+  if ($id === undefined) throw new MalformedBytes('MasterKeyRecord without its required id');
+  if ($expiryMs === undefined) throw new MalformedBytes('MasterKeyRecord without its required expiryMs');
+  if ($key === undefined) throw new MalformedBytes('MasterKeyRecord without its required key');
+  return { id: $id, expiryMs: $expiryMs, key: $key };
+}
+
+export const MasterKeyRecord: Codec<MasterKeyRecord> = { name: 'MasterKeyRecord', encode: encodeMasterKeyRecord, decode: decodeMasterKeyRecord };
+
+export interface TrialRecord {
+  startedMs: number;
+  heldBytes: number;
+  finalizedMs?: number | undefined;
+}
+
+export function encodeTrialRecord(w: ByteWriter, m: TrialRecord): void {
+  w.uint8(8);
+  w.varint64(m.startedMs);
+  w.uint8(16);
+  w.varint64(m.heldBytes);
+  if (m.finalizedMs !== undefined) {
+    w.uint8(24);
+    w.varint64(m.finalizedMs);
+  }
+}
+
+export function decodeTrialRecord(r: ByteReader, end: number): TrialRecord {
+  let $startedMs: number | undefined;
+  let $heldBytes: number | undefined;
+  let $finalizedMs: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $startedMs = r.varint64();
+        break;
+      case 16:
+        $heldBytes = r.varint64();
+        break;
+      case 24:
+        $finalizedMs = r.varint64();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('TrialRecord runs past its end');
+  if ($startedMs === undefined) throw new MalformedBytes('TrialRecord without its required startedMs');
+  if ($heldBytes === undefined) throw new MalformedBytes('TrialRecord without its required heldBytes');
+  return { startedMs: $startedMs, heldBytes: $heldBytes, finalizedMs: $finalizedMs };
+}
+
+export const TrialRecord: Codec<TrialRecord> = { name: 'TrialRecord', encode: encodeTrialRecord, decode: decodeTrialRecord };
+
+export type FinalizeTrialCommand = Record<never, never>;
+
+export function encodeFinalizeTrialCommand(_w: ByteWriter, _m: FinalizeTrialCommand): void {}
+
+export function decodeFinalizeTrialCommand(r: ByteReader, end: number): FinalizeTrialCommand {
+
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('FinalizeTrialCommand runs past its end');
+
+  return {};
+}
+
+export const FinalizeTrialCommand: Codec<FinalizeTrialCommand> = { name: 'FinalizeTrialCommand', encode: encodeFinalizeTrialCommand, decode: decodeFinalizeTrialCommand };
+
+export interface CountTrialTrashCommand {
+  bytes: number;
+}
+
+export function encodeCountTrialTrashCommand(w: ByteWriter, m: CountTrialTrashCommand): void {
+  w.uint8(8);
+  w.varint64(m.bytes);
+}
+
+export function decodeCountTrialTrashCommand(r: ByteReader, end: number): CountTrialTrashCommand {
+  let $bytes: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $bytes = r.varint64();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('CountTrialTrashCommand runs past its end');
+  if ($bytes === undefined) throw new MalformedBytes('CountTrialTrashCommand without its required bytes');
+  return { bytes: $bytes };
+}
+
+export const CountTrialTrashCommand: Codec<CountTrialTrashCommand> = { name: 'CountTrialTrashCommand', encode: encodeCountTrialTrashCommand, decode: decodeCountTrialTrashCommand };
 
 export interface TokenOwnerRecord {
   count: number;

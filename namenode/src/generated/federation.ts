@@ -474,6 +474,7 @@ export interface IntroductionProto {
   isRoot: boolean;
   nameservices: string[];
   members: NameserviceMember[];
+  cTime?: number | undefined;
 }
 
 export function encodeIntroductionProto(w: ByteWriter, m: IntroductionProto): void {
@@ -498,6 +499,10 @@ export function encodeIntroductionProto(w: ByteWriter, m: IntroductionProto): vo
     encodeNameserviceMember(w, item);
     w.endDelimited(at);
   }
+  if (m.cTime !== undefined) {
+    w.uint8(64);
+    w.varint64(m.cTime);
+  }
 }
 
 export function decodeIntroductionProto(r: ByteReader, end: number): IntroductionProto {
@@ -508,6 +513,7 @@ export function decodeIntroductionProto(r: ByteReader, end: number): Introductio
   let $isRoot: boolean | undefined;
   const $nameservices: string[] = [];
   const $members: NameserviceMember[] = [];
+  let $cTime: number | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -532,6 +538,9 @@ export function decodeIntroductionProto(r: ByteReader, end: number): Introductio
       case 58:
         $members.push(decodeNameserviceMember(r, r.delimitedEnd()));
         break;
+      case 64:
+        $cTime = r.varint64();
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -542,7 +551,7 @@ export function decodeIntroductionProto(r: ByteReader, end: number): Introductio
   if ($blockPoolId === undefined) throw new MalformedBytes('IntroductionProto without its required blockPoolId');
   if ($creationTimeMs === undefined) throw new MalformedBytes('IntroductionProto without its required creationTimeMs');
   if ($isRoot === undefined) throw new MalformedBytes('IntroductionProto without its required isRoot');
-  return { clusterId: $clusterId, namespaceId: $namespaceId, blockPoolId: $blockPoolId, creationTimeMs: $creationTimeMs, isRoot: $isRoot, nameservices: $nameservices, members: $members };
+  return { clusterId: $clusterId, namespaceId: $namespaceId, blockPoolId: $blockPoolId, creationTimeMs: $creationTimeMs, isRoot: $isRoot, nameservices: $nameservices, members: $members, cTime: $cTime };
 }
 
 export const IntroductionProto: Codec<IntroductionProto> = { name: 'IntroductionProto', encode: encodeIntroductionProto, decode: decodeIntroductionProto };

@@ -146,12 +146,21 @@ export {
   type StateMachineOptions,
 } from './state-machine.js';
 export {
+  apacheSecrets,
+  apacheTokenOf,
+  cancelApacheToken,
+  masterKey,
+  putApacheToken,
+  putMasterKey,
+} from './tokens/apache-tokens.js';
+export {
   countTokens,
   findToken,
   isRevoked,
   listTokens,
   MAX_TOKEN_NAME_LENGTH,
   revocationsSince,
+  tokenRow,
 } from './tokens/delegation-tokens.js';
 export { ACCESS_KEY_ID_LENGTH, findS3Key, findValidS3Key, s3KeyIds, s3KeyIdsOf } from './tokens/s3-keys.js';
 export { Exporter, UNITS_PER_STORAGE } from './transfer/exporter.js';
@@ -165,3 +174,4 @@ export { type FileStatus, statusAt } from './tree/file-status.js';
 export { checkPathLength, isRawText, isValidName, splitPath } from './tree/path.js';
 export { cursorOf, type Retained, retainedEntries, retainedName } from './tree/retained.js';
 export type { Tree } from './tree/tree.js';
+export { checkNoTrial, runningTrial, startTrial, trialOf } from './trial/trial.js';

@@ -2,7 +2,15 @@ import type { Clock, Random } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import type { ClusterSecret } from '@rfs/protocol/rpc';
-import { ActiveServices, LeaseMonitor, LostIds, Purger, Reencrypter, RetentionMonitor } from '../active/index.js';
+import {
+  ActiveServices,
+  LeaseMonitor,
+  LostIds,
+  Purger,
+  Reencrypter,
+  RetentionMonitor,
+  TrialMonitor,
+} from '../active/index.js';
 import { Activity, BalancerBlocks, type FederationAdmin, type MetaFiles, type StateReader } from '../admin/index.js';
 import type { BlockManager } from '../blocks/index.js';
 import {
@@ -134,7 +142,7 @@ export function clientsLayer(deps: ServiceDeps, { proposer }: Runtime) {
     events: new EventPages(machine, blocks),
     blockTokens: new BlockTokens(deps.blockTokens, clock),
     edeks: deps.keyProvider && new EdekCache(deps.keyProvider, config.edekCache, clock),
-    signer: new TokenSigner(deps.secret, config.tokens),
+    signer: new TokenSigner(deps.secret, config.tokens, machine.tree),
     poolId: (): string => machine.identity?.blockPoolId ?? '',
     checkStartup,
   };
@@ -170,13 +178,14 @@ export function activeLayer(
     { machine, blocks, proposer, clock, logger, blockSizeBytes },
     config.retention,
   );
+  const trial = new TrialMonitor({ machine, blocks, proposer, clock });
   const lostIds = new LostIds(machine, blocks, proposer, logger);
   const services = new ActiveServices(
     { group, machine, blocks, proposer, leaseMonitor, purger, edeks, reencrypter, clock, wakeBlocks, logger },
     deps.limits,
     () => deps.onActive?.(),
   );
-  return { leaseMonitor, purger, retention, reencrypter, lostIds, services };
+  return { leaseMonitor, purger, retention, trial, reencrypter, lostIds, services };
 }
 
 /** The record of what happens, and the dispatcher with the handlers of all calls. */

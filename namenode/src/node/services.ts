@@ -118,6 +118,7 @@ export class Services {
       clients.accessTimes,
       active.purger,
       active.retention,
+      active.trial,
       { close: () => active.reencrypter?.close() },
       this.catchUp,
       { close: () => this.loader?.close() },
@@ -140,6 +141,7 @@ export class Services {
     this.runtime.ticker.start();
     this.active.leaseMonitor.start();
     this.active.retention.start();
+    this.active.trial.start();
   }
 
   /** More of the log was applied. */

@@ -1,11 +1,19 @@
 import type { ClientMethod } from '@rfs/protocol/service';
-import { clusterCalls, corruptFileCalls, dfsAdminCalls, federationCalls, metaSaveCalls } from '../admin/index.js';
+import {
+  clusterCalls,
+  corruptFileCalls,
+  dfsAdminCalls,
+  federationCalls,
+  metaSaveCalls,
+  trialCalls,
+} from '../admin/index.js';
 import { type CallTraits, clientCalls, type Route } from '../clients/index.js';
 
 /** The declarations of all calls. A method of ClientProtocol that is missing here does not compile. */
 export const calls = {
   ...clientCalls,
   ...clusterCalls,
+  ...trialCalls,
   ...corruptFileCalls,
   ...dfsAdminCalls,
   ...federationCalls,

@@ -6744,6 +6744,134 @@ export function decodeRfsRevocationProto(r: ByteReader, end: number): RfsRevocat
 
 export const RfsRevocationProto: Codec<RfsRevocationProto> = { name: 'RfsRevocationProto', encode: encodeRfsRevocationProto, decode: decodeRfsRevocationProto };
 
+export interface RfsTrialProto {
+  startedMs: number;
+  heldBytes: number;
+  finalizedMs?: number | undefined;
+}
+
+export function encodeRfsTrialProto(w: ByteWriter, m: RfsTrialProto): void {
+  w.uint8(8);
+  w.varint64(m.startedMs);
+  w.uint8(16);
+  w.varint64(m.heldBytes);
+  if (m.finalizedMs !== undefined) {
+    w.uint8(24);
+    w.varint64(m.finalizedMs);
+  }
+}
+
+export function decodeRfsTrialProto(r: ByteReader, end: number): RfsTrialProto {
+  let $startedMs: number | undefined;
+  let $heldBytes: number | undefined;
+  let $finalizedMs: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $startedMs = r.varint64();
+        break;
+      case 16:
+        $heldBytes = r.varint64();
+        break;
+      case 24:
+        $finalizedMs = r.varint64();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsTrialProto runs past its end');
+  if ($startedMs === undefined) throw new MalformedBytes('RfsTrialProto without its required startedMs');
+  if ($heldBytes === undefined) throw new MalformedBytes('RfsTrialProto without its required heldBytes');
+  return { startedMs: $startedMs, heldBytes: $heldBytes, finalizedMs: $finalizedMs };
+}
+
+export const RfsTrialProto: Codec<RfsTrialProto> = { name: 'RfsTrialProto', encode: encodeRfsTrialProto, decode: decodeRfsTrialProto };
+
+export type RfsGetTrialRequestProto = Record<never, never>;
+
+export function encodeRfsGetTrialRequestProto(_w: ByteWriter, _m: RfsGetTrialRequestProto): void {}
+
+export function decodeRfsGetTrialRequestProto(r: ByteReader, end: number): RfsGetTrialRequestProto {
+
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsGetTrialRequestProto runs past its end');
+
+  return {};
+}
+
+export const RfsGetTrialRequestProto: Codec<RfsGetTrialRequestProto> = { name: 'RfsGetTrialRequestProto', encode: encodeRfsGetTrialRequestProto, decode: decodeRfsGetTrialRequestProto };
+
+export interface RfsFinalizeTrialRequestProto {
+  force?: boolean | undefined;
+}
+
+export function encodeRfsFinalizeTrialRequestProto(w: ByteWriter, m: RfsFinalizeTrialRequestProto): void {
+  if (m.force !== undefined) {
+    w.uint8(8);
+    w.varint32(m.force ? 1 : 0);
+  }
+}
+
+export function decodeRfsFinalizeTrialRequestProto(r: ByteReader, end: number): RfsFinalizeTrialRequestProto {
+  let $force: boolean | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $force = r.varint32() !== 0;
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsFinalizeTrialRequestProto runs past its end');
+
+  return { force: $force };
+}
+
+export const RfsFinalizeTrialRequestProto: Codec<RfsFinalizeTrialRequestProto> = { name: 'RfsFinalizeTrialRequestProto', encode: encodeRfsFinalizeTrialRequestProto, decode: decodeRfsFinalizeTrialRequestProto };
+
+export interface RfsTrialResponseProto {
+  trial?: RfsTrialProto | undefined;
+}
+
+export function encodeRfsTrialResponseProto(w: ByteWriter, m: RfsTrialResponseProto): void {
+  let at = 0;
+  if (m.trial !== undefined) {
+    w.uint8(10);
+    at = w.beginDelimited();
+    encodeRfsTrialProto(w, m.trial);
+    w.endDelimited(at);
+  }
+}
+
+export function decodeRfsTrialResponseProto(r: ByteReader, end: number): RfsTrialResponseProto {
+  let $trial: RfsTrialProto | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $trial = decodeRfsTrialProto(r, r.delimitedEnd());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsTrialResponseProto runs past its end');
+
+  return { trial: $trial };
+}
+
+export const RfsTrialResponseProto: Codec<RfsTrialResponseProto> = { name: 'RfsTrialResponseProto', encode: encodeRfsTrialResponseProto, decode: decodeRfsTrialResponseProto };
+
 export interface RfsListRevocationsRequestProto {
   sinceMs: number;
 }
@@ -8762,6 +8890,8 @@ export const ClientNamenodeProtocolMethods = {
   rfsSwapBlocks: { request: RfsSwapBlocksRequestProto, response: RfsSwapBlocksResponseProto },
   rfsPublish: { request: RfsPublishRequestProto, response: RfsPublishResponseProto },
   rfsListTokens: { request: RfsListTokensRequestProto, response: RfsListTokensResponseProto },
+  rfsGetTrial: { request: RfsGetTrialRequestProto, response: RfsTrialResponseProto },
+  rfsFinalizeTrial: { request: RfsFinalizeTrialRequestProto, response: RfsTrialResponseProto },
   rfsListRevocations: { request: RfsListRevocationsRequestProto, response: RfsListRevocationsResponseProto },
   rfsListDeleted: { request: RfsListDeletedRequestProto, response: RfsListDeletedResponseProto },
   rfsUndelete: { request: RfsUndeleteRequestProto, response: RfsUndeleteResponseProto },

@@ -31,6 +31,11 @@ const NO_GROUPS = -1;
 
 const looksLikePrincipal = (name: string): boolean => /[/@]/.test(name);
 
+/** True if the identifier of a token that rfs issues for this user has nothing but Hadoop's fields. */
+export function fitsHadoop(owner: string, groups: readonly string[] | undefined): boolean {
+  return groups === undefined && !looksLikePrincipal(owner);
+}
+
 /** Reads a token's identifier. */
 export function delegationTokenOf({ identifier }: Pick<TokenProto, 'identifier'>): DelegationToken | HdfsFailure {
   return readToken<DelegationToken | HdfsFailure>(identifier, (reader) => {

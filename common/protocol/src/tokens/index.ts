@@ -9,6 +9,7 @@ export {
   delegationTokenOf,
   describeDelegationToken,
   encodeDelegationToken,
+  fitsHadoop,
   readIdentifier,
 } from './delegation.js';
 export { isSamePassword, tokenPassword } from './password.js';

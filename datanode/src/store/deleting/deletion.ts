@@ -36,7 +36,9 @@ export async function invalidate(
     const replica = { blockId, generationStamp, isFinalized, volume: view.volume };
     store.forget(view);
     try {
-      await (toTrash ? moveToTrash(store, replica) : store.removeFiles(storedPaths(replica)));
+      await (toTrash || view.volume.keepsDeleted
+        ? moveToTrash(store, replica)
+        : store.removeFiles(storedPaths(replica)));
     } catch (error) {
       store.diskError(view.volume, error as Error);
     }

@@ -11,7 +11,7 @@ const CHECK_MS = 1000;
 const MIN_AVAILABLE_BYTES = 1024 ** 3;
 const MIN_AVAILABLE_SHARE = 0.01;
 
-/** Deletes replicas in the trash when they have expired or their space is needed, oldest first. */
+/** Deletes replicas in the trash when they have expired or their space is needed, oldest first. A trial suspends that. */
 export class TrashEmptier {
   private readonly store: ReplicaStore;
   private readonly intervalMs: number;
@@ -20,6 +20,8 @@ export class TrashEmptier {
   private readonly running = new Map<Volume, Promise<void>>();
   private timer: Timer | null = null;
   private stopped = false;
+  /** What the active namenode has last said about a trial. */
+  private isFinalized: boolean | undefined;
 
   /** @param intervalMs how long a replica stays (rfs.datanode.trash.interval) */
   constructor(store: ReplicaStore, intervalMs: number, log: Logger) {
@@ -41,10 +43,17 @@ export class TrashEmptier {
     await Promise.all(this.running.values());
   }
 
+  /** Takes the status of a trial from the active namenode, which sends it as that of a rolling upgrade. */
+  follow(isFinalized: boolean): void {
+    this.isFinalized = isFinalized;
+    if (!isFinalized) for (const volume of this.store.volumes) volume.keepsDeleted = true;
+  }
+
   /** Checks all volumes now. Resolves when nothing more is to be deleted. */
   async check(): Promise<void> {
     for (const volume of this.store.volumes) {
-      if (volume.trash.checkpoints.length === 0 || this.running.has(volume)) continue;
+      const isIdle = volume.trash.checkpoints.length === 0 && !volume.keepsDeleted;
+      if (isIdle || volume.failure !== null || this.running.has(volume)) continue;
       const run = this.empty(volume).catch((error: Error) => {
         this.log.warn('the replica trash could not be emptied', { directory: volume.directory, error });
         this.store.diskError(volume, error);
@@ -59,7 +68,8 @@ export class TrashEmptier {
 
   private async empty(volume: Volume): Promise<void> {
     const { trash, directory } = volume;
-    while (!this.stopped && volume.failure === null) {
+    if (volume.keepsDeleted) await (this.isFinalized ? this.endTrial(volume) : this.markTrial(volume));
+    while (!this.stopped && volume.failure === null && !volume.keepsDeleted) {
       const [oldest] = trash.checkpoints;
       if (oldest === undefined) return;
       const isExpired = this.store.clock.monotonicMs() >= oldest.closedAtMs + this.intervalMs;
@@ -72,6 +82,25 @@ export class TrashEmptier {
       // A file system may show the new space only later.
       if (!isExpired && trash.checkpoints[0] === oldest) return;
     }
+  }
+
+  /** The marker is Apache's. With it, the trash is kept after a start too, before a namenode has answered. */
+  private async markTrial({ directories: { upgradeMarker } }: Volume): Promise<void> {
+    const { files } = this.store;
+    if ((await files.sizeBytes(upgradeMarker)) === null) await files.replace(upgradeMarker, '');
+  }
+
+  /** Also empties the trash that a datanode of Apache has left on this disk. */
+  private async endTrial(volume: Volume): Promise<void> {
+    const { trash, directories, directory } = volume;
+    this.log.info('the trial has ended, so the trash is emptied', { directory, replicas: trash.replicas });
+    for (const checkpoint of [...trash.checkpoints]) {
+      if (this.stopped) return;
+      await trash.expunge(checkpoint, Number.POSITIVE_INFINITY);
+    }
+    await this.store.files.removeTree(directories.apacheTrash);
+    await this.store.files.remove(directories.upgradeMarker);
+    volume.keepsDeleted = false;
   }
 
   private async missingBytes(volume: Volume): Promise<number> {

@@ -105,3 +105,28 @@ test('a crash at any step of a move to the trash or back loses nothing', async (
   }
   await fixture.end();
 });
+
+test("a trial keeps all deleted replicas over restarts and on a full disk, and its end frees Apache's trash too", async () => {
+  const fixture = await withTrash([], () => 0);
+  const { apacheTrash, upgradeMarker, current } = fixture.store.volumes[0]!.directories;
+  const follow = async (isFinalized: boolean): Promise<void> => {
+    const emptier = new TrashEmptier(fixture.store, DAY_MS, silentLogger);
+    emptier.follow(isFinalized);
+    await emptier.check();
+  };
+  fs.mkdirSync(`${apacheTrash}/finalized`, { recursive: true });
+  for (const cache of ['dfsUsed', 'replicas']) fs.writeFileSync(`${current}/${cache}`, '');
+  await stored(fixture.store, block(1), DATA);
+  await follow(false);
+  await fixture.crash();
+  assert.deepEqual(fs.readdirSync(current).sort(), ['VERSION', 'finalized', 'rbw']);
+  await invalidate(fixture.store, 1 as BlockId, stamp(1001));
+  await emptyAfter(fixture, 3 * DAY_MS);
+  assert.equal(trashOf(fixture).replicas, 1);
+  await follow(true);
+  assert.deepEqual(
+    [trashOf(fixture).replicas, fs.existsSync(apacheTrash), fs.existsSync(upgradeMarker)],
+    [0, false, false],
+  );
+  await fixture.end();
+});

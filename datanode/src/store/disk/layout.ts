@@ -106,6 +106,9 @@ export interface BlockPoolDirectories {
   readonly rbw: string;
   readonly tmp: string;
   readonly trash: string;
+  /** Where Apache's datanode keeps deleted replicas during a rolling upgrade, and the file that marks one. */
+  readonly apacheTrash: string;
+  readonly upgradeMarker: string;
 }
 
 /** The directories of a block pool below the root of a volume (BlockPoolSlice). */
@@ -118,6 +121,8 @@ export function blockPoolDirectories(volumeDirectory: string, poolId: string): B
     rbw: `${pool}/current/rbw`,
     tmp: `${pool}/tmp`,
     trash: `${pool}/rfs-trash`,
+    apacheTrash: `${pool}/trash`,
+    upgradeMarker: `${pool}/RollingUpgradeInProgress`,
   };
 }
 

@@ -214,6 +214,7 @@ export class StorageDirectories {
           `datanode clusterID = ${version.get('clusterID')}`,
       );
     }
+    for (const parent of [directory, directories.pool]) await checkNoUpgrade(files, parent);
     const pool = await readVersion(files, directories.current, ['namespaceID', 'blockpoolID', 'cTime']);
     const known = `${pool.get('namespaceID')} ${pool.get('blockpoolID')} ${pool.get('cTime')}`;
     const wanted = `${namespace.namespaceId} ${namespace.blockPoolId} ${namespace.cTime}`;
@@ -249,6 +250,8 @@ export class StorageDirectories {
         ['layoutVersion', String(DATANODE_LAYOUT_VERSION)],
       ]);
     }
+    // Apache's datanode would believe these caches when it gets the disk back (BlockPoolSlice).
+    for (const cache of ['dfsUsed', 'replicas']) await files.remove(`${directories.current}/${cache}`);
     await files.makeDirectory(directories.finalized);
     await files.makeDirectory(directories.rbw);
     await files.makeDirectory(directories.tmp);
@@ -277,13 +280,25 @@ async function openDirectory(
     ]);
     const layout = Number(version.get('layoutVersion') ?? DATANODE_LAYOUT_VERSION);
     if (layout !== DATANODE_LAYOUT_VERSION) {
-      throw new Error(`it has layout version ${layout}, but this datanode needs ${DATANODE_LAYOUT_VERSION}`);
+      throw new Error(
+        `it has layout version ${layout}, but this datanode needs ${DATANODE_LAYOUT_VERSION}, that of Hadoop 2.8 to 3.5`,
+      );
     }
     return { location, lock, version };
   } catch (error) {
     await lock.release();
     throw error;
   }
+}
+
+/** Apache keeps the state before an upgrade beside `current`. Only its own datanode can finalize that or roll it back. */
+async function checkNoUpgrade(files: FileSystem, parent: string): Promise<void> {
+  const found = (await files.list(parent)).find((name) => /^(previous|(previous|removed)\.tmp)$/.test(name));
+  if (found === undefined) return;
+  throw new Error(
+    `${parent}/${found} belongs to an upgrade that is not finalized. Run Apache's datanode on it until ` +
+      '"hdfs dfsadmin -finalizeUpgrade" or "rfs adopt --finalize" has removed it',
+  );
 }
 
 /** The properties in the VERSION file of a directory; none when there is no such file. Throws when one of `keys` is missing. */

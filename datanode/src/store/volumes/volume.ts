@@ -35,6 +35,8 @@ export class Volume {
   readonly catalog: DigestCatalog;
   /** Its files do not count as `usedBytes`. */
   readonly trash: ReplicaTrash;
+  /** True during a trial or a rolling upgrade of Apache: all deleted replicas go to the trash, and none leaves it. */
+  keepsDeleted = false;
   /** Set once, when the disk cannot be used any more, or is removed. */
   failure: Error | null = null;
   /** True after an operator has removed or replaced the volume. It does not count as failed then. */

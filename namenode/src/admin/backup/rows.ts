@@ -1,6 +1,7 @@
 import { ByteReader, ByteWriter, MalformedBytes, ReusedBytes } from '@rfs/base/bytes';
 import type { StoreReader } from '@rfs/base/store';
 import type { BackupPageProto } from '../../generated/backup.js';
+import { Table } from '../../namespace/index.js';
 
 const FIRST_KEY = Uint8Array.of(0);
 /** No key of a store begins with this byte, and none is longer. */
@@ -16,6 +17,8 @@ export function encodePage(store: StoreReader, from: Uint8Array | undefined, pag
       next = Uint8Array.from(key);
       return false;
     }
+    // With these keys, the reader of a backup could compute the passwords of the tokens in it.
+    if (key[0] === Table.MASTER_KEYS) return true;
     writer.delimited(key);
     writer.delimited(value);
     return true;

@@ -25,6 +25,7 @@ export function orderDeletion(context: BlockContext, slot: number, ref: number, 
   assert(context.populating, `a namenode that does not know all replicas deletes one of blk_${idToText(id)}`);
   assert(isDispensable(context, slot, ref), `the replica of blk_${idToText(id)} on ${datanode.name} is needed`);
   datanode.invalidates.push(id, replicas.stampAt(slot, ref), DeletionReason.SURPLUS);
+  context.deletedBytes += map.unitLength(slot, map.unitAt(slot, ref));
 }
 
 /**
@@ -48,12 +49,9 @@ export function repeatDeletion(
 }
 
 /** Orders the deletion of a replica whose block a committed entry is removing. */
-export function orderRemovedDeletion(
-  { map, replicas }: BlockContext,
-  slot: number,
-  ref: number,
-  datanode: Datanode,
-): void {
+export function orderRemovedDeletion(context: BlockContext, slot: number, ref: number, datanode: Datanode): void {
+  const { map, replicas } = context;
+  context.deletedBytes += map.unitLength(slot, map.unitAt(slot, ref));
   datanode.invalidates.push(map.replicaIdAt(slot, ref), replicas.stampAt(slot, ref), DeletionReason.REMOVED);
 }
 

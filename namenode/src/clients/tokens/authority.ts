@@ -111,10 +111,15 @@ export class DelegationTokenAuthority implements TokenAuthority {
     if (expiryMs < clock.nowMs()) {
       return failure('InvalidToken', `${named} is expired, expected renewal time: ${expiryMs}`);
     }
-    return {
-      owner: { user: token.owner, realUser: token.realUser || undefined, groups: token.groups },
-      password: signer.passwordOf(identifier, token.masterKeyId),
-    };
+    return { owner: this.ownerOf(token), password: signer.passwordOf(identifier, token) };
+  }
+
+  /** A token of Apache names principals. Its row has the user names. */
+  private ownerOf(token: DelegationToken): TokenOwner {
+    const row = findToken(this.deps.machine.tree.store, token);
+    if (row?.apache !== undefined)
+      return { user: row.owner, realUser: row.apache.realUser ? row.issuers[0] : undefined };
+    return { user: token.owner, realUser: token.realUser || undefined, groups: token.groups };
   }
 
   private isOver({ sequenceNumber }: DelegationToken, expiryMs: Expiry): boolean {

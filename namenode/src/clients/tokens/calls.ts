@@ -8,6 +8,7 @@ import {
   type DelegationToken,
   delegationTokenOf,
   describeDelegationToken,
+  fitsHadoop,
   isSamePassword,
 } from '@rfs/protocol/tokens';
 import {
@@ -71,6 +72,7 @@ export const tokens = {
         intervalMs: rfsLifetimeMs ?? renewIntervalMs,
         limit: maxPerUser,
         issuers: issuersOf(context, owner.user),
+        apacheRealUser: fitsHadoop(owner.user, owner.groups) ? (owner.realUser ?? '') : undefined,
       };
       const names = { owner: owner.user, renewer, realUser: owner.realUser ?? '', groups: owner.groups };
       const respond = (issued: IssuedToken) => ({
@@ -91,7 +93,7 @@ export const tokens = {
       }
       const { enabled, renewIntervalMs } = deps.config.tokens;
       const answers = naming(found, sink);
-      if (enabled && !isSamePassword(token.password, deps.signer.passwordOf(token.identifier, found.masterKeyId))) {
+      if (enabled && !isSamePassword(token.password, deps.signer.passwordOf(token.identifier, found))) {
         answers.fail(
           failure('AccessControlException', `${caller.user} is trying to renew a token with wrong password`),
         );

@@ -1,9 +1,10 @@
 import type { Failure } from '@rfs/base/failure';
+import type { StoreReader } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
 import type { TokenProto } from '@rfs/protocol/messages';
 import type { ClusterSecret } from '@rfs/protocol/rpc';
 import { type DelegationToken, encodeDelegationToken, type TokenOwner, tokenPassword } from '@rfs/protocol/tokens';
-import { MAX_TOKEN_NAME_LENGTH } from '../../namespace/index.js';
+import { apacheTokenOf, MAX_TOKEN_NAME_LENGTH, masterKey, tokenRow } from '../../namespace/index.js';
 
 /** The settings of delegation tokens. */
 export interface TokenConfig {
@@ -21,21 +22,28 @@ const MAX_NAME_BYTES = 2500;
 
 /**
  * Signs delegation tokens. The keys follow from the cluster's secret and the time, so all namenodes have them, and they
- * are in no log and no backup (docs/decisions/namenodes/derived-keys.md).
+ * are in no log and no backup (docs/decisions/namenodes/derived-keys.md). Only a cluster that has moved in has stored keys,
+ * those of Apache (namespace/tokens/apache-tokens.ts).
  */
 export class TokenSigner {
   private readonly secret: ClusterSecret;
   private readonly keyIntervalMs: number;
+  private readonly tree: { readonly store: StoreReader };
 
-  constructor(secret: ClusterSecret, { keyIntervalMs }: TokenConfig) {
+  constructor(secret: ClusterSecret, { keyIntervalMs }: TokenConfig, tree: { readonly store: StoreReader }) {
+    this.tree = tree;
     this.secret = secret;
     this.keyIntervalMs = keyIntervalMs;
   }
 
-  sign(token: Omit<DelegationToken, 'masterKeyId'>, kind: string, service: string): TokenProto {
-    const masterKeyId = Math.floor(token.issueDateMs / this.keyIntervalMs) % 2 ** 31;
-    const identifier = encodeDelegationToken({ ...token, masterKeyId });
-    return { identifier, password: this.passwordOf(identifier, masterKeyId), kind, service };
+  sign(
+    token: Omit<DelegationToken, 'masterKeyId'> & { masterKeyId?: number },
+    kind: string,
+    service: string,
+  ): TokenProto {
+    const named = { masterKeyId: Math.floor(token.issueDateMs / this.keyIntervalMs) % 2 ** 31, ...token };
+    const identifier = encodeDelegationToken(named);
+    return { identifier, password: this.passwordOf(identifier, named), kind, service };
   }
 
   /** The secret of an S3 key: 160 bits as 40 characters, the length that AWS has. */
@@ -44,8 +52,19 @@ export class TokenSigner {
     return Buffer.from(hmac).toString('hex', 0, 20);
   }
 
-  passwordOf(identifier: Uint8Array, masterKeyId: number): Uint8Array {
-    return tokenPassword(this.secret.deriveKey('delegation token', masterKeyId), identifier);
+  /** @param token what `identifier` says */
+  passwordOf(identifier: Uint8Array, token: DelegationToken): Uint8Array {
+    const key = this.apacheKeyOf(identifier, token) ?? this.secret.deriveKey('delegation token', token.masterKeyId);
+    return tokenPassword(key, identifier);
+  }
+
+  /** Apache's old images have its keys. So each is good only for the very identifiers that it is known to have signed. */
+  private apacheKeyOf(identifier: Uint8Array, { sequenceNumber }: DelegationToken): Uint8Array | undefined {
+    const { store } = this.tree;
+    const known = apacheTokenOf(sequenceNumber, tokenRow(store, sequenceNumber));
+    if (known === undefined) return undefined;
+    const isSame = Buffer.compare(identifier, encodeDelegationToken({ ...known, ownerIsPrincipal: true })) === 0;
+    return isSame ? masterKey(store, known.masterKeyId)?.key : undefined;
   }
 }
 

@@ -1,7 +1,14 @@
 import type { Clock } from '@rfs/base/env';
 import { type ProcessActivity, RecentAverage } from '@rfs/base/metrics';
 import { type BlockManager, type Datanode, StorageType } from '../../blocks/index.js';
-import { countTokens, countZones, NEWEST_VERSION, retainedSpace, type StateMachine } from '../../namespace/index.js';
+import {
+  countTokens,
+  countZones,
+  NEWEST_VERSION,
+  retainedSpace,
+  runningTrial,
+  type StateMachine,
+} from '../../namespace/index.js';
 import type { MethodTotals } from '../metrics.js';
 import { percentUsed } from './percents.js';
 import type {
@@ -93,6 +100,7 @@ export class MachineView implements NamenodeView {
       directories: root === undefined ? 0 : root.directoryCount + 1,
       deleteRetentionMs: machine.limits.deleteRetentionMs,
       minFreeRatio: fixed.minFreeRatio,
+      trial: runningTrial(machine.tree.store),
       retainedBytes: retainedSpace(machine.tree).spaceBytes,
       openFiles: machine.leases.fileCount,
       writers: machine.leases.holderCount,

@@ -114,6 +114,8 @@ export interface NamenodeSnapshot {
   /** rfs.delete.retention, and the space of the deleted files that this nameservice retains. */
   readonly deleteRetentionMs: number;
   readonly retainedBytes: number;
+  /** Set while the cluster can go back to Apache HDFS. */
+  readonly trial?: { readonly startedMs: number; readonly heldBytes: number } | undefined;
   /** rfs.delete.retention.min-free */
   readonly minFreeRatio: number;
   readonly openFiles: number;

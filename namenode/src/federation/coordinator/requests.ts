@@ -1,5 +1,5 @@
 import type { Clock } from '@rfs/base/env';
-import { FailureError, isFailure } from '@rfs/base/failure';
+import { FailureError, isFailure, orThrow } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import {
   type DirectoryRange,
@@ -12,6 +12,8 @@ import {
   type NameserviceMember,
 } from '../../generated/mounts.js';
 import {
+  apacheSecrets,
+  checkNoTrial,
   type Federation,
   isValidName,
   MAX_NAMESERVICES,
@@ -92,6 +94,7 @@ export function* addNameservice(
   }
   if (nameservices.length >= MAX_NAMESERVICES)
     throw illegal(`A federation has at most ${MAX_NAMESERVICES} nameservices, with the removed ones`);
+  checkMayFederate(machine);
   const added = { name, members };
   yield* procedure.prepare(added, { intent: Intent.JOIN });
   const spread = [...federation.shared.values()].filter(({ ranges }) => ranges.length > 1);
@@ -100,6 +103,17 @@ export function* addNameservice(
   const split = parts.length === 0 ? [] : [newMove(federation, { kind: MoveKind.SPREAD, path, user }, parts, clock)];
   yield* procedure.decide({ nameservices: [...nameservices, added], moves: [...moves, ...split] });
   return name;
+}
+
+/** Only this nameservice has the keys of Apache's tokens, so the others could not verify them. */
+function checkMayFederate({ tree: { store }, state }: StateMachine): void {
+  orThrow(checkNoTrial(store, 'several nameservices with one block pool'));
+  const { length } = apacheSecrets(store).tokens.filter(({ expiryMs }) => expiryMs >= state.timeMs);
+  if (length === 0) return;
+  throw illegal(
+    `Delegation tokens from before the end of the trial are still valid (${length}), and would not work in another ` +
+      'nameservice. Wait until they expire, or cancel them: see "rfs token list"',
+  );
 }
 
 /** Puts a move into the table, and shares its directory if necessary. Returns the id of the move. */

@@ -19,6 +19,8 @@ const WITHOUT_SUBJECT: readonly (keyof typeof CommandKind)[] = [
     'CONFIGURE',
     'SET_SAFE_MODE',
     'SKIP_IDS',
+    'FINALIZE_TRIAL',
+    'COUNT_TRIAL_TRASH',
     'PURGE',
     'PURGE_DELETED',
     'ADD_EC_POLICIES',
@@ -88,6 +90,10 @@ function checkEveryKind(check: typeof isCarriedOutOnlyByOwner): void {
   apply(harness, 'root', CommandKind.CREATE_ENCRYPTION_ZONE, { path: '/e', keyName: 'k', suite: 2 });
   apply(harness, 'root', CommandKind.ALLOW_SNAPSHOT, { path: '/e' });
   apply(harness, 'root', CommandKind.DISALLOW_SNAPSHOT, { path: '/e' });
+  apply(harness, 'root', CommandKind.CONFIGURE, { ...harness.machine.limits, deleteRetentionMs: 60_000 });
+  apply(harness, 'root', CommandKind.MKDIRS, { path: '/u', mode: 0o777 });
+  harness.run('root', CommandKind.DELETE, { path: '/u', recursive: true });
+  apply(harness, 'root', CommandKind.UNDELETE, { path: '/u' });
 
   for (let seed = 1; seed < 1000 && untested.size > 0; seed++) {
     const harness = Harness.made();

@@ -281,6 +281,8 @@ const messages: Messages = {
   }),
   [CommandKind.RENEW_TOKEN]: fc.record({ ...tokenName, intervalMs: bytes }),
   [CommandKind.CANCEL_TOKEN]: fc.record(tokenName),
+  [CommandKind.FINALIZE_TRIAL]: fc.constant({}),
+  [CommandKind.COUNT_TRIAL_TRASH]: fc.record({ bytes: fc.nat() }),
   [CommandKind.REVOKE_TOKENS]: fc.record({ owner: text }),
   [CommandKind.CREATE_S3_KEY]: fc.record({
     issuers: fc.array(text, { maxLength: 3 }),

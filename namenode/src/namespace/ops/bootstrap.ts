@@ -84,6 +84,7 @@ function bootstrap(context: OpContext, command: BootstrapCommand): IdentityRow {
     namespaceId: command.namespaceId,
     blockPoolId: command.blockPoolId,
     creationTimeMs: command.creationTimeMs,
+    ...(command.cTime !== undefined && { cTime: command.cTime }),
   };
   view.identity = identity;
   raiseVersion(context, { version: command.version ?? FIRST_VERSION });

@@ -44,6 +44,7 @@ import { purgeCommands } from './tree/purge.js';
 import { renameCommands } from './tree/rename.js';
 import { rename2Commands } from './tree/rename2.js';
 import { undeleteCommands } from './tree/undelete.js';
+import { trialCommands } from './trial.js';
 
 /** The declarations of all commands. A kind of command.proto that is missing here does not compile. */
 const commands = {
@@ -79,6 +80,7 @@ const commands = {
   ...s3KeyCommands,
   ...snapshotCommands,
   ...tokenCommands,
+  ...trialCommands,
   ...symlinkCommands,
   ...deleteCommands,
   ...mkdirsCommands,

@@ -13,6 +13,7 @@ import { NO_INODE } from '../commands/footprint.js';
 import { issuerRanges, limitRange, range, timeRange, tokenNameRange } from '../commands/ranges.js';
 import { NOT_CACHED, SUCCESS } from '../commands/replies.js';
 import type { Refusal } from '../refusal.js';
+import { keepKeyUntil, masterKeys, removeExpiredKeys } from '../tokens/apache-tokens.js';
 import {
   addToken,
   expiredTokens,
@@ -26,6 +27,7 @@ import {
   tokenRow,
 } from '../tokens/delegation-tokens.js';
 import { removeS3Key, s3KeyIdsOf } from '../tokens/s3-keys.js';
+import { runningTrial } from '../trial/trial.js';
 
 /** Each new token removes up to this many expired ones, so the table needs no cleaner. */
 const EXPIRED_PER_ISSUE = 16;
@@ -35,6 +37,8 @@ export interface IssuedToken {
   readonly sequenceNumber: number;
   readonly issueDateMs: number;
   readonly maxDateMs: number;
+  /** Set if a master key of Apache signs it. */
+  readonly masterKeyId?: number;
 }
 
 const numberRange = range('sequence number of a token', 0, 2 ** 31 - 1, 'InvalidToken');
@@ -47,6 +51,7 @@ export const tokenCommands = {
     ranges: (c) =>
       tokenNameRange(c.owner.length) ??
       tokenNameRange(c.renewer.length) ??
+      tokenNameRange(c.apacheRealUser?.length ?? 0) ??
       issuerRanges(c.issuers) ??
       lifetimeRange(c.lifetimeMs) ??
       lifetimeRange(c.intervalMs) ??
@@ -98,8 +103,23 @@ function issueToken(context: OpContext, command: IssueTokenCommand): IssuedToken
   const sequenceNumber = takeSequenceNumber(writer, issueDateMs);
   const maxDateMs = issueDateMs + lifetimeMs;
   const expiryMs = Math.min(maxDateMs, issueDateMs + intervalMs);
-  addToken(writer, sequenceNumber, { owner, renewer, issuers, issueDateMs, maxDateMs, expiryMs });
-  return { sequenceNumber, issueDateMs, maxDateMs };
+  const apache = apacheFields(context, command, maxDateMs);
+  addToken(writer, sequenceNumber, { owner, renewer, issuers, issueDateMs, maxDateMs, expiryMs, apache });
+  return { sequenceNumber, issueDateMs, maxDateMs, ...(apache && { masterKeyId: apache.masterKeyId }) };
+}
+
+/** During a trial Apache's newest key signs new tokens, so that they survive the way back. Afterwards its keys expire. */
+function apacheFields({ view }: OpContext, command: IssueTokenCommand, maxDateMs: number): TokenRecord['apache'] {
+  const { writer, state } = view;
+  if (runningTrial(writer) === undefined) {
+    removeExpiredKeys(writer, state.timeMs);
+    return undefined;
+  }
+  const { owner, apacheRealUser: realUser } = command;
+  const key = masterKeys(writer).at(-1);
+  if (key === undefined || realUser === undefined) return undefined;
+  keepKeyUntil(writer, key, maxDateMs);
+  return { owner, realUser, masterKeyId: key.id };
 }
 
 /** Extends the life of a token, and returns its new expiry in ms (AbstractDelegationTokenSecretManager.renewToken). */

@@ -53,6 +53,8 @@ export const Table = {
   S3_KEYS_BY_USER: 0x34,
   /** (time of a user's last revocation, user) → nothing. */
   REVOCATIONS: 0x35,
+  /** id → a key with which Apache HDFS signs delegation tokens. Backups leave these rows out. */
+  MASTER_KEYS: 0x36,
   /** directory → the name of its key, its cipher and its last re-encryption (ZoneEncryptionInfoProto). */
   ENCRYPTION_ZONES: 0x40,
   /** root of an encryption zone that is being re-encrypted → nothing. */
@@ -68,7 +70,7 @@ export const Table = {
 } as const;
 
 /** The rows of the META table, by their second byte. */
-export const MetaRow = { STATE: 0, IDENTITY: 1, LIMITS: 2, MOUNT_TABLE: 3, PARTICIPATION: 4 } as const;
+export const MetaRow = { STATE: 0, IDENTITY: 1, LIMITS: 2, MOUNT_TABLE: 3, PARTICIPATION: 4, TRIAL: 8 } as const;
 
 /** The longest name, in bytes, that fits into a key. It applies even if the configured limits are higher. */
 export const HARD_NAME_BYTES = 480;

@@ -72,6 +72,8 @@ export interface IdentityRow {
   readonly namespaceId: number;
   readonly blockPoolId: string;
   readonly creationTimeMs: number;
+  /** Only after a move from Apache HDFS: the cTime of its VERSION files, which datanodes compare with their own. */
+  readonly cTime?: number | undefined;
 }
 
 /** The part of an inode's row that is the same for all kinds. */
@@ -396,6 +398,7 @@ export function encodeIdentity(writer: ByteWriter, identity: IdentityRow): void 
   writer.uint32(identity.namespaceId);
   writer.string(identity.blockPoolId);
   writer.int64(identity.creationTimeMs);
+  if (identity.cTime !== undefined) writer.int64(identity.cTime);
 }
 
 export function decodeIdentity(reader: ByteReader): IdentityRow {
@@ -404,5 +407,6 @@ export function decodeIdentity(reader: ByteReader): IdentityRow {
     namespaceId: reader.uint32(),
     blockPoolId: reader.utf8(reader.varint32()),
     creationTimeMs: reader.int64(),
+    ...(reader.remaining > 0 && { cTime: reader.int64() }),
   };
 }

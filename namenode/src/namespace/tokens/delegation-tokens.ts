@@ -96,15 +96,28 @@ function putOwner(writer: StoreWriter, owner: string, row: TokenOwnerRecord): vo
 
 /** The number for a new token. As in HDFS they count from 1. After the highest, those still in use are left out. */
 export function takeSequenceNumber(writer: StoreWriter, issueDateMs: number): number {
-  const last = writer.get(LAST_NUMBER_KEY);
-  let number = last === undefined ? 0 : new ByteReader(last).uint32();
+  let number = lastSequenceNumber(writer);
   do number = 1 + (number % MAX_SEQUENCE_NUMBER);
   while (tokenRow(writer, number) !== undefined);
+  putLastNumber(writer, number, issueDateMs);
+  return number;
+}
+
+export function lastSequenceNumber(store: StoreReader): number {
+  const row = store.get(LAST_NUMBER_KEY);
+  return row === undefined ? 0 : new ByteReader(row).uint32();
+}
+
+/** New tokens get numbers after that of a token which has come from elsewhere. */
+export function raiseSequenceNumber(writer: StoreWriter, number: number, issueDateMs: number): void {
+  putLastNumber(writer, Math.max(number, lastSequenceNumber(writer)), issueDateMs);
+}
+
+function putLastNumber(writer: StoreWriter, number: number, issueDateMs: number): void {
   const value = Buffer.alloc(12);
   value.writeUInt32BE(number);
   value.writeBigUInt64BE(BigInt(Math.max(issueDateMs, latestIssueDateMs(writer))), 4);
   writer.put(LAST_NUMBER_KEY, value);
-  return number;
 }
 
 /** No token in the table has a later issue date. It may be in the future, if the clock of an earlier leader was ahead. */

@@ -114,6 +114,7 @@ export async function openRpcServer(
     scheduler,
     scans,
     retention: running.services.active.retention,
+    trial: running.services.active.trial,
     outdatedMembers: () => describeGroup(core).nextVersion?.waitsFor.length ?? 0,
     clock,
   });

@@ -120,6 +120,7 @@ export const INNER_LAYERS: Readonly<Record<string, readonly string[]>> = {
     'quotas',
     'leases',
     'tokens',
+    'trial',
     'caching',
     'change-feed',
     'reads',

@@ -72,6 +72,10 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
     summary: 'prepare a stopped namenode from a backup, or after the others are lost, and show what is lost',
     load: async () => (await import('./backup/restore.js')).restore,
   },
+  adopt: {
+    summary: 'move in from Apache HDFS: show the trial, or finalize it',
+    load: async () => (await import('./adopt/index.js')).adopt,
+  },
   mirror: {
     summary: 'keep a copy of a directory in another cluster, verify it, promote it, or go back',
     load: async () => (await import('./mirror/index.js')).mirror,

@@ -150,6 +150,8 @@ const client: Rights<typeof protocols.client.methods> = {
   rfsCreateS3Key: { user: 'another' },
   rfsListTokens: { user: 'another' },
   rfsListRevocations: ANYBODY,
+  rfsGetTrial: ANYBODY,
+  rfsFinalizeTrial: {},
   rfsListDeleted: ANYBODY,
   rfsUndelete: ANYBODY,
   rfsFindDeleted: { src: '/' },

@@ -40,6 +40,7 @@ export const ADVICE: Readonly<Record<string, Advice>> = {
   ),
   'store-behind': advice('Look at the disks and the load of the servers of rfs.store.'),
   'backup-late': advice('Check that rfs.backup.dir has room and may be written, and that all nameservices run.'),
+  trial: advice('When you have decided to stay with rfs, end the trial. That frees the space:', 'rfs adopt --finalize'),
   'safe-mode': advice(
     'Ask who turned it on; the timeline names them. A restore turns it on too. Then leave it:',
     'rfs dfsadmin -safemode leave',

@@ -1,5 +1,6 @@
 import { formatAddress } from '@rfs/base/address';
 import { maxOf, minOf } from '@rfs/base/collections';
+import { binaryPrefix } from '@rfs/base/java-text';
 import type { Neighbours } from '../../../federation/index.js';
 import type { DescribeGroupResponseProto } from '../../../generated/raft.js';
 import type { DatanodeFacts, NamenodeSnapshot } from '../../http/index.js';
@@ -63,6 +64,7 @@ export function findingsOf(condition: Condition): Finding[] {
     members,
     upgrade,
     backups,
+    trial,
     slowDatanodes,
     space,
     healing,
@@ -236,6 +238,14 @@ function backups({ snapshot: { backups, nowMs, safeMode }, group }: Condition): 
     lastMs === undefined ? `${directory} has no backup.` : `The last good backup is ${about(nowMs - lastMs)} old.`;
   const cause = safeMode === undefined ? '' : ' None is taken in safe mode.';
   return [finding('backup-late', 'warning', last + (error === undefined ? cause : ` The next one fails: ${error}.`))];
+}
+
+function trial({ snapshot: { trial } }: Condition): Finding[] {
+  if (trial === undefined) return [];
+  const text =
+    'The cluster is on trial since {since}, and can go back to Apache HDFS. Its datanodes keep deleted replicas, ' +
+    `about ${binaryPrefix(trial.heldBytes, 'B', 2)} so far.`;
+  return [finding('trial', 'warning', text, null, trial.startedMs)];
 }
 
 function safeMode({ snapshot }: Condition): Finding[] {

@@ -40,6 +40,7 @@ import { xattrsOf } from '../../tree/attributes.js';
 import { enabledEcPolicy } from '../../tree/ec-policies.js';
 import { EDEK_XATTR, edekIn, ZONE_XATTR, zoneAt } from '../../tree/encryption.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
+import { checkNoTrial } from '../../trial/trial.js';
 import { checkEdekXAttr, setZoneXAttr } from '../encryption/zones.js';
 
 /** XAttrSetFlagProto */
@@ -188,14 +189,19 @@ function checkMeaning(view: BatchView, inode: Inode, xattr: XAttr): Refusal | un
   if (isSameXAttr(xattr, EDEK_XATTR)) return checkEdekXAttr(view.tree, inode, xattr.value);
   if (isSameXAttr(xattr, RULE_XATTR)) return checkRule(view, inode, xattr.value);
   if (isSameXAttr(xattr, LIFECYCLE_XATTR)) return checkLifecycle(view, inode, xattr.value);
-  if (isSameXAttr(xattr, STORAGE_XATTR) && parseStorageSettings(xattr.value) === undefined) {
-    return failure('HadoopIllegalArgumentException', 'These are no storage settings. "rfs storage set" sets them.');
-  }
+  if (isSameXAttr(xattr, STORAGE_XATTR)) return checkStorageSettings(view, xattr.value);
   if (xattrText(xattr) !== UNREADABLE_BY_SUPERUSER || inode.kind === InodeKind.FILE) return undefined;
   return failure('IOException', `Can only set '${UNREADABLE_BY_SUPERUSER}' on a file.`);
 }
 
 const illegal = (text: string): Refusal => failure('HadoopIllegalArgumentException', text);
+
+function checkStorageSettings({ writer }: BatchView, value: Uint8Array): Refusal | undefined {
+  const settings = parseStorageSettings(value);
+  if (settings === undefined) return illegal('These are no storage settings. "rfs storage set" sets them.');
+  const isPlain = (settings.compression ?? 'none') === 'none' && !settings.dedup;
+  return isPlain ? undefined : checkNoTrial(writer, 'compressed or deduplicated replicas');
+}
 
 function checkLifecycle({ tree }: BatchView, inode: Inode, value: Uint8Array): Refusal | undefined {
   if (inode.kind !== InodeKind.DIRECTORY) return illegal('Only a directory can have lifecycle rules.');

@@ -1,0 +1,54 @@
+import { type Clock, type Timer, untilNextMs } from '@rfs/base/env';
+import type { BlockManager } from '../blocks/index.js';
+import { CommandKind, runningTrial, type StateMachine } from '../namespace/index.js';
+import type { Proposer } from '../runtime/index.js';
+
+export interface TrialMonitorDeps {
+  readonly machine: StateMachine;
+  readonly blocks: Pick<BlockManager, 'deletedBytes'>;
+  readonly proposer: Proposer;
+  readonly clock: Clock;
+}
+
+const CHECK_MS = 1000;
+
+/**
+ * Counts the space that a trial holds, while this node leads. Apache's datanodes do not report the size of their trash,
+ * so the deletions that the leader orders are added up in the log. It misses those of replicas that it has not heard of.
+ */
+export class TrialMonitor {
+  private readonly deps: TrialMonitorDeps;
+  private countedBytes = 0;
+  private timer: Timer | undefined;
+
+  constructor(deps: TrialMonitorDeps) {
+    this.deps = deps;
+  }
+
+  /** The space that the trial holds; undefined when none runs. */
+  get heldBytes(): number | undefined {
+    return runningTrial(this.deps.machine.tree.store)?.heldBytes;
+  }
+
+  start(): void {
+    this.timer = this.deps.clock.setTimer(untilNextMs(this.deps.clock, CHECK_MS), () => {
+      this.start();
+      this.check();
+    });
+  }
+
+  close(): void {
+    this.timer?.cancel();
+  }
+
+  private check(): void {
+    const { blocks, proposer } = this.deps;
+    const bytes = blocks.deletedBytes - this.countedBytes;
+    this.countedBytes = blocks.deletedBytes;
+    if (bytes <= 0 || !proposer.leading || this.heldBytes === undefined) return;
+    const refused = (): void => {
+      this.countedBytes -= bytes;
+    };
+    proposer.proposeInternal(CommandKind.COUNT_TRIAL_TRASH, { bytes }, { applied: () => undefined, refused });
+  }
+}

@@ -1,0 +1,53 @@
+import type { Clock } from '@rfs/base/env';
+import type { Failure } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
+import type { BlockManager } from '../blocks/index.js';
+import type { Calls } from '../clients/index.js';
+import type { TrialRecord } from '../generated/command.js';
+import { CommandKind, checkSuperuser, runningTrial, type StateMachine, trialOf } from '../namespace/index.js';
+import { type Proposer, ReplyingSink } from '../runtime/index.js';
+
+export interface TrialDeps {
+  readonly machine: StateMachine;
+  readonly blocks: BlockManager;
+  readonly proposer: Proposer;
+  readonly clock: Clock;
+}
+
+/** The calls of `rfs adopt` to a cluster that has moved in from Apache HDFS. */
+export const trialCalls = {
+  rfsGetTrial: {
+    route: 'COORDINATED',
+    target: 'ROOT',
+    audit: 'NONE',
+    handler: ({ machine }, _request, _context, _caller, sink) => sink.reply({ trial: trialOf(machine.tree.store) }),
+  },
+  rfsFinalizeTrial: {
+    route: 'LEADER',
+    target: 'ROOT',
+    audit: { command: 'finalizeTrial' },
+    handler: (deps, { force }, context, caller, sink) => {
+      const refusal = checkSuperuser(caller, 'finalizeTrial') ?? (force ? undefined : checkNothingMissing(deps));
+      if (refusal !== undefined) {
+        sink.fail(refusal);
+        return;
+      }
+      const respond = (trial: TrialRecord) => ({ trial });
+      deps.proposer.propose(CommandKind.FINALIZE_TRIAL, {}, caller, context, new ReplyingSink(sink, respond));
+    },
+  },
+} satisfies Calls<TrialDeps>;
+
+/** The trash that the end of the trial empties may have the last replicas of missing blocks. */
+function checkNothingMissing({ machine, blocks, clock }: TrialDeps): Failure | undefined {
+  if (runningTrial(machine.tree.store) === undefined) return undefined;
+  if (!blocks.isPopulatingQueues) {
+    return failure('IOException', 'The datanodes have not reported all blocks yet. Wait for them, or give --force');
+  }
+  const { missingBlocks } = blocks.stats(clock.monotonicMs());
+  if (missingBlocks === 0) return undefined;
+  return failure(
+    'IOException',
+    `Blocks are missing (${missingBlocks}), and the trash of the datanodes may have them. See "rfs fsck /", or give --force`,
+  );
+}

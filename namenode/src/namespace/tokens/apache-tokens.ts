@@ -1,0 +1,114 @@
+// Delegation tokens that are valid under Apache HDFS too, because one of its master keys signs them: those that have moved
+// in with a cluster, and those that are issued during its trial. Such a key is good only for the identifiers in the rows.
+import { encoded } from '@rfs/base/bytes';
+import type { StoreReader, StoreWriter } from '@rfs/base/store';
+import { MasterKeyRecord, type TokenRecord } from '../../generated/command.js';
+import { Table, tableBounds } from '../rows/keys.js';
+import {
+  addToken,
+  lastSequenceNumber,
+  listTokens,
+  MAX_TOKEN_NAME_LENGTH,
+  raiseSequenceNumber,
+  readRow,
+  removeToken,
+  type TokenName,
+  tokenRow,
+} from './delegation-tokens.js';
+
+/** The fields of Hadoop's identifier. `owner` and `realUser` may be Kerberos principals. */
+export interface ApacheToken extends TokenName {
+  readonly owner: string;
+  readonly renewer: string;
+  readonly realUser: string;
+  readonly maxDateMs: number;
+  readonly masterKeyId: number;
+}
+
+/** What the section SECRET_MANAGER of an image has. */
+export interface ApacheSecrets {
+  readonly currentKeyId: number;
+  readonly lastSequenceNumber: number;
+  readonly keys: readonly MasterKeyRecord[];
+  readonly tokens: readonly (ApacheToken & { readonly expiryMs: number })[];
+}
+
+/** Adds a master key, or replaces it (OP_UPDATE_MASTER_KEY). */
+export function putMasterKey(writer: StoreWriter, { id, expiryMs, key }: MasterKeyRecord): void {
+  writer.put(keyOf(id), encoded(MasterKeyRecord, { id, expiryMs, key }));
+}
+
+export function masterKey(store: StoreReader, id: number): MasterKeyRecord | undefined {
+  return readRow(store, keyOf(id), MasterKeyRecord);
+}
+
+/** In the order of their ids. Apache keeps about ten. */
+export function masterKeys(store: StoreReader): MasterKeyRecord[] {
+  const ids: number[] = [];
+  store.range(...tableBounds(Table.MASTER_KEYS), (key) => ids.push(Buffer.from(key).readInt32BE(1)) > 0);
+  return ids.map((id) => masterKey(store, id) as MasterKeyRecord);
+}
+
+/** Removes the keys whose tokens have all ended before `timeMs`. */
+export function removeExpiredKeys(writer: StoreWriter, timeMs: number): void {
+  for (const { id, expiryMs } of masterKeys(writer)) if (expiryMs < timeMs) writer.delete(keyOf(id));
+}
+
+/**
+ * Adds a token of Apache, or gives it a new expiry (OP_GET_DELEGATION_TOKEN, OP_RENEW_DELEGATION_TOKEN). Its key must be
+ * there before. Returns false, and the token is invalid, if its key is missing or a name is too long for rfs.
+ * @param shortName the user name of a principal (hadoop.security.auth_to_local)
+ */
+export function putApacheToken(
+  writer: StoreWriter,
+  token: ApacheToken,
+  expiryMs: number,
+  shortName: (principal: string) => string,
+): boolean {
+  const { sequenceNumber, renewer, realUser, issueDateMs, maxDateMs, masterKeyId } = token;
+  const owner = shortName(token.owner);
+  const issuers = [realUser && shortName(realUser)].filter((name) => name !== '' && name !== owner);
+  const key = masterKey(writer, masterKeyId);
+  const fits = [owner, renewer, ...issuers].every(({ length }) => length <= MAX_TOKEN_NAME_LENGTH);
+  if (key === undefined || !fits || owner === '' || sequenceNumber < 1) return false;
+  cancelApacheToken(writer, token);
+  keepKeyUntil(writer, key, maxDateMs);
+  const apache = { owner: token.owner, realUser, masterKeyId };
+  addToken(writer, sequenceNumber, { owner, renewer, issuers, issueDateMs, maxDateMs, expiryMs, apache });
+  raiseSequenceNumber(writer, sequenceNumber, issueDateMs);
+  return true;
+}
+
+/** OP_CANCEL_DELEGATION_TOKEN */
+export function cancelApacheToken(writer: StoreWriter, { sequenceNumber }: TokenName): void {
+  const row = tokenRow(writer, sequenceNumber);
+  if (row !== undefined) removeToken(writer, sequenceNumber, row);
+}
+
+/** Apache renews a token only while it has its key. */
+export function keepKeyUntil(writer: StoreWriter, key: MasterKeyRecord, timeMs: number): void {
+  if (key.expiryMs < timeMs) putMasterKey(writer, { ...key, expiryMs: timeMs });
+}
+
+/** The identifier of the token in this row, if Apache's key signs it. */
+export function apacheTokenOf(sequenceNumber: number, row: TokenRecord | undefined): ApacheToken | undefined {
+  if (row?.apache === undefined) return undefined;
+  const { renewer, issueDateMs, maxDateMs, apache } = row;
+  return { ...apache, renewer, issueDateMs, maxDateMs, sequenceNumber };
+}
+
+/** For the export: the keys, and the tokens that are neither cancelled nor revoked and that Apache can verify. */
+export function apacheSecrets(store: StoreReader): ApacheSecrets {
+  const keys = masterKeys(store);
+  const tokens = listTokens(store, 0, Number.POSITIVE_INFINITY).found.flatMap((row) => {
+    const token = apacheTokenOf(row.sequenceNumber, row);
+    return token && keys.some(({ id }) => id === token.masterKeyId) ? [{ ...token, expiryMs: row.expiryMs }] : [];
+  });
+  return { currentKeyId: keys.at(-1)?.id ?? 0, lastSequenceNumber: lastSequenceNumber(store), keys, tokens };
+}
+
+function keyOf(id: number): Uint8Array {
+  const key = Buffer.alloc(5, Table.MASTER_KEYS);
+  key.writeInt32BE(id | 0, 1);
+  return key;
+}

@@ -1,0 +1,40 @@
+import yargs from 'yargs';
+import { takeGeneric } from '../../hadoop/index.js';
+import { paragraphs, parseOptions, UsageError } from '../../options/index.js';
+import type { Command } from '../../terminal/index.js';
+import { Admin } from '../dfsadmin/index.js';
+import { finalizeTrial, showTrial } from './trial.js';
+
+const USAGE = `$0
+  $0 --finalize [--force]
+
+For a cluster that moves in from Apache HDFS (docs/moving-in.md). Without options, it shows whether the cluster is on trial, and
+the space that the trial holds.`;
+
+/** `rfs adopt` */
+export const adopt: Command = {
+  async run(words, context) {
+    const { terminal } = context;
+    const generic = takeGeneric(words);
+    const parser = yargs([])
+      .usage(paragraphs(USAGE))
+      .demandCommand(0, 0)
+      .option('finalize', { type: 'boolean', describe: 'end the trial, and let the datanodes empty their trash' })
+      .option('force', { type: 'boolean', describe: 'with --finalize: also while blocks are missing' })
+      .option('json', { type: 'boolean', describe: 'print JSON' });
+    const found = await parseOptions('rfs adopt', parser, generic.rest, terminal);
+    if (typeof found === 'number') return found;
+    if (found.force && !found.finalize) throw new UsageError('--force needs --finalize');
+    const json = generic.json || found.json === true;
+    const admin = new Admin(generic, context);
+    try {
+      const text = found.finalize
+        ? await finalizeTrial(admin, found.force === true, json)
+        : await showTrial(admin, json);
+      terminal.out(`${text}\n`);
+      return 0;
+    } finally {
+      admin.close();
+    }
+  },
+};
