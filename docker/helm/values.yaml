@@ -69,6 +69,11 @@ outside:
 shortCircuit:
   hostPath: ""
 
+# Centralized caching (docs/caching.md): the memory that each datanode may lock, such as 2g. Add as much to its memory limit. The
+# container runtime must allow it (LimitMEMLOCK), or the datanodes refuse to start.
+cache:
+  size: ""
+
 # Refuse strangers and encrypt all connections, without Kerberos (docs/security/README.md). Users get tokens:
 #   kubectl exec RELEASE-namenode-0 -- rfs token create alice --out /tmp/alice.token
 # Prometheus can then read /metrics only with the setting rfs.http.metrics.anonymous: "true".

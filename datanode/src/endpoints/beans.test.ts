@@ -40,6 +40,12 @@ const SOURCE: BeanSource = {
   } as unknown as BlockPoolService,
   failedDirectories: () => [{ directory: '/d3', failedAtMs: 5 }],
   counters: { active: 1, copies: 0, reconstructionXmits: 0 } as BeanSource['counters'],
+  cache: {
+    capacityBytes: 0,
+    usedBytes: 0,
+    blocks: new Set(),
+    counters: { cached: 0, uncached: 0, failedToCache: 0, failedToUncache: 0 },
+  },
   scans: () => undefined,
   reconstructions: () => undefined,
   latencies: declareLatencies(new Metrics()),

@@ -1,6 +1,7 @@
 import { requireAddress } from '@rfs/base/address';
 import { type Bean, compactJson, type JmxObject, makeBean, processBeans } from '@rfs/base/jmx';
 import type { ProcessActivity } from '@rfs/base/metrics';
+import type { ReplicaCache } from '../cache/index.js';
 import { type BlockPoolService, type FailedDirectory, failureSummary } from '../reports/index.js';
 import type { Volume } from '../store/index.js';
 import { type ActivitySource, dataNodeActivity } from './activity.js';
@@ -12,6 +13,7 @@ export interface BeanSource extends ActivitySource {
   readonly uuid: string;
   readonly namenodes: BlockPoolService;
   readonly failedDirectories: () => readonly FailedDirectory[];
+  readonly cache: Pick<ReplicaCache, 'capacityBytes' | 'usedBytes' | 'blocks' | 'counters'>;
   readonly process: ProcessActivity;
   readonly version: string;
   readonly isSecure: boolean;
@@ -48,6 +50,8 @@ export function datanodeBeans(source: BeanSource): readonly Bean<void>[] {
       'tag.Context': 'dfs',
       'tag.Hostname': hostName,
       ...readActivity(),
+      BlocksCached: source.cache.counters.cached,
+      BlocksUncached: source.cache.counters.uncached,
       VolumeFailures: failures(source)?.failedStorageLocations.length ?? 0,
     })),
     ...processBeans({ service: 'DataNode', hostName, nowMs: source.nowMs, activity: source.process }),
@@ -97,7 +101,7 @@ function namenodeContacts(pool: BlockPoolService): readonly JmxObject[] {
   });
 }
 
-/** The attributes that both beans about the replicas have. There is no cache, so its numbers are 0. */
+/** The attributes that both beans about the replicas have. */
 function datasetState(source: BeanSource) {
   const failed = failures(source);
   const working = volumes(source);
@@ -112,11 +116,11 @@ function datasetState(source: BeanSource) {
     NumFailedVolumes: failed?.failedStorageLocations.length ?? 0,
     LastVolumeFailureDate: failed?.lastVolumeFailureDate ?? 0,
     EstimatedCapacityLostTotal: failed?.estimatedCapacityLostTotal ?? 0,
-    CacheUsed: 0,
-    CacheCapacity: 0,
-    NumBlocksCached: 0,
-    NumBlocksFailedToCache: 0,
-    NumBlocksFailedToUncache: 0,
+    CacheUsed: source.cache.usedBytes,
+    CacheCapacity: source.cache.capacityBytes,
+    NumBlocksCached: source.cache.blocks.size,
+    NumBlocksFailedToCache: source.cache.counters.failedToCache,
+    NumBlocksFailedToUncache: source.cache.counters.failedToUncache,
     NumBlocks: source.namenodes.store?.finalizedCount ?? 0,
   };
 }

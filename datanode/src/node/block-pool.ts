@@ -1,6 +1,7 @@
 import type { Clock, Random } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { DatanodeCommandProto, RecoveringBlockProto } from '@rfs/protocol/messages';
+import type { ReplicaCache } from '../cache/index.js';
 import { Rewriter } from '../compress-dedup/index.js';
 import { DiskBalancer, type DiskBalancerSettings } from '../disk-balancer/index.js';
 import { AsyncDeleter, type BlockPoolService, type Commander, CommandProcessor } from '../reports/index.js';
@@ -42,6 +43,7 @@ export interface BlockPoolOptions {
     TransferService,
     'store' | 'reportBad' | 'reportRemoteBad' | 'suspect' | 'filesMissing' | 'read'
   >;
+  readonly cache: ReplicaCache;
   readonly scan: ScanSettings;
   readonly reconstruction: ReconstructionSettings;
   /** The limit for compressing and sharing replicas. */
@@ -99,6 +101,7 @@ export class BlockPool {
       deletions: this.deletions,
       reconstructions: this.reconstructions,
       pulls,
+      cache: options.cache,
       recover: (order, commander) => options.recover(order, store, commander),
       log,
     });
@@ -187,6 +190,7 @@ export class BlockPool {
   async close(): Promise<void> {
     await this.diskBalancer.stop();
     await this.rewriter.stop();
+    await this.options.cache.close();
     this.deletions.clear();
     this.reconstructions.stop();
     await this.pulls.stop();

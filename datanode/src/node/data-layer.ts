@@ -1,5 +1,6 @@
 import { type Address, datanodeOptions as options } from '@rfs/base/config';
 import { Throttle } from '@rfs/base/env';
+import type { ReplicaCache } from '../cache/index.js';
 import { BlockPoolService, ClusterDatanodes, type DatanodeAddress } from '../reports/index.js';
 import type { NamespaceIdentity, ReplicaStore } from '../store/index.js';
 import {
@@ -19,6 +20,7 @@ import {
 } from '../transfer/index.js';
 import type { DatanodeBase } from './base.js';
 import { BlockPool } from './block-pool.js';
+import { openCache } from './cache.js';
 import type { Disks } from './disks.js';
 import {
   publishDiskBalancerMetrics,
@@ -47,6 +49,7 @@ export class DataLayer {
   readonly balancing: Throttle;
   readonly namenodes: BlockPoolService;
   readonly localReplicas: LocalReads;
+  readonly cache: ReplicaCache;
   /** Null until a namenode has named the block pool. */
   pool: BlockPool | null = null;
   private readonly base: DatanodeBase;
@@ -73,6 +76,7 @@ export class DataLayer {
       connections: new Connections<Connection>(clock),
     };
     this.slots = new ShortCircuitRegistry(env.random.fork('segments'));
+    this.cache = openCache(base, this.slots);
     this.namenodes = new BlockPoolService({
       log: env.log,
       nowMs: () => clock.monotonicMs(),
@@ -144,6 +148,7 @@ export class DataLayer {
         isPeer: (host, port) => peers.has(host, port),
         datanodeUuid,
       },
+      cache: this.cache,
       scan: scanSettings(config),
       reconstruction: reconstructionSettings(config),
       rewriteBytesPerSecond: config.get(options.rewriteBandwidth),
@@ -151,7 +156,10 @@ export class DataLayer {
       recover: recoverWith({ datanodeUuid, remote, log }),
       fatal: env.fatal,
     });
-    this.pool.store.onRevoked = (blockId) => this.slots.invalidate(blockId);
+    this.pool.store.onRevoked = (blockId) => {
+      this.slots.invalidate(blockId);
+      this.cache.drop(blockId);
+    };
     files.serve();
     return this.pool.store;
   }

@@ -41,6 +41,7 @@ export async function openHttpServer(
             namenodes,
             failedDirectories,
             counters,
+            cache: data.cache,
             scans: () => data.pool?.scanners.counters,
             reconstructions: () => data.pool?.reconstructions.counters,
             latencies,

@@ -1,6 +1,7 @@
 import { formatAddress } from '@rfs/base/address';
 import { type Address, type Config, datanodeOptions as options } from '@rfs/base/config';
 import { ClientIdentity, type LivenessProbe, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
+import type { ReplicaCache } from '../cache/index.js';
 import { type BlockPoolService, type FailedDirectory, NamenodeActor } from '../reports/index.js';
 import type { TransferCounters } from '../transfer/index.js';
 import { callingAddress, namenodeAddresses } from './addresses.js';
@@ -31,6 +32,7 @@ export function reportToNamenodes(
   { config, env, latencies }: DatanodeBase,
   pool: BlockPoolService,
   counters: TransferCounters,
+  cache: ReplicaCache,
   failedDirectories: () => readonly FailedDirectory[],
 ): NamenodeConnections {
   const { clock, random, log, defer, user } = env;
@@ -86,6 +88,7 @@ export function reportToNamenodes(
         parity: counters.parity.message,
         slowPeers: counters.peers.slow(clock.monotonicMs()),
       }),
+      cache,
       failedDirectories,
       defer,
       onNamenodeList: (told) => {

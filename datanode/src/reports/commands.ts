@@ -1,13 +1,16 @@
-import { type BlockId, type GenerationStamp, idToText } from '@rfs/base/ids';
+import { type BlockId, type GenerationStamp, idToText, isId } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import {
   BlockCommandProto_Action as Action,
   type BlockCommandProto,
+  type BlockIdCommandProto,
+  BlockIdCommandProto_Action as CacheAction,
   DatanodeCommandProto_Type as CommandType,
   type DatanodeCommandProto,
   type RecoveringBlockProto,
   OpWriteBlockProto_BlockConstructionStage as Stage,
 } from '@rfs/protocol/messages';
+import type { ReplicaCache } from '../cache/index.js';
 import { type Block, blockText, settledState } from '../store/index.js';
 import { copyReplica, type PullWorker, type ReconstructionWorker, type TransferService } from '../transfer/index.js';
 import type { Commander } from './block-pool-service.js';
@@ -24,6 +27,7 @@ export interface CommandOptions {
   readonly deletions: AsyncDeleter;
   readonly reconstructions: ReconstructionWorker;
   readonly pulls: PullWorker;
+  readonly cache: ReplicaCache;
   readonly recover: (order: RecoveringBlockProto, commander: Commander) => Promise<void>;
   readonly log: Logger;
 }
@@ -45,6 +49,9 @@ export class CommandProcessor {
       case CommandType.BlockCommand:
         if (command.blkCmd !== undefined) this.blockCommand(command.blkCmd);
         return;
+      case CommandType.BlockIdCommand:
+        if (command.blkIdCmd !== undefined) this.cacheCommand(command.blkIdCmd);
+        return;
       case CommandType.BlockRecoveryCommand:
         for (const order of command.recoveryCmd?.blocks ?? []) void this.recover(order, commander);
         return;
@@ -59,17 +66,29 @@ export class CommandProcessor {
           service.balancing.bytesPerSecond = command.balancerCmd!.bandwidth;
         return;
       default:
-        // The other commands are for upgrades and caching, which this datanode does not have.
+        // The other commands are for upgrades, which this datanode does not have.
         log.debug('a command has no effect here', { command: command.cmdType });
     }
   }
 
-  private blockCommand(command: BlockCommandProto): void {
-    const { service, deletions, log } = this.options;
-    if (command.blockPoolId !== service.store.poolId) {
-      log.warn('a command for another block pool was ignored', { pool: command.blockPoolId });
-      return;
+  private isOwnPool(pool: string): boolean {
+    const { service, log } = this.options;
+    if (pool !== service.store.poolId) log.warn('a command for another block pool was ignored', { pool });
+    return pool === service.store.poolId;
+  }
+
+  private cacheCommand({ action, blockPoolId, blockIds }: BlockIdCommandProto): void {
+    const { service, cache } = this.options;
+    if (!this.isOwnPool(blockPoolId)) return;
+    for (const blockId of blockIds.filter(isId) as BlockId[]) {
+      if (action === CacheAction.CACHE) void cache.cache(service, blockId);
+      else cache.uncache(blockId);
     }
+  }
+
+  private blockCommand(command: BlockCommandProto): void {
+    const { deletions } = this.options;
+    if (!this.isOwnPool(command.blockPoolId)) return;
     if (command.action === Action.INVALIDATE) {
       for (const { blockId, genStamp } of command.blocks) {
         deletions.add(blockId as BlockId, genStamp as GenerationStamp, command.rfsTrash === true);

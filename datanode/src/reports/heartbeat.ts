@@ -54,8 +54,6 @@ export function heartbeatRequest(
     xmitsInProgress: load.copies,
     xceiverCount: load.transfers,
     failedVolumes: summary?.failedStorageLocations.length ?? 0,
-    cacheCapacity: 0,
-    cacheUsed: 0,
     ...(summary === undefined ? {} : { volumeFailureSummary: summary }),
     requestFullBlockReportLease: wantsLease,
     slowPeers: load.slowPeers,

@@ -11,6 +11,7 @@ import type {
   StorageBlockReportProto,
 } from '@rfs/protocol/messages';
 import type { RpcCaller } from '@rfs/protocol/rpc';
+import type { ReplicaCache } from '../cache/index.js';
 import type { Volume } from '../store/index.js';
 import type { Actor, BlockPoolService, NamenodeContact } from './block-pool-service.js';
 import { DigestReporter } from './digest-reporter.js';
@@ -61,6 +62,7 @@ export interface ActorOptions {
   readonly times: ActorTimes;
   readonly latencies: ReportLatencies;
   readonly load: () => DatanodeLoad;
+  readonly cache: Pick<ReplicaCache, 'capacityBytes' | 'usedBytes' | 'version' | 'blocks'>;
   readonly failedDirectories: () => readonly FailedDirectory[];
   readonly defer: (action: () => void) => void;
   /** Gets host:port of every namenode of every nameservice, with each heartbeat. Apache's namenodes do not tell this. */
@@ -97,6 +99,8 @@ export class NamenodeActor implements Actor {
   private heartbeatAtMs: number | undefined;
   private reportAtMs: number | undefined;
   private leaseId = 0n;
+  /** The version of the cache that the namenode knows. At version 0 nothing is cached. */
+  private cacheVersion = 0;
   /** Since when the namenode has not answered; null while it answers. */
   private outageMs: number | null = null;
   /** The error that was logged last. It is logged again only after a call has succeeded. */
@@ -247,6 +251,7 @@ export class NamenodeActor implements Actor {
     if (nowMs >= this.heartbeatDueMs || mustTell) {
       this.lastHeartbeat = this.heartbeat(nowMs);
       await this.lastHeartbeat;
+      if (this.registered && this.cacheVersion !== this.options.cache.version) await this.reportCache();
     }
     if (!this.registered || this.closed) return 0;
     if (this.badBlocks.length > 0) await this.reportBad();
@@ -273,6 +278,7 @@ export class NamenodeActor implements Actor {
     this.service.registered((await callNamenode(this.caller, 'registerDatanode', { registration })).registration);
     this.registration = registration;
     this.registered = true;
+    this.cacheVersion = 0;
     this.leaseId = 0n;
     this.heartbeatDueMs = 0;
     this.fullReportDueMs = this.options.clock.monotonicMs() + this.reportDelayMs();
@@ -286,7 +292,7 @@ export class NamenodeActor implements Actor {
   }
 
   private async heartbeat(nowMs: number): Promise<void> {
-    const { clock, load, failedDirectories: lostDirectories, times } = this.options;
+    const { clock, load, cache, failedDirectories: lostDirectories, times } = this.options;
     const nextMs = nowMs + untilNextMs(clock, times.heartbeatMs);
     const volumes = this.service.volumes();
     for (const volume of volumes) if (volume.failure !== null) this.reports.drop(volume);
@@ -305,6 +311,8 @@ export class NamenodeActor implements Actor {
     const rfsFailedPulls = this.service.takeFailedPulls(this);
     const response: HeartbeatResponseProto = await callNamenode(this.caller, 'sendHeartbeat', {
       ...request,
+      cacheCapacity: cache.capacityBytes,
+      cacheUsed: cache.usedBytes,
       rfsFailedPulls,
     });
     if ((response.rfsNameservice ?? '') !== this.nameservice) return this.registerAgain();
@@ -320,6 +328,13 @@ export class NamenodeActor implements Actor {
     this.processCommands(response.cmds);
     this.service.verify(this, response.rfsVerify);
     this.digests.sent(digests);
+  }
+
+  private async reportCache(): Promise<void> {
+    const { version, blocks } = this.options.cache;
+    const request = { registration: this.registration!, blockPoolId: this.service.poolId, blocks: [...blocks] };
+    await callNamenode(this.caller, 'cacheReport', request);
+    this.cacheVersion = version;
   }
 
   private async incremental(): Promise<void> {

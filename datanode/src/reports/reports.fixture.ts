@@ -95,6 +95,7 @@ export class Fixture {
       this.namenodes.push(namenode);
       const actor = new NamenodeActor(this.service, {
         latencies: declareLatencies(new Metrics()).reports,
+        cache: { capacityBytes: 0, usedBytes: 0, version: 0, blocks: new Set() },
         name: `nn${i}`,
         caller: namenode,
         clock: this.clock,

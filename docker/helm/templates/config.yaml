@@ -49,6 +49,9 @@ data:
       {{ include "rfs.property" (list "dfs.client.read.shortcircuit" "true") }}
       {{ include "rfs.property" (list "dfs.domain.socket.path" (printf "%s/dn_socket" .Values.shortCircuit.hostPath)) }}
       {{- end }}
+      {{- with .Values.cache.size }}
+      {{ include "rfs.property" (list "dfs.datanode.max.locked.memory" .) }}
+      {{- end }}
       {{- if .Values.rackLabel }}
       {{ include "rfs.property" (list "net.topology.script.file.name" "/conf/racks.mjs") }}
       {{- end }}

@@ -23,6 +23,11 @@ export class Callers {
     this.superusers = superuserPolicy(groups, rule);
   }
 
+  /** The user who runs this namenode, and is always a superuser. */
+  get owner(): string {
+    return this.rule.owner;
+  }
+
   /** The caller, if the user's groups are already known. This is so for almost every call. */
   cached(user: string, nowMs?: number): Caller | undefined {
     const groups = this.groups.cached(user, nowMs);

@@ -33,6 +33,7 @@ export interface ClientsConfig {
   /** After this many events, an answer for Hadoop's inotify client ends. */
   readonly eventsPerCall: number;
   readonly tokens: TokenConfig;
+  readonly caching: CachingConfig;
   readonly encryption: {
     /** The number of entries in one answer of listEncryptionZones, and of listReencryptionStatus. */
     readonly zonesPerPage: number;
@@ -48,4 +49,13 @@ export interface ClientsConfig {
     /** Whether each snapshottable directory has its own trash. */
     readonly ownTrash: boolean;
   };
+}
+
+export interface CachingConfig {
+  /** Whether datanodes get orders to cache. */
+  readonly enabled: boolean;
+  /** The longest time between two rescans of the directives. */
+  readonly rescanMs: number;
+  readonly poolsPerPage: number;
+  readonly directivesPerPage: number;
 }

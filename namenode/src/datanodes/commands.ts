@@ -8,7 +8,11 @@ import type {
   ExtendedBlockProto,
   RecoveringBlockProto,
 } from '@rfs/protocol/messages';
-import { BlockCommandProto_Action as Action, DatanodeCommandProto_Type as CommandType } from '@rfs/protocol/messages';
+import {
+  BlockCommandProto_Action as Action,
+  BlockIdCommandProto_Action as CacheAction,
+  DatanodeCommandProto_Type as CommandType,
+} from '@rfs/protocol/messages';
 import { EMPTY_TOKEN } from '@rfs/protocol/tokens';
 import type {
   BlockRef,
@@ -55,6 +59,14 @@ export function commandMessage(command: DatanodeCommand, poolId: string, clock: 
           ...(command.unknown && { rfsTrash: true }),
         },
       };
+    case 'cache':
+    case 'uncache': {
+      const action = command.kind === 'cache' ? CacheAction.CACHE : CacheAction.UNCACHE;
+      return {
+        cmdType: CommandType.BlockIdCommand,
+        blkIdCmd: { action, blockPoolId: poolId, blockIds: [...command.blocks] },
+      };
+    }
     case 'recover':
       return {
         cmdType: CommandType.BlockRecoveryCommand,

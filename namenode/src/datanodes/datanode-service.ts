@@ -10,6 +10,7 @@ import type {
   BlockReceivedAndDeletedRequestProto,
   BlockReportRequestProto,
   BlockReportResponseProto,
+  CacheReportRequestProto,
   DatanodeIDProto,
   DatanodeRegistrationProto,
   HeartbeatRequestProto,
@@ -286,6 +287,13 @@ export class DatanodeService {
     }
     this.wake();
     return undefined;
+  }
+
+  /** The report of a datanode that is not registered is ignored. It sends another one when it has registered. */
+  cacheReport({ registration, blocks }: CacheReportRequestProto, address: string): Failure | undefined {
+    if (!this.isRegistered(registration, address)) return undefined;
+    const refused = this.blocks.datanodeHandler.cacheReport(registration.datanodeID.datanodeUuid, blocks);
+    return refused && this.refuse(refused, registration, address);
   }
 
   /**

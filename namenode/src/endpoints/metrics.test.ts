@@ -58,6 +58,7 @@ function setUp() {
     scans: { length: 0 },
     outdatedMembers: () => 2,
     trial: { heldBytes: undefined },
+    cacheMonitor: { totals: { directives: 0, bytesNeeded: 0, bytesCached: 0, filesNeeded: 0, filesCached: 0 } },
     retention: { space: { lengthBytes: 0, spaceBytes: 0, files: 0, directories: 0 }, purgedEarlyCount: 0 },
     clock,
   };

@@ -5,6 +5,7 @@ import { protocols, type RpcServerStats } from '@rfs/protocol/rpc';
 import type { RetentionMonitor, TrialMonitor } from '../active/index.js';
 import type { Latencies } from '../admin/index.js';
 import type { ClusterStats } from '../blocks/index.js';
+import type { CacheMonitor } from '../clients/index.js';
 import type { ReplicationObserver } from '../consensus/replicator/index.js';
 import { forwardProtocol, type RoutingCounts } from '../routing/index.js';
 
@@ -87,6 +88,7 @@ export interface MetricSources {
   readonly scans: { readonly length: number };
   /** On the leader: the members that block the next version of the log's rules. */
   readonly outdatedMembers: () => number;
+  readonly cacheMonitor: Pick<CacheMonitor, 'totals'>;
   readonly retention: Pick<RetentionMonitor, 'space' | 'purgedEarlyCount'>;
   readonly trial: Pick<TrialMonitor, 'heldBytes'>;
   readonly clock: Clock;
@@ -134,6 +136,13 @@ const GAUGES: readonly Reading<MetricSources>[] = [
   ['rfs_retained_bytes', 'Space of those files with all replicas', ({ retention }) => retention.space.spaceBytes],
   ['rfs_trial', '1 while the cluster can go back to Apache HDFS', ({ trial }) => Number(trial.heldBytes !== undefined)],
   ['rfs_trial_held_bytes', 'Deleted replicas that datanodes keep for the trial', ({ trial }) => trial.heldBytes ?? 0],
+  ['rfs_cache_directives', 'Cache directives', ({ cacheMonitor }) => cacheMonitor.totals.directives],
+  [
+    'rfs_cache_needed_bytes',
+    'What the cache directives need; only the leader counts it',
+    ({ cacheMonitor }) => cacheMonitor.totals.bytesNeeded,
+  ],
+  ['rfs_cache_cached_bytes', 'How much of that is cached', ({ cacheMonitor }) => cacheMonitor.totals.bytesCached],
   ['rfs_open_files', 'Files being written', ({ namespace }) => namespace.leases.fileCount],
   ['rfs_lease_holders', 'Clients that hold leases', ({ namespace }) => namespace.leases.holderCount],
   ['rfs_retry_cache_entries', 'Replies kept for repeated calls', ({ namespace }) => namespace.retryEntries],

@@ -1,7 +1,21 @@
-export { AclChange, CommandKind, type SubtreeCheck } from '../generated/command.js';
+export {
+  AclChange,
+  type CacheDirectiveRecord,
+  type CachePoolRecord,
+  CommandKind,
+  type SubtreeCheck,
+} from '../generated/command.js';
 export type { ImportedBlock, NamespaceEvents, ReplicaRef, StorageRef } from './block-events/events.js';
 export type { BlockScan } from './block-scan/block-scan.js';
 export type { CurrentBlocks } from './block-scan/current-blocks.js';
+export {
+  cacheDirectiveCounters,
+  cacheDirectives,
+  cachePools,
+  findCacheDirective,
+  findCachePool,
+  mayUsePool,
+} from './caching/cache-rows.js';
 export { oldestEvent, rowAfter, rowWith } from './change-feed/find.js';
 export { type FeedEvent, FeedFlag, FeedKind } from './change-feed/records.js';
 export { FeedRow } from './change-feed/row.js';

@@ -94,6 +94,12 @@ export function serviceConfig(config: Config): ServiceConfig {
       diffPageEntries: config.get(options.differencePage),
       ownTrash: config.get(options.snapshotTrash),
     },
+    caching: {
+      enabled: config.get(options.cachingEnabled),
+      rescanMs: config.get(options.cacheRescanMs),
+      poolsPerPage: config.get(options.cachePoolsPerPage),
+      directivesPerPage: config.get(options.cacheDirectivesPerPage),
+    },
     encryption: {
       zonesPerPage: config.get(options.zonesPerPage),
       statusesPerPage: config.get(options.reencryptionsPerPage),

@@ -2,6 +2,7 @@ import type { Clock, Random } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import type { ClusterSecret } from '@rfs/protocol/rpc';
+import type { ClientService } from '@rfs/protocol/service';
 import {
   ActiveServices,
   LeaseMonitor,
@@ -19,6 +20,7 @@ import {
   BlockIdForecast,
   type BlockTokenSettings,
   BlockTokens,
+  CacheMonitor,
   type Callers,
   DatanodeWaits,
   Dispatcher,
@@ -127,9 +129,9 @@ export function runtimeLayer({ machine, blocks, group, log, clock, defer, logger
   };
 }
 
-/** What the handlers of ClientProtocol keep in memory. */
-export function clientsLayer(deps: ServiceDeps, { proposer }: Runtime) {
-  const { machine, blocks, clock, config } = deps;
+/** What the handlers of ClientProtocol keep in memory. `service` is asked only after the start. */
+export function clientsLayer(deps: ServiceDeps, { proposer }: Runtime, service: () => ClientService) {
+  const { machine, blocks, clock, config, defer, logger } = deps;
   const leases = new LeaseTable(config.leases);
   const waits = new ReplicaWaits(blocks, clock, config.completeWaitMs);
   const checkStartup: StartupCheck = (what) => startupRefusal(blocks, clock, what);
@@ -143,6 +145,20 @@ export function clientsLayer(deps: ServiceDeps, { proposer }: Runtime) {
     blockTokens: new BlockTokens(deps.blockTokens, clock),
     edeks: deps.keyProvider && new EdekCache(deps.keyProvider, config.edekCache, clock),
     signer: new TokenSigner(deps.secret, config.tokens, machine.tree),
+    cacheMonitor: new CacheMonitor(
+      {
+        machine,
+        blocks,
+        clock,
+        defer,
+        logger,
+        service,
+        superuser: deps.callers.owner,
+        isLeading: () => deps.group.leading,
+        random: deps.random.fork('caching'),
+      },
+      config.caching,
+    ),
     poolId: (): string => machine.identity?.blockPoolId ?? '',
     checkStartup,
   };
@@ -236,6 +252,7 @@ export function adminLayer(
     lostIds,
     federationAdmin,
     blockIds: new BlockIdForecast(machine),
+    cacheMonitor: clients.cacheMonitor,
     listingCache: new ListingCache(),
     snapshotDiffs: new SnapshotDiffs(machine, scans),
     topCalls: activity.calls,

@@ -68,7 +68,7 @@ export class Services {
   constructor(deps: ServiceDeps) {
     const { machine, blocks, group, clock, defer, logger, config } = deps;
     const runtime = runtimeLayer(deps);
-    const clients = clientsLayer(deps, runtime);
+    const clients = clientsLayer(deps, runtime, () => this.service);
     this.catchUp = new CatchUp(group, clock, () => this.loader?.caughtUp());
     const datanodes = datanodesLayer(deps, runtime, clients);
     const active = activeLayer(deps, runtime, clients);
@@ -91,6 +91,7 @@ export class Services {
     this.adminStates = new AdminStates(machine, blocks, deps.hosts, service);
     admin.activity.watch(() => this.adminStates.refresh());
     admin.activity.watch(() => active.lostIds.check(clock.monotonicMs()));
+    admin.activity.watch(() => clients.cacheMonitor.tick());
     // The rebuild has a queue of its own, so that it does not delay other long work for its whole duration.
     this.loaderPace = deps.loaderPace ?? {
       queue: new CooperativeScheduler(machine.misses, clock, defer, logger),
@@ -112,6 +113,7 @@ export class Services {
       runtime.scheduler,
       runtime.scans,
       runtime.ticker,
+      clients.cacheMonitor,
       clients.waits,
       clients.datanodeWaits,
       active.leaseMonitor,

@@ -37,13 +37,13 @@ const DISTRIBUTIONS = {
       dfs.namenode.invalidate.work.pct.per.iteration=0.32 dfs.namenode.replication.work.multiplier.per.iteration=10
       dfs.namenode.replication.max-streams=20 dfs.namenode.replication.max-streams-hard-limit=40
       dfs.namenode.maintenance.replication.min=1 dfs.namenode.snapshot.capture.openfiles=true dfs.encrypt.data.transfer.algorithm=3des
-      dfs.namenode.ec.system.default.policy=RS-6-3-1024k dfs.datanode.max.locked.memory=4294967296
+      dfs.namenode.ec.system.default.policy=RS-6-3-1024k dfs.datanode.max.locked.memory=65536
       dfs.datanode.hdfs-blocks-metadata.enabled=true dfs.client.read.shortcircuit=false dfs.domain.socket.path=/var/run/none/dn
       dfs.client.use.legacy.blockreader=false dfs.client.domain.socket.data.traffic=false hadoop.ssl.enabled=false
       dfs.block.replicator.classname=${PLACEMENT}.BlockPlacementPolicyDefault hadoop.security.auth_to_local=DEFAULT
       hadoop.security.group.mapping=org.apache.hadoop.security.ShellBasedUnixGroupsMapping hadoop.rpc.protection=authentication
       hadoop.security.instrumentation.requires.admin=false io.file.buffer.size=65536 fs.trash.interval=1`,
-    withoutEffect: `dfs.datanode.hdfs-blocks-metadata.enabled dfs.datanode.max.locked.memory dfs.domain.socket.path
+    withoutEffect: `dfs.datanode.hdfs-blocks-metadata.enabled dfs.domain.socket.path
       dfs.namenode.servicerpc-address.main.nn1`,
   },
   Stackable: {

@@ -40,8 +40,12 @@ export function string(reader: ByteReader): string {
 
 /** A quota or another limit, which may be Long.MAX_VALUE. */
 export function limit(reader: ByteReader): number {
+  return numberOfLong(exactLong(reader));
+}
+
+function exactLong(reader: ByteReader): bigint {
   reader.skip(8);
-  return numberOfLong(reader.buffer.readBigInt64BE(reader.offset - 8));
+  return reader.buffer.readBigInt64BE(reader.offset - 8);
 }
 
 /** `count` items, each of at least one byte. */
@@ -107,7 +111,7 @@ export function cacheDirective(reader: ByteReader): CacheDirectiveInfoProto {
     path: next(string),
     replication: next(() => reader.uint16()),
     pool: next(string),
-    expiration: next(() => ({ millis: limit(reader), isRelative: false })),
+    expiration: next(() => ({ millis: exactLong(reader), isRelative: false })),
   };
 }
 
@@ -120,7 +124,7 @@ export function cachePool(reader: ByteReader): CachePoolInfoProto {
     groupName: next(string),
     mode: next(() => reader.uint16()),
     limit: next(limit),
-    maxRelativeExpiry: next(limit),
+    maxRelativeExpiry: next(exactLong),
     defaultReplication: next(() => reader.uint16()),
   };
 }

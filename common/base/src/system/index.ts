@@ -11,6 +11,7 @@ export {
   sendDescriptors,
   socketPair,
 } from './local-ipc.js';
+export { type MemoryLocker, systemMemoryLocker } from './locked-memory.js';
 export { freeMemory } from './memory.js';
 export { lowerThreadPriority } from './priority.js';
 export { seededRandom, systemRandom } from './random.js';

@@ -4274,25 +4274,25 @@ export function decodeCacheDirectiveInfoProto(r: ByteReader, end: number): Cache
 export const CacheDirectiveInfoProto: Codec<CacheDirectiveInfoProto> = { name: 'CacheDirectiveInfoProto', encode: encodeCacheDirectiveInfoProto, decode: decodeCacheDirectiveInfoProto };
 
 export interface CacheDirectiveInfoExpirationProto {
-  millis: number;
+  millis: bigint;
   isRelative: boolean;
 }
 
 export function encodeCacheDirectiveInfoExpirationProto(w: ByteWriter, m: CacheDirectiveInfoExpirationProto): void {
   w.uint8(8);
-  w.varint64(m.millis);
+  w.varintExact(m.millis);
   w.uint8(16);
   w.varint32(m.isRelative ? 1 : 0);
 }
 
 export function decodeCacheDirectiveInfoExpirationProto(r: ByteReader, end: number): CacheDirectiveInfoExpirationProto {
-  let $millis: number | undefined;
+  let $millis: bigint | undefined;
   let $isRelative: boolean | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
       case 8:
-        $millis = r.varint64Signed();
+        $millis = BigInt.asIntN(64, r.varintExact());
         break;
       case 16:
         $isRelative = r.varint32() !== 0;
@@ -4671,7 +4671,7 @@ export interface CachePoolInfoProto {
   groupName?: string | undefined;
   mode?: number | undefined;
   limit?: number | undefined;
-  maxRelativeExpiry?: number | undefined;
+  maxRelativeExpiry?: bigint | undefined;
   defaultReplication?: number | undefined;
 }
 
@@ -4698,7 +4698,7 @@ export function encodeCachePoolInfoProto(w: ByteWriter, m: CachePoolInfoProto): 
   }
   if (m.maxRelativeExpiry !== undefined) {
     w.uint8(48);
-    w.varint64(m.maxRelativeExpiry);
+    w.varintExact(m.maxRelativeExpiry);
   }
   if (m.defaultReplication !== undefined) {
     w.uint8(56);
@@ -4712,8 +4712,8 @@ export function decodeCachePoolInfoProto(r: ByteReader, end: number): CachePoolI
   let $groupName: string | undefined;
   let $mode: number | undefined;
   let $limit: number | undefined;
-  let $maxRelativeExpiry: number | undefined;
-  let $defaultReplication: number | undefined = 1;
+  let $maxRelativeExpiry: bigint | undefined;
+  let $defaultReplication: number | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -4733,7 +4733,7 @@ export function decodeCachePoolInfoProto(r: ByteReader, end: number): CachePoolI
         $limit = r.varint64Signed();
         break;
       case 48:
-        $maxRelativeExpiry = r.varint64Signed();
+        $maxRelativeExpiry = BigInt.asIntN(64, r.varintExact());
         break;
       case 56:
         $defaultReplication = r.varint32();

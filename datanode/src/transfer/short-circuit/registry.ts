@@ -9,6 +9,10 @@ const SLOTS_PER_SEGMENT = 128;
 /** A slot begins with a 64-bit word in the machine's byte order. Its highest bit says that it is valid (ShortCircuitShm). */
 const FLAGS_OFFSET = endianness() === 'LE' ? 7 : 0;
 const VALID = 0x80;
+/** The next bit says that the replica is verified and locked in memory. */
+const ANCHORABLE = 0x40;
+/** The lowest 31 bits count the client's reads that rely on that. */
+const ANCHORS_OFFSET = endianness() === 'LE' ? 0 : 4;
 /** The random bytes in each half of a segment's id. A number holds them exactly. */
 const ID_BYTES = 6;
 
@@ -31,12 +35,13 @@ interface Slot {
 /**
  * Tells local clients when the files that they hold are no longer those of a good replica (ShortCircuitRegistry). A client
  * takes a slot in shared memory for each replica, and looks at it whenever it opens a reader. The client can write anything
- * to that memory, so nothing here depends on its content.
+ * to that memory, so its content can only delay the uncaching of a replica.
  */
 export class ShortCircuitRegistry {
   private readonly random: Random;
   private readonly segments = new Map<string, ShmSegment>();
   private readonly byBlock = new Map<BlockId, Set<Slot>>();
+  private readonly anchorable = new Set<BlockId>();
 
   constructor(random: Random) {
     this.random = random;
@@ -79,6 +84,7 @@ export class ShortCircuitRegistry {
     const slot = { segment, index, blockId };
     segment.slots.set(index, slot);
     this.byBlock.set(blockId, (this.byBlock.get(blockId) ?? new Set<Slot>()).add(slot));
+    markAnchorable(slot, this.anchorable.has(blockId));
     return undefined;
   }
 
@@ -97,6 +103,21 @@ export class ShortCircuitRegistry {
     this.byBlock.delete(blockId);
   }
 
+  /** Tells present and later clients whether they may read the block without checksums, and so without a copy. */
+  setAnchorable(blockId: BlockId, isAnchorable: boolean): void {
+    if (isAnchorable) this.anchorable.add(blockId);
+    else this.anchorable.delete(blockId);
+    for (const slot of this.byBlock.get(blockId) ?? []) markAnchorable(slot, isAnchorable);
+  }
+
+  /** True while a client says that it reads the block without checksums. */
+  isAnchored(blockId: BlockId): boolean {
+    return [...(this.byBlock.get(blockId) ?? [])].some(({ segment, index }) => {
+      const anchors = new Int32Array(segment.memory.bytes.buffer, index * SLOT_BYTES + ANCHORS_OFFSET, 1);
+      return (Atomics.load(anchors, 0) & 0x7fffffff) !== 0;
+    });
+  }
+
   private remove(slot: Slot): void {
     markInvalid(slot);
     slot.segment.slots.delete(slot.index);
@@ -107,7 +128,13 @@ export class ShortCircuitRegistry {
 }
 
 function markInvalid({ segment, index }: Slot): void {
-  Atomics.and(segment.memory.bytes, index * SLOT_BYTES + FLAGS_OFFSET, ~VALID);
+  Atomics.and(segment.memory.bytes, index * SLOT_BYTES + FLAGS_OFFSET, ~(VALID | ANCHORABLE));
+}
+
+function markAnchorable({ segment, index }: Slot, isAnchorable: boolean): void {
+  const at = index * SLOT_BYTES + FLAGS_OFFSET;
+  if (isAnchorable) Atomics.or(segment.memory.bytes, at, ANCHORABLE);
+  else Atomics.and(segment.memory.bytes, at, ~ANCHORABLE);
 }
 
 function keyOf(userId: number, { hi, lo }: ShortCircuitShmIdProto): string {

@@ -1,5 +1,5 @@
 import type { Failure } from '@rfs/base/failure';
-import type { GenerationStamp } from '@rfs/base/ids';
+import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import type { BlockRef } from '../types.js';
 import type { PullItem, ReconstructionItem, Storage, TransferItem } from './datanode.js';
@@ -23,6 +23,7 @@ export type DatanodeCommand =
   | { readonly kind: 'reconstruct'; readonly items: readonly ReconstructionItem[] }
   // With `unknown`, the namespace does not know the blocks. It may be wrong, so the replicas go to the datanode's trash.
   | { readonly kind: 'invalidate'; readonly blocks: readonly BlockRef[]; readonly unknown: boolean }
+  | { readonly kind: 'cache' | 'uncache'; readonly blocks: readonly BlockId[] }
   | { readonly kind: 'recover'; readonly items: readonly RecoveryItem[] }
   | { readonly kind: 'balancerBandwidth'; readonly bytesPerSecond: number };
 

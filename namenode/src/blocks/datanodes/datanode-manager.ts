@@ -119,6 +119,9 @@ export class DatanodeManager {
       datanode.rack = rack;
       datanode.lastUpdateMs = nowMs;
       datanode.heartbeatSinceRegistration = false;
+      // It may have restarted with an empty cache. If not, it reports its cache again.
+      datanode.cache.report([]);
+      datanode.cache.dropOrders();
       for (const storage of datanode.storages) storage.reportCount = 0;
       if (!datanode.alive) this.liveCount++;
       datanode.alive = true;

@@ -8,6 +8,7 @@ import type {
   StorageType,
   VolumeFailures,
 } from '../types.js';
+import { DatanodeCache } from './datanode-cache.js';
 import { InvalidateBlocks } from './invalidate-blocks.js';
 import { SlowPeerTracker } from './slow-peer-tracker.js';
 import { Traffic } from './traffic.js';
@@ -77,6 +78,7 @@ export class Datanode {
   sharingSavedBytes = 0;
   cacheCapacityBytes = 0;
   cacheUsedBytes = 0;
+  readonly cache = new DatanodeCache();
   xceiverCount = 0;
   readonly traffic = new Traffic();
   readonly slowPeers = new SlowPeerTracker();
@@ -200,6 +202,7 @@ export class Datanode {
     this.recoveries.length = 0;
     this.invalidates.clear();
     this.verifies.length = 0;
+    this.cache.dropOrders();
     this.balancerBandwidth = 0;
   }
 }

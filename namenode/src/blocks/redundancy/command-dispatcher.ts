@@ -11,6 +11,9 @@ import type { BlockRecovery } from './block-recovery.js';
 import { isDispensable } from './deletion.js';
 import type { RedundancyMonitor } from './redundancy-monitor.js';
 
+/** The most ids in one command to cache or to uncache. */
+const CACHE_COMMAND_BLOCKS = 10_000;
+
 /** Limits how many outdated entries are skipped for one answer to a heartbeat. */
 const LOOKS_PER_ORDER = 4;
 
@@ -53,6 +56,10 @@ export class CommandDispatcher {
     const { known, unknown } = this.invalidates(datanode, nowMs);
     if (known.length > 0) commands.push({ kind: 'invalidate', blocks: known, unknown: false });
     if (unknown.length > 0) commands.push({ kind: 'invalidate', blocks: unknown, unknown: true });
+    // Memory is freed before more is needed.
+    const { toCache, toUncache } = datanode.cache;
+    if (toUncache.length > 0) commands.push({ kind: 'uncache', blocks: toUncache.splice(0, CACHE_COMMAND_BLOCKS) });
+    if (toCache.length > 0) commands.push({ kind: 'cache', blocks: toCache.splice(0, CACHE_COMMAND_BLOCKS) });
     if (datanode.balancerBandwidth > 0) {
       commands.push({ kind: 'balancerBandwidth', bytesPerSecond: datanode.balancerBandwidth });
       datanode.balancerBandwidth = 0;

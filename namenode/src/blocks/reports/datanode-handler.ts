@@ -1,8 +1,10 @@
 import { ByteReader, MalformedBytes } from '@rfs/base/bytes';
 import { Failure } from '@rfs/base/failure';
+import { isId } from '@rfs/base/ids';
 import type { BlockContext } from '../context.js';
 import type { HeartbeatAnswer } from '../datanodes/commands.js';
 import type { Datanode, Storage } from '../datanodes/datanode.js';
+import { MAX_CACHED_REPLICAS } from '../datanodes/datanode-cache.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
 import { checkRegistration, checkStorages } from '../datanodes/identity.js';
 import type { LocationHints } from '../federation/location-hints.js';
@@ -32,6 +34,8 @@ const REGISTER: HeartbeatAnswer = {
 
 /** Processes what datanodes report about themselves and their replicas, and gives them their commands. */
 export class DatanodeHandler {
+  /** The number of cache reports that differed from the one before. */
+  changedCacheReports = 0;
   private readonly context: BlockContext;
   private readonly datanodes: DatanodeManager;
   private readonly leases: BlockReportLeaseManager;
@@ -166,6 +170,15 @@ export class DatanodeHandler {
       const hint = entry.deleteHint === '' ? undefined : this.datanodes.get(entry.deleteHint);
       this.reportProcessor.incremental(target, entry, hint);
     }
+    return undefined;
+  }
+
+  /** Takes the ids of all replicas that a datanode has cached. Refuses more than a datanode can have (REFUSED). */
+  cacheReport(uuid: string, blocks: readonly number[]): Failure | undefined {
+    if (blocks.length > MAX_CACHED_REPLICAS) {
+      return new Failure('REFUSED', `a cache report may have at most ${MAX_CACHED_REPLICAS} blocks`);
+    }
+    if (this.datanodes.get(uuid)?.cache.report(blocks.filter(isId)) === true) this.changedCacheReports++;
     return undefined;
   }
 

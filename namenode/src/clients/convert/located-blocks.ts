@@ -59,7 +59,7 @@ export function locatedBlock(
     locs: storages.map((storage) => datanodeInfoMessage(storage.datanode, source.clock)),
     corrupt,
     blockToken: source.tokens(b, block.maxBytes),
-    isCached: storages.map(() => false),
+    isCached: storages.map(({ datanode }) => datanode.cache.has(block.id as BlockId)),
     storageTypes: storages.map((storage) => storage.type),
     storageIDs: storages.map((storage) => storage.id),
     blockIndices: undefined,
@@ -163,7 +163,10 @@ function locate(
     storages,
     locations?.corrupt ?? false,
   );
-  return ecPolicy ? withLayout(locatedGroup(source, located, locations?.units ?? [], maxBytes), ecPolicy) : located;
+  if (ecPolicy === undefined) return located;
+  const units = locations?.units ?? [];
+  const isCached = storages.map(({ datanode }, at) => datanode.cache.has(internalBlockId(placed.id, units[at] ?? 0)));
+  return withLayout(locatedGroup(source, { ...located, isCached }, units, maxBytes), ecPolicy);
 }
 
 /**

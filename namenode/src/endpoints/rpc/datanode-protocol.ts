@@ -44,8 +44,7 @@ export function addDatanodeProtocol(
       if (refused === undefined) call.reply(NOTHING);
       else call.fail(refused);
     },
-    // The namenode never asks datanodes to cache blocks in memory.
-    cacheReport: (call) => call.reply({ cmd: undefined }),
+    cacheReport: (call, request) => answer(call, service.cacheReport(request, call.clientAddress), () => NOTHING),
     errorReport: (call) => call.reply(NOTHING),
     reportBadBlocks: (call, request) => changes.reportBadBlocks(request.blocks, call),
     commitBlockSynchronization: (call, request) => changes.commitBlockSynchronization(request, call),

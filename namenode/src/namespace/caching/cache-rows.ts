@@ -57,7 +57,7 @@ export function findCacheDirective(store: StoreReader, id: number): CacheDirecti
 }
 
 /** At most `limit` directives whose ids are greater than `afterId`, sorted. `afterId` may be any whole number. */
-function cacheDirectives(store: StoreReader, afterId: number, limit: number): CacheDirectiveRecord[] {
+export function cacheDirectives(store: StoreReader, afterId: number, limit: number): CacheDirectiveRecord[] {
   const directives: CacheDirectiveRecord[] = [];
   const from = directiveKey(Math.max(afterId, 0) + 1);
   store.range(from, Uint8Array.of(Table.CACHE_DIRECTIVES + 1), (_key, value) => {

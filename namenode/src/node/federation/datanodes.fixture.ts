@@ -8,12 +8,16 @@ import { SERVICE_CONFIG, type TestGroup, type TestNode } from '../group.fixture.
 import { TestFederation } from './federation.fixture.js';
 
 const HEARTBEAT_MS = 1000;
+/** The memory of a datanode's cache. Each replica takes a page. */
+export const CACHE_BYTES = 3 * 4096;
 const MASKED = { perm: 0o755 };
 
-/** A datanode that reports to the namenodes of several groups, and deletes what they order. */
+/** A datanode that reports to the namenodes of several groups, and deletes and caches what they order. */
 export class SharedDatanode {
   readonly uuid: string;
   readonly replicas = new Map<BlockId, BlockRef>();
+  readonly cached = new Set<BlockId>();
+  uncachedCount = 0;
   private readonly links = new Map<TestNode, TestDatanode>();
   private readonly federation: TestFederation;
   private readonly port: number;
@@ -46,7 +50,16 @@ export class SharedDatanode {
 
   private beat(): void {
     for (const [node, link] of this.links) {
-      const { commands, wantsReport } = link.beat();
+      const { commands, wantsReport } = link.beat({
+        cacheCapacityBytes: CACHE_BYTES,
+        cacheUsedBytes: this.cached.size * 4096,
+      });
+      for (const command of commands) {
+        if (command.kind === 'cache') for (const id of command.blocks) this.cached.add(id);
+        if (command.kind === 'uncache')
+          for (const id of command.blocks) this.uncachedCount += Number(this.cached.delete(id));
+      }
+      node.blocks.datanodeHandler.cacheReport(this.uuid, [...this.cached]);
       for (const block of commands.flatMap((command) => (command.kind === 'invalidate' ? command.blocks : []))) {
         if (this.replicas.delete(block.id)) this.tell(block, 'DELETED');
       }

@@ -113,6 +113,7 @@ export async function openRpcServer(
     hedgedCalls,
     scheduler,
     scans,
+    cacheMonitor: running.services.clients.cacheMonitor,
     retention: running.services.active.retention,
     trial: running.services.active.trial,
     outdatedMembers: () => describeGroup(core).nextVersion?.waitsFor.length ?? 0,

@@ -102,6 +102,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   { path: 'common/base/src/system/', kinds: ['clock', 'timer', 'chance'], reason: 'the real Clock and Random' },
   { path: 'common/base/src/system/memory.ts', kinds: ['process'], reason: 'frees memory with a message to nobody' },
   { path: 'common/base/src/system/local-ipc.ts', kinds: ['fs'], reason: 'the descriptor of shared memory' },
+  { path: 'common/base/src/system/locked-memory.ts', kinds: ['fs'], reason: 'the limits of this process in /proc' },
   { path: 'common/base/src/disk/', kinds: ['fs'], reason: 'the real Disk' },
   { path: 'common/base/src/config/', kinds: ['fs'], reason: 'reads configuration files' },
   { path: 'common/base/src/log/', kinds: ['fs'], reason: 'opens the log file' },

@@ -132,6 +132,10 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
     summary: 'erasure coding: show and set policies, convert files in place',
     load: async () => (await import('./storage/ec.js')).ec,
   },
+  cacheadmin: {
+    summary: 'keep files in the memory of datanodes: cache pools and directives',
+    load: async () => (await import('./caching/index.js')).cacheadmin,
+  },
   crypto: {
     summary: 'create, list and re-encrypt encryption zones',
     load: async () => (await import('./encryption/crypto.js')).crypto,

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # workload.sh [SEED [ROUNDS]]: all features at once, against a model of the bytes (tools/testing/src/mixed). rfs's client,
-# Hadoop's, WebHDFS and S3 write files that are striped, converted, compressed, shared, encrypted and in snapshots, while
+# Hadoop's, WebHDFS and S3 write files that are striped, converted, compressed, shared, encrypted, cached and in snapshots, while
 # daemons are killed and replicas damaged. The bits of the seed choose the cluster:
 #   1 a mount   2 a secure cluster   4 two nameservices with moves   8 PostgreSQL   16 placement on the ring
 # With 8 and 16, the store is the stand-in for TiKV.
@@ -26,7 +26,8 @@ start_s3 6 "rfs.namenode.placement.policy=$placement" "dfs.hosts.exclude=$work/e
   dfs.namenode.replication.{max-streams=10,max-streams-hard-limit=20,work.multiplier.per.iteration=10} \
   dfs.blockreport.intervalMsec=20000 dfs.datanode.directoryscan.interval=10s dfs.datanode.scan.period.hours=15s \
   dfs.block.scanner.volume.bytes.per.second=8m dfs.client.socket-timeout=8000 dfs.client.retry.window.base=500 \
-  rfs.datanode.trash.interval=2s rfs.conversion.grace=10s rfs.storage.interval=5s rfs.tiering.interval=8s
+  rfs.datanode.trash.interval=2s rfs.conversion.grace=10s rfs.storage.interval=5s rfs.tiering.interval=8s \
+  dfs.datanode.max.locked.memory=8m dfs.namenode.path.based.cache.refresh.interval.ms=3000
 xml default.key.acl.{MANAGEMENT,READ,GENERATE_EEK,DECRYPT_EEK}='*' hadoop.kms.blacklist.DECRYPT_EEK=nobody > "$CLUSTER/kms/kms-acls.xml"
 if has 2; then
   RFS_TLS_DIRECTORY=$(describe "d['tls']['directory']") CURL_CA_BUNDLE=$(describe "d['tls']['ca']")
@@ -48,6 +49,8 @@ storage set /mixed/lz4 --compression lz4
 storage set /mixed/plain --dedup
 $(printf 'storage set /mixed/%s --compression lz4 --dedup\n' both snap)
 storagepolicies -setRule -path /mixed/ruled -after 5s -policy COLD -ecPolicy RS-3-2-64k
+cacheadmin -addPool mixed
+$(printf 'cacheadmin -addDirective -pool mixed -path /mixed/%s\n' lz4 both/rs zone)
 dfsadmin -allowSnapshot /mixed/snap
 dfsadmin -setSpaceQuota 10g /mixed/both /mixed/snap
 END

@@ -23,6 +23,7 @@ export async function checkAll(run: Run, random: Random, protocols: readonly Pro
     await checkParity(run, path);
   }
   for (const directory of WITH_QUOTA) await run.eventually(() => quotaProblem(run, directory));
+  await run.eventually(cacheProblem);
   await run.eventually(async () => {
     const { code, out } = await runRfs(['fsck', '/']);
     const [findings = ''] = out.split('Status:');
@@ -31,7 +32,7 @@ export async function checkAll(run: Run, random: Random, protocols: readonly Pro
   run.note('files checked', `${run.model.files.size}`);
 }
 
-/** Deletes everything, and waits until no replica is left on any disk. */
+/** Deletes everything, and waits until no replica is left on any disk or in any cache. */
 export async function checkDeletion(run: Run): Promise<void> {
   const { dfs, model } = run;
   for (const name of model.snapshots) await dfs.snapshots.remove(SNAPSHOTTABLE, name);
@@ -42,6 +43,17 @@ export async function checkDeletion(run: Run): Promise<void> {
     const { usedBytes } = await dfs.fsStats();
     return left === undefined && usedBytes === 0 ? undefined : `${usedBytes} bytes are used, and ${left} is left`;
   });
+  await run.eventually(async () => {
+    const { out } = await runRfs(['dfsadmin', '-report']);
+    return /^Cache Used: 0 /m.test(out) ? /^Cache Used: [1-9].*/m.exec(out)?.[0] : `the report is ${out}`;
+  });
+}
+
+/** The datanodes have room for all files, so all that the directives need must be cached. */
+async function cacheProblem(): Promise<string | undefined> {
+  const { out } = await runRfs(['cacheadmin', '--json', '-listPools']);
+  const [pool] = JSON.parse(out) as { bytesNeeded: number; bytesCached: number }[];
+  return pool !== undefined && pool.bytesCached === pool.bytesNeeded ? undefined : `the cache pool is ${out}`;
 }
 
 function blocksOf({ dfs }: Run, path: string) {

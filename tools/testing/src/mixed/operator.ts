@@ -8,7 +8,7 @@ import { firstLine, type Run } from './run.js';
 const POLICIES = ['RS-3-2-64k', 'XOR-2-1-32k'];
 const COMMAND_MS = 30_000;
 
-/** Runs one random command that rewrites or moves data and must change no content. Some are killed on their way. */
+/** Runs one random command that rewrites, moves or caches data and must change no content. Some are killed on their way. */
 export async function operate(run: Run, random: Random): Promise<void> {
   const directory = pick(random, DIRECTORIES);
   const command = pick(random, [
@@ -19,6 +19,8 @@ export async function operate(run: Run, random: Random): Promise<void> {
     `storage set ${pick(random, [`${ROOT}/lz4`, SNAPSHOTTABLE])} --compression ${pick(random, ['lz4', 'lz4', 'none'])}`,
     `storagepolicies -setStoragePolicy -path ${directory} -policy ${pick(random, ['HOT', 'WARM', 'COLD'])}`,
     `storagepolicies -satisfyStoragePolicy -path ${directory}`,
+    `cacheadmin -addDirective -path ${directory} -pool mixed`,
+    `cacheadmin -removeDirectives -path ${directory}`,
     `mover -p ${ROOT}`,
     'balancer -threshold 1 -idleiterations 1',
   ]);

@@ -17,6 +17,7 @@ Runs whole clusters in one process, with faults; the same seed does the same.
   --nameservices N  a federation of so many groups, whose subtrees move [1]
   --upgrades   the members are upgraded one by one; then there are no snapshots
   --zones      clients make encryption zones [as the seed says]
+  --caches     clients make cache directives [as the seed says]
   --retains    deleted entries are retained, and clients undelete them [as the seed says]
   --groups     most files are erasure-coded
   --ring       blocks are placed by consistent hashing
@@ -37,6 +38,7 @@ const { values } = parseArgs({
     nameservices: { type: 'string' },
     upgrades: { type: 'boolean', default: false },
     zones: { type: 'boolean' },
+    caches: { type: 'boolean' },
     retains: { type: 'boolean' },
     groups: { type: 'boolean' },
     ring: { type: 'boolean' },
@@ -73,6 +75,7 @@ function simulateAll(): void {
     ...(values.remote && { remote: true }),
     ...(values.backups && { backups: true }),
     ...(values.zones && { zones: true }),
+    ...(values.caches && { caches: true }),
     ...(values.retains && { retains: true }),
   };
   for (let seed = first; seed < first + runs; seed++) {
@@ -110,6 +113,7 @@ function again(seed: number): string {
     ...(values.remote ? ['--remote'] : []),
     ...(values.backups ? ['--backups'] : []),
     ...(values.zones ? ['--zones'] : []),
+    ...(values.caches ? ['--caches'] : []),
     ...(values.retains ? ['--retains'] : []),
   ].join(' ');
 }

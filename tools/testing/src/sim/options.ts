@@ -7,7 +7,7 @@ export interface SimOptions {
    * Number of events during which faults happen. The time after that, in which the cluster recovers, does not count.
    */
   readonly events: number;
-  /** More than one make a federation. It has no zones and no upgrade. */
+  /** More than one make a federation. It has no zones, no caching and no upgrade. */
   readonly nameservices?: number;
   readonly voters?: number;
   /** How many of the voters are journal nodes. */
@@ -22,6 +22,8 @@ export interface SimOptions {
   readonly snapshots?: boolean;
   /** Clients make encryption zones. */
   readonly zones?: boolean;
+  /** Clients make cache directives. Not with `groups`. */
+  readonly caches?: boolean;
   /** rfs.delete.retention is set, and clients undelete. */
   readonly retains?: boolean;
   /** Most files are erasure-coded, with five internal blocks. Then there are no quotas in bytes. Not drawn from the seed. */

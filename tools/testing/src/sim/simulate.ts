@@ -24,6 +24,7 @@ export function findPlantedBug({ events, options, bugHooks }: PlantedBug, seed: 
       snapshots: options.datanodes === 0,
       unsatisfiable: false,
       zones: false,
+      caches: false,
       retains: false,
       ...options,
     },

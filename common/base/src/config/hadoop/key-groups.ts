@@ -61,11 +61,9 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
   ),
   group(
     'missing',
-    'rfs does not have cached blocks, provided storage, tiers on one disk, lazily persisted replicas or another limit for cell sizes.',
+    'rfs does not have a cache in persistent memory, provided storage, tiers on one disk, lazily persisted replicas or another limit for cell sizes.',
     `dfs.namenode.ec.*
-    dfs.namenode.caching.enabled dfs.namenode.path.based.cache.* dfs.namenode.list.cache.* dfs.namenode.crm.*
-    dfs.datanode.max.locked.memory dfs.datanode.pmem.* dfs.datanode.fsdatasetcache.* dfs.datanode.cache.*
-    dfs.cachereport.intervalMsec dfs.namenode.provided.enabled dfs.provided.* dfs.datanode.same-disk-tiering.*
+    dfs.datanode.pmem.* dfs.namenode.provided.enabled dfs.provided.* dfs.datanode.same-disk-tiering.*
     dfs.datanode.reserve-for-archive.* dfs.datanode.ram.disk.* dfs.datanode.lazywriter.* dfs.namenode.lazypersist.*`,
   ),
   group(
@@ -225,6 +223,11 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
     'needless',
     'A datanode is identified by the address of its connection, with or without a host name for that address.',
     'dfs.namenode.datanode.registration.ip-hostname-check',
+  ),
+  group(
+    'needless',
+    'A datanode reports its cache with the first heartbeat after each change, and rescans of cache directives run in slices.',
+    'dfs.cachereport.intervalMsec dfs.namenode.path.based.cache.* dfs.namenode.crm.* dfs.datanode.fsdatasetcache.*',
   ),
   group('needless', 'A directory is formatted only when it is empty.', 'dfs.reformat.disabled'),
   group(

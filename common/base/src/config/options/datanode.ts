@@ -63,6 +63,24 @@ export const datanodeOptions = {
     help: 'Address of the data transfer protocol.',
     flag: 'address',
   }),
+  maxLockedBytes: option({
+    key: 'dfs.datanode.max.locked.memory',
+    type: size(0),
+    default: '0',
+    help: 'The memory for replicas that cache directives name. "ulimit -l" must allow it. With 0 nothing is cached here.',
+  }),
+  cacheRevocationMs: option({
+    key: 'dfs.datanode.cache.revocation.timeout.ms',
+    type: duration('ms', 0),
+    default: '900000',
+    help: 'How long an uncached replica stays locked for a client that reads it without checksums.',
+  }),
+  cacheRevocationPollMs: option({
+    key: 'dfs.datanode.cache.revocation.polling.ms',
+    type: duration('ms', 1),
+    default: '500',
+    help: 'How often the datanode looks whether such a client has finished.',
+  }),
   domainSocketPath: option({
     key: 'dfs.domain.socket.path',
     type: text(),

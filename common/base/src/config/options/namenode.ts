@@ -7,6 +7,7 @@ import { commonOptions } from './common.js';
 import { flightOptions } from './flight.js';
 import { attributeOptions } from './namespace/attributes.js';
 import { backupOptions } from './namespace/backups.js';
+import { cachingOptions } from './namespace/caching.js';
 import { controllerOptions } from './namespace/controller.js';
 import { eventOptions } from './namespace/events.js';
 import { nameDirectoryOptions } from './namespace/name-directories.js';
@@ -46,6 +47,7 @@ export const namenodeOptions = {
   ...topologyOptions,
   ...treeRuleOptions,
   ...tieringOptions,
+  ...cachingOptions,
   ...undeleteOptions,
   ...replicatorOptions,
   ...storeOptions,

@@ -7,6 +7,7 @@ import { clientConfig, locate, takeGeneric } from '../../hadoop/index.js';
 import { refuse, UsageError } from '../../options/index.js';
 import type { Command } from '../../terminal/index.js';
 import { Admin } from '../dfsadmin/index.js';
+import { checkCaching } from './caching.js';
 import { checkCertificate, checkShownCertificates } from './certificate.js';
 import { checkCluster, httpsPortsOf } from './cluster.js';
 import { checkErasureCoding, EC_OPTIONS } from './erasure-coding.js';
@@ -63,6 +64,7 @@ export const doctor: Command = {
           ...(await checkFederation(new Admin(generic, context), systemClock)),
           ...(await checkReplicaTrash(new Admin(generic, context), systemClock)),
           ...(await checkErasureCoding(new Admin(generic, context), config, systemClock)),
+          ...(await checkCaching(new Admin(generic, context), systemClock)),
           ...(await checkKms(new Admin(generic, context), client, systemClock)),
           ...(await checkMirrors(authority, client, systemClock)),
         ];

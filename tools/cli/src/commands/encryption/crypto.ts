@@ -11,6 +11,7 @@ import {
 import { UsageError } from '../../options/index.js';
 import type { Admin } from '../dfsadmin/connection.js';
 import { popFlag, popValue } from '../dfsadmin/text/args.js';
+import { tableListing, timeText } from '../dfsadmin/text/table-listing.js';
 import { Mistake, type Output, required, type Verb, verbCommand } from '../dfsadmin/verbs.js';
 
 const zonePath = (words: string[]): string => required(words, '-path', 'You must specify a path with -path.');
@@ -162,19 +163,7 @@ async function listReencryptions({ namenodes }: Admin): Promise<Output> {
   };
 }
 
-/** Time.formatTime: the local time as in "2026-12-26 19:05:01,042+0100". */
-function timeText(ms: number): string {
-  const offset = -new Date(ms).getTimezoneOffset();
-  const local = new Date(ms + offset * 60_000).toISOString().slice(0, -1).replace('T', ' ').replace('.', ',');
-  const zone = String(Math.floor(Math.abs(offset) / 60) * 100 + (Math.abs(offset) % 60)).padStart(4, '0');
-  return `${local}${offset < 0 ? '-' : '+'}${zone}`;
-}
-
-/** TableListing: each cell is one character wider than the widest of its column. An empty line follows. */
-function tableText(rows: readonly (readonly string[])[]): string {
-  const widths = rows[0]?.map((_, at) => rows.reduce((width, row) => Math.max(width, row[at]!.length), 0)) ?? [];
-  return `${rows.map((row) => `${row.map((cell, at) => cell.padEnd(widths[at]! + 1)).join(' ')}\n`).join('')}\n`;
-}
+const tableText = (rows: readonly (readonly string[])[]): string => `${tableListing(rows)}\n`;
 
 /** `rfs crypto`: with the arguments, output and exit codes of HDFS's CryptoAdmin. */
 export const crypto = verbCommand('crypto', VERBS, ['FileAlreadyExistsException']);

@@ -39,3 +39,12 @@ export function needGoodReplica({ running }: SimMember): void {
   const blocks = running?.server?.blocks;
   if (blocks !== undefined) pullsOf(blocks).orderLastResort = () => {};
 }
+
+/** Takes no datanode's word that a replica is no longer cached. */
+export function keepCached({ running }: SimMember): void {
+  const blocks = running?.server?.blocks;
+  if (blocks === undefined) return;
+  const { datanodeHandler: handler, datanodes } = blocks;
+  const take = handler.cacheReport.bind(handler);
+  handler.cacheReport = (uuid, ids) => take(uuid, [...(datanodes.get(uuid)?.cache.reported ?? []), ...ids]);
+}

@@ -1,7 +1,14 @@
 import type { SimOptions } from '../options.js';
 import type { BugHooks } from '../world/types.js';
 import { countUnitTwice, deleteAnyUnit, leaveOutSource, swapDecodedUnits } from './block-groups.js';
-import { dropEarlyReports, needGoodReplica, spareNothing, stopAtHopelessBlock, trustReports } from './block-maps.js';
+import {
+  dropEarlyReports,
+  keepCached,
+  needGoodReplica,
+  spareNothing,
+  stopAtHopelessBlock,
+  trustReports,
+} from './block-maps.js';
 import { concatCached, trustUncached } from './caches.js';
 import {
   changeLate,
@@ -188,6 +195,12 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     events: 250_000,
     options: { focus: ['isolate', 'split', 'pause'], clients: 12, datanodes: 4 },
     bugHooks: { inside: dropEarlyReports },
+  },
+  {
+    name: 'a namenode never forgets a cached replica',
+    events: 80_000,
+    options: { caches: true, datanodes: 4 },
+    bugHooks: { inside: keepCached },
   },
   {
     name: 'a datanode counts as decommissioned too early',

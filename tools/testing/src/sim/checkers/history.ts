@@ -79,6 +79,12 @@ const REMEMBERED: readonly number[] = [
   CommandKind.CREATE_ENCRYPTION_ZONE,
   CommandKind.START_REENCRYPTION,
   CommandKind.CANCEL_REENCRYPTION,
+  CommandKind.ADD_CACHE_POOL,
+  CommandKind.MODIFY_CACHE_POOL,
+  CommandKind.REMOVE_CACHE_POOL,
+  CommandKind.ADD_CACHE_DIRECTIVE,
+  CommandKind.MODIFY_CACHE_DIRECTIVE,
+  CommandKind.REMOVE_CACHE_DIRECTIVE,
   CommandKind.ADD_EC_POLICIES,
   CommandKind.SET_EC_POLICY_STATE,
 ];
@@ -153,6 +159,14 @@ export class History {
   /** The root of the model. */
   get root(): ModelNode {
     return this.model.root;
+  }
+
+  /** What is at the paths of the model's cache directives. */
+  cachedPaths(): { readonly node: ModelNode; readonly replication: number }[] {
+    return [...this.model.caching.directives.values()].flatMap(({ path, replication }) => {
+      const node = this.model.find(namesOf(path));
+      return node === undefined ? [] : [{ node, replication }];
+    });
   }
 
   /** The blocks in the model. */

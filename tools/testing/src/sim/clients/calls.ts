@@ -40,6 +40,8 @@ export function answerText(method: ClientMethod, answer: unknown): string {
   switch (method) {
     case 'create':
       return `file ${(answer as { fs: { fileId: number } }).fs.fileId}`;
+    case 'addCacheDirective':
+      return `directive ${(answer as { id: number }).id}`;
     case 'addBlock':
       return located('block', (answer as { block: LocatedBlockProto }).block);
     case 'append':

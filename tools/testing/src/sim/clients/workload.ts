@@ -52,6 +52,8 @@ export interface Bounds {
   readonly zones: boolean;
   /** What clients delete is mostly retained, and they undelete it. */
   readonly retains: boolean;
+  /** Clients make cache pools and directives. */
+  readonly caches: boolean;
   /** Most files are erasure-coded. */
   readonly groups: boolean;
   /** The lowest and the highest replication factor of files. */
@@ -102,6 +104,7 @@ export function drawOperation(
   if (bounds.snapshots && random.below(bounds.writes ? 5 : 3) === 0) return drawOfSnapshots(random, bounds);
   if (bounds.zones && random.below(4) === 0) return { type: 'call', call: drawOfZones(random) };
   if (bounds.retains && random.below(4) === 0) return { type: 'call', call: drawOfRetention(random, path, files) };
+  if (bounds.caches && random.below(12) === 0) return { type: 'call', call: drawOfCaching(random, path) };
   if (draw < 18) return { type: 'status', path, coordinated: true };
   if (draw < 33) return { type: 'status', path, coordinated: false };
   if (draw < 34) return { type: 'sync' };
@@ -115,6 +118,21 @@ export function drawOperation(
   if (draw < 72) return { type: 'write', path };
   if (draw < 74) return { type: 'call', call: drawInvalidCall(random, path, holder, limitsBytes(bounds)) };
   return { type: 'call', call: drawChange(random, { holder, path, file, files, bounds }) };
+}
+
+/** Changes a cache pool or a directive. Directives come more often than they go, so that some are there at the end. */
+function drawOfCaching(random: Random, path: string): Asked {
+  const poolName = pick(random, ['p', 'q']);
+  const pool = { poolName, groupName: 'staff', mode: pick(random, [0o775, 0o757]) };
+  const directive = { path, pool: poolName, replication: 1 + random.below(3) };
+  const id = 1 + random.below(20);
+  const draw = random.below(40);
+  if (draw === 0) return { method: 'removeCachePool', request: { poolName } };
+  if (draw < 4) return { method: 'modifyCachePool', request: { info: pool } };
+  if (draw < 14) return { method: 'addCachePool', request: { info: pool } };
+  if (draw < 20) return { method: 'removeCacheDirective', request: { id } };
+  if (draw < 26) return { method: 'modifyCacheDirective', request: { info: { ...directive, id } } };
+  return { method: 'addCacheDirective', request: { info: directive } };
 }
 
 /** Reads something in a snapshot, or changes the snapshots of a directory. */

@@ -88,7 +88,14 @@ export class SimFederation {
     const { scheduler, network, everyMember, clients, ledger } = this;
     const isRoot = shadow === ledger.root;
     const retains = options.retains ?? seededRandom(`${options.seed} retention`).below(3) === 0;
-    const own = { seed: `${options.seed} ${shadow.name}`, voters: VOTERS, clients: 0, zones: false, retains };
+    const own = {
+      seed: `${options.seed} ${shadow.name}`,
+      voters: VOTERS,
+      clients: 0,
+      zones: false,
+      caches: false,
+      retains,
+    };
     return new SimCluster({ ...options, ...own, ...(!isRoot && { datanodes: 0 }) }, bugHooks, {
       joinsAs: isRoot ? undefined : shadow.name,
       firstEndpoint: shadow.number * VOTERS,

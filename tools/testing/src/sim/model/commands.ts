@@ -89,6 +89,8 @@ export function outcomeOf(kind: number, result: unknown): string {
       return publishedText(result as Published);
     case CommandKind.CREATE:
       return `file ${(result as { id: number }).id}`;
+    case CommandKind.ADD_CACHE_DIRECTIVE:
+      return `directive ${result}`;
     case CommandKind.ADD_BLOCK:
       return blockText('block', result as AllocatedBlock);
     case CommandKind.APPEND:

@@ -2,6 +2,7 @@ import { CommandKind, type CommandMessage, type DecodedCommand } from '@rfs/name
 import { type ModelCaller, may, mayMake, mayMark, mayRemoveBelow, mayTake, mayWalk, WRITE } from './model-access.js';
 import { changeList, inherit, setXAttr } from './model-attributes.js';
 import { ModelBlocks, REFUSED } from './model-blocks.js';
+import { ModelCaching } from './model-caching.js';
 import { ModelCounters } from './model-counters.js';
 import { edekText, type ModelNode, newDirectory, newFile, newLink, put, zoneOf } from './model-files.js';
 import { leaveDeleted } from './model-gone.js';
@@ -33,6 +34,7 @@ export class ModelFiles {
   /** Files that are in the tree, or retained. */
   readonly files = new Map<number, ModelNode>();
   private readonly protection = new ModelProtection();
+  readonly caching = new ModelCaching();
   private readonly tokens = new ModelTokens();
   readonly retention = new ModelRetention();
   readonly snapshots = new ModelSnapshots(this.retention.root);
@@ -71,7 +73,11 @@ export class ModelFiles {
         return this.tokens.revokeS3Key((message as Message<typeof kind>).accessKeyId);
       default:
         if (this.isSafe) return REFUSED;
-        return this.tokens.change(kind, caller.user, message) ?? this.change(kind, caller, message, told);
+        return (
+          this.tokens.change(kind, caller.user, message) ??
+          this.caching.change(kind, caller, message) ??
+          this.change(kind, caller, message, told)
+        );
     }
   }
 

@@ -48,6 +48,8 @@ export class NamenodeLink {
   private heartbeatDueMs = 0;
   private fullReportDueMs = 0;
   private leaseId = 0n;
+  /** The ids in the last cache report, as text; undefined if it is not known whether it has arrived. */
+  private toldCache: string | undefined = '';
   private timer: Timer | undefined;
   /**
    * The server with which the datanode is registered, and the finalized replicas that were reported to it: stamps by
@@ -96,6 +98,7 @@ export class NamenodeLink {
     if (!this.registered) this.introduce();
     else if (nowMs >= this.heartbeatDueMs) this.heartbeat(nowMs);
     else if (!this.reports.isEmpty) this.incremental();
+    else if (this.toldCache !== this.datanode.cache.blocks.join()) this.reportCache();
     else if (this.leaseId !== 0n && nowMs >= this.fullReportDueMs) this.full(nowMs);
     else this.sleep(this.heartbeatDueMs - nowMs);
   }
@@ -121,6 +124,7 @@ export class NamenodeLink {
           (server) => {
             this.hearer = server;
             this.told.clear();
+            this.toldCache = '';
             this.registration = registration;
             this.registered = true;
             this.leaseId = 0n;
@@ -180,6 +184,17 @@ export class NamenodeLink {
         for (const { blocks: infos } of blocks) for (const info of infos) this.noteTold(info);
       },
       () => this.reports.putBack(taken),
+    );
+  }
+
+  private reportCache(): void {
+    const request = { registration: this.registration!, blockPoolId: '', blocks: this.datanode.cache.blocks };
+    this.toldCache = undefined;
+    this.ask(
+      (server, back) => back(server.services.datanodes.cacheReport(request, this.datanode.ip) ?? true),
+      () => {
+        this.toldCache = request.blocks.join();
+      },
     );
   }
 

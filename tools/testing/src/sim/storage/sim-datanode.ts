@@ -23,6 +23,7 @@ import { SimPulls } from './pulls.js';
 import { afterRestart, type BlockName, type SimReplica, settledState } from './replica.js';
 import { type ReplicaListener, ReplicaWork } from './replica-work.js';
 import { call } from './rpc.js';
+import { SimCache } from './sim-cache.js';
 
 const PORT = 9866;
 const CAPACITY_BYTES = 1 << 30;
@@ -50,6 +51,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
   readonly replicas = new Map<number, SimReplica>();
   readonly work: ReplicaWork;
   readonly pulls: SimPulls;
+  readonly cache: SimCache = new SimCache(this);
   volume: ReportedVolume;
   process: SimProcess | undefined;
   links: readonly NamenodeLink[] = [];
@@ -111,6 +113,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
     this.links = [];
     this.deletions = [];
     this.copies = 0;
+    this.cache.clear();
   }
 
   loseDisk(): void {
@@ -172,7 +175,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
       xmitsInProgress: this.copies,
       xceiverCount: this.copies,
       failedVolumes: 0,
-      cacheCapacity: 0,
+      cacheCapacity: CAPACITY_BYTES,
       cacheUsed: 0,
       requestFullBlockReportLease: wantsLease,
       slowPeers: [],
@@ -220,6 +223,8 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
     } else if (command.cmdType === CommandType.RfsPullCommand) {
       must(this.pulls.isEnabled, 'pulls', () => `${this.uuid} is told to pull, and cannot`);
       for (const order of command.rfsPullCmd?.pulls ?? []) this.pulls.pull(order);
+    } else if (command.blkIdCmd !== undefined) {
+      this.cache.obey(command.blkIdCmd);
     } else if (command.cmdType === CommandType.BlockCommand && command.blkCmd !== undefined) {
       this.blockCommand(command.blkCmd);
     }

@@ -5,6 +5,7 @@ import type { ForwardCallback } from '@rfs/namenode/routing';
 import { failure } from '@rfs/protocol/exceptions';
 import { NO_STATE_ID } from '@rfs/protocol/service';
 import { BlockChecker } from '../checkers/block-checker.js';
+import { cacheDisorder } from '../checkers/cache-checker.js';
 import { EventChecker } from '../checkers/event-checker.js';
 import { GroupChecker } from '../checkers/group-checker.js';
 import { History } from '../checkers/history.js';
@@ -120,7 +121,8 @@ export class SimCluster implements World {
     const zones = options.zones ?? this.random.fork('zones').below(3) === 0;
     this.kms = zones ? new SimKms(this.random.fork('kms')) : undefined;
     const retains = options.retains ?? this.random.fork('retention').below(3) === 0;
-    this.bounds = { writes: datanodes > 0, snapshots, zones, retains, groups, replication, unsatisfiable };
+    const caches = options.caches ?? (!groups && this.random.fork('caches').below(3) === 0);
+    this.bounds = { writes: datanodes > 0, snapshots, zones, caches, retains, groups, replication, unsatisfiable };
     this.blockChecker = new BlockChecker(this, this.groupChecker);
     const all = this.members.map(({ member }) => member);
     const initialMembers = (options.beginsAlone ?? shape.below(5) === 0) ? all.slice(0, 1) : all;
@@ -201,6 +203,7 @@ export class SimCluster implements World {
     this.waitUntilHealthy(() => blockChecker.disorder());
     for (const { links } of this.datanodes) for (const link of links) link.reportSoon();
     this.waitUntilHealthy(() => blockChecker.strays());
+    if (this.bounds.caches) this.waitUntilHealthy(() => cacheDisorder(this), 'caching');
     blockChecker.check();
   }
 

@@ -195,6 +195,7 @@ export interface SimDatanode {
   readonly replicas: Map<number, SimReplica>;
   readonly work: ReplicaWork;
   readonly pulls: PullsView;
+  readonly cache: { readonly blocks: number[] };
   volume: ReportedVolume;
   process: SimProcess | undefined;
   links: readonly NamenodeLinkView[];

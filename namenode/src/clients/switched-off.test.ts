@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import type { ClientMethod, RequestOf } from '@rfs/protocol/service';
-import { TestGroup } from '../../node/group.fixture.js';
+import { TestGroup } from '../node/group.fixture.js';
 
 /** One question of apache/switched-off.json. Its record.mjs explains the fields. */
 interface Step {
@@ -13,7 +13,7 @@ interface Step {
   readonly answer?: { readonly reply?: unknown; readonly refusal?: string };
 }
 
-const file = new URL('../../../apache/switched-off.json', import.meta.url);
+const file = new URL('../../apache/switched-off.json', import.meta.url);
 const steps = JSON.parse(readFileSync(file, 'utf8')) as readonly Step[];
 
 test('calls for features that are switched off get the same answers as from Apache HDFS 3.4.1', () => {
@@ -36,8 +36,3 @@ function withBytes(value: unknown): unknown {
   if ('hex' in value) return Buffer.from(String(value.hex), 'hex');
   return Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, withBytes(inner)]));
 }
-
-test('no cache pool can be made', () => {
-  const { refusal } = new TestGroup().node(1).call('addCachePool', { info: { poolName: 'p' } }, { user: 'root' });
-  assert.equal(refusal?.code, 'UnsupportedActionException');
-});

@@ -1,0 +1,51 @@
+import type { Clock } from '@rfs/base/env';
+import { FailureError } from '@rfs/base/failure';
+import { binaryPrefix } from '@rfs/base/java-text';
+import { type CachePoolEntryProto, DatanodeReportTypeProto } from '@rfs/protocol/messages';
+import { allCachePools } from '../caching/index.js';
+import type { Admin } from '../dfsadmin/index.js';
+import { advice, type Finding, fine } from './finding.js';
+
+const TIMEOUT_MS = 3000;
+const SEE_STATS = 'See rfs cacheadmin -listDirectives -stats';
+
+/** Asks whether what the cache directives name is cached, and closes `admin`. Without a pool there is no finding. */
+export async function checkCaching(admin: Admin, clock: Clock): Promise<readonly Finding[]> {
+  const timer = clock.setTimer(TIMEOUT_MS, () => admin.close());
+  try {
+    const pools = await allCachePools(admin);
+    if (pools.length === 0) return [];
+    const { di } = await admin.namenodes.call('getDatanodeReport', { type: DatanodeReportTypeProto.LIVE });
+    return cacheFindings(
+      pools,
+      di.reduce((sum, { cacheCapacity = 0 }) => sum + cacheCapacity, 0),
+    );
+  } catch (error) {
+    if (!(error instanceof FailureError)) throw error;
+    return [
+      advice(`The cache pools were not checked: ${error.message.split('\n')[0]}`, `${SEE_STATS} as a superuser.`),
+    ];
+  } finally {
+    timer.cancel();
+    admin.close();
+  }
+}
+
+/** @param capacityBytes the memory that all live datanodes may lock */
+export function cacheFindings(pools: readonly CachePoolEntryProto[], capacityBytes: number): readonly Finding[] {
+  const size = (bytes: number): string => binaryPrefix(bytes, 'B', 1);
+  const found = pools.flatMap(({ info: { poolName }, stats: { bytesNeeded, bytesCached, bytesOverlimit } }) => {
+    if (bytesCached >= bytesNeeded) return [];
+    const text = `The cache pool ${poolName} needs ${size(bytesNeeded)}, and has ${size(bytesCached)} in memory.`;
+    if (bytesOverlimit > 0) {
+      return [
+        advice(text, `Remove directives, or raise its limit with rfs cacheadmin -modifyPool ${poolName} -limit.`),
+      ];
+    }
+    const next =
+      `The datanodes may lock ${size(capacityBytes)} together (dfs.datanode.max.locked.memory). Caching takes a moment, and ` +
+      `a file has no more cached replicas than replicas. ${SEE_STATS}, and the logs of the datanodes.`;
+    return [advice(text, next)];
+  });
+  return found.length > 0 ? found : [fine('All that the cache directives name is in memory.')];
+}
