@@ -5,24 +5,48 @@ export {
   CommandKind,
   type SubtreeCheck,
 } from '../generated/command.js';
-export type { ImportedBlock, NamespaceEvents, ReplicaRef, StorageRef } from './block-events/events.js';
+export {
+  IGNORED_EVENTS,
+  type ImportedBlock,
+  type NamespaceEvents,
+  type ReplicaRef,
+  type StorageRef,
+} from './block-events/events.js';
 export type { BlockScan } from './block-scan/block-scan.js';
 export type { CurrentBlocks } from './block-scan/current-blocks.js';
 export {
   cacheDirectiveCounters,
   cacheDirectives,
   cachePools,
+  countDirectives,
+  deleteCacheDirective,
+  deleteCachePool,
   findCacheDirective,
   findCachePool,
+  MAX_POOL_NAME_LENGTH,
   mayUsePool,
+  putCacheDirective,
+  putCachePool,
+  TTL_NEVER_MS,
 } from './caching/cache-rows.js';
 export { oldestEvent, rowAfter, rowWith } from './change-feed/find.js';
 export { type FeedEvent, FeedFlag, FeedKind } from './change-feed/records.js';
 export { FeedRow } from './change-feed/row.js';
-export { Directory, type File, type Inode, InodeFlag, InodeKind, pathOf } from './inodes/inode.js';
+export { MAX_BLOCK_BYTES } from './commands/ranges.js';
+export {
+  Directory,
+  type File,
+  type Inode,
+  InodeFlag,
+  InodeKind,
+  pathOf,
+  RETAINED_ROOT_ID,
+  RETAINED_ROOT_NAME,
+} from './inodes/inode.js';
 export { ecPolicyOf } from './inodes/redundancy.js';
 export {
   HOT,
+  LAZY_PERSIST_POLICY,
   STORAGE_POLICIES,
   type StoragePolicy,
   storagePolicyById,
@@ -30,9 +54,18 @@ export {
   storagePolicyOf,
 } from './inodes/storage-policies.js';
 export { spaceOf } from './inodes/usage.js';
-export { isSameXAttr, type XAttr, xattrSize } from './inodes/xattr.js';
+export {
+  isSameXAttr,
+  MAX_XATTRS_BYTES,
+  totalXAttrSize,
+  type XAttr,
+  xattrSize,
+} from './inodes/xattr.js';
 export type { Leases } from './leases/leases.js';
 export { openFileRow } from './leases/open-file-row.js';
+export type { Attributes, FileState, InodeState } from './loading/inode-state.js';
+export { NamespaceLoader } from './loading/loader.js';
+export { NewTree } from './loading/new-tree.js';
 export {
   CommandEncoder,
   checkSince,
@@ -58,6 +91,7 @@ export { type Scope, scopeOf } from './mounts/scope.js';
 export { checkMaySetQuota } from './ops/attributes/set-quota.js';
 export { MAX_REENCRYPTED_FILES } from './ops/encryption/reencryption.js';
 export type { AddedEcPolicies } from './ops/erasure-coding/policies.js';
+export { putEcPolicy } from './ops/erasure-coding/policies.js';
 export { convertibleFile } from './ops/erasure-coding/swap-blocks.js';
 export { renamedPath } from './ops/federation/guard.js';
 export { COPY_LOST } from './ops/federation/import.js';
@@ -69,6 +103,7 @@ export { type CommandMessage, checkRanges, usesRetryCache } from './ops/index.js
 export type { IssuedToken } from './ops/tokens.js';
 export { MAX_PURGED_ENTRIES } from './ops/tree/undelete.js';
 export { Access } from './permissions/access.js';
+export { splitAcl } from './permissions/acl.js';
 export { Caller, checkSuperuser, mayFind, mayList, modeText, NOBODY } from './permissions/permissions.js';
 export { protectedPaths } from './permissions/protected.js';
 export { isStillValid } from './permissions/subtree-check.js';
@@ -144,11 +179,12 @@ export type { Refusal } from './refusal.js';
 export { safeModeRefusal } from './refusal.js';
 export { RETRY_EXPIRY_MS } from './retry-cache/retry-cache.js';
 export { StateHash, stateHash } from './rows/hash.js';
-export { Table, tableBounds } from './rows/keys.js';
+export { HARD_NAME_BYTES, Table, tableBounds } from './rows/keys.js';
 export type { Limits } from './rows/limits.js';
+export type { BlockRow } from './rows/records.js';
 export { BlockState, type IdentityRow } from './rows/records.js';
 export { RESIDENT_ROWS } from './rows/resident-rows.js';
-export { MAX_NAME_LENGTH } from './rows/string-table.js';
+export { MAX_NAME_LENGTH, MAX_OWNERS_AND_GROUPS } from './rows/string-table.js';
 export { NEWEST_VERSION, RELEASE, type Release } from './rows/versions.js';
 export type { MappedBlock } from './snapshots/snapshot-blocks.js';
 export type { Snapshot } from './snapshots/snapshot-manager.js';
@@ -181,9 +217,10 @@ export { Exporter, UNITS_PER_STORAGE } from './transfer/exporter.js';
 export { inodePage } from './transfer/inode-pages.js';
 export { idOfRecord, sharedAttributes } from './transfer/inode-records.js';
 export { checkDivisible, checkRangeMovable, needsOneNameservice } from './transfer/movable.js';
+export { aclOf, xattrsOf } from './tree/attributes.js';
 export { formerBlockSizeOf, hasConversions, nameForCopy } from './tree/conversions.js';
 export { enabledEcPolicies, listEcPolicies } from './tree/ec-policies.js';
-export { type Edek, type EncryptionZone, zoneAt } from './tree/encryption.js';
+export { type Edek, type EncryptionZone, ZONE_XATTR, zoneAt } from './tree/encryption.js';
 export { type FileStatus, statusAt } from './tree/file-status.js';
 export { checkPathLength, isRawText, isValidName, splitPath } from './tree/path.js';
 export { cursorOf, type Retained, retainedEntries, retainedName } from './tree/retained.js';

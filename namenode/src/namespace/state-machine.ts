@@ -5,6 +5,7 @@ import { FIRST_GENERATION_STAMP, LAST_RESERVED_BLOCK_ID, ROOT_INODE_ID } from '@
 import { MissScope, RowMiss, type Store, type StoreSnapshot } from '@rfs/base/store';
 import { CommandKind } from '../generated/command.js';
 import { BatchView } from './batch/batch-view.js';
+import type { OpContext } from './batch/context.js';
 import { EventBuffer } from './block-events/event-buffer.js';
 import type { NamespaceEvents } from './block-events/events.js';
 import { BlockScan } from './block-scan/block-scan.js';
@@ -243,6 +244,22 @@ export class StateMachine {
     this.defects.clear();
   }
 
+  /** Makes one transaction without an entry of the log. Only for a store that no group has yet; see NamespaceLoader. */
+  changeOffline(change: (context: OpContext) => void): void {
+    const { view, tree } = this;
+    assert(!this.broken, 'a batch after one that failed');
+    this.resume();
+    this.broken = true;
+    this.store.write((writer) => {
+      view.begin(writer);
+      change(this.context);
+      view.finish();
+    });
+    this.commit();
+    view.events.publish(this.target);
+    tree.trim();
+  }
+
   /** A transaction has failed in the middle, so everything in memory is read again. */
   private rollBack(): void {
     this.tree.use(this.store);
@@ -258,11 +275,7 @@ export class StateMachine {
    * batches.
    */
   private applyAll(entries: readonly CommittedEntry[], results: unknown[]): boolean {
-    if (this.mustResume) {
-      this.view.feed.load(this.store);
-      this.retries.rewind(this.store, this.tree.keys, this.appliedIndex);
-      this.mustResume = false;
-    }
+    this.resume();
     this.broken = true;
     try {
       this.applyInOneTransaction(entries, results);
@@ -272,10 +285,21 @@ export class StateMachine {
       if (error instanceof RowMiss) throw error;
       return false;
     }
+    this.commit();
+    return true;
+  }
+
+  private resume(): void {
+    if (!this.mustResume) return;
+    this.view.feed.load(this.store);
+    this.retries.rewind(this.store, this.tree.keys, this.appliedIndex);
+    this.mustResume = false;
+  }
+
+  private commit(): void {
     this.retries.commit();
     this.tree.use(this.store);
     this.broken = false;
-    return true;
   }
 
   private applyInOneTransaction(entries: readonly CommittedEntry[], results: unknown[]): void {

@@ -546,13 +546,13 @@ export function decodeImageFile(r: ByteReader, end: number): ImageFile {
         $replication = r.varint32();
         break;
       case 16:
-        $modificationTime = r.varint64Signed();
+        $modificationTime = r.varint64();
         break;
       case 24:
-        $accessTime = r.varint64Signed();
+        $accessTime = r.varint64();
         break;
       case 32:
-        $preferredBlockSize = r.varint64Signed();
+        $preferredBlockSize = r.varint64();
         break;
       case 41:
         $permission = { low: r.fixed32(), high: r.fixed32() };

@@ -23,3 +23,10 @@ export const SECTION_NAMES = [
 ] as const;
 
 export type SectionName = (typeof SECTION_NAMES)[number];
+
+/** XAttrNamespaceProto.SYSTEM */
+const SYSTEM = 3;
+/** The extended attribute with a directory's storage policy: one byte (BlockStoragePolicySuite). */
+export const STORAGE_POLICY_XATTR = { namespace: SYSTEM, name: 'hsm.block.storage.policy.id' };
+/** The one with its erasure coding policy: an int32 length and the name (FSDirErasureCodingOp). */
+export const EC_POLICY_XATTR = { namespace: SYSTEM, name: 'hdfs.erasurecoding.policy' };

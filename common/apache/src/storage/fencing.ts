@@ -54,6 +54,12 @@ export async function fenceApache(storage: ApacheStorage, env: ApacheEnv): Promi
   for (const directory of storage.directories) await fenceDirectory(directory);
 }
 
+/** True if the directories or a journal node are fenced. Throws StartRefused if no majority of the journal nodes answers. */
+export async function isFenced(storage: ApacheStorage, env: ApacheEnv): Promise<boolean> {
+  if (storage.version.isFenced || storage.journal === undefined) return storage.version.isFenced;
+  return new Quorum(storage.journal, storage, env).isFenced();
+}
+
 /** Keeps Apache's namenode from starting with this name directory. */
 export function fenceDirectory(directory: string): Promise<void> {
   return setStorageType(directory, FENCED);

@@ -28,6 +28,10 @@ export class Quorum {
     return ask(this.nodes, this.majority, (node) => node.fence().then(() => node));
   }
 
+  async isFenced(): Promise<boolean> {
+    return (await ask(this.nodes, this.majority, (node) => node.isFenced())).includes(true);
+  }
+
   /** Formats the journal if it is fenced. Its edits must all be in the image with `imageTxid`. */
   async unfence(imageTxid: number): Promise<void> {
     const states = await ask(this.nodes, this.nodes.length, async (node) => {

@@ -89,3 +89,20 @@ export interface NamespaceEvents {
   /** This nameservice now owns the files of an import, or it has given the import up. */
   importEnded(importId: number, isCommitted: boolean): void;
 }
+
+const ignore = (): void => undefined;
+
+/** For a namespace without a block map. */
+export const IGNORED_EVENTS: NamespaceEvents = {
+  blockAllocated: ignore,
+  blockReopened: ignore,
+  blockRecoveryStarted: ignore,
+  blockCommitted: ignore,
+  blockCompleted: ignore,
+  blockRemoved: ignore,
+  replicationChanged: ignore,
+  blockMoved: ignore,
+  blockImported: ignore,
+  blockReleased: ignore,
+  importEnded: ignore,
+};

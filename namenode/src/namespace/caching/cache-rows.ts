@@ -83,7 +83,7 @@ export function deleteCacheDirective(writer: StoreWriter, id: number): void {
 }
 
 /** Adds to the number of directives, and raises the next id to at least `nextId`. */
-function countDirectives(writer: StoreWriter, added: number, nextId: number): void {
+export function countDirectives(writer: StoreWriter, added: number, nextId: number): void {
   const before = cacheDirectiveCounters(writer);
   const counters = { nextId: Math.max(before.nextId, nextId), count: before.count + added };
   writer.put(COUNTERS_KEY, encoded(CacheDirectiveCounters, counters));

@@ -3,7 +3,7 @@ import { NewerRelease } from '@rfs/base/failure';
 import type { StoreReader } from '@rfs/base/store';
 import { Federation, groupIdOf } from '../mounts/federation.js';
 import { Keys, MetaRow } from '../rows/keys.js';
-import { decodeIdentity, decodeState, type StateRow } from '../rows/records.js';
+import { decodeIdentity, decodeState, type IdentityRow, type StateRow } from '../rows/records.js';
 import { StringTable } from '../rows/string-table.js';
 import { RELEASE } from '../rows/versions.js';
 import { Tree } from '../tree/tree.js';
@@ -12,6 +12,7 @@ import { Tree } from '../tree/tree.js';
 export interface StoredNamespace {
   readonly tree: Tree;
   readonly state: StateRow;
+  readonly identity: IdentityRow;
   readonly clusterId: string;
   readonly groupId: string;
 }
@@ -26,9 +27,10 @@ const MAX_DIRECTORIES = 1000;
 export function openStored(store: StoreReader): StoredNamespace | undefined {
   const names = new StringTable();
   const tree = new Tree(store, names, { maxDirectories: MAX_DIRECTORIES });
-  const identity = store.get(tree.keys.meta(MetaRow.IDENTITY));
-  if (identity === undefined) return undefined;
-  const { clusterId } = decodeIdentity(new ByteReader(identity));
+  const identityRow = store.get(tree.keys.meta(MetaRow.IDENTITY));
+  if (identityRow === undefined) return undefined;
+  const identity = decodeIdentity(new ByteReader(identityRow));
+  const { clusterId } = identity;
   const row = store.get(tree.keys.meta(MetaRow.STATE));
   if (row === undefined) return undefined;
   const state = decodeState(new ByteReader(row));
@@ -36,7 +38,7 @@ export function openStored(store: StoreReader): StoredNamespace | undefined {
   tree.snapshots.load(store);
   tree.federation = Federation.load(store);
   tree.use(store);
-  return { tree, state, clusterId, groupId: groupIdOf(clusterId, tree.federation?.nonRootName) };
+  return { tree, state, identity, clusterId, groupId: groupIdOf(clusterId, tree.federation?.nonRootName) };
 }
 
 /**

@@ -137,12 +137,19 @@ export class SnapshotManager {
     this.byRoot.delete(root);
   }
 
-  add(writer: StoreWriter, keys: Keys, snapshot: Omit<Snapshot, 'number'>): void {
-    const number = ++this.last;
+  /** No number up to `last` is given out any more. */
+  skipTo(writer: StoreWriter, keys: Keys, last: number): void {
+    if (last <= this.last) return;
+    this.last = last;
     this.epoch++;
     const counter = Buffer.alloc(4);
-    counter.writeUInt32BE(number);
+    counter.writeUInt32BE(last);
     writer.put(keys.small(Table.SNAPSHOTS, COUNTER), counter);
+  }
+
+  add(writer: StoreWriter, keys: Keys, snapshot: Omit<Snapshot, 'number'>): void {
+    const number = this.last + 1;
+    this.skipTo(writer, keys, number);
     const added = { ...snapshot, number };
     this.insert(added);
     writer.put(keys.small(Table.SNAPSHOTS, number), encodeSnapshot(added));

@@ -6,14 +6,14 @@ import { StartRefused } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { type BackupSummary, visitRows } from '../../admin/index.js';
-import { type ForcedCluster, forceNewCluster, type StoredCheckpoint } from '../../consensus/replicator/index.js';
+import type { StoredCheckpoint } from '../../consensus/replicator/index.js';
 import type { BackedUpState } from '../../generated/backup.js';
-import { CommandEncoder, CommandKind, groupIdOf, ROOT_GROUP, restoredValue } from '../../namespace/index.js';
+import { groupIdOf, ROOT_GROUP, restoredValue } from '../../namespace/index.js';
 import { openEngine, parseHead, type RemoteEngine, readHead } from '../../store/index.js';
 import type { OfflineEnv } from '../env.js';
-import { nodeConfigOf } from '../node-config.js';
-import { markSecure, openSecret, secretPath } from '../secret.js';
-import { JOURNAL, RESTORING, removeDurably } from '../storage/directories/files.js';
+import { becomeSoleMember, type SoleMember } from '../forced-cluster.js';
+import { markSecure } from '../secret.js';
+import { RESTORING, removeDurably } from '../storage/directories/files.js';
 import { lockNameDirectories, openNameDirectories } from '../storage/directories/name-directories.js';
 import { localTarget, remoteTarget, type Target } from '../storage/migration/ends.js';
 import { engineSettings } from '../storage/remote-state.js';
@@ -29,11 +29,9 @@ import { checkDirectory, checkNobodyLeads, checkStore, checkUnused, nameserviceI
 const SKIPPED_IDS = 2 ** 31;
 
 /** What a restore has prepared. */
-export interface Restored extends ForcedCluster {
+export interface Restored extends SoleMember {
   /** Undefined for a restore in place. */
   readonly from?: { readonly backup: BackupSummary; readonly state: BackedUpState };
-  /** The file of the cluster secret. A missing one is made anew in the root group, and must be copied to the others. */
-  readonly secret: { readonly path: string; readonly is: 'kept' | 'new' | 'missing' };
 }
 
 /**
@@ -130,25 +128,13 @@ async function openRemote(config: Config, env: OfflineEnv, lifecycle: Lifecycle)
 }
 
 /** The new log begins by turning safe mode on. So no replica is deleted before an operator has seen what is lost. */
-async function goOnAlone(
+function goOnAlone(
   config: Config,
-  { clock, random }: OfflineEnv,
+  env: OfflineEnv,
   disk: Disk,
   directory: string,
   checkpoint: StoredCheckpoint | undefined,
 ): Promise<Restored> {
-  const { node, further } = nodeConfigOf(config);
-  const header = { timeMs: clock.nowMs(), user: '', groups: [], superuser: true, callId: -1 };
-  const skippedIds = SKIPPED_IDS + random.below(SKIPPED_IDS);
-  const command = new CommandEncoder().encode(CommandKind.SET_SAFE_MODE, header, { on: true, skippedIds });
-  const journal = { disk, directory: join(directory, JOURNAL), clock, random: random.fork('restore') };
-  const forced = await new Promise<ForcedCluster>((resolve, reject) => {
-    forceNewCluster(journal, { node, command, checkpoint }, (result) =>
-      result instanceof Error ? reject(result) : resolve(result),
-    );
-  });
-  const path = secretPath(config, directory);
-  const is = disk.exists(path) ? 'kept' : further === undefined ? 'new' : 'missing';
-  if (is === 'new') openSecret(config, directory, true);
-  return { ...forced, secret: { path, is } };
+  const safeMode = { on: true, skippedIds: SKIPPED_IDS + env.random.below(SKIPPED_IDS) };
+  return becomeSoleMember(config, env, { disk, directory, checkpoint, safeMode });
 }

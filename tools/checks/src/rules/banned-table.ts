@@ -104,6 +104,8 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   { path: 'common/base/src/system/local-ipc.ts', kinds: ['fs'], reason: 'the descriptor of shared memory' },
   { path: 'common/base/src/system/locked-memory.ts', kinds: ['fs'], reason: 'the limits of this process in /proc' },
   { path: 'common/base/src/disk/', kinds: ['fs'], reason: 'the real Disk' },
+  { path: 'common/apache/src/image/', kinds: ['fs'], reason: 'reads an image at any offset' },
+  { path: 'namenode/src/node/adoption/check.ts', kinds: ['fs'], reason: 'asks how much room the disk has' },
   { path: 'common/base/src/config/', kinds: ['fs'], reason: 'reads configuration files' },
   { path: 'common/base/src/log/', kinds: ['fs'], reason: 'opens the log file' },
   {
@@ -244,7 +246,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     kinds: ['fs', 'process'],
     reason: 'makes the scratch directory, runs the command on the cluster',
   },
-  { path: 'tools/cli/src/commands/namenode.ts', kinds: ['net'], reason: 'finds its own machine in the settings' },
+  { path: 'tools/cli/src/commands/namenode-scope.ts', kinds: ['net'], reason: 'finds its own machine in the settings' },
   { path: 'tools/cli/src/commands/token/save.ts', kinds: ['net'], reason: 'finds the addresses of namenodes' },
   { path: 'tools/cli/src/commands/mirror/metrics.ts', kinds: ['net'], reason: 'serves the metrics of a mirror' },
   { path: 'tools/cli/src/commands/version.ts', kinds: ['fs'], reason: 'reads its own package' },

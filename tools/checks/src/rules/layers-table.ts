@@ -98,6 +98,7 @@ export const DIRECTORIES: Readonly<Record<string, readonly string[]>> = {
   'namenode/src/namespace': ['generated', 'messages'],
   'namenode/src/blocks': ['generated', 'messages', 'namespace'],
   'namenode/src/store': [],
+  'namenode/src/adoption/import': ['namespace'],
   'namenode/src/consensus/journal': ['generated', 'messages', 'consensus/raft'],
   'namenode/src/consensus/replicator': ['generated', 'messages', 'consensus/raft', 'consensus/journal'],
 };

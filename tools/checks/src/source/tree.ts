@@ -23,7 +23,7 @@ export interface SourceFile extends Stripped {
 export const projectDirectory = findProject(dirname(fileURLToPath(import.meta.url)));
 
 /** Directories under `src` that only group modules. Each directory in them has its own index and its own rules. */
-const MODULE_GROUPS: readonly string[] = ['consensus'];
+const MODULE_GROUPS: readonly string[] = ['consensus', 'adoption'];
 
 /** The module of a path that is relative to `src`: its first directory, or its first two in a group of modules. */
 export function moduleOf(path: string): string {

@@ -1,9 +1,4 @@
-import { lookup } from 'node:dns/promises';
 import { fileURLToPath } from 'node:url';
-import { isLoopback } from '@rfs/base/address';
-import type { Config, ConfigSources } from '@rfs/base/config';
-import { ownNameservice, possibleNameservices } from '@rfs/client/namenodes';
-import { isThisHost } from '@rfs/client/network';
 import { withFlight } from '@rfs/flight/listener';
 import { type NamenodeEnv, startJournalNode, startNamenode } from '@rfs/namenode/node';
 import { configure, NAMENODE, reasonOf, runInForeground, systemEnv } from '../daemon/index.js';
@@ -11,6 +6,7 @@ import { refuse, UsageError } from '../options/index.js';
 import type { Command } from '../terminal/index.js';
 import { spawnBalancer } from './balancer/background.js';
 import { migrateStoreCommand } from './migrate-store.js';
+import { scopeOf } from './namenode-scope.js';
 
 const PROGRAM = fileURLToPath(new URL('../../bin/rfs.js', import.meta.url));
 /** The web page for administering the cluster, as its build creates it. */
@@ -36,16 +32,19 @@ export const namenode: Command = {
     const env = { ...system, reread, runBalancer, consoleDirectory: CONSOLE };
     const newStore = parameters['migrate-store'];
     if (newStore !== undefined) return migrateStoreCommand(config, env, newStore, context.terminal);
+    const refusal = (error: unknown): string => `rfs namenode: ${reasonOf(error, TABLE, config)}`;
+    try {
+      if (switches.has('adopt')) await (await import('./adopt/index.js')).adoptBeforeStart(config, system);
+    } catch (error) {
+      env.flush();
+      context.terminal.err(`${refusal(error)}\n`);
+      return 1;
+    }
     const start = (_end: unknown, roleChanged: () => void) =>
       config.get(TABLE.role) === 'journal'
         ? startJournalNode(config, env)
         : withFlight(config, env.log, () => startNamenode(config, { ...env, roleChanged }, switches.has('bootstrap')));
-    const code = await runInForeground(
-      start,
-      (error) => `rfs namenode: ${reasonOf(error, TABLE, config)}`,
-      env.clock,
-      context.terminal,
-    );
+    const code = await runInForeground(start, refusal, env.clock, context.terminal);
     await env.tracer?.close();
     env.flush();
     env.endIfHeld();
@@ -57,44 +56,3 @@ export const namenode: Command = {
 export const journalnode: Command = {
   run: (args, context) => namenode.run(['--role', 'journal', ...args], context),
 };
-
-type Scope = NonNullable<ConfigSources['scope']>;
-
-/**
- * For a namenode of a nameservice, `key.<nameservice>.<id>` has priority over `key` (NameNode.initializeGenericKeys). What the
- * settings do not name is found by the RPC address that belongs to this machine (DFSUtil.getSuffixIDs).
- */
-export async function scopeOf(config: Config): Promise<Scope | undefined> {
-  const id = config.get(TABLE.namenodeId);
-  const possible = possibleNameservices(config);
-  if (id !== undefined && possible.length === 1) return { nameservice: possible[0] as string, node: id };
-  const scopes = possible.flatMap((nameservice): Scope[] => {
-    const nodes = config.suffixed(TABLE.namenodeIds, nameservice);
-    return nodes?.filter((node) => (id ?? node) === node).map((node) => ({ nameservice, node })) ?? [{ nameservice }];
-  });
-  const local = await onThisMachine(config, scopes);
-  const nameservice = only(local.map((scope) => scope.nameservice)) ?? ownNameservice(config);
-  if (nameservice === undefined) return undefined;
-  const node = id ?? only(local.filter((scope) => scope.nameservice === nameservice))?.node;
-  return { nameservice, ...(node === undefined ? {} : { node }) };
-}
-
-/** The namenodes whose RPC address belongs to this machine. */
-async function onThisMachine(config: Config, scopes: readonly Scope[]): Promise<readonly Scope[]> {
-  const hosts = scopes.map(
-    ({ nameservice, node }) =>
-      config.suffixed(TABLE.namenodeRpcAddress, nameservice, ...(node ? [node] : []))?.host ?? '',
-  );
-  const named = scopes.filter((_, at) => hosts[at] === 'localhost' || isThisHost(hosts[at] as string));
-  if (named.length > 0) return named;
-  // The configuration may have another name for this machine. Debian gives its own name to 127.0.1.1.
-  const found = await Promise.all(
-    hosts.map((host) => (host === '' ? [] : lookup(host, { all: true }).catch(() => []))),
-  );
-  return scopes.filter((_, at) => found[at]?.some(({ address }) => isThisHost(address) || isLoopback(address)));
-}
-
-/** Undefined unless there is exactly one distinct value. */
-function only<T>(values: readonly T[]): T | undefined {
-  return new Set(values).size === 1 ? values[0] : undefined;
-}

@@ -24,6 +24,8 @@ export const NAMENODE = {
   rules: namenodeRules,
   switches: {
     bootstrap: 'create a new filesystem in an empty directory; a single namenode does this unless datanodes have one',
+    adopt:
+      "first take the filesystem over from Apache's stopped namenodes, unless that has happened (docs/moving-in.md)",
   },
   parameters: {
     'migrate-store':
@@ -48,6 +50,25 @@ Run it as the user of the namenode, and with its settings. In a federation, run 
     report: 'ask the running cluster which files have lost blocks, and how many blocks are newer',
     adopt: 'in the running cluster, give files that were appended to or truncated the content of their newer replicas',
   },
+} satisfies DaemonCommand;
+
+/** The steps before a move from Apache HDFS have the settings of its namenode. */
+const ADOPT = { name: 'adopt', table: NAMENODE.table, rules: NAMENODE.rules, switches: { json: 'print JSON' } };
+
+export const CHECK = {
+  ...ADOPT,
+  usage: `$0 --check [options]
+
+Reads the configuration and the newest image of Apache's namenode on this machine, and changes nothing. It says what the move
+needs, and what rfs keeps, ignores or refuses. The exit code is 1 if something stands in the way.`,
+} satisfies DaemonCommand;
+
+export const PREPARE = {
+  ...ADOPT,
+  usage: `$0 --prepare [options]
+
+Imports the image and the edits of Apache's namenode while it runs. Each repetition catches up with its edits, so that
+"rfs namenode --adopt" has little left to do. Run it on the first namenode, as its user and with its settings.`,
 } satisfies DaemonCommand;
 
 /** A datanode is also a DFS client: for WebHDFS it reads and writes whole files. */

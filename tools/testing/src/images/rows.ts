@@ -4,24 +4,11 @@ import type { LogIndex } from '@rfs/base/ids';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { Journal } from '@rfs/namenode/consensus/journal';
 import type { LogEntry } from '@rfs/namenode/consensus/raft';
-import { appliedIn, type NamespaceEvents, StateMachine, stateHash } from '@rfs/namenode/namespace';
+import { appliedIn, IGNORED_EVENTS, StateMachine, stateHash } from '@rfs/namenode/namespace';
 import { MemoryStore, openLmdbStore } from '@rfs/namenode/store';
 
 const BATCH = 1000;
 const ignore = (): void => undefined;
-const NOBODY_HEARS: NamespaceEvents = {
-  blockAllocated: ignore,
-  blockReopened: ignore,
-  blockRecoveryStarted: ignore,
-  blockCommitted: ignore,
-  blockCompleted: ignore,
-  blockRemoved: ignore,
-  replicationChanged: ignore,
-  blockMoved: ignore,
-  blockImported: ignore,
-  blockReleased: ignore,
-  importEnded: ignore,
-};
 
 /** All entries of a journal that no process has open. */
 export function entriesOf(directory: string): LogEntry[] {
@@ -49,7 +36,7 @@ export async function wrongRows(nameDirectory: string, whole: readonly LogEntry[
   try {
     const { index } = appliedIn(store);
     const memory = new MemoryStore();
-    const machine = new StateMachine(memory, NOBODY_HEARS);
+    const machine = new StateMachine(memory, IGNORED_EVENTS);
     for (let at = 0; at < index; at += BATCH) machine.applyBatch(log.slice(at, Math.min(at + BATCH, index)), []);
     if (machine.appliedIndex !== index) return `the log has ${log.length} entries, the store holds ${index}`;
     return stateHash(store) === stateHash(memory) ? undefined : `the rows differ from those of the log at ${index}`;

@@ -81,7 +81,7 @@ function addEcPolicies(context: OpContext, command: AddEcPoliciesCommand): Added
         `the threshold, which is ${MAX_POLICY_ID}`
       );
     }
-    putPolicy(view, policy, State.DISABLED);
+    putEcPolicy(view, policy, State.DISABLED);
     return policy;
   });
 }
@@ -114,7 +114,7 @@ function setEcPolicyState(context: OpContext, command: SetEcPolicyStateCommand):
   if (state === State.REMOVED && policy.id < FIRST_USER_POLICY_ID) {
     return illegal(`System erasure coding policy ${name} cannot be removed`);
   }
-  if (state !== State.DISABLED || known.state === State.ENABLED) putPolicy(context.view, policy, state);
+  if (state !== State.DISABLED || known.state === State.ENABLED) putEcPolicy(context.view, policy, state);
   return true;
 }
 
@@ -148,7 +148,7 @@ function setEcPolicy(context: OpContext, command: SetEcPolicyCommand): true | Re
   return true;
 }
 
-function putPolicy(view: BatchView, policy: ErasureCodingPolicy, state: State): void {
+export function putEcPolicy(view: BatchView, policy: ErasureCodingPolicy, state: State): void {
   const row = new ByteWriter(32);
   encodeEcPolicy(row, policy);
   row.uint8(state);

@@ -9,6 +9,7 @@ import {
   DisallowSnapshotCommand,
   RenameSnapshotCommand,
 } from '../../../generated/command.js';
+import type { BatchView } from '../../batch/batch-view.js';
 import type { OpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
 import { command } from '../../commands/command.js';
@@ -75,14 +76,17 @@ function allowSnapshot(context: OpContext, { path }: AllowSnapshotCommand): true
   if (refusal !== undefined) return refusal;
   const directory = directoryAt(context, path);
   if (isFailure(directory)) return directory;
-  const { snapshots, keys } = view.tree;
-  if (snapshots.isRoot(directory.id)) return true;
+  if (view.tree.snapshots.isRoot(directory.id)) return true;
   const nested = checkNotNested(view.tree, directory, path);
   if (nested !== undefined) return nested;
+  markSnapshottable(view, directory);
+  return true;
+}
+
+export function markSnapshottable(view: BatchView, directory: Directory): void {
   directory.flags |= InodeFlag.SNAPSHOTTABLE;
   view.touch(directory);
-  snapshots.allow(view.writer, keys, directory.id);
-  return true;
+  view.tree.snapshots.allow(view.writer, view.tree.keys, directory.id);
 }
 
 /** Forbids snapshots of a directory that has none (SnapshotManager.resetSnapshottable). */
@@ -113,7 +117,7 @@ function createSnapshot(context: OpContext, command: CreateSnapshotCommand): str
   const { path, name } = command;
   const root = ownRoot(context, path, 'Cannot create snapshot for ', name, true);
   if (isFailure(root)) return root;
-  const { snapshots, keys } = view.tree;
+  const { snapshots } = view.tree;
   const full = checkRoom(snapshots, root.id, command);
   if (full !== undefined) return full;
   if (snapshots.find(root.id, name) !== undefined) {
@@ -125,11 +129,16 @@ function createSnapshot(context: OpContext, command: CreateSnapshotCommand): str
 
   root.mtimeMs = view.state.timeMs;
   view.touch(root);
-  view.flushDirectories();
-  const { lastInodeId } = view.state;
-  const capturesOpenFiles = command.captureOpenFiles === true;
-  snapshots.add(view.writer, keys, { root: root.id, name, lastInodeId, capturesOpenFiles, row: rowOf(root) });
+  takeSnapshot(view, root, name, command.captureOpenFiles === true);
   return `${path.endsWith('/') ? path : `${path}/`}.snapshot/${name}`;
+}
+
+/** Adds a snapshot of the directory as it is now. */
+export function takeSnapshot(view: BatchView, root: Directory, name: string, capturesOpenFiles: boolean): void {
+  const { snapshots, keys } = view.tree;
+  const { lastInodeId } = view.state;
+  view.flushDirectories();
+  snapshots.add(view.writer, keys, { root: root.id, name, lastInodeId, capturesOpenFiles, row: rowOf(root) });
 }
 
 /**

@@ -25,6 +25,9 @@ export const OUT_OF_DATE = 'out-of-date';
 /** Is in a name directory from the first write of a restore to its last. */
 export const RESTORING = 'restoring';
 
+/** Is in a name directory from the fencing of Apache's namenodes to the end of the import. */
+export const ADOPTING = 'adopting';
+
 /** Why the journal of this directory must not be used; undefined when it may. */
 export function checkUpToDate(disk: Disk, directory: string): StartRefused | undefined {
   const marker = join(directory, OUT_OF_DATE);

@@ -5,7 +5,7 @@ import type { Disk, Timer } from '@rfs/base/env';
 import { StartRefused } from '@rfs/base/failure';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { OfflineEnv } from '../../env.js';
-import { checkUpToDate, copyNodeFiles, JOURNAL, OUT_OF_DATE, RESTORING } from './files.js';
+import { ADOPTING, checkUpToDate, copyNodeFiles, JOURNAL, OUT_OF_DATE, RESTORING } from './files.js';
 import { inMirrors, MirroredDisk, type Mirrors } from './mirrored-disk.js';
 import { restoreDirectories } from './restore.js';
 
@@ -123,6 +123,9 @@ export async function openNameDirectories(
   const unfinished = paths.find((path) => env.disk.exists(join(path, RESTORING)));
   if (unfinished !== undefined)
     throw new StartRefused(`a restore into ${unfinished} has not ended. Run "rfs restore FILE" again`);
+  const adopting = paths.find((path) => env.disk.exists(join(path, ADOPTING)));
+  if (adopting !== undefined)
+    throw new StartRefused(`the import into ${adopting} has not ended. Run "rfs namenode --adopt" again`);
   const hasStore = config.get(options.role) !== 'journal' && config.get(options.store) === '';
   const checkpointIndex = mirrors.length === 0 ? 0 : await restoreDirectories(paths, hasStore, env);
   const refusal = checkUpToDate(env.disk, first);

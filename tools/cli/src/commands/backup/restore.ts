@@ -3,7 +3,7 @@ import { type Restored, restoreBackup, restoreInPlace } from '@rfs/namenode/node
 import { configure, RESTORE, systemEnv } from '../../daemon/index.js';
 import { UsageError } from '../../options/index.js';
 import type { Command, CommandContext } from '../../terminal/index.js';
-import { scopeOf } from '../namenode.js';
+import { scopeOf } from '../namenode-scope.js';
 import { adoptReplicas } from './adopt.js';
 import { reportLosses } from './losses.js';
 import { describeBackup, explain } from './text.js';

@@ -1,0 +1,84 @@
+import { StartRefused } from '@rfs/base/failure';
+import {
+  HARD_NAME_BYTES,
+  MAX_NAME_LENGTH,
+  MAX_OWNERS_AND_GROUPS,
+  MAX_POOL_NAME_LENGTH,
+  MAX_XATTRS_BYTES,
+} from '../../namespace/index.js';
+
+/** What happens to something that rfs has no counterpart for, or that exceeds one of its limits. */
+export type Fate = 'kept' | 'ignored' | 'refused';
+
+export interface FindingKind {
+  readonly fate: Fate;
+  /** Names the things, in the plural. */
+  readonly what: string;
+  /** What that means, or the next step. */
+  readonly advice: string;
+}
+
+function kind(fate: Fate, what: string, advice: string): FindingKind {
+  return { fate, what, advice };
+}
+
+/** All that the import can meet in an image or in edits, and does not simply keep. */
+export const Finding = {
+  RANDOM_BLOCK_ID: kind(
+    'refused',
+    'files with the random block ids of Hadoop before 2.1',
+    'rfs has 53 bits for an id. Copy these files under Apache, and delete the originals and their snapshots',
+  ),
+  INVALID_NAME: kind('refused', 'names that are not UTF-8, or that no path can have', 'Rename them'),
+  LONG_NAME: kind('refused', `names of more than ${HARD_NAME_BYTES} bytes`, 'Rename them'),
+  LONG_OWNER: kind('refused', `owners or groups of more than ${MAX_NAME_LENGTH} characters`, 'Use hdfs dfs -chown'),
+  MANY_OWNERS: kind('refused', `entries beyond ${MAX_OWNERS_AND_GROUPS} owners and groups`, 'Use hdfs dfs -chown'),
+  LARGE_XATTRS: kind(
+    'refused',
+    `entries with more than ${MAX_XATTRS_BYTES >> 20} MiB of extended attributes`,
+    'Remove some: hdfs dfs -setfattr -x',
+  ),
+  LARGE_NUMBER: kind('refused', 'files with a size or a generation stamp that rfs cannot hold', 'Copy or delete them'),
+  PROVIDED: kind(
+    'refused',
+    'entries with the storage policy PROVIDED',
+    'rfs cannot read replicas in another store. Copy these files into HDFS, and unset the policy',
+  ),
+  UNKNOWN_CODEC: kind(
+    'refused',
+    'files with another erasure codec than rs and xor',
+    'rfs could not repair them. Copy them into a directory with a policy such as RS-6-3-1024k',
+  ),
+  LONG_POOL_NAME: kind(
+    'refused',
+    `cache pools with names of more than ${MAX_POOL_NAME_LENGTH} characters`,
+    'Remove them',
+  ),
+  ROLLING_UPGRADE: kind(
+    'refused',
+    'rolling upgrades in progress',
+    'Run hdfs dfsadmin -rollingUpgrade finalize, and let Apache write a new image',
+  ),
+  INVALID_TIME: kind('ignored', 'times before 1970, or after the year 287,000', 'They become 0'),
+  UNREACHABLE: kind(
+    'ignored',
+    'inodes that no path and no snapshot reaches',
+    'Old faults of snapshots leave them behind. Their blocks are deleted',
+  ),
+  LAZY_PERSIST: kind('kept', 'entries with the storage policy LAZY_PERSIST', 'rfs writes their new replicas to a disk'),
+  DELETED_SNAPSHOT: kind(
+    'kept',
+    'snapshots that wait for their ordered deletion',
+    'They become ordinary snapshots. Delete them again under rfs',
+  ),
+} as const;
+
+/** Is told each finding. If it returns, the reading goes on with a harmless value. */
+export type Note = (finding: FindingKind) => void;
+
+/** The error of an import that meets something that is refused. `place` names what was being read. */
+export function refusal(place: string, { what, advice }: FindingKind): StartRefused {
+  return new StartRefused(
+    `${place}: rfs cannot take over ${what}. ${advice}. "rfs adopt --check" lists them with their paths`,
+  );
+}

@@ -1,0 +1,186 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { deflateSync, gzipSync } from 'node:zlib';
+import type { EditOp } from '@rfs/apache/edits';
+import { ImageReader, ImageSummary } from '@rfs/apache/image';
+import { ByteReader, ByteWriter, encoded } from '@rfs/base/bytes';
+import { StartRefused } from '@rfs/base/failure';
+import {
+  CommandKind,
+  type ContentSummary,
+  findCacheDirective,
+  findCachePool,
+  getQuotaUsage,
+  listEcPolicies,
+  NOBODY,
+  pathOf,
+  type StateMachine,
+  Table,
+  TTL_NEVER_MS,
+  tableBounds,
+} from '../../namespace/index.js';
+import { MemoryStore } from '../../store/index.js';
+import { apacheDump, dumpOf, IMAGES, imagePath, imported, opsAfter, SETTINGS } from './apache-cluster.fixture.js';
+import { replayEdits } from './edits/edits.js';
+import { Slices } from './slices.js';
+import { surveyImage } from './survey.js';
+
+const NEWEST = imagePath(IMAGES[2]);
+
+function scratchFile(t: TestContext): string {
+  const directory = mkdtempSync(join(tmpdir(), 'rfs-import-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  return join(directory, 'fsimage');
+}
+
+/** In Apache, the time of a directory in a snapshot may go on changing. Here it stays what it was. */
+const isComparable = (line: string): boolean => !/^times .*\/\.snapshot\/.*, 0\]$/.test(line);
+
+function rowCount({ tree }: StateMachine, table: number): number {
+  let count = 0;
+  tree.store.range(...tableBounds(table), () => ++count > 0);
+  return count;
+}
+
+test('an image with snapshots, renames and truncates gives what Apache shows', async () => {
+  const { machine } = (await imported(NEWEST)).loader;
+  assert.deepEqual(dumpOf(machine), apacheDump());
+  assert.equal(machine.appliedIndex, 831);
+});
+
+for (const txid of IMAGES) {
+  test(`the image of transaction ${txid} and the edits behind it give the same, and no block is left over`, async () => {
+    const slices = await imported(imagePath(txid));
+    await replayEdits(opsAfter(txid), slices, SETTINGS);
+    const { loader } = slices;
+    const { machine } = loader;
+    assert.deepEqual(dumpOf(machine).filter(isComparable), apacheDump().filter(isComparable));
+    assert.equal(machine.state.blockCount, 38);
+    assert.equal(findCachePool(machine.tree.store, 'hot')?.maxTtlMs, TTL_NEVER_MS);
+    assert.equal(findCacheDirective(machine.tree.store, 3)?.pool, 'warm');
+    assert.equal(listEcPolicies(machine).find(({ policy }) => policy.id === 64)?.policy.name, 'XOR-2-1-1k');
+
+    const present = dumpOf(machine).filter((line) => /^(inode|blocks) (?!.*\/\.snapshot\/)/.test(line));
+    loader.transaction(() => {
+      const { tree } = loader.view;
+      for (const root of [...tree.snapshots.roots()]) {
+        for (const { name } of [...tree.snapshots.of(root)])
+          loader.run(CommandKind.DELETE_SNAPSHOT, { path: pathOf(tree.byId(root)!), name });
+      }
+    });
+    await slices.run(loader.purge());
+    assert.deepEqual(
+      dumpOf(machine).filter((line) => /^(inode|blocks) /.test(line)),
+      present,
+    );
+    assert.deepEqual(
+      [Table.VERSIONS, Table.SNAPSHOT_BLOCKS].map((table) => rowCount(machine, table)),
+      [0, 0],
+    );
+    assert.equal(machine.state.blockCount, rowCount(machine, Table.BLOCKS));
+    const { fileCount, directoryCount } = getQuotaUsage(
+      machine.tree,
+      machine.tree.store,
+      NOBODY,
+      '/',
+    ) as ContentSummary;
+    assert.equal(fileCount + directoryCount, present.filter((line) => line.startsWith('inode')).length);
+  });
+}
+
+test('the edits can be interrupted after any op, and go on in another process', async () => {
+  const store = new MemoryStore();
+  await imported(imagePath(0), store);
+  const ops: EditOp[] = [];
+  for await (const op of opsAfter(0)) ops.push(op);
+  for (const op of ops) await replayEdits(toAsync([op]), new Slices(store), SETTINGS);
+  assert.deepEqual(dumpOf(new Slices(store).loader.machine).filter(isComparable), apacheDump().filter(isComparable));
+});
+
+async function* toAsync(ops: readonly EditOp[]): AsyncGenerator<EditOp> {
+  yield* ops;
+}
+
+test('an op that does not fit is refused with its transaction, and leaves no trace', async () => {
+  const store = new MemoryStore();
+  const slices = await imported(NEWEST, store);
+  const op: EditOp = { kind: 'SET_PERMISSIONS', txid: 832, path: '/nowhere', mode: 0 };
+  await assert.rejects(replayEdits(toAsync([op]), slices, SETTINGS), /transaction 832 .*\/nowhere does not exist/);
+  assert.equal(new Slices(store).loader.machine.appliedIndex, 831);
+});
+
+/** The image with each section compressed, as FSImageFormatProtobuf does it. */
+function compressed(image: Buffer, codec: string, compress: (bytes: Buffer) => Buffer): Uint8Array {
+  const reader = new ByteReader(image, image.length - 4 - image.readUInt32BE(image.length - 4));
+  const summary = ImageSummary.decode(reader, reader.delimitedEnd());
+  const writer = new ByteWriter(image.length);
+  writer.utf8('HDFSIMG1');
+  const sections = summary.sections.map(({ name, offset = 0, length = 0 }) => {
+    const bytes = compress(image.subarray(offset, offset + length));
+    writer.bytes(bytes);
+    return { name, offset: writer.offset - bytes.length, length: bytes.length };
+  });
+  const [start, bytes] = [writer.offset, encoded(ImageSummary, { ...summary, codec, sections })];
+  writer.varint32(bytes.length);
+  writer.bytes(bytes);
+  writer.uint32(writer.offset - start);
+  return writer.written();
+}
+
+test('a compressed image gives the same, and an unknown codec is refused with the way out', async (t) => {
+  const [path, image] = [scratchFile(t), readFileSync(NEWEST)];
+  for (const [codec, compress] of Object.entries({ DefaultCodec: deflateSync, GzipCodec: gzipSync })) {
+    writeFileSync(path, compressed(image, `org.apache.hadoop.io.compress.${codec}`, compress));
+    assert.deepEqual(dumpOf((await imported(path)).loader.machine), apacheDump());
+  }
+  writeFileSync(path, compressed(image, 'org.apache.hadoop.io.compress.SnappyCodec', gzipSync));
+  await assert.rejects(imported(path), /SnappyCodec.*dfs.image.compression.codec/);
+});
+
+test('a truncated image is refused with the file and the offset', async (t) => {
+  const [path, image] = [scratchFile(t), readFileSync(NEWEST)];
+  for (let length = 0; length < image.length; length += 97) {
+    writeFileSync(path, image.subarray(0, length));
+    await assert.rejects(imported(path), /fsimage is damaged at byte \d+/);
+  }
+});
+
+test('an image with any changed byte is imported or refused', async (t) => {
+  const [path, image] = [scratchFile(t), readFileSync(NEWEST)];
+  const stride = 127;
+  let refused = 0;
+  for (let at = 0; at < image.length; at += stride) {
+    writeFileSync(path, Buffer.from(image).fill((image[at] as number) ^ (1 << (at % 8)), at, at + 1));
+    await imported(path).catch((error) => {
+      assert.ok(error instanceof StartRefused, `byte ${at}: ${error.stack}`);
+      refused++;
+    });
+  }
+  assert.ok(refused > image.length / stride / 5);
+});
+
+test('the survey counts what an image has, and names what rfs refuses with its path', async (t) => {
+  const [path, image] = [scratchFile(t), readFileSync(NEWEST)];
+  const survey = async () => {
+    const reader = await ImageReader.open(path, tmpdir());
+    t.after(() => reader.close());
+    return surveyImage(reader);
+  };
+  writeFileSync(path, image);
+  const { contents, findings } = await survey();
+  assert.equal(contents.snapshots, apacheDump().filter((line) => line.startsWith('snapshot')).length);
+  assert.deepEqual([contents.cacheDirectives, findings.filter(({ fate }) => fate === 'refused')], [3, []]);
+
+  // The field of a name with one byte, which is that of /w.
+  const at = image.indexOf(Buffer.from([0x1a, 1, 0x77])) + 2;
+  writeFileSync(path, image.fill(0xff, at, at + 1));
+  const refused = (await survey()).findings.filter(({ fate }) => fate === 'refused');
+  assert.deepEqual(
+    refused.map(({ count, examples }) => [count, examples]),
+    [[1, ['/\ufffd']]],
+  );
+  await assert.rejects(imported(path), /inode 16386: rfs cannot take over names that are not UTF-8/);
+});

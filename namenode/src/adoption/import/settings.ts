@@ -1,0 +1,16 @@
+/** How far a part of the import is. */
+export interface Progress {
+  readonly phase: 'inodes' | 'snapshots' | 'edits';
+  readonly done: number;
+  /** Unknown for edits. */
+  readonly total?: number;
+}
+
+/** What the import needs to know about Apache's configuration, and whom it tells its progress. */
+export interface ImportSettings {
+  /** dfs.namenode.snapshot.capture.openfiles */
+  readonly capturesOpenFiles: boolean;
+  /** The user of a Kerberos principal (hadoop.security.auth_to_local); empty if it has none. */
+  readonly shortName: (principal: string) => string;
+  readonly report: (progress: Progress) => void;
+}

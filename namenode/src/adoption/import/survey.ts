@@ -1,0 +1,102 @@
+import type { ImageReader } from '@rfs/apache/image';
+import { ROOT_INODE_ID } from '@rfs/base/ids';
+import { isStriped, widthOf } from '@rfs/protocol/erasure-coding';
+import { InodeKind, type InodeState } from '../../namespace/index.js';
+import { checkedPoolName } from './caches.js';
+import { Finding, type FindingKind } from './findings.js';
+import { ImageTree } from './image-tree.js';
+
+const EXAMPLES = 3;
+/** The extended attribute of a snapshot that waits for its ordered deletion (HDFS-15480). */
+const DELETED_SNAPSHOT = 'hdfs.snapshot.deleted';
+
+/** How often an image has a kind of finding. */
+export interface Found extends FindingKind {
+  readonly count: number;
+  /** A few paths. */
+  readonly examples: readonly string[];
+}
+
+/** What an image has, also in its snapshots. */
+export interface Contents {
+  files: number;
+  directories: number;
+  links: number;
+  /** A block group counts once. */
+  blocks: number;
+  replicas: number;
+  /** The length of all files. */
+  bytes: number;
+  nameBytes: number;
+  attributeBytes: number;
+  openFiles: number;
+  stripedFiles: number;
+  withAcl: number;
+  withXAttrs: number;
+  quotas: number;
+  encryptionZones: number;
+  snapshots: number;
+  /** The inodes that were changed after a snapshot. */
+  changedInodes: number;
+  tokens: number;
+  cacheDirectives: number;
+}
+
+/** Reads a whole image as the import would, and writes nothing. Throws StartRefused if it is damaged. */
+export function surveyImage(image: ImageReader): { contents: Contents; findings: Found[] } {
+  /** For each kind, how many inodes have it, and the positions of the first ones. */
+  const noted = new Map<FindingKind, { count: number; positions: number[]; last?: number | undefined }>();
+  const note = (finding: FindingKind, position?: number): void => {
+    const known = noted.get(finding) ?? { count: 0, positions: [] };
+    noted.set(finding, known);
+    if (position !== undefined && (position === known.last || known.positions.includes(position))) return;
+    known.last = position;
+    if (known.count++ < EXAMPLES && position !== undefined) known.positions.push(position);
+  };
+  const tree = new ImageTree(image, note);
+  const { pools, directives } = image.caches();
+  const contents: Contents = {
+    ...{ files: 0, directories: 0, links: 0, blocks: 0, replicas: 0, bytes: 0, nameBytes: 0, attributeBytes: 0 },
+    ...{ openFiles: 0, stripedFiles: 0, withAcl: 0, withXAttrs: 0, quotas: 0, encryptionZones: 0 },
+    snapshots: tree.snapshots.length,
+    changedInodes: new Set([...tree.placements.keys(), ...tree.versions.keys()]).size,
+    tokens: image.secrets().numTokens ?? 0,
+    cacheDirectives: directives.length,
+  };
+  for (let position = 0; position < image.inodes.count; position++) {
+    const { name, state } = tree.read(position);
+    contents.nameBytes += name.length;
+    count(contents, state);
+    const isPlaced = tree.parentOf(position) !== undefined || tree.placements.has(state.id);
+    if (!isPlaced && state.id !== ROOT_INODE_ID) note(Finding.UNREACHABLE, position);
+  }
+  for (const { root } of tree.snapshots)
+    if (root.xattrs?.some(({ name }) => name === DELETED_SNAPSHOT)) note(Finding.DELETED_SNAPSHOT);
+  for (const pool of pools) checkedPoolName(pool, note);
+  if (image.header.rollingUpgradeStartTime) note(Finding.ROLLING_UPGRADE);
+  const findings = Array.from(noted, ([kind, { count, positions }]) => {
+    return { ...kind, count, examples: positions.map((position) => tree.pathAt(position)) };
+  });
+  return { contents, findings };
+}
+
+function count(contents: Contents, state: InodeState): void {
+  const { acl = [], xattrs = [] } = state;
+  if (acl.length > 0) contents.withAcl++;
+  if (xattrs.length > 0) contents.withXAttrs++;
+  for (const { name } of acl) contents.attributeBytes += 2 + name.length;
+  for (const { name, value } of xattrs) contents.attributeBytes += 3 + name.length + value.length;
+  if (state.kind === InodeKind.SYMLINK) contents.links++;
+  else if (state.kind === InodeKind.DIRECTORY) {
+    contents.directories++;
+    if (state.zone) contents.encryptionZones++;
+    if (state.namespaceQuota !== -1 || state.spaceQuota !== -1 || state.typeQuotas?.length) contents.quotas++;
+  } else {
+    contents.files++;
+    if (state.writer !== null) contents.openFiles++;
+    if (isStriped(state.redundancy)) contents.stripedFiles++;
+    contents.blocks += state.blocks.length;
+    contents.replicas += state.blocks.length * widthOf(state.redundancy);
+    for (const { lengthBytes } of state.blocks) contents.bytes += lengthBytes;
+  }
+}

@@ -1,0 +1,130 @@
+import { assert } from '@rfs/base/assert';
+import type { BatchView } from '../batch/batch-view.js';
+import { countBlock, dropSnapshotBlock } from '../batch/snapshot-usage.js';
+import { type File, InodeFlag } from '../inodes/inode.js';
+import { FileUsage } from '../inodes/usage.js';
+import { moveBlocks } from '../ops/files/concat.js';
+import { FileEdit } from '../ops/files/file-edit.js';
+import { type BlockRow, BlockState, type OpenFileRow } from '../rows/records.js';
+import { findSnapshotBlock, putSnapshotBlock, quotaOwnerOfBlock } from '../snapshots/snapshot-blocks.js';
+import { blockFromEnd } from '../tree/last-blocks.js';
+import type { Writer } from './inode-state.js';
+
+/** What a writer does to a file. What is undefined stays as it is. */
+export interface FileChange {
+  /** All blocks from the position `from` on. */
+  readonly blocks?: readonly BlockRow[] | undefined;
+  readonly from?: number;
+  /** Null closes the file. */
+  readonly writer?: Writer | null;
+  readonly mtimeMs?: number;
+  readonly atimeMs?: number | undefined;
+}
+
+/** The row of a file that this client writes. The user and the datanodes are not known. */
+export function openFileOf(writer: Writer): OpenFileRow {
+  return { ...writer, user: '', expected: [], recoveryStamp: 0, truncateBytes: -1, excessBytes: 0, copyId: 0 };
+}
+
+/** Changes a file as its writer would. Snapshots that follow the writer see that. */
+export function writeFile(view: BatchView, file: File, change: FileChange): void {
+  const { blocks, from = 0, writer } = change;
+  const edit = new FileEdit(view, file);
+  if (blocks !== undefined) setBlocks(view, file, edit, from, blocks);
+  file.mtimeMs = change.mtimeMs ?? file.mtimeMs;
+  file.atimeMs = change.atimeMs ?? file.atimeMs;
+  if (writer === null && file.underConstruction) {
+    file.flags &= ~InodeFlag.UNDER_CONSTRUCTION;
+    view.deleteOpenFile(file.id);
+  }
+  const open = writer ? view.openFile(file.id) : undefined;
+  if (writer) file.flags |= InodeFlag.UNDER_CONSTRUCTION;
+  edit.finish();
+  if (writer) view.putOpenFile(file.id, { ...(open ?? openFileOf(writer)), ...writer });
+}
+
+function setBlocks(view: BatchView, file: File, edit: FileEdit, from: number, blocks: readonly BlockRow[]): void {
+  assert(from >= 0 && from <= file.blockCount, 'the blocks of a file have a gap');
+  let kept = 0;
+  for (const block of blocks) {
+    const before = from + kept < file.blockCount ? (view.block(file.id, from + kept) as BlockRow) : undefined;
+    if (before?.id !== block.id) break;
+    const isSame = before.stamp === block.stamp && before.lengthBytes === block.lengthBytes;
+    if (!isSame || before.state !== block.state) edit.replace(from + kept, before, block);
+    kept++;
+  }
+  cutTo(view, file, edit, from + kept);
+  for (const block of blocks.slice(kept)) {
+    if (view.tree.snapshots.idle || !dropSnapshotBlock(view, block.id)) view.state.blockCount++;
+    edit.append(block);
+  }
+}
+
+/** A block that a truncate was going to replace by a copy stays as it was, for the snapshots. */
+function cutTo(view: BatchView, file: File, edit: FileEdit, blockCount: number): void {
+  while (file.blockCount > blockCount) {
+    const last = blockFromEnd(view.tree, file, 1) as BlockRow;
+    const isCopied = last.state === BlockState.UNDER_RECOVERY && (view.openFile(file.id)?.copyId ?? 0) !== 0;
+    const whole = isCopied ? { ...last, state: BlockState.COMPLETE } : last;
+    if (isCopied) edit.replace(file.blockCount - 1, last, whole);
+    edit.removeLast(whole);
+  }
+}
+
+/** A truncate that another filesystem has begun. */
+export interface Truncation {
+  readonly lengthBytes: number;
+  readonly mtimeMs: number;
+  readonly writer: Writer;
+  /** What the last block becomes if the new end is inside it. Another id means a copy. */
+  readonly recovered: Pick<BlockRow, 'id' | 'stamp'> | undefined;
+}
+
+/** Removes the blocks behind the new end, and leaves the block with that end under recovery. */
+export function truncateFile(view: BatchView, file: File, truncation: Truncation): void {
+  const { lengthBytes, recovered } = truncation;
+  const edit = new FileEdit(view, file);
+  let last = blockFromEnd(view.tree, file, 1);
+  for (; last !== undefined && file.lengthBytes - last.lengthBytes >= lengthBytes; ) {
+    edit.removeLast(last);
+    last = blockFromEnd(view.tree, file, 1);
+  }
+  file.mtimeMs = truncation.mtimeMs;
+  const excess = file.lengthBytes - lengthBytes;
+  if (last === undefined || excess <= 0) {
+    edit.finish();
+    return;
+  }
+  assert(recovered !== undefined, 'a truncate inside a block names no block');
+  const truncateBytes = last.lengthBytes - excess;
+  const copyId = recovered.id === last.id ? 0 : recovered.id;
+  const excessBytes = copyId === 0 ? excess : 0;
+  const cut = { ...last, lengthBytes: last.lengthBytes - excessBytes, state: BlockState.UNDER_RECOVERY };
+  edit.replace(file.blockCount - 1, last, cut);
+  file.flags |= InodeFlag.UNDER_CONSTRUCTION;
+  const recovery = { recoveryStamp: recovered.stamp, truncateBytes, excessBytes, copyId };
+  view.putOpenFile(file.id, { ...openFileOf(truncation.writer), ...recovery });
+  edit.finish();
+}
+
+/** Adds the blocks of the sources to the target, and removes the sources. */
+export function concatFiles(view: BatchView, target: File, sources: readonly File[]): void {
+  const before = new FileUsage(target);
+  for (const source of sources) moveBlocks(view, target, source);
+  target.mtimeMs = view.state.timeMs;
+  view.saveFileUsage(target, before);
+}
+
+/**
+ * Records the length that the replicas of a block have, if only snapshots have that block. They may all show less of it.
+ * Replicas of another length would count as corrupt.
+ */
+export function setStoredLength(view: BatchView, { id, lengthBytes }: BlockRow): void {
+  const { writer, tree } = view;
+  const known = findSnapshotBlock(writer, tree.keys, id);
+  if (known === undefined || known.lengthBytes === lengthBytes) return;
+  const block = { ...known, lengthBytes, quotaOwner: quotaOwnerOfBlock(writer, tree.keys, id) };
+  dropSnapshotBlock(view, id);
+  putSnapshotBlock(writer, tree.keys, block);
+  countBlock(view, block.quotaOwner, block, block.redundancy, 1);
+}

@@ -1,0 +1,167 @@
+import { assert } from '@rfs/base/assert';
+import { FailureError, isFailure } from '@rfs/base/failure';
+import { type BlockId, LAST_RESERVED_BLOCK_ID } from '@rfs/base/ids';
+import type { Store } from '@rfs/base/store';
+import { groupNumberOf, isStripedId } from '@rfs/protocol/erasure-coding';
+import type { CommandKind } from '../../generated/command.js';
+import type { BatchView } from '../batch/batch-view.js';
+import type { OpContext } from '../batch/context.js';
+import { IGNORED_EVENTS } from '../block-events/events.js';
+import { type Directory, type File, type Inode, InodeKind } from '../inodes/inode.js';
+import { NO_SPANS } from '../inodes/snapshot-spans.js';
+import { type CommandMessage, commandOf } from '../ops/index.js';
+import { markSnapshottable, takeSnapshot } from '../ops/snapshots/commands.js';
+import { purge } from '../ops/tree/purge.js';
+import { removeInode } from '../ops/tree/removal.js';
+import { Table, tableBounds } from '../rows/keys.js';
+import { DEFAULT_LIMITS } from '../rows/limits.js';
+import type { BlockRow } from '../rows/records.js';
+import { StateMachine } from '../state-machine.js';
+import { splitPath } from '../tree/path.js';
+import { concatFiles, type FileChange, setStoredLength, type Truncation, truncateFile, writeFile } from './files.js';
+import { type Attributes, type InodeState, newInode, update } from './inode-state.js';
+
+/** The number of rows that one step of `purge` removes. */
+const PURGED_ROWS = 10_000;
+
+/**
+ * Fills a store that no group has yet with the state of another filesystem. That one has checked each change and has given out
+ * all ids. So nothing here checks a permission, a quota or a limit, and nothing becomes an event. A change that does not fit
+ * the state throws. All methods but `transaction` must be called inside one.
+ */
+export class NamespaceLoader {
+  readonly machine: StateMachine;
+  private context: OpContext | undefined;
+
+  constructor(store: Store) {
+    this.machine = new StateMachine(store, IGNORED_EVENTS);
+  }
+
+  /** Runs `work` in one transaction of the store. After an error this loader must not be used again. */
+  transaction(work: () => void): void {
+    this.machine.changeOffline((context) => {
+      this.context = context;
+      context.view.limits = { ...DEFAULT_LIMITS, maxComponentLengthBytes: 0 };
+      work();
+    });
+  }
+
+  get view(): BatchView {
+    assert(this.context !== undefined, 'a change outside a transaction');
+    return this.context.view;
+  }
+
+  /** The following changes belong to this transaction id of the other filesystem, which becomes the index of the log. */
+  advanceTo(index: number): void {
+    const { state } = this.view;
+    state.appliedIndex = index;
+    state.appliedTerm = 1;
+  }
+
+  /** The time in ms that the following changes give to inodes. */
+  set timeMs(timeMs: number) {
+    this.view.state.timeMs = timeMs;
+  }
+
+  /** Applies a command as the superuser, and returns its reply. Throws FailureError for a refusal. */
+  run<K extends CommandKind>(kind: K, message: CommandMessage<K>): unknown {
+    const reply = commandOf(kind).apply(this.context as OpContext, message);
+    if (isFailure(reply)) throw new FailureError(reply);
+    return reply;
+  }
+
+  /** These numbers are never given out. Blocks and block groups are numbered by one counter here. */
+  reserve({ inodeId = 0, blockId = 0, stamp = 0 }: { inodeId?: number; blockId?: number; stamp?: number }): void {
+    const { state } = this.view;
+    const id = blockId as BlockId;
+    state.lastInodeId = Math.max(state.lastInodeId, inodeId);
+    state.lastBlockId = Math.max(state.lastBlockId, isStripedId(id) ? LAST_RESERVED_BLOCK_ID + groupNumberOf(id) : id);
+    state.lastStamp = Math.max(state.lastStamp, stamp);
+  }
+
+  /** The inode at an absolute path. Links are not followed. */
+  find(path: string): Inode | undefined {
+    const { tree } = this.view;
+    let at: Inode | undefined = tree.root();
+    for (const name of splitPath(path)) at = at?.kind === InodeKind.DIRECTORY ? tree.child(at, name) : undefined;
+    return at;
+  }
+
+  /** Adds an empty inode with a new id. The directory keeps its time. */
+  add(parent: Directory, name: string, state: InodeState): Inode {
+    const { view } = this;
+    assert(state.id > view.state.lastInodeId, 'the id of a new inode was given out before');
+    view.state.lastInodeId = state.id;
+    const inode = newInode(view, state);
+    keepingTimes([parent], () => view.link(inode, parent, name));
+    return inode;
+  }
+
+  update(inode: Inode, attributes: Attributes): void {
+    update(this.view, inode, attributes);
+  }
+
+  write(file: File, change: FileChange): void {
+    writeFile(this.view, file, change);
+  }
+
+  truncate(file: File, truncation: Truncation): void {
+    truncateFile(this.view, file, truncation);
+  }
+
+  concat(target: File, sources: readonly File[]): void {
+    concatFiles(this.view, target, sources);
+  }
+
+  setStoredLength(block: BlockRow): void {
+    setStoredLength(this.view, block);
+  }
+
+  /** Both directories keep their times. */
+  move(inode: Inode, parent: Directory, name: string): void {
+    keepingTimes([inode.parent as Directory, parent], () => this.view.relocate(inode, parent, name));
+  }
+
+  /** The directory keeps its time. `purge` must follow. */
+  remove(inode: Inode): void {
+    keepingTimes([inode.parent as Directory], () => removeInode(this.view, inode));
+  }
+
+  /** Removes the rows of what was deleted, and yields wherever a transaction may end. */
+  *purge(): Generator<void, void> {
+    while (this.machine.needsPurge) {
+      purge(this.context as OpContext, { limit: PURGED_ROWS });
+      yield;
+    }
+  }
+
+  allowSnapshots(root: Directory): void {
+    if (!this.view.tree.snapshots.isRoot(root.id)) markSnapshottable(this.view, root);
+  }
+
+  /** The next snapshot gets this id, as clients see it. */
+  skipSnapshotsTo(id: number): void {
+    const { tree, writer } = this.view;
+    tree.snapshots.skipTo(writer, tree.keys, id);
+  }
+
+  snapshot(root: Directory, name: string, capturesOpenFiles: boolean): void {
+    takeSnapshot(this.view, root, name, capturesOpenFiles);
+  }
+
+  /** Ends the loading. Who asks for earlier events is told that they are missing. */
+  startEvents(): void {
+    const { view } = this;
+    const keys: Uint8Array[] = [];
+    view.feed.flush();
+    view.writer.range(...tableBounds(Table.FEED), (key) => keys.push(Uint8Array.from(key)) > 0);
+    for (const key of keys) view.setRow(key, undefined, NO_SPANS);
+    view.feed.start();
+  }
+}
+
+function keepingTimes(directories: readonly Directory[], change: () => void): void {
+  const times = directories.map(({ mtimeMs }) => mtimeMs);
+  change();
+  for (const [at, directory] of directories.entries()) directory.mtimeMs = times[at] as number;
+}

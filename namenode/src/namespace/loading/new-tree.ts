@@ -1,0 +1,84 @@
+import { ByteWriter } from '@rfs/base/bytes';
+import { isStriped, storedBytes } from '@rfs/protocol/erasure-coding';
+import type { BatchView } from '../batch/batch-view.js';
+import { type Directory, type File, type Inode, InodeFlag, InodeKind } from '../inodes/inode.js';
+import { NO_SPANS } from '../inodes/snapshot-spans.js';
+import { addTotalsOf } from '../inodes/usage.js';
+import { reservedBy } from '../ops/files/file-edit.js';
+import { Table } from '../rows/keys.js';
+import { type BlockRow, encodeBlock, encodeInode, encodeInodeIndex } from '../rows/records.js';
+import { openFileOf } from './files.js';
+import { type FileState, type InodeState, newInode } from './inode-state.js';
+
+/**
+ * Writes a whole tree into a namespace that has no entries and no snapshots. Each row is written once, and none is read. The
+ * entries come first, each directory after everything in it. Then `index` writes the rows that are sorted by inode id.
+ */
+export class NewTree {
+  private readonly view: BatchView;
+  private readonly row = new ByteWriter(1024);
+
+  constructor(view: BatchView) {
+    this.view = view;
+  }
+
+  /** An inode for `add`. A directory gets its entries before that. */
+  inode(state: InodeState): Inode {
+    const inode = newInode(this.view, state);
+    if (state.kind === InodeKind.FILE) this.addContent(inode as File, state);
+    return inode;
+  }
+
+  /** Writes the entry of an inode, and adds its totals to the directory. */
+  add(parent: Directory, name: string, inode: Inode): void {
+    inode.parent = parent;
+    addTotalsOf(inode, 1);
+    parent.childCount++;
+    if (inode.kind === InodeKind.DIRECTORY) {
+      parent.levelsBelow = Math.max(parent.levelsBelow, 1 + inode.levelsBelow);
+      parent.charsBelow = Math.max(parent.charsBelow, 1 + name.length + inode.charsBelow);
+    }
+    this.putEntry(parent.id, name, inode);
+  }
+
+  /** Makes a directory one of the roots, in place of the empty one. */
+  addRoot(name: string, root: Directory): void {
+    this.view.flushDirectories();
+    this.view.tree.clear();
+    this.putEntry(0, name, root);
+  }
+
+  /** Writes where an inode is, and its blocks. PERF: the store is fastest if the ids ascend. */
+  index(id: number, parentId: number, name: string, blocks: readonly BlockRow[]): void {
+    const { row, view } = this;
+    const { writer, tree } = view;
+    row.reset();
+    encodeInodeIndex(row, parentId, name);
+    writer.put(tree.keys.ofInode(Table.INODES, id), row.written());
+    for (let at = 0; at < blocks.length; at++) {
+      row.reset();
+      encodeBlock(row, blocks[at] as BlockRow);
+      writer.put(tree.keys.block(id, at), row.written());
+    }
+  }
+
+  private addContent(file: File, { blocks, redundancy, writer }: FileState): void {
+    for (const block of blocks) {
+      const reserved = reservedBy(file, block);
+      file.lengthBytes += block.lengthBytes;
+      file.reservedBytes += reserved;
+      if (isStriped(redundancy)) file.parityBytes += storedBytes(redundancy, reserved) - reserved;
+    }
+    file.blockCount = blocks.length;
+    this.view.state.blockCount += blocks.length;
+    if (writer === null) return;
+    file.flags |= InodeFlag.UNDER_CONSTRUCTION;
+    this.view.putOpenFile(file.id, openFileOf(writer));
+  }
+
+  private putEntry(parentId: number, name: string, inode: Inode): void {
+    this.row.reset();
+    encodeInode(this.row, inode);
+    this.view.setRow(this.view.tree.keys.entry(parentId, name), this.row.written(), NO_SPANS);
+  }
+}

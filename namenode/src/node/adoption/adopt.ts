@@ -1,0 +1,168 @@
+import { join } from 'node:path';
+import {
+  type ApacheEnv,
+  type ApacheStorage,
+  checkApacheStopped,
+  fenceApache,
+  isFenced,
+  openApacheStorage,
+  readVersion,
+} from '@rfs/apache/storage';
+import { type Config, namenodeOptions as options } from '@rfs/base/config';
+import { removeEntries, writePrivateFile } from '@rfs/base/disk';
+import { StartRefused } from '@rfs/base/failure';
+import type { LogIndex, Term } from '@rfs/base/ids';
+import { Lifecycle } from '@rfs/base/lifecycle';
+import { ownNameservice } from '@rfs/client/namenodes';
+import { logIn } from '@rfs/protocol/rpc';
+import { type Progress, Slices } from '../../adoption/import/index.js';
+import { stateDirectory } from '../../consensus/state-transfer/index.js';
+import { startTrial } from '../../namespace/index.js';
+import { openEngine } from '../../store/index.js';
+import type { OfflineEnv } from '../env.js';
+import { becomeSoleMember } from '../forced-cluster.js';
+import { nodeConfigOf } from '../node-config.js';
+import { rpcAddress } from '../ports/addresses.js';
+import { ADOPTING, JOURNAL, removeDurably } from '../storage/directories/files.js';
+import { lockNameDirectories } from '../storage/directories/name-directories.js';
+import { localSource, type Position, remoteTarget, type Target } from '../storage/migration/ends.js';
+import { copyState } from '../storage/migration/migrate.js';
+import { engineSettings } from '../storage/remote-state.js';
+import { markRemote } from '../storage/state-directory.js';
+import { type CaughtUp, PreparedStore } from './prepared-store.js';
+
+type Env = OfflineEnv & ApacheEnv;
+type Report = (progress: Progress) => void;
+
+/** What an interrupted switch may have left. No namenode has served from it. */
+const UNFINISHED = new RegExp(`^(?:${JOURNAL}|${stateDirectory(undefined)})$`);
+
+/** `rfs adopt --prepare`: imports what Apache has so far, while it runs. Throws StartRefused. */
+export function prepareAdoption(config: Config, system: OfflineEnv, report: Report): Promise<CaughtUp> {
+  return loggedIn(config, system, async (env, lifecycle) => {
+    const importer = otherImporter(config);
+    if (importer !== undefined)
+      throw new StartRefused(`only the first namenode of ${options.namenodeIds.key} imports. Run this on ${importer}`);
+    const storage = await openApacheStorage(config);
+    if (storage.version.isFenced) throw new StartRefused('this cluster has moved to rfs already. See "rfs adopt"');
+    return (await PreparedStore.open(storage, env, lifecycle, report)).catchUp();
+  });
+}
+
+/**
+ * `rfs namenode --adopt`: takes the filesystem over from Apache's stopped namenodes. Afterwards this namenode starts as the only
+ * member of its group. It does nothing if that has happened before, or if this namenode is one that joins. After any failure it
+ * can be run again. Throws StartRefused.
+ */
+export function adopt(config: Config, system: OfflineEnv, report: Report): Promise<void> {
+  return loggedIn(config, system, async (env, lifecycle) => {
+    const { disk, log } = env;
+    const paths = config.get(options.nameDirs).map(({ path }) => path);
+    const isResumed = paths.some((path) => disk.exists(join(path, ADOPTING)));
+    if (!isResumed && (otherImporter(config) !== undefined || (await hasMovedIn(paths, env)))) return;
+    await checkApacheStopped(config, env);
+    const storage = await openApacheStorage(config);
+    const directories = await lockNameDirectories(config, env, lifecycle);
+    if (!isResumed) await checkNobodyHasAdopted(storage, env);
+    const target = await openRemoteTarget(config, env, lifecycle, isResumed);
+    const prepared = await PreparedStore.open(storage, env, lifecycle, report);
+    const { image } = await prepared.catchUp();
+
+    // Up to here, Apache can simply be started again.
+    for (const directory of directories) writePrivateFile(join(directory, ADOPTING), '');
+    await fenceApache(storage, env);
+    const { txid } = await prepared.replay('final');
+    for (const directory of directories) await removeEntries(directory, UNFINISHED);
+    const [directory] = directories as [string];
+    const { clusterId, index, term } = await install(prepared, directory, target, env);
+    const checkpoint = { clusterId, index: index as LogIndex, term: term as Term, lastMemberId: 0 };
+    const { secret } = await becomeSoleMember(config, env, { disk, directory, checkpoint, safeMode: { on: false } });
+    for (const each of directories) removeDurably(disk, each, ADOPTING);
+    log.info("adopted Apache's file system; the trial runs until rfs adopt --finalize", {
+      image,
+      txid,
+      secret: secret.path,
+    });
+  });
+}
+
+/** The namenode that imports, if it is not this one. With a fixed choice, two namenodes can never make two groups. */
+function otherImporter(config: Config): string | undefined {
+  const { further } = nodeConfigOf(config);
+  if (config.get(options.role) === 'journal' || config.get(options.isSpare) || further !== undefined)
+    throw new StartRefused("only a namenode of the root group can adopt Apache's file system");
+  const [first] = config.suffixed(options.namenodeIds, ownNameservice(config) ?? '') ?? [];
+  return first === config.get(options.namenodeId) ? undefined : first;
+}
+
+/** The fence counts too, because an operator may empty the journal of a member. Apache's image is stale then. */
+async function hasMovedIn(directories: readonly string[], { disk }: OfflineEnv): Promise<boolean> {
+  for (const directory of directories)
+    if (disk.exists(join(directory, JOURNAL)) || (await readVersion(directory))?.isFenced) return true;
+  return false;
+}
+
+async function checkNobodyHasAdopted(storage: ApacheStorage, env: Env): Promise<void> {
+  if (!(await isFenced(storage, env))) return;
+  throw new StartRefused(
+    "another namenode has adopted this file system, so Apache's image and edits are stale. Start this one without --adopt, and " +
+      'it joins the others',
+  );
+}
+
+/** Undefined without a remote store. One that is not empty is refused before Apache is fenced. */
+async function openRemoteTarget(
+  config: Config,
+  env: Env,
+  lifecycle: Lifecycle,
+  isResumed: boolean,
+): Promise<Target | undefined> {
+  if (config.get(options.store) === '') return undefined;
+  const engine = await lifecycle.open(
+    'connection to the store',
+    () => openEngine(engineSettings(config), env.log),
+    (opened) => opened.close(),
+  );
+  return remoteTarget(engine, isResumed);
+}
+
+/** Begins the trial, and makes the prepared store that of the namenode. */
+async function install(
+  prepared: PreparedStore,
+  directory: string,
+  remote: Target | undefined,
+  env: Env,
+): Promise<Position> {
+  const position = await prepared.use(async (store) => {
+    const { loader } = new Slices(store);
+    loader.transaction(() => {
+      startTrial(loader.view.writer, env.clock.nowMs());
+      loader.startEvents();
+    });
+    const source = localSource(store);
+    if (remote !== undefined) await copyState(source, remote, () => undefined);
+    return source.position;
+  });
+  if (remote === undefined) env.disk.rename(prepared.path, join(directory, stateDirectory(undefined)));
+  else markRemote(directory);
+  prepared.discard();
+  env.disk.syncDirectorySync(directory);
+  return position;
+}
+
+/** Apache's daemons admit only the namenode's principal. */
+async function loggedIn<T>(
+  config: Config,
+  system: OfflineEnv,
+  work: (env: Env, lifecycle: Lifecycle) => Promise<T>,
+): Promise<T> {
+  const lifecycle = new Lifecycle(system.clock, system.log, config.get(options.closeTimeoutMs));
+  try {
+    return await work(
+      { ...system, ...logIn(config, 'namenode', rpcAddress(config).host, system, lifecycle) },
+      lifecycle,
+    );
+  } finally {
+    await lifecycle.close();
+  }
+}

@@ -1,0 +1,146 @@
+import { dirname, join } from 'node:path';
+import { ImageReader } from '@rfs/apache/image';
+import { type ApacheEnv, type ApacheStorage, editsAfter, newestImage } from '@rfs/apache/storage';
+import { type Config, namenodeOptions as options } from '@rfs/base/config';
+import { lockDirectory } from '@rfs/base/disk';
+import { isFailure, StartRefused } from '@rfs/base/failure';
+import type { Lifecycle } from '@rfs/base/lifecycle';
+import type { Store } from '@rfs/base/store';
+import { authToLocalFrom } from '@rfs/protocol/kerberos';
+import { type ImportSettings, importImage, type Progress, replayEdits, Slices } from '../../adoption/import/index.js';
+import { appliedIn, openStored } from '../../namespace/index.js';
+import { makeLmdbStore, openLmdbStore, removeLmdbStore } from '../../store/index.js';
+import type { OfflineEnv } from '../env.js';
+import { settled } from '../storage/storage.js';
+
+/** The directory of the prepared store, in the first name directory. While an image is imported, it has the suffix `.new`. */
+const PREPARED = 'prepared-store';
+
+/** What a catch-up has done. */
+export interface CaughtUp {
+  /** Undefined if the store was prepared before. */
+  readonly image: string | undefined;
+  readonly edits: number;
+  /** The last transaction that the store has. */
+  readonly txid: number;
+}
+
+/** A store that follows Apache's namenode, and that no group has yet. It can be interrupted at any time. */
+export class PreparedStore {
+  readonly path: string;
+  private readonly storage: ApacheStorage;
+  private readonly env: OfflineEnv & ApacheEnv;
+  private readonly settings: ImportSettings;
+
+  /** Locks the store against other processes. */
+  static async open(
+    storage: ApacheStorage,
+    env: OfflineEnv & ApacheEnv,
+    lifecycle: Lifecycle,
+    report: (progress: Progress) => void,
+  ): Promise<PreparedStore> {
+    const prepared = new PreparedStore(storage, env, report);
+    await lifecycle.open(
+      'lock of the prepared store',
+      () => lockDirectory(`${prepared.path}.lock`),
+      (lock) => lock.release(),
+    );
+    return prepared;
+  }
+
+  private constructor(storage: ApacheStorage, env: OfflineEnv & ApacheEnv, report: (progress: Progress) => void) {
+    this.path = join(storage.imageDirectories[0] as string, PREPARED);
+    this.storage = storage;
+    this.env = env;
+    this.settings = { ...settingsOf(storage.config), report };
+  }
+
+  /**
+   * Applies the edits that no crash of Apache can take back. First it imports the newest image if there is no store yet, or if the
+   * edits since the last time cannot be used and that image is newer. Throws StartRefused.
+   */
+  async catchUp(): Promise<CaughtUp> {
+    if (await this.isOfThisFilesystem()) {
+      try {
+        return await this.replay('committed');
+      } catch (error) {
+        const txid = await this.use((store) => appliedIn(store).index);
+        if (!(error instanceof StartRefused) || txid >= (this.storage.images[0]?.txid ?? 0)) throw error;
+        this.env.log.warn('the prepared store cannot catch up, so a newer image is imported', {
+          reason: error.message,
+        });
+      }
+    }
+    const image = await this.importNewestImage();
+    return { ...(await this.replay('committed')), image };
+  }
+
+  /** Applies the edits after the store's last transaction; see `editsAfter`. */
+  replay(extent: 'committed' | 'final'): Promise<CaughtUp> {
+    return this.use(async (store) => {
+      const before = appliedIn(store).index;
+      await replayEdits(editsAfter(this.storage, before, extent, this.env), new Slices(store), this.settings);
+      const txid = appliedIn(store).index;
+      return { image: undefined, edits: txid - before, txid };
+    });
+  }
+
+  /** Opens the store for `work`. All that it has written is durable afterwards. */
+  async use<T>(work: (store: Store) => T | Promise<T>, path = this.path): Promise<T> {
+    const store = openLmdbStore(path);
+    try {
+      return await work(store);
+    } finally {
+      await settled((done) => store.close(done));
+    }
+  }
+
+  /** Apache may have been formatted or upgraded since the last time. */
+  private async isOfThisFilesystem(): Promise<boolean> {
+    if (!this.env.disk.exists(this.path)) return false;
+    const identity = await this.use((store) => openStored(store)?.identity);
+    const keys = ['clusterId', 'namespaceId', 'blockPoolId', 'cTime'] as const;
+    return keys.every((key) => identity?.[key] === this.storage.version[key]);
+  }
+
+  private async importNewestImage(): Promise<string> {
+    const { disk } = this.env;
+    const unfinished = `${this.path}.new`;
+    this.discard();
+    const { path, txid } = await newestImage(this.storage);
+    const image = await ImageReader.open(path, dirname(this.path));
+    try {
+      if (image.header.transactionId !== txid)
+        throw new StartRefused(
+          `${path} has the transactions up to ${image.header.transactionId}. Give it its right name`,
+        );
+      await makeLmdbStore(disk, unfinished);
+      await this.use((store) => importImage(image, this.storage.version, new Slices(store), this.settings), unfinished);
+    } catch (error) {
+      removeLmdbStore(unfinished);
+      throw error;
+    } finally {
+      image.close();
+    }
+    disk.rename(unfinished, this.path);
+    disk.syncDirectorySync(dirname(this.path));
+    return path;
+  }
+
+  /** Removes the store. It is renamed first, so that a crash cannot leave a part of it. */
+  discard(): void {
+    const unfinished = `${this.path}.new`;
+    removeLmdbStore(unfinished);
+    if (this.env.disk.exists(this.path)) this.env.disk.rename(this.path, unfinished);
+    removeLmdbStore(unfinished);
+  }
+}
+
+function settingsOf(config: Config): Omit<ImportSettings, 'report'> {
+  const toLocal = authToLocalFrom(config);
+  const shortName = (principal: string): string => {
+    const name = toLocal(principal);
+    return isFailure(name) ? '' : name;
+  };
+  return { capturesOpenFiles: config.get(options.captureOpenFiles), shortName };
+}

@@ -1,0 +1,47 @@
+import { type Config, datanodeOptions, datanodeRules, surveySettings } from '@rfs/base/config';
+import { systemClock } from '@rfs/base/system';
+import { checkImage } from '@rfs/namenode/node/adoption';
+import { CHECK, configure, NAMENODE, reasonOf } from '../../daemon/index.js';
+import type { Command } from '../../terminal/index.js';
+import { scopeOf } from '../namenode-scope.js';
+import { isReady, reportText, type SettingFinding } from './report.js';
+
+/** `rfs adopt --check`. Its exit code is 1 if something stands in the way. */
+export const check: Command = {
+  async run(args, context) {
+    const { terminal } = context;
+    // Without rules, so that a setting that a daemon would refuse is a line of the report.
+    const table = { ...datanodeOptions, ...CHECK.table };
+    const configured = await configure({ ...CHECK, rules: [], table, scope: scopeOf }, args, context);
+    if (typeof configured === 'number') return configured;
+    const { config, switches } = configured;
+    try {
+      const report = { image: await checkImage(config, systemClock), settings: settingsOf(config) };
+      const json = JSON.stringify({ isReady: isReady(report), ...report });
+      terminal.out(`${switches.has('json') ? json : reportText(report)}\n`);
+      return isReady(report) ? 0 : 1;
+    } catch (error) {
+      terminal.err(`rfs adopt: ${reasonOf(error, table, config)}\n`);
+      return 1;
+    }
+  },
+};
+
+function settingsOf(config: Config): SettingFinding[] {
+  const { missing, needless, misspelt } = surveySettings(config);
+  const refused = new Map<string, string[]>();
+  for (const { options, check } of [...NAMENODE.rules, ...datanodeRules]) {
+    const why = check(config);
+    if (why !== undefined)
+      refused.set(
+        why,
+        options.map(({ key }) => key),
+      );
+  }
+  const unneeded: [string, readonly string[]][] = needless.length === 0 ? [] : [['rfs does not need them.', needless]];
+  return [
+    ...Array.from(refused, ([why, keys]) => ({ fate: 'refused' as const, keys, why })),
+    ...[...missing, ...unneeded].map(([why, keys]) => ({ fate: 'ignored' as const, keys, why })),
+    ...Array.from(misspelt, ([key, meant]) => ({ fate: 'ignored' as const, keys: [key], why: `Is ${meant} meant?` })),
+  ];
+}

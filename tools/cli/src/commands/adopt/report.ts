@@ -1,0 +1,113 @@
+import { maxOf } from '@rfs/base/collections';
+import { grouped, printable } from '@rfs/base/text';
+import type { CheckedImage, Fate } from '@rfs/namenode/node/adoption';
+import { binaryPrefix, tableLines } from '../../text/index.js';
+
+/** Settings of Apache that rfs does not simply honour. */
+export interface SettingFinding {
+  readonly fate: Fate;
+  readonly keys: readonly string[];
+  readonly why: string;
+}
+
+/** What `rfs adopt --check` has found. */
+export interface Report {
+  readonly image: CheckedImage;
+  readonly settings: readonly SettingFinding[];
+}
+
+const LINE_CHARS = 100;
+const TITLES: Readonly<Record<Fate, string>> = {
+  refused: 'Refused: change this before the move',
+  ignored: 'Ignored',
+  kept: 'Kept, with a difference',
+};
+
+const size = (bytes: number): string => binaryPrefix(bytes, 'B', 1);
+const indented = (lines: readonly string[], depth = 2): string[] => lines.map((line) => ' '.repeat(depth) + line);
+
+export function isReady({ image, settings }: Report): boolean {
+  const isRefused = [...image.findings, ...settings].some(({ fate }) => fate === 'refused');
+  return !isRefused && image.needs.diskBytes <= image.freeDiskBytes;
+}
+
+export function reportText(report: Report): string {
+  const { image } = report;
+  const parts = [
+    [
+      `Cluster ${image.clusterId}`,
+      ...indented([`${image.path} (${size(image.sizeBytes)}, layout ${image.layoutVersion})`]),
+    ],
+    ['Kept as it is', ...indented(contentLines(image))],
+    ['The move needs about', ...indented(needLines(image))],
+    ...(Object.keys(TITLES) as Fate[]).map((fate) => findingLines(report, fate)),
+    verdictLines(report),
+  ];
+  return parts
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.join('\n'))
+    .join('\n\n');
+}
+
+function contentLines({ contents }: CheckedImage): string[] {
+  const rows: [number, string][] = [
+    [contents.files, `files, with ${size(contents.bytes)} in ${grouped(contents.blocks)} blocks`],
+    [contents.directories, 'directories'],
+    [contents.links, 'symbolic links'],
+    [contents.stripedFiles, 'erasure-coded files'],
+    [contents.openFiles, 'open files'],
+    [contents.withAcl, 'access control lists'],
+    [contents.withXAttrs, 'entries with extended attributes'],
+    [contents.quotas, 'directories with quotas'],
+    [contents.snapshots, `snapshots, since which ${grouped(contents.changedInodes)} inodes have changed`],
+    [contents.encryptionZones, 'encryption zones; their keys stay in your KMS'],
+    [contents.cacheDirectives, 'cache directives'],
+    [contents.tokens, 'delegation tokens'],
+  ];
+  const width = grouped(maxOf(rows.map(([count]) => count))).length;
+  return rows.filter(([count]) => count > 0).map(([count, what]) => `${grouped(count).padStart(width)}  ${what}`);
+}
+
+function needLines({ needs, directory, freeDiskBytes }: CheckedImage): string[] {
+  const seconds = Math.ceil(needs.importMs / 1000);
+  const time = seconds < 120 ? `${seconds} s` : `${Math.ceil(seconds / 60)} min`;
+  return tableLines([
+    ['memory', size(needs.memoryBytes), `for each namenode, and ${size(needs.importMemoryBytes)} during the import`],
+    ['disk', size(needs.diskBytes), `in ${directory}, where ${size(freeDiskBytes)} are free`],
+    ['time', time, 'for the import, which --prepare does while Apache runs'],
+  ]);
+}
+
+function findingLines({ image, settings }: Report, fate: Fate): string[] {
+  const ofImage = image.findings
+    .filter((finding) => finding.fate === fate)
+    .flatMap(({ count, what, examples, advice }) => {
+      const more = count > examples.length && examples.length > 0 ? ['...'] : [];
+      return [
+        `${what}: ${grouped(count)}`,
+        ...indented([...examples.map(printable), ...more, ...wrapped(`${advice}.`)]),
+      ];
+    });
+  const ofSettings = settings
+    .filter((finding) => finding.fate === fate)
+    .flatMap(({ keys, why }) => [...wrapped(keys.join(', ')), ...indented(wrapped(why))]);
+  const lines = [...ofImage, ...ofSettings];
+  return lines.length === 0 ? [] : [TITLES[fate], ...indented(lines)];
+}
+
+function verdictLines(report: Report): string[] {
+  const { needs, freeDiskBytes, directory } = report.image;
+  if (isReady(report)) return ['This cluster can move in. Nothing was changed. The next step: rfs adopt --prepare'];
+  const reason = needs.diskBytes > freeDiskBytes ? `${directory} has too little room` : 'something is refused';
+  return [`This cluster cannot move in yet, because ${reason}. Nothing was changed.`];
+}
+
+function wrapped(text: string): string[] {
+  const lines = [''];
+  for (const word of text.split(' ')) {
+    const last = lines.pop() as string;
+    if (last !== '' && last.length + word.length >= LINE_CHARS) lines.push(last, word);
+    else lines.push(last === '' ? word : `${last} ${word}`);
+  }
+  return lines;
+}
