@@ -30,6 +30,8 @@ function setUp() {
       stats: {
         connections: 2,
         connectionsRefused: 1,
+        authenticationFailures: 0,
+        authorizationFailures: 0,
         calls: 70,
         callsInFlight: 4,
         malformed: 0,

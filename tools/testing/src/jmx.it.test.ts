@@ -22,7 +22,8 @@ const READ_FROM_NAMENODES = {
   FSNamesystemState:
     'CapacityUsed CapacityRemaining NumLiveDataNodes NumDeadDataNodes NumStaleDataNodes VolumeFailuresTotal',
   NameNodeActivity: 'SyncsAvgTime StorageBlockReportAvgTime FilesCreated',
-  RpcActivity: 'RpcQueueTimeAvgTime RpcProcessingTimeAvgTime CallQueueLength NumOpenConnections',
+  RpcActivity:
+    'RpcQueueTimeAvgTime RpcProcessingTimeAvgTime CallQueueLength NumOpenConnections RpcAuthenticationFailures',
 };
 const READ_FROM_DATANODES = {
   ...READ_FROM_BOTH,

@@ -64,6 +64,8 @@ export function rpcActivity({ hostName, rpc }: NamenodeSnapshot): JmxObject {
     'tag.serverName': 'ClientNamenodeProtocol',
     'tag.Context': 'rpc',
     'tag.Hostname': hostName,
+    RpcAuthenticationFailures: rpc.authenticationFailures,
+    RpcAuthorizationFailures: rpc.authorizationFailures,
     ReceivedBytes: rpc.receivedBytes,
     RpcCallSuccesses: rpc.methods.reduce((sum, { calls, failures }) => sum + calls - failures, 0),
     RpcProcessingTimeNumOps: rpc.calls,

@@ -49,7 +49,16 @@ function setUp() {
     maxObjects: 0,
     nameDirs: () => ({ active: ['/name'], failed: [] }),
     staleIntervalMs: 30_000,
-    rpc: () => ({ port: 8020, connections: 3, callsInFlight: 1, receivedBytes: 8, sentBytes: 9, methods: [calls] }),
+    rpc: () => ({
+      port: 8020,
+      authenticationFailures: 0,
+      authorizationFailures: 0,
+      connections: 3,
+      callsInFlight: 1,
+      receivedBytes: 8,
+      sentBytes: 9,
+      methods: [calls],
+    }),
     journal: () => ({ syncs: 2, syncSeconds: 0.003, entries: 9, storedIndex: 4, storedMs: 7 }),
   });
   return { clock, blocks, machine, view, calls };

@@ -74,6 +74,8 @@ export const SNAPSHOT: NamenodeSnapshot = {
   snapshots: 0,
   rpc: {
     port: 58713,
+    authenticationFailures: 0,
+    authorizationFailures: 0,
     calls: 0,
     averageMs: 0,
     connections: 0,

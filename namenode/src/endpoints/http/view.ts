@@ -32,6 +32,8 @@ export interface MethodActivity {
 /** The work of the RPC port. */
 export interface RpcActivity {
   readonly port: number;
+  readonly authenticationFailures: number;
+  readonly authorizationFailures: number;
   /** Calls answered since the start. */
   readonly calls: number;
   /** Ms from a call to its answer, over the last calls. */

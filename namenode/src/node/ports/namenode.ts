@@ -59,10 +59,7 @@ export function viewOf(
     maxObjects: config.get(options.maximumObjects),
     nameDirs: () => ({ active: [directories.first, ...directories.mirrors], failed: directories.failed }),
     staleIntervalMs: config.get(options.staleDatanodeMs),
-    rpc: () => {
-      const { connections, callsInFlight, receivedBytes, sentBytes } = rpc.stats;
-      return { port: rpc.port, connections, callsInFlight, receivedBytes, sentBytes, methods: nodeMetrics.answered };
-    },
+    rpc: () => ({ ...rpc.stats, port: rpc.port, methods: nodeMetrics.answered }),
     journal: () => {
       const { count: syncs, entries, seconds: syncSeconds } = nodeMetrics.journalWrites;
       return { syncs, entries, syncSeconds, ...running.stored() };

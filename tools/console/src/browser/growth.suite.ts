@@ -71,7 +71,7 @@ export const namenodeGrowthTests: BrowserTests = [
       });
       stage.joined.push(new NamenodeProcess(words));
       const member = page.getByRole('listitem').filter({ hasText: 'namenode4' });
-      await member.getByText('follows', { exact: true }).waitFor({ timeout: 60_000 });
+      await member.getByText('standby', { exact: true }).waitFor({ timeout: 60_000 });
       await member.getByRole('button', { name: 'Make it the leader' }).waitFor();
     },
   ],

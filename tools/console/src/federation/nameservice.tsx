@@ -6,7 +6,7 @@ const SHOWN_SUBTREES = 4;
 const MOST = 0.9;
 const ROLES: Readonly<Record<NameserviceMember['role'], string>> = {
   leader: 'leads',
-  follower: 'follows',
+  follower: 'standby',
   journal: 'keeps the journal',
   reader: 'answers reads',
   learner: 'catches up',

@@ -34,7 +34,7 @@ export function roleText({ name, role, state, votes, lag, fetchedPercent }: Name
   if (name === leader) return 'leads';
   if (leader === null) return 'waits for a leader';
   if (fetchedPercent !== null) return `fetches the state, ${Math.round(fetchedPercent)} %`;
-  const kind = role === 'journal' ? 'keeps the journal' : 'follows';
+  const kind = role === 'journal' ? 'keeps the journal' : 'standby';
   const behind = lag === null || lag === 0 ? '' : `, ${countText(lag)} changes behind`;
   return `${kind}${behind}${votes ? '' : ', has no vote yet'}`;
 }

@@ -15,6 +15,6 @@ change() {
   same "$(curl -s "http://$(describe "$daemon['http']")/conf?name=$3" | grep -c "<value>$4</value>")" 1 "its /conf has the new value"
 }
 
-change namenode "${HDFS#hdfs://}" dfs.namenode.replication.max-streams 20
+change namenode "${HDFS#hdfs://}" dfs.namenode.replication.max-streams 3
 change datanode livenodes dfs.datanode.balance.max.concurrent.moves 7
 same "$(reconfig namenode "${HDFS#hdfs://}" properties | grep -cx dfs.heartbeat.interval)" 1 "properties lists what can change"

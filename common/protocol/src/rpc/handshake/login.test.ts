@@ -81,7 +81,7 @@ async function serve(t: TestContext, settings: Settings, offersTokens = true, cl
   );
   assert.ok(server instanceof RpcServer);
   t.after(() => new Promise<void>((done) => server.close(done)));
-  return { port: server.port, failed, acls };
+  return { port: server.port, stats: server.stats, failed, acls };
 }
 
 function connect(port: number, credentials: Credentials | undefined): Promise<RpcClient | HdfsFailure> {
@@ -165,7 +165,7 @@ test('a connection ends with its token', async (t) => {
 
 test('a client without proof is refused with the cause, which is recorded', async (t) => {
   const settings = secure('privacy');
-  const { port, failed } = await serve(t, settings);
+  const { port, stats, failed } = await serve(t, settings);
   assert.equal(
     await ask(port, undefined),
     'AccessControlException: SIMPLE authentication is not enabled.  Available:[TOKEN]',
@@ -184,6 +184,7 @@ test('a client without proof is refused with the cause, which is recorded', asyn
     failed.map(({ authMethod }) => authMethod),
     ['SIMPLE', 'TOKEN', 'TOKEN'],
   );
+  assert.deepEqual([stats.authenticationFailures, stats.authorizationFailures], [3, 0]);
 });
 
 test('a client accepts neither less protection nor a server without a login', async (t) => {
@@ -248,7 +249,11 @@ test('a recorded login is of no use, and no message skips it', async (t) => {
 
 test('service ACLs count for each call, also on a connection that is open', async (t) => {
   const settings = { 'hadoop.security.authorization': 'true', 'security.get.user.mappings.protocol.acl': ' admins' };
-  const { port, acls, failed } = await serve(t, { ...settings, 'security.client.protocol.acl': ' staff' }, false);
+  const { port, stats, acls, failed } = await serve(
+    t,
+    { ...settings, 'security.client.protocol.acl': ' staff' },
+    false,
+  );
   const client = await connect(port, undefined);
   assert.ok(!isFailure(client));
   assert.match(await call(client), /^claimed/);
@@ -256,7 +261,7 @@ test('service ACLs count for each call, also on a connection that is open', asyn
   assert.match(await call(client), /^claimed/);
   await acls.refresh(() => configOf({ ...settings, 'security.client.protocol.acl.blocked': 'claimed' }));
   assert.match(await call(client), /^AuthorizationException: User claimed .*denied by configured ACL/);
-  assert.equal(failed.length, 2);
+  assert.deepEqual([failed.length, stats.authorizationFailures], [2, 2]);
   client.close();
 });
 

@@ -59,6 +59,10 @@ const TURN_BYTES = 1 << 20;
 export interface RpcServerStats {
   connections: number;
   connectionsRefused: number;
+  /** Callers who could not prove who they are. */
+  authenticationFailures: number;
+  /** Callers who may not use a protocol, or act for another user. */
+  authorizationFailures: number;
   calls: number;
   callsInFlight: number;
   malformed: number;
@@ -402,6 +406,7 @@ export class RpcConnection implements WireEvents {
     acls.check(this.identity, call.method.protocol, (refusal) => {
       if (refusal !== undefined) {
         const { user, authMethod, clientAddress } = this.identity;
+        this.server.stats.authorizationFailures++;
         this.server.loginFailed({ user, authMethod, clientAddress, cause: refusal.message }, this);
         call.fail(refusal);
         return;
@@ -513,6 +518,7 @@ export class RpcConnection implements WireEvents {
   private noteRefusal({ code, message }: Refusal): void {
     // The client tries again, here or at another server.
     if (code === 'StandbyException' || code === 'RetriableException') return;
+    this.server.stats[code === 'AuthorizationException' ? 'authorizationFailures' : 'authenticationFailures']++;
     const { method, login } = this.handshake;
     const user = login?.identity.user;
     this.server.loginFailed({ user, authMethod: method, clientAddress: this.clientAddress, cause: message }, this);

@@ -82,6 +82,8 @@ export class RpcServer implements ConnectionHost {
   readonly stats: RpcServerStats = {
     connections: 0,
     connectionsRefused: 0,
+    authenticationFailures: 0,
+    authorizationFailures: 0,
     calls: 0,
     callsInFlight: 0,
     malformed: 0,
