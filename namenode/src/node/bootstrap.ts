@@ -1,14 +1,16 @@
 import { join } from 'node:path';
 import { type Config, datanodeOptions, namenodeOptions as options } from '@rfs/base/config';
-import { pause } from '@rfs/base/env';
+import { type Disk, pause } from '@rfs/base/env';
 import { type Failure, isFailure, StartRefused } from '@rfs/base/failure';
 import { NOT_A_MEMBER } from '@rfs/protocol/rpc';
 import type { GroupJoiner } from '../consensus/peers/index.js';
 import type { DatanodeService } from '../datanodes/index.js';
+import { apacheObstacle } from './apache-directories.js';
 import type { NamenodeCore } from './core.js';
 import type { NamenodeEnv } from './env.js';
 import { rpcAddress } from './ports/addresses.js';
 import { secretPath } from './secret.js';
+import { JOURNAL } from './storage/directories/files.js';
 
 const POLL_MS = 200;
 /** How long a start waits for members that must answer. */
@@ -71,6 +73,8 @@ function otherSecret({ config, core }: BootstrapDeps, { message }: Failure): Sta
 function obstacleTo(deps: BootstrapDeps): string | undefined {
   const { config, core } = deps;
   const empty = `the name directory ${core.directories.first} is empty`;
+  const ofApache = apacheObstacle(config, deps.env.disk);
+  if (ofApache !== undefined) return ofApache;
   if (!config.get(options.allowFormat)) return `${empty}, and ${options.allowFormat.key} is false. Set it to true once`;
   if (core.machine.appliedIndex > 0) {
     return `${empty}, but the remote store holds cluster ${core.machine.groupId}. "rfs restore --in-place" goes on from it`;
@@ -90,4 +94,11 @@ function datanodeOfEarlierCluster({ config, env, datanodes: { formerCluster } }:
     .suffixed(datanodeOptions.dataDirs)
     ?.find(({ path }) => env.disk.exists(join(path, 'current', 'VERSION')));
   return local && `the data directory ${local.path}`;
+}
+
+/** Throws StartRefused before anything is written, if this node would create a file system beside one of Apache. */
+export function checkNotOfApache(config: Config, disk: Disk): void {
+  const obstacle = apacheObstacle(config, disk);
+  const hasRun = config.get(options.nameDirs).some(({ path }) => disk.exists(join(path, JOURNAL)));
+  if (obstacle !== undefined && !hasRun) throw new StartRefused(obstacle);
 }

@@ -3,8 +3,9 @@ import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { logIn } from '@rfs/protocol/rpc';
 import { addFederationProtocol, addForwardProtocol } from '../endpoints/index.js';
+import { keepApacheFenced } from './apache-directories.js';
 import { startBackups } from './backup/start.js';
-import { mayBootstrap } from './bootstrap.js';
+import { checkNotOfApache, mayBootstrap } from './bootstrap.js';
 import { openCore } from './core.js';
 import { DataProcess } from './data-process/index.js';
 import type { NamenodeEnv } from './env.js';
@@ -54,7 +55,9 @@ async function startMember(
     applied: () => running.services.applied(),
     replaced: (done) => running.services.stateReplaced(done),
   };
+  if (alone || bootstrap) checkNotOfApache(config, env.disk);
   const core = await openCore(config, env, nodeConfig, alone || bootstrap, listener, lifecycle);
+  await keepApacheFenced(config, env, core.machine, lifecycle);
   const running = await openServices(config, env, core, lifecycle);
   const { replicator } = core;
   const { mustJoin } = replicator;

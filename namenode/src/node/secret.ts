@@ -28,7 +28,7 @@ export function openSecret(config: Config, directory: string, bootstraps: boolea
         `this node does not know the secret of its cluster: ${path} is missing or incomplete. Copy the file ` +
           `of another member to this path, for example\n  scp MEMBER:${path} ${path}\nand start again. ` +
           (config.get(options.federationRoot) === undefined
-            ? 'If there is no cluster yet, create it on one namenode: start that one with --bootstrap.'
+            ? 'If there is no cluster yet, create it on one namenode: start that one with --bootstrap, or with --adopt to take over from Apache HDFS.'
             : 'All nameservices of a federation have the secret of its root group.'),
       );
     }

@@ -109,7 +109,7 @@ function checkSame(first: ApacheVersion, other: ApacheVersion, directory: string
 }
 
 /** Without this file, nobody could tell that the newest edits are lost. */
-async function seenTxidOf(directory: string): Promise<number> {
+export async function seenTxidOf(directory: string): Promise<number> {
   const path = join(directory, 'current', 'seen_txid');
   const text = (await readText(path, MAX_TEXT_BYTES))?.trim();
   if (text !== undefined && /^\d{1,15}$/.test(text)) return Number(text);

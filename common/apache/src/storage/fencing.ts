@@ -8,10 +8,10 @@ import { formatProperties } from '@rfs/base/java-text';
 import { ownNameservice } from '@rfs/client/namenodes';
 import { hasSubcode } from '@rfs/protocol/exceptions';
 import { protocols } from '@rfs/protocol/rpc';
-import { type ApacheStorage, locationsOf, openApacheStorage } from './directories.js';
+import { type ApacheStorage, locationsOf, openApacheStorage, seenTxidOf } from './directories.js';
 import { type ApacheEnv, callOnce } from './journal-node.js';
 import { Quorum } from './quorum.js';
-import { FENCED, NAME_NODE, versionEntries, versionPath } from './version.js';
+import { FENCED, NAME_NODE, readVersion, versionEntries, versionPath } from './version.js';
 
 /**
  * Throws StartRefused while one of Apache's namenodes runs, or may run. Call it before this process locks the name
@@ -51,7 +51,7 @@ export async function checkApacheStopped(config: Config, env: ApacheEnv): Promis
  */
 export async function fenceApache(storage: ApacheStorage, env: ApacheEnv): Promise<void> {
   if (storage.journal !== undefined) await new Quorum(storage.journal, storage, env).fence();
-  for (const directory of storage.directories) await fenceDirectory(directory);
+  for (const directory of storage.directories) await setStorageType(directory, FENCED);
 }
 
 /** True if the directories or a journal node are fenced. Throws StartRefused if no majority of the journal nodes answers. */
@@ -60,9 +60,19 @@ export async function isFenced(storage: ApacheStorage, env: ApacheEnv): Promise<
   return new Quorum(storage.journal, storage, env).isFenced();
 }
 
-/** Keeps Apache's namenode from starting with this name directory. */
-export function fenceDirectory(directory: string): Promise<void> {
-  return setStorageType(directory, FENCED);
+/**
+ * Fences a name directory in which a namenode of rfs runs, unless it is of another cluster. Throws StartRefused if Apache
+ * has got further there than rfs's log, which has gone on from Apache's last txid: the cluster has gone back then.
+ */
+export async function fenceIfStale(directory: string, clusterId: string, appliedIndex: number): Promise<void> {
+  const version = await readVersion(directory);
+  if (version?.clusterId !== clusterId || version.isFenced) return;
+  const seenTxid = await seenTxidOf(directory);
+  if (seenTxid <= appliedIndex) return setStorageType(directory, FENCED);
+  throw new StartRefused(
+    `Apache's namenode has reached transaction ${seenTxid} in ${directory}, and rfs only ${appliedIndex}. rfs would delete ` +
+      'the newer blocks. Start Apache\'s namenode. To move in again, first remove all but "current" from the name directories',
+  );
 }
 
 /**

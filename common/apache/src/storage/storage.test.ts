@@ -9,9 +9,10 @@ import { lockDirectory } from '@rfs/base/disk';
 import { HAServiceStateProto } from '@rfs/protocol/messages';
 import { ProtocolTable, protocols, RpcServer } from '@rfs/protocol/rpc';
 import { newestImage, openApacheStorage } from './directories.js';
-import { checkApacheStopped, fenceApache, unfenceApache } from './fencing.js';
+import { checkApacheStopped, fenceApache, fenceIfStale, unfenceApache } from './fencing.js';
 import { QJOURNAL } from './journal-node.js';
 import { edits, env, nameDirectories } from './storage.fixture.js';
+import { readVersion } from './version.js';
 
 function flipped(bytes: Buffer, at: number): Buffer {
   return Buffer.from(bytes).fill(0x55, at, at + 1);
@@ -149,4 +150,15 @@ test("Apache counts as running while a directory is locked, or another namenode 
   await assert.rejects(checkApacheStopped(config, env), /Apache's namenode nn2 at \S+ runs/);
   rfsIsRfs = true;
   await checkApacheStopped(config, env);
+});
+
+test('a namenode that has joined fences its own directory, unless Apache has taken the cluster back', async (t) => {
+  const { top, put } = nameDirectories(t);
+  const directory = join(top, 'a');
+  put('a', 'seen_txid', '50');
+  await fenceIfStale(directory, 'CID-other', 60);
+  await assert.rejects(fenceIfStale(directory, 'CID-1', 49), /has reached transaction 50/);
+  assert.equal((await readVersion(directory))?.isFenced, false);
+  await fenceIfStale(directory, 'CID-1', 50);
+  assert.equal((await readVersion(directory))?.isFenced, true);
 });

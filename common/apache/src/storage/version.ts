@@ -21,7 +21,7 @@ export interface ApacheVersion {
   /** The time of the format or of the last upgrade. Datanodes compare it with their own. */
   readonly cTime: number;
   readonly layoutVersion: number;
-  /** True if Apache cannot start from this directory, because of `fenceDirectory`. */
+  /** True if Apache cannot start from this directory, because of `fenceApache`. */
   readonly isFenced: boolean;
 }
 

@@ -28,6 +28,19 @@ export function memberAddress(config: Config): Listening {
   return { bindHost: config.get(options.rpcBindHost) ?? host, port, host };
 }
 
+/** Where the service RPC port listens, if there is one. Throws StartRefused if that is the member port. */
+export function serviceAddress(config: Config): Address | undefined {
+  const address = config.get(options.serviceAddress);
+  if (address === undefined) return undefined;
+  if (address.port !== 0 && address.port === memberAddress(config).port) {
+    throw new StartRefused(
+      `${options.serviceAddress.key} has port ${address.port}, which the members of the group need. Give each namenode ` +
+        `another one for them, in ${options.memberAddress.key}.NAMESERVICE.ID`,
+    );
+  }
+  return { host: config.get(options.serviceBindHost) ?? address.host, port: address.port };
+}
+
 /** The address of an HTTP port; by default of the one that this node tells others. */
 export function httpAddress(config: Config, scheme = httpSchemeOf(config)): Listening {
   const { host, port } = config.get(scheme === 'http' ? options.namenodeHttpAddress : options.namenodeHttpsAddress);

@@ -19,7 +19,7 @@ import type { NamenodeEnv } from '../env.js';
 import type { NamenodeServices } from '../open-services.js';
 import { reconfigurationOf } from '../reconfiguration.js';
 import { settled } from '../storage/storage.js';
-import { rpcAddress } from './addresses.js';
+import { rpcAddress, serviceAddress } from './addresses.js';
 import { listen } from './listening.js';
 
 /** Where an open port can be reached. */
@@ -85,6 +85,7 @@ export async function openRpcServer(
       listen(log, {
         host: listening.bindHost,
         port: listening.port,
+        service: serviceAddress(config),
         auxiliaryPorts: config.get(options.auxiliaryPorts),
         sendsQop: config.get(options.sendQop),
         table,

@@ -117,7 +117,7 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
   group(
     'missing',
     'Clients, datanodes and operators share the RPC ports of a namenode.',
-    'dfs.namenode.servicerpc-* dfs.namenode.lifeline.* dfs.datanode.lifeline.*',
+    'dfs.namenode.lifeline.* dfs.datanode.lifeline.*',
   ),
   group(
     'missing',

@@ -1,7 +1,7 @@
 import type { ConfigRule } from '../config.js';
 import { protectionRules } from '../hadoop/protection.js';
 import { option, optional } from '../option.js';
-import { boolean, choice, decimal, duration, integer, size, text } from '../types.js';
+import { address, boolean, choice, decimal, duration, integer, size, text } from '../types.js';
 import { auditOptions } from './audit.js';
 import { commonOptions } from './common.js';
 import { flightOptions } from './flight.js';
@@ -72,6 +72,18 @@ export const namenodeOptions = {
     help:
       'Who may run datanodes, besides superusers: users separated by commas, a space, then groups; * allows ' +
       'everybody.',
+  }),
+  serviceAddress: optional({
+    key: 'dfs.namenode.servicerpc-address',
+    type: address(),
+    scoped: true,
+    help: "One more RPC port with the same protocols. Apache's datanodes and its haadmin use it if it is set.",
+  }),
+  serviceBindHost: optional({
+    key: 'dfs.namenode.servicerpc-bind-host',
+    type: text(),
+    scoped: true,
+    help: 'The address on which that port listens, if it is not its host.',
   }),
   rpcBindHost: optional({
     key: 'dfs.namenode.rpc-bind-host',

@@ -1,3 +1,4 @@
+import type { Address } from '@rfs/base/address';
 import { ByteReader } from '@rfs/base/bytes';
 import { acceptedConnections, ConnectionLimit } from '@rfs/base/connections';
 import type { Clock, Timer } from '@rfs/base/env';
@@ -22,6 +23,8 @@ export interface RpcServerOptions extends Admission {
   readonly port: number;
   /** More ports on the same host. They share the table, the limits and the statistics (Server.addAuxiliaryListener). */
   readonly auxiliaryPorts?: readonly number[] | undefined;
+  /** One more port, which may be on another interface. */
+  readonly service?: Address | undefined;
   /** True when the calls at auxiliary ports tell the protection of their connection: see Identity.qop. */
   readonly sendsQop?: boolean;
   /** The ports whose qualities of protection are not those of `authentication`. */
@@ -124,17 +127,20 @@ export class RpcServer implements ConnectionHost {
   /** Opens the ports. The result is an Error if that fails for any of them, and then none stays open. */
   static listen(options: RpcServerOptions, done: (result: RpcServer | Error) => void): void {
     for (const protocol of options.table.protocols) options.acls?.assertKnown(protocol);
-    new RpcServer(options).openPorts([options.port, ...(options.auxiliaryPorts ?? [])], done);
+    const { host, port: main, auxiliaryPorts = [], service } = options;
+    const addresses = [main, ...auxiliaryPorts].map((port) => ({ host, port }));
+    new RpcServer(options).openPorts(service === undefined ? addresses : [...addresses, service], done);
   }
 
-  private openPorts([port, ...rest]: readonly number[], done: (result: RpcServer | Error) => void): void {
-    if (port === undefined) {
+  private openPorts([address, ...rest]: readonly Address[], done: (result: RpcServer | Error) => void): void {
+    if (address === undefined) {
       done(this);
       return;
     }
-    const { host, secret, certificate, authentication, authToLocal, qopsByPort, sendsQop = false } = this.options;
+    const { host, port } = address;
+    const { secret, certificate, authentication, authToLocal, qopsByPort, sendsQop = false } = this.options;
     const tls = secret?.tls ?? (certificate && certificateTls(certificate));
-    const reportsQop = sendsQop && this.listeners.length > 0;
+    const reportsQop = sendsQop && this.listeners.length > 0 && address !== this.options.service;
     const admission = {
       secret,
       authToLocal,

@@ -99,7 +99,6 @@ export async function lockNameDirectories(config: Config, env: OfflineEnv, lifec
   const unmet = unmetRequirement(config, paths);
   if (unmet !== undefined) throw new StartRefused(`${unmet}. Correct it, or ${options.nameDirs.key}`);
   for (const path of paths) {
-    checkNotOfApache(env.disk, path);
     makeDurableDirectory(env.disk, path);
     setPermissions(path, config.get(options.nameDirPermissions));
     await lifecycle.open(
@@ -148,12 +147,4 @@ function unmetRequirement(config: Config, working: readonly string[]): string | 
   return working.length < minimum
     ? `${options.minimumDirs.key} is ${minimum}, but the node has ${working.length}`
     : undefined;
-}
-
-/** Such a directory is not empty, although it has no journal. */
-function checkNotOfApache(disk: Disk, directory: string): void {
-  if (!disk.exists(join(directory, 'current', 'VERSION')) || disk.exists(join(directory, JOURNAL))) return;
-  throw new StartRefused(
-    `${directory} holds a file system of Apache HDFS, which rfs cannot read. Give ${options.nameDirs.key} a directory of its own`,
-  );
 }
