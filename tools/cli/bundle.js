@@ -49,6 +49,7 @@ const builds = await Promise.all([
   buildScript(),
   buildThreads(
     '../../namenode/dist/admin/backup/backup-thread.js',
+    '../../namenode/dist/adoption/export/image-thread.js',
     '../../namenode/dist/admin/export/export-thread.js',
     '../../namenode/dist/admin/query/query-process.js',
     '../../namenode/dist/node/data-process/data-process.js',

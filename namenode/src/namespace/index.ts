@@ -39,6 +39,7 @@ export {
   type Inode,
   InodeFlag,
   InodeKind,
+  NO_QUOTA,
   pathOf,
   RETAINED_ROOT_ID,
   RETAINED_ROOT_NAME,
@@ -179,15 +180,17 @@ export type { Refusal } from './refusal.js';
 export { safeModeRefusal } from './refusal.js';
 export { RETRY_EXPIRY_MS } from './retry-cache/retry-cache.js';
 export { StateHash, stateHash } from './rows/hash.js';
-export { HARD_NAME_BYTES, Table, tableBounds } from './rows/keys.js';
+export { HARD_NAME_BYTES, idInKey, nameInKey, Table, tableBounds } from './rows/keys.js';
 export type { Limits } from './rows/limits.js';
 export type { BlockRow } from './rows/records.js';
-export { BlockState, type IdentityRow } from './rows/records.js';
+export { BlockState, decodeBlock, type IdentityRow } from './rows/records.js';
 export { RESIDENT_ROWS } from './rows/resident-rows.js';
 export { MAX_NAME_LENGTH, MAX_OWNERS_AND_GROUPS } from './rows/string-table.js';
 export { NEWEST_VERSION, RELEASE, type Release } from './rows/versions.js';
-export type { MappedBlock } from './snapshots/snapshot-blocks.js';
+export { decodeRowVersion, type RowVersion, rowKeyOfVersion, snapshotOfVersion } from './snapshots/row-versions.js';
+export { findSnapshotBlock, type MappedBlock } from './snapshots/snapshot-blocks.js';
 export type { Snapshot } from './snapshots/snapshot-manager.js';
+export { SnapshotRows } from './snapshots/snapshot-rows.js';
 export {
   COMMAND_ENTRY,
   type CommittedEntry,

@@ -25,7 +25,7 @@ import { stateIn } from './reads/stored-namespace.js';
 import { notBootstrapped } from './refusal.js';
 import { RetryCache } from './retry-cache/retry-cache.js';
 import { MetaRow } from './rows/keys.js';
-import { DEFAULT_LIMITS, decodeLimits, type Limits } from './rows/limits.js';
+import { type Limits, limitsIn } from './rows/limits.js';
 import { decodeIdentity, type IdentityRow, type StateRow } from './rows/records.js';
 import { StringTable } from './rows/string-table.js';
 import { FIRST_VERSION, RELEASE, type Release } from './rows/versions.js';
@@ -392,7 +392,7 @@ export class StateMachine {
     tree.federation = Federation.load(store);
     tree.use(store);
     const state = this.readState();
-    return new BatchView(tree, state, leases, new EventBuffer(), this.readLimits(), this.readIdentity());
+    return new BatchView(tree, state, leases, new EventBuffer(), limitsIn(this.store), this.readIdentity());
   }
 
   private readState(): StateRow {
@@ -413,13 +413,6 @@ export class StateMachine {
       blockCount: 0,
       detachedCount: 0,
     };
-  }
-
-  private readLimits(): Limits {
-    const value = this.store.get(this.tree.keys.meta(MetaRow.LIMITS));
-    if (value === undefined) return DEFAULT_LIMITS;
-    this.reader.reset(value);
-    return decodeLimits(this.reader);
   }
 
   private readIdentity(): IdentityRow | undefined {

@@ -21,6 +21,7 @@ import { fetchIdentity } from './federation/root-group.js';
 import { openGroup, type RaftMember } from './group.js';
 import type { NodeConfig } from './node-config.js';
 import { rpcAddress } from './ports/addresses.js';
+import { checkNotExported } from './storage/directories/files.js';
 import { type NameDirectories, openNameDirectories } from './storage/directories/name-directories.js';
 import { openLocalState } from './storage/local-state.js';
 import { openRemoteState } from './storage/remote-state.js';
@@ -53,6 +54,7 @@ export async function openCore(
   lifecycle: Lifecycle,
 ): Promise<NamenodeCore> {
   const directories = await openNameDirectories(config, env, lifecycle);
+  checkNotExported(env.disk, directories.first);
 
   const unset = defaultStoragePolicy(config);
   const policyOf: PolicyOf = (owner) => {

@@ -186,7 +186,6 @@ describe('rfs dfsadmin on a cluster', () => {
         "refresh: Identifier 'x' does not exist in RefreshRegistry. Valid options are: \n",
       ],
       [['-rollingUpgrade', 'prepare'], /^rollingUpgrade: No preparation is needed: install the newer version on one/],
-      [['-fetchImage', '.'], /^fetchImage: there is no image; to back up the namespace, use "rfs backup/],
       [['-restoreFailedStorage', 'x'], 'restoreFailedStorage valid args are true|false|check\n'],
     ] as const) {
       const { code, err } = await admin(...words);

@@ -25,7 +25,8 @@ const NAMENODE: readonly Row[] = [
   // The plain overview is here only if the console is missing.
   ['/', 'stranger', 'GET /index.html'],
   ['/auth/session', 'stranger', 'DELETE /auth/session'],
-  ...gets('user', '/plain /topology /imagetransfer /fsck /events /auth/token'),
+  ...gets('user', '/plain /topology /fsck /events /auth/token'),
+  ['/imagetransfer', 'superuser', 'GET /imagetransfer?getimage=1&txid=latest'],
   ...gets(
     'user',
     api('me overview updates history events datanodes problems busiest quotas space balance members/new'),

@@ -30,3 +30,8 @@ const SYSTEM = 3;
 export const STORAGE_POLICY_XATTR = { namespace: SYSTEM, name: 'hsm.block.storage.policy.id' };
 /** The one with its erasure coding policy: an int32 length and the name (FSDirErasureCodingOp). */
 export const EC_POLICY_XATTR = { namespace: SYSTEM, name: 'hdfs.erasurecoding.policy' };
+
+/** The name of the image that ends with this transaction (NNStorage.getImageFileName). */
+export function imageName(txid: number): string {
+  return `fsimage_${String(txid).padStart(19, '0')}`;
+}

@@ -53,12 +53,22 @@ export async function openExport(
 }
 
 /** Asks the namenodes one after the other for a backup of all nameservices, and returns its bytes. Throws FailureError. */
-export function fetchBackup(client: ExportClient): Promise<AsyncIterable<Uint8Array>> {
+export async function fetchBackup(client: ExportClient): Promise<AsyncIterable<Uint8Array>> {
+  return (await download(client, '/api/v1/backup', 'backup')).bytes;
+}
+
+/** Asks for an image of Apache HDFS, as `dfsadmin -fetchImage` does. Throws FailureError, and so does reading the bytes. */
+export async function openImage(client: ExportClient) {
+  const { headers, bytes } = await download(client, '/imagetransfer?getimage=1&txid=latest', 'image');
+  return { name: headers.get('x-image-edits-name') ?? '', md5: headers.get('x-md5-digest'), bytes };
+}
+
+function download(client: ExportClient, path: string, what: string) {
   return askInTurn(client, async (address) => {
-    const url = client.http.urlOf(address, '/api/v1/backup');
+    const url = client.http.urlOf(address, path);
     try {
       const response = await client.http.fetch(url);
-      if (response.ok) return backupIn(response, url.host);
+      if (response.ok) return { headers: response.headers, bytes: bytesIn(response, `the ${what} from ${url.host}`) };
       return new FailureError(refusalIn(await response.text(), `${url.host} answers ${response.status}`));
     } catch (error) {
       return new FailureError(noAnswer(error, url.host));
@@ -66,11 +76,11 @@ export function fetchBackup(client: ExportClient): Promise<AsyncIterable<Uint8Ar
   });
 }
 
-async function* backupIn(response: Response, host: string): AsyncGenerator<Uint8Array, void> {
+async function* bytesIn(response: Response, what: string): AsyncGenerator<Uint8Array, void> {
   try {
     yield* bodyOf(response);
   } catch (error) {
-    const text = `the backup from ${host} has broken off (${reasonOf(error as Error)}). The log of that namenode says why`;
+    const text = `${what} has broken off (${reasonOf(error as Error)}). The log of that namenode says why`;
     throw new FailureError(failure('IOException', text));
   }
 }

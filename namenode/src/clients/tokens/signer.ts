@@ -30,7 +30,11 @@ export class TokenSigner {
   private readonly keyIntervalMs: number;
   private readonly tree: { readonly store: StoreReader };
 
-  constructor(secret: ClusterSecret, { keyIntervalMs }: TokenConfig, tree: { readonly store: StoreReader }) {
+  constructor(
+    secret: ClusterSecret,
+    { keyIntervalMs }: Pick<TokenConfig, 'keyIntervalMs'>,
+    tree: { readonly store: StoreReader },
+  ) {
     this.tree = tree;
     this.secret = secret;
     this.keyIntervalMs = keyIntervalMs;
@@ -41,7 +45,7 @@ export class TokenSigner {
     kind: string,
     service: string,
   ): TokenProto {
-    const named = { masterKeyId: Math.floor(token.issueDateMs / this.keyIntervalMs) % 2 ** 31, ...token };
+    const named = { masterKeyId: this.keyIdAt(token.issueDateMs), ...token };
     const identifier = encodeDelegationToken(named);
     return { identifier, password: this.passwordOf(identifier, named), kind, service };
   }
@@ -54,8 +58,17 @@ export class TokenSigner {
 
   /** @param token what `identifier` says */
   passwordOf(identifier: Uint8Array, token: DelegationToken): Uint8Array {
-    const key = this.apacheKeyOf(identifier, token) ?? this.secret.deriveKey('delegation token', token.masterKeyId);
+    const key = this.apacheKeyOf(identifier, token) ?? this.derivedKey(token.masterKeyId);
     return tokenPassword(key, identifier);
+  }
+
+  /** The id of the derived key for the tokens that are issued at this time. */
+  keyIdAt(issueDateMs: number): number {
+    return Math.floor(issueDateMs / this.keyIntervalMs) % 2 ** 31;
+  }
+
+  derivedKey(masterKeyId: number): Uint8Array {
+    return this.secret.deriveKey('delegation token', masterKeyId);
   }
 
   /** Apache's old images have its keys. So each is good only for the very identifiers that it is known to have signed. */

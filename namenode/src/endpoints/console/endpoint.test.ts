@@ -85,6 +85,8 @@ async function open(t: TestContext, directory?: string, leader?: () => string | 
       listener.moved(threshold, 5);
       return () => listener.ended('It was stopped.');
     },
+    isSecure: true,
+    openImage: async () => ({ name: 'fsimage_1', sizeBytes: 5, md5: '', bytes: Readable.from([Buffer.from('image')]) }),
     openBackup: async (user) => Readable.from([`backup for ${user}`], { objectMode: false }),
     startExport: ({ path, table, user }, listener) => {
       if (path === '/slow') return { more: () => undefined, stop: () => undefined };
@@ -242,6 +244,14 @@ test('only one balancer runs at a time, and it can be stopped', async (t) => {
     (await order({ run: true, threshold: 0 })).RemoteException.message,
     'body.threshold: Expected number to be greater or equal to 1',
   );
+});
+
+test('in a secure cluster only a superuser gets an image, and only the latest', async (t) => {
+  const { ask } = await open(t);
+  const latest = '/imagetransfer?getimage=1&txid=latest';
+  assert.match((await ask(`${latest}&user.name=ann`)).text, /AccessControlException/);
+  assert.match((await ask('/imagetransfer?getimage=1&txid=7&user.name=root')).text, /no earlier images/);
+  assert.equal((await ask(`${latest}&user.name=root`)).text, 'image');
 });
 
 test('only a superuser gets a backup', async (t) => {

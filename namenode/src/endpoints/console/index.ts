@@ -16,6 +16,7 @@ import { type ChangeFeed, ChangeStreams } from './changes/endpoint.js';
 import { addApi } from './endpoint.js';
 import { Events } from './events.js';
 import { ExportEndpoint } from './exports.js';
+import { addImage, type ImageEndpointOptions } from './image.js';
 import type { ArchiveFile } from './monitoring/archive.js';
 import { Monitor } from './monitoring/monitor.js';
 import { describePaths } from './openapi.js';
@@ -40,7 +41,11 @@ import { type WholeTreeExportOptions, wholeTreeExports } from './whole-tree/expo
 
 export { type AskPeer, Pages, type RunBalancer };
 
-export interface ConsoleOptions extends FileOptions, BackupEndpointOptions, WholeTreeExportOptions {
+export interface ConsoleOptions
+  extends FileOptions,
+    BackupEndpointOptions,
+    ImageEndpointOptions,
+    WholeTreeExportOptions {
   readonly clock: Clock;
   readonly view: NamenodeView;
   readonly group: () => DescribeGroupResponseProto;
@@ -118,6 +123,7 @@ export function openConsole(options: ConsoleOptions): Console {
     events.addTo(scope);
     new ExportEndpoint(options).addTo(scope);
     addBackup(scope, options);
+    addImage(scope, options);
     changes.addTo(scope);
     // The next leader reports only its own balancer, and that one could not start while this one is still running.
     const unwatch = options.watchGroup(() => {

@@ -6,7 +6,7 @@ import { HttpAuthenticator } from '@rfs/protocol/http';
 import { hadoopPages, openHttp } from './index.js';
 import { DATANODE, SNAPSHOT } from './snapshot.fixture.js';
 
-test('scripts and commands find the settings and the racks where Apache has them, and learn that there is no image', async (t) => {
+test('scripts and commands find the settings and the racks where Apache has them', async (t) => {
   const datanodes = [DATANODE, { ...DATANODE, rack: '/a', hostName: 'two' }];
   const setting = { name: 'dfs.replication', value: '3', default: '3', source: 'default', meaning: '' };
   const plugin = hadoopPages({ snapshot: () => ({ ...SNAPSHOT, datanodes }) }, () => [setting]);
@@ -32,6 +32,4 @@ test('scripts and commands find the settings and the racks where Apache has them
     { '/a': [{ ip: '127.0.0.1:33187', hostname: 'two' }] },
     { '/default-rack': [{ ip: '127.0.0.1:33187', hostname: 'localhost' }] },
   ]);
-  const image = await ask('/imagetransfer?getimage=1&txid=latest', 'text/html');
-  assert.deepEqual([image.status, image.statusText.includes('rfs meta export')], [501, true]);
 });

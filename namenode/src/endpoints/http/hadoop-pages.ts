@@ -4,9 +4,6 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { COMMON_HEADERS } from './server.js';
 import type { DatanodeFacts, NamenodeView } from './view.js';
 
-/** Java shows its users this text, but not the body of a refusal. */
-const NO_IMAGE = 'rfs has no image file; "rfs meta export" writes the namespace as a table';
-
 /** Pages of Apache's namenode that scripts and commands read: the settings, and the racks with their datanodes. */
 export function hadoopPages(view: NamenodeView, settings: () => readonly SettingFacts[]): HttpPlugin {
   return (scope) => {
@@ -15,11 +12,6 @@ export function hadoopPages(view: NamenodeView, settings: () => readonly Setting
       return reply.code(status).headers(COMMON_HEADERS).type(type).send(body);
     });
     scope.get('/topology', (request, reply) => sendTopology(view.snapshot().datanodes, request, reply));
-    // For `dfsadmin -fetchImage`. A browser's Accept header, which Java sends too, would get the console.
-    scope.get('/imagetransfer', (_request, reply) => {
-      reply.raw.statusMessage = NO_IMAGE;
-      return reply.code(501).headers(COMMON_HEADERS).type('text/plain;charset=utf-8').send(`${NO_IMAGE}\n`);
-    });
   };
 }
 

@@ -3,6 +3,7 @@ import { NewerRelease } from '@rfs/base/failure';
 import type { StoreReader } from '@rfs/base/store';
 import { Federation, groupIdOf } from '../mounts/federation.js';
 import { Keys, MetaRow } from '../rows/keys.js';
+import { type Limits, limitsIn } from '../rows/limits.js';
 import { decodeIdentity, decodeState, type IdentityRow, type StateRow } from '../rows/records.js';
 import { StringTable } from '../rows/string-table.js';
 import { RELEASE } from '../rows/versions.js';
@@ -13,6 +14,7 @@ export interface StoredNamespace {
   readonly tree: Tree;
   readonly state: StateRow;
   readonly identity: IdentityRow;
+  readonly limits: Limits;
   readonly clusterId: string;
   readonly groupId: string;
 }
@@ -38,7 +40,14 @@ export function openStored(store: StoreReader): StoredNamespace | undefined {
   tree.snapshots.load(store);
   tree.federation = Federation.load(store);
   tree.use(store);
-  return { tree, state, identity, clusterId, groupId: groupIdOf(clusterId, tree.federation?.nonRootName) };
+  return {
+    tree,
+    state,
+    identity,
+    limits: limitsIn(store),
+    clusterId,
+    groupId: groupIdOf(clusterId, tree.federation?.nonRootName),
+  };
 }
 
 /**

@@ -1,5 +1,7 @@
-import type { ByteReader, ByteWriter } from '@rfs/base/bytes';
+import { ByteReader, type ByteWriter } from '@rfs/base/bytes';
+import type { StoreReader } from '@rfs/base/store';
 import type { ConfigureCommand } from '../../generated/command.js';
+import { Keys, MetaRow } from './keys.js';
 
 /**
  * The limits that operations must respect. They are equal on all replicas, because they are in the log (the CONFIGURE
@@ -83,7 +85,13 @@ export function encodeLimits(writer: ByteWriter, limits: Limits): void {
   writer.utf8(limits.protectedDirectories);
 }
 
-export function decodeLimits(reader: ByteReader): Limits {
+/** The limits in a store; the defaults until the first leader has set them. */
+export function limitsIn(store: StoreReader): Limits {
+  const row = store.get(new Keys().meta(MetaRow.LIMITS));
+  return row === undefined ? DEFAULT_LIMITS : decodeLimits(new ByteReader(row));
+}
+
+function decodeLimits(reader: ByteReader): Limits {
   return {
     permissionsEnabled: reader.uint8() !== 0,
     maxComponentLengthBytes: reader.uint32(),

@@ -25,7 +25,7 @@ export function aclOf({ store, keys, acls }: Pick<Tree, 'store' | 'keys' | 'acls
  * The attributes of an inode; the ones that were set last come first. Most inodes have none, and then the store is not
  * read.
  */
-export function xattrsOf({ store, keys }: Tree, inode: Inode): XAttr[] {
+export function xattrsOf({ store, keys }: Pick<Tree, 'store' | 'keys'>, inode: Inode): XAttr[] {
   if ((inode.flags & InodeFlag.HAS_XATTRS) === 0) return [];
   const row = store.get(keys.ofInode(Table.XATTRS, inode.id));
   if (row === undefined) return [];

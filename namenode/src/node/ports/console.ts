@@ -12,6 +12,7 @@ import { openBackupStream } from '../backup/stream.js';
 import { defaultStoragePolicy } from '../config.js';
 import type { NamenodeCore } from '../core.js';
 import { NODE_FILES } from '../storage/directories/files.js';
+import { imagesOf } from './image.js';
 import type { Namenode } from './namenode.js';
 
 /** Several times what a namenode writes. A longer monitoring.json is damaged, and would only fill the memory. */
@@ -34,6 +35,8 @@ export function consoleOf(namenode: Namenode, { view, askPeer, nameservices, pag
         env.log.warn('the backup of a user has failed', { user, reason: message }),
       );
     },
+    isSecure: isSecure(config),
+    openImage: imagesOf(namenode),
     misses: core.machine.misses,
     feed: feedOf(namenode),
     monitoringFile: monitoringFileOf(core),

@@ -178,6 +178,13 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   { path: 'namenode/src/admin/export/exports.ts', kinds: ['process'], reason: 'starts the thread of an export' },
   { path: 'namenode/src/admin/backup/thread-reader.ts', kinds: ['process'], reason: 'starts the thread of a backup' },
   { path: 'namenode/src/admin/backup/backup-thread.ts', kinds: ['process'], reason: 'is the thread of a backup' },
+  { path: 'namenode/src/adoption/export/fetch.ts', kinds: ['fs', 'process'], reason: 'starts the thread of an image' },
+  { path: 'namenode/src/adoption/export/image-thread.ts', kinds: ['process'], reason: 'is the thread of an image' },
+  {
+    path: 'namenode/src/adoption/export/image-file.ts',
+    kinds: ['fs', 'chance'],
+    reason: 'writes an image with its MD5, in a thread that may block',
+  },
   { path: 'namenode/src/node/backup/', kinds: ['fs'], reason: 'the files of backups' },
   { path: 'namenode/src/admin/query/sandbox.ts', kinds: ['process'], reason: 'starts the process of a query' },
   {
@@ -272,6 +279,11 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     reason: 'the lists of policies and paths that the user names',
   },
   { path: 'tools/cli/src/commands/debug/meta-file.ts', kinds: ['fs'], reason: 'the replica that the user names' },
+  {
+    path: 'tools/cli/src/commands/dfsadmin/fetch-image.ts',
+    kinds: ['fs', 'chance'],
+    reason: 'saves an image, and checks its MD5',
+  },
   { path: 'tools/cli/src/commands/dfsadmin/text/host-names.ts', kinds: ['net'], reason: 'finds names of addresses' },
   {
     path: 'tools/cli/src/cluster/',

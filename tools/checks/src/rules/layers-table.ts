@@ -97,6 +97,7 @@ export const DIRECTORIES: Readonly<Record<string, readonly string[]>> = {
   'namenode/src/consensus/raft': ['generated', 'messages'],
   'namenode/src/namespace': ['generated', 'messages'],
   'namenode/src/blocks': ['generated', 'messages', 'namespace'],
+  'namenode/src/adoption/export': ['clients', 'namespace', 'store'],
   'namenode/src/store': [],
   'namenode/src/adoption/import': ['namespace'],
   'namenode/src/consensus/journal': ['generated', 'messages', 'consensus/raft'],

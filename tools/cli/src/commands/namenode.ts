@@ -5,6 +5,7 @@ import { configure, NAMENODE, reasonOf, runInForeground, systemEnv } from '../da
 import { refuse, UsageError } from '../options/index.js';
 import type { Command } from '../terminal/index.js';
 import { spawnBalancer } from './balancer/background.js';
+import { exportCommand } from './export-namespace.js';
 import { migrateStoreCommand } from './migrate-store.js';
 import { scopeOf } from './namenode-scope.js';
 
@@ -32,6 +33,9 @@ export const namenode: Command = {
     const env = { ...system, reread, runBalancer, consoleDirectory: CONSOLE };
     const newStore = parameters['migrate-store'];
     if (newStore !== undefined) return migrateStoreCommand(config, env, newStore, context.terminal);
+    if (switches.has('export')) return exportCommand(config, env, switches.has('force'), context.terminal);
+    if (switches.has('force'))
+      return refuse('rfs namenode', new UsageError('--force needs --export'), context.terminal);
     const refusal = (error: unknown): string => `rfs namenode: ${reasonOf(error, TABLE, config)}`;
     try {
       if (switches.has('adopt')) await (await import('./adopt/index.js')).adoptBeforeStart(config, system);

@@ -26,6 +26,8 @@ export const NAMENODE = {
     bootstrap: 'create a new filesystem in an empty directory; a single namenode does this unless datanodes have one',
     adopt:
       "first take the filesystem over from Apache's stopped namenodes, unless that has happened (docs/moving-in.md)",
+    export: "do not start; write the namespace as an image from which Apache's namenode starts",
+    force: 'with --export: go on although Apache may lose files, or be unable to read them',
   },
   parameters: {
     'migrate-store':

@@ -9,7 +9,8 @@ import org.apache.hadoop.ipc.RemoteException;
 
 /**
  * Prints all that a superuser can see of the default file system, also in snapshots, in a stable order. Each line is
- * "KIND PATH FACTS". A question that fails gives "KIND PATH ERROR class".
+ * "KIND PATH FACTS". A question that fails gives "KIND PATH ERROR class". What a restart of Apache's namenode changes is
+ * left out, except for the kinds "usage" and "modified".
  */
 public class Dump {
   static final PrintStream OUT = new PrintStream(System.out, false, java.nio.charset.StandardCharsets.UTF_8);
@@ -30,6 +31,9 @@ public class Dump {
     for (var all = fs.listCacheDirectives(null); all.hasNext(); ) rest.add("directive " + all.next().getInfo());
     for (var all = fs.listOpenFiles(EnumSet.of(OpenFilesIterator.OpenFilesType.ALL_OPEN_FILES), "/"); all.hasNext(); ) {
       var each = all.next();
+      // After a restart, Apache also lists open files that only snapshots have.
+      var now = fs.getClient().getFileInfo(each.getFilePath().startsWith("/") ? each.getFilePath() : "/");
+      if (now == null || now.getFileId() != each.getId()) continue;
       rest.add("open " + each.getFilePath() + " " + each.getId() + " " + each.getClientName() + " " + each.getClientMachine());
     }
     rest.forEach(OUT::println);
@@ -45,7 +49,9 @@ public class Dump {
       OUT.println("snapshot " + path + " " + all[at].getSnapshotID());
       walk(path.toString(), (HdfsFileStatus) fs.getFileStatus(path));
       var next = at + 1 < all.length ? all[at + 1].getFullPath().getName() : "";
-      print("diff", path, () -> fs.getSnapshotDiffReport(root, path.getName(), next).getDiffList().stream().map(Object::toString).sorted().toList());
+      Callable<List<String>> diff = () -> fs.getSnapshotDiffReport(root, path.getName(), next).getDiffList().stream().map(Object::toString).sorted().toList();
+      print("diff", path, () -> diff.call().stream().filter(each -> !each.startsWith("M")).toList());
+      print("modified", path, () -> diff.call().stream().filter(each -> each.startsWith("M")).toList());
     }
   }
 
@@ -54,10 +60,11 @@ public class Dump {
     boolean present = !name.contains("/.snapshot/");
     print("inode", path, () -> List.of(status.getFileId(), status.getPermission(), status.getOwner(), status.getGroup(), status.getLen(),
         status.getReplication(), status.getBlockSize(), status.isSymlink() ? status.getSymlink() : "-", status.isEncrypted()));
-    print("times", path, () -> List.of(status.getModificationTime(), status.getAccessTime()));
+    print("times", path, () -> List.of(status.getModificationTime(), status.isDirectory() ? 0 : status.getAccessTime()));
     if (status.isSymlink()) return;
     var striping = status.getErasureCodingPolicy();
-    print("policy", path, () -> List.of(status.getStoragePolicy(), striping == null ? "-" : striping.getName()));
+    // Snapshots do not keep storage policies.
+    print("policy", path, () -> List.of(present ? status.getStoragePolicy() : 0, striping == null ? "-" : striping.getName()));
     print("acl", path, () -> fs.getAclStatus(path).getEntries());
     print("xattrs", path, () -> {
       var all = new TreeMap<String, String>();
@@ -66,7 +73,7 @@ public class Dump {
     });
     if (status.isFile()) {
       print("blocks", path, () -> fs.getClient().getLocatedBlocks(name, 0, Long.MAX_VALUE / 2).getLocatedBlocks().stream()
-          .map(each -> each.getBlock().getLocalBlock() + ":" + each.getBlockSize()).toList());
+          .map(each -> present ? each.getBlock().getLocalBlock() + ":" + each.getBlockSize() : each.getBlock().getBlockName()).toList());
       print("content", path, () -> {
         try (var in = fs.open(path)) {
           var sum = new CRC32();
@@ -79,7 +86,7 @@ public class Dump {
     }
     if (present) {
       var usage = fs.getQuotaUsage(path);
-      print("quota", path, () -> List.of(usage.getQuota(), usage.getSpaceQuota(), usage.getTypeQuota(StorageType.DISK), usage.getTypeQuota(StorageType.SSD)));
+      print("quota", path, () -> List.of(usage.getQuota() == Long.MAX_VALUE ? -1 : usage.getQuota(), usage.getSpaceQuota(), usage.getTypeQuota(StorageType.DISK), usage.getTypeQuota(StorageType.SSD)));
       print("usage", path, () -> List.of(usage.getFileAndDirectoryCount(), usage.getSpaceConsumed()));
     }
     for (var child : fs.listStatus(path)) walk(new Path(path, child.getPath().getName()).toString(), (HdfsFileStatus) child);

@@ -15,6 +15,8 @@ export const NODE_FILES = {
   remoteStore: 'remote-store',
   /** The nameservice that a spare was given to. */
   assignment: 'assignment',
+  /** The namespace was given to Apache HDFS. */
+  exported: 'exported',
   /** The console's links to monitoring. */
   monitoring: 'monitoring.json',
 } as const;
@@ -36,6 +38,16 @@ export function checkUpToDate(disk: Disk, directory: string): StartRefused | und
     `${directory} has missed changes, and no other name directory has a journal. Bring the other directory back. If it ` +
       'is lost, empty all name directories of a member of a group. A single namenode goes on without these changes ' +
       `when you remove ${marker}`,
+  );
+}
+
+/** Throws StartRefused after `rfs namenode --export`. */
+export function checkNotExported(disk: Disk, directory: string): void {
+  const marker = join(directory, NODE_FILES.exported);
+  if (!disk.exists(marker)) return;
+  throw new StartRefused(
+    `this file system was exported to Apache HDFS, and rfs would delete the blocks that were written since. If Apache's ` +
+      `namenode has not run, remove ${marker}, and export again before it does`,
   );
 }
 

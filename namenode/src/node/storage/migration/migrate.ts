@@ -1,12 +1,13 @@
 import { type Config, namenodeOptions as options, parseStoreUrl, withoutPassword } from '@rfs/base/config';
 import { StartRefused } from '@rfs/base/failure';
 import { Lifecycle } from '@rfs/base/lifecycle';
+import type { Store } from '@rfs/base/store';
 import { hasEntry, Journal } from '../../../consensus/journal/index.js';
 import { rosterIn } from '../../../consensus/replicator/index.js';
 import { StateHash } from '../../../namespace/index.js';
 import { openEngine, openLmdbStore, type Row } from '../../../store/index.js';
 import type { NamenodeEnv } from '../../env.js';
-import { openNameDirectories } from '../directories/name-directories.js';
+import { type NameDirectories, openNameDirectories } from '../directories/name-directories.js';
 import { engineSettings } from '../remote-state.js';
 import { openStateDirectory } from '../state-directory.js';
 import { settled } from '../storage.js';
@@ -54,31 +55,61 @@ export async function migrateStore(
     throw new StartRefused(`${options.store.key} must name the old store, and --migrate-store the new one`);
   }
   const lifecycle = new Lifecycle(env.clock, env.log, config.get(options.closeTimeoutMs));
-  const connect = (url: string) =>
-    lifecycle.open(
-      'connection to a store',
-      () => openEngine({ ...engineSettings(config), url }, env.log),
-      (engine) => engine.close(),
-    );
+  try {
+    const directories = await openNameDirectories(config, env, lifecycle);
+    const { source } = await openSource(config, env, directories, lifecycle);
+    const target =
+      to === LOCAL_STORE
+        ? await localTarget(env.disk, directories.first)
+        : await remoteTarget(await connect(config, env, to, lifecycle));
+    return await copyState(source, target, progress);
+  } finally {
+    await lifecycle.close();
+  }
+}
+
+/** The store of a stopped namenode, checked against its journal. `local` is undefined for a remote one. Throws StartRefused. */
+export async function openSource(
+  config: Config,
+  env: NamenodeEnv,
+  directories: NameDirectories,
+  lifecycle: Lifecycle,
+): Promise<{ readonly source: Source; readonly local: Store | undefined }> {
+  const url = config.get(options.store);
   const openLocal = (path: string) =>
     lifecycle.open(
       'store',
       () => openLmdbStore(path),
       (store) => settled((done) => store.close(done)),
     );
-  try {
-    const { first: directory, journal } = await openNameDirectories(config, env, lifecycle);
-    const source =
-      from === LOCAL_STORE
-        ? localSource(await openLocal(await openStateDirectory(env.disk, directory, env)))
-        : await remoteSource(await connect(from));
-    if (source.position.index === 0) throw new StartRefused(`the old store (${withoutPassword(from)}) is empty`);
-    await checkJournal(env, journal, source.position);
-    const target = to === LOCAL_STORE ? await localTarget(env.disk, directory) : await remoteTarget(await connect(to));
-    return await copyState(source, target, progress);
-  } finally {
-    await lifecycle.close();
-  }
+  const local = url === '' ? await openLocal(await openStateDirectory(env.disk, directories.first, env)) : undefined;
+  const source = local ? localSource(local) : await remoteSource(await connect(config, env, url, lifecycle));
+  if (source.position.index === 0)
+    throw new StartRefused(`the old store (${withoutPassword(url || LOCAL_STORE)}) is empty`);
+  await withJournal(env, directories.journal, async (journal) =>
+    checkJournal(journal, directories.journal, source.position),
+  );
+  return { source, local };
+}
+
+function connect(config: Config, { log }: NamenodeEnv, url: string, lifecycle: Lifecycle) {
+  return lifecycle.open(
+    'connection to a store',
+    () => openEngine({ ...engineSettings(config), url }, log),
+    (engine) => engine.close(),
+  );
+}
+
+/** Opens the journal of a stopped namenode while `read` runs. */
+export async function withJournal<T>(
+  { disk, clock, random }: NamenodeEnv,
+  directory: string,
+  read: (journal: Journal) => Promise<T>,
+): Promise<T> {
+  const ignore = () => undefined;
+  const observer = { durable: ignore, full: ignore, failed: ignore, wrote: ignore };
+  const journal = Journal.open({ disk, directory, clock, random: random.fork('migration'), observer });
+  return read(journal).finally(() => new Promise<void>((closed) => journal.close(() => closed())));
 }
 
 /** Copies all rows, reads them back, and finishes the target only if the hashes are equal. */
@@ -110,15 +141,10 @@ export async function copyState(source: Source, target: Target, progress: Migrat
 }
 
 /** The journal must go on from the state. Otherwise the old store is a stale one, or that of another cluster. */
-async function checkJournal({ disk, clock, random }: NamenodeEnv, directory: string, state: Position): Promise<void> {
-  const ignore = () => undefined;
-  const observer = { durable: ignore, full: ignore, failed: ignore, wrote: ignore };
-  const journal = Journal.open({ disk, directory, clock, random: random.fork('migration'), observer });
+function checkJournal(journal: Journal, directory: string, state: Position): void {
   const { firstIndex, lastIndex } = journal;
   const clusterId = rosterIn(journal)?.clusterId;
-  const goesOn = hasEntry(journal, state);
-  await new Promise<void>((closed) => journal.close(() => closed()));
-  if (goesOn && clusterId === state.clusterId) return;
+  if (hasEntry(journal, state) && clusterId === state.clusterId) return;
   throw new StartRefused(
     `the old store holds cluster ${state.clusterId} up to log entry ${state.index}, which is not in the journal in ${directory} ` +
       `(cluster ${clusterId ?? 'none'}, entries ${firstIndex} to ${lastIndex}). Check ${options.store.key}, and run this ` +

@@ -1,14 +1,7 @@
 import { setBalancerBandwidth } from './bandwidth.js';
 import { listDeleted, purgeDeleted } from './deleted.js';
-import {
-  fetchImage,
-  finalizeUpgrade,
-  metasave,
-  restoreFailedStorage,
-  rollEdits,
-  saveNamespace,
-  upgrade,
-} from './maintenance.js';
+import { fetchImage } from './fetch-image.js';
+import { finalizeUpgrade, metasave, restoreFailedStorage, rollEdits, saveNamespace, upgrade } from './maintenance.js';
 import {
   deleteBlockPool,
   evictWriters,

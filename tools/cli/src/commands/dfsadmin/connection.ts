@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { hdfsAuthority } from '@rfs/base/address';
 import type { Address, Config } from '@rfs/base/config';
 import { FailureError, isFailure } from '@rfs/base/failure';
@@ -45,6 +46,8 @@ export class Admin {
   readonly uri: string;
   /** For the HTTP ports of the namenodes. */
   readonly web: ExportClient;
+  /** The absolute path of a local file that the user has typed. */
+  readonly localPath: (word: string) => string;
   private readonly authority: string;
   private readonly user: string;
   private readonly credentials: Credentials;
@@ -62,6 +65,7 @@ export class Admin {
     const authority = hdfsAuthority(defaultFs);
     if (authority === undefined) throw new UsageError(`FileSystem ${defaultFs} is not an HDFS file system`);
     this.web = { authority, http: new HttpClient({ authority, config, user, credentials }) };
+    this.localPath = (word) => resolve(context.workingDirectory, word);
     this.config = config;
     this.uri = `hdfs://${authority}`;
     this.authority = authority;

@@ -42,16 +42,6 @@ export const rollEdits: Subcommand = {
   },
 };
 
-export const fetchImage: Subcommand = {
-  usage: '-fetchImage <local directory>',
-  help: 'Refused: rfs has no namespace image. For a backup, use "rfs backup FILE".',
-  arity: [1, 1],
-  async run(_words, _admin, terminal) {
-    terminal.err('fetchImage: there is no image; to back up the namespace, use "rfs backup FILE"\n');
-    return EXIT_REFUSED;
-  },
-};
-
 export const finalizeUpgrade: Subcommand = {
   usage: '-finalizeUpgrade',
   help: 'Makes an Apache namenode delete what it has kept for undoing an upgrade. rfs refuses it, because its upgrades end by themselves.',

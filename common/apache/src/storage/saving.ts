@@ -1,0 +1,80 @@
+import { closeSync, fsyncSync, openSync, renameSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { makeDurableDirectory, nodeDisk, writePrivateFile } from '@rfs/base/disk';
+import { StartRefused } from '@rfs/base/failure';
+import { formatProperties } from '@rfs/base/java-text';
+import { imageName, LAYOUT_VERSION } from '../image/index.js';
+import { type Locations, openApacheStorage } from './directories.js';
+import { type ApacheVersion, NAME_NODE, readVersion, versionEntries, versionPath } from './version.js';
+
+/** Whose image it is. */
+export type ImageOwner = Omit<ApacheVersion, 'layoutVersion' | 'isFenced'>;
+
+const OWNER_ONLY = 0o600;
+
+/** Throws StartRefused if an image with this txid would hide another file system, or newer changes of the same one. */
+export async function checkImageIsNewest(locations: Locations, owner: ImageOwner, txid: number): Promise<void> {
+  const versions = await Promise.all(locations.directories.map(readVersion));
+  if (versions.every((version) => version === undefined)) return;
+  const { version, seenTxid, imageDirectories } = await openApacheStorage(locations.config);
+  const place = imageDirectories.join(', ');
+  if (version.clusterId !== owner.clusterId || version.blockPoolId !== owner.blockPoolId) {
+    throw new StartRefused(
+      `${place} has the image of another file system, ${version.clusterId}. Move its "current" away`,
+    );
+  }
+  if (seenTxid <= txid) return;
+  throw new StartRefused(
+    `Apache has reached transaction ${seenTxid} in ${place}, but the state of rfs ends at ${txid}. An export would undo ` +
+      "Apache's changes. If Apache has run since an export, just start it again",
+  );
+}
+
+/**
+ * Makes a new image the one from which Apache starts. Directories that are not formatted get their VERSION, and fenced ones
+ * stay fenced. Earlier images and edits stay, but Apache does not fall back to them, because they do not reach `seen_txid`.
+ * It can be repeated after any failure.
+ * @param write appends the image to these open files, and returns its MD5
+ */
+export async function saveImage<Written extends { readonly md5: string }>(
+  { imageDirectories, directories }: Locations,
+  owner: ImageOwner,
+  txid: number,
+  write: (files: readonly number[]) => Written,
+): Promise<Written & { readonly paths: readonly string[] }> {
+  for (const directory of directories) makeDurableDirectory(nodeDisk, join(directory, 'current'));
+  const name = imageName(txid);
+  const paths = imageDirectories.map((directory) => join(directory, 'current', name));
+  const written = writeWhole(paths, write);
+  for (const path of paths) writePrivateFile(`${path}.md5`, `${written.md5} *${name}\n`);
+  for (const directory of directories) writePrivateFile(join(directory, 'current', 'seen_txid'), `${txid}\n`);
+  for (const directory of directories) {
+    const entries = {
+      namespaceID: `${owner.namespaceId}`,
+      clusterID: owner.clusterId,
+      cTime: `${owner.cTime}`,
+      storageType: (await versionEntries(directory))?.get('storageType') ?? NAME_NODE,
+      blockpoolID: owner.blockPoolId,
+      layoutVersion: `${LAYOUT_VERSION}`,
+    };
+    writePrivateFile(versionPath(directory), formatProperties(new Map(Object.entries(entries)), 'rfs'));
+  }
+  return { ...written, paths };
+}
+
+/** The files get their names when they are complete and durable. */
+function writeWhole<Written>(paths: readonly string[], write: (files: readonly number[]) => Written): Written {
+  // Apache's name for an image that is being written.
+  const unfinished = (path: string): string => join(dirname(path), 'fsimage.ckpt');
+  const files: number[] = [];
+  try {
+    for (const path of paths) files.push(openSync(unfinished(path), 'w', OWNER_ONLY));
+    const written = write(files);
+    for (const file of files) fsyncSync(file);
+    for (const path of paths) renameSync(unfinished(path), path);
+    return written;
+  } finally {
+    for (const file of files) closeSync(file);
+    for (const path of paths) rmSync(unfinished(path), { force: true });
+  }
+}

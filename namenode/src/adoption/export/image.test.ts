@@ -1,0 +1,188 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { CachesHeader, ImageChildren, ImageKey, ImageToken, SecretsHeader } from '@rfs/apache/image';
+import { ROOT_INODE_ID } from '@rfs/base/ids';
+import { CacheDirectiveInfoProto, CachePoolInfoProto } from '@rfs/protocol/messages';
+import { ClusterSecret } from '@rfs/protocol/rpc';
+import { encodeDelegationToken, tokenPassword } from '@rfs/protocol/tokens';
+import fc from 'fast-check';
+import { TokenSigner } from '../../clients/index.js';
+import { callerOf, Harness } from '../../namespace/harness.fixture.js';
+import {
+  CommandKind,
+  type FileBlocks,
+  type FileStatus,
+  getFileBlocks,
+  getFileInfo,
+  getXAttrs,
+  InodeFlag,
+  InodeKind,
+  type IssuedToken,
+  openStored,
+  pathOf,
+  type StoredNamespace,
+  type Tree,
+  treeAt,
+  type XAttr,
+} from '../../namespace/index.js';
+import { namesIn } from '../../namespace/reads/listing.fixture.js';
+import { run, step, withTwoSnapshots } from '../../namespace/snapshots/copies.fixture.js';
+import { writeImage } from './image.js';
+import { LoadedImage, next, rest } from './loaded-image.fixture.js';
+import { findObstacles } from './obstacles.js';
+
+const root = callerOf('root');
+const stored = ({ store }: Harness) => openStored(store) as StoredNamespace;
+
+function imageOf(harness: Harness, signer?: TokenSigner): LoadedImage {
+  const pieces: Buffer[] = [];
+  writeImage(stored(harness), { txid: 1, ...(signer && { signer }) }, (bytes) => pieces.push(Buffer.from(bytes)));
+  return new LoadedImage(Buffer.concat(pieces));
+}
+
+/** Compares what a client of rfs sees at and below a path with the image. Adds the blocks with data to `blocks`. */
+function compare(
+  live: Tree,
+  path: string,
+  image: LoadedImage,
+  id: number,
+  blocks: Set<number>,
+  snapshot?: number,
+): void {
+  const tree = treeAt(live, path);
+  const status = getFileInfo(tree, root, path) as FileStatus;
+  const directory = image.directory(id, snapshot);
+  const { permission = assert.fail(path), modificationTime, acl, xAttrs } = directory ?? image.file(id, snapshot);
+  assert.deepEqual(
+    [path, id, image.unpacker.permission(permission).mode, modificationTime, acl !== undefined],
+    [path, status.id, status.mode, status.mtimeMs, (status.flags & InodeFlag.HAS_ACL) !== 0],
+  );
+  const xattrs = getXAttrs(tree, root, path, []) as XAttr[];
+  assert.deepEqual(xAttrs?.xAttrs.map((xattr) => image.unpacker.xattr(xattr)) ?? [], xattrs, path);
+  if (directory !== undefined) {
+    assert.deepEqual(directory.entries.map(({ name }) => name).sort(), namesIn(tree, root, path), path);
+    const prefix = path === '/' ? '' : path;
+    for (const entry of directory.entries) compare(live, `${prefix}/${entry.name}`, image, entry.id, blocks, snapshot);
+    return;
+  }
+  assert.equal(status.kind, InodeKind.FILE);
+  const file = image.file(id, snapshot);
+  const ids = (getFileBlocks(tree, root, path, 0, status.lengthBytes) as FileBlocks).blocks.map((block) => block.id);
+  assert.deepEqual(
+    [path, file.sizeBytes, file.replication, file.blocks.slice(0, ids.length).map(({ blockId }) => blockId)],
+    [path, status.lengthBytes, status.replication, ids],
+  );
+  for (const block of ids) blocks.add(block);
+}
+
+test('Apache finds in the image what rfs shows, in the present and in every snapshot', () => {
+  const steps = fc.array(step, { minLength: 20, maxLength: 120, size: 'max' });
+  let references = 0;
+  fc.assert(
+    fc.property(steps, fc.boolean(), fc.boolean(), (some, capture, retains) => {
+      const harness = withTwoSnapshots();
+      if (retains) harness.run('root', CommandKind.CONFIGURE, { ...harness.machine.limits, deleteRetentionMs: 1e9 });
+      for (const one of some) run(harness, one, capture);
+      const { tree } = harness.machine;
+      // A truncate that has not ended is an obstacle to the export.
+      if (findObstacles(tree).some(({ text }) => text.startsWith('A truncate'))) {
+        fc.pre(false);
+      }
+      const image = imageOf(harness);
+      const blocks = new Set<number>();
+      compare(tree, '/', image, ROOT_INODE_ID, blocks);
+      for (const id of tree.snapshots.roots()) {
+        for (const { name, number } of tree.snapshots.of(id)) {
+          compare(tree, `${pathOf(tree.byId(id) ?? assert.fail())}/.snapshot/${name}`, image, id, blocks, number - 1);
+        }
+      }
+      const kept = image.blockIds();
+      assert.ok([...blocks].every((id) => kept.has(id)));
+      references += image.references.length;
+    }),
+    { numRuns: 150, includeErrorInReport: true },
+  );
+  assert.ok(references > 0);
+});
+
+test('entries are sorted by signed bytes, also across the pages of a large directory', () => {
+  const harness = Harness.made();
+  const names = ['ä', '日', 'Z', ...Array.from({ length: 2100 }, (_, at) => `a${10_000 + at}`)];
+  for (const name of names) run(harness, { op: 'mkdirs', path: `/${name}` });
+  const image = imageOf(harness);
+  const { children } = next(image.section('INODE_DIR'), ImageChildren);
+  assert.deepEqual(
+    children.map((id) => Buffer.from(image.inodes.get(id)?.name ?? []).toString()),
+    names,
+  );
+});
+
+test('a link that was moved out of a snapshot leaves a copy there, and no reference', () => {
+  const harness = withTwoSnapshots();
+  harness.run('root', CommandKind.CREATE_SYMLINK, { path: '/a/link', target: '/t' });
+  run(harness, { op: 'snapshot', path: '/a', name: 't' });
+  run(harness, { op: 'rename', path: '/a/link', to: '/link', overwrite: false });
+  const image = imageOf(harness);
+  const { lastInodeId } = harness.machine.state;
+  const links = [...image.inodes.values()].filter(({ symlink }) => symlink !== undefined).map(({ id }) => id);
+  assert.deepEqual([links, image.references], [[lastInodeId, lastInodeId + 1], []]);
+});
+
+test('Apache computes the password of a token from the key in the image, and a fetched image has neither', () => {
+  const harness = Harness.made();
+  const signer = new TokenSigner(new ClusterSecret(ClusterSecret.make()), { keyIntervalMs: 1000 }, harness);
+  const names = { owner: 'alice', renewer: 'yarn' };
+  const command = { ...names, lifetimeMs: 9000, intervalMs: 5000, limit: 9, issuers: [] };
+  const issued = harness.run('alice', CommandKind.ISSUE_TOKEN, command) as IssuedToken;
+  const { identifier, password } = signer.sign({ ...names, realUser: '', ...issued }, '', '');
+
+  const section = imageOf(harness, signer).section('SECRET_MANAGER');
+  assert.equal(next(section, SecretsHeader).tokenSequenceNumber, 1);
+  const { id: masterKeyId = 0, key = assert.fail() } = next(section, ImageKey);
+  const [token] = rest(section, ImageToken) as Required<ImageToken>[];
+  const dates = { issueDateMs: token?.issueDate ?? 0, maxDateMs: token?.maxDate ?? 0 };
+  assert.deepEqual(
+    encodeDelegationToken({ ...names, realUser: '', ...dates, sequenceNumber: 1, masterKeyId }),
+    identifier,
+  );
+  assert.deepEqual(tokenPassword(key, identifier), password);
+  const { numKeys, numTokens } = next(imageOf(harness).section('SECRET_MANAGER'), SecretsHeader);
+  assert.deepEqual([numKeys, numTokens], [0, 0]);
+});
+
+test('cache pools and directives are in the image', () => {
+  const harness = Harness.made();
+  harness.run('root', CommandKind.ADD_CACHE_POOL, { name: 'hot' });
+  harness.run('root', CommandKind.ADD_CACHE_DIRECTIVE, { pool: 'hot', path: '/a' });
+  const section = imageOf(harness).section('CACHE_MANAGER');
+  assert.deepEqual(next(section, CachesHeader), { nextDirectiveId: 2, numPools: 1, numDirectives: 1 });
+  assert.equal(next(section, CachePoolInfoProto).maxRelativeExpiry, (2n ** 63n - 1n) / 4n);
+  assert.equal(next(section, CacheDirectiveInfoProto).path, '/a');
+});
+
+test('compression, retained entries and a running truncate are named with what undoes them', () => {
+  const harness = withTwoSnapshots();
+  assert.deepEqual(findObstacles(stored(harness).tree), []);
+  const value = Buffer.from('{"compression":"lz4","dedup":true}');
+  harness.run('root', CommandKind.SET_XATTR, {
+    path: '/a',
+    namespace: 0,
+    name: 'rfs.storage',
+    value,
+    flags: 3,
+    limit: 9,
+  });
+  harness.run('root', CommandKind.CONFIGURE, { ...harness.machine.limits, deleteRetentionMs: 1e9 });
+  run(harness, { op: 'delete', path: '/a/a' });
+  run(harness, { op: 'truncate', path: '/b/b', to: 50 });
+  const found = findObstacles(stored(harness).tree).map(({ text, remedy }) => [
+    text.split('. ')[0],
+    remedy !== undefined,
+  ]);
+  assert.deepEqual(found, [
+    ['Replicas are compressed at /a', true],
+    ['Deleted entries are retained: 1', true],
+    ['A truncate of /b/b has not ended', true],
+    ['Replicas are deduplicated at /a', false],
+  ]);
+});
