@@ -31,8 +31,8 @@ export function getXAttrs(
   }
   const inode = getReadable(tree, caller, path, 'cannot find ');
   if (isFailure(inode)) return inode;
-  const zone = zoneRowOf(tree, inode);
   const all = xattrsOf(tree, inode);
+  const zone = zoneRowOf(tree, inode);
   if (zone !== undefined) all.push({ ...ZONE_XATTR, value: new Uint8Array(zone) });
   if (wanted.length === 0) return all.filter((xattr) => isVisible(caller, path, xattr));
   const found: XAttr[] = [];
