@@ -6,6 +6,7 @@ export {
   create,
   getFileInfo,
   locations,
+  listing,
   mkdirs,
   remove,
   rename,
