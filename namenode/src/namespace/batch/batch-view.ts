@@ -304,7 +304,10 @@ export class BatchView {
     this.save(root);
   }
 
-  /** Creates a directory. It is not added to the cache, because many new directories are not used for a long time. */
+  /**
+   * Creates a directory. It is not added to the cache, because many new directories are not used for a long time.
+   * `countDirectories` must follow.
+   */
   makeDirectory(parent: Directory, name: string, mode: number, owner: number, group: number, flags = 0): void {
     const id = this.newInodeId();
     const { timeMs: mtimeMs } = this.state;
@@ -315,9 +318,22 @@ export class BatchView {
     this.writer.put(this.tree.keys.entry(parent.id, name), this.row.written());
     this.putInodeIndex(id, parent, name);
     this.entryAdded(parent);
-    this.addUsage(parent, 0, 1, 0, 0);
-    this.raiseHeight(parent, 1, 1 + name.length);
     this.feed.madeDirectory(parent, name, mode, owner, group);
+  }
+
+  /**
+   * Adds `count` new directories to the totals above them. Each is in the one before, and the last is `name` in `parent`.
+   * PERF: counting them one by one would take quadratic time.
+   */
+  countDirectories(parent: Directory, name: string, count: number): void {
+    this.raiseHeight(parent, 1, 1 + name.length);
+    let at = parent;
+    for (let below = 1; below < count; below++) {
+      at.directoryCount += below;
+      this.touch(at);
+      at = at.parent as Directory;
+    }
+    this.addUsage(at, 0, count, 0, 0);
   }
 
   makeFile(
@@ -552,6 +568,8 @@ export class BatchView {
     for (let at: Directory | null = from; at !== null; at = at.parent) {
       at.accessChangedIndex = this.state.appliedIndex;
       this.touch(at);
+      // PERF: this entry has been there before, and has marked all above. Otherwise a deep mkdirs takes quadratic time.
+      if (at.parent?.accessChangedIndex === this.state.appliedIndex) return;
     }
   }
 

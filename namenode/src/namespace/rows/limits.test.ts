@@ -81,15 +81,17 @@ test('access times of files with long paths are set only as far as their events 
   assert.deepEqual([touch(), touch()], [260, 140]);
 });
 
-test('a batch ends after an entry that changes very many ancestors', () => {
+test('a mkdirs of many levels takes linear time, and a batch ends when it has changed very many ancestors', () => {
   const harness = Harness.made();
-  const entries = ['/a', '/y'.repeat(990), '/b'].map((path, i) => {
+  const deep = '/y'.repeat(990);
+  const entries = [deep, ...Array.from({ length: 600 }, (_, i) => `${deep}/${i}`)].map((path, i) => {
     const entry = harness.entry('alice', CommandKind.MKDIRS, { path, mode: 0o777, createParent: true });
     return { ...entry, index: entry.index + i };
   });
   const results: unknown[] = [];
   harness.machine.applyBatch(entries, results);
-  assert.deepEqual(results, [true, true]);
+  assert.ok(results.length > 200 && results.length < entries.length, String(results.length));
+  assert.equal(harness.machine.tree.root()?.directoryCount, 990 + results.length - 1);
 });
 
 describe('names', () => {

@@ -48,5 +48,6 @@ function mkdirs(context: OpContext, command: MkdirsCommand): true | Refusal {
   const { mode, unmaskedMode } = command;
   const parent = makeAncestors(context, path, mode, unmaskedMode);
   makeDirectory(context, parent, path.name, mode & 0o1777, unmaskedMode, ownersOf(context, parent));
+  view.countDirectories(parent, path.name, 1);
   return true;
 }

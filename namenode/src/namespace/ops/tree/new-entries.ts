@@ -73,7 +73,7 @@ export function ownersOf({ view, caller }: OpContext, parent: Directory): { owne
   return { owner: view.intern(caller.user), group: parent.group };
 }
 
-/** Creates a directory with its inherited access control list. */
+/** Creates a directory with its inherited access control list. `BatchView.countDirectories` must follow. */
 export function makeDirectory(
   { view }: OpContext,
   parent: Directory,
@@ -112,6 +112,7 @@ export function makeAncestors(
     makeDirectory(context, parent, name, mode, unmaskedMode, owners);
     parent = view.tree.child(parent, name) as Directory;
   }
+  view.countDirectories(parent.parent as Directory, parent.name, path.depth - path.dirs.length);
   return parent;
 }
 
