@@ -213,7 +213,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} has more work than its processor can do. Its clients wait.'
-          action: 'Look for other programs on the machine, and for the busiest users in the console.'
+          action: 'Look for other programs on the machine, and for the busiest users with rfs top.'
           runbook: docs/operations.md#monitor
       - alert: RfsFilesRunOut
         expr: process_open_fds{job=~"rfs-.*"} / process_max_fds > 0.8

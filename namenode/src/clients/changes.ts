@@ -8,10 +8,12 @@ import { statusMessage } from './convert/statuses.js';
 import { type CreateInZoneDeps, handleWithEdek } from './encryption/create.js';
 import type { LeaseManager } from './leases/lease-manager.js';
 import type { LeaseTable } from './leases/lease-table.js';
+import type { OpenFileLimit } from './leases/open-file-limit.js';
 import { handle, nothing, verdict } from './simple-change.js';
 
 export interface NamespaceChangeDeps extends CreateInZoneDeps {
   readonly leases: LeaseTable;
+  readonly openFileLimit: OpenFileLimit;
   readonly leaseManager: LeaseManager;
   readonly config: ClientsConfig;
 }
@@ -39,10 +41,12 @@ export const namespaceChanges = {
     handler: handleWithEdek({
       kind: CommandKind.CREATE,
       what: (request) => `Cannot create file${request.src}`,
-      check: ({ src, storagePolicy }) =>
-        checkPathLength(src, 'create') ?? (storagePolicy ? checkPolicyName(storagePolicy) : undefined),
-      command: (request, deps, context) => {
-        deps.leases.renew(request.clientName, context.receivedMs ?? deps.clock.monotonicMs());
+      check: ({ src, storagePolicy, clientName }, deps, _caller, context) =>
+        checkPathLength(src, 'create') ??
+        (storagePolicy ? checkPolicyName(storagePolicy) : undefined) ??
+        deps.openFileLimit.admit(context, clientName),
+      command: (request, deps) => {
+        deps.leases.renew(request.clientName, deps.clock.monotonicMs());
         return {
           path: request.src,
           mode: request.masked.perm,

@@ -13,8 +13,8 @@ export interface DispatcherDeps {
   readonly machine: Pick<StateMachine, 'misses'>;
   readonly blocks: BlockManager;
   readonly callers: Callers;
-  /** Counts calls by user, method and directory. */
-  readonly topCalls: { record(method: string, request: object, user: string): void };
+  /** Counts calls by user, method, job and directory. */
+  readonly topCalls: { record(method: string, request: object, context: CallContext): void };
   /** Undefined when there is no audit log. */
   readonly audit: AuditLog | undefined;
   /** The host in this namenode's RPC address, for messages. */
@@ -90,7 +90,7 @@ export function recorded<Response>(
   context: CallContext,
   sink: ReplySink<Response>,
 ): ReplySink<Response> {
-  topCalls.record(method, request, context.user);
+  topCalls.record(method, request, context);
   return audit === undefined ? sink : audit.watch(rule, request, context, sink);
 }
 

@@ -27,6 +27,7 @@ export { EventPages } from './events/pages.js';
 export { callInternally, type InternalClient, internalContext } from './internal-call.js';
 export { LeaseManager, NAMENODE_HOLDER } from './leases/lease-manager.js';
 export { type LeaseLimits, LeaseTable } from './leases/lease-table.js';
+export { OpenFileLimit } from './leases/open-file-limit.js';
 export { batchedPages } from './listings/batched-listing.js';
 export { ListingCache } from './listings/listing-cache.js';
 export { checkRemoval, type RemovalDeps } from './removals.js';

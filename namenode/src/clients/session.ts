@@ -6,12 +6,14 @@ import type { Calls } from './call.js';
 import type { ClientsConfig } from './config.js';
 import type { EdekCache } from './encryption/edek-cache.js';
 import type { LeaseTable } from './leases/lease-table.js';
+import type { OpenFileLimit } from './leases/open-file-limit.js';
 
 export interface SessionDeps {
   readonly proposer: Proposer;
   readonly blockTokens: BlockTokens;
   readonly poolId: () => string;
   readonly leases: LeaseTable;
+  readonly openFileLimit: OpenFileLimit;
   readonly clock: Clock;
   readonly config: ClientsConfig;
   readonly edeks: EdekCache | undefined;
@@ -75,8 +77,9 @@ export const session = {
     route: 'LEADER',
     target: 'ALL',
     audit: 'NONE',
-    handler: (deps, request, _context, _caller, sink) => {
+    handler: (deps, request, _context, caller, sink) => {
       deps.leases.renew(request.clientName, deps.clock.monotonicMs());
+      deps.openFileLimit.renewed(caller.user, request.clientName);
       sink.reply({});
     },
   },

@@ -18,7 +18,7 @@ export interface SimpleChange<M extends ClientMethod, K extends CommandKind, Dep
   /** Describes the change that is refused during startup safe mode, in HDFS's own text. */
   readonly what: (request: RequestOf<M>) => string;
   /** Refuses a call for reasons that need no log entry. */
-  readonly check?: (request: RequestOf<M>, deps: Deps, caller: Caller) => Failure | undefined;
+  readonly check?: (request: RequestOf<M>, deps: Deps, caller: Caller, context: CallContext) => Failure | undefined;
   readonly command: (request: RequestOf<M>, deps: Deps, context: CallContext) => CommandMessage<K>;
   readonly respond: (result: never) => ResponseOf<M>;
 }
@@ -33,7 +33,7 @@ export function handle<M extends ClientMethod, K extends CommandKind, Deps exten
 ): Handler<M, Deps> {
   const { kind, command: commandOf, respond } = change;
   return (deps, request, context, caller, sink) => {
-    const refusal = refusalOf(change, request, deps, caller);
+    const refusal = refusalOf(change, request, deps, caller, context);
     if (refusal !== undefined) {
       sink.fail(refusal);
       return;
@@ -49,6 +49,7 @@ export function refusalOf<M extends ClientMethod, K extends CommandKind, Deps ex
   request: RequestOf<M>,
   deps: Deps,
   caller: Caller,
+  context: CallContext,
 ): Failure | undefined {
-  return check?.(request, deps, caller) ?? deps.checkStartup(() => what(request));
+  return check?.(request, deps, caller, context) ?? deps.checkStartup(() => what(request));
 }

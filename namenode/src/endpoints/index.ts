@@ -1,6 +1,7 @@
+export { watchCallQueue } from './call-queue-metrics.js';
 export { type AskPeer, type ConsoleOptions, openConsole, Pages, type RunBalancer } from './console/index.js';
 export { watchFederation } from './federation-metrics.js';
-export { type BackupStatus, fsckEndpoint, hadoopPages, MachineView, openHttp } from './http/index.js';
+export { type BackupStatus, callQueueBeans, fsckEndpoint, hadoopPages, MachineView, openHttp } from './http/index.js';
 export { NamenodeMetrics } from './metrics.js';
 export { Nameservices } from './nameservices/index.js';
 export {

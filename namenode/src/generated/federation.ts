@@ -10,10 +10,11 @@ export const Refreshed = {
   GROUPS: 1,
   PROXY_USERS: 2,
   SERVICE_ACLS: 3,
+  CALL_QUEUE: 4,
 } as const;
 export type Refreshed = (typeof Refreshed)[keyof typeof Refreshed];
 export function isRefreshed(value: number): value is Refreshed {
-  return value >= 1 && value <= 3;
+  return value >= 1 && value <= 4;
 }
 
 export type GroupStatusRequestProto = Record<never, never>;

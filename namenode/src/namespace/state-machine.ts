@@ -41,8 +41,8 @@ const CACHED_KINDS = Object.values(CommandKind).filter(usesRetryCache);
  */
 const MAX_BATCH_BYTES = 16 << 20;
 /**
- * A batch also ends after the entry with which it has made so many changes, which take about 10 ms. Each new directory
- * changes all its ancestors, so one `mkdirs` of 1,000 levels makes a million, and writes little.
+ * A batch also ends after the entry with which it has made so many changes, which take about 10 ms. Each new entry
+ * changes all its ancestors, so one at a depth of 1,000 levels makes a thousand, and writes little.
  */
 const MAX_BATCH_CHANGES = 500_000;
 /** The estimate for a changed directory, whose row is written at the end of the batch. */
@@ -88,6 +88,8 @@ export class StateMachine {
   readonly leases = new Leases();
   /** Each is told the key of every row that a batch writes or deletes. */
   readonly rowWatchers = new Set<(key: Uint8Array) => void>();
+  /** Is told whose entry is applied from now on, and the empty name at the end of a batch. It must not change anything. */
+  onApplying: (user: string) => void = () => undefined;
   /** How often the content of the store was replaced. Whatever was read before that is no longer valid. */
   reloads = 0;
   private readonly store: Store;
@@ -236,7 +238,11 @@ export class StateMachine {
   applyBatch(entries: readonly CommittedEntry[], results: unknown[]): void {
     assert(!this.broken, 'a batch after one that failed');
     if (entries.length === 0) return;
-    while (!this.applyAll(entries, results));
+    try {
+      while (!this.applyAll(entries, results));
+    } finally {
+      this.onApplying('');
+    }
     this.view.events.publish(this.target);
     this.tree.trim();
     if (this.defects.size === 0) return;
@@ -350,6 +356,7 @@ export class StateMachine {
     const { command, context, view } = this;
     const { state } = view;
     const { kind, message, origin, callId, clientIdAt } = command;
+    this.onApplying(origin.caller.user);
     advanceLogTime(state, command.timeMs);
     const defect = this.defects.size > 0 ? this.defects.get(entry.index) : undefined;
     if (defect !== undefined) throw defect;

@@ -15,7 +15,7 @@ import {
   type StoragePolicy,
   storagePolicyByName,
 } from '../namespace/index.js';
-import type { RoutingLimits } from '../routing/index.js';
+import type { CallQueueSettings, RoutingLimits } from '../routing/index.js';
 
 /** With a remote store, each row of a purge may cost a round trip, for which the event loop waits. */
 const MAX_REMOTE_PURGE_ENTRIES = 100;
@@ -33,6 +33,9 @@ export interface ServiceConfig extends ClientsConfig {
   /** The number of entries of an encryption zone in one slice of a re-encryption. */
   readonly reencryptionEntries: number;
   readonly routing: RoutingLimits;
+  readonly callQueue: CallQueueSettings;
+  /** The most files that one user may have open for writing. */
+  readonly openFilesPerUser: number;
   readonly federation: FederationConfig;
 }
 
@@ -45,7 +48,8 @@ const MAX_EVENTS_PER_CALL = 10_000;
 /** HdfsConstants.LEASE_SOFTLIMIT_PERIOD. It is not a setting in HDFS either. */
 const LEASE_SOFT_LIMIT_MS = 60_000;
 
-export function serviceConfig(config: Config): ServiceConfig {
+/** The settings of the call queue depend on the RPC port: see `callQueueSettings`. */
+export function serviceConfig(config: Config): Omit<ServiceConfig, 'callQueue'> {
   return {
     blockSizeBytes: config.get(options.blockSizeBytes),
     bytesPerChecksum: config.get(options.bytesPerChecksum),
@@ -110,6 +114,7 @@ export function serviceConfig(config: Config): ServiceConfig {
       expiryMs: config.get(options.edekCacheExpiryMs),
     },
     reencryptionEntries: Math.min(config.get(options.reencryptionBatch), MAX_REENCRYPTED_FILES),
+    openFilesPerUser: config.get(options.openFilesPerUser),
     routing: {
       observerWaitMs: config.get(options.observerWaitMs),
       heldCallMs: config.get(options.heldCallMs),

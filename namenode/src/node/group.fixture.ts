@@ -1,4 +1,5 @@
 import { ByteWriter, type Codec } from '@rfs/base/bytes';
+import { loadConfig, namenodeOptions } from '@rfs/base/config';
 import { SimulatedDisk } from '@rfs/base/disk';
 import type { Failure } from '@rfs/base/failure';
 import type { GenerationStamp, LogIndex } from '@rfs/base/ids';
@@ -41,6 +42,7 @@ import { ForwardedCalls } from '../routing/forwarded-calls.js';
 import type { RoutedCall } from '../routing/routed-call.js';
 import type { ForwardCallback, LeaderForwarder, Router } from '../routing/router.js';
 import { MemoryStore } from '../store/index.js';
+import { callQueueSettings } from './call-queue-config.js';
 import { Services } from './services.js';
 
 /** The answer that a client gets. */
@@ -55,6 +57,8 @@ const REFUSED: HdfsFailure = failure('StandbyException', 'no leader');
 const CLIENT_ID = new Uint8Array(16).fill(7);
 
 export const SERVICE_CONFIG = {
+  callQueue: callQueueSettings(loadConfig(namenodeOptions, { properties: { 'fs.defaultFS': 'hdfs://nn' } })),
+  openFilesPerUser: 1e6,
   blockSizeBytes: 1 << 20,
   bytesPerChecksum: 512,
   checksumType: 'CRC32C' as const,
@@ -299,7 +303,13 @@ export class TestNode implements Group, LeaderForwarder {
         accessTimes.addRemote(ids);
       },
     };
-    this.forwarded = new ForwardedCalls(this, router, hedgedCalls, notes, () => machine.identity?.clusterId ?? '');
+    this.forwarded = new ForwardedCalls(
+      this,
+      router.admitForwarded,
+      hedgedCalls,
+      notes,
+      () => machine.identity?.clusterId ?? '',
+    );
     this.services.start();
   }
 

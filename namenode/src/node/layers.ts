@@ -30,6 +30,7 @@ import {
   LeaseManager,
   LeaseTable,
   ListingCache,
+  OpenFileLimit,
   ReplicaWaits,
   type SendAccessTimes,
   SnapshotDiffs,
@@ -50,6 +51,7 @@ import { type ControlDeps, FederationLayer, type FederationLinks, type Refresh }
 import type { Limits, StateMachine } from '../namespace/index.js';
 import {
   calls,
+  FairCallQueue,
   ForwardedCalls,
   HedgedCalls,
   type LeaderForwarder,
@@ -137,6 +139,7 @@ export function clientsLayer(deps: ServiceDeps, { proposer }: Runtime, service: 
   const checkStartup: StartupCheck = (what) => startupRefusal(blocks, clock, what);
   return {
     leases,
+    openFileLimit: new OpenFileLimit(machine, clock, config.openFilesPerUser),
     waits,
     datanodeWaits: new DatanodeWaits(blocks, clock, config.routing.heldCallMs),
     leaseManager: new LeaseManager({ machine, blocks, proposer, leases, waits, clock }),
@@ -239,6 +242,7 @@ export function adminLayer(
     scans,
     wakeBlocks,
     leases,
+    openFileLimit: clients.openFileLimit,
     leaseManager,
     waits,
     datanodeWaits,
@@ -261,8 +265,14 @@ export function adminLayer(
 }
 
 /** ClientProtocol for this nameservice. `serve` answers from this node's own state. */
-export function routingLayer(deps: ServiceDeps, { accessTimes }: Clients, serve: RouterDeps['serve']) {
-  const { machine, blocks, group, forwarder, clock, config } = deps;
+export function routingLayer(deps: ServiceDeps, { accessTimes }: Clients, unmetered: RouterDeps['serve']) {
+  const { machine, blocks, group, forwarder, clock, config, defer, logger, callers } = deps;
+  const isSuperuser = (user: string): boolean => callers.cached(user)?.superuserByRight === true;
+  const callQueue = new FairCallQueue({ clock, defer, logger, isSuperuser }, config.callQueue);
+  machine.onApplying = (user) => callQueue.applying(user);
+  const serve = callQueue.metered(unmetered);
+  const queueForwarded: RouterDeps['serve'] = (method, request, context, sink) =>
+    callQueue.admit(method, request, context, sink, router.admitForwarded);
   const notReady = (): boolean => blocks.safeMode.startup || deps.isSteppingDown();
   const state = {
     get appliedIndex(): number {
@@ -273,8 +283,9 @@ export function routingLayer(deps: ServiceDeps, { accessTimes }: Clients, serve:
   const hedgedCalls = new HedgedCalls(deps.random.fork('hedged calls'));
   return {
     router,
+    callQueue,
     hedgedCalls,
-    forwarded: new ForwardedCalls(group, router, hedgedCalls, accessTimes, deps.clusterId),
+    forwarded: new ForwardedCalls(group, queueForwarded, hedgedCalls, accessTimes, deps.clusterId),
     service: new RoutedService(router, { serve, state }),
   };
 }

@@ -24,6 +24,7 @@ import { type Refresh, RpcLinks } from '../federation/index.js';
 import { ROOT_GROUP } from '../namespace/index.js';
 import { RpcForwarder } from '../routing/index.js';
 import { openAudit } from './audit.js';
+import { callQueueSettings } from './call-queue-config.js';
 import { limitsFrom, serviceConfig, trashSettings } from './config.js';
 import type { NamenodeCore } from './core.js';
 import type { NamenodeEnv } from './env.js';
@@ -90,7 +91,14 @@ export async function openServices(
   const callers = new Callers(groups, superusers);
   const impersonation = await Impersonation.open(config, groups, log);
   const acls = await ServiceAcls.open(config, groups, log);
-  const refresh = localRefresh({ callers, impersonation, acls, clock, reread: env.reread });
+  const refresh: Refresh = localRefresh({
+    callers,
+    impersonation,
+    acls,
+    clock,
+    reread: env.reread,
+    configureCallQueue: (newer) => services.routing.callQueue.configure(callQueueSettings(newer)),
+  });
 
   const identity = new ClientIdentity(random.fork('forwarding'));
   const forwarder = new RpcForwarder({ group, clock, identity, user, secret: core.secret, clusterId });
@@ -116,7 +124,7 @@ export async function openServices(
     logger: log,
     clock,
     defer,
-    config: serviceConfig(config),
+    config: { ...serviceConfig(config), callQueue: callQueueSettings(config) },
     limits: limitsFrom(config),
     hostName: rpcAddress(config).host,
     callers,

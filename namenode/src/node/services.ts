@@ -16,7 +16,7 @@ import {
 } from '../datanodes/index.js';
 import type { FederationLayer } from '../federation/index.js';
 import type { StateMachine } from '../namespace/index.js';
-import { HedgedService } from '../routing/index.js';
+import { HedgedService, throttlesIn } from '../routing/index.js';
 import { CooperativeScheduler } from '../runtime/index.js';
 import {
   activeLayer,
@@ -52,7 +52,7 @@ export class Services {
   readonly activity: Activity;
   readonly routing: ReturnType<typeof routingLayer>;
   readonly federation: FederationLayer;
-  /** ClientProtocol for the whole tree. */
+  /** ClientProtocol for the whole tree, behind the call queue. */
   readonly service: ClientService;
   /** `service` for the RPC port, whose clients may send a call to several namenodes at once. */
   readonly rpcService: ClientService;
@@ -82,14 +82,16 @@ export class Services {
     // A call passes the federation only if there is a mount table, and the hedging only if there is another namenode.
     const service = either(() => machine.federation === undefined, routing.service, federation.service);
     const isOnlyNamenode = (): boolean => routing.router.direct && machine.federation === undefined;
-    this.service = service;
-    this.rpcService = either(isOnlyNamenode, routing.service, new HedgedService(service, routing.hedgedCalls));
+    const hedged = new HedgedService(service, routing.hedgedCalls);
+    this.service = routing.callQueue.before(service);
+    this.rpcService = routing.callQueue.before(either(isOnlyNamenode, routing.service, hedged));
     this.tokens = new DelegationTokenAuthority(
       { machine, signer: clients.signer, service, clock, registry: federation.rootTokens },
       config.tokens,
     );
     this.adminStates = new AdminStates(machine, blocks, deps.hosts, service);
     admin.activity.watch(() => this.adminStates.refresh());
+    admin.activity.watch(() => routing.callQueue.setThrottles(throttlesIn(machine.tree)));
     admin.activity.watch(() => active.lostIds.check(clock.monotonicMs()));
     admin.activity.watch(() => clients.cacheMonitor.tick());
     // The rebuild has a queue of its own, so that it does not delay other long work for its whole duration.
@@ -126,6 +128,7 @@ export class Services {
       { close: () => this.loader?.close() },
       active.services,
       routing.router,
+      routing.callQueue,
       federation,
     ];
   }

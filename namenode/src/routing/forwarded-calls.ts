@@ -15,7 +15,6 @@ import type { Group } from '../consensus/replicator/index.js';
 import type { ForwardedAccessesProto, ForwardedAnswerProto, ForwardedCallProto } from '../generated/forward.js';
 import { type HedgedCalls, type Proceed, receiverOf } from './hedging/index.js';
 import { NO_MEMBER } from './protocol.js';
-import type { Router } from './router.js';
 
 /** Records files that were read and whose access time must be updated. */
 export interface AccessTimeSink {
@@ -31,16 +30,17 @@ export class ForwardedCalls {
   private readonly clusterId: () => string;
   private readonly writer = new ByteWriter(1024);
 
+  /** @param proceed takes the calls, which must not be forwarded again */
   constructor(
     group: Pick<Group, 'members'>,
-    router: Router,
+    proceed: Proceed,
     hedgedCalls: HedgedCalls,
     accesses: AccessTimeSink,
     clusterId: () => string,
   ) {
     this.group = group;
     this.hedgedCalls = hedgedCalls;
-    this.proceed = (method, request, context, sink) => router.admit(method, request, context, sink, true);
+    this.proceed = proceed;
     this.accesses = accesses;
     this.clusterId = clusterId;
   }
@@ -89,6 +89,7 @@ export class ForwardedCalls {
       protocol: forwarded.protocol,
       partEpoch: forwarded.partEpoch,
       isPart: forwarded.isPart,
+      requestBytes: forwarded.request.length,
       span: span?.set('rfs.method', method),
     };
     const answers = new AnswerInBytes(sink, codec.response as Codec<unknown>, this.writer);

@@ -1,5 +1,6 @@
 // Decides where a call is answered: here, here after waiting for a state id, or at the leader.
 
+export { type CallQueueSettings, FairCallQueue, throttlesIn } from './call-queue/index.js';
 export { callOf, calls, type GatheredMethod, isChange } from './calls.js';
 export { ForwardedCalls } from './forwarded-calls.js';
 export { HedgedCalls, HedgedService } from './hedging/index.js';

@@ -150,6 +150,10 @@ export class Router implements Rerouting {
     this.route(new Kind(method, request, context, route, forwarded, sink, this), context.receivedMs);
   }
 
+  /** Accepts a call that another namenode has forwarded. */
+  readonly admitForwarded: RouterDeps['serve'] = (method, request, context, sink) =>
+    this.admit(method, request, context, sink, true);
+
   /** More of the log was applied. */
   applied(): void {
     this.catchUpQueue.applied(this.deps.state.appliedIndex, this.serveRouted);

@@ -194,7 +194,7 @@ test('the leader serves a forwarded call with the protection of the connection o
   const group = { members: [{ ...member, id: 9 }] };
   const leader = new ForwardedCalls(
     group,
-    { admit } as Router,
+    admit,
     new HedgedCalls(seededRandom(1)),
     { addRemote: () => undefined },
     () => 'CID-1',

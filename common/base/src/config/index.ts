@@ -9,6 +9,7 @@ export { type Survey, surveySettings } from './hadoop/survey.js';
 export { parseHadoopXml, writeHadoopXml, type XmlProperty } from './hadoop-xml.js';
 export { type Option, type OptionTable, option, optional } from './option.js';
 export { balancerOptions } from './options/balancer.js';
+export { PORT_IN_KEY } from './options/call-queue.js';
 export { clientOptions, clientRules } from './options/client.js';
 export { datanodeOptions, datanodeRules } from './options/datanode.js';
 export { flightOptions } from './options/flight.js';

@@ -134,6 +134,12 @@ export function ports(): OptionType<readonly number[]> {
   return { expects: 'ports separated by commas', parse: (value) => all(words(value).map(port.parse)) };
 }
 
+/** Whole numbers above 0, separated by commas. */
+export function positiveIntegers(): OptionType<readonly number[]> {
+  const { parse } = integer(1);
+  return { expects: 'whole numbers above 0, separated by commas', parse: (value) => all(words(value).map(parse)) };
+}
+
 /** Levels of SASL protection, separated by commas (SaslRpcServer.QualityOfProtection). */
 export function protections(): OptionType<readonly ('authentication' | 'integrity' | 'privacy')[]> {
   const level = choice('authentication', 'integrity', 'privacy');

@@ -6,6 +6,8 @@ const WINDOW_MS = 10_000;
  * covers what has come since.
  */
 export class RecentAverage {
+  /** The number of observations that the average covers. */
+  recentCount = 0;
   private count = 0;
   private sum = 0;
   private fromMs = Number.NEGATIVE_INFINITY;
@@ -15,6 +17,7 @@ export class RecentAverage {
   next(count: number, sum: number, nowMs: number): number {
     if (nowMs - this.fromMs < WINDOW_MS) return this.average;
     this.average = count === this.count ? 0 : (sum - this.sum) / (count - this.count);
+    this.recentCount = count - this.count;
     this.count = count;
     this.sum = sum;
     this.fromMs = nowMs;

@@ -1,3 +1,4 @@
+import { json } from 'node:stream/consumers';
 import type { Address } from '@rfs/base/config';
 import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
@@ -61,6 +62,11 @@ export async function fetchBackup(client: ExportClient): Promise<AsyncIterable<U
 export async function openImage(client: ExportClient) {
   const { headers, bytes } = await download(client, '/imagetransfer?getimage=1&txid=latest', 'image');
   return { name: headers.get('x-image-edits-name') ?? '', md5: headers.get('x-md5-digest'), bytes };
+}
+
+/** Asks the namenodes one after the other for a path of the console's API. Throws FailureError. */
+export async function fetchJson(client: ExportClient, path: string): Promise<unknown> {
+  return json((await download(client, path, 'answer')).bytes);
 }
 
 function download(client: ExportClient, path: string, what: string) {

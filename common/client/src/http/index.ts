@@ -8,5 +8,5 @@ export {
 } from './addresses.js';
 export { HttpClient } from './client.js';
 export { type Change, EventParser } from './event-parser.js';
-export { type ExportClient, fetchBackup, openExport, openImage } from './export.js';
+export { type ExportClient, fetchBackup, fetchJson, openExport, openImage } from './export.js';
 export { noAnswer, reasonOf, refusalIn } from './refusal.js';

@@ -28,6 +28,7 @@ export {
   STORAGE_XATTR,
   type StorageSettings,
 } from './storage-settings.js';
+export { parseThrottles, THROTTLES_XATTR } from './throttles.js';
 export { CONVERSIONS_DIRECTORY, parseTieringRule, RULE_XATTR, SATISFY_XATTR, type TieringRule } from './tiering.js';
 export {
   decodeXAttrValue,

@@ -48,6 +48,8 @@ export interface CallContext extends Identity {
    * PERF: reading the clock takes as long as decoding a path, and several parts need a time for each call.
    */
   readonly receivedMs?: number;
+  /** The length of the encoded request, if the endpoint knows it. It is not forwarded. */
+  readonly requestBytes?: number;
   /** The span of the call; undefined when it is not traced. */
   readonly span?: Span | undefined;
   /** A handler that replies long after it has read its answer calls this when it reads. It is not forwarded. */
@@ -78,6 +80,11 @@ export interface ReplySink<Response> {
    * `stateId`.
    */
   fail(failure: Failure, stateId?: number): void;
+  /**
+   * For a call that has waited and not begun. True if it must not begin now, because its client does not read its
+   * answers. Then `resume` is called later, unless the client is gone: that ends the call.
+   */
+  holdWhileUnread?(resume: () => void): boolean;
 }
 
 /** The interface that all endpoints of a namenode call: Hadoop RPC and WebHDFS. */

@@ -5,7 +5,7 @@ import type { ClusterStats } from '../../blocks/index.js';
 import { Activity } from './activity.js';
 import { clusterHistory, type Sample } from './history.js';
 import { Latencies } from './latencies.js';
-import { TopCalls } from './top-calls.js';
+import { joinTopReports, TopCalls } from './top-calls.js';
 
 test('percentiles have an error of at most a tenth, from microseconds to minutes, and are reset when emptied', () => {
   const latencies = new Latencies();
@@ -58,18 +58,21 @@ test('neighbouring values are joined as each series requires, and times without 
   assert.deepEqual([later.at(-1), later.filter((value) => value !== null).length], [1, 1]);
 });
 
+const by = (user: string, callerContext?: string) => ({ user, callerContext });
+
 test('the busiest users, operations and directories are reported for the requested minutes', () => {
   const clock = new VirtualClock(1_700_000_040_000);
   const busy = new TopCalls(clock);
   busy.tick();
-  for (let i = 0; i < 3; i++) busy.record('getFileInfo', { src: '/a/b/file' }, 'alice');
-  busy.record('renewLease', { clientName: 'x' }, 'bob');
+  for (let i = 0; i < 3; i++) busy.record('getFileInfo', { src: '/a/b/file' }, by('alice'));
+  busy.record('renewLease', { clientName: 'x' }, by('bob'));
   clock.advance(120_000);
   busy.tick();
-  busy.record('getListing', { src: '/' }, 'alice');
+  busy.record('getListing', { src: '/' }, by('alice'));
   assert.deepEqual(busy.of(1), {
     operations: [{ name: 'getListing', count: 1 }],
     users: [{ name: 'alice', count: 1, operations: [{ name: 'getListing', count: 1 }] }],
+    jobs: [],
     directories: [{ name: '/', count: 1 }],
   });
   const { users, directories } = busy.of(5);
@@ -84,14 +87,37 @@ test('the busiest users, operations and directories are reported for the request
     { name: '/a/b', count: 3 },
     { name: '/', count: 1 },
   ]);
-  clock.advance(25 * 60_000);
-  assert.deepEqual(busy.of(25), { operations: [], users: [], directories: [] });
+  clock.advance(26 * 60_000);
+  assert.deepEqual(busy.of(25), { operations: [], users: [], jobs: [], directories: [] });
+});
+
+test('the tasks of a job count together, also at several namenodes and just after a minute has ended', () => {
+  const clock = new VirtualClock(1_700_000_040_000);
+  const contexts = [
+    'mr_attempt_1795_0007_m_000003_0',
+    'SPARK_TASK_application_1795_0007_JId_2_SId_4_0_TId_9_0',
+    'tez_ta:attempt_1795_0007_1_00_000001_0',
+    'SPARK_TASK_app-20261229-0001_JId_0_SId_0_0_TId_1_0',
+    'SPARK_DRIVER_app-20261229-0001',
+    'export,clientIp:10.0.0.1,clientPort:4711',
+  ];
+  const busy = new TopCalls(clock);
+  busy.tick();
+  for (const context of contexts) for (let i = 0; i < 10; i++) busy.record('create', {}, by('etl', context));
+  clock.advance(90_000);
+  const { jobs, users } = joinTopReports([busy.of(1), busy.of(5)]);
+  assert.deepEqual(jobs, [
+    { name: 'application_1795_0007', count: 45 },
+    { name: 'app-20261229-0001', count: 30 },
+    { name: 'export', count: 15 },
+  ]);
+  assert.deepEqual(users, [{ name: 'etl', count: 90, operations: [{ name: 'create', count: 90 }] }]);
 });
 
 test('many different names and calls use limited memory, and the counts stay approximately right', () => {
   const busy = new TopCalls(new VirtualClock(1_700_000_040_000));
   busy.tick();
-  for (let i = 0; i < 100_000; i++) busy.record('create', { src: `/${i}/x` }, i % 2 === 0 ? 'busy' : `user${i}`);
+  for (let i = 0; i < 100_000; i++) busy.record('create', { src: `/${i}/x` }, by(i % 2 === 0 ? 'busy' : `user${i}`));
   const { users, operations } = busy.of(1);
   assert.equal(users[0]?.name, 'busy');
   assert.ok(Math.abs((operations[0]?.count ?? 0) - 100_000) < 60_000, JSON.stringify(operations));
@@ -104,7 +130,7 @@ test('a sample is taken every two seconds, with rates of calls', () => {
   const heard: Sample[] = [];
   activity.watch((_atMs, sample) => heard.push(sample));
   activity.start();
-  for (let i = 0; i < 10; i++) activity.calls.record('create', {}, 'alice');
+  for (let i = 0; i < 10; i++) activity.calls.record('create', {}, by('alice'));
   activity.latencies.record(1);
   clock.advance(4000);
   activity.close();

@@ -1,4 +1,5 @@
 import type { Clock } from '@rfs/base/env';
+import type { CallContext } from '@rfs/protocol/service';
 
 /** A name and how often it occurred. */
 export interface Counted {
@@ -10,9 +11,13 @@ export interface Counted {
 export interface TopReport {
   readonly operations: readonly Counted[];
   readonly users: readonly (Counted & { readonly operations: readonly Counted[] })[];
+  /** See `jobOf`. Calls without a caller context are left out. */
+  readonly jobs: readonly Counted[];
   /** The directories that calls named, and the parent directories of the files that they named. */
   readonly directories: readonly Counted[];
 }
+
+type Origin = Pick<CallContext, 'user' | 'callerContext'>;
 
 const MINUTE_MS = 60_000;
 /** The longest period that is recorded, as in HDFS's nntop. */
@@ -25,34 +30,66 @@ const STEP = 32;
 const COUNTED_PER_STEP = 1000;
 /** The number of names that are kept for each minute. Rare ones are dropped. */
 const KEPT = 500;
-const SHOWN = 10;
+/** The number of names in each list of a report. It is more than anybody shows, so that reports can be added up. */
+const REPORTED = 100;
 /** A caller can send a path of many megabytes, and it would stay in memory. */
 const MAX_COUNTED_PATH_LENGTH = 2000;
+/** The default of hadoop.caller.context.max.size. */
+const MAX_JOB_LENGTH = 128;
 
-/** The calls of one minute. */
-class Minute {
-  /** Identifies the minute: the wall-clock time in minutes. */
-  number = -1;
-  calls = 0;
-  /** The number of calls by user and method. */
+/** The numbers of calls by name. */
+class Counts {
+  /** By user and method. */
   readonly users = new Map<string, Map<string, number>>();
+  readonly jobs = new Map<string, number>();
   readonly directories = new Map<string, number>();
 
-  begin(number: number): void {
-    this.number = number;
-    this.calls = 0;
-    this.users.clear();
-    this.directories.clear();
+  addCalls(user: string, method: string, calls: number): void {
+    const methods = this.users.get(user) ?? new Map<string, number>();
+    this.users.set(user, methods);
+    add(methods, method, calls);
+  }
+
+  /** Keeps the more frequent half of each list that has become too long. */
+  thin(): void {
+    thin(this.users, sum);
+    thin(this.jobs, (calls) => calls);
+    thin(this.directories, (calls) => calls);
+  }
+
+  /** @param operations by default, those of the users */
+  report(operations = this.operations()): TopReport {
+    const users = [...this.users].map(([name, methods]) => ({ name, count: sum(methods), operations: most(methods) }));
+    return {
+      operations: most(operations),
+      users: users.sort((a, b) => b.count - a.count).slice(0, REPORTED),
+      jobs: most(this.jobs),
+      directories: most(this.directories),
+    };
+  }
+
+  private operations(): Map<string, number> {
+    const operations = new Map<string, number>();
+    for (const methods of this.users.values()) for (const [method, calls] of methods) add(operations, method, calls);
+    return operations;
   }
 }
 
-/** Counts calls by user, method and directory (TopMetrics). PERF: under load, most calls cost only one addition. */
+/** The calls of one minute. */
+interface Minute {
+  /** The wall-clock time in minutes. */
+  readonly number: number;
+  readonly counts: Counts;
+  calls: number;
+}
+
+/** Counts calls by user, method, job and directory (TopMetrics). PERF: under load, most calls cost only one addition. */
 export class TopCalls {
   /** The number of calls since the start. */
   total = 0;
   private readonly clock: Clock;
-  private readonly minutes = Array.from({ length: MINUTES }, () => new Minute());
-  private current = this.minutes[0] as Minute;
+  private current: Minute = { number: -1, counts: new Counts(), calls: 0 };
+  private minutes: Minute[] = [];
 
   constructor(clock: Clock) {
     this.clock = clock;
@@ -65,43 +102,48 @@ export class TopCalls {
   tick(): void {
     const number = Math.floor(this.clock.nowMs() / MINUTE_MS);
     if (this.current.number === number) return;
-    this.current = this.minutes[number % MINUTES] as Minute;
-    this.current.begin(number);
+    this.current = { number, counts: new Counts(), calls: 0 };
+    this.minutes = [...this.minutes.slice(-MINUTES), this.current];
   }
 
-  record(method: string, request: object, user: string): void {
+  record(method: string, request: object, origin: Origin): void {
     this.total++;
     const { current } = this;
     const number = current.calls++;
     const each = weightOf(number);
-    if (number % each === 0) count(current, method, request, user, each);
+    if (number % each === 0) count(current.counts, method, request, origin, each);
   }
 
-  /** The busiest names of the last `minutes`, including the current minute. */
+  /** The busiest names of the last `minutes`. Of the minute in which that period begins, a part is counted. */
   of(minutes: number): TopReport {
-    const newest = Math.floor(this.clock.nowMs() / MINUTE_MS);
-    const operations = new Map<string, number>();
-    const directories = new Map<string, number>();
-    const users = new Map<string, Map<string, number>>();
-    for (const minute of this.minutes) {
-      if (minute.number <= newest - minutes || minute.number > newest) continue;
-      for (const [directory, calls] of minute.directories) add(directories, directory, calls);
-      for (const [user, methods] of minute.users) {
-        const own = users.get(user) ?? new Map<string, number>();
-        users.set(user, own);
-        for (const [method, calls] of methods) {
-          add(own, method, calls);
-          add(operations, method, calls);
-        }
+    const now = this.clock.nowMs() / MINUTE_MS;
+    const all = new Counts();
+    for (const { number, counts } of this.minutes) {
+      const share = number > now ? 0 : Math.min(1, number + 1 - (now - minutes));
+      if (share <= 0) continue;
+      const part = (calls: number): number => Math.ceil(calls * share);
+      for (const [job, calls] of counts.jobs) add(all.jobs, job, part(calls));
+      for (const [directory, calls] of counts.directories) add(all.directories, directory, part(calls));
+      for (const [user, methods] of counts.users) {
+        for (const [method, calls] of methods) all.addCalls(user, method, part(calls));
       }
     }
-    const busy = [...users].map(([name, methods]) => ({ name, count: sum(methods), operations: most(methods) }));
-    return {
-      operations: most(operations),
-      users: busy.sort((a, b) => b.count - a.count).slice(0, SHOWN),
-      directories: most(directories),
-    };
+    return all.report();
   }
+}
+
+/** Adds up the reports of several namenodes. */
+export function joinTopReports(reports: readonly TopReport[]): TopReport {
+  const all = new Counts();
+  const operations = new Map<string, number>();
+  for (const report of reports) {
+    for (const { name, count } of report.operations) add(operations, name, count);
+    for (const { name, count } of report.jobs) add(all.jobs, name, count);
+    for (const { name, count } of report.directories) add(all.directories, name, count);
+    for (const user of report.users)
+      for (const { name, count } of user.operations) all.addCalls(user.name, name, count);
+  }
+  return all.report(operations);
 }
 
 /** One call out of this many is counted. `number` is how many calls the minute had before. */
@@ -110,22 +152,30 @@ function weightOf(number: number): number {
   return number < COUNTED_PER_STEP * STEP ? STEP : STEP * STEP;
 }
 
-function count(minute: Minute, method: string, request: object, user: string, calls: number): void {
-  let methods = minute.users.get(user);
-  if (methods === undefined) {
-    methods = new Map();
-    minute.users.set(user, methods);
-    if (minute.users.size > 2 * KEPT) thin(minute.users, sum);
-  }
-  add(methods, method, calls);
+function count(counts: Counts, method: string, request: object, { user, callerContext }: Origin, calls: number): void {
+  counts.addCalls(user, method, calls);
+  if (callerContext) add(counts.jobs, jobOf(callerContext), calls);
   const { src } = request as { readonly src?: unknown };
-  if (typeof src !== 'string' || src.length > MAX_COUNTED_PATH_LENGTH) return;
-  add(minute.directories, src.slice(0, Math.max(1, src.lastIndexOf('/'))), calls);
-  if (minute.directories.size > 2 * KEPT) thin(minute.directories, (each) => each);
+  if (typeof src === 'string' && src.length <= MAX_COUNTED_PATH_LENGTH) {
+    add(counts.directories, src.slice(0, Math.max(1, src.lastIndexOf('/'))), calls);
+  }
+  counts.thin();
 }
 
-/** Keeps the more frequent half of the names. */
+/**
+ * The job of a caller context. MapReduce, Tez and Spark name each task there, so the id of the YARN application or of
+ * Spark's own is taken from it. Any other context counts as a whole, without the fields that HDFS's router adds.
+ */
+function jobOf(callerContext: string): string {
+  // A copy, because a slice would keep the whole context in memory.
+  const text = Buffer.from(callerContext.slice(0, MAX_JOB_LENGTH)).toString();
+  const yarn = /(?:application|attempt|job|dag)_(\d+_\d+)/.exec(text)?.[1];
+  if (yarn !== undefined) return `application_${yarn}`;
+  return /^SPARK_[A-Z]+_(.+?)(?:_JId_.*)?$/.exec(text)?.[1] ?? text.replace(/,client(?:Ip|Port|Id):.*/, '');
+}
+
 function thin<T>(counts: Map<string, T>, callsOf: (value: T) => number): void {
+  if (counts.size <= 2 * KEPT) return;
   const names = [...counts].sort((a, b) => callsOf(b[1]) - callsOf(a[1])).slice(KEPT);
   for (const [name] of names) counts.delete(name);
 }
@@ -142,5 +192,5 @@ function sum(counts: ReadonlyMap<string, number>): number {
 
 function most(counts: ReadonlyMap<string, number>): Counted[] {
   const all = [...counts].map(([name, calls]) => ({ name, count: calls }));
-  return all.sort((a, b) => b.count - a.count).slice(0, SHOWN);
+  return all.sort((a, b) => b.count - a.count).slice(0, REPORTED);
 }

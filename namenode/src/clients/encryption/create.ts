@@ -22,7 +22,7 @@ export function handleWithEdek<Deps extends CreateInZoneDeps>(
     const { edeks, machine, clock } = deps;
     const zone = edeks && getZoneForCreate(machine.tree, caller, request.src);
     if (edeks === undefined || zone === undefined) return plain(deps, request, context, caller, sink, resume);
-    const refusal = refusalOf(create, request, deps, caller);
+    const refusal = refusalOf(create, request, deps, caller, context);
     if (refusal !== undefined) return sink.fail(refusal);
     const fetched = (edek: Edek | Failure) => {
       // A repeated call goes on without an EDEK, because the retry cache may have its answer.

@@ -17,11 +17,13 @@ import type { Calls } from '../call.js';
 import { statusMessage } from '../convert/statuses.js';
 import type { LeaseManager } from '../leases/lease-manager.js';
 import type { LeaseTable } from '../leases/lease-table.js';
+import type { OpenFileLimit } from '../leases/open-file-limit.js';
 import { allocatedMessage, type BlockWriteDeps } from './blocks.js';
 import { fileForWriting, loggedBlock, loggedStorage } from './facts.js';
 
 export interface ReopenDeps extends BlockWriteDeps {
   readonly leases: LeaseTable;
+  readonly openFileLimit: OpenFileLimit;
   readonly leaseManager: LeaseManager;
 }
 
@@ -77,7 +79,8 @@ export const reopening = {
     audit: { command: 'append', source: ({ src }) => src },
     handler: (deps, request, context, caller, sink, resume) => {
       const { src, clientName } = request;
-      const refusal = deps.checkStartup(() => `Cannot append to file${src}`);
+      const refusal =
+        deps.checkStartup(() => `Cannot append to file${src}`) ?? deps.openFileLimit.admit(context, clientName);
       if (refusal !== undefined) {
         sink.fail(refusal);
         return;

@@ -81,6 +81,8 @@ async function open(t: TestContext, directory?: string, leader?: () => string | 
     settings: () => [],
     refresh: { groups: () => undefined, proxyUsers: () => Promise.resolve(undefined) },
     mayKnow: () => true,
+    otherNameservices: () => [],
+    throttles: () => new Map(),
     runBalancer: (threshold, listener) => {
       listener.moved(threshold, 5);
       return () => listener.ended('It was stopped.');

@@ -4,11 +4,10 @@ import type { Clock } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { MissScope } from '@rfs/base/store';
 import type { HttpPlugin } from '@rfs/protocol/http';
-import type { Activity } from '../../admin/index.js';
 import { Queries, type QuerySettings } from '../../admin/index.js';
 import type { FederationView } from '../../federation/index.js';
 import type { DescribeGroupResponseProto } from '../../generated/raft.js';
-import { COMMON_HEADERS, type NamenodeView } from '../http/index.js';
+import { COMMON_HEADERS, type NamenodeView, type ReadTopReport } from '../http/index.js';
 import { addBackup, type BackupEndpointOptions } from './backup.js';
 import { Balancing, type RunBalancer } from './balancing.js';
 import type { CallerOptions } from './callers.js';
@@ -27,9 +26,10 @@ import { type AskPeer, PeerEndpoints, type Peers } from './peer-endpoints.js';
 import type { Route } from './route.js';
 import { adminRoutes, type GroupAdmin, type Refreshing } from './routes/admin.js';
 import { balanceRoutes } from './routes/balance.js';
+import { type BusiestOptions, busiestRoute, withOtherNamenodes } from './routes/busiest.js';
 import { type DatanodeAdmin, datanodeRoutes } from './routes/datanodes.js';
 import { deletedRoutes } from './routes/deleted.js';
-import { type DiagnosticOptions, diagnosticRoutes, type FindProblems } from './routes/diagnostics.js';
+import { diagnosticRoutes, type FindProblems } from './routes/diagnostics.js';
 import { federationRoutes } from './routes/federation.js';
 import { type FileOptions, fileRoutes } from './routes/files.js';
 import { monitoringRoutes } from './routes/monitoring.js';
@@ -42,7 +42,8 @@ import { type WholeTreeExportOptions, wholeTreeExports } from './whole-tree/expo
 export { type AskPeer, Pages, type RunBalancer };
 
 export interface ConsoleOptions
-  extends FileOptions,
+  extends Omit<BusiestOptions, 'others'>,
+    FileOptions,
     BackupEndpointOptions,
     ImageEndpointOptions,
     WholeTreeExportOptions {
@@ -50,14 +51,12 @@ export interface ConsoleOptions
   readonly view: NamenodeView;
   readonly group: () => DescribeGroupResponseProto;
   readonly watchGroup: (listener: () => void) => () => void;
-  readonly activity: Activity;
   readonly orders: GroupAdmin;
   readonly federation: Pick<FederationView, keyof FederationView>;
   readonly datanodes: DatanodeAdmin;
   readonly readUsage: ReadUsage;
   readonly findQuotas: FindQuotas;
   readonly findProblems: FindProblems;
-  readonly mayKnow: DiagnosticOptions['mayKnow'];
   readonly settings: () => readonly SettingFacts[];
   readonly refresh: Refreshing;
   readonly runBalancer: RunBalancer;
@@ -84,6 +83,7 @@ export interface Console {
   readonly plugin: HttpPlugin;
   /** The description of its API in OpenAPI's format. */
   readonly paths: Readonly<Record<string, object>>;
+  readonly readTopReport: ReadTopReport;
 }
 
 /** Opens the console: its API, its live events, and its files. */
@@ -107,6 +107,7 @@ export function openConsole(options: ConsoleOptions): Console {
   const balancing = new Balancing(options.runBalancer, options.clock);
   const routes = [
     ...routesOf(options, watcher),
+    busiestRoute({ ...options, others }),
     ...balanceRoutes(balancing, watcher),
     ...monitoringRoutes({ ...options, watcher, monitor, others }),
   ];
@@ -136,7 +137,9 @@ export function openConsole(options: ConsoleOptions): Console {
     });
     if (options.pages !== undefined) addPages(scope, options.pages, ports);
   };
-  return { plugin, paths: describePaths(routes) };
+  const readTopReport: ReadTopReport = async (minutes) =>
+    (await withOtherNamenodes({ ...options, others }, options.activity.calls.of(minutes), minutes)).report;
+  return { plugin, paths: describePaths(routes), readTopReport };
 }
 
 function routesOf(options: ConsoleOptions, watcher: Watcher): Route[] {

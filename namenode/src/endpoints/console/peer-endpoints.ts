@@ -62,9 +62,14 @@ export class PeerEndpoints {
     return this.peers().others;
   }
 
-  /** Reads a page of any daemon in the name of this namenode. Undefined without an answer. */
-  read(address: string, path: string, login?: 'own credentials'): Promise<RelayedAnswer | undefined> {
-    return send(this.ask, address, path, { signal: AbortSignal.timeout(READ_TIMEOUT_MS) }, login);
+  /** Reads a page of any daemon, by default in the name of this namenode. Undefined without an answer. */
+  read(
+    address: string,
+    path: string,
+    login?: Login | 'own credentials',
+    timeoutMs = READ_TIMEOUT_MS,
+  ): Promise<RelayedAnswer | undefined> {
+    return send(this.ask, address, path, { signal: AbortSignal.timeout(timeoutMs) }, login);
   }
 
   /** Forwards a user's request to the leader. Undefined when there is no leader or it does not answer. */

@@ -1,5 +1,5 @@
 import { javaDouble } from '@rfs/base/java-text';
-import type { JmxObject } from '@rfs/base/jmx';
+import { compactJson, type JmxObject } from '@rfs/base/jmx';
 import { protocols } from '@rfs/protocol/rpc';
 import type { MethodActivity, NamenodeSnapshot } from './view.js';
 
@@ -56,11 +56,12 @@ export function nameNodeActivity({ hostName, rpc, journal }: NamenodeSnapshot): 
   };
 }
 
-/** The bean RpcActivityForPort. A call is processed without waiting in a queue, so its whole time is processing. */
+/** The bean RpcActivityForPort. Processing is all the time of a call outside the queue. */
 export function rpcActivity({ hostName, rpc }: NamenodeSnapshot): JmxObject {
-  const averageMs = javaDouble(rpc.averageMs);
+  const { queue } = rpc;
   return {
     'tag.port': String(rpc.port),
+    'tag.NumOpenConnectionsPerUser': compactJson(rpc.connectionsByUser),
     'tag.serverName': 'ClientNamenodeProtocol',
     'tag.Context': 'rpc',
     'tag.Hostname': hostName,
@@ -69,16 +70,18 @@ export function rpcActivity({ hostName, rpc }: NamenodeSnapshot): JmxObject {
     ReceivedBytes: rpc.receivedBytes,
     RpcCallSuccesses: rpc.methods.reduce((sum, { calls, failures }) => sum + calls - failures, 0),
     RpcProcessingTimeNumOps: rpc.calls,
-    RpcProcessingTimeAvgTime: averageMs,
+    RpcProcessingTimeAvgTime: javaDouble(Math.max(0, rpc.averageMs - queue.averageMs)),
     RpcQueueTimeNumOps: rpc.calls,
-    RpcQueueTimeAvgTime: javaDouble(0),
+    RpcQueueTimeAvgTime: javaDouble(queue.averageMs),
     RpcResponseTimeNumOps: rpc.calls,
-    RpcResponseTimeAvgTime: averageMs,
+    RpcResponseTimeAvgTime: javaDouble(rpc.averageMs),
     SentBytes: rpc.sentBytes,
-    NumInProcessHandler: rpc.callsInFlight,
+    NumInProcessHandler: Math.max(0, rpc.callsInFlight - queue.length),
     TotalRequests: rpc.calls + rpc.callsInFlight,
     NumOpenConnections: rpc.connections,
-    CallQueueLength: 0,
+    NumDroppedConnections: rpc.connectionsRefused,
+    CallQueueLength: queue.length,
+    RpcClientBackoff: queue.refused,
   };
 }
 

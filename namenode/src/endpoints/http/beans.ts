@@ -13,6 +13,7 @@ import {
   slowPeersReport,
 } from './datanode-tables.js';
 import { percentRemaining, percentUsed } from './percents.js';
+import { type ReadTopReport, topUserOpCounts } from './top-users.js';
 import type { DatanodeFacts, NamenodeSnapshot } from './view.js';
 
 const FS_NAMESYSTEM = 'org.apache.hadoop.hdfs.server.namenode.FSNamesystem';
@@ -24,16 +25,17 @@ const FROM_CHECK = /Missing|LowRedundancy|UnderReplicated|CorruptFiles/;
  * The namenode's beans, with the names and types of the attributes in Apache 3.4.1. Things that do not exist in
  * rfs (edit log streams, locks of the namespace, provided storage) are left out. The namespace on disk counts as the last checkpoint.
  */
-export const namenodeBeans = ({
-  rpc,
-  hostName,
-  nowMs,
-  process,
-}: NamenodeSnapshot): readonly Bean<NamenodeSnapshot>[] => [
+export const namenodeBeans = (
+  { rpc, hostName, nowMs, process }: NamenodeSnapshot,
+  readTopReport?: ReadTopReport,
+): readonly Bean<NamenodeSnapshot>[] => [
   bean('NameNodeStatus', 'org.apache.hadoop.hdfs.server.namenode.NameNode', nameNodeStatus),
   bean('NameNodeInfo', FS_NAMESYSTEM, nameNodeInfo),
   bean('FSNamesystem', 'FSNamesystem', fsNamesystem),
-  bean('FSNamesystemState', FS_NAMESYSTEM, fsNamesystemState),
+  bean('FSNamesystemState', FS_NAMESYSTEM, async (from) => ({
+    ...fsNamesystemState(from),
+    ...(readTopReport && { TopUserOpCounts: await topUserOpCounts(readTopReport, nowMs) }),
+  })),
   bean('ReplicatedBlocksState', FS_NAMESYSTEM, replicatedBlocksState),
   bean('ECBlockGroupsState', FS_NAMESYSTEM, ecBlockGroupsState),
   bean('NameNodeActivity', 'NameNodeActivity', nameNodeActivity),

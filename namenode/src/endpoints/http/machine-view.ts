@@ -9,6 +9,7 @@ import {
   runningTrial,
   type StateMachine,
 } from '../../namespace/index.js';
+import type { FairCallQueue } from '../../routing/index.js';
 import type { MethodTotals } from '../metrics.js';
 import { percentUsed } from './percents.js';
 import type {
@@ -47,7 +48,8 @@ export interface MachineViewOptions {
   readonly nameDirs: () => NamenodeSnapshot['nameDirs'];
   /** dfs.namenode.stale.datanode.interval */
   readonly staleIntervalMs: number;
-  readonly rpc: () => Omit<RpcActivity, 'calls' | 'averageMs' | 'methods'> & {
+  readonly rpc: () => Omit<RpcActivity, 'calls' | 'averageMs' | 'methods' | 'queue'> & {
+    readonly queue: Pick<FairCallQueue, 'length' | 'total'>;
     readonly methods: readonly MethodTotals[];
   };
   /** The journal; `syncSeconds` is what all writes took together. */
@@ -123,12 +125,17 @@ export class MachineView implements NamenodeView {
   }
 
   private rpc(nowMs: number): RpcActivity {
-    const { methods, ...port } = this.options.rpc();
+    const { methods, queue, ...port } = this.options.rpc();
     const calls = methods.reduce((sum, method) => sum + method.calls, 0);
     const seconds = methods.reduce((sum, method) => sum + method.seconds, 0);
     return {
       ...port,
       calls,
+      queue: {
+        length: queue.length,
+        refused: queue.total('refused'),
+        averageMs: this.averageMs('queue', queue.total('calls'), queue.total('waitedMs') / MS_PER_SECOND, nowMs),
+      },
       averageMs: this.averageMs('all calls', calls, seconds, nowMs),
       methods: methods.map(({ seconds: took, ...method }) => ({
         ...method,

@@ -1,13 +1,18 @@
-import { answerJmx, type JmxQuery } from '@rfs/base/jmx';
+import { answerJmx, type Bean, type JmxQuery } from '@rfs/base/jmx';
 import { type HttpPlugin, type HttpServer, type HttpServerOptions, openHttpServer } from '@rfs/protocol/http';
 import type { FastifyInstance } from 'fastify';
 import { namenodeBeans } from './beans.js';
 import { overviewPage } from './page.js';
-import type { NamenodeView } from './view.js';
+import type { ReadTopReport } from './top-users.js';
+import type { NamenodeSnapshot, NamenodeView } from './view.js';
 
 export interface HttpOptions extends HttpServerOptions {
   /** The view of a namenode; undefined on a journal node, which serves only metrics and health. */
   readonly view?: NamenodeView;
+  /** The beans of parts that the view does not know. */
+  readonly beans?: readonly Bean<NamenodeSnapshot>[];
+  /** Without it, JMX has no TopUserOpCounts. */
+  readonly readTopReport?: ReadTopReport;
   /** The path of the plain overview, for browsers without JavaScript. */
   readonly overviewAt?: '/' | '/plain';
   /** The answer of /health on a node without a namespace. */
@@ -37,7 +42,8 @@ export function openHttp(options: HttpOptions): Promise<HttpServer> {
   return openHttpServer({ ...options, plugins: [pages, ...(options.plugins ?? [])] });
 }
 
-function addPages(scope: FastifyInstance, { view, overviewAt = '/', health, metrics }: HttpOptions): void {
+function addPages(scope: FastifyInstance, options: HttpOptions): void {
+  const { view, health, metrics } = options;
   scope.addHook('onRequest', (_request, reply, done) => {
     void reply.headers(COMMON_HEADERS);
     done();
@@ -49,10 +55,11 @@ function addPages(scope: FastifyInstance, { view, overviewAt = '/', health, metr
       return reply.code(state.ready ? 200 : 503).send(state);
     });
   }
-  if (view !== undefined) addNamenodePages(scope, view, overviewAt);
+  if (view !== undefined) addNamenodePages(scope, view, options);
 }
 
-function addNamenodePages(scope: FastifyInstance, view: NamenodeView, overviewAt: string): void {
+function addNamenodePages(scope: FastifyInstance, view: NamenodeView, options: HttpOptions): void {
+  const { overviewAt = '/', beans = [], readTopReport } = options;
   scope.get(overviewAt, (_request, reply) =>
     reply.type('text/html; charset=utf-8').send(overviewPage(view.snapshot())),
   );
@@ -62,7 +69,7 @@ function addNamenodePages(scope: FastifyInstance, view: NamenodeView, overviewAt
       reply
         // The same spelling as in Apache's servlet. A serializer would change it.
         .header('Content-Type', 'application/json; charset=utf8')
-        .send(await answerJmx(namenodeBeans(snapshot), snapshot, request.query))
+        .send(await answerJmx([...namenodeBeans(snapshot, readTopReport), ...beans], snapshot, request.query))
     );
   });
   scope.get('/health', (_request, reply) => {

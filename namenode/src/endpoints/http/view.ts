@@ -39,7 +39,13 @@ export interface RpcActivity {
   /** Ms from a call to its answer, over the last calls. */
   readonly averageMs: number;
   readonly connections: number;
+  readonly connectionsByUser: Readonly<Record<string, number>>;
+  /** The connections that were closed because there were too many. */
+  readonly connectionsRefused: number;
+  /** The calls without an answer, with those in the queue. */
   readonly callsInFlight: number;
+  /** The calls that wait now, those that were refused since the start, and the wait in ms over the last calls. */
+  readonly queue: { readonly length: number; readonly refused: number; readonly averageMs: number };
   readonly receivedBytes: number;
   readonly sentBytes: number;
   readonly methods: readonly MethodActivity[];

@@ -41,8 +41,7 @@ export function addRefreshProtocols(table: ProtocolTable, deps: RefreshDeps): vo
     guarded<typeof protocols.reconfiguration.methods>(superusers, reconfigurationCalls(settings)),
   );
   table.add(protocols.refreshAuthorizationPolicy, { refreshServiceAcl: everywhere(Refreshed.SERVICE_ACLS) });
-  // There is no call queue whose rules could be changed.
-  table.add(protocols.refreshCallQueue, { refreshCallQueue: (call) => call.reply(NOTHING) });
+  table.add(protocols.refreshCallQueue, { refreshCallQueue: everywhere(Refreshed.CALL_QUEUE) });
   // Hadoop's registry for things that plug-ins refresh by name. It is empty here.
   table.add(protocols.genericRefresh, {
     refresh: (call, { identifier }) => {

@@ -1,4 +1,4 @@
-import type { Config } from '@rfs/base/config';
+import { type Config, ConfigError } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
@@ -12,17 +12,32 @@ export interface RefreshesDeps {
   readonly impersonation: Impersonation;
   readonly acls: ServiceAcls;
   readonly clock: Clock;
+  /** Gives the call queue its settings. Throws ConfigError. */
+  readonly configureCallQueue: (config: Config) => void;
   /** Reads the configuration again from its files. Throws ConfigError if it is invalid. */
   readonly reread: () => Config;
 }
 
-/** Reads again, in this namenode, who may do what. */
-export function localRefresh({ callers, impersonation, acls, clock, reread }: RefreshesDeps): Refresh {
+/** Reads again, in this namenode, who may do what, and who comes first. */
+export function localRefresh({
+  callers,
+  impersonation,
+  acls,
+  clock,
+  reread,
+  configureCallQueue,
+}: RefreshesDeps): Refresh {
   return coalesced(clock, async (what) => {
     if (what === Refreshed.PROXY_USERS) return impersonation.refresh(reread);
     if (what === Refreshed.SERVICE_ACLS) return acls.refresh(reread);
-    callers.refresh();
-    return undefined;
+    try {
+      if (what === Refreshed.CALL_QUEUE) configureCallQueue(reread());
+      else callers.refresh();
+      return undefined;
+    } catch (error) {
+      if (!(error instanceof ConfigError)) throw error;
+      return failure('IOException', error.message);
+    }
   });
 }
 

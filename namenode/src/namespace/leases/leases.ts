@@ -44,6 +44,10 @@ export class Leases {
     return this.holders.size;
   }
 
+  fileCountOf(holder: string): number {
+    return this.holders.get(holder)?.count ?? 0;
+  }
+
   holderOf(inode: InodeId): string | undefined {
     const place = this.places.get(inode);
     return place === IdMap.ABSENT ? undefined : this.holderAt(place).name;

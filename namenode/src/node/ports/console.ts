@@ -66,6 +66,12 @@ function clusterOptions({ env, core, running, rpc }: Namenode) {
     group: () => describeGroup(core),
     watchGroup: (listener) => core.group.watch(listener),
     activity,
+    throttles: () => running.services.routing.callQueue.throttles,
+    otherNameservices: () => {
+      const { self, table } = core.machine.federation ?? {};
+      const others = table?.nameservices.filter(({ isRemoved }, number) => !isRemoved && number !== self) ?? [];
+      return others.flatMap(({ members }) => members.map(({ http }) => http));
+    },
     orders: core.membershipManager,
     federation: federation.view,
     datanodes: {

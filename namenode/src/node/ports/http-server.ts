@@ -5,7 +5,7 @@ import type { Lifecycle } from '@rfs/base/lifecycle';
 import { openProcessMetrics } from '@rfs/base/metrics';
 import { type HttpAuthenticator, openAuthenticator } from '@rfs/protocol/http';
 import { describeGroup } from '../../consensus/peers/index.js';
-import { fsckEndpoint, hadoopPages, Nameservices, openHttp, Pages } from '../../endpoints/index.js';
+import { callQueueBeans, fsckEndpoint, hadoopPages, Nameservices, openHttp, Pages } from '../../endpoints/index.js';
 import type { DataProcess } from '../data-process/index.js';
 import { httpAddress } from './addresses.js';
 import { consoleOf } from './console.js';
@@ -27,7 +27,7 @@ export async function openHttpServer(
   const askPeer = peerRequests(config, env, authenticator);
   const nameservices = new Nameservices({ gatherer: running.services.federation.gatherer, clock: env.clock, askPeer });
   const pages = env.consoleDirectory === undefined ? undefined : await Pages.load(env.consoleDirectory);
-  const { plugin, paths } = consoleOf(namenode, { view, askPeer, nameservices, pages });
+  const { plugin, paths, readTopReport } = consoleOf(namenode, { view, askPeer, nameservices, pages });
   const fsck = openFsck(namenode, dataProcess);
   const plugins = [
     plugin,
@@ -50,6 +50,8 @@ export async function openHttpServer(
         ...httpPorts(config, env, lifecycle),
         authenticator,
         view,
+        beans: callQueueBeans(running.services.routing.callQueue, rpc.port),
+        readTopReport,
         overviewAt: pages === undefined ? '/' : '/plain',
         metrics: core.metrics,
         logger: env.log,

@@ -59,7 +59,13 @@ export function viewOf(
     maxObjects: config.get(options.maximumObjects),
     nameDirs: () => ({ active: [directories.first, ...directories.mirrors], failed: directories.failed }),
     staleIntervalMs: config.get(options.staleDatanodeMs),
-    rpc: () => ({ ...rpc.stats, port: rpc.port, methods: nodeMetrics.answered }),
+    rpc: () => ({
+      ...rpc.stats,
+      port: rpc.port,
+      connectionsByUser: rpc.connectionsByUser(),
+      queue: running.services.routing.callQueue,
+      methods: nodeMetrics.answered,
+    }),
     journal: () => {
       const { count: syncs, entries, seconds: syncSeconds } = nodeMetrics.journalWrites;
       return { syncs, entries, syncSeconds, ...running.stored() };

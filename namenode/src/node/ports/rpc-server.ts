@@ -10,6 +10,7 @@ import {
   addRefreshProtocols,
   addServerProtocols,
   recordActions,
+  watchCallQueue,
   watchFederation,
   watchRemoteStore,
 } from '../../endpoints/index.js';
@@ -31,12 +32,14 @@ export interface ListenAddress {
 /** The RPC port of a namenode. */
 export interface RpcEndpoint extends ListenAddress {
   readonly stats: Readonly<RpcServerStats>;
+  connectionsByUser(): Record<string, number>;
   /** Sends clients to the other namenodes. Resolves when all clients have been told, or after a short time limit. */
   retire(): Promise<void>;
 }
 
 /** Clients that send nothing for this long are not waited for. The Go client renews its lease every second. */
 const RETIRE_MS = 1200;
+const UNREAD_BYTES_PER_USER = 64 << 20;
 
 /** Opens the RPC ports for every protocol that a namenode speaks. */
 export async function openRpcServer(
@@ -51,7 +54,7 @@ export async function openRpcServer(
   const { callers, impersonation, racks, acls, failedLogins, refresh } = running;
   const { rpcService, datanodes, blockChanges } = running.services;
   const { scheduler, scans } = running.services.runtime;
-  const { router, hedgedCalls } = running.services.routing;
+  const { router, hedgedCalls, callQueue } = running.services.routing;
   const table = new ProtocolTable();
   addClientProtocol(table, rpcService);
   addDatanodeProtocol(table, datanodes, blockChanges, racks, running.datanodePolicy);
@@ -96,7 +99,11 @@ export async function openRpcServer(
         onCall: nodeMetrics.onCall,
         tracer,
         tracedProtocol: protocols.client.name,
-        limits: rpcLimitsFrom(config),
+        limits: {
+          ...rpcLimitsFrom(config),
+          maxCallsPerUser: config.get(options.rpcCallsPerUser),
+          maxPendingBytesPerUser: UNREAD_BYTES_PER_USER,
+        },
         onMalformed: (client, message) => log.warn('closed a connection with malformed bytes', { client, message }),
       }),
     (opened) => settled((done) => opened.close(() => done(null))),
@@ -120,6 +127,7 @@ export async function openRpcServer(
     outdatedMembers: () => describeGroup(core).nextVersion?.waitsFor.length ?? 0,
     clock,
   });
+  watchCallQueue(metrics, callQueue);
   watchFederation(metrics, machine, running.services.federation);
   if (core.state.remote) watchRemoteStore(metrics, core.state.remote);
   nodeMetrics.timeClients(running.services.activity.latencies);
@@ -128,6 +136,8 @@ export async function openRpcServer(
     host: listening.host,
     port: server.port,
     stats: server.stats,
+    connectionsByUser: () =>
+      Object.fromEntries([...server.users.byUser].map(([user, load]) => [user, load.connections])),
     retire: () => new Promise((done) => server.retire(protocols.client.name, leaving, RETIRE_MS, done)),
   };
 }

@@ -88,6 +88,14 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
     summary: 'look for problems in the settings, on this machine and in the cluster, and say what to do',
     load: async () => (await import('./doctor/index.js')).doctor,
   },
+  top: {
+    summary: 'show the busiest users, jobs, operations and directories',
+    load: async () => (await import('./top.js')).top,
+  },
+  throttle: {
+    summary: 'limit the calls per second of one user, or end that',
+    load: async () => (await import('./throttle.js')).throttle,
+  },
   bench: {
     summary: 'measure your cluster in a minute, and compare it with what is usual',
     load: async () => (await import('./bench/index.js')).bench,

@@ -1,13 +1,13 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { type Busiest as Answer, encodePath, getJson } from '../api/index.js';
-import { countText, LeaderNote, useAnswer, useTicks } from '../parts/index.js';
+import { countText, useAnswer, useTicks } from '../parts/index.js';
 
 const READ_EVERY_MS = 5000;
 const MINUTES = [1, 5, 25];
 const SHOWN = 8;
 
-/** Who and what the namenode has worked for in the last minutes. */
+/** Who and what the namenodes have worked for in the last minutes. */
 export function Busiest() {
   const [minutes, setMinutes] = useState(5);
   const ticks = useTicks(READ_EVERY_MS);
@@ -24,10 +24,21 @@ export function Busiest() {
           ))}
         </fieldset>
       </header>
-      <LeaderNote />
       {failure !== undefined && <p class="failure">{failure}</p>}
+      {value?.unreachable.map((address) => (
+        <p key={address} class="muted">
+          The namenode at {address} does not answer, so its calls are not counted.
+        </p>
+      ))}
+      {value?.throttles.map(({ user, callsPerSecond }) => (
+        <p key={user}>
+          {user} is throttled to {countText(callsPerSecond)} calls per second. <code>rfs throttle {user} off</code> ends
+          that.
+        </p>
+      ))}
       <div class="busiest">
         <Top title="Users" entries={value?.users.map(({ name, count }) => [name, name, count])} />
+        <Top title="Jobs" entries={value?.jobs.map(({ name, count }) => [name, name, count])} />
         <Top title="Operations" entries={value?.operations.map(({ name, count }) => [name, name, count])} />
         <Top
           title="Directories"

@@ -295,5 +295,8 @@ export interface Busiest {
   readonly minutes: number;
   readonly operations: readonly Counted[];
   readonly users: readonly Counted[];
+  readonly jobs: readonly Counted[];
   readonly directories: readonly { readonly path: string; readonly count: number }[];
+  readonly throttles: readonly { readonly user: string; readonly callsPerSecond: number }[];
+  readonly unreachable: readonly string[];
 }

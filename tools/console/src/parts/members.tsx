@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import { type Namenode, overview } from '../api/index.js';
+import type { Namenode } from '../api/index.js';
 import { countText } from './format.js';
 import { nodePage } from './state.js';
 
@@ -37,16 +37,4 @@ export function roleText({ name, role, state, votes, lag, fetchedPercent }: Name
   const kind = role === 'journal' ? 'keeps the journal' : 'standby';
   const behind = lag === null || lag === 0 ? '' : `, ${countText(lag)} changes behind`;
   return `${kind}${behind}${votes ? '' : ', has no vote yet'}`;
-}
-
-/** Says whose numbers these are. With a single namenode there is no question. */
-export function LeaderNote() {
-  const namenodes = overview.value?.namenodes.filter(({ role }) => role === 'namenode') ?? [];
-  const nameservice = overview.value?.nameservice ?? null;
-  if (namenodes.length < 2 && nameservice === null) return null;
-  return (
-    <p class="muted">
-      Each namenode has its own numbers. These are from the leader{nameservice !== null && ` of ${nameservice}`}.
-    </p>
-  );
 }

@@ -145,9 +145,11 @@ function balanceOf(nodes: readonly Datanode[], nowMs: number): Balance {
 function busiestOf(nodes: number): Busiest {
   const counted = (names: readonly string[]) =>
     names.map((name, index) => ({ name, count: Math.round((nodes * 9100) / (1 + index) ** 1.3) }));
-  if (nodes === 0) return { minutes: 5, operations: [], users: [], directories: [] };
+  const usual = { minutes: 5, throttles: [], unreachable: [] };
+  if (nodes === 0) return { ...usual, operations: [], users: [], jobs: [], directories: [] };
   return {
-    minutes: 5,
+    ...usual,
+    jobs: counted(['application_1795263000000_0412', 'application_1795263000000_0398', 'nightly-export']),
     users: counted(['etl', 'research', 'flume', 'alice', 'finance', 'bob']),
     operations: counted(['getFileInfo', 'getBlockLocations', 'getListing', 'addBlock', 'complete', 'rename']),
     directories: counted(['/warehouse/orders', '/logs/web', '/warehouse/clicks', '/tmp/spark', '/models/ranking']).map(

@@ -68,6 +68,17 @@ export const SERVICE: ServiceConfig = {
   edekCache: { size: 4, lowWatermark: 0.3, expiryMs: 60_000 },
   reencryptionEntries: 3,
   routing: { observerWaitMs: 100, heldCallMs: 5000, maxWaiting: 1000 },
+  callQueue: {
+    weights: [2, 1],
+    thresholds: [0.5],
+    decayPeriodMs: 5000,
+    decayFactor: 0.5,
+    serviceUsers: [],
+    changeCost: 1,
+    backoffAtCalls: 1000,
+    shownUsers: 10,
+  },
+  openFilesPerUser: 1e6,
   federation: { rootName: 'ns1', maxRenamedEntries: 1000, pageEntries: 4 },
 };
 

@@ -106,13 +106,19 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
   ),
   group(
     'missing',
-    'There is no list of the most active users, and no metrics as percentiles; /metrics has histograms.',
+    'The most active users are always counted, for 1, 5 and 25 minutes. There are no metrics as percentiles; /metrics has histograms.',
     `dfs.namenode.top.* *.percentiles.intervals rpc.metrics.* dfs.*.metrics.logger.* hadoop.prometheus.endpoint.enabled`,
   ),
   group(
     'missing',
-    'Calls are served in the order in which they arrive, with no priorities between users.',
-    'ipc.*callqueue* ipc.*backoff* ipc.*scheduler* ipc.*identity-provider* ipc.*cost* ipc.*weighted*',
+    'A call is refused only when too many of its user wait, and the client then tries the same namenode again.',
+    'ipc.*backoff.responsetime.* ipc.*overflow.trigger.failover',
+  ),
+  group('missing', 'A call always counts for its effective user.', 'ipc.*identity-provider*'),
+  group(
+    'needless',
+    'A namenode always shares its time by cost, with one queue for each user. It reads backoff.enable and cost-provider.impl also without a port.',
+    'ipc.*callqueue* ipc.*backoff* ipc.*scheduler* ipc.*cost*',
   ),
   group(
     'missing',

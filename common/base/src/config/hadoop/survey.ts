@@ -1,6 +1,7 @@
 import type { Config } from '../config.js';
 import type { Option } from '../option.js';
 import { balancerOptions } from '../options/balancer.js';
+import { PORT_IN_KEY } from '../options/call-queue.js';
 import { clientOptions } from '../options/client.js';
 import { datanodeOptions } from '../options/datanode.js';
 import { namenodeOptions } from '../options/namenode.js';
@@ -67,7 +68,7 @@ class KnownKeys {
     if (name === undefined) return ONLY_OURS.test(key) ? (groupOf(key) ?? UNKNOWN) : undefined;
     const option = this.options.get(name);
     if (option === undefined) return groupOf(name);
-    const takesSuffix = option.scoped || name.includes('<') || SUFFIXED.has(option);
+    const takesSuffix = option.scoped || name.includes('<') || name.includes(PORT_IN_KEY) || SUFFIXED.has(option);
     return key === name || takesSuffix || !ONLY_OURS.test(key) || groupOf(key)?.status === 'elsewhere'
       ? undefined
       : NOT_SCOPED;
@@ -75,7 +76,7 @@ class KnownKeys {
 
   /** The key as the tables and default files write it: without a port, nameservice or node. */
   nameOf(key: string): string | undefined {
-    const whole = key.replace(/^ipc\.\d+\./, 'ipc.[port_number].');
+    const whole = key.replace(/^ipc\.\d+\./, `ipc.${PORT_IN_KEY}.`);
     if (this.names.has(whole)) return whole;
     const filled = [...this.options.keys()].find((name) => name.includes('<') && key.startsWith(name.split('<')[0]!));
     if (filled !== undefined) return filled;

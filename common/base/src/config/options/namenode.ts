@@ -3,6 +3,7 @@ import { protectionRules } from '../hadoop/protection.js';
 import { option, optional } from '../option.js';
 import { address, boolean, choice, decimal, duration, integer, size, text } from '../types.js';
 import { auditOptions } from './audit.js';
+import { callQueueOptions } from './call-queue.js';
 import { commonOptions } from './common.js';
 import { flightOptions } from './flight.js';
 import { attributeOptions } from './namespace/attributes.js';
@@ -35,6 +36,7 @@ export const namenodeOptions = {
   ...attributeOptions,
   ...auditOptions,
   ...backupOptions,
+  ...callQueueOptions,
   ...commonOptions,
   ...controllerOptions,
   ...encryptionZoneOptions,

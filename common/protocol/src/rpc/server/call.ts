@@ -27,6 +27,7 @@ export interface CallConnection {
   sendReplyBytes(call: RpcCall<unknown>, response: Uint8Array, stateId: number): void;
   sendFailure(call: RpcCall<unknown>, failure: Failure, stateId?: number): void;
   finished(call: RpcCall<unknown>): void;
+  holdWhileUnread(resume: () => void): boolean;
 }
 
 /**
@@ -48,6 +49,7 @@ export class RpcCall<Response> implements CallContext, ReplySink<Response> {
   readonly stateId: number;
   /** When the call arrived, on the server's monotonic clock. */
   readonly receivedMs: number;
+  readonly requestBytes: number;
   /** The method that was called. */
   readonly method: MethodEntry;
   private readonly connection: CallConnection;
@@ -68,6 +70,7 @@ export class RpcCall<Response> implements CallContext, ReplySink<Response> {
     callerContext: string | undefined,
     stateId: number,
     receivedMs: number,
+    requestBytes: number,
   ) {
     const { identity } = connection;
     this.user = identity.user;
@@ -83,6 +86,7 @@ export class RpcCall<Response> implements CallContext, ReplySink<Response> {
     this.callerContext = callerContext;
     this.stateId = stateId;
     this.receivedMs = receivedMs;
+    this.requestBytes = requestBytes;
     this.method = method;
     this.connection = connection;
   }
@@ -124,6 +128,12 @@ export class RpcCall<Response> implements CallContext, ReplySink<Response> {
     this.failed = true;
     if (this.span !== undefined) this.span.end(failure.code);
     this.connection.sendFailure(this as RpcCall<unknown>, failure, stateId);
+  }
+
+  holdWhileUnread(resume: () => void): boolean {
+    if (this.wanted) return this.connection.holdWhileUnread(resume);
+    this.end();
+    return true;
   }
 
   /** Ends a call whose client expects no answer. */

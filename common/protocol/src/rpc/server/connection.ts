@@ -38,6 +38,7 @@ import type { Wire, WireEvents } from '../wire.js';
 import { type MethodEntry, RpcCall } from './call.js';
 import type { RpcLimits } from './limits.js';
 import { type ProtocolTable, readRequest } from './table.js';
+import { noLoad, type UserLoads } from './user-load.js';
 
 /** The reasons why the server does not read from a connection at the moment. */
 const PAUSED_BY_OUTPUT = 1;
@@ -77,6 +78,7 @@ export interface ConnectionHost {
   readonly limits: RpcLimits;
   readonly traces: boolean;
   readonly stats: RpcServerStats;
+  readonly users: UserLoads;
   readonly reader: ByteReader;
   readonly acls: ServiceAcls | undefined;
   authorize(identity: Identity, done: (refusal: Failure | undefined) => void): void;
@@ -96,7 +98,7 @@ export interface ConnectionHost {
 /**
  * The connection of one client (Server.Connection): first its header and context, then calls. If its bytes break the
  * rules, this connection is closed, and no other client is affected.
- * Backpressure: it stops reading while too many of its calls are unanswered, or too many replies unsent.
+ * Backpressure: it stops reading while too many of its calls or of its user's are unanswered, or too many replies unsent.
  */
 export class RpcConnection implements WireEvents {
   readonly clientAddress: string;
@@ -124,6 +126,11 @@ export class RpcConnection implements WireEvents {
   private readonly handshake: ServerHandshake;
   /** Frames that were read, and wait until the user is authorized or has read their answers. Null when none must wait. */
   private held: Buffer[] | null = null;
+  /** Calls that have waited in the server's queue, and now wait until the client has read its answers. */
+  private resumes: (() => void)[] = [];
+  private load = noLoad();
+  /** This connection's part of `load.unreadBytes`. */
+  private unreadBytes = 0;
   /** The last protocol that the service ACLs have allowed, and their version at that time. */
   private allowedProtocol = '';
   private allowedVersion = 0;
@@ -176,6 +183,8 @@ export class RpcConnection implements WireEvents {
     this.gone = true;
     this.countBuffers();
     this.handshake.dispose();
+    this.server.users.leave(this.identity.user);
+    this.resumeCalls();
     this.server.forget(this);
   }
 
@@ -199,7 +208,7 @@ export class RpcConnection implements WireEvents {
       this.stopFor(error);
       return false;
     }
-    if (method !== null) this.dispatch(method, request, buffer, callerContext);
+    if (method !== null) this.dispatch(method, request, buffer, end - start, callerContext);
     return !this.gone;
   }
 
@@ -365,6 +374,8 @@ export class RpcConnection implements WireEvents {
       return;
     }
     this.identity = identity;
+    this.load = this.server.users.join(identity.user);
+    this.load.unreadBytes += this.unreadBytes;
     this.handleHeld();
     this.unpause(PAUSED_BY_AUTHORIZATION);
   }
@@ -375,7 +386,13 @@ export class RpcConnection implements WireEvents {
     for (const frame of held) if (this.gone || !this.frame(frame, 0, frame.length, true)) return;
   }
 
-  private dispatch(method: MethodEntry, request: unknown, buffer: Buffer, callerContext: string | undefined): void {
+  private dispatch(
+    method: MethodEntry,
+    request: unknown,
+    buffer: Buffer,
+    requestBytes: number,
+    callerContext: string | undefined,
+  ): void {
     const { header, server } = this;
     const call = new RpcCall<unknown>(
       this,
@@ -386,10 +403,12 @@ export class RpcConnection implements WireEvents {
       callerContext,
       header.stateId,
       this.lastActiveMs,
+      requestBytes,
     );
     server.stats.calls++;
     server.stats.callsInFlight++;
     if (++this.inFlight >= server.limits.maxCallsPerConnection) this.pause(PAUSED_BY_CALLS);
+    if (++this.load.calls >= server.limits.maxCallsPerUser) this.pause(PAUSED_BY_CALLS);
     if (++this.callsThisTurn >= server.limits.maxCallsPerTurn) this.pause(PAUSED_BY_TURN);
     this.queueTurn();
     if (server.traces) call.span = server.spanOf(call, header.readTraceParent(server.reader, buffer));
@@ -430,9 +449,30 @@ export class RpcConnection implements WireEvents {
   finished(call: RpcCall<unknown>): void {
     this.server.finished(call);
     this.inFlight--;
-    if (this.pauses !== 0 && this.inFlight <= this.server.limits.maxCallsPerConnection >>> 1) {
-      this.unpause(PAUSED_BY_CALLS);
-    }
+    this.load.calls--;
+    if (this.pauses === 0) return;
+    const { maxCallsPerConnection, maxCallsPerUser } = this.server.limits;
+    const hasRoom = this.inFlight <= maxCallsPerConnection >>> 1 && this.load.calls <= maxCallsPerUser / 2;
+    if (hasRoom || this.inFlight === 0) this.unpause(PAUSED_BY_CALLS);
+  }
+
+  holdWhileUnread(resume: () => void): boolean {
+    if ((this.pauses & PAUSED_BY_OUTPUT) === 0) return false;
+    this.resumes.push(resume);
+    return true;
+  }
+
+  private resumeCalls(): void {
+    const { resumes } = this;
+    this.resumes = [];
+    for (const resume of resumes) resume();
+  }
+
+  /** True when more than this part of the limit for unread answers is used, by this connection or by its user. */
+  private isBehind(part: number): boolean {
+    const { maxPendingBytes, maxPendingBytesPerUser } = this.server.limits;
+    if (this.unreadBytes > part * maxPendingBytes) return true;
+    return this.unreadBytes > 0 && this.load.unreadBytes > part * maxPendingBytesPerUser;
   }
 
   private sendRefusal(call: RpcCall<unknown>, { code, message, subcode }: Failure, stateId: number): void {
@@ -471,7 +511,7 @@ export class RpcConnection implements WireEvents {
     writer.setUint32(start, writer.offset - start - 4);
     this.sendBuffer.written();
     this.countBuffers();
-    if (this.sendBuffer.pendingBytes > this.server.limits.maxPendingBytes) {
+    if (this.isBehind(1)) {
       // One read can bring thousands of calls, each with a long answer.
       this.held ??= [];
       this.pause(PAUSED_BY_OUTPUT);
@@ -481,7 +521,10 @@ export class RpcConnection implements WireEvents {
 
   private countBuffers(): void {
     const before = this.bufferedBytes;
-    this.bufferedBytes = this.gone ? 0 : this.frames.heldBytes + this.sendBuffer.pendingBytes;
+    const unreadBytes = this.gone ? 0 : this.sendBuffer.pendingBytes;
+    this.load.unreadBytes += unreadBytes - this.unreadBytes;
+    this.unreadBytes = unreadBytes;
+    this.bufferedBytes = this.gone ? 0 : this.frames.heldBytes + unreadBytes;
     if (this.bufferedBytes !== before) this.server.buffered(this.bufferedBytes - before);
   }
 
@@ -489,8 +532,8 @@ export class RpcConnection implements WireEvents {
     this.server.stats.sentBytes += bytes;
     this.countBuffers();
     this.lastActiveMs = this.server.clock.monotonicMs();
-    if ((this.pauses & PAUSED_BY_OUTPUT) === 0) return;
-    if (this.sendBuffer.pendingBytes > this.server.limits.maxPendingBytes >>> 1) return;
+    if ((this.pauses & PAUSED_BY_OUTPUT) === 0 || this.isBehind(1 / 2)) return;
+    this.resumeCalls();
     this.handleHeld();
     if (this.held === null) this.unpause(PAUSED_BY_OUTPUT);
   }

@@ -14,6 +14,8 @@ export interface RpcLimits {
   readonly maxConnections: number;
   /** The most unanswered calls of one connection. */
   readonly maxCallsPerConnection: number;
+  /** With so many unanswered calls of one user, each of their connections is read only while it has none. */
+  readonly maxCallsPerUser: number;
   /**
    * The most calls of one connection that are handled in one turn of the event loop, so that other connections get
    * their turn.
@@ -21,6 +23,8 @@ export interface RpcLimits {
   readonly maxCallsPerTurn: number;
   /** The most bytes of answers that wait because a client does not read them. */
   readonly maxPendingBytes: number;
+  /** With more than this of one user, each of their connections gets an answer only when it has read the one before. */
+  readonly maxPendingBytesPerUser: number;
   /**
    * Calls that have begun before `maxPendingBytes` was reached are still answered. If another answer is due while more than
    * this many bytes wait, the server closes the connection.
@@ -42,8 +46,10 @@ export const DEFAULT_RPC_LIMITS: RpcLimits = {
   noDelay: true,
   maxConnections: 20_000,
   maxCallsPerConnection: 4096,
+  maxCallsPerUser: Number.POSITIVE_INFINITY,
   maxCallsPerTurn: 2048,
   maxPendingBytes: 8 * 1024 * 1024,
+  maxPendingBytesPerUser: Number.POSITIVE_INFINITY,
   closeAtPendingBytes: 256 * 1024 * 1024,
   maxBufferedBytes: 1024 * 1024 * 1024,
   idleThreshold: 4000,

@@ -16,6 +16,7 @@ import type { MethodEntry, RpcCall } from './call.js';
 import { type ConnectionHost, RpcConnection, type RpcServerStats } from './connection.js';
 import { DEFAULT_RPC_LIMITS, type RpcLimits } from './limits.js';
 import type { ProtocolTable } from './table.js';
+import { UserLoads } from './user-load.js';
 
 export interface RpcServerOptions extends Admission {
   readonly host: string;
@@ -93,6 +94,7 @@ export class RpcServer implements ConnectionHost {
     receivedBytes: 0,
     sentBytes: 0,
   };
+  readonly users = new UserLoads();
   /** One reader for all connections. That is enough, because each frame is decoded without a pause. */
   readonly reader = new ByteReader(new Uint8Array(0));
   private readonly options: RpcServerOptions;

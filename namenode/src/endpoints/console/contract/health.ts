@@ -29,4 +29,14 @@ export const health = Type.Object({
 const counted = Type.Object({ name: text, count });
 const users = list(Type.Object({ name: text, count, operations: list(counted) }));
 const directories = list(Type.Object({ path: text, count }));
-export const busiest = Type.Object({ minutes: count, operations: list(counted), users, directories });
+export const busiest = Type.Object({
+  minutes: count,
+  operations: list(counted),
+  users,
+  /** By caller context. */
+  jobs: list(counted),
+  directories,
+  throttles: list(Type.Object({ user: text, callsPerSecond: count })),
+  /** The namenodes whose calls are missing. */
+  unreachable: list(text),
+});

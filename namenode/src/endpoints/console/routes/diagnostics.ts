@@ -1,9 +1,9 @@
 import type { SettingFacts } from '@rfs/base/config';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { Type } from '@sinclair/typebox';
-import type { Activity, HealthReport, ProblemKind, ProblemQuery } from '../../../admin/index.js';
+import type { HealthReport, ProblemKind, ProblemQuery } from '../../../admin/index.js';
 import type { Caller } from '../../../namespace/index.js';
-import { busiest, health } from '../contract/health.js';
+import { health } from '../contract/health.js';
 import type { Level } from '../contract/overview.js';
 import { settings } from '../contract/settings.js';
 import { causesOf } from '../overview/causes.js';
@@ -12,8 +12,6 @@ import { get, type Route } from '../route.js';
 import { joinProblems } from '../whole-tree/joins.js';
 
 const MAX_PROBLEMS = 1000;
-/** As many minutes as are recorded. */
-const MAX_MINUTES = 25;
 
 const LEVELS: Readonly<Record<ProblemKind, Level>> = {
   missing: 'danger',
@@ -31,23 +29,13 @@ export type FindProblems = (
 
 export interface DiagnosticOptions {
   readonly watcher: Watcher;
-  readonly activity: Activity;
   readonly findProblems: FindProblems;
-  /** Whether a caller may see a path. */
-  readonly mayKnow: (caller: Caller, path: string) => boolean;
   readonly settings: () => readonly SettingFacts[];
   readonly name: () => string;
 }
 
 /** Routes that help when something is wrong. */
-export function diagnosticRoutes({
-  watcher,
-  activity,
-  findProblems,
-  mayKnow,
-  settings: all,
-  name,
-}: DiagnosticOptions): readonly Route[] {
+export function diagnosticRoutes({ watcher, findProblems, settings: all, name }: DiagnosticOptions): readonly Route[] {
   return [
     get('/problems', {
       summary:
@@ -93,20 +81,6 @@ export function diagnosticRoutes({
             },
           );
         }),
-    }),
-    get('/busiest', {
-      summary:
-        'The busiest operations, users and directories of the last minutes, without directories that the caller may not see.',
-      by: 'leader if any',
-      query: {
-        minutes: Type.Integer({ minimum: 1, maximum: MAX_MINUTES, default: 5, description: 'How far to look back.' }),
-      },
-      reply: busiest,
-      run: ({ caller, query: { minutes } }) => {
-        const { operations, users, directories } = activity.calls.of(minutes);
-        const known = directories.filter(({ name }) => mayKnow(caller, name));
-        return { minutes, operations, users, directories: known.map(({ name, count }) => ({ path: name, count })) };
-      },
     }),
     get('/settings', {
       summary: 'The settings that this namenode uses, and the source of each.',

@@ -52,7 +52,7 @@ export const refreshServiceAcl = refresh(
 
 export const refreshCallQueue = refresh(
   '-refreshCallQueue',
-  'No effect: rfs has no call queue with settings.',
+  'Makes the namenode read the weights, service users and other settings of its call queue again.',
   'Refresh call queue',
   (admin, { address }) => admin.ask(protocols.refreshCallQueue, address, 'refreshCallQueue', {}),
 );

@@ -21,6 +21,7 @@ import { checkNames } from './names.js';
 import { checkReplicaTrash } from './replica-trash.js';
 import { checkS3, S3_OPTIONS } from './s3.js';
 import { checkSettings } from './settings.js';
+import { checkThrottles } from './throttles.js';
 
 const USAGE = `Usage: rfs doctor [--conf DIRECTORY] [--json]
 
@@ -67,6 +68,7 @@ export const doctor: Command = {
           ...(await checkCaching(new Admin(generic, context), systemClock)),
           ...(await checkKms(new Admin(generic, context), client, systemClock)),
           ...(await checkMirrors(authority, client, systemClock)),
+          ...(await checkThrottles({ authority, http })),
         ];
         const http = new HttpClient({ authority, config, user, credentials });
         report(await checkCluster(authority, http, systemClock, askLeader));

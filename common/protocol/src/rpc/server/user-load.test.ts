@@ -1,0 +1,71 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { VirtualClock } from '@rfs/base/system';
+import { failure } from '../../exceptions/index.js';
+import { ProtocolTable, protocols, type RpcCall, type RpcLimits, RpcServer } from '../index.js';
+import { context, getFileInfo, hello, Raw } from '../raw-client.fixture.js';
+
+/** A server that answers no call by itself. */
+async function serve(t: TestContext, limits: Partial<RpcLimits>) {
+  const calls: RpcCall<{ fs?: undefined }>[] = [];
+  const table = new ProtocolTable().add(protocols.client, { getFileInfo: (call) => void calls.push(call) });
+  const server = await new Promise<RpcServer | Error>((done) =>
+    RpcServer.listen({ host: '127.0.0.1', port: 0, table, clock: new VirtualClock(), limits }, done),
+  );
+  assert.ok(server instanceof RpcServer);
+  const clients: Raw[] = [];
+  t.after(() => {
+    for (const { socket } of clients) socket.destroy();
+    return new Promise<void>((done) => server.close(done));
+  });
+  /** Resolves when the server has the first call of the new connection. */
+  const connect = async (user: string): Promise<Raw> => {
+    const before = calls.length;
+    const client = new Raw(server).send(hello(), context(user), getFileInfo(1, '/'));
+    clients.push(client);
+    await until(() => calls.length > before);
+    return client;
+  };
+  return { server, calls, connect };
+}
+
+async function until(isTrue: () => boolean): Promise<void> {
+  while (!isTrue()) await nextTurn();
+}
+
+test('a user with too many unanswered calls is not read from, while others are', async (t) => {
+  const { calls, connect } = await serve(t, { maxCallsPerUser: 2 });
+  await connect('ann');
+  (await connect('ann')).send(getFileInfo(2, '/'));
+  await connect('bob');
+  await connect('carol');
+  assert.deepEqual(
+    calls.map(({ user }) => user),
+    ['ann', 'ann', 'bob', 'carol'],
+  );
+  calls[1]?.reply({});
+  await until(() => calls.length === 5);
+});
+
+test("a user's unread answers hold up only that user's connections that have some", async (t) => {
+  const { server, calls, connect } = await serve(t, { maxPendingBytesPerUser: 1 << 20, maxPendingBytes: 1 << 30 });
+  const deaf = await connect('ann');
+  deaf.socket.pause();
+  deaf.send(getFileInfo(2, '/'), getFileInfo(3, '/'));
+  await until(() => calls.length === 3);
+  await connect('ann');
+  const [answered, held, orphan, other] = calls;
+  answered?.fail(failure('IOException', 'x'.repeat(16 << 20)));
+  let isResumed = false;
+  const resume = (): void => {
+    isResumed = true;
+  };
+  assert.deepEqual([held?.holdWhileUnread(resume), other?.holdWhileUnread(resume)], [true, false]);
+  deaf.socket.resume();
+  await until(() => isResumed);
+  deaf.socket.destroy();
+  await until(() => server.stats.connections === 1);
+  assert.ok(orphan?.holdWhileUnread(assert.fail) && orphan.answered, 'the call of a client that is gone ends');
+  assert.deepEqual(server.users.byUser.get('ann'), { connections: 1, calls: 2, unreadBytes: 0 });
+});

@@ -1,0 +1,30 @@
+/** What all connections of one user have at a server. */
+export interface UserLoad {
+  connections: number;
+  /** The calls that wait for their answers. */
+  calls: number;
+  /** The bytes of answers that were not read yet. */
+  unreadBytes: number;
+}
+
+/** The loads of the users who have a connection. */
+export class UserLoads {
+  readonly byUser = new Map<string, UserLoad>();
+
+  /** Counts a new connection, which must keep the other numbers up to date until its `leave`. */
+  join(user: string): UserLoad {
+    const load = this.byUser.get(user) ?? noLoad();
+    this.byUser.set(user, load);
+    load.connections++;
+    return load;
+  }
+
+  leave(user: string): void {
+    const load = this.byUser.get(user);
+    if (load !== undefined && --load.connections === 0) this.byUser.delete(user);
+  }
+}
+
+export function noLoad(): UserLoad {
+  return { connections: 0, calls: 0, unreadBytes: 0 };
+}

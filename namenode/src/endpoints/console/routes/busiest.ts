@@ -1,0 +1,78 @@
+import type { Login } from '@rfs/protocol/http';
+import { type Static, Type } from '@sinclair/typebox';
+import { type Activity, joinTopReports, type TopReport } from '../../../admin/index.js';
+import type { Caller } from '../../../namespace/index.js';
+import { busiest } from '../contract/health.js';
+import type { PeerEndpoints } from '../peer-endpoints.js';
+import { API, get, type Route } from '../route.js';
+
+/** As many minutes as are recorded. */
+const MAX_MINUTES = 25;
+const SHOWN = 10;
+/** JMX waits for the answers too, so a namenode that hangs must not hold them up for long. */
+const TIMEOUT_MS = 1000;
+
+export interface BusiestOptions {
+  readonly activity: Activity;
+  readonly others: PeerEndpoints;
+  /** host:port of the HTTP ports of the namenodes in the other nameservices. */
+  readonly otherNameservices: () => readonly string[];
+  /** Whether a caller may see a path. */
+  readonly mayKnow: (caller: Caller, path: string) => boolean;
+  /** The calls per second of the throttled users. */
+  readonly throttles: () => ReadonlyMap<string, number>;
+}
+
+/**
+ * Adds the reports of all other namenodes to `own`.
+ * @param login for whom they are asked; by default for this namenode
+ */
+export async function withOtherNamenodes(
+  { others, otherNameservices }: Pick<BusiestOptions, 'others' | 'otherNameservices'>,
+  own: TopReport,
+  minutes: number,
+  login?: Login,
+): Promise<{ readonly report: TopReport; readonly unreachable: readonly string[] }> {
+  const reports = [own];
+  const unreachable: string[] = [];
+  const ask = async (address: string): Promise<void> => {
+    const answer = await others.read(address, `${API}/busiest?minutes=${minutes}`, login, TIMEOUT_MS);
+    if (answer?.status !== 200) return void unreachable.push(address);
+    const part = JSON.parse(answer.body) as Static<typeof busiest>;
+    reports.push({ ...part, directories: part.directories.map(({ path, count }) => ({ name: path, count })) });
+  };
+  await Promise.all([...others.namenodes, ...otherNameservices()].map(ask));
+  return { report: joinTopReports(reports), unreachable };
+}
+
+/** The route that says who and what the namenodes work for. */
+export function busiestRoute(options: BusiestOptions): Route {
+  const { activity, mayKnow, throttles } = options;
+  return get('/busiest', {
+    summary:
+      'The busiest operations, users, jobs and directories of the last minutes at all namenodes, without directories ' +
+      'that the caller may not see.',
+    by: 'here',
+    query: {
+      minutes: Type.Integer({ minimum: 1, maximum: MAX_MINUTES, default: 5, description: 'How far to look back.' }),
+    },
+    reply: busiest,
+    run: async ({ caller, identity, isForwarded, query: { minutes } }) => {
+      const counted = activity.calls.of(minutes);
+      const own = { ...counted, directories: counted.directories.filter(({ name }) => mayKnow(caller, name)) };
+      const { report, unreachable } = isForwarded
+        ? { report: own, unreachable: [] }
+        : await withOtherNamenodes(options, own, minutes, { identity, token: undefined });
+      const shown = <T>(all: readonly T[]): readonly T[] => (isForwarded ? all : all.slice(0, SHOWN));
+      return {
+        minutes,
+        operations: shown(report.operations),
+        users: shown(report.users).map((user) => ({ ...user, operations: shown(user.operations) })),
+        jobs: shown(report.jobs),
+        directories: shown(report.directories).map(({ name, count }) => ({ path: name, count })),
+        throttles: [...throttles()].map(([user, callsPerSecond]) => ({ user, callsPerSecond })),
+        unreachable,
+      };
+    },
+  });
+}

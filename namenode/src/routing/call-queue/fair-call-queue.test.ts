@@ -1,0 +1,212 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { silentLogger } from '@rfs/base/log';
+import { VirtualClock } from '@rfs/base/system';
+import type { ClientMethod, ReplySink } from '@rfs/protocol/service';
+import { internalContext } from '../../clients/index.js';
+import { type CallQueueSettings, FairCallQueue } from './index.js';
+
+const SETTINGS: CallQueueSettings = {
+  weights: [8, 4, 2, 1],
+  thresholds: [0.13, 0.25, 0.5],
+  decayPeriodMs: 5000,
+  decayFactor: 0.5,
+  serviceUsers: [],
+  changeCost: 1,
+  backoffAtCalls: Number.POSITIVE_INFINITY,
+  shownUsers: 10,
+};
+
+interface TestCall {
+  readonly ms?: number;
+  readonly count?: number;
+  readonly method?: ClientMethod;
+  readonly src?: string;
+  readonly requestBytes?: number;
+  /** The test answers it. */
+  readonly isSlow?: boolean;
+  readonly holdWhileUnread?: (resume: () => void) => boolean;
+}
+
+/** A queue in front of a service whose calls take the time that the test says. */
+function namenode(settings: Partial<CallQueueSettings> = {}) {
+  const clock = new VirtualClock();
+  let spentMs = 0;
+  const working = {
+    nowMs: () => clock.nowMs(),
+    monotonicMs: () => clock.monotonicMs() + spentMs,
+    setTimer: (ms: number, action: () => void) => clock.setTimer(ms, action),
+  };
+  const deferred: (() => void)[] = [];
+  const queue = new FairCallQueue(
+    {
+      clock: working,
+      defer: (next) => deferred.push(next),
+      logger: silentLogger,
+      isSuperuser: (user) => user === 'root',
+    },
+    { ...SETTINGS, ...settings },
+  );
+  const begun: string[] = [];
+  const refused: string[] = [];
+  const unanswered: ReplySink<unknown>[] = [];
+  const work = (ms: number): void => {
+    spentMs += ms;
+  };
+  const call = (user: string, what: TestCall = {}): void => {
+    const { ms = 0.25, count = 1, method = 'getListing', src = '/', requestBytes = 0, holdWhileUnread } = what;
+    const client = {
+      reply: () => undefined,
+      fail: ({ code }: { code: string }) => void refused.push(`${user} ${code}`),
+      ...(holdWhileUnread && { holdWhileUnread }),
+    };
+    for (let i = 0; i < count; i++) {
+      queue.admit(method, { src }, { ...internalContext(user), requestBytes }, client, (_m, _r, _c, sink) => {
+        if (src === '/bug') throw new TypeError('a bug');
+        begun.push(user);
+        work(ms);
+        if (what.isSlow) unanswered.push(sink);
+        else sink.reply({});
+      });
+    }
+  };
+  const turns = (count: number): void => {
+    for (let i = 0; i < count; i++) for (const action of deferred.splice(0)) action();
+  };
+  const callsOf = (user: string): number => begun.filter((each) => each === user).length;
+  return { clock, queue, begun, refused, unanswered, call, turns, callsOf, work };
+}
+
+test('a light user is next, however many calls of a heavy one wait, and waits for one slice at most', () => {
+  const { call, turns, begun, queue } = namenode();
+  call('light');
+  call('heavy', { count: 1000 });
+  turns(10);
+  for (let round = 0; round < 5; round++) {
+    begun.length = 0;
+    call('light');
+    turns(1);
+    assert.ok(begun.slice(0, 2).includes('light') && begun.length <= 4, begun.join());
+  }
+  turns(1000);
+  assert.deepEqual([queue.length, queue.total('calls')], [0, 1006]);
+  assert.ok(queue.total('waitedMs') > 100_000);
+});
+
+test('users who wait get the same time, and not the same number of calls', () => {
+  const { call, turns, callsOf } = namenode();
+  call('costly', { ms: 1, count: 1000 });
+  call('cheap', { ms: 1 / 64, count: 20_000 });
+  turns(200);
+  const ratio = callsOf('cheap') / callsOf('costly');
+  assert.ok(ratio > 55 && ratio < 70, String(ratio));
+});
+
+test('who has cost the most recently gets the lowest weight, unless they are a service user or a superuser', () => {
+  const shareOf = (heavy: string, serviceUsers: string[]): number => {
+    const { call, turns, callsOf, clock, begun } = namenode({ serviceUsers });
+    call(heavy, { ms: 1000 });
+    clock.advance(5000);
+    turns(1);
+    call(heavy, { count: 5000 });
+    call('new', { count: 5000 });
+    turns(1);
+    begun.length = 0;
+    turns(900);
+    return Math.round(Math.log2(callsOf(heavy) / callsOf('new')) + 100) - 100;
+  };
+  assert.deepEqual([shareOf('etl', []), shareOf('etl', ['etl']), shareOf('root', [])], [-3, 0, 3]);
+});
+
+test('a superuser goes before users who have arrived earlier, and the renewal of a lease does not wait', () => {
+  const { call, turns, begun } = namenode();
+  call('heavy', { ms: 10, count: 10 });
+  begun.length = 0;
+  for (const user of ['ann', 'bob', 'root']) call(user);
+  call('heavy', { method: 'renewLease' });
+  turns(1);
+  assert.deepEqual(begun.slice(0, 4), ['heavy', 'root', 'ann', 'bob']);
+});
+
+test('deep paths enter the log one at a time, so that the changes of others are not behind them', () => {
+  const { call, turns, callsOf, unanswered, clock } = namenode();
+  call('light');
+  call('deep', { method: 'mkdirs', src: '/d'.repeat(990), ms: 0, count: 60, isSlow: true });
+  turns(5);
+  call('light');
+  assert.deepEqual([callsOf('deep'), callsOf('light')], [1, 2]);
+  unanswered[0]?.reply({});
+  turns(5);
+  assert.equal(callsOf('deep'), 2);
+  // A call that never gets its answer does not stop its user.
+  clock.advance(50);
+  turns(5);
+  assert.equal(callsOf('deep'), 3);
+});
+
+test('the time for applying a change is charged to its user, and limits their changes in flight', () => {
+  const { call, turns, callsOf, unanswered, queue, work } = namenode({ changeCost: 10 });
+  call('light');
+  call('writer', { ms: 0, isSlow: true });
+  queue.applying('writer');
+  work(1);
+  queue.applying('');
+  unanswered[0]?.reply({});
+  call('writer', { ms: 0, isSlow: true, count: 100 });
+  turns(5);
+  assert.equal(callsOf('writer'), 4);
+  assert.equal(queue.accounts().find(({ user }) => user === 'writer')?.totalMs, 10);
+});
+
+test('a throttled user gets their rate until the throttle ends, and a superuser can end their own', () => {
+  const { call, turns, callsOf, queue, clock } = namenode();
+  queue.setThrottles(new Map(Object.entries({ etl: 10, root: 1 })));
+  call('etl', { ms: 0, count: 100 });
+  call('ann', { ms: 0, count: 100 });
+  for (let ms = 0; ms < 2000; ms += 10) {
+    clock.advance(10);
+    turns(1);
+  }
+  assert.ok(callsOf('etl') >= 20 && callsOf('etl') <= 27, String(callsOf('etl')));
+  call('root', { ms: 0, count: 10 });
+  const before = callsOf('root');
+  call('root', { ms: 0, method: 'setXAttr' });
+  assert.deepEqual([callsOf('ann'), callsOf('root') - before], [100, 1]);
+  queue.setThrottles(new Map());
+  turns(1);
+  assert.equal(queue.length, 0);
+});
+
+test('only the user with too many or too large waiting calls is told to try again', () => {
+  const { call, refused, queue } = namenode({ backoffAtCalls: 100 });
+  call('many', { ms: 10, count: 102 });
+  call('large', { count: 17, requestBytes: 4 << 20 });
+  call('root', { count: 200 });
+  call('ann');
+  assert.deepEqual(refused, ['many RetriableException', 'large RetriableException']);
+  queue.close();
+  assert.deepEqual([queue.length, refused.at(-1)], [0, 'ann StandbyException']);
+});
+
+test('a call whose client does not read steps aside, and one that meets a bug fails alone', () => {
+  const { call, turns, callsOf, refused } = namenode();
+  const held: (() => void)[] = [];
+  call('ann', { ms: 10 });
+  call('ann', { holdWhileUnread: (resume) => held.push(resume) === 1 });
+  call('ann', { src: '/bug' });
+  call('ann');
+  turns(5);
+  assert.deepEqual([callsOf('ann'), refused.length], [2, 1]);
+  held[0]?.();
+  turns(5);
+  assert.equal(callsOf('ann'), 3);
+});
+
+test('users who have stopped calling are forgotten', () => {
+  const { call, turns, queue, clock } = namenode();
+  for (let i = 0; i < 100; i++) call(`user${i}`);
+  turns(100);
+  assert.equal(queue.accounts().length, 100);
+  clock.advance(5000);
+  assert.equal(queue.accounts().length, 0);
+});

@@ -1,0 +1,335 @@
+import { type Clock, Throttle } from '@rfs/base/env';
+import { isDefect } from '@rfs/base/failure';
+import type { Logger } from '@rfs/base/log';
+import { defectRefusal, failure } from '@rfs/protocol/exceptions';
+import type { CallContext, ClientMethod, ClientService, ReplySink } from '@rfs/protocol/service';
+import type { Proceed } from '../hedging/index.js';
+import type { Account as AccountOf } from './account.js';
+import { DecayScheduler } from './decay-scheduler.js';
+import { QueuedBytesCall, QueuedCall } from './queued-call.js';
+import type { CallQueueSettings } from './settings.js';
+import { mayEndThrottle } from './throttles.js';
+
+/**
+ * `sliceMs`: the time for calls in one turn of the event loop. `windowMs`: the estimated cost of one user's calls that
+ * may be unanswered. A user who is alone gets more of both, so that more calls share a write to a socket or the journal.
+ */
+const SHARED = { sliceMs: 1, windowMs: 3 };
+const ALONE = { sliceMs: 5, windowMs: 20 };
+/** The namenode counts as shared for this long after it has gone from one user to another. */
+const SHARED_FOR_MS = 10_000;
+/** The user who is next keeps the turn for this long, so that the search for them is rare. */
+const QUANTUM_MS = 0.1;
+/** A call that is unanswered for this long waits for something else than the CPU, such as a datanode. */
+const RESERVATION_MS = 50;
+/** The memory of the waiting calls of one user, and of all. Beyond the second, only a user's first call may wait. */
+const MAX_USER_BYTES = 64 << 20;
+const MAX_BYTES = 512 << 20;
+
+type Account = AccountOf<QueuedCall>;
+
+export interface CallQueueDeps {
+  readonly clock: Clock;
+  readonly defer: (action: () => void) => void;
+  readonly logger: Pick<Logger, 'error'>;
+  /** May be false while the user's groups are unknown. */
+  readonly isSuperuser: (user: string) => boolean;
+}
+
+/** What has happened at one priority level since the start. */
+export interface CallQueueCounts {
+  /** The calls that have begun, the ms that they waited, and the ms that it took to begin them. */
+  calls: number;
+  waitedMs: number;
+  ranMs: number;
+  /** The calls that were refused because too many were waiting. */
+  refused: number;
+}
+
+/**
+ * Shares the namenode's time between users by weighted fair queueing on the measured cost of their calls
+ * (docs/decisions/namenodes/fair-call-queue.md). A call begins at once while nobody waits and the turn has time left.
+ */
+export class FairCallQueue {
+  /** The number of waiting calls. */
+  length = 0;
+  /** Counts how often the settings were set. */
+  revision = 1;
+  /** The calls per second of the throttled users. */
+  throttles: ReadonlyMap<string, number> = new Map();
+  private readonly scheduler: DecayScheduler<QueuedCall>;
+  private readonly deps: CallQueueDeps;
+  private readonly counts: CallQueueCounts[] = [];
+  /** The users who have a waiting call that may begin. */
+  private readonly ready = new Set<Account>();
+  private waitingBytes = 0;
+  /** The `virtualMs` of the user who was chosen last. A user who was idle has no credit from before it. */
+  private virtualMs = 0;
+  /** The time that was charged in this turn. */
+  private turnMs = 0;
+  private isTurnEndDeferred = false;
+  /** Who pays for the time from `sinceMs` on, and how much for each ms. */
+  private payer: Account | undefined;
+  private price = 1;
+  private sinceMs = 0;
+  private lastCaller: Account | undefined;
+  private sharedUntilMs = 0;
+  private limits = ALONE;
+
+  constructor(deps: CallQueueDeps, settings: CallQueueSettings) {
+    this.deps = deps;
+    this.scheduler = new DecayScheduler(settings, deps.isSuperuser);
+  }
+
+  get settings(): CallQueueSettings {
+    return this.scheduler.settings;
+  }
+
+  /** The users who have called recently. */
+  accounts(): Readonly<Account>[] {
+    this.scheduler.decay(this.deps.clock.monotonicMs());
+    return [...this.scheduler.accounts];
+  }
+
+  /** The same service, whose calls pass this queue first. */
+  before(service: ClientService): ClientService {
+    const proceed: Proceed = (method, request, context, sink) => service.call(method, request as never, context, sink);
+    return {
+      get stateId() {
+        return service.stateId;
+      },
+      call: (method, request, context, sink) =>
+        this.admit(method, request, context, sink as ReplySink<unknown>, proceed),
+    };
+  }
+
+  /** Gives a call to `proceed`, now or when it is its turn. Refuses it with RetriableException if too many wait. */
+  admit(method: ClientMethod, request: unknown, context: CallContext, sink: ReplySink<unknown>, proceed: Proceed) {
+    // A renewal is the heartbeat of a client. It costs no more than queueing it would.
+    if (method === 'renewLease') return proceed(method, request, context, sink);
+    const account = this.scheduler.accountOf(context.user);
+    if (account.throttle !== undefined && mayEndThrottle(method, request) && this.deps.isSuperuser(account.user)) {
+      return proceed(method, request, context, sink);
+    }
+    const Kind = sink.replyBytes === undefined ? QueuedCall : QueuedBytesCall;
+    const call = new Kind(account, method, request as object, context, sink, proceed, this.answered);
+    const isFree = this.ready.size === 0 && this.turnMs < this.limits.sliceMs;
+    if (isFree && account.waiting.length === 0 && this.mayBegin(account)) this.begin(call);
+    else if (this.hasRoomFor(account)) this.enqueue(call);
+    else {
+      this.countsOf(account.level).refused++;
+      sink.fail(failure('RetriableException', `Server too busy: ${account.waiting.length} calls of this user wait`));
+    }
+  }
+
+  /** The same function, whose time is charged to the caller. For the part of a call that may run after a wait. */
+  metered(serve: Proceed): Proceed {
+    return (method, request, context, sink) => {
+      const { payer, price } = this;
+      this.chargeTo(this.scheduler.accountOf(context.user), 1);
+      try {
+        serve(method, request, context, sink);
+      } finally {
+        this.chargeTo(payer, price);
+      }
+    };
+  }
+
+  /** From now on, changes of this user are being applied. Empty for those of the namenode itself, and at the end. */
+  applying(user: string): void {
+    this.chargeTo(user === '' ? undefined : this.scheduler.accountOf(user), this.settings.changeCost);
+  }
+
+  /** Replaces the settings. Waiting calls keep their places. */
+  configure(settings: CallQueueSettings): void {
+    this.scheduler.settings = settings;
+    this.scheduler.rankAll();
+    this.revision++;
+  }
+
+  /** Limits these users to so many calls per second, and no others. */
+  setThrottles(rates: ReadonlyMap<string, number>): void {
+    if (rates.size === 0 && this.throttles.size === 0) return;
+    this.throttles = rates;
+    for (const user of rates.keys()) this.scheduler.accountOf(user);
+    for (const account of this.scheduler.accounts) {
+      const rate = rates.get(account.user);
+      if (rate === account.throttle?.bytesPerSecond) continue;
+      account.throttle = rate === undefined ? undefined : new Throttle(this.deps.clock, rate);
+      account.pause?.cancel();
+      account.pause = undefined;
+      this.review(account);
+    }
+  }
+
+  countsOf(level: number): CallQueueCounts {
+    this.counts[level] ??= { calls: 0, waitedMs: 0, ranMs: 0, refused: 0 };
+    return this.counts[level];
+  }
+
+  /** The sum over all levels. */
+  total(name: keyof CallQueueCounts): number {
+    return this.counts.reduce((sum, counts) => sum + counts[name], 0);
+  }
+
+  /** Refuses the waiting calls, so that their clients go to another namenode. */
+  close(): void {
+    this.ready.clear();
+    for (const account of this.scheduler.accounts) {
+      account.pause?.cancel();
+      account.expiry?.cancel();
+      while (account.waiting.length > 0) {
+        this.dequeue(account).sink.fail(failure('StandbyException', 'This namenode stops; ask another one'));
+      }
+    }
+  }
+
+  private mayBegin(account: Account): boolean {
+    return account.reservedMs < this.limits.windowMs && account.pause === undefined;
+  }
+
+  private hasRoomFor({ waiting, waitingBytes, isPrivileged }: Account): boolean {
+    if (waiting.length === 0) return true;
+    if (waitingBytes >= MAX_USER_BYTES || this.waitingBytes >= MAX_BYTES) return false;
+    return isPrivileged || waiting.length < this.settings.backoffAtCalls;
+  }
+
+  private readonly enqueue = (call: QueuedCall): void => {
+    const { account, bytes } = call;
+    if (Number.isNaN(call.queuedMs)) call.queuedMs = call.context.receivedMs ?? this.deps.clock.monotonicMs();
+    account.waiting.push(call);
+    account.waitingBytes += bytes;
+    this.waitingBytes += bytes;
+    this.length++;
+    if (account.waiting.length > 1) return;
+    this.scheduler.rank(account);
+    this.review(account);
+  };
+
+  private dequeue(account: Account): QueuedCall {
+    const call = account.waiting.shift() as QueuedCall;
+    account.waitingBytes -= call.bytes;
+    this.waitingBytes -= call.bytes;
+    this.length--;
+    return call;
+  }
+
+  /** Adds a user to those who are ready, or removes them. */
+  private review(account: Account): void {
+    if (account.waiting.length > 0 && this.mayBegin(account)) {
+      account.expiry?.cancel();
+      account.expiry = undefined;
+      account.virtualMs = Math.max(account.virtualMs, this.virtualMs);
+      this.ready.add(account);
+      this.deferTurnEnd();
+      return;
+    }
+    this.ready.delete(account);
+    if (account.waiting.length === 0 || account.pause !== undefined) return;
+    account.expiry ??= this.deps.clock.setTimer(RESERVATION_MS, () => {
+      account.expiry = undefined;
+      account.reservedMs = 0;
+      account.epoch++;
+      this.review(account);
+    });
+  }
+
+  private begin(call: QueuedCall): void {
+    const { account } = call;
+    const { payer, price } = this;
+    call.reservedMs = account.estimateMs(call.request);
+    call.epoch = account.epoch;
+    account.reservedMs += call.reservedMs;
+    if (account.throttle !== undefined) this.pace(account, account.throttle);
+    this.chargeTo(account, 1);
+    const beganMs = this.sinceMs;
+    if (account !== this.lastCaller) this.noteCaller(account);
+    try {
+      call.proceed(call.method, call.request, call.context, call);
+    } finally {
+      this.chargeTo(payer, price);
+      const counts = this.countsOf(account.level);
+      counts.calls++;
+      counts.ranMs += this.sinceMs - beganMs;
+      if (call.queuedMs < beganMs) counts.waitedMs += beganMs - call.queuedMs;
+    }
+  }
+
+  private pace(account: Account, throttle: Throttle): void {
+    const delayMs = throttle.take(1);
+    if (delayMs === 0) return;
+    account.pause = this.deps.clock.setTimer(delayMs, () => {
+      account.pause = undefined;
+      this.review(account);
+    });
+  }
+
+  private noteCaller(account: Account): void {
+    if (this.lastCaller !== undefined && this.lastCaller.user !== account.user) {
+      this.sharedUntilMs = this.sinceMs + SHARED_FOR_MS;
+      this.limits = SHARED;
+    }
+    this.lastCaller = account;
+  }
+
+  private readonly answered = ({ account, epoch, reservedMs }: QueuedCall): void => {
+    account.countAnswer();
+    if (epoch === account.epoch) account.reservedMs -= reservedMs;
+    if (account.expiry !== undefined) this.review(account);
+  };
+
+  /** Charges the time so far to the present payer, and makes `account` the next one. */
+  private chargeTo(account: Account | undefined, price: number): void {
+    const { payer, sinceMs } = this;
+    if (account === payer) return;
+    this.sinceMs = this.deps.clock.monotonicMs();
+    const ms = this.sinceMs - sinceMs;
+    payer?.charge(ms, ms * this.price);
+    this.payer = account;
+    this.price = price;
+    if (payer === undefined || ms === 0) return;
+    this.turnMs += ms;
+    // Time that nobody else has wanted is no debt.
+    if (this.length === 0) this.virtualMs = Math.max(this.virtualMs, payer.virtualMs);
+    this.deferTurnEnd();
+  }
+
+  private deferTurnEnd(): void {
+    if (this.isTurnEndDeferred) return;
+    this.isTurnEndDeferred = true;
+    this.deps.defer(this.endTurn);
+  }
+
+  /** Runs after the input of a turn was read, so every user who has called by now competes. */
+  private readonly endTurn = (): void => {
+    this.turnMs = 0;
+    this.scheduler.decay(this.sinceMs);
+    if (this.sinceMs > this.sharedUntilMs) this.limits = ALONE;
+    while (this.ready.size > 0 && this.turnMs < this.limits.sliceMs) this.serveQuantum(this.next());
+    this.isTurnEndDeferred = false;
+    if (this.ready.size > 0 || this.turnMs > 0) this.deferTurnEnd();
+  };
+
+  private next(): Account {
+    let best: Account | undefined;
+    for (const account of this.ready) if (best === undefined || account.goesBefore(best)) best = account;
+    return best as Account;
+  }
+
+  private serveQuantum(account: Account): void {
+    this.virtualMs = Math.max(this.virtualMs, account.virtualMs);
+    const endMs = this.turnMs + QUANTUM_MS;
+    while (account.waiting.length > 0 && this.mayBegin(account) && this.turnMs < endMs) {
+      const call = this.dequeue(account);
+      if (call.sink.holdWhileUnread?.(() => this.enqueue(call)) === true) continue;
+      try {
+        this.begin(call);
+      } catch (error) {
+        if (!isDefect(error)) throw error;
+        this.deps.logger.error('a call failed because of a bug in this program', { method: call.method, error });
+        if (!call.isAnswered) call.fail(defectRefusal(error));
+      }
+    }
+    this.review(account);
+  }
+}

@@ -1,0 +1,48 @@
+import { getThrottles, setThrottles } from '@rfs/client/dfs';
+import { takeGeneric } from '../hadoop/index.js';
+import { refuse, UsageError } from '../options/index.js';
+import type { Command } from '../terminal/index.js';
+import { Admin } from './dfsadmin/index.js';
+
+const USAGE = `Usage: rfs throttle [--json] [USER CALLS_PER_SECOND | USER off]
+
+Limits the calls of a user at each namenode, or ends that. Further calls wait. Without arguments it lists the
+throttled users. Only for superusers.
+`;
+
+/** `rfs throttle`: limits the rate of one user's calls. */
+export const throttle: Command = {
+  async run(args, context) {
+    const { terminal } = context;
+    let admin: Admin | undefined;
+    try {
+      const generic = takeGeneric(args);
+      const words = generic.rest.filter((word) => word !== '--json');
+      const [user, rate = ''] = words;
+      if (['-h', '-help', '--help'].includes(user ?? '')) {
+        terminal.out(USAGE);
+        return 0;
+      }
+      if (user !== undefined && (words.length !== 2 || !/^(?:off|[1-9]\d{0,8})$/.test(rate))) {
+        throw new UsageError(
+          'a user and a number of calls per second, or "off", are expected; see rfs throttle --help',
+        );
+      }
+      admin = new Admin(generic, context);
+      const rates = await getThrottles(admin.namenodes);
+      if (user !== undefined) {
+        if (rate !== 'off') rates.set(user, Number(rate));
+        else if (!rates.delete(user)) throw new UsageError(`${user} is not throttled`);
+        await setThrottles(admin.namenodes, rates);
+      }
+      const lines = [...rates].map(([name, calls]) => `${name} may make ${calls} calls per second at each namenode.\n`);
+      if (generic.json || args.includes('--json')) terminal.out(`${JSON.stringify(Object.fromEntries(rates))}\n`);
+      else terminal.out(lines.join('') || 'Nobody is throttled.\n');
+      return 0;
+    } catch (error) {
+      return refuse('rfs throttle', error, terminal);
+    } finally {
+      admin?.close();
+    }
+  },
+};

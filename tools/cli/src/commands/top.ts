@@ -1,0 +1,75 @@
+import { fetchJson } from '@rfs/client/http';
+import yargs from 'yargs';
+import { takeGeneric } from '../hadoop/index.js';
+import { paragraphs, parseOptions, refuse, UsageError } from '../options/index.js';
+import type { Command } from '../terminal/index.js';
+import { tableLines } from '../text/index.js';
+import { Admin } from './dfsadmin/index.js';
+
+const USAGE = `$0 [options]
+
+Shows the busiest users, jobs, operations and directories of all namenodes. Under load the numbers come from samples.
+"rfs throttle" slows a user down.`;
+
+interface Counted {
+  readonly name: string;
+  readonly count: number;
+}
+
+/** The answer of `GET /api/v1/busiest`. */
+interface Busiest {
+  readonly users: readonly (Counted & { readonly operations: readonly Counted[] })[];
+  readonly jobs: readonly Counted[];
+  readonly operations: readonly Counted[];
+  readonly directories: readonly { readonly path: string; readonly count: number }[];
+  readonly throttles: readonly { readonly user: string; readonly callsPerSecond: number }[];
+  readonly unreachable: readonly string[];
+}
+
+/** `rfs top`: who and what the namenodes have worked for in the last minutes. */
+export const top: Command = {
+  async run(args, context) {
+    const { terminal } = context;
+    try {
+      const generic = takeGeneric(args);
+      const parser = yargs([])
+        .usage(paragraphs(USAGE))
+        .option('minutes', { type: 'number', default: 5, describe: 'How far to look back, from 1 to 25' })
+        .option('json', { type: 'boolean', describe: 'Print JSON' })
+        .strict()
+        .wrap(100);
+      const found = await parseOptions('rfs top', parser, generic.rest, terminal);
+      if (typeof found === 'number') return found;
+      if (!Number.isInteger(found.minutes)) throw new UsageError('--minutes must be a whole number');
+      const { web } = new Admin(generic, context);
+      const busiest = (await fetchJson(web, `/api/v1/busiest?minutes=${found.minutes}`)) as Busiest;
+      terminal.out(generic.json || found.json ? `${JSON.stringify(busiest)}\n` : textOf(busiest));
+      for (const address of busiest.unreachable) {
+        terminal.err(`rfs top: the namenode at ${address} does not answer, so its calls are not counted\n`);
+      }
+      return 0;
+    } catch (error) {
+      return refuse('rfs top', error, terminal);
+    }
+  },
+};
+
+function textOf({ users, jobs, operations, directories, throttles }: Busiest): string {
+  const rateOf = (name: string) => throttles.find(({ user }) => user === name)?.callsPerSecond;
+  const tables = [
+    [
+      ['USER', 'CALLS', 'MOSTLY', 'THROTTLED TO CALLS/S'],
+      ...users.map((user) => [printable(user.name), user.count, user.operations[0]?.name, rateOf(user.name)]),
+    ],
+    [['JOB', 'CALLS'], ...jobs.map(({ name, count }) => [printable(name), count])],
+    [['OPERATION', 'CALLS'], ...operations.map(({ name, count }) => [name, count])],
+    [['DIRECTORY', 'CALLS'], ...directories.map(({ path, count }) => [printable(path), count])],
+  ];
+  const texts = tables.filter((rows) => rows.length > 1).map((rows) => `${tableLines(rows).join('\n')}\n`);
+  return texts.join('\n') || 'No calls.\n';
+}
+
+/** Any client chooses these names, and must not control an operator's terminal with them. */
+function printable(name: string): string {
+  return name.replace(/\p{Cc}/gu, '?');
+}

@@ -1,0 +1,91 @@
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { isFailure } from '@rfs/base/failure';
+import { callAsync, protocols } from '@rfs/protocol/rpc';
+import { ProcessCluster, rpcOf, runRfs, until } from './cluster/index.js';
+
+describe('three namenodes that several users share', () => {
+  let cluster: ProcessCluster;
+  before(async () => {
+    const patient = ['-D', 'rfs.namenode.held-call.timeout=30s'];
+    const oneFile = ['-D', 'rfs.namenode.open-files.max-per-user=1'];
+    cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '1', ...patient, ...oneFile);
+  });
+  after(() => cluster.stop());
+
+  const rfs = (...words: readonly string[]) => runRfs(words, { HADOOP_CONF_DIR: cluster.description.conf });
+  const first = () => cluster.description.namenodes[0]!;
+  const port = (): string => first().rpc.split(':')[1] as string;
+  const bean = async (name: string) => {
+    const answer = await fetch(`http://${first().http}/jmx?qry=Hadoop:service=NameNode,name=${name}`);
+    return ((await answer.json()) as { beans: Record<string, number | string>[] }).beans[0] ?? {};
+  };
+  const metrics = async (): Promise<string> => (await fetch(`http://${first().http}/metrics`)).text();
+
+  test('rfs top and TopUserOpCounts count the calls at all of them', async () => {
+    for (const [task, { rpc }] of cluster.description.namenodes.entries()) {
+      const client = rpcOf(cluster, rpc, 'etl');
+      const options = { callerContext: `mr_attempt_17_0004_m_00000${task}_0` };
+      assert.ok(!isFailure(await callAsync(client, protocols.client, 'getFileInfo', { src: '/a' }, options)));
+      client.close();
+    }
+    await until('all have answered in time', async () => {
+      const { out, err } = await rfs('top');
+      if (err === '') assert.match(out, /^etl +3 +getFileInfo +-$.*^application_17_0004 +3$/ms);
+      return err === '';
+    });
+    await until('JMX has all calls', async () => {
+      const text = String((await bean('FSNamesystemState')).TopUserOpCounts);
+      return /"opType":"getfileinfo","topUsers":\[[^\]]*\{"user":"etl","count":3\}/.test(text);
+    });
+  });
+
+  test('the calls of a throttled user wait, over RPC and WebHDFS, until the throttle ends', async () => {
+    assert.equal((await rfs('throttle', 'etl', '1')).out, 'etl may make 1 calls per second at each namenode.\n');
+    await until('the throttle applies', async () => /^rfs_throttled_users 1$/m.test(await metrics()));
+    const client = rpcOf(cluster, first().rpc, 'etl');
+    const status = (user: string) => fetch(`http://${first().http}/webhdfs/v1/?op=GETFILESTATUS&user.name=${user}`);
+    const calls = Array.from({ length: 500 }, () => callAsync(client, protocols.client, 'getFileInfo', { src: '/' }));
+    const queued = async () => Number((await bean(`RpcActivityForPort${port()}`)).CallQueueLength);
+    await until('the calls wait', async () => (await queued()) > 400);
+    let isAnswered = false;
+    const slow = status('etl').finally(() => {
+      isAnswered = true;
+    });
+    assert.equal((await status('ann')).status, 200);
+    assert.match((await rfs('doctor')).out, /etl is throttled to 1 calls per second/);
+    assert.ok(!isAnswered);
+    assert.equal((await rfs('throttle', 'etl', 'off')).out, 'Nobody is throttled.\n');
+    assert.ok(!(await Promise.all(calls)).some(isFailure));
+    assert.deepEqual([(await slow).status, await queued()], [200, 0]);
+    assert.match(await metrics(), /^rfs_call_queue_wait_seconds_total [1-9]/m);
+    client.close();
+  });
+
+  test('a user cannot open more files than the limit', async () => {
+    const client = rpcOf(cluster, first().rpc);
+    const file = { masked: { perm: 0o644 }, createFlag: 1, createParent: true, replication: 1, blockSize: 1 << 20 };
+    const create = (src: string) =>
+      callAsync(client, protocols.client, 'create', { ...file, src, clientName: src, cryptoProtocolVersion: [] });
+    assert.ok(!isFailure(await create('/one')));
+    const refusal = await create('/two');
+    assert.match(isFailure(refusal) ? refusal.message : '', /has 1 files open for writing/);
+    client.close();
+  });
+
+  test('dfsadmin -refreshCallQueue applies new settings, and refuses wrong ones', async () => {
+    const file = join(first().dir, 'conf/hdfs-site.xml');
+    const refresh = (key: string, value: string) => {
+      const property = `<property><name>ipc.${port()}.${key}</name><value>${value}</value></property>`;
+      writeFileSync(file, readFileSync(file, 'utf8').replace('</configuration>', `${property}$&`));
+      return rfs('dfsadmin', '-refreshCallQueue');
+    };
+    const levels = async () => Object.keys(await bean(`ipc.${port()}.FairCallQueue`)).filter((key) => /Size/.test(key));
+    assert.equal((await refresh('scheduler.priority.levels', '2')).code, 0);
+    assert.deepEqual(await levels(), ['FairCallQueueSize_p0', 'FairCallQueueSize_p1']);
+    const { code, out, err } = await refresh('faircallqueue.multiplexer.weights', '3,2,1');
+    assert.ok(code !== 0 && /2 numbers are expected/.test(out + err), out + err);
+  });
+});
