@@ -51,7 +51,7 @@ interface CacheChange<M extends ClientMethod, K extends CommandKind> extends Sim
 /** Like `handle`, but tells the monitor of the change. */
 function change<M extends ClientMethod, K extends CommandKind>(declared: CacheChange<M, K>): Handler<M, CachingDeps> {
   return (deps, request, context, caller, sink) => {
-    const refusal = refusalOf(declared, request, deps, caller);
+    const refusal = refusalOf(declared, request, deps, caller, context);
     if (refusal !== undefined) return sink.fail(refusal);
     const respond = (result: never): ResponseOf<M> => {
       deps.cacheMonitor.changed();
