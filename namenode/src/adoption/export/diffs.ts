@@ -8,7 +8,7 @@ import {
   ImageFileDiff,
   type ImageWriter,
 } from '@rfs/apache/image';
-import { type Directory, type File, InodeKind, SnapshotRows, type Tree } from '../../namespace/index.js';
+import { type Directory, type File, InodeKind, openFileRow, SnapshotRows, type Tree } from '../../namespace/index.js';
 import { sortedByName } from './entries.js';
 import { type Child, type ChildrenDiff, type Places, snapshotId } from './places.js';
 import type { Records } from './records.js';
@@ -57,14 +57,17 @@ function writeFileDiffs(image: ImageWriter, sources: Sources, inodeId: number, h
   let { blocks } = last;
   let later = { copy: copyOf(last), fileSize: blocks.reduce((sum, { numBytes = 0 }) => sum + numBytes, 0) };
   const diffs: ImageFileDiff[] = [];
+  // Without a diff, a snapshot follows the writer of an open file.
+  const frozenUpTo = openFileRow(tree, inodeId)?.frozenUpTo ?? 0;
+  const frozen = history.find(({ snapshot }) => snapshot.number <= frozenUpTo);
   for (const [at, seen] of history.entries()) {
-    const isLeft = places.departures.get(inodeId)?.includes(seen.snapshot) === true;
-    if (!isLeft && isSame(sources, seen, history[at - 1])) continue;
+    const isNeeded = seen === frozen || places.departures.get(inodeId)?.includes(seen.snapshot) === true;
+    if (!isNeeded && isSame(sources, seen, history[at - 1])) continue;
     const file = stateIn(seen);
     const state = { copy: copyOf(file), fileSize: (seen.inode as File).lengthBytes };
     // Without blocks of its own, a diff uses the beginning of the next list (INodeFile.getBlocks).
     const isTruncated = file.blocks.some(({ blockId }, index) => blockId !== blocks[index]?.blockId);
-    if (!isLeft && !isTruncated && isDeepStrictEqual(state, later)) continue;
+    if (!isNeeded && !isTruncated && isDeepStrictEqual(state, later)) continue;
     if (isTruncated) blocks = file.blocks;
     later = state;
     diffs.push({

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { createReadStream, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,6 +8,7 @@ import { ImageReader } from '@rfs/apache/image';
 import { isFailure } from '@rfs/base/failure';
 import { idToText } from '@rfs/base/ids';
 import {
+  CommandKind,
   type ContentSummary,
   type FileStatus,
   getAclStatus,
@@ -19,7 +21,10 @@ import {
   listSnapshots,
   listSnapshottable,
   NOBODY,
+  pathOf,
   type StateMachine,
+  Table,
+  tableBounds,
   treeAt,
 } from '../../namespace/index.js';
 import { MemoryStore } from '../../store/index.js';
@@ -117,7 +122,9 @@ export function dumpOf({ tree: present }: StateMachine): string[] {
     });
     lines.push(`xattrs ${path} {${xattrs.sort().join(', ')}}`);
     if (kind === InodeKind.FILE) {
-      const { blocks } = found(getFileBlocks(tree, NOBODY, path, 0, 2 ** 50));
+      const all = found(getFileBlocks(tree, NOBODY, path, 0, 2 ** 50)).blocks;
+      // An image does not say whether a snapshot has the empty last block of an open file.
+      const blocks = all.filter((block) => isPresent || block.lengthBytes > 0);
       print(
         'blocks',
         path,
@@ -154,4 +161,36 @@ function accessText(bits: number): string {
 function modeText(mode: number): string {
   const text = [6, 3, 0].map((shift) => accessText(mode >> shift)).join('');
   return mode & 0o1000 ? text.slice(0, -1) + (mode & 1 ? 't' : 'T') : text;
+}
+
+/** Deletes all snapshots. Asserts that the present state stays, and that no row, no block and no usage is left over. */
+export async function withoutSnapshots(slices: Slices): Promise<void> {
+  const { loader } = slices;
+  const { machine } = loader;
+  const present = dumpOf(machine).filter((line) => /^(inode|blocks) (?!.*\/\.snapshot\/)/.test(line));
+  loader.transaction(() => {
+    const { tree } = loader.view;
+    for (const root of [...tree.snapshots.roots()]) {
+      for (const { name } of [...tree.snapshots.of(root)])
+        loader.run(CommandKind.DELETE_SNAPSHOT, { path: pathOf(tree.byId(root)!), name });
+    }
+  });
+  await slices.run(loader.purge());
+  assert.deepEqual(
+    dumpOf(machine).filter((line) => /^(inode|blocks) /.test(line)),
+    present,
+  );
+  assert.deepEqual(
+    [Table.VERSIONS, Table.SNAPSHOT_BLOCKS].map((table) => rowCount(machine, table)),
+    [0, 0],
+  );
+  assert.equal(machine.state.blockCount, rowCount(machine, Table.BLOCKS));
+  const { fileCount, directoryCount } = getQuotaUsage(machine.tree, machine.tree.store, NOBODY, '/') as ContentSummary;
+  assert.equal(fileCount + directoryCount, present.filter((line) => line.startsWith('inode')).length);
+}
+
+function rowCount({ tree }: StateMachine, table: number): number {
+  let count = 0;
+  tree.store.range(...tableBounds(table), () => ++count > 0);
+  return count;
 }

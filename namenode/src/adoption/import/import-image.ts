@@ -4,7 +4,7 @@ import { AssertionFailure } from '@rfs/base/assert';
 import { MalformedBytes } from '@rfs/base/bytes';
 import { StartRefused } from '@rfs/base/failure';
 import { isId } from '@rfs/base/ids';
-import { policyFromMessage } from '@rfs/protocol/erasure-coding';
+import { FIRST_USER_POLICY_ID, policyFromMessage } from '@rfs/protocol/erasure-coding';
 import { ErasureCodingPolicyState as State } from '@rfs/protocol/messages';
 import {
   CommandKind,
@@ -78,8 +78,11 @@ function* begin({ image, translator }: ImageTree, version: ApacheVersion, loader
     if (!isId(blockId)) throw new MalformedBytes('its last block id is out of range');
     loader.reserve({ blockId });
   }
-  for (const message of image.ecPolicies())
-    yield putEcPolicy(loader.view, policyFromMessage(message), message.state ?? State.ENABLED);
+  for (const { state = State.ENABLED, ...message } of image.ecPolicies()) {
+    // The default policy is enabled by the configuration, whatever the image says.
+    if (state === State.DISABLED && message.id < FIRST_USER_POLICY_ID) continue;
+    yield putEcPolicy(loader.view, policyFromMessage(message), state);
+  }
 }
 
 function* importCaches({ image, translator }: ImageTree, loader: NamespaceLoader): Generator<void> {

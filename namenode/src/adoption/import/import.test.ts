@@ -8,22 +8,18 @@ import type { EditOp } from '@rfs/apache/edits';
 import { ImageReader, ImageSummary } from '@rfs/apache/image';
 import { ByteReader, ByteWriter, encoded } from '@rfs/base/bytes';
 import { StartRefused } from '@rfs/base/failure';
-import {
-  CommandKind,
-  type ContentSummary,
-  findCacheDirective,
-  findCachePool,
-  getQuotaUsage,
-  listEcPolicies,
-  NOBODY,
-  pathOf,
-  type StateMachine,
-  Table,
-  TTL_NEVER_MS,
-  tableBounds,
-} from '../../namespace/index.js';
+import { enabledEcPolicies, findCacheDirective, findCachePool, TTL_NEVER_MS } from '../../namespace/index.js';
 import { MemoryStore } from '../../store/index.js';
-import { apacheDump, dumpOf, IMAGES, imagePath, imported, opsAfter, SETTINGS } from './apache-cluster.fixture.js';
+import {
+  apacheDump,
+  dumpOf,
+  IMAGES,
+  imagePath,
+  imported,
+  opsAfter,
+  SETTINGS,
+  withoutSnapshots,
+} from './apache-cluster.fixture.js';
 import { replayEdits } from './edits/edits.js';
 import { Slices } from './slices.js';
 import { surveyImage } from './survey.js';
@@ -39,12 +35,6 @@ function scratchFile(t: TestContext): string {
 /** In Apache, the time of a directory in a snapshot may go on changing. Here it stays what it was. */
 const isComparable = (line: string): boolean => !/^times .*\/\.snapshot\/.*, 0\]$/.test(line);
 
-function rowCount({ tree }: StateMachine, table: number): number {
-  let count = 0;
-  tree.store.range(...tableBounds(table), () => ++count > 0);
-  return count;
-}
-
 test('an image with snapshots, renames and truncates gives what Apache shows', async () => {
   const { machine } = (await imported(NEWEST)).loader;
   assert.deepEqual(dumpOf(machine), apacheDump());
@@ -55,39 +45,16 @@ for (const txid of IMAGES) {
   test(`the image of transaction ${txid} and the edits behind it give the same, and no block is left over`, async () => {
     const slices = await imported(imagePath(txid));
     await replayEdits(opsAfter(txid), slices, SETTINGS);
-    const { loader } = slices;
-    const { machine } = loader;
+    const { machine } = slices.loader;
     assert.deepEqual(dumpOf(machine).filter(isComparable), apacheDump().filter(isComparable));
     assert.equal(machine.state.blockCount, 38);
     assert.equal(findCachePool(machine.tree.store, 'hot')?.maxTtlMs, TTL_NEVER_MS);
     assert.equal(findCacheDirective(machine.tree.store, 3)?.pool, 'warm');
-    assert.equal(listEcPolicies(machine).find(({ policy }) => policy.id === 64)?.policy.name, 'XOR-2-1-1k');
-
-    const present = dumpOf(machine).filter((line) => /^(inode|blocks) (?!.*\/\.snapshot\/)/.test(line));
-    loader.transaction(() => {
-      const { tree } = loader.view;
-      for (const root of [...tree.snapshots.roots()]) {
-        for (const { name } of [...tree.snapshots.of(root)])
-          loader.run(CommandKind.DELETE_SNAPSHOT, { path: pathOf(tree.byId(root)!), name });
-      }
-    });
-    await slices.run(loader.purge());
     assert.deepEqual(
-      dumpOf(machine).filter((line) => /^(inode|blocks) /.test(line)),
-      present,
+      enabledEcPolicies(machine).map(({ name }) => name),
+      ['RS-6-3-1024k', 'XOR-2-1-1k'],
     );
-    assert.deepEqual(
-      [Table.VERSIONS, Table.SNAPSHOT_BLOCKS].map((table) => rowCount(machine, table)),
-      [0, 0],
-    );
-    assert.equal(machine.state.blockCount, rowCount(machine, Table.BLOCKS));
-    const { fileCount, directoryCount } = getQuotaUsage(
-      machine.tree,
-      machine.tree.store,
-      NOBODY,
-      '/',
-    ) as ContentSummary;
-    assert.equal(fileCount + directoryCount, present.filter((line) => line.startsWith('inode')).length);
+    await withoutSnapshots(slices);
   });
 }
 

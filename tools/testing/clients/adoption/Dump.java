@@ -63,8 +63,9 @@ public class Dump {
     print("times", path, () -> List.of(status.getModificationTime(), status.isDirectory() ? 0 : status.getAccessTime()));
     if (status.isSymlink()) return;
     var striping = status.getErasureCodingPolicy();
-    // Snapshots do not keep storage policies.
-    print("policy", path, () -> List.of(present ? status.getStoragePolicy() : 0, striping == null ? "-" : striping.getName()));
+    // Snapshots do not keep storage policies. For a striped file, Apache lists another one than it uses.
+    boolean hasPolicy = present && (status.isDirectory() || striping == null);
+    print("policy", path, () -> List.of(hasPolicy ? status.getStoragePolicy() : 0, striping == null ? "-" : striping.getName()));
     print("acl", path, () -> fs.getAclStatus(path).getEntries());
     print("xattrs", path, () -> {
       var all = new TreeMap<String, String>();

@@ -28,20 +28,22 @@ export const check: Command = {
 };
 
 function settingsOf(config: Config): SettingFinding[] {
-  const { missing, needless, misspelt } = surveySettings(config);
   const refused = new Map<string, string[]>();
   for (const { options, check } of [...NAMENODE.rules, ...datanodeRules]) {
-    const why = check(config);
-    if (why !== undefined)
-      refused.set(
-        why,
-        options.map(({ key }) => key),
-      );
+    const [why, keys] = [check(config), options.map(({ key }) => key)];
+    if (why !== undefined) refused.set(`${why}.`, keys);
   }
-  const unneeded: [string, readonly string[]][] = needless.length === 0 ? [] : [['rfs does not need them.', needless]];
-  return [
-    ...Array.from(refused, ([why, keys]) => ({ fate: 'refused' as const, keys, why })),
-    ...[...missing, ...unneeded].map(([why, keys]) => ({ fate: 'ignored' as const, keys, why })),
-    ...Array.from(misspelt, ([key, meant]) => ({ fate: 'ignored' as const, keys: [key], why: `Is ${meant} meant?` })),
+  const { missing, needless, misspelt } = surveySettings(config);
+  const refusedKeys = new Set([...refused.values()].flat());
+  const ignored: (readonly [string, readonly string[]])[] = [
+    ...missing,
+    ['Not needed in rfs.', needless],
+    ...Array.from(misspelt, ([key, meant]) => [`Unknown. Is ${meant} meant?`, [key]] as const),
   ];
+  return [
+    ...Array.from(refused, ([why, keys]): SettingFinding => ({ fate: 'refused', keys, why })),
+    ...ignored.map(
+      ([why, keys]): SettingFinding => ({ fate: 'ignored', keys: keys.filter((key) => !refusedKeys.has(key)), why }),
+    ),
+  ].filter(({ keys }) => keys.length > 0);
 }

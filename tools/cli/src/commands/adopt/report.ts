@@ -50,22 +50,24 @@ export function reportText(report: Report): string {
 }
 
 function contentLines({ contents }: CheckedImage): string[] {
-  const rows: [number, string][] = [
-    [contents.files, `files, with ${size(contents.bytes)} in ${grouped(contents.blocks)} blocks`],
-    [contents.directories, 'directories'],
-    [contents.links, 'symbolic links'],
-    [contents.stripedFiles, 'erasure-coded files'],
-    [contents.openFiles, 'open files'],
-    [contents.withAcl, 'access control lists'],
-    [contents.withXAttrs, 'entries with extended attributes'],
-    [contents.quotas, 'directories with quotas'],
-    [contents.snapshots, `snapshots, since which ${grouped(contents.changedInodes)} inodes have changed`],
-    [contents.encryptionZones, 'encryption zones; their keys stay in your KMS'],
-    [contents.cacheDirectives, 'cache directives'],
-    [contents.tokens, 'delegation tokens'],
+  const all: [what: string, count: number, remark?: string][] = [
+    ['files', contents.files, `with ${size(contents.bytes)}`],
+    ['blocks', contents.blocks, 'none is copied'],
+    ['directories', contents.directories],
+    ['symbolic links', contents.links],
+    ['erasure-coded files', contents.stripedFiles],
+    ['open files', contents.openFiles],
+    ['access control lists', contents.withAcl],
+    ['entries with attributes', contents.withXAttrs],
+    ['directories with quotas', contents.quotas],
+    ['snapshots', contents.snapshots, `inodes that have changed since: ${grouped(contents.changedInodes)}`],
+    ['encryption zones', contents.encryptionZones, 'their keys stay in your KMS'],
+    ['cache directives', contents.cacheDirectives],
+    ['delegation tokens', contents.tokens, 'they stay valid'],
   ];
-  const width = grouped(maxOf(rows.map(([count]) => count))).length;
-  return rows.filter(([count]) => count > 0).map(([count, what]) => `${grouped(count).padStart(width)}  ${what}`);
+  const rows = all.filter(([, count]) => count > 0);
+  const width = maxOf(rows.map(([, count]) => grouped(count).length));
+  return tableLines(rows.map(([what, count, remark = '']) => [what, grouped(count).padStart(width), remark]));
 }
 
 function needLines({ needs, directory, freeDiskBytes }: CheckedImage): string[] {

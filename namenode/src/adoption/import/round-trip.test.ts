@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict';
+import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import fc from 'fast-check';
+import { openStored, type StoredNamespace } from '../../namespace/index.js';
+import { run, step, withTwoSnapshots } from '../../namespace/snapshots/copies.fixture.js';
+import { writeImage } from '../export/image.js';
+import { findObstacles } from '../export/obstacles.js';
+import { dumpOf, imported, withoutSnapshots } from './apache-cluster.fixture.js';
+
+test('any history of snapshots is the same after an export and an import, and can be deleted', async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'rfs-round-trip-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const path = join(directory, 'fsimage');
+  const steps = fc.array(step, { minLength: 20, maxLength: 120, size: 'max' });
+  await fc.assert(
+    fc.asyncProperty(steps, fc.boolean(), async (some, capture) => {
+      const harness = withTwoSnapshots();
+      for (const one of some) run(harness, one, capture);
+      fc.pre(findObstacles(harness.machine.tree).length === 0);
+      writeFileSync(path, '');
+      writeImage(openStored(harness.store) as StoredNamespace, { txid: 1 }, (bytes) => appendFileSync(path, bytes));
+      const slices = await imported(path);
+      assert.deepEqual(dumpOf(slices.loader.machine), dumpOf(harness.machine));
+      await withoutSnapshots(slices);
+    }),
+    { numRuns: 60, includeErrorInReport: true },
+  );
+});
