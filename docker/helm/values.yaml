@@ -57,6 +57,18 @@ mirror:
 store:
   existingSecret: ""
 
+# Access policies (docs/security/ranger.md), from one of two sources.
+ranger:
+  # Ranger Admin, such as https://ranger.example.com:6182, and the name of this filesystem there.
+  url: ""
+  service: ""
+  # The name of a Secret with the keys `username` and `password`, for a basic login at Ranger Admin.
+  existingSecret: ""
+  # Or the name of a ConfigMap whose key policies.json has the policies. A change of it needs no restart.
+  policiesConfigMap: ""
+  # Whether modes and ACLs decide what no policy does.
+  fallback: true
+
 # Clients outside the Kubernetes cluster. Namenodes get the fixed ports 30020 to 30024 and 30870 to 30874 on every node, and
 # datanodes use the ports 9864 and 9866 of their own node. Clients need dfs.client.use.datanode.hostname=true.
 # Without `secure` there is no login: then only open this in a network in which you trust everybody.

@@ -91,6 +91,14 @@ groups:
           summary: 'No backup of the namespace has succeeded for more than two intervals.'
           action: '"rfs doctor" shows the cause. Check that rfs.backup.dir has room, and that safe mode is off.'
           runbook: docs/disaster-recovery.md#backups-by-themselves
+      - alert: RfsPoliciesOld
+        expr: rfs_policies_age_seconds > 600
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The namenode {{ $labels.instance }} has got no access policies for ten minutes, so changes have no effect.'
+          action: '"rfs doctor" shows the cause. Check Ranger Admin, or rfs.ranger.policy.file.'
+          runbook: docs/security/ranger.md#when-something-fails
       - alert: RfsJournalSlow
         expr: histogram_quantile(0.99, rate(rfs_journal_sync_seconds_bucket[5m])) > 0.25
         for: 10m

@@ -55,6 +55,20 @@ data:
       {{- if .Values.rackLabel }}
       {{ include "rfs.property" (list "net.topology.script.file.name" "/conf/racks.mjs") }}
       {{- end }}
+      {{- with .Values.ranger }}
+      {{- if and .url (or .policiesConfigMap (not .service)) }}
+      {{- fail "ranger.url needs ranger.service, and does not go with ranger.policiesConfigMap" }}
+      {{- else if .url }}
+      {{ include "rfs.property" (list "dfs.namenode.inode.attributes.provider.class" "org.apache.ranger.authorization.hadoop.RangerHdfsAuthorizer") }}
+      {{ include "rfs.property" (list "ranger.plugin.hdfs.policy.rest.url" .url) }}
+      {{ include "rfs.property" (list "ranger.plugin.hdfs.service.name" .service) }}
+      {{- else if .policiesConfigMap }}
+      {{ include "rfs.property" (list "rfs.ranger.policy.file" "/policies/policies.json") }}
+      {{- end }}
+      {{- if or .url .policiesConfigMap }}
+      {{ include "rfs.property" (list "xasecure.add-hadoop-authorization" (toString .fallback)) }}
+      {{- end }}
+      {{- end }}
       {{ include "rfs.property" (list "rfs.delete.retention" (toString .Values.deleteRetention)) }}
       {{- range $key, $value := .Values.settings }}
       {{ include "rfs.property" (list $key $value) }}

@@ -55,7 +55,7 @@ spec:
       labels: {{- $labels | nindent 8 }}
       annotations:
         # A changed configuration restarts the daemons.
-        rfs/configuration: {{ list .Values.settings .Values.deleteRetention .Values.secure .Values.nameservice .Values.namenode.replicas .Values.rackLabel | toJson | sha256sum }}
+        rfs/configuration: {{ list .Values.settings .Values.ranger .Values.deleteRetention .Values.secure .Values.nameservice .Values.namenode.replicas .Values.rackLabel | toJson | sha256sum }}
     spec:
       {{- include "rfs.pod" (list . $role) | nindent 6 }}
       {{- if .Values.rackLabel }}
@@ -89,6 +89,10 @@ spec:
               exec rfs namenode --id "nn$number" "$@"
           env:
             - { name: HADOOP_CONF_DIR, value: /conf }
+            {{- with .Values.ranger.existingSecret }}
+            - { name: RFS_RANGER_USER, valueFrom: { secretKeyRef: { name: {{ . }}, key: username } } }
+            - { name: RFS_RANGER_PASSWORD, valueFrom: { secretKeyRef: { name: {{ . }}, key: password } } }
+            {{- end }}
             {{- with .Values.store.existingSecret }}
             - { name: RFS_STORE, valueFrom: { secretKeyRef: { name: {{ . }}, key: url } } }
             {{- end }}
@@ -134,6 +138,9 @@ spec:
             - { name: conf, mountPath: /conf, readOnly: true }
             - { name: secret, mountPath: /secret, readOnly: true }
             - { name: tmp, mountPath: /tmp }
+            {{- if .Values.ranger.policiesConfigMap }}
+            - { name: policies, mountPath: /policies, readOnly: true }
+            {{- end }}
             {{- if .Values.store.existingSecret }}
             - { name: store, mountPath: /store, readOnly: true }
             {{- end }}
@@ -144,6 +151,9 @@ spec:
         - { name: conf, configMap: { name: {{ $name }}, defaultMode: 0555 } }
         - { name: secret, secret: { secretName: {{ include "rfs.secret" . }}, defaultMode: 0440 } }
         - { name: tmp, emptyDir: {} }
+        {{- with .Values.ranger.policiesConfigMap }}
+        - { name: policies, configMap: { name: {{ . }} } }
+        {{- end }}
         {{- with .Values.store.existingSecret }}
         - { name: store, secret: { secretName: {{ . }}, defaultMode: 0440 } }
         {{- end }}

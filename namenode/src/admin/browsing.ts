@@ -1,10 +1,18 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
-import { treeFor } from '../clients/index.js';
-import { Access, type Caller, getAccess, listOpenFiles } from '../namespace/index.js';
+import { superuserRefusal } from '@rfs/protocol/exceptions';
+import { type Callers, treeFor } from '../clients/index.js';
+import {
+  Access,
+  type Caller,
+  type ExplainedAccess,
+  explainAccess,
+  getAccess,
+  listOpenFiles,
+} from '../namespace/index.js';
 import { withRows } from '../runtime/index.js';
 import { mayKnow, type UsageDeps } from './usage.js';
 
-/** What a caller may do with a path, by its mode and its ACL. */
+/** What a caller may do with a path, by policies, its mode and its ACL. */
 export interface Rights {
   readonly read: boolean;
   readonly write: boolean;
@@ -60,4 +68,35 @@ export function findOpenFiles(
     done({ files, complete: open.length < MAX_OPEN_FILES });
   };
   withRows(deps.machine.misses, find, { fail: done });
+}
+
+export interface AccessQuery {
+  readonly user: string;
+  readonly path: string;
+  /** The IP address from which the user would call. */
+  readonly address: string;
+}
+
+export interface UserAccess {
+  readonly groups: string[];
+  readonly actions: ExplainedAccess[];
+}
+
+/** What a user may do at a path, and why. Only superusers may ask about others. */
+export function readAccess(
+  deps: UsageDeps & { readonly callers: Callers },
+  asker: Caller,
+  { user, path, address }: AccessQuery,
+  done: (found: UserAccess | Failure) => void,
+): void {
+  const explain = (caller: Caller): void => {
+    const actions = explainAccess(treeFor(deps, path), caller, path);
+    done(isFailure(actions) ? actions : { groups: [...caller.groups], actions });
+  };
+  const found = (caller: Caller | Failure): void =>
+    isFailure(caller) ? done(caller) : withRows(deps.machine.misses, () => explain(caller), { fail: done });
+  if (user === asker.user && (asker.superuser || address === asker.call.address || asker.call.address === ''))
+    found(asker);
+  else if (!asker.superuserByRight) done(superuserRefusal(asker.user));
+  else deps.callers.resolveIdentity({ user, clientAddress: address }, found);
 }

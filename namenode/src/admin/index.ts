@@ -11,13 +11,21 @@ export { visitRows } from './backup/rows.js';
 export { SnapshotReader, type StateReader } from './backup/state-reader.js';
 export { ThreadReader } from './backup/thread-reader.js';
 export { BalancerBlocks } from './balancer-blocks.js';
-export { findOpenFiles, type OpenFiles, type Rights, readRights } from './browsing.js';
+export {
+  type AccessQuery,
+  findOpenFiles,
+  type OpenFiles,
+  type Rights,
+  readAccess,
+  readRights,
+  type UserAccess,
+} from './browsing.js';
 export type { BlockCause } from './causes.js';
 export { clusterCalls } from './cluster.js';
 export { corruptFileCalls, corruptFilesOfAll } from './corrupt-files.js';
 export { dfsAdminCalls } from './dfsadmin.js';
 export { Exports, NEEDS_PLACES, type RunningExport, type StartExport } from './export/exports.js';
-export { type ExportedState, type ExportRequest, FORMATS, type Format } from './export/job.js';
+export { type ExportedState, type ExportRequest, exportCaller, FORMATS, type Format } from './export/job.js';
 export { exportStores } from './export/stores.js';
 export { TABLE_NAMES } from './export/tables/table.js';
 export { type FederationAdmin, federationCalls } from './federation-calls.js';

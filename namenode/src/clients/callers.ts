@@ -8,6 +8,7 @@ import {
   superuserPolicy,
 } from '@rfs/protocol/users';
 import { Caller } from '../namespace/index.js';
+import type { PolicyGate } from './policy-gate.js';
 
 /** Callers by user name. Each is created once, and kept while its groups do not change. */
 export class Callers {
@@ -16,8 +17,11 @@ export class Callers {
   private readonly rule: SuperuserRule;
   /** Decides who may make the calls of operators. */
   readonly superusers: ServicePolicy;
+  /** Without it, policies know neither the address nor the time of a read. */
+  readonly gate: PolicyGate | undefined;
 
-  constructor(groups: GroupMapping, rule: SuperuserRule) {
+  constructor(groups: GroupMapping, rule: SuperuserRule, gate?: PolicyGate) {
+    this.gate = gate;
     this.groups = groups;
     this.rule = rule;
     this.superusers = superuserPolicy(groups, rule);
@@ -49,10 +53,19 @@ export class Callers {
     });
   }
 
-  /** Like `resolve`, but the groups that an identity provider has asserted count instead. */
-  resolveIdentity({ user, groups }: Identity, done: (caller: Caller | Failure) => void): void {
-    if (groups === undefined) this.resolve(user, done);
-    else done(this.make(user, groups));
+  /**
+   * The caller of a read that does not pass the dispatcher. The groups that an identity provider has asserted count
+   * instead of those that are looked up.
+   */
+  resolveIdentity(
+    identity: Pick<Identity, 'user' | 'groups' | 'clientAddress'>,
+    done: (caller: Caller | Failure) => void,
+  ): void {
+    const { user, groups, clientAddress } = identity;
+    const admit = (caller: Caller | Failure): void =>
+      done(!isFailure(caller) && this.gate?.appliesTo(caller) ? this.gate.admit(caller, clientAddress) : caller);
+    if (groups === undefined) this.resolve(user, admit);
+    else admit(this.make(user, groups));
   }
 
   /** The caller with these groups, wherever they come from. */

@@ -58,8 +58,13 @@ export class Dispatcher<Deps extends DispatcherDeps = DispatcherDeps> {
     const answers = context.isPart ? client : recorded(deps, method, call.audit, request as object, context, client);
     const resume = (step: () => void): void => withRows(deps.machine.misses, step, answers);
     const start = (caller: Caller | Failure): void => {
+      const { gate } = deps.callers;
       if (isFailure(caller)) answers.fail(caller);
-      else resume(() => handler(deps, request as never, context, caller, answers, resume));
+      else if (gate?.appliesTo(caller)) {
+        gate.serve(caller, context.clientAddress, operationOf(method, call.audit), answers, (admitted, audited) =>
+          resume(() => handler(deps, request as never, context, admitted, audited, resume)),
+        );
+      } else resume(() => handler(deps, request as never, context, caller, answers, resume));
     };
     const { user, groups, receivedMs } = context;
     const caller = groups === undefined ? deps.callers.cached(user, receivedMs) : deps.callers.make(user, groups);
@@ -79,6 +84,11 @@ export class Dispatcher<Deps extends DispatcherDeps = DispatcherDeps> {
       sink,
     );
   }
+}
+
+/** The name of a call in Ranger's audit records. The one command that depends on the request is the newer rename. */
+function operationOf(method: ClientMethod, rule: CallTraits['audit']): string {
+  return rule !== 'NONE' && typeof rule.command === 'string' ? rule.command : method.replace(/2$/, '');
 }
 
 /** Counts a call. Returns the sink that writes its result to the audit log. */

@@ -107,7 +107,7 @@ export function checkSubtree(
   const step = (): boolean => {
     if (!scan.step(SCAN_ENTRIES)) return false;
     if (scan.refusal !== undefined) refuse(scan.refusal);
-    else if (scanCount === MAX_SCANS || isStillValid(check, tree.byIdOrRetained(check.inodeId))) propose(check);
+    else if (scanCount === MAX_SCANS || isStillValid(tree, check, tree.byIdOrRetained(check.inodeId))) propose(check);
     else checkSubtree(deps, caller, beginScan, propose, refuse, scanCount + 1);
     return true;
   };

@@ -1,7 +1,15 @@
 export { watchCallQueue } from './call-queue-metrics.js';
 export { type AskPeer, type ConsoleOptions, openConsole, Pages, type RunBalancer } from './console/index.js';
 export { watchFederation } from './federation-metrics.js';
-export { type BackupStatus, callQueueBeans, fsckEndpoint, hadoopPages, MachineView, openHttp } from './http/index.js';
+export {
+  type BackupStatus,
+  callQueueBeans,
+  fsckEndpoint,
+  hadoopPages,
+  MachineView,
+  openHttp,
+  type PolicyStatus,
+} from './http/index.js';
 export { NamenodeMetrics } from './metrics.js';
 export { Nameservices } from './nameservices/index.js';
 export {

@@ -16,6 +16,7 @@ import type {
   Refreshed,
   VetoesProto,
 } from '../generated/federation.js';
+import type { PrepareCommand } from '../generated/mounts.js';
 import {
   type EntryPage,
   type EntryRecord,
@@ -24,6 +25,7 @@ import {
   type NameserviceMember,
   type PrepareAnswer,
 } from '../generated/mounts.js';
+import type { Caller } from '../namespace/index.js';
 import {
   COPY_LOST,
   CommandKind,
@@ -297,30 +299,34 @@ export class Participant {
 
   private prepare({ command, caller: origin }: PrepareRequestProto, sink: ReplySink<PrepareAnswer>): void {
     const { proposer, callers } = this.deps;
-    const outcome = new ReplyingSink(sink, (prepared: PrepareAnswer) => prepared);
     const refusal = NEEDS_REPORTS.has(command.intent) || origin !== undefined ? this.checkReported() : undefined;
     if (refusal !== undefined) sink.fail(refusal);
-    else if (origin === undefined) proposer.proposeInternal(CommandKind.PREPARE, command, outcome);
+    else if (origin === undefined) proposer.proposeInternal(CommandKind.PREPARE, command, new ReplyingSink(sink, asIs));
     else {
-      const caller = callers.make(origin.user ?? '', origin.groups);
-      const { deletion, rename2 } = command;
-      const propose = (subtreeCheck?: SubtreeCheck): void => {
-        const checked = {
-          deletion: deletion && { ...deletion, subtreeCheck },
-          rename2: rename2 && { ...rename2, subtreeCheck },
-        };
-        proposer.propose(
-          CommandKind.PREPARE,
-          { ...command, ...checked },
-          caller,
-          internalContext(caller.user),
-          outcome,
-        );
-      };
-      const removed = deletion?.recursive ? deletion.path : rename2?.toTrash && rename2.source;
-      if (removed) checkRemoval(this.deps, caller, removed, propose, (denied) => sink.fail(denied));
-      else propose();
+      const { user = '', groups, clientMachine = '' } = origin;
+      const caller = callers.make(user, groups);
+      const run = (admitted: Caller, audited: ReplySink<PrepareAnswer>): void =>
+        this.prepareFor(admitted, clientMachine, command, audited);
+      const operation = command.deletion === undefined ? 'rename' : 'delete';
+      if (callers.gate?.appliesTo(caller)) callers.gate.serve(caller, clientMachine, operation, sink, run);
+      else run(caller, sink);
     }
+  }
+
+  private prepareFor(caller: Caller, address: string, command: PrepareCommand, sink: ReplySink<PrepareAnswer>): void {
+    const { deletion, rename2 } = command;
+    const propose = (subtreeCheck?: SubtreeCheck): void => {
+      const checked = {
+        ...command,
+        deletion: deletion && { ...deletion, subtreeCheck },
+        rename2: rename2 && { ...rename2, subtreeCheck },
+      };
+      const context = internalContext(caller.user, address);
+      this.deps.proposer.propose(CommandKind.PREPARE, checked, caller, context, new ReplyingSink(sink, asIs));
+    };
+    const removed = deletion?.recursive ? deletion.path : rename2?.toTrash && rename2.source;
+    if (removed) checkRemoval(this.deps, caller, removed, propose, (denied) => sink.fail(denied));
+    else propose();
   }
 
   private exportPage(request: ExportRequestProto): EntryPage | Failure {
@@ -394,4 +400,8 @@ export class Participant {
 export function answer<Response>(sink: ReplySink<Response>, result: Response | Failure): void {
   if (result instanceof Failure) sink.fail(result);
   else sink.reply(result);
+}
+
+function asIs(prepared: PrepareAnswer): PrepareAnswer {
+  return prepared;
 }

@@ -8,6 +8,7 @@ export const CommandKind = {
   PURGE: 4,
   RAISE_VERSION: 5,
   SKIP_IDS: 6,
+  SET_POLICIES: 7,
   MKDIRS: 10,
   CREATE: 11,
   APPEND: 12,
@@ -74,7 +75,7 @@ export const CommandKind = {
 } as const;
 export type CommandKind = (typeof CommandKind)[keyof typeof CommandKind];
 export function isCommandKind(value: number): value is CommandKind {
-  return value >= 1 && value <= 6 || value >= 10 && value <= 28 || value >= 30 && value <= 38 || value >= 40 && value <= 44 || value >= 50 && value <= 55 || value >= 60 && value <= 63 || value >= 70 && value <= 73 || value >= 80 && value <= 85 || value >= 90 && value <= 91 || value >= 110 && value <= 115 || value >= 130 && value <= 131;
+  return value >= 1 && value <= 7 || value >= 10 && value <= 28 || value >= 30 && value <= 38 || value >= 40 && value <= 44 || value >= 50 && value <= 55 || value >= 60 && value <= 63 || value >= 70 && value <= 73 || value >= 80 && value <= 85 || value >= 90 && value <= 91 || value >= 110 && value <= 115 || value >= 130 && value <= 131;
 }
 
 export const AclChange = {
@@ -402,6 +403,43 @@ export function decodeSkipIdsCommand(r: ByteReader, end: number): SkipIdsCommand
 }
 
 export const SkipIdsCommand: Codec<SkipIdsCommand> = { name: 'SkipIdsCommand', encode: encodeSkipIdsCommand, decode: decodeSkipIdsCommand };
+
+export interface SetPoliciesCommand {
+  digest: string;
+  policies?: Uint8Array | undefined;
+}
+
+export function encodeSetPoliciesCommand(w: ByteWriter, m: SetPoliciesCommand): void {
+  w.uint8(10);
+  w.string(m.digest);
+  if (m.policies !== undefined) {
+    w.uint8(18);
+    w.delimited(m.policies);
+  }
+}
+
+export function decodeSetPoliciesCommand(r: ByteReader, end: number): SetPoliciesCommand {
+  let $digest: string | undefined;
+  let $policies: Uint8Array | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $digest = r.utf8(r.varint32());
+        break;
+      case 18:
+        $policies = r.bytesCopy(r.varint32());
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('SetPoliciesCommand runs past its end');
+  if ($digest === undefined) throw new MalformedBytes('SetPoliciesCommand without its required digest');
+  return { digest: $digest, policies: $policies };
+}
+
+export const SetPoliciesCommand: Codec<SetPoliciesCommand> = { name: 'SetPoliciesCommand', encode: encodeSetPoliciesCommand, decode: decodeSetPoliciesCommand };
 
 export interface ConfigureCommand {
   permissionsEnabled: boolean;

@@ -5,7 +5,7 @@ import type { NamespaceEvents } from './block-events/events.js';
 import { CommandKind } from './index.js';
 import { CommandEncoder, type CommandHeader } from './log/entries.js';
 import type { CommandMessage } from './ops/index.js';
-import { Caller } from './permissions/permissions.js';
+import { Caller } from './permissions/caller.js';
 import { NEWEST_VERSION, type Release } from './rows/versions.js';
 import { COMMAND_ENTRY, type CommittedEntry, StateMachine, type StateMachineOptions } from './state-machine.js';
 

@@ -105,10 +105,14 @@ export type { IssuedToken } from './ops/tokens.js';
 export { MAX_PURGED_ENTRIES } from './ops/tree/undelete.js';
 export { Access } from './permissions/access.js';
 export { splitAcl } from './permissions/acl.js';
-export { Caller, checkSuperuser, mayFind, mayList, modeText, NOBODY } from './permissions/permissions.js';
+export { Caller, NOBODY } from './permissions/caller.js';
+export type { Decision } from './permissions/decisions.js';
+export { modeText } from './permissions/modes.js';
+export { checkSuperuser, mayAccess, mayFind, mayList } from './permissions/permissions.js';
 export { protectedPaths } from './permissions/protected.js';
 export { isStillValid } from './permissions/subtree-check.js';
 export { SubtreeAccessScan } from './permissions/subtree-scan.js';
+export { policiesOf } from './policies/stored-policies.js';
 export { appliedIn, PreparedState } from './prepared-state.js';
 export { type AclStatus, getAclStatus } from './reads/acl-status.js';
 export {
@@ -138,6 +142,7 @@ export {
   type ZoneSlice,
 } from './reads/encryption-zones.js';
 export { getEntry, listByKey } from './reads/entries.js';
+export { type ExplainedAccess, explainAccess } from './reads/explain-access.js';
 export { getFileInfo, getReadable, reservedEntries } from './reads/file-info.js';
 export {
   getAccess,

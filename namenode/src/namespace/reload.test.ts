@@ -4,7 +4,7 @@ import { SimulatedDisk } from '@rfs/base/disk';
 import { MemoryStore, readRowsFile, writeRowsFile } from '../store/index.js';
 import { Harness } from './harness.fixture.js';
 import { CommandKind, getFileInfo, PreparedState } from './index.js';
-import { Caller } from './permissions/permissions.js';
+import { Caller } from './permissions/caller.js';
 
 const ROOT = new Caller('root', ['supergroup'], true);
 const CLIENT = Uint8Array.from({ length: 16 }, (_, i) => i);

@@ -13,13 +13,15 @@ import { CurrentBlocks } from './block-scan/current-blocks.js';
 import { NOT_CACHED } from './commands/replies.js';
 import { isSameOnAllReplicas, PartialApplyError, refusalOf } from './defects.js';
 import { Leases } from './leases/leases.js';
+import { BatchDecisions } from './log/batch-decisions.js';
 import { CommandReader } from './log/entries.js';
 import { advanceLogTime } from './log-time.js';
 import { Federation, groupIdOf } from './mounts/federation.js';
 import { OwnedRows } from './mounts/owned-rows.js';
 import { applyIfOwned } from './ops/federation/guard.js';
 import { commandOf, usesRetryCache } from './ops/index.js';
-import { type Caller, NOBODY } from './permissions/permissions.js';
+import { type Caller, NOBODY } from './permissions/caller.js';
+import { policiesOf, StoredPolicies } from './policies/stored-policies.js';
 import type { PreparedState } from './prepared-state.js';
 import { stateIn } from './reads/stored-namespace.js';
 import { notBootstrapped } from './refusal.js';
@@ -86,6 +88,7 @@ export class StateMachine {
   readonly release: Release;
   readonly hashSeed: number;
   readonly leases = new Leases();
+  readonly decisions = new BatchDecisions();
   /** Each is told the key of every row that a batch writes or deletes. */
   readonly rowWatchers = new Set<(key: Uint8Array) => void>();
   /** Is told whose entry is applied from now on, and the empty name at the end of a batch. It must not change anything. */
@@ -281,6 +284,7 @@ export class StateMachine {
    * batches.
    */
   private applyAll(entries: readonly CommittedEntry[], results: unknown[]): boolean {
+    this.decisions.clear();
     this.resume();
     this.broken = true;
     try {
@@ -377,6 +381,7 @@ export class StateMachine {
     if (outOfRange !== undefined) return outOfRange;
     const checked = view.limits.permissionsEnabled || declared.alwaysChecksPermissions;
     context.caller = checked ? origin.caller : origin.privileged;
+    if (this.tree.authorizer !== undefined) context.caller = this.decisions.observing(context.caller, entry, command);
     context.timeMs = command.timeMs;
     context.clientMachine = origin.clientMachine;
     const reply =
@@ -397,6 +402,7 @@ export class StateMachine {
     tree.names.load(store);
     tree.snapshots.load(store);
     tree.federation = Federation.load(store);
+    tree.authorizer = StoredPolicies.load(store, policiesOf(tree));
     tree.use(store);
     const state = this.readState();
     return new BatchView(tree, state, leases, new EventBuffer(), limitsIn(this.store), this.readIdentity());

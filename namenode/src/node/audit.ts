@@ -15,17 +15,7 @@ export async function openAudit(
 ): Promise<AuditLog | undefined> {
   const path = config.get(options.auditFile);
   if (path === undefined) return undefined;
-  const file = await lifecycle.open(
-    'audit log',
-    () =>
-      RollingFileAppender.open({
-        path: resolve(path),
-        maxBytes: config.get(options.auditFileBytes),
-        oldFiles: config.get(options.auditOldFiles),
-        logger: log,
-      }),
-    (opened) => opened.close(),
-  );
+  const file = await openAuditFile(path, config, log, lifecycle);
   metrics.measureTotal(
     'rfs_audit_lines_lost_total',
     'Lines of the audit log that could not be written, because its disk is full or too slow',
@@ -37,5 +27,25 @@ export async function openAudit(
       skipped: now.get(options.auditSkipped),
       contextLength: now.get(options.callerContextLogged) ? now.get(options.callerContextLength) : undefined,
     })),
+  );
+}
+
+/** Opens a file that is rolled by the settings of the audit log. */
+export function openAuditFile(
+  path: string,
+  config: Config,
+  log: NamenodeEnv['log'],
+  lifecycle: Lifecycle,
+): Promise<RollingFileAppender> {
+  return lifecycle.open(
+    `audit log ${path}`,
+    () =>
+      RollingFileAppender.open({
+        path: resolve(path),
+        maxBytes: config.get(options.auditFileBytes),
+        oldFiles: config.get(options.auditOldFiles),
+        logger: log,
+      }),
+    (opened) => opened.close(),
   );
 }

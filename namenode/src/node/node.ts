@@ -13,6 +13,7 @@ import { awaitAssignment, runSpare } from './federation/spare.js';
 import { openJoining, transferLeadership } from './group.js';
 import { nodeConfigOf } from './node-config.js';
 import { openServices } from './open-services.js';
+import { startPolicies } from './policies/start.js';
 import { rpcAddress } from './ports/addresses.js';
 import { openHttpServer } from './ports/http-server.js';
 import { openPeerServer } from './ports/peer-server.js';
@@ -87,7 +88,12 @@ async function startMember(
   const dataProcess = new DataProcess({ settings, user: env.user, rpcAddress: formatAddress(rpc) }, clock, log);
   lifecycle.add('data process', () => dataProcess.close());
   const backupStatus = startBackups(config, env, core, running.services.federation, lifecycle);
-  const http = await openHttpServer({ config, env, core, running, rpc, backupStatus }, dataProcess, lifecycle);
+  const policyStatus = startPolicies(config, env, core, running.services.runtime.proposer, lifecycle);
+  const http = await openHttpServer(
+    { config, env, core, running, rpc, backupStatus, policyStatus },
+    dataProcess,
+    lifecycle,
+  );
   const ports = { rpc: rpc.port, http: http.port, member };
   const joining = openJoining(config, env, core, ports, lifecycle);
   if (!servesAlone) {

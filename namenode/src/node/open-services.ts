@@ -30,6 +30,7 @@ import type { NamenodeCore } from './core.js';
 import type { NamenodeEnv } from './env.js';
 import { controlOf } from './federation/control.js';
 import { openKeyProvider } from './key-provider.js';
+import { openPolicyGate } from './policies/start.js';
 import { rpcAddress } from './ports/addresses.js';
 import { Services } from './services.js';
 import { JournalTrimmer, type Stored } from './storage/storage.js';
@@ -88,7 +89,7 @@ export async function openServices(
   await hosts.refresh();
   const groups = openGroups(config, clock, log);
   const superusers = superuserRule(config, user);
-  const callers = new Callers(groups, superusers);
+  const callers = new Callers(groups, superusers, await openPolicyGate(config, env, core, lifecycle));
   const impersonation = await Impersonation.open(config, groups, log);
   const acls = await ServiceAcls.open(config, groups, log);
   const refresh: Refresh = localRefresh({

@@ -12,9 +12,11 @@ import {
   type CommandMessage,
   checkRanges,
   checkSince,
+  type Decision,
   NOBODY,
   type Refusal,
   type Release,
+  type StateMachine,
   usesRetryCache,
 } from '../namespace/index.js';
 import { retryIdOf } from './client-ids.js';
@@ -32,6 +34,7 @@ export interface ReplicatedLog {
 interface VersionedState {
   readonly release: Release;
   readonly state: { readonly version: number };
+  readonly decisions: Pick<StateMachine['decisions'], 'at'>;
 }
 
 const NO_CALL = -1;
@@ -97,8 +100,21 @@ export class Proposer {
       attempt: remembered ? attemptOf(context) : undefined,
     };
     const { span } = context;
-    const traced = span === undefined ? sink : new TracedChange(sink, span, this.log);
+    const { observe } = caller.call;
+    const observed = observe === undefined ? sink : this.withDecisions(sink, observe);
+    const traced = span === undefined ? observed : new TracedChange(observed, span, this.log);
     this.log.propose(this.encoder.encode(kind, header, message), traced);
+  }
+
+  /** Passes on what the authorizer has decided while the command was applied. */
+  private withDecisions(sink: ProposalSink, observe: (decision: Decision) => void): ProposalSink {
+    return {
+      applied: (result, index) => {
+        for (const decision of this.machine.decisions.at(index)) observe(decision);
+        sink.applied(result, index);
+      },
+      refused: (failure) => sink.refused(failure),
+    };
   }
 
   /** The time for a new change. Calls that arrived together get the same time. */

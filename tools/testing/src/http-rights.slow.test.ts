@@ -31,7 +31,7 @@ const NAMENODE: readonly Row[] = [
     'user',
     api('me overview updates history events datanodes problems busiest quotas space balance members/new'),
   ),
-  ...gets('user', api('questions rights open-files zone s3-keys deleted timeline monitoring node/history')),
+  ...gets('user', api('questions rights access open-files zone s3-keys deleted timeline monitoring node/history')),
   ...gets('superuser', api('support-bundle backup')),
   ['/api/v1/query', 'user', 'POST /api/v1/query'],
   ['/api/v1/s3-keys', 'user', 'POST /api/v1/s3-keys'],

@@ -10,7 +10,7 @@ const DEEPEST_INCLUDE = 8;
  * The properties of hadoop-policy.xml, ssl-client.xml, core-site.xml and hdfs-site.xml in `directory`, in that order. Each file may be
  * missing. Throws ConfigError when there is no such directory: with the defaults, a daemon would use other data, and a
  * client another cluster.
- * @param isDaemon daemons read ssl-server.xml too. It has passwords, so clients often cannot
+ * @param isDaemon daemons read ssl-server.xml and Ranger's files too. These have passwords, so clients often cannot
  */
 export function readConfigDirectory(directory: string, isDaemon = false): readonly XmlProperty[] {
   const found = statSync(directory, { throwIfNoEntry: false });
@@ -19,7 +19,7 @@ export function readConfigDirectory(directory: string, isDaemon = false): readon
     throw ConfigError.ofSource(directory, 'the directory of this file is expected, not the file');
   return [
     'hadoop-policy.xml',
-    ...(isDaemon ? ['ssl-server.xml'] : []),
+    ...(isDaemon ? ['ssl-server.xml', 'ranger-hdfs-security.xml', 'ranger-hdfs-audit.xml'] : []),
     'ssl-client.xml',
     'core-site.xml',
     'hdfs-site.xml',

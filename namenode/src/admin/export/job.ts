@@ -54,10 +54,17 @@ export interface ExportRequest {
   readonly user: string;
   readonly groups: readonly string[];
   readonly superuser: boolean;
+  /** The caller's address and the time, for policies. */
+  readonly call?: { readonly address: string; readonly timeMs: number };
   /** The id of the storage policy of files for which none is set. */
   readonly defaultPolicy: number;
   /** Set for the part of one nameservice: the fingerprint of the path's `Scope`. Then `format` does not count. */
   readonly fingerprint?: string | undefined;
+}
+
+/** A caller as the thread of an export gets it. */
+export function exportCaller({ user, groups, superuser, call }: Caller) {
+  return { user, groups, superuser, call: { address: call.address, timeMs: call.nowMs() } };
 }
 
 /** The state of the namespace that an export shows. */
@@ -102,7 +109,8 @@ export class ExportJob {
     const { federation } = stored.tree;
     if (fingerprint !== undefined && fingerprint !== (federation && scopeOf(federation, path).fingerprint))
       return OWNERS_CHANGED;
-    const caller = new Caller(request.user, request.groups, request.superuser);
+    const { address = '', timeMs = Number.NaN } = request.call ?? {};
+    const caller = new Caller(request.user, request.groups, request.superuser).inCall({ address, nowMs: () => timeMs });
     const tree = treeAt(stored.tree, path);
     const top = getReadable(tree, caller, path, 'File does not exist: ');
     if (isFailure(top)) return top;

@@ -6,6 +6,7 @@ import { failure } from '@rfs/protocol/exceptions';
 import type { Identity } from '@rfs/protocol/service';
 import type { Caller } from '../../namespace/index.js';
 import type { StartExport } from '../export/exports.js';
+import { exportCaller } from '../export/job.js';
 import { TABLE_NAMES, type TableName } from '../export/tables/table.js';
 import { type ExportFile, openExportFile, writeExport } from './export-file.js';
 import { EARLIER, type GivenTable } from './messages.js';
@@ -107,13 +108,14 @@ export class Queries {
   }
 }
 
-function exportFor({ user, groups, superuser }: Caller, { path, snapshot }: Query, { name, hasNames }: GivenTable) {
+function exportFor(caller: Caller, { path, snapshot }: Query, { name, hasNames }: GivenTable) {
   const isEarlier = name === EARLIER;
   const table = (isEarlier ? 'files' : name) as TableName;
   if (!TABLE_NAMES.includes(table)) refuse(`There is no table ${name}`);
   if (isEarlier && snapshot === '') refuse(`The table ${EARLIER} needs the name of a snapshot of ${path}`);
   return {
-    ...{ user, groups, superuser, table, format: 'parquet' as const, rows: true },
+    ...exportCaller(caller),
+    ...{ table, format: 'parquet' as const, rows: true },
     path: isEarlier ? snapshotPath(path, snapshot) : path,
     columns: hasNames || isEarlier ? undefined : shortColumns(table),
   };

@@ -5,6 +5,7 @@ import {
   type FeedEvent,
   FeedKind,
   InodeKind,
+  mayAccess,
   mayFind,
   mayList,
   pathOf,
@@ -75,7 +76,7 @@ export class EventReader {
 
   private textOf(page: EventPage, start: number): Buffer {
     const { caller, below } = this.question;
-    const who = `${caller.superuser ? '' : caller.user}:${below}`;
+    const who = `${caller.superuser ? '' : `${caller.user}@${caller.call.address}`}:${below}`;
     const { appliedIndex: index } = this.machine;
     const count = page.events.length;
     let told = toldTexts.get(page);
@@ -147,7 +148,7 @@ export class EventReader {
     if (caller.superuser) return true;
     const { tree } = this.machine;
     const file = tree.byId(id);
-    return file !== undefined && caller.may(file, Access.READ, tree) && mayFind(tree, caller, file);
+    return file !== undefined && mayAccess(tree, caller, file, Access.READ) && mayFind(tree, caller, file);
   }
 
   /** Whether the caller may list the directory with this id, and know the path that the entry in it had. */
@@ -176,10 +177,11 @@ export class EventReader {
    */
   private mayFollow(path: string, directory: Directory): boolean {
     const { tree } = this.machine;
+    if (path === pathOf(directory)) return true;
     const names = path.split('/').slice(1);
     let at: Directory = tree.root() as Directory;
     for (let i = 0; i < names.length; i++) {
-      if (!this.question.caller.may(at, Access.READ_EXECUTE, tree)) return false;
+      if (!mayAccess(tree, this.question.caller, at, Access.READ_EXECUTE)) return false;
       const next = tree.child(at, names[i] as string);
       if (next?.kind !== InodeKind.DIRECTORY) {
         const rest = names.slice(i + 1);

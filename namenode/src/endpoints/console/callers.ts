@@ -5,6 +5,7 @@ import { loginOf } from '@rfs/protocol/http';
 import type { Identity } from '@rfs/protocol/service';
 import type { FastifyRequest } from 'fastify';
 import type { Caller } from '../../namespace/index.js';
+import { checkedIdentity } from '../nameservices/index.js';
 
 export interface CallerOptions {
   /** The pattern for the names that a request gives without proof. */
@@ -21,5 +22,5 @@ export async function callerOf(request: FastifyRequest, options: CallerOptions):
     const text = `Invalid value: "${wrong}" does not belong to the domain ${options.userPattern.text}`;
     return failure('IllegalArgumentException', text);
   }
-  return new Promise((done) => options.resolve(identity, done));
+  return new Promise((done) => options.resolve(checkedIdentity(request, identity), done));
 }

@@ -106,6 +106,7 @@ async function open(t: TestContext, directory?: string, leader?: () => string | 
       return { more, stop: () => undefined };
     },
     querySettings: { enabled: false, memoryBytes: 0, timeoutMs: 0 },
+    readAccess: ({ user }, _query, done) => done(failure('AccessControlException', user)),
     readRights: ({ user }, _path, done) => done(failure('AccessControlException', user)),
     findOpenFiles: (_caller, _path, done) => done({ files: [], complete: true }),
     findQuotas: (_caller, _path, done) => done([]),

@@ -11,6 +11,7 @@ import type { FastifyInstance, FastifyReply } from 'fastify';
 import {
   type ExportedState,
   type ExportRequest,
+  exportCaller,
   FORMATS,
   type Format,
   type RunningExport,
@@ -88,14 +89,14 @@ export class ExportEndpoint {
       const known = request.headers['if-none-match'];
       if (!isJoined && known === tagOf(service.stateId, group().clusterId)) return reply.code(304).send();
       const { columns, ...wanted } = query;
-      const { user, groups, superuser } = caller;
+      const { user } = caller;
       const full = isJoined ? undefined : this.permits.acquire(user);
       if (full !== undefined) return refuse(reply, failure('RetriableException', full));
       const start: StartExport = isJoined
         ? (asked, listener) => wholeTreeExports(this.options)(asked, listener, loginOf(request).identity)
         : startExport;
       const made = new Export(start, clock, {
-        ...{ ...wanted, user, groups, superuser, fingerprint },
+        ...{ ...wanted, ...exportCaller(caller), fingerprint },
         columns: columns === '' ? undefined : columns.split(','),
       });
       this.running.add(made);

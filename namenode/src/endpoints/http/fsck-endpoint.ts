@@ -4,7 +4,7 @@ import { type HttpPlugin, loginOf, refuse } from '@rfs/protocol/http';
 import type { Identity } from '@rfs/protocol/service';
 import type { FsckParts, FsckRequest } from '../../admin/index.js';
 import type { PathScope } from '../../federation/index.js';
-import { type Nameservices, partAskedIn } from '../nameservices/index.js';
+import { checkedIdentity, type Nameservices, partAskedIn } from '../nameservices/index.js';
 import { COMMON_HEADERS } from './server.js';
 
 /** Receives the text of an answer, at the speed of the reader. */
@@ -53,7 +53,7 @@ export function fsckEndpoint({ start, nameservices }: FsckEndpointOptions): Http
       const parts = isDivided ? partsOf(nameservices, parameters, identity, reply.raw) : undefined;
       reply.hijack();
       reply.raw.writeHead(200, { 'Content-Type': 'text/plain;charset=utf-8', ...COMMON_HEADERS });
-      start({ parameters, identity, parts, checkPart }, outputTo(reply.raw));
+      start({ parameters, identity: checkedIdentity(request, identity), parts, checkPart }, outputTo(reply.raw));
       return reply;
     });
   };

@@ -4,4 +4,11 @@ export { hadoopPages } from './hadoop-pages.js';
 export { MachineView, type MachineViewOptions } from './machine-view.js';
 export { COMMON_HEADERS, type HttpOptions, openHttp } from './server.js';
 export type { ReadTopReport } from './top-users.js';
-export type { BackupStatus, DatanodeFacts, NamenodeRole, NamenodeSnapshot, NamenodeView } from './view.js';
+export type {
+  BackupStatus,
+  DatanodeFacts,
+  NamenodeRole,
+  NamenodeSnapshot,
+  NamenodeView,
+  PolicyStatus,
+} from './view.js';

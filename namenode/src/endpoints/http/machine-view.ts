@@ -33,6 +33,7 @@ export interface MachineViewOptions {
   readonly fault: () => string | undefined;
   readonly store?: () => NamenodeSnapshot['store'];
   readonly backups?: () => NamenodeSnapshot['backups'];
+  readonly policies?: () => NamenodeSnapshot['policies'];
   /** Wall-clock time in ms of the last change of the role; 0 if it never changed. */
   readonly lastTransitionMs: () => number;
   readonly hostAndPort: string;
@@ -80,6 +81,7 @@ export class MachineView implements NamenodeView {
       fault: fixed.fault(),
       store: fixed.store?.(),
       backups: fixed.backups?.(),
+      policies: fixed.policies?.(),
       hostAndPort: fixed.hostAndPort,
       hostName: fixed.hostName,
       version: fixed.version,

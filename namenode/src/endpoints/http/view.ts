@@ -73,6 +73,26 @@ export interface BackupStatus {
   readonly error: string | undefined;
 }
 
+/** The access policies, and their source. */
+export interface PolicyStatus {
+  /** Undefined if the settings of this node name none. */
+  readonly source: string | undefined;
+  readonly intervalMs: number;
+  /** Why the last poll has failed. Only the leader knows it. */
+  readonly error: string | undefined;
+  /** Undefined before the first version. */
+  readonly inForce:
+    | {
+        readonly version: number;
+        readonly count: number;
+        /** When the source last had them. Wall clock, ms since the epoch. */
+        readonly confirmedMs: number;
+        /** The policies with something that rfs cannot evaluate. */
+        readonly undecidable: readonly string[];
+      }
+    | undefined;
+}
+
 export interface NamenodeSnapshot {
   readonly role: NamenodeRole;
   /** True when the node's vote counts in its group. */
@@ -83,6 +103,8 @@ export interface NamenodeSnapshot {
   readonly store: (RemoteStoreStatus & { readonly url: string }) | undefined;
   /** Undefined without rfs.backup.dir. */
   readonly backups?: BackupStatus | undefined;
+  /** Undefined without policies and without a source of them. */
+  readonly policies?: PolicyStatus | undefined;
   /** host:port where clients reach this namenode's RPC port. */
   readonly hostAndPort: string;
   /** The name of the machine. */

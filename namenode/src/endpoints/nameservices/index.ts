@@ -1,3 +1,3 @@
 // The HTTP routes that cover the whole tree ask the nameservices of a federation for their parts.
 
-export { Nameservices, partAskedIn } from './nameservices.js';
+export { checkedIdentity, Nameservices, partAskedIn } from './nameservices.js';

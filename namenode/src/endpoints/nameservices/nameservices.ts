@@ -35,6 +35,11 @@ export function partAskedIn({ headers }: { readonly headers: IncomingHttpHeaders
   return headers[PART_HEADER] as string | undefined;
 }
 
+/** Whose rights count for a request. That for a part comes from another namenode, so the client's address is unknown. */
+export function checkedIdentity(request: { readonly headers: IncomingHttpHeaders }, identity: Identity): Identity {
+  return partAskedIn(request) === undefined ? identity : { ...identity, clientAddress: '' };
+}
+
 /** The transport of a `Gatherer`: asks the nameservices at their HTTP ports, in the name of a caller. */
 export class Nameservices {
   readonly gatherer: Gatherer;

@@ -85,7 +85,12 @@ export class Procedure {
     const name = typeof group === 'number' ? this.federation.nameOf(group) : group.name;
     if (typeof group === 'number') yield* groups.current(group);
     const command = { procedureId: this.id, epoch: this.federation.epoch, directories: [], ...part };
-    const caller = this.client && { user: this.client.caller.user, groups: [...this.client.caller.groups] };
+    const { client } = this;
+    const caller = client && {
+      user: client.caller.user,
+      groups: [...client.caller.groups],
+      clientMachine: client.context.clientAddress,
+    };
     const answer = yield* settle(groups.ask(group, 'prepare', { command, caller }));
     if (isFailure(answer) ? hasSubcode(answer, 'UNREACHABLE_NAMESERVICE') : answer.verdict === undefined)
       this.participants.add(name);

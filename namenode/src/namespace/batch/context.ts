@@ -1,4 +1,4 @@
-import type { Caller } from '../permissions/permissions.js';
+import type { Caller } from '../permissions/caller.js';
 import type { Refusal } from '../refusal.js';
 import { safeModeRefusal } from '../refusal.js';
 import type { Release } from '../rows/versions.js';

@@ -2,7 +2,7 @@ import { ByteReader, encoded } from '@rfs/base/bytes';
 import type { StoreReader, StoreWriter } from '@rfs/base/store';
 import { CacheDirectiveCounters, CacheDirectiveRecord, CachePoolRecord } from '../../generated/command.js';
 import type { Access } from '../permissions/access.js';
-import type { Caller } from '../permissions/permissions.js';
+import type { Caller } from '../permissions/caller.js';
 import { Table } from '../rows/keys.js';
 import { readRow } from '../tokens/delegation-tokens.js';
 

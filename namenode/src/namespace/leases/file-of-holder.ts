@@ -1,6 +1,6 @@
 import { failure } from '@rfs/protocol/exceptions';
 import { type File, InodeKind } from '../inodes/inode.js';
-import type { Caller } from '../permissions/permissions.js';
+import type { Caller } from '../permissions/caller.js';
 import type { Refusal } from '../refusal.js';
 import type { ResolvedPath } from '../tree/resolved-path.js';
 import type { Tree } from '../tree/tree.js';

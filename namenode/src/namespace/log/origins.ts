@@ -1,6 +1,6 @@
 import { ByteReader } from '@rfs/base/bytes';
 import { decodeCommandOrigin } from '../../generated/command.js';
-import { Caller } from '../permissions/permissions.js';
+import { Caller } from '../permissions/caller.js';
 
 /** The user in whose name a command was made, and the client's machine. */
 export interface Origin {

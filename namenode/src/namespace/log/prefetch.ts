@@ -3,7 +3,7 @@ import type { MissScope } from '@rfs/base/store';
 import type { Operand } from '../commands/footprint.js';
 import { type Inode, InodeKind } from '../inodes/inode.js';
 import { commandOf } from '../ops/index.js';
-import { NOBODY } from '../permissions/permissions.js';
+import { NOBODY } from '../permissions/caller.js';
 import { PathUse, resolvePath } from '../permissions/resolve.js';
 import { Table } from '../rows/keys.js';
 import { aclOf, xattrsOf } from '../tree/attributes.js';

@@ -10,6 +10,7 @@ import {
   type FileForWriting,
   getFileForWriting,
 } from '../index.js';
+import { policiesCommand } from '../policies/policies.fixture.js';
 
 /** A command, and how it is requested. */
 export interface RandomCommand {
@@ -283,6 +284,13 @@ const messages: Messages = {
   [CommandKind.CANCEL_TOKEN]: fc.record(tokenName),
   [CommandKind.FINALIZE_TRIAL]: fc.constant({}),
   [CommandKind.COUNT_TRIAL_TRASH]: fc.record({ bytes: fc.nat() }),
+  [CommandKind.SET_POLICIES]: fc.constantFrom(
+    { digest: '' },
+    { digest: 'unknown' },
+    { digest: 'damaged', policies: Buffer.from('{}') },
+    policiesCommand([{ path: '/*', allow: { users: ['bob'], access: 7 } }]),
+    policiesCommand([{ path: '/a', deny: { users: ['carol'], access: 3 } }]),
+  ),
   [CommandKind.REVOKE_TOKENS]: fc.record({ owner: text }),
   [CommandKind.CREATE_S3_KEY]: fc.record({
     issuers: fc.array(text, { maxLength: 3 }),

@@ -5,6 +5,7 @@ import type { Command } from '../commands/command.js';
 import { NOT_CACHED } from '../commands/replies.js';
 import type { Refusal } from '../refusal.js';
 import { NEWEST_VERSION } from '../rows/versions.js';
+import { accessPolicyCommands } from './access-policies.js';
 import { accessTimeCommands } from './attributes/access-times.js';
 import { aclCommands } from './attributes/change-acl.js';
 import { xattrCommands } from './attributes/change-xattr.js';
@@ -48,6 +49,7 @@ import { trialCommands } from './trial.js';
 
 /** The declarations of all commands. A kind of command.proto that is missing here does not compile. */
 const commands = {
+  ...accessPolicyCommands,
   ...accessTimeCommands,
   ...aclCommands,
   ...xattrCommands,

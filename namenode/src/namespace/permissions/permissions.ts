@@ -1,104 +1,44 @@
 import type { Failure } from '@rfs/base/failure';
-import { AclScope, AclType } from '@rfs/protocol/attributes';
 import { type ExceptionCode, failure, superuserRefusal } from '@rfs/protocol/exceptions';
-import { type Directory, type Inode, InodeFlag, InodeKind, STICKY_BIT } from '../inodes/inode.js';
-import type { StoredAcl } from '../inodes/stored-acl.js';
+import { type Directory, type Inode, InodeKind, STICKY_BIT } from '../inodes/inode.js';
 import type { StringTable } from '../rows/string-table.js';
-import { aclOf } from '../tree/attributes.js';
 import { joinPath } from '../tree/path.js';
-import type { ResolvedPath } from '../tree/resolved-path.js';
+import { type ResolvedPath, resolvedOf } from '../tree/resolved-path.js';
 import type { Tree } from '../tree/tree.js';
-import { ACCESS_SYMBOLS, Access } from './access.js';
-
-const ACCESS_NAMES = ['NONE', 'EXECUTE', 'WRITE', 'WRITE_EXECUTE', 'READ', 'READ_EXECUTE', 'READ_WRITE', 'ALL'];
-
-/** The user who makes a call. The leader decides who is a superuser; for reads, the serving replica does. */
-export class Caller {
-  readonly user: string;
-  readonly groups: readonly string[];
-  readonly superuser: boolean;
-  /** False for users who count as superusers only because permissions are not checked. */
-  readonly superuserByRight: boolean;
-  private userNumber = -1;
-  private groupNumbers: number[] = [];
-  private namesSeen = -1;
-
-  constructor(user: string, groups: readonly string[], superuser: boolean, superuserByRight = superuser) {
-    this.user = user;
-    this.groups = groups;
-    this.superuser = superuser;
-    this.superuserByRight = superuserByRight;
-  }
-
-  /** Looks up the numbers of the caller's names again if names were added. */
-  private bind(names: StringTable): void {
-    if (this.namesSeen === names.count) return;
-    this.namesSeen = names.count;
-    this.userNumber = names.find(this.user);
-    this.groupNumbers = [];
-    for (const group of this.groups) {
-      const number = names.find(group);
-      if (number >= 0) this.groupNumbers.push(number);
-    }
-  }
-
-  owns(inode: Inode, names: StringTable): boolean {
-    this.bind(names);
-    return inode.owner === this.userNumber;
-  }
-
-  /** FSPermissionChecker.hasPermission: without access entries, only the first class that matches decides. */
-  may(inode: Inode, access: Access, tree: Tree): boolean {
-    this.bind(tree.names);
-    const { mode } = inode;
-    if ((inode.flags & InodeFlag.HAS_ACL) !== 0) {
-      const acl = aclOf(tree, inode);
-      if (acl.hasAccessEntries) return this.mayByAcl(inode, access, acl);
-    }
-    let bits = mode;
-    if (inode.owner === this.userNumber) bits = mode >> 6;
-    else if (this.groupNumbers.includes(inode.group)) bits = mode >> 3;
-    return (bits & access) === access;
-  }
-
-  /**
-   * FSPermissionChecker.hasAclPermission: if there is an entry for the user, only that one decides. For groups, one
-   * entry that allows the access is enough. The group bits of the mode are the mask.
-   */
-  private mayByAcl(inode: Inode, access: Access, { entries }: StoredAcl): boolean {
-    const { mode } = inode;
-    if (inode.owner === this.userNumber) return ((mode >> 6) & access) === access;
-    const mask = mode >> 3;
-    let found = false;
-    for (const entry of entries) {
-      if (entry.scope === AclScope.DEFAULT) break;
-      const allows = (entry.access & mask & access) === access;
-      if (entry.type === AclType.USER) {
-        if (entry.name === this.user) return allows;
-      } else if (entry.name === '' ? this.groupNumbers.includes(inode.group) : this.groups.includes(entry.name)) {
-        if (allows) return true;
-        found = true;
-      }
-    }
-    return !found && (mode & access) === access;
-  }
-}
-
-/** Used for operations of the filesystem itself, which need no permissions. */
-export const NOBODY = new Caller('', [], true);
+import { Access } from './access.js';
+import { authorize, authorizeTraversal, enforce, subjectIn, subjectOf } from './authorization.js';
+import type { Caller } from './caller.js';
+import { attributes, denied } from './modes.js';
 
 type Refusal = Failure<ExceptionCode> | undefined;
+
+/**
+ * Whether a caller has an access to an inode that a scan has reached. Unlike a check, it only chooses what is shown, and
+ * is not audited.
+ */
+export function mayAccess(tree: Tree, caller: Caller, inode: Inode, access: Access): boolean {
+  if (caller.superuser) return true;
+  if (tree.authorizer === undefined) return caller.mayByMode(inode, access, tree);
+  const path = resolvedOf(inode);
+  if (authorizeTraversal(tree, caller, path) !== undefined) return false;
+  return authorize(tree, caller, subjectIn(path, path.depth, inode), access).allowed;
+}
 
 /** Whether a caller can find an inode by listing directories from the root on. */
 export function mayFind(tree: Tree, caller: Caller, inode: Inode): boolean {
   return inode.parent === null || mayList(tree, caller, inode.parent);
 }
 
-/** Whether a caller can find a directory by listing directories from the root on, and list its entries. */
+/**
+ * Whether a caller can find a directory by listing directories, and list its entries. They begin at the root, or at a
+ * directory that the authorizer opens to them.
+ */
 export function mayList(tree: Tree, caller: Caller, directory: Directory): boolean {
   if (caller.superuser) return true;
   for (let at: Directory | null = directory; at !== null; at = at.parent) {
-    if (!caller.may(at, Access.READ_EXECUTE, tree)) return false;
+    const outcome = tree.authorizer && authorize(tree, caller, subjectOf(at), Access.READ_EXECUTE);
+    if (!(outcome?.allowed ?? caller.mayByMode(at, Access.READ_EXECUTE, tree))) return false;
+    if (outcome?.verdict !== undefined) break;
   }
   return true;
 }
@@ -114,11 +54,14 @@ export function checkSuperuser(caller: Caller, operation?: string): Refusal {
 
 /** Every ancestor must be a directory with execute permission for the caller (FSPermissionChecker.checkTraverse). */
 export function checkTraverse(tree: Tree, caller: Caller, path: ResolvedPath): Refusal {
-  if (!caller.superuser) {
+  if (!caller.superuser && tree.authorizer !== undefined) {
+    const refusal = enforce(caller, authorizeTraversal(tree, caller, path));
+    if (refusal !== undefined) return refusal;
+  } else if (!caller.superuser) {
     const { dirs } = path;
     for (let i = 0; i < dirs.length; i++) {
       const directory = dirs[i] as Inode;
-      if (!caller.may(directory, Access.EXECUTE, tree)) {
+      if (!caller.mayByMode(directory, Access.EXECUTE, tree)) {
         return denied(tree.names, caller, directory, joinPath(path.components, i), Access.EXECUTE);
       }
     }
@@ -146,17 +89,16 @@ export function unresolved(components: readonly string[], at: number, target: st
 /** Checks the access to the last component, if it exists. */
 export function checkAccess(tree: Tree, caller: Caller, path: ResolvedPath, access: Access): Refusal {
   const { last } = path;
-  if (caller.superuser || last === undefined || caller.may(last, access, tree)) return undefined;
-  return denied(tree.names, caller, last, path.text, access);
+  if (caller.superuser || last === undefined) return undefined;
+  return checkInode(tree, caller, path, path.depth, last, access);
 }
 
 /** Checks the access to the nearest existing ancestor. */
 export function checkAncestor(tree: Tree, caller: Caller, path: ResolvedPath, access: Access): Refusal {
   if (caller.superuser || path.depth === 0) return undefined;
   const ancestor = path.obstacle ?? (path.dirs.at(-1) as Inode);
-  if (caller.may(ancestor, access, tree)) return undefined;
   const depth = path.obstacle === undefined ? path.dirs.length - 1 : path.dirs.length;
-  return denied(tree.names, caller, ancestor, joinPath(path.components, depth), access);
+  return checkInode(tree, caller, path, depth, ancestor, access);
 }
 
 /** Checks the write access to the parent for removing the last component, including the sticky bit. */
@@ -169,8 +111,7 @@ export function checkParentForRemoval(tree: Tree, caller: Caller, path: Resolved
     const sticky = checkSticky(tree.names, caller, parent, last, path.text);
     if (sticky !== undefined) return sticky;
   }
-  if (caller.may(parent, Access.WRITE, tree)) return undefined;
-  return denied(tree.names, caller, parent, path.parentText, Access.WRITE);
+  return checkInode(tree, caller, path, path.depth - 1, parent, Access.WRITE);
 }
 
 /** In a sticky directory only its owner and the entry's owner may remove the entry. */
@@ -203,29 +144,18 @@ export function checkOwner(names: StringTable, caller: Caller, path: ResolvedPat
   );
 }
 
-/** FSPermissionChecker.toAccessControlString. */
-export function denied(
-  names: StringTable,
+/** Checks the inode with the first `depth` components of a path. */
+function checkInode(
+  tree: Tree,
   caller: Caller,
+  path: ResolvedPath,
+  depth: number,
   inode: Inode,
-  path: string,
   access: Access,
-): Failure<ExceptionCode> {
-  return failure(
-    'AccessControlException',
-    `Permission denied: user=${caller.user}, access=${ACCESS_NAMES[access]}, inode="${path}":${attributes(names, inode)}`,
-  );
-}
-
-/** "owner:group:drwxr-xr-x" */
-function attributes(names: StringTable, inode: Inode): string {
-  const kind = inode.kind === InodeKind.DIRECTORY ? 'd' : '-';
-  return `${names.text(inode.owner)}:${names.text(inode.group)}:${kind}${modeText(inode.mode)}`;
-}
-
-/** FsPermission.toString: nine letters. In a sticky directory the last one is t or T. */
-export function modeText(mode: number): string {
-  const text = `${ACCESS_SYMBOLS[(mode >> 6) & 7]}${ACCESS_SYMBOLS[(mode >> 3) & 7]}${ACCESS_SYMBOLS[mode & 7]}`;
-  if ((mode & STICKY_BIT) === 0) return text;
-  return text.slice(0, 8) + ((mode & 1) !== 0 ? 't' : 'T');
+): Refusal {
+  if (tree.authorizer !== undefined && access !== Access.NONE) {
+    return enforce(caller, authorize(tree, caller, subjectIn(path, depth, inode), access));
+  }
+  if (caller.mayByMode(inode, access, tree)) return undefined;
+  return denied(tree.names, caller, inode, joinPath(path.components, depth), access);
 }

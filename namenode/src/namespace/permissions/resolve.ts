@@ -2,14 +2,15 @@ import type { Failure } from '@rfs/base/failure';
 import { isFailure } from '@rfs/base/failure';
 import type { ExceptionCode } from '@rfs/protocol/exceptions';
 import { failure } from '@rfs/protocol/exceptions';
-import type { Directory, Inode } from '../inodes/inode.js';
+import type { Directory } from '../inodes/inode.js';
 import { InodeKind } from '../inodes/inode.js';
 import { notBootstrapped } from '../refusal.js';
 import { invalidPath, isRawText, isValidName, parsePath, splitPath } from '../tree/path.js';
-import { ResolvedPath } from '../tree/resolved-path.js';
+import { ResolvedPath, resolvedOf } from '../tree/resolved-path.js';
 import type { Tree } from '../tree/tree.js';
-import type { Caller } from './permissions.js';
-import { checkSuperuser, checkTraverse, NOBODY, unresolved } from './permissions.js';
+import type { Caller } from './caller.js';
+import { NOBODY } from './caller.js';
+import { checkSuperuser, checkTraverse, unresolved } from './permissions.js';
 
 const DOT = 0x2e;
 
@@ -112,15 +113,4 @@ export function resolveFile(
   const resolved = inode && resolvedOf(inode);
   const isVisible = resolved !== undefined && checkTraverse(tree, caller, resolved) === undefined;
   return isVisible ? resolved : new ResolvedPath(splitPath(path), [], inode);
-}
-
-/** The resolved path of an attached inode. */
-export function resolvedOf(inode: Inode): ResolvedPath {
-  const components: string[] = [];
-  const dirs: Directory[] = [];
-  for (let at: Inode = inode; at.parent !== null; at = at.parent) {
-    components.push(at.name);
-    dirs.push(at.parent);
-  }
-  return new ResolvedPath(components.reverse(), dirs.reverse(), inode);
 }

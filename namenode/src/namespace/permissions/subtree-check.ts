@@ -1,6 +1,7 @@
 import type { SubtreeCheck } from '../../generated/command.js';
 import type { Directory, Inode } from '../inodes/inode.js';
 import { InodeKind } from '../inodes/inode.js';
+import type { Tree } from '../tree/tree.js';
 
 /**
  * The permissions in trees with more entries than this are not checked while a command is applied. The leader checks
@@ -18,7 +19,8 @@ export function needsScanBefore(inode: Inode, superuser: boolean): boolean {
  * HDFS checks and deletes under one lock. Here other entries are applied in between, and may rename another tree to the
  * path or into the directory.
  */
-export function isStillValid({ inodeId, appliedIndex }: SubtreeCheck, inode: Inode | undefined): boolean {
+export function isStillValid(tree: Tree, { inodeId, appliedIndex }: SubtreeCheck, inode: Inode | undefined): boolean {
+  if ((tree.authorizer?.sinceIndex ?? 0) > appliedIndex) return false;
   return inode?.kind === InodeKind.DIRECTORY && inode.id === inodeId && inode.accessChangedIndex <= appliedIndex;
 }
 

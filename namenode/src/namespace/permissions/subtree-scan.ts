@@ -5,7 +5,10 @@ import { type Directory, type Inode, InodeKind, STICKY_BIT } from '../inodes/ino
 import { Keys, nameInKey, Table } from '../rows/keys.js';
 import type { Tree } from '../tree/tree.js';
 import type { Access } from './access.js';
-import { type Caller, checkSticky, denied } from './permissions.js';
+import { authorize, checkFallback, enforce, subjectOf } from './authorization.js';
+import type { Caller } from './caller.js';
+import { denied } from './modes.js';
+import { checkSticky } from './permissions.js';
 
 /** A directory that a scan still has to check, with its path. */
 interface Waiting {
@@ -28,6 +31,9 @@ export class SubtreeAccessScan {
   private readonly keys = new Keys();
   private current: Waiting | undefined;
   private after: string | undefined;
+  private hasUndecided = false;
+  /** The first refusal of modes and ACLs in a directory that the authorizer has allowed. */
+  private fallbackRefusal: Failure<ExceptionCode> | undefined;
   /** The id of the directory at which the scan began. */
   readonly inodeId: number;
   refusal: Failure<ExceptionCode> | undefined;
@@ -71,14 +77,30 @@ export class SubtreeAccessScan {
     const { directory } = next;
     const empty = directory.childCount === 0;
     if (empty && this.ignoreEmpty) return false;
-    if (!this.caller.may(directory, this.access, this.tree)) {
-      this.refusal = denied(this.tree.names, this.caller, directory, next.path || '/', this.access);
-      return false;
-    }
-    if (empty) return false;
+    this.refusal = this.check(directory, next.path || '/');
+    if (empty || this.refusal !== undefined) return false;
     this.current = next;
     this.after = undefined;
     return true;
+  }
+
+  private check(directory: Directory, path: string): Failure<ExceptionCode> | undefined {
+    const { tree, caller, access } = this;
+    if (tree.authorizer === undefined) {
+      return caller.mayByMode(directory, access, tree)
+        ? undefined
+        : denied(tree.names, caller, directory, path, access);
+    }
+    const subject = subjectOf(directory, path);
+    let outcome = authorize(tree, caller, subject, access);
+    // As in Ranger, modes and ACLs must allow a whole removal if one directory is undecided. Unlike there, denials below it count.
+    if (this.ignoreEmpty && outcome.allowed) {
+      this.hasUndecided ||= outcome.verdict === undefined;
+      this.fallbackRefusal ??= checkFallback(tree, caller, subject, access);
+      const refusal = this.hasUndecided ? this.fallbackRefusal : undefined;
+      if (refusal !== undefined) outcome = { ...outcome, allowed: false, verdict: undefined, refusal };
+    }
+    return outcome.allowed && directory.id !== this.inodeId ? undefined : enforce(caller, outcome);
   }
 
   private scanEntries(budget: number): number {

@@ -6,7 +6,7 @@ import { isSameXAttr, UNREADABLE_BY_SUPERUSER, type XAttrId, XAttrNamespace } fr
 import { xattrsOf } from '../tree/attributes.js';
 import { isRawText } from '../tree/path.js';
 import type { Tree } from '../tree/tree.js';
-import type { Caller } from './permissions.js';
+import type { Caller } from './caller.js';
 
 type Refusal = Failure<ExceptionCode>;
 

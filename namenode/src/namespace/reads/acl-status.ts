@@ -1,7 +1,7 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { AclEntry } from '@rfs/protocol/attributes';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
-import type { Caller } from '../permissions/permissions.js';
+import type { Caller } from '../permissions/caller.js';
 import { PathUse, resolvePath } from '../permissions/resolve.js';
 import { aclOf } from '../tree/attributes.js';
 import type { Tree } from '../tree/tree.js';

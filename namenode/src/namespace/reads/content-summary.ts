@@ -8,7 +8,8 @@ import { type Directory, DOT_SNAPSHOT_ID, type File, type Inode, InodeKind, NO_Q
 import { ecPolicyOf, inheritedEcPolicy } from '../inodes/redundancy.js';
 import { snapshotOnlyInodes, snapshotOnlySpace, spaceOf } from '../inodes/usage.js';
 import { Access } from '../permissions/access.js';
-import { type Caller, checkAccess } from '../permissions/permissions.js';
+import type { Caller } from '../permissions/caller.js';
+import { checkAccess } from '../permissions/permissions.js';
 import { PathUse, resolvePath } from '../permissions/resolve.js';
 import { SubtreeAccessScan } from '../permissions/subtree-scan.js';
 import { hasQuota } from '../quotas/quota.js';

@@ -3,20 +3,15 @@ import { failure } from '@rfs/protocol/exceptions';
 import type { DeletionRecord } from '../../generated/command.js';
 import { type Inode, InodeKind, isRetained, pathOf } from '../inodes/inode.js';
 import { Access } from '../permissions/access.js';
-import {
-  type Caller,
-  checkAccess,
-  checkAncestor,
-  checkParentForRemoval,
-  checkTraverse,
-} from '../permissions/permissions.js';
-import { PathUse, resolvedOf, resolvePath } from '../permissions/resolve.js';
+import type { Caller } from '../permissions/caller.js';
+import { checkAccess, checkAncestor, checkParentForRemoval, checkTraverse } from '../permissions/permissions.js';
+import { PathUse, resolvePath } from '../permissions/resolve.js';
 import { needsScanBefore } from '../permissions/subtree-check.js';
 import { SubtreeAccessScan } from '../permissions/subtree-scan.js';
 import type { Refusal } from '../refusal.js';
 import { HARD_NAME_BYTES } from '../rows/keys.js';
 import { invalidPath, isReserved, joinPath, splitPath } from '../tree/path.js';
-import { ResolvedPath } from '../tree/resolved-path.js';
+import { ResolvedPath, resolvedOf } from '../tree/resolved-path.js';
 import {
   cursorOf,
   deletedFrom,

@@ -10,7 +10,8 @@ import type {
 import { type Directory, type Inode, InodeKind } from '../inodes/inode.js';
 import { XAttrNamespace } from '../inodes/xattr.js';
 import { Access } from '../permissions/access.js';
-import { type Caller, checkAccess } from '../permissions/permissions.js';
+import type { Caller } from '../permissions/caller.js';
+import { checkAccess } from '../permissions/permissions.js';
 import { PathUse, resolvePath } from '../permissions/resolve.js';
 import type { Refusal } from '../refusal.js';
 import { HARD_NAME_BYTES, nameInKey, Table } from '../rows/keys.js';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { isFailure } from '@rfs/base/failure';
-import type { Caller } from '../permissions/permissions.js';
+import type { Caller } from '../permissions/caller.js';
 import type { Tree } from '../tree/tree.js';
 import { getListing } from './listing.js';
 

@@ -1,8 +1,8 @@
 import { aclEntryText } from '@rfs/protocol/attributes';
 import { type Directory, InodeFlag, pathOf } from '../inodes/inode.js';
 import { XAttrNamespace } from '../inodes/xattr.js';
+import type { Caller } from '../permissions/caller.js';
 import { inheritAcl } from '../permissions/inherited-acl.js';
-import type { Caller } from '../permissions/permissions.js';
 import { hasQuota } from '../quotas/quota.js';
 import { aclOf, xattrsOf } from '../tree/attributes.js';
 import { splitPath } from '../tree/path.js';

@@ -1,6 +1,7 @@
 import { Directory, InodeKind, NO_QUOTA } from '../inodes/inode.js';
 import { Access } from '../permissions/access.js';
-import type { Caller } from '../permissions/permissions.js';
+import type { Caller } from '../permissions/caller.js';
+import { mayAccess } from '../permissions/permissions.js';
 import { startAfter } from '../permissions/subtree-scan.js';
 import { nameInKey, Table } from '../rows/keys.js';
 import type { Tree } from '../tree/tree.js';
@@ -60,7 +61,7 @@ export class QuotaScan {
 
   private visit(directory: Directory): void {
     const { caller, tree } = this;
-    if (!caller.superuser && !caller.may(directory, Access.READ_EXECUTE, tree)) return;
+    if (!mayAccess(tree, caller, directory, Access.READ_EXECUTE)) return;
     if (directory.namespaceQuota !== NO_QUOTA || directory.spaceQuota !== NO_QUOTA) this.found.push(directory);
     // A directory without child directories cannot contain more quotas.
     if (directory.directoryCount > 0) this.waiting.push(directory);

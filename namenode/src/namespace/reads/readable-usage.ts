@@ -1,6 +1,7 @@
 import { type Directory, type Inode, InodeKind } from '../inodes/inode.js';
 import { Access } from '../permissions/access.js';
-import type { Caller } from '../permissions/permissions.js';
+import type { Caller } from '../permissions/caller.js';
+import { mayAccess } from '../permissions/permissions.js';
 import { startAfter } from '../permissions/subtree-scan.js';
 import { nameInKey, Table } from '../rows/keys.js';
 import type { Tree } from '../tree/tree.js';
@@ -82,7 +83,7 @@ export class ReadableUsage {
   }
 
   private mayRead(directory: Directory): boolean {
-    return this.caller.superuser || this.caller.may(directory, Access.READ_EXECUTE, this.tree);
+    return mayAccess(this.tree, this.caller, directory, Access.READ_EXECUTE);
   }
 
   private enter(directory: Directory): void {

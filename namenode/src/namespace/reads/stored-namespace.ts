@@ -2,6 +2,7 @@ import { ByteReader } from '@rfs/base/bytes';
 import { NewerRelease } from '@rfs/base/failure';
 import type { StoreReader } from '@rfs/base/store';
 import { Federation, groupIdOf } from '../mounts/federation.js';
+import { StoredPolicies } from '../policies/stored-policies.js';
 import { Keys, MetaRow } from '../rows/keys.js';
 import { type Limits, limitsIn } from '../rows/limits.js';
 import { decodeIdentity, decodeState, type IdentityRow, type StateRow } from '../rows/records.js';
@@ -39,6 +40,7 @@ export function openStored(store: StoreReader): StoredNamespace | undefined {
   names.load(store);
   tree.snapshots.load(store);
   tree.federation = Federation.load(store);
+  tree.authorizer = StoredPolicies.load(store);
   tree.use(store);
   return {
     tree,

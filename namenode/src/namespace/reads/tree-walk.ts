@@ -2,7 +2,8 @@ import { ByteReader } from '@rfs/base/bytes';
 import { type Directory, type Inode, InodeKind } from '../inodes/inode.js';
 import { storagePolicyOf } from '../inodes/storage-policies.js';
 import { Access } from '../permissions/access.js';
-import type { Caller } from '../permissions/permissions.js';
+import type { Caller } from '../permissions/caller.js';
+import { mayAccess } from '../permissions/permissions.js';
 import { startAfter } from '../permissions/subtree-scan.js';
 import { HARD_NAME_BYTES, NAME_IN_KEY, Table } from '../rows/keys.js';
 import { decodeInode } from '../rows/records.js';
@@ -98,7 +99,7 @@ export class TreeWalk {
   /** Opens the directory that was visited last, if the caller may list it. */
   private enter(directory: Directory): void {
     if (directory.childCount === 0) return;
-    if (!this.caller.superuser && !this.caller.may(directory, Access.READ_EXECUTE, this.tree)) return;
+    if (!mayAccess(this.tree, this.caller, directory, Access.READ_EXECUTE)) return;
     const isRoot = this.depth === 0;
     const nameAt = isRoot ? 1 : this.end + 1;
     if (nameAt + HARD_NAME_BYTES > this.bytes.length) {

@@ -8,10 +8,12 @@ import { fileOfHolder, mayUseLease } from '../leases/file-of-holder.js';
 import type { Leases } from '../leases/leases.js';
 import { openFileRow } from '../leases/open-file-row.js';
 import { Access } from '../permissions/access.js';
-import { type Caller, checkTraverse } from '../permissions/permissions.js';
-import { resolvedOf, resolveFile } from '../permissions/resolve.js';
+import type { Caller } from '../permissions/caller.js';
+import { checkTraverse, mayAccess } from '../permissions/permissions.js';
+import { resolveFile } from '../permissions/resolve.js';
 import type { BlockRow } from '../rows/records.js';
 import { blockFromEnd } from '../tree/last-blocks.js';
+import { resolvedOf } from '../tree/resolved-path.js';
 import type { Tree } from '../tree/tree.js';
 
 /**
@@ -76,7 +78,7 @@ export function mayUseBlocks(tree: Tree, caller: Caller, fileId: number): boolea
   const file = tree.byId(fileId);
   if (file?.kind !== InodeKind.FILE) return false;
   if (file.underConstruction && mayUseLease(tree, caller, file)) return true;
-  return caller.may(file, Access.READ, tree) && checkTraverse(tree, caller, resolvedOf(file)) === undefined;
+  return mayAccess(tree, caller, file, Access.READ) && checkTraverse(tree, caller, resolvedOf(file)) === undefined;
 }
 
 function forWriting(tree: Tree, file: File): FileForWriting {

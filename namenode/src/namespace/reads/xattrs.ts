@@ -8,7 +8,8 @@ import { InodeFlag } from '../inodes/inode.js';
 import type { XAttr, XAttrId } from '../inodes/xattr.js';
 import { isSameXAttr, MAX_XATTRS_BYTES, totalXAttrSize } from '../inodes/xattr.js';
 import { Access } from '../permissions/access.js';
-import type { Caller } from '../permissions/permissions.js';
+import type { Caller } from '../permissions/caller.js';
+import { mayAccess } from '../permissions/permissions.js';
 import { checkVisible, isVisible } from '../permissions/xattr-filter.js';
 import { aclOf, xattrsOf } from '../tree/attributes.js';
 import { ZONE_XATTR, zoneRowOf } from '../tree/encryption.js';
@@ -59,6 +60,6 @@ export function accessListText(tree: Tree, inode: Inode): string | null {
 /** The extended attributes of an inode that the caller may read, if they can reach it. */
 export function readableXAttrs(tree: Tree, caller: Caller, inode: Inode): readonly XAttr[] {
   if ((inode.flags & InodeFlag.HAS_XATTRS) === 0) return [];
-  if (!caller.superuser && !caller.may(inode, Access.READ, tree)) return [];
+  if (!mayAccess(tree, caller, inode, Access.READ)) return [];
   return xattrsOf(tree, inode).filter((xattr) => isVisible(caller, '', xattr));
 }

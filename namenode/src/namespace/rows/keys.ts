@@ -55,6 +55,8 @@ export const Table = {
   REVOCATIONS: 0x35,
   /** id → a key with which Apache HDFS signs delegation tokens. Backups leave these rows out. */
   MASTER_KEYS: 0x36,
+  /** 0 → the digest and the age of the access policies; 1 and higher → a piece of their text. */
+  ACCESS_POLICIES: 0x38,
   /** directory → the name of its key, its cipher and its last re-encryption (ZoneEncryptionInfoProto). */
   ENCRYPTION_ZONES: 0x40,
   /** root of an encryption zone that is being re-encrypted → nothing. */

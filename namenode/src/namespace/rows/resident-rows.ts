@@ -25,6 +25,7 @@ export const RESIDENT_ROWS: readonly (readonly [Uint8Array, Uint8Array])[] = [
     Table.S3_KEYS_BY_USER,
     Table.REVOCATIONS,
     Table.MASTER_KEYS,
+    Table.ACCESS_POLICIES,
     Table.ENCRYPTION_ZONES,
     Table.REENCRYPTIONS,
     Table.EC_POLICIES,

@@ -12,7 +12,7 @@ import {
   isValidName,
   SubtreeAccessScan,
 } from '../index.js';
-import { modeText } from '../permissions/permissions.js';
+import { modeText } from '../permissions/modes.js';
 
 const file = { mode: 0o644, clientName: 'c', flags: 1, createParent: true, replication: 1, blockSizeBytes: 1000 };
 

@@ -44,3 +44,14 @@ export class ResolvedPath {
     return this.depth > 0 && this.dirs.length === this.depth ? this.dirs[this.depth - 1] : undefined;
   }
 }
+
+/** The resolved path of an attached inode. */
+export function resolvedOf(inode: Inode): ResolvedPath {
+  const components: string[] = [];
+  const dirs: Directory[] = [];
+  for (let at: Inode = inode; at.parent !== null; at = at.parent) {
+    components.push(at.name);
+    dirs.push(at.parent);
+  }
+  return new ResolvedPath(components.reverse(), dirs.reverse(), inode);
+}

@@ -17,6 +17,7 @@ import { Keys, Table } from '../rows/keys.js';
 import { decodeInode } from '../rows/records.js';
 import type { StringTable } from '../rows/string-table.js';
 import { SnapshotManager } from '../snapshots/snapshot-manager.js';
+import type { Authorizer } from './authorizer.js';
 
 export interface TreeOptions {
   /** The number of directories that stay in memory. */
@@ -39,6 +40,8 @@ export class Tree {
   store: StoreReader;
   /** Undefined for a filesystem with one nameservice. */
   federation: Federation | undefined;
+  /** Undefined while only modes and ACLs decide. */
+  authorizer: Authorizer | undefined;
   private readonly reader = new ByteReader(new Uint8Array(0));
   private readonly directories = new Map<number, Directory>();
   /** The same directories in a circle. `hand` goes through it when the cache must become smaller. */

@@ -2,7 +2,16 @@ import { join } from 'node:path';
 import { formatAddress } from '@rfs/base/address';
 import { httpSchemeOf, isSecure, namenodeOptions as options, settingsOf } from '@rfs/base/config';
 import { readText, replaceFile } from '@rfs/base/disk';
-import { Exports, findOpenFiles, findProblems, findQuotas, mayKnow, readRights, readUsage } from '../../admin/index.js';
+import {
+  Exports,
+  findOpenFiles,
+  findProblems,
+  findQuotas,
+  mayKnow,
+  readAccess,
+  readRights,
+  readUsage,
+} from '../../admin/index.js';
 import { EventReader, internalContext } from '../../clients/index.js';
 import { describeGroup } from '../../consensus/peers/index.js';
 import { checkNotExcluded } from '../../datanodes/index.js';
@@ -94,6 +103,7 @@ function treeOptions({ config, env: { clock }, core: { machine, blocks }, runnin
     findProblems: (caller, query, done) =>
       findProblems({ machine, blocks, scheduler, clock }, caller, staleIntervalMs, query, done),
     mayKnow: (caller, path) => mayKnow({ machine, scans }, caller, path),
+    readAccess: (asker, query, done) => readAccess({ machine, scans, callers: running.callers }, asker, query, done),
     readRights: (caller, path, done) => readRights({ machine, scans }, caller, path, done),
     findOpenFiles: (caller, path, done) => findOpenFiles({ machine, scans }, caller, path, done),
     findQuotas: (caller, path, done) => findQuotas({ machine, scans }, caller, path, done),

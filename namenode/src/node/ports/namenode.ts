@@ -4,7 +4,7 @@ import { type Config, isSecure, namenodeOptions as options, withoutPassword } fr
 import type { ProcessActivity } from '@rfs/base/metrics';
 import { SharedCorruptList } from '../../admin/index.js';
 import { HDFS_VERSION } from '../../datanodes/index.js';
-import { type BackupStatus, MachineView } from '../../endpoints/index.js';
+import { type BackupStatus, MachineView, type PolicyStatus } from '../../endpoints/index.js';
 import { serviceConfig } from '../config.js';
 import type { NamenodeCore } from '../core.js';
 import type { NamenodeEnv } from '../env.js';
@@ -19,11 +19,12 @@ export interface Namenode {
   readonly running: NamenodeServices;
   readonly rpc: RpcEndpoint;
   readonly backupStatus: () => BackupStatus | undefined;
+  readonly policyStatus: () => PolicyStatus | undefined;
 }
 
 /** What the JMX beans and the pages show of a namenode. */
 export function viewOf(
-  { config, env: { clock }, core, running, rpc, backupStatus }: Namenode,
+  { config, env: { clock }, core, running, rpc, backupStatus, policyStatus }: Namenode,
   process: ProcessActivity,
 ): MachineView {
   const { machine, blocks, replicator, nodeMetrics, directories } = core;
@@ -46,6 +47,7 @@ export function viewOf(
     store: () =>
       core.state.remote && { ...core.state.remote.status(), url: withoutPassword(config.get(options.store)) },
     backups: backupStatus,
+    policies: policyStatus,
     lastTransitionMs: () => lastTransitionMs,
     deletesFromMs: startedMs + config.get(options.deletionDelayMs),
     process,

@@ -8,7 +8,8 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@rfs/client': ['@rfs/base', '@rfs/protocol'],
   '@rfs/apache': ['@rfs/base', '@rfs/protocol', '@rfs/client'],
   '@rfs/tikv': ['@rfs/base'],
-  '@rfs/namenode': ['@rfs/base', '@rfs/protocol', '@rfs/client', '@rfs/tikv', '@rfs/apache'],
+  '@rfs/ranger': [],
+  '@rfs/namenode': ['@rfs/base', '@rfs/protocol', '@rfs/client', '@rfs/tikv', '@rfs/ranger', '@rfs/apache'],
   '@rfs/datanode': ['@rfs/base', '@rfs/protocol', '@rfs/client'],
   '@rfs/webhdfs': ['@rfs/base', '@rfs/protocol', '@rfs/client'],
   '@rfs/flight': ['@rfs/base', '@rfs/protocol', '@rfs/client'],
@@ -36,6 +37,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
     '@rfs/datanode',
     '@rfs/webhdfs',
     '@rfs/apache',
+    '@rfs/ranger',
   ],
   '@rfs/bench': [
     '@rfs/base',
@@ -62,6 +64,7 @@ export const PURE_DIRECTORIES: readonly string[] = [
   'namenode/src/consensus/raft',
   'namenode/src/namespace',
   'namenode/src/blocks',
+  'common/ranger/src/engine',
 ];
 
 /** The only modules of other packages that a pure directory may import. */
@@ -79,6 +82,7 @@ export const PURE_MAY_IMPORT: readonly string[] = [
   '@rfs/protocol/exceptions',
   '@rfs/protocol/messages',
   '@rfs/protocol/types',
+  '@rfs/ranger/engine',
 ];
 
 /** The upper layers of the namenode, from the top down. `node` is above them all. */
@@ -119,6 +123,7 @@ export const INNER_LAYERS: Readonly<Record<string, readonly string[]>> = {
     'snapshots',
     'tree',
     'permissions',
+    'policies',
     'quotas',
     'leases',
     'tokens',

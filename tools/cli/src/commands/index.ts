@@ -120,6 +120,10 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
     summary: 'show the configuration: namenodes, the value of a key',
     load: async () => (await import('./getconf.js')).getconf,
   },
+  access: {
+    summary: 'say what a user may do at a path, and which policy, ACL or mode decides',
+    load: async () => (await import('./access.js')).access,
+  },
   groups: {
     summary: 'show the groups of users, as the namenode sees them',
     load: async () => (await import('./groups.js')).groups,

@@ -85,6 +85,8 @@ export interface Overview {
     readonly readMs: number;
     readonly checkpointMs: number;
   } | null;
+  /** Null without access policies. */
+  readonly policies: { readonly version: number; readonly count: number; readonly ageMs: number } | null;
   /** Null unless namenodes take backups by themselves. */
   readonly backups: { readonly directory: string; readonly ageMs: number | null } | null;
   readonly counts: {

@@ -22,6 +22,7 @@ import { Quotas } from './quotas.jsx';
 import { Rights } from './rights.jsx';
 import { Snapshots } from './snapshots.jsx';
 import { Storage } from './storage.jsx';
+import { UserAccess } from './user-access.jsx';
 
 interface Summary {
   readonly fileCount: number;
@@ -83,6 +84,7 @@ function Sections(props: SectionProps) {
       {isDirectory && !isInSnapshot(path) && <Deleted {...props} />}
       <Rights {...props} />
       <AccessList {...props} />
+      <UserAccess {...props} />
       <Storage {...props} />
       {isDirectory && <ErasureCoding {...props} />}
       <Compression {...props} />

@@ -37,7 +37,7 @@ export function OverviewPage() {
 }
 
 function Numbers({
-  now: { counts, capacity, deleted, forecast, saved, store, backups, blocksKnown },
+  now: { counts, capacity, deleted, forecast, saved, store, backups, policies, blocksKnown },
 }: {
   readonly now: Overview;
 }) {
@@ -74,6 +74,11 @@ function Numbers({
       {backups && (
         <Figure name="Last backup" href="/admin" value={backups.ageMs === null ? 'none' : durationText(backups.ageMs)}>
           {backups.ageMs !== null && 'ago, '}in {backups.directory}
+        </Figure>
+      )}
+      {policies && (
+        <Figure name="Access policies" href="/files" value={countText(policies.count)}>
+          version {policies.version}, confirmed {durationText(policies.ageMs)} ago
         </Figure>
       )}
       {store && (

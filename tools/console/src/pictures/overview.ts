@@ -35,6 +35,7 @@ export function mockOverview(nodes: readonly Datanode[], nowMs: number): Overvie
     saved: { compressionBytes: Math.round(0.4 * sum('usedBytes')), dedupBytes: Math.round(0.1 * sum('usedBytes')) },
     store: null,
     backups: null,
+    policies: null,
     counts: {
       files,
       directories: Math.round(files / 61),

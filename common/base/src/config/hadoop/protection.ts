@@ -95,11 +95,6 @@ export const PROTECTIONS: readonly Protection[] = [
     reason: 'only hadoop.proxyuser.* decides which users may act for others',
   },
   {
-    key: 'dfs.namenode.inode.attributes.provider.class',
-    harmless: /^$/,
-    reason: 'rfs checks only its own permissions and cannot ask another program such as Ranger; remove this setting',
-  },
-  {
     key: 'dfs.block.replicator.classname',
     harmless:
       /^org\.apache\.hadoop\.hdfs\.server\.blockmanagement\.(BlockPlacementPolicyDefault|AvailableSpaceBlockPlacementPolicy)$/,

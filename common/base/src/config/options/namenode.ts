@@ -26,6 +26,7 @@ import { halfSecureRules } from './security/half-secure.js';
 import { httpSecurityOptions, httpSecurityRules } from './security/http-security.js';
 import { ldapIsComplete } from './security/ldap.js';
 import { auxiliaryPortOptions, auxiliaryPortRules, portProtectionOptions } from './security/port-protection.js';
+import { rangerOptions, rangerRules } from './security/ranger.js';
 import { tokenOptions } from './security/security.js';
 import { userOptions } from './security/users.js';
 import { topologyOptions } from './topology.js';
@@ -55,6 +56,7 @@ export const namenodeOptions = {
   ...storeOptions,
   ...nameDirectoryOptions,
   ...userOptions,
+  ...rangerOptions,
   ...webOptions,
   ...httpSecurityOptions,
   ...flightOptions,
@@ -412,6 +414,7 @@ export const namenodeRules: readonly ConfigRule[] = [
   ...httpSecurityRules,
   keyProviderIsKms,
   ...halfSecureRules,
+  ...rangerRules,
   ...dataPortRules,
   ...auxiliaryPortRules,
   ldapIsComplete,

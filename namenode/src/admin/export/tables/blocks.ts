@@ -8,6 +8,7 @@ import {
   blocksOfFile,
   type Inode,
   InodeKind,
+  mayAccess,
 } from '../../../namespace/index.js';
 import { type Column, NumberColumn, TextColumn, WordColumn } from '../columns/column.js';
 import { column, GROUP_ROWS, type Table, type TableSource } from './table.js';
@@ -67,7 +68,7 @@ export class BlocksTable implements Table {
   add(inode: Inode): void {
     if (inode.kind !== InodeKind.FILE || inode.blockCount === 0) return;
     const { tree, walk, caller } = this.source;
-    const mayRead = caller.superuser || caller.may(inode, Access.READ, tree);
+    const mayRead = mayAccess(tree, caller, inode, Access.READ);
     const policy = isStriped(inode.redundancy) ? inode.redundancy : undefined;
     for (const placed of blocksOfFile(tree, inode, 0, Number.MAX_SAFE_INTEGER).blocks) {
       this.common.path.add(walk.bytes, 0, walk.end);

@@ -74,6 +74,8 @@ export const overview = Type.Object({
       checkpointMs: number,
     }),
   ),
+  /** Null without access policies. `ageMs` is the time since their source has last confirmed them. */
+  policies: orNull(Type.Object({ version: Type.Integer(), count, ageMs: count })),
   /** Null unless namenodes take backups by themselves. `ageMs` is that of the newest complete one, and null without one. */
   backups: orNull(Type.Object({ directory: text, ageMs: orNull(count) })),
   counts: Type.Object({

@@ -39,6 +39,12 @@ export const ADVICE: Readonly<Record<string, Advice>> = {
     'Start the servers of rfs.store, or repair the network to it. The namenodes go on by themselves.',
   ),
   'store-behind': advice('Look at the disks and the load of the servers of rfs.store.'),
+  'policies-missing': advice('Check Ranger Admin and ranger-hdfs-security.xml, or rfs.ranger.policy.file.'),
+  'policies-old': advice(
+    'Check Ranger Admin, or rfs.ranger.policy.file. No change of a policy has an effect until then.',
+  ),
+  'policies-unmanaged': advice('Name their source again, or remove them with rfs.ranger.drop-policies=true.'),
+  'policies-undecidable': advice('Write them without scripts. docs/security/ranger.md lists the conditions that work.'),
   'backup-late': advice('Check that rfs.backup.dir has room and may be written, and that all nameservices run.'),
   trial: advice('When you have decided to stay with rfs, end the trial. That frees the space:', 'rfs adopt --finalize'),
   'safe-mode': advice(

@@ -4,6 +4,7 @@ import { checkpointLag } from '../../../store/index.js';
 import type { DatanodeFacts, NamenodeSnapshot } from '../../http/index.js';
 import type { Overview } from '../contract/overview.js';
 import { otherFacts } from './nameservices.js';
+import { policiesOf } from './policies.js';
 import { blocksAreKnown, type Condition, findingsOf, RANK } from './sentences.js';
 
 type Member = Overview['namenodes'][number];
@@ -60,6 +61,7 @@ export function overviewOf(condition: Condition): Overview {
     saved: { compressionBytes: stats.compressionSavedBytes, dedupBytes: stats.sharingSavedBytes },
     store: snapshot.store === undefined ? null : storeOf(snapshot.store),
     backups: backupsOf(snapshot),
+    policies: policiesOf(snapshot),
     counts: {
       files: snapshot.inodes - snapshot.directories + elsewhere('files'),
       directories: snapshot.directories - (neighbours?.copiedDirectories ?? 0) + elsewhere('directories'),

@@ -7,6 +7,7 @@ import type { DatanodeFacts, NamenodeSnapshot } from '../../http/index.js';
 import type { Level, NextStep, Overview, Sentence } from '../contract/overview.js';
 import { ADVICE, replaceDisks } from './advice.js';
 import { nameserviceFindings, otherFacts } from './nameservices.js';
+import { policyProblems } from './policies.js';
 import type { Trends } from './trends.js';
 import { about, counted, countedFirst, datanodeLabel, named } from './words.js';
 
@@ -65,6 +66,7 @@ export function findingsOf(condition: Condition): Finding[] {
     upgrade,
     backups,
     trial,
+    ({ snapshot }: Condition) => policyProblems(snapshot).map((problem) => finding(...problem)),
     slowDatanodes,
     space,
     healing,

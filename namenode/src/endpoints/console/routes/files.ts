@@ -1,7 +1,7 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { ClientService } from '@rfs/protocol/service';
 import { Type } from '@sinclair/typebox';
-import type { OpenFiles, Rights } from '../../../admin/index.js';
+import type { AccessQuery, OpenFiles, Rights, UserAccess } from '../../../admin/index.js';
 import type { Caller } from '../../../namespace/index.js';
 import { ask, call } from '../calls.js';
 import { done } from '../contract/admin.js';
@@ -13,11 +13,12 @@ type Read<Found> = (caller: Caller, path: string, done: (found: Found | Failure)
 export interface FileOptions {
   readonly service: ClientService;
   readonly readRights: Read<Rights>;
+  readonly readAccess: (asker: Caller, query: AccessQuery, done: (found: UserAccess | Failure) => void) => void;
   readonly findOpenFiles: Read<OpenFiles>;
 }
 
 /** What WebHDFS does not tell about files. */
-export function fileRoutes({ service, readRights, findOpenFiles }: FileOptions): readonly Route[] {
+export function fileRoutes({ service, readRights, readAccess, findOpenFiles }: FileOptions): readonly Route[] {
   return [
     get('/rights', {
       summary: 'What the caller may do with a file or directory.',
@@ -26,6 +27,33 @@ export function fileRoutes({ service, readRights, findOpenFiles }: FileOptions):
       reply: Type.Object({ read: flag, write: flag, execute: flag, ownersSetQuota: flag }),
       parts: { path: ({ path }) => path },
       run: ({ caller, query }) => new Promise<Rights | Failure>((resolve) => readRights(caller, query.path, resolve)),
+    }),
+    get('/access', {
+      summary:
+        'What a user may do at a path, and which policy, ACL or mode decides. Only superusers may ask about others.',
+      by: 'here',
+      query: {
+        user: Type.String({ default: '', maxLength: 256, description: 'By default the caller.' }),
+        path: absolutePath,
+        address: Type.String({
+          default: '',
+          maxLength: 64,
+          description: "The user's IP address; by default the caller's.",
+        }),
+      },
+      reply: Type.Object({
+        groups: list(text),
+        actions: list(Type.Object({ action: text, allowed: flag, by: text, reason: text })),
+      }),
+      parts: { path: ({ path }) => path },
+      run: ({ caller, identity, query }) =>
+        new Promise<UserAccess | Failure>((resolve) =>
+          readAccess(
+            caller,
+            { path: query.path, user: query.user || caller.user, address: query.address || identity.clientAddress },
+            resolve,
+          ),
+        ),
     }),
     get('/open-files', {
       summary: 'The files below a path that are being written. Only superusers are told the clients.',

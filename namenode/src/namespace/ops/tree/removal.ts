@@ -121,7 +121,7 @@ export function checkSubtreeRemoval(
   // PERF: the scan would check nothing in an empty directory, and it requires all rows to be written first.
   if (inode.childCount === 0) return undefined;
   if (countBelow(inode) > SUBTREE_CHECK_ENTRIES) {
-    if (check !== undefined && isStillValid(check, inode)) return undefined;
+    if (check !== undefined && isStillValid(view.tree, check, inode)) return undefined;
     return failure('RetriableException', `${path} has changed while the permissions below it were checked; try again`);
   }
   view.flushDirectories();

@@ -1,7 +1,8 @@
 import { isFailure } from '@rfs/base/failure';
 import { type Directory, InodeKind, pathOf } from '../../inodes/inode.js';
 import { Access } from '../../permissions/access.js';
-import { type Caller, checkAccess, checkTraverse } from '../../permissions/permissions.js';
+import type { Caller } from '../../permissions/caller.js';
+import { checkAccess, checkTraverse } from '../../permissions/permissions.js';
 import { resolveInodes } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
 import { type FileStatus, statusOf } from '../../tree/file-status.js';

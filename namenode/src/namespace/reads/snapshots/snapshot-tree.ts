@@ -41,6 +41,7 @@ class SnapshotTree extends Tree {
       maxDirectories: MAX_DIRECTORIES,
     });
     this.live = live;
+    this.authorizer = live.authorizer;
     this.top = top;
     this.topThen = asItWas(live, top, snapshot ?? live.snapshots.of(top.id).at(-1));
     this.entry = new Directory(DOT_SNAPSHOT_ID, top, DOT_SNAPSHOT, 0o777, top.owner, top.group, 0);

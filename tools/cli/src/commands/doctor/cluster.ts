@@ -29,6 +29,7 @@ export interface Overview {
     readonly readMs: number;
   } | null;
   readonly backups?: { readonly directory: string; readonly ageMs: number | null } | null;
+  readonly policies?: { readonly version: number; readonly count: number; readonly ageMs: number } | null;
   readonly deleted?: { readonly retentionMs: number; readonly spaceBytes: number; readonly isSpaceLow: boolean };
   readonly state: {
     readonly sentences: readonly {
@@ -91,6 +92,7 @@ export async function checkCluster(
     ),
     ...storeOf(overview),
     ...backupsOf(overview),
+    ...policiesOf(overview),
     ...retentionOf(overview),
     ...differentStores(answers),
     ...(overview.leader === null ? [] : await askLeader()),
@@ -183,6 +185,17 @@ function storeOf({ store }: Overview): readonly Finding[] {
   return [
     fine(
       `The store ${url} answers in ${readMs} ms and is ${checkpointLag} changes behind. The cache serves ${cacheHitPercent}% of the reads.`,
+    ),
+  ];
+}
+
+/** Policies that are missing or old have a sentence of the namenode. */
+function policiesOf({ policies, state }: Overview): readonly Finding[] {
+  if (!policies || state.sentences.some(({ kind }) => ['policies-old', 'policies-unmanaged'].includes(kind))) return [];
+  const { count, version, ageMs } = policies;
+  return [
+    fine(
+      `Version ${version} of the access policies is in force (${count}), confirmed ${Math.floor(ageMs / 1000)} s ago.`,
     ),
   ];
 }

@@ -1,0 +1,79 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import process from 'node:process';
+import { parseArgs } from 'node:util';
+import { protocols } from '@rfs/protocol/rpc';
+import { Load } from '../load/index.js';
+import { FileTree, makeHome } from '../operations/index.js';
+import { cpuMs, inScratch, onEachPeer, type Peer, pinLoad, readMetrics, sleep } from '../peers/index.js';
+import { median, table } from '../report/index.js';
+
+/**
+ * What do access policies cost? An ordinary user works on one namenode without policies, and then on one with many. Each
+ * directory of the files has a policy, and there is one for the whole tree. The others are for tables and users elsewhere.
+ */
+const { values } = parseArgs({
+  options: {
+    count: { type: 'string', default: '60000' },
+    policies: { type: 'string', default: '5000' },
+    rounds: { type: 'string', default: '5' },
+  },
+});
+const USER = 'worker';
+const tree = new FileTree(Number(values.count), 1);
+
+function policyAt(id: number): object {
+  const number = id >> 2;
+  const paths = [
+    `/bench/files/d${number}`,
+    `/warehouse/db${number % 50}.db/table${number}`,
+    `/bench/other/project${number}_*`,
+    `/tenants/t${number}/{USER}`,
+  ];
+  const accesses = ['read', 'write', 'execute'].map((type) => ({ type }));
+  return {
+    ...{ id, name: `policy ${id}` },
+    resources: { path: { values: [id === 1 ? '/*' : paths[id & 3]], isRecursive: true } },
+    policyItems: [{ users: [id === 1 ? 'admin' : USER], groups: [`team${number}`], accesses }],
+    denyPolicyItems: id % 8 === 0 ? [{ groups: ['contractors'], accesses }] : [],
+  };
+}
+
+/** Calls a second and the namenode's CPU time for one call in microseconds: for `create`, and then for `getFileInfo`. */
+async function measure({ rpc, http, namenodePid }: Peer, hasPolicies: boolean): Promise<number[]> {
+  while (hasPolicies && (await readMetrics(http))('rfs_policies_version') !== 1) await sleep(100);
+  await makeHome(rpc, USER);
+  const load = await Load.open(rpc, protocols.client, { connections: 8, clients: 32, user: USER });
+  await tree.prepare(load);
+  const figures: number[] = [];
+  for (const [name, { warmUp, measured }] of tree.operations()) {
+    if (name !== 'create' && name !== 'getFileInfo') continue;
+    await load.run(warmUp);
+    const rounds = name === 'create' ? 1 : Number(values.rounds);
+    const beforeMs = cpuMs(namenodePid);
+    const rates: number[] = [];
+    for (let round = 0; round < rounds; round++) rates.push((await load.run(measured)).perSecond);
+    figures.push(median(rates), ((cpuMs(namenodePid) - beforeMs) * 1000) / (rounds * measured.count));
+  }
+  load.close();
+  return figures;
+}
+
+pinLoad();
+const [without = [], withPolicies = []] = await inScratch('policies', async (directory) => {
+  const file = join(directory, 'policies.json');
+  const policies = Array.from({ length: Number(values.policies) }, (_, at) => policyAt(at + 1));
+  writeFileSync(file, JSON.stringify({ policyVersion: 1, policies }));
+  const run = async (properties: Record<string, string>, hasPolicies: boolean) => {
+    const results = await onEachPeer({ peers: ['rfs'], datanodes: 0, properties }, (peer) =>
+      measure(peer, hasPolicies),
+    );
+    return [...results.values()].flat();
+  };
+  return [await run({}, false), await run({ 'rfs.ranger.policy.file': file }, true)];
+});
+const rows = ['create/s', 'cpu us', 'getFileInfo/s', 'cpu us'].map((name, at) => {
+  const [before = 0, after = 0] = [without[at], withPolicies[at]];
+  return [name, ...[before, after].map((figure) => figure.toFixed(at % 2)), (after / before).toFixed(2)];
+});
+process.stdout.write(table([['', 'no policies', `${values.policies} policies`, 'ratio'], ...rows]));

@@ -1,0 +1,2 @@
+// Ranger's audit records, and the filters that choose them.
+export { type AuditedDecision, RangerAudit } from './records.js';

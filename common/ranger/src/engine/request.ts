@@ -1,0 +1,25 @@
+/** One question to the policies (RangerHdfsAccessRequest). */
+export interface AccessRequest {
+  readonly user: string;
+  readonly groups: readonly string[];
+  /** The client's IP address; empty if it is unknown. */
+  readonly address: string;
+  /** Ms since the epoch; NaN if it is unknown. */
+  readonly timeMs: number;
+  readonly path: string;
+  /** The owner of the inode at the path. */
+  readonly owner: string;
+  readonly isFile: boolean;
+  /** ACCESS_BITS; at least one. */
+  readonly access: number;
+}
+
+/** The answer of a policy. */
+export interface Verdict {
+  readonly allowed: boolean;
+  /** -1 for a user to whom the settings allow everything. */
+  readonly policyId: number;
+  readonly policyVersion: number;
+  readonly policyName: string;
+  readonly isAudited: boolean;
+}

@@ -1,0 +1,85 @@
+/** A document of Ranger cannot be had, or is not what it should be. The message says where. */
+export class PolicyError extends Error {}
+
+/**
+ * An object in a document. A field that is absent or null has its default, because Ranger leaves out empty lists. A field of
+ * the wrong type is a PolicyError: if it were skipped, a denial could be lost.
+ */
+export class JsonObject {
+  private readonly fields: Readonly<Record<string, unknown>>;
+  private readonly place: string;
+
+  /** @param place the name of the value, for messages */
+  constructor(value: unknown, place: string) {
+    if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+      throw new PolicyError(`${place} is not a JSON object`);
+    }
+    this.fields = value as Record<string, unknown>;
+    this.place = place;
+  }
+
+  static parse(text: string, place: string): JsonObject {
+    try {
+      return new JsonObject(JSON.parse(text), place);
+    } catch (error) {
+      throw error instanceof SyntaxError ? new PolicyError(`${place} is not valid JSON`) : error;
+    }
+  }
+
+  get names(): string[] {
+    return Object.keys(this.fields);
+  }
+
+  has(name: string): boolean {
+    return Object.hasOwn(this.fields, name) && this.fields[name] !== null;
+  }
+
+  /** An error about this object. */
+  error(what: string): PolicyError {
+    return new PolicyError(`${this.place} ${what}`);
+  }
+
+  text(name: string, absent = ''): string {
+    return this.read(name, absent, 'a text', (value) => typeof value === 'string');
+  }
+
+  number(name: string, absent: number): number {
+    return this.read(name, absent, 'an integer', Number.isSafeInteger);
+  }
+
+  flag(name: string, absent = false): boolean {
+    return this.read(name, absent, 'true or false', (value) => typeof value === 'boolean');
+  }
+
+  /** A value of any simple type as a text. Ranger writes options with and without quotes. */
+  option(name: string): string {
+    return String(this.read(name, '', 'a simple value', (value) => typeof value !== 'object'));
+  }
+
+  texts(name: string): string[] {
+    return this.list(name, 'texts', (value) => typeof value === 'string');
+  }
+
+  numbers(name: string): number[] {
+    return this.list(name, 'integers', Number.isSafeInteger);
+  }
+
+  object(name: string): JsonObject {
+    return new JsonObject(this.has(name) ? this.fields[name] : {}, `${this.place}.${name}`);
+  }
+
+  objects(name: string): JsonObject[] {
+    const values = this.read<unknown[]>(name, [], 'a list', Array.isArray);
+    return values.map((value, at) => new JsonObject(value, `${this.place}.${name}[${at}]`));
+  }
+
+  private list<T>(name: string, of: string, fits: (value: unknown) => boolean): T[] {
+    return this.read<T[]>(name, [], `a list of ${of}`, (value) => Array.isArray(value) && value.every(fits));
+  }
+
+  private read<T>(name: string, absent: T, expected: string, fits: (value: unknown) => boolean): T {
+    if (!this.has(name)) return absent;
+    if (!fits(this.fields[name])) throw new PolicyError(`${this.place}.${name} is not ${expected}`);
+    return this.fields[name] as T;
+  }
+}

@@ -1,0 +1,96 @@
+import { type Cluster, conditionsOf } from './conditions.js';
+import type { JsonObject } from './json.js';
+import { ACCESS_BITS, type Condition, type Item, type Policy, type Principals, type Resource } from './policy-set.js';
+import { scheduleConditions } from './schedules.js';
+
+const { read, write, execute } = ACCESS_BITS;
+/** The access types, and the markers that stand for categories of them (ServiceDefUtil.getMarkerAccessTypes). */
+const BITS = new Map<string, number>(
+  Object.entries({ ...ACCESS_BITS, _ALL: read | write | execute, _READ: read | execute, _UPDATE: write }),
+);
+const ACCESS_POLICY = 0;
+const SCRIPT = /\$\{\{.*\}\}/s;
+
+/** What is needed to read the policies of one service. */
+export interface Service {
+  readonly serviceDef: JsonObject;
+  readonly cluster: Cluster;
+  readonly resourceName: 'path' | 'tag';
+}
+
+/** The enabled access policies in the field `policies` (RangerPolicy). */
+export function policiesIn(holder: JsonObject, service: Service, zone?: string): Policy[] {
+  return holder
+    .objects('policies')
+    .map((json, at) => ({ json, id: json.number('id', at + 1) }))
+    .filter(({ json }) => json.flag('isEnabled', true) && json.number('policyType', ACCESS_POLICY) === ACCESS_POLICY)
+    .map(({ json, id }) => policyOf(json, id, service, zone ?? json.text('zoneName')));
+}
+
+function policyOf(json: JsonObject, id: number, service: Service, zone: string): Policy {
+  const { serviceDef, cluster, resourceName } = service;
+  const given = [json.object('resources'), ...json.objects('additionalResources')].map((each) => {
+    const resource = resourceOf(each.object(resourceName));
+    if (resource.values.length === 0) throw each.error(`names no ${resourceName}`);
+    return resource;
+  });
+  const hasScript = given.some(({ values }) => values.some((value) => SCRIPT.test(value)));
+  const scripted: Condition[] = hasScript ? [{ kind: 'undecidable', what: `a script in a ${resourceName}` }] : [];
+  const items = (name: string): Item[] => json.objects(name).map((item) => itemOf(item, service));
+  return {
+    id,
+    version: json.number('version', 1),
+    name: json.text('name'),
+    priority: json.number('policyPriority', 0),
+    isAudited: json.flag('isAuditEnabled', true),
+    zone,
+    resources: given.map(withoutScripts),
+    conditions: [
+      ...scripted,
+      ...scheduleConditions(json.objects('validitySchedules')),
+      ...conditionsOf(json, serviceDef, cluster),
+    ],
+    allow: items('policyItems'),
+    allowExceptions: items('allowExceptions'),
+    deny: items('denyPolicyItems'),
+    denyExceptions: items('denyExceptions'),
+    deniesAllElse: json.flag('isDenyAllElse'),
+  };
+}
+
+/** Widens a resource to all that it could match, whatever its scripts would return. */
+function withoutScripts(resource: Resource): Resource {
+  const values = resource.isExcludes
+    ? resource.values.filter((value) => !SCRIPT.test(value))
+    : resource.values.map((value) => value.replace(SCRIPT, '*'));
+  return { ...resource, values };
+}
+
+function itemOf(json: JsonObject, { serviceDef, cluster }: Service): Item {
+  const types = json.objects('accesses').flatMap((each) => (each.flag('isAllowed', true) ? [each.text('type')] : []));
+  const implied = serviceDef
+    .objects('accessTypes')
+    .flatMap((declared) => (types.includes(declared.text('name')) ? declared.texts('impliedGrants') : []));
+  return {
+    ...principalsOf(json),
+    access: accessOf([...types, ...implied]),
+    conditions: conditionsOf(json, serviceDef, cluster),
+  };
+}
+
+/** The bits of access types. A tag policy writes them as `hdfs:read`, beside those of other services. */
+export function accessOf(types: readonly string[]): number {
+  return types.reduce((bits, type) => {
+    const name = type.replace(/^hdfs:/, '');
+    return bits | (BITS.get(name) ?? BITS.get(name.toLowerCase()) ?? 0);
+  }, 0);
+}
+
+export function principalsOf(json: JsonObject): Principals {
+  return { users: json.texts('users'), groups: json.texts('groups'), roles: json.texts('roles') };
+}
+
+export function resourceOf(json: JsonObject): Resource {
+  const values = json.texts('values').filter((value) => value !== '');
+  return { values, isRecursive: json.flag('isRecursive'), isExcludes: json.flag('isExcludes') };
+}

@@ -1,0 +1,98 @@
+import { type DocumentKind, JsonObject, PolicyError } from '../policies/index.js';
+import { MAX_DOCUMENT_BYTES, type PolicySource } from './source.js';
+
+export interface AdminSettings {
+  /** Instances of one Ranger Admin. */
+  readonly urls: readonly URL[];
+  readonly service: string;
+  readonly clusterName: string;
+  readonly hostName: string;
+  /** Whether `fetch` logs in. Ranger Admin has other paths for that. */
+  readonly logsIn: boolean;
+  /** Must follow no redirect. */
+  readonly fetch: (url: URL, init: RequestInit) => Promise<Response>;
+}
+
+/** For each kind of document: the path around `secure/`, the parameter for the known version, and the field with it. */
+const DOWNLOADS: Record<DocumentKind, readonly [string, string, string, string]> = {
+  policies: ['plugins', 'policies/download', 'lastKnownVersion', 'policyVersion'],
+  roles: ['roles', 'download', 'lastKnownRoleVersion', 'roleVersion'],
+  tags: ['tags', 'download', 'lastKnownVersion', 'tagVersion'],
+  users: ['xusers', 'download', 'lastKnownUserStoreVersion', 'userStoreVersion'],
+};
+const NOT_MODIFIED = 304;
+
+/** Downloads documents from Ranger Admin, as RangerAdminRESTClient does. It never asks for deltas. */
+export class AdminSource implements PolicySource {
+  readonly name: string;
+  private readonly settings: AdminSettings;
+  /** The instance that is asked first. It changes after each error. */
+  private current = 0;
+
+  constructor(settings: AdminSettings) {
+    this.settings = settings;
+    this.name = `the service ${settings.service} of Ranger Admin at ${settings.urls.map(({ origin }) => origin).join(', ')}`;
+  }
+
+  async read(kind: DocumentKind, known: JsonObject | undefined, signal: AbortSignal): Promise<JsonObject> {
+    const { urls } = this.settings;
+    const reasons: string[] = [];
+    while (reasons.length < urls.length) {
+      const base = urls[this.current] as URL;
+      try {
+        return await this.download(base, kind, known, signal);
+      } catch (error) {
+        const { message, cause } = error as Error;
+        reasons.push(`${base.origin}: ${cause instanceof Error ? cause.message : message}`);
+        this.current = (this.current + 1) % urls.length;
+        if (signal.aborted) break;
+      }
+    }
+    throw new PolicyError(`the ${kind} cannot be downloaded from ${reasons.join('; ')}`);
+  }
+
+  private async download(
+    base: URL,
+    kind: DocumentKind,
+    known: JsonObject | undefined,
+    signal: AbortSignal,
+  ): Promise<JsonObject> {
+    const { service, clusterName, hostName, logsIn, fetch } = this.settings;
+    const [area, action, parameter, field] = DOWNLOADS[kind];
+    const path = `service/${area}/${logsIn ? 'secure/' : ''}${action}/${encodeURIComponent(service)}`;
+    const url = new URL(`${base.pathname.replace(/\/$/, '')}/${path}`, base.origin);
+    url.search = String(
+      new URLSearchParams({
+        [parameter]: String(known?.number(field, -1) ?? -1),
+        lastActivationTime: '0',
+        pluginId: `hdfs@${hostName}-${service}`,
+        clusterName,
+        supportsPolicyDeltas: 'false',
+        supportsTagDeltas: 'false',
+      }),
+    );
+    const response = await fetch(url, { headers: { accept: 'application/json' }, signal });
+    if (response.status !== 200) {
+      await response.body?.cancel();
+      if (response.status === NOT_MODIFIED && known !== undefined) return known;
+      throw new PolicyError(`the answer has the status ${response.status}`);
+    }
+    const document = JsonObject.parse(await textOf(response), 'the answer');
+    if (kind === 'policies' && (document.text('serviceName') !== service || !document.has(field))) {
+      throw document.error(`is not a version of the policies of the service ${service}`);
+    }
+    return document;
+  }
+}
+
+async function textOf({ body }: Response): Promise<string> {
+  const decoder = new TextDecoder('utf-8', { fatal: true });
+  let text = '';
+  let bytes = 0;
+  for await (const piece of body ?? []) {
+    bytes += piece.length;
+    if (bytes > MAX_DOCUMENT_BYTES) throw new PolicyError(`the answer has more than ${MAX_DOCUMENT_BYTES} bytes`);
+    text += decoder.decode(piece, { stream: true });
+  }
+  return text + decoder.decode();
+}

@@ -1,0 +1,47 @@
+import type { NamenodeSnapshot } from '../../http/index.js';
+import type { Level, Overview } from '../contract/overview.js';
+import { about } from './words.js';
+
+/** A poll may fail now and then. Policies are reported once they have missed so many. */
+const MISSED_POLLS = 3;
+/** A sentence names at most so many policies. */
+const MAX_NAMED = 5;
+
+/** What is wrong with the access policies. */
+export function policyProblems({
+  policies,
+  nowMs,
+}: NamenodeSnapshot): (readonly [kind: string, Level, text: string])[] {
+  if (policies === undefined) return [];
+  const { source, intervalMs, error, inForce } = policies;
+  const cause = error === undefined ? '' : ` The last attempt has failed: ${error}.`;
+  if (inForce === undefined) {
+    return [
+      ['policies-missing', 'danger', `Only superusers are served until there are policies from ${source}.${cause}`],
+    ];
+  }
+  const problems: ReturnType<typeof policyProblems> = [];
+  const ageMs = nowMs - inForce.confirmedMs;
+  const old = `The access policies are ${about(ageMs)} old, and stay in force.`;
+  if (source === undefined) problems.push(['policies-unmanaged', 'warning', `${old} No setting names their source.`]);
+  else if (error !== undefined || ageMs > Math.max(60_000, MISSED_POLLS * intervalMs)) {
+    problems.push(['policies-old', 'warning', old + cause]);
+  }
+  const { undecidable } = inForce;
+  if (undecidable.length > 0) {
+    const more = undecidable.length > MAX_NAMED ? ` and ${undecidable.length - MAX_NAMED} more` : '';
+    const named = undecidable.slice(0, MAX_NAMED).join(', ') + more;
+    problems.push([
+      'policies-undecidable',
+      'warning',
+      `rfs cannot evaluate parts of these policies, so those parts only deny: ${named}.`,
+    ]);
+  }
+  return problems;
+}
+
+export function policiesOf({ policies, nowMs }: NamenodeSnapshot): Overview['policies'] {
+  if (policies?.inForce === undefined) return null;
+  const { version, count, confirmedMs } = policies.inForce;
+  return { version, count, ageMs: Math.max(0, nowMs - confirmedMs) };
+}

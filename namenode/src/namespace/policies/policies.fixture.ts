@@ -1,0 +1,29 @@
+import { blake3 } from '@rfs/base/checksum';
+import type { Item, PolicySet } from '@rfs/ranger/policies';
+import type { SetPoliciesCommand } from '../../generated/command.js';
+
+/** A policy with at most one item of each kind. */
+export interface SimplePolicy {
+  readonly path: string;
+  /** True by default. */
+  readonly isRecursive?: boolean;
+  readonly allow?: Partial<Item>;
+  readonly deny?: Partial<Item>;
+}
+
+/** The command that puts these policies into the log. Their ids begin at 1. */
+export function policiesCommand(policies: readonly SimplePolicy[], fallsBack = true): SetPoliciesCommand {
+  const nobody = { users: [], groups: [], roles: [] };
+  const items = (item?: Partial<Item>): Item[] => (item ? [{ ...nobody, access: 0, conditions: [], ...item }] : []);
+  const set: PolicySet = {
+    ...{ service: 'test', version: 1, fallsBack, utcOffsetMs: 0, privileged: nobody, usesOnlyRangerGroups: false },
+    ...{ tagPolicies: [], tagged: [], zones: [], roles: [], userGroups: [], auditFilters: [] },
+    policies: policies.map(({ path, isRecursive = true, allow, deny }, at) => ({
+      ...{ id: at + 1, version: 1, name: path, priority: 0, isAudited: true, zone: '', conditions: [] },
+      resources: [{ values: [path], isRecursive, isExcludes: false }],
+      ...{ allow: items(allow), deny: items(deny), allowExceptions: [], denyExceptions: [], deniesAllElse: false },
+    })),
+  };
+  const text = Buffer.from(JSON.stringify(set));
+  return { digest: Buffer.from(blake3(text)).toString('hex'), policies: text };
+}

@@ -1,0 +1,159 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { isFailure } from '@rfs/base/failure';
+import { callerOf, Harness, type User } from '../harness.fixture.js';
+import { Access, CommandKind, explainAccess, getAccess, getFileInfo, isStillValid, mayList, treeAt } from '../index.js';
+import type { Directory } from '../inodes/inode.js';
+import { NOBODY } from '../permissions/caller.js';
+import { getContentSummary } from '../reads/content-summary.js';
+import { openStored } from '../reads/stored-namespace.js';
+import { policiesCommand, type SimplePolicy } from './policies.fixture.js';
+import { policiesOf } from './stored-policies.js';
+
+const DENIED = 'AccessControlException';
+const ALICE_ALL = { users: ['alice'], access: Access.ALL };
+
+/** Everything below /open is open to all by its mode, and everything below /closed to nobody. */
+function withPolicies(policies: readonly SimplePolicy[], fallsBack = true): Harness {
+  const harness = Harness.made();
+  harness.run('root', CommandKind.MKDIRS, { path: '/closed', mode: 0o700 });
+  for (const path of ['/open', '/open/a', '/open/a/secret', '/open/a/secret/x', '/closed/a', '/closed/a/x']) {
+    harness.run('root', CommandKind.MKDIRS, { path, mode: 0o777 });
+  }
+  assert.equal(harness.run('root', CommandKind.SET_POLICIES, policiesCommand(policies, fallsBack)), true);
+  return harness;
+}
+
+function may({ machine }: Harness, user: User, path: string, access: Access = Access.READ_EXECUTE): boolean {
+  return getAccess(treeAt(machine.tree, path), callerOf(user), path, access) === true;
+}
+
+function directoryAt({ machine: { tree } }: Harness, path: string): Directory {
+  return tree.byId((getFileInfo(tree, NOBODY, path) as { id: number }).id) as Directory;
+}
+
+test('a policy opens a path below a closed directory, and modes decide the rest', () => {
+  const harness = withPolicies([{ path: '/closed/a', allow: ALICE_ALL }]);
+  assert.deepEqual(
+    [may(harness, 'alice', '/closed/a'), may(harness, 'bob', '/closed/a'), may(harness, 'bob', '/open/a')],
+    [true, false, true],
+  );
+  assert.equal(harness.outcome('alice', CommandKind.MKDIRS, { path: '/closed/a/new/deep', mode: 0o755 }), true);
+  assert.equal(harness.outcome('bob', CommandKind.MKDIRS, { path: '/closed/a/other', mode: 0o755 }), DENIED);
+  assert.equal(harness.outcome('alice', CommandKind.SET_PERMISSION, { path: '/closed/a', mode: 0o700 }), DENIED);
+  const lists = (user: User, path: string) => mayList(harness.machine.tree, callerOf(user), directoryAt(harness, path));
+  assert.deepEqual(
+    [lists('alice', '/closed/a/x'), lists('alice', '/closed'), lists('bob', '/closed/a')],
+    [true, false, false],
+  );
+});
+
+test('without the fallback, what no policy allows is denied, but not to a superuser', () => {
+  const harness = withPolicies([{ path: '/', deny: { users: ['root'], access: Access.ALL } }], false);
+  assert.deepEqual([may(harness, 'bob', '/open'), may(harness, 'root', '/open')], [false, true]);
+});
+
+test('a denial covers the path in snapshots, and by its inode id', () => {
+  const harness = withPolicies([{ path: '/open/a/secret', deny: ALICE_ALL }]);
+  harness.run('root', CommandKind.ALLOW_SNAPSHOT, { path: '/open' });
+  harness.run('root', CommandKind.CREATE_SNAPSHOT, { path: '/open', name: 's' });
+  const byId = `/.reserved/.inodes/${directoryAt(harness, '/open/a/secret').id}`;
+  for (const path of ['/open/a/secret/x', '/open/.snapshot/s/a/secret', '/open/.snapshot/s/a/secret/x', byId]) {
+    assert.deepEqual([may(harness, 'alice', path), may(harness, 'bob', path)], [false, true], path);
+  }
+  assert.ok(may(harness, 'alice', '/open/.snapshot/s/a'));
+});
+
+test('a denial stops a recursive delete, a move to the trash and a content summary from above', () => {
+  const harness = withPolicies([{ path: '/open/a/secret', deny: ALICE_ALL }]);
+  const { tree } = harness.machine;
+  const summary = getContentSummary(tree, tree.store, callerOf('alice'), '/open');
+  assert.ok('scan' in summary && summary.scan.step(100));
+  assert.equal(
+    summary.scan.refusal?.message,
+    'Permission denied: user=alice, access=READ_EXECUTE, inode="/open/a/secret"',
+  );
+  const toTrash = { source: '/open/a', destination: '/trash', overwrite: false, toTrash: true };
+  assert.equal(harness.outcome('alice', CommandKind.RENAME2, toTrash), DENIED);
+  assert.equal(harness.outcome('alice', CommandKind.DELETE, { path: '/open', recursive: true }), DENIED);
+  assert.equal(harness.outcome('bob', CommandKind.DELETE, { path: '/open', recursive: true }), true);
+});
+
+test('modes must allow a whole recursive delete as soon as one directory is undecided', () => {
+  const top = { path: '/open/a', isRecursive: false, allow: ALICE_ALL };
+  const harness = withPolicies([top]);
+  harness.run('root', CommandKind.SET_PERMISSION, { path: '/open/a', mode: 0o755 });
+  assert.equal(harness.outcome('alice', CommandKind.DELETE, { path: '/open/a', recursive: true }), DENIED);
+  harness.run('root', CommandKind.SET_POLICIES, policiesCommand([{ ...top, isRecursive: true }]));
+  assert.equal(harness.outcome('alice', CommandKind.DELETE, { path: '/open/a', recursive: true }), true);
+});
+
+test('the scan of a large tree no longer counts after a change of the policies', () => {
+  const harness = withPolicies([]);
+  const { tree, appliedIndex } = harness.machine;
+  const directory = directoryAt(harness, '/open');
+  const isValid = () => isStillValid(tree, { inodeId: directory.id, appliedIndex }, directory);
+  harness.run('root', CommandKind.SET_POLICIES, { digest: policiesCommand([]).digest });
+  assert.ok(isValid());
+  harness.run('root', CommandKind.SET_POLICIES, policiesCommand([{ path: '/open', deny: ALICE_ALL }]));
+  assert.ok(!isValid());
+});
+
+test('a change is decided with the address and the time in the log', () => {
+  const period = [0, 2_000_000] as const;
+  const conditions = [
+    { kind: 'address', exact: ['10.0.0.1'], prefixes: [] },
+    { kind: 'schedules', schedules: [{ period, recurrences: [] }] },
+  ] as const;
+  const harness = withPolicies([{ path: '/closed', allow: { ...ALICE_ALL, conditions } }]);
+  const make = (path: string, header: object) =>
+    !isFailure(harness.run('alice', CommandKind.MKDIRS, { path, mode: 0o755 }, header));
+  assert.deepEqual(
+    [make('/closed/1', {}), make('/closed/2', { clientMachine: '10.0.0.2' }), make('/closed/3', { timeMs: 2_000_001 })],
+    [true, false, false],
+  );
+  assert.deepEqual(
+    harness.machine.decisions
+      .at(harness.log.length)
+      .map(({ request, resource, allowed }) => [request.path, resource, allowed]),
+    [['/closed', '/closed/3', false]],
+  );
+});
+
+test('policies of many rows survive a restart and invalid commands, and leave no row when they are removed', () => {
+  const harness = withPolicies([]);
+  harness.run('root', CommandKind.SET_POLICIES, { digest: '' });
+  const without = harness.rows();
+  const many = Array.from({ length: 500 }, (_, at) => ({ path: at < 499 ? `/${at}` : '/open', deny: ALICE_ALL }));
+  harness.run('root', CommandKind.SET_POLICIES, policiesCommand(many));
+  for (const invalid of [{ digest: 'other' }, { digest: 'other', policies: Buffer.from('{"zones":') }]) {
+    assert.equal(harness.outcome('root', CommandKind.SET_POLICIES, invalid), 'IOException');
+  }
+  harness.restart();
+  assert.ok(!may(harness, 'alice', '/open'));
+  const stored = openStored(harness.store);
+  assert.equal(stored && policiesOf(stored.tree)?.engine.set.policies.length, 500);
+  harness.run('root', CommandKind.SET_POLICIES, policiesCommand(many.slice(0, 1)));
+  harness.run('root', CommandKind.SET_POLICIES, { digest: '' });
+  assert.deepEqual(harness.rows(), without);
+  assert.ok(may(harness, 'alice', '/open'));
+});
+
+test('an explanation names the policy or the mode that decides', () => {
+  const harness = withPolicies([
+    { path: '/closed/a', allow: { users: ['alice'], access: Access.READ } },
+    { path: '/open/a', deny: ALICE_ALL },
+  ]);
+  const explain = (path: string) => {
+    const found = explainAccess(harness.machine.tree, callerOf('alice'), path);
+    return isFailure(found) ? found : found.map(({ action, allowed, reason }) => `${action} ${allowed}: ${reason}`);
+  };
+  const closed = 'false: the mode of /closed, root:supergroup:drwx------';
+  assert.deepEqual(explain('/closed/a'), [
+    'reach true: no policy denies execute',
+    'list true: policy 1 "/closed/a", on /closed/a',
+    `create inside ${closed}`,
+    `remove ${closed}`,
+  ]);
+  assert.deepEqual(explain('/open/a/missing'), ['reach false: policy 2 "/open/a", on /open/a']);
+});

@@ -1,0 +1,89 @@
+import { ByteReader, ByteWriter } from '@rfs/base/bytes';
+import type { StoreReader, StoreWriter } from '@rfs/base/store';
+import { type AccessRequest, PolicyEngine, type Verdict } from '@rfs/ranger/engine';
+import { Keys, Table } from '../rows/keys.js';
+import type { Authorizer } from '../tree/authorizer.js';
+import type { Tree } from '../tree/tree.js';
+
+/** The limit for the policies' text, which is one entry of the log. A simple policy takes about 400 bytes. */
+export const MAX_POLICY_BYTES = 16 << 20;
+/** Remote stores do not like large rows. */
+const PIECE_BYTES = 32 << 10;
+
+/** The first row of the table. */
+interface Header {
+  readonly digest: string;
+  readonly sinceIndex: number;
+  /** When the source had these policies the last time. Wall clock of the leader, ms since the epoch. */
+  readonly confirmedMs: number;
+  readonly lengthBytes: number;
+}
+
+/** Ranger's policies, as the store has them. */
+export class StoredPolicies implements Authorizer {
+  readonly header: Header;
+  readonly engine: PolicyEngine;
+  readonly sinceIndex: number;
+  readonly fallsBack: boolean;
+
+  constructor(header: Header, engine: PolicyEngine) {
+    this.header = header;
+    this.engine = engine;
+    this.sinceIndex = header.sinceIndex;
+    this.fallsBack = engine.set.fallsBack;
+  }
+
+  /** Undefined for a store without policies. The engine of `known` is used again if it has the same ones. */
+  static load(store: StoreReader, known?: StoredPolicies): StoredPolicies | undefined {
+    const keys = new Keys();
+    const row = store.get(keys.small(Table.ACCESS_POLICIES, 0));
+    if (row === undefined) return undefined;
+    const reader = new ByteReader(row);
+    const numbers = { sinceIndex: reader.int64(), confirmedMs: reader.int64(), lengthBytes: reader.uint32() };
+    const header = { ...numbers, digest: reader.utf8(reader.remaining) };
+    if (known?.header.digest === header.digest) return new StoredPolicies(header, known.engine);
+    const text = new Uint8Array(header.lengthBytes);
+    for (let at = 0; at < text.length; at += PIECE_BYTES) text.set(store.get(pieceKey(keys, at)) as Uint8Array, at);
+    return new StoredPolicies(header, engineOf(text));
+  }
+
+  decide(request: AccessRequest): Verdict | undefined {
+    return this.engine.decide(request);
+  }
+
+  /** Writes the header and, if it is given, the text. */
+  save(writer: StoreWriter, text: Uint8Array = new Uint8Array(0)): void {
+    const keys = new Keys();
+    const { sinceIndex, confirmedMs, lengthBytes, digest } = this.header;
+    const row = new ByteWriter(128);
+    row.int64(sinceIndex);
+    row.int64(confirmedMs);
+    row.uint32(lengthBytes);
+    row.utf8(digest);
+    writer.put(keys.small(Table.ACCESS_POLICIES, 0), row.written());
+    for (let at = 0; at < text.length; at += PIECE_BYTES) {
+      writer.put(pieceKey(keys, at), text.subarray(at, at + PIECE_BYTES));
+    }
+  }
+
+  /** Deletes all rows. */
+  remove(writer: StoreWriter): void {
+    const keys = new Keys();
+    writer.delete(keys.small(Table.ACCESS_POLICIES, 0));
+    for (let at = 0; at < this.header.lengthBytes; at += PIECE_BYTES) writer.delete(pieceKey(keys, at));
+  }
+}
+
+/** The policies that decide in a tree; undefined without any. */
+export function policiesOf({ authorizer }: Tree): StoredPolicies | undefined {
+  return authorizer instanceof StoredPolicies ? authorizer : undefined;
+}
+
+/** Throws a SyntaxError or a TypeError if the text is not a PolicySet. */
+export function engineOf(text: Uint8Array): PolicyEngine {
+  return new PolicyEngine(JSON.parse(new ByteReader(text).utf8(text.length)));
+}
+
+function pieceKey(keys: Keys, offsetBytes: number): Uint8Array {
+  return keys.small(Table.ACCESS_POLICIES, 1 + offsetBytes / PIECE_BYTES);
+}

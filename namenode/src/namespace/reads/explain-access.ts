@@ -1,0 +1,89 @@
+import { isFailure } from '@rfs/base/failure';
+import { type Directory, type Inode, InodeKind, pathOf } from '../inodes/inode.js';
+import { Access } from '../permissions/access.js';
+import { authorize, authorizeTraversal, firstClosed, type Outcome, subjectIn } from '../permissions/authorization.js';
+import { type Caller, NOBODY } from '../permissions/caller.js';
+import { attributes } from '../permissions/modes.js';
+import { checkSticky } from '../permissions/permissions.js';
+import { PathUse, resolvePath } from '../permissions/resolve.js';
+import type { Refusal } from '../refusal.js';
+import type { ResolvedPath } from '../tree/resolved-path.js';
+import type { Tree } from '../tree/tree.js';
+import { accessListText } from './xattrs.js';
+
+/** Whether something is allowed, and what decides that. */
+interface Answer {
+  readonly allowed: boolean;
+  readonly by: 'superuser' | 'policy' | 'no policy' | 'acl' | 'mode';
+  /** For people: the policy, or the inode with its mode and its ACL. */
+  readonly reason: string;
+}
+
+export interface ExplainedAccess extends Answer {
+  readonly action: string;
+}
+
+/** An action, and the check that it needs: an access to the inode with the first `depth` components. */
+type Check = readonly [action: string, inode: Inode, depth: number, access: Access];
+
+/** What a caller may do at a path, and why. If they cannot reach it, the answer does not tell what is there. */
+export function explainAccess(tree: Tree, caller: Caller, text: string): ExplainedAccess[] | Refusal {
+  const path = resolvePath(tree, NOBODY, text, PathUse.USE_LINK);
+  if (isFailure(path)) {
+    const own = resolvePath(tree, caller, text, PathUse.USE_LINK);
+    return isFailure(own) ? own : path;
+  }
+  const reach = { action: 'reach', ...explainTraversal(tree, caller, path) };
+  if (!reach.allowed) return [reach];
+  return [reach, ...checksAt(path).map((check) => ({ action: check[0], ...explainCheck(tree, caller, path, check) }))];
+}
+
+function checksAt({ last, dirs, depth, parent }: ResolvedPath): Check[] {
+  if (last === undefined) return [['create', dirs.at(-1) as Directory, dirs.length - 1, Access.WRITE]];
+  const isDirectory = last.kind === InodeKind.DIRECTORY;
+  const checks: Check[] = [
+    isDirectory ? ['list', last, depth, Access.READ_EXECUTE] : ['read', last, depth, Access.READ],
+    [isDirectory ? 'create inside' : 'write', last, depth, Access.WRITE],
+  ];
+  return parent === undefined ? checks : [...checks, ['remove', parent, depth - 1, Access.WRITE]];
+}
+
+const SUPERUSER: Answer = { allowed: true, by: 'superuser', reason: 'nothing is checked for a superuser' };
+
+function explainTraversal(tree: Tree, caller: Caller, path: ResolvedPath): Answer {
+  if (caller.superuser) return SUPERUSER;
+  if (tree.authorizer !== undefined) {
+    const denial = authorizeTraversal(tree, caller, path);
+    return denial ? byPolicy(denial) : { allowed: true, by: 'no policy', reason: 'no policy denies execute' };
+  }
+  const closed = firstClosed(tree, caller, path.dirs);
+  if (closed !== undefined) return byMode(tree, closed, false);
+  return { allowed: true, by: 'mode', reason: 'all directories above it may be passed' };
+}
+
+function explainCheck(tree: Tree, caller: Caller, path: ResolvedPath, [action, inode, depth, access]: Check): Answer {
+  if (caller.superuser) return SUPERUSER;
+  if (action === 'remove' && checkSticky(tree.names, caller, inode, path.last as Inode, path.text) !== undefined) {
+    return { allowed: false, by: 'mode', reason: `the sticky bit of ${path.parentText}` };
+  }
+  if (tree.authorizer !== undefined) {
+    const outcome = authorize(tree, caller, subjectIn(path, depth, inode), access);
+    if (outcome.verdict !== undefined || !tree.authorizer.fallsBack) return byPolicy(outcome);
+  }
+  const closed = firstClosed(tree, caller, path.dirs);
+  return byMode(tree, closed ?? inode, closed === undefined && caller.mayByMode(inode, access, tree));
+}
+
+function byPolicy({ allowed, verdict, request }: Outcome): Answer {
+  if (verdict === undefined) return { allowed, by: 'no policy', reason: 'no policy allows it, and modes do not count' };
+  const { policyId, policyName } = verdict;
+  const policy = policyId < 0 ? "Ranger's super.users or super.groups" : `policy ${policyId} "${policyName}"`;
+  return { allowed, by: 'policy', reason: `${policy}, on ${request.path}` };
+}
+
+function byMode(tree: Tree, inode: Inode, allowed: boolean): Answer {
+  const mode = `${pathOf(inode)}, ${attributes(tree.names, inode)}`;
+  const acl = accessListText(tree, inode);
+  if (acl === null || acl.startsWith('default:')) return { allowed, by: 'mode', reason: `the mode of ${mode}` };
+  return { allowed, by: 'acl', reason: `the ACL of ${mode} with ${acl}` };
+}

@@ -1,0 +1,101 @@
+import { hostname } from 'node:os';
+import { type Config, namenodeOptions as options } from '@rfs/base/config';
+import type { Lifecycle } from '@rfs/base/lifecycle';
+import { RangerAudit } from '@rfs/ranger/audit';
+import type { PolicyEngine } from '@rfs/ranger/engine';
+import { undecidablePolicies } from '@rfs/ranger/policies';
+import { PolicyGate } from '../../clients/index.js';
+import type { PolicyStatus } from '../../endpoints/index.js';
+import { type Decision, policiesOf } from '../../namespace/index.js';
+import type { Proposer } from '../../runtime/index.js';
+import { openAuditFile } from '../audit.js';
+import type { NamenodeCore } from '../core.js';
+import type { NamenodeEnv } from '../env.js';
+import { PolicyPoller, type PollerSettings } from './poller.js';
+import { policySourceOf } from './source.js';
+
+/** The gate for calls, with Ranger's audit log if the settings name a file for it. */
+export async function openPolicyGate(
+  config: Config,
+  { clock, log, random }: NamenodeEnv,
+  { machine, metrics }: NamenodeCore,
+  lifecycle: Lifecycle,
+): Promise<PolicyGate> {
+  const isRequired = (config.get(options.rangerAuthorizer) ?? config.get(options.policyFile)) !== undefined;
+  const path = config.get(options.rangerAuditFile);
+  if (path === undefined) return new PolicyGate({ machine, clock, isRequired, audit: undefined });
+  const file = await openAuditFile(path, config, log, lifecycle);
+  metrics.measureTotal(
+    'rfs_ranger_audit_lines_lost_total',
+    "Lines of Ranger's audit log that could not be written, because its disk is full or too slow",
+    () => file.lost,
+  );
+  const id = Buffer.from(random.fork('Ranger audit').bytes(16)).toString('hex');
+  const records = new RangerAudit({ hostName: hostname(), clusterName: config.get(options.rangerClusterName), id });
+  const audit = (operation: string, decision: Decision): void => {
+    const policies = policiesOf(machine.tree);
+    const line = policies && records.lineOf(policies.engine, operation, decision);
+    if (line !== undefined) file.write(`${line}\n`);
+  };
+  return new PolicyGate({ machine, clock, isRequired, audit });
+}
+
+/** Starts to poll for policies, if the settings name a source. Returns what reads their status. */
+export function startPolicies(
+  config: Config,
+  env: NamenodeEnv,
+  { machine, group, metrics }: NamenodeCore,
+  proposer: Proposer,
+  lifecycle: Lifecycle,
+): () => PolicyStatus | undefined {
+  const { clock, log } = env;
+  const source = policySourceOf(config, env);
+  const intervalMs = config.get(options.rangerPollMs);
+  let poller: PolicyPoller | undefined;
+  if (source !== undefined || config.get(options.dropsPolicies)) {
+    const settings = { source, intervalMs, plugin: pluginSettingsOf(config) };
+    poller = new PolicyPoller({ group, machine, proposer, clock, log }, settings);
+    lifecycle.add('PolicyPoller', () => poller?.close());
+  }
+  if (source !== undefined) {
+    metrics.measure(
+      'rfs_policies_age_seconds',
+      'Time since the source of the access policies last confirmed those in force; +Inf before the first ones',
+      () => (clock.nowMs() - (policiesOf(machine.tree)?.header.confirmedMs ?? Number.NEGATIVE_INFINITY)) / 1000,
+    );
+    metrics.measure(
+      'rfs_policies_version',
+      "Ranger's version of the access policies in force; -1 before the first ones",
+      () => policiesOf(machine.tree)?.engine.set.version ?? -1,
+    );
+    metrics.measureTotal(
+      'rfs_policies_failed_polls_total',
+      'Attempts of this namenode to update the access policies that have failed',
+      () => poller?.failureCount ?? 0,
+    );
+  }
+  const undecidable = new WeakMap<PolicyEngine, readonly string[]>();
+  return () => {
+    const stored = policiesOf(machine.tree);
+    const polling = { source: source?.name, intervalMs, error: poller?.error };
+    if (stored === undefined) return source && { ...polling, inForce: undefined };
+    const { engine, header } = stored;
+    const { version, policies, tagPolicies } = engine.set;
+    const found = undecidable.get(engine) ?? undecidablePolicies(engine.set);
+    undecidable.set(engine, found);
+    const count = policies.length + tagPolicies.length;
+    return { ...polling, inForce: { version, count, confirmedMs: header.confirmedMs, undecidable: found } };
+  };
+}
+
+function pluginSettingsOf(config: Config): PollerSettings['plugin'] {
+  const rangerGroups = config.get(options.usesRangerGroups) ? 'added' : 'none';
+  return {
+    fallsBack: config.get(options.rangerFallback) ?? config.get(options.policyFile) !== undefined,
+    clusterName: config.get(options.rangerClusterName),
+    clusterType: config.get(options.rangerClusterType),
+    superUsers: config.get(options.rangerSuperUsers),
+    superGroups: config.get(options.rangerSuperGroups),
+    rangerGroups: config.get(options.usesOnlyRangerGroups) ? 'only' : rangerGroups,
+  };
+}
