@@ -38,6 +38,13 @@ describe('rfs dfsadmin on a cluster', () => {
     assert.equal(racks[0]?.nodes.length, 2);
   });
 
+  test('-fetchImage saves an image of Apache with the newest change', async () => {
+    await rfs('fs', '-mkdir', '/in-the-image');
+    const { path } = JSON.parse(await told('--json', '-fetchImage', cluster.description.conf)) as { path: string };
+    assert.match(path, /\/fsimage_\d{19}$/);
+    assert.match(readFileSync(path, 'latin1'), /^HDFSIMG1.*in-the-image/s);
+  });
+
   test('-report shows only the lists that were asked for', async () => {
     assert.match(await told('-report', '-dead'), /-\nDead datanodes \(0\):\n\n$/);
     assert.match(await told('-report', '-live'), /\nLive datanodes \(2\):\n\nName: /);

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { Config } from '@rfs/base/config';
+import { StartRefused } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Store } from '@rfs/base/store';
@@ -44,7 +45,10 @@ export async function openFinalState(
       );
       await replay(journal, store);
     }
-    return { namespace: openStored(store) as StoredNamespace, isSoleVoter: isSoleVoterIn(journal) };
+    const namespace = openStored(store);
+    if (namespace === undefined)
+      throw new StartRefused(`${directories.first} has no file system of rfs. Check the configuration`);
+    return { namespace, isSoleVoter: isSoleVoterIn(journal) };
   });
 }
 

@@ -5,8 +5,8 @@
 seed=${1:-1} steps=${2:-300}
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$here/adoption_lib.sh"
-apache_pid=
-cleanup() { [ -z "$apache_pid" ] || kill -KILL "$apache_pid"; }
+source "$here/daemons_lib.sh"
+cleanup() { stop_all; }
 namenode() { "$rfs" namenode --conf "$CLUSTER/namenode1/conf" "$@"; }
 hdfs() { hadoop "org.apache.hadoop.hdfs.$1" "${@:2}"; }
 # Apache counts quotas anew at each start, and then takes equal attributes for different ones.
@@ -45,15 +45,8 @@ image=$(sed -n 's/^  \(.*fsimage_.*\)/\1/p' "$work/exported")
 hdfs server.namenode.FsImageValidation "$image" > "$work/validation" 2>&1 || wrong "FsImageValidation: $(tail "$work/validation")"
 ok "FsImageValidation finds nothing"
 
-printf 'log4j.rootLogger=WARN,out\nlog4j.appender.out=org.apache.log4j.ConsoleAppender\nlog4j.appender.out.layout=org.apache.log4j.SimpleLayout\n' > "$work/log4j.properties"
-java -Xmx500m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "-Dlog4j.configuration=file:$work/log4j.properties" -cp "$(CONF=$CLUSTER/namenode1/conf jars)" \
-  org.apache.hadoop.hdfs.server.namenode.NameNode > "$work/apache.log" 2>&1 &
-apache_pid=$!
-serves() {
-  kill -0 "$apache_pid" || wrong "Apache's namenode has ended: $(tail -n 20 "$work/apache.log")"
-  curl -sf "$WEB/jmx?qry=Hadoop:service=NameNode,name=FSNamesystemState" | tr -d '\n' | grep -E '"FSState" : "Operational"' | grep '"NumLiveDataNodes" : 3' > /dev/null || { sleep 1; false; }
-}
-wait_for serves
+start apache apache "$CLUSTER/namenode1/conf" server.namenode.NameNode
+wait_for while_running serves 3
 stable > "$work/after"
 diff "$work/before" "$work/after" >&2 || wrong "Apache shows something else"
 ok "Apache shows the same $(wc -l < "$work/after") facts, with $(grep -c '^snapshot ' "$work/after") snapshots"
@@ -72,7 +65,5 @@ diff <(present "$work/worked") <(present "$work/thawed") >&2 || wrong "the delet
 ! grep -E 'NullPointer|IllegalState|IndexOutOfBounds|AssertionError' "$work/apache.log" >&2 || wrong "an exception in Apache's namenode"
 ok "Apache goes on, and deletes all snapshots. It has $(total FilesTotal) inodes for $(grep -c '^inode ' "$work/thawed") paths"
 
-kill -KILL "$apache_pid"
-wait "$apache_pid" 2> /dev/null || true
-apache_pid=
+stop KILL apache
 refused "a second export would undo Apache's changes" 'just start it again' namenode --export --force

@@ -58,6 +58,7 @@ export async function migrateStore(
   try {
     const directories = await openNameDirectories(config, env, lifecycle);
     const { source } = await openSource(config, env, directories, lifecycle);
+    if (source.position.index === 0) throw new StartRefused(`the old store (${withoutPassword(from)}) is empty`);
     const target =
       to === LOCAL_STORE
         ? await localTarget(env.disk, directories.first)
@@ -84,8 +85,6 @@ export async function openSource(
     );
   const local = url === '' ? await openLocal(await openStateDirectory(env.disk, directories.first, env)) : undefined;
   const source = local ? localSource(local) : await remoteSource(await connect(config, env, url, lifecycle));
-  if (source.position.index === 0)
-    throw new StartRefused(`the old store (${withoutPassword(url || LOCAL_STORE)}) is empty`);
   await withJournal(env, directories.journal, async (journal) =>
     checkJournal(journal, directories.journal, source.position),
   );
@@ -144,7 +143,7 @@ export async function copyState(source: Source, target: Target, progress: Migrat
 function checkJournal(journal: Journal, directory: string, state: Position): void {
   const { firstIndex, lastIndex } = journal;
   const clusterId = rosterIn(journal)?.clusterId;
-  if (hasEntry(journal, state) && clusterId === state.clusterId) return;
+  if (state.index === 0 ? firstIndex <= 1 : hasEntry(journal, state) && clusterId === state.clusterId) return;
   throw new StartRefused(
     `the old store holds cluster ${state.clusterId} up to log entry ${state.index}, which is not in the journal in ${directory} ` +
       `(cluster ${clusterId ?? 'none'}, entries ${firstIndex} to ${lastIndex}). Check ${options.store.key}, and run this ` +
