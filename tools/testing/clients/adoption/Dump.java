@@ -74,6 +74,7 @@ public class Dump {
     });
     if (status.isFile()) {
       print("blocks", path, () -> fs.getClient().getLocatedBlocks(name, 0, Long.MAX_VALUE / 2).getLocatedBlocks().stream()
+          .filter(each -> present || status.getLen() > 0)
           .map(each -> present ? each.getBlock().getLocalBlock() + ":" + each.getBlockSize() : each.getBlock().getBlockName()).toList());
       print("content", path, () -> {
         try (var in = fs.open(path)) {
