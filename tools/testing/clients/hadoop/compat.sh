@@ -7,7 +7,7 @@ cd "$project"
 [ -z "${FEDERATION:-}" ] || export RFS_NAMENODE=$clients/federation/namenode.sh RFS_DATANODE=$clients/federation/datanode.sh
 export RFS_NAMENODE=${RFS_NAMENODE:-$rfs namenode}
 list=$compat/classes/${1:-first.txt}
-[ "${1:-}" != short-circuit.txt ] || use_libhadoop
+case ${1:-} in short-circuit.txt | caching.txt) use_libhadoop;; esac
 RFS_COMPAT_DIR=$work/compat "$compat/check.sh" "$TARGET" "$list" | tee "$work/compat.out" || wrong "$(tail -1 "$work/compat.out")"
 [ -z "${storage[*]}" ] || [ -s "$MARKED" ] || wrong "no cluster has got the storage settings"
 ok "Apache's test classes: $(tail -1 "$work/compat.out")"
