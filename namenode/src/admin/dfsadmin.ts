@@ -2,7 +2,7 @@ import { failure } from '@rfs/protocol/exceptions';
 import type { ClientMethod, RequestOf } from '@rfs/protocol/service';
 import type { Calls, Handler } from '../clients/index.js';
 import type { HostManager } from '../datanodes/index.js';
-import { checkSuperuser, NEWEST_VERSION } from '../namespace/index.js';
+import { checkSuperuser, NEWEST_VERSION, runningTrial, type StateMachine } from '../namespace/index.js';
 import type { MetaSaveDeps } from './metasave/metasave.js';
 
 export interface DfsAdminDeps extends MetaSaveDeps {
@@ -16,6 +16,11 @@ export interface DfsAdminDeps extends MetaSaveDeps {
 const MAX_BANDWIDTH_BYTES = 1024 ** 4;
 
 const NOT_IN_SAFE_MODE = failure('IOException', 'Safe mode should be turned ON in order to create namespace image.');
+
+/** False during a trial, and while the log is written in an older version than this program knows. */
+export function isUpgradeFinalized({ state, tree }: StateMachine): boolean {
+  return state.version >= NEWEST_VERSION && runningTrial(tree.store) === undefined;
+}
 
 /** FSNamesystem.getFailedStorageCommand. */
 function restoreOperation({ arg }: RequestOf<'restoreFailedStorage'>): string {
@@ -95,7 +100,7 @@ export const dfsAdminCalls = {
     audit: { command: 'finalizeUpgrade' },
     handler: refused(
       'finalizeUpgrade',
-      'There is nothing to finalize: an upgrade ends by itself once all namenodes run the newer version. See "rfs haadmin -status".',
+      'An upgrade of rfs ends by itself once all namenodes run the newer version. "rfs adopt --finalize" ends a trial.',
     ),
   },
   upgradeStatus: {
@@ -103,7 +108,7 @@ export const dfsAdminCalls = {
     target: 'ANY',
     audit: 'NONE',
     handler: ({ machine }, _request, _context, _caller, sink) =>
-      sink.reply({ upgradeFinalized: machine.state.version >= NEWEST_VERSION }),
+      sink.reply({ upgradeFinalized: isUpgradeFinalized(machine) }),
   },
   setBalancerBandwidth: {
     route: 'CHANGE',

@@ -23,7 +23,7 @@ export {
 export type { BlockCause } from './causes.js';
 export { clusterCalls } from './cluster.js';
 export { corruptFileCalls, corruptFilesOfAll } from './corrupt-files.js';
-export { dfsAdminCalls } from './dfsadmin.js';
+export { dfsAdminCalls, isUpgradeFinalized } from './dfsadmin.js';
 export { Exports, NEEDS_PLACES, type RunningExport, type StartExport } from './export/exports.js';
 export { type ExportedState, type ExportRequest, exportCaller, FORMATS, type Format } from './export/job.js';
 export { exportStores } from './export/stores.js';

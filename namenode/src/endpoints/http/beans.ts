@@ -81,7 +81,7 @@ async function nameNodeInfo(from: NamenodeSnapshot): Promise<JmxObject> {
     Version: `${from.version}, rfs`,
     BlockPoolId: from.filesystem?.blockPoolId ?? '',
     ClusterId: from.filesystem?.clusterId ?? '',
-    UpgradeFinalized: from.isUpgraded,
+    UpgradeFinalized: from.isUpgradeFinalized,
     HighestPriorityLowRedundancyReplicatedBlocks: replicated.highestPriorityLowRedundancyBlocks,
     HighestPriorityLowRedundancyECBlocks: stats.groups.highestPriorityLowRedundancyBlocks,
     Used: stats.usedBytes,

@@ -1,14 +1,8 @@
 import type { Clock } from '@rfs/base/env';
 import { type ProcessActivity, RecentAverage } from '@rfs/base/metrics';
+import { isUpgradeFinalized } from '../../admin/index.js';
 import { type BlockManager, type Datanode, StorageType } from '../../blocks/index.js';
-import {
-  countTokens,
-  countZones,
-  NEWEST_VERSION,
-  retainedSpace,
-  runningTrial,
-  type StateMachine,
-} from '../../namespace/index.js';
+import { countTokens, countZones, retainedSpace, runningTrial, type StateMachine } from '../../namespace/index.js';
 import type { FairCallQueue } from '../../routing/index.js';
 import type { MethodTotals } from '../metrics.js';
 import { percentUsed } from './percents.js';
@@ -91,7 +85,7 @@ export class MachineView implements NamenodeView {
       deletesFromMs: fixed.deletesFromMs,
       process: fixed.process,
       corruptFiles: fixed.corruptFiles,
-      isUpgraded: machine.state.version >= NEWEST_VERSION,
+      isUpgradeFinalized: isUpgradeFinalized(machine),
       lastTransitionMs: fixed.lastTransitionMs(),
       filesystem: machine.identity,
       safeMode: blocks.safeMode.on ? blocks.safeModeTip(monotonicMs) : undefined,

@@ -53,7 +53,7 @@ export const SNAPSHOT: NamenodeSnapshot = {
   deletesFromMs: 1795263601297,
   process: new ProcessActivity(new VirtualClock()),
   corruptFiles: async () => [],
-  isUpgraded: true,
+  isUpgradeFinalized: true,
   lastTransitionMs: 0,
   filesystem: { clusterId: 'CID-8e2c054c', blockPoolId: 'BP-2118960127-127.0.0.1-1795263595472' },
   safeMode: undefined,

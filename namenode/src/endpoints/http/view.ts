@@ -120,8 +120,7 @@ export interface NamenodeSnapshot {
   readonly process: ProcessActivity;
   /** Lines about the first blocks without a good replica; undefined while the namespace cannot be read. */
   readonly corruptFiles: () => Promise<readonly string[] | undefined>;
-  /** False while the log is still written in an older version than this node's program knows. */
-  readonly isUpgraded: boolean;
+  readonly isUpgradeFinalized: boolean;
   /** The time of the last change of the role; 0 if it never changed. */
   readonly lastTransitionMs: number;
   /** Undefined until the filesystem was created. */
