@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import {
   bannedCalls,
+  constantGauges,
   describe,
   type Finding,
   importCycles,
@@ -30,6 +31,7 @@ const RULES: Readonly<Record<string, (project: Project) => Finding[]>> = {
   'every seam of the table is there': staleSeams,
   'nothing unfinished is left': leftovers,
   'no retired word is in the code': retiredWords,
+  'no JMX attribute is a constant': constantGauges,
   'no list is spread into arguments': spreadArguments,
   'dependencies are named one by one': spreadDependencies,
   'no files import each other in a circle': importCycles,

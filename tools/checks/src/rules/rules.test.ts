@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { makeSource } from '../source/index.js';
 import {
   bannedCalls,
+  constantGauges,
   describe,
   type Finding,
   importCycles,
@@ -220,6 +221,21 @@ test('a list may be spread into an array or an object, but not into arguments', 
   const lines = ['Math.max(0,\n...all);', 'all.push({ ...one }, [...all]);', 'all.push(...more);', "all.push('...');"];
   const findings = spreadArguments(project({ 'namenode/src/a.ts': lines.join('\n') }));
   assert.deepEqual(offenders(findings), ['namenode/src/a.ts:1', 'namenode/src/a.ts:4']);
+});
+
+test('a JMX attribute may be measured, but not a constant', () => {
+  const lines = [
+    'A: { Used: used ?? 0,',
+    'CallQueueLength: 0,',
+    'AvgTime: javaDouble(0),',
+    'Finalized: true,',
+    'Max: MAX }',
+  ];
+  const findings = constantGauges(project({ 'datanode/src/endpoints/beans.ts': lines.join('\n') }));
+  assert.deepEqual(
+    offenders(findings),
+    [2, 3, 4, 5].map((line) => `datanode/src/endpoints/beans.ts:${line}`),
+  );
 });
 
 test('the text of an error is not compared', () => {
