@@ -5,9 +5,14 @@ import { rpcAddress } from './ports/addresses.js';
 /** The capacity of Hadoop's call queue with its ten handlers. */
 const BACKOFF_AT_CALLS = 1000;
 
+/** The key of an option, with the number of this namenode's RPC port if it has a place for one. */
+export function keyWithPort(config: Config, { key }: Option<unknown>): string {
+  return key.replace(PORT_IN_KEY, String(rpcAddress(config).port));
+}
+
 /** The settings of the call queue for this namenode's RPC port. Throws ConfigError. */
 export function callQueueSettings(config: Config): CallQueueSettings {
-  const keyOf = ({ key }: Option<unknown>): string => key.replace(PORT_IN_KEY, String(rpcAddress(config).port));
+  const keyOf = (option: Option<unknown>): string => keyWithPort(config, option);
   const get = <T>(option: Option<T>): T => config.suffixed({ ...option, key: keyOf(option) }) ?? config.get(option);
   /** Hadoop also reads some keys without a port (CallQueueManager). */
   const getAnyPort = <T>(option: Option<T>): T =>

@@ -1,15 +1,17 @@
-import { type Config, namenodeOptions as options } from '@rfs/base/config';
+import { type Config, namenodeOptions as options, PORT_IN_KEY } from '@rfs/base/config';
 import { Reconfiguration } from '@rfs/protocol/reconfiguration';
-import type { ActiveServices } from '../active/index.js';
+import { callQueueSettings, keyWithPort } from './call-queue-config.js';
 import { limitsFrom } from './config.js';
 import type { NamenodeEnv } from './env.js';
+import type { Services } from './services.js';
 
 /** Carries out `dfsadmin -reconfig namenode`. */
 export function reconfigurationOf(
   config: Config,
   { reread, clock, log }: NamenodeEnv,
-  active: ActiveServices,
+  services: Services,
 ): Reconfiguration {
+  const active = services.active.services;
   // All replicas take the protected directories from the log. A new leader puts its own setting there.
   const protect = async (newer: Config): Promise<boolean> => {
     const { protectedDirectories } = limitsFrom(newer);
@@ -18,5 +20,13 @@ export function reconfigurationOf(
     return true;
   };
   const steps = { [options.protectedDirectories.key]: protect };
+  // HDFS changes only backoff.enable in this way. The call queue takes all its settings together.
+  for (const option of Object.values(options).filter(({ key }) => key.includes(PORT_IN_KEY))) {
+    const key = keyWithPort(config, option);
+    steps[key] = async (newer) => {
+      if (newer.raw(key) !== config.raw(key)) services.routing.callQueue.configure(callQueueSettings(newer));
+      return false;
+    };
+  }
   return new Reconfiguration({ config, options, reread, clock, log, steps });
 }

@@ -56,7 +56,7 @@ test('the status says why a changed setting is not used, but is silent about tho
     [
       'This setting has no effect in rfs',
       'This key is not known',
-      'The daemon must be restarted to use this value',
+      'This value needs a restart of the daemon, unless one of the -refresh commands reads it',
       'rfs does not need this setting',
     ],
   );

@@ -23,7 +23,7 @@ interface ReconfigurationDeps {
   readonly clock: Clock;
   readonly log: Logger;
   /**
-   * By key, the work for an option that needs more than a new value. It runs in every reconfiguration, and resolves to
+   * By key, the work for a setting that needs more than a new value. It runs in every reconfiguration, and resolves to
    * true if it has changed something. If it rejects, the old value stays.
    */
   readonly steps: Readonly<Record<string, (newer: Config) => Promise<boolean>>>;
@@ -43,7 +43,7 @@ export class Reconfiguration {
   constructor(deps: ReconfigurationDeps) {
     this.deps = deps;
     const reconfigurable = Object.values(deps.options).filter((option) => option.reconfigurable);
-    this.properties = reconfigurable.map(({ key }) => key).sort();
+    this.properties = [...new Set([...reconfigurable.map(({ key }) => key), ...Object.keys(deps.steps)])].sort();
   }
 
   /** The last reconfiguration. Its start time is 0 if there was none. It has no end time while it runs. */
@@ -101,7 +101,7 @@ export class Reconfiguration {
       if (reason !== undefined) return `This setting has no effect in rfs. ${reason.replace(/\.$/, '')}`;
       if (needless.includes(name)) return 'rfs does not need this setting';
       if (misspelt.has(name)) return `This key is not known. A similar one is ${misspelt.get(name)}`;
-      return 'The daemon must be restarted to use this value';
+      return 'This value needs a restart of the daemon, unless one of the -refresh commands reads it';
     };
     return config
       .changesTo(newer)

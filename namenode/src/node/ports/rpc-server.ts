@@ -66,7 +66,7 @@ export async function openRpcServer(
     callers,
     listings: running.services.federation.blockListings,
   });
-  const settings = reconfigurationOf(config, env, running.services.active.services);
+  const settings = reconfigurationOf(config, env, running.services);
   addRefreshProtocols(table, { callers, settings, clock, refresh, federation: running.services.federation });
   recordActions(table, {
     leading: () => core.group.leading,

@@ -120,6 +120,13 @@ describe('daemons are reconfigured while they run', () => {
     await write('/accepted');
   });
 
+  test('the call queue of a namenode gets new settings, but no invalid ones', async () => {
+    const ipc = `ipc.${cluster.rpc.split(':')[1]}`;
+    assert.match(await reconfigure('namenode', { [`${ipc}.backoff.enable`]: 'true' }), /SUCCESS: .*backoff.enable/);
+    const weights = `${ipc}.faircallqueue.multiplexer.weights`;
+    assert.match(await reconfigure('namenode', { [weights]: '2,1' }), /FAILED: .*4 numbers are expected/s);
+  });
+
   test('a datanode takes fewer connections, and lets the running transfers end', async () => {
     const key = 'dfs.datanode.max.transfer.threads';
     const writersAt = async (): Promise<number> => {
