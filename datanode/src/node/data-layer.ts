@@ -17,6 +17,7 @@ import {
   type TransferCounters,
   TransferServer,
   type TransferService,
+  TransferShares,
 } from '../transfer/index.js';
 import type { DatanodeBase } from './base.js';
 import { BlockPool } from './block-pool.js';
@@ -32,6 +33,7 @@ import {
 import { recoverWith } from './recoveries.js';
 import { publishScanMetrics } from './scan-metrics.js';
 import {
+  bandwidths,
   diskBalancerSettings,
   reconstructionSettings,
   scanSettings,
@@ -144,6 +146,7 @@ export class DataLayer {
         settings,
         counters,
         balancing,
+        shares: new TransferShares(clock, context.network, config.live(bandwidths)),
         units,
         isPeer: (host, port) => peers.has(host, port),
         datanodeUuid,

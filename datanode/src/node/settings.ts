@@ -11,7 +11,13 @@ import {
   type VolumeChoosingPolicy,
   type VolumeLocation,
 } from '../store/index.js';
-import type { AccessSettings, ReconstructionSettings, SlowPeerLimits, TransferSettings } from '../transfer/index.js';
+import type {
+  AccessSettings,
+  Bandwidths,
+  ReconstructionSettings,
+  SlowPeerLimits,
+  TransferSettings,
+} from '../transfer/index.js';
 
 export function transferSettings(config: Config): TransferSettings {
   return {
@@ -23,6 +29,14 @@ export function transferSettings(config: Config): TransferSettings {
     syncOnClose: config.get(options.syncOnClose),
     pinning: config.get(options.blockPinning),
     useHostname: config.get(options.useHostname),
+  };
+}
+
+export function bandwidths(config: Config): Bandwidths {
+  return {
+    read: config.get(options.readBandwidth),
+    write: config.get(options.writeBandwidth),
+    transfer: config.get(options.transferBandwidth),
   };
 }
 

@@ -20,6 +20,7 @@ export { TrashEmptier } from './deleting/trash-emptier.js';
 export { isFileError, isMediaError } from './disk/disk-errors.js';
 export type { DiskTimeouts } from './disk/disk-queue.js';
 export type { BlockFile, FileSystem } from './disk/files.js';
+export { BACKGROUND } from './disk/files.js';
 export {
   blockFileName,
   type ReplicaFileName,

@@ -11,6 +11,7 @@ export { LocalReads } from './sending/local-reads.js';
 export { copyReplica } from './sending/replica-copier.js';
 export { TransferServer } from './server.js';
 export type { TransferCounters, TransferLatencies, TransferService, TransferSettings } from './service.js';
+export { type Bandwidths, TransferShares } from './shares.js';
 export { DomainServer } from './short-circuit/domain-server.js';
 export { ShortCircuitRegistry } from './short-circuit/registry.js';
 export { Connection, type TransferContext } from './wire/connection.js';

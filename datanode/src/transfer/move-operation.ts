@@ -8,7 +8,15 @@ import {
   Status,
 } from '@rfs/protocol/messages';
 import { Op } from '@rfs/protocol/transfer';
-import { type Block, blockText, createTemporary, moveToVolume, openForRead, type VolumeMove } from '../store/index.js';
+import {
+  BACKGROUND,
+  type Block,
+  blockText,
+  createTemporary,
+  moveToVolume,
+  openForRead,
+  type VolumeMove,
+} from '../store/index.js';
 import { connectToPeer } from './handshake.js';
 import { blockFromProto, checkStorable, formatFromProto, storageTypeFromProto } from './peers.js';
 import { BlockReceiver } from './receiving/block-receiver.js';
@@ -194,7 +202,14 @@ async function receiveFrom(service: TransferService, block: Block, request: OpRe
         deleteHint: request.delHint,
         syncOnClose: settings.syncOnClose,
         pinned: false,
-        throttle: (bytes) => balancing.take(bytes),
+        share: {
+          client: BACKGROUND,
+          take: (bytes, resume) => {
+            const delayMs = balancing.take(bytes);
+            if (delayMs > 0) service.clock.setTimer(delayMs, resume);
+            return delayMs === 0;
+          },
+        },
         wait: (delayMs, action) => service.clock.setTimer(delayMs, action),
       },
       false,

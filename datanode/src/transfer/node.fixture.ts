@@ -26,6 +26,7 @@ import { newCounters } from './counters.js';
 import { RemoteInternalBlocks } from './groups/remote-internal-blocks.js';
 import { TransferServer } from './server.js';
 import type { TransferCounters, TransferService } from './service.js';
+import { TransferShares } from './shares.js';
 import type { Connection, TransferContext } from './wire/connection.js';
 import { Connections } from './wire/connections.js';
 import { nodeNetwork } from './wire/node-sockets.js';
@@ -142,6 +143,7 @@ export class TestNode {
       settings,
       counters: node.counters,
       balancing: new Throttle(clock, 1e9),
+      shares: new TransferShares(clock, node.context.network, { read: 0, write: 0, transfer: 0 }),
       units: new RemoteInternalBlocks({ ...CLIENT_SETTINGS, dataTransferQops: security.qops ?? [] }, clock, () =>
         access.newEncryptionKey(POOL_ID),
       ),

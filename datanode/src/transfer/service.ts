@@ -9,6 +9,7 @@ import type { AccessControl } from './access.js';
 import type { ParityFindings } from './groups/parity-findings.js';
 import type { RemoteInternalBlocks } from './groups/remote-internal-blocks.js';
 import type { PeerLatencies } from './receiving/peer-latencies.js';
+import type { TransferShares } from './shares.js';
 import type { TransferContext } from './wire/connection.js';
 
 export interface TransferSettings {
@@ -80,6 +81,7 @@ export interface TransferService {
   readonly counters: TransferCounters;
   /** Limits the bandwidth of all moves of the balancer together. */
   readonly balancing: Throttle;
+  readonly shares: TransferShares;
   readonly units: RemoteInternalBlocks;
   /** True for the data port of a datanode of this cluster. No other address is connected to. */
   readonly isPeer: (host: string, port: number) => Promise<boolean>;

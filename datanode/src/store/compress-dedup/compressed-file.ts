@@ -149,8 +149,8 @@ export class CompressedFile implements ContentFile {
     this.header = header;
   }
 
-  read(into: Uint8Array, position: number, done: ReadDone): void {
-    this.readFromDisk(this.within(into, position), position).then(
+  read(into: Uint8Array, position: number, done: ReadDone, client?: string): void {
+    this.readFromDisk(this.within(into, position), position, client).then(
       (count) => done(null, count),
       (error: Error) => done(error, 0),
     );
@@ -174,14 +174,14 @@ export class CompressedFile implements ContentFile {
     return this.file.close();
   }
 
-  private async readFromDisk(into: Uint8Array, position: number): Promise<number> {
+  private async readFromDisk(into: Uint8Array, position: number, client: string | undefined): Promise<number> {
     if (into.length === 0) return 0;
     const { first, index } = this.spanOf(into, position);
-    const span = { first, index: await readBytes(this.file, index.length, indexAt(first)) };
+    const span = { first, index: await readBytes(this.file, index.length, indexAt(first), client) };
     if (this.isClosed) throw new Error(`${this.path} was closed during a read`);
     const storedBytes = span.index.length < index.length ? null : this.storedBytes(span);
     if (storedBytes === null) throw new DamageError(this.path, 'the index');
-    const stored = await readBytes(this.file, storedBytes, offsetIn(span, 0));
+    const stored = await readBytes(this.file, storedBytes, offsetIn(span, 0), client);
     if (this.decode(span, stored, into, position)) return into.length;
     throw new DamageError(this.path, `a frame between ${position} and ${position + into.length}`);
   }

@@ -81,10 +81,20 @@ export function longestMatch(format: ChecksumFormat, chunk: Uint8Array, sum: num
 }
 
 /** Reads up to `length` bytes at `position`. */
-export function readBytes(file: Pick<BlockFile, 'read'>, length: number, position: number): Promise<Buffer> {
+export function readBytes(
+  file: Pick<BlockFile, 'read'>,
+  length: number,
+  position: number,
+  client?: string,
+): Promise<Buffer> {
   const into = Buffer.allocUnsafeSlow(length);
   return new Promise((resolve, reject) => {
-    file.read(into, position, (error, count) => (error === null ? resolve(into.subarray(0, count)) : reject(error)));
+    file.read(
+      into,
+      position,
+      (error, count) => (error === null ? resolve(into.subarray(0, count)) : reject(error)),
+      client,
+    );
   });
 }
 

@@ -6,6 +6,8 @@ export type CallTimeout = 'waits' | 'leaves';
 
 /** One call to a disk. It ends for the caller when it gets an answer. For the system it may end later. */
 export class DiskCall<T> {
+  /** For whom it is made. */
+  readonly client: string;
   readonly timeouts: CallTimeout;
   /** When the call began, counted in the looks of the queue. */
   begun = 0;
@@ -14,7 +16,14 @@ export class DiskCall<T> {
   private done: DiskResult<T> | null;
 
   /** @param over called once, when the call cannot have any effect any more */
-  constructor(timeouts: CallTimeout, ask: (answer: DiskResult<T>) => void, done: DiskResult<T>, over: () => void) {
+  constructor(
+    client: string,
+    timeouts: CallTimeout,
+    ask: (answer: DiskResult<T>) => void,
+    done: DiskResult<T>,
+    over: () => void,
+  ) {
+    this.client = client;
     this.timeouts = timeouts;
     this.ask = ask;
     this.done = done;

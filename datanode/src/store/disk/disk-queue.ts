@@ -1,4 +1,4 @@
-import { RingBuffer } from '@rfs/base/collections';
+import { RoundRobinQueue } from '@rfs/base/collections';
 import type { Clock, Timer } from '@rfs/base/env';
 import type { DiskCall } from './disk-call.js';
 
@@ -14,7 +14,7 @@ export interface DiskTimeouts {
 
 type AnyCall = DiskCall<unknown>;
 
-/** The most waiting calls. This is more than all transfers together need at a time. */
+/** The most waiting calls. This is more than all transfers together need at a time. A client's first one may always wait. */
 const MAX_WAITING = 16_384;
 /** The precision of all times here. One timer counts them, so that calls need not read the clock. */
 const LOOK_MS = 500;
@@ -31,7 +31,7 @@ class DiskSilent extends Error {
 
 /**
  * The queue of calls to one disk. All disk calls of a process share its threads, and a call to a hanging disk blocks
- * its thread. So each disk may use only a few threads. Other calls wait in order, but not forever.
+ * its thread. So each disk may use only a few threads. Other calls wait, but not forever. Their clients take turns.
  */
 export class DiskQueue {
   readonly directory: string;
@@ -40,7 +40,7 @@ export class DiskQueue {
   /** The most calls that may run at the same time. */
   threads = 1;
   private readonly running = new Set<AnyCall>();
-  private readonly waiting = new RingBuffer<AnyCall>();
+  private readonly waiting = new RoundRobinQueue<AnyCall>();
   /** How often the timer has fired. The duration of calls is counted in this unit. */
   private checkCount = 0;
   /** The value of `checkCount` when the disk last answered, or when it got its first call after a rest. */
@@ -79,7 +79,8 @@ export class DiskQueue {
     const stall = call.timeouts === 'leaves' ? this.stall : this.failed;
     if (stall !== null) call.drop(stall);
     else if (this.running.size < this.threads) this.begin(call);
-    else if (this.waiting.length < MAX_WAITING) this.waiting.push(call);
+    else if (this.waiting.length < MAX_WAITING || this.waiting.lengthOf(call.client) === 0)
+      this.waiting.push(call.client, call);
     else call.drop(new DiskSilent(`too many calls wait for the disk with ${this.directory}`, 'EBUSY'));
   }
 
@@ -134,10 +135,9 @@ export class DiskQueue {
       if (this.failed !== null) call.drop(stall);
       else if (leaves(call)) call.refuse(stall);
     }
-    for (let left = this.waiting.length; left > 0; left--) {
-      const call = this.waiting.shift()!;
+    for (const call of Array.from({ length: this.waiting.length }, () => this.waiting.shift()!)) {
       if (leaves(call)) call.drop(stall);
-      else this.waiting.push(call);
+      else this.waiting.push(call.client, call);
     }
   }
 }

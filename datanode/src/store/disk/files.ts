@@ -4,6 +4,9 @@ import type { DirectoryLock } from '@rfs/base/disk';
 export type ReadDone = (error: Error | null, bytesRead: number) => void;
 export type WriteDone = (error: Error | null) => void;
 
+/** The client of all work that the datanode does by itself or for another datanode. */
+export const BACKGROUND = '';
+
 /** A write to a second file on the same disk. That file must stay open until the first one is closed. */
 export interface NextWrite {
   readonly descriptor: number;
@@ -13,13 +16,13 @@ export interface NextWrite {
 
 /**
  * An open block or checksum file. Operations run on other threads. Operations on the same position keep their order if
- * each waits for the one before.
+ * each waits for the one before. `client` says for whom an operation is, by default BACKGROUND. Clients take turns at a disk.
  */
 export interface BlockFile {
   /** For system calls that take two files, or a file and a socket. */
   readonly descriptor: number;
   /** Reads from `position` until `into` is full or the file ends. */
-  read(into: Uint8Array, position: number, done: ReadDone): void;
+  read(into: Uint8Array, position: number, done: ReadDone, client?: string): void;
   /**
    * Reads from `position` as far as the data is in the page cache, without another thread. Returns the number of bytes,
    * which is 0 when the system cannot tell.
@@ -29,9 +32,9 @@ export interface BlockFile {
    * Writes the pieces one after another, starting at `position`. Done when they are in the page cache.
    * @param next is written after that, and before `done`. It costs less than a call of its own
    */
-  write(pieces: readonly Uint8Array[], position: number, done: WriteDone, next?: NextWrite): void;
+  write(pieces: readonly Uint8Array[], position: number, done: WriteDone, next?: NextWrite, client?: string): void;
   /** fdatasync. */
-  sync(done: WriteDone): void;
+  sync(done: WriteDone, client?: string): void;
   truncate(lengthBytes: number): Promise<void>;
   sizeBytes(): Promise<number>;
   /** Call this only after all operations have ended. Resolves when no operation can change the file any more. */

@@ -71,6 +71,22 @@ test('a hanging disk blocks only its own threads, and the other disk works', asy
   assert.deepEqual(disks.paths, ['/a/1', '/a/2', '/a/3', '/a/4']);
 });
 
+test('clients and background work take turns at a disk, however many calls each has', async () => {
+  const disks = new Disks();
+  const opening = disks.files.open('/a/f', 'update');
+  await disks.answer();
+  const file = await opening;
+  const write = (at: number, client?: string) => file.write([], at, () => undefined, undefined, client);
+  for (let at = 0; at < 100; at++) write(at, 'greedy');
+  for (let at = 100; at < 200; at++) write(at);
+  write(200, 'modest');
+  for (let i = 0; i < 4; i++) await disks.answer();
+  assert.deepEqual(
+    disks.paths,
+    [4, 100, 200, 5].map((at) => `write /a/f ${at}`),
+  );
+});
+
 test('when a disk does not answer, readers and writers get an error, and other calls wait', async () => {
   const disks = new Disks();
   disks.files.serve();

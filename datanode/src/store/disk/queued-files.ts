@@ -3,7 +3,15 @@ import type { Clock } from '@rfs/base/env';
 import type { HistogramSeries } from '@rfs/base/metrics';
 import { type CallTimeout, DiskCall, type DiskResult } from './disk-call.js';
 import { DiskQueue, type DiskTimeouts } from './disk-queue.js';
-import type { BlockFile, FileStats, FileSystem, NextWrite, OpenMode, WriteDone } from './files.js';
+import {
+  BACKGROUND,
+  type BlockFile,
+  type FileStats,
+  type FileSystem,
+  type NextWrite,
+  type OpenMode,
+  type WriteDone,
+} from './files.js';
 import { isOutOfFiles } from './shortage.js';
 
 /** In seconds, how long writes to replicas and their syncs take, with the time in the disk's queue. */
@@ -37,6 +45,8 @@ const STATS_AT_ONCE = 64;
 /** When the process has no file descriptors left, a call is repeated this many times, for 2 s in total. */
 const OUT_OF_FILES_TRIES = 20;
 const OUT_OF_FILES_PAUSE_MS = 100;
+/** Opening, renaming and the like count as one client, so that they do not wait behind anybody's data. */
+const METADATA = '/metadata';
 
 /**
  * The file system of this machine, with a separate queue for each disk. So a hanging disk does not block anything else.
@@ -235,23 +245,24 @@ class QueuedFile implements BlockFile {
     return this.file.descriptor;
   }
 
-  read(into: Uint8Array, position: number, done: DiskResult<number>): void {
-    this.enter((answer) => this.file.read(into, position, answer), done);
+  read(into: Uint8Array, position: number, done: DiskResult<number>, client?: string): void {
+    this.enter((answer) => this.file.read(into, position, answer), done, client);
   }
 
   readCached(into: Uint8Array, position: number): number {
     return this.queue.isStuck ? 0 : this.file.readCached(into, position);
   }
 
-  write(pieces: readonly Uint8Array[], position: number, done: WriteDone, next?: NextWrite): void {
+  write(pieces: readonly Uint8Array[], position: number, done: WriteDone, next?: NextWrite, client?: string): void {
     this.enter(
       (answer: DiskResult<void>) => this.file.write(pieces, position, answer, next),
       this.timed('write', done),
+      client,
     );
   }
 
-  sync(done: WriteDone): void {
-    this.enter((answer: DiskResult<void>) => this.file.sync(answer), this.timed('sync', done));
+  sync(done: WriteDone, client?: string): void {
+    this.enter((answer: DiskResult<void>) => this.file.sync(answer), this.timed('sync', done), client);
   }
 
   truncate(lengthBytes: number): Promise<void> {
@@ -281,9 +292,9 @@ class QueuedFile implements BlockFile {
     if (this.queue.failure === null) await enter(this.queue, () => this.file.close(), 'waits');
   }
 
-  private enter<T>(ask: (answer: DiskResult<T>) => void, done: DiskResult<T>): void {
+  private enter<T>(ask: (answer: DiskResult<T>) => void, done: DiskResult<T>, client = BACKGROUND): void {
     this.calls++;
-    this.queue.enter(new DiskCall<T>('leaves', ask, done, this.over) as DiskCall<unknown>);
+    this.queue.enter(new DiskCall<T>(client, 'leaves', ask, done, this.over) as DiskCall<unknown>);
   }
 
   private readonly over = (): void => {
@@ -295,6 +306,7 @@ class QueuedFile implements BlockFile {
 function enter<T>(queue: DiskQueue, ask: () => Promise<T>, timeouts: CallTimeout): Promise<T> {
   return new Promise((resolve, reject) => {
     const call = new DiskCall<T>(
+      METADATA,
       timeouts,
       (answer) => {
         ask().then(

@@ -13,6 +13,8 @@ const LARGE_PAGE_BYTES = 256 * 1024;
 
 /** Is told about the progress of a writer, in order. */
 export interface WriteListener {
+  /** In whose turn the disk writes. By default it is background work. */
+  readonly client?: string | undefined;
   /** Everything below `lengthBytes` is on disk, or a sync is complete. */
   written(lengthBytes: number): void;
   /** The disk has refused a write, and nothing more is written. */
@@ -198,8 +200,8 @@ export class ReplicaWriter {
     const { data, checksums: pieces, checksumsAt: position } = this.buffer.take(this.dueBytes);
     this.syncing = this.syncsWanted;
     const checksums = pieces.length === 0 ? undefined : { descriptor: this.meta.descriptor, pieces, position };
-    if (data.length > 0) this.data.write(data, this.replica.onDiskBytes, this.written, checksums);
-    else if (checksums !== undefined) this.meta.write(pieces, position, this.written);
+    if (data.length > 0) this.data.write(data, this.replica.onDiskBytes, this.written, checksums, this.listener.client);
+    else if (checksums !== undefined) this.meta.write(pieces, position, this.written, undefined, this.listener.client);
     else this.written(null);
   };
 
@@ -219,8 +221,8 @@ export class ReplicaWriter {
       if (error !== null) this.fail(error);
       else if (--running === 0) this.finish();
     };
-    this.data.sync(synced);
-    this.meta.sync(synced);
+    this.data.sync(synced, this.listener.client);
+    this.meta.sync(synced, this.listener.client);
     if (isFirst) this.files.syncDirectory(this.replica.volume.directories.rbw).then(() => synced(null), synced);
   }
 

@@ -12,6 +12,7 @@ import {
   type ReplicaStore,
   type ReplicaWriteClient,
 } from '../../store/index.js';
+import type { Share } from '../shares.js';
 import type { Connection } from '../wire/connection.js';
 import type { ConnectionLost } from '../wire/connection-lost.js';
 import type { Packet } from '../wire/packet.js';
@@ -39,8 +40,8 @@ interface ReceiverOptions extends FinalizePlan {
   /** True when the data comes from a client, and goes to no other datanode. */
   readonly isOnlyReplica: boolean;
   readonly syncOnClose: boolean;
-  /** Called with the number of data bytes in each packet. Returns how long to stop reading (ms); 0 means no pause. */
-  readonly throttle: ((bytes: number) => number) | null;
+  /** Whose turn the data needs. Reading stops from a `take` that returns false until its `resume`. */
+  readonly share: Pick<Share, 'client' | 'take'>;
   readonly wait: (delayMs: number, action: () => void) => void;
   /** Called when data does not match its checksums. */
   readonly onCorruption?: () => void;
@@ -53,6 +54,7 @@ interface ReceiverOptions extends FinalizePlan {
  */
 export class BlockReceiver implements ReplicaWriteClient, PacketResponderListener, MirrorListener {
   readonly user: string | undefined;
+  readonly client: string;
   private readonly options: ReceiverOptions;
   private readonly responder: PacketResponder;
   private readonly acks = new ByteWriter(512);
@@ -64,6 +66,8 @@ export class BlockReceiver implements ReplicaWriteClient, PacketResponderListene
   private inPacketLoop = false;
   private paused = false;
   private throttled = false;
+  /** The data that has arrived while it was throttled. */
+  private uncountedBytes = 0;
   private lastSeen = false;
   private dirSync = false;
   private finished = false;
@@ -76,6 +80,7 @@ export class BlockReceiver implements ReplicaWriteClient, PacketResponderListene
   constructor(options: ReceiverOptions, hasMirror: boolean) {
     this.options = options;
     this.user = options.user;
+    this.client = options.share.client;
     this.responder = new PacketResponder(this, options.acks && hasMirror);
     this.done = new Promise((resolve, reject) => {
       this.resolve = resolve;
@@ -254,16 +259,21 @@ export class BlockReceiver implements ReplicaWriteClient, PacketResponderListene
     this.responder.add(packet, Status.SUCCESS, syncNumber);
     if (!isNew) this.written(this.taken.onDiskBytes);
     if (this.lastSeen) return;
-    const delayMs = this.options.throttle?.(packet.dataLength) ?? 0;
-    if (delayMs > 0) {
-      this.throttled = true;
-      this.pause();
-      this.options.wait(delayMs, () => {
-        this.throttled = false;
-        this.resumeIfRoom();
-      });
-    } else if (!this.hasRoom(1)) this.pause();
+    this.uncountedBytes += packet.dataLength;
+    if (!this.throttled) this.takeTurn();
+    if (this.throttled || !this.hasRoom(1)) this.pause();
   }
+
+  private takeTurn(): void {
+    this.throttled = !this.options.share.take(this.uncountedBytes, this.gotTurn);
+    this.uncountedBytes = 0;
+  }
+
+  private readonly gotTurn = (): void => {
+    this.throttled = false;
+    if (this.uncountedBytes > 0 && !this.finished) this.takeTurn();
+    this.resumeIfRoom();
+  };
 
   private whyMisplaced({ offset, dataLength }: Packet): string | undefined {
     const { lengthBytes } = this.taken.writer;

@@ -20,6 +20,7 @@ import {
 } from '../../store/index.js';
 import { blockFromProto, checkStorable, formatFromProto, storageTypeFromProto, transferAddress } from '../peers.js';
 import type { TransferService } from '../service.js';
+import { clientOf } from '../shares.js';
 import type { Connection } from '../wire/connection.js';
 import { BlockReceiver } from './block-receiver.js';
 import { Mirror } from './mirror.js';
@@ -56,6 +57,7 @@ export async function writeBlock(
     if (!failed) source.end();
     return;
   }
+  const share = service.shares.join('write', clientOf(request.header));
   const receiver = new BlockReceiver(
     {
       store: service.store,
@@ -70,7 +72,7 @@ export async function writeBlock(
       deleteHint: '',
       syncOnClose: service.settings.syncOnClose,
       pinned: service.settings.pinning && acks && (request.pinning ?? false),
-      throttle: null,
+      share,
       wait: (delayMs, action) => service.clock.setTimer(delayMs, action),
       onCorruption: () => blameSource(service, asked, request),
     },
@@ -92,6 +94,7 @@ export async function writeBlock(
     throw error;
   } finally {
     service.counters.writers--;
+    share.leave();
   }
 }
 

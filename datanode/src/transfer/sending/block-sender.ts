@@ -1,5 +1,6 @@
 import { minOf } from '@rfs/base/collections';
 import { type ChecksumFormat, ChecksumType, type ReadableReplica } from '../../store/index.js';
+import type { Share } from '../shares.js';
 import type { Connection } from '../wire/connection.js';
 import { PacketBuffer } from './packet-buffer.js';
 
@@ -13,10 +14,6 @@ const SLOTS = 3;
 const MANY_TRANSFERS = 64;
 const LARGEST_AMONG_MANY_BYTES = 128 * 1024;
 const SLOTS_AMONG_MANY = 2;
-/** After this much data, other connections get their turn. */
-const TURN_BYTES = 4 * 1024 * 1024;
-/** The same for all transfers together. Sending this much takes about 10 ms. */
-const SHARED_TURN_BYTES = 8 * TURN_BYTES;
 const NOTHING = new Uint8Array(0);
 
 /** The part of a replica to send, in whole chunks. */
@@ -64,7 +61,7 @@ export class BlockSender {
   private readonly slotCount: number;
   /** The most data that a slot can hold. */
   private readonly slotBytes: number;
-  private readonly turnBytes: number;
+  private readonly share: Share;
   private readonly slots: PacketBuffer[] = [];
   private packetBytes: number;
   /** The position of the next data to read. */
@@ -79,6 +76,7 @@ export class BlockSender {
 
   /**
    * @param withChecksums false when the receiver wants no checksums. The data is verified here anyway
+   * @param share is left at the end of `send`
    * @param transfers the number of transfers that are running
    */
   constructor(
@@ -86,6 +84,7 @@ export class BlockSender {
     connection: Connection,
     range: SendRange,
     withChecksums: boolean,
+    share: Share,
     throttle: ((bytes: number) => Promise<void>) | null,
     transfers = 0,
   ) {
@@ -102,7 +101,7 @@ export class BlockSender {
     while (bytes < largest && bytes < range.endBytes - range.startBytes) bytes *= 2;
     this.slotBytes = wholeChunks(bytes, replica.format);
     this.packetBytes = wholeChunks(FIRST_PACKET_BYTES, replica.format);
-    this.turnBytes = Math.min(TURN_BYTES, SHARED_TURN_BYTES / Math.max(1, transfers));
+    this.share = share;
     this.position = range.startBytes;
     // docs/decisions/datanodes/cost-of-a-byte.md has the reason for each condition.
     const mayUseFile = range.isSteady && withChecksums && replica.meta !== null && throttle === null;
@@ -117,14 +116,14 @@ export class BlockSender {
    * @param opening up to 64 bytes that are sent together with the first packet
    */
   async send(opening: Uint8Array = NOTHING): Promise<void> {
-    const { endBytes } = this.range;
-    const { network, pool } = this.connection.context;
+    const { startBytes, endBytes } = this.range;
+    const { pool } = this.connection.context;
     const ahead: PacketBuffer[] = [];
     let before: Uint8Array = opening;
-    let turnBytes = 0;
     try {
       do {
-        const from = this.sentBytes;
+        const turn = this.share.wait(Math.min(this.packetBytes, endBytes - startBytes - this.sentBytes));
+        if (turn !== undefined) await turn;
         if (ahead.length === 0 && this.sendFromFile(before)) {
           // The kernel has enough to do. More packets would only wait here, and would have to be copied.
           if (this.isSending) await this.until(this.writes);
@@ -138,15 +137,11 @@ export class BlockSender {
           this.write(slot, this.packetOf(slot, before));
         }
         before = NOTHING;
-        turnBytes += this.sentBytes - from;
-        if (turnBytes >= this.turnBytes) {
-          turnBytes = 0;
-          await network.endOfTurn();
-        }
       } while (this.position < endBytes || ahead.length > 0);
       if (this.isSending) await this.until(this.writes);
       for (const { memory } of this.slots) pool.packets.give(memory);
     } finally {
+      this.share.leave();
       await Promise.allSettled(ahead.map(({ reading }) => reading));
     }
   }
@@ -177,7 +172,12 @@ export class BlockSender {
 
   /** Begins to read the next packet into the slot. */
   private begin(slot: PacketBuffer): PacketBuffer {
-    slot.read(this.replica, this.position, Math.min(this.packetBytes, this.range.endBytes - this.position));
+    slot.read(
+      this.replica,
+      this.position,
+      Math.min(this.packetBytes, this.range.endBytes - this.position),
+      this.share.client,
+    );
     this.moveBehind(slot);
     return slot;
   }

@@ -1,5 +1,6 @@
 import type { DataEvents, DataLink } from '@rfs/client/network';
 import type { DatanodeIDProto, LocatedBlockProto } from '@rfs/protocol/messages';
+import { grantOf } from '@rfs/protocol/tokens';
 import { type Block, blockText, openForRead, type ReadableReplica } from '../../store/index.js';
 import { blockFromProto } from '../peers.js';
 import { toRead } from '../requested-access.js';
@@ -77,7 +78,8 @@ export class LocalReads {
     const isHere = service !== null && service.store.viewInPool(block) !== null;
     const isAllowed =
       isHere && service.access.check(blockToken, toRead({ block: b }, offset + lengthBytes), 'WebHDFS') === undefined;
-    return Promise.resolve(isAllowed ? this.pieces(service, block, offset, lengthBytes) : undefined);
+    const client = grantOf(blockToken).user ?? 'WebHDFS';
+    return Promise.resolve(isAllowed ? this.pieces(service, block, offset, lengthBytes, client) : undefined);
   }
 
   /** @inheritdoc LocalReplicas */
@@ -94,6 +96,7 @@ export class LocalReads {
     block: Block,
     offset: number,
     lengthBytes: number,
+    client: string,
   ): AsyncGenerator<Uint8Array, void> {
     let replica: ReadableReplica;
     try {
@@ -108,8 +111,10 @@ export class LocalReads {
       // If the replica is shorter than others, it is not damaged: this disk may be slower, or the block was truncated.
       throw new Error(`${blockText(block)} has only ${replica.endBytes} bytes on this datanode`);
     }
+    const share = service.shares.join('read', client);
     try {
-      for await (const { position, data } of verified(replica, range, this.memory)) {
+      for await (const { position, data } of verified(replica, range, this.memory, client)) {
+        await share.wait(data.length);
         const from = Math.max(0, offset - position);
         const piece = data.subarray(from, Math.min(data.length, offset + lengthBytes - position));
         this.localBytes += piece.length;
@@ -121,6 +126,7 @@ export class LocalReads {
       reportIfDamaged(service, block, replica, error);
       throw error;
     } finally {
+      share.leave();
       await replica.close();
     }
   }
@@ -140,6 +146,7 @@ async function* verified(
   replica: ReadableReplica,
   range: SendRange,
   memory: PieceMemory,
+  client: string,
 ): AsyncGenerator<VerifiedPiece, void> {
   const checksums = Buffer.allocUnsafe(checksumsToRead(replica, replica.format, LARGE_PIECE_BYTES));
   const isCrowded = (): boolean => memory.readers > MAX_LARGE_READERS;
@@ -148,7 +155,7 @@ async function* verified(
     if (position >= range.endBytes) return undefined;
     const most = position === range.startBytes || isCrowded() ? SMALL_PIECE_BYTES : LARGE_PIECE_BYTES;
     const length = Math.min(wholeChunks(most, replica.format), range.endBytes - position);
-    const piece = readPiece(replica, position, length, memory.take(length), checksums);
+    const piece = readPiece(replica, position, length, memory.take(length), checksums, client);
     // This promise is awaited later. Until then, a failure must not count as an unhandled rejection.
     piece.catch(() => undefined);
     position += length;
@@ -181,9 +188,10 @@ async function readPiece(
   length: number,
   memory: Buffer,
   checksums: Buffer,
+  client: string,
 ): Promise<VerifiedPiece> {
   const data = memory.subarray(0, length);
   const wanted = checksums.subarray(0, checksumsToRead(replica, replica.format, length));
-  if (!readVerifiedNow(replica, position, data, wanted)) await readVerified(replica, position, data, wanted);
+  if (!readVerifiedNow(replica, position, data, wanted)) await readVerified(replica, position, data, wanted, client);
   return { position, data, memory };
 }

@@ -50,10 +50,10 @@ export class PacketBuffer {
   }
 
   /** Does the same, but waits for the disk if necessary. `reading` tells when it is done. */
-  read(replica: ReadableReplica, position: number, length: number): void {
+  read(replica: ReadableReplica, position: number, length: number, client: string): void {
     this.usedUntil = Number.POSITIVE_INFINITY;
     const isThere = this.readNow(replica, position, length);
-    this.reading = isThere ? null : readVerified(replica, position, this.data, this.checksums);
+    this.reading = isThere ? null : readVerified(replica, position, this.data, this.checksums, client);
     // This promise is awaited later. Until then, a failure must not count as an unhandled rejection.
     this.reading?.catch(() => undefined);
   }

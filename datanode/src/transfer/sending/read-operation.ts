@@ -8,9 +8,18 @@ import {
   type OpReadBlockProto,
   Status,
 } from '@rfs/protocol/messages';
-import { type Block, blockText, isPinned, isShared, openForRead, type ReadableReplica } from '../../store/index.js';
+import {
+  BACKGROUND,
+  type Block,
+  blockText,
+  isPinned,
+  isShared,
+  openForRead,
+  type ReadableReplica,
+} from '../../store/index.js';
 import { blockFromProto, formatToProto } from '../peers.js';
 import type { TransferService } from '../service.js';
+import { clientOf } from '../shares.js';
 import { type Connection, peerText } from '../wire/connection.js';
 import { blockChecksum } from './block-checksum.js';
 import { BlockSender, rangeOf, type SendRange, sentFormat } from './block-sender.js';
@@ -33,12 +42,13 @@ export async function readBlock(
     const withChecksums = request.sendChecksums ?? true;
     connection.idleLimitMs = service.settings.writeTimeoutMs;
     const answer = connection.encoded(BlockOpResponseProto, success(replica, range, withChecksums));
+    const share = service.shares.join('read', clientOf(request.header));
     await counted(
       service,
       block,
       replica,
       range,
-      new BlockSender(replica, connection, range, withChecksums, null, service.counters.active).send(answer),
+      new BlockSender(replica, connection, range, withChecksums, share, null, service.counters.active).send(answer),
     );
     connection.idleLimitMs = service.settings.readTimeoutMs;
     service.counters.blocksRead++;
@@ -81,7 +91,8 @@ export async function copyBlock(
     if (opened === null) return;
     const { replica, range } = opened;
     try {
-      const sender = new BlockSender(replica, connection, range, true, (bytes) => balancing.wait(bytes));
+      const share = service.shares.join('transfer', BACKGROUND);
+      const sender = new BlockSender(replica, connection, range, true, share, (bytes) => balancing.wait(bytes));
       const answer = connection.encoded(BlockOpResponseProto, success(replica, range, true));
       await counted(service, block, replica, range, sender.send(answer));
     } finally {

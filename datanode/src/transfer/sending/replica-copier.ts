@@ -7,7 +7,7 @@ import {
   type StorageTypeProto,
 } from '@rfs/protocol/messages';
 import { Op } from '@rfs/protocol/transfer';
-import { type Block, blockText, openForRead, subdirOf } from '../../store/index.js';
+import { BACKGROUND, type Block, blockText, openForRead, subdirOf } from '../../store/index.js';
 import { connectToPeer } from '../handshake.js';
 import { blockToProto, formatToProto, storageTypeToProto } from '../peers.js';
 import type { TransferService } from '../service.js';
@@ -61,7 +61,8 @@ export async function copyReplica(service: TransferService, order: CopyOrder): P
         rfsDigest: digest ?? undefined,
       });
       try {
-        await new BlockSender(replica, connection, range, true, null, service.counters.active).send();
+        const share = service.shares.join('transfer', BACKGROUND);
+        await new BlockSender(replica, connection, range, true, share, null, service.counters.active).send();
       } catch (error) {
         reportIfDamaged(service, block, replica, error);
         throw error;

@@ -40,10 +40,11 @@ export async function readVerified(
   position: number,
   data: Buffer,
   checksums: Buffer,
+  client?: string,
 ): Promise<void> {
   const { format, meta } = replica;
-  const reads = [filled(replica.data, data, position)];
-  if (meta !== null) reads.push(filled(meta, checksums, checksumsAt(format, position)));
+  const reads = [filled(replica.data, data, position, client)];
+  if (meta !== null) reads.push(filled(meta, checksums, checksumsAt(format, position), client));
   await Promise.all(reads);
   const bad = meta === null ? -1 : findBadChunk(format, data, checksums);
   if (bad < 0) return;
@@ -67,12 +68,17 @@ function checksumsAt(format: ChecksumFormat, position: number): number {
 }
 
 /** Resolves when `into` is full. If the file ends earlier, it is damaged. */
-function filled(file: ReadableReplica['data'], into: Uint8Array, position: number): Promise<void> {
+function filled(file: ReadableReplica['data'], into: Uint8Array, position: number, client?: string): Promise<void> {
   return new Promise((resolve, reject) => {
-    file.read(into, position, (error, count) => {
-      if (error !== null) reject(error);
-      else if (count < into.length) reject(new CorruptReplica(`the file ends at ${position + count}`));
-      else resolve();
-    });
+    file.read(
+      into,
+      position,
+      (error, count) => {
+        if (error !== null) reject(error);
+        else if (count < into.length) reject(new CorruptReplica(`the file ends at ${position + count}`));
+        else resolve();
+      },
+      client,
+    );
   });
 }

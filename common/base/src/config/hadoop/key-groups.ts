@@ -127,11 +127,6 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
   ),
   group(
     'missing',
-    'There is no limit on how fast datanodes copy and write. Only the balancer has one.',
-    'dfs.datanode.data.*.bandwidthPerSec',
-  ),
-  group(
-    'missing',
     'rfs cannot load Java classes.',
     `dfs.namenode.plugins dfs.datanode.plugins dfs.datanode.fsdataset.* dfs.namenode.edits.journal-plugin*
     fs.getspaceused.classname hadoop.http.filter.initializers dfs.datanode.httpserver.filter.handlers

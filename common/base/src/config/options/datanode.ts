@@ -261,6 +261,27 @@ export const datanodeOptions = {
     default: '100m',
     help: 'Bytes per second that the balancer may use.',
   }),
+  readBandwidth: option({
+    key: 'dfs.datanode.data.read.bandwidthPerSec',
+    type: size(0),
+    default: '0',
+    help: 'Bytes per second for all readers together. Clients get equal parts. 0 means no limit.',
+    reconfigurable: true,
+  }),
+  writeBandwidth: option({
+    key: 'dfs.datanode.data.write.bandwidthPerSec',
+    type: size(0),
+    default: '0',
+    help: 'Bytes per second for all writers together. Clients get equal parts. 0 means no limit.',
+    reconfigurable: true,
+  }),
+  transferBandwidth: option({
+    key: 'dfs.datanode.data.transfer.bandwidthPerSec',
+    type: size(0),
+    default: '0',
+    help: 'Bytes per second for the replicas that this datanode sends to others. 0 means no limit.',
+    reconfigurable: true,
+  }),
   concurrentMoves: option({
     key: 'dfs.datanode.balance.max.concurrent.moves',
     type: integer(1),
