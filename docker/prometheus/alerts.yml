@@ -92,11 +92,11 @@ groups:
           action: '"rfs doctor" shows the cause. Check that rfs.backup.dir has room, and that safe mode is off.'
           runbook: docs/disaster-recovery.md#backups-by-themselves
       - alert: RfsPoliciesOld
-        expr: rfs_policies_age_seconds > 600
+        expr: rfs_policies_age_seconds > 10 * rfs_policies_interval_seconds
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: 'The namenode {{ $labels.instance }} has got no access policies for ten minutes, so changes have no effect.'
+          summary: 'The namenode {{ $labels.instance }} has got no access policies in ten polls, so changes have no effect.'
           action: '"rfs doctor" shows the cause. Check Ranger Admin, or rfs.ranger.policy.file.'
           runbook: docs/security/ranger.md#when-something-fails
       - alert: RfsJournalSlow

@@ -41,7 +41,7 @@ function policyAt(id: number): object {
 
 /** Calls a second and the namenode's CPU time for one call in microseconds: for `create`, and then for `getFileInfo`. */
 async function measure({ rpc, http, namenodePid }: Peer, hasPolicies: boolean): Promise<number[]> {
-  while (hasPolicies && (await readMetrics(http))('rfs_policies_version') !== 1) await sleep(100);
+  while (hasPolicies && (await readMetrics(new URL(http).host))('rfs_policies_version') !== 1) await sleep(100);
   await makeHome(rpc, USER);
   const load = await Load.open(rpc, protocols.client, { connections: 8, clients: 32, user: USER });
   await tree.prepare(load);

@@ -8,7 +8,7 @@ const INTRO = `# Metrics
 
 Each daemon serves its metrics at \`/metrics\` on its HTTP port, in Prometheus's format. Dashboards and alerts are in
 \`docker/grafana\` and \`docker/prometheus\`. HDFS's own beans are at \`/jmx\`. A remote store adds [its own](stores.md#watching-it),
-and so do [backups](disaster-recovery.md#backups-by-themselves).
+and so do [backups](disaster-recovery.md#backups-by-themselves) and [access policies](security/ranger.md#when-something-fails).
 
 This page is generated from a running cluster: \`UPDATE=1 node --test tools/testing/dist/metrics.it.test.js\`.
 `;

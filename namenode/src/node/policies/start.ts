@@ -58,6 +58,7 @@ export function startPolicies(
     lifecycle.add('PolicyPoller', () => poller?.close());
   }
   if (source !== undefined) {
+    metrics.measure('rfs_policies_interval_seconds', options.rangerPollMs.key, () => intervalMs / 1000);
     metrics.measure(
       'rfs_policies_age_seconds',
       'Time since the source of the access policies last confirmed those in force; +Inf before the first ones',

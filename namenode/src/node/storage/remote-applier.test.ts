@@ -6,6 +6,7 @@ import type { LogEntry } from '../../consensus/raft/index.js';
 import type { OpenedJournal, Replicator } from '../../consensus/replicator/index.js';
 import { callerOf, Harness } from '../../namespace/harness.fixture.js';
 import { CommandKind, getFileInfo, RESIDENT_ROWS } from '../../namespace/index.js';
+import { policiesCommand } from '../../namespace/policies/policies.fixture.js';
 import { withRows } from '../../runtime/index.js';
 import { headOf, type RemoteStore } from '../../store/index.js';
 import { Replicas } from '../../store/remote/replicas.fixture.js';
@@ -48,6 +49,27 @@ function coldFollower(cacheBytes: number, depth = DEPTH) {
   };
   return { local, replicas, position, open, next: local.entry('root', CommandKind.MKDIRS, mkdirs(`${DEEP_PATH}/new`)) };
 }
+
+test('access policies of many rows apply after a miss has undone a batch', () => {
+  const { local, replicas, open } = coldFollower(0, 20);
+  const { machine, applier } = open();
+  const denials = Array.from({ length: 500 }, (_, at) => ({
+    path: at === 0 ? '/d' : `/${at}`,
+    deny: { users: ['bob'], access: 7 },
+  }));
+  const apply = (entry: ReturnType<typeof local.entry>): void => {
+    const results: unknown[] = [];
+    for (let round = 0; round < 100 && results.length === 0; round++) {
+      applier.applyBatch([entry as LogEntry], results);
+      replicas.run();
+    }
+    assert.deepEqual(results, local.apply([entry]));
+  };
+  apply(local.entry('root', CommandKind.SET_POLICIES, policiesCommand(denials)));
+  apply(local.entry('bob', CommandKind.MKDIRS, { path: `${'/d'.repeat(20)}/new`, mode: 0o755 }));
+  assert.equal(machine.decisions.at(local.log.length)[0]?.verdict?.policyId, 1);
+  assert.deepEqual(replicas.fatal, []);
+});
 
 function roundTripsOf({ counters }: RemoteStore, work: () => void): number {
   const before = counters.reads;

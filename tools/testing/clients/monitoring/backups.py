@@ -1,23 +1,11 @@
 """backups.py PROJECT WORK DESCRIPTION: the alert about old backups (see backups.sh)."""
 import json
 import sys
-import time
 from pathlib import Path
 
-from prometheus import Prometheus, timed_out
+from prometheus import Prometheus, wait_for
 
 project, work, described = Path(sys.argv[1]), Path(sys.argv[2]), json.loads(sys.argv[3])
-
-
-def wait_for(what, condition):
-    deadline = time.monotonic() + 90
-    while not condition():
-        if time.monotonic() > deadline:
-            timed_out(what)
-        time.sleep(0.2)
-    print("ok", what)
-
-
 prometheus = Prometheus(project, work, described)
 try:
     wait_for("Prometheus sees a young backup", lambda: prometheus.query("rfs_backup_age_seconds < 4"))

@@ -55,8 +55,8 @@ def main(project, work, described, rfs):
         faults.cause()
         # stores/outage.sh fires those of a remote store, and federation/controller.sh those of a federation.
         # mirror.sh checks that of the mirror.
-        # monitoring/backups.sh fires that of backups.
-        names = set(re.findall(r"alert: (?!RfsStore|RfsFederation|RfsMirror|RfsBackup)(\w+)", alerts))
+        # monitoring/backups.sh fires that of backups, and policies.sh that of access policies.
+        names = set(re.findall(r"alert: (?!RfsStore|RfsFederation|RfsMirror|RfsBackup|RfsPolicies)(\w+)", alerts))
         if names != faults.fired:
             fail(f"alerts that never fired: {sorted(names - faults.fired)}")
         print(f"ok all {len(names)} alerts have fired")

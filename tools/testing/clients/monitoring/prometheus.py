@@ -5,6 +5,7 @@ import re
 import socket
 import subprocess
 import sys
+import time
 import urllib.error
 import urllib.parse
 import urllib.request
@@ -62,3 +63,12 @@ class Prometheus:
     def stop(self):
         self.process.terminate()
         self.process.wait()
+
+
+def wait_for(what, condition):
+    deadline = time.monotonic() + 90
+    while not condition():
+        if time.monotonic() > deadline:
+            timed_out(what)
+        time.sleep(0.2)
+    print("ok", what)

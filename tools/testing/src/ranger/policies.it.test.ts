@@ -239,3 +239,19 @@ test('every nameservice of a federation has the policies, also for a rename betw
   site.put('lake.json', policies(2, ['bob']));
   await until('the new version applies', async () => (await site.listings()) === BOB_DENIED);
 });
+
+test('policies stay when the settings no longer name their source, until they are dropped', async (context) => {
+  const site = new Site(context);
+  const options = ['--dir', join(site.directory, 'cluster')];
+  site.put('lake_roles.json', ROLES);
+  site.put('lake.json', policies(1, ['alice']));
+  await site.start(options, [`rfs.ranger.policy.file=${site.directory}/lake.json`]);
+  await until('the policies apply', async () => (await site.listings()) === ALICE_DENIED);
+  await site.cluster.stop();
+  await site.start(options, ['rfs.ranger.policy.file=']);
+  await site.reports('No setting names their source');
+  assert.equal(await site.listings(), ALICE_DENIED);
+  await site.cluster.stop();
+  await site.start(options, ['rfs.ranger.policy.file=', 'rfs.ranger.drop-policies=true']);
+  await until('only the modes apply', async () => (await site.listings()) === '403,403,200,200');
+});
