@@ -55,7 +55,7 @@ async function compare(): Promise<void> {
   pinLoad();
   const rows = [['beside', 'peer', 'heavy calls/s', 'read p50 ms', 'p99', 'max', 'mkdirs p50 ms', 'p99', 'max']];
   for (const name of values.peers.split(',')) {
-    const properties = name === 'apache' ? FAIR_CALL_QUEUE : {};
+    const properties = { 'dfs.replication': '1', ...(name === 'apache' && FAIR_CALL_QUEUE) };
     await onEachPeer({ peers: [name], datanodes: 0, properties }, async (peer) => {
       await prepare(peer);
       for (const flood of Object.keys(FLOODS) as Flood['name'][]) {
