@@ -63,6 +63,11 @@ export interface Leadership {
   readonly self: number;
   /** True when the first entry of the term is applied and a quorum answers. Only then may the node send commands. */
   readonly leading: boolean;
+  /**
+   * True also while its lease has lapsed. Apache's datanode would not take a leader back that has given up its claim, until the
+   * index grows, which it does not in an idle cluster.
+   */
+  readonly claimsActive: boolean;
   /** The applied index. It is higher with every claim (BPOfferService.updateActorStatesFromHeartbeat). */
   readonly appliedIndex: number;
   /** host:port of every namenode of the group. */
@@ -208,7 +213,7 @@ export class DatanodeService {
     return {
       cmds,
       haStatus: {
-        state: this.leadership.leading ? HaState.ACTIVE : HaState.STANDBY,
+        state: this.leadership.claimsActive ? HaState.ACTIVE : HaState.STANDBY,
         txid: this.leadership.appliedIndex,
       },
       ...this.trialStatus.next(trial, identity.blockPoolId, datanode?.registration),

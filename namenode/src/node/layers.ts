@@ -340,6 +340,9 @@ function leadershipOf({ group, machine }: ServiceDeps): Leadership {
     get leading() {
       return group.leased();
     },
+    get claimsActive() {
+      return group.leading;
+    },
     get appliedIndex() {
       return machine.appliedIndex;
     },

@@ -4,7 +4,11 @@ import { isFailure } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { StoreWriter } from '@rfs/base/store';
 import { STORAGE_XATTR } from '@rfs/protocol/attributes';
-import type { TokenProto } from '@rfs/protocol/messages';
+import {
+  type DatanodeRegistrationProto,
+  NNHAStatusHeartbeatProto_State,
+  type TokenProto,
+} from '@rfs/protocol/messages';
 import { type DelegationToken, encodeDelegationToken, tokenPassword } from '@rfs/protocol/tokens';
 import { encodePage } from '../admin/backup/rows.js';
 import type { DatanodeRegistration } from '../blocks/index.js';
@@ -12,6 +16,7 @@ import { TestDatanode } from '../datanodes/datanode.fixture.js';
 import { TrialStatus } from '../datanodes/trial-status.js';
 import { apacheSecrets, cancelApacheToken, putApacheToken, putMasterKey, startTrial } from '../namespace/index.js';
 import type { MemoryStore } from '../store/index.js';
+import { TestFederation } from './federation/federation.fixture.js';
 import { SERVICE_CONFIG, TestGroup } from './group.fixture.js';
 
 const ROOT = { user: 'root' };
@@ -129,4 +134,35 @@ test('a datanode of Apache that has missed the end of the trial is first told to
     [1, 2].map(() => status.next(trial, 'BP-1', datanode as DatanodeRegistration).rollingUpgradeStatusV2?.finalized);
   assert.deepEqual(told({}), [false, true]);
   assert.deepEqual(told({ pulls: true }), [true, true]);
+});
+
+test("a further nameservice is refused during the trial, and while Apache's key signs a valid token", () => {
+  const federation = new TestFederation(1);
+  const write = (rows: (writer: StoreWriter) => unknown): void => {
+    for (const { machine } of federation.root.nodes) (machine.tree.store as MemoryStore).write(rows);
+  };
+  const nowMs = federation.clock.nowMs();
+  const dates = { issueDateMs: nowMs, maxDateMs: nowMs + 1e6 };
+  const token = { owner: 'ann', renewer: '', realUser: '', ...dates, sequenceNumber: 1, masterKeyId: 3 };
+  write((writer) => {
+    startTrial(writer, nowMs);
+    putMasterKey(writer, { id: 3, expiryMs: nowMs, key: KEY });
+    putApacheToken(writer, token, token.maxDateMs, shortName);
+  });
+  assert.throws(() => federation.add(), /on trial/);
+  federation.root.node(1).call('rfsFinalizeTrial', {}, ROOT);
+  assert.throws(() => federation.add(), /still valid \(1\)/);
+  write((writer) => cancelApacheToken(writer, token));
+  federation.add();
+});
+
+test("a leader whose lease has lapsed stays the active one, since Apache's datanodes would not take it back", () => {
+  const leader = new TestGroup().node(1);
+  leader.hasLease = false;
+  const ports = { xferPort: 9866, infoPort: 9864, ipcPort: 9867 };
+  const datanodeID = { ipAddr: '10.0.0.1', hostName: 'dn', datanodeUuid: 'dn', ...ports };
+  const lists = { reports: [], slowPeers: [], slowDisks: [], rfsDigests: [], rfsFailedPulls: [] };
+  const registration = { datanodeID, storageInfo: {} } as DatanodeRegistrationProto;
+  const answer = leader.services.datanodes.heartbeat({ registration, ...lists }, '10.0.0.1');
+  assert.equal(isFailure(answer) ? answer : answer.haStatus.state, NNHAStatusHeartbeatProto_State.ACTIVE);
 });

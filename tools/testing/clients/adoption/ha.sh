@@ -99,5 +99,9 @@ stop TERM dn2
 for token in apache.token rfs.token; do
   same "$(all_files $token)" "$(cat data data data | digest)" "back under Apache, $token reads all files from the datanode of rfs"
 done
+"$rfs" fs -rm -skipTrash /user/alice/third > /dev/null
+has_obeyed() { [ "$(in_trash "$secure/data1")" = 2 ]; }
+wait_for while_running has_obeyed
+ok "the datanode of rfs obeys Apache's namenode"
 once apache "$nn1" $NAMENODE -bootstrapStandby -force > bootstrap.log 2>&1 || wrong "-bootstrapStandby: $(tail bootstrap.log)"
 refused "the other namenode of rfs does not start on its stale state" "Apache's namenode has reached" once ours "$nn1" namenode

@@ -12,6 +12,8 @@ export interface ClusterIdentity {
    */
   readonly blockPoolId: string;
   readonly creationTimeMs: number;
+  /** Only after a move from Apache HDFS (IdentityRow). */
+  readonly cTime?: number | undefined;
 }
 
 const THIRTY_ONE_BITS = 0x7fffffff;

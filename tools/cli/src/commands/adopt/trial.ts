@@ -1,7 +1,8 @@
+import { binaryPrefix } from '@rfs/base/java-text';
 import type { RfsTrialProto } from '@rfs/protocol/messages';
 import type { Admin } from '../dfsadmin/index.js';
-import { bytes as sizeText } from '../dfsadmin/text/datanode-text.js';
 
+const sizeText = (bytes: number): string => binaryPrefix(bytes, 'B', 2);
 const dateText = (ms: number): string => new Date(ms).toLocaleString('sv');
 
 /** What `rfs adopt` prints. Throws FailureError. */
