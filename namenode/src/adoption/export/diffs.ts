@@ -59,7 +59,8 @@ function writeFileDiffs(image: ImageWriter, sources: Sources, inodeId: number, h
   const diffs: ImageFileDiff[] = [];
   // Without a diff, a snapshot follows the writer of an open file.
   const frozenUpTo = openFileRow(tree, inodeId)?.frozenUpTo ?? 0;
-  const frozen = history.find(({ snapshot }) => snapshot.number <= frozenUpTo);
+  // Apache destroys a deleted file together with its last diff, also if later snapshots have it (FileWithSnapshotFeature).
+  const frozen = history.find(({ snapshot }) => present === undefined || snapshot.number <= frozenUpTo);
   for (const [at, seen] of history.entries()) {
     const isNeeded = seen === frozen || places.departures.get(inodeId)?.includes(seen.snapshot) === true;
     if (!isNeeded && isSame(sources, seen, history[at - 1])) continue;

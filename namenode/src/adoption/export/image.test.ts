@@ -67,6 +67,8 @@ function compare(
   }
   assert.equal(status.kind, InodeKind.FILE);
   const file = image.file(id, snapshot);
+  const isKept = live.byId(id) !== undefined || (file.lastDiff ?? -1) >= (snapshot ?? 0);
+  assert.ok(isKept, `Apache would destroy ${path} with an older snapshot`);
   const ids = (getFileBlocks(tree, root, path, 0, status.lengthBytes) as FileBlocks).blocks.map((block) => block.id);
   assert.deepEqual(
     [path, file.sizeBytes, file.replication, file.blocks.slice(0, ids.length).map(({ blockId }) => blockId)],

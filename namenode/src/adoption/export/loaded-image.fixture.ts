@@ -91,7 +91,7 @@ export class LoadedImage {
       sizeBytes = diff.fileSize ?? 0;
       if (diff.blocks.length > 0) blocks = diff.blocks;
     }
-    return { ...file, blocks, sizeBytes };
+    return { ...file, blocks, sizeBytes, lastDiff: this.fileDiffs.get(id)?.[0]?.snapshotId };
   }
 
   /** All blocks that Apache would keep. */
