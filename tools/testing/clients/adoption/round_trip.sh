@@ -27,8 +27,8 @@ xml hadoop.kms.blacklist.DECRYPT_EEK=nobody default.key.acl.{MANAGEMENT,READ,GEN
 
 start_apache() { start nn apache "$CONF" $NAMENODE; wait_for while_running serves 3; }
 # Apache counts quotas anew at each start, and then takes equal attributes for different ones. The time of a directory in one of
-# its snapshots may go on changing.
-facts() { dump | grep -vE '^(usage|modified) |^times .*/\.snapshot/.*, 0\]$' | LC_ALL=C sort; }
+# its snapshots may go on changing, and its diff between two snapshots names renames that happened after both.
+facts() { dump | grep -vE '^(usage|modified|diff) |^times .*/\.snapshot/.*, 0\]$' | LC_ALL=C sort; }
 
 # compare BEFORE AFTER: leaves out the files that Apache cannot read in its own snapshots
 compare() {
