@@ -67,6 +67,7 @@ for seed in $(seq "$first" $((first + rounds - 1))); do
   compare before after || wrong "seed $seed: rfs shows something else"
   same "$(cat name/current/{fsimage,edits}_* | digest)" "$sums" "seed $seed: rfs shows the same $(wc -l < after) facts, and has changed no file of Apache"
 
+  [ $((seed % 3)) != 0 ] || workload thaw
   workload $((seed + 2000)) "$steps" >> steps || wrong "the workload on rfs: $(tail -n 3 steps)"
   facts > before
   "$rfs" dfsadmin -safemode enter > /dev/null
@@ -77,7 +78,7 @@ for seed in $(seq "$first" $((first + rounds - 1))); do
   start_apache
   facts > after
   compare before after || wrong "seed $seed: Apache shows something else"
-  "$rfs" fsck / | grep 'is HEALTHY' > /dev/null || wrong "seed $seed: fsck under Apache"
+  "$rfs" fsck / 2>&1 | grep 'is HEALTHY' > /dev/null || wrong "seed $seed: fsck under Apache"
   ok "seed $seed: Apache shows the same $(wc -l < after) facts again, with $(grep -c '^snapshot ' after) snapshots"
   find name -mindepth 1 -maxdepth 1 ! -name current ! -name in_use.lock -exec rm -r {} +
 done
