@@ -40,6 +40,8 @@ export interface RpcEndpoint extends ListenAddress {
 /** Clients that send nothing for this long are not waited for. The Go client renews its lease every second. */
 const RETIRE_MS = 1200;
 const UNREAD_BYTES_PER_USER = 64 << 20;
+/** Decoding so many calls takes about a slice of the call queue. */
+const USER_CALLS_PER_TURN = 512;
 
 /** Opens the RPC ports for every protocol that a namenode speaks. */
 export async function openRpcServer(
@@ -102,6 +104,7 @@ export async function openRpcServer(
         limits: {
           ...rpcLimitsFrom(config),
           maxCallsPerUser: config.get(options.rpcCallsPerUser),
+          maxUserCallsPerTurn: USER_CALLS_PER_TURN,
           maxPendingBytesPerUser: UNREAD_BYTES_PER_USER,
         },
         onMalformed: (client, message) => log.warn('closed a connection with malformed bytes', { client, message }),

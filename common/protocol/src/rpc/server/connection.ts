@@ -138,6 +138,8 @@ export class RpcConnection implements WireEvents {
   private queued = false;
   private callsThisTurn = 0;
   private bytesThisTurn = 0;
+  /** The number of the turn at whose end reading may continue. */
+  private readsAfterTurn = 0;
   private readonly last = new LastHeader();
 
   /** @param admission what the port of this connection asks of its clients */
@@ -249,13 +251,24 @@ export class RpcConnection implements WireEvents {
   }
 
   /** Sends the answers to this turn's calls. Reading continues if it had stopped only because of the limits of a turn. */
-  endOfTurn(): void {
+  endOfTurn(turn: number): void {
+    const { load } = this;
+    // Heartbeats, and clients that wait for each answer, are never delayed.
+    if (this.callsThisTurn > 1) {
+      load.busyUntilTurn =
+        Math.max(load.busyUntilTurn, turn) + this.callsThisTurn / this.server.limits.maxUserCallsPerTurn;
+      this.readsAfterTurn = Math.floor(load.busyUntilTurn);
+    }
     this.queued = false;
     this.callsThisTurn = 0;
     this.bytesThisTurn = 0;
     if (this.gone) return;
     this.sendBuffer.flush();
-    this.unpause(PAUSED_BY_TURN);
+    if (turn >= this.readsAfterTurn) this.unpause(PAUSED_BY_TURN);
+    else {
+      this.pause(PAUSED_BY_TURN);
+      this.queueTurn();
+    }
   }
 
   /** Sends the data that is ready, then closes. */

@@ -21,6 +21,11 @@ export interface RpcLimits {
    * their turn.
    */
   readonly maxCallsPerTurn: number;
+  /**
+   * The calls of one user in a turn, on average. Beyond that, those of their connections that send several calls at a
+   * time take turns. It also covers calls that are answered at once, which no limit for unanswered calls can stop.
+   */
+  readonly maxUserCallsPerTurn: number;
   /** The most bytes of answers that wait because a client does not read them. */
   readonly maxPendingBytes: number;
   /** With more than this of one user, each of their connections gets an answer only when it has read the one before. */
@@ -48,6 +53,7 @@ export const DEFAULT_RPC_LIMITS: RpcLimits = {
   maxCallsPerConnection: 4096,
   maxCallsPerUser: Number.POSITIVE_INFINITY,
   maxCallsPerTurn: 2048,
+  maxUserCallsPerTurn: Number.POSITIVE_INFINITY,
   maxPendingBytes: 8 * 1024 * 1024,
   maxPendingBytesPerUser: Number.POSITIVE_INFINITY,
   closeAtPendingBytes: 256 * 1024 * 1024,

@@ -106,6 +106,7 @@ export class RpcServer implements ConnectionHost {
   private bufferedBytes = 0;
   private tellAtMs = Number.NEGATIVE_INFINITY;
   private turn: RpcConnection[] = [];
+  private turnNumber = 0;
   private answered: RpcCall<unknown>[] = [];
   private readonly runTurn: () => void;
   /** The main port first. */
@@ -359,7 +360,8 @@ export class RpcServer implements ConnectionHost {
     const { turn, answered } = this;
     this.turn = [];
     this.answered = [];
-    for (const connection of turn) connection.endOfTurn();
+    this.turnNumber++;
+    for (const connection of turn) connection.endOfTurn(this.turnNumber);
     if (answered.length > 0) this.observe(answered);
   }
 

@@ -67,5 +67,21 @@ test("a user's unread answers hold up only that user's connections that have som
   deaf.socket.destroy();
   await until(() => server.stats.connections === 1);
   assert.ok(orphan?.holdWhileUnread(assert.fail) && orphan.answered, 'the call of a client that is gone ends');
-  assert.deepEqual(server.users.byUser.get('ann'), { connections: 1, calls: 2, unreadBytes: 0 });
+  const load = server.users.byUser.get('ann');
+  assert.deepEqual([load?.connections, load?.calls, load?.unreadBytes], [1, 2, 0]);
+});
+
+test("a user's connections that send many calls at a time take turns, and others do not wait for them", async (t) => {
+  const { calls, connect } = await serve(t, { maxUserCallsPerTurn: 1 / 64 });
+  const flooding = await connect('eve');
+  flooding.send(Buffer.concat(Array.from({ length: 100 }, (_, at) => getFileInfo(2 + at, '/'))));
+  await until(() => calls.length === 101);
+  flooding.send(getFileInfo(102, '/'));
+  await connect('ann');
+  await connect('eve');
+  await until(() => calls.length === 104);
+  assert.deepEqual(
+    calls.slice(101).map(({ user, callId }) => `${user} ${callId}`),
+    ['ann 1', 'eve 1', 'eve 102'],
+  );
 });

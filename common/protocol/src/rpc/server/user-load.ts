@@ -5,6 +5,8 @@ export interface UserLoad {
   calls: number;
   /** The bytes of answers that were not read yet. */
   unreadBytes: number;
+  /** The number of the turn up to which the user's share of calls is used. */
+  busyUntilTurn: number;
 }
 
 /** The loads of the users who have a connection. */
@@ -26,5 +28,5 @@ export class UserLoads {
 }
 
 export function noLoad(): UserLoad {
-  return { connections: 0, calls: 0, unreadBytes: 0 };
+  return { connections: 0, calls: 0, unreadBytes: 0, busyUntilTurn: 0 };
 }
