@@ -36,7 +36,7 @@ function start(t: TestContext) {
   const step = (): void => turns.shift()!();
   const answers: string[] = [];
   /** Reads the row in each of two steps. */
-  const readTwice = () =>
+  const readTwice = (user?: string) =>
     scans.addSnapshotScan(
       (rows) => {
         const seen: string[] = [];
@@ -49,8 +49,9 @@ function start(t: TestContext) {
         };
       },
       ({ message }) => answers.push(message),
+      user,
     );
-  return { logged, directory, store, machine, answers, readTwice, step };
+  return { logged, directory, store, machine, answers, readTwice, step, scans };
 }
 
 test('more work may wait than LMDB has places for readers, and each piece sees one state', async (t) => {
@@ -96,4 +97,15 @@ test('a bug in one read refuses that call, and the next one is served', async (t
   step();
   assert.match(answers.join(), /^This server could not answer because of a bug: .*,there there$/);
   assert.equal(logged.length, 1);
+});
+
+test("a read does not wait for the end of another user's, and more users may read than LMDB has places", async (t) => {
+  const { store, answers, readTwice, step, scans } = start(t);
+  scans.addForClient({ step: () => false }, ({ message }) => assert.fail(message), 'eve');
+  for (let i = 0; i < 70; i++) readTwice(`user${i}`);
+  for (let i = 0; i < 250; i++) {
+    if (i < 70) await put(store, 'row');
+    step();
+  }
+  assert.deepEqual(answers, Array(70).fill('row row'));
 });

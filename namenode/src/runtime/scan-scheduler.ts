@@ -8,6 +8,12 @@ import { CooperativeScheduler, type SlicedWork } from './scheduler.js';
 /** The number of entries in one step of a permission scan. */
 export const SCAN_ENTRIES = 200;
 
+/**
+ * The slice is that of the call queue, so all long reads together get as much time as all other calls. The reads of
+ * several users take turns, so that a short one does not wait for the end of a long one. Each may hold a store snapshot.
+ */
+const SLICING = { sliceMs: 1, concurrency: 8 };
+
 /** The scheduler as the handlers of calls see it. */
 export type ClientScans = Pick<ScanScheduler, 'addForClient' | 'addSnapshotScan'>;
 
@@ -23,7 +29,7 @@ export class ScanScheduler extends CooperativeScheduler {
   private readonly machine: Source;
 
   constructor(machine: Source, clock: Clock, defer: (action: () => void) => void, logger: Pick<Logger, 'error'>) {
-    super(machine.misses, clock, defer, logger);
+    super(machine.misses, clock, defer, logger, SLICING);
     this.machine = machine;
   }
 

@@ -11,8 +11,15 @@ export interface SlicedWork {
   step(): boolean | RowMiss;
 }
 
-/** The longest time that background work may use the event loop before other work runs. */
-const SLICE_MS = 5;
+/** How the work in a queue shares the event loop. */
+interface Slicing {
+  /** The longest time that it may use the event loop before other work runs. */
+  readonly sliceMs: number;
+  /** So many tasks at the head of the queue take turns, slice by slice. No more than these have begun. */
+  readonly concurrency: number;
+}
+
+const ONE_AFTER_ANOTHER: Slicing = { sliceMs: 5, concurrency: 1 };
 const MISS_PAUSE_MS = 200;
 /** While so much work waits, only users who have none waiting may add some, up to twice as much in total. */
 const MAX_WAITING = 10_000;
@@ -33,11 +40,19 @@ export class CooperativeScheduler {
   private readonly clock: Clock;
   private readonly defer: (action: () => void) => void;
   private readonly logger: Pick<Logger, 'error'>;
+  private readonly slicing: Slicing;
   private readonly turn = (): void => this.run();
   private scheduled = false;
   private closed = false;
 
-  constructor(misses: MissScope, clock: Clock, defer: (action: () => void) => void, logger: Pick<Logger, 'error'>) {
+  constructor(
+    misses: MissScope,
+    clock: Clock,
+    defer: (action: () => void) => void,
+    logger: Pick<Logger, 'error'>,
+    slicing = ONE_AFTER_ANOTHER,
+  ) {
+    this.slicing = slicing;
     this.misses = misses;
     this.logger = logger;
     this.clock = clock;
@@ -118,13 +133,18 @@ export class CooperativeScheduler {
 
   private run(): void {
     this.scheduled = false;
-    const endMs = this.clock.monotonicMs() + SLICE_MS;
-    while (this.queue.length > 0 && this.clock.monotonicMs() < endMs) {
-      const work = this.queue[0] as SlicedWork;
+    const { queue, clock } = this;
+    const { sliceMs, concurrency } = this.slicing;
+    const endMs = clock.monotonicMs() + sliceMs;
+    while (queue.length > 0) {
+      const work = queue[0] as SlicedWork;
       const isDone = work.step();
-      if (isDone !== false) this.queue.shift();
-      if (isDone instanceof RowMiss) this.clock.setTimer(MISS_PAUSE_MS, () => this.add(work));
+      if (isDone !== false) queue.shift();
+      if (isDone instanceof RowMiss) clock.setTimer(MISS_PAUSE_MS, () => this.add(work));
+      if (clock.monotonicMs() < endMs) continue;
+      if (isDone === false) queue.splice(concurrency - 1, 0, ...queue.splice(0, 1));
+      break;
     }
-    if (this.queue.length > 0) this.schedule();
+    if (queue.length > 0) this.schedule();
   }
 }
