@@ -145,3 +145,12 @@ test('a sample is taken every two seconds, with rates of calls', () => {
   // A follower does not know which blocks have too few replicas.
   assert.ok(heard.every(({ underReplicated }) => Number.isNaN(underReplicated)));
 });
+
+test('the samples do not follow the rhythm of a client', () => {
+  const busy = new TopCalls(new VirtualClock(1_700_000_040_000));
+  busy.tick();
+  const methods = ['create', 'addBlock', 'complete', 'rename'];
+  for (let i = 0; i < 100_000; i++) for (const method of methods) busy.record(method, {}, by('etl'));
+  const counts = busy.of(1).operations.map(({ count }) => count);
+  assert.ok(counts.length === 4 && counts.every((count) => Math.abs(count - 100_000) < 15_000), counts.join());
+});

@@ -111,7 +111,7 @@ export class TopCalls {
     const { current } = this;
     const number = current.calls++;
     const each = weightOf(number);
-    if (number % each === 0) count(current.counts, method, request, origin, each);
+    if (isSampled(number, each)) count(current.counts, method, request, origin, each);
   }
 
   /** The busiest names of the last `minutes`. Of the minute in which that period begins, a part is counted. */
@@ -150,6 +150,15 @@ export function joinTopReports(reports: readonly TopReport[]): TopReport {
 function weightOf(number: number): number {
   if (number < COUNTED_PER_STEP) return 1;
   return number < COUNTED_PER_STEP * STEP ? STEP : STEP * STEP;
+}
+
+/**
+ * True for one of each `each` numbers. Its place among them varies (Fibonacci hashing). With a fixed place, a client that
+ * repeats four kinds of calls would be seen with only one of them.
+ */
+function isSampled(number: number, each: number): boolean {
+  const hash = Math.imul(Math.floor(number / each), 0x9e3779b9) >>> 22;
+  return number % each === hash % each;
 }
 
 function count(counts: Counts, method: string, request: object, { user, callerContext }: Origin, calls: number): void {
