@@ -210,3 +210,14 @@ test('users who have stopped calling are forgotten', () => {
   clock.advance(5000);
   assert.equal(queue.accounts().length, 0);
 });
+
+test('neither a pause of the process nor the time beside a throttled user becomes a long debt', () => {
+  const { call, turns, callsOf, queue } = namenode();
+  queue.setThrottles(new Map([['etl', 1]]));
+  call('etl', { ms: 0, count: 10 });
+  call('ann', { ms: 4000 });
+  call('heavy', { count: 10_000 });
+  call('ann');
+  turns(110);
+  assert.equal(callsOf('ann'), 2);
+});

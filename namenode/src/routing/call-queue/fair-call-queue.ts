@@ -22,6 +22,11 @@ const SHARED_FOR_MS = 10_000;
 const QUANTUM_MS = 0.1;
 /** A call that is unanswered for this long waits for something else than the CPU, such as a datanode. */
 const RESERVATION_MS = 50;
+/**
+ * The most cost that a user must make up for when they begin to wait. A pause of the whole process is charged to whoever
+ * is being served, and would otherwise keep them behind the others for as long again.
+ */
+const MAX_DEBT_MS = 100;
 /** The memory of the waiting calls of one user, and of all. Beyond the second, only a user's first call may wait. */
 const MAX_USER_BYTES = 64 << 20;
 const MAX_BYTES = 512 << 20;
@@ -203,6 +208,7 @@ export class FairCallQueue {
     this.length++;
     if (account.waiting.length > 1) return;
     this.scheduler.rank(account);
+    account.virtualMs = Math.min(account.virtualMs, this.virtualMs + MAX_DEBT_MS / account.weight);
     this.review(account);
   };
 
@@ -305,10 +311,18 @@ export class FairCallQueue {
     this.turnMs = 0;
     this.scheduler.decay(this.sinceMs);
     if (this.sinceMs > this.sharedUntilMs) this.limits = ALONE;
-    while (this.ready.size > 0 && this.turnMs < this.limits.sliceMs) this.serveQuantum(this.next());
+    if (this.ready.size > 0) this.serveSlice();
     this.isTurnEndDeferred = false;
     if (this.ready.size > 0 || this.turnMs > 0) this.deferTurnEnd();
   };
+
+  /** The search for the next user is charged to nobody. It counts for the slice, because it is long if thousands wait. */
+  private serveSlice(): void {
+    const { clock } = this.deps;
+    const beganMs = clock.monotonicMs();
+    do this.serveQuantum(this.next());
+    while (this.ready.size > 0 && clock.monotonicMs() - beganMs < this.limits.sliceMs);
+  }
 
   private next(): Account {
     let best: Account | undefined;
