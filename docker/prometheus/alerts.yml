@@ -43,6 +43,14 @@ groups:
           summary: 'The file system has been in safe mode for 15 minutes. Clients cannot change anything.'
           action: '"rfs doctor" says why. Usually, start the datanodes that are down.'
           runbook: docs/operations.md#checklist
+      - alert: RfsUserThrottled
+        expr: max(rfs_throttled_users) > 0
+        for: 24h
+        labels: { severity: warning }
+        annotations:
+          summary: 'A user has been throttled for a day.'
+          action: '"rfs throttle" names them. If the cause is gone, run "rfs throttle USER off".'
+          runbook: docs/fairness.md#throttle-a-user
       - alert: RfsNamenodeBehind
         expr: >-
           max by (group) (rfs_committed_index * on (instance) group_left (group) rfs_raft_group_info)

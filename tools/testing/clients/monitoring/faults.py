@@ -41,6 +41,7 @@ class Faults:
             fail(f"alerts of a healthy cluster: {sorted(quiet)}")
         self.fires("full disk of the audit log", "RfsAuditLinesLost")
         self.safe_mode()
+        self.throttled_user()
         self.failing_lifecycle()
         self.full_disks()
         self.few_descriptors()
@@ -54,6 +55,11 @@ class Faults:
         subprocess.run([self.rfs, "dfsadmin", "-safemode", "enter"], check=True, stdout=subprocess.DEVNULL)
         self.fires("safe mode", "RfsSafeMode")
         subprocess.run([self.rfs, "dfsadmin", "-safemode", "leave"], check=True, stdout=subprocess.DEVNULL)
+
+    def throttled_user(self):
+        subprocess.run([self.rfs, "throttle", "etl", "100"], check=True, stdout=subprocess.DEVNULL)
+        self.fires("a throttled user", "RfsUserThrottled")
+        subprocess.run([self.rfs, "throttle", "etl", "off"], check=True, stdout=subprocess.DEVNULL)
 
     def failing_lifecycle(self):
         """A directory with a rule gets another owner. Its next pass is due at once, because it has another name too."""
