@@ -28,5 +28,11 @@ export function reconfigurationOf(
       return false;
     };
   }
-  return new Reconfiguration({ config, options, reread, clock, log, steps });
+  // Keys with a port are not checked when the files are read. A wrong one must refuse the whole reconfiguration too.
+  const checked = (): Config => {
+    const newer = reread();
+    callQueueSettings(newer);
+    return newer;
+  };
+  return new Reconfiguration({ config, options, reread: checked, clock, log, steps });
 }

@@ -346,6 +346,14 @@ test('the number of waiting calls is limited', () => {
   );
 });
 
+test('one user has at most half of the calls that wait for the answer of the leader', () => {
+  const group = new TestGroup();
+  group.node(1).deaf = true;
+  const refusalOf = (user: string) => group.node(2).call('mkdirs', mkdirs('/a'), { user }).refusal?.code;
+  const refusals = Array.from({ length: 100 }, () => refusalOf('eve'));
+  assert.deepEqual([refusals.indexOf('RetriableException'), refusalOf('ann')], [50, undefined]);
+});
+
 test('calls from namenodes of other groups are refused', () => {
   const group = new TestGroup();
   const heard: string[] = [];

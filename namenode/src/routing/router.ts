@@ -34,7 +34,10 @@ export interface RoutingLimits {
   readonly observerWaitMs: number;
   /** How long a call waits for a leader (rfs.namenode.held-call.timeout). */
   readonly heldCallMs: number;
-  /** The maximum number of calls that may wait for a leader or for its answer. Further ones are refused. */
+  /**
+   * The maximum number of calls that may wait for a leader or for its answer. Further ones are refused.
+   * One user may have half of those at the leader.
+   */
   readonly maxWaiting: number;
 }
 
@@ -108,6 +111,8 @@ export class Router implements Rerouting {
   private freshnessEpoch = 0;
   private freshnessTimer: Timer | null = null;
   private held = new Set<RoutedCall>();
+  /** The number of calls that wait for the leader's answer, by user. */
+  private readonly forwardedBy = new Map<string, number>();
   private timer: Timer | null = null;
   private readonly unwatch: () => void;
   private closed = false;
@@ -270,12 +275,21 @@ export class Router implements Rerouting {
   }
 
   private forward(call: RoutedCall, leader: Member): void {
-    if (this.deps.forwarder.inFlight >= this.deps.limits.maxWaiting) {
+    const { forwarder, limits } = this.deps;
+    const { user } = call.context;
+    const own = this.forwardedBy.get(user) ?? 0;
+    if (forwarder.inFlight >= limits.maxWaiting || own >= limits.maxWaiting / 2) {
       call.refuse(failure('RetriableException', 'Too many calls are waiting for the active namenode'));
       return;
     }
     call.stage = Stage.FORWARDED;
-    this.deps.forwarder.forward(leader, call, (answer, stateId) => this.answered(call, answer, stateId));
+    this.forwardedBy.set(user, own + 1);
+    forwarder.forward(leader, call, (answer, stateId) => {
+      const left = (this.forwardedBy.get(user) as number) - 1;
+      if (left === 0) this.forwardedBy.delete(user);
+      else this.forwardedBy.set(user, left);
+      this.answered(call, answer, stateId);
+    });
   }
 
   private answered(call: RoutedCall, answer: Uint8Array | HdfsFailure, stateId: number): void {

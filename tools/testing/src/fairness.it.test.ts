@@ -11,7 +11,8 @@ describe('three namenodes that several users share', () => {
   before(async () => {
     const patient = ['-D', 'rfs.namenode.held-call.timeout=30s'];
     const oneFile = ['-D', 'rfs.namenode.open-files.max-per-user=1'];
-    cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '1', ...patient, ...oneFile);
+    const oneCall = ['-D', 'rfs.rpc.connection.calls.max=1'];
+    cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '1', ...patient, ...oneFile, ...oneCall);
   });
   after(() => cluster.stop());
 
@@ -22,7 +23,19 @@ describe('three namenodes that several users share', () => {
     const answer = await fetch(`http://${first().http}/jmx?qry=Hadoop:service=NameNode,name=${name}`);
     return ((await answer.json()) as { beans: Record<string, number | string>[] }).beans[0] ?? {};
   };
-  const metrics = async (): Promise<string> => (await fetch(`http://${first().http}/metrics`)).text();
+  const metric = async (name: string, { http } = first()): Promise<number> =>
+    Number(new RegExp(`^${name} (.*)`, 'm').exec(await (await fetch(`http://${http}/metrics`)).text())?.[1]);
+  /** Throttles etl, and leaves a minute's calls in the queue of a namenode. Resolves to their answers. */
+  const flood = async (namenode = first()) => {
+    assert.equal((await rfs('throttle', 'etl', '1')).out, 'etl may make 1 calls per second at each namenode.\n');
+    await until('the throttle applies', async () => (await metric('rfs_throttled_users', namenode)) === 1);
+    const calls = Array.from({ length: 60 }, () => {
+      const client = rpcOf(cluster, namenode.rpc, 'etl');
+      return callAsync(client, protocols.client, 'getFileInfo', { src: '/' }).finally(() => client.close());
+    });
+    await until('the calls wait', async () => (await metric('rfs_call_queue_length', namenode)) > 30);
+    return calls;
+  };
 
   test('rfs top and TopUserOpCounts count the calls at all of them', async () => {
     for (const [task, { rpc }] of cluster.description.namenodes.entries()) {
@@ -43,25 +56,46 @@ describe('three namenodes that several users share', () => {
   });
 
   test('the calls of a throttled user wait, over RPC and WebHDFS, until the throttle ends', async () => {
-    assert.equal((await rfs('throttle', 'etl', '1')).out, 'etl may make 1 calls per second at each namenode.\n');
-    await until('the throttle applies', async () => /^rfs_throttled_users 1$/m.test(await metrics()));
-    const client = rpcOf(cluster, first().rpc, 'etl');
+    const calls = await flood();
     const status = (user: string) => fetch(`http://${first().http}/webhdfs/v1/?op=GETFILESTATUS&user.name=${user}`);
-    const calls = Array.from({ length: 500 }, () => callAsync(client, protocols.client, 'getFileInfo', { src: '/' }));
     const queued = async () => Number((await bean(`RpcActivityForPort${port()}`)).CallQueueLength);
-    await until('the calls wait', async () => (await queued()) > 400);
+    assert.ok((await queued()) > 0);
     let isAnswered = false;
     const slow = status('etl').finally(() => {
       isAnswered = true;
     });
     assert.equal((await status('ann')).status, 200);
     assert.match((await rfs('doctor')).out, /etl is throttled to 1 calls per second/);
+    const plain = await runRfs(['throttle', 'etl', 'off'], {
+      HADOOP_CONF_DIR: cluster.description.conf,
+      HADOOP_USER_NAME: 'ann',
+    });
+    assert.match(plain.err, /Only a superuser may/);
     assert.ok(!isAnswered);
     assert.equal((await rfs('throttle', 'etl', 'off')).out, 'Nobody is throttled.\n');
     assert.ok(!(await Promise.all(calls)).some(isFailure));
     assert.deepEqual([(await slow).status, await queued()], [200, 0]);
-    assert.match(await metrics(), /^rfs_call_queue_wait_seconds_total [1-9]/m);
-    client.close();
+    assert.ok((await metric('rfs_call_queue_wait_seconds_total')) > 0);
+  });
+
+  test("a change that a standby forwards does not wait behind another user's", async () => {
+    const { namenodes } = cluster.description;
+    const leads = await Promise.all(namenodes.map((each) => metric('rfs_raft_is_leader', each)));
+    const standby = namenodes[leads.indexOf(0)]!;
+    const change = (user: string) => {
+      const client = rpcOf(cluster, standby.rpc, user);
+      return callAsync(client, protocols.client, 'delete', { src: '/none', recursive: false }).finally(() =>
+        client.close(),
+      );
+    };
+    await change('ann');
+    const calls = await flood(namenodes[leads.indexOf(1)]);
+    const begun = await metric('rfs_call_queue_calls_total', standby);
+    const slow = change('etl');
+    await until('it is forwarded', async () => (await metric('rfs_call_queue_calls_total', standby)) > begun);
+    assert.equal(await Promise.race([slow.then(() => 'etl'), change('ann').then(() => 'ann')]), 'ann');
+    await rfs('throttle', 'etl', 'off');
+    await Promise.all([slow, ...calls]);
   });
 
   test('a user cannot open more files than the limit', async () => {
@@ -87,5 +121,7 @@ describe('three namenodes that several users share', () => {
     assert.deepEqual(await levels(), ['FairCallQueueSize_p0', 'FairCallQueueSize_p1']);
     const { code, out, err } = await refresh('faircallqueue.multiplexer.weights', '3,2,1');
     assert.ok(code !== 0 && /2 numbers are expected/.test(out + err), out + err);
+    const again = await rfs('dfsadmin', '-reconfig', 'namenode', first().rpc, 'start');
+    assert.match(again.out + again.err, /2 numbers are expected/);
   });
 });

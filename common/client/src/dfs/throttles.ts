@@ -1,5 +1,6 @@
 import { FailureError } from '@rfs/base/failure';
 import { parseThrottles, THROTTLES_XATTR } from '@rfs/protocol/attributes';
+import { failure } from '@rfs/protocol/exceptions';
 import { XAttrSetFlagProto } from '@rfs/protocol/messages';
 import type { NamenodeCalls } from '../namenodes/index.js';
 
@@ -11,8 +12,10 @@ export async function getThrottles(namenodes: Namenodes): Promise<Map<string, nu
     const { xAttrs } = await namenodes.call('getXAttrs', { src: '/', xAttrs: [THROTTLES_XATTR] });
     return parseThrottles(xAttrs[0]?.value);
   } catch (error) {
-    if (error instanceof FailureError && error.failure.code === 'XAttrNotFoundException') return new Map();
-    throw error;
+    const code = error instanceof FailureError ? error.failure.code : undefined;
+    if (code === 'XAttrNotFoundException') return new Map();
+    if (code !== 'AccessControlException') throw error;
+    throw new FailureError(failure(code, 'Only a superuser may list or change throttles'));
   }
 }
 

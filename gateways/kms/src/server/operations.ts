@@ -187,7 +187,7 @@ export const OPERATIONS: readonly Operation[] = [
     },
   },
   {
-    // Clients send it after every roll. This KMS has no cache.
+    // Clients send it after every roll. This KMS has no cache, so what they ask for is true: no old version is handed out.
     name: 'INVALIDATE_CACHE',
     route: 'POST key/*/_invalidatecache',
     needs: ['ROLLOVER', 'DELETE'],

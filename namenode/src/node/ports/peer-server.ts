@@ -36,7 +36,9 @@ export async function openPeerServer(
       clock,
       tracer,
       secret: deps.secret,
-      limits: rpcLimitsFrom(config),
+      // One connection carries the forwarded calls of all users. If it were not read, all would wait behind one of them.
+      // The sender limits these calls, and so does the call queue.
+      limits: { ...rpcLimitsFrom(config), maxCallsPerConnection: Number.POSITIVE_INFINITY },
       onMalformed: (client, message) => log.warn('closed a connection to the member port', { client, message }),
       ...more,
     });

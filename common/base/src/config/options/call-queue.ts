@@ -31,7 +31,7 @@ export const callQueueOptions = {
   }),
   decayFactor: option({
     key: `${IPC}.decay-scheduler.decay-factor`,
-    type: decimal(0, 1),
+    type: decimal(0, 0.99),
     default: '0.5',
     help: 'The part of the recent cost that is left after each period.',
   }),
