@@ -142,7 +142,10 @@ export class CooperativeScheduler {
       if (isDone !== false) queue.shift();
       if (isDone instanceof RowMiss) clock.setTimer(MISS_PAUSE_MS, () => this.add(work));
       if (clock.monotonicMs() < endMs) continue;
-      if (isDone === false) queue.splice(concurrency - 1, 0, ...queue.splice(0, 1));
+      if (isDone === false && !this.closed) {
+        queue.shift();
+        queue.splice(concurrency - 1, 0, work);
+      }
       break;
     }
     if (queue.length > 0) this.schedule();
