@@ -10,11 +10,10 @@ cleanup() { stop_all; }
 NAMENODE=server.namenode.NameNode
 cd "$work"
 
-xml() { local each; echo '<configuration>'; for each in "$@"; do echo "<property><name>${each%%=*}</name><value>${each#*=}</value></property>"; done; echo '</configuration>'; }
 rpc=$(free_port) http=$(free_port) kms=$(free_port)
 for number in 1 2 3; do
   mkdir "conf$number"
-  xml "fs.defaultFS=hdfs://127.0.0.1:$rpc" "dfs.namenode.http-address=127.0.0.1:$http" "dfs.namenode.name.dir=file://$work/name" \
+  hadoop_xml "fs.defaultFS=hdfs://127.0.0.1:$rpc" "dfs.namenode.http-address=127.0.0.1:$http" "dfs.namenode.name.dir=file://$work/name" \
     "hadoop.security.key.provider.path=kms://http@127.0.0.1:$kms/kms" dfs.replication=1 dfs.image.compress=true \
     dfs.namenode.safemode.extension=0 dfs.namenode.safemode.min.datanodes=3 "${workload_settings[@]}" \
     "dfs.datanode.data.dir=file://$work/data$number" "dfs.datanode.address=127.0.0.1:$(free_port)" \
@@ -23,7 +22,7 @@ for number in 1 2 3; do
 done
 CONF=$work/conf1
 export HADOOP_CONF_DIR=$CONF
-xml hadoop.kms.blacklist.DECRYPT_EEK=nobody default.key.acl.{MANAGEMENT,READ,GENERATE_EEK,DECRYPT_EEK}='*' > kms-acls.xml
+hadoop_xml hadoop.kms.blacklist.DECRYPT_EEK=nobody default.key.acl.{MANAGEMENT,READ,GENERATE_EEK,DECRYPT_EEK}='*' > kms-acls.xml
 
 start_apache() { start nn apache "$CONF" $NAMENODE; wait_for while_running serves 3; }
 # Apache counts quotas anew at each start, and then takes equal attributes for different ones. The time of a directory in one of
