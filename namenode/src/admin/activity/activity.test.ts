@@ -68,6 +68,7 @@ test('the busiest users, operations and directories are reported for the request
   busy.record('renewLease', { clientName: 'x' }, by('bob'));
   clock.advance(120_000);
   busy.tick();
+  busy.record('msync', {}, by(''));
   busy.record('getListing', { src: '/' }, by('alice'));
   assert.deepEqual(busy.of(1), {
     operations: [{ name: 'getListing', count: 1 }],

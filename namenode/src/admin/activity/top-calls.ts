@@ -108,6 +108,8 @@ export class TopCalls {
 
   record(method: string, request: object, origin: Origin): void {
     this.total++;
+    // The namenode's own calls, such as the msync before it checks a token, have no user.
+    if (origin.user === '') return;
     const { current } = this;
     const number = current.calls++;
     const each = weightOf(number);
