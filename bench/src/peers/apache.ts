@@ -5,6 +5,8 @@ import { runProgram, waitForPort } from './processes.js';
 
 /** The scripts that fetch and start Apache Hadoop. */
 const COMPAT = resolve(import.meta.dirname, '../../../tools/compat');
+/** Without datanodes the script does not wait for the namenode, and a JVM on one busy core starts slowly. */
+const START_MS = 240_000;
 
 /** Starts a real Apache HDFS with its native library, as production clusters run it. Needs Java 17 and Maven. */
 export async function startApache(options: PeerOptions): Promise<Peer> {
@@ -25,7 +27,15 @@ export async function startApache(options: PeerOptions): Promise<Peer> {
   ];
   const output = await runProgram('taskset', pinned);
   const [, rpc, http] = /hdfs=hdfs:\/\/(\S+) http=(\S+)/.exec(output) as unknown as [string, string, string];
-  await waitForPort(rpc);
+  const stop = async (): Promise<void> => {
+    await runProgram('bash', [script, 'down', directory]);
+  };
+  await waitForPort(rpc, START_MS).catch(async (error: Error) => {
+    await stop();
+    throw new Error(
+      `${error.message}. Apache's log ends with:\n${readFileSync(join(directory, 'nn.log'), 'utf8').slice(-2000)}`,
+    );
+  });
   const [namenodePid, ...datanodePids] = readFileSync(join(directory, 'pids'), 'utf8').trim().split('\n').map(Number);
   for (const pid of datanodePids) {
     if (!readFileSync(`/proc/${pid}/maps`, 'utf8').includes('libhadoop.so'))
@@ -42,9 +52,7 @@ export async function startApache(options: PeerOptions): Promise<Peer> {
       return /dfs\.datanode\.address<\/name><value>([^<]+)/.exec(settings)?.[1] as string;
     }),
     conf: join(directory, 'conf'),
-    stop: async () => {
-      await runProgram('bash', [script, 'down', directory]);
-    },
+    stop,
   };
 }
 
