@@ -1,3 +1,5 @@
+// PERF: the global `performance` is a getter, and the clock is read several times for each call.
+import { performance } from 'node:perf_hooks';
 import type { Clock, Timer } from '../env/index.js';
 
 /** The longest delay that setTimeout supports. A longer one would fire at once. */
