@@ -383,7 +383,7 @@ test('after a start, datanodes are expected for some heartbeats, and after that 
 test('a block that was being written at a restart keeps the datanodes of its pipeline', () => {
   const cluster = new TestCluster().start(3);
   cluster.blocks.restore(1 as BlockId, 1 as InodeId, GS, 0, 2, BlockState.UNDER_CONSTRUCTION, refs(0, 2));
-  const storages = cluster.blocks.recoveryLocations(1 as BlockId);
+  const storages = cluster.blocks.recoveryLocations(1 as BlockId).map(({ storage }) => storage);
   assert.deepEqual(storages.map(({ datanode }) => indexOf(datanode)).sort(), [0, 2]);
 });
 

@@ -7,7 +7,7 @@ import { BlockMapUpdater } from './block-map-updater.js';
 import type { BlockManagerConfig } from './config.js';
 import type { PolicyOf } from './context.js';
 import { BlockContext } from './context.js';
-import type { Datanode, Storage } from './datanodes/datanode.js';
+import type { Datanode, InternalBlockLocation, Storage } from './datanodes/datanode.js';
 import { DatanodeManager } from './datanodes/datanode-manager.js';
 import type { ReaderLocation, Topology } from './datanodes/topology.js';
 import type { FederationFacts } from './federation/federation-facts.js';
@@ -382,10 +382,10 @@ export class BlockManager {
   }
 
   /** Live storages that should have a replica of a block under construction. */
-  recoveryLocations(block: BlockId): Storage[] {
+  recoveryLocations(block: BlockId): InternalBlockLocation[] {
     const slot = this.context.map.slotOf(block);
     const construction = slot < 0 ? undefined : this.context.open.get(slot);
-    return construction === undefined ? [] : this.recovery.locations(slot, construction);
+    return construction === undefined ? [] : this.recovery.units(slot, construction);
   }
 
   /** The datanodes that may have data of an incomplete block, in addition to those that have reported it. */

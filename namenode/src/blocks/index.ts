@@ -4,7 +4,13 @@ export { CachePlan } from './caching/cache-plan.js';
 export { type BlockManagerConfig, DEFAULT_BLOCK_MANAGER_CONFIG } from './config.js';
 export type { PolicyOf } from './context.js';
 export type { DatanodeCommand, HeartbeatAnswer, RecoveryItem } from './datanodes/commands.js';
-export type { Datanode, ReconstructionItem, Storage, TransferItem } from './datanodes/datanode.js';
+export type {
+  Datanode,
+  InternalBlockLocation,
+  ReconstructionItem,
+  Storage,
+  TransferItem,
+} from './datanodes/datanode.js';
 export { DEFAULT_RACK } from './datanodes/datanode.js';
 export type { SlowReport } from './datanodes/slow-peer-tracker.js';
 export type { ReaderLocation, Topology } from './datanodes/topology.js';

@@ -3051,6 +3051,7 @@ export interface TrialRecord {
   startedMs: number;
   heldBytes: number;
   finalizedMs?: number | undefined;
+  lastTxid: number;
 }
 
 export function encodeTrialRecord(w: ByteWriter, m: TrialRecord): void {
@@ -3062,12 +3063,15 @@ export function encodeTrialRecord(w: ByteWriter, m: TrialRecord): void {
     w.uint8(24);
     w.varint64(m.finalizedMs);
   }
+  w.uint8(32);
+  w.varint64(m.lastTxid);
 }
 
 export function decodeTrialRecord(r: ByteReader, end: number): TrialRecord {
   let $startedMs: number | undefined;
   let $heldBytes: number | undefined;
   let $finalizedMs: number | undefined;
+  let $lastTxid: number | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -3080,6 +3084,9 @@ export function decodeTrialRecord(r: ByteReader, end: number): TrialRecord {
       case 24:
         $finalizedMs = r.varint64();
         break;
+      case 32:
+        $lastTxid = r.varint64();
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -3087,7 +3094,8 @@ export function decodeTrialRecord(r: ByteReader, end: number): TrialRecord {
   if (r.offset !== end) throw new MalformedBytes('TrialRecord runs past its end');
   if ($startedMs === undefined) throw new MalformedBytes('TrialRecord without its required startedMs');
   if ($heldBytes === undefined) throw new MalformedBytes('TrialRecord without its required heldBytes');
-  return { startedMs: $startedMs, heldBytes: $heldBytes, finalizedMs: $finalizedMs };
+  if ($lastTxid === undefined) throw new MalformedBytes('TrialRecord without its required lastTxid');
+  return { startedMs: $startedMs, heldBytes: $heldBytes, finalizedMs: $finalizedMs, lastTxid: $lastTxid };
 }
 
 export const TrialRecord: Codec<TrialRecord> = { name: 'TrialRecord', encode: encodeTrialRecord, decode: decodeTrialRecord };

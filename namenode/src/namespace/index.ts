@@ -23,6 +23,8 @@ export {
   deleteCachePool,
   findCacheDirective,
   findCachePool,
+  MAX_CACHE_DIRECTIVES,
+  MAX_CACHE_POOLS,
   MAX_POOL_NAME_LENGTH,
   mayUsePool,
   putCacheDirective,

@@ -3,15 +3,15 @@ import { join } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { type Disk, pause } from '@rfs/base/env';
 import type { Lifecycle } from '@rfs/base/lifecycle';
-import type { StateMachine } from '../namespace/index.js';
+import { type StateMachine, trialOf } from '../namespace/index.js';
 import type { NamenodeEnv } from './env.js';
+import { nameDirectoriesOf } from './storage/directories/name-directories.js';
 
 const POLL_MS = 200;
 
 /** The name directories in which Apache's namenode has a file system. */
 function directoriesOfApache(config: Config, disk: Disk): string[] {
-  const all = [...config.get(options.nameDirs), ...(config.get(options.editsDirs) ?? [])].map(({ path }) => path);
-  return [...new Set(all)].filter((path) => disk.exists(join(path, 'current', 'VERSION')));
+  return nameDirectoriesOf(config).filter((path) => disk.exists(join(path, 'current', 'VERSION')));
 }
 
 /** Why no new file system may be created, with the next step; undefined unless a name directory has one of Apache. */
@@ -38,7 +38,8 @@ export async function keepApacheFenced(
   if (directories.length === 0) return;
   const { fenceIfStale } = await import('@rfs/apache/storage');
   const fence = async (): Promise<void> => {
-    for (const directory of directories) await fenceIfStale(directory, machine.groupId, machine.appliedIndex);
+    const lastTxid = trialOf(machine.tree.store)?.lastTxid;
+    for (const directory of directories) await fenceIfStale(directory, machine.groupId, lastTxid);
   };
   if (machine.identity !== undefined) return fence();
   const stop = new AbortController();

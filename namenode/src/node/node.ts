@@ -57,8 +57,12 @@ async function startMember(
     replaced: (done) => running.services.stateReplaced(done),
   };
   if (alone || bootstrap) checkNotOfApache(config, env.disk);
-  const core = await openCore(config, env, nodeConfig, alone || bootstrap, listener, lifecycle);
-  await keepApacheFenced(config, env, core.machine, lifecycle);
+  const giveUp = async (refusal: unknown): Promise<never> => {
+    await lifecycle.close();
+    throw refusal;
+  };
+  const core = await openCore(config, env, nodeConfig, alone || bootstrap, listener, lifecycle).catch(giveUp);
+  await keepApacheFenced(config, env, core.machine, lifecycle).catch(giveUp);
   const running = await openServices(config, env, core, lifecycle);
   const { replicator } = core;
   const { mustJoin } = replicator;

@@ -42,7 +42,7 @@ export interface ApacheImage {
 
 /** The storage of one namenode of Apache, as it was when it was opened. */
 export interface ApacheStorage extends Locations {
-  /** It counts as fenced if all directories are. */
+  /** It counts as fenced if one directory is. */
   readonly version: ApacheVersion;
   /** The newest first. They are not verified. */
   readonly images: readonly ApacheImage[];
@@ -84,7 +84,7 @@ export async function openApacheStorage(config: Config): Promise<ApacheStorage> 
     // Apache formats a directory that was added to the configuration at its next start.
     if (version === undefined) continue;
     checkSame(common ?? version, version, directory);
-    common = { ...version, isFenced: version.isFenced && (common?.isFenced ?? true) };
+    common = { ...version, isFenced: version.isFenced || common?.isFenced === true };
     seenTxid = Math.max(seenTxid, await seenTxidOf(directory));
     if (locations.imageDirectories.includes(directory)) pushAll(images, await imagesIn(directory));
   }

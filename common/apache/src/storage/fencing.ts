@@ -1,6 +1,6 @@
 import { chown, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { formatAddress } from '@rfs/base/address';
+import { type Address, formatAddress } from '@rfs/base/address';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { lockHolder, nodeDisk, replaceFile } from '@rfs/base/disk';
 import { isFailure, StartRefused } from '@rfs/base/failure';
@@ -16,15 +16,18 @@ import { FENCED, NAME_NODE, readVersion, versionEntries, versionPath } from './v
 /**
  * Throws StartRefused while one of Apache's namenodes runs, or may run. Call it before this process locks the name
  * directories: rfs uses the same `in_use.lock`, which then keeps Apache from starting here.
+ * @param own the RPC address of this machine's namenode. It is asked too, because a lock file can be deleted.
  */
-export async function checkApacheStopped(config: Config, env: ApacheEnv): Promise<void> {
+export async function checkApacheStopped(config: Config, own: Address, env: ApacheEnv): Promise<void> {
   const { directories, journal } = locationsOf(config);
   for (const path of directories.map((directory) => join(directory, 'in_use.lock'))) {
     const holder = await lockHolder(path);
     if (holder !== undefined) throw new StartRefused(`${path} is locked by ${holder}. Stop that namenode first`);
   }
   const nameservice = ownNameservice(config) ?? '';
-  const checks = (config.suffixed(options.namenodeIds, nameservice) ?? []).map(async (id) => {
+  const ids = config.suffixed(options.namenodeIds, nameservice);
+  if (ids === undefined) return checkNobodyListens(own, env);
+  const checks = ids.map(async (id) => {
     const address = config.suffixed(options.namenodeRpcAddress, nameservice, id);
     if (address === undefined) return;
     const named = `${id} at ${formatAddress(address)}`;
@@ -44,6 +47,14 @@ export async function checkApacheStopped(config: Config, env: ApacheEnv): Promis
   await Promise.all(checks);
 }
 
+/** Without HA, Apache answers this call with an exception. */
+async function checkNobodyListens(address: Address, env: ApacheEnv): Promise<void> {
+  if (address.port === 0) return;
+  const status = await callOnce(env, address, protocols.haService, 'getServiceStatus', {});
+  if (isFailure(status) && status.code === 'ConnectException') return;
+  throw new StartRefused(`a namenode answers at ${formatAddress(address)}. Stop that namenode first`);
+}
+
 /**
  * Keeps Apache's namenodes from serving their stale image. Those of this machine, and all that share a directory with it,
  * end at their start. With journal nodes, no other one can become active. No image and no edits change. It can be
@@ -54,7 +65,7 @@ export async function fenceApache(storage: ApacheStorage, env: ApacheEnv): Promi
   for (const directory of storage.directories) await setStorageType(directory, FENCED);
 }
 
-/** True if the directories or a journal node are fenced. Throws StartRefused if no majority of the journal nodes answers. */
+/** True if a directory or a journal node is fenced. Throws StartRefused if no majority of the journal nodes answers. */
 export async function isFenced(storage: ApacheStorage, env: ApacheEnv): Promise<boolean> {
   if (storage.version.isFenced || storage.journal === undefined) return storage.version.isFenced;
   return new Quorum(storage.journal, storage, env).isFenced();
@@ -62,16 +73,17 @@ export async function isFenced(storage: ApacheStorage, env: ApacheEnv): Promise<
 
 /**
  * Fences a name directory in which a namenode of rfs runs, unless it is of another cluster. Throws StartRefused if Apache
- * has got further there than rfs's log, which has gone on from Apache's last txid: the cluster has gone back then.
+ * has got further there than it was at the switch: the cluster has gone back then.
+ * @param lastTxid Apache's last transaction before the switch; undefined for a cluster that has not moved in
  */
-export async function fenceIfStale(directory: string, clusterId: string, appliedIndex: number): Promise<void> {
+export async function fenceIfStale(directory: string, clusterId: string, lastTxid: number | undefined): Promise<void> {
   const version = await readVersion(directory);
   if (version?.clusterId !== clusterId || version.isFenced) return;
   const seenTxid = await seenTxidOf(directory);
-  if (seenTxid <= appliedIndex) return setStorageType(directory, FENCED);
+  if (lastTxid !== undefined && seenTxid <= lastTxid) return setStorageType(directory, FENCED);
   throw new StartRefused(
-    `Apache's namenode has reached transaction ${seenTxid} in ${directory}, and rfs only ${appliedIndex}. rfs would delete ` +
-      'the newer blocks. Start Apache\'s namenode. To move in again, first remove all but "current" from the name directories',
+    `this file system has gone back to Apache HDFS, which has reached transaction ${seenTxid} in ${directory}. rfs would delete ` +
+      'the blocks that were written since. To move in again, see "Moving in again" in docs/moving-in.md',
   );
 }
 

@@ -14,6 +14,8 @@ import { QJOURNAL } from './journal-node.js';
 import { edits, env, nameDirectories } from './storage.fixture.js';
 import { readVersion } from './version.js';
 
+const NOWHERE = { host: '127.0.0.1', port: 1 };
+
 function flipped(bytes: Buffer, at: number): Buffer {
   return Buffer.from(bytes).fill(0x55, at, at + 1);
 }
@@ -145,11 +147,18 @@ test("Apache counts as running while a directory is locked, or another namenode 
     'dfs.namenode.rpc-address.ns.nn2': other,
   }));
   const lock = await lockDirectory(join(top, 'b', 'in_use.lock'));
-  await assert.rejects(checkApacheStopped(config, env), /in_use.lock is locked by \d+@/);
+  await assert.rejects(checkApacheStopped(config, NOWHERE, env), /in_use.lock is locked by \d+@/);
   await lock.release();
-  await assert.rejects(checkApacheStopped(config, env), /Apache's namenode nn2 at \S+ runs/);
+  await assert.rejects(checkApacheStopped(config, NOWHERE, env), /Apache's namenode nn2 at \S+ runs/);
   rfsIsRfs = true;
-  await checkApacheStopped(config, env);
+  await checkApacheStopped(config, NOWHERE, env);
+});
+
+test('without HA, Apache counts as running while its port answers, although its lock file is deleted', async (t) => {
+  const own = { host: '127.0.0.1', port: Number((await serve(t, new ProtocolTable())).split(':')[1]) };
+  const { config } = nameDirectories(t);
+  await assert.rejects(checkApacheStopped(config, own, env), /a namenode answers at/);
+  await checkApacheStopped(config, NOWHERE, env);
 });
 
 test('a namenode that has joined fences its own directory, unless Apache has taken the cluster back', async (t) => {
@@ -158,6 +167,7 @@ test('a namenode that has joined fences its own directory, unless Apache has tak
   put('a', 'seen_txid', '50');
   await fenceIfStale(directory, 'CID-other', 60);
   await assert.rejects(fenceIfStale(directory, 'CID-1', 49), /has reached transaction 50/);
+  await assert.rejects(fenceIfStale(directory, 'CID-1', undefined), /has gone back/);
   assert.equal((await readVersion(directory))?.isFenced, false);
   await fenceIfStale(directory, 'CID-1', 50);
   assert.equal((await readVersion(directory))?.isFenced, true);

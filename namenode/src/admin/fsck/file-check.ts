@@ -139,7 +139,7 @@ function checkBlocks(
 }
 
 function underConstruction(deps: FileCheckDeps, placed: BlockAtOffset, number: number): string {
-  const expected = deps.blocks.recoveryLocations(placed.id);
+  const expected = deps.blocks.recoveryLocations(placed.id).map(({ storage }) => storage);
   const list = replicaList(deps.options, deps.blocks.inspect(placed.id), expected, deps.rule);
   const facts = `len=${placed.lengthBytes} Expected_repl=${expected.length}`;
   return `\nUnder Construction Block:\n${number}. ${fullName(deps, placed)} ${facts}${list}`;

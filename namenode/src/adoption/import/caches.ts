@@ -4,6 +4,8 @@ import type { CacheDirectiveInfoProto, CachePoolInfoProto } from '@rfs/protocol/
 import {
   findCacheDirective,
   findCachePool,
+  MAX_CACHE_DIRECTIVES,
+  MAX_CACHE_POOLS,
   MAX_POOL_NAME_LENGTH,
   putCacheDirective,
   putCachePool,
@@ -27,6 +29,12 @@ export function importCachePool(writer: StoreWriter, info: CachePoolInfoProto, n
     defaultReplication: info.defaultReplication ?? before?.defaultReplication ?? 1,
     maxTtlMs: maxTtlMs < TTL_NEVER_MS ? maxTtlMs : TTL_NEVER_MS,
   });
+}
+
+/** Notes each pool and each directive that is too many. */
+export function checkCacheCounts(pools: number, directives: number, note: Note): void {
+  for (let count = pools; count > MAX_CACHE_POOLS; count--) note(Finding.MANY_POOLS);
+  for (let count = directives; count > MAX_CACHE_DIRECTIVES; count--) note(Finding.MANY_DIRECTIVES);
 }
 
 export function checkedPoolName({ poolName = '' }: CachePoolInfoProto, note: Note): string {

@@ -1,6 +1,8 @@
 import { StartRefused } from '@rfs/base/failure';
 import {
   HARD_NAME_BYTES,
+  MAX_CACHE_DIRECTIVES,
+  MAX_CACHE_POOLS,
   MAX_NAME_LENGTH,
   MAX_OWNERS_AND_GROUPS,
   MAX_POOL_NAME_LENGTH,
@@ -53,6 +55,12 @@ export const Finding = {
     'refused',
     `cache pools with names of more than ${MAX_POOL_NAME_LENGTH} characters`,
     'Remove them',
+  ),
+  MANY_POOLS: kind('refused', `cache pools beyond ${MAX_CACHE_POOLS}`, 'Use hdfs cacheadmin -removePool'),
+  MANY_DIRECTIVES: kind(
+    'refused',
+    `cache directives beyond ${MAX_CACHE_DIRECTIVES}`,
+    'Use hdfs cacheadmin -removeDirective',
   ),
   ROLLING_UPGRADE: kind(
     'refused',

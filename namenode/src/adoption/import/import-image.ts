@@ -13,7 +13,7 @@ import {
   NEWEST_VERSION,
   putEcPolicy,
 } from '../../namespace/index.js';
-import { importCacheDirective, importCachePool } from './caches.js';
+import { checkCacheCounts, importCacheDirective, importCachePool } from './caches.js';
 import { Finding, refusal } from './findings.js';
 import { ImageTree } from './image-tree.js';
 import { loadOldestState } from './oldest-state.js';
@@ -87,6 +87,7 @@ function* begin({ image, translator }: ImageTree, version: ApacheVersion, loader
 
 function* importCaches({ image, translator }: ImageTree, loader: NamespaceLoader): Generator<void> {
   const { pools, directives, nextDirectiveId } = image.caches();
+  checkCacheCounts(pools.length, directives.length, translator.note);
   for (const pool of pools) yield importCachePool(loader.view.writer, pool, translator.note);
   for (const directive of directives) yield importCacheDirective(loader.view.writer, directive);
   countDirectives(loader.view.writer, 0, nextDirectiveId);

@@ -1,14 +1,21 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createReadStream, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { deflateSync, gzipSync } from 'node:zlib';
-import type { EditOp } from '@rfs/apache/edits';
+import { type EditOp, readSegment } from '@rfs/apache/edits';
 import { ImageReader, ImageSummary } from '@rfs/apache/image';
 import { ByteReader, ByteWriter, encoded } from '@rfs/base/bytes';
 import { StartRefused } from '@rfs/base/failure';
-import { enabledEcPolicies, findCacheDirective, findCachePool, TTL_NEVER_MS } from '../../namespace/index.js';
+import {
+  countDirectives,
+  enabledEcPolicies,
+  findCacheDirective,
+  findCachePool,
+  MAX_CACHE_DIRECTIVES,
+  TTL_NEVER_MS,
+} from '../../namespace/index.js';
 import { MemoryStore } from '../../store/index.js';
 import {
   apacheDump,
@@ -77,6 +84,35 @@ test('an op that does not fit is refused with its transaction, and leaves no tra
   const op: EditOp = { kind: 'SET_PERMISSIONS', txid: 832, path: '/nowhere', mode: 0 };
   await assert.rejects(replayEdits(toAsync([op]), slices, SETTINGS), /transaction 832 .*\/nowhere does not exist/);
   assert.equal(new Slices(store).loader.machine.appliedIndex, 831);
+});
+
+test("Apache's editsStored is replayed up to its rolling upgrade", async () => {
+  const name = join(import.meta.dirname, '../../../../common/apache/testdata/editsStored');
+  const ops: EditOp[] = [];
+  for await (const op of readSegment({ name, firstTxid: 1, lastTxid: undefined, open: () => createReadStream(name) }))
+    ops.push(op);
+  const slices = await imported(imagePath(0));
+  await replayEdits(toAsync(ops.slice(0, -3)), slices, SETTINGS);
+  const inodes = dumpOf(slices.loader.machine).filter((line) => line.startsWith('inode'));
+  assert.deepEqual(
+    inodes.map((line) => `${line.split(' ')[1]} ${line.split(', ')[4]}`).join(', '),
+    '/ 0, /directory_mkdir 0, /ec 0, /ec/RS-3-2 6, /ec/replicated 10, /file_concat_target 4608, /file_create 512, ' +
+      '/file_moved 0, /file_symlink 0, /hard-lease-recovery-test 11, /update_blocks 0',
+  );
+  await assert.rejects(replayEdits(toAsync(ops.slice(-3)), slices, SETTINGS), /cannot take over rolling upgrades/);
+});
+
+test('more cache directives than rfs can hold are refused', async () => {
+  const slices = await imported(NEWEST);
+  const { loader } = slices;
+  loader.transaction(() => countDirectives(loader.view.writer, MAX_CACHE_DIRECTIVES - 4, 0));
+  const add = (id: number) => {
+    const directive = { id, path: '/w', pool: 'hot', expiration: { millis: 1n, isRelative: false } };
+    const op = { kind: 'ADD_CACHE_DIRECTIVE', txid: 800 + id, directive } as EditOp;
+    return replayEdits(toAsync([op]), slices, SETTINGS);
+  };
+  await add(32);
+  await assert.rejects(add(33), /cannot take over cache directives beyond 100000/);
 });
 
 /** The image with each section compressed, as FSImageFormatProtobuf does it. */

@@ -2,7 +2,7 @@ import type { ImageReader } from '@rfs/apache/image';
 import { ROOT_INODE_ID } from '@rfs/base/ids';
 import { isStriped, widthOf } from '@rfs/protocol/erasure-coding';
 import { InodeKind, type InodeState } from '../../namespace/index.js';
-import { checkedPoolName } from './caches.js';
+import { checkCacheCounts, checkedPoolName } from './caches.js';
 import { Finding, type FindingKind } from './findings.js';
 import { ImageTree } from './image-tree.js';
 
@@ -72,6 +72,7 @@ export function surveyImage(image: ImageReader): { contents: Contents; findings:
   }
   for (const { root } of tree.snapshots)
     if (root.xattrs?.some(({ name }) => name === DELETED_SNAPSHOT)) note(Finding.DELETED_SNAPSHOT);
+  checkCacheCounts(pools.length, directives.length, note);
   for (const pool of pools) checkedPoolName(pool, note);
   if (image.header.rollingUpgradeStartTime) note(Finding.ROLLING_UPGRADE);
   const findings = Array.from(noted, ([kind, { count, positions }]) => {

@@ -1,6 +1,5 @@
 import type { Clock } from '@rfs/base/env';
 import { isFailure } from '@rfs/base/failure';
-import { isStripedId } from '@rfs/protocol/erasure-coding';
 import type { BlockManager, BlockRef } from '../../blocks/index.js';
 import {
   BlockState,
@@ -14,7 +13,7 @@ import {
   type StorageRef,
 } from '../../namespace/index.js';
 import type { Proposer } from '../../runtime/index.js';
-import { type LoggedBlock, loggedBlock, loggedStorage, unfinished } from '../writes/facts.js';
+import { type LoggedBlock, loggedBlock, reportedStorages, unfinished } from '../writes/facts.js';
 import type { ReplicaWaits } from '../writes/replica-waits.js';
 import type { LeaseTable } from './lease-table.js';
 
@@ -71,9 +70,8 @@ export class LeaseManager {
       return { minimal: waits.minimal(candidates).map(loggedBlock), reported: [], startRecovery: true };
     if (last.state === BlockState.COMMITTED) candidates.push(last);
     const minimal = waits.minimal(candidates).map(loggedBlock);
-    // The storages of a group must be in the order of its internal blocks, which only the log knows.
-    const isUnplaced = file?.expected.length === 0 && !isStripedId(last.id);
-    const reported = isUnplaced ? blocks.recoveryLocations(last.id).map(loggedStorage) : [];
+    const isUnplaced = file?.expected.length === 0;
+    const reported = isUnplaced ? reportedStorages(blocks.recoveryLocations(last.id), file.redundancy) : [];
     return { minimal, reported, startRecovery: !blocks.isRecovering(last.id, clock.monotonicMs()) };
   }
 

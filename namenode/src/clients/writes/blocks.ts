@@ -25,6 +25,7 @@ import type { BlockIdForecast } from './block-id-forecast.js';
 import type { DatanodeWaits } from './datanode-waits.js';
 import {
   blockRef,
+  FAILED_UNIT,
   fileForWriting,
   knownDatanodes,
   knownStorages,
@@ -44,9 +45,6 @@ export interface BlockWriteDeps extends ChangeDeps, PlacementDeps {
   readonly wakeBlocks: () => void;
   readonly poolId: () => string;
 }
-
-/** The storage of an internal block whose datanode has failed while the group was written. */
-const FAILED_UNIT: StorageRef = { datanodeUuid: '', storageId: '' };
 
 /** A new stamp is for a recovery, for an append, or for a first pipeline that is set up again. */
 const WITH_NEW_STAMP: readonly BlockOperation[] = ['create', 'append', 'recover'];

@@ -1,7 +1,8 @@
 import { isFailure } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import { isStriped, type Redundancy, widthOf } from '@rfs/protocol/erasure-coding';
 import type { DatanodeInfoProto, ExtendedBlockProto } from '@rfs/protocol/messages';
-import type { BlockManager, BlockRef, Datanode, Storage } from '../../blocks/index.js';
+import type { BlockManager, BlockRef, Datanode, InternalBlockLocation, Storage } from '../../blocks/index.js';
 import {
   BlockState,
   type Caller,
@@ -49,6 +50,20 @@ export function loggedBlock(block: BlockRef): LoggedBlock {
 
 export function loggedStorage(storage: Storage): StorageRef {
   return { datanodeUuid: storage.datanode.uuid, storageId: storage.id };
+}
+
+/** The storage of an internal block whose datanode has failed while the group was written. */
+export const FAILED_UNIT: StorageRef = { datanodeUuid: '', storageId: '' };
+
+/**
+ * The storages for the log of a block under construction that is known only from reports, as after a move from Apache HDFS. Those of
+ * a group are in the order of its internal blocks, and none if they are too few for a stripe (FSNamesystem.internalReleaseLease).
+ */
+export function reportedStorages(found: readonly InternalBlockLocation[], redundancy: Redundancy): StorageRef[] {
+  if (!isStriped(redundancy)) return found.map(({ storage }) => loggedStorage(storage));
+  const units = Array.from({ length: widthOf(redundancy) }, (_, index) => found.find(({ unit }) => unit === index));
+  if (units.filter((each) => each !== undefined).length < redundancy.dataUnits) return [];
+  return units.map((each) => (each === undefined ? FAILED_UNIT : loggedStorage(each.storage)));
 }
 
 /** The storages from the log that this node's block manager knows, in the same order. */

@@ -23,9 +23,12 @@ export function putTrial(writer: StoreWriter, trial: TrialRecord): void {
   writer.put(KEY, encoded(TrialRecord, trial));
 }
 
-/** For the import: the file system is on trial from `startedMs` until `rfs adopt --finalize`. */
-export function startTrial(writer: StoreWriter, startedMs: number): void {
-  putTrial(writer, { startedMs, heldBytes: 0 });
+/**
+ * For the import: the file system is on trial from `startedMs` until `rfs adopt --finalize`.
+ * @param lastTxid Apache's last transaction
+ */
+export function startTrial(writer: StoreWriter, startedMs: number, lastTxid: number): void {
+  putTrial(writer, { startedMs, heldBytes: 0, lastTxid });
 }
 
 /** Refuses `what` during a trial, because Apache HDFS could not take it back. */

@@ -17,25 +17,22 @@ import { ownNameservice } from '@rfs/client/namenodes';
 import { logIn } from '@rfs/protocol/rpc';
 import { type Progress, Slices } from '../../adoption/import/index.js';
 import { stateDirectory } from '../../consensus/state-transfer/index.js';
-import { startTrial } from '../../namespace/index.js';
-import { openEngine } from '../../store/index.js';
+import { appliedIn, startTrial } from '../../namespace/index.js';
+import { clusterOfStore, STATE_FILES } from '../backup/refusals.js';
+import { openRemote } from '../backup/restore.js';
 import type { OfflineEnv } from '../env.js';
 import { becomeSoleMember } from '../forced-cluster.js';
 import { nodeConfigOf } from '../node-config.js';
 import { rpcAddress } from '../ports/addresses.js';
-import { ADOPTING, JOURNAL, removeDurably } from '../storage/directories/files.js';
-import { lockNameDirectories } from '../storage/directories/name-directories.js';
+import { ADOPTING, checkNotExported, JOURNAL, removeDurably } from '../storage/directories/files.js';
+import { lockNameDirectories, nameDirectoriesOf } from '../storage/directories/name-directories.js';
 import { localSource, type Position, remoteTarget, type Target } from '../storage/migration/ends.js';
 import { copyState } from '../storage/migration/migrate.js';
-import { engineSettings } from '../storage/remote-state.js';
 import { markRemote } from '../storage/state-directory.js';
 import { type CaughtUp, PreparedStore } from './prepared-store.js';
 
 type Env = OfflineEnv & ApacheEnv;
 type Report = (progress: Progress) => void;
-
-/** What an interrupted switch may have left. No namenode has served from it. */
-const UNFINISHED = new RegExp(`^(?:${JOURNAL}|${stateDirectory(undefined)})$`);
 
 /** `rfs adopt --prepare`: imports what Apache has so far, while it runs. Throws StartRefused. */
 export function prepareAdoption(config: Config, system: OfflineEnv, report: Report): Promise<CaughtUp> {
@@ -44,7 +41,9 @@ export function prepareAdoption(config: Config, system: OfflineEnv, report: Repo
     if (importer !== undefined)
       throw new StartRefused(`only the first namenode of ${options.namenodeIds.key} imports. Run this on ${importer}`);
     const storage = await openApacheStorage(config);
-    if (storage.version.isFenced) throw new StartRefused('this cluster has moved to rfs already. See "rfs adopt"');
+    for (const directory of storage.imageDirectories) checkNotExported(env.disk, directory);
+    if ((await hasMovedIn(config, env)) || (await isFenced(storage, env)))
+      throw new StartRefused('this cluster has moved to rfs already. See "rfs adopt"');
     return (await PreparedStore.open(storage, env, lifecycle, report)).catchUp();
   });
 }
@@ -57,14 +56,19 @@ export function prepareAdoption(config: Config, system: OfflineEnv, report: Repo
 export function adopt(config: Config, system: OfflineEnv, report: Report): Promise<void> {
   return loggedIn(config, system, async (env, lifecycle) => {
     const { disk, log } = env;
-    const paths = config.get(options.nameDirs).map(({ path }) => path);
-    const isResumed = paths.some((path) => disk.exists(join(path, ADOPTING)));
-    if (!isResumed && (otherImporter(config) !== undefined || (await hasMovedIn(paths, env)))) return;
-    await checkApacheStopped(config, env);
+    const interrupted = nameDirectoriesOf(config).filter((path) => disk.exists(join(path, ADOPTING)));
+    const isResumed = interrupted.length > 0;
+    if (!isResumed && (otherImporter(config) !== undefined || (await hasMovedIn(config, env)))) return;
+    if (isResumed && hasEnded(config, env)) {
+      await lockNameDirectories(config, env, lifecycle);
+      return clearLeftovers(interrupted, env);
+    }
+    if (isResumed) checkStillImporter(config);
+    await checkApacheStopped(config, rpcAddress(config), env);
     const storage = await openApacheStorage(config);
     const directories = await lockNameDirectories(config, env, lifecycle);
     if (!isResumed) await checkNobodyHasAdopted(storage, env);
-    const target = await openRemoteTarget(config, env, lifecycle, isResumed);
+    const target = await openRemoteTarget(storage, env, lifecycle, isResumed);
     const prepared = await PreparedStore.open(storage, env, lifecycle, report);
     const { image } = await prepared.catchUp();
 
@@ -72,11 +76,12 @@ export function adopt(config: Config, system: OfflineEnv, report: Report): Promi
     for (const directory of directories) writePrivateFile(join(directory, ADOPTING), '');
     await fenceApache(storage, env);
     const { txid } = await prepared.replay('final');
-    for (const directory of directories) await removeEntries(directory, UNFINISHED);
+    for (const directory of directories) await removeEntries(directory, STATE_FILES);
     const [directory] = directories as [string];
     const { clusterId, index, term } = await install(prepared, directory, target, env);
     const checkpoint = { clusterId, index: index as LogIndex, term: term as Term, lastMemberId: 0 };
     const { secret } = await becomeSoleMember(config, env, { disk, directory, checkpoint, safeMode: { on: false } });
+    // The first of these removals ends the switch.
     for (const each of directories) removeDurably(disk, each, ADOPTING);
     log.info("adopted Apache's file system; the trial runs until rfs adopt --finalize", {
       image,
@@ -95,11 +100,36 @@ function otherImporter(config: Config): string | undefined {
   return first === config.get(options.namenodeId) ? undefined : first;
 }
 
+/** Another namenode may have imported since the switch of this one was interrupted. */
+function checkStillImporter(config: Config): void {
+  const importer = otherImporter(config);
+  if (importer === undefined) return;
+  throw new StartRefused(
+    `the switch of this namenode was interrupted, and ${importer} is now the first of ${options.namenodeIds.key}. If ${importer} ` +
+      'has moved in, remove all but "current" from the name directories here, and this one joins. Otherwise restore the order',
+  );
+}
+
 /** The fence counts too, because an operator may empty the journal of a member. Apache's image is stale then. */
-async function hasMovedIn(directories: readonly string[], { disk }: OfflineEnv): Promise<boolean> {
-  for (const directory of directories)
+async function hasMovedIn(config: Config, { disk }: OfflineEnv): Promise<boolean> {
+  for (const directory of nameDirectoriesOf(config))
     if (disk.exists(join(directory, JOURNAL)) || (await readVersion(directory))?.isFenced) return true;
   return false;
+}
+
+/** True if the namenode may have served. A directory that was away meanwhile can still have the mark of an unfinished switch. */
+function hasEnded(config: Config, { disk }: OfflineEnv): boolean {
+  const has = (directory: string, name: string): boolean => disk.exists(join(directory, name));
+  return nameDirectoriesOf(config).some((directory) => has(directory, JOURNAL) && !has(directory, ADOPTING));
+}
+
+/** The next start fills these directories from the others. */
+async function clearLeftovers(directories: readonly string[], { disk }: OfflineEnv): Promise<void> {
+  for (const directory of directories) {
+    await removeEntries(directory, STATE_FILES);
+    disk.syncDirectorySync(directory);
+    removeDurably(disk, directory, ADOPTING);
+  }
 }
 
 async function checkNobodyHasAdopted(storage: ApacheStorage, env: Env): Promise<void> {
@@ -110,20 +140,16 @@ async function checkNobodyHasAdopted(storage: ApacheStorage, env: Env): Promise<
   );
 }
 
-/** Undefined without a remote store. One that is not empty is refused before Apache is fenced. */
+/** Undefined without a remote store. One that has more than an interrupted switch has left is refused before Apache is fenced. */
 async function openRemoteTarget(
-  config: Config,
+  { config, version }: ApacheStorage,
   env: Env,
   lifecycle: Lifecycle,
   isResumed: boolean,
 ): Promise<Target | undefined> {
-  if (config.get(options.store) === '') return undefined;
-  const engine = await lifecycle.open(
-    'connection to the store',
-    () => openEngine(engineSettings(config), env.log),
-    (opened) => opened.close(),
-  );
-  return remoteTarget(engine, isResumed);
+  const engine = await openRemote(config, env, lifecycle);
+  if (engine === undefined) return undefined;
+  return remoteTarget(engine, isResumed && (await clusterOfStore(engine)) === version.clusterId);
 }
 
 /** Begins the trial, and makes the prepared store that of the namenode. */
@@ -136,7 +162,7 @@ async function install(
   const position = await prepared.use(async (store) => {
     const { loader } = new Slices(store);
     loader.transaction(() => {
-      startTrial(loader.view.writer, env.clock.nowMs());
+      startTrial(loader.view.writer, env.clock.nowMs(), appliedIn(store).index);
       loader.startEvents();
     });
     const source = localSource(store);

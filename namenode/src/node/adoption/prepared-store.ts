@@ -2,7 +2,7 @@ import { dirname, join } from 'node:path';
 import { ImageReader } from '@rfs/apache/image';
 import { type ApacheEnv, type ApacheStorage, editsAfter, newestImage } from '@rfs/apache/storage';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
-import { lockDirectory } from '@rfs/base/disk';
+import { lockDirectory, makeDurableDirectory } from '@rfs/base/disk';
 import { isFailure, StartRefused } from '@rfs/base/failure';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Store } from '@rfs/base/store';
@@ -12,6 +12,7 @@ import { appliedIn, openStored } from '../../namespace/index.js';
 import { makeLmdbStore, openLmdbStore, removeLmdbStore } from '../../store/index.js';
 import type { OfflineEnv } from '../env.js';
 import { settled } from '../storage/storage.js';
+import { History } from './history.js';
 
 /** The directory of the prepared store, in the first name directory. While an image is imported, it has the suffix `.new`. */
 const PREPARED = 'prepared-store';
@@ -31,6 +32,7 @@ export class PreparedStore {
   private readonly storage: ApacheStorage;
   private readonly env: OfflineEnv & ApacheEnv;
   private readonly settings: ImportSettings;
+  private readonly history: History;
 
   /** Locks the store against other processes. */
   static async open(
@@ -40,6 +42,7 @@ export class PreparedStore {
     report: (progress: Progress) => void,
   ): Promise<PreparedStore> {
     const prepared = new PreparedStore(storage, env, report);
+    makeDurableDirectory(env.disk, dirname(prepared.path));
     await lifecycle.open(
       'lock of the prepared store',
       () => lockDirectory(`${prepared.path}.lock`),
@@ -52,15 +55,16 @@ export class PreparedStore {
     this.path = join(storage.imageDirectories[0] as string, PREPARED);
     this.storage = storage;
     this.env = env;
+    this.history = new History(`${this.path}.last-op`, storage, env);
     this.settings = { ...settingsOf(storage.config), report };
   }
 
   /**
-   * Applies the edits that no crash of Apache can take back. First it imports the newest image if there is no store yet, or if the
-   * edits since the last time cannot be used and that image is newer. Throws StartRefused.
+   * Applies the edits that no crash of Apache can take back. First it imports the newest image if no store fits Apache's history, or
+   * if the edits since the last time cannot be used and that image is newer. Throws StartRefused.
    */
   async catchUp(): Promise<CaughtUp> {
-    if (await this.isOfThisFilesystem()) {
+    if ((await this.isOfThisFilesystem()) && (await this.history.isUnchanged())) {
       try {
         return await this.replay('committed');
       } catch (error) {
@@ -79,7 +83,8 @@ export class PreparedStore {
   replay(extent: 'committed' | 'final'): Promise<CaughtUp> {
     return this.use(async (store) => {
       const before = appliedIn(store).index;
-      await replayEdits(editsAfter(this.storage, before, extent, this.env), new Slices(store), this.settings);
+      const ops = editsAfter(this.storage, before, extent, this.env);
+      await replayEdits(extent === 'final' ? ops : this.history.following(ops), new Slices(store), this.settings);
       const txid = appliedIn(store).index;
       return { image: undefined, edits: txid - before, txid };
     });
@@ -133,6 +138,7 @@ export class PreparedStore {
     removeLmdbStore(unfinished);
     if (this.env.disk.exists(this.path)) this.env.disk.rename(this.path, unfinished);
     removeLmdbStore(unfinished);
+    this.history.forget(this.env.disk);
   }
 }
 

@@ -79,9 +79,14 @@ export function checkDirectory(disk: Disk, directory: string, wanted: Wanted): v
 }
 
 export async function checkStore(engine: RemoteEngine, wanted: Wanted): Promise<void> {
+  const found = await clusterOfStore(engine);
+  if (found !== undefined) checkReplaceable('the remote store', found, wanted);
+}
+
+/** Undefined for a store that is empty, or has only a part of a namespace. */
+export async function clusterOfStore(engine: RemoteEngine): Promise<string | undefined> {
   const head = await readHead(engine);
-  if (head === undefined || head.startsWith(MIGRATING_HEAD)) return;
-  checkReplaceable('the remote store', parseHead(head).clusterId, wanted);
+  return head === undefined || head.startsWith(MIGRATING_HEAD) ? undefined : parseHead(head).clusterId;
 }
 
 /** @param found the cluster that the place has now; undefined if that cannot be told */

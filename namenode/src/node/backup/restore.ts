@@ -116,7 +116,11 @@ async function whileStopped(
 }
 
 /** Undefined without a remote store. Throws StartRefused for one that a running group uses. */
-async function openRemote(config: Config, env: OfflineEnv, lifecycle: Lifecycle): Promise<RemoteEngine | undefined> {
+export async function openRemote(
+  config: Config,
+  env: OfflineEnv,
+  lifecycle: Lifecycle,
+): Promise<RemoteEngine | undefined> {
   if (config.get(options.store) === '') return undefined;
   const engine = await lifecycle.open(
     'connection to the store',

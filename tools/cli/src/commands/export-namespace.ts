@@ -18,7 +18,8 @@ export async function exportCommand(
     );
     terminal.out(
       "Now start Apache's namenode here. A further one first needs: hdfs namenode -bootstrapStandby -force\n" +
-        'Start no namenode of rfs again.\n',
+        'Start no namenode of rfs again. To move in again later, first remove all but "current" and "in_use.lock" from the\n' +
+        'name directories of all namenodes, and empty those of rfs journalnode. A remote store must be an empty one.\n',
     );
     return 0;
   } catch (error) {

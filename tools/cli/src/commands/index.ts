@@ -73,7 +73,7 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
     load: async () => (await import('./backup/restore.js')).restore,
   },
   adopt: {
-    summary: 'move in from Apache HDFS: show the trial, or finalize it',
+    summary: 'move in from Apache HDFS: check, prepare, end the trial',
     load: async () => (await import('./adopt/index.js')).adopt,
   },
   mirror: {

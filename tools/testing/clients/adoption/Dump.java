@@ -10,22 +10,27 @@ import org.apache.hadoop.ipc.RemoteException;
 /**
  * Prints all that a superuser can see of the default file system, also in snapshots, in a stable order. Each line is
  * "KIND PATH FACTS". A question that fails gives "KIND PATH ERROR class". What a restart of Apache's namenode changes is
- * left out, except for the kinds "usage" and "modified".
+ * left out, except for the kinds "usage" and "modified". With the argument "hadoop2", it asks nothing that only Hadoop 3 knows.
  */
 public class Dump {
   static final PrintStream OUT = new PrintStream(System.out, false, java.nio.charset.StandardCharsets.UTF_8);
   static DistributedFileSystem fs;
+  static boolean isHadoop2;
+  /** A snapshot changes the time of its directory, but Hadoop 2 does not log that time. */
+  static final Set<String> WITHOUT_TIME = new HashSet<>();
 
-  public static void main(String[] none) throws Exception {
+  public static void main(String[] args) throws Exception {
+    isHadoop2 = List.of(args).contains("hadoop2");
     FileSystem.enableSymlinks();
     var conf = new HdfsConfiguration();
     conf.setInt("dfs.client.retry.window.base", 100);
     fs = (DistributedFileSystem) FileSystem.get(conf);
-    walk("/", (HdfsFileStatus) fs.getFileStatus(new Path("/")));
     var roots = fs.getSnapshottableDirListing();
+    if (isHadoop2 && roots != null) for (var root : roots) WITHOUT_TIME.add(root.getFullPath().toString());
+    walk("/", (HdfsFileStatus) fs.getFileStatus(new Path("/")));
     if (roots != null) for (var root : Arrays.stream(roots).map(each -> each.getFullPath()).sorted().toList()) snapshots(root);
     var rest = new TreeSet<String>();
-    for (var each : fs.getAllErasureCodingPolicies()) rest.add("ecPolicy " + each.getPolicy().getName() + " " + each.getPolicy().getId() + " " + each.getState());
+    if (!isHadoop2) for (var each : fs.getAllErasureCodingPolicies()) rest.add("ecPolicy " + each.getPolicy().getName() + " " + each.getPolicy().getId() + " " + each.getState());
     for (var all = fs.listEncryptionZones(); all.hasNext(); ) rest.add("zone " + all.next());
     for (var all = fs.listCachePools(); all.hasNext(); ) rest.add("pool " + all.next().getInfo());
     for (var all = fs.listCacheDirectives(null); all.hasNext(); ) rest.add("directive " + all.next().getInfo());
@@ -41,6 +46,10 @@ public class Dump {
   }
 
   static void snapshots(Path root) throws Exception {
+    if (isHadoop2) {
+      for (var each : fs.listStatus(new Path(root, ".snapshot"))) walk(each.getPath().toUri().getPath(), (HdfsFileStatus) each);
+      return;
+    }
     var all = fs.getSnapshotListing(root);
     if (all == null) return;
     Arrays.sort(all, Comparator.comparingInt(SnapshotStatus::getSnapshotID));
@@ -60,7 +69,7 @@ public class Dump {
     boolean present = !name.contains("/.snapshot/");
     print("inode", path, () -> List.of(status.getFileId(), status.getPermission(), status.getOwner(), status.getGroup(), status.getLen(),
         status.getReplication(), status.getBlockSize(), status.isSymlink() ? status.getSymlink() : "-", status.isEncrypted()));
-    print("times", path, () -> List.of(status.getModificationTime(), status.isDirectory() ? 0 : status.getAccessTime()));
+    if (!WITHOUT_TIME.contains(path.toString())) print("times", path, () -> List.of(status.getModificationTime(), status.isDirectory() ? 0 : status.getAccessTime()));
     if (status.isSymlink()) return;
     var striping = status.getErasureCodingPolicy();
     // Snapshots do not keep storage policies. For a striped file, Apache lists another one than it uses.

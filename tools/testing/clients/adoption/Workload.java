@@ -56,8 +56,10 @@ public class Workload {
       for (var name : List.of("a", "b", "c")) fs.mkdirs(new Path(TOP, name));
       fs.allowSnapshot(new Path(TOP, "a"));
       fs.allowSnapshot(new Path(TOP, "b"));
-      fs.addErasureCodingPolicies(new ErasureCodingPolicy[] {new ErasureCodingPolicy(new ECSchema("xor", 2, 1), 1024)});
-      fs.enableErasureCodingPolicy(STRIPED);
+      if (!without.contains("striping")) {
+        fs.addErasureCodingPolicies(new ErasureCodingPolicy[] {new ErasureCodingPolicy(new ECSchema("xor", 2, 1), 1024)});
+        fs.enableErasureCodingPolicy(STRIPED);
+      }
     }
     var kinds = Arrays.stream(KINDS).filter(kind -> !without.contains(kind)).toList();
     for (int step = 0; step < steps; step++) {
@@ -97,7 +99,7 @@ public class Workload {
       case "open" -> {
         // The length of an open striped file is not known.
         var path = fresh();
-        if (fs.getErasureCodingPolicy(path.getParent()) != null) throw new NoSuchElementException();
+        if (fs.getFileStatus(path.getParent()).isErasureCoded()) throw new NoSuchElementException();
         ((HdfsDataOutputStream) write(path, false)).hsync(EnumSet.of(HdfsDataOutputStream.SyncFlag.UPDATE_LENGTH));
       }
       case "mkdir" -> fs.mkdirs(fresh());
@@ -180,7 +182,7 @@ public class Workload {
   static FSDataOutputStream write(Path path, boolean overwrite) throws IOException {
     var out = fs.create(path, overwrite, 4096, (short) 1, BLOCK);
     int length = random.nextInt(5) == 0 ? random.nextInt(3) * BLOCK : random.nextInt(3 * BLOCK);
-    if (datanodes >= 3 || !fs.getFileStatus(path).isErasureCoded()) out.write(bytes(length));
+    if (datanodes >= (fs.getFileStatus(path).isErasureCoded() ? 3 : 1)) out.write(bytes(length));
     return out;
   }
 

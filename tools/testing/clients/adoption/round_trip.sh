@@ -25,9 +25,6 @@ export HADOOP_CONF_DIR=$CONF
 hadoop_xml hadoop.kms.blacklist.DECRYPT_EEK=nobody default.key.acl.{MANAGEMENT,READ,GENERATE_EEK,DECRYPT_EEK}='*' > kms-acls.xml
 
 start_apache() { start nn apache "$CONF" $NAMENODE; wait_for while_running serves 3; }
-# Apache counts quotas anew at each start, and then takes equal attributes for different ones. The time of a directory in one of
-# its snapshots may go on changing, and its diff between two snapshots names renames that happened after both.
-facts() { dump | grep -vE '^(usage|modified|diff) |^times .*/\.snapshot/.*, 0\]$' | LC_ALL=C sort; }
 
 # compare BEFORE AFTER: leaves out the files that Apache cannot read in its own snapshots
 compare() {

@@ -5,12 +5,14 @@ import { ErasureCodingPolicyState as State } from '@rfs/protocol/messages';
 import {
   type AddedEcPolicies,
   CommandKind,
+  cacheDirectiveCounters,
+  cachePools,
   deleteCacheDirective,
   deleteCachePool,
   findCacheDirective,
   listEcPolicies,
 } from '../../../namespace/index.js';
-import { importCacheDirective, importCachePool } from '../caches.js';
+import { checkCacheCounts, importCacheDirective, importCachePool } from '../caches.js';
 import { Finding } from '../findings.js';
 import { directoryAt, type Handlers, type Replay } from './replay.js';
 
@@ -65,10 +67,16 @@ export const filesystemHandlers: Handlers<
     if (!isId(blockId)) throw new MalformedBytes('its block id is out of range');
     loader.reserve({ blockId });
   },
-  ADD_CACHE_POOL: putPool,
+  ADD_CACHE_POOL: (op, replay) => {
+    putPool(op, replay);
+    checkCacheCounts(cachePools(replay.loader.view.writer, '', NO_LIMIT).length, 0, replay.translator.note);
+  },
   MODIFY_CACHE_POOL: putPool,
   REMOVE_CACHE_POOL: ({ name }, { loader }) => deleteCachePool(loader.view.writer, name),
-  ADD_CACHE_DIRECTIVE: ({ directive }, { loader }) => importCacheDirective(loader.view.writer, directive),
+  ADD_CACHE_DIRECTIVE: ({ directive }, { loader, translator }) => {
+    importCacheDirective(loader.view.writer, directive);
+    checkCacheCounts(0, cacheDirectiveCounters(loader.view.writer).count, translator.note);
+  },
   MODIFY_CACHE_DIRECTIVE: ({ directive }, { loader }) => importCacheDirective(loader.view.writer, directive),
   REMOVE_CACHE_DIRECTIVE: ({ id }, { loader }) => {
     if (findCacheDirective(loader.view.writer, id) === undefined)

@@ -43,11 +43,10 @@ export function checkUpToDate(disk: Disk, directory: string): StartRefused | und
 
 /** Throws StartRefused after `rfs namenode --export`. */
 export function checkNotExported(disk: Disk, directory: string): void {
-  const marker = join(directory, NODE_FILES.exported);
-  if (!disk.exists(marker)) return;
+  if (!disk.exists(join(directory, NODE_FILES.exported))) return;
   throw new StartRefused(
-    `this file system was exported to Apache HDFS, and rfs would delete the blocks that were written since. If Apache's ` +
-      `namenode has not run, remove ${marker}, and export again before it does`,
+    'this file system was exported to Apache HDFS, and rfs would delete the blocks that were written since. To move in ' +
+      'again, see "Moving in again" in docs/moving-in.md',
   );
 }
 

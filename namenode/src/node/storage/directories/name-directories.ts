@@ -93,9 +93,14 @@ export class NameDirectories implements Mirrors {
   }
 }
 
+/** The node's directories, with those for edits. */
+export function nameDirectoriesOf(config: Config): string[] {
+  return [...new Set([...pathsOf(config.get(options.nameDirs)), ...pathsOf(config.get(options.editsDirs))])];
+}
+
 /** Creates the node's directories, closes them to other users, and locks them against other processes. Returns their paths. */
 export async function lockNameDirectories(config: Config, env: OfflineEnv, lifecycle: Lifecycle): Promise<string[]> {
-  const paths = [...new Set([...pathsOf(config.get(options.nameDirs)), ...pathsOf(config.get(options.editsDirs))])];
+  const paths = nameDirectoriesOf(config);
   const unmet = unmetRequirement(config, paths);
   if (unmet !== undefined) throw new StartRefused(`${unmet}. Correct it, or ${options.nameDirs.key}`);
   for (const path of paths) {

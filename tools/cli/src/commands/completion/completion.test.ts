@@ -29,6 +29,8 @@ test('bash completes commands, verbs, options and paths of the cluster', async (
   assert.equal(code, 0);
   assert.deepEqual(offered(out, 'rfs', 'dfs'), ['dfsadmin']);
   assert.deepEqual(offered(out, 'rfs', 'dfsadmin', '-saf'), ['-safemode']);
+  for (const flag of ['--check', '--prepare', '--finalize'])
+    assert.deepEqual(offered(out, 'rfs', 'adopt', flag.slice(0, 5)), [flag]);
   assert.deepEqual(offered(out, 'rfs', 'fs', '-mkd'), ['-mkdir']);
   assert.deepEqual(offered(out, 'rfs', 'fs', '-rm', '-skip'), ['-skipTrash']);
   assert.deepEqual(offered(out, 'rfs', 'fs', '-cat', '/data/o'), ['/data/one', '/data/other one']);
