@@ -1,6 +1,6 @@
 export { BlockManager } from './block-manager.js';
 export type { EarlyChanges } from './block-map-updater.js';
-export { CachePlan } from './caching/cache-plan.js';
+export { CachePlan, lockedBytesOf } from './caching/cache-plan.js';
 export { type BlockManagerConfig, DEFAULT_BLOCK_MANAGER_CONFIG } from './config.js';
 export type { PolicyOf } from './context.js';
 export type { DatanodeCommand, HeartbeatAnswer, RecoveryItem } from './datanodes/commands.js';

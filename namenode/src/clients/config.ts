@@ -56,6 +56,8 @@ export interface CachingConfig {
   readonly enabled: boolean;
   /** The longest time between two rescans of the directives. */
   readonly rescanMs: number;
+  /** The most entries that a rescan lists for one pool. */
+  readonly entriesPerPool: number;
   readonly poolsPerPage: number;
   readonly directivesPerPage: number;
 }

@@ -2,7 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { CacheDirectiveInfoProto, CachePoolInfoProto } from '@rfs/protocol/messages';
 import type { ClientMethod, RequestOf } from '@rfs/protocol/service';
+import { CommandKind } from '../namespace/index.js';
+import { policiesCommand } from '../namespace/policies/policies.fixture.js';
 import { CACHE_BYTES, Cluster } from './federation/datanodes.fixture.js';
+import { SERVICE_CONFIG } from './group.fixture.js';
 
 const NEVER = 2n ** 61n - 1n;
 /** Long enough for a rescan, the orders, the cache reports and the rescan after them. */
@@ -10,8 +13,8 @@ const SETTLE_MS = 12_000;
 
 /** Two nameservices and a datanode with a cache. Each file has 10 bytes. Alice may use the pool "p". */
 class Caching extends Cluster {
-  constructor(pool: CachePoolInfoProto = {}) {
-    super();
+  constructor(pool: CachePoolInfoProto = {}, config = SERVICE_CONFIG) {
+    super(true, config);
     this.must('addCachePool', { info: { poolName: 'p', ownerName: 'alice', mode: 0o750, ...pool } });
   }
 
@@ -79,6 +82,45 @@ test('the limit of a pool holds, also for a directive that was forced into it', 
   cluster.addDirective('/d/b', {}, 1);
   assert.deepEqual(cluster.settled(), [first]);
   assert.equal(cluster.must('listCachePools', { prevPoolName: '' }).entries[0]?.stats.bytesOverlimit, 5);
+});
+
+test('tiny files do not lock much more than the limit of their pool', () => {
+  const cluster = new Caching({ limit: 100_000 });
+  cluster.write('/d/tiny');
+  // 300 pages for 3,000 bytes.
+  cluster.addDirective('/d/tiny', { replication: 300 });
+  assert.deepEqual(cluster.settled(), []);
+});
+
+test('a rescan lists a limited number of entries for each pool', () => {
+  const cluster = new Caching({}, { ...SERVICE_CONFIG, caching: { ...SERVICE_CONFIG.caching, entriesPerPool: 100 } });
+  for (let at = 0; at < 10; at++) cluster.write(`/d/${at}`);
+  const ids = Array.from({ length: 11 }, () => cluster.addDirective('/d'));
+  cluster.must('addCachePool', { info: { poolName: 'q' } });
+  ids.push(cluster.addDirective('/d', { pool: 'q' }));
+  assert.deepEqual(
+    ids.slice(-3).map((id) => cluster.stats(id)?.filesNeeded),
+    [10, 0, 10],
+  );
+});
+
+test('a directive does not show the size of what a policy denies, also in another nameservice', () => {
+  const cluster = new Caching();
+  cluster.write('/d/secret/file');
+  cluster.move('/d', 'ns2');
+  const policies = policiesCommand([{ path: '/d/secret', deny: { users: ['alice'], access: 4 } }]);
+  for (const { leader } of cluster.groups) {
+    const outcome = { applied: () => undefined, refused: assert.ifError };
+    leader?.services.runtime.proposer.proposeInternal(CommandKind.SET_POLICIES, policies, outcome);
+  }
+  cluster.settled();
+  const add = (path: string) => cluster.refusal('alice', 'addCacheDirective', { info: { path, pool: 'p' } });
+  assert.deepEqual([add('/d'), add('/d/missing')], ['', '']);
+  assert.match(add('/d/secret'), /Permission denied/);
+  assert.match(
+    cluster.refusal('alice', 'modifyCacheDirective', { info: { id: 1, path: '/d/secret' } }),
+    /Permission denied/,
+  );
 });
 
 test('a full datanode keeps what it has, and gets the next block when there is room', () => {

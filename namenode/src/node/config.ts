@@ -101,6 +101,7 @@ export function serviceConfig(config: Config): Omit<ServiceConfig, 'callQueue'> 
     caching: {
       enabled: config.get(options.cachingEnabled),
       rescanMs: config.get(options.cacheRescanMs),
+      entriesPerPool: config.get(options.cacheEntriesPerPool),
       poolsPerPage: config.get(options.cachePoolsPerPage),
       directivesPerPage: config.get(options.cacheDirectivesPerPage),
     },

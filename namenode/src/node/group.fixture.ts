@@ -94,7 +94,7 @@ export const SERVICE_CONFIG = {
     statelessLifetimeMs: 1000,
     maxPerUser: 5,
   },
-  caching: { enabled: true, rescanMs: 5000, poolsPerPage: 2, directivesPerPage: 2 },
+  caching: { enabled: true, rescanMs: 5000, entriesPerPool: 1000, poolsPerPage: 2, directivesPerPage: 2 },
   encryption: { zonesPerPage: 2, statusesPerPage: 2 },
   edekCache: { size: 4, lowWatermark: 0.3, expiryMs: 60_000 },
   reencryptionEntries: 3,

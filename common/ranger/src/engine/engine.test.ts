@@ -113,6 +113,31 @@ test('a tag denies after its expiry date, and a zone hides the policies outside 
   );
 });
 
+test('only an override policy on a tag lifts the denial of a tag', async () => {
+  const resources = { tag: { values: ['PII'] } };
+  const serviceResources = [{ id: 5, resourceElements: { path: { values: ['/a/x'] } } }];
+  const tags = { tags: { 1: { type: 'PII' } }, serviceResources, resourceToTagIds: { 5: [1] } };
+  const beside = (...others: object[]) => ({
+    policies: { tagPolicies: { policies: [{ resources, denyPolicyItems: [READ] }, ...others] } },
+    tags,
+  });
+  const override = { policyPriority: 1, policyItems: [READ] };
+  assert.equal(await allows([on('/a', override)], {}, beside()), false);
+  assert.equal(await allows([], {}, beside({ resources, ...override })), true);
+});
+
+test('many policies are read in slices', async () => {
+  const document = new JsonObject({ policies: new Array(640).fill(on('/a', { policyItems: [READ] })) }, 'policies');
+  let pauses = 0;
+  const settings = { ...SETTINGS, superUsers: [], rangerGroups: 'none' } as const;
+  const { policies } = await reducePolicies(
+    async () => document,
+    settings,
+    async () => void pauses++,
+  );
+  assert.deepEqual([policies.length, pauses], [640, 10]);
+});
+
 test('a document that could have lost a denial is refused', async () => {
   const users = { userStoreVersion: 1 };
   const documents = [
@@ -121,6 +146,7 @@ test('a document that could have lost a denial is refused', async () => {
     { policies: [{ policyItems: [READ] }] },
     { policies: [on('/a', { denyPolicyItems: [{ ...READ, users: 'alice' }] })] },
     { policies: [on('/a', { zoneName: 'missing' })] },
+    { policies: [on('/a', { denyPolicyItems: [{ ...READ, accesses: [{ type: 'all' }] }] })] },
     { policies: [], policyDeltas: [{}] },
     { policies: [on('/a', { denyPolicyItems: [{ ...READ, roles: ['r'] }] })] },
   ];

@@ -59,11 +59,14 @@ export class PolicyEngine {
     const tags = this.tagsOf(request);
     const candidates = this.candidatesFor(request, tags);
     if (candidates.length === 0) return undefined;
+    const ofTags = tags.length > 0 ? candidates.filter(({ tag }) => tag !== undefined) : undefined;
     let allowing: Verdict | undefined;
     let isUndecided = false;
     for (const bit of BITS) {
       if ((request.access & bit) === 0) continue;
-      const verdict = this.decideOne(candidates, request, tags, bit);
+      // Ranger lets an override policy on a path lift a tag's denial or not, as the order of its evaluation happens to be.
+      const byTags = ofTags && this.decideOne(ofTags, request, tags, bit);
+      const verdict = byTags?.allowed === false ? byTags : this.decideOne(candidates, request, tags, bit);
       if (verdict?.allowed === false) return verdict;
       allowing ??= verdict;
       isUndecided ||= verdict === undefined && bit !== ACCESS_BITS.execute;

@@ -24,13 +24,16 @@ export function prefixesOf({ values, isExcludes }: Resource): string[] {
 }
 
 function valueMatcher(value: string, isRecursive: boolean): Matcher {
+  // PERF: the index tells patterns apart only up to their first wildcard or macro. Most of the others lack this text.
+  const literal = value.split(/\\.?|\{\w+\}|[*?]/s).findLast((text) => text !== '') ?? '';
   if (MACRO.test(value)) {
     const parts = value.split(/(\\.|\{\w+\})/s);
-    return (request) => matchesPattern(expand(parts, request), request.path, isRecursive);
+    return (request) =>
+      request.path.includes(literal) && matchesPattern(expand(parts, request), request.path, isRecursive);
   }
   if (/[*?]/.test(value)) {
     const pattern = unitsOf(value, true);
-    return ({ path }) => matchesPattern(pattern, path, isRecursive);
+    return ({ path }) => path.includes(literal) && matchesPattern(pattern, path, isRecursive);
   }
   return ({ path }) =>
     path.startsWith(value) &&

@@ -9,6 +9,8 @@ const BITS = new Map<string, number>(
   Object.entries({ ...ACCESS_BITS, _ALL: read | write | execute, _READ: read | execute, _UPDATE: write }),
 );
 const ACCESS_POLICY = 0;
+/** A simple policy takes 0.02 ms, and one with a time zone 1 ms. */
+const POLICIES_PER_SLICE = 64;
 const SCRIPT = /\$\{\{.*\}\}/s;
 
 /** What is needed to read the policies of one service. */
@@ -16,15 +18,19 @@ export interface Service {
   readonly serviceDef: JsonObject;
   readonly cluster: Cluster;
   readonly resourceName: 'path' | 'tag';
+  /** Lets other work run. */
+  readonly pause: () => Promise<void>;
 }
 
 /** The enabled access policies in the field `policies` (RangerPolicy). */
-export function policiesIn(holder: JsonObject, service: Service, zone?: string): Policy[] {
-  return holder
-    .objects('policies')
-    .map((json, at) => ({ json, id: json.number('id', at + 1) }))
-    .filter(({ json }) => json.flag('isEnabled', true) && json.number('policyType', ACCESS_POLICY) === ACCESS_POLICY)
-    .map(({ json, id }) => policyOf(json, id, service, zone ?? json.text('zoneName')));
+export async function policiesIn(holder: JsonObject, service: Service, zone?: string): Promise<Policy[]> {
+  const policies: Policy[] = [];
+  for (const [at, json] of holder.objects('policies').entries()) {
+    if (at % POLICIES_PER_SLICE === 0) await service.pause();
+    if (!json.flag('isEnabled', true) || json.number('policyType', ACCESS_POLICY) !== ACCESS_POLICY) continue;
+    policies.push(policyOf(json, json.number('id', at + 1), service, zone ?? json.text('zoneName')));
+  }
+  return policies;
 }
 
 function policyOf(json: JsonObject, id: number, service: Service, zone: string): Policy {
@@ -66,11 +72,16 @@ function withoutScripts(resource: Resource): Resource {
   return { ...resource, values };
 }
 
-function itemOf(json: JsonObject, { serviceDef, cluster }: Service): Item {
+function itemOf(json: JsonObject, { serviceDef, cluster, resourceName }: Service): Item {
   const types = json.objects('accesses').flatMap((each) => (each.flag('isAllowed', true) ? [each.text('type')] : []));
-  const implied = serviceDef
-    .objects('accessTypes')
-    .flatMap((declared) => (types.includes(declared.text('name')) ? declared.texts('impliedGrants') : []));
+  const accessTypes = serviceDef.objects('accessTypes');
+  // Ranger Admin declares its types. In a file that was written by hand, a misspelled one would deny nothing.
+  const unknown = resourceName === 'path' && accessTypes.length === 0 && types.find((type) => accessOf([type]) === 0);
+  if (typeof unknown === 'string')
+    throw json.error(`has the access type "${unknown}" instead of read, write, execute or _ALL`);
+  const implied = accessTypes.flatMap((declared) =>
+    types.includes(declared.text('name')) ? declared.texts('impliedGrants') : [],
+  );
   return {
     ...principalsOf(json),
     access: accessOf([...types, ...implied]),

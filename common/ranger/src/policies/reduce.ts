@@ -1,3 +1,4 @@
+import { pushAll } from '@rfs/base/collections';
 import type { Cluster } from './conditions.js';
 import { JsonObject } from './json.js';
 import { accessOf, policiesIn, principalsOf, resourceOf } from './policy.js';
@@ -27,16 +28,17 @@ const TELLING_FIELDS: Record<DocumentKind, readonly string[]> = {
 
 /**
  * Checks Ranger's documents, and reduces them to what decisions need. `read` is asked only for the documents that the
- * policies depend on. Throws PolicyError.
+ * policies depend on. `pause` is awaited between slices of the work. Throws PolicyError.
  */
 export async function reducePolicies(
   read: (kind: DocumentKind) => Promise<JsonObject>,
   settings: PluginSettings,
+  pause = (): Promise<void> => Promise.resolve(),
 ): Promise<PolicySet> {
   const document = async (kind: DocumentKind): Promise<JsonObject> => checkWhole(await read(kind), kind);
   const main = await document('policies');
   const config = main.object('serviceConfig');
-  const rules = rulesOf(main, settings);
+  const rules = await rulesOf(main, settings, pause);
   const auditFilters = auditFiltersOf(config);
   const principals = [...[...rules.policies, ...rules.tagPolicies].flatMap(itemsOf), ...auditFilters];
   const mapping = settings.rangerGroups === 'none' ? undefined : (await document('users')).object('userGroupMapping');
@@ -69,8 +71,12 @@ function checkWhole(document: JsonObject, kind: DocumentKind): JsonObject {
   return document;
 }
 
-function rulesOf(main: JsonObject, cluster: Cluster): Pick<PolicySet, 'policies' | 'tagPolicies' | 'zones'> {
-  const service = { serviceDef: main.object('serviceDef'), cluster, resourceName: 'path' } as const;
+async function rulesOf(
+  main: JsonObject,
+  cluster: Cluster,
+  pause: () => Promise<void>,
+): Promise<Pick<PolicySet, 'policies' | 'tagPolicies' | 'zones'>> {
+  const service = { serviceDef: main.object('serviceDef'), cluster, pause, resourceName: 'path' } as const;
   for (const resource of service.serviceDef.objects('resources')) {
     const options = resource.object('matcherOptions');
     if (options.option('ignoreCase') === 'true' || options.option('wildCard') === 'false') {
@@ -84,13 +90,15 @@ function rulesOf(main: JsonObject, cluster: Cluster): Pick<PolicySet, 'policies'
     const resource = { values, isRecursive: true, isExcludes: false };
     return { name, resource, hasTagService: zone.flag('containsAssociatedTagService') };
   });
-  const policies = [
-    ...policiesIn(main, service),
-    ...zones.flatMap(({ name }) => policiesIn(byName.object(name), service, name)),
-  ];
+  const policies = await policiesIn(main, service);
+  for (const { name } of zones) pushAll(policies, await policiesIn(byName.object(name), service, name));
   const stray = policies.find(({ zone }) => zone !== '' && !byName.has(zone));
   if (stray !== undefined) throw byName.error(`lacks the zone ${stray.zone} of the policy ${stray.id}`);
-  const tagPolicies = policiesIn(tags, { serviceDef: tags.object('serviceDef'), cluster, resourceName: 'tag' });
+  const tagPolicies = await policiesIn(tags, {
+    ...service,
+    serviceDef: tags.object('serviceDef'),
+    resourceName: 'tag',
+  });
   return { policies, tagPolicies, zones };
 }
 

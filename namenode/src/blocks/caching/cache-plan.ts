@@ -8,6 +8,11 @@ const PAGE_BYTES = 4096;
 /** When a datanode has not cached a block after this time, another one gets the chance. */
 const ORDER_TIMEOUT_SECONDS = 60;
 
+/** The memory that a replica of this length takes. */
+export function lockedBytesOf(lengthBytes: number): number {
+  return Math.ceil(lengthBytes / PAGE_BYTES) * PAGE_BYTES;
+}
+
 /** What one datanode should have cached. */
 interface Share {
   readonly blocks: IdMap;
@@ -40,7 +45,7 @@ export class CachePlan {
   want(block: BlockId, lengthBytes: number, holders: readonly Datanode[], replication: number): number {
     const usable = holders.filter(({ inService, cacheCapacityBytes }) => inService && cacheCapacityBytes > 0);
     const others = usable.filter((datanode) => !this.shareOf(datanode).blocks.has(block));
-    const lockedBytes = Math.ceil(lengthBytes / PAGE_BYTES) * PAGE_BYTES;
+    const lockedBytes = lockedBytesOf(lengthBytes);
     for (let count = usable.length - others.length; count < replication; count++) {
       const chosen =
         others.find(({ cache }) => cache.has(block)) ??

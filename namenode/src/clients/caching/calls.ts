@@ -9,7 +9,7 @@ import {
   type CachePoolEntryProto,
   type CachePoolInfoProto,
 } from '@rfs/protocol/messages';
-import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
+import type { CallContext, ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
 import {
   Access,
   type CacheDirectiveRecord,
@@ -45,7 +45,12 @@ type DirectiveRequest = RequestOf<'addCacheDirective' | 'modifyCacheDirective'>;
 
 interface CacheChange<M extends ClientMethod, K extends CommandKind> extends SimpleChange<M, K, CachingDeps> {
   /** What must be counted before the command is proposed. */
-  readonly facts?: (request: RequestOf<M>, deps: CachingDeps, caller: Caller) => Task<Partial<CommandMessage<K>>>;
+  readonly facts?: (
+    request: RequestOf<M>,
+    deps: CachingDeps,
+    caller: Caller,
+    context: CallContext,
+  ) => Task<Partial<CommandMessage<K>>>;
 }
 
 /** Like `handle`, but tells the monitor of the change. */
@@ -62,7 +67,9 @@ function change<M extends ClientMethod, K extends CommandKind>(declared: CacheCh
       deps.proposer.propose(declared.kind, command, caller, context, new ReplyingSink(sink, respond));
     };
     if (declared.facts === undefined) return propose();
-    run(declared.facts(request, deps, caller), (facts) => (isFailure(facts) ? sink.fail(facts) : propose(facts)));
+    run(declared.facts(request, deps, caller, context), (facts) =>
+      isFailure(facts) ? sink.fail(facts) : propose(facts),
+    );
   };
 }
 
@@ -94,12 +101,23 @@ function asShort(value: number | undefined): number | undefined {
   return value === undefined ? undefined : value | 0;
 }
 
-/** Counts what the limit of a pool is checked against, if a directive comes into a pool that has one. */
-function* demandOf({ info, cacheFlags = 0 }: DirectiveRequest, deps: CachingDeps, caller: Caller) {
+/**
+ * Counts what the limit of a pool is checked against, if a directive comes into a pool that has one. A directive shows the size
+ * of its path, so under access policies the caller must be allowed to read that.
+ */
+function* demandOf(
+  { info, cacheFlags = 0 }: DirectiveRequest,
+  deps: CachingDeps,
+  caller: Caller,
+  context: CallContext,
+) {
   const { machine, cacheMonitor } = deps;
   const before = findCacheDirective(machine.tree.store, info.id ?? 0);
   const pool = findCachePool(machine.tree.store, info.pool ?? '');
   const path = info.path ?? before?.path;
+  if (machine.tree.authorizer !== undefined && !caller.superuser && path !== undefined) {
+    yield* cacheMonitor.checkReadable(path, caller, context.clientAddress);
+  }
   const isLimited = pool !== undefined && pool.limitBytes !== MAX_LONG && (cacheFlags & CacheFlagProto.FORCE) === 0;
   if (!isLimited || path === undefined || !mayUsePool(caller, pool, Access.WRITE)) return {};
   yield* cacheMonitor.whenCurrent();

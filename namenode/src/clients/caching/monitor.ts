@@ -10,9 +10,11 @@ import {
   type LocatedBlocksProto,
 } from '@rfs/protocol/messages';
 import type { ClientService, ResponseOf } from '@rfs/protocol/service';
-import { type BlockManager, CachePlan, type Datanode } from '../../blocks/index.js';
+import { type BlockManager, CachePlan, type Datanode, lockedBytesOf } from '../../blocks/index.js';
 import {
+  Access,
   type CacheDirectiveRecord,
+  type Caller,
   cacheDirectiveCounters,
   cacheDirectives,
   findCachePool,
@@ -46,11 +48,20 @@ export interface CacheStats {
 
 export const noCacheStats = (): CacheStats => ({ bytesNeeded: 0, bytesCached: 0, filesNeeded: 0, filesCached: 0 });
 
+/** What a pool has caused in a rescan, besides the bytes that it needs. */
+interface PoolCost {
+  /** The entries that were listed. */
+  entries: number;
+  /** The memory that only fills up the last pages of its files. */
+  paddingBytes: number;
+}
+
 /** The result of a rescan. */
 class Usage {
   readonly ofDirectives = new Map<number, CacheStats>();
   readonly ofPools = new Map<string, CacheStats>();
   readonly total = noCacheStats();
+  readonly costs = new Map<string, PoolCost>();
 }
 
 /** After these refusals of a listing it is unknown what is at the path. After any other there is nothing to cache. */
@@ -58,6 +69,10 @@ const TRANSIENT = new Set(['RetriableException', 'StandbyException', 'SafeModeEx
 const MAX_WAITING_CALLS = 10_000;
 /** Rescans that no call waits for take at most a tenth of the time. */
 const REST_FACTOR = 9;
+/** After a rescan that took longer, calls cause none, and get its result. */
+const MAX_AWAITED_RESCAN_MS = 1000;
+/** The padding in a pool may be as large as its limit, and at least this. Otherwise tiny files lock 4,096 times the limit. */
+const MIN_PADDING_BYTES = 1 << 20;
 const NOT_LEADING = failure('StandbyException', 'This namenode no longer leads');
 
 /**
@@ -81,6 +96,7 @@ export class CacheMonitor {
   /** The earliest and the latest time for the next rescan, in monotonic ms. */
   private restUntilMs = 0;
   private dueMs = 0;
+  private lastRescanMs = 0;
   private lastProblem = '';
 
   constructor(deps: CacheMonitorDeps, config: CachingConfig) {
@@ -115,9 +131,9 @@ export class CacheMonitor {
     this.isClosed = true;
   }
 
-  /** Waits until `usage` has all changes so far, or a rescan has failed (waitForRescanIfNeeded). */
+  /** Waits until `usage` has all changes so far, or a rescan has failed (waitForRescanIfNeeded), unless rescans are slow. */
   *whenCurrent(): Task<void> {
-    if (!this.isInCharge || !(this.isOutdated || this.isRunning)) return;
+    if (!this.isInCharge || !(this.isOutdated || this.isRunning) || this.lastRescanMs > MAX_AWAITED_RESCAN_MS) return;
     const queue = this.isOutdated ? this.waitingForNext : this.waiting;
     if (queue.length >= MAX_WAITING_CALLS) {
       throw new FailureError(failure('RetriableException', 'Too many calls wait for a rescan of the cache directives'));
@@ -131,10 +147,22 @@ export class CacheMonitor {
   /** The bytes of one replica of all that a directive for `path` would cache. */
   *bytesAt(path: string): Task<number> {
     let bytes = 0;
-    yield* this.eachFile(path, ({ length }) => {
+    yield* this.eachFile(path, { entries: 0 }, ({ length }) => {
       bytes += length;
     });
     return bytes;
+  }
+
+  /** Throws AccessControlException unless the caller may read at the path, or nothing is there. */
+  *checkReadable(path: string, { user, groups }: Caller, address: string): Task<void> {
+    const context = { ...internalContext(user, address), groups };
+    const refusal = yield* wait<Failure | undefined>((done) =>
+      this.deps
+        .service()
+        .call('checkAccess', { path, mode: Access.READ }, context, { reply: () => done(undefined), fail: done }),
+    );
+    if (refusal?.code === 'AccessControlException' || (refusal && TRANSIENT.has(refusal.code)))
+      throw new FailureError(refusal);
   }
 
   private get isInCharge(): boolean {
@@ -154,7 +182,8 @@ export class CacheMonitor {
     this.waitingForNext = [];
     run(this.rescan(), (hasOrdered) => {
       const nowMs = clock.monotonicMs();
-      this.restUntilMs = nowMs + Math.min(REST_FACTOR * (nowMs - startedMs), this.config.rescanMs);
+      this.lastRescanMs = nowMs - startedMs;
+      this.restUntilMs = nowMs + Math.min(REST_FACTOR * this.lastRescanMs, this.config.rescanMs);
       this.dueMs = hasOrdered === true ? nowMs + this.config.rescanMs : this.restUntilMs;
       this.noteProblem(isFailure(hasOrdered) && this.isInCharge ? hasOrdered.message : '');
       this.isRunning = false;
@@ -199,10 +228,16 @@ export class CacheMonitor {
     const ofPool = usage.ofPools.get(pool) ?? noCacheStats();
     usage.ofDirectives.set(id, own);
     usage.ofPools.set(pool, ofPool);
-    yield* this.eachFile(path, ({ locations }) => {
+    const cost = usage.costs.get(pool) ?? { entries: 0, paddingBytes: 0 };
+    usage.costs.set(pool, cost);
+    yield* this.eachFile(path, cost, ({ locations }) => {
       // Each byte of an erasure-coded file is in one place only.
-      const neededBytes = (locations?.fileLength ?? 0) * (locations?.ecPolicy === undefined ? replication : 1);
-      const fits = ofPool.bytesNeeded + neededBytes <= limitBytes;
+      const copies = locations?.ecPolicy === undefined ? replication : 1;
+      const lengthBytes = locations?.fileLength ?? 0;
+      const neededBytes = lengthBytes * copies;
+      cost.paddingBytes += (lockedBytesOf(lengthBytes) - lengthBytes) * copies;
+      const fits =
+        ofPool.bytesNeeded + neededBytes <= limitBytes && cost.paddingBytes <= Math.max(limitBytes, MIN_PADDING_BYTES);
       const cachedBytes = fits && locations !== undefined ? this.wantFile(plan, locations, replication) : 0;
       for (const stats of [own, ofPool, usage.total]) {
         stats.bytesNeeded += neededBytes;
@@ -238,18 +273,27 @@ export class CacheMonitor {
     return cachedBytes;
   }
 
-  /** Visits the file at the path, or the files directly in the directory. Throws if it cannot tell which they are. */
-  private *eachFile(src: string, visit: (file: HdfsFileStatusProto) => void): Task<void> {
+  /**
+   * Visits the file at the path, or the files directly in the directory, until `cost` has reached its limit. Throws if it
+   * cannot tell which they are.
+   */
+  private *eachFile(
+    src: string,
+    cost: Pick<PoolCost, 'entries'>,
+    visit: (file: HdfsFileStatusProto) => void,
+  ): Task<void> {
     const context = { ...internalContext(this.deps.superuser), groups: [] };
     let startAfter: Uint8Array | undefined = new Uint8Array(0);
     while (startAfter !== undefined) {
       yield* this.nextTurn();
+      if (cost.entries >= this.config.entriesPerPool) return;
       const request = { src, startAfter, needLocation: true };
       const answer: ResponseOf<'getListing'> | Failure = yield* wait<ResponseOf<'getListing'> | Failure>((done) =>
         this.deps.service().call('getListing', request, context, { reply: (page) => done(page), fail: done }),
       );
       if (isFailure(answer) && !TRANSIENT.has(answer.code)) return;
       const { partialListing = [], remainingEntries = 0 } = orThrow(answer).dirList ?? {};
+      cost.entries += partialListing.length;
       for (const entry of partialListing) if (entry.fileType === FileType.IS_FILE) visit(entry);
       startAfter = remainingEntries > 0 ? partialListing.at(-1)?.path : undefined;
     }

@@ -48,11 +48,7 @@ export function authorizeTraversal(tree: Tree, caller: Caller, path: ResolvedPat
   const isDirectory = last?.kind === InodeKind.DIRECTORY;
   const directory = isDirectory ? last : (dirs[dirs.length - 1] as Directory);
   const text = isDirectory ? path.text : joinPath(path.components, dirs.length - 1);
-  const request = requestFor(tree, caller, directory, text, Access.EXECUTE);
-  const verdict = verdictFor(tree.authorizer as Authorizer, request);
-  if (verdict?.allowed !== false) return undefined;
-  const refusal = permissionDenied(caller.user, Access.EXECUTE, path.text);
-  return { request, resource: path.text, allowed: false, verdict, refusal };
+  return denialAt(tree, caller, directory, text, Access.EXECUTE, path.text);
 }
 
 /** Asks for one access, and falls back to modes and ACLs if that is undecided. */
@@ -64,6 +60,40 @@ export function authorize(tree: Tree, caller: Caller, subject: Subject, access: 
   if (verdict === undefined) refusal = checkFallback(tree, caller, subject, access);
   else if (!verdict.allowed) refusal = permissionDenied(caller.user, access, resource);
   return { request, resource, allowed: refusal === undefined, verdict, refusal };
+}
+
+/**
+ * Policies follow names. So unlike in Ranger, an entry may not get a path at which its denial of `read` or `write` no longer
+ * applies. What is below it is not looked at.
+ */
+export function checkKeepsDenials(
+  tree: Tree,
+  caller: Caller,
+  inode: Inode | undefined,
+  source: string,
+  destination: ResolvedPath,
+): Refusal | undefined {
+  if (tree.authorizer === undefined || caller.superuser || inode === undefined) return undefined;
+  for (const access of [Access.READ, Access.WRITE]) {
+    const denial = denialAt(tree, caller, inode, source, access);
+    if (denial && !denialAt(tree, caller, inode, destination.text, access)) return enforce(caller, denial);
+  }
+  return undefined;
+}
+
+/** Undefined unless the authorizer itself denies the access. Modes and ACLs are not asked. */
+export function denialAt(
+  tree: Tree,
+  caller: Caller,
+  inode: Inode,
+  path: string,
+  access: Access,
+  resource = path,
+): Outcome | undefined {
+  const request = requestFor(tree, caller, inode, path, access);
+  const verdict = verdictFor(tree.authorizer as Authorizer, request);
+  if (verdict?.allowed !== false) return undefined;
+  return { request, resource, allowed: false, verdict, refusal: permissionDenied(caller.user, access, resource) };
 }
 
 /** HDFS's own check, including the directories on the way. */

@@ -4,8 +4,8 @@ import type { ExceptionCode } from '@rfs/protocol/exceptions';
 import { type Directory, type Inode, InodeKind, STICKY_BIT } from '../inodes/inode.js';
 import { Keys, nameInKey, Table } from '../rows/keys.js';
 import type { Tree } from '../tree/tree.js';
-import type { Access } from './access.js';
-import { authorize, checkFallback, enforce, subjectOf } from './authorization.js';
+import { Access } from './access.js';
+import { authorize, checkFallback, denialAt, enforce, subjectOf } from './authorization.js';
 import type { Caller } from './caller.js';
 import { denied } from './modes.js';
 import { checkSticky } from './permissions.js';
@@ -76,7 +76,13 @@ export class SubtreeAccessScan {
   private enter(next: Waiting): boolean {
     const { directory } = next;
     const empty = directory.childCount === 0;
-    if (empty && this.ignoreEmpty) return false;
+    if (empty && this.ignoreEmpty) {
+      // A delete of the directory itself would be refused too.
+      const { tree, caller } = this;
+      this.refusal =
+        tree.authorizer && enforce(caller, denialAt(tree, caller, directory, next.path || '/', Access.EXECUTE));
+      return false;
+    }
     this.refusal = this.check(directory, next.path || '/');
     if (empty || this.refusal !== undefined) return false;
     this.current = next;

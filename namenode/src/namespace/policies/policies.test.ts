@@ -2,7 +2,17 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import { callerOf, Harness, type User } from '../harness.fixture.js';
-import { Access, CommandKind, explainAccess, getAccess, getFileInfo, isStillValid, mayList, treeAt } from '../index.js';
+import {
+  Access,
+  CommandKind,
+  explainAccess,
+  getAccess,
+  getFileInfo,
+  isStillValid,
+  mayList,
+  readersOf,
+  treeAt,
+} from '../index.js';
 import type { Directory } from '../inodes/inode.js';
 import { NOBODY } from '../permissions/caller.js';
 import { getContentSummary } from '../reads/content-summary.js';
@@ -77,6 +87,46 @@ test('a denial stops a recursive delete, a move to the trash and a content summa
   assert.equal(harness.outcome('alice', CommandKind.RENAME2, toTrash), DENIED);
   assert.equal(harness.outcome('alice', CommandKind.DELETE, { path: '/open', recursive: true }), DENIED);
   assert.equal(harness.outcome('bob', CommandKind.DELETE, { path: '/open', recursive: true }), true);
+});
+
+test('an empty directory whose own delete is denied stops a recursive delete', () => {
+  const harness = withPolicies([{ path: '/open/a/secret/x', deny: ALICE_ALL }]);
+  assert.equal(harness.outcome('alice', CommandKind.DELETE, { path: '/open/a', recursive: true }), DENIED);
+});
+
+test('an entry cannot be renamed or undeleted out of its own denial', () => {
+  const harness = withPolicies([{ path: '/open/a/secret*', deny: { ...ALICE_ALL, access: Access.READ } }]);
+  const move = { source: '/open/a/secret', destination: '/open/mine', overwrite: false };
+  assert.equal(harness.outcome('alice', CommandKind.RENAME, move), DENIED);
+  assert.equal(harness.outcome('alice', CommandKind.RENAME2, move), DENIED);
+  assert.equal(harness.outcome('alice', CommandKind.RENAME2, { ...move, destination: '/open/a/secret2' }), true);
+
+  const inodeId = directoryAt(harness, '/open/a/secret2/x').id;
+  harness.run('root', CommandKind.CONFIGURE, { ...harness.machine.limits, deleteRetentionMs: 1000 });
+  harness.run('root', CommandKind.DELETE, { path: '/open/a/secret2/x', recursive: true });
+  assert.equal(harness.outcome('alice', CommandKind.UNDELETE, { path: '/open/mine', inodeId }), DENIED);
+  assert.equal(harness.outcome('bob', CommandKind.UNDELETE, { path: '/open/mine', inodeId }), true);
+});
+
+test('a difference of snapshots is refused if a denied directory is in it, however the call names the path', () => {
+  const harness = withPolicies([]);
+  harness.run('root', CommandKind.ALLOW_SNAPSHOT, { path: '/open' });
+  harness.run('root', CommandKind.CREATE_SNAPSHOT, { path: '/open', name: 's' });
+  harness.run('root', CommandKind.MKDIRS, { path: '/open/later', mode: 0o777 });
+  const { tree } = harness.machine;
+  const isRefused = (user: User, path: string) =>
+    readersOf(tree, tree.store, callerOf(user), path, ['s', '']).some((scan) => scan.step(100) && scan.refusal);
+  for (const [denied, path] of [
+    ['/open/a/secret', '/open'],
+    ['/open/a/secret', '/open/a'],
+    ['/open/a/secret', '/.reserved/raw/open'],
+    ['/open/a/secret', `/.reserved/.inodes/${directoryAt(harness, '/open').id}`],
+    ['/open/.snapshot', '/open'],
+    ['/open/later', '/open'],
+  ] as const) {
+    harness.run('root', CommandKind.SET_POLICIES, policiesCommand([{ path: denied, deny: ALICE_ALL }]));
+    assert.deepEqual([isRefused('alice', path), isRefused('bob', path)], [true, false], `${denied} at ${path}`);
+  }
 });
 
 test('modes must allow a whole recursive delete as soon as one directory is undecided', () => {

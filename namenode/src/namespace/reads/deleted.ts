@@ -3,6 +3,7 @@ import { failure } from '@rfs/protocol/exceptions';
 import type { DeletionRecord } from '../../generated/command.js';
 import { type Inode, InodeKind, isRetained, pathOf } from '../inodes/inode.js';
 import { Access } from '../permissions/access.js';
+import { checkKeepsDenials } from '../permissions/authorization.js';
 import type { Caller } from '../permissions/caller.js';
 import { checkAccess, checkAncestor, checkParentForRemoval, checkTraverse } from '../permissions/permissions.js';
 import { PathUse, resolvePath } from '../permissions/resolve.js';
@@ -125,7 +126,13 @@ export function findUndeleted(
     const text = `no such entry is retained. "-undelete -list ${target.parentText}" shows what there is.${moved}`;
     return failure('FileNotFoundException', `Cannot undelete ${target.text}: ${text}`);
   }
-  return checkMayHaveDeleted(tree, caller, retained) ?? { ...retained, target };
+  return (
+    checkMayHaveDeleted(tree, caller, retained) ??
+    checkKeepsDenials(tree, caller, retained.inode, presentPathOf(tree, retained.record), target) ?? {
+      ...retained,
+      target,
+    }
+  );
 }
 
 function checkFree({ last, parent, dirs, components, text }: ResolvedPath): Refusal | undefined {

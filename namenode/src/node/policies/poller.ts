@@ -120,7 +120,9 @@ export class PolicyPoller {
     let isSame = before?.utcOffsetMs === utcOffsetMs;
     for (const [kind, document] of before?.documents ?? []) isSame &&= (await read(kind)) === document;
     if (before !== undefined && isSame) return before.command;
-    const policies = Buffer.from(JSON.stringify(await reducePolicies(read, { ...this.settings.plugin, utcOffsetMs })));
+    const pause = (): Promise<void> => new Promise((resume) => this.deps.clock.setTimer(0, resume));
+    const set = await reducePolicies(read, { ...this.settings.plugin, utcOffsetMs }, pause);
+    const policies = Buffer.from(JSON.stringify(set));
     const command = { digest: Buffer.from(blake3(policies)).toString('hex'), policies };
     this.polled = { documents, utcOffsetMs, command };
     return command;

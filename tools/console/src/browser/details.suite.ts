@@ -48,6 +48,20 @@ export const detailTests: BrowserTests = [
     },
   ],
   [
+    'the details say what a user may do, and why',
+    async (stage) => {
+      const { page } = stage;
+      await stage.put('/access/file', 'x');
+      await stage.open('/files/access/file');
+      await page.getByRole('button', { name: 'Details' }).click();
+      const access = await section(page, 'Who may do what');
+      await access.getByLabel('Check for').fill('bob');
+      await access.getByRole('button', { name: 'Check access' }).click();
+      await access.getByText(/bob may not write.*the mode of \/access\/file/).waitFor();
+      await lookForBarriers(page);
+    },
+  ],
+  [
     'the details are those of the chosen entry, or else of the directory',
     async (stage) => {
       const { page } = stage;

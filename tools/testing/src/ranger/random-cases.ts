@@ -23,12 +23,6 @@ const TAGS = ['PII', 'GOLD', 'OLD'];
 const JUNE_MS = Date.UTC(2025, 5, 1);
 const MONTH_MINUTES = 30 * 24 * 60;
 
-/**
- * After a tag has allowed a request, Ranger stops at the first override policy without deny items, even one that does not match.
- * It then overlooks denials, and rfs does not (docs/security/ranger.md). So each override policy gets this item.
- */
-const IDLE_DENIAL = { users: ['nobody'], accesses: [{ type: 'read' }, { type: 'hdfs:read' }] };
-
 /** For each type of condition: the class that evaluates it, and values. */
 const CONDITIONS: Readonly<Record<string, readonly [string, readonly string[]]>> = {
   ip: ['RangerIpMatcher', ['10.0.0.1', '10.0.*', '10.*.*', '192.168.0.1']],
@@ -114,14 +108,13 @@ export class RandomCases {
       conditions: this.rarely(() => this.condition()),
     });
     const id = ++this.lastId;
-    const overrides = this.oneIn(5);
     return {
       ...{ id, name: `policy ${id}`, version: 1, zoneName, isEnabled: !this.oneIn(15), isAuditEnabled: true },
-      policyPriority: Number(overrides),
+      policyPriority: Number(this.oneIn(5)),
       isDenyAllElse: this.oneIn(15),
       policyItems: this.some(1, 3, item),
       allowExceptions: this.rarely(item),
-      denyPolicyItems: [...this.some(0, 1, item), ...(overrides ? [IDLE_DENIAL] : [])],
+      denyPolicyItems: this.some(0, 1, item),
       denyExceptions: this.rarely(item),
       conditions: this.rarely(() => this.condition()),
       validitySchedules: this.rarely(() => this.schedule()),

@@ -19,6 +19,7 @@ Runs whole clusters in one process, with faults; the same seed does the same.
   --zones      clients make encryption zones [as the seed says]
   --caches     clients make cache directives [as the seed says]
   --retains    deleted entries are retained, and clients undelete them [as the seed says]
+  --policies   the operator changes access policies
   --groups     most files are erasure-coded
   --ring       blocks are placed by consistent hashing
   --remote     the namespace is in a remote store
@@ -40,6 +41,7 @@ const { values } = parseArgs({
     zones: { type: 'boolean' },
     caches: { type: 'boolean' },
     retains: { type: 'boolean' },
+    policies: { type: 'boolean' },
     groups: { type: 'boolean' },
     ring: { type: 'boolean' },
     remote: { type: 'boolean' },
@@ -75,6 +77,7 @@ function simulateAll(): void {
     ...(values.remote && { remote: true }),
     ...(values.backups && { backups: true }),
     ...(values.zones && { zones: true }),
+    ...(values.policies && { policies: true }),
     ...(values.caches && { caches: true }),
     ...(values.retains && { retains: true }),
   };
@@ -113,6 +116,7 @@ function again(seed: number): string {
     ...(values.remote ? ['--remote'] : []),
     ...(values.backups ? ['--backups'] : []),
     ...(values.zones ? ['--zones'] : []),
+    ...(values.policies ? ['--policies'] : []),
     ...(values.caches ? ['--caches'] : []),
     ...(values.retains ? ['--retains'] : []),
   ].join(' ');

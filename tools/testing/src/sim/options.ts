@@ -26,6 +26,8 @@ export interface SimOptions {
   readonly caches?: boolean;
   /** rfs.delete.retention is set, and clients undelete. */
   readonly retains?: boolean;
+  /** The operator sets, changes and removes access policies. Then nothing is retained. Not drawn from the seed. */
+  readonly policies?: boolean;
   /** Most files are erasure-coded, with five internal blocks. Then there are no quotas in bytes. Not drawn from the seed. */
   readonly groups?: boolean;
   /** Blocks are placed by consistent hashing. Not drawn from the seed. */

@@ -16,7 +16,7 @@ export function testSeeds(first: number, last: number): void {
   for (let seed = first; seed <= last; seed++) test(`seed ${seed}`, () => void runsWell(seed, EVENTS));
 }
 
-/** The same for runs without datanodes, which have snapshots, and for runs with block groups, the ring, a remote store or a rolling upgrade. */
+/** The same for runs without datanodes, which have snapshots, and for runs with block groups, the ring, policies, a remote store or a rolling upgrade. */
 export function testSeedsOfVariants(first: number, last: number): void {
   for (let seed = first; seed <= last; seed++) {
     test(`seed ${seed} with snapshots`, () => {
@@ -33,6 +33,11 @@ export function testSeedsOfVariants(first: number, last: number): void {
     test(`seed ${seed} with the ring`, () => {
       const { violation } = simulate({ seed, events: EVENTS, ring: true });
       assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --ring`);
+    });
+
+    test(`seed ${seed} with access policies`, () => {
+      const { violation } = simulate({ seed, events: EVENTS, policies: true });
+      assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --policies`);
     });
 
     test(`seed ${seed} with a remote store`, () => {

@@ -63,7 +63,7 @@ export const SERVICE: ServiceConfig = {
   userEcPolicies: true,
   eventsPerCall: 1000,
   snapshots: { perDirectory: 100, inAll: 100, diffPageEntries: 3, ownTrash: false, captureOpenFiles: false },
-  caching: { enabled: true, rescanMs: 5000, poolsPerPage: 2, directivesPerPage: 2 },
+  caching: { enabled: true, rescanMs: 5000, entriesPerPool: 1000, poolsPerPage: 2, directivesPerPage: 2 },
   encryption: { zonesPerPage: 2, statusesPerPage: 2 },
   edekCache: { size: 4, lowWatermark: 0.3, expiryMs: 60_000 },
   reencryptionEntries: 3,

@@ -8,6 +8,7 @@ import { NO_RANGES } from '../../commands/ranges.js';
 import { SUCCESS } from '../../commands/replies.js';
 import { type Directory, type Inode, InodeKind } from '../../inodes/inode.js';
 import { Access } from '../../permissions/access.js';
+import { checkKeepsDenials } from '../../permissions/authorization.js';
 import { checkAncestor, checkTraverse } from '../../permissions/permissions.js';
 import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
@@ -62,7 +63,8 @@ export function planRename(
     checkMayLeave(context, source) ??
     // This is checked again, because if the destination is a directory, the new path now leads through it.
     checkTraverse(tree, caller, destination) ??
-    checkAncestor(tree, caller, destination, Access.WRITE);
+    checkAncestor(tree, caller, destination, Access.WRITE) ??
+    checkKeepsDenials(tree, caller, source.last, source.text, destination);
   if (denied !== undefined) return denied;
 
   const { last } = source;

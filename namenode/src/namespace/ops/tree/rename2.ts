@@ -9,6 +9,7 @@ import { NO_RANGES } from '../../commands/ranges.js';
 import { SUCCESS } from '../../commands/replies.js';
 import { type Directory, type Inode, InodeKind } from '../../inodes/inode.js';
 import { Access } from '../../permissions/access.js';
+import { checkKeepsDenials } from '../../permissions/authorization.js';
 import { checkAncestor, checkParentForRemoval } from '../../permissions/permissions.js';
 import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
@@ -58,6 +59,7 @@ export function planRename2(context: OpContext, source: ResolvedPath, command: R
   const denied =
     checkMayLeave(context, source, command) ??
     checkAncestor(view.tree, caller, destination, Access.WRITE) ??
+    checkKeepsDenials(view.tree, caller, source.last, source.text, destination) ??
     checkSource(source) ??
     checkNoSnapshots(view.tree, source.last) ??
     checkVersion(view.tree, destination, command.ifVersion) ??

@@ -3,13 +3,14 @@ import type { StoreReader } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
 import { type Directory, type Inode, InodeKind, pathOf } from '../../inodes/inode.js';
 import { Access } from '../../permissions/access.js';
-import type { Caller } from '../../permissions/caller.js';
+import { type Caller, NOBODY } from '../../permissions/caller.js';
 import { checkAccess } from '../../permissions/permissions.js';
 import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import { SubtreeAccessScan } from '../../permissions/subtree-scan.js';
 import type { Refusal } from '../../refusal.js';
 import type { Snapshot } from '../../snapshots/snapshot-manager.js';
-import type { ResolvedPath } from '../../tree/resolved-path.js';
+import { joinPath } from '../../tree/path.js';
+import { type ResolvedPath, resolvedOf } from '../../tree/resolved-path.js';
 import { asDirectory, noDirectory } from '../../tree/snapshottable.js';
 import type { Tree } from '../../tree/tree.js';
 import { SnapshotDiff } from './snapshot-diff.js';
@@ -86,6 +87,7 @@ export function readersOf(
   names: readonly string[],
 ): SubtreeAccessScan[] {
   if (caller.superuser) return [];
+  if (tree.authorizer !== undefined) return readersUnderPolicies(tree, store, caller, path, names);
   const scans: SubtreeAccessScan[] = [];
   for (const name of names) {
     if (name === '') continue;
@@ -98,6 +100,32 @@ export function readersOf(
     );
   }
   return scans;
+}
+
+/**
+ * Policies match the text of paths, so the scans get the resolved ones. A difference shows names from both states. So unlike
+ * in HDFS, the present state is scanned too, and so is a directory below the snapshottable one.
+ */
+function readersUnderPolicies(
+  tree: Tree,
+  store: StoreReader,
+  caller: Caller,
+  path: string,
+  names: readonly string[],
+): SubtreeAccessScan[] {
+  const resolved = resolvePath(tree, caller, path, PathUse.USE);
+  const root = !isFailure(resolved) && resolved.last?.kind === InodeKind.DIRECTORY && rootOf(tree, resolved.last);
+  // compareSnapshots refuses such a call.
+  if (!root) return [];
+  const { depth } = resolvedOf(root);
+  return names.flatMap((name) => {
+    const text = joinPath(resolved.components.toSpliced(depth, 0, ...(name === '' ? [] : [DOT_SNAPSHOT, name])));
+    const seen = treeAt(tree, text);
+    const top = resolvePath(seen, NOBODY, text, PathUse.USE);
+    if (isFailure(top) || top.last?.kind !== InodeKind.DIRECTORY) return [];
+    const rows = seen.isSnapshot ? seen.store : store;
+    return [new SubtreeAccessScan(seen, rows, caller, top.last, top.text, Access.READ_EXECUTE, false)];
+  });
 }
 
 function checkTraverse(tree: Tree, caller: Caller, path: ResolvedPath): Refusal | undefined {

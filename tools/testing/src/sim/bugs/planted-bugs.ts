@@ -38,6 +38,7 @@ import {
   askBlockMap,
   expireByClock,
   forgetAttempts,
+  forgetPolicies,
   forgetRetries,
   hideRenames,
   keepNoBlocks,
@@ -255,6 +256,12 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     events: 150_000,
     options: { datanodes: 0, retains: true },
     bugHooks: { apply: undeleteForAnybody },
+  },
+  {
+    name: 'a namenode starts without its access policies',
+    events: 80_000,
+    options: { policies: true, datanodes: 0 },
+    bugHooks: { inside: forgetPolicies },
   },
   {
     name: 'new content is published by a rename',

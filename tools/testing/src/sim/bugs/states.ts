@@ -143,3 +143,8 @@ export function undeleteForAnybody(entries: readonly LogEntry[]): readonly LogEn
     return { ...entry, data: encodeAgain(trusted, command.message) };
   });
 }
+
+/** Does not read the access policies from the store at a start. */
+export function forgetPolicies({ running }: SimMember): void {
+  if (running !== undefined) running.machine.tree.authorizer = undefined;
+}

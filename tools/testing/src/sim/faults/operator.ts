@@ -1,8 +1,10 @@
 import type { Membership, PeerId } from '@rfs/namenode/consensus/raft';
 import type { Member } from '@rfs/namenode/consensus/replicator';
-import type { Limits } from '@rfs/namenode/namespace';
+import { CommandKind, type Limits } from '@rfs/namenode/namespace';
 import { insideOf } from '../members/inside.js';
+import { POLICY_VERSIONS } from '../model/model-policies.js';
 import type { SimMember, World } from '../world/types.js';
+import { policiesCommand } from './policies.js';
 
 const CHECK_MS = 700;
 /** Configurations that the operator chooses from. */
@@ -11,7 +13,7 @@ const SETTINGS: readonly Pick<Limits, 'protectedDirectories' | 'protectedSubdire
   { protectedDirectories: '/d0/a,/d1', protectedSubdirectories: false, ownersSetQuota: true },
   { protectedDirectories: '/d1/b,/d2', protectedSubdirectories: true, ownersSetQuota: false },
 ];
-/** The result of a membership change is not needed: the membership managers continue from there. */
+/** No result is needed: the membership managers continue from there, and the model reads the log. */
 const NOBODY_WAITS = { applied: () => {}, refused: () => {} };
 
 /**
@@ -135,10 +137,19 @@ export class Operator {
     process?.run(() => server?.setSafeMode(on));
   }
 
+  private changePolicies(): void {
+    const { process, server } = this.world.leader()?.running ?? {};
+    const command = policiesCommand(this.world.random.below(POLICY_VERSIONS.length + 1));
+    process?.run(() =>
+      server?.services.runtime.proposer.proposeInternal(CommandKind.SET_POLICIES, command, NOBODY_WAITS),
+    );
+  }
+
   private inspect(): void {
     this.world.scheduler.after(CHECK_MS, () => {
       const { history, isEnding, scheduler } = this.world;
       if (history.isSafe && (isEnding || scheduler.nowMs > this.safeUntilMs)) this.setSafeMode(false);
+      if (this.world.hasPolicies && !isEnding && this.world.random.below(5) === 0) this.changePolicies();
       for (const member of this.world.members) if (this.isOut(member)) this.lost(member);
       this.inspect();
     });

@@ -1,5 +1,15 @@
 import type { CommandKind, CommandMessage } from '@rfs/namenode/namespace';
-import { type ModelCaller, may, mayMake, mayRemoveBelow, mayTake, mayWalk, READ, WRITE } from './model-access.js';
+import {
+  escapesDenial,
+  type ModelCaller,
+  may,
+  mayMake,
+  mayRemoveBelow,
+  mayTake,
+  mayWalk,
+  READ,
+  WRITE,
+} from './model-access.js';
 import { REFUSED } from './model-blocks.js';
 import { type ModelNode, put, zoneOf } from './model-files.js';
 import { leaveMoved } from './model-gone.js';
@@ -27,7 +37,7 @@ export function rename(
   if (target.last?.children !== undefined) target = walk(root, [...target.names, source.names.at(-1)!], true);
   if (!mayTake(caller, source) || !mayWalk(caller, target) || !mayMake(caller, target)) return REFUSED;
   if (source.last === undefined) return 'false';
-  if (snapshots.hold(source.last)) return REFUSED;
+  if (escapesDenial(caller, source, target) || snapshots.hold(source.last)) return REFUSED;
   if (textOf(source) === textOf(target)) return 'true';
   if (isBelow(target, source) || source.last.target === textOf(target)) return 'false';
   if (target.parent === undefined || target.last !== undefined) return 'false';
@@ -49,7 +59,7 @@ export function rename2(
   const source = walkTo(root, m.source, true);
   const target = walkTo(root, m.destination, true);
   if (!mayWalk(caller, source) || !mayWalk(caller, target) || protection.covers(root, source)) return REFUSED;
-  if (!mayTake(caller, source) || !mayMake(caller, target)) return REFUSED;
+  if (!mayTake(caller, source) || !mayMake(caller, target) || escapesDenial(caller, source, target)) return REFUSED;
   if (m.toTrash === true && !mayRemoveBelow(caller, source.last)) return REFUSED;
   const { last: moved } = source;
   const { parent, last: replaced } = target;

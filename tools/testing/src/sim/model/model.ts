@@ -8,6 +8,7 @@ import { edekText, type ModelNode, newDirectory, newFile, newLink, put, zoneOf }
 import { leaveDeleted } from './model-gone.js';
 import { concat, rename, rename2 } from './model-moves.js';
 import { type ModelPath, walkTo } from './model-path.js';
+import { type ModelPolicy, POLICY_VERSIONS } from './model-policies.js';
 import { ModelProtection } from './model-protection.js';
 import { publish } from './model-publish.js';
 import { Growth, hasRoom, policyOf, reservedOf } from './model-quotas.js';
@@ -43,6 +44,7 @@ export class ModelFiles {
   private ownersSetQuota = false;
   /** The state of the one erasure coding policy that clients add. */
   ecPolicy: 'unknown' | 'added' | 'enabled' = 'unknown';
+  private policies: readonly ModelPolicy[] | undefined;
   /** Safe mode is on: changes are refused. */
   isSafe = false;
 
@@ -51,8 +53,12 @@ export class ModelFiles {
    * `told`. It only matters where both outcomes are right.
    */
   apply({ kind, header, message }: DecodedCommand, told: string): string {
-    const caller = { user: header.user ?? '', groups: header.groups, superuser: header.superuser === true };
+    const { policies } = this;
+    const caller = { user: header.user ?? '', groups: header.groups, superuser: header.superuser === true, policies };
     switch (kind) {
+      case CommandKind.SET_POLICIES:
+        this.policies = POLICY_VERSIONS[Number.parseInt((message as Message<typeof kind>).digest, 10)];
+        return 'true';
       case CommandKind.SET_SAFE_MODE:
         this.isSafe = (message as Message<typeof kind>).on;
         return String(this.isSafe);

@@ -79,6 +79,7 @@ export class SimCluster implements World {
   readonly capturesOpenFiles: boolean;
   readonly kms: SimKms | undefined;
   readonly remote: SimRemoteStore | undefined;
+  readonly hasPolicies: boolean;
   readonly bounds: Bounds;
   isEnding = false;
   quietMs = 0;
@@ -120,7 +121,8 @@ export class SimCluster implements World {
     this.capturesOpenFiles = this.random.fork('open files').below(4) === 0;
     const zones = options.zones ?? this.random.fork('zones').below(3) === 0;
     this.kms = zones ? new SimKms(this.random.fork('kms')) : undefined;
-    const retains = options.retains ?? this.random.fork('retention').below(3) === 0;
+    this.hasPolicies = options.policies === true;
+    const retains = !this.hasPolicies && (options.retains ?? this.random.fork('retention').below(3) === 0);
     const caches = options.caches ?? (!groups && this.random.fork('caches').below(3) === 0);
     this.bounds = { writes: datanodes > 0, snapshots, zones, caches, retains, groups, replication, unsatisfiable };
     this.blockChecker = new BlockChecker(this, this.groupChecker);

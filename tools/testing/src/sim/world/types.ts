@@ -67,6 +67,8 @@ export interface World {
   readonly capturesOpenFiles: boolean;
   /** Blocks are placed by consistent hashing. */
   readonly ring: boolean;
+  /** The operator changes access policies. */
+  readonly hasPolicies: boolean;
   readonly bounds: Bounds;
   /** Undefined in runs without encryption zones. */
   readonly kms: SimKms | undefined;

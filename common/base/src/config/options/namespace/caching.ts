@@ -15,6 +15,12 @@ export const cachingOptions = {
     default: '30000',
     help: 'The longest time until the leader finds new files at the paths of cache directives, or that one has expired.',
   }),
+  cacheEntriesPerPool: option({
+    key: 'rfs.cache.pool.max-entries',
+    type: integer(1),
+    default: '1000000',
+    help: 'The most entries that a rescan lists for one cache pool. Files after them are neither counted nor cached.',
+  }),
   cachePoolsPerPage: option({
     key: 'dfs.namenode.list.cache.pools.num.responses',
     type: integer(1, 10_000),
