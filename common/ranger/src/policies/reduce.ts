@@ -1,4 +1,3 @@
-import { pushAll } from '@rfs/base/collections';
 import type { Cluster } from './conditions.js';
 import { JsonObject } from './json.js';
 import { accessOf, policiesIn, principalsOf, resourceOf } from './policy.js';
@@ -90,8 +89,8 @@ async function rulesOf(
     const resource = { values, isRecursive: true, isExcludes: false };
     return { name, resource, hasTagService: zone.flag('containsAssociatedTagService') };
   });
-  const policies = await policiesIn(main, service);
-  for (const { name } of zones) pushAll(policies, await policiesIn(byName.object(name), service, name));
+  let policies = await policiesIn(main, service);
+  for (const { name } of zones) policies = policies.concat(await policiesIn(byName.object(name), service, name));
   const stray = policies.find(({ zone }) => zone !== '' && !byName.has(zone));
   if (stray !== undefined) throw byName.error(`lacks the zone ${stray.zone} of the policy ${stray.id}`);
   const tagPolicies = await policiesIn(tags, {

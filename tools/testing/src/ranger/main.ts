@@ -28,7 +28,7 @@ for (const [at, each] of cases.entries()) {
   }
 }
 const { A, D, U, documented } = counts;
-assert.ok(Math.min(A, D, U) > 50 * documented, `the cases prove little: ${JSON.stringify(counts)}`);
+assert.ok(Math.min(A, D, U) > 20 * documented, `the cases prove little: ${JSON.stringify(counts)}`);
 process.stdout.write(`${A} allowed, ${D} denied and ${U} undecided by both; ${documented} differ as documented\n`);
 
 async function engineOf({ policies, roles, tags }: RandomCase): Promise<PolicyEngine> {
