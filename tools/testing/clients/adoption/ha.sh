@@ -70,4 +70,4 @@ has_obeyed() { [ "$(in_trash "$secure/data1")" = 2 ]; }
 wait_for while_running has_obeyed
 ok "the datanode of rfs obeys Apache's namenode"
 once apache "$nn1" $NAMENODE -bootstrapStandby -force > bootstrap.log 2>&1 || wrong "-bootstrapStandby: $(tail bootstrap.log)"
-refused "the other namenode of rfs does not start on its stale state" "Apache's namenode has reached" once ours "$nn1" namenode
+refused "the other namenode of rfs does not start on its stale state" 'has gone back to Apache HDFS' once ours "$nn1" namenode

@@ -124,7 +124,8 @@ describe('daemons are reconfigured while they run', () => {
     const ipc = `ipc.${cluster.rpc.split(':')[1]}`;
     assert.match(await reconfigure('namenode', { [`${ipc}.backoff.enable`]: 'true' }), /SUCCESS: .*backoff.enable/);
     const weights = `${ipc}.faircallqueue.multiplexer.weights`;
-    assert.match(await reconfigure('namenode', { [weights]: '2,1' }), /FAILED: .*4 numbers are expected/s);
+    await assert.rejects(reconfigure('namenode', { [weights]: '2,1' }), /4 numbers are expected/);
+    assert.match(await reconfigure('namenode', { [weights]: '9,4,2,1' }), /SUCCESS: .*weights/);
   });
 
   test('a datanode takes fewer connections, and lets the running transfers end', async () => {
