@@ -39,7 +39,8 @@ await inScratch('import', async (directory) => {
   const name = join(directory, 'name');
   const imageBytes = writeNameDirectory(join(name, 'current'));
   const rows = [['work', 's', 'cpu s', 'memory MB']];
-  const rfs = (step: string) => measure(process.execPath, [PROGRAM, 'adopt', step, '--name-dir', name]);
+  const rfs = (step: string) =>
+    measure(process.execPath, [PROGRAM, 'adopt', step, '--name-dir', name, '--rpc-address', '127.0.0.1:0']);
   rows.push(['rfs adopt --check', ...(await rfs('--check'))], ['rfs adopt --prepare', ...(await rfs('--prepare'))]);
   if (values.peers.includes('apache')) {
     const settings = [

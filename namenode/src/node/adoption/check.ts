@@ -37,9 +37,9 @@ const MEMORY = { block: 30, replica: 10 };
 /** The cache of the image and the buffers of the store, the index of the image, and the history of snapshots. */
 const IMPORT_MEMORY = { fixed: 500 << 20, inode: 32, changedInode: 1500 };
 /** Rows without names and attributes. A name is in two rows, and LMDB fills its pages by half. */
-const DISK = { inode: 90, block: 36, changedInode: 400, factor: 2 };
+const DISK = { inode: 95, block: 36, changedInode: 400, factor: 2 };
 /** How much longer the import takes than the check. */
-const IMPORT_FACTOR = 8;
+const IMPORT_FACTOR = 3;
 
 /** Reads Apache's newest image, and changes nothing. Throws StartRefused if there is none, or if it is damaged. */
 export async function checkImage(config: Config, clock: Clock): Promise<CheckedImage> {
