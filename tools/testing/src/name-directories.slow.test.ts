@@ -48,7 +48,12 @@ function twoDirectories(t: TestContext) {
   /** Checks that all earlier changes are there, and kills the namenode in the middle of new ones. */
   const run = async (isDone: () => boolean = () => true, directories = [first, second]): Promise<void> => {
     const namenode = start(directories);
-    const caller = new NamenodeCaller(await namenode.rpc());
+    const rpc = await namenode.rpc();
+    // Unlike a real client, the caller does not repeat a call that meets the safe mode of the start.
+    const isSafe = async () =>
+      (await runRfs(['dfsadmin', '-fs', `hdfs://${rpc}`, '-safemode', 'get'])).out.includes('ON');
+    await until('the namenode has left safe mode', async () => !(await isSafe()));
+    const caller = new NamenodeCaller(rpc);
     for (const load of loads) assert.deepEqual(await load.missing(caller), []);
     const load = new AcknowledgedLoad(caller, `/load${loads.length}`);
     loads.push(load);
