@@ -62,7 +62,7 @@ function writeFileDiffs(image: ImageWriter, sources: Sources, inodeId: number, h
   // Apache destroys a deleted file together with its last diff, also if later snapshots have it (FileWithSnapshotFeature).
   const frozen = history.find(({ snapshot }) => present === undefined || snapshot.number <= frozenUpTo);
   for (const [at, seen] of history.entries()) {
-    const isNeeded = seen === frozen || places.departures.get(inodeId)?.includes(seen.snapshot) === true;
+    const isNeeded = seen === frozen || places.lastSnapshots.get(inodeId)?.includes(seen.snapshot) === true;
     if (!isNeeded && isSame(sources, seen, history[at - 1])) continue;
     const file = stateIn(seen);
     const state = { copy: copyOf(file), fileSize: (seen.inode as File).lengthBytes };
@@ -99,7 +99,7 @@ function writeDirectoryDiffs(image: ImageWriter, sources: Sources, inodeId: numb
   for (const [at, seen] of history.entries()) {
     const isSnapshotRoot = seen.parent === undefined;
     const state = isSame(sources, seen, history[at - 1]) ? later : stateIn(seen);
-    const isLeft = places.departures.get(inodeId)?.includes(seen.snapshot) === true;
+    const isLeft = places.lastSnapshots.get(inodeId)?.includes(seen.snapshot) === true;
     const hasCopy = !isSnapshotRoot && (isLeft || !isDeepStrictEqual(state, later));
     const change = places.diffOf(inodeId, seen.snapshot);
     later = state;

@@ -48,7 +48,7 @@ export class Places {
   /** By deleted directory: the entries that were deleted together with it. */
   readonly lastChildren = new Map<number, Child[]>();
   /** By inode: the last snapshots of the places that it was deleted or moved from. */
-  readonly departures = new Map<number, Snapshot[]>();
+  readonly lastSnapshots = new Map<number, Snapshot[]>();
   lastInodeId: number;
   private readonly tree: Tree;
   private readonly sightings: Sightings;
@@ -105,7 +105,7 @@ export class Places {
       if (isFinal && endsWithParent) listIn(this.lastChildren, parent).push(child);
       else {
         this.changeAfter(parent, last.snapshot).deleted.push(child);
-        listIn(this.departures, id).push(last.snapshot);
+        listIn(this.lastSnapshots, id).push(last.snapshot);
       }
     }
   }

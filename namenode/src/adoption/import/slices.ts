@@ -28,15 +28,10 @@ export class Slices {
         for (; !isDone && steps < maxSteps && this.store.backlogBytes < maxBytes; steps++)
           isDone = work.next().done === true;
       });
-      await this.durable();
+      const error = await this.written;
+      if (error !== null) throw error;
       this.written = new Promise((resolve) => this.store.whenDurable(resolve));
       report(steps);
     }
-  }
-
-  /** Resolves when all that `run` has done is on disk. */
-  async durable(): Promise<void> {
-    const error = await this.written;
-    if (error !== null) throw error;
   }
 }

@@ -33,6 +33,7 @@ import {
 import type { QuotaOwner } from '../snapshots/quota-owner.js';
 import { markOf, QuotaMark } from '../snapshots/quota-owner.js';
 import type { Tree } from '../tree/tree.js';
+import { accessChanged, raiseHeight } from './ancestors.js';
 import { CopyOnWrite } from './copy-on-write.js';
 import { countEntry, moveSnapshotBlocks, quotaOwnerOf } from './snapshot-usage.js';
 
@@ -321,21 +322,6 @@ export class BatchView {
     this.feed.madeDirectory(parent, name, mode, owner, group);
   }
 
-  /**
-   * Adds `count` new directories to the totals above them. Each is in the one before, and the last is `name` in `parent`.
-   * PERF: counting them one by one would take quadratic time.
-   */
-  countDirectories(parent: Directory, name: string, count: number): void {
-    this.raiseHeight(parent, 1, 1 + name.length);
-    let at = parent;
-    for (let below = 1; below < count; below++) {
-      at.directoryCount += below;
-      this.touch(at);
-      at = at.parent as Directory;
-    }
-    this.addUsage(at, 0, count, 0, 0);
-  }
-
   makeFile(
     parent: Directory,
     name: string,
@@ -368,10 +354,10 @@ export class BatchView {
   /** Writes a changed file or link, or marks a changed directory to be written at the end of the batch. */
   save(inode: Inode): void {
     if (inode.kind === InodeKind.DIRECTORY) {
-      this.accessChanged(inode);
+      accessChanged(this, inode);
       return;
     }
-    if (isSticky(inode.parent)) this.accessChanged(inode.parent);
+    if (isSticky(inode.parent)) accessChanged(this, inode.parent);
     this.putInode(inode);
   }
 
@@ -420,8 +406,8 @@ export class BatchView {
     directory.childCount += sign * sums.childCount;
     assert(directory.childCount >= 0, 'more entries are taken from a directory than it has');
     directory.pages = null;
-    this.accessChanged(directory);
-    this.raiseHeight(directory, sums.levelsBelow, sums.charsBelow);
+    accessChanged(this, directory);
+    raiseHeight(this, directory, sums.levelsBelow, sums.charsBelow);
     if (directory.childCount > 0) return;
     directory.levelsBelow = 0;
     directory.charsBelow = 0;
@@ -436,8 +422,8 @@ export class BatchView {
     if (inode.kind === InodeKind.DIRECTORY) {
       parent.adopt(inode);
       this.touch(inode);
-      this.accessChanged(parent);
-      this.raiseHeight(parent, 1 + inode.levelsBelow, 1 + name.length + inode.charsBelow);
+      accessChanged(this, parent);
+      raiseHeight(this, parent, 1 + inode.levelsBelow, 1 + name.length + inode.charsBelow);
     } else this.putInode(inode);
   }
 
@@ -554,37 +540,10 @@ export class BatchView {
   }
 
   private entryAdded(parent: Directory): void {
-    if (parent.childCount === 0 || isSticky(parent)) this.accessChanged(parent);
+    if (parent.childCount === 0 || isSticky(parent)) accessChanged(this, parent);
     parent.childCount++;
     parent.mtimeMs = this.state.timeMs;
     this.touch(parent);
-  }
-
-  /**
-   * Records a change that can take away somebody's right to delete `from` or a directory above it. That right depends on
-   * the permissions of all directories that have entries, and on the owners of the entries in sticky directories.
-   */
-  private accessChanged(from: Directory): void {
-    for (let at: Directory | null = from; at !== null; at = at.parent) {
-      at.accessChangedIndex = this.state.appliedIndex;
-      this.touch(at);
-      // PERF: this entry has been there before, and has marked all above. Otherwise a deep mkdirs takes quadratic time.
-      if (at.parent?.accessChangedIndex === this.state.appliedIndex) return;
-    }
-  }
-
-  /** `from` now has a directory below it whose relative path has so many levels and characters. */
-  private raiseHeight(from: Directory, levelsBelow: number, charsBelow: number): void {
-    let levels = levelsBelow;
-    let chars = charsBelow;
-    for (let at: Directory | null = from; at !== null; at = at.parent) {
-      if (at.levelsBelow >= levels && at.charsBelow >= chars) return;
-      at.levelsBelow = Math.max(at.levelsBelow, levels);
-      at.charsBelow = Math.max(at.charsBelow, chars);
-      this.touch(at);
-      levels++;
-      chars += 1 + at.name.length;
-    }
   }
 
   /** Adds an inode and everything below it (+1) to the totals of the directories above, or subtracts them (-1). */

@@ -12,7 +12,7 @@ import { isSameXAttr, type XAttr } from '../inodes/xattr.js';
 import { Table } from '../rows/keys.js';
 import type { BlockRow } from '../rows/records.js';
 import { aclOf, xattrsOf } from '../tree/attributes.js';
-import { zoneRowOf } from '../tree/encryption.js';
+import { isBeingReencrypted, zoneRowOf } from '../tree/encryption.js';
 
 /** What can be set on an inode. What is undefined stays as it is, or has its default in a new inode. */
 export interface Attributes {
@@ -124,7 +124,7 @@ function assignToDirectory(view: BatchView, directory: Directory, attributes: At
   const row = zone === null ? NO_BYTES : encoded(ZoneEncryptionInfoProto, zone);
   if (Buffer.compare(row, zoneRowOf(view.tree, directory) ?? NO_BYTES) === 0) return;
   putZoneRow(view, directory, row);
-  const isReencrypting = zone?.reencryptionProto !== undefined && zone.reencryptionProto.completionTime === undefined;
+  const isReencrypting = zone !== null && isBeingReencrypted({ root: directory, info: zone });
   const key = view.tree.keys.ofInode(Table.REENCRYPTIONS, directory.id);
   view.setRow(key, isReencrypting ? NO_BYTES : undefined, NO_SPANS);
 }

@@ -1,10 +1,9 @@
 import { ByteWriter } from '@rfs/base/bytes';
-import { isStriped, storedBytes } from '@rfs/protocol/erasure-coding';
 import type { BatchView } from '../batch/batch-view.js';
 import { type Directory, type File, type Inode, InodeFlag, InodeKind } from '../inodes/inode.js';
 import { NO_SPANS } from '../inodes/snapshot-spans.js';
 import { addTotalsOf } from '../inodes/usage.js';
-import { reservedBy } from '../ops/files/file-edit.js';
+import { addToFileTotals } from '../ops/files/file-edit.js';
 import { Table } from '../rows/keys.js';
 import { type BlockRow, encodeBlock, encodeInode, encodeInodeIndex } from '../rows/records.js';
 import { openFileOf } from './files.js';
@@ -62,13 +61,8 @@ export class NewTree {
     }
   }
 
-  private addContent(file: File, { blocks, redundancy, writer }: FileState): void {
-    for (const block of blocks) {
-      const reserved = reservedBy(file, block);
-      file.lengthBytes += block.lengthBytes;
-      file.reservedBytes += reserved;
-      if (isStriped(redundancy)) file.parityBytes += storedBytes(redundancy, reserved) - reserved;
-    }
+  private addContent(file: File, { blocks, writer }: FileState): void {
+    for (const block of blocks) addToFileTotals(file, block, 1);
     file.blockCount = blocks.length;
     this.view.state.blockCount += blocks.length;
     if (writer === null) return;

@@ -29,20 +29,20 @@ export class FileEdit {
 
   /** Replaces block `index`. `before` is its old row. */
   replace(index: number, before: BlockRow, after: BlockRow): void {
-    this.count(before, -1);
-    this.count(after, 1);
+    addToFileTotals(this.file, before, -1);
+    addToFileTotals(this.file, after, 1);
     this.newest = after.id;
     this.view.putBlock(this.file, index, after, this.frozen);
   }
 
   append(block: BlockRow): void {
-    this.count(block, 1);
+    addToFileTotals(this.file, block, 1);
     this.view.putBlock(this.file, this.file.blockCount++, block, this.frozen);
   }
 
   /** Removes the last block. `block` is its row. */
   removeLast(block: BlockRow): void {
-    this.count(block, -1);
+    addToFileTotals(this.file, block, -1);
     const { view, file, frozen: seen } = this;
     const quotaOwner = quotaOwnerOf(view, file, seen);
     const isKept = view.removeBlock(file.id, --file.blockCount, block, seen, file.redundancy, quotaOwner);
@@ -51,7 +51,7 @@ export class FileEdit {
 
   /** Takes the last block out of the file, for another file. No snapshot may have it. */
   releaseLast(block: BlockRow): void {
-    this.count(block, -1);
+    addToFileTotals(this.file, block, -1);
     this.view.deleteBlock(this.file.id, --this.file.blockCount);
   }
 
@@ -80,15 +80,14 @@ export class FileEdit {
     view.saveFileUsage(file, this.before, this.frozenUpTo);
     if (this.closed && !isRetained(file)) view.feed.closed(file, file.blockCount === 1 ? this.newest : 0);
   }
+}
 
-  /** Adds a block to the file's totals (1), or subtracts it (-1). */
-  private count(block: BlockRow, sign: 1 | -1): void {
-    const { file } = this;
-    const reserved = reservedBy(file, block);
-    file.lengthBytes += sign * block.lengthBytes;
-    file.reservedBytes += sign * reserved;
-    if (isStriped(file.redundancy)) file.parityBytes += sign * (storedBytes(file.redundancy, reserved) - reserved);
-  }
+/** Adds a block to the totals of its file (1), or subtracts it (-1). */
+export function addToFileTotals(file: File, block: BlockRow, sign: 1 | -1): void {
+  const reserved = reservedBy(file, block);
+  file.lengthBytes += sign * block.lengthBytes;
+  file.reservedBytes += sign * reserved;
+  if (isStriped(file.redundancy)) file.parityBytes += sign * (storedBytes(file.redundancy, reserved) - reserved);
 }
 
 /** The bytes that a block counts for in the file's space: its whole capacity while more data may come. */

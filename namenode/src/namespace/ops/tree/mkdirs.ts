@@ -1,6 +1,7 @@
 import { isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { CommandKind, MkdirsCommand } from '../../../generated/command.js';
+import { countDirectories } from '../../batch/ancestors.js';
 import type { OpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
 import { command } from '../../commands/command.js';
@@ -48,6 +49,6 @@ function mkdirs(context: OpContext, command: MkdirsCommand): true | Refusal {
   const { mode, unmaskedMode } = command;
   const parent = makeAncestors(context, path, mode, unmaskedMode);
   makeDirectory(context, parent, path.name, mode & 0o1777, unmaskedMode, ownersOf(context, parent));
-  view.countDirectories(parent, path.name, 1);
+  countDirectories(view, parent, path.name, 1);
   return true;
 }

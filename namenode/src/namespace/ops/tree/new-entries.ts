@@ -1,4 +1,5 @@
 import { failure } from '@rfs/protocol/exceptions';
+import { countDirectories } from '../../batch/ancestors.js';
 import { putAcl } from '../../batch/attribute-rows.js';
 import type { OpContext } from '../../batch/context.js';
 import { FeedFlag } from '../../change-feed/records.js';
@@ -73,7 +74,7 @@ export function ownersOf({ view, caller }: OpContext, parent: Directory): { owne
   return { owner: view.intern(caller.user), group: parent.group };
 }
 
-/** Creates a directory with its inherited access control list. `BatchView.countDirectories` must follow. */
+/** Creates a directory with its inherited access control list. `countDirectories` must follow. */
 export function makeDirectory(
   { view }: OpContext,
   parent: Directory,
@@ -112,7 +113,7 @@ export function makeAncestors(
     makeDirectory(context, parent, name, mode, unmaskedMode, owners);
     parent = view.tree.child(parent, name) as Directory;
   }
-  view.countDirectories(parent.parent as Directory, parent.name, path.depth - path.dirs.length);
+  countDirectories(view, parent.parent as Directory, parent.name, path.depth - path.dirs.length);
   return parent;
 }
 
