@@ -3,7 +3,7 @@ import { pushAll } from '../collections/index.js';
 import { ConfigError, type ConfigProblem } from './errors.js';
 import type { XmlProperty } from './hadoop-xml.js';
 import type { Option, OptionTable } from './option.js';
-import { Properties, type SubstitutionFacts } from './properties.js';
+import { type ConfigSnapshot, Properties, type SubstitutionFacts } from './properties.js';
 import { isSecret, SECRET_KEYS, withoutPassword } from './secrets.js';
 
 /** Where the values of options come from, with the highest priority first. */
@@ -34,7 +34,7 @@ export interface ConfigRule {
 export class Config {
   private readonly values: Map<string, unknown>;
   private readonly properties: Properties;
-  private readonly updates: (() => void)[] = [];
+  private readonly updates: ((key: string) => void)[] = [];
 
   /** @param values the parsed values by key */
   constructor(values: Map<string, unknown>, properties: Properties) {
@@ -62,7 +62,17 @@ export class Config {
   adopt(key: string, newer: Config): void {
     this.values.set(key, newer.values.get(key));
     this.properties.adopt(key, newer.properties);
-    for (const update of this.updates) update();
+    for (const update of this.updates) update(key);
+  }
+
+  /** Calls `listener` after each `adopt`. */
+  onAdopt(listener: (key: string) => void): void {
+    this.updates.push(listener);
+  }
+
+  /** The present settings, for `restoreConfig` in another thread. */
+  snapshot(): ConfigSnapshot {
+    return this.properties.snapshot();
   }
 
   /**
@@ -133,7 +143,15 @@ export class Config {
  * rules.
  */
 export function loadConfig(table: OptionTable, sources: ConfigSources, rules: readonly ConfigRule[] = []): Config {
-  const properties = collect(table, sources);
+  return parse(table, collect(table, sources), rules);
+}
+
+/** The options of `table` with the values that another thread has. Throws ConfigError. */
+export function restoreConfig(table: OptionTable, { facts, values }: ConfigSnapshot): Config {
+  return parse(table, new Properties(facts, values), []);
+}
+
+function parse(table: OptionTable, properties: Properties, rules: readonly ConfigRule[]): Config {
   const values = new Map<string, unknown>();
   const problems: ConfigProblem[] = [];
   for (const option of Object.values(table)) {

@@ -1,6 +1,6 @@
 export type { Address } from '../address/index.js';
 export { type ConfAnswer, confPage } from './conf-page.js';
-export { Config, type ConfigRule, type ConfigSources, loadConfig } from './config.js';
+export { Config, type ConfigRule, type ConfigSources, loadConfig, restoreConfig } from './config.js';
 export { ConfigError, type ConfigProblem } from './errors.js';
 export { readConfigDirectory, readConfigFile } from './files.js';
 export { hadoopDefault } from './hadoop/hadoop-default.js';
@@ -31,6 +31,7 @@ export { userOptions } from './options/security/users.js';
 export { tracingOptions } from './options/tracing.js';
 export { webOptions } from './options/web.js';
 export { configurationPage, type PageSection } from './page.js';
+export type { ConfigSnapshot } from './properties.js';
 export { secretsIn, withoutPassword } from './secrets.js';
 export { isSecure } from './secure.js';
 export { type SettingFacts, settingsOf } from './settings.js';

@@ -15,6 +15,12 @@ export interface SubstitutionFacts {
   readonly system: Readonly<Record<string, string>>;
 }
 
+/** All that a `Properties` has, in a form that can be sent to another thread. */
+export interface ConfigSnapshot {
+  readonly values: ReadonlyMap<string, RawValue>;
+  readonly facts: SubstitutionFacts;
+}
+
 /** The same limit as Configuration.MAX_SUBST. */
 const DEEPEST_SUBSTITUTION = 20;
 
@@ -26,12 +32,17 @@ const DEEPEST_SUBSTITUTION = 20;
  * `${env.NAME:-word}` are replaced by an environment variable. An unknown name is left as it is, as in Hadoop.
  */
 export class Properties {
-  private readonly values = new Map<string, RawValue>();
+  private readonly values: Map<string, RawValue>;
   private readonly finals = new Set<string>();
   private readonly facts: SubstitutionFacts;
 
-  constructor(facts: SubstitutionFacts) {
+  constructor(facts: SubstitutionFacts, values?: ConfigSnapshot['values']) {
     this.facts = facts;
+    this.values = new Map(values);
+  }
+
+  snapshot(): ConfigSnapshot {
+    return { values: this.values, facts: { ...this.facts, environment: { ...this.facts.environment } } };
   }
 
   /** Adds properties in the order of their files. Properties that an earlier file marked as final do not change. */

@@ -14,20 +14,32 @@ interface Socket {
   once(event: 'close', listener: () => void): unknown;
 }
 
+export type ConnectionCounter = Pick<AcceptedConnections, 'add' | 'logIn' | 'remove'>;
+
 /** The connections that callers have opened. Each counts for its address until its first login, and then for that user. */
 export class AcceptedConnections {
   readonly anonymous = new ConnectionLimit(MAX_ANONYMOUS, 'oldest');
   readonly ofUsers = new ConnectionLimit(MAX_OF_USERS, 'newest');
   private readonly findLimit: () => Promise<number | undefined>;
   private hasAsked = false;
+  private other: ConnectionCounter | undefined;
 
   /** @param findLimit tells how many descriptors the process may have. It is asked at the first connection */
   constructor(findLimit: () => Promise<number | undefined>) {
     this.findLimit = findLimit;
   }
 
+  /** Lets `other` do all counting. A worker thread passes its connections to the main thread in this way. */
+  forwardTo(other: ConnectionCounter): void {
+    this.other = other;
+  }
+
   /** Counts a new connection until `remove` is called with it. May close this one or another. */
   add(connection: object, address: string, close: () => void): void {
+    if (this.other !== undefined) {
+      this.other.add(connection, address, close);
+      return;
+    }
     if (!this.hasAsked) void this.adoptLimit();
     this.anonymous.add(connection, address, close);
   }
@@ -43,12 +55,14 @@ export class AcceptedConnections {
    * @param user for a proxy user their own name, because they choose the other one
    */
   logIn(connection: object, user: string): void {
+    this.other?.logIn(connection, user);
     const close = this.anonymous.remove(connection);
     if (close !== undefined) this.ofUsers.add(connection, user, close);
   }
 
   /** Does nothing for a connection that is not counted. */
   remove(connection: object): void {
+    this.other?.remove(connection);
     this.anonymous.remove(connection);
     this.ofUsers.remove(connection);
   }

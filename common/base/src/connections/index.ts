@@ -1,2 +1,2 @@
-export { acceptedConnections } from './accepted.js';
+export { acceptedConnections, type ConnectionCounter } from './accepted.js';
 export { ConnectionLimit } from './limit.js';

@@ -4,4 +4,5 @@ export { maxFiles, openFiles, openProcessMetrics, threads } from './process.js';
 export { type Collections, ProcessActivity } from './process-activity.js';
 export { RecentAverage } from './recent-average.js';
 export { CounterSeries, HistogramSeries, SeriesFamily } from './series.js';
+export { sumOfTotals } from './sum.js';
 export { RFS_VERSION } from './version.js';

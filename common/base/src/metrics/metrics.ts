@@ -1,5 +1,6 @@
 import { Counter, Gauge, Registry } from 'prom-client';
 import { CounterSeries, HistogramSeries, SeriesFamily } from './series.js';
+import { sumOfMetrics } from './sum.js';
 
 interface InstrumentSpec {
   /** The name in Prometheus: rfs_* with the unit at the end (`_total`, `_seconds`, `_bytes`). */
@@ -46,6 +47,7 @@ export const LATENCY_BUCKETS: readonly number[] = [
 export class Metrics {
   private readonly registry = new Registry();
   private readonly families: { readonly name: string; text(): string }[] = [];
+  private readonly included: (() => Promise<readonly string[]>)[] = [];
 
   /** The content type of `text`, for the HTTP header. */
   get contentType(): string {
@@ -116,10 +118,16 @@ export class Metrics {
     return this.addFamily(new SeriesFamily(name, help, 'histogram', label, () => new HistogramSeries(bounds)));
   }
 
+  /** Adds the metrics of other threads. `read` returns their `text`, and equal series are added up. */
+  include(read: () => Promise<readonly string[]>): void {
+    this.included.push(read);
+  }
+
   /** All metrics in Prometheus's text format. */
   async text(): Promise<string> {
     const texts = [await this.registry.metrics(), ...this.families.map((family) => family.text())];
-    return texts.join('\n');
+    if (this.included.length === 0) return texts.join('\n');
+    return sumOfMetrics([...texts, ...(await Promise.all(this.included.map((read) => read()))).flat()]);
   }
 
   private addFamily<Series extends HistogramSeries | CounterSeries>(

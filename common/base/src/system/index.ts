@@ -15,4 +15,5 @@ export { type MemoryLocker, systemMemoryLocker } from './locked-memory.js';
 export { freeMemory } from './memory.js';
 export { lowerThreadPriority } from './priority.js';
 export { seededRandom, systemRandom } from './random.js';
+export { SocketDescriptor } from './socket-descriptor.js';
 export { VirtualClock } from './virtual-clock.js';

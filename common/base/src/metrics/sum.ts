@@ -1,0 +1,42 @@
+/** The comments of one metric, and its values by their name with labels. */
+interface Family {
+  readonly comments: Map<string, string>;
+  readonly values: Map<string, number>;
+}
+
+function familiesOf(texts: readonly string[]): Family[] {
+  const families = new Map<string, Family>();
+  let family: Family | undefined;
+  for (const line of texts.flatMap((text) => text.split('\n'))) {
+    if (line.startsWith('#')) {
+      const [, kind = '', name = ''] = line.split(' ', 3);
+      family = families.get(name) ?? { comments: new Map(), values: new Map() };
+      families.set(name, family);
+      family.comments.set(kind, line);
+    } else if (line !== '') {
+      const at = line.lastIndexOf(' ');
+      const series = line.slice(0, at);
+      family?.values.set(
+        series,
+        (family.values.get(series) ?? 0) + Number(line.slice(at + 1).replace('Inf', 'Infinity')),
+      );
+    }
+  }
+  return [...families.values()];
+}
+
+function textOf({ comments, values }: Family): string {
+  const samples = [...values].map(([series, value]) => `${series} ${String(value).replace('Infinity', 'Inf')}`);
+  return `${[...comments.values(), ...samples].join('\n')}\n`;
+}
+
+/** Adds up the equal series of several texts in Prometheus's format. */
+export function sumOfMetrics(texts: readonly string[]): string {
+  return familiesOf(texts).map(textOf).join('\n');
+}
+
+/** The same without gauges: what still counts of threads that have ended. */
+export function sumOfTotals(texts: readonly string[]): string {
+  const totals = familiesOf(texts).filter(({ comments }) => !comments.get('TYPE')?.endsWith(' gauge'));
+  return totals.map(textOf).join('\n');
+}

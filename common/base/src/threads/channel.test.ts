@@ -1,0 +1,50 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Failure, FailureError } from '../failure/index.js';
+import { Channel, ChannelClosed, channelPair, transferring } from './index.js';
+
+class DiskFull extends Error {
+  readonly code = 'ENOSPC';
+}
+
+const calls = {
+  same: (value: unknown) => value,
+  raise(error: Error): never {
+    throw error;
+  },
+  never: () => new Promise<void>(() => undefined),
+};
+
+function open(): Channel<typeof calls> {
+  const [near, far] = channelPair<typeof calls, object>({ DiskFull });
+  queueMicrotask(() => far.serve(calls));
+  assert.ok(near instanceof Channel);
+  return near;
+}
+
+test('errors and Failures keep their class and their fields', async () => {
+  const channel = open();
+  const failure = new Failure('IOException', 'no', 'sub');
+  assert.deepEqual(await channel.call('same', failure), failure);
+  for (const error of [new FailureError(failure), new DiskFull('full', { cause: new TypeError('why') })]) {
+    const thrown = await channel.call('raise', error).catch((caught: Error) => caught);
+    assert.equal(thrown.constructor, error.constructor);
+    for (const key of ['message', 'stack', 'code', 'failure'])
+      assert.deepEqual(Reflect.get(thrown, key), Reflect.get(error, key));
+    assert.equal(thrown.cause instanceof TypeError, error instanceof DiskFull);
+  }
+});
+
+test('marked buffers move', async () => {
+  const bytes = Uint8Array.of(1, 2);
+  assert.deepEqual(await open().call('same', transferring(bytes, [bytes.buffer])), Uint8Array.of(1, 2));
+  assert.equal(bytes.length, 0);
+});
+
+test('closing rejects waiting calls and later ones', async () => {
+  const channel = open();
+  const waiting = channel.call('never');
+  channel.close('gone');
+  await assert.rejects(waiting, ChannelClosed);
+  await assert.rejects(channel.call('same', 1), ChannelClosed);
+});

@@ -1,0 +1,136 @@
+import { type ErrorClasses, ErrorCodec } from './errors.js';
+
+/** What is needed of a `Worker` or a `MessagePort`. */
+interface Port {
+  postMessage(message: Request | Reply, transfer?: readonly ArrayBuffer[]): void;
+  on(event: 'message', listener: (message: Request | Reply) => void): unknown;
+}
+
+type ArgumentsOf<F> = F extends (...args: infer A) => unknown ? A : never;
+type ResultOf<F> = F extends (...args: never) => infer R ? Awaited<R> : never;
+
+/** A notification has the id 0. */
+type Request = { readonly id: number; readonly method: string; readonly args: readonly unknown[] };
+type Reply = { readonly id: number; readonly isError: boolean; readonly value: unknown };
+
+/** The other thread has ended, so it is unknown whether it has run the call. */
+export class ChannelClosed extends Error {
+  override readonly name = 'ChannelClosed';
+}
+
+const transfers = new WeakMap<object, readonly ArrayBuffer[]>();
+
+/** Marks an argument or a result, so that `buffers` move to the other thread with it, and are not copied. */
+export function transferring<T extends object>(value: T, buffers: readonly ArrayBuffer[]): T {
+  transfers.set(value, buffers);
+  return value;
+}
+
+/**
+ * Calls the methods of `Remote` in another thread. They begin there in the order in which they were sent. Arguments and
+ * results are structured clones: a Buffer arrives as a Uint8Array, with a copy of all memory that it is a view of. An
+ * error or a Failure keeps its class if it is thrown, or is itself an argument or the result.
+ *
+ * PERF: a call takes about 30 µs.
+ */
+export class Channel<Remote> {
+  readonly errors: ErrorCodec;
+  private readonly port: Port;
+  private readonly pending = new Map<number, { resolve(value: never): void; reject(error: unknown): void }>();
+  /** The requests that came before `serve`. */
+  private readonly early: Request[] = [];
+  private handlers: readonly object[] | undefined;
+  private lastId = 0;
+  private closedBy: ChannelClosed | undefined;
+
+  constructor(port: Port, errors?: ErrorClasses) {
+    this.port = port;
+    this.errors = new ErrorCodec({ ChannelClosed, ...errors });
+    port.on('message', (message) => this.receive(message));
+  }
+
+  /** Answers the other side with the methods of these objects. Its requests wait until then. */
+  serve(...handlers: readonly object[]): void {
+    this.handlers = handlers;
+    for (const request of this.early.splice(0)) this.receive(request);
+  }
+
+  /** Rejects with what the method throws, or with ChannelClosed. */
+  call<K extends keyof Remote & string>(method: K, ...args: ArgumentsOf<Remote[K]>): Promise<ResultOf<Remote[K]>> {
+    return new Promise((resolve, reject) => {
+      if (this.closedBy !== undefined) throw this.closedBy;
+      const id = ++this.lastId;
+      this.request(id, method, args);
+      this.pending.set(id, { resolve, reject });
+    });
+  }
+
+  /** A call without an answer. What the method throws is an uncaught error of its thread. Does nothing after `close`. */
+  notify<K extends keyof Remote & string>(method: K, ...args: ArgumentsOf<Remote[K]>): void {
+    this.request(0, method, args);
+  }
+
+  /** Rejects the calls that wait. Nothing is sent or received any more. */
+  close(reason: string): void {
+    this.closedBy ??= new ChannelClosed(reason);
+    for (const { reject } of this.pending.values()) reject(this.closedBy);
+    this.pending.clear();
+  }
+
+  private request(id: number, method: string, args: readonly unknown[]): void {
+    this.post({ id, method, args: args.map(this.errors.encode) }, args);
+  }
+
+  private post(message: Request | Reply, values: readonly unknown[]): void {
+    if (this.closedBy !== undefined) return;
+    const buffers = values.flatMap((value) => transfers.get(value as object) ?? []);
+    this.port.postMessage(message, buffers);
+  }
+
+  private receive(message: Request | Reply): void {
+    if (this.closedBy !== undefined) return;
+    if (!('method' in message)) {
+      const call = this.pending.get(message.id);
+      this.pending.delete(message.id);
+      call?.[message.isError ? 'reject' : 'resolve'](this.errors.decode(message.value) as never);
+    } else if (this.handlers === undefined) this.early.push(message);
+    else if (message.id === 0) this.run(message);
+    else void this.answer(message);
+  }
+
+  private run({ method, args }: Request): unknown {
+    const handler = this.handlers?.find((each) => method in each);
+    if (handler === undefined) throw new TypeError(`the thread has no method ${method}`);
+    return Reflect.apply(Reflect.get(handler, method), handler, args.map(this.errors.decode));
+  }
+
+  private async answer(request: Request): Promise<void> {
+    const { id } = request;
+    try {
+      const result = this.run(request);
+      // A result that is ready is sent at once, so that no later notification overtakes it.
+      const value = result instanceof Promise ? await result : result;
+      this.post({ id, isError: false, value: this.errors.encode(value) }, [value]);
+    } catch (error) {
+      try {
+        this.post({ id, isError: true, value: this.errors.encode(error) }, []);
+      } catch {
+        // The error has a field that cannot be cloned.
+        this.post({ id, isError: true, value: this.errors.encode(new Error(String(error))) }, []);
+      }
+    }
+  }
+}
+
+/** Both ends of a channel in one thread, for tests: the first calls `A`, the second `B`. Messages are cloned as usual. */
+export function channelPair<A, B>(errors?: ErrorClasses): [Channel<A>, Channel<B>] {
+  const listeners: ((message: Request | Reply) => void)[] = [];
+  const portOf = (side: number): Port => ({
+    on: (_event, listener) => listeners.push(listener),
+    postMessage(message, transfer = []) {
+      const clone = structuredClone(message, { transfer: [...transfer] });
+      queueMicrotask(() => listeners[1 - side]?.(clone));
+    },
+  });
+  return [new Channel<A>(portOf(0), errors), new Channel<B>(portOf(1), errors)];
+}

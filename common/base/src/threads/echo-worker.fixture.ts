@@ -1,0 +1,40 @@
+import { execFileSync } from 'node:child_process';
+import { option, types } from '../config/index.js';
+import { acceptedConnections } from '../connections/index.js';
+import { StartRefused } from '../failure/index.js';
+import { runWorker } from './index.js';
+
+export interface EchoCalls {
+  greeting(): string;
+  crash(): void;
+  /** Blocks the thread in a system call until somebody writes to this named pipe. */
+  block(pipe: string): void;
+}
+
+const greeting = option({ key: 'greeting', type: types.text(), default: 'none', help: '' });
+
+await runWorker<{ blocks(): void }, EchoCalls>({ options: { greeting } }, ({ index, config, log, metrics, main }) => {
+  if (config.get(greeting) === 'refuse') throw new StartRefused('the greeting is refused');
+  const served = metrics.counters('served_total', 'Connections', 'kind');
+  metrics.measure('alive', 'Always 1', () => 1);
+  log.child({ part: 'echo' }).warn('started', { error: new RangeError('as a fact') });
+  return {
+    calls: {
+      greeting: () => config.get(greeting),
+      crash() {
+        throw new Error('planted');
+      },
+      block(pipe) {
+        main.notify('blocks');
+        execFileSync('cat', [pipe]);
+      },
+    },
+    accept({ kind, open }) {
+      served.of(kind).count++;
+      const socket = open().on('error', () => undefined);
+      acceptedConnections.addSocket(socket);
+      socket.write(String(index));
+      socket.pipe(socket);
+    },
+  };
+});

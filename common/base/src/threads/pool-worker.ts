@@ -1,0 +1,150 @@
+import type { Socket } from 'node:net';
+import { type ResourceLimits, Worker } from 'node:worker_threads';
+import { acceptedConnections } from '../connections/index.js';
+import type { Logger } from '../log/index.js';
+import { SocketDescriptor } from '../system/index.js';
+import { Channel } from './channel.js';
+import type { ErrorClasses } from './errors.js';
+import { HEARTBEATS, type PoolToWorker, TAKEN, type WorkerStart, type WorkerToPool } from './protocol.js';
+
+/** A worker that has not yet taken this many connections gets no more. They do not count for any limit until then. */
+const MAX_UNTAKEN = 1024;
+
+/** One thread of a pool, as the pool's owner sees it. A replacement is another object with the same index. */
+export interface PoolWorker<WorkerCalls> {
+  readonly index: number;
+  /** Is closed when the worker is lost. */
+  readonly channel: Channel<WorkerCalls>;
+  readonly connectionCount: number;
+  /**
+   * Resolves when the thread has ended, its calls to disks have returned, and its files are closed. A lost worker may
+   * write until then. That is never, if a disk does not answer.
+   */
+  readonly exited: Promise<void>;
+}
+
+interface ThreadOptions {
+  readonly entry: URL;
+  readonly errors?: ErrorClasses;
+  readonly resourceLimits?: ResourceLimits;
+  readonly log: Logger;
+}
+
+/** The main thread's side of one worker: the thread, and the connections that it has. */
+export class WorkerThread<WorkerCalls> implements PoolWorker<WorkerCalls> {
+  readonly index: number;
+  readonly channel: Channel<WorkerCalls>;
+  /** The same channel, for the pool's own calls. */
+  readonly control: Channel<PoolToWorker>;
+  readonly exited: Promise<void>;
+  /** Resolves when the worker serves. Rejects if it is lost before. */
+  readonly started: Promise<void>;
+  isReady = false;
+  /** The worker's metrics when it last answered. */
+  metricsText = '';
+  private readonly thread: Worker;
+  private readonly counters = new Int32Array(new SharedArrayBuffer(8));
+  private readonly log: Logger;
+  private readonly onLost: (cause: unknown) => void;
+  private readonly handed = new Map<number, SocketDescriptor>();
+  /** What stands for the worker's connections in `acceptedConnections`. */
+  private readonly counted = new Map<number, object>();
+  private settleStart!: { resolve(): void; reject(cause: unknown): void };
+  private handedCount = 0;
+  private heartbeats = 0;
+  private missedHeartbeats = 0;
+  private isStopped = false;
+
+  /** @param onLost is called at most once, and not after `stop` */
+  constructor(options: ThreadOptions, start: Omit<WorkerStart, 'counters'>, onLost: (cause: unknown) => void) {
+    this.index = start.index;
+    this.log = options.log.child({ worker: start.index });
+    this.onLost = onLost;
+    const workerData: WorkerStart = { ...start, counters: this.counters };
+    this.thread = new Worker(options.entry, { workerData, resourceLimits: options.resourceLimits });
+    this.control = new Channel(this.thread, options.errors);
+    this.channel = this.control as Channel<unknown> as Channel<WorkerCalls>;
+    this.started = new Promise((resolve, reject) => {
+      this.settleStart = { resolve, reject };
+    });
+    // Only the first start of a pool is awaited. `onLost` reports the others.
+    this.started.catch(() => undefined);
+    this.thread.on('error', (error) => this.lose(error));
+    this.exited = new Promise((resolve) => {
+      this.thread.once('exit', (code) => {
+        this.lose(new Error(`the thread has ended with code ${code}`));
+        // The thread has closed the connections that it had taken. The others are still open.
+        for (const descriptor of this.handed.values()) descriptor.closeIfOpen();
+        this.handed.clear();
+        resolve();
+      });
+    });
+  }
+
+  get connectionCount(): number {
+    return this.handed.size;
+  }
+
+  /** Answers the worker with the methods of `calls`. */
+  serve(calls: object): void {
+    const { control, counted } = this;
+    const own: WorkerToPool = {
+      'pool.started': (error) => {
+        if (error !== undefined) return this.lose(error);
+        this.isReady = true;
+        this.settleStart.resolve();
+      },
+      'pool.log': (level, message, facts) => {
+        const entries = Object.entries(facts).map(([key, value]) => [key, control.errors.decode(value)]);
+        this.log[level](message, Object.fromEntries(entries));
+      },
+      'pool.closed': (id) => void this.handed.delete(id),
+      'pool.count': (id, address) => {
+        const connection = {};
+        counted.set(id, connection);
+        acceptedConnections.add(connection, address, () => control.notify('pool.evict', id));
+      },
+      'pool.logIn': (id, user) => acceptedConnections.logIn(counted.get(id) as object, user),
+      'pool.uncount': (id) => {
+        acceptedConnections.remove(counted.get(id) as object);
+        counted.delete(id);
+      },
+    };
+    control.serve(own, calls);
+  }
+
+  /** Gives the worker a duplicate of the socket's descriptor, unless it is too far behind or there is none left. */
+  handOver(socket: Socket, kind: string): void {
+    if (((this.handedCount - Atomics.load(this.counters, TAKEN)) | 0) >= MAX_UNTAKEN) return;
+    const descriptor = SocketDescriptor.duplicate(socket);
+    if (descriptor === undefined) return;
+    this.handed.set(++this.handedCount, descriptor);
+    this.control.notify('pool.accept', this.handedCount, descriptor.number, kind);
+  }
+
+  /** The number of these checks in a row that have seen no new heartbeat. */
+  checkHeartbeat(): number {
+    const heartbeats = Atomics.load(this.counters, HEARTBEATS);
+    this.missedHeartbeats = heartbeats === this.heartbeats ? this.missedHeartbeats + 1 : 0;
+    this.heartbeats = heartbeats;
+    return this.missedHeartbeats;
+  }
+
+  /** Stops the worker, and tells the pool. */
+  lose(cause: unknown): void {
+    if (this.isStopped) return;
+    this.stop(cause);
+    this.onLost(cause);
+  }
+
+  /** Ends the thread. Its peers see their connections end at once, even if it hangs in a system call. */
+  stop(cause: unknown): void {
+    if (this.isStopped) return;
+    this.isStopped = true;
+    this.settleStart.reject(cause);
+    this.control.close(`worker ${this.index} has ended`);
+    void this.thread.terminate();
+    for (const descriptor of this.handed.values()) descriptor.shutDownIfOpen();
+    for (const connection of this.counted.values()) acceptedConnections.remove(connection);
+  }
+}

@@ -1,0 +1,111 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { connect } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { setImmediate as turn } from 'node:timers/promises';
+import { loadConfig } from '../config/index.js';
+import { acceptedConnections } from '../connections/index.js';
+import { StartRefused } from '../failure/index.js';
+import { openLog } from '../log/index.js';
+import { Metrics } from '../metrics/index.js';
+import { VirtualClock } from '../system/index.js';
+import type { EchoCalls } from './echo-worker.fixture.js';
+import { ChannelClosed, type PoolWorker, WorkerPool } from './index.js';
+
+const HANG_TIMEOUT_MS = 6000;
+const configOf = (greeting: string) => loadConfig({}, { properties: { greeting } });
+
+async function start(t: TestContext, count: number, greeting = 'hello') {
+  const [clock, metrics, config] = [new VirtualClock(), new Metrics(), configOf(greeting)];
+  const lines: string[] = [];
+  const lost: PoolWorker<EchoCalls>[] = [];
+  const events = new EventTarget();
+  const pool = await WorkerPool.start<{ blocks(): void }, EchoCalls>({
+    ...{ count, config, clock, metrics, hangTimeoutMs: HANG_TIMEOUT_MS },
+    entry: new URL('./echo-worker.fixture.js', import.meta.url),
+    log: openLog({ level: 'info', clock, sink: (line) => lines.push(line) }).logger,
+    calls: () => ({ blocks: () => void events.dispatchEvent(new Event('blocks')) }),
+    onLost: (worker) => lost.push(worker),
+  });
+  const listener = await pool.listen({ host: '127.0.0.1', port: 0 }, 'echo');
+  t.after(() => {
+    listener.close();
+    return pool.close();
+  });
+  const dial = () => connect(listener.port, '127.0.0.1').on('error', () => undefined);
+  const greeted = async () => {
+    const socket = dial();
+    return { socket, index: String((await once(socket, 'data'))[0]) };
+  };
+  return { pool, clock, metrics, config, lines, lost, events, dial, greeted };
+}
+
+test('connections go to the worker with the fewest, and logs, metrics and settings are shared', async (t) => {
+  const { pool, metrics, config, lines, greeted } = await start(t, 2);
+  const peers = [await greeted(), await greeted(), await greeted(), await greeted()];
+  assert.equal(peers.map(({ index }) => index).join(''), '0101');
+  assert.match(await metrics.text(), /^served_total\{kind="echo"\} 4$.*^alive 2$|^alive 2$.*"echo"\} 4$/ms);
+  assert.equal(acceptedConnections.anonymous.size, 4);
+  assert.match(lines.join(''), /"worker":1,"part":"echo","error":\{"type":"RangeError","message":"as a fact"/);
+  config.adopt('greeting', configOf('good day'));
+  for (const { channel } of pool.workers) assert.equal(await channel.call('greeting'), 'good day');
+});
+
+test('the limit on connections is that of the process', async (t) => {
+  const { greeted } = await start(t, 2);
+  const [oldest] = [await greeted(), await greeted()];
+  const { max } = acceptedConnections.anonymous;
+  acceptedConnections.anonymous.max = 2;
+  await Promise.all([once(oldest.socket, 'close'), greeted()]);
+  acceptedConnections.anonymous.max = max;
+});
+
+test('a worker that dies costs only its connections, and counters do not go back', async (t) => {
+  const { pool, metrics, lost, greeted } = await start(t, 2);
+  const [first, second] = [await greeted(), await greeted()];
+  await metrics.text();
+  const victim = pool.workers.find(({ index }) => index === 0) as PoolWorker<EchoCalls>;
+  victim.channel.notify('crash');
+  await Promise.all([assert.rejects(victim.channel.call('greeting'), ChannelClosed), once(first.socket, 'close')]);
+  assert.deepEqual(lost, [victim]);
+  second.socket.write('still there');
+  assert.equal(String((await once(second.socket, 'data'))[0]), 'still there');
+  for (const { channel } of pool.workers) await channel.call('greeting');
+  assert.equal((await greeted()).index, '0');
+  const text = await metrics.text();
+  for (const line of ['served_total{kind="echo"} 3', 'alive 2', 'rfs_workers_lost_total 1'])
+    assert.ok(text.split('\n').includes(line), line);
+});
+
+test('the peers of a worker that hangs see their connections end, and no descriptor stays open', async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'rfs-pool-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const pipe = join(directory, 'pipe');
+  execFileSync('mkfifo', [pipe]);
+  const { pool, clock, lost, events, dial, greeted } = await start(t, 1);
+  const descriptors = readdirSync('/dev/fd').length;
+  const victim = pool.workers[0] as PoolWorker<EchoCalls>;
+  const { socket: taken } = await greeted();
+  victim.channel.notify('block', pipe);
+  await once(events, 'blocks');
+  const inFlight = dial().resume();
+  while (victim.connectionCount < 2) await turn();
+  clock.advance(HANG_TIMEOUT_MS / 2);
+  assert.equal(lost.length, 0);
+  while (lost.length === 0) clock.advance(HANG_TIMEOUT_MS / 6);
+  await Promise.all([once(taken, 'close'), once(inFlight, 'close')]);
+  assert.ok(pool.hangs);
+  await writeFile(pipe, '');
+  await victim.exited;
+  assert.equal(await pool.workers[0]?.channel.call('greeting'), 'hello');
+  assert.equal(readdirSync('/dev/fd').length, descriptors);
+});
+
+test('the start of a pool throws what the start of a worker throws', async (t) => {
+  await assert.rejects(start(t, 2, 'refuse'), StartRefused);
+});

@@ -1,0 +1,230 @@
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
+import type { ResourceLimits } from 'node:worker_threads';
+import type { Address } from '../address/index.js';
+import type { Config } from '../config/index.js';
+import type { Clock, Timer } from '../env/index.js';
+import type { Logger } from '../log/index.js';
+import { type Metrics, sumOfTotals } from '../metrics/index.js';
+import type { ErrorClasses } from './errors.js';
+import { type PoolWorker, WorkerThread } from './pool-worker.js';
+
+export interface WorkerPoolOptions<MainCalls, WorkerCalls> {
+  /**
+   * The program that calls `runWorker`, as `new URL('./NAME.js', import.meta.url)`. It must be listed in
+   * tools/cli/bundle.js.
+   */
+  readonly entry: URL;
+  readonly count: number;
+  readonly config: Config;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly metrics: Metrics;
+  /** The `data` of a worker's context. It is asked for at each start of a worker. */
+  readonly data?: (index: number) => unknown;
+  /** What this worker may call. */
+  readonly calls: (worker: PoolWorker<WorkerCalls>) => MainCalls;
+  /** The worker has died or hangs. No call of it arrives any more, and the pool replaces it. Not called by `close`. */
+  readonly onLost?: (worker: PoolWorker<WorkerCalls>) => void;
+  /** Classes of errors that cross the channel, besides those of this package. */
+  readonly errors?: ErrorClasses;
+  readonly resourceLimits?: ResourceLimits;
+  /** A worker hangs when its event loop has not turned for this long. */
+  readonly hangTimeoutMs?: number;
+  /** How long a worker may take to close its lifecycle. */
+  readonly closeTimeoutMs?: number;
+}
+
+/** A port whose connections go to workers. */
+export interface PoolListener {
+  readonly port: number;
+  /** Accepts no more connections. */
+  close(): void;
+}
+
+const HANG_TIMEOUT_MS = 30_000;
+const HEARTBEATS_PER_TIMEOUT = 6;
+const CLOSE_TIMEOUT_MS = 5000;
+/** The pause before another try, when a replacement could not start. */
+const RESTART_DELAY_MS = 1000;
+/** After this long, a worker's previous metrics are shown, and a thread that does not end is left behind. */
+const ANSWER_TIMEOUT_MS = 1000;
+const BACKLOG = 1024;
+
+/** Threads that all run one program, and serve the connections that the main thread accepts. */
+export class WorkerPool<MainCalls extends object, WorkerCalls> {
+  private readonly options: WorkerPoolOptions<MainCalls, WorkerCalls>;
+  private readonly heartbeatMs: number;
+  private readonly closeTimeoutMs: number;
+  /** The one that was chosen longest ago comes first. */
+  private readonly threads = new Set<WorkerThread<WorkerCalls>>();
+  private readonly timers = new Set<Timer>();
+  /** The counters and histograms of lost workers. */
+  private lostTotals = '';
+  private lostCount = 0;
+  private runningThreads = 0;
+  private state: 'starting' | 'serving' | 'closed' = 'starting';
+
+  private constructor(options: WorkerPoolOptions<MainCalls, WorkerCalls>) {
+    const { metrics, config } = options;
+    this.options = options;
+    this.heartbeatMs = (options.hangTimeoutMs ?? HANG_TIMEOUT_MS) / HEARTBEATS_PER_TIMEOUT;
+    this.closeTimeoutMs = options.closeTimeoutMs ?? CLOSE_TIMEOUT_MS;
+    metrics.measure('rfs_workers', 'Worker threads that serve', () => this.ready().length);
+    metrics.measureTotal('rfs_workers_lost_total', 'Worker threads that died or hung', () => this.lostCount);
+    metrics.include(() => this.metricsTexts());
+    config.onAdopt((key) => {
+      for (const { control } of this.threads) control.notify('pool.adopt', key, config.snapshot());
+    });
+  }
+
+  /** Resolves when all workers serve. Throws what the start of one of them throws. */
+  static async start<MainCalls extends object, WorkerCalls>(
+    options: WorkerPoolOptions<MainCalls, WorkerCalls>,
+  ): Promise<WorkerPool<MainCalls, WorkerCalls>> {
+    const pool = new WorkerPool(options);
+    try {
+      pool.watch();
+      await Promise.all(Array.from({ length: options.count }, (_, index) => pool.spawn(index).started));
+      if (pool.threads.size < options.count) throw new Error('a worker has ended during the start; see the log');
+    } catch (error) {
+      await pool.close();
+      throw error;
+    }
+    pool.state = 'serving';
+    return pool;
+  }
+
+  /** The workers that are not lost. One that still starts gets its calls when it is ready. */
+  get workers(): readonly PoolWorker<WorkerCalls>[] {
+    return [...this.threads];
+  }
+
+  /** True while a stopped thread has not ended. The process cannot exit normally then. */
+  get hangs(): boolean {
+    return this.runningThreads > this.threads.size;
+  }
+
+  /**
+   * The worker with the least load; equal ones take turns. Undefined when the pool is closed, or no worker can start.
+   * @param loadOf by default the number of connections
+   */
+  choose(loadOf = (worker: PoolWorker<WorkerCalls>) => worker.connectionCount): PoolWorker<WorkerCalls> | undefined {
+    if (this.state === 'closed') return undefined;
+    const ready = this.ready();
+    let best: WorkerThread<WorkerCalls> | undefined;
+    for (const thread of ready.length > 0 ? ready : this.threads) {
+      if (best === undefined || loadOf(thread) < loadOf(best)) best = thread;
+    }
+    if (best !== undefined && this.threads.delete(best)) this.threads.add(best);
+    return best;
+  }
+
+  /**
+   * Moves a connection to a worker, or closes it if none can take it. The socket must come from a server with
+   * `pauseOnConnect`, and is destroyed.
+   */
+  handOver(socket: Socket, kind: string, worker = this.choose()): void {
+    const thread = worker as WorkerThread<WorkerCalls>;
+    if (this.threads.has(thread)) thread.handOver(socket, kind);
+    socket.destroy();
+  }
+
+  /** Opens a TCP port, and hands its connections over as `kind`. Throws the errors of `listen`, such as EADDRINUSE. */
+  async listen({ host, port }: Address, kind: string): Promise<PoolListener> {
+    const server = createServer({ pauseOnConnect: true, noDelay: true }, (socket) => this.handOver(socket, kind));
+    await once(server.listen({ host, port, backlog: BACKLOG }), 'listening');
+    // Accepting fails when no descriptors are left. Connections that wait are accepted later.
+    server.on('error', (error) => this.options.log.warn('a connection could not be accepted', { kind, error }));
+    return { port: (server.address() as AddressInfo).port, close: () => void server.close() };
+  }
+
+  /** Lets each worker close its lifecycle, and ends the threads. */
+  async close(): Promise<void> {
+    this.state = 'closed';
+    for (const timer of this.timers) timer.cancel();
+    const closing = [...this.threads].map(async (thread) => {
+      if (thread.isReady) await this.within(this.closeTimeoutMs, thread.control.call('pool.close'));
+      this.threads.delete(thread);
+      thread.stop(new Error('the workers are closed'));
+      await this.within(ANSWER_TIMEOUT_MS, thread.exited);
+    });
+    await Promise.all(closing);
+  }
+
+  private ready(): WorkerThread<WorkerCalls>[] {
+    return [...this.threads].filter(({ isReady }) => isReady);
+  }
+
+  private spawn(index: number): WorkerThread<WorkerCalls> {
+    const { options, heartbeatMs, closeTimeoutMs } = this;
+    const { count, config, log } = options;
+    const logs = { debug: log.writes('debug'), info: log.writes('info') };
+    const data = options.data?.(index);
+    const start = { index, count, data, config: config.snapshot(), logs, heartbeatMs, closeTimeoutMs };
+    const thread: WorkerThread<WorkerCalls> = new WorkerThread(options, start, (cause) => this.replace(thread, cause));
+    this.threads.add(thread);
+    this.runningThreads++;
+    void thread.exited.then(() => this.runningThreads--);
+    thread.serve(options.calls(thread));
+    return thread;
+  }
+
+  private replace(thread: WorkerThread<WorkerCalls>, error: unknown): void {
+    const { index, isReady, connectionCount } = thread;
+    this.threads.delete(thread);
+    // `start` throws this error.
+    if (this.state === 'starting' && !isReady) return;
+    this.options.log.error('a worker thread is lost', { worker: index, connections: connectionCount, error });
+    if (this.state !== 'serving') return;
+    this.lostCount++;
+    this.lostTotals = sumOfTotals([this.lostTotals, thread.metricsText]);
+    this.options.onLost?.(thread);
+    if (isReady) this.spawn(index);
+    else this.after(RESTART_DELAY_MS, () => this.spawn(index));
+  }
+
+  /**
+   * The watchdog counts its own checks, and not time. So a process that was stopped loses no worker. A check that comes
+   * late shows an overloaded machine, and does not count.
+   */
+  private watch(): void {
+    const { clock } = this.options;
+    const lateMs = clock.monotonicMs() + this.heartbeatMs * 1.2;
+    this.after(this.heartbeatMs, () => {
+      for (const thread of clock.monotonicMs() > lateMs ? [] : [...this.threads]) {
+        if (thread.checkHeartbeat() < HEARTBEATS_PER_TIMEOUT) continue;
+        thread.lose(new Error(`its event loop has not turned for ${this.heartbeatMs * HEARTBEATS_PER_TIMEOUT} ms`));
+      }
+      this.watch();
+    });
+  }
+
+  private async metricsTexts(): Promise<string[]> {
+    const refresh = async (thread: WorkerThread<WorkerCalls>): Promise<void> => {
+      thread.metricsText = await thread.control.call('pool.metrics');
+    };
+    await this.within(ANSWER_TIMEOUT_MS, Promise.allSettled(this.ready().map(refresh)));
+    return [...[...this.threads].map(({ metricsText }) => metricsText), this.lostTotals];
+  }
+
+  private after(delayMs: number, action: () => void): void {
+    const timer = this.options.clock.setTimer(delayMs, () => {
+      this.timers.delete(timer);
+      action();
+    });
+    this.timers.add(timer);
+  }
+
+  /** Resolves when `work` has ended in any way, or after the timeout. */
+  private within(timeoutMs: number, work: Promise<unknown>): Promise<void> {
+    return new Promise((resolve) => {
+      const timer = this.options.clock.setTimer(timeoutMs, resolve);
+      const done = (): void => {
+        timer.cancel();
+        resolve();
+      };
+      work.then(done, done);
+    });
+  }
+}

@@ -1,0 +1,42 @@
+import type { ConfigSnapshot } from '../config/index.js';
+import type { LogFacts } from '../log/index.js';
+
+/** The `workerData` of a pool's thread. */
+export interface WorkerStart {
+  readonly index: number;
+  readonly count: number;
+  readonly data: unknown;
+  readonly config: ConfigSnapshot;
+  readonly logs: { readonly debug: boolean; readonly info: boolean };
+  readonly heartbeatMs: number;
+  readonly closeTimeoutMs: number;
+  /** Shared memory with the counters HEARTBEATS and TAKEN. Only the worker writes there. */
+  readonly counters: Int32Array;
+}
+
+export const HEARTBEATS = 0;
+/** The number of connections that the worker has taken. */
+export const TAKEN = 1;
+
+/** What the pool calls in each worker. */
+export interface PoolToWorker {
+  'pool.accept'(id: number, descriptor: number, kind: string): void;
+  /** Closes a counted connection, because the process has too many. */
+  'pool.evict'(id: number): void;
+  'pool.adopt'(key: string, config: ConfigSnapshot): void;
+  'pool.metrics'(): Promise<string>;
+  'pool.close'(): Promise<void>;
+}
+
+/** What each worker calls in the pool. */
+export interface WorkerToPool {
+  /** The worker serves, or could not start because of `error`. */
+  'pool.started'(error?: unknown): void;
+  'pool.log'(level: 'debug' | 'info' | 'warn' | 'error', message: string, facts: LogFacts): void;
+  /** A connection of `pool.accept` is closed. */
+  'pool.closed'(id: number): void;
+  /** These three are the methods of `acceptedConnections`. Their ids are the worker's own. */
+  'pool.count'(id: number, address: string): void;
+  'pool.logIn'(id: number, user: string): void;
+  'pool.uncount'(id: number): void;
+}

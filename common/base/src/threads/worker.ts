@@ -1,0 +1,100 @@
+import { type OnReadOpts, Socket } from 'node:net';
+import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
+import { type Config, type OptionTable, restoreConfig } from '../config/index.js';
+import { acceptedConnections } from '../connections/index.js';
+import { Lifecycle } from '../lifecycle/index.js';
+import type { LogFacts, Logger } from '../log/index.js';
+import { eventLoopBusyMs, Metrics } from '../metrics/index.js';
+import { systemClock } from '../system/index.js';
+import { Channel } from './channel.js';
+import type { ErrorClasses } from './errors.js';
+import { ForwardingCounter, forwardingLogger } from './forwarding.js';
+import { HEARTBEATS, type PoolToWorker, TAKEN, type WorkerStart, type WorkerToPool } from './protocol.js';
+
+/** What a worker gets from its pool. */
+export interface WorkerContext<MainCalls, Data> {
+  /** From 0 to `count` - 1. A replacement has the index of the worker that it replaces. */
+  readonly index: number;
+  readonly count: number;
+  readonly data: Data;
+  readonly main: Channel<MainCalls>;
+  /** Follows the reconfigurations of the main thread. */
+  readonly config: Config;
+  readonly log: Logger;
+  /** The main thread shows the sum over all threads, also for gauges. */
+  readonly metrics: Metrics;
+  /** Is closed when the pool closes. The thread is ended after that. */
+  readonly lifecycle: Lifecycle;
+  /** Adds what `read` returns to each line of the log, such as the id of the current trace. */
+  addLogFacts(read: () => LogFacts): void;
+}
+
+/** A connection that the main thread has accepted. Nothing was read from it. */
+export interface HandedConnection {
+  /** Names the port, as in `WorkerPool.listen`. */
+  readonly kind: string;
+  /** Makes the socket, which allows half-open connections. `accept` must call this once, before it returns. */
+  open(options?: { readonly onread?: OnReadOpts; readonly pauseOnCreate?: boolean }): Socket;
+}
+
+export interface WorkerService<WorkerCalls> {
+  /** What the main thread may call. */
+  readonly calls: WorkerCalls;
+  accept(connection: HandedConnection): void;
+}
+
+/**
+ * The program of a pool's thread. What the main thread sends waits until `start` has returned. An uncaught error ends
+ * the thread, and the pool replaces it.
+ * @param known the settings that the worker reads, and the classes of errors as in the pool's options
+ * @param start what it throws is thrown by `WorkerPool.start`
+ */
+export async function runWorker<MainCalls, WorkerCalls extends object, Data = undefined>(
+  known: { readonly options: OptionTable; readonly errors?: ErrorClasses },
+  start: (context: WorkerContext<MainCalls, Data>) => WorkerService<WorkerCalls> | Promise<WorkerService<WorkerCalls>>,
+): Promise<void> {
+  const { index, count, counters, ...given } = workerData as WorkerStart;
+  const pool = new Channel<WorkerToPool>(parentPort as MessagePort, known.errors);
+  setInterval(() => Atomics.add(counters, HEARTBEATS, 1), given.heartbeatMs);
+  let readFacts = (): LogFacts => ({});
+  const log = forwardingLogger(pool, given.logs, () => readFacts());
+  const connections = new ForwardingCounter(pool);
+  acceptedConnections.forwardTo(connections);
+  const metrics = new Metrics();
+  const busy = metrics.counters(
+    'rfs_worker_busy_seconds_total',
+    'Time in which a worker thread was not idle',
+    'worker',
+  );
+  const lifecycle = new Lifecycle(systemClock, log, given.closeTimeoutMs);
+  try {
+    const config = restoreConfig(known.options, given.config);
+    const service = await start({
+      ...{ index, count, config, log, metrics, lifecycle },
+      data: given.data as Data,
+      main: pool as Channel<unknown> as Channel<MainCalls>,
+      addLogFacts: (read) => {
+        readFacts = read;
+      },
+    });
+    const own: PoolToWorker = {
+      'pool.accept': (id, fd, kind) => {
+        Atomics.add(counters, TAKEN, 1);
+        const open: HandedConnection['open'] = (options) =>
+          new Socket({ fd, allowHalfOpen: true, ...options }).once('close', () => pool.notify('pool.closed', id));
+        service.accept({ kind, open });
+      },
+      'pool.evict': (id) => connections.evict(id),
+      'pool.adopt': (key, newer) => config.adopt(key, restoreConfig(known.options, newer)),
+      'pool.metrics': () => {
+        busy.of(String(index)).count = eventLoopBusyMs() / 1000;
+        return metrics.text();
+      },
+      'pool.close': async () => void (await lifecycle.close()),
+    };
+    pool.notify('pool.started');
+    queueMicrotask(() => pool.serve(own, service.calls));
+  } catch (error) {
+    pool.notify('pool.started', error);
+  }
+}
