@@ -38,6 +38,8 @@ datanode:
 # rfs.s3.public-buckets in `settings` opens buckets for objects that everybody may read.
 s3:
   replicas: 0
+  # The threads of a gateway. With 0 there is one for each core of its node, and at most 16. Set it if you limit the CPU.
+  workers: 0
   resources: { requests: { cpu: "1", memory: 512Mi }, limits: { memory: 2Gi } }
   nodeSelector: {}
   tolerations: []

@@ -56,6 +56,7 @@ const builds = await Promise.all([
     '../../namenode/dist/store/remote/engine-thread.js',
     '../../gateways/flight/dist/listener/flight-proxy.js',
     '../../gateways/flight/dist/listener/flight-worker.js',
+    '../../gateways/s3/dist/server/s3-worker.js',
   ),
 ]);
 const written = new Set(builds.flatMap(({ metafile }) => Object.keys(metafile.outputs)).map((path) => basename(path)));

@@ -33,7 +33,7 @@ spec:
         - name: s3
           image: {{ include "rfs.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          args: [s3]
+          args: [s3{{ with .Values.s3.workers }}, --workers, {{ quote . }}{{ end }}]
           env:
             - { name: HADOOP_CONF_DIR, value: /conf }
             {{- if .Values.secure.enabled }}

@@ -33,8 +33,12 @@ export interface WorkerContext<MainCalls, Data> {
 export interface HandedConnection {
   /** Names the port, as in `WorkerPool.listen`. */
   readonly kind: string;
-  /** Makes the socket, which allows half-open connections. `accept` must call this once, before it returns. */
-  open(options?: { readonly onread?: OnReadOpts; readonly pauseOnCreate?: boolean }): Socket;
+  /** Makes the socket, by default with `allowHalfOpen`. `accept` must call this once, before it returns. */
+  open(options?: {
+    readonly onread?: OnReadOpts;
+    readonly pauseOnCreate?: boolean;
+    readonly allowHalfOpen?: boolean;
+  }): Socket;
 }
 
 export interface WorkerService<WorkerCalls> {

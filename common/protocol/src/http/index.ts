@@ -12,6 +12,7 @@ export {
   withoutSecrets,
 } from './credentials.js';
 export { loginOnDevice } from './device-flow.js';
+export { HandedConnections, type HandedServer } from './handed.js';
 export type { LoginMethods, TokenAnswer } from './login-routes.js';
 export { refuse } from './refusals.js';
 export { type HttpPlugin, type HttpPorts, type HttpServer, type HttpServerOptions, openHttpServer } from './server.js';

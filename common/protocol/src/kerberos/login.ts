@@ -1,3 +1,4 @@
+import { threadId } from 'node:worker_threads';
 import { StartRefused } from '@rfs/base/failure';
 import type { HdfsFailure } from '../exceptions/index.js';
 import { type GssContext, KERBEROS_MECHANISM, NativeContext, StepQueue } from './context.js';
@@ -71,7 +72,9 @@ export function acceptorFromKeytab(principal: string, keytab: string): KerberosA
 export function loginFromKeytab(principal: string, keytab: string): KerberosLogin {
   const gss = Gssapi.load();
   gss.call('release_cred', [keysOf(gss, principal, keytab)]);
-  return loginOf(gss, principal, storeOf({ client_keytab: `FILE:${keytab}`, ccache: `MEMORY:rfs ${principal}` }));
+  // A thread that gets new tickets empties the cache first, so threads must not share one.
+  const ccache = `MEMORY:rfs ${principal} ${threadId}`;
+  return loginOf(gss, principal, storeOf({ client_keytab: `FILE:${keytab}`, ccache }));
 }
 
 /** Uses the tickets of `kinit`. They are read for each connection, so a later `kinit` counts. */

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
-import { ClusterAccounts, CONFIRMED_MS, MAX_LOOKUPS, UNUSED_MS } from './cluster-accounts.js';
+import { AccessKeys, CONFIRMED_MS, MAX_LOOKUPS, UNUSED_MS } from './access-keys.js';
+import { ClusterAccounts } from './cluster-accounts.js';
 
 const idOf = (number: number): string => `RFS${String(number).padStart(17, '0')}`;
 const [ALICE, BOB] = [idOf(1), idOf(2)];
@@ -12,16 +13,25 @@ function setUp() {
   const users = new Map(Object.entries({ [ALICE]: 'alice', [BOB]: 'bob' }));
   const asked: string[] = [];
   const closed: string[] = [];
-  const accounts = new ClusterAccounts({
+  const keys = new AccessKeys({
     clock,
     secretOf: async (accessKeyId) => {
       asked.push(accessKeyId);
       const user = users.get(accessKeyId);
       return user === undefined ? undefined : { user, secretKey: `secret of ${user}` };
     },
-    clientOf: ({ user }) => ({ close: () => void closed.push(user) }) as DfsClient,
+    onForgotten: (accessKeyId) => {
+      for (const worker of [accounts, other]) worker.forget(accessKeyId);
+    },
   });
-  return { clock, users, asked, closed, accounts };
+  const ofWorker = () =>
+    new ClusterAccounts({
+      clock,
+      confirm: (accessKeyId) => keys.confirm(accessKeyId),
+      clientOf: ({ user }) => ({ close: () => void closed.push(user) }) as DfsClient,
+    });
+  const [accounts, other] = [ofWorker(), ofWorker()];
+  return { clock, users, asked, closed, keys, accounts, other };
 }
 
 test('requests share a lookup and a client, and a revoked key ends after a second', async () => {
@@ -38,14 +48,24 @@ test('requests share a lookup and a client, and a revoked key ends after a secon
   assert.deepEqual([await accounts.find(ALICE), closed], [undefined, ['alice']]);
 });
 
+test('workers share a lookup, and a revoked key ends in all of them within the same second', async () => {
+  const { clock, users, asked, closed, accounts, other } = setUp();
+  await accounts.find(ALICE);
+  users.delete(ALICE);
+  clock.advance(CONFIRMED_MS - 1);
+  assert.deepEqual([(await other.find(ALICE))?.user, asked.length], ['alice', 1]);
+  clock.advance(1);
+  assert.deepEqual([await other.find(ALICE), closed], [undefined, ['alice', 'alice']]);
+});
+
 test('a new key works at once, and the client of an unused key is closed', async () => {
-  const { clock, users, closed, accounts } = setUp();
+  const { clock, users, closed, keys, accounts } = setUp();
   assert.equal(await accounts.find(idOf(3)), undefined);
   users.set(idOf(3), 'carol');
   assert.equal((await accounts.find(idOf(3)))?.user, 'carol');
   clock.advance(UNUSED_MS);
   await accounts.find(BOB);
-  assert.deepEqual([closed, accounts.size], [['carol'], 1]);
+  assert.deepEqual([closed, keys.size], [['carol'], 1]);
 });
 
 test('a flood of unknown keys is limited, and does not lock known ones out', async () => {

@@ -1,2 +1,3 @@
+export { AccessKeys } from './access-keys.js';
 export type { Account, Accounts } from './accounts.js';
 export { ClusterAccounts } from './cluster-accounts.js';

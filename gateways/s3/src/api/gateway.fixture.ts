@@ -14,7 +14,7 @@ import { DfsClient } from '@rfs/client/dfs';
 import type { ProcessCluster } from '@rfs/testing/cluster';
 import { SignatureV4 } from '@smithy/signature-v4';
 import { uriEncode, uriEncodePath } from '../http/index.js';
-import { s3Listener } from './index.js';
+import { RunningRequests, s3Listener } from './index.js';
 
 const ADMIN = userInfo().username;
 /** The least that a part may have, unless it is the last. */
@@ -89,6 +89,7 @@ export class TestGateway {
       },
       ...{ clock, random: systemRandom(), log: silentLogger, metrics: new Metrics(), ownClient: this.hdfs() },
       ...{ buckets: new Map([['mapped', '/deep/down']]), domains: ['s3.test'], region: 'us-east-1' },
+      running: new RunningRequests(RunningRequests.memory(1), 0),
       publicBuckets: ['opened', 'opened-vault'],
       uploadLifetimeMs: UPLOAD_LIFETIME_MS,
     });

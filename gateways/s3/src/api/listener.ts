@@ -18,6 +18,7 @@ import {
 } from '../signature/index.js';
 import { Bucket, isServedName, PublicBucket, type StoreEnv } from '../store/index.js';
 import { xmlDocument } from '../xml/index.js';
+import type { RunningRequests } from './running-requests.js';
 
 export interface S3Options extends StoreEnv {
   readonly accounts: Accounts;
@@ -27,6 +28,7 @@ export interface S3Options extends StoreEnv {
   readonly domains: readonly string[];
   /** What clients are told. They may sign for any region. */
   readonly region: string;
+  readonly running: RunningRequests;
   readonly log: Logger;
   readonly metrics: Metrics;
 }
@@ -63,9 +65,7 @@ class Listener {
   private readonly seconds;
   private readonly errors;
   private readonly bytes;
-  private readonly runningByUser = new Map<string, number>();
   private requestCount = 0;
-  private running = 0;
 
   constructor(options: S3Options) {
     const { metrics, random } = options;
@@ -78,19 +78,19 @@ class Listener {
       'Bytes of request bodies and of objects that were sent',
       'direction',
     );
-    metrics.measure('rfs_s3_requests_running', 'S3 requests that are being served', () => this.running);
+    metrics.measure('rfs_s3_requests_running', 'S3 requests that are being served', () => options.running.ownCount);
   }
 
   /** Never throws. */
   async serve(incoming: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { clock, log } = this.options;
+    const { clock, log, running } = this.options;
     const startMs = clock.monotonicMs();
     const exchange = new Exchange(incoming, response, clock);
     const served: Served = { incoming, response, exchange, operation: 'none' };
     const id = this.idPrefix + (++this.requestCount).toString(16).padStart(8, '0');
     response.setHeader('x-amz-request-id', id);
     try {
-      if (++this.running > MAX_REQUESTS) throw new S3Error('SlowDown', 'The gateway serves too many requests.');
+      if (running.count(1) > MAX_REQUESTS) throw new S3Error('SlowDown', 'The gateway serves too many requests.');
       await exchange.send(await this.answer(served));
     } catch (error) {
       const { status, code, message } = toS3Error(error);
@@ -102,19 +102,11 @@ class Listener {
       const xml = xmlDocument('Error', { Code: code, Message: message, Resource, RequestId: id });
       await exchange.send({ status, xml }).catch(() => response.destroy());
     }
-    this.running--;
-    if (served.user !== undefined) this.count(served.user, -1);
+    running.count(-1);
+    if (served.user !== undefined) running.countFor(served.user, -1);
     this.seconds.of(served.operation).observe((clock.monotonicMs() - startMs) / 1000);
     this.bytes.of('received').count += exchange.receivedBytes;
     this.bytes.of('sent').count += exchange.sentBytes;
-  }
-
-  /** Changes the number of a user's running requests, and returns it. */
-  private count(user: string, change: number): number {
-    const running = (this.runningByUser.get(user) ?? 0) + change;
-    if (running === 0) this.runningByUser.delete(user);
-    else this.runningByUser.set(user, running);
-    return running;
   }
 
   private async answer(served: Served): Promise<Reply> {
@@ -130,7 +122,7 @@ class Listener {
     const payload = new Payload(request, chain, () => exchange.body());
     served.user = user;
     if (account !== undefined) noteLogin(served.incoming, account);
-    if (this.count(user, 1) > (account === undefined ? MAX_ANONYMOUS_REQUESTS : MAX_USER_REQUESTS))
+    if (options.running.countFor(user, 1) > (account === undefined ? MAX_ANONYMOUS_REQUESTS : MAX_USER_REQUESTS))
       throw new S3Error('SlowDown', `${user || 'The anonymous user'} has too many requests at a time.`);
     const origin = request.headers.get('origin');
     if (origin !== undefined && isServedName(request.bucket)) {

@@ -1,31 +1,28 @@
-import { hostname } from 'node:os';
-import { formatAddress, hdfsAuthority } from '@rfs/base/address';
-import { type Config, clientOptions, s3Options as options } from '@rfs/base/config';
-import type { Clock, Random } from '@rfs/base/env';
-import { StartRefused } from '@rfs/base/failure';
+import { availableParallelism, hostname } from 'node:os';
+import { formatAddress } from '@rfs/base/address';
+import { type Config, s3Options as options } from '@rfs/base/config';
 import { sitePolicyOf } from '@rfs/base/http';
 import { Lifecycle } from '@rfs/base/lifecycle';
-import type { Logger } from '@rfs/base/log';
 import { Metrics, openProcessMetrics } from '@rfs/base/metrics';
-import { DfsClient, watchRevocations } from '@rfs/client/dfs';
+import { WorkerPool } from '@rfs/base/threads';
+import { watchRevocations } from '@rfs/client/dfs';
 import { type HttpPlugin, httpPortsOf, openAuthenticator, openHttpServer } from '@rfs/protocol/http';
-import { usesKerberos, withHost } from '@rfs/protocol/kerberos';
-import { Credentials, certificateOf } from '@rfs/protocol/rpc';
 import { FailedLogins, openGroups } from '@rfs/protocol/users';
-import { ClusterAccounts } from '../accounts/index.js';
-import { isBucketName, s3Listener } from '../api/index.js';
+import { AccessKeys } from '../accounts/index.js';
+import { RunningRequests } from '../api/index.js';
 import { Health } from './health.js';
-import { openS3Port } from './port.js';
+import type { MainCalls, WorkerCalls, WorkerData } from './s3-worker.js';
+import { bucketsOf, openClients, type ThreadEnv } from './settings.js';
 
 /** What the gateway needs from outside. */
-export interface S3GatewayEnv {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
-  /** The user that runs the gateway. */
-  readonly user: string;
+export interface S3GatewayEnv extends ThreadEnv {
+  /** Gets a function that tells whether a thread hangs. A normal exit would wait for it. */
+  readonly mayHang: (isHeld: () => boolean) => void;
 }
 
+const WORKER = new URL('./s3-worker.js', import.meta.url);
+const MAX_DEFAULT_WORKERS = 16;
+const WORKER_CLOSE_TIMEOUT_MS = 6000;
 const CLOSE_TIMEOUT_MS = 7000;
 
 /** Starts a gateway. It does not wait for the namenodes. Throws StartRefused and ConfigError. */
@@ -41,31 +38,14 @@ export async function startS3Gateway(config: Config, env: S3GatewayEnv): Promise
 }
 
 async function build(config: Config, env: S3GatewayEnv, lifecycle: Lifecycle): Promise<void> {
-  const { clock, random, log } = env;
+  const { clock, log } = env;
   const buckets = bucketsOf(config);
-  const authority = hdfsAuthority(config.get(clientOptions.defaultFs));
-  if (authority === undefined) {
-    throw new StartRefused(`${clientOptions.defaultFs.key} must be the hdfs:// address of the cluster. Give --conf`);
-  }
-  const credentials = credentialsOf(config);
-  credentials.certificate?.start(clock, log);
-  lifecycle.add('cluster certificate', () => credentials.certificate?.close());
-  const clientOf = (user: string, proof: Credentials): DfsClient =>
-    new DfsClient({ authority, config, clock, random, user, credentials: proof, linearizableReads: true });
-  const ownClient = clientOf(credentials.user ?? env.user, credentials);
-  lifecycle.add('client', () => ownClient.close());
-  const accounts = new ClusterAccounts({
-    clock,
-    secretOf: (accessKeyId) => ownClient.s3Keys.secretOf(accessKeyId),
-    clientOf: ({ user, token }) => clientOf(user, token === undefined ? credentials : credentials.withToken(token)),
-  });
-  lifecycle.add('accounts', () => accounts.close());
+  const { credentials, ownClient } = openClients(config, env, lifecycle);
   const health = new Health(ownClient, clock);
   await health.refuseWithoutRights();
 
   const metrics = new Metrics();
   await openProcessMetrics(metrics, lifecycle, clock);
-  metrics.measure('rfs_s3_keys_in_use', 'Access keys that were used at this gateway lately', () => accounts.size);
   const adminAddress = config.get(options.s3AdminAddress);
   const ports = { http: adminAddress, https: adminAddress };
   const { http, https } = httpPortsOf(config, ports, { clock, log, credentials }, lifecycle);
@@ -85,21 +65,36 @@ async function build(config: Config, env: S3GatewayEnv, lifecycle: Lifecycle): P
     (opened) => opened.close(),
   );
 
-  const listener = s3Listener({
-    ...{ accounts, ownClient, clock, random, log, metrics, buckets },
-    domains: config.get(options.s3Domains) ?? [],
-    publicBuckets: config.get(options.s3PublicBuckets) ?? [],
-    region: config.get(options.s3Region),
-    uploadLifetimeMs: config.get(options.s3UploadLifetimeMs),
+  const keys = new AccessKeys({
+    clock,
+    secretOf: (accessKeyId) => ownClient.s3Keys.secretOf(accessKeyId),
+    onForgotten: (accessKeyId) => {
+      for (const { channel } of pool.workers) channel.notify('forgetKey', accessKeyId);
+    },
   });
-  const address = config.get(options.s3Address);
-  const { port } = await lifecycle.open(
-    's3 port',
-    () => openS3Port(address, https?.certificate, listener, clock),
+  metrics.measure('rfs_s3_keys_in_use', 'Access keys that were used at this gateway lately', () => keys.size);
+  const count = config.get(options.s3Workers) ?? Math.min(availableParallelism(), MAX_DEFAULT_WORKERS);
+  const data: WorkerData = { user: env.user, buckets, running: RunningRequests.memory(count) };
+  const pool: WorkerPool<MainCalls, WorkerCalls> = await lifecycle.open(
+    'workers',
+    () =>
+      WorkerPool.start<MainCalls, WorkerCalls>({
+        ...{ entry: WORKER, count, config, clock, log, metrics, closeTimeoutMs: WORKER_CLOSE_TIMEOUT_MS },
+        data: () => data,
+        calls: () => ({ confirmKey: (accessKeyId) => keys.confirm(accessKeyId) }),
+      }),
     (opened) => opened.close(),
   );
-  const endpoint = `${https ? 'https' : 'http'}://${formatAddress({ ...address, port })}`;
-  log.info('s3 gateway is listening', { endpoint, adminPort: admin.port });
+  env.mayHang(() => pool.hangs);
+  const address = config.get(options.s3Address);
+  const scheme = https ? 'https' : 'http';
+  const { port } = await lifecycle.open(
+    's3 port',
+    () => pool.listen(address, scheme),
+    (opened) => opened.close(),
+  );
+  const endpoint = `${scheme}://${formatAddress({ ...address, port })}`;
+  log.info('s3 gateway is listening', { endpoint, adminPort: admin.port, workers: count });
 }
 
 function adminRoutes(metrics: Metrics, health: Health): HttpPlugin {
@@ -110,28 +105,4 @@ function adminRoutes(metrics: Metrics, health: Health): HttpPlugin {
       return reply.code(reason === undefined ? 200 : 503).send({ ready: reason === undefined, reason });
     });
   };
-}
-
-function credentialsOf(config: Config): Credentials {
-  const certificate = certificateOf(config);
-  if (certificate !== undefined || !usesKerberos(config)) return new Credentials(config, { certificate });
-  const [principal, keytab] = [config.get(options.s3Principal), config.get(options.s3Keytab)];
-  if (principal === undefined || keytab === undefined) {
-    throw new StartRefused(`With Kerberos, the gateway needs ${options.s3Principal.key} and ${options.s3Keytab.key}`);
-  }
-  return Credentials.ofKeytab(config, withHost(principal, hostname()), keytab);
-}
-
-function bucketsOf(config: Config): ReadonlyMap<string, string> {
-  const buckets = config.matching(options.s3Bucket);
-  for (const [name, path] of buckets) {
-    const key = options.s3Bucket.key.replace('<name>', name);
-    if (!isBucketName(name)) {
-      throw new StartRefused(`${key}: the name of a bucket has 3 to 63 lower-case letters, digits, dots and hyphens`);
-    }
-    if (!/^(\/(?!\.\.?(\/|$))[^/]+)+$/.test(path)) {
-      throw new StartRefused(`${key} is ${path}, but a path such as /data/logs is expected`);
-    }
-  }
-  return buckets;
 }

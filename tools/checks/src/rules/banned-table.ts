@@ -136,6 +136,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   { path: 'namenode/src/clients/internal-call.ts', kinds: ['promise'], reason: 'async code calls its own namenode' },
   { path: 'namenode/src/runtime/client-ids.ts', kinds: ['chance'], reason: 'a hash that nobody can reverse' },
   { path: 'common/protocol/src/kerberos/principals.ts', kinds: ['net'], reason: 'finds the host name of a server' },
+  { path: 'common/protocol/src/kerberos/login.ts', kinds: ['process'], reason: 'each thread has its own tickets' },
   { path: 'common/protocol/src/random/', kinds: ['fs'], reason: 'reads the declared messages, for tests' },
   {
     path: 'common/protocol/src/sasl/',
@@ -233,7 +234,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   { path: 'gateways/s3/src/store/description.ts', kinds: ['chance', 'concat'], reason: 'encrypts whole attributes' },
   { path: 'gateways/s3/src/http/', kinds: ['net'], reason: 'reads and writes the bodies of requests' },
   { path: 'gateways/s3/src/api/', kinds: ['net', 'chance'], reason: 'answers HTTP requests, which its tests sign' },
-  { path: 'gateways/s3/src/server/port.ts', kinds: ['net'], reason: 'listens for S3 requests' },
+  { path: 'gateways/s3/src/server/server.ts', kinds: ['net'], reason: 'serves the connections of S3' },
   { path: 'gateways/kms/src/keys/', kinds: ['chance'], reason: 'makes keys, and encrypts them' },
   { path: 'gateways/flight/src/selection/filter-engine.ts', kinds: ['fs'], reason: 'DuckDB reads only files' },
   {

@@ -1,5 +1,5 @@
 import { option, optional } from '../option.js';
-import { address, duration, list, text } from '../types.js';
+import { address, duration, integer, list, text } from '../types.js';
 
 /** The settings of `rfs s3`. The ports are those of Apache Ozone's gateway. */
 export const s3Options = {
@@ -16,6 +16,12 @@ export const s3Options = {
     default: '0.0.0.0:19878',
     flag: 'admin-address',
     help: 'Where it serves /health and /metrics. If clients have this setting, "rfs doctor" checks that gateway.',
+  }),
+  s3Workers: optional({
+    key: 'rfs.s3.workers',
+    type: integer(1, 256),
+    flag: 'workers',
+    help: 'The threads that serve connections. By default there is one for each core, and at most 16.',
   }),
   s3Bucket: optional({
     key: 'rfs.s3.bucket.<name>',

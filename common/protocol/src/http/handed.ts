@@ -1,0 +1,39 @@
+import type { Server } from 'node:http';
+import type { Socket } from 'node:net';
+import type { HandedConnection } from '@rfs/base/threads';
+import type { TlsPort } from './connection.js';
+
+/** An HTTP server in a worker thread. The main thread has its ports. */
+export interface HandedServer {
+  /** Serves a connection of the kind `http` or `https`. */
+  readonly accept: (connection: HandedConnection) => void;
+  /** Lets running requests end, and closes idle connections. */
+  readonly close: () => Promise<void>;
+}
+
+/** The connections of a server that does not listen itself. Node.js does not wait for these when the server closes. */
+export class HandedConnections {
+  private readonly server: Server;
+  private readonly tls: TlsPort | undefined;
+  private readonly sockets = new Set<Socket>();
+
+  constructor(server: Server, tls: TlsPort | undefined) {
+    this.server = server;
+    this.tls = tls;
+    // The server starts its time limits at this event, also for the connections that it is given.
+    server.emit('listening');
+  }
+
+  readonly accept = ({ kind, open }: HandedConnection): void => {
+    const tls = kind === 'https' ? (this.tls as TlsPort) : undefined;
+    const socket = open({ allowHalfOpen: tls === undefined });
+    this.sockets.add(socket.once('close', () => this.sockets.delete(socket)));
+    (tls?.server ?? this.server).emit('connection', socket);
+  };
+
+  /** Breaks handshakes off. Resolves when the server has closed the other connections. */
+  async close(): Promise<void> {
+    const closed = [...this.sockets].map((socket) => new Promise((resolve) => socket.once('close', resolve)));
+    await Promise.all([this.tls?.close(), ...closed]);
+  }
+}

@@ -1,0 +1,88 @@
+import type { Clock } from '@rfs/base/env';
+import { FailureError } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
+import type { RfsS3SecretProto } from '@rfs/protocol/messages';
+
+/** How long an answer of the namenodes is believed. So a revoked or expired key works for at most this long. */
+export const CONFIRMED_MS = 1000;
+/** A key that has begun no request for this long is forgotten. No request takes that long. */
+export const UNUSED_MS = 86_400_000;
+/** Strangers cause lookups, so they are limited. Keys that were valid before do not count. */
+export const MAX_LOOKUPS = 256;
+const ACCESS_KEY_ID = /^[A-Z0-9]{20}$/;
+
+/** A key that may be used for `validMs` without asking again. */
+export interface ConfirmedKey {
+  readonly secret: RfsS3SecretProto;
+  readonly validMs: number;
+}
+
+export interface AccessKeysDeps {
+  readonly clock: Clock;
+  /** Asks the namenodes. Undefined when the key is unknown, revoked or expired. */
+  readonly secretOf: (accessKeyId: string) => Promise<RfsS3SecretProto | undefined>;
+  /** A key that was confirmed is now revoked, expired or unused, or has another secret. */
+  readonly onForgotten: (accessKeyId: string) => void;
+}
+
+interface Known {
+  readonly secret: RfsS3SecretProto;
+  readonly askedMs: number;
+}
+
+/** The S3 keys that the namenodes have. The main thread looks them up for all workers. */
+export class AccessKeys {
+  private readonly deps: AccessKeysDeps;
+  /** The one that was confirmed longest ago comes first. */
+  private readonly known = new Map<string, Known>();
+  private readonly lookups = new Map<string, Promise<Known | undefined>>();
+
+  constructor(deps: AccessKeysDeps) {
+    this.deps = deps;
+  }
+
+  /** The number of keys that were used lately. */
+  get size(): number {
+    return this.known.size;
+  }
+
+  /** Undefined when the key is unknown, revoked or expired. Throws FailureError when the namenodes cannot be asked. */
+  async confirm(accessKeyId: string): Promise<ConfirmedKey | undefined> {
+    if (!ACCESS_KEY_ID.test(accessKeyId)) return undefined;
+    const validMs = ({ askedMs }: Known): number => askedMs + CONFIRMED_MS - this.deps.clock.monotonicMs();
+    let known = this.known.get(accessKeyId);
+    if (known === undefined || validMs(known) <= 0) known = await this.sharedLookup(accessKeyId);
+    return known && { secret: known.secret, validMs: validMs(known) };
+  }
+
+  private sharedLookup(accessKeyId: string): Promise<Known | undefined> {
+    let lookup = this.lookups.get(accessKeyId);
+    if (lookup === undefined) {
+      if (!this.known.has(accessKeyId) && this.lookups.size >= MAX_LOOKUPS) {
+        throw new FailureError(failure('RetriableException', 'Too many unknown access keys at once'));
+      }
+      lookup = this.lookUp(accessKeyId).finally(() => this.lookups.delete(accessKeyId));
+      this.lookups.set(accessKeyId, lookup);
+    }
+    return lookup;
+  }
+
+  private async lookUp(accessKeyId: string): Promise<Known | undefined> {
+    const askedMs = this.deps.clock.monotonicMs();
+    const secret = await this.deps.secretOf(accessKeyId);
+    // A new cluster secret changes the secret of a key.
+    if (this.known.get(accessKeyId)?.secret.secretKey !== secret?.secretKey) this.forget(accessKeyId);
+    if (secret === undefined) return undefined;
+    this.known.delete(accessKeyId);
+    this.known.set(accessKeyId, { secret, askedMs });
+    for (const [other, known] of this.known) {
+      if (askedMs - known.askedMs < UNUSED_MS) break;
+      this.forget(other);
+    }
+    return { secret, askedMs };
+  }
+
+  private forget(accessKeyId: string): void {
+    if (this.known.delete(accessKeyId)) this.deps.onForgotten(accessKeyId);
+  }
+}

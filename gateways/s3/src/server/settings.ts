@@ -1,0 +1,62 @@
+import { hostname } from 'node:os';
+import { hdfsAuthority } from '@rfs/base/address';
+import { type Config, clientOptions, s3Options as options } from '@rfs/base/config';
+import type { Clock, Random } from '@rfs/base/env';
+import { StartRefused } from '@rfs/base/failure';
+import type { Lifecycle } from '@rfs/base/lifecycle';
+import type { Logger } from '@rfs/base/log';
+import { DfsClient } from '@rfs/client/dfs';
+import { usesKerberos, withHost } from '@rfs/protocol/kerberos';
+import { Credentials, certificateOf } from '@rfs/protocol/rpc';
+import { isBucketName } from '../api/index.js';
+
+/** What each thread of the gateway needs from outside. */
+export interface ThreadEnv {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Logger;
+  /** The user that runs the gateway. */
+  readonly user: string;
+}
+
+/** Logs one thread of the gateway in to the cluster, until `lifecycle` closes. Throws StartRefused. */
+export function openClients(config: Config, env: ThreadEnv, lifecycle: Lifecycle) {
+  const { clock, random, log } = env;
+  const authority = hdfsAuthority(config.get(clientOptions.defaultFs));
+  if (authority === undefined) {
+    throw new StartRefused(`${clientOptions.defaultFs.key} must be the hdfs:// address of the cluster. Give --conf`);
+  }
+  const credentials = credentialsOf(config);
+  credentials.certificate?.start(clock, log);
+  lifecycle.add('cluster certificate', () => credentials.certificate?.close());
+  const clientOf = (user: string, proof: Credentials): DfsClient =>
+    new DfsClient({ authority, config, clock, random, user, credentials: proof, linearizableReads: true });
+  const ownClient = clientOf(credentials.user ?? env.user, credentials);
+  lifecycle.add('client', () => ownClient.close());
+  return { credentials, clientOf, ownClient };
+}
+
+function credentialsOf(config: Config): Credentials {
+  const certificate = certificateOf(config);
+  if (certificate !== undefined || !usesKerberos(config)) return new Credentials(config, { certificate });
+  const [principal, keytab] = [config.get(options.s3Principal), config.get(options.s3Keytab)];
+  if (principal === undefined || keytab === undefined) {
+    throw new StartRefused(`With Kerberos, the gateway needs ${options.s3Principal.key} and ${options.s3Keytab.key}`);
+  }
+  return Credentials.ofKeytab(config, withHost(principal, hostname()), keytab);
+}
+
+/** The directories of the buckets that the settings name. Throws StartRefused. */
+export function bucketsOf(config: Config): ReadonlyMap<string, string> {
+  const buckets = config.matching(options.s3Bucket);
+  for (const [name, path] of buckets) {
+    const key = options.s3Bucket.key.replace('<name>', name);
+    if (!isBucketName(name)) {
+      throw new StartRefused(`${key}: the name of a bucket has 3 to 63 lower-case letters, digits, dots and hyphens`);
+    }
+    if (!/^(\/(?!\.\.?(\/|$))[^/]+)+$/.test(path)) {
+      throw new StartRefused(`${key} is ${path}, but a path such as /data/logs is expected`);
+    }
+  }
+  return buckets;
+}
