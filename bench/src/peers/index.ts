@@ -15,7 +15,17 @@ export { readMetrics } from './metrics.js';
 export { NamenodeProcess } from './namenode-process.js';
 export type { Peer } from './peer.js';
 export { BOTH_CORES, LOAD_CORE, parsePeer, SERVER_CORE } from './peer.js';
-export { anonymousMb, cpuMs, endedProgramsMs, peakMb, pin, pinLoad, runProgram, sleep } from './processes.js';
+export {
+  anonymousMb,
+  cpuMs,
+  endedProgramsMs,
+  openDescriptors,
+  peakMb,
+  pin,
+  pinLoad,
+  runProgram,
+  sleep,
+} from './processes.js';
 export type { Daemon, Quorum } from './quorum.js';
 export { describeNow, PROGRAM, rfsUp } from './rfs.js';
 export { startRfsQuorum } from './rfs-quorum.js';

@@ -1,5 +1,7 @@
 import type { Measure } from '../load/index.js';
 
+export { chart } from './chart.js';
+
 /** A measurement with the CPU time that the server needed. */
 export interface ServerMeasure extends Measure {
   /** CPU time of the server per call, in microseconds. */

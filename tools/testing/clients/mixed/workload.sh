@@ -3,7 +3,7 @@
 # Hadoop's, WebHDFS and S3 write files that are striped, converted, compressed, shared, encrypted, cached and in snapshots, while
 # daemons are killed and replicas damaged. The bits of the seed choose the cluster:
 #   1 a mount   2 a secure cluster   4 two nameservices with moves   8 PostgreSQL   16 placement on the ring
-# With 8 and 16, the store is the stand-in for TiKV.
+# With 8 and 16, the store is the stand-in for TiKV. ROUNDS may be minutes, such as 120m: bench/src/cluster/long-run.ts does that.
 seed=${1:-0} rounds=${2:-2}
 has() { (((seed & $1) == $1)); }
 if has 24; then STORE=tikv; elif has 8; then STORE=postgres; fi
@@ -18,7 +18,7 @@ if has 2; then UP_OPTIONS+=" --secure"; fi
 if has 4; then UP_OPTIONS+=" --nameservices 2"; fi
 if has 16; then placement=ring; fi
 
-# Small blocks, and daemons that find and repair damage within seconds.
+# Small blocks and journals, and daemons that find and repair damage within seconds.
 touch "$work/excludes"
 start_s3 6 "rfs.namenode.placement.policy=$placement" "dfs.hosts.exclude=$work/excludes" \
   dfs.blocksize=262144 dfs.namenode.fs-limits.min-block-size=0 dfs.balancer.getBlocks.min-block-size=1 \
@@ -27,6 +27,7 @@ start_s3 6 "rfs.namenode.placement.policy=$placement" "dfs.hosts.exclude=$work/e
   dfs.blockreport.intervalMsec=20000 dfs.datanode.directoryscan.interval=10s dfs.datanode.scan.period.hours=15s \
   dfs.block.scanner.volume.bytes.per.second=8m dfs.client.socket-timeout=8000 dfs.client.retry.window.base=500 \
   rfs.datanode.trash.interval=2s rfs.conversion.grace=10s rfs.storage.interval=5s rfs.tiering.interval=8s \
+  rfs.journal.segment.bytes=256k rfs.journal.retained.bytes=1m rfs.events.retained.bytes=256k \
   dfs.datanode.max.locked.memory=8m dfs.namenode.path.based.cache.refresh.interval.ms=3000
 xml default.key.acl.{MANAGEMENT,READ,GENERATE_EEK,DECRYPT_EEK}='*' hadoop.kms.blacklist.DECRYPT_EEK=nobody > "$CLUSTER/kms/kms-acls.xml"
 if has 2; then

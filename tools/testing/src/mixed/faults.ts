@@ -1,6 +1,5 @@
 import { closeSync, fstatSync, openSync, readdirSync, readSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '@rfs/base/env';
 import { CONVERSIONS_DIRECTORY } from '@rfs/protocol/attributes';
 import { DatanodeInfoProto_AdminState as AdminState } from '@rfs/protocol/messages';
@@ -61,8 +60,8 @@ export class Faults {
     if (freezes) hang(victim.pid);
     try {
       while (goesOn()) {
-        await sleep(2000 + random.below(4000));
-        if (random.below(8) === 0) this.killLeader();
+        await this.run.pause(2000 + random.below(4000));
+        if (random.below(this.run.isLong ? 3 : 8) === 0) await this.killLeader();
         if (kind === 'kill' || (!freezes && random.below(6) === 0)) this.kill('datanode', this.victim);
         if (kind === 'flip' || kind === 'lose') for (let n = 0; n < REPLICAS_AT_ONCE; n++) this.damageReplica();
       }
@@ -97,16 +96,26 @@ export class Faults {
     }
   }
 
-  private killLeader(): void {
+  /** A leader that is spared transfers its leadership instead. */
+  private async killLeader(): Promise<void> {
     const { namenodes } = this.run.daemons;
     const leaders = namenodes.filter(({ state }) => state === 'active');
-    if (leaders.length > 0 && namenodes.every(isRunning)) this.kill('leader', pick(this.random, leaders));
+    if (leaders.length === 0 || !namenodes.every(isRunning)) return;
+    const leader = pick(this.random, leaders);
+    if (!this.isSpared(leader)) return this.kill('leader', leader);
+    const { code } = await runRfs(['haadmin', '-transitionToStandby', leader.id]);
+    this.run.note('leadership transferred', `${leader.id}: exit code ${code}`);
   }
 
   private kill(role: string, daemon: { readonly id: string; readonly pid: number }): void {
-    if (!isRunning(daemon)) return;
+    if (!isRunning(daemon) || this.isSpared(daemon)) return;
     killHard(daemon.pid);
     this.run.note(`${role} killed`, daemon.id);
+  }
+
+  private isSpared({ id }: { readonly id: string }): boolean {
+    const { namenodes, datanodes } = this.run.daemons;
+    return this.run.isLong && (id === namenodes[0]?.id || id === datanodes[0]?.id);
   }
 
   private damageReplica(): void {

@@ -1,7 +1,8 @@
 // The mixed workload, on the cluster that tools/testing/clients/mixed/workload.sh has prepared:
 //   node main.js SEED ROUNDS CLUSTER_DIRECTORY WEBHDFS_LOGIN MOUNT_DIRECTORY JAVA_COMMAND...
 // A user, an operator and faults run at once, in rounds. After each round the cluster must heal and equal the model.
-// The seed fixes the choices, but not the timing. MOUNT_DIRECTORY may be empty.
+// The seed fixes the choices, but not the timing. MOUNT_DIRECTORY may be empty. ROUNDS is a number, or the minutes of
+// a long run, such as 120m.
 import { seededRandom, systemClock, systemRandom } from '@rfs/base/system';
 import { DfsClient } from '@rfs/client/dfs';
 import { loginFromEnvironment } from '../cluster/index.js';
@@ -16,7 +17,7 @@ import { User } from './user.js';
 /** The operations of the user in one round. It is a count, so that a busy machine does not test less. */
 const STEPS = 100;
 
-const [seed = '', rounds, directory = '', webLogin = '', mounted = '', ...java] = process.argv.slice(2);
+const [seed = '', rounds = '', directory = '', webLogin = '', mounted = '', ...java] = process.argv.slice(2);
 const { AWS_ENDPOINT_URL = '', AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY } = process.env;
 const random = seededRandom(seed);
 // The other protocols change files too, so this client must see more than its own changes.
@@ -26,7 +27,7 @@ const dfs = new DfsClient({
   clock: systemClock,
   random: systemRandom(),
 });
-const run = new Run(dfs, directory);
+const run = new Run(dfs, directory, rounds.endsWith('m'));
 const protocols = [
   hadoop(java),
   webHdfs(run, webLogin),
@@ -59,7 +60,8 @@ async function playRound(round: number): Promise<void> {
 }
 
 try {
-  for (let round = 0; round < Number(rounds); round++) await playRound(round);
+  const limit = Number.parseFloat(rounds);
+  for (let round = 0; (run.isLong ? performance.now() / 60_000 : round) < limit; round++) await playRound(round);
   for (const { name } of protocols) {
     const hasWorked = ['write', 'append'].some((verb) => run.counts.has(`${verb} by ${name}`));
     if (!hasWorked && run.counts.has(`write by ${name} failed`)) throw new Fault(`every write by ${name} has failed`);

@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '@rfs/base/env';
 import { runRfs } from '../cluster/index.js';
 import { DIRECTORIES, pick, ROOT, SNAPSHOTTABLE } from './model.js';
@@ -27,5 +26,5 @@ export async function operate(run: Run, random: Random): Promise<void> {
   const words = command.split(' ');
   const { code, err } = await runRfs(words, {}, random.below(6) === 0 ? 800 + random.below(1500) : COMMAND_MS);
   run.note(`rfs ${words[0]}`, `${words.slice(1).join(' ')}: exit code ${code} ${firstLine(err)}`);
-  await sleep(1000);
+  await run.pause(1000);
 }

@@ -8,6 +8,8 @@ import { Fault, Model } from './model.js';
 /** How long the cluster may take to repair something. */
 const HEAL_MS = 120_000;
 const READ_ATTEMPTS = 4;
+/** A long run measures latency, so it leaves the machine mostly idle. */
+const LONG_RUN_SLOWDOWN = 8;
 
 /** What the parts of one run of the workload share. */
 export class Run {
@@ -17,10 +19,18 @@ export class Run {
   readonly dfs: DfsClient;
   /** The `--dir` of `rfs up`. */
   readonly directory: string;
+  /** A long run never kills the first namenode and the first datanode, so that their leaks would add up. */
+  readonly isLong: boolean;
 
-  constructor(dfs: DfsClient, directory: string) {
+  constructor(dfs: DfsClient, directory: string, isLong: boolean) {
     this.dfs = dfs;
     this.directory = directory;
+    this.isLong = isLong;
+  }
+
+  /** The pause between two steps of the user, the operator or the faults. */
+  pause(delayMs: number): Promise<void> {
+    return sleep(this.isLong ? LONG_RUN_SLOWDOWN * delayMs : delayMs);
   }
 
   /** The daemons as they are now. One that is being restarted has the process id 0. */

@@ -51,7 +51,7 @@ export class User {
       if (error instanceof Fault) throw error;
       this.run.note(`${operation} failed`, `${path}: ${firstLine(error)}`);
     }
-    await sleep(50);
+    await this.run.pause(50);
   }
 
   private async create(other: string): Promise<void> {
