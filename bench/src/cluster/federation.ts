@@ -161,7 +161,7 @@ async function compare(names: readonly [string, string], sides: readonly [Side, 
     ]);
     rows.push([name, ...figures, (second / first).toFixed(2)]);
   }
-  process.stdout.write(`${table(rows)}\n`);
+  process.stdout.write(table(rows));
 }
 
 async function makeFiles(load: Load, path: (index: number) => string, count: number): Promise<void> {
@@ -202,9 +202,9 @@ async function besideRouter(scratch: string, forwarded: Side, stops: (() => Prom
   };
   const copyMs =
     (await shell('-cp', '-p', '-t', '16', '/near/tree', '/far/tree')) - (await shell('-test', '-d', '/near'));
-  process.stdout.write(`Router: a rename between nameservices is ${answer}\n`);
+  process.stdout.write(`- Router: a rename between nameservices is ${answer}\n`);
   process.stdout.write(
-    `Router: ${((1000 * COPIED_FILES) / copyMs).toFixed(0)} empty files a second are copied, by 16 threads\n`,
+    `- Router: ${((1000 * COPIED_FILES) / copyMs).toFixed(0)} empty files a second are copied, by 16 threads\n`,
   );
 }
 
@@ -217,7 +217,7 @@ async function renamesAndMove(near: Daemon, daemons: readonly Daemon[]): Promise
     await sleep(tookMs);
     const cpuUs = (1000 * (usedMs(daemons) - beforeMs)) / count;
     process.stdout.write(
-      `rfs: ${what}: ${((1000 * count) / tookMs).toFixed(0)} files a second, ${cpuUs.toFixed(0)} us of CPU each\n`,
+      `- rfs: ${what}: ${((1000 * count) / tookMs).toFixed(0)} files a second, ${cpuUs.toFixed(0)} us of CPU each\n`,
     );
   };
   const load = await open(near, 1, 8);

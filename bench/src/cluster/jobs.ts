@@ -2,45 +2,100 @@ import { readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
-import { BOTH_CORES, classPath, onEachPeer, type Peer, runProgram } from '../peers/index.js';
-import { jsonOf, ratioTable } from '../report/index.js';
+import { emptyDirectory, QUICK_DELETIONS } from '../operations/index.js';
+import {
+  BOTH_CORES,
+  classPath,
+  cpuMs,
+  endedProgramsMs,
+  keepMemoryReady,
+  onAllPeers,
+  type Peer,
+  runProgram,
+} from '../peers/index.js';
+import { jsonOf, median, ratioTable, table } from '../report/index.js';
 
 /**
  * How fast are whole jobs? Hadoop's TestDFSIO writes and reads files, and Spark a table with many partitions. Both run in
- * local mode, beside one namenode and three datanodes with three replicas. All processes may use both cores.
+ * local mode, beside one namenode and three datanodes with three replicas. The peers take turns with TestDFSIO, and the median
+ * of the rounds after the first counts. A second table says who has used the CPU time. All processes may use both cores.
  */
 const { values } = parseArgs({
   options: {
     peers: { type: 'string', default: 'apache,rfs' },
     files: { type: 'string', default: '4' },
     megabytes: { type: 'string', default: '256' },
+    rounds: { type: 'string', default: '3' },
     partitions: { type: 'string', default: '1000' },
     json: { type: 'boolean', default: false },
   },
 });
+const REPLICAS = 3;
+const WAYS = ['write', 'read'] as const;
+/** Free memory for the job and the sockets. */
+const SPARE_MEGABYTES = 2048;
 const SPARK = '3.5.9';
 const VENV = resolve(import.meta.dirname, '../../../tools/testing/clients/venv.sh');
 const PARTITIONS = resolve(import.meta.dirname, '../../python/partitions.py');
 
-const python = (await runProgram('bash', [VENV, `spark-${SPARK}`, `pyspark==${SPARK}`])).trim();
-const results = await onEachPeer(
-  { peers: values.peers.split(','), datanodes: 3, cores: BOTH_CORES, properties: { 'dfs.replication': '3' } },
-  async (peer) => new Map([await testDfsIo(peer, 'write'), await testDfsIo(peer, 'read'), ...(await spark(peer))]),
-);
-process.stdout.write(values.json ? jsonOf(results) : ratioTable('whole jobs', results));
+interface Cost {
+  readonly perSecond: number;
+  readonly datanodesMs: number;
+  readonly jobMs: number;
+}
 
-/** The throughput that the job itself reports. */
-async function testDfsIo(peer: Peer, way: 'write' | 'read'): Promise<[string, number]> {
+const python = (await runProgram('bash', [VENV, `spark-${SPARK}`, `pyspark==${SPARK}`])).trim();
+const megabytes = Number(values.files) * Number(values.megabytes);
+const properties = { 'dfs.replication': String(REPLICAS), ...QUICK_DELETIONS };
+await onAllPeers(
+  { peers: values.peers.split(','), datanodes: REPLICAS, cores: BOTH_CORES, properties },
+  async (peers) => {
+    const sides = peers.map((peer) => ({ peer, write: [] as Cost[], read: [] as Cost[] }));
+    for (let round = 0; round <= Number(values.rounds); round++) {
+      for (const side of sides) {
+        const freeMemory = keepMemoryReady(REPLICAS * megabytes + SPARE_MEGABYTES);
+        for (const way of WAYS) side[way].push(await testDfsIo(side.peer, way));
+        await emptyDirectory(side.peer, '/benchmarks');
+        freeMemory();
+      }
+    }
+    const middle = (all: readonly Cost[], figure: keyof Cost): number =>
+      median(all.slice(1).map((each) => each[figure]));
+    const results = new Map<string, Map<string, number>>();
+    for (const side of sides) {
+      const rates = WAYS.map((way) => [`TestDFSIO ${way}, MB/s`, middle(side[way], 'perSecond')] as const);
+      results.set(side.peer.name, new Map([...rates, ...(await spark(side.peer))]));
+    }
+    const costs = WAYS.flatMap((way) =>
+      sides.map((side) => [
+        `${way} at ${side.peer.name}`,
+        ...(['datanodesMs', 'jobMs'] as const).map((figure) => (middle(side[way], figure) / 1000).toFixed(1)),
+      ]),
+    );
+    const costTable = table([['CPU seconds of TestDFSIO', 'the datanodes', 'the job'], ...costs]);
+    process.stdout.write(values.json ? jsonOf(results) : ratioTable('whole jobs', results) + costTable);
+  },
+);
+
+/** The throughput is the one that the job itself reports. */
+async function testDfsIo(peer: Peer, way: (typeof WAYS)[number]): Promise<Cost> {
+  const datanodesMs = (): number => peer.datanodePids.reduce((sum, pid) => sum + cpuMs(pid), 0);
+  const classes = await classPath(peer.conf);
+  const [datanodesBeforeMs, jobsBeforeMs] = [datanodesMs(), endedProgramsMs()];
   const scratch = dirname(peer.conf);
   const result = join(scratch, `dfsio-${way}.txt`);
   await runProgram('java', [
-    ...['-Xmx1g', '-cp', await classPath(peer.conf), 'org.apache.hadoop.fs.TestDFSIO'],
+    ...['-Xmx1g', '-cp', classes, 'org.apache.hadoop.fs.TestDFSIO'],
     ...['-D', `hadoop.tmp.dir=${scratch}/mapreduce`, '-D', `mapreduce.jobtracker.staging.root.dir=${scratch}/staging`],
     ...[`-${way}`, '-nrFiles', values.files, '-size', `${values.megabytes}MB`, '-resFile', result],
   ]);
   const rate = /Throughput mb\/sec: ([\d.]+)/.exec(readFileSync(result, 'utf8'))?.[1];
   if (rate === undefined) throw new Error(`TestDFSIO reports no throughput in ${result}`);
-  return [`TestDFSIO ${way}, MB/s`, Number(rate)];
+  return {
+    perSecond: Number(rate),
+    datanodesMs: datanodesMs() - datanodesBeforeMs,
+    jobMs: endedProgramsMs() - jobsBeforeMs,
+  };
 }
 
 async function spark(peer: Peer): Promise<[string, number][]> {

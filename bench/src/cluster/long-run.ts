@@ -31,7 +31,7 @@ const SAMPLES = join(DIRECTORY, 'samples.jsonl');
 const WORKLOAD = resolve(import.meta.dirname, '../../../tools/testing/clients/mixed/workload.sh');
 const PROBE_PATH = '/mixed/probe';
 const PROBE_BYTES = Buffer.alloc(64 * 1024, 'probe');
-const PROBE_PAUSE_MS = 250;
+const PROBE_PAUSE_MS = 500;
 
 interface Sample {
   /** The scratch directory of the workload. It changes after an interruption. */

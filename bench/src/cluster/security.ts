@@ -69,7 +69,7 @@ async function main(): Promise<void> {
       rmSync(directory, { recursive: true, force: true });
     }
   }
-  process.stdout.write(`${table(rates)}\n${table(floods)}`);
+  process.stdout.write(table(rates) + table(floods));
 }
 
 async function child(task: string, settings: Readonly<Record<string, string>>): Promise<string[]> {

@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { randomFillSync } from 'node:crypto';
-import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir, tmpdir, userInfo } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import process from 'node:process';
 import { createInterface } from 'node:readline';
 import type { Writable } from 'node:stream';
@@ -10,16 +10,16 @@ import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
 import { readFile, writeFile } from '../blocks/index.js';
 import { LoadConnection } from '../load/index.js';
-import { mkdirs, remove } from '../operations/index.js';
+import { emptyDirectory, QUICK_DELETIONS } from '../operations/index.js';
 import {
   BOTH_CORES,
   classPath,
   cpuMs,
+  endedProgramsMs,
   keepMemoryReady,
   onAllPeers,
   type Peer,
   runProgram,
-  sleep,
 } from '../peers/index.js';
 import { median, table } from '../report/index.js';
 
@@ -55,13 +55,15 @@ type Client = (peer: Peer, way: Way, streams: number, megabytes: number) => Prom
 
 interface Measure {
   readonly perSecond: number;
+  /** The CPU time of the datanode, and that of the client. */
   readonly secondsPerGb: number;
+  readonly clientSecondsPerGb: number;
 }
 
 const clients: Readonly<Record<string, Client>> = { own, hadoop, go };
 const scratch = mkdtempSync(join(tmpdir(), 'rfs-bench-streams-'));
 const properties = Object.fromEntries(values.properties.map((text) => text.split('=', 2) as [string, string]));
-let java: { readonly orders: Writable; readonly answers: AsyncIterator<string> } | undefined;
+let java: { readonly pid: number; readonly orders: Writable; readonly answers: AsyncIterator<string> } | undefined;
 try {
   await onAllPeers(
     {
@@ -70,8 +72,7 @@ try {
       cores: BOTH_CORES,
       properties: {
         'dfs.replication': '1',
-        'dfs.heartbeat.interval': '1',
-        'dfs.namenode.redundancy.interval.seconds': '1',
+        ...QUICK_DELETIONS,
         ...properties,
       },
     },
@@ -83,8 +84,10 @@ try {
 }
 
 async function measureAll(peers: readonly Peer[]): Promise<void> {
-  for (const peer of peers) await empty(peer);
-  const rows: string[][] = [['streams', ...peers.flatMap(({ name }) => [`${name} MB/s`, 'cpu s/GB']), 'by cpu']];
+  for (const peer of peers) await emptyDirectory(peer, DIRECTORY);
+  const rows: string[][] = [
+    ['streams', ...peers.flatMap(({ name }) => [`${name} MB/s`, 'datanode s/GB', 'client s/GB']), 'rate', 'by cpu'],
+  ];
   for (const client of values.clients.split(',')) {
     for (const streams of values.streams.split(',').map(Number)) {
       const megabytes = Math.ceil(Number(values.megabytes) / streams);
@@ -98,16 +101,20 @@ async function measureAll(peers: readonly Peer[]): Promise<void> {
             // The first round warms both sides up.
             if (round > 0) measures.set(key, [...(measures.get(key) ?? []), measure]);
           }
-          await empty(peer);
+          await emptyDirectory(peer, DIRECTORY);
           freeMemory();
         }
       }
       for (const way of ['write', 'read'] as const) {
         const medians = peers.map((peer) => medianMeasure(measures.get(`${way} ${peer.name}`) as Measure[]));
-        const [first, second] = medians.map(({ secondsPerGb }) => secondsPerGb);
-        const cells = medians.flatMap((all) => [String(Math.round(all.perSecond)), all.secondsPerGb.toFixed(2)]);
-        const ratio = second === undefined ? '-' : ((first as number) / second).toFixed(2);
-        rows.push([`${client}: ${way} ${streams}`, ...cells, ratio]);
+        const [first, second] = medians as [Measure, Measure?];
+        const cells = medians.flatMap((all) => [
+          all.perSecond.toFixed(0),
+          all.secondsPerGb.toFixed(2),
+          all.clientSecondsPerGb.toFixed(2),
+        ]);
+        const ratios = second ? [second.perSecond / first.perSecond, first.secondsPerGb / second.secondsPerGb] : [];
+        rows.push([`${client}: ${way} ${streams}`, ...cells, ...ratios.map((each) => each.toFixed(2))]);
         process.stderr.write(`${rows.at(-1)?.join('  ')}\n`);
       }
     }
@@ -118,30 +125,26 @@ async function measureAll(peers: readonly Peer[]): Promise<void> {
 async function measureOnce(peer: Peer, client: Client, way: Way, streams: number, megabytes: number): Promise<Measure> {
   const [datanode] = peer.datanodePids as [number];
   const total = streams * megabytes;
-  const beforeMs = cpuMs(datanode);
+  const clientsMs = (): number => cpuMs(process.pid) + endedProgramsMs() + (java ? cpuMs(java.pid) : 0);
+  const [beforeMs, clientsBeforeMs] = [cpuMs(datanode), clientsMs()];
   const startMs = performance.now();
   await client(peer, way, streams, megabytes);
   const tookMs = performance.now() - startMs;
   return {
     perSecond: total / (tookMs / 1000),
     secondsPerGb: (cpuMs(datanode) - beforeMs) / 1000 / (total / 1024),
+    clientSecondsPerGb: (clientsMs() - clientsBeforeMs) / 1000 / (total / 1024),
   };
-}
-
-/** Empties the directory, and waits until the datanode has removed the blocks. That work must not fall into a later run. */
-async function empty(peer: Peer): Promise<void> {
-  const namenode = await LoadConnection.open(peer.rpc, protocols.client, userInfo().username);
-  for (const { method, message } of [remove(DIRECTORY, true), mkdirs(DIRECTORY)]) await namenode.call(method, message);
-  namenode.close();
-  const files = () => readdirSync(dirname(peer.conf), { recursive: true, encoding: 'utf8' });
-  do await sleep(100);
-  while (files().some((name) => name.includes('/blk_')));
 }
 
 /** The median of each figure. */
 function medianMeasure(all: readonly Measure[]): Measure {
-  const middle = (of: (measure: Measure) => number): number => median(all.map(of));
-  return { perSecond: middle(({ perSecond }) => perSecond), secondsPerGb: middle(({ secondsPerGb }) => secondsPerGb) };
+  const middle = (figure: keyof Measure): number => median(all.map((each) => each[figure]));
+  return {
+    perSecond: middle('perSecond'),
+    secondsPerGb: middle('secondsPerGb'),
+    clientSecondsPerGb: middle('clientSecondsPerGb'),
+  };
 }
 
 /**
@@ -167,8 +170,8 @@ async function own(peer: Peer, way: Way, streams: number, megabytes: number): Pr
 async function hadoop(peer: Peer, way: Way, streams: number, megabytes: number): Promise<void> {
   if (java === undefined) {
     const args = ['-Xmx1g', '-cp', await classPath(peer.conf), JAVA];
-    const { stdin, stdout } = spawn('java', args, { stdio: ['pipe', 'pipe', 'inherit'] });
-    java = { orders: stdin, answers: createInterface(stdout)[Symbol.asyncIterator]() };
+    const { pid, stdin, stdout } = spawn('java', args, { stdio: ['pipe', 'pipe', 'inherit'] });
+    java = { pid: pid as number, orders: stdin, answers: createInterface(stdout)[Symbol.asyncIterator]() };
   }
   java.orders.write(`hdfs://${peer.rpc}${DIRECTORY} ${way} ${streams} ${megabytes}\n`);
   if ((await java.answers.next()).done) throw new Error(`Hadoop's client could not ${way} at ${peer.name}`);

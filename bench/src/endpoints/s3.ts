@@ -98,7 +98,7 @@ async function compare(peers: readonly S3Peer[]): Promise<void> {
     new Map(peers.map((peer) => [peer.name, new Map(mediansOf(peer, kind))]));
   const memory = peers.map((peer) => `${peer.name} ${peakMb(peer.pids[0] as number).toFixed(0)} MB`).join(', ');
   const tables = [ratioTable('over S3', results('byClock')), ratioTable('by CPU time', results('byCpu'))];
-  const text = `${tables.join('\n')}\nThe most memory of the process that serves S3: ${memory}\n`;
+  const text = `${tables.join('')}The most memory of the process that serves S3: ${memory}\n`;
   process.stdout.write(values.json ? jsonOf(results('byClock')) : text);
 }
 

@@ -12,6 +12,7 @@ export {
   rename,
 } from './calls.js';
 export { anyReply, fileStatusReply, locationsReply, trueReply } from './checks.js';
+export { emptyDirectory, QUICK_DELETIONS } from './empty-directory.js';
 export { FileTree } from './file-tree.js';
 export { makeFilesWithBlocks } from './files-with-blocks.js';
 export { makeHome } from './home.js';

@@ -15,6 +15,7 @@ export { readMetrics } from './metrics.js';
 export { NamenodeProcess } from './namenode-process.js';
 export type { Peer } from './peer.js';
 export { BOTH_CORES, LOAD_CORE, parsePeer, SERVER_CORE } from './peer.js';
+export { startPostgres } from './postgres.js';
 export {
   anonymousMb,
   cpuMs,

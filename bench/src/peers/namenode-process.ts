@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { readMetrics } from './metrics.js';
 import { SERVER_CORE } from './peer.js';
-import { freePort, waitForPort } from './processes.js';
+import { freePort, sleep, waitForPort } from './processes.js';
 import { nodeFlags, PROGRAM } from './rfs.js';
 
 /** One rfs namenode that the benchmark itself kills and restarts. */
@@ -88,6 +88,11 @@ export class NamenodeProcess {
   /** The longest delay of the event loop since the start in ms, from /metrics. */
   async longestPauseMs(): Promise<number> {
     return (await readMetrics(this.http))('rfs_event_loop_delay_max_seconds') * 1000;
+  }
+
+  /** Resolves when a remote store has all changes. With LMDB it resolves at once. */
+  async checkpointed(): Promise<void> {
+    while ((await readMetrics(this.http))('rfs_store_checkpoint_lag') > 0) await sleep(100);
   }
 
   async stop(): Promise<void> {

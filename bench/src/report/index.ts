@@ -1,6 +1,7 @@
 import type { Measure } from '../load/index.js';
 
 export { chart } from './chart.js';
+export { hottestFunctions } from './profile.js';
 
 /** A measurement with the CPU time that the server needed. */
 export interface ServerMeasure extends Measure {
@@ -54,14 +55,14 @@ export function jsonOf(results: ReadonlyMap<string, ReadonlyMap<string, unknown>
   return `${JSON.stringify([...results].map(([peer, measures]) => ({ peer, measures: Object.fromEntries(measures) })))}\n`;
 }
 
-/** Aligns columns: the first one to the left, the others to the right. */
+/** A Markdown table and an empty line. The first row is the header. Columns are aligned: the first to the left, the others to the right. */
 export function table(rows: readonly (readonly string[])[]): string {
-  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => (row[column] ?? '').length)));
+  const [header = [], ...body] = rows;
+  const widths = header.map((_, column) => Math.max(3, ...rows.map((row) => (row[column] ?? '').length)));
   const line = (row: readonly string[]): string =>
-    row
-      .map((cell, column) => (column === 0 ? cell.padEnd(widths[0] ?? 0) : cell.padStart(widths[column] ?? 0)))
-      .join('  ');
-  return `${rows.map(line).join('\n')}\n`;
+    `| ${widths.map((width, column) => (row[column] ?? '')[column === 0 ? 'padEnd' : 'padStart'](width)).join(' | ')} |\n`;
+  const rule = widths.map((width, column) => (column === 0 ? '-' : ':').padStart(width, '-'));
+  return `${[header, rule, ...body].map(line).join('')}\n`;
 }
 
 function costUs({ cpuUs, othersUs = 0 }: ServerMeasure): number {

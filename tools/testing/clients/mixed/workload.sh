@@ -18,15 +18,16 @@ if has 2; then UP_OPTIONS+=" --secure"; fi
 if has 4; then UP_OPTIONS+=" --nameservices 2"; fi
 if has 16; then placement=ring; fi
 
-# Small blocks and journals, and daemons that find and repair damage within seconds.
+# Small blocks and journals, and daemons that find and repair damage within seconds. A long run scans less often.
+[[ $rounds = *m ]] && slow=3 || slow=1
 touch "$work/excludes"
 start_s3 6 "rfs.namenode.placement.policy=$placement" "dfs.hosts.exclude=$work/excludes" \
   dfs.blocksize=262144 dfs.namenode.fs-limits.min-block-size=0 dfs.balancer.getBlocks.min-block-size=1 \
   dfs.namenode.redundancy.interval.seconds=1 dfs.namenode.decommission.interval=1 dfs.namenode.reconstruction.pending.timeout-sec=10 \
   dfs.namenode.replication.{max-streams=10,max-streams-hard-limit=20,work.multiplier.per.iteration=10} \
-  dfs.blockreport.intervalMsec=20000 dfs.datanode.directoryscan.interval=10s dfs.datanode.scan.period.hours=15s \
+  dfs.blockreport.intervalMsec=$((slow * 20000)) dfs.datanode.directoryscan.interval=$((slow * 10))s dfs.datanode.scan.period.hours=$((slow * 15))s \
   dfs.block.scanner.volume.bytes.per.second=8m dfs.client.socket-timeout=8000 dfs.client.retry.window.base=500 \
-  rfs.datanode.trash.interval=2s rfs.conversion.grace=10s rfs.storage.interval=5s rfs.tiering.interval=8s \
+  rfs.datanode.trash.interval=2s rfs.conversion.grace=10s rfs.storage.interval=$((slow * 5))s rfs.tiering.interval=$((slow * 8))s \
   rfs.journal.segment.bytes=256k rfs.journal.retained.bytes=1m rfs.events.retained.bytes=256k \
   dfs.datanode.max.locked.memory=8m dfs.namenode.path.based.cache.refresh.interval.ms=3000
 xml default.key.acl.{MANAGEMENT,READ,GENERATE_EEK,DECRYPT_EEK}='*' hadoop.kms.blacklist.DECRYPT_EEK=nobody > "$CLUSTER/kms/kms-acls.xml"
