@@ -26,7 +26,7 @@ export async function openHttpServer(
 ): Promise<Address & Pick<HttpServer, 'httpPort' | 'httpsPort'>> {
   const { clock, log, user } = env;
   const { namenodes, counters, localReplicas } = data;
-  const process = await openProcessMetrics(metrics, lifecycle, clock);
+  const process = await openProcessMetrics(metrics, lifecycle, clock, () => config.get(options.dataDirs));
   const web = { http: config.get(options.httpAddress), https: config.get(options.httpsAddress) };
   const hostName = hostNameOf(config);
   const http = await lifecycle.open(

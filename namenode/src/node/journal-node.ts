@@ -89,7 +89,7 @@ export async function startJournalNode(config: Config, system: NamenodeEnv): Pro
     (opened) => settled((done) => opened.close(() => done(null))),
   );
   const member = await openPeerServer(config, env, deps, { onCall: nodeMetrics.onCall }, lifecycle);
-  await openProcessMetrics(metrics, lifecycle, clock);
+  await openProcessMetrics(metrics, lifecycle, clock, () => config.get(options.nameDirs));
   nodeMetrics.watchGroup({
     replication: replicator,
     groupId: deps.clusterId,

@@ -1,4 +1,5 @@
 export { EventLoopDelay, eventLoopBusyMs } from './event-loop.js';
+export { type BusyTime, MachineLoad } from './machine.js';
 export { type Instruments, LATENCY_BUCKETS, Metrics, type MetricTable } from './metrics.js';
 export { maxFiles, openFiles, openProcessMetrics, threads } from './process.js';
 export { type Collections, ProcessActivity } from './process-activity.js';

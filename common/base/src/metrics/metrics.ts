@@ -104,6 +104,26 @@ export class Metrics {
     });
   }
 
+  /** The same with labels. `read` returns the labels and the value of each series. */
+  measureTotals<Label extends string>(
+    name: string,
+    help: string,
+    labelNames: readonly Label[],
+    read: () => Promise<readonly (readonly [Record<Label, string>, number])[]>,
+  ): void {
+    new Counter({
+      name,
+      help,
+      labelNames,
+      registers: [this.registry],
+      async collect() {
+        const series = await read();
+        this.reset();
+        for (const [labels, value] of series) this.inc(labels, value);
+      },
+    });
+  }
+
   /** A counter with one label that is cheap enough for every call of a server. */
   counters(name: string, help: string, label: string): SeriesFamily<CounterSeries> {
     return this.addFamily(new SeriesFamily(name, help, 'counter', label, () => new CounterSeries()));

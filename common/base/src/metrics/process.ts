@@ -3,6 +3,8 @@ import { acceptedConnections } from '../connections/index.js';
 import { descriptorLimit } from '../disk/index.js';
 import type { Clock } from '../env/index.js';
 import type { Lifecycle } from '../lifecycle/index.js';
+import { eventLoopBusyMs } from './event-loop.js';
+import { MachineLoad } from './machine.js';
 import type { Metrics } from './metrics.js';
 import { ProcessActivity } from './process-activity.js';
 import { RFS_VERSION } from './version.js';
@@ -13,11 +15,13 @@ const MICROSECONDS = 1e6;
  * Adds what every daemon tells about its process, until `lifecycle` closes: the delays of its event loop, garbage
  * collections, and CPU time, memory and file descriptors under the names that all Prometheus clients use.
  * PERF: `collectDefaultMetrics` of prom-client has these too, but wakes the process 100 times a second.
+ * @param directories those in which the daemon stores data. The load of their disks is shown
  */
 export async function openProcessMetrics(
   metrics: Metrics,
   lifecycle: Lifecycle,
   clock: Clock,
+  directories: () => readonly { readonly path: string }[] = () => [],
 ): Promise<ProcessActivity> {
   const activity = await lifecycle.open(
     'process activity',
@@ -26,6 +30,18 @@ export async function openProcessMetrics(
   );
   const { delay, minor, major } = activity;
   delay.publish(metrics);
+  metrics.measureTotal(
+    'rfs_main_thread_busy_seconds_total',
+    'Time in which the main thread was not idle',
+    () => eventLoopBusyMs() / 1000,
+  );
+  const machine = new MachineLoad(() => directories().map(({ path }) => path));
+  metrics.measureTotals(
+    'rfs_machine_busy_seconds_total',
+    "Busy time of the cores, of this daemon's disks, and of links with a known speed; a rate of 1 is saturation",
+    ['resource', 'device'],
+    async () => (await machine.busyTimes()).map(({ seconds, ...labels }) => [labels, seconds]),
+  );
   metrics.measureTotal(
     'rfs_gc_seconds_total',
     'Pauses for garbage collection',

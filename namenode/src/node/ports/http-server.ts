@@ -22,7 +22,8 @@ export async function openHttpServer(
   lifecycle: Lifecycle,
 ): Promise<ListenAddress> {
   const { config, env, core, running, rpc } = namenode;
-  const view = viewOf(namenode, await openProcessMetrics(core.metrics, lifecycle, env.clock));
+  const activity = await openProcessMetrics(core.metrics, lifecycle, env.clock, () => config.get(options.nameDirs));
+  const view = viewOf(namenode, activity);
   const authenticator = authenticatorOf(namenode);
   const askPeer = peerRequests(config, env, authenticator);
   const nameservices = new Nameservices({ gatherer: running.services.federation.gatherer, clock: env.clock, askPeer });

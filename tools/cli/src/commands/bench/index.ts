@@ -1,25 +1,31 @@
 import { maxOf } from '@rfs/base/collections';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { DfsClient } from '@rfs/client/dfs';
+import { HttpClient } from '@rfs/client/http';
 import { clientSettings } from '@rfs/client/settings';
 import yargs from 'yargs';
 import { clientConfig, locate, takeGeneric } from '../../hadoop/index.js';
 import { paragraphs, parseOptions, refuse, UsageError } from '../../options/index.js';
 import type { Command, Terminal } from '../../terminal/index.js';
+import { findLimit, type Limit } from './limit.js';
+import { LoadReader } from './load.js';
 import { MEASURES, type Measure, type Result } from './measures.js';
 
 const HELP = `rfs bench [PATH]
 
 Measures your cluster from this machine, in about a minute: calls to the namenodes, one large file, and many small
 ones. Everything is written to a new directory in PATH (your home directory if it is not given), which is deleted at
-the end. The column USUAL shows what a healthy cluster of ordinary servers reaches at least.`;
+the end. The column USUAL shows what a healthy cluster of ordinary servers reaches at least.
+
+Below each result is its limit: the resource that was saturated, by the metrics of the daemons and of this machine. If
+none was, the limit is latency, or unknown if something could not be measured.`;
 
 const SECONDS = 8;
 const MAX_SECONDS = 600;
 const INTERRUPTED = 130;
 const NAME_WIDTH = maxOf(MEASURES.map(({ name }) => name.length));
 
-/** `rfs bench`: measures the user's own cluster and compares it with what is usual. */
+/** `rfs bench`: measures the user's own cluster, compares it with what is usual, and names the limit. */
 export const bench: Command = {
   async run(args, context) {
     const { terminal } = context;
@@ -54,15 +60,21 @@ export const bench: Command = {
         random: random.fork('client'),
       });
       const directory = `${path === '/' ? '' : path}/rfs-bench-${random.below(2 ** 31)}`;
+      const load = new LoadReader(new HttpClient({ authority, config, user, credentials }), systemClock);
+      await load.findDaemons(authority);
       process.once('SIGINT', stop).once('SIGTERM', stop);
       await client.mkdirs(directory);
       try {
         if (!json) terminal.out(line('', 'RESULT', 'P50', 'P99', 'USUAL'));
         for (const measure of MEASURES) {
           const { signal } = interrupt;
+          const before = await load.read(measure.usesDatanodes);
+          const startMs = systemClock.monotonicMs();
           const result = await measure.run({ client, clock: systemClock, directory, lastsMs: seconds * 1000, signal });
           if (signal.aborted) return INTERRUPTED;
-          show(measure, result, json, terminal);
+          const tookMs = systemClock.monotonicMs() - startMs;
+          const limit = findLimit(before, await load.read(measure.usesDatanodes), tookMs);
+          show(measure, result, limit, json, terminal);
         }
       } finally {
         await client.delete(directory, true);
@@ -77,16 +89,16 @@ export const bench: Command = {
   },
 };
 
-function show({ name, unit, usual, advice }: Measure, result: Result, json: boolean, terminal: Terminal): void {
+function show({ name, unit, usual }: Measure, result: Result, limit: Limit, json: boolean, terminal: Terminal): void {
   const slow = result.perSecond < usual;
   if (json) {
-    terminal.out(`${JSON.stringify({ name, unit, ...result, usual, slow })}\n`);
+    terminal.out(`${JSON.stringify({ name, unit, ...result, usual, slow, limit })}\n`);
     return;
   }
   const [p50, p99] = [result.p50Ms, result.p99Ms].map((ms) => (ms === undefined ? '' : `${ms.toFixed(1)} ms`));
-  const least = `${rounded(usual)} ${unit} or more`;
+  const least = `${rounded(usual)} ${unit} or more${slow ? '   SLOW' : ''}`;
   terminal.out(line(name, `${rounded(result.perSecond)} ${unit}`, p50 as string, p99 as string, least));
-  if (slow) terminal.out(`  SLOW: ${advice}\n`);
+  terminal.out(`  limit: ${limit.resource}. ${limit.reason}\n  next: ${limit.next}\n`);
 }
 
 function rounded(value: number): string {

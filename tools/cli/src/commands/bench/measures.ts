@@ -31,8 +31,7 @@ export interface Measure {
   readonly unit: 'calls/s' | 'files/s' | 'MB/s';
   /** What a healthy cluster of ordinary servers reaches at least, in `unit`. */
   readonly usual: number;
-  /** What to look at if the result is lower. */
-  readonly advice: string;
+  readonly usesDatanodes: boolean;
   readonly run: (bench: Bench) => Promise<Result>;
 }
 
@@ -52,43 +51,42 @@ export const MEASURES: readonly Measure[] = [
     name: 'one change after the other',
     unit: 'calls/s',
     usual: 100,
-    advice: 'Each change waits until a majority of the namenodes has it on disk. Look at these disks and the network.',
+    usesDatanodes: false,
     run: (bench) => repeat(bench, 1, (number) => bench.client.mkdirs(`${bench.directory}/one/${number}`)),
   },
   {
     name: `${CALLERS} clients, 95 % reads of metadata`,
     unit: 'calls/s',
     usual: 5000,
-    advice: 'Look at the load of the namenodes in the web console, and at the processor of this machine.',
+    usesDatanodes: false,
     run: mixed,
   },
   {
     name: 'write one large file',
     unit: 'MB/s',
     usual: 80,
-    advice: 'The slowest disk or link of the pipeline sets the pace. rfs doctor finds slow disks and datanodes.',
+    usesDatanodes: true,
     run: writeLarge,
   },
   {
     name: 'read it',
     unit: 'MB/s',
     usual: 100,
-    advice: 'Look at the disks of the datanodes, and at the network between them and this machine.',
+    usesDatanodes: true,
     run: readLarge,
   },
   {
     name: `write files of ${SMALL_BYTES / 1000} KB, ${WRITERS} at a time`,
     unit: 'files/s',
     usual: 100,
-    advice:
-      'Each file takes several changes at the namenode and a file on each datanode. Compare with the lines above.',
+    usesDatanodes: true,
     run: writeSmall,
   },
   {
     name: `read them, ${WRITERS} at a time`,
     unit: 'files/s',
     usual: 500,
-    advice: 'Look at the disks of the datanodes, and at the network between them and this machine.',
+    usesDatanodes: true,
     run: readSmall,
   },
 ];

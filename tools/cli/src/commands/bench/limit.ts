@@ -1,0 +1,93 @@
+import type { Load, Reading } from './load.js';
+
+/** What each answer of `findLimit` suggests. */
+const NEXT_STEPS = {
+  'client CPU': 'The cluster may do more than one client can ask for. Run rfs bench several times at once.',
+  cores: 'Stop other work on that machine, give it more cores, or spread the daemons over more machines.',
+  'namenode main thread':
+    'See who keeps it busy with "rfs top". Faster cores help, and more nameservices do (rfs federation).',
+  'datanode main thread': 'Its work grows with the number of blocks. Write larger files, or add datanodes.',
+  'datanode workers':
+    'One stream uses one worker. Use more streams, and raise rfs.datanode.workers if that machine has idle cores.',
+  disk: 'Use faster disks, or more of them. A name directory should have an SSD of its own.',
+  network: 'Use a faster link, or spread the work over more machines.',
+  latency: 'The work waits for answers. Use more streams at a time, or shorten the round trips.',
+  unknown: 'Make that measurable, or watch it with the tools of the system, and run rfs bench again.',
+} as const;
+
+type Resource = keyof typeof NEXT_STEPS;
+
+/** How busy one resource was during a measure. */
+interface Use {
+  readonly resource: Resource;
+  /** Such as `disk sda of datanode 10.0.0.7:9864`. */
+  readonly where: string;
+  /** From 0 to 1. */
+  readonly busy: number;
+}
+
+/** Why a measure was not faster. */
+export interface Limit {
+  readonly resource: Resource;
+  readonly reason: string;
+  readonly next: string;
+  /** The busiest one of each kind of resource, the busiest first. */
+  readonly measured: readonly Use[];
+  /** What could not be measured, and why. */
+  readonly gaps: readonly string[];
+}
+
+/** A resource that is busy for this share of the time has a queue. */
+const SATURATED = 0.85;
+/** If the readings are further apart than this many times the measure, the pauses around it hide a saturation. */
+const MAX_STRETCH = 1.1;
+
+/** Names the resource that was saturated between two readings. It says `latency` only if all were measured. */
+export function findLimit(before: Load, after: Load, tookMs: number): Limit {
+  const gaps = [...before.gaps, ...after.gaps];
+  const uses: Use[] = [];
+  const hasNetwork = after.readings.some(({ isLocal }) => !isLocal);
+  for (const last of after.readings) {
+    const first = before.readings.find(({ name }) => name === last.name);
+    if (first === undefined) continue;
+    const own = usesOf(first, last);
+    for (const use of own) uses.push(use);
+    if (own.some(({ busy }) => busy < 0)) gaps.push(`${last.name} has restarted`);
+    if (last.atMs - first.atMs > tookMs * MAX_STRETCH) gaps.push('the measure was too short; raise --seconds');
+    const needed = ['main thread', 'cores', last.role !== 'client' && 'disk', hasNetwork && 'network'];
+    const missing = needed.filter((kind) => kind && !first.times.some(({ resource }) => resource === kind));
+    if (missing.length > 0) gaps.push(`${last.name} has no figure for its ${missing.join(', ')}`);
+  }
+  uses.sort((a, b) => b.busy - a.busy);
+  const measured = uses.filter((use) => uses.find(({ resource }) => resource === use.resource) === use);
+  const limit = (resource: Resource, reason: string) => ({
+    resource,
+    reason,
+    next: NEXT_STEPS[resource],
+    measured,
+    gaps: [...new Set(gaps)],
+  });
+  const saturated = measured.filter(({ busy }) => busy >= SATURATED);
+  // A thread that waits for a core looks busy too.
+  const found = saturated.find(({ resource }) => resource === 'cores') ?? saturated[0];
+  if (found !== undefined) return limit(found.resource, textOf(found));
+  const idle = `nothing that was measured was saturated${measured[0] ? ` (at most ${textOf(measured[0])})` : ''}`;
+  return gaps.length === 0 ? limit('latency', idle) : limit('unknown', `${gaps[0]}, and ${idle}`);
+}
+
+function usesOf(first: Reading, { role, name, atMs, times }: Reading): Use[] {
+  return times.flatMap(({ resource, device, seconds }) => {
+    const earlier = first.times.find((time) => time.resource === resource && time.device === device);
+    if (earlier === undefined) return [];
+    const busy = Math.min(1, Math.round(((seconds - earlier.seconds) * 100_000) / (atMs - first.atMs)) / 100);
+    const where = `${resource}${device && ` ${device}`} of ${name}`;
+    if (resource === 'worker') return [{ resource: 'datanode workers', where, busy }];
+    if (resource !== 'main thread') return [{ resource, where, busy }];
+    if (role === 'client') return [{ resource: 'client CPU', where: 'rfs bench itself', busy }];
+    return [{ resource: `${role} main thread`, where, busy } satisfies Use] as Use[];
+  });
+}
+
+function textOf({ where, busy }: Use): string {
+  return `${where}: ${Math.round(busy * 100)} % busy`;
+}
