@@ -27,6 +27,7 @@ backups:
   storage: { size: 50Gi, className: "" }
 
 datanode:
+  # A datanode has up to four worker threads for its disk. For a faster one, set rfs.datanode.workers in `settings`.
   replicas: 3
   storage: { size: 500Gi, className: "" }
   resources: { requests: { cpu: "1", memory: 1Gi }, limits: { memory: 4Gi } }

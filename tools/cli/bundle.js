@@ -54,6 +54,7 @@ const builds = await Promise.all([
     '../../namenode/dist/admin/query/query-process.js',
     '../../namenode/dist/node/data-process/data-process.js',
     '../../namenode/dist/store/remote/engine-thread.js',
+    '../../datanode/dist/node/datanode-worker.js',
     '../../gateways/flight/dist/listener/flight-proxy.js',
     '../../gateways/flight/dist/listener/flight-worker.js',
     '../../gateways/s3/dist/server/s3-worker.js',

@@ -75,7 +75,7 @@ test('compression uncaches a replica, and then its smaller file is locked', asyn
 for (const releases of [true, false]) {
   test(`an anchored replica stays locked until ${releases ? 'its client lets go' : 'the timeout'}`, async (t) => {
     const { clock, slots, cache, replicas } = await start(t);
-    const segment = slots.createSegment(0, () => undefined);
+    const segment = slots.createSegment(0);
     t.after(() => slots.removeSegment(segment));
     const slot = new BigUint64Array(segment.memory.bytes.buffer, 0, 1);
     slots.register(0, { shmId: segment.id, slotIdx: 0 }, ONE);

@@ -2,17 +2,9 @@ import type { Clock, Timer } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import type { MemoryLocker } from '@rfs/base/system';
-import { verifyReplica } from '../scanner/index.js';
-import {
-  type Block,
-  blockText,
-  openForRead,
-  type ReplicaStore,
-  subdirOf,
-  type Volume,
-  withFile,
-} from '../store/index.js';
-import type { ShortCircuitRegistry, TransferService } from '../transfer/index.js';
+
+import { type Block, blockText, type ReplicaStore, subdirOf, type Volume, withFile } from '../store/index.js';
+import type { ShortCircuitRegistry } from '../transfer/index.js';
 
 export interface CacheSettings {
   /** dfs.datanode.max.locked.memory */
@@ -32,12 +24,17 @@ export interface ReplicaCacheOptions {
 }
 
 /** What caching needs of the block pool. */
-type Replicas = Pick<TransferService, 'store' | 'reportBad'>;
+interface Replicas {
+  readonly store: ReplicaStore;
+  readonly reportBad: (block: Block, volume: Volume) => void;
+}
 
 /** A replica from the order to cache it until it is unlocked. */
 interface Entry {
   /** The memory that counts for it, in whole pages. */
   reservedBytes: number;
+  /** Ends its verification when it is dropped. */
+  readonly dropped: AbortController;
   /** Set when its data is locked. */
   unlock?: () => Promise<void>;
   /** Set while uncaching waits for clients. */
@@ -84,7 +81,7 @@ export class ReplicaCache {
     if (this.entries.size >= locker.maxFiles) return Promise.resolve(this.fail('vm.max_map_count allows no more'));
     const { volume, generationStamp, lengthBytes } = view;
     const block = { poolId: store.poolId, blockId, generationStamp, lengthBytes };
-    const entry: Entry = { reservedBytes: 0 };
+    const entry: Entry = { reservedBytes: 0, dropped: new AbortController() };
     this.entries.set(blockId, entry);
     const loaded = (this.queues.get(volume) ?? Promise.resolve())
       .then(() => this.load(replicas, locker, block, volume, entry))
@@ -124,6 +121,7 @@ export class ReplicaCache {
     this.withdraw(blockId);
     this.entries.delete(blockId);
     entry.revocation?.cancel();
+    entry.dropped.abort();
     this.usedBytes -= entry.reservedBytes;
     if (entry.unlock !== undefined) this.counters.uncached++;
     void entry.unlock?.();
@@ -148,7 +146,7 @@ export class ReplicaCache {
       entry.reservedBytes = lockedBytes;
       this.usedBytes += lockedBytes;
       // This also reads the file in its disk's own threads. So mlock does not wait for a disk in a thread that all share.
-      const damage = await findDamage(store, block, volume, isWanted);
+      const damage = await findDamage(store, block, volume, entry.dropped.signal);
       if (!isWanted()) return;
       if (damage !== undefined) {
         this.fail(damage, blockText(block));
@@ -183,14 +181,11 @@ export class ReplicaCache {
   }
 }
 
-/** Reads a replica as long as it is wanted. Returns what is wrong with it. Throws the disk's error. */
-async function findDamage(store: ReplicaStore, block: Block, volume: Volume, isWanted: () => boolean) {
-  const digest = await volume.catalog.find(subdirOf(block.blockId), block.blockId, block.generationStamp);
-  const replica = await openForRead(store, block, 0, true);
-  try {
-    const verdict = await verifyReplica(replica, digest, async () => isWanted());
-    return verdict.kind === 'damaged' ? verdict.detail : undefined;
-  } finally {
-    await replica.close();
-  }
+/** Reads a replica, and returns what is wrong with it. Throws the disk's error, and when `signal` is aborted. */
+async function findDamage(store: ReplicaStore, block: Block, volume: Volume, signal: AbortSignal) {
+  const { blockId, generationStamp, lengthBytes } = block;
+  const recorded = await volume.catalog.find(subdirOf(blockId), blockId, generationStamp);
+  const paths = store.pathsAt(volume, blockId, generationStamp);
+  const verdict = await store.runJob('verify', { paths, lengthBytes, recorded }, { signal });
+  return verdict.kind === 'damaged' ? verdict.detail : undefined;
 }

@@ -1,11 +1,10 @@
 import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
-import { verifyReplica } from '../scanner/index.js';
+
 import {
   type Block,
   blockText,
-  closeFiles,
-  openFiles,
+  type Pace,
   type ReplicaStore,
   type ReplicaView,
   subdirOf,
@@ -15,11 +14,8 @@ import {
 /** What the change of a replica's data file needs. */
 export interface RewriteContext {
   readonly store: ReplicaStore;
-  /**
-   * Waits as long as the limit requires for one of the two passes over this many bytes of a replica. Rejects when the
-   * datanode stops.
-   */
-  readonly pace: (bytes: number) => Promise<void>;
+  /** For each of the two passes over a replica. */
+  readonly pace: Pace;
 }
 
 /** The finalized replica with the block's generation stamp. Throws ReplicaNotFoundException. */
@@ -42,14 +38,7 @@ export async function verifyStaged(
   const { data, meta } = store.pathsAt(volume, blockId, generationStamp);
   await syncFile(store.files, staged);
   const recorded = await volume.catalog.find(subdirOf(blockId), blockId, generationStamp);
-  const files = await openFiles(store.files, { data: staged, meta }, lengthBytes);
-  try {
-    const spend = (bytes: number) => pace(bytes).then(() => true);
-    const verdict = await verifyReplica({ ...files, endBytes: lengthBytes }, recorded, spend);
-    if (verdict.kind === 'good') return verdict.digest;
-    const detail = verdict.kind === 'damaged' ? verdict.detail : verdict.kind;
-    throw new FailureError(failure('IOException', `${data} stays as it is, because in its new form ${detail}`));
-  } finally {
-    await closeFiles(files);
-  }
+  const verdict = await store.runJob('verify', { paths: { data: staged, meta }, lengthBytes, recorded }, pace);
+  if (verdict.kind === 'good') return verdict.digest;
+  throw new FailureError(failure('IOException', `${data} stays as it is, because in its new form ${verdict.detail}`));
 }

@@ -1,8 +1,8 @@
 import { LruCache } from '@rfs/base/collections';
 import { Throttle } from '@rfs/base/env';
 import { RfsRewriteOutcomeProto as Outcome, type RfsCodecProto } from '@rfs/protocol/messages';
-import { ScanPacer } from '../scanner/index.js';
-import { type Block, blockText, type ReplicaStore, type Volume } from '../store/index.js';
+
+import { type Block, blockText, type ReplicaStore, spend, type Volume } from '../store/index.js';
 import type { RewriteContext } from './rewrite.js';
 import { setCodec } from './set-codec.js';
 import { shareReplica } from './share.js';
@@ -15,6 +15,8 @@ const MAX_WAITING = 64;
 const MAX_RESULTS = 1024;
 /** The syncs and renames of a rewrite count as this many bytes, so that small replicas do not keep the disks busy. */
 const REWRITE_COST_BYTES = 256 * 1024;
+/** A rewrite reads the replica, and then its result. */
+const PASSES = 2;
 
 /**
  * Compresses, decompresses and shares replicas on request, one at a time and at a limited rate. All requests are
@@ -23,8 +25,7 @@ const REWRITE_COST_BYTES = 256 * 1024;
 export class Rewriter {
   private readonly context: RewriteContext;
   private readonly suspect: (block: Block, volume: Volume) => void;
-  private readonly pacer: ScanPacer;
-  private readonly throttle: Throttle;
+  private readonly stopped = new AbortController();
   private readonly rewrites = new LruCache<string, Promise<Outcome>>(MAX_RESULTS);
   private waiting = 0;
   private last: Promise<void> = Promise.resolve();
@@ -34,10 +35,9 @@ export class Rewriter {
    * @param suspect is told of replicas that could not be rewritten, because damage may be the cause
    */
   constructor(store: ReplicaStore, bytesPerSecond: number, suspect: (block: Block, volume: Volume) => void) {
-    this.context = { store, pace: (bytes) => this.pace(bytes / 2) };
+    const throttle = new Throttle(store.clock, PASSES * bytesPerSecond);
+    this.context = { store, pace: { throttle, signal: this.stopped.signal } };
     this.suspect = suspect;
-    this.pacer = new ScanPacer(store.clock);
-    this.throttle = new Throttle(store.clock, bytesPerSecond);
   }
 
   /** See {@link setCodec}. */
@@ -53,7 +53,7 @@ export class Rewriter {
 
   /** Gives up all rewrites. */
   async stop(): Promise<void> {
-    this.pacer.stop();
+    this.stopped.abort(new Error('the datanode stops'));
     await this.last;
   }
 
@@ -73,7 +73,7 @@ export class Rewriter {
   }
 
   private enqueue(key: string, blocks: readonly Block[], work: () => Promise<Outcome>): Promise<Outcome> {
-    const rewrite = this.last.then(() => this.pace(REWRITE_COST_BYTES)).then(work);
+    const rewrite = this.last.then(() => spend(this.context.pace, PASSES * REWRITE_COST_BYTES)).then(work);
     this.waiting++;
     this.rewrites.set(key, rewrite);
     const ended = (outcome: Outcome | Error): void => {
@@ -91,10 +91,5 @@ export class Rewriter {
       const view = this.context.store.viewInPool(block);
       if (view?.generationStamp === block.generationStamp) this.suspect(block, view.volume);
     }
-  }
-
-  private async pace(bytes: number): Promise<void> {
-    await this.pacer.sleep(this.throttle.take(bytes));
-    if (this.pacer.stopped) throw new Error('the datanode stops');
   }
 }

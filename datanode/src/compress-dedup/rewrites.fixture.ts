@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { RfsRewriteOutcomeProto as Outcome, RfsCodecProto } from '@rfs/protocol/messages';
-import { verifyReplica } from '../scanner/index.js';
-import { openForRead, type ReplicaStore, readBytes } from '../store/index.js';
-import { block, bytes } from '../store/store.fixture.js';
+
+import { type ReplicaStore, readBytes } from '../store/index.js';
+import { block, bytes, openForRead } from '../store/store.fixture.js';
 import type { RewriteContext } from './rewrite.js';
 import { setCodec } from './set-codec.js';
 import { shareReplica } from './share.js';
@@ -14,7 +14,7 @@ export const TEXT: Buffer = Buffer.from(
 TEXT.set(bytes(32_768), 65_536);
 
 export function unpaced(store: ReplicaStore): RewriteContext {
-  return { store, pace: async () => undefined };
+  return { store, pace: {} };
 }
 
 export async function compress(store: ReplicaStore, id: number): Promise<void> {
@@ -45,7 +45,12 @@ export async function assertContent(
   try {
     assert.equal(replica.endBytes, expected.length);
     assert.ok(expected.equals(await readBytes(replica.data, expected.length + 1, 0)), `the content of ${id}`);
-    assert.equal((await verifyReplica(replica, null, async () => true)).kind, verdict);
+    const check = {
+      paths: await store.pathsOf(store.view(block(id).blockId)!),
+      lengthBytes: expected.length,
+      recorded: null,
+    };
+    assert.equal((await store.runJob('verify', check)).kind, verdict);
   } finally {
     await replica.close();
   }

@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import { dirname } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { crc32c } from '@rfs/base/checksum';
+import { Throttle } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
 import type { VirtualClock } from '@rfs/base/system';
 import { RfsRewriteOutcomeProto as Outcome, RfsCodecProto } from '@rfs/protocol/messages';
@@ -13,13 +14,12 @@ import {
   initReplicaRecovery,
   invalidate,
   isMediaError,
-  openForRead,
   type ReplicaStore,
   readBytes,
   restoreTrash,
   updateReplicaUnderRecovery,
 } from '../store/index.js';
-import { block, bytes, Fixture, FORMAT, stamp, stored, Writer } from '../store/store.fixture.js';
+import { block, bytes, Fixture, FORMAT, openForRead, stamp, stored, Writer } from '../store/store.fixture.js';
 import { describeReplicas } from './describe.js';
 import { Rewriter } from './rewriter.js';
 import { assertContent, compress, dataPath, decompress, share, TEXT, unpaced } from './rewrites.fixture.js';
@@ -272,7 +272,8 @@ test('damage is neither compressed nor spread by sharing', async (t) => {
 test('a replica that is truncated during its compression keeps its new content', async (t) => {
   const { store } = await nodeWith(t, [TEXT]);
   let passes = 0;
-  const pace = async (): Promise<void> => {
+  const throttle = new Throttle(store.clock, 1);
+  throttle.wait = async (): Promise<void> => {
     if (++passes !== 2) return;
     await initReplicaRecovery(store, block(1), 1002);
     await updateReplicaUnderRecovery(
@@ -283,7 +284,7 @@ test('a replica that is truncated during its compression keeps its new content',
       TEXT.length - 1,
     );
   };
-  await assert.rejects(setCodec({ store, pace }, block(1), LZ4));
+  await assert.rejects(setCodec({ store, pace: { throttle } }, block(1), LZ4));
   await assertContent(store, 1, TEXT.subarray(0, -1));
   assertUsage(store);
 });

@@ -4,13 +4,10 @@ import {
   copyChecksums,
   countData,
   inspectData,
-  PIECE_BYTES,
   type ReplicaStore,
   type ReplicaView,
-  readerOf,
   replaceData,
   settleMove,
-  withContent,
 } from '../store/index.js';
 import { finalizedReplica, type RewriteContext, verifyStaged } from './rewrite.js';
 
@@ -35,7 +32,8 @@ export async function shareReplica(context: RewriteContext, block: Block, source
     // With no checksums, or very few, a compressed file would be taken for a plain one of another length.
     const linked = await inspectData(store.files, { data: staged.data, meta: paths.meta });
     if (linked?.lengthBytes !== view.lengthBytes) return Outcome.UNSHAREABLE;
-    if (!(await areEqual(context, paths.data, staged.data, view.lengthBytes))) return Outcome.DIFFERENT;
+    const pair = { one: paths.data, other: staged.data, lengthBytes: view.lengthBytes };
+    if (!(await store.runJob('areEqual', pair, context.pace))) return Outcome.DIFFERENT;
     const digest = await verifyStaged(context, view, staged.data);
     if (view.volume === volume) await replaceData(store, view, staged.data);
     else {
@@ -64,18 +62,4 @@ function linkTo(store: ReplicaStore, source: ReplicaView, staged: string): Promi
     await countData(store, source);
     return true;
   });
-}
-
-function areEqual({ store, pace }: RewriteContext, one: string, other: string, lengthBytes: number): Promise<boolean> {
-  return withContent(store.files, one, lengthBytes, (oneContent) =>
-    withContent(store.files, other, lengthBytes, async (otherContent) => {
-      const [readOne, readOther] = [readerOf(oneContent, one), readerOf(otherContent, other)];
-      for (let position = 0; position < lengthBytes; position += PIECE_BYTES) {
-        const length = Math.min(PIECE_BYTES, lengthBytes - position);
-        await pace(length);
-        if (!(await readOne(position, length)).equals(await readOther(position, length))) return false;
-      }
-      return true;
-    }),
-  );
 }

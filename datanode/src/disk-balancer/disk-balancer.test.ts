@@ -41,8 +41,8 @@ const SETTINGS = { enabled: true, bytesPerSecond: 1e9, threshold: 0 };
 
 test('an empty volume gets half of the replicas, and then nothing moves any more', async () => {
   const node = await lopsided();
-  const off = new DiskBalancer(node.service, { ...SETTINGS, enabled: false });
-  const balancer = new DiskBalancer(node.service, SETTINGS);
+  const off = new DiskBalancer(node.pool, { ...SETTINGS, enabled: false });
+  const balancer = new DiskBalancer(node.pool, SETTINGS);
   for (const each of [off, balancer, balancer]) await each.balance();
   assert.deepEqual([off.movedBytes, balancer.movedBytes, balancer.hasWork], [0, 100_000, false]);
   for (let id = 1; id <= 10; id++) assert.deepEqual(await content(node.store, id), bytes(20_000, id));
@@ -53,7 +53,7 @@ test('damaged replicas are reported and stay, and errors of the target do not bl
   const node = await lopsided();
   const { store } = node;
   for (let id = 1; id <= 8; id++) fs.writeFileSync(dataPath(node, id), bytes(20_000, 99));
-  const balancer = new DiskBalancer(node.service, SETTINGS);
+  const balancer = new DiskBalancer(node.pool, SETTINGS);
   for (let round = 0; round < 3; round++) await balancer.balance();
   assert.deepEqual([balancer.movedBytes, new Set(node.bad).size], [40_000, 8]);
   await node.end();
@@ -64,8 +64,9 @@ test('damaged replicas are reported and stay, and errors of the target do not bl
   t.mock.method(store.files, 'open', (...[path, mode]: Parameters<typeof open>) =>
     mode === 'create' ? Promise.reject(readOnly) : open(path, mode),
   );
-  await new DiskBalancer(other.service, SETTINGS).balance();
+  await new DiskBalancer(other.pool, SETTINGS).balance();
   await other.store.serialized(1 as BlockId, () => Promise.resolve());
-  assert.deepEqual([other.store.volumes.map(({ failure }) => failure), other.bad], [[null, readOnly], []]);
+  const failures = other.store.volumes.map(({ failure }) => failure?.message);
+  assert.deepEqual([failures, other.bad], [[undefined, 'read-only'], []]);
   await other.end();
 });

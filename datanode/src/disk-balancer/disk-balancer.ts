@@ -2,7 +2,7 @@ import { Throttle } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
 import { ScanPacer } from '../scanner/index.js';
 import { blockText, type Volume } from '../store/index.js';
-import { moveBetweenVolumes, type TransferService } from '../transfer/index.js';
+import { moveBetweenVolumes, type PoolService } from '../workers/index.js';
 import { isUneven, targetFor } from './plan.js';
 
 /** The time between two looks at volumes that are even, or that could not be made so. */
@@ -25,7 +25,7 @@ export interface DiskBalancerSettings {
  */
 export class DiskBalancer {
   movedBytes = 0;
-  private readonly service: TransferService;
+  private readonly service: PoolService;
   private readonly settings: DiskBalancerSettings;
   private readonly pacer: ScanPacer;
   private readonly throttle: Throttle;
@@ -33,7 +33,7 @@ export class DiskBalancer {
   private part = 0;
   private running: Promise<void> | null = null;
 
-  constructor(service: TransferService, settings: DiskBalancerSettings) {
+  constructor(service: PoolService, settings: DiskBalancerSettings) {
     this.service = service;
     this.settings = settings;
     this.pacer = new ScanPacer(service.clock);
@@ -99,13 +99,10 @@ export class DiskBalancer {
     const { store, log } = this.service;
     const { generationStamp, lengthBytes } = store.view(blockId)!;
     const block = { poolId: store.poolId, blockId, generationStamp, lengthBytes };
-    const throttle = async (bytes: number): Promise<void> => {
-      await this.pacer.sleep(this.throttle.take(bytes));
-      if (this.pacer.stopped) throw new Error('the datanode stops');
-    };
+    const pace = { throttle: this.throttle, signal: this.pacer.signal };
     this.throttle.take(MOVE_COST_BYTES);
     try {
-      await moveBetweenVolumes(this.service, block, { storageType, storageId, deleteHint: '', throttle });
+      await moveBetweenVolumes(this.service, block, { storageType, storageId, deleteHint: '', pace });
       this.movedBytes += lengthBytes;
       return true;
     } catch (error) {

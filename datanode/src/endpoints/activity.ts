@@ -4,7 +4,8 @@ import { type HistogramSeries, RecentAverage } from '@rfs/base/metrics';
 import type { ReportLatencies } from '../reports/index.js';
 import type { ScanCounters } from '../scanner/index.js';
 import type { DiskLatencies } from '../store/index.js';
-import type { ReconstructionWorker, TransferCounters, TransferLatencies } from '../transfer/index.js';
+import type { TransferCounters, TransferLatencies } from '../transfer/index.js';
+import type { ReconstructionQueue } from '../workers/index.js';
 
 const MS_PER_SECOND = 1e3;
 const NS_PER_SECOND = 1e9;
@@ -22,7 +23,7 @@ export interface ActivitySource {
   readonly latencies: Latencies;
   /** Undefined until the replicas are open. */
   scans(): ScanCounters | undefined;
-  reconstructions(): ReconstructionWorker['counters'] | undefined;
+  reconstructions(): ReconstructionQueue['counters'] | undefined;
   readonly monotonicMs: () => number;
 }
 
@@ -57,10 +58,10 @@ export function dataNodeActivity(source: ActivitySource): () => JmxObject {
       BlocksRemoved: counters.blocksRemoved,
       BlocksVerified: scans?.verified ?? 0,
       BlockVerificationFailures: counters.corruptFound + (scans?.damaged ?? 0),
-      ReadsFromLocalClient: counters.reads.local,
-      ReadsFromRemoteClient: counters.reads.remote,
-      WritesFromLocalClient: counters.writes.local,
-      WritesFromRemoteClient: counters.writes.remote,
+      ReadsFromLocalClient: counters.localReads,
+      ReadsFromRemoteClient: counters.remoteReads,
+      WritesFromLocalClient: counters.localWrites,
+      WritesFromRemoteClient: counters.remoteWrites,
       FsyncCount: disks.sync.count,
       DatanodeNetworkErrors: counters.networkErrors,
       DataNodeActiveXceiversCount: counters.active,

@@ -9,7 +9,7 @@ import { Scanners, type ScanSettings } from '../scanner/index.js';
 import {
   blockText,
   changeVolumes,
-  DigestWorker,
+  DigestQueue,
   type FileSystem,
   type NamespaceIdentity,
   openStore,
@@ -21,14 +21,9 @@ import {
   type VolumeChoosingPolicy,
   type VolumeLocation,
 } from '../store/index.js';
-import {
-  PullWorker,
-  type ReconstructionSettings,
-  ReconstructionWorker,
-  type TransferService,
-} from '../transfer/index.js';
+import { type PoolService, PullQueue, ReconstructionQueue, type ReconstructionSettings } from '../workers/index.js';
 
-export interface BlockPoolOptions {
+export interface BlockPoolOptions extends Pick<PoolService, 'workers' | 'counters' | 'balancing'> {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -38,11 +33,7 @@ export interface BlockPoolOptions {
   /** How many volumes may fail; -1 for all but one. */
   readonly toleratedFailures: number;
   readonly diskBalancer: DiskBalancerSettings;
-  /** What transfers need in addition to the replicas. */
-  readonly transfers: Omit<
-    TransferService,
-    'store' | 'reportBad' | 'reportRemoteBad' | 'suspect' | 'filesMissing' | 'read'
-  >;
+
   readonly cache: ReplicaCache;
   readonly scan: ScanSettings;
   readonly reconstruction: ReconstructionSettings;
@@ -57,25 +48,24 @@ export interface BlockPoolOptions {
 /** The parts of a datanode that exist after it knows its namespace: the replicas, and everything that works on them. */
 export class BlockPool {
   readonly store: ReplicaStore;
-  readonly service: TransferService;
+  readonly service: PoolService;
   readonly deletions: AsyncDeleter;
   readonly scanners: Scanners;
   readonly diskBalancer: DiskBalancer;
   readonly rewriter: Rewriter;
   private readonly namespace: NamespaceIdentity;
   private readonly options: BlockPoolOptions;
-  readonly reconstructions: ReconstructionWorker;
-  readonly pulls: PullWorker;
-  private readonly digests: DigestWorker;
+  readonly reconstructions: ReconstructionQueue;
+  readonly pulls: PullQueue;
+  private readonly digests: DigestQueue;
   private readonly commands: CommandProcessor;
   readonly trashEmptier: TrashEmptier;
 
   private constructor(
     namespace: NamespaceIdentity,
-    service: TransferService,
-    digests: DigestWorker,
+    service: PoolService,
+    digests: DigestQueue,
     scanners: Scanners,
-    pulls: PullWorker,
     options: BlockPoolOptions,
   ) {
     const { log } = options;
@@ -86,7 +76,7 @@ export class BlockPool {
     this.service = service;
     this.digests = digests;
     this.scanners = scanners;
-    this.pulls = pulls;
+    this.pulls = new PullQueue(service);
     this.deletions = new AsyncDeleter(store, (blockId, error) =>
       log.warn('a replica could not be deleted', { blockId, error }),
     );
@@ -95,12 +85,12 @@ export class BlockPool {
     this.diskBalancer = new DiskBalancer(service, options.diskBalancer);
     this.diskBalancer.start();
     this.rewriter = new Rewriter(store, options.rewriteBytesPerSecond, service.suspect);
-    this.reconstructions = new ReconstructionWorker(service, options.reconstruction);
+    this.reconstructions = new ReconstructionQueue(service, options.reconstruction);
     this.commands = new CommandProcessor({
       service,
       deletions: this.deletions,
       reconstructions: this.reconstructions,
-      pulls,
+      pulls: this.pulls,
       cache: options.cache,
       recover: (order, commander) => options.recover(order, store, commander),
       log,
@@ -113,23 +103,24 @@ export class BlockPool {
     events: BlockPoolService,
     options: BlockPoolOptions,
   ): Promise<BlockPool> {
-    const { clock, log, directories, choice, transfers } = options;
+    const { clock, log, directories, choice, workers, counters, balancing } = options;
     const beganMs = clock.monotonicMs();
     const store: ReplicaStore = await openStore(directories, namespace, {
       files: options.files,
       clock,
       choice,
+      runJob: workers.runJob,
       events: {
         receiving: (replica) => events.receiving(replica),
         received: (block, volume, digest, deleteHint) => {
-          transfers.counters.blocksWritten++;
-          transfers.counters.bytesWritten += block.lengthBytes;
+          counters.add('blocksWritten', 1);
+          counters.add('bytesWritten', block.lengthBytes);
           events.received(block, volume, digest, deleteHint);
           if (digest === null) digests.want(block);
         },
         digestComputed: (block, volume, digest) => events.digestComputed(block, volume, digest),
         deleted: (blockId, generationStamp, volume) => {
-          transfers.counters.blocksRemoved++;
+          counters.add('blocksRemoved', 1);
           events.deleted(blockId, generationStamp, volume);
         },
         mistaken: (view) => events.mistaken(view),
@@ -138,18 +129,18 @@ export class BlockPool {
       },
     });
     // Loading reports no replicas, so this object exists before it is first used.
-    const digests = new DigestWorker(store, (block, error) => {
+    const digests = new DigestQueue(store, (block, error) => {
       log.warn('a replica could not be read for its digest', { block: blockText(block), error });
       const view = store.view(block.blockId);
       if (view !== null) scanners.suspect(block, view.volume);
     });
-    const reportBad: TransferService['reportBad'] = (block, volume) => {
+    const reportBad: PoolService['reportBad'] = (block, volume) => {
       log.warn('a replica is damaged', { block: blockText(block), directory: volume.directory });
       store.revokeFiles(block.blockId);
       events.reportBad(block, volume);
       scanners.suspectSharers(block, volume);
     };
-    const reportRemoteBad: TransferService['reportRemoteBad'] = (block, holder) => {
+    const reportRemoteBad: PoolService['reportRemoteBad'] = (block, holder) => {
       log.warn('another datanode sent a damaged copy', { block: blockText(block), datanode: holder.id.datanodeUuid });
       events.reportRemoteBad(block, holder);
     };
@@ -162,11 +153,14 @@ export class BlockPool {
       tookMs: Math.round(clock.monotonicMs() - beganMs),
     });
     scanners.start();
-    const suspect: TransferService['suspect'] = (block, volume) => scanners.suspect(block, volume);
-    const filesMissing: TransferService['filesMissing'] = (blockId, volume) => scanners.filesMissing(blockId, volume);
-    const read: TransferService['read'] = (blockId, volume) => scanners.read(blockId, volume);
-    const service = { ...transfers, store, reportBad, reportRemoteBad, suspect, filesMissing, read };
-    return new BlockPool(namespace, service, digests, scanners, new PullWorker(service, events), options);
+    const service: PoolService = {
+      ...{ store, workers, clock, log, counters, balancing, reportBad, reportRemoteBad, verified },
+      pullFailed: (block) => events.pullFailed(block),
+      suspect: (block, volume) => scanners.suspect(block, volume),
+      filesMissing: (blockId, volume) => scanners.filesMissing(blockId, volume),
+      read: (blockId, volume) => scanners.read(blockId, volume),
+    };
+    return new BlockPool(namespace, service, digests, scanners, options);
   }
 
   execute(command: DatanodeCommandProto, commander: Commander): void {
@@ -194,7 +188,7 @@ export class BlockPool {
     this.deletions.clear();
     this.reconstructions.stop();
     await this.pulls.stop();
-    this.service.units.close();
+
     await this.trashEmptier.stop();
     await this.scanners.stop();
     await this.digests.stop();

@@ -1,28 +1,34 @@
+import { assert } from '@rfs/base/assert';
 import { type Address, datanodeOptions as options } from '@rfs/base/config';
 import { Throttle } from '@rfs/base/env';
+import { WorkerPool } from '@rfs/base/threads';
 import type { ReplicaCache } from '../cache/index.js';
 import { BlockPoolService, ClusterDatanodes, type DatanodeAddress } from '../reports/index.js';
 import type { NamespaceIdentity, ReplicaStore } from '../store/index.js';
 import {
-  type Connection,
-  Connections,
-  DomainServer,
-  LocalReads,
-  LoopbackConnection,
-  newCounters,
-  nodeNetwork,
-  RemoteInternalBlocks,
-  SegmentPool,
+  countersOf,
+  type MainCalls,
+  newCounterCells,
+  newTrafficThrottles,
+  PeerLatencies,
   ShortCircuitRegistry,
   type TransferCounters,
-  TransferServer,
-  type TransferService,
-  TransferShares,
 } from '../transfer/index.js';
+import {
+  ConnectionLimits,
+  mainCalls,
+  type PoolService,
+  type SharedLimits,
+  WORKER_ERRORS,
+  type WorkerCalls,
+  type WorkerState,
+  Workers,
+} from '../workers/index.js';
 import type { DatanodeBase } from './base.js';
 import { BlockPool } from './block-pool.js';
 import { openCache } from './cache.js';
 import type { Disks } from './disks.js';
+import { newLatencyParts } from './latencies.js';
 import {
   publishDiskBalancerMetrics,
   publishMetrics,
@@ -33,34 +39,35 @@ import {
 import { recoverWith } from './recoveries.js';
 import { publishScanMetrics } from './scan-metrics.js';
 import {
-  bandwidths,
   diskBalancerSettings,
   reconstructionSettings,
   scanSettings,
   slowPeerLimits,
   transferSettings,
-  unitReadSettings,
   volumeChoice,
+  workerCount,
 } from './settings.js';
-import { openShortCircuit } from './short-circuit.js';
+import { openShortCircuit, publishShortCircuitMetrics } from './short-circuit.js';
+import { DATA_PORT, DOMAIN_SOCKET, type WorkerData } from './worker-data.js';
 
-/** The replicas of a datanode, and the ports over which their bytes move. */
+/** The replicas of a datanode, and the workers that move their bytes. */
 export class DataLayer {
   readonly counters: TransferCounters;
   /** Limits the bytes that the balancer moves. */
   readonly balancing: Throttle;
   readonly namenodes: BlockPoolService;
-  readonly localReplicas: LocalReads;
+  /** How fast other datanodes take data. */
+  readonly peers: PeerLatencies;
   readonly cache: ReplicaCache;
   /** Null until a namenode has named the block pool. */
   pool: BlockPool | null = null;
   private readonly base: DatanodeBase;
   private readonly disks: Disks;
-  private readonly settings: TransferService['settings'];
-  private readonly context: TransferService['context'];
   private readonly slots: ShortCircuitRegistry;
-  private readonly transfers: TransferServer;
-  private readonly service = (): TransferService | null => this.pool?.service ?? null;
+  private readonly shared: SharedLimits;
+  /** These two are set by `listen`. */
+  private threads!: WorkerPool<MainCalls, WorkerCalls>;
+  private dataPort = 0;
 
   /** @param address is asked only after all ports are open */
   constructor(base: DatanodeBase, disks: Disks, address: () => DatanodeAddress) {
@@ -68,15 +75,14 @@ export class DataLayer {
     const { clock } = env;
     this.base = base;
     this.disks = disks;
-    this.settings = config.live(transferSettings);
-    this.counters = newCounters(base.latencies.transfers, config.live(slowPeerLimits));
+    this.peers = new PeerLatencies(config.live(slowPeerLimits));
     this.balancing = new Throttle(clock, config.get(options.balanceBandwidth));
-    this.context = {
-      clock,
-      network: nodeNetwork,
-      pool: new SegmentPool(),
-      connections: new Connections<Connection>(clock),
+    this.shared = {
+      counters: newCounterCells(workerCount(config)),
+      balancing: this.balancing.state,
+      traffic: newTrafficThrottles(clock),
     };
+    this.counters = countersOf(this.shared.counters, 0);
     this.slots = new ShortCircuitRegistry(env.random.fork('segments'));
     this.cache = openCache(base, this.slots);
     this.namenodes = new BlockPoolService({
@@ -85,7 +91,10 @@ export class DataLayer {
       storedClusterId: disks.directories.clusterId,
       address,
       open: (namespace) => this.openPool(namespace),
-      addKeys: (keys) => access.addKeys(keys),
+      addKeys: (keys) => {
+        access.addKeys(keys);
+        this.updateWorkers();
+      },
       execute: (command, commander) => this.pool?.execute(command, commander),
       followTrial: (isFinalized) => this.pool?.trashEmptier.follow(isFinalized),
       isPendingDeletion: (blockId, generationStamp) =>
@@ -93,41 +102,97 @@ export class DataLayer {
       verify: (blockId) => this.pool?.scanners.verify(blockId),
       fatal: env.fatal,
     });
-    base.lifecycle.add('replicas', () => this.pool?.close());
-    this.transfers = new TransferServer(this.context, this.settings, access, this.service);
-    this.localReplicas = new LocalReads(
-      this.service,
-      (events) => new LoopbackConnection((socket) => this.transfers.accept(socket), events, clock),
-    );
     this.publishMetrics();
   }
 
-  /** Opens the data port and the domain socket. Resolves to the address of the data port. */
+  /** Starts the workers, and opens the data port and the domain socket. Resolves to the address of the data port. */
   async listen(): Promise<Address> {
-    const { config, env, lifecycle, metrics } = this.base;
-    const { host, port: wanted } = config.get(options.dataAddress);
-    const port = await lifecycle.open(
-      'data port',
-      () => this.transfers.listen(host, wanted),
-      () => this.transfers.close(),
+    const { config, env, lifecycle, revocations } = this.base;
+    const threads = await lifecycle.open(
+      'workers',
+      () => this.startWorkers(),
+      (opened) => opened.close(),
     );
-    const localServer = new DomainServer(this.context, this.settings, this.slots, this.service);
-    await openShortCircuit(config, localServer, port, metrics, lifecycle, env.log);
-    return { host, port };
+    this.threads = threads;
+    env.mayHang(() => this.disks.files.isStuck || threads.hangs);
+    this.disks.files.onDiskAdded = () => this.updateWorkers();
+    if (revocations !== undefined) revocations.onChange = () => this.updateWorkers();
+    this.updateWorkers();
+    lifecycle.add('replicas', () => this.pool?.close());
+    lifecycle.add('transfers', async () => {
+      await Promise.allSettled(threads.workers.map(({ channel }) => channel.call('closePorts')));
+    });
+    const address = config.get(options.dataAddress);
+    const { port } = await lifecycle.open(
+      'data port',
+      () => threads.listen(address, DATA_PORT),
+      (opened) => opened.close(),
+    );
+    this.dataPort = port;
+    await openShortCircuit(config, (socket) => threads.handOver(socket, DOMAIN_SOCKET), port, lifecycle, env.log);
+    return { host: address.host, port };
+  }
+
+  private startWorkers(): Promise<WorkerPool<MainCalls, WorkerCalls>> {
+    const { config, env, metrics, latencies, access } = this.base;
+    const { clock, log, threads } = env;
+    const count = workerCount(config);
+    const parts = Array.from({ length: count }, () => newLatencyParts(latencies));
+    const datanodes = new ClusterDatanodes(() => this.namenodes.namenodes, clock, log);
+    const deps = {
+      pool: () => this.service,
+      limits: new ConnectionLimits(config.live(transferSettings), this.slots, this.counters),
+      peers: this.peers,
+      isPeer: (host: string, port: number) => datanodes.has(host, port),
+      refused: access.refused,
+    };
+    return WorkerPool.start<MainCalls, WorkerCalls>({
+      ...{ count, config, clock, log, metrics },
+      entry: new URL('./datanode-worker.js', import.meta.url),
+      errors: WORKER_ERRORS,
+      data: (index): WorkerData => ({
+        shared: this.shared,
+        state: this.workerState(),
+        latencies: parts[index]!,
+        threads,
+      }),
+      calls: (worker) => mainCalls(deps, worker),
+    });
+  }
+
+  private get service(): PoolService {
+    assert(this.pool !== null, 'a worker asks about replicas before the block pool is open');
+    return this.pool.service;
+  }
+
+  private workerState(): WorkerState {
+    const { access, revocations } = this.base;
+    const {
+      files,
+      directories: { datanodeUuid },
+    } = this.disks;
+    const { pool, dataPort } = this;
+    return {
+      disks: files.disks,
+      keys: access.knownKeys,
+      revocations: revocations?.revokedAtMs ?? new Map(),
+      pool: pool && { poolId: pool.store.poolId, versions: pool.store.versions.cells, datanodeUuid, dataPort },
+    };
+  }
+
+  private updateWorkers(): void {
+    const state = this.workerState();
+    for (const { channel } of this.threads.workers) channel.notify('update', state);
   }
 
   private async openPool(namespace: NamespaceIdentity): Promise<ReplicaStore> {
-    const { namenodes, context, settings, counters, balancing } = this;
-    const { config, env, access } = this.base;
+    const { namenodes, counters, balancing } = this;
+    const { config, env } = this.base;
     const { clock, random, log, user, credentials } = env;
     const { files, directories } = this.disks;
     const { datanodeUuid } = directories;
-    const { readTimeoutMs: timeoutMs, useHostname } = settings;
+    const { readTimeoutMs: timeoutMs, useHostname } = transferSettings(config);
     const remote = { user, credentials, clock, random, timeoutMs, useHostname };
-    const units = new RemoteInternalBlocks(unitReadSettings(config), clock, () =>
-      access.newEncryptionKey(namespace.blockPoolId),
-    );
-    const peers = new ClusterDatanodes(() => namenodes.namenodes, clock, log);
     this.pool = await BlockPool.open(namespace, namenodes, {
       clock,
       random: random.fork('scanners'),
@@ -137,20 +202,9 @@ export class DataLayer {
       choice: volumeChoice(config, random.fork('volumes')),
       toleratedFailures: config.get(options.failedVolumesTolerated),
       diskBalancer: config.live(diskBalancerSettings),
-      transfers: {
-        access,
-        context,
-        clock,
-        log,
-        tracer: env.tracer,
-        settings,
-        counters,
-        balancing,
-        shares: new TransferShares(clock, context.network, config.live(bandwidths)),
-        units,
-        isPeer: (host, port) => peers.has(host, port),
-        datanodeUuid,
-      },
+      workers: new Workers((loadOf) => this.threads.choose(loadOf)),
+      counters,
+      balancing,
       cache: this.cache,
       scan: scanSettings(config),
       reconstruction: reconstructionSettings(config),
@@ -164,6 +218,7 @@ export class DataLayer {
       this.cache.drop(blockId);
     };
     files.serve();
+    this.updateWorkers();
     return this.pool.store;
   }
 
@@ -172,7 +227,8 @@ export class DataLayer {
     const store = () => this.namenodes.store;
     publishVolumeMetrics(metrics, store, () => this.disks.directories.failed.length);
     publishDiskBalancerMetrics(metrics, () => this.pool?.diskBalancer);
-    publishMetrics(metrics, store, this.counters, this.localReplicas, () => this.pool?.deletions);
+    publishMetrics(metrics, store, this.counters, () => this.pool?.deletions);
+    publishShortCircuitMetrics(metrics, this.counters, this.slots);
     publishReconstructionMetrics(metrics, () => this.pool?.reconstructions);
     publishPullMetrics(metrics, () => this.pool?.pulls);
     publishScanMetrics(metrics, () => this.pool?.scanners.counters);

@@ -2,7 +2,7 @@ import { datanodeOptions as options } from '@rfs/base/config';
 import type { FailedDirectory } from '../reports/index.js';
 import { nodeFiles, QueuedFiles, StorageDirectories } from '../store/index.js';
 import type { DatanodeBase } from './base.js';
-import { toleratedFailures, transferSettings, volumeLocations } from './settings.js';
+import { diskTimeouts, toleratedFailures, volumeLocations, workerCount } from './settings.js';
 
 /** The data directories of a datanode, and the queues of their disks. */
 export interface Disks {
@@ -15,18 +15,17 @@ export interface Disks {
 /** Locks the data directories. Their replicas are read later, when a namenode has named the block pool. */
 export async function openDisks({ config, env, lifecycle, latencies }: DatanodeBase): Promise<Disks> {
   const { clock, random, log, threads } = env;
-  const paths = config.get(options.dataDirs).map(({ path }) => path);
-  // This must be shorter than the client's timeout. Otherwise the client would blame a neighbour in the pipeline.
-  const stallMs = transferSettings(config).readTimeoutMs / 2;
-  const timeouts = { stallMs, failureMs: config.get(options.diskTimeoutMs) };
+
   const files = new QueuedFiles({
     files: nodeFiles,
     clock,
-    directories: paths,
-    timeouts,
+    timeouts: diskTimeouts(config),
     threads,
+    workers: workerCount(config),
+    thread: 0,
     latencies: latencies.disks,
   });
+  for (const { path } of config.get(options.dataDirs)) files.addDisk(path);
   env.mayHang(() => files.isStuck);
   lifecycle.add('disks', () => files.stop());
   const directories = await lifecycle.open(

@@ -25,7 +25,7 @@ export async function openHttpServer(
   addresses: { readonly data: Address; readonly ipc: Address },
 ): Promise<Address & Pick<HttpServer, 'httpPort' | 'httpsPort'>> {
   const { clock, log, user } = env;
-  const { namenodes, counters, localReplicas } = data;
+  const { namenodes, counters } = data;
   const process = await openProcessMetrics(metrics, lifecycle, clock, () => config.get(options.dataDirs));
   const web = { http: config.get(options.httpAddress), https: config.get(options.httpsAddress) };
   const hostName = hostNameOf(config);
@@ -65,7 +65,7 @@ export async function openHttpServer(
           ...sitePolicyOf(config, [hostName, web.http.host, web.https.host, addresses.data.host]),
           datanodeUuid,
         },
-        plugins: [openWebHdfs(config, env, lifecycle, localReplicas, addresses.data.host, namenodes)],
+        plugins: [openWebHdfs(config, env, lifecycle, undefined, addresses.data.host, namenodes)],
       }),
     (opened) => opened.close(),
   );

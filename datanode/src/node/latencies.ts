@@ -1,4 +1,4 @@
-import { LATENCY_BUCKETS, type Metrics } from '@rfs/base/metrics';
+import { type HistogramPart, HistogramSeries, LATENCY_BUCKETS, type Metrics } from '@rfs/base/metrics';
 import type { Latencies } from '../endpoints/index.js';
 
 /** Declares the histograms of the times that the operations of a datanode take. */
@@ -22,4 +22,24 @@ export function declareLatencies(metrics: Metrics): Latencies {
     },
     disks: { write: family.of('disk_write'), sync: family.of('disk_sync') },
   };
+}
+
+/** The histograms that workers add to. */
+type WorkerLatencies = Pick<Latencies, 'transfers' | 'disks'>;
+/** One worker's shared memory for them. */
+export type LatencyParts = { [Group in keyof WorkerLatencies]: Record<keyof WorkerLatencies[Group], HistogramPart> };
+
+export function newLatencyParts({ transfers, disks }: WorkerLatencies): LatencyParts {
+  const partOf = (series: HistogramSeries) => series.newPart();
+  return { transfers: mapValues(transfers, partOf), disks: mapValues(disks, partOf) };
+}
+
+/** The histograms of a worker. What it observes shows in those of the main thread. */
+export function latenciesOf({ transfers, disks }: LatencyParts): WorkerLatencies {
+  const seriesOf = ({ bounds, cells }: HistogramPart) => new HistogramSeries(bounds, cells);
+  return { transfers: mapValues(transfers, seriesOf), disks: mapValues(disks, seriesOf) };
+}
+
+function mapValues<Key extends string, From, To>(all: Record<Key, From>, map: (value: From) => To): Record<Key, To> {
+  return Object.fromEntries(Object.entries<From>(all).map(([key, value]) => [key, map(value)])) as Record<Key, To>;
 }

@@ -3,13 +3,8 @@ import type { FailedLogins } from '@rfs/protocol/users';
 import type { DiskBalancer } from '../disk-balancer/index.js';
 import type { AsyncDeleter } from '../reports/index.js';
 import type { ReplicaStore } from '../store/index.js';
-import type {
-  LocalReads,
-  PullWorker,
-  ReconstructionWorker,
-  RefusalListener,
-  TransferCounters,
-} from '../transfer/index.js';
+import type { RefusalListener, TransferCounters } from '../transfer/index.js';
+import type { PullQueue, ReconstructionQueue } from '../workers/index.js';
 
 /**
  * Publishes the space and the failures of the volumes.
@@ -102,7 +97,7 @@ export function publishMetrics(
   metrics: Metrics,
   store: () => ReplicaStore | null,
   counters: TransferCounters,
-  local: LocalReads,
+
   deletions: () => AsyncDeleter | undefined,
 ): void {
   metrics.measure('rfs_datanode_replicas', 'Finalized replicas.', () => store()?.finalizedCount ?? 0);
@@ -122,12 +117,12 @@ export function publishMetrics(
   metrics.measureTotal(
     'rfs_datanode_webhdfs_local_bytes_total',
     "Bytes that WebHDFS has read from this datanode's own replicas.",
-    () => local.localBytes,
+    () => counters.webLocalBytes,
   );
   metrics.measureTotal(
     'rfs_datanode_webhdfs_remote_bytes_total',
     'Bytes that WebHDFS has read from other datanodes.',
-    () => local.remoteBytes,
+    () => counters.webRemoteBytes,
   );
   metrics.measureTotal('rfs_datanode_written_bytes_total', 'Bytes of finalized replicas.', () => counters.bytesWritten);
   metrics.measureTotal('rfs_datanode_blocks_read_total', 'Reads served.', () => counters.blocksRead);
@@ -140,8 +135,8 @@ export function publishMetrics(
 }
 
 /** Publishes the counters of the work on block groups. */
-export function publishReconstructionMetrics(metrics: Metrics, worker: () => ReconstructionWorker | undefined): void {
-  const total = (name: string, help: string, counter: keyof ReconstructionWorker['counters']) =>
+export function publishReconstructionMetrics(metrics: Metrics, worker: () => ReconstructionQueue | undefined): void {
+  const total = (name: string, help: string, counter: keyof ReconstructionQueue['counters']) =>
     metrics.measureTotal(name, help, () => worker()?.counters[counter] ?? 0);
   metrics.measure(
     'rfs_datanode_reconstructions',
@@ -169,8 +164,8 @@ export function publishReconstructionMetrics(metrics: Metrics, worker: () => Rec
 }
 
 /** Publishes the counters of repairs, and of copies from several holders. */
-export function publishPullMetrics(metrics: Metrics, worker: () => PullWorker | undefined): void {
-  const total = (name: string, help: string, counter: keyof PullWorker['counters']) =>
+export function publishPullMetrics(metrics: Metrics, worker: () => PullQueue | undefined): void {
+  const total = (name: string, help: string, counter: keyof PullQueue['counters']) =>
     metrics.measureTotal(name, help, () => worker()?.counters[counter] ?? 0);
   total('rfs_datanode_repairs_total', 'Damaged or outdated replicas that were repaired.', 'repairs');
   total('rfs_datanode_pulled_copies_total', 'New replicas that were fetched from several holders.', 'copies');

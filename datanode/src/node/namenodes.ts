@@ -1,11 +1,11 @@
 import { formatAddress } from '@rfs/base/address';
 import { type Address, type Config, datanodeOptions as options } from '@rfs/base/config';
 import { ClientIdentity, type LivenessProbe, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
-import type { ReplicaCache } from '../cache/index.js';
-import { type BlockPoolService, type FailedDirectory, NamenodeActor } from '../reports/index.js';
-import type { TransferCounters } from '../transfer/index.js';
+
+import { type FailedDirectory, NamenodeActor } from '../reports/index.js';
 import { callingAddress, namenodeAddresses } from './addresses.js';
 import type { DatanodeBase } from './base.js';
+import type { DataLayer } from './data-layer.js';
 import { actorTimes } from './settings.js';
 import { resolveHost, unlistedNamenodes } from './unlisted.js';
 
@@ -30,12 +30,11 @@ export interface NamenodeConnections {
 /** Starts to report to all namenodes. */
 export function reportToNamenodes(
   { config, env, latencies }: DatanodeBase,
-  pool: BlockPoolService,
-  counters: TransferCounters,
-  cache: ReplicaCache,
+  data: DataLayer,
   failedDirectories: () => readonly FailedDirectory[],
 ): NamenodeConnections {
   const { clock, random, log, defer, user } = env;
+  const { namenodes: pool, counters, cache } = data;
   const dataHost = config.get(options.dataAddress).host;
   const times = config.live(actorTimes);
   const stallMs = config.get(options.rpcSilenceMs);
@@ -85,8 +84,8 @@ export function reportToNamenodes(
         transfers: counters.active,
         readBytes: counters.bytesRead,
         writtenBytes: counters.bytesWritten,
-        parity: counters.parity.message,
-        slowPeers: counters.peers.slow(clock.monotonicMs()),
+        parity: data.pool?.reconstructions.parity.message,
+        slowPeers: data.peers.slow(clock.monotonicMs()),
       }),
       cache,
       failedDirectories,

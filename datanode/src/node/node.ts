@@ -58,7 +58,7 @@ async function build(base: DatanodeBase): Promise<RunningDatanode> {
   };
   connections = await lifecycle.open(
     'namenodes',
-    () => reportToNamenodes(base, namenodes, counters, dataLayer.cache, disks.failedDirectories),
+    () => reportToNamenodes(base, dataLayer, disks.failedDirectories),
     (opened) => opened.stop(),
   );
   env.log.info('datanode serves', { uuid: datanodeUuid, data: data.port, ipc: ipc.port, http: http.port });

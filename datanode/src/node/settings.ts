@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { type Config, datanodeOptions as options } from '@rfs/base/config';
 import type { Random } from '@rfs/base/env';
 import { type ClientSettings, clientSettings } from '@rfs/client/settings';
@@ -7,17 +8,29 @@ import type { ActorTimes } from '../reports/index.js';
 import type { ScanSettings } from '../scanner/index.js';
 import {
   AvailableSpacePolicy,
+  type DiskTimeouts,
   RoundRobinPolicy,
   type VolumeChoosingPolicy,
   type VolumeLocation,
 } from '../store/index.js';
-import type {
-  AccessSettings,
-  Bandwidths,
-  ReconstructionSettings,
-  SlowPeerLimits,
-  TransferSettings,
-} from '../transfer/index.js';
+import type { AccessSettings, Bandwidths, SlowPeerLimits, TransferSettings } from '../transfer/index.js';
+
+import type { ReconstructionSettings } from '../workers/index.js';
+
+/** One worker moves about 1 GB/s, and less with encryption. So a fast disk needs several. */
+const WORKERS_PER_DISK = 4;
+const MAX_DEFAULT_WORKERS = 32;
+
+/** rfs.datanode.workers. By default one core is left for the main thread, and for the threads that call disks. */
+export function workerCount(config: Config, cores = availableParallelism()): number {
+  const forDisks = WORKERS_PER_DISK * config.get(options.dataDirs).length;
+  return config.get(options.workers) ?? Math.max(1, Math.min(cores - 1, forDisks, MAX_DEFAULT_WORKERS));
+}
+
+export function diskTimeouts(config: Config): DiskTimeouts {
+  // This must be shorter than the client's timeout. Otherwise the client would blame a neighbour in the pipeline.
+  return { stallMs: config.get(options.socketTimeoutMs) / 2, failureMs: config.get(options.diskTimeoutMs) };
+}
 
 export function transferSettings(config: Config): TransferSettings {
   return {

@@ -1,22 +1,21 @@
+import type { Socket } from 'node:net';
 import { type Config, datanodeOptions as options } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Logger } from '@rfs/base/log';
 import type { Metrics } from '@rfs/base/metrics';
-import { type DomainServer, listenOnDomainSocket } from '../transfer/index.js';
+import { listenOnDomainSocket, type ShortCircuitRegistry, type TransferCounters } from '../transfer/index.js';
 
 /**
- * Lets `server` serve dfs.domain.socket.path, if that is set and a feature uses it (DataNode.initDataXceiver). Throws
+ * Listens on dfs.domain.socket.path, if that is set and a feature uses it (DataNode.initDataXceiver). Throws
  * StartRefused when the path cannot be used.
  */
 export async function openShortCircuit(
   config: Config,
-  server: DomainServer,
+  accept: (socket: Socket) => void,
   dataPort: number,
-  metrics: Metrics,
   lifecycle: Lifecycle,
   log: Logger,
 ): Promise<void> {
-  publish(metrics, server);
   const path = config.get(options.domainSocketPath).replaceAll('_PORT', String(dataPort));
   if (path === '') return;
   if (!config.get(options.shortCircuitReads) && !config.get(options.domainSocketTraffic)) {
@@ -26,29 +25,30 @@ export async function openShortCircuit(
   }
   await lifecycle.open(
     'domain socket',
-    () => listenOnDomainSocket(path, (peer) => server.accept(peer)),
-    (listener) => {
-      listener.close();
-      return server.close();
-    },
+    () => listenOnDomainSocket(path, accept),
+    (listener) => listener.close(),
   );
 }
 
-function publish(metrics: Metrics, { counters, registry }: DomainServer): void {
+export function publishShortCircuitMetrics(
+  metrics: Metrics,
+  counters: TransferCounters,
+  registry: ShortCircuitRegistry,
+): void {
   metrics.measureTotal(
     'rfs_datanode_short_circuit_opens_total',
     'Replicas whose files were passed to a client on this machine.',
-    () => counters.passed,
+    () => counters.filesPassed,
   );
   metrics.measureTotal(
     'rfs_datanode_short_circuit_refused_total',
     'Requests for the files of a replica that were refused.',
-    () => counters.refused,
+    () => counters.filesRefused,
   );
   metrics.measureTotal(
     'rfs_datanode_short_circuit_dropped_total',
     'Connections to the UNIX domain socket that were closed because there were too many.',
-    () => counters.dropped,
+    () => counters.localDropped,
   );
   metrics.measure(
     'rfs_datanode_short_circuit_segments',

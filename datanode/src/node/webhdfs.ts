@@ -17,7 +17,7 @@ export function openWebHdfs(
   config: Config,
   { clock, random, log, tracer, credentials }: DatanodeEnv,
   lifecycle: Lifecycle,
-  localReplicas: LocalReads,
+  localReplicas: LocalReads | undefined,
   dataHost: string,
   service: Pick<BlockPoolService, 'namenodes'>,
 ): HttpPlugin {

@@ -12,7 +12,7 @@ import {
 } from '@rfs/protocol/messages';
 import type { ReplicaCache } from '../cache/index.js';
 import { type Block, blockText, settledState } from '../store/index.js';
-import { copyReplica, type PullWorker, type ReconstructionWorker, type TransferService } from '../transfer/index.js';
+import type { PoolService, PullQueue, ReconstructionQueue } from '../workers/index.js';
 import type { Commander } from './block-pool-service.js';
 import type { AsyncDeleter } from './deletions.js';
 
@@ -23,10 +23,10 @@ import type { AsyncDeleter } from './deletions.js';
 const MAX_COPIES = 64;
 
 export interface CommandOptions {
-  readonly service: TransferService;
+  readonly service: PoolService;
   readonly deletions: AsyncDeleter;
-  readonly reconstructions: ReconstructionWorker;
-  readonly pulls: PullWorker;
+  readonly reconstructions: ReconstructionQueue;
+  readonly pulls: PullQueue;
   readonly cache: ReplicaCache;
   readonly recover: (order: RecoveringBlockProto, commander: Commander) => Promise<void>;
   readonly log: Logger;
@@ -110,7 +110,7 @@ export class CommandProcessor {
     };
     const targets = command.targets[index]?.datanodes ?? [];
     if (targets.length === 0 || !this.canSend(block) || service.counters.copies >= MAX_COPIES) return;
-    service.counters.copies++;
+    service.counters.add('copies', 1);
     try {
       const order = {
         block,
@@ -120,12 +120,12 @@ export class CommandProcessor {
         stage: Stage.PIPELINE_SETUP_CREATE,
         clientName: '',
       };
-      await copyReplica(service, order);
+      await service.workers.run((worker) => worker.call('copy', order));
       log.debug('copied a replica', { block: blockText(block), to: targets[0]?.id.ipAddr });
     } catch (error) {
       log.warn('a replica could not be copied', { block: blockText(block), to: targets[0]?.id.ipAddr, error });
     } finally {
-      service.counters.copies--;
+      service.counters.add('copies', -1);
     }
   }
 

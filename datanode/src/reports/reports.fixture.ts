@@ -7,7 +7,7 @@ import { Metrics } from '@rfs/base/metrics';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
 import type { DatanodeCommandProto } from '@rfs/protocol/messages';
 import { declareLatencies } from '../node/latencies.js';
-import { nodeFiles, openStore, RoundRobinPolicy, StorageDirectories, type Volume } from '../store/index.js';
+import { jobsOn, nodeFiles, openStore, RoundRobinPolicy, StorageDirectories, type Volume } from '../store/index.js';
 import { BlockPoolService, type Commander } from './block-pool-service.js';
 import { FakeNamenode } from './fake-namenode.fixture.js';
 import { NamenodeActor } from './namenode-actor.js';
@@ -65,6 +65,7 @@ export class Fixture {
           files: nodeFiles,
           clock: this.clock,
           choice: new RoundRobinPolicy(),
+          runJob: jobsOn(nodeFiles),
           events: {
             receiving: (replica) => this.service.receiving(replica),
             received: (...event) => this.service.received(...event),

@@ -1,4 +1,3 @@
 export type { ScanCounters } from './counters.js';
 export { ScanPacer } from './pacer.js';
 export { Scanners, type ScanSettings } from './scanners.js';
-export { verifyReplica } from './verify.js';

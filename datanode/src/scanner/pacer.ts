@@ -6,7 +6,7 @@ const LONGEST_TIMER_MS = 2 ** 30;
 /** Controls when a scan continues. The scan can sleep, be woken and be stopped. Only one scan may wait at a time. */
 export class ScanPacer {
   private readonly clock: Clock;
-  private ended = false;
+  private readonly ended = new AbortController();
   private wake: (() => void) | null = null;
   private rouse: (() => void) | null = null;
 
@@ -15,20 +15,25 @@ export class ScanPacer {
   }
 
   get stopped(): boolean {
-    return this.ended;
+    return this.signal.aborted;
+  }
+
+  /** Is aborted when the scan must stop. */
+  get signal(): AbortSignal {
+    return this.ended.signal;
   }
 
   /** Resolves after `ms`, or when the scan must stop. */
   async sleep(ms: number): Promise<void> {
     const untilMs = this.clock.monotonicMs() + ms;
-    for (let leftMs = ms; leftMs > 0 && !this.ended; leftMs = untilMs - this.clock.monotonicMs()) {
+    for (let leftMs = ms; leftMs > 0 && !this.stopped; leftMs = untilMs - this.clock.monotonicMs()) {
       await this.timer(Math.min(leftMs, LONGEST_TIMER_MS));
     }
   }
 
   /** Resolves after `ms`, when the scan is nudged, or when it must stop. */
   async rest(ms: number): Promise<void> {
-    if (this.ended || ms <= 0) return;
+    if (this.stopped || ms <= 0) return;
     this.rouse = () => this.wake?.();
     await this.timer(Math.min(ms, LONGEST_TIMER_MS));
     this.rouse = null;
@@ -40,7 +45,7 @@ export class ScanPacer {
   }
 
   stop(): void {
-    this.ended = true;
+    this.ended.abort(new Error('the datanode stops'));
     this.wake?.();
   }
 

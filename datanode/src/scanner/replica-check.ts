@@ -5,16 +5,16 @@ import {
   type Block,
   blockText,
   isMediaError,
-  openForRead,
-  type ReadableReplica,
+  type Pace,
   type ReplicaStore,
   type ReplicaView,
   recordDigest,
+  spend,
   subdirOf,
+  type Verdict,
   type Volume,
 } from '../store/index.js';
 import type { ScanCounters } from './counters.js';
-import { type Verdict, verifyReplica } from './verify.js';
 
 /** The cost of opening two files, as bytes that the disk reads. Otherwise many small replicas would cost nothing. */
 const OPEN_COST_BYTES = 8192;
@@ -45,14 +45,9 @@ export class ReplicaCheck {
 
   /**
    * Reads a finalized replica on the volume, if the volume has one of this block.
-   * @param spend called before each read with the cost for the disk; false ends the check
    * @returns null unless the whole replica was read and is good
    */
-  async check(
-    blockId: BlockId,
-    volume: Volume,
-    spend: (bytes: number) => Promise<boolean>,
-  ): Promise<VerifiedReplica | null> {
+  async check(blockId: BlockId, volume: Volume, pace: Pace): Promise<VerifiedReplica | null> {
     const { store, counters } = this.options;
     const view = store.view(blockId);
     // Replicas that are not in memory are handled by the directory scanner.
@@ -62,12 +57,15 @@ export class ReplicaCheck {
     const recorded = await volume.catalog.find(subdirOf(blockId), blockId, generationStamp);
     let verdict: Verdict;
     try {
-      verdict = await this.verify(block, view, recorded, spend);
+      await spend(pace, OPEN_COST_BYTES);
+      const paths = store.pathsAt(volume, blockId, generationStamp);
+      verdict = await store.runJob('verify', { paths, lengthBytes, recorded }, pace);
     } catch (error) {
-      if (this.isUnchanged(view)) await this.couldNotRead(block, volume, error as NodeJS.ErrnoException);
+      if (!pace.signal?.aborted && this.isUnchanged(view))
+        await this.couldNotRead(block, volume, error as NodeJS.ErrnoException);
       return null;
     }
-    if (verdict.kind === 'stopped' || !this.isUnchanged(view)) return null;
+    if (!this.isUnchanged(view)) return null;
     if (verdict.kind === 'damaged') {
       this.report(block, volume, verdict.detail);
       return null;
@@ -77,24 +75,6 @@ export class ReplicaCheck {
     const { digest } = verdict;
     if (recorded === null) await this.record(view, digest);
     return this.isUnchanged(view) ? { block, volume, digest } : null;
-  }
-
-  private async verify(
-    block: Block,
-    view: ReplicaView,
-    recorded: Uint8Array | null,
-    spend: (bytes: number) => Promise<boolean>,
-  ): Promise<Verdict> {
-    const replica: ReadableReplica = await openForRead(this.options.store, block, 0, true);
-    try {
-      if (replica.view.state !== 'FINALIZED' || replica.view.generationStamp !== view.generationStamp) {
-        return { kind: 'stopped' };
-      }
-      if (!(await spend(OPEN_COST_BYTES))) return { kind: 'stopped' };
-      return await verifyReplica(replica, recorded, spend);
-    } finally {
-      await replica.close();
-    }
   }
 
   private async record(view: ReplicaView, digest: Uint8Array): Promise<void> {

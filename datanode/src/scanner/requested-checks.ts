@@ -19,21 +19,21 @@ export class RequestedChecks {
   private readonly options: RequestedChecksOptions;
   private readonly waiting = new Set<BlockId>();
   private running: Promise<void> | null = null;
-  private stopped = false;
+  private readonly stopped = new AbortController();
 
   constructor(options: RequestedChecksOptions) {
     this.options = options;
   }
 
   add(blockId: BlockId): void {
-    if (this.stopped || this.waiting.size >= WAITING_LIMIT) return;
+    if (this.stopped.signal.aborted || this.waiting.size >= WAITING_LIMIT) return;
     this.waiting.add(blockId);
     this.running ??= this.work();
   }
 
   /** Resolves when no read is running any more. */
   async stop(): Promise<void> {
-    this.stopped = true;
+    this.stopped.abort();
     this.waiting.clear();
     await this.running;
   }
@@ -45,7 +45,7 @@ export class RequestedChecks {
       const volume = store.view(blockId)?.volume;
       if (volume === undefined || volume.failure !== null) continue;
       try {
-        const replica = await check.check(blockId, volume, () => Promise.resolve(!this.stopped));
+        const replica = await check.check(blockId, volume, { signal: this.stopped.signal });
         if (replica !== null) sound(replica);
       } catch (error) {
         store.diskError(volume, error as Error);

@@ -2,7 +2,7 @@ import type { Clock } from '@rfs/base/env';
 import { Throttle } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
-import type { Block, ReplicaStore, Volume } from '../store/index.js';
+import type { Block, Pace, ReplicaStore, Volume } from '../store/index.js';
 import type { ScanCounters } from './counters.js';
 import { type Cursor, newCursor, readCursor, writeCursor } from './cursor.js';
 import { ScanPacer } from './pacer.js';
@@ -41,7 +41,7 @@ export interface VolumeScannerOptions {
 export class VolumeScanner {
   private readonly options: VolumeScannerOptions;
   private readonly pacer: ScanPacer;
-  private readonly throttle: Throttle;
+  private readonly pace: Pace;
   private readonly suspects = new SuspectBlocks();
   private readonly justRead = new RecentReads();
   private readonly cursorPath: string;
@@ -54,7 +54,7 @@ export class VolumeScanner {
     const { clock, settings, volume, store } = options;
     this.options = options;
     this.pacer = new ScanPacer(clock);
-    this.throttle = new Throttle(clock, settings.bytesPerSecond);
+    this.pace = { throttle: new Throttle(clock, settings.bytesPerSecond), signal: this.pacer.signal };
     this.cursorPath = `${volume.directories.pool}/scanner.cursor`;
     this.cursor = newCursor(clock.nowMs());
     this.walk = new VolumeWalk(store.files, volume, this.cursor);
@@ -109,10 +109,10 @@ export class VolumeScanner {
   /** Checks one replica. Returns how long to rest after it. */
   private async step(): Promise<number> {
     const { clock, settings, counters, log, volume, check } = this.options;
-    const spend = (bytes: number) => this.spend(bytes);
+    const { pace } = this;
     const suspect = this.suspects.take();
     if (suspect !== null) {
-      await check.check(suspect, volume, spend);
+      await check.check(suspect, volume, pace);
       return 0;
     }
     const { cursor } = this;
@@ -125,7 +125,7 @@ export class VolumeScanner {
     }
     const read = this.justRead.take((blockId) => this.walk.passed(blockId));
     if (read !== null) {
-      await check.check(read, volume, spend);
+      await check.check(read, volume, pace);
       return 0;
     }
     const next = await this.walk.next();
@@ -142,14 +142,9 @@ export class VolumeScanner {
       await this.save();
       return 0;
     }
-    if (!this.justRead.wasTaken(next)) await check.check(next, volume, spend);
+    if (!this.justRead.wasTaken(next)) await check.check(next, volume, pace);
     if (clock.monotonicMs() - this.savedMs >= settings.cursorSaveMs) await this.save();
     return 0;
-  }
-
-  private async spend(bytes: number): Promise<boolean> {
-    await this.pacer.sleep(this.throttle.take(bytes));
-    return !this.pacer.stopped;
   }
 
   private async save(): Promise<void> {

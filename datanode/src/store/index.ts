@@ -1,24 +1,15 @@
 export { type Block, blockText } from './block.js';
-export { type ReadContent, writeCompressed } from './compress-dedup/compressed-file.js';
-export {
-  type DataFile,
-  inspectData,
-  PIECE_BYTES,
-  readerOf,
-  withContent,
-  withFile,
-  writePlain,
-} from './compress-dedup/data-file.js';
+export { type DataFile, inspectData, withFile } from './compress-dedup/data-file.js';
 export { countData, replaceData } from './compress-dedup/replace-data.js';
 export type { CatalogRecord } from './content/catalog.js';
 export { checksumsOf, findBadChunk } from './content/chunk-checksums.js';
-export { DigestWorker } from './content/digest-worker.js';
+export { DigestQueue } from './content/digest-queue.js';
 export { readBytes } from './content/integrity.js';
 export { dropDuplicate, invalidate } from './deleting/deletion.js';
 export { restoreTrash } from './deleting/restore.js';
 export { TrashEmptier } from './deleting/trash-emptier.js';
 export { isFileError, isMediaError } from './disk/disk-errors.js';
-export type { DiskTimeouts } from './disk/disk-queue.js';
+export type { DiskTimeouts, SharedDisk } from './disk/disk-queue.js';
 export type { BlockFile, FileSystem } from './disk/files.js';
 export { BACKGROUND } from './disk/files.js';
 export {
@@ -37,19 +28,25 @@ export {
   checksumsLength,
   META_HEADER_BYTES,
 } from './disk/meta-header.js';
-export { nodeFiles } from './disk/node-files.js';
+export { borrowedFile, nodeFiles } from './disk/node-files.js';
 export { type DiskLatencies, QueuedFiles } from './disk/queued-files.js';
+export { type JobName, jobsOn, type RunJob } from './jobs/jobs.js';
+export { type Pace, spend } from './jobs/pace.js';
+export { CorruptReplica, type Verdict } from './jobs/verify.js';
 export { OpenReplica, type ReplicaOwner, type ReplicaState, settledState } from './open-replica.js';
 export { openStore } from './open-store.js';
 export { isPinned, isShared, pinReplica } from './pinning.js';
-export { closeFiles, openFiles } from './replica-files.js';
+export { maxKeptReplicas, ReplicaFileCache } from './replica-file-cache.js';
+export { closeFiles } from './replica-files.js';
+export { locate, type PortableView, portable, type ReadRequest, type ReplicaLocation } from './replica-location.js';
 export type { FoundReplica } from './replica-map.js';
 export {
   type LastChunk,
-  openForRead,
   type ReadableReplica,
+  ReplicaReaders,
 } from './replica-reader.js';
 export type { ReplicaEvents, ReplicaStore, ReplicaView } from './replica-store.js';
+export { ReplicaVersions } from './replica-versions.js';
 export { replicasOf } from './scan.js';
 export { changeVolumes, type VolumeChanges } from './volumes/change-volumes.js';
 export { copyChecksums, moveToVolume, settleMove, type VolumeMove } from './volumes/move-volume.js';
@@ -64,3 +61,4 @@ export { syncFile } from './writing/hard-links.js';
 export { createRepair, finalizeRepair } from './writing/repairing.js';
 export type { OpenForWrite, ReplicaWriteClient } from './writing/replica-user.js';
 export { ReplicaWriter, type WriteListener } from './writing/replica-writer.js';
+export { WriteProgress } from './writing/write-progress.js';

@@ -9,7 +9,7 @@ const WRITER = { stop: () => Promise.resolve() };
 
 /** With the generation stamp 1001 and 10 bytes. */
 function replicaIn(state: OpenReplica['state']): OpenReplica {
-  const volume = { storageId: 'DS-1', claimedBytes: 0, plainBytes: 0 } as Volume;
+  const volume = { storageId: 'DS-1', claimedBytes: 0, plainBytes: 0, written: new Set() } as Volume;
   const replica = new OpenReplica(7 as BlockId, 1001 as GenerationStamp, volume, state);
   replica.setLength(10);
   return replica;
@@ -35,6 +35,6 @@ test('stamps and recovery ids only grow, and a second recovery keeps the state b
 });
 
 test('no byte is written or acknowledged before it was received', () => {
-  assert.throws(() => replicaIn('RBW').advance(11), AssertionFailure);
-  assert.throws(() => replicaIn('RBW').acknowledge(11), AssertionFailure);
+  assert.throws(() => replicaIn('RBW').progress.advance(11), AssertionFailure);
+  assert.throws(() => replicaIn('RBW').progress.acknowledge(11), AssertionFailure);
 });

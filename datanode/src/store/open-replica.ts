@@ -1,11 +1,12 @@
-import { AssertionFailure, assert } from '@rfs/base/assert';
+import { assert } from '@rfs/base/assert';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { idToText } from '@rfs/base/ids';
 import type { ReplicaPaths } from './disk/layout.js';
 import { blockFileName, metaFileName } from './disk/layout.js';
-import type { ChecksumFormat } from './disk/meta-header.js';
+
 import { spaceOf } from './disk/space.js';
 import type { Volume } from './volumes/volume.js';
+import { WriteProgress } from './writing/write-progress.js';
 
 /** A user chooses the block size, so without this limit a few idle writers could reserve a whole disk. */
 const MAX_RESERVED_BYTES = 512 * 1024 * 1024;
@@ -27,7 +28,6 @@ export interface ReplicaOwner {
  * - The transitions are TEMPORARY → RBW; RBW, RWR or FINALIZED → RUR; and TEMPORARY, RBW or RUR → FINALIZED.
  * - Only RBW and TEMPORARY have a writer.
  * - The generation stamp and the recovery id only grow.
- * - No byte is on disk or acknowledged before it was received.
  */
 export class OpenReplica {
   readonly blockId: BlockId;
@@ -41,17 +41,12 @@ export class OpenReplica {
   /** Space on the volume that is reserved for data to come. */
   claimedBytes = 0;
   owner: ReplicaOwner | null = null;
-  format: ChecksumFormat | null = null;
+
   /** False after a power loss: the end of the acknowledged data may be missing. */
   hasAllAcked = true;
-  /** Bytes received from the network. Never less than `onDiskBytes`. */
-  receivedBytes = 0;
-  /** Bytes that are in the page cache, together with their checksums. */
-  onDiskBytes = 0;
-  /** Bytes that the whole pipeline has. Readers may see them. */
-  ackedBytes = 0;
-  /** Callers that wait for more data on disk. */
-  private readonly waiters: { untilBytes: number; resume: () => void }[] = [];
+  readonly progress = new WriteProgress();
+  /** The length that the volume's space was last counted for. */
+  private countedBytes = 0;
 
   constructor(
     blockId: BlockId,
@@ -63,6 +58,18 @@ export class OpenReplica {
     this.generationStamp = generationStamp;
     this.volume = volume;
     this.state = state;
+  }
+
+  get receivedBytes(): number {
+    return this.progress.receivedBytes;
+  }
+
+  get onDiskBytes(): number {
+    return this.progress.onDiskBytes;
+  }
+
+  get ackedBytes(): number {
+    return this.progress.ackedBytes;
   }
 
   /** The state of the content. During a recovery this is the state before it. */
@@ -98,6 +105,7 @@ export class OpenReplica {
   convertToRbw(): void {
     assert(this.state === 'TEMPORARY', `${this} is converted to RBW, but is no copy`);
     this.state = 'RBW';
+    this.countSpace();
     this.setLength(this.onDiskBytes);
   }
 
@@ -119,19 +127,12 @@ export class OpenReplica {
     this.generationStamp = generationStamp;
   }
 
-  /** The whole pipeline has everything below `endBytes`. */
-  acknowledge(endBytes: number): void {
-    if (endBytes <= this.ackedBytes) return;
-    // Runs for each packet, so the message is only made when it is needed.
-    if (endBytes > this.receivedBytes) throw new AssertionFailure(`${this} has ${endBytes} bytes acknowledged`);
-    this.ackedBytes = endBytes;
-  }
-
   /** Makes `owner` the writer, for up to about `expectedBytes` in total. Reserves space for the missing bytes. */
   take(owner: ReplicaOwner, expectedBytes: number): void {
     assert(this.state === 'RBW' || this.state === 'TEMPORARY', `${this} gets a writer`);
     this.leave();
     this.owner = owner;
+    this.volume.written.add(this);
     this.reserve(expectedBytes);
   }
 
@@ -149,14 +150,17 @@ export class OpenReplica {
 
   /** Removes the writer and the reserved space, because the next writer may never come (HDFS-8072). */
   leave(): void {
+    this.countSpace();
+    this.volume.written.delete(this);
     this.claim(-this.claimedBytes);
     this.owner = null;
   }
 
-  /** The files were truncated. Everything that is left counts as acknowledged. */
-  cut(lengthBytes: number): void {
-    this.volume.plainBytes += spaceOf(lengthBytes) - spaceOf(this.onDiskBytes);
-    this.setLength(lengthBytes);
+  /** The files were truncated. By default, everything that is left counts as acknowledged. */
+  cut(lengthBytes: number, ackedBytes = lengthBytes): void {
+    this.volume.plainBytes += spaceOf(lengthBytes) - spaceOf(this.countedBytes);
+    this.countedBytes = lengthBytes;
+    this.progress.reset(lengthBytes, ackedBytes);
   }
 
   /**
@@ -164,9 +168,8 @@ export class OpenReplica {
    * starts.
    */
   setLength(lengthBytes: number): void {
-    this.receivedBytes = lengthBytes;
-    this.onDiskBytes = lengthBytes;
-    this.ackedBytes = lengthBytes;
+    this.countedBytes = lengthBytes;
+    this.progress.reset(lengthBytes, lengthBytes);
   }
 
   private claim(bytes: number): void {
@@ -180,25 +183,12 @@ export class OpenReplica {
     else claimedByUser.set(user, sum);
   }
 
-  /** More data of the replica is on disk. */
-  advance(onDiskBytes: number): void {
-    if (onDiskBytes > this.receivedBytes) throw new AssertionFailure(`${this} has ${onDiskBytes} bytes written`);
-    this.claim(-Math.min(this.claimedBytes, onDiskBytes - this.onDiskBytes));
-    this.volume.plainBytes += spaceOf(onDiskBytes) - spaceOf(this.onDiskBytes);
-    this.onDiskBytes = onDiskBytes;
-    for (let i = this.waiters.length - 1; i >= 0; i--) {
-      if (this.waiters[i]!.untilBytes <= onDiskBytes) this.waiters.splice(i, 1)[0]!.resume();
-    }
-  }
-
-  /** Calls `resume` when `untilBytes` bytes are on disk. The returned function cancels this. */
-  whenOnDisk(untilBytes: number, resume: () => void): () => void {
-    const waiter = { untilBytes, resume };
-    this.waiters.push(waiter);
-    return () => {
-      const at = this.waiters.indexOf(waiter);
-      if (at >= 0) this.waiters.splice(at, 1);
-    };
+  /** Turns reserved space into used space, for the data that the writer has written since the last call. */
+  countSpace(): void {
+    const { onDiskBytes, countedBytes } = this;
+    this.claim(-Math.min(this.claimedBytes, onDiskBytes - countedBytes));
+    this.volume.plainBytes += spaceOf(onDiskBytes) - spaceOf(countedBytes);
+    this.countedBytes = onDiskBytes;
   }
 
   async paths(generationStamp: GenerationStamp = this.generationStamp): Promise<ReplicaPaths> {

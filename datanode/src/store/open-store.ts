@@ -6,22 +6,13 @@ import { type ScanSink, scanVolume } from './scan.js';
 import type { NamespaceIdentity, StorageDirectories } from './volumes/storage-directories.js';
 import type { Volume } from './volumes/volume.js';
 
-/** At most this many replicas stay open for readers, so that they use little memory. */
-const MAX_KEPT = 4096;
-/** The limit of descriptors in systems that do not tell theirs. */
-const USUAL_DESCRIPTORS = 1024;
-/** One in this many descriptors may be used for a kept replica, which needs two. All others are for clients and writers. */
-const DESCRIPTORS_PER_KEPT = 16;
-
 /** Opens the replicas in `directories` for a namespace: formats, checks and scans the directories. */
 export async function openStore(
   directories: StorageDirectories,
   namespace: NamespaceIdentity,
-  options: Omit<StoreOptions, 'poolId' | 'keptReplicas'>,
+  options: Omit<StoreOptions, 'poolId'>,
 ): Promise<ReplicaStore> {
-  const descriptors = (await options.files.descriptorLimit()) ?? USUAL_DESCRIPTORS;
-  const keptReplicas = Math.min(MAX_KEPT, Math.floor(descriptors / DESCRIPTORS_PER_KEPT));
-  const store = new ReplicaStore({ ...options, poolId: namespace.blockPoolId, keptReplicas });
+  const store = new ReplicaStore({ ...options, poolId: namespace.blockPoolId });
   const { volumes, failures } = await directories.attach(namespace, (volume, record) => store.holds(volume, record));
   store.volumes = volumes;
   await load(store, new Map(failures));

@@ -6,10 +6,13 @@ import { checksumsOf } from './content/chunk-checksums.js';
 import { readBytes } from './content/integrity.js';
 import { invalidate } from './deleting/deletion.js';
 import { nodeFiles } from './disk/node-files.js';
-import { ReplicaFileCache, type ReplicaFiles } from './replica-files.js';
-import { openForRead, type ReadableReplica } from './replica-reader.js';
+import { ReplicaFileCache } from './replica-file-cache.js';
+import type { ReplicaFiles } from './replica-files.js';
+import type { ReplicaLocation } from './replica-location.js';
+import type { ReadableReplica } from './replica-reader.js';
 import type { ReplicaStore } from './replica-store.js';
-import { block, bytes, Fixture, FORMAT, stamp, stored, TARGET, Writer } from './store.fixture.js';
+import { ReplicaVersions } from './replica-versions.js';
+import { block, bytes, Fixture, FORMAT, openForRead, stamp, stored, TARGET, Writer } from './store.fixture.js';
 import { moveToVolume } from './volumes/move-volume.js';
 import { append, recoverClose } from './writing/append-and-pipeline-recovery.js';
 import { initReplicaRecovery, updateReplicaUnderRecovery } from './writing/block-recovery.js';
@@ -91,17 +94,15 @@ const changes: Readonly<Record<string, [change: (store: ReplicaStore) => Promise
     OTHER,
   ],
   'moved to another volume': [
-    async (store) => {
-      const replica = await openForRead(store, block(ID), 0);
-      const { storageId } = store.volumes.find((volume) => volume !== replica.view.volume)!;
-      await moveToVolume(store, replica, DATA.length, {
+    (store) => {
+      const { storageId } = store.volumes.find((volume) => volume !== store.view(ID)!.volume)!;
+      return moveToVolume(store, block(ID, 1001, DATA.length), {
         storageType: 'DISK',
         storageId,
         deleteHint: '',
-        fill: async (position, data) => void data.set(DATA.subarray(position, position + data.length)),
-        throttle: () => Promise.resolve(),
+        pace: {},
+        unreadable: () => assert.fail('it is good'),
       });
-      await replica.close();
     },
     DATA,
   ],
@@ -124,9 +125,10 @@ for (const [name, [change, after]] of Object.entries(changes)) {
       [false, false],
     );
     await change(store);
-    while (!first.every(({ isClosed }) => isClosed)) await new Promise(setImmediate);
     if (after === null) await assert.rejects(read(store), /Replica not found/);
     else assert.deepEqual(await read(store), after);
+    (store.clock as VirtualClock).advance(1000);
+    while (!first.every(({ isClosed }) => isClosed)) await new Promise(setImmediate);
     await fixture.end();
     while (!opened.every(({ isClosed }) => isClosed)) await new Promise(setImmediate);
   });
@@ -142,9 +144,12 @@ test('a reader can finish after the replica was deleted, and its files are close
   assert.deepEqual(await dataOf(replica), DATA);
   assert.ok(opened.every(({ isClosed }) => !isClosed));
   await replica.close();
+  (store.clock as VirtualClock).advance(1000);
   while (!opened.every(({ isClosed }) => isClosed)) await new Promise(setImmediate);
   await fixture.end();
 });
+
+const locationOf = (blockId: number) => ({ view: { blockId }, version: 0 }) as ReplicaLocation;
 
 /** Files that only count how often they are closed. */
 function fakeFiles(closed: string[], name: string): ReplicaFiles {
@@ -154,18 +159,18 @@ function fakeFiles(closed: string[], name: string): ReplicaFiles {
 
 test('files that nobody reads are closed after a while, and before others when there are too many', async () => {
   const clock = new VirtualClock();
-  const kept = new ReplicaFileCache(clock, 2);
+  const kept = new ReplicaFileCache(clock, new ReplicaVersions(), 2);
   const closed: string[] = [];
   const use = async (id: number): Promise<void> => {
-    const shared = kept.acquire(id as BlockId, async () => fakeFiles(closed, String(id)));
+    const shared = kept.acquire(locationOf(id), async () => fakeFiles(closed, String(id)));
     await shared.opened;
     kept.release(shared);
   };
   for (const id of [1, 2, 1, 3]) await use(id);
   assert.deepEqual([closed, kept.size], [['2'], 2]);
-  clock.advance(15_000);
+  clock.advance(5000);
   await use(1);
-  clock.advance(10_000);
+  clock.advance(7000);
   await new Promise(setImmediate);
   assert.deepEqual(closed, ['2', '3']);
   clock.advance(10_000);
@@ -174,12 +179,12 @@ test('files that nobody reads are closed after a while, and before others when t
 });
 
 test('files that could not be opened are opened again for the next reader', async () => {
-  const kept = new ReplicaFileCache(new VirtualClock(), 2);
-  const first = kept.acquire(ID, () => Promise.reject(new Error('no such file')));
+  const kept = new ReplicaFileCache(new VirtualClock(), new ReplicaVersions(), 2);
+  const first = kept.acquire(locationOf(ID), () => Promise.reject(new Error('no such file')));
   await assert.rejects(first.opened, /no such file/);
   kept.release(first);
   const closed: string[] = [];
-  const second = kept.acquire(ID, async () => fakeFiles(closed, 'data'));
+  const second = kept.acquire(locationOf(ID), async () => fakeFiles(closed, 'data'));
   assert.equal((await second.opened).format, FORMAT);
   kept.release(second);
   kept.close();

@@ -1,16 +1,13 @@
+import type { BlockId } from '@rfs/base/ids';
 import type { Block } from './block.js';
-import { blockText } from './block.js';
 import { readLastChunk } from './content/tail.js';
-import type { OpenReplica } from './open-replica.js';
-import { refusal } from './refusal.js';
-import { closeFiles, openFiles, type ReplicaFiles, type SharedFiles } from './replica-files.js';
-import type { ReplicaStore, ReplicaView } from './replica-store.js';
+import type { FileSystem } from './disk/files.js';
+import type { ReplicaFileCache } from './replica-file-cache.js';
+import { closeFiles, openFiles, type ReplicaFiles } from './replica-files.js';
+import type { PortableView, ReadRequest, ReplicaLocation } from './replica-location.js';
 
-/**
- * How long a reader waits for bytes that the pipeline has but that are not on this disk yet
- * (BlockSender.waitForMinLength).
- */
-const WAIT_FOR_BYTES_MS = 3000;
+/** The files may move to another directory, or get another name, between the answer of the main thread and their opening. */
+const MAX_ATTEMPTS = 3;
 
 export interface LastChunk {
   readonly bytes: Uint8Array;
@@ -24,123 +21,89 @@ export interface ReadableReplica extends ReplicaFiles {
    * is damaged.
    */
   lastChunk(endBytes: number): Promise<LastChunk | null>;
-  readonly store: ReplicaStore;
-  readonly view: ReplicaView;
+  readonly view: PortableView;
   /**
    * How many bytes readers may see as long as nobody recovers the block. A recovery may cut off and rewrite the bytes
    * after these.
    */
   readonly steadyBytes: number;
   readonly endBytes: number;
+
   /** Must be called at the end. Nobody may use the files through this object after it. */
   close(): Promise<void>;
 }
 
-/**
- * Opens the replica of a block for reading. A replica that is newer than the block is accepted too (BlockSender's
- * constructor).
- * @param untilBytes how many bytes must be on disk; if there are fewer, this waits for them
- * @param afresh true to open the files that the disk has now, even if an earlier reader's are still open
- */
-export async function openForRead(
-  store: ReplicaStore,
-  block: Block,
-  untilBytes: number,
-  afresh = false,
-): Promise<ReadableReplica> {
-  const replica = store.openReplica(block.blockId);
-  if (replica?.state === 'RBW' && replica.onDiskBytes < untilBytes) await waitForBytes(store, replica, untilBytes);
-  try {
-    return await openNow(store, block, afresh);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-    // The replica's files may just have been moved to another directory or renamed.
-    return await store.serialized(block.blockId, () => openNow(store, block, afresh));
-  }
+/** What readers need of the main thread. */
+export interface ReplicaLocator {
+  readonly poolId: string;
+  locate(request: ReadRequest): Promise<ReplicaLocation>;
+  /** Runs `action` while no other operation on the block runs. */
+  serialized<T>(blockId: BlockId, action: () => Promise<T>): Promise<T>;
 }
 
-async function openNow(store: ReplicaStore, block: Block, afresh: boolean): Promise<ReadableReplica> {
-  const view = store.viewInPool(block);
-  if (view === null) throw refusal('ReplicaNotFoundException', `Replica not found for ${blockText(block)}`);
-  if (view.generationStamp < block.generationStamp) {
-    throw refusal(
-      'IOException',
-      `Replica gen stamp < block genstamp, block=${blockText(block)}, replica stamp=${view.generationStamp}`,
-    );
-  }
-  const steadyBytes = view.visibleBytes;
-  if (steadyBytes === undefined) {
-    throw refusal('IOException', `Replica is not readable, block=${blockText(block)}, replica state=${view.state}`);
-  }
-  const { blockId, volume, generationStamp } = view;
-  const open = store.openReplica(blockId);
-  if (open !== undefined) {
-    const files = await openFiles(store.files, await open.paths(), open.contentState === 'FINALIZED' ? steadyBytes : 0);
-    return new OpenedReplica(store, view, steadyBytes, files, null);
-  }
-  const openFinalized = () => openFiles(store.files, store.pathsAt(volume, blockId, generationStamp), steadyBytes);
-  if (afresh) return new OpenedReplica(store, view, steadyBytes, await openFinalized(), null);
-  const shared = store.fileCache.acquire(blockId, openFinalized);
-  try {
-    return new OpenedReplica(store, view, steadyBytes, await shared.opened, shared);
-  } catch (error) {
-    store.fileCache.release(shared);
-    throw error;
-  }
-}
+/** Opens replicas for the readers on one worker. */
+export class ReplicaReaders {
+  private readonly files: FileSystem;
+  private readonly cache: ReplicaFileCache;
+  private readonly locator: ReplicaLocator;
 
-class OpenedReplica implements ReadableReplica {
-  readonly store: ReplicaStore;
-  readonly view: ReplicaView;
-  readonly steadyBytes: number;
-  readonly data: ReplicaFiles['data'];
-  readonly meta: ReplicaFiles['meta'];
-  readonly format: ReplicaFiles['format'];
-  private readonly shared: SharedFiles | null;
-
-  /** @param shared null when no other reader may use the files */
-  constructor(
-    store: ReplicaStore,
-    view: ReplicaView,
-    steadyBytes: number,
-    files: ReplicaFiles,
-    shared: SharedFiles | null,
-  ) {
-    this.store = store;
-    this.view = view;
-    this.steadyBytes = steadyBytes;
-    this.data = files.data;
-    this.meta = files.meta;
-    this.format = files.format;
-    this.shared = shared;
+  constructor(files: FileSystem, cache: ReplicaFileCache, locator: ReplicaLocator) {
+    this.files = files;
+    this.cache = cache;
+    this.locator = locator;
   }
 
-  get endBytes(): number {
-    return this.view.onDiskBytes;
+  /** True when the replica can be read without a question to the main thread. */
+  isKept(block: Block): boolean {
+    return this.keptLocation(block) !== undefined;
   }
 
-  lastChunk(endBytes: number): Promise<LastChunk | null> {
-    const { data, meta, format } = this;
-    if (meta === null) return Promise.resolve(null);
-    return this.store.serialized(this.view.blockId, () => readLastChunk(data, meta, format, endBytes));
+  /**
+   * Opens the replica of a block. Throws like `readableView`, and the disk's error.
+   * @param untilBytes how many bytes must be on disk; if there are fewer, this waits for them
+   * @param afresh true to open the files that the disk has now, even if an earlier reader's are still open
+   */
+  async open(block: Block, untilBytes: number, afresh = false): Promise<ReadableReplica> {
+    for (let attempt = 1; ; attempt++) {
+      const kept = afresh ? undefined : this.keptLocation(block);
+      const location = kept ?? (await this.locator.locate({ block, untilBytes, settled: attempt > 1 }));
+      try {
+        return await this.openAt(location, afresh);
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code !== 'ENOENT' || attempt === MAX_ATTEMPTS) throw error;
+      }
+    }
   }
 
-  async close(): Promise<void> {
-    if (this.shared === null) await closeFiles(this);
-    else this.store.fileCache.release(this.shared);
+  private keptLocation({ poolId, blockId, generationStamp }: Block): ReplicaLocation | undefined {
+    const location = poolId === this.locator.poolId ? this.cache.locationOf(blockId) : undefined;
+    return location !== undefined && location.view.generationStamp >= generationStamp ? location : undefined;
   }
-}
 
-/** Resolves when the bytes are there or the time is over. The caller checks how many there are. */
-function waitForBytes(store: ReplicaStore, replica: OpenReplica, untilBytes: number): Promise<void> {
-  const { clock } = store;
-  return new Promise((resolve) => {
-    const end = (): void => {
-      timer.cancel();
-      withdraw();
-      resolve();
+  private async openAt(location: ReplicaLocation, afresh: boolean): Promise<ReadableReplica> {
+    const { cache, locator } = this;
+    const { view } = location;
+    const open = () => openFiles(this.files, location.paths, location.finalizedBytes);
+    const shared = afresh || location.version === null ? null : cache.acquire(location, open);
+    let files: ReplicaFiles;
+    try {
+      files = await (shared?.opened ?? open());
+    } catch (error) {
+      if (shared !== null) cache.release(shared);
+      throw error;
+    }
+    const { data, meta, format } = files;
+    return {
+      data,
+      meta,
+      format,
+      view,
+
+      steadyBytes: view.visibleBytes!,
+      endBytes: view.onDiskBytes,
+      lastChunk: async (endBytes) =>
+        meta && locator.serialized(view.blockId, () => readLastChunk(data, meta, format, endBytes)),
+      close: async () => (shared === null ? closeFiles(files) : cache.release(shared)),
     };
-    const withdraw = replica.whenOnDisk(untilBytes, end);
-    const timer = clock.setTimer(WAIT_FOR_BYTES_MS, end);
-  });
+  }
 }

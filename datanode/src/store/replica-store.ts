@@ -10,10 +10,11 @@ import type { FileSystem } from './disk/files.js';
 import type { ReplicaPaths } from './disk/layout.js';
 import { subdirOf } from './disk/layout.js';
 import { spaceOf } from './disk/space.js';
+import type { RunJob } from './jobs/jobs.js';
 import { OpenReplica, type ReplicaState, replicaPaths } from './open-replica.js';
 import { refusal } from './refusal.js';
-import { ReplicaFileCache } from './replica-files.js';
 import { type FoundReplica, ReplicaMap } from './replica-map.js';
+import { ReplicaVersions } from './replica-versions.js';
 import { UnfinalizedReplicas } from './unfinalized.js';
 import type { StorageType, Volume } from './volumes/volume.js';
 import { VolumeChecker } from './volumes/volume-check.js';
@@ -58,8 +59,8 @@ export interface StoreOptions {
   readonly poolId: string;
   readonly choice: VolumeChoosingPolicy;
   readonly events: ReplicaEvents;
-  /** The number of finalized replicas whose files may stay open for the next readers. */
-  readonly keptReplicas: number;
+  /** Gives all work on the contents of replicas to a worker. */
+  readonly runJob: RunJob;
 }
 
 /** The replicas of one block pool on all volumes (FsDatasetImpl): finalized ones in typed arrays, others as objects. */
@@ -72,7 +73,8 @@ export class ReplicaStore {
   volumes: readonly Volume[] = [];
   /** Blocks whose replica is being moved to another volume. */
   readonly moving = new Set<BlockId>();
-  readonly fileCache: ReplicaFileCache;
+  readonly runJob: RunJob;
+  readonly versions = new ReplicaVersions();
   /** Is told of {@link revokeFiles}, for readers in other processes. */
   onRevoked: ((blockId: BlockId) => void) | null = null;
   readonly checks: VolumeChecker;
@@ -87,7 +89,7 @@ export class ReplicaStore {
     this.poolId = options.poolId;
     this.choice = options.choice;
     this.events = options.events;
-    this.fileCache = new ReplicaFileCache(options.clock, options.keptReplicas);
+    this.runJob = options.runJob;
     this.checks = new VolumeChecker(options.files, options.clock, (volume, error) => this.failVolume(volume, error));
   }
 
@@ -116,9 +118,10 @@ export class ReplicaStore {
         blockId,
         generationStamp: open.generationStamp,
         state: open.state,
-        lengthBytes: open.receivedBytes,
-        onDiskBytes: open.onDiskBytes,
+        // The writer goes on meanwhile, so the shortest length is read first.
         visibleBytes: open.visibleBytes,
+        onDiskBytes: open.onDiskBytes,
+        lengthBytes: open.receivedBytes,
         volume: open.volume,
       };
     }
@@ -286,7 +289,7 @@ export class ReplicaStore {
 
   /** A finalized replica has changed, is gone or may be damaged. No new read may use files of it that are open already. */
   revokeFiles(blockId: BlockId): void {
-    this.fileCache.forget(blockId);
+    this.versions.raise(blockId);
     this.onRevoked?.(blockId);
   }
 
@@ -353,7 +356,7 @@ export class ReplicaStore {
   async close(): Promise<void> {
     await this.stopWriters();
     await this.checks.idle();
-    this.fileCache.close();
+
     await Promise.all(this.volumes.map((volume) => volume.unlock()));
   }
 

@@ -189,7 +189,7 @@ export async function loadUnfinalized(
   await breakHardLinks(files, replica, paths);
   const survivor = await truncateToVerified(files, paths);
   replica.setLength(survivor.lengthBytes);
-  replica.format = survivor.format;
+
   replica.hasAllAcked = await hasAllAcked(files, paths, survivor, sameBoot);
   volume.plainBytes += spaceOf(survivor.lengthBytes);
   return replica;

@@ -6,21 +6,44 @@ import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
 import type { Block } from './block.js';
 import { checksumsOf, findBadChunk } from './content/chunk-checksums.js';
-import { DigestWorker } from './content/digest-worker.js';
+import { DigestQueue } from './content/digest-queue.js';
 import type { FileSystem } from './disk/files.js';
 import { type ChecksumFormat, ChecksumType, META_HEADER_BYTES } from './disk/meta-header.js';
 import { nodeFiles } from './disk/node-files.js';
+import { jobsOn } from './jobs/jobs.js';
 import { openStore } from './open-store.js';
+import { ReplicaFileCache } from './replica-file-cache.js';
+import { locate } from './replica-location.js';
+import { type ReadableReplica, ReplicaReaders } from './replica-reader.js';
 import type { ReplicaStore } from './replica-store.js';
 import { StorageDirectories } from './volumes/storage-directories.js';
 import { RoundRobinPolicy } from './volumes/volume-choice.js';
 import { createRbw } from './writing/creating.js';
 import { finalizeReplica } from './writing/finalize.js';
 import type { OpenForWrite, ReplicaWriteClient } from './writing/replica-user.js';
+import { ReplicaWriter, type WriteListener } from './writing/replica-writer.js';
 
 export const FORMAT = { type: ChecksumType.CRC32C, bytesPerChecksum: 512 } as const;
 export const NAMESPACE = { namespaceId: 7, clusterId: 'CID-1', cTime: 0, blockPoolId: 'BP-1-127.0.0.1-1' };
 export const TARGET = { storageType: 'DISK', format: FORMAT } as const;
+
+const fileCaches = new WeakMap<ReplicaStore, ReplicaFileCache>();
+
+/** Opens a replica as a worker does. */
+export function openForRead(
+  store: ReplicaStore,
+  of: Block,
+  untilBytes: number,
+  afresh = false,
+): Promise<ReadableReplica> {
+  const cache = fileCaches.get(store) ?? new ReplicaFileCache(store.clock, store.versions, 100);
+  fileCaches.set(store, cache);
+  return new ReplicaReaders(store.files, cache, {
+    poolId: store.poolId,
+    locate: (request) => locate(store, request),
+    serialized: (blockId, action) => store.serialized(blockId, action),
+  }).open(of, untilBytes, afresh);
+}
 
 /** The store of a datanode with its own directories. A test can leave it as a crash would. */
 export class Fixture {
@@ -29,7 +52,7 @@ export class Fixture {
   /** The file system for all volumes. A test can replace methods that must fail. */
   readonly files: { -readonly [Name in keyof FileSystem]: FileSystem[Name] };
   store!: ReplicaStore;
-  taker!: DigestWorker;
+  taker!: DigestQueue;
   directories!: StorageDirectories;
   private readonly volumes: number;
 
@@ -57,6 +80,7 @@ export class Fixture {
       files,
       clock: new VirtualClock(),
       choice: new RoundRobinPolicy(),
+      runJob: jobsOn(files),
       events: {
         receiving: (replica) => this.heard.push(`receiving ${replica.blockId}`),
         digestComputed: (block) =>
@@ -71,7 +95,7 @@ export class Fixture {
         volumeFailed: (volume) => this.heard.push(`failed ${volume.index}`),
       },
     });
-    this.taker = new DigestWorker(this.store, (block, error) =>
+    this.taker = new DigestQueue(this.store, (block, error) =>
       this.heard.push(`unread ${block.blockId} ${error.message}`),
     );
     return this;
@@ -85,24 +109,32 @@ export class Fixture {
 
   async end(): Promise<void> {
     await this.taker.stop();
+    fileCaches.get(this.store)?.close();
     await this.store.close();
     fs.rmSync(this.root, { recursive: true });
   }
 }
 
 /** Writes like a pipeline that acknowledges every byte at once. */
-export class Writer implements ReplicaWriteClient {
+export class Writer implements ReplicaWriteClient, WriteListener {
   replica!: OpenForWrite['replica'];
-  writer!: OpenForWrite['writer'];
+  writer!: ReplicaWriter;
   private readonly waiting: { until: number; resolve: () => void }[] = [];
+  private readonly files: FileSystem;
 
-  opened(opened: OpenForWrite): void {
-    this.replica = opened.replica;
-    this.writer = opened.writer;
+  constructor(files: FileSystem = nodeFiles) {
+    this.files = files;
+  }
+
+  opened({ replica, files }: OpenForWrite): void {
+    this.replica = replica;
+    const target = { ...files, progress: replica.progress, directory: replica.volume.directories.rbw };
+    this.writer = new ReplicaWriter(this.files, target, this);
   }
 
   written(lengthBytes: number): void {
-    this.replica.ackedBytes = lengthBytes;
+    this.replica.progress.acknowledge(lengthBytes);
+    this.replica.countSpace();
     for (const one of this.waiting.splice(0)) {
       if (one.until <= lengthBytes) one.resolve();
       else this.waiting.push(one);
@@ -146,7 +178,7 @@ export function stamp(value: number): GenerationStamp {
 export const bytes = (length: number, seed = 1) => Buffer.from(seededRandom(seed).bytes(length));
 
 export async function create(store: ReplicaStore, of: Block, format: ChecksumFormat = FORMAT): Promise<Writer> {
-  const writer = new Writer();
+  const writer = new Writer(store.files);
   await createRbw(store, of, stamp(0), { ...TARGET, format }, writer);
   return writer;
 }

@@ -153,7 +153,7 @@ test('pipeline recovery stops the writer and truncates the replica to the acknow
   const first = await create(fixture.store, block(11));
   await first.write(data.subarray(0, 1500), checksumsOf(FORMAT, data.subarray(0, 1500)));
   await first.write(data.subarray(1500), checksumsOf(FORMAT, data.subarray(1024)));
-  first.replica.ackedBytes = 1300;
+  first.replica.progress.reset(3000, 1300);
   const second = new Writer();
   await assert.rejects(
     recoverRbw(fixture.store, block(11), stamp(1002), 1301, 3000, second),

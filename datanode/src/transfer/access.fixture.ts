@@ -15,14 +15,14 @@ export const TEST_KEYS: ExportedBlockKeysProto = {
   allKeys: [key],
 };
 
-/** The access control of a registered datanode. By default it allows everything. */
-export function testAccess(
-  { keys, ...settings }: TestSecurity,
-  clock: Clock,
-  count: (cause: string) => void,
-): AccessControl {
+export function accessSettingsOf({ keys: _, ...settings }: TestSecurity): AccessSettings {
   const open = { requiresTokens: false, encrypts: false, qops: [], aesKeyBytes: 16, allowsOldCiphers: true };
-  const access = new AccessControl({ ...open, tokenFormat: 'legacy', ...settings }, clock, count);
-  access.addKeys(keys ?? { ...TEST_KEYS, isBlockTokenEnabled: false });
+  return { ...open, tokenFormat: 'legacy', ...settings };
+}
+
+/** The access control of a registered datanode. By default it allows everything. */
+export function testAccess(security: TestSecurity, clock: Clock, count: (cause: string) => void): AccessControl {
+  const access = new AccessControl(accessSettingsOf(security), clock, count);
+  access.addKeys(security.keys ?? { ...TEST_KEYS, isBlockTokenEnabled: false });
   return access;
 }

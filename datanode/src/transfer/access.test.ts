@@ -247,7 +247,7 @@ test('a first pipeline that is set up again does not remove acknowledged bytes',
 
 test('a datanode connects to no address outside its cluster, whatever a request names', async () => {
   const [node, foreign] = [await start({}), await start({})];
-  await writeBlock(client, [node, foreign], 1, DATA);
+  for (const each of [node, foreign]) await writeBlock(client, [each], 1, DATA);
   node.foreignPorts.add(foreign.port);
   const accepted = mock.method(foreign.context.connections, 'add');
 

@@ -55,6 +55,8 @@ export class AccessControl {
   private readonly settings: AccessSettings;
   private readonly clock: Clock;
   private keys: BlockKeys | undefined;
+  /** What the namenodes have sent, oldest first, by the id of its current key. */
+  private readonly exported = new Map<number, ExportedBlockKeysProto>();
   /** True after a namenode has said that it has no block tokens. Until one has answered, nothing is allowed. */
   private isOpen = false;
 
@@ -73,6 +75,11 @@ export class AccessControl {
     return !this.isOpen;
   }
 
+  /** What another thread must pass to {@link addKeys} to have the same keys. */
+  get knownKeys(): ExportedBlockKeysProto[] {
+    return [...this.exported.values()];
+  }
+
   /** Takes the keys of a namenode. Throws if it has none, although tokens are required or other namenodes have some. */
   addKeys(exported: ExportedBlockKeysProto): void {
     if (exported.isBlockTokenEnabled) {
@@ -85,6 +92,12 @@ export class AccessControl {
       );
     }
     this.isOpen = this.keys === undefined;
+    const nowMs = this.clock.nowMs();
+    for (const [keyId, { currentKey, allKeys }] of this.exported) {
+      const isExpired = [currentKey, ...allKeys].every(({ expiryDate }) => expiryDate < nowMs);
+      if (isExpired || keyId === exported.currentKey.keyId) this.exported.delete(keyId);
+    }
+    this.exported.set(exported.currentKey.keyId, exported);
   }
 
   /**

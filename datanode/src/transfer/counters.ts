@@ -1,8 +1,70 @@
+import type { HistogramSeries } from '@rfs/base/metrics';
 import { Op } from '@rfs/protocol/transfer';
-import { ParityFindings } from './groups/parity-findings.js';
-import { PeerLatencies, type SlowPeerLimits } from './receiving/peer-latencies.js';
-import type { TransferCounters, TransferLatencies } from './service.js';
 import type { Connection } from './wire/connection.js';
+
+/** What is running now. It ends with the thread that has counted it. */
+const GAUGES = [
+  // Requests that are being served, blocks that are being received, and connections that have sent an allowed request.
+  ...(['active', 'writers', 'connections'] as const),
+  // Copies that are being sent or pulled, and how many copies the reconstructions count as, which run or wait here.
+  ...(['copies', 'reconstructionXmits'] as const),
+  // Replicas that are being moved for the balancer, and internal blocks that are being decoded for a checksum.
+  ...(['moves', 'decodings'] as const),
+];
+
+const TOTALS = [
+  ...(['bytesRead', 'bytesWritten', 'blocksRead', 'blocksWritten', 'blocksRemoved', 'corruptFound'] as const),
+  // Requests from this machine and from others, and those that ended because a connection was lost.
+  ...(['localReads', 'remoteReads', 'localWrites', 'remoteWrites', 'networkErrors'] as const),
+  // Bytes that WebHDFS has read from this datanode's own replicas, and from other datanodes.
+  ...(['webLocalBytes', 'webRemoteBytes'] as const),
+  // Short-circuit reads: replicas whose files were passed, refused requests for files, connections over the limit.
+  ...(['filesPassed', 'filesRefused', 'localDropped'] as const),
+];
+
+const NAMES = [...GAUGES, ...TOTALS];
+type Name = (typeof NAMES)[number];
+const CELL_OF = Object.fromEntries(NAMES.map((name, cell) => [name, cell])) as Record<Name, number>;
+
+/** The counters of a datanode's transfers. Each field is the sum over all its threads. */
+export type TransferCounters = Readonly<Record<Name, number>> & { add(name: Name, change: number): void };
+
+/** The shared memory for the counters of the main thread and all workers. Each thread writes only its own row. */
+export function newCounterCells(workers: number): Float64Array {
+  return new Float64Array(new SharedArrayBuffer(8 * NAMES.length * (workers + 1)));
+}
+
+/**
+ * The counters for one thread. If it replaces another, it continues that one's totals and clears its gauges.
+ * @param thread 0 for the main thread, and from 1 on for workers
+ */
+export function countersOf(cells: Float64Array, thread: number): TransferCounters {
+  const row = thread * NAMES.length;
+  cells.fill(0, row, row + GAUGES.length);
+  const counters = {
+    add(name: Name, change: number): void {
+      cells[row + CELL_OF[name]]! += change;
+    },
+  };
+  const sumOf = (name: Name): number => {
+    let sum = 0;
+    for (let at = CELL_OF[name]; at < cells.length; at += NAMES.length) sum += cells[at]!;
+    return sum;
+  };
+  for (const name of NAMES) Object.defineProperty(counters, name, { get: () => sumOf(name) });
+  return counters as TransferCounters;
+}
+
+/** In seconds, the times of the requests on the data port. */
+export interface TransferLatencies {
+  readonly read: HistogramSeries;
+  readonly write: HistogramSeries;
+  readonly copy: HistogramSeries;
+  readonly replace: HistogramSeries;
+  readonly checksum: HistogramSeries;
+  /** From forwarding a packet to the ack of the next datanode. Each pipeline times one packet at a time. */
+  readonly packetAck: HistogramSeries;
+}
 
 const TIMED: Readonly<Record<number, keyof TransferLatencies>> = {
   [Op.READ_BLOCK]: 'read',
@@ -12,34 +74,16 @@ const TIMED: Readonly<Record<number, keyof TransferLatencies>> = {
   [Op.BLOCK_CHECKSUM]: 'checksum',
 };
 
-/** The counters of a datanode that has done nothing yet. */
-export function newCounters(latencies: TransferLatencies, limits: SlowPeerLimits): TransferCounters {
-  return {
-    active: 0,
-    writers: 0,
-    copies: 0,
-    reconstructionXmits: 0,
-    parity: new ParityFindings(),
-    moves: 0,
-    bytesRead: 0,
-    bytesWritten: 0,
-    blocksRead: 0,
-    blocksWritten: 0,
-    blocksRemoved: 0,
-    corruptFound: 0,
-    reads: { local: 0, remote: 0 },
-    writes: { local: 0, remote: 0 },
-    networkErrors: 0,
-    latencies,
-    peers: new PeerLatencies(limits),
-  };
-}
-
 /** Counts a request on the data port that was served. */
-export function countRequest(counters: TransferCounters, op: number, connection: Connection, tookMs: number): void {
+export function countRequest(
+  { counters, latencies }: { readonly counters: TransferCounters; readonly latencies: TransferLatencies },
+  op: number,
+  connection: Connection,
+  tookMs: number,
+): void {
   const timed = TIMED[op];
-  if (timed !== undefined) counters.latencies[timed].observe(tookMs / 1000);
-  const origin = connection.inProcess || connection.remoteAddress === connection.localAddress ? 'local' : 'remote';
-  if (op === Op.READ_BLOCK) counters.reads[origin]++;
-  if (op === Op.WRITE_BLOCK) counters.writes[origin]++;
+  if (timed !== undefined) latencies[timed].observe(tookMs / 1000);
+  const isLocal = connection.inProcess || connection.remoteAddress === connection.localAddress;
+  if (op === Op.READ_BLOCK) counters.add(isLocal ? 'localReads' : 'remoteReads', 1);
+  if (op === Op.WRITE_BLOCK) counters.add(isLocal ? 'localWrites' : 'remoteWrites', 1);
 }

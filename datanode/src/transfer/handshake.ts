@@ -62,7 +62,7 @@ export async function acceptHandshake(
  * @param idleLimitMs how long the connection may be silent
  */
 export async function connectToPeer(
-  { context, settings, access, store, isPeer }: TransferService,
+  { context, settings, access, poolId, isPeer }: TransferService,
   { hostName, ipAddr, xferPort }: DatanodeIDProto,
   token: TokenProto | undefined,
   idleLimitMs: number,
@@ -70,7 +70,7 @@ export async function connectToPeer(
   const host = settings.useHostname ? hostName : ipAddr;
   if (!(await isPeer(host, xferPort))) throw new Error(`no namenode knows a datanode at ${host}:${xferPort}`);
   const connection = await Connection.connect(context, host, xferPort, idleLimitMs);
-  const login = access.loginFor(store.poolId, token);
+  const login = access.loginFor(poolId, token);
   if (login === undefined) return connection;
   try {
     const magic = Buffer.allocUnsafe(4);

@@ -99,7 +99,7 @@ test('a damaged replica is reported and not moved', async () => {
 
 test('moves beyond the quota are refused with a message that balancers recognize', async () => {
   const node = await TestNode.start();
-  node.counters.moves = 4;
+  node.counters.add('moves', 4);
   const header = { block: blockToProto(testBlock(15)) };
   const { status, message = '' } = await replace(node, header, {});
   assert.equal(status, Status.ERROR);

@@ -8,21 +8,13 @@ import {
   Status,
 } from '@rfs/protocol/messages';
 import { Op } from '@rfs/protocol/transfer';
-import {
-  BACKGROUND,
-  type Block,
-  blockText,
-  createTemporary,
-  moveToVolume,
-  openForRead,
-  type VolumeMove,
-} from '../store/index.js';
+import { BACKGROUND, type Block, blockText } from '../store/index.js';
 import { connectToPeer } from './handshake.js';
 import { blockFromProto, checkStorable, formatFromProto, storageTypeFromProto } from './peers.js';
 import { BlockReceiver } from './receiving/block-receiver.js';
-import { reportIfDamaged } from './sending/damage.js';
+
 import { copyReplica } from './sending/replica-copier.js';
-import { checksumsToRead, readVerified } from './sending/verified-read.js';
+
 import type { TransferService } from './service.js';
 import { type Connection, peerText } from './wire/connection.js';
 import { isConnectionError } from './wire/connection-lost.js';
@@ -43,9 +35,9 @@ export async function transferBlock(
   connection: Connection,
   request: OpTransferBlockProto,
 ): Promise<void> {
-  const { store, counters } = service;
+  const { main, counters } = service;
   const asked = blockFromProto(request.header.baseHeader.block);
-  const view = store.viewInPool(asked);
+  const view = await main.call('view', asked);
   if (view === null) throw new Error(`${blockText(asked)} not found in datanode.`);
   if (view.generationStamp < asked.generationStamp) {
     throw new Error(`${view.generationStamp} = storedGS < b.getGenerationStamp(), b=${blockText(asked)}`);
@@ -56,7 +48,7 @@ export async function transferBlock(
   }
   connection.idleLimitMs = service.settings.writeTimeoutMs;
   if (request.targets.length > 0) {
-    counters.copies++;
+    counters.add('copies', 1);
     try {
       await copyReplica(service, {
         block: { ...asked, generationStamp: view.generationStamp, lengthBytes: visibleBytes },
@@ -70,7 +62,7 @@ export async function transferBlock(
       if (!isConnectionError(error)) throw error;
       service.log.info('the new datanode of a pipeline has not confirmed its copy', { block: blockText(asked), error });
     } finally {
-      counters.copies--;
+      counters.add('copies', -1);
     }
   }
   connection.sendMessage(BlockOpResponseProto, { status: Status.SUCCESS });
@@ -94,7 +86,7 @@ export async function replaceBlock(
     connection.end();
     return;
   }
-  counters.moves++;
+  counters.add('moves', 1);
   const alive = sayInProgress(service, connection);
   try {
     checkStorable(block);
@@ -108,7 +100,7 @@ export async function replaceBlock(
     connection.sendMessage(BlockOpResponseProto, { status, message });
   } finally {
     alive.cancel();
-    counters.moves--;
+    counters.add('moves', -1);
     connection.end();
   }
 }
@@ -145,41 +137,12 @@ function sayInProgress(service: TransferService, connection: Connection): { canc
 async function moveHere(service: TransferService, block: Block, request: OpReplaceBlockProto): Promise<void> {
   const { storageId, delHint: deleteHint } = request;
   const storageType = storageTypeFromProto(request.storageType);
-  const throttle = (bytes: number) => service.balancing.wait(bytes);
-  await moveBetweenVolumes(service, block, { storageType, storageId, deleteHint, throttle });
+  await service.main.call('moveHere', block, { storageType, storageId, deleteHint });
   service.log.info('moved a replica', { block: blockText(block), to: storageType });
 }
 
-/** Moves a replica to another volume of this datanode. If it turns out to be damaged, it stays and is reported. */
-export async function moveBetweenVolumes(
-  service: TransferService,
-  block: Block,
-  move: Omit<VolumeMove, 'fill'>,
-): Promise<void> {
-  const readable = await openForRead(service.store, block, 0);
-  // Only errors of reading say something about the replica and its volume.
-  const fill: VolumeMove['fill'] = async (position, data) => {
-    try {
-      await readVerified(
-        readable,
-        position,
-        data,
-        Buffer.allocUnsafe(checksumsToRead(readable, readable.format, data.length)),
-      );
-    } catch (error) {
-      reportIfDamaged(service, block, readable, error);
-      throw error;
-    }
-  };
-  try {
-    await moveToVolume(service.store, readable, block.lengthBytes, { ...move, fill });
-  } finally {
-    await readable.close();
-  }
-}
-
 async function receiveFrom(service: TransferService, block: Block, request: OpReplaceBlockProto): Promise<void> {
-  const { settings, store, balancing } = service;
+  const { settings, writes, balancing } = service;
   const source = await connectToPeer(service, request.source.id, request.header.token, settings.readTimeoutMs);
   try {
     source.sendOp(Op.COPY_BLOCK, OpCopyBlockProto, { header: request.header, rfsMoveShared: request.rfsMoveShared });
@@ -192,16 +155,14 @@ async function receiveFrom(service: TransferService, block: Block, request: OpRe
     if (format === null) throw new Error(`unknown checksum type ${checksums.type}`);
     const receiver = new BlockReceiver(
       {
-        store,
         source,
         format,
         acks: false,
         isOnlyReplica: false,
-        ending: 'finalize',
+        plan: { ending: 'finalize', deleteHint: request.delHint },
         expectedDigest: undefined,
-        deleteHint: request.delHint,
         syncOnClose: settings.syncOnClose,
-        pinned: false,
+
         share: {
           client: BACKGROUND,
           take: (bytes, resume) => {
@@ -214,9 +175,9 @@ async function receiveFrom(service: TransferService, block: Block, request: OpRe
       },
       false,
     );
-    const target = { storageType: storageTypeFromProto(request.storageType), format };
+    const storageType = storageTypeFromProto(request.storageType);
     try {
-      await createTemporary(store, block, target, receiver);
+      await writes.open({ kind: 'createTemporary', block, storageType, format }, receiver);
       await receiver.receive(null);
     } catch (error) {
       await receiver.stop();

@@ -1,36 +1,48 @@
 import fs from 'node:fs';
+import type { AddressInfo, Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { clientOptions, loadConfig } from '@rfs/base/config';
 import { Throttle } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
-import type { Logger } from '@rfs/base/log';
+import { silentLogger as log } from '@rfs/base/log';
 import { Metrics } from '@rfs/base/metrics';
 import { seededRandom, systemClock } from '@rfs/base/system';
+import { channelPair } from '@rfs/base/threads';
 import { clientSettings } from '@rfs/client/settings';
 import type { DatanodeInfoProto } from '@rfs/protocol/messages';
 import { declareLatencies } from '../node/latencies.js';
 import {
   type Block,
   blockText,
-  DigestWorker,
+  DigestQueue,
   nodeFiles,
   openStore,
+  QueuedFiles,
   type ReplicaStore,
   RoundRobinPolicy,
   StorageDirectories,
   type StorageType,
 } from '../store/index.js';
-import { type TestSecurity, testAccess } from './access.fixture.js';
-import { newCounters } from './counters.js';
-import { RemoteInternalBlocks } from './groups/remote-internal-blocks.js';
-import { TransferServer } from './server.js';
-import type { TransferCounters, TransferService } from './service.js';
-import { TransferShares } from './shares.js';
-import type { Connection, TransferContext } from './wire/connection.js';
-import { Connections } from './wire/connections.js';
+import {
+  ConnectionLimits,
+  DataWorker,
+  mainCalls,
+  type PoolService,
+  WORKER_ERRORS,
+  type WorkerCalls,
+  Workers,
+} from '../workers/index.js';
+import { accessSettingsOf, type TestSecurity, testAccess } from './access.fixture.js';
+import { countersOf, newCounterCells } from './counters.js';
+import type { MainCalls } from './main-calls.js';
+import { PeerLatencies } from './receiving/peer-latencies.js';
+import type { TransferService } from './service.js';
+import { newTrafficThrottles } from './shares.js';
+import { ShortCircuitRegistry } from './short-circuit/registry.js';
+import type { TransferContext } from './wire/connection.js';
+import { listen } from './wire/handing.fixture.js';
 import { nodeNetwork } from './wire/node-sockets.js';
-import { SegmentPool } from './wire/segments.js';
 import type { SocketHandler, TransferSocket } from './wire/sockets.js';
 
 export const POOL_ID = 'BP-1-127.0.0.1-1';
@@ -41,57 +53,71 @@ const CLIENT_SETTINGS = {
   slowUnitMs: 60_000,
 };
 
-const quiet: Logger = {
-  debug: () => undefined,
-  info: () => undefined,
-  warn: () => undefined,
-  error: () => undefined,
-  child: () => quiet,
-  writes: () => false,
-};
+type Accept = (socket: TransferSocket) => SocketHandler;
 
-/** The store and the data port of a datanode, without namenodes. */
+interface World extends Partial<Pick<TransferContext, 'clock'>> {
+  /** `wrap` gets each accepted socket. */
+  readonly network?: TransferContext['network'] & { wrap?(socket: TransferSocket, accept: Accept): SocketHandler };
+}
+
+/** The store and one worker of a datanode, without namenodes. Both run in this thread, and exchange the usual messages. */
 export class TestNode {
   readonly root = fs.mkdtempSync(join(tmpdir(), 'rfs-transfer-'));
-  readonly context: TransferContext;
+
   readonly heard: string[] = [];
   readonly bad: string[] = [];
   readonly suspects: string[] = [];
   readonly missing: BlockId[] = [];
   readonly justRead: BlockId[] = [];
-  readonly counters: TransferCounters = newCounters(declareLatencies(new Metrics()).transfers, {
-    minPeers: 2,
-    minPackets: 10,
-    minMs: 5,
-  });
+  /** The ends of pulls: 'verified' or 'failed'. */
+  readonly pulled: string[] = [];
+  private readonly counterCells = newCounterCells(1);
+  readonly counters = countersOf(this.counterCells, 0);
+  readonly peers = new PeerLatencies({ minPeers: 2, minPackets: 10, minMs: 5 });
+  readonly registry = new ShortCircuitRegistry(seededRandom(1));
+  readonly settings = {
+    readTimeoutMs: 60_000,
+    writeTimeoutMs: 60_000,
+    keepaliveMs: 60_000,
+    maxConnections: 100,
+    maxMoves: 4,
+    syncOnClose: false,
+    pinning: true,
+    useHostname: false,
+  };
   /** The causes for which requests were refused. */
   readonly refusals: string[] = [];
   readonly uuid: string;
+  /** The main thread's side, and the worker's. */
+  pool!: PoolService;
+  worker!: DataWorker;
   service!: TransferService;
   port = 0;
-  /** Closes the connection of every request. */
-  refuses = false;
+
   /** The data ports that are not in the node's cluster. */
   readonly foreignPorts = new Set<number>();
-  private server!: TransferServer;
-  private taker!: DigestWorker;
+  private server!: Server;
+  private files!: QueuedFiles;
+  private taker!: DigestQueue;
   private listeners: (() => void)[] = [];
 
-  private constructor(name: string, world: Partial<Pick<TransferContext, 'clock' | 'network'>>) {
+  private constructor(name: string) {
     this.uuid = name;
-    const { clock = systemClock, network = nodeNetwork } = world;
-    this.context = { clock, network, pool: new SegmentPool(), connections: new Connections<Connection>(clock) };
   }
 
   /** @param types the storage types of its volumes */
   static async start(
     name = 'node',
     types: readonly StorageType[] = ['DISK'],
-    world: Partial<Pick<TransferContext, 'clock' | 'network'>> = {},
+    world: World = {},
     security: TestSecurity = {},
   ): Promise<TestNode> {
-    const node = new TestNode(name, world);
-    const { clock } = node.context;
+    const node = new TestNode(name);
+    const { clock = systemClock } = world;
+    const network: NonNullable<World['network']> = world.network ?? nodeNetwork;
+    const [main, channel] = channelPair<MainCalls, WorkerCalls>(WORKER_ERRORS);
+    const thread = { index: 0, channel, connectionCount: 0, exited: new Promise<void>(() => undefined) };
+    const workers = new Workers(() => thread);
     const directories = await StorageDirectories.open({
       files: nodeFiles,
       random: seededRandom(node.root),
@@ -104,6 +130,7 @@ export class TestNode {
       files: nodeFiles,
       clock,
       choice: new RoundRobinPolicy(),
+      runJob: workers.runJob,
       events: {
         receiving: (replica) => node.record(`receiving ${replica.blockId}_${replica.generationStamp}`),
         digestComputed: (block) =>
@@ -122,47 +149,74 @@ export class TestNode {
         volumeFailed: () => undefined,
       },
     });
-    node.taker = new DigestWorker(store, () => undefined);
-    const settings = {
-      readTimeoutMs: 60_000,
-      writeTimeoutMs: 60_000,
-      keepaliveMs: 60_000,
-      maxConnections: 100,
-      maxMoves: 4,
-      syncOnClose: false,
-      pinning: true,
-      useHostname: false,
-    };
-    const access = testAccess(security, clock, (cause) => node.refusals.push(cause));
-    node.service = {
-      access,
-      store,
-      context: node.context,
-      clock,
-      log: quiet,
-      settings,
-      counters: node.counters,
-      balancing: new Throttle(clock, 1e9),
-      shares: new TransferShares(clock, node.context.network, { read: 0, write: 0, transfer: 0 }),
-      units: new RemoteInternalBlocks({ ...CLIENT_SETTINGS, dataTransferQops: security.qops ?? [] }, clock, () =>
-        access.newEncryptionKey(POOL_ID),
-      ),
-      isPeer: async (_host, port) => !node.foreignPorts.has(port),
-      tracer: undefined,
-      datanodeUuid: name,
+    node.taker = new DigestQueue(store, () => undefined);
+    store.onRevoked = (blockId) => node.registry.invalidate(blockId);
+    const { counters, settings } = node;
+    const balancing = new Throttle(clock, 1e9);
+    node.pool = {
+      ...{ store, workers, clock, log, counters, balancing },
       reportBad: (block: Block) => node.bad.push(blockText(block)),
       reportRemoteBad: (block, { id }) => node.bad.push(`${blockText(block)} at ${id.datanodeUuid}`),
+      verified: () => node.pulled.push('verified'),
+      pullFailed: () => node.pulled.push('failed'),
       suspect: (block: Block) => node.suspects.push(blockText(block)),
       filesMissing: (blockId) => node.missing.push(blockId),
       read: (blockId) => node.justRead.push(blockId),
     };
-    node.server = new TransferServer(node.context, settings, access, () => (node.refuses ? null : node.service));
-    node.port = await node.server.listen('127.0.0.1', 0);
+    const deps = {
+      pool: () => node.pool,
+      limits: new ConnectionLimits(settings, node.registry, counters),
+      peers: node.peers,
+      isPeer: async (_host: string, port: number) => !node.foreignPorts.has(port),
+      refused: (cause: string) => node.refusals.push(cause),
+    };
+    channel.serve(mainCalls(deps, thread));
+    const latencies = declareLatencies(new Metrics());
+    const timeouts = { stallMs: 600_000, failureMs: 600_000 };
+    const files = new QueuedFiles({
+      files: nodeFiles,
+      clock: systemClock,
+      timeouts,
+      latencies: latencies.disks,
+      threads: 64,
+      workers: 1,
+      thread: 1,
+    });
+    files.addDisk(node.root);
+    node.files = files;
+    node.worker = new DataWorker({
+      ...{ main, workers: 1, thread: 1, clock, network, files, log, tracer: undefined, settings, keptReplicas: 100 },
+      shared: { counters: node.counterCells, balancing: balancing.state, traffic: newTrafficThrottles(clock) },
+      latencies: latencies.transfers,
+      access: accessSettingsOf(security),
+      bandwidths: { read: 0, write: 0, transfer: 0 },
+      client: { ...CLIENT_SETTINGS, dataTransferQops: security.qops ?? [] },
+    });
+    main.serve(node.worker.calls);
+    const accept: Accept = (socket) => node.accept(socket);
+    node.server = await listen((socket) => network.wrap?.(socket, accept) ?? accept(socket));
+    node.port = (node.server.address() as AddressInfo).port;
+    node.worker.calls.update({
+      disks: files.disks,
+      keys: testAccess(security, clock, () => undefined).knownKeys,
+      revocations: new Map(),
+      pool: { poolId: POOL_ID, datanodeUuid: name, dataPort: node.port, versions: store.versions.cells },
+    });
+    node.service = node.worker.service!;
     return node;
   }
 
   get store(): ReplicaStore {
-    return this.service.store;
+    return this.pool.store;
+  }
+
+  get context(): TransferContext {
+    return this.worker.context;
+  }
+
+  /** From now on, closes the connection of every request. */
+  refuse(): void {
+    this.worker.service = null;
   }
 
   get info(): DatanodeInfoProto {
@@ -180,7 +234,7 @@ export class TestNode {
 
   /** Serves the client at the other end of `socket`. */
   accept(socket: TransferSocket): SocketHandler {
-    return this.server.accept(socket);
+    return this.worker.dataPort.accept(socket);
   }
 
   /** Resolves when the node has reported `what`. */
@@ -190,14 +244,16 @@ export class TestNode {
 
   /** Closes all connections and accepts no new ones, as if the process had ended. */
   async die(): Promise<void> {
-    await this.server.close();
+    this.server.close();
+    await this.worker.dataPort.close();
   }
 
   async end(): Promise<void> {
     await this.die();
-    this.service.units.close();
+    this.worker.close();
     await this.taker.stop();
     await this.store.close();
+    this.files.stop();
     fs.rmSync(this.root, { recursive: true });
   }
 

@@ -1,5 +1,5 @@
 import type { Codec } from '@rfs/base/bytes';
-import { acceptedConnections, ConnectionLimit } from '@rfs/base/connections';
+import { acceptedConnections } from '@rfs/base/connections';
 import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import {
@@ -18,6 +18,7 @@ import {
 } from '@rfs/protocol/messages';
 import { grantOf } from '@rfs/protocol/tokens';
 import { Op } from '@rfs/protocol/transfer';
+import type { Admissions } from './admissions.js';
 import { countRequest } from './counters.js';
 import { checksumGroup } from './groups/group-checksum.js';
 import { acceptHandshake } from './handshake.js';
@@ -38,23 +39,23 @@ import type { TransferService } from './service.js';
 import { traced } from './traced.js';
 import { Connection } from './wire/connection.js';
 import { ConnectionLost } from './wire/connection-lost.js';
-import type { SocketHandler, TransferListener, TransferSocket } from './wire/sockets.js';
+import type { SocketHandler, TransferSocket } from './wire/sockets.js';
 
 /** A request was refused because of its token, and the client was told. */
 class AccessDenied extends Error {}
 
 /**
- * The data port. It accepts connections and serves their requests one after another (DataXceiverServer, DataXceiver).
+ * One worker's part of the data port. It serves the requests of each connection one after another (DataXceiverServer, DataXceiver).
  */
 export class TransferServer {
   private readonly service: () => TransferService | null;
-  private readonly connections: Set<Connection>;
-  private listener: TransferListener | null = null;
+
   private readonly context: TransferService['context'];
   private readonly settings: TransferService['settings'];
   private readonly access: TransferService['access'];
-  /** The connections that have sent an allowed request (dfs.datanode.max.transfer.threads). */
-  private readonly ofUsers: ConnectionLimit;
+  private readonly admissions: Admissions;
+  /** The connections that have sent an allowed request. */
+  private readonly admitted = new WeakSet<Connection>();
   private closed = false;
 
   /** @param service returns null while the datanode does not know its namespace. Requests are refused then */
@@ -62,42 +63,38 @@ export class TransferServer {
     context: TransferService['context'],
     settings: TransferService['settings'],
     access: TransferService['access'],
+    admissions: Admissions,
     service: () => TransferService | null,
   ) {
     this.access = access;
     this.context = context;
     this.settings = settings;
     this.service = service;
-    this.connections = context.connections;
-    this.ofUsers = new ConnectionLimit(settings.maxConnections, 'newest');
-  }
-
-  /** Resolves to the port number. */
-  async listen(host: string, port: number): Promise<number> {
-    this.listener = await this.context.network.listen(host, port, (socket) => this.accept(socket));
-    return this.listener.port;
+    this.admissions = admissions;
   }
 
   /** Serves the client at the other end of `socket`. */
   accept(socket: TransferSocket): SocketHandler {
     const connection = new Connection(this.context, this.settings.readTimeoutMs).attach(socket);
-    if (!connection.inProcess)
-      acceptedConnections.add(connection, connection.remoteAddress, () => connection.destroy());
-    void connection.gone().then(() => acceptedConnections.remove(connection));
-    void this.serve(connection);
+    // The socket knows its address only after this has returned.
+    queueMicrotask(() => void this.serve(connection));
     return connection;
   }
 
-  /** Stops accepting connections and closes all open ones. */
+  /** Closes all connections of this worker. */
   async close(): Promise<void> {
     this.closed = true;
-    this.listener?.close();
-    const open = [...this.connections];
+
+    const open = [...this.context.connections];
     for (const connection of open) connection.destroy();
     await Promise.all(open.map((connection) => connection.gone()));
   }
 
   private async serve(connection: Connection): Promise<void> {
+    if (this.closed) return connection.destroy();
+    if (!connection.inProcess)
+      acceptedConnections.add(connection, connection.remoteAddress, () => connection.destroy());
+    void connection.gone().then(() => acceptedConnections.remove(connection));
     const { policy } = this.access;
     if (policy !== undefined && !connection.inProcess && !(await acceptHandshake(connection, this.access, policy)))
       return;
@@ -108,16 +105,16 @@ export class TransferServer {
         connection.idleLimitMs = this.settings.readTimeoutMs;
         const service = this.service();
         if (service === null) throw new Error('the datanode has not registered yet');
-        service.counters.active++;
+        service.counters.add('active', 1);
         const beganMs = this.context.clock.monotonicMs();
         try {
           await this.request(service, connection, op);
-          countRequest(service.counters, op, connection, this.context.clock.monotonicMs() - beganMs);
+          countRequest(service, op, connection, this.context.clock.monotonicMs() - beganMs);
         } catch (error) {
-          if (error instanceof ConnectionLost) service.counters.networkErrors++;
+          if (error instanceof ConnectionLost) service.counters.add('networkErrors', 1);
           throw error;
         } finally {
-          service.counters.active--;
+          service.counters.add('active', -1);
         }
         connection.idleLimitMs = this.settings.keepaliveMs;
       }
@@ -134,8 +131,8 @@ export class TransferServer {
     const read = async <T>(codec: Codec<T>, accessOf: (request: T) => RequestedAccess): Promise<T> => {
       const request = await connection.nextMessage(codec);
       const requested = accessOf(request);
-      if (this.access.needsTokens) this.authorize(connection, requested);
-      if (!this.ofUsers.has(connection)) this.admit(connection, requested);
+      if (this.access.needsTokens) this.authorize(service, connection, requested);
+      if (!this.admitted.has(connection)) await this.admit(connection, requested);
       return request;
     };
     switch (op) {
@@ -181,24 +178,22 @@ export class TransferServer {
   }
 
   /** Counts a connection for the user of its token. All others count as one user's. Throws if it is one too many. */
-  private admit(connection: Connection, { token }: RequestedAccess): void {
+  private async admit(connection: Connection, { token }: RequestedAccess): Promise<void> {
     const user = grantOf(token).user ?? '';
-    // After the limit was lowered, running transfers may end in peace.
-    this.ofUsers.max = Math.max(this.settings.maxConnections, this.ofUsers.size);
-    this.ofUsers.add(connection, user, () => connection.destroy());
-    void connection.gone().then(() => this.ofUsers.remove(connection));
-    if (!this.ofUsers.has(connection)) {
-      const text = `this datanode has ${this.ofUsers.max} connections already (dfs.datanode.max.transfer.threads)`;
+    const { maxConnections } = this.settings;
+    this.admitted.add(connection);
+    if (!(await this.admissions.admit(connection, user, maxConnections))) {
+      const text = `this datanode has ${maxConnections} connections already (dfs.datanode.max.transfer.threads)`;
       throw new FailureError(failure('IOException', text));
     }
     acceptedConnections.logIn(connection, user);
   }
 
-  private authorize(connection: Connection, requested: RequestedAccess): void {
+  private authorize({ dataPort }: TransferService, connection: Connection, requested: RequestedAccess): void {
     const refusal = this.access.check(requested.token, requested, connection.remoteAddress);
     if (refusal === undefined) return;
     // A writer looks for this address in its pipeline, to learn which datanode has refused.
-    const firstBadLink = `${connection.localAddress}:${this.listener?.port}`;
+    const firstBadLink = `${connection.localAddress}:${dataPort}`;
     const { message } = refusal;
     connection.sendMessage(BlockOpResponseProto, { status: Status.ERROR_ACCESS_TOKEN, firstBadLink, message });
     throw new AccessDenied();

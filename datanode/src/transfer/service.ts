@@ -1,14 +1,13 @@
 import type { Clock, Throttle } from '@rfs/base/env';
-import type { BlockId } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
-import type { HistogramSeries } from '@rfs/base/metrics';
+import type { Channel } from '@rfs/base/threads';
 import type { Tracer } from '@rfs/base/tracing';
-import type { DatanodeInfoProto } from '@rfs/protocol/messages';
-import type { Block, ReplicaStore, Volume } from '../store/index.js';
+import type { FileSystem, ReplicaReaders } from '../store/index.js';
 import type { AccessControl } from './access.js';
-import type { ParityFindings } from './groups/parity-findings.js';
+import type { TransferCounters, TransferLatencies } from './counters.js';
 import type { RemoteInternalBlocks } from './groups/remote-internal-blocks.js';
-import type { PeerLatencies } from './receiving/peer-latencies.js';
+import type { MainCalls } from './main-calls.js';
+import type { ReplicaWrites } from './receiving/replica-in-pipeline.js';
 import type { TransferShares } from './shares.js';
 import type { TransferContext } from './wire/connection.js';
 
@@ -28,49 +27,13 @@ export interface TransferSettings {
   readonly useHostname: boolean;
 }
 
-/** In seconds, the times of the requests on the data port. */
-export interface TransferLatencies {
-  readonly read: HistogramSeries;
-  readonly write: HistogramSeries;
-  readonly copy: HistogramSeries;
-  readonly replace: HistogramSeries;
-  readonly checksum: HistogramSeries;
-  /** From forwarding a packet to the ack of the next datanode. Each pipeline times one packet at a time. */
-  readonly packetAck: HistogramSeries;
-}
-
-/** Counters of finished and running transfers. */
-export interface TransferCounters {
-  /** Requests that are being served. */
-  active: number;
-  /** Blocks that are being received. */
-  writers: number;
-  /** Copies that are being sent to other datanodes, or pulled from them. */
-  copies: number;
-  /** How many copies the reconstructions count as, which run or wait here. */
-  reconstructionXmits: number;
-  readonly parity: ParityFindings;
-  /** Replicas that are being moved for the balancer. */
-  moves: number;
-  bytesRead: number;
-  bytesWritten: number;
-  blocksRead: number;
-  blocksWritten: number;
-  blocksRemoved: number;
-  corruptFound: number;
-  /** Requests by where they came from: this machine or another one. */
-  readonly reads: { local: number; remote: number };
-  readonly writes: { local: number; remote: number };
-  /** Requests that ended because a connection was lost. */
-  networkErrors: number;
-  readonly latencies: TransferLatencies;
-  /** How fast other datanodes take data. */
-  readonly peers: PeerLatencies;
-}
-
-/** Everything that the operations of the data transfer protocol need. */
+/** Everything that the operations of the data transfer protocol need. Each worker has its own. */
 export interface TransferService {
-  readonly store: ReplicaStore;
+  readonly poolId: string;
+  readonly main: Channel<MainCalls>;
+  readonly readers: ReplicaReaders;
+  readonly writes: ReplicaWrites;
+  readonly files: Pick<FileSystem, 'endOfTurn'>;
   readonly access: AccessControl;
   readonly context: TransferContext;
   readonly clock: Clock;
@@ -79,6 +42,7 @@ export interface TransferService {
   readonly tracer: Tracer | undefined;
   readonly settings: TransferSettings;
   readonly counters: TransferCounters;
+  readonly latencies: TransferLatencies;
   /** Limits the bandwidth of all moves of the balancer together. */
   readonly balancing: Throttle;
   readonly shares: TransferShares;
@@ -87,14 +51,5 @@ export interface TransferService {
   readonly isPeer: (host: string, port: number) => Promise<boolean>;
   /** The uuid by which other datanodes know this one. */
   readonly datanodeUuid: string;
-  /** Called when a replica is damaged, to tell the namenodes. */
-  readonly reportBad: (block: Block, volume: Volume) => void;
-  /** Called when another datanode's replica is damaged, to tell the namenodes. */
-  readonly reportRemoteBad: (block: Block, holder: DatanodeInfoProto) => void;
-  /** Called when a replica may be damaged. A scan checks it before others. */
-  readonly suspect: (block: Block, volume: Volume) => void;
-  /** Called when a file of a finalized replica is missing on disk. */
-  readonly filesMissing: (blockId: BlockId, volume: Volume) => void;
-  /** Called when a replica or a part of it was read. */
-  readonly read: (blockId: BlockId, volume: Volume) => void;
+  readonly dataPort: number;
 }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { VirtualClock } from '@rfs/base/system';
 import { BACKGROUND } from '../store/index.js';
-import { TransferShares } from './shares.js';
+import { newTrafficThrottles, TransferShares } from './shares.js';
 
 const PACKET_BYTES = 128 << 10;
 const MB = 1 << 20;
@@ -17,7 +17,7 @@ async function moved(
   const clock = new VirtualClock();
   clock.advance(1000);
   const bandwidths = { read: bandwidth, write: 0, transfer: 0 };
-  const shares = new TransferShares(clock, { endOfTurn: () => nextTurn() }, bandwidths);
+  const shares = new TransferShares(clock, { endOfTurn: () => nextTurn() }, bandwidths, newTrafficThrottles(clock));
   let isOver = false;
   const stream = async (client: string): Promise<number> => {
     const share = shares.join('read', client);

@@ -18,13 +18,21 @@ type Traffic = 'read' | 'write' | 'transfer';
 /** Bytes per second for all clients together. 0 means no limit. They may change at any time. */
 export type Bandwidths = Readonly<Record<Traffic, number>>;
 
+/** The states of the throttles, which all workers share. */
+export type TrafficThrottles = Readonly<Record<Traffic, Float64Array>>;
+
+export function newTrafficThrottles(clock: Clock): TrafficThrottles {
+  const state = () => new Throttle(clock, 1).state;
+  return { read: state(), write: state(), transfer: state() };
+}
+
 /** Who a request is for: the user of its token, or else the name of its client. A datanode has neither. */
 export function clientOf({ baseHeader, clientName }: ClientOperationHeaderProto): string {
   return grantOf(baseHeader.token).user ?? (clientName || BACKGROUND);
 }
 
 /**
- * Shares the datanode's thread and bandwidth between clients, however many transfers each has. All background work counts
+ * Shares a worker's time and the datanode's bandwidth between clients, however many transfers each has. All background work counts
  * as one client. Nobody is slowed down for a client who does not use their share.
  */
 export class TransferShares {
@@ -35,9 +43,18 @@ export class TransferShares {
   private readonly bandwidths: Bandwidths;
   private readonly throttles: Readonly<Record<Traffic, Throttle>>;
 
-  constructor(clock: Clock, network: Pick<TransferNetwork, 'endOfTurn'>, bandwidths: Bandwidths) {
+  constructor(
+    clock: Clock,
+    network: Pick<TransferNetwork, 'endOfTurn'>,
+    bandwidths: Bandwidths,
+    { read, write, transfer }: TrafficThrottles,
+  ) {
     this.bandwidths = bandwidths;
-    this.throttles = { read: new Throttle(clock, 1), write: new Throttle(clock, 1), transfer: new Throttle(clock, 1) };
+    this.throttles = {
+      read: new Throttle(clock, read),
+      write: new Throttle(clock, write),
+      transfer: new Throttle(clock, transfer),
+    };
     this.clock = clock;
     this.network = network;
   }

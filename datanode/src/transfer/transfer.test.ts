@@ -278,7 +278,7 @@ test('when a client says that a replica is damaged, it is checked before it is r
   connection.end();
   assert.deepEqual([node!.suspects, node!.bad], [['BP-1-127.0.0.1-1:blk_19_1001'], []]);
   while (node!.counters.active > 0) await new Promise(setImmediate);
-  assert.deepEqual(node!.justRead, [19, 19]);
+  assert.deepEqual(node!.justRead, [19]);
   await node!.end();
 });
 

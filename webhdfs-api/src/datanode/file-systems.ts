@@ -20,7 +20,7 @@ export interface ClientPoolOptions {
   /** Undefined when traces are off. */
   readonly tracer?: Tracer | undefined;
   /** Replicas in this process, which can be read without a connection. */
-  readonly localReplicas?: LocalReplicas;
+  readonly localReplicas?: LocalReplicas | undefined;
   /**
    * Returns the local address from which to connect to a namenode's host. The namenode places new files on the datanode
    * with this address.

@@ -2,43 +2,54 @@ import type { Clock } from './clock.js';
 
 /** Unused bandwidth can be used later, but only within this time. */
 const BURST_MS = 500;
+/** The cells of the state: bytes per second, and the time at which everything taken so far would be sent at this rate. */
+const [RATE, BUSY_UNTIL_MS] = [0, 1];
 
-/**
- * Limits the bandwidth for all its users together, in bytes per second.
- * (DataTransferThrottler).
- */
+/** Limits the bandwidth for all its users together, in bytes per second (DataTransferThrottler). */
 export class Throttle {
+  /**
+   * Shared memory. A throttle that another thread makes from it has the same limit. There is no lock: if two threads take
+   * bytes in the same nanoseconds, one packet is not counted.
+   */
+  readonly state: Float64Array;
   private readonly clock: Clock;
-  private rate: number;
-  /** The time at which everything taken so far would be sent at this rate. */
-  private busyUntilMs = 0;
 
-  constructor(clock: Clock, bytesPerSecond: number) {
+  /** @param limit bytes per second, or the state of another throttle */
+  constructor(clock: Clock, limit: number | Float64Array) {
     this.clock = clock;
-    this.rate = Math.max(1, bytesPerSecond);
+    this.state = typeof limit === 'number' ? new Float64Array(new SharedArrayBuffer(16)) : limit;
+    if (typeof limit === 'number') this.bytesPerSecond = limit;
   }
 
   get bytesPerSecond(): number {
-    return this.rate;
+    return this.state[RATE]!;
   }
 
   set bytesPerSecond(value: number) {
-    this.rate = Math.max(1, value);
+    this.state[RATE] = Math.max(1, value);
   }
 
   /** Counts bytes. Returns how long to wait before continuing; 0 means no wait. */
   take(bytes: number): number {
+    const { state } = this;
     const nowMs = this.clock.monotonicMs();
-    this.busyUntilMs = Math.max(this.busyUntilMs, nowMs - BURST_MS) + (bytes / this.rate) * 1000;
-    return Math.max(0, this.busyUntilMs - nowMs);
+    const busyUntilMs = Math.max(state[BUSY_UNTIL_MS]!, nowMs - BURST_MS) + (bytes / state[RATE]!) * 1000;
+    state[BUSY_UNTIL_MS] = busyUntilMs;
+    return Math.max(0, busyUntilMs - nowMs);
   }
 
-  /** Counts bytes and waits as long as the limit requires. */
-  wait(bytes: number): Promise<void> {
+  /** Counts bytes and waits as long as the limit requires, or until `signal` is aborted. */
+  wait(bytes: number, signal?: AbortSignal): Promise<void> {
     const delayMs = this.take(bytes);
-    if (delayMs === 0) return Promise.resolve();
+    if (delayMs === 0 || signal?.aborted) return Promise.resolve();
     return new Promise((resolve) => {
-      this.clock.setTimer(delayMs, resolve);
+      const end = (): void => {
+        timer.cancel();
+        signal?.removeEventListener('abort', end);
+        resolve();
+      };
+      const timer = this.clock.setTimer(delayMs, end);
+      signal?.addEventListener('abort', end);
     });
   }
 }

@@ -1,26 +1,54 @@
+/** The first cells of a histogram. One for each bucket follows. */
+const [COUNT, SUM, BUCKETS] = [0, 1, 2];
+
+/** What another thread makes its part of a histogram from. */
+export interface HistogramPart {
+  readonly bounds: Float64Array;
+  readonly cells: Float64Array;
+}
+
 /** The histogram for one value of a label. An observation costs a search in the bounds and three additions. */
 export class HistogramSeries {
-  /** The number of observations. */
-  count = 0;
-  /** The sum of all observed values. */
-  sum = 0;
   private readonly bounds: Float64Array;
-  private readonly counts: Float64Array;
+  private readonly cells: Float64Array;
+  /** The cells of other threads. */
+  private readonly parts: Float64Array[] = [];
 
-  constructor(bounds: Float64Array) {
+  constructor(bounds: Float64Array, cells: Float64Array = new Float64Array(BUCKETS + bounds.length)) {
     this.bounds = bounds;
-    this.counts = new Float64Array(bounds.length);
+    this.cells = cells;
+  }
+
+  /** The number of observations. */
+  get count(): number {
+    return this.total(COUNT);
+  }
+
+  /** The sum of all observed values. */
+  get sum(): number {
+    return this.total(SUM);
   }
 
   observe(value: number): void {
-    const { bounds } = this;
-    this.count++;
-    this.sum += value;
+    const { bounds, cells } = this;
+    cells[COUNT]!++;
+    cells[SUM]! += value;
     for (let i = 0; i < bounds.length; i++) {
       if (value > (bounds[i] as number)) continue;
-      this.counts[i] = (this.counts[i] as number) + 1;
+      cells[BUCKETS + i]!++;
       return;
     }
+  }
+
+  /** Shared memory for the observations of one more thread. They count here at once. */
+  newPart(): HistogramPart {
+    const cells = new Float64Array(new SharedArrayBuffer(this.cells.byteLength));
+    this.parts.push(cells);
+    return { bounds: this.bounds, cells };
+  }
+
+  private total(cell: number): number {
+    return this.parts.reduce((sum, cells) => sum + cells[cell]!, this.cells[cell]!);
   }
 
   /** Adds the text lines of this series. Each line begins with `name` and has `label`, unless that is empty. */
@@ -28,7 +56,7 @@ export class HistogramSeries {
     const [first, only] = label === '' ? ['', ''] : [`${label},`, `{${label}}`];
     let below = 0;
     for (let i = 0; i < this.bounds.length; i++) {
-      below += this.counts[i] as number;
+      below += this.total(BUCKETS + i);
       lines.push(`${name}_bucket{${first}le="${this.bounds[i] as number}"} ${below}`);
     }
     lines.push(`${name}_bucket{${first}le="+Inf"} ${this.count}`);

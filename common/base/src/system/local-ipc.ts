@@ -116,8 +116,9 @@ export function peerUserId(socket: number): number {
 
 /** Memory that another process can map too. */
 export interface SharedMemory {
-  /** Must not be used after `unmap`. */
+  /** Neither may be used after `unmap`. */
   readonly bytes: Uint8Array;
+  readonly descriptor: number;
   unmap(): void;
 }
 
@@ -125,20 +126,24 @@ export interface SharedMemory {
  * Creates memory that is filled with zeros. Its size is sealed, so the other process cannot crash this one by shrinking
  * it (SIGBUS). Linux only.
  * @param name is shown in /proc/PID/maps
- * @param share gets a descriptor of the memory, which is closed when it returns
  */
-export function createSharedMemory(name: string, length: number, share: (descriptor: number) => void): SharedMemory {
+export function createSharedMemory(name: string, length: number): SharedMemory {
   const { koffi, memfdCreate, fcntl, mmap, munmap } = system();
   const descriptor = memfdCreate(name, MFD_CLOEXEC_ALLOW_SEALING) as number;
   if (descriptor < 0) throw lastError('memfd_create');
   try {
     ftruncateSync(descriptor, length);
     if (fcntl(descriptor, F_ADD_SEALS, 'int', F_SEAL_SEAL_SHRINK_GROW) !== 0) throw lastError('fcntl');
-    share(descriptor);
+
     const address: unknown = mmap(null, length, PROT_READ_WRITE, MAP_SHARED, descriptor, 0);
     if (BigInt.asIntN(64, koffi.address(address)) === -1n) throw lastError('mmap');
-    return { bytes: new Uint8Array(koffi.view(address, length)), unmap: () => void munmap(address, length) };
-  } finally {
+    const unmap = (): void => {
+      munmap(address, length);
+      closeSync(descriptor);
+    };
+    return { bytes: new Uint8Array(koffi.view(address, length)), descriptor, unmap };
+  } catch (error) {
     closeSync(descriptor);
+    throw error;
   }
 }

@@ -17,10 +17,14 @@ const OVERLAP_MS = 60_000;
 
 /** The revocations of the namenodes. While these are away, nobody can be revoked, and those that are known still hold. */
 export class PolledRevocations implements Revocations {
+  /** By user, in ms since 1970. */
+  readonly revokedAtMs = new Map<string, number>();
+  /** Is told after `revokedAtMs` has changed. */
+  onChange: (() => void) | undefined;
   private readonly list: (sinceMs: number) => Promise<readonly RfsRevocationProto[]>;
   private readonly clock: Clock;
   private readonly log: Pick<Logger, 'warn'>;
-  private readonly revokedAtMs = new Map<string, number>();
+
   private newestMs = 0;
   /** Why the last question has failed. A problem is logged once. */
   private problem: string | undefined;
@@ -46,10 +50,13 @@ export class PolledRevocations implements Revocations {
   private async poll(): Promise<void> {
     let pauseMs = POLL_MS;
     try {
-      for (const { user, revokedAtMs } of await this.list(Math.max(0, this.newestMs - OVERLAP_MS))) {
+      const listed = await this.list(Math.max(0, this.newestMs - OVERLAP_MS));
+      const fresh = listed.filter(({ user, revokedAtMs }) => this.revokedAtMs.get(user) !== revokedAtMs);
+      for (const { user, revokedAtMs } of fresh) {
         this.revokedAtMs.set(user, revokedAtMs);
         this.newestMs = Math.max(this.newestMs, revokedAtMs);
       }
+      if (fresh.length > 0) this.onChange?.();
       this.problem = undefined;
     } catch (error) {
       if (this.isClosed) return;
@@ -81,7 +88,7 @@ export function watchRevocations(
   config: Config,
   { user, credentials, clock, random, log }: DaemonEnv,
   lifecycle: { add(name: string, close: () => void): void },
-): Revocations | undefined {
+): PolledRevocations | undefined {
   const authority = ownAuthority(config);
   if (!isSecure(config) || authority === '') return undefined;
   const client = new DfsClient({ authority, config, user, credentials, clock, random: random.fork('revocations') });

@@ -119,17 +119,18 @@ export async function writePlain(file: BlockFile, read: ReadContent, lengthBytes
   }
 }
 
+interface ContentCopy {
+  readonly from: string;
+  readonly lengthBytes: number;
+  readonly to: string;
+  readonly keptBytes: number;
+}
+
 /**
  * Copies the first `keptBytes` of a replica with `lengthBytes` to a new, plain file on the same disk. A damaged frame
  * becomes zeros, which do not match their checksums. So the copy is as damaged as the replica, and can be repaired like it.
  */
-export function copyContent(
-  files: FileSystem,
-  from: string,
-  lengthBytes: number,
-  to: string,
-  keptBytes: number,
-): Promise<void> {
+export function copyContent(files: FileSystem, { from, lengthBytes, to, keptBytes }: ContentCopy): Promise<void> {
   return withContent(files, from, lengthBytes, async (content) => {
     if (content.descriptor !== null && keptBytes === lengthBytes) return files.copy(from, to);
     await withFile(files, to, 'create', (file) => writePlain(file, pastDamage(readerOf(content, from)), keptBytes));

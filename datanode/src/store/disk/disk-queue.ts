@@ -19,6 +19,23 @@ const MAX_WAITING = 16_384;
 /** The precision of all times here. One timer counts them, so that calls need not read the clock. */
 const LOOK_MS = 500;
 
+/** One disk, as all threads of a datanode know it. */
+export interface SharedDisk {
+  readonly directory: string;
+  /** Shared memory. The first cells are about the disk. Then each thread has two. */
+  readonly cells: Int32Array;
+}
+
+/** The most calls that may run at the same time, the number of answers so far, and two flags. */
+const [LIMIT, ANSWERS, IS_STALLED, HAS_FAILED, DISK_CELLS] = [0, 1, 2, 3, 4];
+/** Of each thread: the number of its running calls, and whether one of them may never return. */
+const [RUNNING, IS_STUCK, THREAD_CELLS] = [0, 1, 2];
+
+/** @param workers the number of threads besides the main one */
+export function newSharedDisk(directory: string, workers: number): SharedDisk {
+  return { directory, cells: new Int32Array(new SharedArrayBuffer(4 * (DISK_CELLS + THREAD_CELLS * (workers + 1)))) };
+}
+
 /** A disk does not answer: either at the moment (EBUSY), or for so long that it is not used any more (ETIME). */
 class DiskSilent extends Error {
   readonly code: string;
@@ -32,63 +49,66 @@ class DiskSilent extends Error {
 /**
  * The queue of calls to one disk. All disk calls of a process share its threads, and a call to a hanging disk blocks
  * its thread. So each disk may use only a few threads. Other calls wait, but not forever. Their clients take turns.
+ *
+ * The main thread and each worker have a queue for the disk. They share its limit and what they know of its health. Each may
+ * always run one call, so that no queue must wake another.
  */
 export class DiskQueue {
-  readonly directory: string;
+  readonly disk: SharedDisk;
+  /** Where the cells of this thread begin. */
+  private readonly own: number;
   private readonly clock: Clock;
   private readonly timeouts: DiskTimeouts;
-  /** The most calls that may run at the same time. */
-  threads = 1;
+
   private readonly running = new Set<AnyCall>();
   private readonly waiting = new RoundRobinQueue<AnyCall>();
   /** How often the timer has fired. The duration of calls is counted in this unit. */
   private checkCount = 0;
   /** The value of `checkCount` when the disk last answered, or when it got its first call after a rest. */
   private heard = 0;
+  /** The number of answers to all threads at the last check. */
+  private answers = 0;
   private timer: Timer | null = null;
-  private failed: Error | null = null;
 
-  constructor(directory: string, clock: Clock, timeouts: DiskTimeouts) {
-    this.directory = directory;
+  /** @param thread 0 for the main thread, and from 1 on for workers. A worker that replaces another has its number */
+  constructor(disk: SharedDisk, thread: number, clock: Clock, timeouts: DiskTimeouts) {
+    this.disk = disk;
+    this.own = DISK_CELLS + THREAD_CELLS * thread;
     this.clock = clock;
     this.timeouts = timeouts;
+    this.publish();
+  }
+
+  /** The most calls of all threads that may run at the same time. */
+  set limit(calls: number) {
+    Atomics.store(this.disk.cells, LIMIT, calls);
   }
 
   /** Set once, when a call has taken too long. The disk is not used again. */
   get failure(): Error | null {
-    return this.failed;
+    if (Atomics.load(this.disk.cells, HAS_FAILED) === 0) return null;
+    return this.silence(`a call for ${Math.round(this.timeouts.failureMs / 1000)} s`, 'ETIME');
   }
 
   /** Why no new call should use the disk now; null when the disk answers. */
   get stall(): Error | null {
-    const silentMs = (this.checkCount - this.heard) * LOOK_MS;
-    if (this.failed !== null || silentMs < this.timeouts.stallMs) return this.failed;
-    return new DiskSilent(
-      `the disk with ${this.directory} has not answered for ${Math.round(silentMs / 1000)} s`,
-      'EBUSY',
-    );
+    const { failure } = this;
+    if (failure !== null || Atomics.load(this.disk.cells, IS_STALLED) === 0) return failure;
+    return this.silence(`for ${Math.round(this.timeouts.stallMs / 1000)} s`, 'EBUSY');
   }
 
-  /** True when a call has been running for so long that it may never return. */
+  /** True when a call of any thread has been running for so long that it may never return. */
   get isStuck(): boolean {
-    for (const call of this.running) if (this.checkCount - call.begun > 1) return true;
-    return false;
+    return this.total(IS_STUCK) > 0;
   }
 
   enter(call: AnyCall): void {
-    const stall = call.timeouts === 'leaves' ? this.stall : this.failed;
+    const stall = call.timeouts === 'leaves' ? this.stall : this.failure;
     if (stall !== null) call.drop(stall);
-    else if (this.running.size < this.threads) this.begin(call);
-    else if (this.waiting.length < MAX_WAITING || this.waiting.lengthOf(call.client) === 0)
+    else if (this.waiting.length === 0 && this.hasRoom) this.begin(call);
+    else if (this.waiting.length < this.maxWaiting || this.waiting.lengthOf(call.client) === 0)
       this.waiting.push(call.client, call);
-    else call.drop(new DiskSilent(`too many calls wait for the disk with ${this.directory}`, 'EBUSY'));
-  }
-
-  /** The disk is not used again, and all its calls end. */
-  private fail(error: Error): void {
-    if (this.failed !== null) return;
-    this.failed = error;
-    this.rejectWaiting(error);
+    else call.drop(new DiskSilent(`too many calls wait for the disk with ${this.disk.directory}`, 'EBUSY'));
   }
 
   /** Stops the timer, so that the process can end. */
@@ -96,43 +116,78 @@ export class DiskQueue {
     this.timer?.cancel();
   }
 
+  private get hasRoom(): boolean {
+    return this.running.size === 0 || this.total(RUNNING) < Atomics.load(this.disk.cells, LIMIT);
+  }
+
+  private get maxWaiting(): number {
+    const workers = (this.disk.cells.length - DISK_CELLS) / THREAD_CELLS - 1;
+    return MAX_WAITING / Math.max(1, workers);
+  }
+
+  /** The sum of one cell of all threads. */
+  private total(cell: number): number {
+    const { cells } = this.disk;
+    let sum = 0;
+    for (let at = DISK_CELLS + cell; at < cells.length; at += THREAD_CELLS) sum += Atomics.load(cells, at);
+    return sum;
+  }
+
+  /** Tells the other threads about the running calls. The first one in the set is the oldest. */
+  private publish(): void {
+    const [oldest] = this.running;
+    Atomics.store(this.disk.cells, this.own + RUNNING, this.running.size);
+    Atomics.store(
+      this.disk.cells,
+      this.own + IS_STUCK,
+      Number(oldest !== undefined && this.checkCount - oldest.begun > 1),
+    );
+  }
+
+  private silence(what: string, code: 'EBUSY' | 'ETIME'): Error {
+    return new DiskSilent(`the disk with ${this.disk.directory} has not answered ${what}`, code);
+  }
+
   private begin(call: AnyCall): void {
     if (this.running.size === 0) this.heard = this.checkCount;
     call.begun = this.checkCount;
     this.running.add(call);
+    this.publish();
     this.timer ??= this.clock.setTimer(LOOK_MS, this.check);
     call.begin(this.left);
   }
 
   private readonly left = (call: AnyCall): void => {
     this.running.delete(call);
-    this.heard = this.checkCount;
-    const next = this.waiting.shift();
-    if (next !== undefined) this.begin(next);
+    this.publish();
+    Atomics.add(this.disk.cells, ANSWERS, 1);
+    Atomics.store(this.disk.cells, IS_STALLED, 0);
+    while (this.waiting.length > 0 && this.hasRoom) this.begin(this.waiting.shift()!);
   };
 
   private readonly check = (): void => {
+    const { cells } = this.disk;
+    const [oldest] = this.running;
     this.timer = null;
-    if (this.running.size === 0) return;
+    if (oldest === undefined) return;
+    const answers = Atomics.load(cells, ANSWERS);
+    if (answers !== this.answers) this.heard = this.checkCount;
+    this.answers = answers;
     this.checkCount++;
-    for (const call of this.running) {
-      if ((this.checkCount - call.begun) * LOOK_MS >= this.timeouts.failureMs) {
-        const seconds = Math.round(this.timeouts.failureMs / 1000);
-        this.fail(new DiskSilent(`the disk with ${this.directory} has not answered a call for ${seconds} s`, 'ETIME'));
-      }
-    }
+    this.publish();
+    if ((this.checkCount - oldest.begun) * LOOK_MS >= this.timeouts.failureMs) Atomics.store(cells, HAS_FAILED, 1);
+    if ((this.checkCount - this.heard) * LOOK_MS >= this.timeouts.stallMs) Atomics.store(cells, IS_STALLED, 1);
+    const { stall, failure } = this;
     // After a failure no call waits, and no new one begins.
-    if (this.failed !== null) return;
-    const { stall } = this;
-    if (stall !== null) this.rejectWaiting(stall);
-    this.timer = this.clock.setTimer(LOOK_MS, this.check);
+    if (failure === null) this.timer = this.clock.setTimer(LOOK_MS, this.check);
+    if (stall !== null) this.rejectWaiting(stall, failure !== null);
   };
 
   /** Ends the calls whose callers leave, or all calls when the disk has failed. */
-  private rejectWaiting(stall: Error): void {
-    const leaves = (call: AnyCall): boolean => this.failed !== null || call.timeouts === 'leaves';
+  private rejectWaiting(stall: Error, hasFailed: boolean): void {
+    const leaves = (call: AnyCall): boolean => hasFailed || call.timeouts === 'leaves';
     for (const call of this.running) {
-      if (this.failed !== null) call.drop(stall);
+      if (hasFailed) call.drop(stall);
       else if (leaves(call)) call.refuse(stall);
     }
     for (const call of Array.from({ length: this.waiting.length }, () => this.waiting.shift()!)) {

@@ -76,6 +76,17 @@ class NodeBlockFile implements BlockFile {
   }
 }
 
+class BorrowedFile extends NodeBlockFile {
+  override async close(): Promise<void> {
+    // The thread that has opened the file closes it.
+  }
+}
+
+/** A file that another thread has opened. It must stay open until this one is closed. */
+export function borrowedFile(descriptor: number): BlockFile {
+  return new BorrowedFile(descriptor);
+}
+
 function settled(run: (done: (error: Error | null | undefined) => void) => void): Promise<void> {
   return new Promise((resolve, reject) => run((error) => (error ? reject(error) : resolve())));
 }

@@ -18,10 +18,15 @@ class Disks {
       sizeBytes: (path: string) => this.ask(path).then(() => 7),
     } as Partial<FileSystem> as FileSystem,
     clock: this.clock,
-    directories: ['/a', '/b'],
+    workers: 1,
+    thread: 0,
     timeouts: { stallMs: 30_000, failureMs: 600_000 },
     threads: 10,
   });
+
+  constructor() {
+    for (const directory of ['/a', '/b']) this.files.addDisk(directory);
+  }
 
   private ask(path: string): Promise<void> {
     return new Promise((resolve, reject) => {

@@ -2,7 +2,7 @@ import { pushAll } from '@rfs/base/collections';
 import type { Clock } from '@rfs/base/env';
 import type { HistogramSeries } from '@rfs/base/metrics';
 import { type CallTimeout, DiskCall, type DiskResult } from './disk-call.js';
-import { DiskQueue, type DiskTimeouts } from './disk-queue.js';
+import { DiskQueue, type DiskTimeouts, newSharedDisk, type SharedDisk } from './disk-queue.js';
 import {
   BACKGROUND,
   type BlockFile,
@@ -24,11 +24,13 @@ export interface QueuedFilesOptions {
   readonly latencies: DiskLatencies;
   readonly files: FileSystem;
   readonly clock: Clock;
-  /** One directory for each disk. */
-  readonly directories: readonly string[];
+
   readonly timeouts: DiskTimeouts;
   /** The number of threads that the process has for disk calls and everything else. */
   readonly threads: number;
+  /** The number of workers, and which thread this is: 0 for the main one, and from 1 on for workers. */
+  readonly workers: number;
+  readonly thread: number;
 }
 
 /** Wraps the callback of a call that begins now, so that its time is recorded. */
@@ -55,34 +57,51 @@ export class QueuedFiles implements FileSystem {
   readonly endOfTurn: FileSystem['endOfTurn'];
   readonly bootId: FileSystem['bootId'];
   readonly descriptorLimit: FileSystem['descriptorLimit'];
+  /** Is told when there is a new one among {@link disks}. */
+  onDiskAdded: (() => void) | null = null;
+  private readonly options: QueuedFilesOptions;
   private readonly files: FileSystem;
   private readonly clock: Clock;
-  private readonly diskTimeouts: DiskTimeouts;
-  private readonly threads: number;
-  private readonly latencies: DiskLatencies;
   /** The queue of a disk that is gone stays, because calls may still be in it. */
   private readonly queues: DiskQueue[] = [];
   /** While the datanode starts, no work can be interrupted halfway. So it does not wait for a stalled disk. */
   private timeouts: CallTimeout = 'leaves';
 
-  constructor({ files, clock, directories, timeouts, threads, latencies }: QueuedFilesOptions) {
-    this.latencies = latencies;
+  constructor(options: QueuedFilesOptions) {
+    const { files } = options;
+    this.options = options;
     this.files = files;
-    this.clock = clock;
+    this.clock = options.clock;
     this.endOfTurn = files.endOfTurn;
     this.bootId = files.bootId;
     this.descriptorLimit = files.descriptorLimit;
-    this.diskTimeouts = timeouts;
-    this.threads = threads - Math.ceil(threads / THREADS_PER_SPARE);
-    for (const directory of directories) this.addDisk(directory);
   }
 
+  /** All disks so far, in their order. */
+  get disks(): SharedDisk[] {
+    return this.queues.map(({ disk }) => disk);
+  }
+
+  /** Only the main thread adds disks. */
   addDisk(directory: string): void {
     const { queues } = this;
-    if (queues.some((queue) => queue.directory === directory && queue.failure === null)) return;
-    queues.push(new DiskQueue(directory, this.clock, this.diskTimeouts));
-    const each = Math.max(1, Math.min(MAX_THREADS_PER_DISK, Math.floor(this.threads / queues.length)));
-    for (const queue of queues) queue.threads = each;
+    const { threads, workers } = this.options;
+    if (queues.some((queue) => queue.disk.directory === directory && queue.failure === null)) return;
+    this.follow([...this.disks, newSharedDisk(directory, workers)]);
+    const each = Math.floor((threads - Math.ceil(threads / THREADS_PER_SPARE)) / queues.length);
+    for (const queue of queues) queue.limit = Math.max(1, Math.min(MAX_THREADS_PER_DISK, each));
+    this.onDiskAdded?.();
+  }
+
+  /** Makes queues for the new ones among the {@link disks} of the main thread. */
+  follow(disks: readonly SharedDisk[]): void {
+    const { thread, clock, timeouts } = this.options;
+    for (const disk of disks.slice(this.queues.length)) this.queues.push(new DiskQueue(disk, thread, clock, timeouts));
+  }
+
+  /** Puts the calls to a file that another thread has opened for writing into the queue of the disk with `path`. */
+  adopt(path: string, file: BlockFile): BlockFile {
+    return new QueuedFile(this.queueOf(path), file, false, this.timed);
   }
 
   /** True while a thread waits for a disk that may never answer. Such a process cannot exit normally. */
@@ -113,7 +132,7 @@ export class QueuedFiles implements FileSystem {
   private readonly timed: Timed = (kind, done) => {
     const beganMs = this.clock.monotonicMs();
     return (error) => {
-      this.latencies[kind].observe((this.clock.monotonicMs() - beganMs) / 1000);
+      this.options.latencies[kind].observe((this.clock.monotonicMs() - beganMs) / 1000);
       done(error);
     };
   };
@@ -202,10 +221,10 @@ export class QueuedFiles implements FileSystem {
   private queueOf(path: string): DiskQueue {
     let found: DiskQueue | undefined;
     for (const queue of this.queues) {
-      const { directory } = queue;
+      const { directory } = queue.disk;
       if (!path.startsWith(directory) || (path.length > directory.length && path[directory.length] !== '/')) continue;
       // One disk may be mounted below the directory of another, or have replaced another.
-      if (found === undefined || found.directory.length <= directory.length) found = queue;
+      if (found === undefined || found.disk.directory.length <= directory.length) found = queue;
     }
     if (found === undefined) throw new Error(`${path} is not in any of the data directories`);
     return found;

@@ -4,8 +4,8 @@ import { basename, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
 import { readBytes } from '../content/integrity.js';
-import { openForRead } from '../replica-reader.js';
-import { block, bytes, content, create, Fixture, NAMESPACE, stored } from '../store.fixture.js';
+
+import { block, bytes, content, create, Fixture, NAMESPACE, openForRead, stored } from '../store.fixture.js';
 import { changeVolumes } from './change-volumes.js';
 
 const DATA = bytes(3000);
@@ -41,7 +41,7 @@ test('a removed volume stops only its own writers, lets readers finish, and brin
   const { fixture, store, change, places } = await start(t);
   const [kept, stopped] = [await create(store, block(5)), await create(store, block(6))];
   const reader = await openForRead(store, block(2), 0);
-  const { storageId } = reader.view.volume;
+  const { storageId } = store.volumes[reader.view.volume]!;
   assert.equal(await change('data0'), '-data1');
   assert.deepEqual([kept.replica.owner, stopped.replica.owner], [kept, null]);
   assert.deepEqual(await readBytes(reader.data, DATA.length, 0), DATA);

@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import { test } from 'node:test';
 import { FailingFiles } from '../disk/failing-files.fixture.js';
 import { isPinned, pinReplica } from '../pinning.js';
-import { openForRead } from '../replica-reader.js';
+
 import type { ReplicaStore } from '../replica-store.js';
 import { block, bytes, content, Fixture, stored } from '../store.fixture.js';
 import { moveToVolume } from './move-volume.js';
@@ -11,19 +11,16 @@ import { moveToVolume } from './move-volume.js';
 const DATA = bytes(3000);
 const BLOCK = block(5);
 
-/** @param copied what the copy gets */
-async function move(store: ReplicaStore, copied = DATA): Promise<void> {
-  const replica = await openForRead(store, BLOCK, 0);
+function move(store: ReplicaStore): Promise<void> {
   const { storageId } = store.volumes[1]!;
-  const fill = async (_: number, data: Buffer) => data.set(copied);
-  const throttle = () => Promise.resolve();
-  await moveToVolume(store, replica, DATA.length, {
+  const unreadable = () => undefined;
+  return moveToVolume(store, block(5, 1001, DATA.length), {
     storageType: 'DISK',
     storageId,
     deleteHint: '',
-    fill,
-    throttle,
-  }).finally(() => replica.close());
+    pace: {},
+    unreadable,
+  });
 }
 
 /** The files with data of the block, also unfinished copies. */
@@ -57,7 +54,13 @@ test('a copy that differs is thrown away, and a good one stays pinned', async ()
   const { store } = fixture;
   await stored(store, BLOCK, DATA);
   await pinReplica(store, store.view(BLOCK.blockId)!);
-  await assert.rejects(move(store, bytes(3000, 2)), /does not match its checksums/);
+  const { replace } = fixture.files;
+  fixture.files.replace = (path, checksums) => {
+    fs.writeFileSync(path.replace('.meta', ''), bytes(3000, 2));
+    return replace(path, checksums);
+  };
+  await assert.rejects(move(store), /does not match its checksums/);
+  fixture.files.replace = replace;
   assert.deepEqual([store.view(BLOCK.blockId)!.volume.index, dataFiles(store).length], [0, 1]);
   await move(store);
   assert.deepEqual([store.view(BLOCK.blockId)!.volume.index, await isPinned(store, BLOCK)], [1, true]);

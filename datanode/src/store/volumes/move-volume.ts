@@ -1,18 +1,14 @@
-import { Blake3 } from '@rfs/base/checksum';
+import type { Block } from '../block.js';
 import { countData } from '../compress-dedup/replace-data.js';
-import { findBadChunk } from '../content/chunk-checksums.js';
-import { readBytes } from '../content/integrity.js';
-import { checksumsLength, META_HEADER_BYTES } from '../disk/meta-header.js';
+import type { Pace } from '../jobs/pace.js';
+import { CorruptReplica } from '../jobs/verify.js';
 import { refusal } from '../refusal.js';
-import { closeFiles, openFiles } from '../replica-files.js';
-import type { ReadableReplica } from '../replica-reader.js';
+import { readableView } from '../replica-location.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
 import { announce } from '../writing/finalize.js';
+import { syncFile } from '../writing/hard-links.js';
 import { checkWorks, moveIn } from '../writing/moving.js';
 import type { StorageType, Volume } from './volume.js';
-
-/** The amount that is read, hashed and written at a time. It takes about 0.2 ms of the event loop. */
-const PIECE_BYTES = 1024 * 1024;
 
 /** Describes the move of a replica. */
 export interface VolumeMove {
@@ -21,10 +17,9 @@ export interface VolumeMove {
   readonly storageId: string | undefined;
   /** For the namenode: the uuid of the datanode whose replica should be deleted. */
   readonly deleteHint: string;
-  /** Fills `data` with the replica's bytes from `position` on, after checking them against their checksums. */
-  readonly fill: (position: number, data: Buffer) => Promise<void>;
-  /** Waits as long as the bandwidth limit requires for this many bytes. */
-  readonly throttle: (bytes: number) => Promise<void>;
+  readonly pace: Pace;
+  /** Is told when the replica could not be read, or is damaged. */
+  readonly unreadable: (view: ReplicaView, error: Error) => void;
 }
 
 interface Files {
@@ -38,23 +33,18 @@ interface Files {
  * that has not changed since. A crash
  * between the renames and the removal of the old files leaves two replicas. The next start keeps one of them.
  */
-export async function moveToVolume(
-  store: ReplicaStore,
-  readable: ReadableReplica,
-  lengthBytes: number,
-  move: VolumeMove,
-): Promise<void> {
-  const { view } = readable;
-  check(view, lengthBytes, move);
+export async function moveToVolume(store: ReplicaStore, block: Block, move: VolumeMove): Promise<void> {
+  const view = readableView(store, block);
+  check(view, block.lengthBytes, move);
   const volume = store.chooseVolume(move.storageType, move.storageId, view.lengthBytes);
   if (volume === view.volume || store.moving.has(view.blockId)) throw alreadyThere(view, move);
   const staged = stagedFiles(volume, view);
   store.moving.add(view.blockId);
   volume.claimedBytes += view.lengthBytes;
   try {
-    const digest = await copy(store, readable, volume, staged, move);
+    const digest = await copy(store, view, volume, staged, move);
     await copyChecksums(store, view, volume, staged);
-    await verify(store, staged, view);
+    await verify(store, staged, view, digest);
     await store.serialized(view.blockId, () => settleMove(store, view, volume, staged, { ...move, digest }));
   } catch (error) {
     await Promise.all([store.files.remove(staged.data), store.files.remove(staged.meta)]);
@@ -84,32 +74,23 @@ function check(view: ReplicaView, lengthBytes: number, move: VolumeMove): void {
 /** Copies the data and syncs it. Returns the digest of the data. */
 async function copy(
   store: ReplicaStore,
-  readable: ReadableReplica,
+  view: ReplicaView,
   volume: Volume,
   staged: Files,
   move: VolumeMove,
 ): Promise<Uint8Array> {
-  const { view, format } = readable;
-  const { files } = store;
-  const hasher = new Blake3();
-  const pieceBytes = pieceLength(format);
+  const paths = store.pathsAt(view.volume, view.blockId, view.generationStamp);
   const blame = blaming(store, volume);
-  const file = await files.open(staged.data, 'create').catch(blame);
-  try {
-    for (let position = 0; position < view.lengthBytes; position += pieceBytes) {
-      const data = Buffer.allocUnsafe(Math.min(pieceBytes, view.lengthBytes - position));
-      await move.throttle(data.length);
-      checkWorks(view.volume);
-      checkWorks(volume);
-      await move.fill(position, data);
-      hasher.update(data);
-      await done((told) => file.write([data], position, told)).catch(blame);
-    }
-    await done((told) => file.sync(told)).catch(blame);
-  } finally {
-    await file.close();
-  }
-  return hasher.digest();
+  const blameSource = (error: Error): never => {
+    move.unreadable(view, error);
+    throw error;
+  };
+  const verdict = await store
+    .runJob('copyVerified', { paths, lengthBytes: view.lengthBytes, recorded: null, to: staged.data }, move.pace)
+    .catch((error) => (error.isOfSource ? blameSource(error) : blame(error)));
+  if (verdict.kind === 'damaged') return blameSource(new CorruptReplica(verdict.detail));
+  await syncFile(store.files, staged.data).catch(blame);
+  return verdict.digest;
 }
 
 /** Copies the checksums to `staged.meta` on `volume` and syncs them. A pinned replica stays pinned. */
@@ -136,28 +117,11 @@ function blaming(store: ReplicaStore, volume: Volume): (error: Error) => never {
   };
 }
 
-/** Throws unless the copied data has the replica's length and matches the copied checksums. */
-async function verify(store: ReplicaStore, staged: Files, view: ReplicaView): Promise<void> {
-  const copied = await openFiles(store.files, staged);
-  try {
-    const { data, meta, format } = copied;
-    const pieceBytes = pieceLength(format);
-    let isGood = (await store.files.sizeBytes(staged.data)) === view.lengthBytes;
-    for (let position = 0; isGood && meta !== null && position < view.lengthBytes; position += pieceBytes) {
-      const piece = await readBytes(data, Math.min(pieceBytes, view.lengthBytes - position), position);
-      const length = checksumsLength(format, piece.length);
-      const checksums = await readBytes(meta, length, META_HEADER_BYTES + checksumsLength(format, position));
-      isGood = checksums.length === length && findBadChunk(format, piece, checksums) < 0;
-    }
-    if (!isGood)
-      throw refusal('IOException', `The copy ${staged.data} of ${describe(view)} does not match its checksums`);
-  } finally {
-    await closeFiles(copied);
-  }
-}
-
-function pieceLength({ bytesPerChecksum }: ReadableReplica['format']): number {
-  return Math.max(1, Math.floor(PIECE_BYTES / bytesPerChecksum)) * bytesPerChecksum;
+/** Throws unless the copied data matches the copied checksums, and what was read. */
+async function verify(store: ReplicaStore, paths: Files, view: ReplicaView, recorded: Uint8Array): Promise<void> {
+  const { kind } = await store.runJob('verify', { paths, lengthBytes: view.lengthBytes, recorded });
+  if (kind === 'good') return;
+  throw refusal('IOException', `The copy ${paths.data} of ${describe(view)} does not match its checksums`);
 }
 
 /** What the namenodes are told about a moved replica. */
@@ -214,10 +178,4 @@ function alreadyThere(view: ReplicaView, move: VolumeMove): Error {
 
 function describe({ blockId, generationStamp, volume }: ReplicaView): string {
   return `blk_${blockId}_${generationStamp} on ${volume.storageId}`;
-}
-
-function done(start: (told: (error: Error | null) => void) => void): Promise<void> {
-  return new Promise((resolve, reject) => {
-    start((error) => (error === null ? resolve() : reject(error)));
-  });
 }

@@ -50,6 +50,8 @@ export class Volume {
   /** The parts of it that users' writers have. */
   readonly claimedByUser = new Map<string, number>();
 
+  /** The replicas that have a writer. Their growth is counted whenever the free space is measured. */
+  readonly written = new Set<{ countSpace(): void }>();
   private readonly files: FileSystem;
   private readonly directoryLock: DirectoryLock;
   private readonly reservation: Reservation;
@@ -130,6 +132,7 @@ export class Volume {
   private async askSpace(): Promise<void> {
     try {
       this.space = await this.files.space(this.directory);
+      for (const replica of this.written) replica.countSpace();
       this.usedAtRefresh = this.usedBytes;
     } finally {
       this.refreshing = null;

@@ -6,12 +6,12 @@ import { type ReadyTail, truncateReplica } from '../content/tail.js';
 import { subdirOf } from '../disk/layout.js';
 import { OpenReplica } from '../open-replica.js';
 import { refusal } from '../refusal.js';
+import { closeFiles } from '../replica-files.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
 import { announce, finalizeReplica } from './finalize.js';
 import { breakHardLinks, syncFile, unshareData } from './hard-links.js';
 import { moveOut } from './moving.js';
-import { existing, handOver, type OpenForWrite, type ReplicaWriteClient } from './replica-user.js';
-import { ReplicaWriter } from './replica-writer.js';
+import { existing, handOver, type OpenForWrite, openWritable, type ReplicaWriteClient } from './replica-user.js';
 
 /**
  * Opens a finalized replica for appending. It must have exactly the block's generation stamp and length
@@ -147,9 +147,8 @@ export async function shorten(store: ReplicaStore, replica: OpenReplica, lengthB
   } catch (error) {
     // A refusal is thrown before anything has changed.
     if (error instanceof FailureError) throw error;
-    const { ackedBytes } = replica;
-    replica.cut((await truncateToVerified(store.files, paths)).lengthBytes);
-    replica.ackedBytes = Math.min(ackedBytes, replica.onDiskBytes);
+    const keptBytes = (await truncateToVerified(store.files, paths)).lengthBytes;
+    replica.cut(keptBytes, Math.min(replica.ackedBytes, keptBytes));
     throw error;
   }
 }
@@ -169,20 +168,20 @@ async function reopen(
   const replica = new OpenReplica(view.blockId, newStamp, view.volume, 'RBW');
   replica.setLength(view.lengthBytes);
   const from = store.pathsAt(view.volume, view.blockId, view.generationStamp);
-  if (view.volume.savings.isReduced(view.blockId)) await unshareData(files, replica, from.data);
+  if (view.volume.savings.isReduced(view.blockId)) await unshareData(store, replica, from.data);
   await breakHardLinks(files, replica, from);
   const tail = await truncateReplica(files, from, view.lengthBytes);
-  const writer = await ReplicaWriter.resume(files, replica, from, tail, user);
+  const writable = await openWritable(files, from, 'update', tail);
   try {
     await moveOut(files, from, await replica.paths());
   } catch (error) {
-    await writer.close();
+    await closeFiles(writable);
     store.diskError(view.volume, error as Error);
     throw error;
   }
   store.keepOpen(replica);
   store.events.receiving(replica);
-  return handOver(replica, writer, user, estimatedBytes);
+  return handOver(replica, writable, user, estimatedBytes);
 }
 
 async function resume(
@@ -194,14 +193,14 @@ async function resume(
   user: ReplicaWriteClient,
 ): Promise<OpenForWrite> {
   const tail = await shorten(store, replica, lengthBytes);
-  const writer = await ReplicaWriter.resume(store.files, replica, await replica.paths(), tail, user);
+  const writable = await openWritable(store.files, await replica.paths(), 'update', tail);
   try {
     await bumpGenerationStamp(store, replica, newStamp);
   } catch (error) {
-    await writer.close();
+    await closeFiles(writable);
     throw error;
   }
-  return handOver(replica, writer, user, estimatedBytes);
+  return handOver(replica, writable, user, estimatedBytes);
 }
 
 /** The checks of FsDatasetImpl.recoverCheck. */

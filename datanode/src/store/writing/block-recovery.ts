@@ -1,6 +1,6 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { type Block, blockText } from '../block.js';
-import { copyContent, withFile } from '../compress-dedup/data-file.js';
+import { withFile } from '../compress-dedup/data-file.js';
 import { readFormat, truncateReplica } from '../content/tail.js';
 import { isOutOfSpace } from '../disk/shortage.js';
 import { spaceOf } from '../disk/space.js';
@@ -113,7 +113,7 @@ export function updateReplicaUnderRecovery(
  */
 async function shortenFinalized(store: ReplicaStore, replica: OpenReplica, lengthBytes: number): Promise<void> {
   try {
-    await unshareData(store.files, replica, (await replica.paths()).data, await chunkEnd(store, replica, lengthBytes));
+    await unshareData(store, replica, (await replica.paths()).data, await chunkEnd(store, replica, lengthBytes));
   } catch (error) {
     // A full disk must not prevent the truncation of a plain file. Such a reader then gets a checksum error, as with HDFS.
     if (!isOutOfSpace(error) || replica.volume.savings.isReduced(replica.blockId)) throw error;
@@ -147,7 +147,8 @@ async function copyShortened(
   const [from, to] = await Promise.all([source.paths(), copy.paths()]);
   try {
     await store.files.copy(from.meta, to.meta);
-    await copyContent(store.files, from.data, source.onDiskBytes, to.data, await chunkEnd(store, source, lengthBytes));
+    const keptBytes = await chunkEnd(store, source, lengthBytes);
+    await store.runJob('copyContent', { from: from.data, lengthBytes: source.onDiskBytes, to: to.data, keptBytes });
     await truncateReplica(store.files, to, lengthBytes);
   } catch (error) {
     await store.removeFiles(to);

@@ -5,8 +5,7 @@ import { type OpenReplica, replicaPaths } from '../open-replica.js';
 import type { ReplicaStore } from '../replica-store.js';
 import type { StorageType } from '../volumes/volume.js';
 import { replaceReplica } from './moving.js';
-import { alreadyExists, handOver, type OpenForWrite, type ReplicaWriteClient } from './replica-user.js';
-import { ReplicaWriter } from './replica-writer.js';
+import { alreadyExists, handOver, type OpenForWrite, openWritable, type ReplicaWriteClient } from './replica-user.js';
 
 /**
  * The wanted properties of a new replica. The datanode chooses the volume among those of the type. HDFS's datanodes do
@@ -99,8 +98,8 @@ export async function createFiles(
 ): Promise<OpenForWrite> {
   const replica = store.allocate(block, state, target.storageType, target.storageId);
   try {
-    const writer = await ReplicaWriter.create(store.files, replica, target.format, user);
-    return handOver(replica, writer, user, block.lengthBytes);
+    const files = await openWritable(store.files, await replica.paths(), 'create', { format: target.format, crc: 0 });
+    return handOver(replica, files, user, block.lengthBytes);
   } catch (error) {
     store.diskError(replica.volume, error as Error);
     await store.discard(replica);

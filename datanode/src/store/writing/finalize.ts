@@ -5,7 +5,7 @@ import { moveIn, replaceReplica } from './moving.js';
 
 /**
  * Finalizes a replica that has no writer any more. Call it only while no other operation on the block runs.
- * @param digest the digest of the whole content; null when it must be computed later from the disk (DigestWorker)
+ * @param digest the digest of the whole content; null when it must be computed later from the disk (DigestQueue)
  */
 export async function finalizeReplica(
   store: ReplicaStore,

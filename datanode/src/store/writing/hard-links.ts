@@ -1,9 +1,10 @@
 import { dirname } from 'node:path';
 import { unlessAbsent } from '@rfs/base/disk';
-import { copyContent, withFile } from '../compress-dedup/data-file.js';
+import { withFile } from '../compress-dedup/data-file.js';
 import type { FileSystem } from '../disk/files.js';
 import type { ReplicaPaths } from '../disk/layout.js';
 import type { OpenReplica } from '../open-replica.js';
+import type { ReplicaStore } from '../replica-store.js';
 
 /**
  * Must be called before existing files of a replica are changed. A file with a second hard link is part of a backup or
@@ -25,12 +26,13 @@ export async function breakHardLinks(
  * still has the old file does not see the changes.
  */
 export async function unshareData(
-  files: FileSystem,
+  { files, runJob }: ReplicaStore,
   replica: OpenReplica,
   path: string,
   keptBytes: number = replica.onDiskBytes,
 ): Promise<void> {
-  await replaceByCopy(files, replica, path, (to) => copyContent(files, path, replica.onDiskBytes, to, keptBytes));
+  const lengthBytes = replica.onDiskBytes;
+  await replaceByCopy(files, replica, path, (to) => runJob('copyContent', { from: path, lengthBytes, to, keptBytes }));
   replica.volume.savings.delete(replica.blockId);
   replica.cut(keptBytes);
   await files.syncDirectory(dirname(path));

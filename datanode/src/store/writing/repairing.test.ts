@@ -32,7 +32,8 @@ function trackUnsynced({ files }: Fixture): () => void {
 async function repair({ store }: Fixture): Promise<void> {
   const user = new Writer();
   user.failed = () => undefined;
-  const { replica, writer } = await createRepair(store, BLOCK, FORMAT, user);
+  const { replica } = await createRepair(store, BLOCK, FORMAT, user);
+  const { writer } = user;
   writer.append(DATA, SUMS);
   await user.stop();
   if (replica.onDiskBytes < DATA.length) throw new Error('the copy is not complete');

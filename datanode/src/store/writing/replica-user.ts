@@ -1,25 +1,51 @@
 import { type Block, blockText } from '../block.js';
+import type { ReadyTail } from '../content/tail.js';
+import type { BlockFile, FileSystem } from '../disk/files.js';
+import type { ReplicaPaths } from '../disk/layout.js';
 import type { OpenReplica, ReplicaOwner } from '../open-replica.js';
 import { refusal } from '../refusal.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
-import type { ReplicaWriter, WriteListener } from './replica-writer.js';
 
-/**
- * The future writer of a replica. It is stopped when another operation needs the replica, and is told about the
- * progress.
- */
-export interface ReplicaWriteClient extends ReplicaOwner, WriteListener {
+/** The future writer of a replica. It is stopped when another operation needs the replica. */
+export interface ReplicaWriteClient extends ReplicaOwner {
   /**
-   * The replica now belongs to this user, who may be stopped from now on. Called while no other operation on the block
-   * runs.
+   * The replica and its open files now belong to this user, who may be stopped from now on. Called while no other operation
+   * on the block runs.
    */
   opened(opened: OpenForWrite): void;
+}
+
+/** The files of a replica, open for more data at their end. */
+export interface WritableFiles extends ReadyTail {
+  readonly data: BlockFile;
+  readonly meta: BlockFile;
+  /** True when they are empty, so that the checksums need their header. */
+  readonly isNew: boolean;
 }
 
 /** A replica that was opened for writing. */
 export interface OpenForWrite {
   readonly replica: OpenReplica;
-  readonly writer: ReplicaWriter;
+  readonly files: WritableFiles;
+}
+
+/**
+ * Opens the checksums first. Data without checksums next to it would count as a replica that is being moved, and a scan
+ * would complete that move.
+ */
+export async function openWritable(
+  files: FileSystem,
+  paths: ReplicaPaths,
+  mode: 'create' | 'update',
+  tail: ReadyTail,
+): Promise<WritableFiles> {
+  const meta = await files.open(paths.meta, mode);
+  try {
+    return { ...tail, meta, data: await files.open(paths.data, mode), isNew: mode === 'create' };
+  } catch (error) {
+    await meta.close();
+    throw error;
+  }
 }
 
 /**
@@ -28,11 +54,11 @@ export interface OpenForWrite {
  */
 export function handOver(
   replica: OpenReplica,
-  writer: ReplicaWriter,
+  files: WritableFiles,
   user: ReplicaWriteClient,
   expectedBytes: number,
 ): OpenForWrite {
-  const opened = { replica, writer };
+  const opened = { replica, files };
   replica.take(user, expectedBytes);
   user.opened(opened);
   return opened;

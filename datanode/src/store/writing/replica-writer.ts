@@ -1,12 +1,13 @@
 import { Blake3 } from '@rfs/base/checksum';
 import { continueCrc } from '../content/chunk-checksums.js';
-import type { ReadyTail } from '../content/tail.js';
+
 import { ROOM_BYTES } from '../disk/descriptors.js';
 import type { BlockFile, FileSystem } from '../disk/files.js';
-import type { ReplicaPaths } from '../disk/layout.js';
+
 import { type ChecksumFormat, checksumBytes } from '../disk/meta-header.js';
-import type { OpenReplica } from '../open-replica.js';
+import type { WritableFiles } from './replica-user.js';
 import { WriteBuffer } from './write-buffer.js';
+import type { WriteProgress } from './write-progress.js';
 
 /** PERF: the page cache takes data for half the cost if a write begins and ends at multiples of this. */
 const LARGE_PAGE_BYTES = 256 * 1024;
@@ -21,15 +22,23 @@ export interface WriteListener {
   failed(error: Error): void;
 }
 
+/** What a writer needs of its replica. */
+export interface WriteTarget extends WritableFiles {
+  readonly progress: WriteProgress;
+  /** The directory `rbw` of its volume. */
+  readonly directory: string;
+}
+
 /**
  * Writes the data and checksums of a replica in order. Packets that arrive in one turn of the event loop, or while a
  * write is running, are written together. In each batch the data is written first. So after a crash, the last checksum
  * matches the beginning of the data on disk, which recovery can find.
  */
 export class ReplicaWriter {
+  readonly format: ChecksumFormat;
+  readonly progress: WriteProgress;
   private readonly files: FileSystem;
-  private readonly replica: OpenReplica;
-  private readonly format: ChecksumFormat;
+  private readonly directory: string;
   private readonly data: BlockFile;
   private readonly meta: BlockFile;
   private readonly listener: WriteListener;
@@ -49,52 +58,19 @@ export class ReplicaWriter {
   private keepsPartialPage = false;
   private readonly idle: (() => void)[] = [];
 
-  private constructor(
-    files: FileSystem,
-    replica: OpenReplica,
-    format: ChecksumFormat,
-    data: BlockFile,
-    meta: BlockFile,
-    tail: number,
-    listener: WriteListener,
-  ) {
+  constructor(files: FileSystem, target: WriteTarget, listener: WriteListener) {
+    const { format, progress } = target;
     this.files = files;
-    this.replica = replica;
+    this.progress = progress;
+    this.directory = target.directory;
     this.format = format;
-    this.data = data;
-    this.meta = meta;
+    this.data = target.data;
+    this.meta = target.meta;
     this.listener = listener;
-    this.tail = tail;
-    this.hasher = replica.onDiskBytes === 0 ? new Blake3() : null;
-    this.buffer = new WriteBuffer(format, replica.onDiskBytes);
-  }
-
-  /** Creates the files of a new replica, and a writer for them. */
-  static async create(
-    files: FileSystem,
-    replica: OpenReplica,
-    format: ChecksumFormat,
-    listener: WriteListener,
-  ): Promise<ReplicaWriter> {
-    const { data, meta } = await openBoth(files, await replica.paths(), 'create');
-    replica.format = format;
-    return new ReplicaWriter(files, replica, format, data, meta, 0, listener).withHeader();
-  }
-
-  /**
-   * Creates a writer that continues at the end of a replica.
-   * @param paths the current paths of its files, which may be moved later
-   */
-  static async resume(
-    files: FileSystem,
-    replica: OpenReplica,
-    paths: ReplicaPaths,
-    { format, crc }: ReadyTail,
-    listener: WriteListener,
-  ): Promise<ReplicaWriter> {
-    const { data, meta } = await openBoth(files, paths, 'update');
-    replica.format = format;
-    return new ReplicaWriter(files, replica, format, data, meta, crc, listener);
+    this.tail = target.crc;
+    this.hasher = progress.onDiskBytes === 0 ? new Blake3() : null;
+    this.buffer = new WriteBuffer(format, progress.onDiskBytes);
+    if (target.isNew) this.buffer.addHeader();
   }
 
   get lengthBytes(): number {
@@ -110,7 +86,7 @@ export class ReplicaWriter {
     const { buffer } = this;
     const { bytesPerChecksum } = this.format;
     buffer.add(data, checksums);
-    this.replica.receivedBytes = buffer.endBytes;
+    this.progress.receive(buffer.endBytes);
     if (buffer.endBytes % bytesPerChecksum === 0 || checksumBytes(this.format) === 0) this.tail = 0;
     else this.tail = new DataView(checksums.buffer, checksums.byteOffset).getUint32(checksums.length - 4);
     this.hasher?.update(data);
@@ -160,7 +136,7 @@ export class ReplicaWriter {
   async close(): Promise<void> {
     await this.drained();
     // After a failure, a write may still be running.
-    const hasSpareRoom = this.failure === null && this.replica.receivedBytes > ROOM_BYTES;
+    const hasSpareRoom = this.failure === null && this.lengthBytes > ROOM_BYTES;
     this.failure ??= new Error('closed');
     try {
       if (hasSpareRoom) await this.data.truncate(await this.data.sizeBytes());
@@ -173,11 +149,6 @@ export class ReplicaWriter {
   /** The digest of the whole replica; null when another writer has written its beginning. */
   digest(): Uint8Array | null {
     return this.hasher === null ? null : this.hasher.digest();
-  }
-
-  private withHeader(): this {
-    this.buffer.addHeader();
-    return this;
   }
 
   /** Where the next write would end. */
@@ -200,7 +171,8 @@ export class ReplicaWriter {
     const { data, checksums: pieces, checksumsAt: position } = this.buffer.take(this.dueBytes);
     this.syncing = this.syncsWanted;
     const checksums = pieces.length === 0 ? undefined : { descriptor: this.meta.descriptor, pieces, position };
-    if (data.length > 0) this.data.write(data, this.replica.onDiskBytes, this.written, checksums, this.listener.client);
+    if (data.length > 0)
+      this.data.write(data, this.progress.onDiskBytes, this.written, checksums, this.listener.client);
     else if (checksums !== undefined) this.meta.write(pieces, position, this.written, undefined, this.listener.client);
     else this.written(null);
   };
@@ -223,12 +195,12 @@ export class ReplicaWriter {
     };
     this.data.sync(synced, this.listener.client);
     this.meta.sync(synced, this.listener.client);
-    if (isFirst) this.files.syncDirectory(this.replica.volume.directories.rbw).then(() => synced(null), synced);
+    if (isFirst) this.files.syncDirectory(this.directory).then(() => synced(null), synced);
   }
 
   private finish(): void {
     const { startBytes } = this.buffer;
-    this.replica.advance(startBytes);
+    this.progress.advance(startBytes);
     this.synced = this.syncing;
     this.running = false;
     this.start();
@@ -246,23 +218,5 @@ export class ReplicaWriter {
   private notifyIdle(): void {
     if (this.running) return;
     for (const resume of this.idle.splice(0)) resume();
-  }
-}
-
-/**
- * Opens the checksums first. Data without checksums next to it would count as a replica that is being moved, and a scan
- * would complete that move.
- */
-async function openBoth(
-  files: FileSystem,
-  paths: ReplicaPaths,
-  mode: 'create' | 'update',
-): Promise<{ data: BlockFile; meta: BlockFile }> {
-  const meta = await files.open(paths.meta, mode);
-  try {
-    return { meta, data: await files.open(paths.data, mode) };
-  } catch (error) {
-    await meta.close();
-    throw error;
   }
 }

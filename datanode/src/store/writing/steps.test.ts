@@ -28,7 +28,7 @@ const finalized = (lengthBytes: number) => async (store: ReplicaStore) => {
 const written = (lengthBytes: number, ackedBytes: number) => async (store: ReplicaStore) => {
   const writer = await create(store, block(ID));
   await write(writer, 0, lengthBytes);
-  writer.replica.ackedBytes = ackedBytes;
+  writer.replica.progress.reset(lengthBytes, ackedBytes);
   return writer;
 };
 

@@ -57,9 +57,10 @@ export async function checksumGroup(
  * MD5s, or the CRC of the data from the CRCs of its cells.
  */
 async function groupChecksum(
-  { units: remote, isPeer }: TransferService,
+  service: TransferService,
   request: OpBlockGroupChecksumProto,
 ): Promise<OpBlockChecksumResponseProto> {
+  const { units: remote, isPeer } = service;
   const question = questionOf(request);
   for (const { id } of question.group.locs) {
     const isInCluster = (await isPeer(id.ipAddr, id.xferPort)) && (await isPeer(id.hostName, id.xferPort));
@@ -68,7 +69,7 @@ async function groupChecksum(
   const { policy, requestedBytes, options } = question;
   const answers: OpBlockChecksumResponseProto[] = [];
   for (let index = 0; index < Math.max(1, usedDataUnits(policy, requestedBytes)); index++) {
-    answers.push((await askUnit(remote, question, index)) ?? (await decodeUnit(remote, question, index)));
+    answers.push((await askUnit(remote, question, index)) ?? (await decodeUnit(service, question, index)));
   }
   const first = answers[0]!;
   if (answers.some(({ bytesPerCrc, crcType }) => bytesPerCrc !== first.bytesPerCrc || crcType !== first.crcType)) {
@@ -115,16 +116,16 @@ async function askUnit(
 
 /** The answer that the datanode of a missing internal block would give (StripedBlockChecksumReconstructor). */
 async function decodeUnit(
-  remote: RemoteInternalBlocks,
+  { units: remote, counters }: TransferService,
   { group, policy, requestedBytes, options }: Question,
   index: number,
 ): Promise<OpBlockChecksumResponseProto> {
-  if (remote.decodingForChecksums >= MAX_DECODING) throw new Error('too many internal blocks are being decoded here');
+  if (counters.decodings >= MAX_DECODING) throw new Error('too many internal blocks are being decoded here');
   // No internal block has the index MAX_UNITS, so the replicas that did not answer are left out.
   const blockIndices = group.blockIndices?.map((each) => (each === index ? MAX_UNITS : each));
   // What a client has told is no reason to report a replica.
   const reader = remote.reader({ ...group, blockIndices }, policy, () => {});
-  remote.decodingForChecksums++;
+  counters.add('decodings', 1);
   try {
     const parts = rebuild(reader, [index]);
     const { value: first } = await parts.next();
@@ -140,7 +141,7 @@ async function decodeUnit(
     };
   } finally {
     reader.close();
-    remote.decodingForChecksums--;
+    counters.add('decodings', -1);
   }
 }
 

@@ -17,11 +17,11 @@ import {
 import { EMPTY_TOKEN } from '@rfs/protocol/tokens';
 import { Op } from '@rfs/protocol/transfer';
 import { stored } from '../../store/store.fixture.js';
+import { ReconstructionQueue } from '../../workers/index.js';
 import { TEST_KEYS, type TestSecurity } from '../access.fixture.js';
 import { connectToPeer } from '../handshake.js';
 import { POOL_ID, TestNode } from '../node.fixture.js';
 import { blockFromProto } from '../peers.js';
-import { ReconstructionWorker } from './reconstruction-worker.js';
 
 const CELL = 64 * 1024;
 const ecPolicy = {
@@ -38,7 +38,7 @@ const UNLIMITED = { readBytesPerSecond: Number.POSITIVE_INFINITY, writeBytesPerS
 class Group {
   readonly nodes: readonly TestNode[];
   readonly units: Buffer[];
-  readonly worker: ReconstructionWorker;
+  readonly worker: ReconstructionQueue;
   private readonly block;
 
   private constructor(nodes: readonly TestNode[], lengthBytes: number) {
@@ -50,7 +50,7 @@ class Group {
     const coder = new ErasureCoder(policyFromMessage(ecPolicy));
     const parity = coder.compute(new Map(data.map((unit, index) => [index, [unit]])), [3, 4], data[0]!.length);
     this.units = [...data.map((unit) => Buffer.from(unit)), ...parity];
-    this.worker = new ReconstructionWorker(nodes[5]!.service, { maxRunning: 2, xmitsWeight: 1, ...UNLIMITED });
+    this.worker = new ReconstructionQueue(nodes[5]!.pool, { maxRunning: 2, xmitsWeight: 1, ...UNLIMITED });
   }
 
   /** @param change may spoil the internal blocks before they are stored */
@@ -190,7 +190,7 @@ test('an order without targets checks the parity, and a mismatch has nothing del
     await group.order([0, 1, 2, 3, 4], []);
     assert.deepEqual(group.worker.counters, { ...group.worker.counters, parityChecks: 1, parityMismatches: flip });
     assert.deepEqual(
-      group.nodes.flatMap(({ service }) => service.counters.parity.message ?? []),
+      [group.worker.parity.message],
       [flip ? { mismatches: [{ groupId: ID, suspect: 1 }], consistent: [] } : { mismatches: [], consistent: [ID] }],
     );
     assert.deepEqual(

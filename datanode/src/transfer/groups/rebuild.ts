@@ -3,7 +3,7 @@ import type { ChecksumFormat } from '../../store/index.js';
 import { formatFromProto } from '../peers.js';
 
 /** What was decoded does not fit the internal blocks that it was decoded from. */
-export class InvalidDecodingError extends Error {
+class InvalidDecodingError extends Error {
   override readonly name = 'InvalidDecodingError';
 }
 

@@ -21,8 +21,6 @@ const READ_AHEAD_BYTES = 1024 * 1024;
 
 /** Reaches replicas and the internal blocks of block groups on any datanode, in the same way as a client. */
 export class RemoteInternalBlocks {
-  /** The number of checksum requests for which an internal block is being decoded. */
-  decodingForChecksums = 0;
   private readonly settings: ClientSettings;
   private readonly clock: Clock;
   private readonly dialer: DatanodeDialer;

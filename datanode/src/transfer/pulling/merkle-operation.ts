@@ -6,15 +6,7 @@ import {
   Status,
 } from '@rfs/protocol/messages';
 import { Op } from '@rfs/protocol/transfer';
-import {
-  blockText,
-  checksumBytes,
-  checksumsLength,
-  META_HEADER_BYTES,
-  openForRead,
-  readBytes,
-  subdirOf,
-} from '../../store/index.js';
+import { blockText, checksumBytes, checksumsLength, META_HEADER_BYTES, readBytes } from '../../store/index.js';
 import { connectToPeer } from '../handshake.js';
 import { blockFromProto, formatToProto } from '../peers.js';
 import type { TransferService } from '../service.js';
@@ -56,19 +48,19 @@ export async function askMerkleNodes(
 }
 
 async function readNodes(
-  { store }: TransferService,
+  { readers, main }: TransferService,
   { header, level, parent }: OpRfsMerkleNodesProto,
 ): Promise<RfsMerkleNodesProto> {
   if (level > MAX_LEVEL) throw new Error(`a Merkle tree has no level ${level}`);
   const block = blockFromProto(header.block);
-  const { blockId, generationStamp, lengthBytes } = block;
-  const replica = await openForRead(store, block, 0);
+  const { generationStamp, lengthBytes } = block;
+  const replica = await readers.open(block, 0);
   try {
     const { view, meta, format } = replica;
     if (view.state !== 'FINALIZED' || view.generationStamp !== generationStamp || view.lengthBytes !== lengthBytes) {
       throw new Error(`the replica of ${blockText(block)} has another state, stamp or length`);
     }
-    const digest = await view.volume.catalog.find(subdirOf(blockId), blockId, generationStamp);
+    const digest = await main.call('digestOf', block);
     if (digest === null) throw new Error(`the digest of ${blockText(block)} is not known yet`);
     const tree = merkleTree(async (first, count) => {
       const offset = first * checksumBytes(format);

@@ -1,12 +1,12 @@
 import { ByteWriter } from '@rfs/base/bytes';
+import type { GenerationStamp } from '@rfs/base/ids';
 import {
   type Block,
   type ChecksumFormat,
   checksumsOf,
   isMediaError,
-  openForRead,
   type ReadableReplica,
-  type ReplicaStore,
+  type ReplicaReaders,
 } from '../../store/index.js';
 import { wholeChunks } from '../sending/block-sender.js';
 import { type MerkleTree, merkleTree } from './merkle-tree.js';
@@ -28,10 +28,8 @@ export class OldReplica {
   }
 
   /** Null when there is no replica, or when it cannot be opened. The result must be closed. */
-  static async open(store: ReplicaStore, block: Block): Promise<OldReplica | null> {
-    const view = store.viewInPool(block);
-    if (view === null) return null;
-    return openForRead(store, { ...block, generationStamp: view.generationStamp }, 0, true).then(
+  static open(readers: ReplicaReaders, block: Block): Promise<OldReplica | null> {
+    return readers.open({ ...block, generationStamp: 0 as GenerationStamp }, 0, true).then(
       (replica) => new OldReplica(replica, block),
       () => null,
     );

@@ -6,11 +6,11 @@ import { Op } from '@rfs/protocol/transfer';
 import { compress } from '../../compress-dedup/rewrites.fixture.js';
 import { invalidate, isPinned, pinReplica } from '../../store/index.js';
 import { block, bytes, content, stored } from '../../store/store.fixture.js';
+import { PullQueue } from '../../workers/index.js';
 import { TEST_KEYS, type TestSecurity } from '../access.fixture.js';
 import { connectToPeer } from '../handshake.js';
 import { TestNode } from '../node.fixture.js';
 import { blockToProto } from '../peers.js';
-import { PullWorker } from './pull-worker.js';
 
 /** It can be compressed. */
 const DATA = Buffer.alloc(3_000_001, bytes(10_007));
@@ -26,12 +26,9 @@ async function start(t: TestContext, count: number, security: TestSecurity = {})
   for (const { store } of holders) await stored(store, BLOCK, DATA);
   /** Resolves to what the namenodes are told, and the bytes that were fetched. */
   const pull = async () => {
-    let told = 'received';
-    const worker = new PullWorker(target.service, {
-      verified: () => (told = 'verified'),
-      pullFailed: () => (told = 'failed'),
-    });
+    const worker = new PullQueue(target.pool);
     await worker.add(orderFor(holders));
+    const told = target.pulled.pop() ?? 'received';
     for (const { directories } of target.store.volumes) assert.deepEqual(fs.readdirSync(directories.tmp), []);
     if (told !== 'failed') assert.ok(DATA.equals(await content(target.store, 5)));
     return [told, worker.counters.fetchedBytes];
@@ -124,14 +121,13 @@ test('a repair is reported before a deletion that has waited for it', async (t) 
   const { target, holders } = await start(t, 2);
   const { store } = target;
   await stored(store, BLOCK, DATA);
-  const told: string[] = [];
+  const told = target.pulled;
   let deleting: Promise<boolean> | undefined;
   store.events.received = () => {
     deleting = invalidate(store, BLOCK.blockId, BLOCK.generationStamp);
   };
   store.events.deleted = () => told.push('deleted');
-  const listener = { verified: () => told.push('verified'), pullFailed: () => told.push('failed') };
-  await new PullWorker(target.service, listener).add(orderFor(holders));
+  await new PullQueue(target.pool).add(orderFor(holders));
   await deleting;
   assert.deepEqual(told, ['verified', 'deleted']);
 });
@@ -151,7 +147,7 @@ test('two replicas with different damage give a good one, and with the same dama
 
 test('a copy comes from all holders that work', async (t) => {
   const { holders, pull } = await start(t, 4);
-  holders[0]!.refuses = true;
+  holders[0]!.refuse();
   assert.deepEqual(await pull(), ['received', DATA.length]);
   assert.deepEqual(
     holders.map(({ justRead }) => justRead.length > 0),

@@ -1,20 +1,8 @@
 import { chunkCount } from '@rfs/base/checksum';
 import type { BaseHeaderProto, DatanodeIDProto, RfsMerkleNodesProto, RfsPullProto } from '@rfs/protocol/messages';
-import {
-  type Block,
-  type ChecksumFormat,
-  checksumsOf,
-  createRepair,
-  createTemporary,
-  finalizeRepair,
-  finalizeReplica,
-  type OpenForWrite,
-  type ReplicaWriteClient,
-  type StorageType,
-  subdirOf,
-  type Volume,
-} from '../../store/index.js';
+import { type Block, type ChecksumFormat, checksumsOf, type StorageType } from '../../store/index.js';
 import { blockFromProto, formatFromProto, storageTypeFromProto } from '../peers.js';
+import type { PipelineClient, ReplicaInPipeline } from '../receiving/replica-in-pipeline.js';
 import { wholeChunks } from '../sending/block-sender.js';
 import type { TransferService } from '../service.js';
 import { Holders } from './holders.js';
@@ -47,7 +35,7 @@ interface Piece {
  * Builds a replica in `tmp` from ranges of its holders, and from the ranges of this datanode's old replica that are equal
  * to theirs. It replaces the old replica only if it has the digest that a holder has recorded.
  */
-export class Pull implements ReplicaWriteClient {
+export class Pull implements PipelineClient {
   readonly block: Block;
   readonly progress: PullProgress = { fetchedBytes: 0, reusedBytes: 0, holdersLeft: 0 };
   private readonly service: TransferService;
@@ -57,7 +45,7 @@ export class Pull implements ReplicaWriteClient {
   /** The same datanodes twice, because the two kinds of requests take different times. */
   private readonly trees: Holders<DatanodeIDProto>;
   private readonly ranges: Holders<DatanodeIDProto>;
-  private copy: OpenForWrite | undefined;
+  private copy: ReplicaInPipeline | undefined;
   private closing: Promise<void> | undefined;
 
   constructor(service: TransferService, { block, holders, storageType }: RfsPullProto) {
@@ -70,24 +58,22 @@ export class Pull implements ReplicaWriteClient {
     this.ranges = new Holders(nodes, service.clock, this.stopped.signal);
   }
 
-  /**
-   * Resolves when the replica is finalized. After a rejection, the old replica is no worse than before.
-   * @param finalized is called before any other operation on the block, so its report cannot hide a later deletion
-   */
-  async run(finalized: (volume: Volume, digest: Uint8Array) => void): Promise<void> {
-    const { store, settings } = this.service;
+  /** Resolves when the replica is finalized. After a rejection, the old replica is no worse than before. */
+  async run(): Promise<void> {
+    const { main, readers, writes, settings } = this.service;
     const { block } = this;
-    const old = await OldReplica.open(store, block);
+    const old = await OldReplica.open(readers, block);
     try {
       const { checksum, digest } = await this.askNodes(0, 0);
       const format = formatFromProto(checksum);
       if (format === null) throw new Error(`unknown checksum type ${checksum.type}`);
-      const hasSameStamp = store.view(block.blockId)?.generationStamp === block.generationStamp;
+      const present = await main.call('view', block);
+      const hasSameStamp = present?.generationStamp === block.generationStamp;
       if (hasSameStamp) await this.checkOwnDigest(digest);
       const pieces = await this.compare(old, format);
-      const { replica, writer } = await (hasSameStamp
-        ? createRepair(store, block, format, this)
-        : createTemporary(store, block, { storageType: this.storageType, format }, this));
+      const kind = hasSameStamp ? 'createRepair' : 'createTemporary';
+      const copy = await writes.open({ kind, block, storageType: this.storageType, format }, this);
+      const { writer } = copy;
       for await (const bytes of this.readInOrder(pieces, old)) {
         this.stopped.signal.throwIfAborted();
         if (writer.lengthBytes % format.bytesPerChecksum !== 0) throw new Error('a packet has ended inside a chunk');
@@ -96,21 +82,17 @@ export class Pull implements ReplicaWriteClient {
       }
       if (settings.syncOnClose) writer.sync(true);
       await this.closeWriter();
-      if (Buffer.compare(writer.digest()!, digest) !== 0) throw new Error("the result lacks the block's digest");
-      await store.serialized(block.blockId, async () => {
-        this.stopped.signal.throwIfAborted();
-        if (!store.has(replica)) throw new Error(`the replica was taken over: ${replica}`);
-        await (hasSameStamp ? finalizeRepair(store, replica, digest) : finalizeReplica(store, replica, digest));
-        if (settings.syncOnClose) await replica.volume.syncFinalized(block.blockId);
-        finalized(replica.volume, digest);
-      });
+      this.stopped.signal.throwIfAborted();
+      const ending = hasSameStamp ? 'repair' : 'finalize';
+      await copy.settle({ ending, syncsDirectory: settings.syncOnClose, confirms: present !== null }, digest);
     } finally {
       this.progress.holdersLeft = this.ranges.leftCount;
-      await this.cleanUp(old);
+      await this.stop();
+      await old?.close();
     }
   }
 
-  opened(copy: OpenForWrite): void {
+  opened(copy: ReplicaInPipeline): void {
     this.copy = copy;
   }
 
@@ -119,16 +101,17 @@ export class Pull implements ReplicaWriteClient {
   }
 
   failed(error: Error): void {
-    this.service.store.diskError(this.copy!.replica.volume, error);
+    this.copy!.diskFailed(error);
     this.stopped.abort(error);
   }
 
   /** Makes `run` fail soon. Resolves when nothing is written any more. */
   async stop(): Promise<void> {
     this.stopped.abort(new Error('the pull was stopped'));
+    const { copy } = this;
     // `run` reports an error of closing.
     await Promise.allSettled([this.closeWriter()]);
-    this.copy?.replica.leave();
+    await copy?.abandon();
   }
 
   private async closeWriter(): Promise<void> {
@@ -136,21 +119,9 @@ export class Pull implements ReplicaWriteClient {
     await this.closing;
   }
 
-  private async cleanUp(old: OldReplica | null): Promise<void> {
-    const { store } = this.service;
-    await this.stop();
-    await old?.close();
-    await store.serialized(this.block.blockId, async () => {
-      if (this.copy !== undefined && store.has(this.copy.replica)) await store.discard(this.copy.replica);
-    });
-  }
-
   /** If the two datanodes have recorded different digests, it is unknown whose replica is the wrong one. */
   private async checkOwnDigest(digest: Uint8Array): Promise<void> {
-    const { blockId, generationStamp } = this.block;
-    const own = await this.service.store
-      .exact(this.block)
-      .volume.catalog.find(subdirOf(blockId), blockId, generationStamp);
+    const own = await this.service.main.call('digestOf', this.block);
     if (own !== null && Buffer.compare(own, digest) !== 0) throw new Error('the holder has recorded another digest');
   }
 

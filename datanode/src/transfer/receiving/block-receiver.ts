@@ -3,15 +3,8 @@ import { ByteWriter } from '@rfs/base/bytes';
 import type { PipelineAckProto } from '@rfs/protocol/messages';
 import { PipelineAckProto as PipelineAckCodec, Status } from '@rfs/protocol/messages';
 import { writeMessage } from '@rfs/protocol/transfer';
-import {
-  type ChecksumFormat,
-  ChecksumType,
-  checksumsOf,
-  findBadChunk,
-  type OpenForWrite,
-  type ReplicaStore,
-  type ReplicaWriteClient,
-} from '../../store/index.js';
+import { type ChecksumFormat, ChecksumType, checksumsOf, findBadChunk } from '../../store/index.js';
+import type { Completion } from '../main-calls.js';
 import type { Share } from '../shares.js';
 import type { Connection } from '../wire/connection.js';
 import type { ConnectionLost } from '../wire/connection-lost.js';
@@ -19,15 +12,18 @@ import type { Packet } from '../wire/packet.js';
 import type { Mirror, MirrorListener } from './mirror.js';
 import { PacketResponder, type PacketResponderListener } from './packet-responder.js';
 import { ReadCoalescer } from './read-coalescer.js';
-import { type FinalizePlan, ReplicaInPipeline } from './replica-in-pipeline.js';
+import type { PipelineClient, ReplicaInPipeline } from './replica-in-pipeline.js';
 
 /** Reading stops when the limit for waiting data is reached. It continues when only this part of it is left. */
 const RESUME_PART = 1 / 2;
 /** After a failure, the sender has this long to take its last acks. A recovery or a deletion may be waiting. */
 const LAST_ACKS_MS = 1000;
 
-interface ReceiverOptions extends FinalizePlan {
-  readonly store: ReplicaStore;
+interface ReceiverOptions {
+  /** What becomes of the replica after the last packet. */
+  readonly plan: Pick<Completion, 'ending' | 'deleteHint' | 'pinned'>;
+  /** The BLAKE3 digest that the whole replica must have. */
+  readonly expectedDigest: Uint8Array | undefined;
   /** The connection that sends the packets. */
   readonly source: Connection;
   /** The format of the sender's checksums. */
@@ -52,7 +48,7 @@ interface ReceiverOptions extends FinalizePlan {
  * client's pipeline is finalized before its last ack is sent. A copy is finalized when its last packet is on disk.
  * Backpressure: it stops reading while the disk or the next datanode is behind.
  */
-export class BlockReceiver implements ReplicaWriteClient, PacketResponderListener, MirrorListener {
+export class BlockReceiver implements PipelineClient, PacketResponderListener, MirrorListener {
   readonly user: string | undefined;
   readonly client: string;
   private readonly options: ReceiverOptions;
@@ -91,9 +87,9 @@ export class BlockReceiver implements ReplicaWriteClient, PacketResponderListene
   }
 
   /** Gets the replica to write. */
-  opened(opened: OpenForWrite): void {
-    this.inPipeline = new ReplicaInPipeline(this.options.store, opened, this.options);
-    if (this.finished) this.closing = this.abort(this.closing);
+  opened(replica: ReplicaInPipeline): void {
+    this.inPipeline = replica;
+    if (this.finished) this.closing = this.closing!.then(() => this.abort(null));
   }
 
   /** Receives all data. Resolves when the replica has its final state, and rejects when the transfer has failed. */
@@ -174,7 +170,7 @@ export class BlockReceiver implements ReplicaWriteClient, PacketResponderListene
 
   acknowledged(endBytes: number): void {
     this.ackedBytes = Math.max(this.ackedBytes, endBytes);
-    this.taken.acknowledged(endBytes);
+    this.taken.writer.progress.acknowledge(endBytes);
   }
 
   finalizeLast(): void {
@@ -244,7 +240,7 @@ export class BlockReceiver implements ReplicaWriteClient, PacketResponderListene
       this.options.onCorruption?.();
       this.lastSeen = true;
       this.responder.add(packet, Status.ERROR_CHECKSUM, 0);
-      this.written(this.taken.onDiskBytes);
+      this.written(writer.progress.onDiskBytes);
       return;
     }
     this.forward(packet);
@@ -257,7 +253,7 @@ export class BlockReceiver implements ReplicaWriteClient, PacketResponderListene
     }
     const syncNumber = packet.sync || (packet.last && this.options.syncOnClose) ? writer.sync(packet.last) : 0;
     this.responder.add(packet, Status.SUCCESS, syncNumber);
-    if (!isNew) this.written(this.taken.onDiskBytes);
+    if (!isNew) this.written(writer.progress.onDiskBytes);
     if (this.lastSeen) return;
     this.uncountedBytes += packet.dataLength;
     if (!this.throttled) this.takeTurn();
@@ -286,7 +282,7 @@ export class BlockReceiver implements ReplicaWriteClient, PacketResponderListene
   /** The checksums of the packet for the disk; null when the data does not match the received checksums. */
   private verifiedChecksums(packet: Packet): Uint8Array | null {
     const { format, source } = this.options;
-    const disk = this.taken.format;
+    const disk = this.taken.writer.format;
     const { data, checksums } = packet;
     if (data.length === 0) return checksums;
     const sent = format.type !== ChecksumType.NULL && checksums.length > 0;
@@ -301,8 +297,8 @@ export class BlockReceiver implements ReplicaWriteClient, PacketResponderListene
    * here.
    */
   private write(packet: Packet, checksums: Uint8Array): boolean {
-    const { writer, format } = this.taken;
-    const { bytesPerChecksum } = format;
+    const { writer } = this.taken;
+    const { bytesPerChecksum } = writer.format;
     const have = writer.lengthBytes - packet.offset;
     if (have >= packet.dataLength) return false;
     const data = have === 0 ? packet.data : packet.data.subarray(have);
@@ -357,9 +353,9 @@ export class BlockReceiver implements ReplicaWriteClient, PacketResponderListene
   }
 
   private async finalize(): Promise<void> {
-    const { writer } = this.taken;
-    await writer.close();
-    await this.taken.settle(writer.digest(), this.dirSync);
+    const { plan, expectedDigest } = this.options;
+    await this.taken.writer.close();
+    await this.taken.settle({ ...plan, syncsDirectory: this.dirSync }, expectedDigest);
   }
 
   /** Ends the transfer after an error. The replica stays for recovery, but an unfinished copy is removed. */
@@ -373,21 +369,16 @@ export class BlockReceiver implements ReplicaWriteClient, PacketResponderListene
     source.finish();
     if (source.waitingBytes > 0) wait(LAST_ACKS_MS, () => source.destroy());
     this.dropMirror();
-    const closing = this.closing;
-    this.closing = this.abort(closing)
-      .catch((failure: Error) => this.taken.diskFailed(failure))
-      .then(() => this.reject(error));
+    this.closing = this.abort(this.closing).then(() => this.reject(error));
   }
 
   private async abort(finalizing: Promise<void> | null): Promise<void> {
     await finalizing?.catch(() => undefined);
     await this.options.source.gone();
-    try {
-      if (finalizing === null) await this.inPipeline?.writer.close();
-    } finally {
-      this.responder.drop();
-      await this.inPipeline?.abandon();
-    }
+    const replica = this.inPipeline;
+    if (finalizing === null) await replica?.writer.close().catch((error: Error) => replica.diskFailed(error));
+    this.responder.drop();
+    await replica?.abandon();
   }
 
   private dropMirror(): void {

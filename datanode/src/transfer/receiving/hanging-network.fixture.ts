@@ -1,5 +1,5 @@
 import { nodeNetwork } from '../wire/node-sockets.js';
-import type { SocketHandler, TransferListener, TransferNetwork, TransferSocket } from '../wire/sockets.js';
+import type { SocketHandler, TransferNetwork, TransferSocket } from '../wire/sockets.js';
 
 /**
  * The network of a datanode that can hang like a stopped process. The system still accepts connections and some bytes
@@ -35,10 +35,6 @@ export class HangingNetwork implements TransferNetwork {
     else action();
   }
 
-  listen(host: string, port: number, accept: (socket: TransferSocket) => SocketHandler): Promise<TransferListener> {
-    return nodeNetwork.listen(host, port, (socket) => this.wrap(socket, accept));
-  }
-
   async connect(
     host: string,
     port: number,
@@ -49,7 +45,8 @@ export class HangingNetwork implements TransferNetwork {
     return nodeNetwork.connect(host, port, timeoutMs, (socket) => this.wrap(socket, use));
   }
 
-  private wrap(socket: TransferSocket, use: (socket: TransferSocket) => SocketHandler): SocketHandler {
+  /** Makes a socket hang together with its datanode. */
+  wrap(socket: TransferSocket, use: (socket: TransferSocket) => SocketHandler): SocketHandler {
     const wrapped = new HangingSocket(this, socket);
     this.sockets.add(wrapped);
     const user = use(wrapped);

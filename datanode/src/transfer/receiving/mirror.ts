@@ -76,7 +76,7 @@ export class Mirror {
     try {
       connection.sendOp(Op.WRITE_BLOCK, OpWriteBlockProto, withoutFirstTarget(request));
       const reply = awaitReply ? await connection.nextMessage(BlockOpResponseProto) : undefined;
-      return { mirror: new Mirror(connection, readTimeoutMs, service.counters.latencies.packetAck), reply };
+      return { mirror: new Mirror(connection, readTimeoutMs, service.latencies.packetAck), reply };
     } catch (error) {
       connection.destroy();
       throw error;

@@ -1,95 +1,101 @@
+import type { Channel } from '@rfs/base/threads';
 import {
-  type ChecksumFormat,
-  convertTemporaryToRbw,
-  finalizeReplica,
-  type OpenForWrite,
-  pinReplica,
-  type ReplicaStore,
-  type ReplicaWriter,
+  borrowedFile,
+  type QueuedFiles,
+  type ReplicaOwner,
+  ReplicaWriter,
+  type WriteListener,
+  WriteProgress,
 } from '../../store/index.js';
+import type { Completion, WriteCalls, WriteRequest } from '../main-calls.js';
 
-/** The state of the replica after the last packet. */
-export type FinalizeMode = 'finalize' | 'rbw';
-
-/** What becomes of a received replica. */
-export interface FinalizePlan {
-  readonly ending: FinalizeMode;
-  /** The BLAKE3 digest that the whole replica must have. */
-  readonly expectedDigest: Uint8Array | undefined;
-  readonly deleteHint: string;
-  /** True when the balancer must not move the replica. */
-  readonly pinned: boolean;
+/** The writer of a replica on a worker. It must settle or abandon the replica that it gets, also when it is stopped. */
+export interface PipelineClient extends ReplicaOwner, WriteListener {
+  /** `stop` may come before this. */
+  opened(replica: ReplicaInPipeline): void;
 }
 
-/** What a receiver needs of the replica that it writes (ReplicaInPipeline). */
+/** The replicas that one worker writes. */
+export class ReplicaWrites {
+  private readonly main: Channel<WriteCalls>;
+  private readonly files: QueuedFiles;
+  private readonly clients = new Map<number, PipelineClient>();
+  private lastWrite = 0;
+
+  constructor(main: Channel<WriteCalls>, files: QueuedFiles) {
+    this.main = main;
+    this.files = files;
+  }
+
+  /** Lets the main thread open a replica. Throws the refusal of the store, or the disk's error. */
+  async open(request: WriteRequest, client: PipelineClient): Promise<ReplicaInPipeline> {
+    const { main, files, clients } = this;
+    const write = ++this.lastWrite;
+    clients.set(write, client);
+    const grant = await main.call('openWrite', write, request, client.user).catch((error) => {
+      clients.delete(write);
+      throw error;
+    });
+    const fileOf = (descriptor: number) => files.adopt(grant.directory, borrowedFile(descriptor));
+    const target = {
+      ...grant,
+      data: fileOf(grant.data),
+      meta: fileOf(grant.meta),
+      progress: new WriteProgress(grant.progress),
+    };
+    const replica = new ReplicaInPipeline(new ReplicaWriter(files, target, client), {
+      end: (completion) => main.call('endWrite', write, completion).finally(() => clients.delete(write)),
+      failed: (error) => main.notify('writeFailed', write, error),
+    });
+    client.opened(replica);
+    return replica;
+  }
+
+  /** Another operation needs the replica. */
+  stop(write: number): void {
+    void this.clients.get(write)?.stop();
+  }
+}
+
+/** The calls to the main thread about one replica. */
+interface Owner {
+  end(completion: Completion | null): Promise<void>;
+  failed(error: Error): void;
+}
+
+/** A replica that this worker writes (ReplicaInPipeline). */
 export class ReplicaInPipeline {
   readonly writer: ReplicaWriter;
-  private readonly store: ReplicaStore;
-  private readonly opened: OpenForWrite;
-  private readonly plan: FinalizePlan;
+  private readonly owner: Owner;
+  private ending: Promise<void> | undefined;
 
-  constructor(store: ReplicaStore, opened: OpenForWrite, plan: FinalizePlan) {
-    this.writer = opened.writer;
-    this.store = store;
-    this.opened = opened;
-    this.plan = plan;
-  }
-
-  /** The format of the checksums on disk. */
-  get format(): ChecksumFormat {
-    return this.opened.replica.format!;
-  }
-
-  get onDiskBytes(): number {
-    return this.opened.replica.onDiskBytes;
-  }
-
-  /** The whole pipeline has everything below `endBytes`. */
-  acknowledged(endBytes: number): void {
-    this.opened.replica.acknowledge(endBytes);
+  constructor(writer: ReplicaWriter, owner: Owner) {
+    this.writer = writer;
+    this.owner = owner;
   }
 
   /**
    * Brings a complete replica into its final state. The writer must be closed.
-   * @param digest null when the replica was not written from its first byte
-   * @param syncDirectory true when the replica must also survive a power loss
+   * @param expectedDigest the digest that the whole replica must have
    */
-  async settle(digest: Uint8Array | null, syncDirectory: boolean): Promise<void> {
-    const { store } = this;
-    const { replica } = this.opened;
-    const { expectedDigest, deleteHint, ending, pinned } = this.plan;
-    if (expectedDigest !== undefined && digest !== null && !Buffer.from(expectedDigest).equals(digest)) {
-      throw new Error(`the digest of the copy differs from its source: ${replica}`);
+  async settle(completion: Omit<Completion, 'digest'>, expectedDigest: Uint8Array | undefined): Promise<void> {
+    const digest = this.writer.digest();
+    if (expectedDigest !== undefined && digest !== null && Buffer.compare(expectedDigest, digest) !== 0) {
+      throw new Error('the digest of the copy differs from its source');
     }
-    if (ending === 'rbw') {
-      await convertTemporaryToRbw(store, replica);
-      replica.leave();
-      return;
-    }
-    await store.serialized(replica.blockId, async () => {
-      replica.leave();
-      if (!store.has(replica) || replica.state === 'RUR') {
-        throw new Error(`the replica was taken over: ${replica}`);
-      }
-      await finalizeReplica(store, replica, digest, deleteHint);
-      if (pinned) await pinReplica(store, replica);
-      if (syncDirectory) await replica.volume.syncFinalized(replica.blockId);
-    });
+    if (this.ending !== undefined) throw new Error('the replica was taken over');
+    this.ending = this.owner.end({ ...completion, digest });
+    await this.ending;
   }
 
-  /** The transfer has failed, and the writer is closed. The replica stays for recovery; an unfinished copy is removed. */
+  /** Gives the replica back, unless it is settled. The writer must be closed. Never rejects. */
   async abandon(): Promise<void> {
-    const { store } = this;
-    const { replica } = this.opened;
-    replica.leave();
-    if (replica.state !== 'TEMPORARY') return;
-    // This must not run together with another operation on the block: the next copy may have files with the same names.
-    await store.serialized(replica.blockId, async () => {
-      if (store.has(replica)) await store.discard(replica);
-    });
+    this.ending ??= this.owner.end(null);
+    // The main thread has dealt with an error of the disk.
+    await Promise.allSettled([this.ending]);
   }
 
   diskFailed(error: Error): void {
-    this.store.diskError(this.opened.replica.volume, error);
+    this.owner.failed(error);
   }
 }

@@ -96,7 +96,7 @@ export class SmallCluster {
   /** Ends the running requests, and then closes every new one without an answer. */
   async refuses(index: number): Promise<void> {
     const { node } = this.members[index]!;
-    node.refuses = true;
+    node.refuse();
     await Promise.all([...node.store.openReplicas()].map((replica) => replica.owner?.stop()));
   }
 

@@ -6,18 +6,8 @@ import {
   Status,
 } from '@rfs/protocol/messages';
 import { grantOf } from '@rfs/protocol/tokens';
-import {
-  append,
-  type Block,
-  blockText,
-  type ChecksumFormat,
-  createRbw,
-  createTemporary,
-  type OpenForWrite,
-  recoverAppend,
-  recoverClose,
-  recoverRbw,
-} from '../../store/index.js';
+import { type Block, blockText } from '../../store/index.js';
+import type { WriteRequest } from '../main-calls.js';
 import { blockFromProto, checkStorable, formatFromProto, storageTypeFromProto, transferAddress } from '../peers.js';
 import type { TransferService } from '../service.js';
 import { clientOf } from '../shares.js';
@@ -46,12 +36,12 @@ export async function writeBlock(
   const asked = blockFromProto(request.header.baseHeader.block);
   const { user, maxBytes } = grantOf(request.header.baseHeader.token);
   const block = asked.lengthBytes > 0 ? asked : { ...asked, lengthBytes: Math.min(ESTIMATED_BLOCK_BYTES, maxBytes) };
-  if (block.poolId !== service.store.poolId) throw new Error(`unknown block pool ${block.poolId}`);
+  if (block.poolId !== service.poolId) throw new Error(`unknown block pool ${block.poolId}`);
   checkStorable(block, stampOf(request));
   const acks = fromClient && !transfer;
 
   if (fromClient && stage === Stage.PIPELINE_CLOSE_RECOVERY) {
-    await recoverClose(service.store, block, stampOf(request), request.minBytesRcvd);
+    await service.main.call('recoverClose', block, stampOf(request), request.minBytesRcvd);
     const { mirror, failed } = await connectMirror(service, source, request, acks);
     mirror?.end();
     if (!failed) source.end();
@@ -60,27 +50,30 @@ export async function writeBlock(
   const share = service.shares.join('write', clientOf(request.header));
   const receiver = new BlockReceiver(
     {
-      store: service.store,
       source,
       format,
       acks,
       user,
       maxBytes,
       isOnlyReplica: acks && request.targets.length === 0 && request.pipelineSize <= 1,
-      ending: stage === Stage.TRANSFER_RBW ? 'rbw' : 'finalize',
+      plan: {
+        ending: stage === Stage.TRANSFER_RBW ? 'rbw' : 'finalize',
+        pinned: service.settings.pinning && acks && (request.pinning ?? false),
+      },
       expectedDigest: request.rfsDigest,
-      deleteHint: '',
+
       syncOnClose: service.settings.syncOnClose,
-      pinned: service.settings.pinning && acks && (request.pinning ?? false),
       share,
       wait: (delayMs, action) => service.clock.setTimer(delayMs, action),
       onCorruption: () => blameSource(service, asked, request),
     },
     request.targets.length > 0,
   );
-  service.counters.writers++;
+  service.counters.add('writers', 1);
   try {
-    await openReplica(service, block, request, format, receiver);
+    const pipeline = { newStamp: stampOf(request), minBytes: request.minBytesRcvd, maxBytes: request.maxBytesRcvd };
+    const storageType = storageTypeFromProto(request.storageType);
+    await service.writes.open({ kind: openingOf(request, block), block, storageType, format, pipeline }, receiver);
     const { mirror, failed } = await connectMirror(service, source, request, acks);
     if (failed) {
       await receiver.stop();
@@ -93,16 +86,16 @@ export async function writeBlock(
     await receiver.stop();
     throw error;
   } finally {
-    service.counters.writers--;
+    service.counters.add('writers', -1);
     share.leave();
   }
 }
 
 /** Only the last datanode of a pipeline is measured: those before it also wait for the ones behind them. */
-function notePeer({ clock, counters }: TransferService, { targets }: OpWriteBlockProto, mirror: Mirror | null): void {
+function notePeer({ main }: TransferService, { targets }: OpWriteBlockProto, mirror: Mirror | null): void {
   const [target] = targets;
   if (mirror !== null && target !== undefined && targets.length === 1) {
-    counters.peers.record(target, mirror.times, clock.monotonicMs());
+    main.notify('forwarded', target, mirror.times);
   }
 }
 
@@ -111,32 +104,23 @@ function notePeer({ clock, counters }: TransferService, { targets }: OpWriteBloc
  * and name themselves as the source. Ours check first, and do not name themselves.
  */
 function blameSource(service: TransferService, block: Block, { header, source }: OpWriteBlockProto): void {
-  if (header.clientName === '' && source !== undefined) service.reportRemoteBad(block, source);
+  if (header.clientName === '' && source !== undefined) service.main.notify('reportRemoteBad', block, source);
 }
 
-function openReplica(
-  service: TransferService,
-  block: Block,
-  request: OpWriteBlockProto,
-  format: ChecksumFormat,
-  receiver: BlockReceiver,
-): Promise<OpenForWrite> {
-  const { store } = service;
-  const { stage, minBytesRcvd, maxBytesRcvd } = request;
-  const target = { storageType: storageTypeFromProto(request.storageType), format };
-  if (request.header.clientName === '') return createTemporary(store, block, target, receiver);
+function openingOf({ header, stage }: OpWriteBlockProto, block: Block): WriteRequest['kind'] {
+  if (header.clientName === '') return 'createTemporary';
   switch (stage) {
     case Stage.PIPELINE_SETUP_CREATE:
-      return createRbw(store, block, stampOf(request), target, receiver);
+      return 'createRbw';
     case Stage.PIPELINE_SETUP_STREAMING_RECOVERY:
-      return recoverRbw(store, block, stampOf(request), minBytesRcvd, maxBytesRcvd, receiver);
+      return 'recoverRbw';
     case Stage.PIPELINE_SETUP_APPEND:
-      return append(store, block, stampOf(request), minBytesRcvd, receiver);
+      return 'append';
     case Stage.PIPELINE_SETUP_APPEND_RECOVERY:
-      return recoverAppend(store, block, stampOf(request), minBytesRcvd, receiver);
+      return 'recoverAppend';
     case Stage.TRANSFER_RBW:
     case Stage.TRANSFER_FINALIZED:
-      return createTemporary(store, block, target, receiver);
+      return 'createTemporary';
     default:
       throw new Error(`Unsupported stage ${stage} while receiving block ${blockText(block)}`);
   }

@@ -12,13 +12,12 @@ import {
   type BlockFile,
   type ChecksumFormat,
   ChecksumType,
+  CorruptReplica,
   META_HEADER_BYTES,
-  openForRead,
   type ReadableReplica,
-  type ReplicaStore,
   readBytes,
 } from '../../store/index.js';
-import { CorruptReplica } from './verified-read.js';
+import type { TransferService } from '../service.js';
 
 /** A usual block has this many chunks. With small chunks, the checksums of a block may take gigabytes. */
 const CHUNKS_AT_ONCE = 256 * 1024;
@@ -31,15 +30,15 @@ const MAX_CELLS = 1024 * 1024;
  * data. Only the first part of the replica counts, up to the block's length.
  */
 export async function blockChecksum(
-  store: ReplicaStore,
+  service: TransferService,
   block: Block,
   request: OpBlockChecksumProto,
 ): Promise<OpBlockChecksumResponseProto> {
-  const replica = await openForRead(store, block, 0);
+  const replica = await service.readers.open(block, 0);
   try {
     const { format, view } = replica;
     const lengthBytes = Math.min(block.lengthBytes, replica.steadyBytes);
-    const pieces = sumsUpTo(store, replica, lengthBytes);
+    const pieces = sumsUpTo(service, replica, lengthBytes);
     return {
       bytesPerCrc: format.bytesPerChecksum,
       crcPerBlock: format.type === ChecksumType.NULL ? 0 : Math.ceil(view.onDiskBytes / format.bytesPerChecksum),
@@ -54,7 +53,7 @@ export async function blockChecksum(
 
 /** The checksums of the first `lengthBytes` bytes. The last chunk may have more data after these. */
 async function* sumsUpTo(
-  { files }: ReplicaStore,
+  { files }: TransferService,
   replica: ReadableReplica,
   lengthBytes: number,
 ): AsyncGenerator<Buffer> {

@@ -45,10 +45,10 @@ test("any range of the datanode's own replicas is read without the data port, an
     assert.ok((await range(reads, offset, length)).equals(DATA.subarray(offset, offset + length)));
     total += length;
   }
-  assert.equal(reads.localBytes, total);
+  assert.equal(node.counters.webLocalBytes, total);
   assert.equal(node.counters.bytesRead, 0);
   reads.countRemote(5);
-  assert.equal(reads.remoteBytes, 5);
+  assert.equal(node.counters.webRemoteBytes, 5);
   await node.end();
 });
 

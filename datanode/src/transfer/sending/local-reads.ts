@@ -1,12 +1,12 @@
 import type { DataEvents, DataLink } from '@rfs/client/network';
 import type { DatanodeIDProto, LocatedBlockProto } from '@rfs/protocol/messages';
 import { grantOf } from '@rfs/protocol/tokens';
-import { type Block, blockText, openForRead, type ReadableReplica } from '../../store/index.js';
+import { type Block, blockText, type ReadableReplica } from '../../store/index.js';
 import { blockFromProto } from '../peers.js';
 import { toRead } from '../requested-access.js';
 import type { TransferService } from '../service.js';
 import { rangeOf, type SendRange, wholeChunks } from './block-sender.js';
-import { reportIfDamaged, reportIfGone } from './damage.js';
+import { noteFailure, noteRead, openForClient } from './findings.js';
 import { checksumsToRead, readVerified, readVerifiedNow } from './verified-read.js';
 
 /** The first piece is small, so that short reads are answered quickly. */
@@ -46,10 +46,6 @@ class PieceMemory {
 
 /** Reads replicas inside this process, without the data port. WebHDFS uses this, as a client within the datanode. */
 export class LocalReads {
-  /** Bytes of files that came from this datanode's own replicas. */
-  localBytes = 0;
-  /** Bytes of files that came from other datanodes. */
-  remoteBytes = 0;
   private readonly service: () => TransferService | null;
   private readonly dialSelf: (events: DataEvents) => DataLink;
   private readonly memory = new PieceMemory();
@@ -68,18 +64,19 @@ export class LocalReads {
    * allow reading it. Each piece is valid until the
    * next one is requested. If the replica cannot be read, they end with an error. Damage is reported to the namenodes.
    */
-  open(
+  async open(
     { b, blockToken }: Pick<LocatedBlockProto, 'b' | 'blockToken'>,
     offset: number,
     lengthBytes: number,
   ): Promise<AsyncIterable<Uint8Array> | undefined> {
     const service = this.service();
     const block = blockFromProto(b);
-    const isHere = service !== null && service.store.viewInPool(block) !== null;
+    const isHere =
+      service !== null && (service.readers.isKept(block) || (await service.main.call('view', block)) !== null);
     const isAllowed =
       isHere && service.access.check(blockToken, toRead({ block: b }, offset + lengthBytes), 'WebHDFS') === undefined;
     const client = grantOf(blockToken).user ?? 'WebHDFS';
-    return Promise.resolve(isAllowed ? this.pieces(service, block, offset, lengthBytes, client) : undefined);
+    return isAllowed ? this.pieces(service, block, offset, lengthBytes, client) : undefined;
   }
 
   /** @inheritdoc LocalReplicas */
@@ -88,7 +85,7 @@ export class LocalReads {
   }
 
   countRemote(bytes: number): void {
-    this.remoteBytes += bytes;
+    this.service()?.counters.add('webRemoteBytes', bytes);
   }
 
   private async *pieces(
@@ -98,13 +95,7 @@ export class LocalReads {
     lengthBytes: number,
     client: string,
   ): AsyncGenerator<Uint8Array, void> {
-    let replica: ReadableReplica;
-    try {
-      replica = await openForRead(service.store, block, offset + lengthBytes);
-    } catch (error) {
-      reportIfGone(service, block, error);
-      throw error;
-    }
+    const replica = await openForClient(service, block, offset + lengthBytes);
     const range = rangeOf(replica, offset, lengthBytes);
     if (range === null) {
       await replica.close();
@@ -117,13 +108,13 @@ export class LocalReads {
         await share.wait(data.length);
         const from = Math.max(0, offset - position);
         const piece = data.subarray(from, Math.min(data.length, offset + lengthBytes - position));
-        this.localBytes += piece.length;
+        service.counters.add('webLocalBytes', piece.length);
         yield piece;
       }
-      service.counters.blocksRead++;
-      service.read(block.blockId, replica.view.volume);
+      service.counters.add('blocksRead', 1);
+      noteRead(service, replica);
     } catch (error) {
-      reportIfDamaged(service, block, replica, error);
+      await noteFailure(service, block, replica, error);
       throw error;
     } finally {
       share.leave();

@@ -8,22 +8,14 @@ import {
   type OpReadBlockProto,
   Status,
 } from '@rfs/protocol/messages';
-import {
-  BACKGROUND,
-  type Block,
-  blockText,
-  isPinned,
-  isShared,
-  openForRead,
-  type ReadableReplica,
-} from '../../store/index.js';
+import { BACKGROUND, type Block, blockText, type ReadableReplica } from '../../store/index.js';
 import { blockFromProto, formatToProto } from '../peers.js';
 import type { TransferService } from '../service.js';
 import { clientOf } from '../shares.js';
 import { type Connection, peerText } from '../wire/connection.js';
 import { blockChecksum } from './block-checksum.js';
 import { BlockSender, rangeOf, type SendRange, sentFormat } from './block-sender.js';
-import { reportIfDamaged, reportIfGone } from './damage.js';
+import { noteFailure, noteRead, openForClient } from './findings.js';
 
 /** READ_BLOCK (DataXceiver.readBlock). The connection stays open for the next request. */
 export async function readBlock(
@@ -51,15 +43,15 @@ export async function readBlock(
       new BlockSender(replica, connection, range, withChecksums, share, null, service.counters.active).send(answer),
     );
     connection.idleLimitMs = service.settings.readTimeoutMs;
-    service.counters.blocksRead++;
-    service.read(block.blockId, replica.view.volume);
+    service.counters.add('blocksRead', 1);
+    noteRead(service, replica);
   } finally {
     await replica.close();
   }
   const { status } = await connection.nextMessage(ClientReadStatusProto);
   // The data was verified before it was sent. So the cause is the reader's memory, the network, or the file. A scan can
   // check the file.
-  if (status === Status.ERROR_CHECKSUM) service.suspect(block, replica.view.volume);
+  if (status === Status.ERROR_CHECKSUM) service.main.notify('suspect', block, replica.view.volume);
 }
 
 /** COPY_BLOCK: this datanode is the source of a balancer's move (DataXceiver.copyBlock). */
@@ -70,8 +62,7 @@ export async function copyBlock(
 ): Promise<void> {
   const { counters, settings, balancing } = service;
   const block = blockFromProto(request.header.block);
-  const staysShared = !request.rfsMoveShared && isShared(service.store, block);
-  if (staysShared || (settings.pinning && (await isPinned(service.store, block)))) {
+  if (await service.main.call('mustStay', block, { shared: !request.rfsMoveShared, pinned: settings.pinning })) {
     const message = `Not able to copy block ${idToText(block.blockId)} to ${peerText(connection)} because it's pinned `;
     connection.sendMessage(BlockOpResponseProto, { status: Status.ERROR_BLOCK_PINNED, message });
     connection.end();
@@ -85,7 +76,7 @@ export async function copyBlock(
     connection.end();
     return;
   }
-  counters.moves++;
+  counters.add('moves', 1);
   try {
     const opened = await openRange(service, connection, block, 0, -1);
     if (opened === null) return;
@@ -102,7 +93,7 @@ export async function copyBlock(
     connection.send(Buffer.from([0, 0x64]));
     connection.end();
   } finally {
-    counters.moves--;
+    counters.add('moves', -1);
   }
 }
 
@@ -115,7 +106,7 @@ export async function checksumBlock(
   const block = blockFromProto(request.header.block);
   const problem = layoutRefusal(request.header.token);
   if (problem !== undefined) return refuseRead(service, connection, block, problem);
-  const checksumResponse = await blockChecksum(service.store, block, request);
+  const checksumResponse = await blockChecksum(service, block, request);
   connection.sendMessage(BlockOpResponseProto, { status: Status.SUCCESS, checksumResponse });
   connection.end();
 }
@@ -131,14 +122,13 @@ async function openRange(
   let replica: ReadableReplica | null = null;
   let problem: string;
   try {
-    replica = await openForRead(service.store, block, length < 0 ? 0 : offset + length);
+    replica = await openForClient(service, block, length < 0 ? 0 : offset + length);
     const range = rangeOf(replica, offset, length);
     if (range !== null) return { replica, range };
     problem = `Offset ${offset} and length ${length} don't match block ${blockText(block)} ( blockLen ${replica.endBytes} )`;
     await replica.close();
   } catch (error) {
     problem = String(error);
-    reportIfGone(service, block, error);
   }
   refuseRead(service, connection, block, problem);
   return null;
@@ -161,9 +151,9 @@ async function counted(
 ): Promise<void> {
   try {
     await sent;
-    service.counters.bytesRead += range.endBytes - range.startBytes;
+    service.counters.add('bytesRead', range.endBytes - range.startBytes);
   } catch (error) {
-    reportIfDamaged(service, block, replica, error);
+    await noteFailure(service, block, replica, error);
     throw error;
   }
 }

@@ -7,12 +7,12 @@ import {
   type StorageTypeProto,
 } from '@rfs/protocol/messages';
 import { Op } from '@rfs/protocol/transfer';
-import { BACKGROUND, type Block, blockText, openForRead, subdirOf } from '../../store/index.js';
+import { BACKGROUND, type Block, blockText } from '../../store/index.js';
 import { connectToPeer } from '../handshake.js';
 import { blockToProto, formatToProto, storageTypeToProto } from '../peers.js';
 import type { TransferService } from '../service.js';
 import { BlockSender, rangeOf } from './block-sender.js';
-import { reportIfDamaged } from './damage.js';
+import { noteFailure } from './findings.js';
 
 /** An order to copy one of our replicas to other datanodes. */
 export interface CopyOrder {
@@ -28,19 +28,17 @@ export interface CopyOrder {
 
 /** Sends a replica to the first target, which forwards it to the others (DataNode.DataTransfer). */
 export async function copyReplica(service: TransferService, order: CopyOrder): Promise<void> {
-  const { access, store, settings } = service;
+  const { access, readers, main, settings } = service;
   const { block, targets, clientName } = order;
   const target = targets[0]!;
   const timeoutMs = settings.readTimeoutMs + 5000 * targets.length;
-  const replica = await openForRead(store, block, block.lengthBytes);
+  const replica = await readers.open(block, block.lengthBytes);
   try {
     const { view } = replica;
     const range = rangeOf(replica, 0, block.lengthBytes);
     if (range === null) throw new Error(`${blockText(block)} has ${replica.endBytes} bytes, not ${block.lengthBytes}`);
     const whole = view.state === 'FINALIZED' && block.lengthBytes === view.lengthBytes;
-    const digest = whole
-      ? await view.volume.catalog.find(subdirOf(view.blockId), view.blockId, view.generationStamp)
-      : null;
+    const digest = whole ? await main.call('digestOf', { ...block, generationStamp: view.generationStamp }) : null;
     const token = access.writeToken(block);
     const connection = await connectToPeer(service, target.id, token, timeoutMs);
     try {
@@ -64,7 +62,7 @@ export async function copyReplica(service: TransferService, order: CopyOrder): P
         const share = service.shares.join('transfer', BACKGROUND);
         await new BlockSender(replica, connection, range, true, share, null, service.counters.active).send();
       } catch (error) {
-        reportIfDamaged(service, block, replica, error);
+        await noteFailure(service, block, replica, error);
         throw error;
       }
       if (clientName !== '') {

@@ -1,16 +1,12 @@
 import {
   type ChecksumFormat,
+  CorruptReplica,
   checksumBytes,
   checksumsLength,
   findBadChunk,
   META_HEADER_BYTES,
   type ReadableReplica,
 } from '../../store/index.js';
-
-/** The data of a replica on disk does not match its checksums. */
-export class CorruptReplica extends Error {
-  override readonly name = 'CorruptReplica';
-}
 
 /** How many bytes of checksums to read for `dataLength` bytes of data. */
 export function checksumsToRead(replica: ReadableReplica, format: ChecksumFormat, dataLength: number): number {

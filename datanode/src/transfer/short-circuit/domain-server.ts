@@ -8,19 +8,17 @@ import {
   Status,
 } from '@rfs/protocol/messages';
 import { Op } from '@rfs/protocol/transfer';
+import type { Admissions } from '../admissions.js';
 import { toRead } from '../requested-access.js';
 import { readBlock } from '../sending/read-operation.js';
 import type { TransferService } from '../service.js';
 import { traced } from '../traced.js';
 import { Connection, type TransferContext } from '../wire/connection.js';
-import { Connections } from '../wire/connections.js';
+
 import type { DomainPeer } from '../wire/domain-socket.js';
 import type { SocketHandler } from '../wire/sockets.js';
 import { type LocalClient, releaseDescriptors, requestDescriptors, shareSegment } from './operations.js';
-import type { ShortCircuitRegistry } from './registry.js';
 
-/** One user may have one in this many of the connections, so that they cannot keep the others out. */
-const USER_SHARE = 4;
 /** The requests here are short: a block, a token, the name of a client. */
 const MAX_REQUEST_BYTES = 16 * 1024;
 
@@ -30,56 +28,36 @@ const MAX_REQUEST_BYTES = 16 * 1024;
  * apart from those of the data port. Each shared memory segment needs one, so that limits the segments too.
  */
 export class DomainServer {
-  /** Replicas whose files were passed; requests for files that were refused; connections that were over the limit. */
-  readonly counters = { passed: 0, refused: 0, dropped: 0 };
-  readonly registry: ShortCircuitRegistry;
   private readonly context: TransferContext;
   private readonly settings: TransferService['settings'];
   private readonly service: () => TransferService | null;
-  private readonly connectionsOfUser = new Map<number, number>();
+  private readonly admissions: Admissions;
 
   /** @param service returns null while the datanode does not know its namespace. Requests are refused then */
   constructor(
     context: TransferContext,
     settings: TransferService['settings'],
-    registry: ShortCircuitRegistry,
+    admissions: Admissions,
     service: () => TransferService | null,
   ) {
-    this.context = { ...context, connections: new Connections<Connection>(context.clock) };
+    this.context = context;
     this.settings = settings;
-    this.registry = registry;
+    this.admissions = admissions;
     this.service = service;
   }
 
   /** Serves a client. One that is over the limit is disconnected, and then uses the data port. */
   accept(peer: DomainPeer): SocketHandler {
-    const { maxConnections, readTimeoutMs } = this.settings;
-    const connection = new Connection(this.context, readTimeoutMs).attach(peer.socket);
-    const own = this.count(peer.userId, 1);
-    void connection.gone().then(() => this.count(peer.userId, -1));
-    if (this.context.connections.size > maxConnections || own > Math.ceil(maxConnections / USER_SHARE)) {
-      this.counters.dropped++;
-      connection.destroy();
-    } else void this.serve({ connection, peer, registry: this.registry });
+    const connection = new Connection(this.context, this.settings.readTimeoutMs).attach(peer.socket);
+    // The socket knows its user only after this has returned.
+    queueMicrotask(() => void this.serve(connection, peer));
     return connection;
   }
 
-  /** Closes all connections. Clients then take all their slots for invalid. */
-  async close(): Promise<void> {
-    const open = [...this.context.connections];
-    for (const connection of open) connection.destroy();
-    await Promise.all(open.map((connection) => connection.gone()));
-  }
-
-  private count(userId: number, change: number): number {
-    const count = (this.connectionsOfUser.get(userId) ?? 0) + change;
-    if (count === 0) this.connectionsOfUser.delete(userId);
-    else this.connectionsOfUser.set(userId, count);
-    return count;
-  }
-
-  private async serve(client: LocalClient): Promise<void> {
-    const { connection, peer } = client;
+  private async serve(connection: Connection, peer: DomainPeer): Promise<void> {
+    const id = await this.admissions.admitLocal(connection, peer.userId);
+    if (id === undefined) return connection.destroy();
+    const client = { connection, peer, id };
     try {
       for (let op = await connection.nextOp(); op !== null; op = await connection.nextOp()) {
         connection.idleLimitMs = this.settings.readTimeoutMs;
@@ -106,24 +84,27 @@ export class DomainServer {
         const request = await connection.nextMessage(OpRequestShortCircuitAccessProto, MAX_REQUEST_BYTES);
         const isPassed =
           mayRead(service, client, request.header) && (await requestDescriptors(service, client, request));
-        this.counters[isPassed ? 'passed' : 'refused']++;
+        service.counters.add(isPassed ? 'filesPassed' : 'filesRefused', 1);
         return true;
       }
       case Op.RELEASE_SHORT_CIRCUIT_FDS:
-        releaseDescriptors(
+        await releaseDescriptors(
+          service,
           client,
           await connection.nextMessage(ReleaseShortCircuitAccessRequestProto, MAX_REQUEST_BYTES),
         );
         return true;
       case Op.REQUEST_SHORT_CIRCUIT_SHM:
         await connection.nextMessage(ShortCircuitShmRequestProto, MAX_REQUEST_BYTES);
-        await shareSegment(client);
+        await shareSegment(service, client);
         return false;
       case Op.READ_BLOCK: {
         const request = await connection.nextMessage(OpReadBlockProto, MAX_REQUEST_BYTES);
         if (!mayRead(service, client, request.header.baseHeader)) return false;
-        service.counters.active++;
-        await traced('read block', readBlock, service, connection, request).finally(() => service.counters.active--);
+        service.counters.add('active', 1);
+        await traced('read block', readBlock, service, connection, request).finally(() =>
+          service.counters.add('active', -1),
+        );
         return true;
       }
       default:

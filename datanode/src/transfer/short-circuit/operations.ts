@@ -7,13 +7,12 @@ import {
   ShortCircuitShmResponseProto,
   Status,
 } from '@rfs/protocol/messages';
-import { type Block, blockText, openForRead, type ReadableReplica } from '../../store/index.js';
+import { type Block, blockText, type ReadableReplica } from '../../store/index.js';
 import { blockFromProto } from '../peers.js';
-import { reportIfGone } from '../sending/damage.js';
+import { noteRead, openForClient } from '../sending/findings.js';
 import type { TransferService } from '../service.js';
 import type { Connection } from '../wire/connection.js';
 import type { DomainPeer } from '../wire/domain-socket.js';
-import type { ShortCircuitRegistry } from './registry.js';
 
 /** The version of the format of block and meta files (DataNode.CURRENT_BLOCK_FORMAT_VERSION). */
 const BLOCK_FORMAT_VERSION = 1;
@@ -22,7 +21,8 @@ const BLOCK_FORMAT_VERSION = 1;
 export interface LocalClient {
   readonly connection: Connection;
   readonly peer: DomainPeer;
-  readonly registry: ShortCircuitRegistry;
+  /** By this the main thread knows the connection. */
+  readonly id: number;
 }
 
 /**
@@ -34,11 +34,12 @@ export async function requestDescriptors(
   client: LocalClient,
   request: OpRequestShortCircuitAccessProto,
 ): Promise<boolean> {
-  const { connection, peer, registry } = client;
+  const { main } = service;
+  const { connection, peer } = client;
   const { slotId } = request;
   const block = blockFromProto(request.header.block);
   // The slot comes first. So no change of the replica can fall between opening its files and watching it.
-  const message = slotId && registry.register(peer.userId, slotId, block.blockId);
+  const message = slotId && (await main.call('registerSlot', peer.userId, slotId, block.blockId));
   if (message !== undefined) {
     connection.sendMessage(BlockOpResponseProto, { status: Status.ERROR, message });
     return false;
@@ -51,7 +52,7 @@ export async function requestDescriptors(
     // up short-circuit reads from this datanode for ten minutes (BlockReaderFactory.requestFileDescriptors).
     if (!isPassed) answer(connection, Status.ERROR_UNSUPPORTED, `${blockText(block)}: ${refusal}`);
   } finally {
-    if (!isPassed && slotId !== undefined) registry.unregister(peer.userId, slotId);
+    if (!isPassed && slotId !== undefined) main.notify('unregisterSlot', peer.userId, slotId);
   }
   return isPassed;
 }
@@ -67,9 +68,8 @@ async function passFiles(
   let replica: ReadableReplica;
   try {
     // Not the files of other readers, because the client can change the position and the flags of an open file.
-    replica = await openForRead(service.store, block, 0, true);
+    replica = await openForClient(service, block, 0, true);
   } catch (error) {
-    reportIfGone(service, block, error);
     return String(error);
   }
   try {
@@ -81,7 +81,7 @@ async function passFiles(
     await replica.close();
   }
   if (wantsReceipt) await connection.nextByte();
-  service.read(block.blockId, replica.view.volume);
+  noteRead(service, replica);
   return undefined;
 }
 
@@ -100,13 +100,14 @@ function answer(connection: Connection, status: Status, message?: string): void 
 }
 
 /** RELEASE_SHORT_CIRCUIT_FDS: the client has closed the files of a replica (DataXceiver.releaseShortCircuitFds). */
-export function releaseDescriptors(
-  { connection, peer, registry }: LocalClient,
+export async function releaseDescriptors(
+  { main }: TransferService,
+  { connection, peer }: LocalClient,
   { slotId }: ReleaseShortCircuitAccessRequestProto,
-): void {
+): Promise<void> {
   connection.sendMessage(
     ReleaseShortCircuitAccessResponseProto,
-    registry.unregister(peer.userId, slotId)
+    (await main.call('unregisterSlot', peer.userId, slotId))
       ? { status: Status.SUCCESS }
       : { status: Status.ERROR_INVALID, error: `slot ${slotId.slotIdx} is not registered` },
   );
@@ -116,15 +117,10 @@ export function releaseDescriptors(
  * REQUEST_SHORT_CIRCUIT_SHM: shares a segment of slots (DataXceiver.requestShortCircuitShm). The segment lasts as long as
  * the connection, which has no other use from now on. So each side learns when the other one has ended.
  */
-export async function shareSegment({ connection, peer, registry }: LocalClient): Promise<void> {
-  const segment = registry.createSegment(peer.userId, (id, descriptor) => {
-    connection.sendMessage(ShortCircuitShmResponseProto, { status: Status.SUCCESS, id });
-    peer.sendDescriptors(0, [descriptor]);
-  });
+export async function shareSegment({ main }: TransferService, { connection, peer, id }: LocalClient): Promise<void> {
+  const segment = await main.call('createSegment', id, peer.userId);
+  connection.sendMessage(ShortCircuitShmResponseProto, { status: Status.SUCCESS, id: segment.id });
+  peer.sendDescriptors(0, [segment.descriptor]);
   connection.idleLimitMs = 0;
-  try {
-    await connection.nextByte();
-  } finally {
-    registry.removeSegment(segment);
-  }
+  await connection.nextByte();
 }

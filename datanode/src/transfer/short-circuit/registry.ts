@@ -56,13 +56,10 @@ export class ShortCircuitRegistry {
     return this.byBlock.size;
   }
 
-  /** @param share sends the new segment to the client. If it throws, there is no segment */
-  createSegment(userId: number, share: (id: ShortCircuitShmIdProto, descriptor: number) => void): ShmSegment {
+  createSegment(userId: number): ShmSegment {
     const half = () => Buffer.from(this.random.bytes(ID_BYTES)).readUIntBE(0, ID_BYTES);
     const id = { hi: half(), lo: half() };
-    const memory = createSharedMemory('rfs-short-circuit', SLOTS_PER_SEGMENT * SLOT_BYTES, (descriptor) =>
-      share(id, descriptor),
-    );
+    const memory = createSharedMemory('rfs-short-circuit', SLOTS_PER_SEGMENT * SLOT_BYTES);
     const segment: ShmSegment = { id, userId, memory, slots: new Map() };
     this.segments.set(keyOf(userId, id), segment);
     return segment;

@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import net from 'node:net';
 import { type TestContext, test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
-import { seededRandom, systemClock } from '@rfs/base/system';
+import { systemClock } from '@rfs/base/system';
 import * as messages from '@rfs/protocol/messages';
 import { Status } from '@rfs/protocol/messages';
 import { BlockKeys } from '@rfs/protocol/tokens';
@@ -16,10 +16,9 @@ import { clientContext, readThrough } from '../client.fixture.js';
 import { TestNode } from '../node.fixture.js';
 import { blockToProto } from '../peers.js';
 import { Connection } from '../wire/connection.js';
-import { listenOnDomainSocket } from '../wire/domain-socket.js';
+import { listenOnDomainSocket, openDomainPeer } from '../wire/domain-socket.js';
+import { handed } from '../wire/handing.fixture.js';
 import { NodeTransferSocket } from '../wire/node-sockets.js';
-import { DomainServer } from './domain-server.js';
-import { ShortCircuitRegistry } from './registry.js';
 
 const DATA = bytes(70_000);
 const BLOCK = block(1, 1001, DATA.length);
@@ -33,33 +32,32 @@ type Request = Partial<messages.OpRequestShortCircuitAccessProto>;
 async function start(t: TestContext, security: TestSecurity = {}) {
   const node = await TestNode.start('node', ['DISK'], {}, security);
   await stored(node.store, BLOCK, DATA);
-  const registry = new ShortCircuitRegistry(seededRandom(1));
-  node.store.onRevoked = (blockId) => registry.invalidate(blockId);
-  const server = new DomainServer(
-    node.context,
-    { ...node.service.settings, maxConnections: 12 },
-    registry,
-    () => node.service,
-  );
+  node.settings.maxConnections = 12;
+  const server = { registry: node.registry, counters: node.counters };
   const path = `${node.root}/socket`;
   const sent: number[] = [];
   const users: number[] = [];
-  const listener = await listenOnDomainSocket(path, (peer) =>
-    server.accept({
-      ...peer,
-      userId: users.shift() ?? peer.userId,
-      sendDescriptors(byte, descriptors) {
-        for (const descriptor of descriptors) sent.push(fs.openSync(`/proc/self/fd/${descriptor}`, 'r+'));
-        peer.sendDescriptors(byte, descriptors);
-      },
-    }),
-  );
+  const listener = await listenOnDomainSocket(path, (socket) => {
+    const userId = users.shift();
+    openDomainPeer(handed(socket), (peer) =>
+      node.worker.domainSocket.accept({
+        socket: peer.socket,
+        get userId() {
+          return userId ?? peer.userId;
+        },
+        sendDescriptors(byte, descriptors) {
+          for (const descriptor of descriptors) sent.push(fs.openSync(`/proc/self/fd/${descriptor}`, 'r+'));
+          peer.sendDescriptors(byte, descriptors);
+        },
+      }),
+    );
+  });
   const client = clientContext();
   t.after(async () => {
     for (const connection of client.connections) connection.destroy();
     for (const descriptor of sent) fs.closeSync(descriptor);
     listener.close();
-    await server.close();
+
     await node.end();
   });
   const connect = async (userId = 1000): Promise<Connection> => {
@@ -191,13 +189,13 @@ test("a hostile user cannot touch another one's slots, resize a segment, or keep
   await assert.rejects(hostile.nextByte());
   own.connection.send(Buffer.of(1));
   await assert.rejects(own.connection.nextByte());
-  assert.deepEqual([server.registry.segmentCount, server.counters.dropped], [2, 1]);
+  assert.deepEqual([server.registry.segmentCount, server.counters.localDropped], [2, 1]);
   assert.deepEqual([own.isValid(), victim.isValid()], [false, true]);
 });
 
 test('a path that is in use is left alone', async (t) => {
-  const { node, server, path } = await start(t);
-  const listen = (at: string) => listenOnDomainSocket(at, (peer) => server.accept(peer));
+  const { node, path } = await start(t);
+  const listen = (at: string) => listenOnDomainSocket(at, (socket) => socket.destroy());
   await assert.rejects(listen(path), /another process listens there/);
   await assert.rejects(listen(`${node.root}/data0`), /it exists and is not a socket/);
   assert.equal(fs.statSync(path).mode & 0o666, 0o666);

@@ -16,7 +16,7 @@ const MAX_UNASKED_BYTES = 64 * 1024;
 /** With a slow cipher, the socket reads this much at a time. After 32 reads, libuv turns to other sockets. */
 const SLOW_READ_BYTES = 8 * 1024;
 
-/** Objects that all connections of a datanode share. */
+/** Objects that all connections of a worker share. */
 export interface TransferContext {
   readonly clock: Clock;
   readonly network: TransferNetwork;

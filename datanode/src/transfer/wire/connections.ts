@@ -8,7 +8,7 @@ interface Closable {
   destroy(): void;
 }
 
-/** The open connections of a datanode. Closes those that are idle for too long. Without connections, it has no timer. */
+/** The open connections of a worker. Closes those that are idle for too long. Without connections, it has no timer. */
 export class Connections<T extends Closable> extends Set<T> {
   private readonly clock: Clock;
   private timer: Timer | null = null;

@@ -3,8 +3,9 @@ import net from 'node:net';
 import { socketPathProblem, unlessAbsent } from '@rfs/base/disk';
 import { StartRefused } from '@rfs/base/failure';
 import { peerUserId, sendDescriptors } from '@rfs/base/system';
+import type { HandedConnection } from '@rfs/base/threads';
 import { ConnectionLost } from './connection-lost.js';
-import { NodeTransferSocket, type WithHandle } from './node-sockets.js';
+import { NodeTransferSocket } from './node-sockets.js';
 import type { SocketHandler, TransferSocket } from './sockets.js';
 
 /** A process on this machine that has connected to the UNIX domain socket. */
@@ -21,12 +22,9 @@ export interface DomainPeer {
  */
 export async function listenOnDomainSocket(
   path: string,
-  accept: (peer: DomainPeer) => SocketHandler,
+  accept: (socket: net.Socket) => void,
 ): Promise<{ close(): void }> {
-  const server = net.createServer({ pauseOnConnect: true, allowHalfOpen: true }, (accepted) => {
-    const userId = peerUserId((accepted as unknown as WithHandle)._handle.fd);
-    NodeTransferSocket.over(accepted, (socket) => accept(peerAt(socket, userId)));
-  });
+  const server = net.createServer({ pauseOnConnect: true }, accept);
   try {
     if (process.platform !== 'linux') throw new Error('short-circuit reads need Linux. Remove the setting');
     const problem = await socketPathProblem(path, process.geteuid?.());
@@ -43,13 +41,25 @@ export async function listenOnDomainSocket(
   return { close: () => server.close() };
 }
 
-function peerAt(socket: NodeTransferSocket, userId: number): DomainPeer {
+/** Takes over a connection to that socket in a worker. The peer's user is known when this has returned. */
+export function openDomainPeer(
+  handed: Pick<HandedConnection, 'open'>,
+  accept: (peer: DomainPeer) => SocketHandler,
+): void {
+  let userId = -1;
+  const opened = NodeTransferSocket.over(handed, (socket) => accept(peerAt(socket, () => userId)));
+  userId = peerUserId(opened.idleDescriptor!);
+}
+
+function peerAt(socket: NodeTransferSocket, userId: () => number): DomainPeer {
   return {
     socket,
-    userId,
+    get userId() {
+      return userId();
+    },
     sendDescriptors(byte, descriptors) {
       const own = socket.idleDescriptor;
-      if (own === null) throw new ConnectionLost(`user ${userId} does not read its answers`);
+      if (own === null) throw new ConnectionLost(`user ${userId()} does not read its answers`);
       sendDescriptors(own, byte, descriptors);
     },
   };

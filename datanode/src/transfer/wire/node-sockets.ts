@@ -1,14 +1,11 @@
 import net from 'node:net';
 import { plainAddress } from '@rfs/base/address';
 import { send, sendFile, wakeAfter } from '@rfs/base/system';
-import type { SocketHandler, TransferListener, TransferNetwork, TransferSocket } from './sockets.js';
+import type { HandedConnection } from '@rfs/base/threads';
+import type { SocketHandler, TransferNetwork, TransferSocket } from './sockets.js';
 
-/**
- * A libuv handle. Node passes it between its own sockets through the `handle` option, but does not declare it in its
- * types. Receiving into our own memory (`onread`) takes a third of the CPU time of `data` events, but Node offers it
- * only for outgoing sockets.
- */
-export interface WithHandle {
+/** The libuv handle of a socket, which Node does not declare in its types. */
+interface WithHandle {
   readonly _handle: { readonly fd: number };
 }
 
@@ -30,22 +27,19 @@ export class NodeTransferSocket implements TransferSocket {
     this.user = use(this);
   }
 
-  /** Takes over an accepted connection. */
-  static over(accepted: net.Socket, use: (socket: NodeTransferSocket) => SocketHandler): void {
+  /** Takes over a connection that the main thread has accepted. */
+  static over(
+    handed: Pick<HandedConnection, 'open'>,
+    use: (socket: NodeTransferSocket) => SocketHandler,
+  ): NodeTransferSocket {
     const wrapper = new NodeTransferSocket(use);
-    const options: object = {
-      handle: (accepted as unknown as WithHandle)._handle,
-      allowHalfOpen: true,
-      readable: true,
-      writable: true,
-      onread: wrapper.onread(),
-    };
-    const socket = new net.Socket(options);
+    const socket = handed.open({ onread: wrapper.onread() });
     wrapper.attach(socket);
     socket.resume();
+    return wrapper;
   }
 
-  /** Options that make a socket receive into the memory that its user provides. */
+  /** Makes a socket receive into the memory of its user. PERF: that takes a third of the CPU time of `data` events. */
   onread(): net.OnReadOpts {
     return {
       buffer: () => this.user.room(),
@@ -160,20 +154,6 @@ export const nodeNetwork: TransferNetwork = {
   deadline(delayMs, action) {
     const timer = setTimeout(action, delayMs);
     return { renew: () => timer.refresh(), cancel: () => clearTimeout(timer) };
-  },
-  listen(host, port, accept) {
-    return new Promise<TransferListener>((resolve, reject) => {
-      const server = net.createServer({ pauseOnConnect: true, allowHalfOpen: true }, (accepted) =>
-        NodeTransferSocket.over(accepted, accept),
-      );
-      server.once('error', reject);
-      server.listen({ host, port, backlog: 1024 }, () => {
-        server.removeListener('error', reject);
-        // Accepting can fail, for example when no file descriptors are left. Waiting connections are accepted later.
-        server.on('error', () => undefined);
-        resolve({ port: (server.address() as net.AddressInfo).port, close: () => server.close() });
-      });
-    });
   },
   connect(host, port, timeoutMs, use) {
     return new Promise<TransferSocket>((resolve, reject) => {

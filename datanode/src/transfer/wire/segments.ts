@@ -24,10 +24,18 @@ export class SegmentPool {
   private readonly free: Segment[] = [];
   private lentBytes = 0;
   private receivers = 0;
+  private readonly plentyBytes: number;
+  private readonly keptSegments: number;
+
+  /** @param workers how many pools the datanode has. They divide its limits */
+  constructor(workers = 1) {
+    this.plentyBytes = PLENTY_BYTES / workers;
+    this.keptSegments = Math.ceil(KEPT_SEGMENTS / workers);
+  }
 
   /** How much received data one connection may hold at the moment while others are slow to use it. */
   get allowanceBytes(): number {
-    return this.lentBytes - this.receivers * SEGMENT_BYTES > PLENTY_BYTES ? LITTLE_BYTES : ALLOWANCE_BYTES;
+    return this.lentBytes - this.receivers * SEGMENT_BYTES > this.plentyBytes ? LITTLE_BYTES : ALLOWANCE_BYTES;
   }
 
   /** Counts a connection that receives data. The one segment that it always has does not mean that it is slow. */
@@ -56,8 +64,8 @@ export class SegmentPool {
 
   /** PERF: many writers need their segments again soon. New ones cost page faults and full garbage collections. */
   private get maxFree(): number {
-    const neededBytes = Math.min(this.receivers * ALLOWANCE_BYTES, PLENTY_BYTES - this.lentBytes);
-    return KEPT_SEGMENTS + Math.max(0, Math.floor(neededBytes / SEGMENT_BYTES));
+    const neededBytes = Math.min(this.receivers * ALLOWANCE_BYTES, this.plentyBytes - this.lentBytes);
+    return this.keptSegments + Math.max(0, Math.floor(neededBytes / SEGMENT_BYTES));
   }
 }
 

@@ -55,19 +55,13 @@ export interface TransferSocket {
   destroy(): void;
 }
 
-export interface TransferListener {
-  readonly port: number;
-  /** Stops accepting connections. Open ones stay open. */
-  close(): void;
-}
-
 /** The network for the data transfer protocol. */
 export interface TransferNetwork {
   /** Resolves when all data that has arrived by now was handled. */
   endOfTurn(): Promise<void>;
   /** Calls `action` after a few milliseconds. They are real time, also where the clock is a virtual one. */
   deadline(delayMs: number, action: () => void): Deadline;
-  listen(host: string, port: number, accept: (socket: TransferSocket) => SocketHandler): Promise<TransferListener>;
+
   /** Opens a connection. Rejects when this takes longer than `timeoutMs`. */
   connect(
     host: string,

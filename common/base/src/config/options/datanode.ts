@@ -131,6 +131,14 @@ export const datanodeOptions = {
     default: 'false',
     help: 'Whether the datanode connects to other datanodes by host name instead of IP address.',
   }),
+  workers: optional({
+    key: 'rfs.datanode.workers',
+    variable: 'RFS_DATANODE_WORKERS',
+    type: integer(1, 256),
+    help:
+      'The threads that send, receive, verify and compress data. By default there are four for each data directory, but ' +
+      'one less than the machine has cores, and at most 32.',
+  }),
   maximumTransfers: option({
     key: 'dfs.datanode.max.transfer.threads',
     type: integer(1),

@@ -3,6 +3,7 @@ import { StartRefused } from '@rfs/base/failure';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
 import {
   type FileSystem,
+  jobsOn,
   type NamespaceIdentity,
   openStore,
   type ReplicaStore,
@@ -87,6 +88,7 @@ async function open(
       toleratedFailures: mounts.size - 1,
     });
     return await openStore(directories, namespace, {
+      runJob: jobsOn(files),
       files,
       clock: new VirtualClock(),
       choice: new RoundRobinPolicy(),

@@ -7,13 +7,16 @@ import {
   ChecksumType,
   checksumsOf,
   createRbw,
+  type FileSystem,
   finalizeReplica,
   invalidate,
   isMediaError,
   type OpenForWrite,
+  type OpenReplica,
   type ReplicaStore,
   type ReplicaView,
   type ReplicaWriteClient,
+  ReplicaWriter,
   restoreTrash,
 } from '@rfs/datanode/store';
 import { RfsCodecProto } from '@rfs/protocol/messages';
@@ -57,7 +60,7 @@ export class Workload {
 
   /** Changes the codec of a replica, and lets the others of its length share its data. */
   private async reduce(store: ReplicaStore, view: ReplicaView): Promise<void> {
-    const context = { store, pace: async () => undefined };
+    const context = { store, pace: {} };
     const { poolId } = store;
     await setCodec(context, { ...view, poolId }, this.random.below(4) > 0 ? RfsCodecProto.LZ4 : RfsCodecProto.NONE);
     for (const other of BLOCKS.map((blockId) => store.view(blockId))) {
@@ -75,7 +78,7 @@ export class Workload {
       generationStamp: old?.generationStamp ?? stamp,
       lengthBytes: 1 << 20,
     };
-    const pipeline = new Pipeline();
+    const pipeline = new Pipeline(store.files);
     if (old === null)
       await createRbw(store, block, 0 as GenerationStamp, { storageType: 'DISK', format: FORMAT }, pipeline);
     else await append(store, block, stamp, old.lengthBytes, pipeline);
@@ -103,16 +106,27 @@ async function trashAndRestore(store: ReplicaStore, old: ReplicaView): Promise<v
   must(isBack, 'trash', () => `block ${old.blockId} has not come back`);
 }
 
+interface Written {
+  readonly replica: OpenReplica;
+  readonly writer: ReplicaWriter;
+}
+
 class Pipeline implements ReplicaWriteClient {
-  private open!: OpenForWrite;
+  private readonly files: FileSystem;
+  private open!: Written;
   private done: (error?: Error) => void = () => undefined;
 
-  opened(open: OpenForWrite): void {
-    this.open = open;
+  constructor(files: FileSystem) {
+    this.files = files;
+  }
+
+  opened({ replica, files }: OpenForWrite): void {
+    const target = { ...files, progress: replica.progress, directory: replica.volume.directories.rbw };
+    this.open = { replica, writer: new ReplicaWriter(this.files, target, this) };
   }
 
   written(lengthBytes: number): void {
-    this.open.replica.ackedBytes = lengthBytes;
+    this.open.replica.progress.acknowledge(lengthBytes);
     this.done();
   }
 
@@ -120,7 +134,7 @@ class Pipeline implements ReplicaWriteClient {
     this.done(error);
   }
 
-  write(data: Uint8Array): Promise<OpenForWrite> {
+  write(data: Uint8Array): Promise<Written> {
     return new Promise((resolve, reject) => {
       this.done = (error) => (error === undefined ? resolve(this.open) : reject(error));
       const { writer } = this.open;

@@ -1,23 +1,15 @@
 import { FailureError } from '@rfs/base/failure';
 import { hasSubcode } from '@rfs/protocol/exceptions';
-import { type Block, isMediaError, type ReadableReplica } from '../../store/index.js';
-import type { TransferService } from '../service.js';
-import { isConnectionError } from '../wire/connection-lost.js';
-import { CorruptReplica } from './verified-read.js';
+import { type Block, CorruptReplica, isMediaError, type ReplicaView } from '../store/index.js';
+import type { PoolService } from './pool-service.js';
 
 /**
  * Reports damage, unless the replica has changed during the read, which may look the same. A truncation cuts the file
  * before the replica has its new state. So this waits until no operation on the block runs.
  */
-export function reportIfDamaged(
-  service: TransferService,
-  block: Block,
-  replica: ReadableReplica,
-  error: unknown,
-): void {
-  const { view } = replica;
+export function reportIfDamaged(service: PoolService, block: Block, view: ReplicaView, error: unknown): void {
   const { store } = service;
-  if (isConnectionError(error)) return;
+
   // Somebody may have put a good file in the place of the damaged one. The next reader must get that.
   store.revokeFiles(block.blockId);
   void store.serialized(block.blockId, async () => {
@@ -26,7 +18,7 @@ export function reportIfDamaged(
     if (now?.state !== view.state || now.generationStamp !== view.generationStamp) return;
     const bad = { ...block, generationStamp: view.generationStamp };
     if (error instanceof CorruptReplica || isMediaError(error)) {
-      service.counters.corruptFound++;
+      service.counters.add('corruptFound', 1);
       service.reportBad(bad, view.volume);
     } else service.suspect(bad, view.volume);
   });
@@ -36,7 +28,7 @@ export function reportIfDamaged(
  * Handles a replica that could not be opened. If the files of a finalized replica are missing, memory and disk are
  * compared. If its header is damaged or cannot be read, the replica is reported as corrupt.
  */
-export function reportIfGone(service: TransferService, block: Block, error: unknown): void {
+export function reportIfGone(service: PoolService, block: Block, error: unknown): void {
   const view = service.store.viewInPool(block);
   if (view === null) return;
   service.store.diskError(view.volume, error as Error);

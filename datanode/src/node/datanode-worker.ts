@@ -1,0 +1,51 @@
+/** The program of a datanode's worker thread, and its composition root. */
+import { clientOptions, datanodeOptions } from '@rfs/base/config';
+import { systemClock as clock, systemRandom } from '@rfs/base/system';
+import { runWorker, type WorkerContext, type WorkerService } from '@rfs/base/threads';
+import { openTracer } from '@rfs/base/tracing';
+import { maxKeptReplicas, nodeFiles, QueuedFiles } from '../store/index.js';
+import { type MainCalls, NodeTransferSocket, nodeNetwork, openDomainPeer } from '../transfer/index.js';
+import { DataWorker, WORKER_ERRORS, type WorkerCalls } from '../workers/index.js';
+import { latenciesOf } from './latencies.js';
+import { accessSettings, bandwidths, diskTimeouts, transferSettings, unitReadSettings } from './settings.js';
+import { DOMAIN_SOCKET, type WorkerData } from './worker-data.js';
+
+async function start(context: WorkerContext<MainCalls, WorkerData>): Promise<WorkerService<WorkerCalls>> {
+  const { config, log, lifecycle, main, data, count: workers } = context;
+  const thread = context.index + 1;
+  const report = log.warn;
+  const tracer = openTracer(config, { service: 'rfs-datanode', clock, random: systemRandom(), report });
+  if (tracer !== undefined) {
+    context.addLogFacts(() => tracer.logFacts);
+    lifecycle.add('traces', () => tracer.close());
+  }
+  const latencies = latenciesOf(data.latencies);
+  const files = new QueuedFiles({
+    ...{ files: nodeFiles, clock, threads: data.threads, workers, thread },
+    timeouts: diskTimeouts(config),
+    latencies: latencies.disks,
+  });
+  files.serve();
+  const worker = new DataWorker({
+    ...{ main, workers, thread, clock, files, log, tracer },
+    shared: data.shared,
+    network: nodeNetwork,
+    latencies: latencies.transfers,
+    settings: config.live(transferSettings),
+    access: accessSettings(config),
+    bandwidths: config.live(bandwidths),
+    client: unitReadSettings(config),
+    keptReplicas: maxKeptReplicas(await files.descriptorLimit()),
+  });
+  worker.calls.update(data.state);
+  lifecycle.add('transfers', () => worker.close());
+  return {
+    calls: worker.calls,
+    accept(handed) {
+      if (handed.kind === DOMAIN_SOCKET) openDomainPeer(handed, (peer) => worker.domainSocket.accept(peer));
+      else NodeTransferSocket.over(handed, (socket) => worker.dataPort.accept(socket));
+    },
+  };
+}
+
+await runWorker({ options: { ...clientOptions, ...datanodeOptions }, errors: WORKER_ERRORS }, start);

@@ -1,0 +1,27 @@
+import { copyContent } from '../compress-dedup/data-file.js';
+import type { FileSystem } from '../disk/files.js';
+import { digest } from './digest.js';
+import type { Pace } from './pace.js';
+import { areEqual, recode } from './rewrite.js';
+import { copyVerified, verify } from './verify.js';
+
+/**
+ * The work on whole replicas that the main thread gives to workers. A job knows only files. Its caller decides which, and
+ * checks afterwards that the replica has not changed.
+ */
+const JOBS = { verify, digest, copyVerified, copyContent, recode, areEqual };
+
+type Jobs = typeof JOBS;
+export type JobName = keyof Jobs;
+
+/** Runs a job. When this ends in any way, the job does not touch its files any more. */
+export type RunJob = <Name extends JobName>(
+  name: Name,
+  args: Parameters<Jobs[Name]>[1],
+  pace?: Pace,
+) => Promise<Awaited<ReturnType<Jobs[Name]>>>;
+
+/** Runs jobs on the thread that calls it. */
+export function jobsOn(files: FileSystem): RunJob {
+  return (name, args, pace = {}) => JOBS[name](files, args as never, pace) as never;
+}

@@ -1,0 +1,14 @@
+import type { Throttle } from '@rfs/base/env';
+
+/** How fast a job may read, and until when. */
+export interface Pace {
+  readonly throttle?: Throttle | undefined;
+  /** The job fails soon after this is aborted. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Waits until the job may read `bytes`. Throws when it is aborted. */
+export async function spend({ throttle, signal }: Pace, bytes: number): Promise<void> {
+  await throttle?.wait(bytes, signal);
+  signal?.throwIfAborted();
+}

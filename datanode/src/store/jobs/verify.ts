@@ -1,0 +1,105 @@
+import { Blake3 } from '@rfs/base/checksum';
+import { withFile } from '../compress-dedup/data-file.js';
+import { findBadChunk } from '../content/chunk-checksums.js';
+import { writeBytes } from '../content/integrity.js';
+import type { ContentFile, FileSystem } from '../disk/files.js';
+import type { ReplicaPaths } from '../disk/layout.js';
+import { checksumBytes, checksumsLength, META_HEADER_BYTES } from '../disk/meta-header.js';
+import { closeFiles, openFiles, type ReplicaFiles } from '../replica-files.js';
+import { type Pace, spend } from './pace.js';
+
+/** The amount that is read and checked in one turn of the event loop. It takes much less than a millisecond. */
+const SLICE_BYTES = 1024 * 1024;
+
+export type Verdict =
+  | { readonly kind: 'good'; readonly digest: Uint8Array }
+  | { readonly kind: 'damaged'; readonly detail: string };
+
+/** The data of a replica on disk does not match its checksums. */
+export class CorruptReplica extends Error {
+  override readonly name = 'CorruptReplica';
+}
+
+interface Verification {
+  readonly paths: ReplicaPaths;
+  readonly lengthBytes: number;
+  /** The digest from when the replica was written; null if there is none. */
+  readonly recorded: Uint8Array | null;
+}
+
+/** Gets each part of the data after it has matched its checksums. */
+type Sink = (bytes: Uint8Array, position: number) => Promise<void>;
+
+/**
+ * Reads a whole replica and checks every chunk against its checksum, and all data against the digest. Throws the disk's
+ * error, and a FailureError for a damaged header.
+ */
+export async function verify(files: FileSystem, wanted: Verification, pace: Pace, sink?: Sink): Promise<Verdict> {
+  const replica = await openFiles(files, wanted.paths, wanted.lengthBytes);
+  try {
+    return await verifyOpen(replica, wanted, pace, sink);
+  } finally {
+    await closeFiles(replica);
+  }
+}
+
+/** Does the same as {@link verify}, and writes the data to the new file `to`. An error of reading has `isOfSource`. */
+export function copyVerified(files: FileSystem, wanted: Verification & { to: string }, pace: Pace): Promise<Verdict> {
+  return withFile(files, wanted.to, 'create', (file) => {
+    let isOfSource = true;
+    const write: Sink = async (bytes, position) => {
+      isOfSource = false;
+      await writeBytes(file, bytes, position);
+      isOfSource = true;
+    };
+    return verify(files, wanted, pace, write).catch((error: Error) => {
+      // A disk's queue gives one error to many callers.
+      throw Object.assign(new Error(error.message), error, { isOfSource: isOfSource && !pace.signal?.aborted });
+    });
+  });
+}
+
+async function verifyOpen(
+  { data, meta, format }: ReplicaFiles,
+  { lengthBytes: endBytes, recorded }: Verification,
+  pace: Pace,
+  sink: Sink | undefined,
+): Promise<Verdict> {
+  const chunk = format.bytesPerChecksum;
+  const sliceBytes = Math.max(chunk, SLICE_BYTES - (SLICE_BYTES % chunk));
+  const dataBuffer = Buffer.allocUnsafeSlow(Math.min(sliceBytes, endBytes));
+  const sumsBuffer = Buffer.allocUnsafeSlow(checksumsLength(format, dataBuffer.length));
+  const hasher = new Blake3();
+  for (let position = 0; position < endBytes; position += sliceBytes) {
+    const length = Math.min(sliceBytes, endBytes - position);
+    const bytes = dataBuffer.subarray(0, length);
+    const checksums = sumsBuffer.subarray(0, meta === null ? 0 : checksumsLength(format, length));
+    await spend(pace, length + checksums.length);
+    if ((await read(data, bytes, position)) < length) return damaged(`the file ends before ${endBytes}`);
+    if (meta !== null) {
+      const checksumsAt = META_HEADER_BYTES + (position / chunk) * checksumBytes(format);
+      if ((await read(meta, checksums, checksumsAt)) < checksums.length)
+        return damaged(`checksums from ${position} on are missing`);
+      const bad = findBadChunk(format, bytes, checksums);
+      if (bad >= 0) return damaged(`the chunk at ${position + bad * chunk} does not match its checksum`);
+    }
+    hasher.update(bytes);
+    await sink?.(bytes, position);
+  }
+  const digest = hasher.digest();
+  if (recorded !== null && Buffer.compare(digest, recorded) !== 0) {
+    return damaged('the data matches its checksums, but not its digest');
+  }
+  return { kind: 'good', digest };
+}
+
+function damaged(detail: string): Verdict {
+  return { kind: 'damaged', detail };
+}
+
+/** Reads until `into` is full or the file ends. Returns the number of bytes. */
+function read(file: ContentFile, into: Uint8Array, position: number): Promise<number> {
+  return new Promise((resolve, reject) => {
+    file.read(into, position, (error, count) => (error === null ? resolve(count) : reject(error)));
+  });
+}

@@ -1,0 +1,64 @@
+import { AssertionFailure } from '@rfs/base/assert';
+
+const [RECEIVED, ON_DISK, ACKED] = [0, 1, 2];
+
+/**
+ * The lengths of a replica that is not finalized, in shared memory. The worker that writes the replica changes them, and the
+ * main thread reads them. Without a writer, the main thread changes them. No byte is on disk or acknowledged before it was
+ * received.
+ */
+export class WriteProgress {
+  readonly cells: BigInt64Array;
+
+  /** @param cells those of the same replica on another thread */
+  constructor(cells: BigInt64Array = new BigInt64Array(new SharedArrayBuffer(3 * 8))) {
+    this.cells = cells;
+  }
+
+  /** Bytes received from the network. */
+  get receivedBytes(): number {
+    return Number(Atomics.load(this.cells, RECEIVED));
+  }
+
+  /** Bytes that are in the page cache, together with their checksums. */
+  get onDiskBytes(): number {
+    return Number(Atomics.load(this.cells, ON_DISK));
+  }
+
+  /** Bytes that the whole pipeline has. Readers may see them. */
+  get ackedBytes(): number {
+    return Number(Atomics.load(this.cells, ACKED));
+  }
+
+  /** Everything below `endBytes` has arrived. */
+  receive(endBytes: number): void {
+    Atomics.store(this.cells, RECEIVED, BigInt(endBytes));
+  }
+
+  /** Everything below `endBytes` is on disk. */
+  advance(endBytes: number): void {
+    this.checkReceived(endBytes);
+    Atomics.store(this.cells, ON_DISK, BigInt(endBytes));
+  }
+
+  /** The whole pipeline has everything below `endBytes`. */
+  acknowledge(endBytes: number): void {
+    if (endBytes <= this.ackedBytes) return;
+    this.checkReceived(endBytes);
+    Atomics.store(this.cells, ACKED, BigInt(endBytes));
+  }
+
+  /** Sets all lengths, while the replica has no writer. */
+  reset(lengthBytes: number, ackedBytes: number): void {
+    this.receive(lengthBytes);
+    this.advance(lengthBytes);
+    Atomics.store(this.cells, ACKED, BigInt(ackedBytes));
+  }
+
+  private checkReceived(endBytes: number): void {
+    // Runs for each packet, so the message is only made when it is needed.
+    if (endBytes > this.receivedBytes) {
+      throw new AssertionFailure(`${endBytes} bytes of a replica are used, but ${this.receivedBytes} were received`);
+    }
+  }
+}

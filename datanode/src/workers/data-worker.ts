@@ -1,0 +1,207 @@
+import { assert } from '@rfs/base/assert';
+import { LruCache } from '@rfs/base/collections';
+import { type Clock, Throttle } from '@rfs/base/env';
+import type { Logger } from '@rfs/base/log';
+import type { Channel } from '@rfs/base/threads';
+import type { Tracer } from '@rfs/base/tracing';
+import type { ClientSettings } from '@rfs/client/settings';
+import type { Revocations } from '@rfs/protocol/tokens';
+import { jobsOn, type QueuedFiles, ReplicaFileCache, ReplicaReaders, ReplicaVersions } from '../store/index.js';
+import {
+  AccessControl,
+  type AccessSettings,
+  Admissions,
+  type Bandwidths,
+  type Connection,
+  Connections,
+  copyReplica,
+  countersOf,
+  DomainServer,
+  LocalReads,
+  LoopbackConnection,
+  type MainCalls,
+  Pull,
+  Reconstruction,
+  RemoteInternalBlocks,
+  ReplicaWrites,
+  SegmentPool,
+  type TransferContext,
+  type TransferCounters,
+  type TransferLatencies,
+  type TransferNetwork,
+  TransferServer,
+  type TransferService,
+  type TransferSettings,
+  TransferShares,
+} from '../transfer/index.js';
+import type { Outcome, SharedLimits, WorkerCalls, WorkerState } from './worker-calls.js';
+
+/** For this long, a worker does not ask again whether an address is that of a datanode. */
+const PEER_KNOWN_MS = 60_000;
+const MAX_KNOWN_PEERS = 10_000;
+
+export interface DataWorkerOptions {
+  readonly main: Channel<MainCalls>;
+  /** The number of workers, and which one this is, from 1 on. */
+  readonly workers: number;
+  readonly thread: number;
+  readonly shared: SharedLimits;
+  readonly clock: Clock;
+  readonly network: TransferNetwork;
+  readonly files: QueuedFiles;
+  readonly log: Logger;
+  readonly tracer: Tracer | undefined;
+  readonly latencies: TransferLatencies;
+  readonly settings: TransferSettings;
+  readonly access: AccessSettings;
+  readonly bandwidths: Bandwidths;
+  /** For reading from other datanodes. */
+  readonly client: ClientSettings;
+  /** The number of finalized replicas whose files all workers together may keep open. */
+  readonly keptReplicas: number;
+}
+
+/** One worker's side of a datanode: everything that touches the contents of blocks. */
+export class DataWorker {
+  readonly context: TransferContext;
+  readonly dataPort: TransferServer;
+  readonly domainSocket: DomainServer;
+  /** For clients within this thread. */
+  readonly localReads: LocalReads;
+  readonly revocations: Revocations = {
+    covers: (user, issuedMs) => issuedMs <= (this.revokedAtMs.get(user) ?? Number.NEGATIVE_INFINITY),
+  };
+  /** Null until a namenode has named the block pool. */
+  service: TransferService | null = null;
+  private readonly options: DataWorkerOptions;
+  private readonly counters: TransferCounters;
+  private readonly access: AccessControl;
+  private readonly admissions: Admissions;
+  private readonly writes: ReplicaWrites;
+  private readonly tasks = new Map<number, AbortController>();
+  /** Until when each address counts as that of a datanode, in monotonic ms. */
+  private readonly peers = new LruCache<string, number>(MAX_KNOWN_PEERS);
+  private revokedAtMs: WorkerState['revocations'] = new Map();
+  private fileCache: ReplicaFileCache | undefined;
+
+  constructor(options: DataWorkerOptions) {
+    const { main, clock, network, settings } = options;
+    const service = () => this.service;
+    this.options = options;
+    this.counters = countersOf(options.shared.counters, options.thread);
+    this.access = new AccessControl({ ...options.access, revocations: this.revocations }, clock, (...refusal) =>
+      main.notify('refused', ...refusal),
+    );
+    this.writes = new ReplicaWrites(main, options.files);
+    this.admissions = new Admissions(main, this.counters);
+    this.context = {
+      clock,
+      network,
+      pool: new SegmentPool(options.workers),
+      connections: new Connections<Connection>(clock),
+    };
+    this.dataPort = new TransferServer(this.context, settings, this.access, this.admissions, service);
+    this.domainSocket = new DomainServer(this.context, settings, this.admissions, service);
+    this.localReads = new LocalReads(
+      service,
+      (events) => new LoopbackConnection((socket) => this.dataPort.accept(socket), events, clock),
+    );
+  }
+
+  readonly calls: WorkerCalls = {
+    update: ({ disks, keys, revocations, pool }) => {
+      this.options.files.follow(disks);
+      for (const exported of keys) this.access.addKeys(exported);
+      this.revokedAtMs = revocations;
+      if (pool !== null) this.service ??= this.openPool(pool);
+    },
+    stopWrite: (write) => this.writes.stop(write),
+    evict: (connection) => this.admissions.evict(connection),
+    closePorts: () => this.dataPort.close(),
+    runJob: (task, name, args, state) => {
+      const throttle = state && this.throttleOf(state);
+      return this.run(task, (signal) => jobsOn(this.options.files)(name, args as never, { throttle, signal }));
+    },
+    copy: (order) => copyReplica(this.ready, order),
+    pull: (task, order) => {
+      const pull = new Pull(this.ready, order);
+      const ended = this.run(task, (signal) => {
+        signal.addEventListener('abort', () => void pull.stop());
+        return pull.run();
+      });
+      return outcomeOf(ended, pull.progress);
+    },
+    reconstruct: (task, order, { reading, writing }) => {
+      const work = new Reconstruction(this.ready, this.throttleOf(reading), this.throttleOf(writing));
+      return outcomeOf(
+        this.run(task, (signal) => work.run(order, signal)),
+        work.progress,
+      );
+    },
+    cancel: (task) => this.tasks.get(task)?.abort(new Error('the task was cancelled')),
+  };
+
+  /** Closes the idle files and connections. */
+  close(): void {
+    this.fileCache?.close();
+    this.service?.units.close();
+  }
+
+  private get ready(): TransferService {
+    assert(this.service !== null, 'a worker has got work on replicas before it knows the block pool');
+    return this.service;
+  }
+
+  private throttleOf(state: Float64Array): Throttle {
+    return new Throttle(this.options.clock, state);
+  }
+
+  private async run<T>(task: number, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    const cancelled = new AbortController();
+    this.tasks.set(task, cancelled);
+    try {
+      return await work(cancelled.signal);
+    } finally {
+      this.tasks.delete(task);
+    }
+  }
+
+  private openPool({ poolId, datanodeUuid, dataPort, versions }: NonNullable<WorkerState['pool']>): TransferService {
+    const { options, context, counters, access } = this;
+    const { main, clock, files, shared, log, tracer, settings, latencies } = options;
+    this.fileCache = new ReplicaFileCache(clock, new ReplicaVersions(versions), options.keptReplicas / options.workers);
+    const readers = new ReplicaReaders(files, this.fileCache, {
+      poolId,
+      locate: (request) => main.call('locate', request),
+      async serialized(blockId, action) {
+        const lock = await main.call('lock', blockId);
+        return action().finally(() => main.notify('unlock', lock));
+      },
+    });
+    return {
+      ...{ poolId, datanodeUuid, dataPort, main, files, readers, access, context, clock },
+      ...{ log, tracer, settings, counters, latencies },
+      writes: this.writes,
+      balancing: this.throttleOf(shared.balancing),
+      shares: new TransferShares(clock, context.network, options.bandwidths, shared.traffic),
+      units: new RemoteInternalBlocks(options.client, clock, () => access.newEncryptionKey(poolId)),
+      isPeer: (host, port) => this.isPeer(host, port),
+    };
+  }
+
+  private async isPeer(host: string, port: number): Promise<boolean> {
+    const { main, clock } = this.options;
+    const address = `${host}:${port}`;
+    if (clock.monotonicMs() < (this.peers.get(address) ?? 0)) return true;
+    const isPeer = await main.call('isPeer', host, port);
+    if (isPeer) this.peers.set(address, clock.monotonicMs() + PEER_KNOWN_MS);
+    return isPeer;
+  }
+}
+
+function outcomeOf<Progress>(ended: Promise<void>, progress: Progress): Promise<Outcome<Progress>> {
+  return ended.then(
+    () => ({ progress }),
+    ({ name, message }: Error) => ({ progress, failure: { name, message } }),
+  );
+}

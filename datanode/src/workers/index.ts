@@ -1,0 +1,10 @@
+// Both sides of the messages between the main thread and the workers (docs/decisions/datanodes/workers.md).
+export { ConnectionLimits } from './connection-limits.js';
+export { DataWorker } from './data-worker.js';
+export { mainCalls } from './main-calls.js';
+export type { PoolService } from './pool-service.js';
+export { PullQueue } from './pull-queue.js';
+export { ReconstructionQueue, type ReconstructionSettings } from './reconstruction-queue.js';
+export { moveBetweenVolumes } from './replica-calls.js';
+export { type SharedLimits, WORKER_ERRORS, type WorkerCalls, type WorkerState } from './worker-calls.js';
+export { Workers } from './workers.js';

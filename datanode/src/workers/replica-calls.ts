@@ -1,0 +1,75 @@
+import {
+  type Block,
+  isPinned,
+  isShared,
+  locate,
+  moveToVolume,
+  portable,
+  recoverClose,
+  subdirOf,
+  type VolumeMove,
+} from '../store/index.js';
+import type { ReplicaCalls } from '../transfer/index.js';
+import { reportIfDamaged, reportIfGone } from './damage.js';
+import type { PoolService } from './pool-service.js';
+import type { Worker } from './workers.js';
+
+/** Moves a replica to another volume of this datanode. If it turns out to be damaged, it stays and is reported. */
+export function moveBetweenVolumes(
+  service: PoolService,
+  block: Block,
+  move: Omit<VolumeMove, 'unreadable'>,
+): Promise<void> {
+  return moveToVolume(service.store, block, {
+    ...move,
+    unreadable: (view, error) => reportIfDamaged(service, block, view, error),
+  });
+}
+
+/** Answers one worker's questions about replicas. Its locks end with it. */
+export function replicaCalls(pool: () => PoolService, worker: Worker): ReplicaCalls {
+  const locks = new Map<number, () => void>();
+  const volumeAt = (index: number) => pool().store.volumes[index]!;
+  let lastLock = 0;
+  void worker.exited.then(() => {
+    for (const release of locks.values()) release();
+  });
+  return {
+    view(block) {
+      const view = pool().store.viewInPool(block);
+      return view && portable(view);
+    },
+    locate: (request) => locate(pool().store, request),
+    async digestOf(block) {
+      const { blockId, generationStamp } = block;
+      const catalog = pool().store.viewInPool(block)?.volume.catalog;
+      const digest = await catalog?.find(subdirOf(blockId), blockId, generationStamp);
+      // A view would take the whole catalog with it.
+      return digest ? Uint8Array.from(digest) : null;
+    },
+    lock(blockId) {
+      const lock = ++lastLock;
+      const released = new Promise<void>((release) => locks.set(lock, release));
+      return new Promise((granted) => {
+        void pool().store.serialized(blockId, () => {
+          granted(lock);
+          return released;
+        });
+      });
+    },
+    unlock(lock) {
+      locks.get(lock)?.();
+      locks.delete(lock);
+    },
+    mustStay: async (block, { shared, pinned }) =>
+      (shared && isShared(pool().store, block)) || (pinned && (await isPinned(pool().store, block))),
+    moveHere: (block, move) => moveBetweenVolumes(pool(), block, { ...move, pace: { throttle: pool().balancing } }),
+    recoverClose: async (block, newStamp, expectedBytes) =>
+      void (await recoverClose(pool().store, block, newStamp, expectedBytes)),
+    openFailed: (block, error) => reportIfGone(pool(), block, error),
+    readFailed: (block, view, error) =>
+      reportIfDamaged(pool(), block, { ...view, volume: volumeAt(view.volume) }, error),
+    suspect: (block, volume) => pool().suspect(block, volumeAt(volume)),
+    read: (blockId, volume) => pool().read(blockId, volumeAt(volume)),
+  };
+}
