@@ -224,12 +224,12 @@ groups:
   - name: rfs-processes
     rules:
       - alert: RfsDaemonBusy
-        expr: rate(rfs_event_loop_delay_seconds_total[5m]) > 0.25
+        expr: rate(rfs_event_loop_delay_seconds_total[5m]) > 0.25 or avg without (worker) (rate(rfs_worker_busy_seconds_total[5m])) > 0.9
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} has more work than its processor can do. Its clients wait.'
-          action: 'Look for other programs on the machine, and for the busiest users with rfs top.'
+          action: 'Look for other programs on the machine, and for the busiest users with rfs top. If cores are idle, raise rfs.datanode.workers or rfs.s3.workers.'
           runbook: docs/operations.md#monitor
       - alert: RfsFilesRunOut
         expr: process_open_fds{job=~"rfs-.*"} / process_max_fds > 0.8

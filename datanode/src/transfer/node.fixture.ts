@@ -93,6 +93,10 @@ export class TestNode {
   worker!: DataWorker;
   service!: TransferService;
   port = 0;
+  /** The main thread gives the worker up. No message passes any more. */
+  hang!: () => void;
+  /** The thread of that worker has ended. */
+  exit!: () => void;
 
   /** The data ports that are not in the node's cluster. */
   readonly foreignPorts = new Set<number>();
@@ -116,7 +120,11 @@ export class TestNode {
     const { clock = systemClock } = world;
     const network: NonNullable<World['network']> = world.network ?? nodeNetwork;
     const [main, channel] = channelPair<MainCalls, WorkerCalls>(WORKER_ERRORS);
-    const thread = { index: 0, channel, connectionCount: 0, exited: new Promise<void>(() => undefined) };
+    const exited = new Promise<void>((resolve) => {
+      node.exit = resolve;
+    });
+    const thread = { index: 0, channel, connectionCount: 0, exited };
+    node.hang = () => channel.close('the worker hangs');
     const workers = new Workers(() => thread);
     const directories = await StorageDirectories.open({
       files: nodeFiles,

@@ -44,6 +44,8 @@ export interface PoolListener {
 
 const HANG_TIMEOUT_MS = 30_000;
 const HEARTBEATS_PER_TIMEOUT = 6;
+/** A worker has no heartbeat while it loads its program. That takes long when many start at once on a busy machine. */
+const TIMEOUTS_PER_START = 10;
 const CLOSE_TIMEOUT_MS = 5000;
 /** The pause before another try, when a replacement could not start. */
 const RESTART_DELAY_MS = 1000;
@@ -193,8 +195,9 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
     const lateMs = clock.monotonicMs() + this.heartbeatMs * 1.2;
     this.after(this.heartbeatMs, () => {
       for (const thread of clock.monotonicMs() > lateMs ? [] : [...this.threads]) {
-        if (thread.checkHeartbeat() < HEARTBEATS_PER_TIMEOUT) continue;
-        thread.lose(new Error(`its event loop has not turned for ${this.heartbeatMs * HEARTBEATS_PER_TIMEOUT} ms`));
+        const allowed = HEARTBEATS_PER_TIMEOUT * (thread.isReady ? 1 : TIMEOUTS_PER_START);
+        if (thread.checkHeartbeat() < allowed) continue;
+        thread.lose(new Error(`its event loop has not turned for ${this.heartbeatMs * allowed} ms`));
       }
       this.watch();
     });

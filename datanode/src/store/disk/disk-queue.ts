@@ -28,8 +28,8 @@ export interface SharedDisk {
 
 /** The most calls that may run at the same time, the number of answers so far, and two flags. */
 const [LIMIT, ANSWERS, IS_STALLED, HAS_FAILED, DISK_CELLS] = [0, 1, 2, 3, 4];
-/** Of each thread: the number of its running calls, and whether one of them may never return. */
-const [RUNNING, IS_STUCK, THREAD_CELLS] = [0, 1, 2];
+/** Of each thread: the number of its running calls, and of those that may never return. */
+const [RUNNING, STUCK, THREAD_CELLS] = [0, 1, 2];
 
 /** @param workers the number of threads besides the main one */
 export function newSharedDisk(directory: string, workers: number): SharedDisk {
@@ -99,7 +99,7 @@ export class DiskQueue {
 
   /** True when a call of any thread has been running for so long that it may never return. */
   get isStuck(): boolean {
-    return this.total(IS_STUCK) > 0;
+    return this.total(STUCK) > 0;
   }
 
   enter(call: AnyCall): void {
@@ -133,15 +133,15 @@ export class DiskQueue {
     return sum;
   }
 
-  /** Tells the other threads about the running calls. The first one in the set is the oldest. */
+  /** Tells the other threads about the running calls. The set has the oldest ones first. */
   private publish(): void {
-    const [oldest] = this.running;
+    let stuck = 0;
+    for (const { begun } of this.running) {
+      if (this.checkCount - begun <= 1) break;
+      stuck++;
+    }
     Atomics.store(this.disk.cells, this.own + RUNNING, this.running.size);
-    Atomics.store(
-      this.disk.cells,
-      this.own + IS_STUCK,
-      Number(oldest !== undefined && this.checkCount - oldest.begun > 1),
-    );
+    Atomics.store(this.disk.cells, this.own + STUCK, stuck);
   }
 
   private silence(what: string, code: 'EBUSY' | 'ETIME'): Error {
@@ -160,8 +160,12 @@ export class DiskQueue {
   private readonly left = (call: AnyCall): void => {
     this.running.delete(call);
     this.publish();
-    Atomics.add(this.disk.cells, ANSWERS, 1);
-    Atomics.store(this.disk.cells, IS_STALLED, 0);
+    const { cells } = this.disk;
+    // While stuck calls use up the limit, an answer proves nothing: the kernel knows the free space without the disk.
+    if (this.total(STUCK) < Atomics.load(cells, LIMIT)) {
+      Atomics.add(cells, ANSWERS, 1);
+      Atomics.store(cells, IS_STALLED, 0);
+    }
     while (this.waiting.length > 0 && this.hasRoom) this.begin(this.waiting.shift()!);
   };
 

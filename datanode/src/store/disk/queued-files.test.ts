@@ -11,21 +11,28 @@ class Disks {
   readonly clock = new VirtualClock();
   /** Calls that have begun and were not answered yet, oldest first. */
   readonly asked: { path: string; answer: (error?: Error) => void }[] = [];
-  readonly files = new QueuedFiles({
-    latencies: declareLatencies(new Metrics()).disks,
-    files: {
-      open: (path: string) => this.ask(path).then(() => this.file(path)),
-      sizeBytes: (path: string) => this.ask(path).then(() => 7),
-    } as Partial<FileSystem> as FileSystem,
-    clock: this.clock,
-    workers: 1,
-    thread: 0,
-    timeouts: { stallMs: 30_000, failureMs: 600_000 },
-    threads: 10,
-  });
+  /** Those of the main thread, and of a worker. */
+  readonly files = this.filesOf(0);
+  readonly worker = this.filesOf(1);
 
   constructor() {
     for (const directory of ['/a', '/b']) this.files.addDisk(directory);
+    this.worker.follow(this.files.disks);
+  }
+
+  filesOf(thread: number): QueuedFiles {
+    return new QueuedFiles({
+      latencies: declareLatencies(new Metrics()).disks,
+      files: {
+        open: (path: string) => this.ask(path).then(() => this.file(path)),
+        sizeBytes: (path: string) => this.ask(path).then(() => 7),
+      } as Partial<FileSystem> as FileSystem,
+      clock: this.clock,
+      timeouts: { stallMs: 30_000, failureMs: 600_000 },
+      threads: 10,
+      workers: 1,
+      thread,
+    });
   }
 
   private ask(path: string): Promise<void> {
@@ -157,4 +164,29 @@ test('when no file descriptors are left, a call is repeated for a while', async 
     await disks.pass(1);
   }
   assert.equal(await never, 'EMFILE');
+});
+
+test('threads share the limit of a disk, and a worker that replaces another frees its part', async () => {
+  const disks = new Disks();
+  for (let i = 0; i < 6; i++) void outcome(disks.worker.sizeBytes(`/a/w${i}`));
+  for (let i = 0; i < 6; i++) void outcome(disks.files.sizeBytes(`/a/m${i}`));
+  assert.deepEqual(disks.paths, ['/a/w0', '/a/w1', '/a/w2', '/a/w3', '/a/m0']);
+  disks.filesOf(1).follow(disks.files.disks);
+  disks.asked.splice(0, 4);
+  await disks.answer();
+  assert.deepEqual(disks.paths, ['/a/m1', '/a/m2', '/a/m3', '/a/m4']);
+});
+
+test('a disk that hangs for a worker has stalled and then failed for all, although the main thread gets answers', async () => {
+  const disks = new Disks();
+  disks.files.serve();
+  for (let i = 0; i < 4; i++) void outcome(disks.worker.open(`/a/${i}`, 'read'));
+  for (let second = 0; second < 33; second++) {
+    void disks.files.sizeBytes('/a/in-memory');
+    disks.asked.pop()!.answer();
+    await disks.pass(1);
+  }
+  assert.deepEqual([disks.files.answers('/a'), disks.files.isStuck], [false, true]);
+  await disks.pass(600);
+  assert.equal(await outcome(disks.files.sizeBytes('/a/x')), 'ETIME');
 });

@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { type ClusterTls, clusterTlsIn, secureClientProperties, secureDaemonProperties } from './security.js';
 
@@ -91,6 +92,8 @@ export const NAMENODE_HOST = '127.0.0.1';
 const NAMESERVICE = 'rfs';
 /** HDFS keeps three replicas if there are enough datanodes. */
 const FULL_REPLICATION = 3;
+/** The default of a datanode with one disk. */
+const MAX_WORKERS = 4;
 
 /**
  * A datanode counts as dead after 2 x recheck + 10 x heartbeat (`DatanodeManager.heartbeatExpireInterval`). Here this
@@ -103,6 +106,11 @@ const QUICK_REPLACEMENT = {
   'rfs.federation.controller.acts': 'members',
   'rfs.federation.controller.dead-member': '15s',
 };
+
+/** The datanodes share the cores of one machine, and each of their workers costs memory and time at the start. */
+function workersOfEach(datanodes: number): number {
+  return Math.max(1, Math.min(MAX_WORKERS, Math.floor((availableParallelism() - 1) / datanodes)));
+}
 
 /** The address a datanode listens on. */
 export function datanodeHost(index: number, ownHosts: boolean): string {
@@ -236,6 +244,8 @@ export function planCluster(
         [`dfs.datanode.${scheme}.address`]: addresses.http,
         'dfs.datanode.ipc.address': addresses.ipc,
         'dfs.datanode.hostname': host,
+        'rfs.datanode.workers':
+          clientProperties['rfs.datanode.workers'] ?? String(workersOfEach(ports.datanodes.length)),
       });
     }),
   };

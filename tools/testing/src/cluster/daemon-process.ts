@@ -34,6 +34,10 @@ export class DaemonProcess {
     });
   }
 
+  get pid(): number {
+    return this.child.pid as number;
+  }
+
   get isGone(): boolean {
     return this.child.exitCode !== null || this.child.signalCode !== null;
   }

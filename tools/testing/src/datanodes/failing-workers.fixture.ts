@@ -1,0 +1,19 @@
+/**
+ * Is loaded into each thread of a datanode. The first worker that sees the file FAULT_FILE removes it, and then dies or hangs,
+ * as the file says.
+ */
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import process from 'node:process';
+import { isMainThread } from 'node:worker_threads';
+
+const path = process.env.FAULT_FILE as string;
+
+function failOnRequest(): void {
+  if (!existsSync(path)) return;
+  const fault = readFileSync(path, 'utf8');
+  rmSync(path);
+  if (fault === 'hangs') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+  throw new Error('a planted bug');
+}
+
+if (!isMainThread) setInterval(failOnRequest, 20);
