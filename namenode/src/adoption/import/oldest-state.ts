@@ -121,6 +121,7 @@ class OldestState {
       for (const { id, stamp } of blocks) this.loader.reserve({ blockId: id, stamp });
       yield;
     }
+    this.rows.finish();
   }
 
   private open(name: string, state: InodeState, position: number): Frame {

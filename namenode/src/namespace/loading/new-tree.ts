@@ -6,16 +6,19 @@ import { addTotalsOf } from '../inodes/usage.js';
 import { addToFileTotals } from '../ops/files/file-edit.js';
 import { Table } from '../rows/keys.js';
 import { type BlockRow, encodeBlock, encodeInode, encodeInodeIndex } from '../rows/records.js';
+import { DenseRows } from './dense-rows.js';
 import { openFileOf } from './files.js';
 import { type FileState, type InodeState, newInode } from './inode-state.js';
 
 /**
  * Writes a whole tree into a namespace that has no entries and no snapshots. Each row is written once, and none is read. The
- * entries come first, each directory after everything in it. Then `index` writes the rows that are sorted by inode id.
+ * entries come first, each directory after everything in it. Then `index` writes the rows that are sorted by inode id, and
+ * `finish` ends the work.
  */
 export class NewTree {
   private readonly view: BatchView;
   private readonly row = new ByteWriter(1024);
+  private readonly rows = new DenseRows();
 
   constructor(view: BatchView) {
     this.view = view;
@@ -37,28 +40,33 @@ export class NewTree {
       parent.levelsBelow = Math.max(parent.levelsBelow, 1 + inode.levelsBelow);
       parent.charsBelow = Math.max(parent.charsBelow, 1 + name.length + inode.charsBelow);
     }
-    this.putEntry(parent.id, name, inode);
+    this.rows.put(this.view.writer, this.view.tree.keys.entry(parent.id, name), this.encoded(inode));
   }
 
   /** Makes a directory one of the roots, in place of the empty one. */
   addRoot(name: string, root: Directory): void {
     this.view.flushDirectories();
     this.view.tree.clear();
-    this.putEntry(0, name, root);
+    this.view.setRow(this.view.tree.keys.entry(0, name), this.encoded(root), NO_SPANS);
   }
 
   /** Writes where an inode is, and its blocks. PERF: the store is fastest if the ids ascend. */
   index(id: number, parentId: number, name: string, blocks: readonly BlockRow[]): void {
-    const { row, view } = this;
+    const { row, rows, view } = this;
     const { writer, tree } = view;
     row.reset();
     encodeInodeIndex(row, parentId, name);
-    writer.put(tree.keys.ofInode(Table.INODES, id), row.written());
+    rows.put(writer, tree.keys.ofInode(Table.INODES, id), row.written());
     for (let at = 0; at < blocks.length; at++) {
       row.reset();
       encodeBlock(row, blocks[at] as BlockRow);
-      writer.put(tree.keys.block(id, at), row.written());
+      rows.put(writer, tree.keys.block(id, at), row.written());
     }
+  }
+
+  /** The tree can be read from now on. */
+  finish(): void {
+    this.rows.flush(this.view.writer);
   }
 
   private addContent(file: File, { blocks, writer }: FileState): void {
@@ -70,9 +78,9 @@ export class NewTree {
     this.view.putOpenFile(file.id, openFileOf(writer));
   }
 
-  private putEntry(parentId: number, name: string, inode: Inode): void {
+  private encoded(inode: Inode): Uint8Array {
     this.row.reset();
     encodeInode(this.row, inode);
-    this.view.setRow(this.view.tree.keys.entry(parentId, name), this.row.written(), NO_SPANS);
+    return this.row.written();
   }
 }

@@ -30,14 +30,14 @@ export interface CheckedImage {
   readonly freeDiskBytes: number;
 }
 
-// The figures are measured by bench/src/recovery/import.ts.
+// The figures are measured by bench/src/scale.
 const PROCESS_BYTES = 400 << 20;
 /** The block map (docs/scaling.md). */
-const MEMORY = { block: 30, replica: 10 };
+const MEMORY = { block: 40, replica: 10 };
 /** The cache of the image and the buffers of the store, the index of the image, and the history of snapshots. */
 const IMPORT_MEMORY = { fixed: 500 << 20, inode: 32, changedInode: 1500 };
-/** Rows without names and attributes. A name is in two rows, and LMDB fills its pages by half. */
-const DISK = { inode: 95, block: 36, changedInode: 400, factor: 2 };
+/** Rows without names and attributes. A name is in two rows, and the import fills nine tenths of LMDB's pages. */
+const DISK = { inode: 95, block: 36, changedInode: 400, factor: 1.2 };
 /** How much longer the import takes than the check. */
 const IMPORT_FACTOR = 3;
 
@@ -79,7 +79,7 @@ function needsOf(contents: Contents, checkMs: number): Needs {
   return {
     memoryBytes: PROCESS_BYTES + blocks * MEMORY.block + replicas * MEMORY.replica,
     importMemoryBytes: IMPORT_MEMORY.fixed + inodes * IMPORT_MEMORY.inode + changedInodes * IMPORT_MEMORY.changedInode,
-    diskBytes: rowBytes * DISK.factor,
+    diskBytes: Math.ceil(rowBytes * DISK.factor),
     importMs: Math.ceil(checkMs * IMPORT_FACTOR),
   };
 }
