@@ -74,26 +74,30 @@ export function checkFile(deps: FileCheckDeps, path: string, status: FileStatus,
   const judged = text + verdict(options, path, problems) + newer;
   const gap = problems.explanations === '' || judged.endsWith('\n') ? '' : '\n';
   const all = headText(deps, path, status, found) + judged + gap + problems.explanations;
-  return { text: options.files && options.blocks ? `${all}${report}\n` : all, lost: lost && !open && newer === '' };
+  return { text: listsBlocks(options) ? `${all}${report}\n` : all, lost: lost && !open && newer === '' };
+}
+
+function listsBlocks({ files, blocks }: FsckOptions): boolean {
+  return files && blocks;
 }
 
 function headText({ options, tally }: FileCheckDeps, path: string, status: FileStatus, found: FileBlocks): string {
+  const isOpen = options.openFiles && found.underConstruction;
+  if (!isOpen && !options.files) return tally.files % 100 === 0 ? '.' : '';
   const { ecPolicy, replication } = status;
   const layout = ecPolicy ? `erasure-coded: policy=${ecPolicy.name}` : `replicated: replication=${replication}`;
   const facts = `${path} ${status.lengthBytes} bytes, ${layout}, ${found.blocks.length} block(s)`;
-  if (options.openFiles && found.underConstruction) return `${facts}, OPENFORWRITE: `;
-  if (options.files) return `${facts}: `;
-  return tally.files % 100 === 0 ? '.' : '';
+  return isOpen ? `${facts}, OPENFORWRITE: ` : `${facts}: `;
 }
 
 function verdict({ files }: FsckOptions, path: string, problems: Problems): string {
   const { missing, missingBytes, corrupt, corruptBytes } = problems;
-  const missingText = `MISSING ${missing} blocks of total size ${missingBytes} B`;
-  const corruptText = `CORRUPT ${corrupt} blocks of total size ${corruptBytes} B`;
   if (missing === 0 && corrupt === 0) {
     const { underReplicated, misplaced, onlyStale, parityMismatches } = problems;
     return files && underReplicated + misplaced + onlyStale + parityMismatches === 0 ? ' OK\n' : '';
   }
+  const missingText = `MISSING ${missing} blocks of total size ${missingBytes} B`;
+  const corruptText = `CORRUPT ${corrupt} blocks of total size ${corruptBytes} B`;
   const line = (text: string): string => (files ? ` ${text}\n` : `\n${path}: ${text}.`);
   return (missing > 0 ? line(missingText) : '') + (corrupt > 0 ? line(corruptText) : '');
 }
@@ -127,7 +131,7 @@ function checkBlocks(
     if (placed.index === unfinished?.index) continue;
     const checked = checkBlock(deps, path, status, placed, problems);
     text += checked.text;
-    report += `${number++}. ${checked.line}\n`;
+    if (listsBlocks(deps.options)) report += `${number++}. ${checked.line}\n`;
   }
   if (unfinished !== undefined) {
     report += underConstruction(deps, unfinished, number);
@@ -187,14 +191,17 @@ function checkBlock(
     problems.explanations += explained(name, explain(deps, { path, health, block }));
   }
 
+  const isMissing = total < minimum && !isCorrupt;
+  if (isMissing) {
+    tally.missingBlocks++;
+    tally.missingBytes += placed.lengthBytes;
+    problems.missing++;
+    problems.missingBytes += placed.lengthBytes;
+  }
+  if (!listsBlocks(options)) return { text, line: '' };
   const line = `${fullName(deps, placed)} len=${placed.lengthBytes}`;
   const found = ` Live_repl=${numbers.live}${replicaList(options, block, undefined, deps.rule)}`;
-  if (total >= minimum || isCorrupt) return { text, line: line + found };
-  tally.missingBlocks++;
-  tally.missingBytes += placed.lengthBytes;
-  problems.missing++;
-  problems.missingBytes += placed.lengthBytes;
-  return { text, line: `${line} MISSING!${ecPolicy ? found : ''}` };
+  return { text, line: isMissing ? `${line} MISSING!${ecPolicy ? found : ''}` : line + found };
 }
 
 function addReplicas(tally: Tally, { numbers, total, wanted }: BlockHealth): void {
@@ -250,7 +257,8 @@ function staleText(
   const silent = replicas.filter(
     ({ good, storage }) => good && storage.datanode.isStale(rule.nowMs, rule.staleIntervalMs),
   );
-  if (total < minimum || distinctGood(replicas.filter((one) => !silent.includes(one))).length >= minimum) return '';
+  if (silent.length === 0 || total < minimum) return '';
+  if (distinctGood(replicas.filter((one) => !silent.includes(one))).length >= minimum) return '';
   const which = isStriped(redundancy) ? 'Too many of its internal blocks' : 'All its replicas';
   tally.onlyStale++;
   problems.onlyStale++;
@@ -286,6 +294,7 @@ function groupText(
   { dependsOnRack }: BlockHealth,
   problems: Problems,
 ): string {
+  if (block?.parityMismatch === undefined && !dependsOnRack) return '';
   const start = `${options.files ? '' : `\n${path}: `} Block group ${fullName({ poolId }, placed)}`;
   let text = '';
   if (block?.parityMismatch !== undefined) {

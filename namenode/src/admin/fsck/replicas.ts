@@ -26,28 +26,43 @@ const STATES: readonly AdminState[] = [
   'DECOMMISSIONED',
 ];
 
+/** Where the good replicas on datanodes in each state are counted. */
+const NUMBER_OF_STATE: Readonly<Record<AdminState, keyof ReplicaNumbers>> = {
+  NORMAL: 'live',
+  DECOMMISSION_INPROGRESS: 'decommissioning',
+  ENTERING_MAINTENANCE: 'enteringMaintenance',
+  IN_MAINTENANCE: 'inMaintenance',
+  DECOMMISSIONED: 'decommissioned',
+};
+
 /** The good replicas, but only one for each internal block. */
 export function distinctGood(replicas: readonly InspectedReplica[]): InspectedReplica[] {
   const rank = ({ storage }: InspectedReplica): number => STATES.indexOf(storage.datanode.adminState);
-  const good = replicas.filter(({ good }) => good).sort((a, b) => rank(a) - rank(b));
-  return good.filter((one) => one.unit === undefined || good.find(({ unit }) => unit === one.unit) === one);
+  const good = replicas.filter(({ good }) => good);
+  if (good[0]?.unit === undefined) return good;
+  good.sort((a, b) => rank(a) - rank(b));
+  return good.filter((one) => good.find(({ unit }) => unit === one.unit) === one);
 }
 
 /** Counts the replicas. All counts are 0 for a block that is not in the block map. */
-function countReplicas(replicas: readonly InspectedReplica[]): ReplicaNumbers {
-  const among = (fits: (replica: InspectedReplica) => boolean): number => replicas.filter(fits).length;
-  const distinct = distinctGood(replicas);
-  const good = (state: AdminState) => distinct.filter(({ storage }) => storage.datanode.adminState === state).length;
-  return {
-    live: good('NORMAL'),
-    excess: among(({ excess, corrupt }) => excess && !corrupt),
-    corrupt: among(({ corrupt }) => corrupt),
-    stale: among(({ storage }) => storage.contentsStale),
-    decommissioned: good('DECOMMISSIONED'),
-    decommissioning: good('DECOMMISSION_INPROGRESS'),
-    enteringMaintenance: good('ENTERING_MAINTENANCE'),
-    inMaintenance: good('IN_MAINTENANCE'),
+function countReplicas(replicas: readonly InspectedReplica[], distinct: readonly InspectedReplica[]): ReplicaNumbers {
+  const numbers = {
+    live: 0,
+    excess: 0,
+    corrupt: 0,
+    stale: 0,
+    decommissioned: 0,
+    decommissioning: 0,
+    enteringMaintenance: 0,
+    inMaintenance: 0,
   };
+  for (const { excess, corrupt, storage } of replicas) {
+    if (corrupt) numbers.corrupt++;
+    else if (excess) numbers.excess++;
+    if (storage.contentsStale) numbers.stale++;
+  }
+  for (const { storage } of distinct) numbers[NUMBER_OF_STATE[storage.datanode.adminState]]++;
+  return numbers;
 }
 
 /** What a complete block needs, and what it has. For a block group, the numbers are those of different internal blocks. */
@@ -76,23 +91,45 @@ export function healthOf(
   lengthBytes: number,
   replicas: readonly InspectedReplica[],
 ): BlockHealth {
-  const numbers = countReplicas(replicas);
-  const total = distinctGood(replicas).length;
+  const distinct = distinctGood(replicas);
+  const numbers = countReplicas(replicas, distinct);
+  const total = distinct.length;
   // Corrupt replicas are only included when there are no others (BlockManager.createLocatedBlock).
-  const sound = isStriped(redundancy) ? distinctGood(replicas) : replicas.filter(({ corrupt }) => !corrupt);
+  const sound = isStriped(redundancy) ? distinct : replicas.filter(({ corrupt }) => !corrupt);
   const storages = (sound.length > 0 ? sound : replicas)
     .map(({ storage }) => storage)
     .filter(({ datanode }) => datanode.adminState !== 'IN_MAINTENANCE');
-  const common = { redundancy, numbers, total, storages, missingRacks: placement.missingRacks(storages, redundancy) };
+  const missingRacks = placement.missingRacks(storages, redundancy);
+  // PERF: spreading the common fields is slow, and this runs for each block.
   if (!isStriped(redundancy)) {
     const isCorrupt = replicas.length > 0 && sound.length === 0;
-    return { ...common, wanted: redundancy, minimum: 1, isCorrupt, dependsOnRack: false };
+    return {
+      redundancy,
+      numbers,
+      total,
+      storages,
+      missingRacks,
+      wanted: redundancy,
+      minimum: 1,
+      isCorrupt,
+      dependsOnRack: false,
+    };
   }
   const minimum = usedDataUnits(redundancy, lengthBytes);
   const wanted = minimum === 0 ? 0 : minimum + redundancy.parityUnits;
   const racks = sound.map(({ storage }) => storage.datanode.rack);
   const dependsOnRack = topology.rackCount > 1 && !survivesRackLoss(redundancy, racks);
-  return { ...common, wanted, minimum, isCorrupt: numbers.corrupt > 0 && total < minimum, dependsOnRack };
+  return {
+    redundancy,
+    numbers,
+    total,
+    storages,
+    missingRacks,
+    wanted,
+    minimum,
+    isCorrupt: numbers.corrupt > 0 && total < minimum,
+    dependsOnRack,
+  };
 }
 
 /** How old a datanode's last heartbeat may be before the datanode counts as stale. */

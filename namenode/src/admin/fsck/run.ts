@@ -59,7 +59,9 @@ export class FsckRun implements SlicedWork {
   private readonly question: FsckJob;
   private readonly output: FsckOutput;
   private readonly walk: Walk;
-  private readonly check: Omit<FileCheckDeps, 'tally'>;
+  /** For replicated files. */
+  private readonly check: FileCheckDeps;
+  private readonly stripedCheck: FileCheckDeps;
   private readonly replicated = new Tally();
   private readonly striped = new Tally();
   private directories = 0;
@@ -89,7 +91,9 @@ export class FsckRun implements SlicedWork {
       minReplication: settings.minReplication,
       policies: new PolicySummary(settings.defaultStoragePolicy),
       rule: { nowMs: clock.monotonicMs(), staleIntervalMs: settings.staleIntervalMs },
+      tally: this.replicated,
     };
+    this.stripedCheck = { ...this.check, tally: this.striped };
   }
 
   /** Adds the next step to the queue. If that is refused, the check ends as FAILED. */
@@ -244,8 +248,8 @@ export class FsckRun implements SlicedWork {
       if (found.code !== 'FileNotFoundException') this.fail(found.message);
       return 1;
     }
-    const tally = status.ecPolicy === undefined ? this.replicated : this.striped;
-    const { text, lost } = checkFile({ ...this.check, tally }, path, status, found);
+    const check = status.ecPolicy === undefined ? this.check : this.stripedCheck;
+    const { text, lost } = checkFile(check, path, status, found);
     this.text += text;
     if (lost) this.handle(path, status, found);
     return 1 + found.blocks.length;
