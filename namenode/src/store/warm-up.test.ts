@@ -9,12 +9,14 @@ test('a store is read completely if its pages are not in memory', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-warm-'));
   const path = join(directory, 'data');
   t.after(() => rmSync(directory, { recursive: true, force: true }));
+  const going = new AbortController().signal;
   let reads = 0;
   const disk = (): number => reads++;
-  assert.equal(await warmUp(path, disk), 0, 'there is no store yet');
+  assert.equal(await warmUp(path, going, disk), 0, 'there is no store yet');
   const bytes = (5 << 20) + 4096;
   writeFileSync(path, Buffer.alloc(bytes));
-  assert.equal(await warmUp(path, disk), bytes);
-  assert.equal(await warmUp(path, () => 5), 0);
-  assert.equal(await warmUp(path), 0, 'the system still has what was just written');
+  assert.equal(await warmUp(path, going, disk), bytes);
+  assert.equal(await warmUp(path, AbortSignal.abort(), disk), 0);
+  assert.equal(await warmUp(path, going, () => 5), 0);
+  assert.equal(await warmUp(path, going), 0, 'the system still has what was just written');
 });

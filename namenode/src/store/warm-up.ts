@@ -18,9 +18,9 @@ const ownReads: DiskReads = () => process.resourceUsage().fsRead;
 /**
  * Reads the file of a store once from beginning to end, so that the system keeps it in memory. After a start of the
  * machine, this takes less time than reading thousands of single pages. Does nothing if the file is already in memory or
- * does not exist. Returns how many bytes it has read.
+ * does not exist. Returns how many bytes it has read when it is done or stopped.
  */
-export async function warmUp(path: string, diskReads: DiskReads = ownReads): Promise<number> {
+export async function warmUp(path: string, stop: AbortSignal, diskReads: DiskReads = ownReads): Promise<number> {
   let file: FileHandle;
   try {
     file = await open(path);
@@ -33,7 +33,8 @@ export async function warmUp(path: string, diskReads: DiskReads = ownReads): Pro
     if (isInMemory(file.fd, bytes, diskReads)) return 0;
     const piece = Buffer.allocUnsafeSlow(PIECE_BYTES);
     let read = 0;
-    for (let at = 0; at < bytes; at += PIECE_BYTES) read += (await file.read(piece, 0, PIECE_BYTES, at)).bytesRead;
+    for (let at = 0; at < bytes && !stop.aborted; at += PIECE_BYTES)
+      read += (await file.read(piece, 0, PIECE_BYTES, at)).bytesRead;
     return read;
   } finally {
     await file.close();

@@ -50,12 +50,26 @@ function checkBelongsTo(journal: OpenedJournal, machine: StateMachine, directory
   );
 }
 
+/** The start does not wait for it, because a large store takes minutes. */
+function beginWarmUp(path: string, { env, lifecycle }: StateDeps): void {
+  const stop = new AbortController();
+  const ended = warmUp(path, stop.signal).then(
+    (bytes) => {
+      if (bytes > 0) env.log.info('read the store from the disk', { bytes });
+    },
+    (error: unknown) => env.log.warn('the store could not be read ahead', { path, error }),
+  );
+  lifecycle.add('warm-up of the store', () => {
+    stop.abort();
+    return ended;
+  });
+}
+
 /** Opens the namespace in LMDB, in the node's own directory. */
 export async function openLocalState(deps: StateDeps): Promise<NamenodeState> {
   const { config, env, listener, directories } = deps;
   const storeDirectory = await openStateDirectory(env.disk, directories.first, env);
-  const bytes = await warmUp(join(storeDirectory, LMDB_FILE));
-  if (bytes > 0) env.log.info('read the store from the disk', { bytes });
+  beginWarmUp(join(storeDirectory, LMDB_FILE), deps);
   const store = await deps.lifecycle.open(
     'store',
     () =>
