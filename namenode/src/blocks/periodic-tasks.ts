@@ -34,6 +34,8 @@ export class PeriodicTasks {
   private livenessMs = Number.NEGATIVE_INFINITY;
   private redundancyMs = Number.NEGATIVE_INFINITY;
   private toReprocess: BlockId[] = [];
+  /** The slot of the postponed block that was checked last. */
+  private lastRescanned = -1;
   /** The topology when the last scan of all blocks began (DatanodeManager.checkIfClusterIsNowMultiRack). */
   private scanned = { rackChanges: 0, rackCount: 0, arrivals: 0 };
 
@@ -177,17 +179,13 @@ export class PeriodicTasks {
     this.parityScan.order(this.datanodes.liveCount);
   }
 
-  /** Checks postponed blocks, the oldest first. Those that still have to wait go to the end. */
+  /** Checks some postponed blocks. They take turns. */
   private rescanPostponed(): void {
     const { postponed } = this.redundancy;
-    const slots: number[] = [];
-    for (const slot of postponed) {
-      if (slots.length === POSTPONED_PER_ROUND) break;
-      slots.push(slot);
-    }
-    for (const slot of slots) {
-      postponed.delete(slot);
-      this.redundancy.refresh(slot);
+    for (let left = Math.min(postponed.size, POSTPONED_PER_ROUND); left > 0 && postponed.size > 0; left--) {
+      this.lastRescanned = postponed.after(this.lastRescanned);
+      postponed.set(this.lastRescanned, false);
+      this.redundancy.refresh(this.lastRescanned);
     }
   }
 }

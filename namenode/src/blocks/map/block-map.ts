@@ -12,7 +12,7 @@ import {
 import type { BlockRef, BlockState } from '../types.js';
 import { IdIndex } from './id-index.js';
 import { NO_NODE, OverflowNodes } from './overflow.js';
-import { INLINE, SEGMENT_BITS, SEGMENT_BYTES, Segment, SLOT_MASK } from './segment.js';
+import { at8, at16, at64, INLINE, SEGMENT_BITS, SEGMENT_BYTES, Segment, SLOT_MASK } from './segment.js';
 
 /** Marks an empty inline cell. It is not a storage number. */
 export const NO_STORAGE = 0xffff;
@@ -50,7 +50,7 @@ const UNIT_SHIFT = 8;
 const FLAGS_MASK = (1 << UNIT_SHIFT) - 1;
 
 /**
- * All blocks and their replicas in typed arrays. A block with up to three replicas needs about 67 bytes, including the
+ * All blocks and their replicas in typed arrays. A block with up to three replicas needs about 72 bytes, including the
  * index. A block has a slot. Its replicas are identified by refs: 0 to 2 are inline, and higher ones are overflow
  * nodes. A slot is valid until `remove`. A ref is only valid until the next change of the same block's replicas.
  *
@@ -115,22 +115,22 @@ export class BlockMap {
     if (slot >>> SEGMENT_BITS === this.segments.length) this.segments.push(new Segment());
     const segment = this.at(slot);
     const i = slot & SLOT_MASK;
-    segment.ids[i] = id;
+    segment.ids[at64(slot)] = id;
     segment.inodes[i] = inode;
-    segment.stamps[i] = stamp;
-    segment.lengths[i] = lengthBytes;
+    segment.stamps[at64(slot)] = stamp;
+    segment.lengths[at64(slot)] = lengthBytes;
     if (isStriped(redundancy)) {
       this.policies.set(redundancy.id, redundancy);
       this.groupCount++;
-      segment.replications[i] = redundancy.id;
-      segment.marks[i] = state | GROUP;
+      segment.replications[at16(slot)] = redundancy.id;
+      segment.marks[at8(slot)] = state | GROUP;
     } else {
-      segment.replications[i] = redundancy;
-      segment.marks[i] = state;
+      segment.replications[at16(slot)] = redundancy;
+      segment.marks[at8(slot)] = state;
     }
-    segment.storages[i * INLINE] = NO_STORAGE;
-    segment.storages[i * INLINE + 1] = NO_STORAGE;
-    segment.storages[i * INLINE + 2] = NO_STORAGE;
+    segment.storages[at16(slot)] = NO_STORAGE;
+    segment.storages[at16(slot) + 1] = NO_STORAGE;
+    segment.storages[at16(slot) + 2] = NO_STORAGE;
     this.index.add(id, slot);
     if (id > this.highestId) this.highestId = id;
     this.counts[state]!++;
@@ -143,21 +143,21 @@ export class BlockMap {
     assert(this.first(slot) < 0, 'a block is removed from the map before its replicas');
     const segment = this.at(slot);
     const i = slot & SLOT_MASK;
-    this.index.delete(segment.ids[i] as number);
+    this.index.delete(segment.ids[at64(slot)] as number);
     this.tally(slot, -1);
     if (this.isGroup(slot)) this.groupCount--;
-    segment.marks[i] = 0;
+    segment.marks[at8(slot)] = 0;
     segment.chains[i] = this.free;
     this.free = slot;
   }
 
   /** True when the slot contains a block. */
   inUse(slot: number): boolean {
-    return this.at(slot).marks[slot & SLOT_MASK] !== 0;
+    return this.at(slot).marks[at8(slot)] !== 0;
   }
 
   idOf(slot: number): BlockId {
-    return this.at(slot).ids[slot & SLOT_MASK] as BlockId;
+    return this.at(slot).ids[at64(slot)] as BlockId;
   }
 
   inodeOf(slot: number): InodeId {
@@ -165,11 +165,11 @@ export class BlockMap {
   }
 
   stampOf(slot: number): GenerationStamp {
-    return this.at(slot).stamps[slot & SLOT_MASK] as GenerationStamp;
+    return this.at(slot).stamps[at64(slot)] as GenerationStamp;
   }
 
   lengthOf(slot: number): number {
-    return this.at(slot).lengths[slot & SLOT_MASK] as number;
+    return this.at(slot).lengths[at64(slot)] as number;
   }
 
   /** The block as an order to a datanode names it. */
@@ -202,19 +202,19 @@ export class BlockMap {
 
   /** Only for a replicated block. */
   replicationOf(slot: number): number {
-    return this.at(slot).replications[slot & SLOT_MASK] as number;
+    return this.at(slot).replications[at16(slot)] as number;
   }
 
   stateOf(slot: number): BlockState {
-    return ((this.at(slot).marks[slot & SLOT_MASK] as number) & STATE_MASK) as BlockState;
+    return ((this.at(slot).marks[at8(slot)] as number) & STATE_MASK) as BlockState;
   }
 
   marksOf(slot: number): number {
-    return this.at(slot).marks[slot & SLOT_MASK] as number;
+    return this.at(slot).marks[at8(slot)] as number;
   }
 
   queuesOf(slot: number): number {
-    return this.at(slot).queues[slot & SLOT_MASK] as number;
+    return this.at(slot).queues[at8(slot)] as number;
   }
 
   setOwner(slot: number, inode: InodeId): void {
@@ -223,13 +223,13 @@ export class BlockMap {
 
   setReplication(slot: number, replication: number): void {
     assert(!this.isGroup(slot), 'a block group gets a replication factor');
-    this.at(slot).replications[slot & SLOT_MASK] = replication;
+    this.at(slot).replications[at16(slot)] = replication;
   }
 
   setContent(slot: number, stamp: GenerationStamp, lengthBytes: number): void {
     const segment = this.at(slot);
-    segment.stamps[slot & SLOT_MASK] = stamp;
-    segment.lengths[slot & SLOT_MASK] = lengthBytes;
+    segment.stamps[at64(slot)] = stamp;
+    segment.lengths[at64(slot)] = lengthBytes;
   }
 
   printHighOf(slot: number): number {
@@ -247,7 +247,7 @@ export class BlockMap {
   }
 
   setMarks(slot: number, marks: number): void {
-    this.at(slot).marks[slot & SLOT_MASK] = marks;
+    this.at(slot).marks[at8(slot)] = marks;
   }
 
   setState(slot: number, state: BlockState): void {
@@ -264,18 +264,18 @@ export class BlockMap {
   }
 
   setQueues(slot: number, bits: number): void {
-    this.at(slot).queues[slot & SLOT_MASK] = bits;
+    this.at(slot).queues[at8(slot)] = bits;
   }
 
   /** The ref of the first replica, or -1. */
   first(slot: number): number {
-    return this.at(slot).storages[(slot & SLOT_MASK) * INLINE] === NO_STORAGE ? -1 : 0;
+    return this.at(slot).storages[at16(slot)] === NO_STORAGE ? -1 : 0;
   }
 
   /** The ref of the replica after `ref`, or -1. */
   next(slot: number, ref: number): number {
     if (ref < INLINE - 1) {
-      return this.at(slot).storages[(slot & SLOT_MASK) * INLINE + ref + 1] === NO_STORAGE ? -1 : ref + 1;
+      return this.at(slot).storages[at16(slot) + ref + 1] === NO_STORAGE ? -1 : ref + 1;
     }
     const node =
       ref === INLINE - 1 ? (this.at(slot).chains[slot & SLOT_MASK] as number) : this.overflow.next(ref - INLINE);
@@ -283,9 +283,7 @@ export class BlockMap {
   }
 
   storageAt(slot: number, ref: number): number {
-    return ref < INLINE
-      ? (this.at(slot).storages[(slot & SLOT_MASK) * INLINE + ref] as number)
-      : this.overflow.storage(ref - INLINE);
+    return ref < INLINE ? (this.at(slot).storages[at16(slot) + ref] as number) : this.overflow.storage(ref - INLINE);
   }
 
   flagsAt(slot: number, ref: number): number {
@@ -309,9 +307,11 @@ export class BlockMap {
   /** The ref of the replica of `unit` on `storage`, or -1. */
   find(slot: number, storage: number, unit = 0): number {
     const segment = this.at(slot);
-    const base = (slot & SLOT_MASK) * INLINE;
+    const base = at16(slot);
     for (let ref = 0; ref < INLINE; ref++) {
-      if (segment.storages[base + ref] === storage && this.unitAt(slot, ref) === unit) return ref;
+      const found = segment.storages[base + ref];
+      if (found === NO_STORAGE) return -1;
+      if (found === storage && this.unitAt(slot, ref) === unit) return ref;
     }
     for (let node = segment.chains[slot & SLOT_MASK] as number; node !== NO_NODE; node = this.overflow.next(node)) {
       if (this.overflow.storage(node) === storage && this.unitAt(slot, node + INLINE) === unit) return node + INLINE;
@@ -325,9 +325,9 @@ export class BlockMap {
     const i = slot & SLOT_MASK;
     const cell = flags | (unit << UNIT_SHIFT);
     for (let k = 0; k < INLINE; k++) {
-      if (segment.storages[i * INLINE + k] !== NO_STORAGE) continue;
-      segment.storages[i * INLINE + k] = storage;
-      segment.flags[i * INLINE + k] = cell;
+      if (segment.storages[at16(slot) + k] !== NO_STORAGE) continue;
+      segment.storages[at16(slot) + k] = storage;
+      segment.flags[at16(slot) + k] = cell;
       return k;
     }
     const node = this.overflow.allocate(storage, cell, segment.chains[i] as number);
@@ -350,10 +350,10 @@ export class BlockMap {
       return;
     }
     let last = INLINE - 1;
-    while (segment.storages[i * INLINE + last] === NO_STORAGE) last--;
-    segment.storages[i * INLINE + ref] = segment.storages[i * INLINE + last] as number;
-    segment.flags[i * INLINE + ref] = segment.flags[i * INLINE + last] as number;
-    segment.storages[i * INLINE + last] = NO_STORAGE;
+    while (segment.storages[at16(slot) + last] === NO_STORAGE) last--;
+    segment.storages[at16(slot) + ref] = segment.storages[at16(slot) + last] as number;
+    segment.flags[at16(slot) + ref] = segment.flags[at16(slot) + last] as number;
+    segment.storages[at16(slot) + last] = NO_STORAGE;
   }
 
   /** The size of all arrays in bytes. */
@@ -367,18 +367,16 @@ export class BlockMap {
 
   /** The flags of a replica together with its internal block. */
   private cellAt(slot: number, ref: number): number {
-    return ref < INLINE
-      ? (this.at(slot).flags[(slot & SLOT_MASK) * INLINE + ref] as number)
-      : this.overflow.flagsOf(ref - INLINE);
+    return ref < INLINE ? (this.at(slot).flags[at16(slot) + ref] as number) : this.overflow.flagsOf(ref - INLINE);
   }
 
   private setCellAt(slot: number, ref: number, cell: number): void {
-    if (ref < INLINE) this.at(slot).flags[(slot & SLOT_MASK) * INLINE + ref] = cell;
+    if (ref < INLINE) this.at(slot).flags[at16(slot) + ref] = cell;
     else this.overflow.setFlags(ref - INLINE, cell);
   }
 
   private setStorageAt(slot: number, ref: number, storage: number): void {
-    if (ref < INLINE) this.at(slot).storages[(slot & SLOT_MASK) * INLINE + ref] = storage;
+    if (ref < INLINE) this.at(slot).storages[at16(slot) + ref] = storage;
     else this.overflow.setStorage(ref - INLINE, storage);
   }
 

@@ -102,7 +102,7 @@ export class IdIndex {
     return sum;
   }
 
-  /** The cells of the shard. They are at most three quarters full with `count` entries. */
+  /** The cells of the shard. They are at most half full with `count` entries. */
   private roomFor(shard: number, count: number): Int32Array {
     const cells = this.shards[shard];
     if (cells === undefined) {
@@ -121,9 +121,9 @@ export class IdIndex {
   }
 }
 
-/** A shard is at most three quarters full. */
+/** A shard is at most half full. PERF: in a large table, each further step of a search misses the processor's cache twice. */
 function fits(count: number, capacity: number): boolean {
-  return count * 4 <= capacity * 3;
+  return count * 2 <= capacity;
 }
 
 function put(cells: Int32Array, hash: number, slot: number): void {

@@ -4,52 +4,58 @@ export const SLOT_MASK = SEGMENT - 1;
 /** The most replicas of a block that need no overflow node. */
 export const INLINE = 3;
 
-type NumbersOf<Numbers> = new (memory: ArrayBufferLike, from: number, length: number) => Numbers;
+/**
+ * What a report needs of a block is in one record of this size: the id, the stamp and the length, the replication, the storages
+ * and the flags of the inline replicas, the mark and the queues. PERF: the blocks of a datanode are all over the map, so an array
+ * for each field would miss the processor's cache once for each field.
+ */
+const RECORD_BYTES = 40;
+const RECORDS_BYTES = SEGMENT * RECORD_BYTES;
+/** The owner, the fingerprint and the chain are in arrays of their own. Pages that are never written take no memory. */
+export const SEGMENT_BYTES = RECORDS_BYTES + SEGMENT * (8 + 4 + 4 + 4);
+
+/** The index of a slot in the fields of the record that have 64 bits. */
+export function at64(slot: number): number {
+  return (slot & SLOT_MASK) * (RECORD_BYTES / 8);
+}
+
+/** The same for 16 bits. */
+export function at16(slot: number): number {
+  return (slot & SLOT_MASK) * (RECORD_BYTES / 2);
+}
+
+/** The same for 8 bits. */
+export function at8(slot: number): number {
+  return (slot & SLOT_MASK) * RECORD_BYTES;
+}
 
 /** The blocks in as many slots. */
 export class Segment {
-  readonly ids: Float64Array;
-  readonly inodes: Float64Array;
-  readonly stamps: Float64Array;
-  readonly lengths: Float64Array;
-  /** The halves of the fingerprints: the first eight bytes of a replica's BLAKE3 digest; zeros when there is none. */
-  readonly printsHigh: Uint32Array;
-  readonly printsLow: Uint32Array;
-  /** The first node of the overflow chain. For a free slot, the next free slot. */
-  readonly chains: Int32Array;
+  /**
+   * PERF: no other thread uses this memory, but V8 does not count shared memory. Otherwise it would run a full garbage
+   * collection each time the map has grown by 64 MB.
+   */
+  private readonly memory = new SharedArrayBuffer(SEGMENT_BYTES);
+
+  // The fields of the records. Each array begins at its field in the first record.
+  readonly ids = new Float64Array(this.memory, 0);
+  readonly stamps = new Float64Array(this.memory, 8);
+  readonly lengths = new Float64Array(this.memory, 16);
   /** The replication factor, or the id of a block group's policy. */
-  readonly replications: Uint16Array;
-  readonly storages: Uint16Array;
-  /** The flags of a replica in the low byte, and its internal block in the high byte. */
-  readonly flags: Uint16Array;
-  readonly marks: Uint8Array;
+  readonly replications = new Uint16Array(this.memory, 24);
+  /** One for each inline replica. */
+  readonly storages = new Uint16Array(this.memory, 26);
+  /** For each inline replica, its flags in the low byte, and its internal block in the high byte. */
+  readonly flags = new Uint16Array(this.memory, 32);
+  readonly marks = new Uint8Array(this.memory, 38);
   /** The bits of the redundancy queues, see LowRedundancyBlocks. */
-  readonly queues: Uint8Array;
+  readonly queues = new Uint8Array(this.memory, 39);
 
-  constructor() {
-    // PERF: no other thread uses this memory, but V8 does not count shared memory. Otherwise it would run a full garbage
-    // collection each time the map has grown by 64 MB.
-    const memory = new SharedArrayBuffer(SEGMENT_BYTES);
-    let from = 0;
-    const next = <Numbers extends ArrayBufferView>(Type: NumbersOf<Numbers>, perBlock = 1): Numbers => {
-      const numbers = new Type(memory, from, SEGMENT * perBlock);
-      from += numbers.byteLength;
-      return numbers;
-    };
-    // The largest numbers are first, so that each array begins at a multiple of their size.
-    this.ids = next(Float64Array);
-    this.inodes = next(Float64Array);
-    this.stamps = next(Float64Array);
-    this.lengths = next(Float64Array);
-    this.printsHigh = next(Uint32Array);
-    this.printsLow = next(Uint32Array);
-    this.chains = next(Int32Array);
-    this.replications = next(Uint16Array);
-    this.storages = next(Uint16Array, INLINE);
-    this.flags = next(Uint16Array, INLINE);
-    this.marks = next(Uint8Array);
-    this.queues = next(Uint8Array);
-  }
+  // These have one number for each slot.
+  readonly inodes = new Float64Array(this.memory, RECORDS_BYTES, SEGMENT);
+  /** The halves of the fingerprints: the first eight bytes of a replica's BLAKE3 digest; zeros when there is none. */
+  readonly printsHigh = new Uint32Array(this.memory, RECORDS_BYTES + 8 * SEGMENT, SEGMENT);
+  readonly printsLow = new Uint32Array(this.memory, RECORDS_BYTES + 12 * SEGMENT, SEGMENT);
+  /** The first node of the overflow chain. For a free slot, the next free slot. */
+  readonly chains = new Int32Array(this.memory, RECORDS_BYTES + 16 * SEGMENT, SEGMENT);
 }
-
-export const SEGMENT_BYTES = SEGMENT * (4 * 8 + 2 + 1 + 1 + INLINE * 4 + 8 + 4);

@@ -1,6 +1,7 @@
 import type { BlockId } from '@rfs/base/ids';
 import type { BlockContext } from '../context.js';
 import { HAS_CORRUPT } from '../map/block-map.js';
+import type { SlotSet } from '../map/slot-set.js';
 import { Priority } from '../redundancy/low-redundancy-blocks.js';
 
 /** A block that waits for something, in the form for operators' lists (BlockManager.metaSave). */
@@ -27,7 +28,7 @@ export interface MetaSaveBlock {
  */
 export function scanForMetaSave(
   { map, low, pending, digests, parity }: BlockContext,
-  postponed: ReadonlySet<number>,
+  postponed: SlotSet,
   from: number,
   count: number,
   visit: (block: MetaSaveBlock) => void,

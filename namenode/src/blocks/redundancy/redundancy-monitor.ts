@@ -37,7 +37,7 @@ export class RedundancyMonitor {
    * Slots with excess or corrupt replicas that cannot be deleted yet, because a storage with stale contents must
    * report first.
    */
-  readonly postponed = new Set<number>();
+  readonly postponed = new SlotSet();
   /**
    * The next slot of the scan that checks every block when this node starts or stops to repair redundancy, and when
    * racks change; infinite when no such scan is running.
@@ -135,8 +135,8 @@ export class RedundancyMonitor {
       this.context.history.forget(map.idOf(slot));
       this.context.pulls.forget(slot);
     }
-    if (waits) this.postponed.add(slot);
-    else if (this.postponed.size > 0) this.postponed.delete(slot);
+    if (waits) this.postponed.set(slot, true);
+    else if (this.postponed.size > 0) this.postponed.set(slot, false);
   }
 
   private evaluateGroup(slot: number, hint: Datanode | undefined): void {
@@ -160,8 +160,8 @@ export class RedundancyMonitor {
     low.set(slot, priorityOfGroup(context, slot, units));
     context.rackDependent.set(slot, dependsOnRack(context, slot, units));
     if (units.live === units.wanted && units.corruptReplicas === 0) history.forget(map.idOf(slot));
-    if (units.hasStale && (units.duplicated !== 0 || units.corruptReplicas > 0)) this.postponed.add(slot);
-    else if (this.postponed.size > 0) this.postponed.delete(slot);
+    if (units.hasStale && (units.duplicated !== 0 || units.corruptReplicas > 0)) this.postponed.set(slot, true);
+    else if (this.postponed.size > 0) this.postponed.set(slot, false);
   }
 
   private evaluatePassive(slot: number): void {
@@ -170,7 +170,7 @@ export class RedundancyMonitor {
     this.context.low.set(slot, Priority.NONE);
     this.context.rackDependent.set(slot, false);
     // The block may be passive only because a remote store has not said who owns it.
-    if (!this.context.map.isImported(slot)) this.postponed.add(slot);
+    if (!this.context.map.isImported(slot)) this.postponed.set(slot, true);
   }
 
   /**
@@ -193,7 +193,7 @@ export class RedundancyMonitor {
     this.context.suspects.forget(slot);
     this.context.pulls.forget(slot);
     this.context.history.forget(this.context.map.idOf(slot));
-    this.postponed.delete(slot);
+    this.postponed.set(slot, false);
   }
 
   private updateCounters(slot: number, safe: boolean, hasCorrupt: boolean): void {

@@ -102,7 +102,8 @@ export class DatanodeHandler {
     for (const id of report.failedPulls ?? []) this.dispatcher.pullFailed(datanode, id);
     if (report.parity !== undefined && this.context.leader)
       this.context.parity.reported(datanode, report.parity, nowMs);
-    const fullReportLeaseId = report.requestFullReportLease ? this.leases.request(datanode, nowMs) : 0;
+    const mayReport = report.requestFullReportLease && !this.reports.isFull;
+    const fullReportLeaseId = mayReport ? this.leases.request(datanode, nowMs) : 0;
     const leads = this.context.leader && report.withholdOrders !== true;
     const obeys = leads && !this.safeMode.on;
     return {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { GenerationStamp } from '@rfs/base/ids';
 import fc from 'fast-check';
-import { encodeReport, TestCluster, type TestReplica } from '../cluster.fixture.js';
+import { encodeReport, storageId, TestCluster, type TestReplica, uuid } from '../cluster.fixture.js';
 import { type FullReport, ReplicaState } from '../types.js';
 import { ReportCursor, ReportEntries } from './report-cursor.js';
 
@@ -169,3 +169,35 @@ test('leases are limited in number, expire, and a report without one is refused 
 function encode(entries: readonly TestReplica[], chunkBytes: number): FullReport {
   return encodeReport('DS-0', entries, chunkBytes);
 }
+
+test('the reports of many datanodes that have lost replicas share one pass over the map', () => {
+  const [datanodes, blocks] = [50, 20_000];
+  const cluster = new TestCluster().start(datanodes).lead();
+  for (let id = 1; id <= blocks; id++) cluster.restore(id, 1);
+  for (let i = 0; i < datanodes; i++) for (const id of [1 + i, blocks - i]) cluster.received(id, 1001, 100, i);
+  cluster.settle();
+  for (let i = 0; i < datanodes; i++) cluster.fullReport(i, [good(1 + i)]);
+  // The second report of a storage waits for the end of its first one.
+  cluster.blocks.tick(cluster.nowMs, 2 * datanodes);
+  cluster.fullReport(0, [good(1), good(blocks)]);
+  cluster.blocks.tick(cluster.nowMs, blocks / 2);
+  for (let i = 0; i < datanodes; i++) {
+    assert.equal(cluster.where(1 + i).length, 1);
+    assert.equal(cluster.where(blocks - i).length, i === 0 ? 1 : 0);
+  }
+});
+
+test('no lease is given while large reports wait in memory', () => {
+  const cluster = new TestCluster().start(2);
+  const large = {
+    ...encodeReport(storageId(0), [], 1),
+    buffers: new Array<Uint8Array>(128).fill(new Uint8Array(1 << 20)),
+  };
+  const context = { leaseId: 0, totalRpcs: 1, currentRpc: 0 };
+  cluster.blocks.datanodeHandler.fullReport(uuid(0), [large], context, cluster.nowMs, assert.ifError);
+  cluster.settle();
+  assert.equal(cluster.lease(1), 0, 'the map is still being rebuilt');
+  cluster.blocks.endRebuild(1001 as GenerationStamp);
+  cluster.settle();
+  assert.notEqual(cluster.lease(1), 0);
+});

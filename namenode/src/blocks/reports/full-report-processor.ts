@@ -4,7 +4,7 @@ import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from '../context.js';
 import type { Storage } from '../datanodes/datanode.js';
-import { EPOCH_MASK, RBW, unitOf } from '../map/block-map.js';
+import { EPOCH_MASK, NO_STORAGE, RBW, unitOf } from '../map/block-map.js';
 import { type FullReport, ReplicaState } from '../types.js';
 import { ReportCursor, ReportEntries } from './report-cursor.js';
 import type { ReportProcessor } from './report-processor.js';
@@ -14,6 +14,10 @@ export type ReportDone = (failure: Failure | undefined) => void;
 
 /** This many entries are decoded together. */
 const BATCH_ENTRIES = 128;
+/** No lease for a report is given while the reports in memory have this size. That is about nine million replicas. */
+const MAX_HELD_BYTES = 128 << 20;
+/** The cost of looking at a block, as a share of one entry in the budget. */
+const LOOK = 0.25;
 
 interface Job {
   readonly storage: Storage;
@@ -21,11 +25,10 @@ interface Job {
   readonly index: number;
   readonly epoch: number;
   cursor: ReportCursor;
+  sizeBytes: number;
   done: ReportDone;
   /** There was a heartbeat since this node became the leader, so the content of the report is newer than that. */
   fresh: boolean;
-  /** The next slot of the scan that follows the entries; -1 before the scan. */
-  sweep: number;
   started: boolean;
 }
 
@@ -37,11 +40,22 @@ interface Job {
  * The entries of the full report set the report's own epoch. Replicas that still have an earlier epoch at the end were
  * not reported, and are removed from the map. For each storage, at most one report is being processed and one is
  * waiting. So the two newest epochs are never mistaken for old ones.
+ *
+ * Finding the replicas that were not reported takes a pass over the whole map, so several reports share one. It begins when no
+ * other report waits, or when the other reports have taken as long as the pass will.
  */
 export class FullReportProcessor {
   private readonly context: BlockContext;
   private readonly reportProcessor: ReportProcessor;
   private readonly queue: Job[] = [];
+  /** The reports that lack replicas, by storage number. `isIncomplete` has 1 for the same numbers. */
+  private readonly incomplete = new Map<number, Job>();
+  private readonly isIncomplete = new Uint8Array(NO_STORAGE);
+  /** The number of entries that were processed while `incomplete` had reports. */
+  private entriesMeanwhile = 0;
+  /** The next slot of the pass; 0 while none runs. */
+  private sweep = 0;
+  private heldBytes = 0;
   private readonly entries = new ReportEntries(BATCH_ENTRIES);
 
   constructor(context: BlockContext, reportProcessor: ReportProcessor) {
@@ -51,17 +65,26 @@ export class FullReportProcessor {
 
   /** The number of storage reports that are waiting or being processed. */
   get waiting(): number {
-    return this.queue.length;
+    return this.queue.length + this.incomplete.size;
+  }
+
+  /** True while datanodes should keep their reports. Otherwise all would be in memory while the map is rebuilt. */
+  get isFull(): boolean {
+    return this.heldBytes >= MAX_HELD_BYTES;
   }
 
   /** Queues the report of a storage. The buffers must not change until `done`. */
   submit(storage: Storage, report: FullReport, done: ReportDone): void {
     const cursor = new ReportCursor(report);
     const fresh = storage.heartbeatSinceTakeover;
+    const sizeBytes = report.buffers.reduce((sum, { length }) => sum + length, 8 * report.longs.length);
+    this.heldBytes += sizeBytes;
     const waiting = this.queue.find((job) => job.storage === storage && !job.started && job.index === storage.index);
     if (waiting !== undefined) {
       waiting.done(undefined);
+      this.heldBytes -= waiting.sizeBytes;
       waiting.cursor = cursor;
+      waiting.sizeBytes = sizeBytes;
       waiting.done = done;
       waiting.fresh = fresh;
       return;
@@ -69,48 +92,51 @@ export class FullReportProcessor {
     storage.epoch = (storage.epoch + 1) & EPOCH_MASK;
     storage.deletedSinceMark ??= new Set();
     const { index, epoch } = storage;
-    this.queue.push({ storage, index, epoch, cursor, done, fresh, sweep: -1, started: false });
+    this.queue.push({ storage, index, epoch, cursor, sizeBytes, done, fresh, started: false });
   }
 
   /** The reports that have arrived so far do not end the staleness of their storages. */
   outdate(): void {
-    for (const job of this.queue) job.fresh = false;
+    for (const job of [...this.queue, ...this.incomplete.values()]) job.fresh = false;
   }
 
   /** Processes up to `budget` entries. Returns the rest of the budget. Does nothing while the map is being rebuilt. */
   step(budget: number): number {
     let left = budget;
-    while (left > 0 && this.queue.length > 0 && !this.context.rebuilding) {
-      const job = this.queue[0] as Job;
-      if (this.context.table.get(job.index) !== job.storage) {
-        this.finish(job, undefined);
-        continue;
-      }
-      job.started = true;
-      if (job.sweep < 0) left = this.processEntries(job, left);
-      if (job.sweep >= 0) left = this.sweepUnreported(job, left);
+    while (left > 0 && this.waiting > 0 && !this.context.rebuilding) {
+      const job = this.queue[0];
+      const isPassDue = this.sweep > 0 || this.entriesMeanwhile > LOOK * this.context.map.highSlot;
+      if (job === undefined || isPassDue || this.incomplete.has(job.index)) left = this.sweepUnreported(left);
+      else if (this.isOutdated(job)) this.finish(job, undefined);
+      else left = this.processEntries(job, left);
     }
     return left;
   }
 
+  private isOutdated({ index, storage }: Job): boolean {
+    return this.context.table.get(index) !== storage;
+  }
+
   private processEntries(job: Job, budget: number): number {
-    const { entries } = this;
-    let left = budget;
+    let count: number;
+    job.started = true;
     try {
-      while (left > 0) {
-        const count = job.cursor.read(entries, Math.ceil(left));
-        if (count === 0) {
-          job.sweep = 0;
-          break;
-        }
-        for (let at = 0; at < count; at++) this.processEntry(job, at);
-        left -= count;
-      }
+      count = job.cursor.read(this.entries, Math.ceil(budget));
     } catch (error) {
       if (!(error instanceof MalformedBytes)) throw error;
       this.finish(job, new Failure('IO', `block report of ${job.storage.id}: ${error.message}`));
+      return budget;
     }
-    return Math.max(left, 0);
+    for (let at = 0; at < count; at++) this.processEntry(job, at);
+    if (this.incomplete.size > 0) this.entriesMeanwhile += count;
+    if (count > 0) return Math.max(budget - count, 0);
+    if (unreported(job) === 0) this.succeed(job);
+    else {
+      this.queue.shift();
+      this.incomplete.set(job.index, job);
+      this.isIncomplete[job.index] = 1;
+    }
+    return budget;
   }
 
   private processEntry(job: Job, at: number): void {
@@ -146,47 +172,61 @@ export class FullReportProcessor {
     return stamp >= (open.get(slot)?.of(storage, map.unitAt(slot, ref))?.stamp ?? map.stampOf(slot));
   }
 
-  /** Removes replicas that are missing in the report. Scans the map only if there are any. */
-  private sweepUnreported(job: Job, budget: number): number {
-    const { storage, epoch } = job;
+  /** Removes the replicas that are missing in the incomplete reports. */
+  private sweepUnreported(budget: number): number {
     const { map } = this.context;
     let left = budget;
-    while (left > 0 && job.sweep < map.highSlot && unreported(storage, epoch) > 0) {
-      const slot = job.sweep++;
-      left -= 0.25;
+    while (left > 0 && this.sweep < map.highSlot && this.incomplete.size > 0) {
+      const slot = this.sweep++;
+      left -= LOOK;
       if (!map.inUse(slot)) continue;
-      for (let ref = this.firstUnreported(slot, job); ref >= 0; ref = this.firstUnreported(slot, job)) {
-        this.reportProcessor.removeReplica(slot, ref, storage);
-        left -= 0.75;
+      while (this.removeUnreported(slot)) left -= 1 - LOOK;
+    }
+    if (this.sweep >= map.highSlot) {
+      for (const job of this.incomplete.values()) {
+        if (this.isOutdated(job)) this.finish(job, undefined);
+        else this.succeed(job);
       }
     }
-    if (left > 0) {
-      storage.reportCount++;
-      storage.hasReported = true;
-      storage.datanode.lastReportMs = this.context.nowMs;
-      if (job.fresh && storage.contentsStale) {
-        storage.contentsStale = false;
-        this.context.table.refresh(storage);
-      }
-      this.finish(job, undefined);
+    if (this.incomplete.size === 0) {
+      this.sweep = 0;
+      this.entriesMeanwhile = 0;
     }
     return left;
   }
 
-  /**
-   * The ref of a replica that is missing in the report, or -1. A storage may have several internal blocks of a block
-   * group.
-   */
-  private firstUnreported(slot: number, { index, epoch }: Job): number {
+  /** Removes one replica of the block that is missing in its report. Returns false if there is none. */
+  private removeUnreported(slot: number): boolean {
     const { map } = this.context;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
-      if (map.storageAt(slot, ref) === index && !isRecent(map.flagsAt(slot, ref) & EPOCH_MASK, epoch)) return ref;
+      const index = map.storageAt(slot, ref);
+      if (this.isIncomplete[index] === 0) continue;
+      const job = this.incomplete.get(index) as Job;
+      if (isRecent(map.flagsAt(slot, ref) & EPOCH_MASK, job.epoch) || this.isOutdated(job)) continue;
+      this.reportProcessor.removeReplica(slot, ref, job.storage);
+      if (unreported(job) === 0) this.succeed(job);
+      return true;
     }
-    return -1;
+    return false;
   }
 
+  private succeed(job: Job): void {
+    const { storage } = job;
+    storage.reportCount++;
+    storage.hasReported = true;
+    storage.datanode.lastReportMs = this.context.nowMs;
+    if (job.fresh && storage.contentsStale) {
+      storage.contentsStale = false;
+      this.context.table.refresh(storage);
+    }
+    this.finish(job, undefined);
+  }
+
+  /** `job` is an incomplete one, or the first of the queue. */
   private finish(job: Job, failure: Failure | undefined): void {
-    this.queue.shift();
+    if (this.incomplete.delete(job.index)) this.isIncomplete[job.index] = 0;
+    else this.queue.shift();
+    this.heldBytes -= job.sizeBytes;
     if (!this.queue.some((other) => other.storage === job.storage)) job.storage.deletedSinceMark = undefined;
     job.done(failure);
   }
@@ -197,7 +237,7 @@ function isRecent(replicaEpoch: number, epoch: number): boolean {
   return ((replicaEpoch - epoch) & EPOCH_MASK) <= 1;
 }
 
-function unreported(storage: Storage, epoch: number): number {
+function unreported({ storage, epoch }: Job): number {
   const recent = (storage.epochCounts[epoch] as number) + (storage.epochCounts[(epoch + 1) & EPOCH_MASK] as number);
   return storage.replicaCount - recent;
 }

@@ -1,38 +1,55 @@
+import { IdMap } from '@rfs/base/collections';
 import { type ErasureCodingPolicy, isStriped, type Redundancy } from '@rfs/protocol/erasure-coding';
 
 /** The number of files in one page, a power of two. Most ids of inodes follow one another. */
 const PAGE = 256;
+/** So many pages share one array. An array for each page would make millions of objects for the garbage collector. */
+const CHUNK_PAGES = 4096;
 /** This plus an id stands for a policy. A replication is a positive Java short. */
 const STRIPED = 0x8000;
 
 /** The redundancy by file, outside of the JavaScript heap: about two bytes for each file. */
 export class FileRedundancies {
   private readonly policies = new Map<number, ErasureCodingPolicy>();
-  private readonly pages = new Map<number, Uint16Array>();
+  /** For the number of each page, its place in the chunks. */
+  private readonly places = new IdMap();
+  private readonly chunks: Uint16Array[] = [];
+  /** The page that was used last: its number, its chunk, and where it begins there. */
   private pageNumber = -1;
-  private page: Uint16Array = new Uint16Array(PAGE);
+  private chunk: Uint16Array = new Uint16Array(0);
+  private start = 0;
 
   /** 0 for a file that was not set. */
   get(inode: number): Redundancy {
     const number = Math.floor(inode / PAGE);
     if (number !== this.pageNumber) {
-      const page = this.pages.get(number);
-      if (page === undefined) return 0;
-      this.pageNumber = number;
-      this.page = page;
+      if (!this.places.has(number)) return 0;
+      this.turnTo(number);
     }
-    const code = this.page[inode & (PAGE - 1)] as number;
+    const code = this.chunk[this.start + (inode & (PAGE - 1))] as number;
     return code < STRIPED ? code : (this.policies.get(code - STRIPED) as ErasureCodingPolicy);
   }
 
   set(inode: number, redundancy: Redundancy): void {
     const number = Math.floor(inode / PAGE);
     if (number !== this.pageNumber) {
-      this.pageNumber = number;
-      this.page = this.pages.get(number) ?? new Uint16Array(PAGE);
-      this.pages.set(number, this.page);
+      if (!this.places.has(number)) this.addPage(number);
+      this.turnTo(number);
     }
     if (isStriped(redundancy)) this.policies.set(redundancy.id, redundancy);
-    this.page[inode & (PAGE - 1)] = isStriped(redundancy) ? STRIPED + redundancy.id : redundancy;
+    this.chunk[this.start + (inode & (PAGE - 1))] = isStriped(redundancy) ? STRIPED + redundancy.id : redundancy;
+  }
+
+  private addPage(number: number): void {
+    const place = this.places.size;
+    if (place % CHUNK_PAGES === 0) this.chunks.push(new Uint16Array(CHUNK_PAGES * PAGE));
+    this.places.set(number, place);
+  }
+
+  private turnTo(number: number): void {
+    const place = this.places.get(number);
+    this.pageNumber = number;
+    this.chunk = this.chunks[Math.floor(place / CHUNK_PAGES)] as Uint16Array;
+    this.start = (place % CHUNK_PAGES) * PAGE;
   }
 }
