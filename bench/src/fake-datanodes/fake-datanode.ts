@@ -1,10 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { userInfo } from 'node:os';
-import { ByteWriter } from '@rfs/base/bytes';
 import {
+  BlockCommandProto_Action as BlockAction,
   type BlockProto,
   DatanodeCommandProto_Type as CommandType,
-  type DatanodeCommandProto,
   type DatanodeRegistrationProto,
   type DatanodeStorageProto,
   type HeartbeatResponseProto,
@@ -16,6 +15,7 @@ import {
 } from '@rfs/protocol/messages';
 import { protocols } from '@rfs/protocol/rpc';
 import { type EncodedCalls, LoadConnection } from '../load/index.js';
+import { EncodedReplicas } from './encoded-replicas.js';
 
 const HEARTBEAT_MS = 1000;
 /** Datanodes start in groups, because a namenode accepts only so many connections at a time. */
@@ -27,23 +27,32 @@ const CAPACITY_BYTES = 2 ** 50;
 const FIRST_PORT = 1001;
 /** Only the user that runs the cluster may run datanodes. */
 const USER = userInfo().username;
-/** Length of one buffer of a full report. */
-const BUFFER_BYTES = 1 << 17;
-const LONGEST_ENTRY_BYTES = 31;
+
+/** What the datanodes of a large cluster have in addition. */
+interface FakeOptions {
+  readonly heartbeatMs?: number;
+  /** The local address of its connections. Datanodes with the same one have the same identity, so each can serve one namenode. */
+  readonly host?: string;
+  /** Gives the replicas for each full report, in place of those that it holds. Such reports wait for a lease. */
+  readonly computeReplicas?: () => EncodedReplicas;
+  /** Is called for each copy that the namenode orders, with the address of the target. */
+  readonly copy?: (block: BlockProto, host: string) => void;
+}
 
 /**
  * A datanode without data. It registers, sends heartbeats, and reports the replicas that it is told to have. After a
  * restart of the namenode it behaves like a real datanode: it registers again and reports everything.
  */
 export class FakeDatanode {
-  readonly uuid = randomUUID();
-  readonly storageId = `DS-${randomUUID()}`;
+  readonly uuid: string;
+  readonly storageId: string;
+  /** The number of full reports that the namenode has answered. */
+  fullReports = 0;
   private readonly address: string;
-  private readonly heartbeatMs: number;
-  /** The full report, encoded while replicas are added, so that no time is spent on encoding when it is sent. */
-  private readonly encoded: Uint8Array[] = [];
-  private writer = new ByteWriter(BUFFER_BYTES);
-  private replicaCount = 0;
+  private readonly options: FakeOptions;
+  /** Encoded while replicas are added, so that no time is spent on that when they are reported. */
+  private readonly held = new EncodedReplicas();
+  private report: 'none' | 'needs lease' | 'sent' = 'none';
   private prepared: EncodedCalls | undefined;
   private reports: LoadConnection | undefined;
   private beats: LoadConnection | undefined;
@@ -52,13 +61,15 @@ export class FakeDatanode {
   private timer: NodeJS.Timeout | undefined;
   private stopped = false;
 
-  private constructor(address: string, index: number, heartbeatMs: number) {
+  private constructor(address: string, index: number, options: FakeOptions) {
+    this.uuid = options.host === undefined ? randomUUID() : `datanode-${options.host}`;
+    this.storageId = `DS-${this.uuid}`;
     this.address = address;
-    this.heartbeatMs = heartbeatMs;
+    this.options = options;
     this.registration = {
       datanodeID: {
-        ipAddr: '127.0.0.1',
-        hostName: 'localhost',
+        ipAddr: options.host ?? '127.0.0.1',
+        hostName: options.host ?? 'localhost',
         datanodeUuid: this.uuid,
         xferPort: FIRST_PORT + 3 * index,
         infoPort: FIRST_PORT + 3 * index + 1,
@@ -77,8 +88,8 @@ export class FakeDatanode {
   }
 
   /** Registers and reports an empty storage. */
-  static async start(address: string, index: number, heartbeatMs = HEARTBEAT_MS): Promise<FakeDatanode> {
-    const datanode = new FakeDatanode(address, index, heartbeatMs);
+  static async start(address: string, index: number, options: FakeOptions = {}): Promise<FakeDatanode> {
+    const datanode = new FakeDatanode(address, index, options);
     await datanode.join();
     return datanode;
   }
@@ -106,22 +117,15 @@ export class FakeDatanode {
 
   /** Adds finalized replicas without reporting them; the next full report contains them. */
   hold(blocks: Iterable<BlockProto>): void {
-    for (const { blockId, numBytes = 0, genStamp } of blocks) {
-      if (this.writer.offset + LONGEST_ENTRY_BYTES > BUFFER_BYTES) this.encoded.push(this.writer.take(BUFFER_BYTES));
-      // BlockListAsLongs: id, length, generation stamp and the state FINALIZED, as varints.
-      this.writer.zigzagId(blockId);
-      this.writer.varint64(numBytes);
-      this.writer.varint64(genStamp);
-      this.writer.varint32(0);
-      this.replicaCount++;
-    }
+    for (const { blockId, numBytes = 0, genStamp } of blocks) this.held.add(blockId, numBytes, genStamp);
   }
 
   /** Reports every replica. */
-  async fullReport(): Promise<void> {
-    const calls = this.prepared ?? this.encodeFullReport();
+  async fullReport(leaseId = 0n): Promise<void> {
+    const calls = this.prepared ?? this.encodeFullReport(leaseId);
     this.prepared = undefined;
     await (this.reports as LoadConnection).send(calls, 1, () => null, new Float64Array(1));
+    this.fullReports++;
   }
 
   /**
@@ -129,7 +133,7 @@ export class FakeDatanode {
    * the namenode's machine.
    */
   prepareFullReport(): void {
-    this.prepared = this.encodeFullReport();
+    this.prepared = this.encodeFullReport(0n);
   }
 
   stop(): void {
@@ -138,7 +142,8 @@ export class FakeDatanode {
     this.disconnect();
   }
 
-  private encodeFullReport(): EncodedCalls {
+  private encodeFullReport(leaseId: bigint): EncodedCalls {
+    const replicas = this.options.computeReplicas?.() ?? this.held;
     const message = {
       registration: this.registration,
       blockPoolId: this.poolId,
@@ -146,18 +151,18 @@ export class FakeDatanode {
         {
           storage: this.storage(),
           blocks: [],
-          numberOfBlocks: this.replicaCount,
-          blocksBuffers: [...this.encoded, this.writer.written()],
+          numberOfBlocks: replicas.count,
+          blocksBuffers: replicas.buffers,
         },
       ],
-      context: { totalRpcs: 1, curRpc: 0, id: process.hrtime.bigint(), leaseId: 0n },
+      context: { totalRpcs: 1, curRpc: 0, id: process.hrtime.bigint(), leaseId },
     };
     return (this.reports as LoadConnection).encode(1, () => ({ method: 'blockReport', message }));
   }
 
   private async join(): Promise<void> {
-    this.reports = await LoadConnection.open(this.address, protocols.datanode, USER);
-    this.beats = await LoadConnection.open(this.address, protocols.datanode, USER);
+    this.reports = await LoadConnection.open(this.address, protocols.datanode, USER, this.options.host);
+    this.beats = await LoadConnection.open(this.address, protocols.datanode, USER, this.options.host);
     await this.register();
     this.beats.onClosed = () => this.rejoinLater();
     this.beatLater();
@@ -172,19 +177,20 @@ export class FakeDatanode {
     });
     this.registration = reply.registration;
     await this.beat();
-    await this.fullReport();
+    if (this.options.computeReplicas === undefined) await this.fullReport();
+    else this.report = 'needs lease';
   }
 
   private beatLater(): void {
     if (this.stopped) return;
     this.timer = setTimeout(() => {
       this.beat()
-        .then(({ cmds }) => this.obey(cmds))
+        .then((answer) => this.obey(answer))
         .then(
           () => this.beatLater(),
           () => this.rejoinLater(),
         );
-    }, this.heartbeatMs);
+    }, this.options.heartbeatMs ?? HEARTBEAT_MS);
   }
 
   private rejoinLater(): void {
@@ -195,8 +201,24 @@ export class FakeDatanode {
   }
 
   /** A namenode that does not know the datanode, or no longer knows it, says so in its answer to a heartbeat. */
-  private async obey(commands: readonly DatanodeCommandProto[]): Promise<void> {
-    if (commands.some(({ cmdType }) => cmdType === CommandType.RegisterCommand)) await this.register();
+  private async obey({ cmds, fullBlockReportLeaseId = 0n, rfsWantsReport }: HeartbeatResponseProto): Promise<void> {
+    if (cmds.some(({ cmdType }) => cmdType === CommandType.RegisterCommand)) return this.register();
+    for (const { blkCmd } of cmds) {
+      if (blkCmd?.action !== BlockAction.TRANSFER) continue;
+      for (const [at, block] of blkCmd.blocks.entries())
+        for (const { id } of blkCmd.targets[at]?.datanodes ?? []) this.options.copy?.(block, id.ipAddr);
+    }
+    if (this.report === 'needs lease' && fullBlockReportLeaseId !== 0n) void this.reportWith(fullBlockReportLeaseId);
+    else if (this.report === 'none' && rfsWantsReport && this.options.computeReplicas) this.report = 'needs lease';
+  }
+
+  /** Heartbeats go on meanwhile. A report that fails is repeated with another lease. */
+  private async reportWith(leaseId: bigint): Promise<void> {
+    this.report = 'sent';
+    this.report = await this.fullReport(leaseId).then(
+      () => 'none',
+      () => 'needs lease',
+    );
   }
 
   private beat(): Promise<HeartbeatResponseProto> {
@@ -218,7 +240,7 @@ export class FakeDatanode {
       failedVolumes: 0,
       cacheCapacity: 0,
       cacheUsed: 0,
-      requestFullBlockReportLease: false,
+      requestFullBlockReportLease: this.report === 'needs lease',
       slowPeers: [],
       slowDisks: [],
       rfsDigests: [],
@@ -237,15 +259,11 @@ export class FakeDatanode {
 }
 
 /** Starts `count` fake datanodes. */
-export async function startFakeDatanodes(
-  address: string,
-  count: number,
-  heartbeatMs?: number,
-): Promise<FakeDatanode[]> {
+export async function startFakeDatanodes(address: string, count: number): Promise<FakeDatanode[]> {
   const datanodes: FakeDatanode[] = [];
   while (datanodes.length < count) {
     const group = Array.from({ length: Math.min(STARTED_AT_A_TIME, count - datanodes.length) }, (_, at) =>
-      FakeDatanode.start(address, datanodes.length + at, heartbeatMs),
+      FakeDatanode.start(address, datanodes.length + at),
     );
     datanodes.push(...(await Promise.all(group)));
   }

@@ -1,1 +1,2 @@
+export { EncodedReplicas } from './encoded-replicas.js';
 export { FakeDatanode, startFakeDatanodes } from './fake-datanode.js';

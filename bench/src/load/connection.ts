@@ -43,10 +43,15 @@ export class LoadConnection {
     });
   }
 
-  static open(address: string, protocol: Protocol<MethodSet>, user: string): Promise<LoadConnection> {
+  static open(
+    address: string,
+    protocol: Protocol<MethodSet>,
+    user: string,
+    localAddress?: string,
+  ): Promise<LoadConnection> {
     const [host, port] = address.split(':') as [string, string];
     return new Promise((resolve, reject) => {
-      const socket = connect({ host, port: Number(port), noDelay: true });
+      const socket = connect({ host, port: Number(port), noDelay: true, ...(localAddress && { localAddress }) });
       socket.once('error', reject);
       socket.once('connect', () => {
         socket.off('error', reject);

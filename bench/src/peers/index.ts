@@ -28,7 +28,7 @@ export {
   sleep,
 } from './processes.js';
 export type { Daemon, Quorum } from './quorum.js';
-export { describeNow, PROGRAM, rfsUp } from './rfs.js';
+export { describeNow, nodeFlags, PROGRAM, rfsUp } from './rfs.js';
 export { startRfsQuorum } from './rfs-quorum.js';
 export { startRouter } from './router.js';
 export { type S3Peer, startRfsS3, startSeaweed } from './s3.js';

@@ -1,0 +1,115 @@
+import type { ChildProcess } from 'node:child_process';
+import { rmSync, writeFileSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import { classPath, runProgram } from '../peers/index.js';
+import { writeNameDirectory } from './image.js';
+import { DATANODES, hostOf } from './layout.js';
+import { checkRoom } from './machine.js';
+import { Meter } from './meter.js';
+import { commonSettings, Namenode, type ScaleOptions, type ScalePeer } from './namenode.js';
+
+/** Apache needs about 300 bytes for a file with a block, and room for its collector. */
+const HEAP_BYTES_PER_FILE = 400;
+const MIN_HEAP_BYTES = 1e9;
+const IMAGE_BYTES_PER_FILE = 80;
+const LOG4J = [
+  'log4j.rootLogger=WARN,out',
+  'log4j.appender.out=org.apache.log4j.ConsoleAppender',
+  'log4j.appender.out.layout=org.apache.log4j.SimpleLayout',
+];
+
+/** The steps with one namenode of Apache HDFS. A standby would halve the number of files that fit. */
+export class ApacheSteps implements ScalePeer {
+  readonly steps = {
+    'apache-restart': (meter: Meter) => this.restart(meter),
+    'apache-fsck': (meter: Meter) => this.fsck(meter),
+    'apache-rack': (meter: Meter) => this.loseRack(meter),
+  };
+  private readonly directory: string;
+  private readonly logs: string;
+  private readonly files: number;
+  private readonly fsckEndMs: number;
+  private readonly namenode: Namenode;
+
+  constructor({ directory, logs, files, fsckEndMs }: ScaleOptions) {
+    this.fsckEndMs = fsckEndMs;
+    this.directory = directory;
+    this.logs = logs;
+    this.files = files;
+    this.namenode = new Namenode(files, join(logs, 'apache.log'));
+  }
+
+  stop(): Promise<void> {
+    return this.namenode.kill();
+  }
+
+  private async restart(meter: Meter): Promise<void> {
+    const { namenode, files, directory } = this;
+    const heapBytes = MIN_HEAP_BYTES + HEAP_BYTES_PER_FILE * files;
+    await this.stop();
+    rmSync(directory, { recursive: true, force: true });
+    checkRoom(this.logs, { diskBytes: IMAGE_BYTES_PER_FILE * files, memoryBytes: heapBytes });
+    writeNameDirectory(join(directory, 'name'), files);
+    const words = await this.commandLine(heapBytes);
+    await meter.startClient(namenode.rpc);
+    await meter.phase('start: first answer', () => {
+      meter.watch(namenode.start(words));
+      return namenode.untilItAnswers();
+    });
+    await meter.phase('... all locations are known', () => {
+      namenode.connectDatanodes();
+      return namenode.untilReported();
+    });
+    await meter.phase('... first change, after the safe mode', () => namenode.untilItChanges());
+    meter.facts['heap, GB'] = heapBytes / 1e9;
+  }
+
+  private async fsck(meter: Meter): Promise<void> {
+    await this.watch(meter);
+    await this.namenode.fsck(meter, this.fsckEndMs);
+  }
+
+  private async loseRack(meter: Meter): Promise<void> {
+    const { pid } = await this.watch(meter);
+    await this.namenode.loseRack(meter);
+    await runProgram('jcmd', [String(pid), 'GC.run']);
+    const { HeapMemoryUsage } = await this.namenode.bean<{ HeapMemoryUsage: { used: number } }>(
+      'java.lang:type=Memory',
+    );
+    meter.facts['heap in use after a full collection, GB'] = HeapMemoryUsage.used / 1e9;
+    await this.stop();
+  }
+
+  /** Starts the namenode unless it runs. */
+  private async watch(meter: Meter): Promise<ChildProcess> {
+    if (this.namenode.process === undefined) {
+      const unused = new Meter(this.files);
+      await this.restart(unused).finally(() => unused.close());
+    }
+    const child = this.namenode.process as ChildProcess;
+    await meter.startClient(this.namenode.rpc);
+    meter.watch(child);
+    return child;
+  }
+
+  private async commandLine(heapBytes: number): Promise<string[]> {
+    const { directory, namenode } = this;
+    // The namenode looks up the name of each datanode.
+    const hosts = Array.from({ length: DATANODES }, (_, index) => `${hostOf(index)} datanode-${index}`);
+    writeFileSync(join(directory, 'hosts'), [`127.0.0.1 localhost ${hostname()}`, ...hosts, ''].join('\n'));
+    writeFileSync(join(directory, 'log4j.properties'), LOG4J.join('\n'));
+    const settings = [
+      ...commonSettings(directory),
+      `fs.defaultFS=hdfs://${namenode.rpc}`,
+      `dfs.namenode.http-address=${namenode.http}`,
+      `dfs.namenode.name.dir=${join(directory, 'name')}`,
+    ];
+    const heap = `${Math.ceil(heapBytes / 2 ** 20)}m`;
+    return [
+      ...['java', `-Xms${heap}`, `-Xmx${heap}`, '-XX:+UseG1GC', `-Djdk.net.hosts.file=${join(directory, 'hosts')}`],
+      ...['-cp', await classPath(directory), 'org.apache.hadoop.hdfs.server.namenode.NameNode'],
+      ...settings.flatMap((setting) => ['-D', setting]),
+    ];
+  }
+}

@@ -1,0 +1,228 @@
+import type { ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { copyFileSync, existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import process from 'node:process';
+import { nodeFlags, PROGRAM, readMetrics, runProgram, sleep } from '../peers/index.js';
+import { IMAGE, writeNameDirectory } from './image.js';
+import { checkRoom, startChild } from './machine.js';
+import { Meter } from './meter.js';
+import { commonSettings, Namenode, type ScaleOptions, type ScalePeer } from './namenode.js';
+
+/** What a file takes, for the checks of the machine's room. */
+const BYTES_PER_FILE = { image: 80, store: 175, importMemory: 35, memory: 64 };
+const RFS = [process.execPath, ...nodeFlags(), PROGRAM];
+const IDLE_MS = 15_000;
+
+type MemberId = 'nn1' | 'nn2' | 'jn1';
+
+/** The steps with rfs. The group begins with one namenode. The catch-up adds a journal node and a second namenode. */
+export class RfsSteps implements ScalePeer {
+  readonly steps = {
+    import: (meter: Meter) => this.import(meter),
+    restart: (meter: Meter) => this.restart(meter),
+    'catch-up': (meter: Meter) => this.catchUp(meter),
+    failover: (meter: Meter) => this.failover(meter),
+    backup: (meter: Meter) => this.backup(meter),
+    fsck: (meter: Meter) => this.fsck(meter),
+    rack: (meter: Meter) => this.loseRack(meter),
+  };
+  private readonly directory: string;
+  private readonly logs: string;
+  private readonly files: number;
+  private readonly fsckEndMs: number;
+  private readonly members: Readonly<Record<MemberId, Namenode>>;
+  private leader: Namenode;
+
+  constructor({ directory, logs, files, fsckEndMs }: ScaleOptions) {
+    this.fsckEndMs = fsckEndMs;
+    this.directory = directory;
+    this.logs = logs;
+    this.files = files;
+    const member = (id: MemberId) => new Namenode(files, join(logs, `${id}.log`));
+    this.members = {
+      nn1: member('nn1'),
+      nn2: member('nn2'),
+      jn1: member('jn1'),
+    };
+    this.leader = this.members.nn1;
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all(Object.values(this.members).map((member) => member.kill()));
+  }
+
+  private async import(meter: Meter): Promise<void> {
+    const { files, directory } = this;
+    const { image, store, importMemory } = BYTES_PER_FILE;
+    await this.stop();
+    rmSync(directory, { recursive: true, force: true });
+    checkRoom(this.logs, { diskBytes: (image + store) * files, memoryBytes: importMemory * files });
+    const name = join(directory, 'nn1');
+    meter.facts['image, GB'] = writeNameDirectory(name, files) / 1e9;
+    const log = join(this.logs, 'import.log');
+    await meter.phase('import', async () => {
+      const child = startChild([...RFS, 'adopt', '--prepare', ...this.settingsOf('nn1')], log);
+      meter.watch(child);
+      if ((await once(child, 'exit'))[0] !== 0) throw new Error(`the import has failed. See ${log}`);
+    });
+    this.start('nn1', '--adopt');
+    await this.members.nn1.untilItAnswers();
+    await this.stop();
+    rmSync(join(name, IMAGE));
+    const storeBytes = statSync(join(name, 'store/data.mdb')).size;
+    Object.assign(meter.facts, { 'store, GB': storeBytes / 1e9, 'store, bytes a file': storeBytes / files });
+    writeFileSync(join(directory, 'imported'), '');
+  }
+
+  private async restart(meter: Meter): Promise<void> {
+    const { nn1 } = this.members;
+    if (!existsSync(join(this.directory, 'imported'))) await this.unmeasured(this.steps.import);
+    await this.stop();
+    checkRoom(this.logs, { memoryBytes: BYTES_PER_FILE.memory * this.files });
+    if (existsSync(join(this.directory, 'jn1'))) this.start('jn1');
+    this.leader = nn1;
+    await meter.startClient(nn1.rpc);
+    await meter.phase('start after kill -9: first answer', () => {
+      meter.watch(this.start('nn1'));
+      return nn1.untilItAnswers();
+    });
+    await this.learnLocations(nn1, meter);
+    await meter.phase('... first change, after the safe mode', () => nn1.untilItChanges());
+    await meter.phase('... all blocks are checked', () => this.untilIdle(nn1));
+    await meter.phase(`... ${IDLE_MS / 1000} s with heartbeats only`, () => sleep(IDLE_MS));
+    await this.notePause(nn1, meter, 'the restart');
+  }
+
+  /** The backup is not kept, so no disk is measured. */
+  private async backup(meter: Meter): Promise<void> {
+    const { rpc, http } = await this.watchLeader(meter);
+    const words = [...RFS, 'backup', '-fs', `hdfs://${rpc}`, '-D', `dfs.namenode.http-address=${http}`, '-'];
+    await meter.phase('backup into a pipe', async () => {
+      const bytes = await runProgram('bash', ['-o', 'pipefail', '-c', '"$@" | wc -c', 'bash', ...words]);
+      meter.facts['backup, GB'] = Number(bytes) / 1e9;
+    });
+    await this.notePause(this.leader, meter, 'the backup');
+  }
+
+  private async fsck(meter: Meter): Promise<void> {
+    const leader = await this.watchLeader(meter);
+    await leader.fsck(meter, this.fsckEndMs);
+    await this.notePause(leader, meter, 'fsck');
+  }
+
+  /** The client is at the leader. */
+  private async catchUp(meter: Meter): Promise<void> {
+    const { nn1, nn2, jn1 } = this.members;
+    await nn2.kill();
+    rmSync(join(this.directory, 'nn2'), { recursive: true, force: true });
+    if (nn1.process === undefined) await this.unmeasured(this.steps.restart);
+    // The leader makes a copy of its store, and the new member fetches that.
+    checkRoom(this.logs, {
+      diskBytes: 2 * BYTES_PER_FILE.store * this.files,
+      memoryBytes: BYTES_PER_FILE.memory * this.files,
+    });
+    if (jn1.process === undefined) this.join('jn1');
+    await this.watchLeader(meter);
+    const applied = async ({ http }: Namenode): Promise<number> => (await readMetrics(http))('rfs_applied_index');
+    const goal = await applied(nn1);
+    await meter.phase('a new member: it has the namespace', () => {
+      meter.watch(this.join('nn2'));
+      return nn2.until(async () => (await applied(nn2)) >= goal);
+    });
+    await this.learnLocations(nn2, meter);
+    await nn2.until(async () => (await readMetrics(nn2.http))('rfs_safe_mode') === 0);
+    await this.notePause(nn1, meter, 'the catch-up');
+    await this.notePause(nn2, meter, 'the catch-up, new member');
+  }
+
+  /** The client is at the namenode that takes over. */
+  private async failover(meter: Meter): Promise<void> {
+    const { nn1, nn2 } = this.members;
+    if (nn1.process === undefined || nn2.process === undefined) await this.unmeasured(this.steps['catch-up']);
+    if ((await readMetrics(nn1.http))('rfs_raft_is_leader') !== 1) throw new Error('the leader has changed by itself');
+    await nn2.until(async () => (await this.voters()) === 3);
+    this.leader = nn2;
+    await this.watchLeader(meter);
+    await sleep(1000);
+    await meter.phase('kill -9 of the leader: first change', () => {
+      void nn1.kill();
+      return nn2.untilItChanges(10);
+    });
+    await meter.phase('... all datanodes have reported again', () => nn2.untilReported(2));
+    await meter.phase('... all blocks are checked', () => this.untilIdle(nn2));
+    await this.notePause(nn2, meter, 'the failover, new member');
+  }
+
+  private async loseRack(meter: Meter): Promise<void> {
+    // A second namenode would not hear of the copies.
+    if (this.leader !== this.members.nn2) await this.members.nn2.kill();
+    const leader = await this.watchLeader(meter);
+    await leader.loseRack(meter);
+    await this.notePause(leader, meter, 'the loss of the rack');
+    await this.stop();
+  }
+
+  /** Starts a namenode if none leads. */
+  private async watchLeader(meter: Meter): Promise<Namenode> {
+    if (this.leader.process === undefined) await this.unmeasured(this.steps.restart);
+    await meter.startClient(this.leader.rpc);
+    meter.watch(this.leader.process as ChildProcess);
+    return this.leader;
+  }
+
+  private async learnLocations(namenode: Namenode, meter: Meter): Promise<void> {
+    await meter.phase('... all blocks are in the map', () => {
+      namenode.connectDatanodes();
+      return namenode.until(async () => (await readMetrics(namenode.http))('rfs_blocks') >= this.files);
+    });
+    await meter.phase('... all locations are known', () => namenode.untilReported());
+  }
+
+  private untilIdle(namenode: Namenode): Promise<void> {
+    return namenode.until(async () => (await readMetrics(namenode.http))('rfs_background_tasks') === 0);
+  }
+
+  private async notePause({ http }: Namenode, meter: Meter, end: string): Promise<void> {
+    const seconds = (await readMetrics(http))('rfs_event_loop_delay_max_seconds');
+    meter.facts[`longest pause of the process up to the end of ${end}, ms`] = 1000 * seconds;
+  }
+
+  private async voters(): Promise<number> {
+    const words = [PROGRAM, 'haadmin', '-fs', `hdfs://${this.leader.rpc}`, '-status', '--json'];
+    return (await runProgram(process.execPath, words)).match(/"votes": *true/g)?.length ?? 0;
+  }
+
+  /** Runs a step that another one needs. */
+  private async unmeasured(step: (meter: Meter) => Promise<void>): Promise<void> {
+    const meter = new Meter(this.files);
+    await step(meter).finally(() => meter.close());
+  }
+
+  private join(id: MemberId): ChildProcess {
+    mkdirSync(join(this.directory, id), { recursive: true });
+    copyFileSync(join(this.directory, 'nn1/cluster-secret'), join(this.directory, id, 'cluster-secret'));
+    return this.start(id);
+  }
+
+  private start(id: MemberId, ...flags: string[]): ChildProcess {
+    return this.members[id].start([
+      ...RFS,
+      id === 'jn1' ? 'journalnode' : 'namenode',
+      ...flags,
+      ...this.settingsOf(id),
+    ]);
+  }
+
+  private settingsOf(id: MemberId): string[] {
+    const { rpc, http } = this.members[id];
+    const settings = [
+      ...commonSettings(this.directory),
+      `dfs.namenode.name.dir=${join(this.directory, id)}`,
+      `dfs.namenode.rpc-address=${rpc}`,
+      `dfs.namenode.http-address=${http}`,
+      `rfs.raft.peers=${Object.values(this.members).map((member) => member.rpc)}`,
+    ];
+    return settings.flatMap((setting) => ['-D', setting]);
+  }
+}
