@@ -1,7 +1,6 @@
 export { type Beside, besideAClient } from './beside.js';
 export {
   addBlock,
-  BLOCK_BYTES,
   complete,
   create,
   getFileInfo,

@@ -14,6 +14,8 @@ export class Datanodes {
   copies = 0;
   private readonly byHost = new Map<string, FakeDatanode>();
   private ordered = new Map<string, BlockProto[]>();
+  /** Before that, orders to copy are ignored: the target may still be sending its full report. */
+  private hasLostRack = false;
   private isStopped = false;
 
   /** They connect within one heartbeat interval. Each one reports as soon as it gets a lease. */
@@ -28,6 +30,7 @@ export class Datanodes {
   }
 
   stopFirstRack(): void {
+    this.hasLostRack = true;
     for (let index = 0; index < RACK_SIZE; index++) {
       this.byHost.get(hostOf(index))?.stop();
       this.byHost.delete(hostOf(index));
@@ -48,7 +51,7 @@ export class Datanodes {
       return replicas;
     };
     const copy = (block: BlockProto, to: string): void => {
-      this.ordered.set(to, [...(this.ordered.get(to) ?? []), block]);
+      if (this.hasLostRack) this.ordered.set(to, [...(this.ordered.get(to) ?? []), block]);
     };
     const options = { heartbeatMs: HEARTBEAT_MS, host: hostOf(index), computeReplicas, copy };
     while (!this.isStopped && !this.byHost.has(options.host)) {

@@ -23,8 +23,8 @@ import { RfsSteps } from './rfs-steps.js';
 const { values } = parseArgs({
   options: {
     files: { type: 'string', default: '100000000' },
-    /** With this default, Apache's heap has 9 GB. */
-    'apache-files': { type: 'string', default: '20000000' },
+    /** With this default, Apache's heap has 5 GB. */
+    'apache-files': { type: 'string', default: '10000000' },
     dir: { type: 'string' },
     /** Runs only these steps, separated by commas, also if they have a result. The large data is kept. */
     steps: { type: 'string' },

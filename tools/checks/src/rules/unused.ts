@@ -9,7 +9,7 @@ const ENTRIES: readonly { readonly pattern: RegExp; readonly reason: string }[] 
   { pattern: /^tools\/checks\/src\/fixed-seed\.ts$/, reason: 'loaded by npm test' },
   { pattern: /^tools\/checks\/src\/runner\/reporter\.ts$/, reason: 'loaded by node:test' },
   {
-    pattern: /^bench\/src\/(all|(cluster|data|endpoints|metadata|recovery)\/[\w-]+)\.ts$/,
+    pattern: /^bench\/src\/(all|scale\/scale|(cluster|data|endpoints|metadata|recovery)\/[\w-]+)\.ts$/,
     reason: 'a benchmark, started by hand',
   },
   { pattern: /\.test\.ts$/, reason: 'started by the test runner' },
