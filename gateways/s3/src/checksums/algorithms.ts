@@ -128,6 +128,7 @@ function crcHasher(next: (bytes: Uint8Array, crc: number) => number): Hasher {
 
 /** For the algorithms that Node.js lacks. The library is loaded at its first use. */
 async function wasmHasher(create: (wasm: typeof import('hash-wasm')) => Promise<IHasher>): Promise<Hasher> {
-  const hasher = await create(await import('hash-wasm'));
+  // The package is CommonJS, so in the bundle of a worker it has only a default export.
+  const hasher = await create((await import('hash-wasm')).default);
   return { update: (bytes) => hasher.update(bytes), digest: () => Buffer.from(hasher.digest('binary')) };
 }
