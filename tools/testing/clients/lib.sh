@@ -220,6 +220,8 @@ crashes() {
     echo "WRONG a daemon has crashed: $name $how"
     grep -s '"level":"error"' "$CLUSTER/logs/$name.log" | tail -n 3 | cut -c1-2000 || true
   done
+  # A daemon outlives a bug in one of its workers.
+  grep -sh 'a worker thread is lost' "${CLUSTER:-$work}"/logs/*.log | head -n 3 | cut -c1-2000 | sed 's/^/WRONG /'
 }
 
 finish() {

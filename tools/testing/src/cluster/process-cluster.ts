@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { existsSync, readFileSync, writeSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -135,13 +135,23 @@ export class ProcessCluster {
     return JSON.parse(readFileSync(file, 'utf8')) as ClusterDescription;
   }
 
-  /** Sends a signal to rfs up and waits until it has ended. */
+  /** Sends a signal to rfs up and waits until it has ended. Throws if a daemon has lost a worker, which it outlives. */
   async stop(signal: NodeJS.Signals = 'SIGINT'): Promise<Ending> {
+    const lost = this.lostWorkers();
     const startedMs = performance.now();
     this.keepAlive(true);
     this.child.kill(signal);
     const ending = await this.ended;
+    if (lost.length > 0) throw new Error(lost.join('\n'));
     return { ...ending, tookMs: performance.now() - startedMs };
+  }
+
+  private lostWorkers(): string[] {
+    const logs = join(dirname(this.description.conf), 'logs');
+    return (existsSync(logs) ? readdirSync(logs) : [])
+      .filter((name) => /^(datanode\d+|s3)\.log$/.test(name))
+      .flatMap((name) => readFileSync(join(logs, name), 'utf8').split('\n'))
+      .filter((line) => line.includes('a worker thread is lost'));
   }
 
   private failOnCrash(text: string): void {
