@@ -1,3 +1,3 @@
 export type { Latencies } from './activity.js';
 export { datanodeBeans } from './beans.js';
-export { openHttp } from './http.js';
+export { datanodePages, type PageCalls } from './http.js';

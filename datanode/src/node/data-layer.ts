@@ -7,7 +7,6 @@ import { BlockPoolService, ClusterDatanodes, type DatanodeAddress } from '../rep
 import type { NamespaceIdentity, ReplicaStore } from '../store/index.js';
 import {
   countersOf,
-  type MainCalls,
   newCounterCells,
   newTrafficThrottles,
   PeerLatencies,
@@ -20,7 +19,6 @@ import {
   type PoolService,
   type SharedLimits,
   WORKER_ERRORS,
-  type WorkerCalls,
   type WorkerState,
   Workers,
 } from '../workers/index.js';
@@ -48,7 +46,7 @@ import {
   workerCount,
 } from './settings.js';
 import { openShortCircuit, publishShortCircuitMetrics } from './short-circuit.js';
-import { DATA_PORT, DOMAIN_SOCKET, type WorkerData } from './worker-data.js';
+import { DATA_PORT, type DatanodeWorkers, DOMAIN_SOCKET, type HttpSide, type WorkerData } from './worker-data.js';
 
 /** The replicas of a datanode, and the workers that move their bytes. */
 export class DataLayer {
@@ -61,12 +59,13 @@ export class DataLayer {
   readonly cache: ReplicaCache;
   /** Null until a namenode has named the block pool. */
   pool: BlockPool | null = null;
+  /** Set by `listen`. */
+  threads!: DatanodeWorkers;
   private readonly base: DatanodeBase;
   private readonly disks: Disks;
   private readonly slots: ShortCircuitRegistry;
   private readonly shared: SharedLimits;
-  /** These two are set by `listen`. */
-  private threads!: WorkerPool<MainCalls, WorkerCalls>;
+  /** Set by `listen`. */
   private dataPort = 0;
 
   /** @param address is asked only after all ports are open */
@@ -106,11 +105,11 @@ export class DataLayer {
   }
 
   /** Starts the workers, and opens the data port and the domain socket. Resolves to the address of the data port. */
-  async listen(): Promise<Address> {
+  async listen(http: HttpSide): Promise<Address> {
     const { config, env, lifecycle, revocations } = this.base;
     const threads = await lifecycle.open(
       'workers',
-      () => this.startWorkers(),
+      () => this.startWorkers(http),
       (opened) => opened.close(),
     );
     this.threads = threads;
@@ -133,7 +132,7 @@ export class DataLayer {
     return { host: address.host, port };
   }
 
-  private startWorkers(): Promise<WorkerPool<MainCalls, WorkerCalls>> {
+  private startWorkers(http: HttpSide): Promise<DatanodeWorkers> {
     const { config, env, metrics, latencies, access } = this.base;
     const { clock, log, threads } = env;
     const count = workerCount(config);
@@ -146,7 +145,7 @@ export class DataLayer {
       isPeer: (host: string, port: number) => datanodes.has(host, port),
       refused: access.refused,
     };
-    return WorkerPool.start<MainCalls, WorkerCalls>({
+    return WorkerPool.start({
       ...{ count, config, clock, log, metrics },
       entry: new URL('./datanode-worker.js', import.meta.url),
       errors: WORKER_ERRORS,
@@ -155,8 +154,9 @@ export class DataLayer {
         state: this.workerState(),
         latencies: parts[index]!,
         threads,
+        http: http.data,
       }),
-      calls: (worker) => mainCalls(deps, worker),
+      calls: (worker) => ({ ...mainCalls(deps, worker), ...http.calls }),
     });
   }
 

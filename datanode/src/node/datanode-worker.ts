@@ -1,16 +1,17 @@
 /** The program of a datanode's worker thread, and its composition root. */
 import { clientOptions, datanodeOptions } from '@rfs/base/config';
 import { systemClock as clock, systemRandom } from '@rfs/base/system';
-import { runWorker, type WorkerContext, type WorkerService } from '@rfs/base/threads';
+import { runWorker, type WorkerService } from '@rfs/base/threads';
 import { openTracer } from '@rfs/base/tracing';
 import { maxKeptReplicas, nodeFiles, QueuedFiles } from '../store/index.js';
-import { type MainCalls, NodeTransferSocket, nodeNetwork, openDomainPeer } from '../transfer/index.js';
-import { DataWorker, WORKER_ERRORS, type WorkerCalls } from '../workers/index.js';
+import { NodeTransferSocket, nodeNetwork, openDomainPeer } from '../transfer/index.js';
+import { DataWorker, WORKER_ERRORS } from '../workers/index.js';
+import { openHttpServer } from './http-server.js';
 import { latenciesOf } from './latencies.js';
 import { accessSettings, bandwidths, diskTimeouts, transferSettings, unitReadSettings } from './settings.js';
-import { DOMAIN_SOCKET, type WorkerData } from './worker-data.js';
+import { DATA_PORT, type DatanodeWorkerCalls, type DatanodeWorkerContext, DOMAIN_SOCKET } from './worker-data.js';
 
-async function start(context: WorkerContext<MainCalls, WorkerData>): Promise<WorkerService<WorkerCalls>> {
+async function start(context: DatanodeWorkerContext): Promise<WorkerService<DatanodeWorkerCalls>> {
   const { config, log, lifecycle, main, data, count: workers } = context;
   const thread = context.index + 1;
   const report = log.warn;
@@ -39,11 +40,13 @@ async function start(context: WorkerContext<MainCalls, WorkerData>): Promise<Wor
   });
   worker.calls.update(data.state);
   lifecycle.add('transfers', () => worker.close());
+  const http = await openHttpServer(context, { clock, random: systemRandom(), tracer }, worker);
   return {
-    calls: worker.calls,
+    calls: { ...worker.calls, closeHttp: http.close },
     accept(handed) {
       if (handed.kind === DOMAIN_SOCKET) openDomainPeer(handed, (peer) => worker.domainSocket.accept(peer));
-      else NodeTransferSocket.over(handed, (socket) => worker.dataPort.accept(socket));
+      else if (handed.kind === DATA_PORT) NodeTransferSocket.over(handed, (socket) => worker.dataPort.accept(socket));
+      else http.accept(handed);
     },
   };
 }

@@ -6,7 +6,7 @@ import { type DatanodeBase, hostNameOf, openBase } from './base.js';
 import { DataLayer } from './data-layer.js';
 import { openDisks } from './disks.js';
 import type { DatanodeEnv } from './env.js';
-import { openHttpServer } from './http-server.js';
+import { openHttpPorts, openHttpSide } from './http-ports.js';
 import { openIpcServer } from './ipc-server.js';
 import { type NamenodeConnections, reportToNamenodes } from './namenodes.js';
 import { announceShutdown } from './shutdown.js';
@@ -41,10 +41,10 @@ async function build(base: DatanodeBase): Promise<RunningDatanode> {
   const { datanodeUuid } = disks.directories;
   const dataLayer = new DataLayer(base, disks, () => address);
   const { namenodes, counters } = dataLayer;
-  const data = await dataLayer.listen();
+  const data = await dataLayer.listen(await openHttpSide(base, disks, dataLayer, () => address));
   let connections: NamenodeConnections | undefined;
   const ipc = await openIpcServer(base, dataLayer, async () => connections?.refresh(env.reread()));
-  const http = await openHttpServer(base, disks, dataLayer, { data, ipc });
+  const http = await openHttpPorts(base, dataLayer.threads);
   const address: DatanodeAddress = {
     // Namenodes replace this with the address that they see.
     ipAddress: data.host,

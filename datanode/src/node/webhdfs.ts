@@ -1,31 +1,36 @@
 import { type Address, formatAddress } from '@rfs/base/address';
-import { type Config, isSecure, webOptions } from '@rfs/base/config';
-import type { Lifecycle } from '@rfs/base/lifecycle';
+import { datanodeOptions, isSecure, webOptions } from '@rfs/base/config';
 import { isConfigured, namenodesOf, ownAuthority } from '@rfs/client/namenodes';
 import type { HttpPlugin } from '@rfs/protocol/http';
 import { ClientPool, datanodeWebHdfs } from '@rfs/webhdfs/datanode';
-import type { BlockPoolService } from '../reports/index.js';
 import type { LocalReads } from '../transfer/index.js';
 import { callingAddress } from './addresses.js';
 import type { DatanodeEnv } from './env.js';
+import type { DatanodeWorkerContext, KnownNamenode } from './worker-data.js';
 
-/**
- * The datanode's part of WebHDFS. It is a DFS client that reads this datanode's replicas without the network.
- * @param dataHost the host of the data port. Namenodes know the datanode by this address, so the client calls from it
- */
+/** For this long, a worker does not ask the main thread again which namenodes there are. */
+const NAMENODES_KNOWN_MS = 1000;
+
+/** A worker's part of WebHDFS. It is a DFS client that reads and writes this datanode's replicas without the network. */
 export function openWebHdfs(
-  config: Config,
-  { clock, random, log, tracer, credentials }: DatanodeEnv,
-  lifecycle: Lifecycle,
-  localReplicas: LocalReads | undefined,
-  dataHost: string,
-  service: Pick<BlockPoolService, 'namenodes'>,
+  { config, log, lifecycle, main, count: workers }: DatanodeWorkerContext,
+  { clock, random, tracer, credentials }: Pick<DatanodeEnv, 'clock' | 'random' | 'tracer' | 'credentials'>,
+  localReplicas: LocalReads,
 ): HttpPlugin {
+  // Namenodes know the datanode by the host of its data port, so the client calls from there.
+  const dataHost = config.get(datanodeOptions.dataAddress).host;
+  let namenodes: readonly KnownNamenode[] = [];
+  let untilMs = 0;
+  const learnNamenodes = async (): Promise<void> => {
+    if (clock.monotonicMs() < untilMs) return;
+    namenodes = await main.call('namenodes');
+    untilMs = clock.monotonicMs() + NAMENODES_KNOWN_MS;
+  };
   const callFrom = (host: string): string | undefined => callingAddress(dataHost, host);
   // Another nameservice's files can be used while the configured one is down.
   const unlisted = (authority: string): Address[] | undefined => {
-    const named = service.namenodes.find(({ name, nameservice }) => name === authority && nameservice !== '');
-    const others = service.namenodes.filter((each) => each !== named && each.nameservice === named?.nameservice);
+    const named = namenodes.find(({ name, nameservice }) => name === authority && nameservice !== '');
+    const others = namenodes.filter((each) => each !== named && each.nameservice === named?.nameservice);
     return named && [named, ...others].flatMap(({ name }) => namenodesOf(name, config));
   };
   const fileSystems = new ClientPool({
@@ -37,6 +42,7 @@ export function openWebHdfs(
     localReplicas,
     callFrom,
     unlisted,
+    pools: workers,
   });
   lifecycle.add('WebHDFS clients', () => fileSystems.close());
   const own = namenodesOf(ownAuthority(config), config).map(formatAddress);
@@ -45,9 +51,14 @@ export function openWebHdfs(
   return datanodeWebHdfs({
     fileSystems,
     defaultAuthority: ownAuthority(config),
-    // The settings may name other clusters too, which must not get the tokens of this one.
-    isOwnNamenode: (authority) =>
-      unlisted(authority) !== undefined || (isConfigured(authority, config) && (!isSecure(config) || isOwn(authority))),
+    async isOwnNamenode(authority) {
+      await learnNamenodes();
+      // The settings may name other clusters too, which must not get the tokens of this one.
+      return (
+        unlisted(authority) !== undefined ||
+        (isConfigured(authority, config) && (!isSecure(config) || isOwn(authority)))
+      );
+    },
     isSecure: isSecure(config),
     staticUser: config.get(webOptions.staticWebUser),
     patterns: { user: config.get(webOptions.webUserPattern), acl: config.get(webOptions.webAclPattern) },

@@ -105,6 +105,7 @@ export class DataWorker {
     this.localReads = new LocalReads(
       service,
       (events) => new LoopbackConnection((socket) => this.dataPort.accept(socket), events, clock),
+      options.workers,
     );
   }
 

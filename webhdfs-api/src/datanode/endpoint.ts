@@ -57,7 +57,7 @@ export class DatanodeEndpoint {
       refuse(failure('IllegalArgumentException', text), request, response);
       return;
     }
-    const authority = isOwnNamenode(named) ? named : defaultAuthority;
+    const authority = (await isOwnNamenode(named)) ? named : defaultAuthority;
     let lease: FileSystemLease | undefined;
     let answer = response;
     try {

@@ -20,7 +20,7 @@ export interface ClientPoolOptions {
   /** Undefined when traces are off. */
   readonly tracer?: Tracer | undefined;
   /** Replicas in this process, which can be read without a connection. */
-  readonly localReplicas?: LocalReplicas | undefined;
+  readonly localReplicas?: LocalReplicas;
   /**
    * Returns the local address from which to connect to a namenode's host. The namenode places new files on the datanode
    * with this address.
@@ -30,6 +30,8 @@ export interface ClientPoolOptions {
   readonly unlisted?: (authority: string) => Address[] | undefined;
   /** How long an unused client keeps its connections. */
   readonly idleMs?: number;
+  /** The number of pools of this datanode. They divide the limit on unused clients. */
+  readonly pools?: number;
 }
 
 const IDLE_MS = 60_000;
@@ -127,14 +129,14 @@ export class ClientPool implements FileSystems {
   private release(key: string, entry: Entry): void {
     entry.users--;
     if (entry.users > 0 || !this.all.has(entry)) return;
-    const { clock, idleMs = IDLE_MS } = this.options;
+    const { clock, idleMs = IDLE_MS, pools = 1 } = this.options;
     const close = (): void => {
       if (this.entries.get(key) === entry) this.entries.delete(key);
       this.all.delete(entry);
       entry.files.client.close();
     };
     const keptMs = Math.min(idleMs, entry.untilMs - clock.monotonicMs());
-    if (keptMs <= 0 || this.all.size > MAX_KEPT) close();
+    if (keptMs <= 0 || this.all.size > MAX_KEPT / pools) close();
     else entry.idle = clock.setTimer(keptMs, close);
   }
 }

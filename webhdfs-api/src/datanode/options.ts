@@ -35,7 +35,7 @@ export interface DatanodeWebOptions {
   /** The namenode to use when a request names an unknown one: `host:port` or a nameservice. */
   readonly defaultAuthority: string;
   /** Whether the namenode in a request is one of this datanode's namenodes. */
-  readonly isOwnNamenode: (authority: string) => boolean;
+  readonly isOwnNamenode: (authority: string) => boolean | Promise<boolean>;
   /** True when a request must have a delegation token. The namenode checks it. */
   readonly isSecure?: boolean;
   /** The user for requests without a user name (hadoop.http.staticuser.user). */

@@ -16,7 +16,7 @@ const PREFLIGHT_MAX_AGE_S = 86_400;
  */
 export function guardServer(server: Server, policy: SitePolicy, front?: TcpServer): void {
   const listeners = server.listeners('request') as Listener[];
-  let isOnLoopback = true;
+  let { isOnLoopback = true } = policy;
   for (const port of [server, front]) {
     port?.once('listening', () => {
       const bound = port.address();

@@ -18,6 +18,8 @@ export interface SitePolicy {
   readonly allowedOrigins?: () => readonly string[];
   /** Set on a datanode: see {@link DATANODE_ID_PARAMETER}. */
   readonly datanodeUuid?: string;
+  /** For a server that does not listen itself: false when one of its ports can be reached from other machines. */
+  readonly isOnLoopback?: boolean;
 }
 
 /** The parts of a request that the policy looks at. */

@@ -1,6 +1,13 @@
 // What the HTTP ports of all daemons share: the server, TLS, and who calls.
 export { ROUTE_ACCESS } from './access.js';
-export { CSRF_HEADER, HttpAuthenticator, type Login, loginOf, missingCsrfHeader } from './authenticator.js';
+export {
+  CSRF_HEADER,
+  HttpAuthenticator,
+  type Login,
+  loginOf,
+  missingCsrfHeader,
+  type Negotiate,
+} from './authenticator.js';
 export { isOverTls, limitConnections, noteLogin, TlsPort } from './connection.js';
 export {
   authorizationOf,
@@ -15,6 +22,13 @@ export { loginOnDevice } from './device-flow.js';
 export { HandedConnections, type HandedServer } from './handed.js';
 export type { LoginMethods, TokenAnswer } from './login-routes.js';
 export { refuse } from './refusals.js';
-export { type HttpPlugin, type HttpPorts, type HttpServer, type HttpServerOptions, openHttpServer } from './server.js';
+export {
+  type HttpPlugin,
+  type HttpPorts,
+  type HttpServer,
+  type HttpServerOptions,
+  openHandedHttpServer,
+  openHttpServer,
+} from './server.js';
 export { httpPortsOf, openAuthenticator, serverCertificate } from './settings.js';
-export { spnegoKeytab } from './spnego.js';
+export { spnegoKeytab, spnegoOf } from './spnego.js';

@@ -10,7 +10,7 @@ import { exportJWK, generateKeyPair, type JWTPayload, SignJWT } from 'jose';
 import { failure } from '../exceptions/index.js';
 import type { Identity } from '../service/index.js';
 import { type TokenAuthority, tokenUrlString } from '../tokens/index.js';
-import { type FailedLogin, type FailedLogins, openGroups } from '../users/index.js';
+import { type FailedLogin, openGroups } from '../users/index.js';
 import { loginOf } from './authenticator.js';
 import { type HttpPlugin, type HttpPorts, openHttpServer } from './server.js';
 import { openAuthenticator } from './settings.js';
@@ -55,7 +55,7 @@ export async function openClosed(t: TestContext, more: Record<string, string> = 
   const failed: FailedLogin[] = [];
   const authenticator = openAuthenticator(config, {
     ...{ user: 'hdfs', host: 'localhost', clock, tokens },
-    failedLogins: { record: (login) => void failed.push(login) } as FailedLogins,
+    failedLogins: { record: (login) => void failed.push(login) },
     groups: openGroups(config, clock, silentLogger),
     authorize: (_user, _realUser, _address, done) => done(undefined),
     cookieKeyOf: (interval) => Buffer.from(`key ${interval}`),

@@ -12,6 +12,7 @@ import { type Access, ROUTE_ACCESS } from './access.js';
 import type { HttpAuthenticator } from './authenticator.js';
 import { limitConnections, TlsPort } from './connection.js';
 import { withoutSecrets } from './credentials.js';
+import { HandedConnections, type HandedServer } from './handed.js';
 import { addLoginRoutes } from './login-routes.js';
 import { refuse } from './refusals.js';
 
@@ -52,7 +53,36 @@ const TEXT = 'text/plain; charset=utf-8';
 
 /** Opens the HTTP ports of a daemon. No handler runs before the caller may use its route: see `ROUTE_ACCESS`. */
 export async function openHttpServer(options: HttpServerOptions): Promise<HttpServer> {
-  const { http, https, authenticator } = options;
+  const { http, https } = options;
+  const { app, tls } = await assemble(options);
+  const close = async (): Promise<void> => void (await Promise.all([tls?.close(), app.close()]));
+  try {
+    await app.ready();
+    // The server starts its time limits at this event, also for the connections that it is given.
+    if (http === undefined) app.server.emit('listening');
+    else await app.listen(http);
+    if (tls !== undefined) await once(tls.server.listen({ host: https?.host, port: https?.port }), 'listening');
+  } catch (error) {
+    await close();
+    throw error;
+  }
+  const [httpPort = 0, httpsPort = 0] = [app.server, tls?.server].map((each) => (each?.address() as AddressInfo)?.port);
+  return { httpPort, httpsPort, port: httpPort || httpsPort, close };
+}
+
+/** The same server for a worker thread. It gets its connections from the main thread, and opens no port. */
+export async function openHandedHttpServer(options: HttpServerOptions): Promise<HandedServer> {
+  const { app, tls } = await assemble(options);
+  await app.ready();
+  const connections = new HandedConnections(app.server, tls);
+  return {
+    accept: connections.accept,
+    close: async () => void (await Promise.all([connections.close(), app.close()])),
+  };
+}
+
+async function assemble(options: HttpServerOptions): Promise<{ app: FastifyInstance; tls: TlsPort | undefined }> {
+  const { https, authenticator } = options;
   const app = await createApp(options.logger);
   app.addHook('onRoute', ({ url }) => assert(ROUTE_ACCESS.has(url), `nobody has decided who may call ${url}`));
   app.addHook('onRequest', (request, reply, done) => {
@@ -69,19 +99,7 @@ export async function openHttpServer(options: HttpServerOptions): Promise<HttpSe
     new TlsPort('http/1.1', (socket) => app.server.emit('connection', socket), https.certificate, https.cluster);
   limitConnections(app.server);
   guardServer(app.server, options.sites ?? {}, tls?.server);
-  const close = async (): Promise<void> => void (await Promise.all([tls?.close(), app.close()]));
-  try {
-    await app.ready();
-    // The server starts its time limits at this event, also for the connections that it is given.
-    if (http === undefined) app.server.emit('listening');
-    else await app.listen(http);
-    if (tls !== undefined) await once(tls.server.listen({ host: https?.host, port: https?.port }), 'listening');
-  } catch (error) {
-    await close();
-    throw error;
-  }
-  const [httpPort = 0, httpsPort = 0] = [app.server, tls?.server].map((each) => (each?.address() as AddressInfo)?.port);
-  return { httpPort, httpsPort, port: httpPort || httpsPort, close };
+  return { app, tls };
 }
 
 async function createApp(logger: Logger): Promise<FastifyInstance> {

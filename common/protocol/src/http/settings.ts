@@ -22,7 +22,7 @@ import {
   isSuperuser,
   superuserRule,
 } from '../users/index.js';
-import { HttpAuthenticator, type LoginWays } from './authenticator.js';
+import { HttpAuthenticator, type LoginWays, type Negotiate } from './authenticator.js';
 import { SignedCookies } from './cookies.js';
 import { OidcProvider, type OidcSettings } from './oidc.js';
 import type { HttpPorts } from './server.js';
@@ -35,8 +35,10 @@ export interface AuthenticatorDeps {
   /** The name of this host, for `_HOST` in a principal. */
   readonly host: string;
   readonly clock: Clock;
-  readonly failedLogins: FailedLogins;
-  readonly groups: GroupMapping;
+  readonly failedLogins: Pick<FailedLogins, 'record'>;
+  readonly groups: Pick<GroupMapping, 'resolve'>;
+  /** Replaces the SPNEGO of the settings. Worker threads use that of the main thread, which knows all replays. */
+  readonly negotiate?: Negotiate | undefined;
   /** All daemons but namenodes have this. */
   readonly revocations?: Revocations | undefined;
   /** Only namenodes have the rest. */
@@ -79,7 +81,7 @@ function waysOf(config: Config, deps: AuthenticatorDeps, oidc: OidcProvider | un
     tokens,
     revocations,
     cookies: keyOf && new SignedCookies({ clock, validityMs, domain, keyOf }),
-    negotiate: config.get(securityOptions.authentication) === 'kerberos' ? spnegoOf(config, deps.host) : undefined,
+    negotiate: 'negotiate' in deps ? deps.negotiate : spnegoOf(config, deps.host),
     oidc,
     onRefused: (authMethod, clientAddress, cause) =>
       failedLogins.record({ protocol: 'http', authMethod, clientAddress, cause }),

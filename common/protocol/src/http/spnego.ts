@@ -1,7 +1,7 @@
 import { type Config, kerberosOptions, httpSecurityOptions as options } from '@rfs/base/config';
 import { isFailure, StartRefused } from '@rfs/base/failure';
 import { failure } from '../exceptions/index.js';
-import { acceptorFromKeytab, authToLocalFrom, withHost } from '../kerberos/index.js';
+import { acceptorFromKeytab, authToLocalFrom, usesKerberos, withHost } from '../kerberos/index.js';
 import { type Negotiate, unauthenticated } from './authenticator.js';
 
 /** Tickets are checked one after the other. More than so many must try again later. */
@@ -20,9 +20,9 @@ export function spnegoKeytab(config: Config, host: string): { principal: string;
   return { principal: withHost(principal, host), path };
 }
 
-/** SPNEGO with the principal of {@link spnegoKeytab}, if there is one. Throws StartRefused. */
+/** With Kerberos: SPNEGO with the principal of {@link spnegoKeytab}, if there is one. Throws StartRefused. */
 export function spnegoOf(config: Config, host: string): Negotiate | undefined {
-  const keytab = spnegoKeytab(config, host);
+  const keytab = usesKerberos(config) ? spnegoKeytab(config, host) : undefined;
   if (keytab === undefined) return undefined;
   const acceptor = acceptorFromKeytab(keytab.principal, keytab.path);
   const userOf = authToLocalFrom(config);

@@ -15,7 +15,7 @@ const SMALL_PIECE_BYTES = 64 * 1024;
 const LARGE_PIECE_BYTES = 256 * 1024;
 /**
  * This many readers may hold large pieces. Each further reader holds one small piece, so that a thousand slow readers
- * use little memory.
+ * use little memory. Workers divide this number, and the next.
  */
 const MAX_LARGE_READERS = 32;
 /** How many pieces of memory are kept for later reads. */
@@ -28,6 +28,15 @@ class PieceMemory {
   readers = 0;
   private readonly small: Buffer[] = [];
   private readonly large: Buffer[] = [];
+  private readonly workers: number;
+
+  constructor(workers: number) {
+    this.workers = workers;
+  }
+
+  get isCrowded(): boolean {
+    return this.readers > Math.ceil(MAX_LARGE_READERS / this.workers);
+  }
 
   /** Returns memory for at least `bytes` bytes. */
   take(bytes: number): Buffer {
@@ -40,7 +49,7 @@ class PieceMemory {
     // A chunk that is longer than a large piece has memory of its own, which is not kept.
     if (memory.length > LARGE_PIECE_BYTES) return;
     const free = memory.length === SMALL_PIECE_BYTES ? this.small : this.large;
-    if (free.length < KEPT_PIECES) free.push(memory);
+    if (free.length < Math.max(2, KEPT_PIECES / this.workers)) free.push(memory);
   }
 }
 
@@ -48,13 +57,15 @@ class PieceMemory {
 export class LocalReads {
   private readonly service: () => TransferService | null;
   private readonly dialSelf: (events: DataEvents) => DataLink;
-  private readonly memory = new PieceMemory();
+  private readonly memory: PieceMemory;
 
   /**
    * @param service returns null until a namenode is known
    * @param dialSelf connects to the datanode's own data port
+   * @param workers the number of the datanode's workers
    */
-  constructor(service: () => TransferService | null, dialSelf: (events: DataEvents) => DataLink) {
+  constructor(service: () => TransferService | null, dialSelf: (events: DataEvents) => DataLink, workers = 1) {
+    this.memory = new PieceMemory(workers);
     this.service = service;
     this.dialSelf = dialSelf;
   }
@@ -140,11 +151,10 @@ async function* verified(
   client: string,
 ): AsyncGenerator<VerifiedPiece, void> {
   const checksums = Buffer.allocUnsafe(checksumsToRead(replica, replica.format, LARGE_PIECE_BYTES));
-  const isCrowded = (): boolean => memory.readers > MAX_LARGE_READERS;
   let position = range.startBytes;
   const start = (): Promise<VerifiedPiece> | undefined => {
     if (position >= range.endBytes) return undefined;
-    const most = position === range.startBytes || isCrowded() ? SMALL_PIECE_BYTES : LARGE_PIECE_BYTES;
+    const most = position === range.startBytes || memory.isCrowded ? SMALL_PIECE_BYTES : LARGE_PIECE_BYTES;
     const length = Math.min(wholeChunks(most, replica.format), range.endBytes - position);
     const piece = readPiece(replica, position, length, memory.take(length), checksums, client);
     // This promise is awaited later. Until then, a failure must not count as an unhandled rejection.
@@ -158,7 +168,7 @@ async function* verified(
   try {
     while (next !== undefined) {
       taken = await next;
-      next = isCrowded() ? undefined : start();
+      next = memory.isCrowded ? undefined : start();
       yield taken;
       memory.give(taken.memory);
       taken = undefined;

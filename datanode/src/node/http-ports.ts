@@ -1,0 +1,114 @@
+import { isLoopback, isWildcard } from '@rfs/base/address';
+import {
+  type Address,
+  type Config,
+  confPage,
+  httpSchemeOf,
+  httpsOptions,
+  isSecure,
+  datanodeOptions as options,
+  settingsOf,
+} from '@rfs/base/config';
+import { answerJmx } from '@rfs/base/jmx';
+import { openProcessMetrics } from '@rfs/base/metrics';
+import { spnegoOf } from '@rfs/protocol/http';
+import { datanodeBeans } from '../endpoints/index.js';
+import { type DatanodeAddress, SOFTWARE_VERSION } from '../reports/index.js';
+import { type DatanodeBase, hostNameOf } from './base.js';
+import type { DataLayer } from './data-layer.js';
+import type { Disks } from './disks.js';
+import { resolveHost } from './unlisted.js';
+import type { DatanodeWorkers, HttpSide } from './worker-data.js';
+
+/**
+ * What the workers' HTTP servers need from the main thread: the contents of pages, and the parts of logins that must be
+ * the same for all. Throws StartRefused.
+ * @param address is asked only after all ports are open
+ */
+export async function openHttpSide(
+  { config, env, lifecycle, metrics, latencies, failedLogins, groups }: DatanodeBase,
+  { directories: { datanodeUuid }, failedDirectories }: Disks,
+  data: DataLayer,
+  address: () => DatanodeAddress,
+): Promise<HttpSide> {
+  const { clock, flight } = env;
+  const { namenodes, counters } = data;
+  const process = await openProcessMetrics(metrics, lifecycle, clock, () => config.get(options.dataDirs));
+  const [hostName, startedMs] = [hostNameOf(config), clock.nowMs()];
+  const negotiate = spnegoOf(config, hostName);
+  const hosts = await Promise.all([...addressesOf(config).values()].map(({ host }) => resolveHost(host)));
+  let beans: ReturnType<typeof datanodeBeans> | undefined;
+  const makeBeans = ({ ipcPort, transferPort, infoPort, infoSecurePort }: DatanodeAddress) =>
+    datanodeBeans({
+      ...{ namenodes, failedDirectories, counters, latencies, process, hostName, startedMs },
+      uuid: datanodeUuid,
+      cache: data.cache,
+      scans: () => data.pool?.scanners.counters,
+      reconstructions: () => data.pool?.reconstructions.counters,
+      monotonicMs: () => clock.monotonicMs(),
+      version: SOFTWARE_VERSION,
+      isSecure: isSecure(config),
+      rpcPort: ipcPort,
+      httpPort: infoPort || infoSecurePort,
+      dataPort: transferPort,
+      nowMs: () => clock.nowMs(),
+    });
+  return {
+    data: {
+      datanodeUuid,
+      user: env.user,
+      flight: flight && { ...flight, host: advertisedHost(config, flight.host) },
+      isOnLoopback: hosts.every((host) => host === undefined || isLoopback(host)),
+      hasSpnego: negotiate !== undefined,
+    },
+    calls: {
+      metrics: async () => ({ type: metrics.contentType, text: await metrics.text() }),
+      jmx(query) {
+        beans ??= makeBeans(address());
+        return answerJmx(beans, undefined, query);
+      },
+      conf: (accept, name) => confPage(settingsOf(config, options), accept, name),
+      isReady: () => namenodes.namenodes.some((actor) => actor.isRegistered),
+      namenodes: () => namenodes.namenodes.map(({ name, nameservice }) => ({ name, nameservice })),
+      negotiate: (token) => (negotiate as NonNullable<typeof negotiate>)(token),
+      groupsOf: (user) => new Promise((done) => groups.resolve(user, done)),
+      loginFailed: (login) => failedLogins.record(login),
+    },
+  };
+}
+
+/** Opens the HTTP ports, whose connections go to the workers. `host` and `port` of the result are those that clients use. */
+export async function openHttpPorts(
+  { config, lifecycle }: DatanodeBase,
+  threads: DatanodeWorkers,
+): Promise<Address & { readonly httpPort: number; readonly httpsPort: number }> {
+  lifecycle.add('http requests', async () => {
+    await Promise.allSettled(threads.workers.map(({ channel }) => channel.call('closeHttp')));
+  });
+  const addresses = addressesOf(config);
+  const ports = { http: 0, https: 0 };
+  for (const [scheme, address] of addresses) {
+    const listener = await lifecycle.open(
+      `${scheme} port`,
+      () => threads.listen(address, scheme),
+      (opened) => opened.close(),
+    );
+    ports[scheme] = listener.port;
+  }
+  const { host } = addresses.get(httpSchemeOf(config)) as Address;
+  return { host, port: ports.http || ports.https, httpPort: ports.http, httpsPort: ports.https };
+}
+
+/** The ports that dfs.http.policy asks for. */
+function addressesOf(config: Config): ReadonlyMap<'http' | 'https', Address> {
+  const policy = config.get(httpsOptions.httpPolicy);
+  const addresses = new Map<'http' | 'https', Address>();
+  if (policy !== 'HTTPS_ONLY') addresses.set('http', config.get(options.httpAddress));
+  if (policy !== 'HTTP_ONLY') addresses.set('https', config.get(options.httpsAddress));
+  return addresses;
+}
+
+/** The name under which clients reach a port that listens on `host`. */
+function advertisedHost(config: Config, host: string): string {
+  return isWildcard(host) ? (config.get(options.hostname) ?? host) : host;
+}
