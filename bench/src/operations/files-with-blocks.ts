@@ -14,8 +14,9 @@ const REPLICAS = 3;
 const DATA_UNITS = 6;
 const UNITS = 9;
 
+type Datanode = Pick<FakeDatanode, 'received'> & { readonly uuid: string };
 /** The datanodes with their UUIDs. */
-type Datanodes = ReadonlyMap<string, FakeDatanode>;
+type Datanodes = ReadonlyMap<string, Datanode>;
 
 /**
  * Makes `count` files of `blocks` blocks each. The datanodes that the namenode chooses report the replicas, three for
@@ -23,7 +24,7 @@ type Datanodes = ReadonlyMap<string, FakeDatanode>;
  */
 export async function makeFilesWithBlocks(
   load: Load,
-  datanodes: readonly FakeDatanode[],
+  datanodes: readonly Datanode[],
   count: number,
   path: (index: number) => string,
   blocks = 1,
@@ -74,10 +75,10 @@ async function addBlocks(
       return locs.length === (blockIndices ? UNITS : expected) ? null : `${locs.length} targets`;
     },
   });
-  await Promise.all([...received].map(([uuid, replicas]) => report(datanodes.get(uuid) as FakeDatanode, replicas)));
+  await Promise.all([...received].map(([uuid, replicas]) => report(datanodes.get(uuid) as Datanode, replicas)));
 }
 
-async function report(datanode: FakeDatanode, replicas: readonly BlockProto[]): Promise<void> {
+async function report(datanode: Datanode, replicas: readonly BlockProto[]): Promise<void> {
   for (let from = 0; from < replicas.length; from += REPORT_BATCH) {
     await datanode.received(replicas.slice(from, from + REPORT_BATCH));
   }

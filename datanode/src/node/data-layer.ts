@@ -32,6 +32,7 @@ import {
   publishMetrics,
   publishPullMetrics,
   publishReconstructionMetrics,
+  publishReportMetrics,
   publishVolumeMetrics,
 } from './metrics.js';
 import { recoverWith } from './recoveries.js';
@@ -226,6 +227,7 @@ export class DataLayer {
     const { metrics } = this.base;
     const store = () => this.namenodes.store;
     publishVolumeMetrics(metrics, store, () => this.disks.directories.failed.length);
+    publishReportMetrics(metrics, this.namenodes.owners);
     publishDiskBalancerMetrics(metrics, () => this.pool?.diskBalancer);
     publishMetrics(metrics, store, this.counters, () => this.pool?.deletions);
     publishShortCircuitMetrics(metrics, this.counters, this.slots);

@@ -1,7 +1,7 @@
 import type { Metrics } from '@rfs/base/metrics';
 import type { FailedLogins } from '@rfs/protocol/users';
 import type { DiskBalancer } from '../disk-balancer/index.js';
-import type { AsyncDeleter } from '../reports/index.js';
+import type { AsyncDeleter, ReplicaOwners } from '../reports/index.js';
 import type { ReplicaStore } from '../store/index.js';
 import type { RefusalListener, TransferCounters } from '../transfer/index.js';
 import type { PullQueue, ReconstructionQueue } from '../workers/index.js';
@@ -57,6 +57,15 @@ export function publishVolumeMetrics(
     'rfs_datanode_volumes_failed',
     'Volumes that have failed.',
     () => lostAtStart() + (store()?.volumes.filter(({ isRemoved }) => !isRemoved).length ?? 0) - volumes().length,
+  );
+}
+
+/** Publishes how well the reports are divided among the nameservices of a federation. */
+export function publishReportMetrics(metrics: Metrics, owners: ReplicaOwners): void {
+  metrics.measureTotal(
+    'rfs_datanode_broadcast_replicas_total',
+    'Changes of replicas that were reported to all nameservices of a federation, because their owner was not known.',
+    () => owners.broadcastCount,
   );
 }
 

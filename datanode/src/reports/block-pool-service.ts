@@ -30,6 +30,8 @@ import { blockToProto } from '../transfer/index.js';
 import { ActiveNamenodeTracker } from './active-namenode.js';
 import type { ReplicaTest } from './full-report.js';
 import { type DatanodeAddress, datanodeId, registrationOf } from './identity.js';
+import { ReplicaOwners } from './replica-owners.js';
+import type { ReplicaFinder } from './report-scope.js';
 
 /** The free space of volumes is requested at most once in this time. */
 const SPACE_FRESH_MS = 1000;
@@ -104,10 +106,11 @@ export interface Actor {
 }
 
 /**
- * The namespace that a datanode serves, with all its namenodes (BPOfferService). All of them get reports about every
- * replica. Only the active one of each nameservice is obeyed.
+ * The namespace that a datanode serves, with all its namenodes (BPOfferService). A replica is reported to all namenodes
+ * of its owner. Only the active one of each nameservice is obeyed.
  */
 export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'fileSkipped'> {
+  readonly owners = new ReplicaOwners((id) => (this.opened?.view(id) ?? null) !== null);
   private readonly options: BlockPoolServiceOptions;
   private actors: readonly Actor[] = [];
   private namespace: NamespaceIdentity | null = null;
@@ -299,14 +302,15 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
 
   receiving(replica: { blockId: number; generationStamp: number; receivedBytes: number; volume: Volume }): void {
     const { blockId, generationStamp, receivedBytes, volume } = replica;
-    this.broadcast(volume, {
+    this.owners.writing(blockId as BlockId, generationStamp);
+    this.report(volume, {
       block: { blockId, genStamp: generationStamp, numBytes: receivedBytes },
       status: BlockStatus.RECEIVING,
     });
   }
 
   received(block: Block, volume: Volume, digest: Uint8Array | null, deleteHint: string): void {
-    this.broadcast(volume, receivedInfo(block, digest, deleteHint));
+    this.report(volume, receivedInfo(block, digest, deleteHint));
   }
 
   digestComputed(block: Block, volume: Volume, digest: Uint8Array): void {
@@ -339,15 +343,20 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   }
 
   deleted(blockId: number, generationStamp: number, volume: Volume): void {
-    this.broadcast(volume, { block: { blockId, genStamp: generationStamp, numBytes: 0 }, status: BlockStatus.DELETED });
+    this.report(volume, { block: { blockId, genStamp: generationStamp, numBytes: 0 }, status: BlockStatus.DELETED });
   }
 
-  /** Reports a replica again. As in full reports, a recovery that is under way does not change its state. */
-  mistaken({ blockId, generationStamp, lengthBytes, volume }: ReplicaView): void {
-    const state = settledState(this.opened?.openReplica(blockId));
-    const status = state === 'FINALIZED' ? BlockStatus.RECEIVED : BlockStatus.RECEIVING;
-    this.broadcast(volume, { block: { blockId, genStamp: generationStamp, numBytes: lengthBytes }, status });
+  /** Reports a replica again. */
+  mistaken(view: ReplicaView): void {
+    this.report(view.volume, this.stateOf(view));
   }
+
+  /** @inheritdoc ReplicaFinder */
+  readonly find: ReplicaFinder = (id) => {
+    const view = this.opened?.view(id) ?? null;
+    if (view === null || this.options.isPendingDeletion(id, view.generationStamp)) return undefined;
+    return { volume: view.volume, info: this.stateOf(view) };
+  };
 
   /** Reports a damaged replica to every namenode. The active one handles it. */
   reportBad(block: Block, volume: Volume): void {
@@ -382,8 +391,16 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
     for (const actor of this.actors) actor.queueBadBlock(bad);
   }
 
-  private broadcast(volume: Volume, info: ReceivedDeletedBlockInfoProto): void {
+  /** As in full reports, a recovery that is under way does not change the state. */
+  private stateOf({ blockId, generationStamp, lengthBytes }: ReplicaView): ReceivedDeletedBlockInfoProto {
+    const state = settledState(this.opened?.openReplica(blockId));
+    const status = state === 'FINALIZED' ? BlockStatus.RECEIVED : BlockStatus.RECEIVING;
+    return { block: { blockId, genStamp: generationStamp, numBytes: lengthBytes }, status };
+  }
+
+  private report(volume: Volume, info: ReceivedDeletedBlockInfoProto): void {
     for (const actor of this.actors) actor.queueReplica(volume, info);
+    this.owners.reported(info.block.blockId as BlockId, info.status === BlockStatus.DELETED);
   }
 }
 

@@ -9,12 +9,13 @@ const PART_RECORDS = 4000;
 const PRINT_BYTES = 8;
 
 /**
- * Sends the digests of all replicas to one namenode, some with each heartbeat, so that no heartbeat and no full report
+ * Sends the digests of its replicas to one namenode, some with each heartbeat, so that no heartbeat and no full report
  * takes longer. Starts again after each full report, because a namenode ignores digests of replicas that it does not
  * know yet.
  */
 export class DigestReporter {
   private readonly store: () => ReplicaStore | null;
+  private readonly isWanted: (blockId: BlockId) => boolean;
   private volume = 0;
   private subdir = 0;
   private active = false;
@@ -23,8 +24,10 @@ export class DigestReporter {
   private part: RfsReplicaDigestsProto[] = [];
   private reading: Promise<void> | null = null;
 
-  constructor(store: () => ReplicaStore | null) {
+  /** @param isWanted returns true for the replicas that the namenode gets */
+  constructor(store: () => ReplicaStore | null, isWanted: (blockId: BlockId) => boolean) {
     this.store = store;
+    this.isWanted = isWanted;
   }
 
   begin(): void {
@@ -82,7 +85,11 @@ export class DigestReporter {
       const subdir = this.subdir++;
       part.volume = volume;
       try {
-        part.add(store, await volume.catalog.load(subdir));
+        const records = await volume.catalog.load(subdir);
+        part.add(
+          store,
+          records.filter(({ blockId }) => this.isWanted(blockId)),
+        );
       } catch (error) {
         store.diskError(volume, error as Error);
         this.volume++;

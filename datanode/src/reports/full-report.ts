@@ -8,6 +8,8 @@ import {
 import type { FoundReplica, OpenReplica, ReplicaState, ReplicaStore } from '../store/index.js';
 import { storageTypeToProto } from '../transfer/index.js';
 import type { ReportedVolume } from './incremental.js';
+import type { ReplicaOwners } from './replica-owners.js';
+import { MAX_RECHECKS } from './report-scope.js';
 
 const STATES: Readonly<Record<ReplicaState, ReplicaStateProto>> = {
   FINALIZED: ReplicaStateProto.FINALIZED,
@@ -65,18 +67,21 @@ export type ReplicaTest = (blockId: BlockId, generationStamp: GenerationStamp) =
  * A change during that time may be missing from the report, so incremental reports for these changes must be sent after
  * it.
  * @param isPendingDeletion returns true for finalized replicas to leave out
+ * @param isWanted returns true for the replicas that the namenode gets
  * @param pause ends the current slice
  */
 export async function fullReport(
   store: ReplicaStore,
   isPendingDeletion: ReplicaTest,
+  isWanted: ReplicaTest,
   pause: () => Promise<void>,
 ): Promise<StorageBlockReportProto[]> {
   const reports = new Map<number, VolumeReport>();
   for (const volume of store.volumes) if (volume.failure === null) reports.set(volume.index, new VolumeReport(volume));
-  for (const replica of store.openReplicas()) addOpen(reports, replica);
+  for (const replica of store.openReplicas())
+    if (isWanted(replica.blockId, replica.generationStamp)) addOpen(reports, replica);
   const visit = ({ volume, blockId, lengthBytes, generationStamp }: FoundReplica): void => {
-    if (isPendingDeletion(blockId, generationStamp)) return;
+    if (!isWanted(blockId, generationStamp) || isPendingDeletion(blockId, generationStamp)) return;
     reports.get(volume)?.add(blockId, lengthBytes, generationStamp, ReplicaStateProto.FINALIZED);
   };
   for (let part = 0; part < store.finalizedParts; part++) {
@@ -84,6 +89,24 @@ export async function fullReport(
     await pause();
   }
   return [...reports.values()].map((report) => report.proto());
+}
+
+/** Reports the replicas without a known owner to all nameservices again. They are found in slices. */
+export async function repeatUnowned(
+  store: ReplicaStore,
+  owners: ReplicaOwners,
+  pause: () => Promise<void>,
+): Promise<void> {
+  let count = 0;
+  const visit = ({ blockId }: { readonly blockId: BlockId }): void => {
+    if (owners.of(blockId) === undefined && count++ <= MAX_RECHECKS) owners.recheck(blockId, () => true);
+  };
+  for (const replica of store.openReplicas()) visit(replica);
+  for (let part = 0; part < store.finalizedParts && count <= MAX_RECHECKS; part++) {
+    store.walkFinalized(part, visit);
+    await pause();
+  }
+  if (count > MAX_RECHECKS) for (const recipient of owners.recipients) recipient.overflow();
 }
 
 /** A replica under recovery is reported with its state before the recovery. */

@@ -41,6 +41,12 @@ export class IncrementalReports {
     blocks.set(blockId, info);
   }
 
+  /** Adds the present state of a replica. An event that says the same stays, because it may have a digest or a hint. */
+  restate(volume: ReportedVolume, info: ReceivedDeletedBlockInfoProto): void {
+    const event = this.pending.get(volume)?.get(info.block.blockId as BlockId);
+    if (event?.status !== info.status || event.block.genStamp !== info.block.genStamp) this.add(volume, info);
+  }
+
   /** Returns everything as a report. Later events belong to the next report. */
   take(): Map<ReportedVolume, ReceivedDeletedBlockInfoProto[]> {
     const taken = new Map<ReportedVolume, ReceivedDeletedBlockInfoProto[]>();

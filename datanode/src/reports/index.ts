@@ -1,4 +1,5 @@
 export { ActiveNamenodeTracker } from './active-namenode.js';
+export type { ActorTimes, ReportLatencies } from './actor-options.js';
 export type { Commander, NamenodeContact } from './block-pool-service.js';
 export { BlockPoolService } from './block-pool-service.js';
 export { ClusterDatanodes } from './cluster-datanodes.js';
@@ -8,4 +9,6 @@ export { stateToProto, VolumeReport } from './full-report.js';
 export { type DatanodeLoad, type FailedDirectory, failureSummary } from './heartbeat.js';
 export { type DatanodeAddress, SOFTWARE_VERSION } from './identity.js';
 export { IncrementalReports, incrementalProto, type ReportedVolume } from './incremental.js';
-export { type ActorTimes, NamenodeActor, type ReportLatencies } from './namenode-actor.js';
+export { NamenodeActor } from './namenode-actor.js';
+export { ReplicaOwners } from './replica-owners.js';
+export { type Recheck, ReportScope } from './report-scope.js';

@@ -1,24 +1,25 @@
-import { type Clock, type Random, untilNextMs } from '@rfs/base/env';
+import { untilNextMs } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
-import type { Logger } from '@rfs/base/log';
-import type { HistogramSeries } from '@rfs/base/metrics';
+import type { BlockId } from '@rfs/base/ids';
 import type {
   DatanodeCommandProto,
   DatanodeRegistrationProto,
   HeartbeatResponseProto,
   LocatedBlockProto,
   ReceivedDeletedBlockInfoProto,
-  StorageBlockReportProto,
+  RfsOwnershipProto,
 } from '@rfs/protocol/messages';
+import { NNHAStatusHeartbeatProto_State as HaState } from '@rfs/protocol/messages';
 import type { RpcCaller } from '@rfs/protocol/rpc';
-import type { ReplicaCache } from '../cache/index.js';
 import type { Volume } from '../store/index.js';
+import type { ActorOptions, ReportLatencies } from './actor-options.js';
 import type { Actor, BlockPoolService, NamenodeContact } from './block-pool-service.js';
 import { DigestReporter } from './digest-reporter.js';
-import { fullReport } from './full-report.js';
-import { type DatanodeLoad, type FailedDirectory, heartbeatRequest } from './heartbeat.js';
+import { fullReport, repeatUnowned } from './full-report.js';
+import { heartbeatRequest } from './heartbeat.js';
 import { IncrementalReports, incrementalProto } from './incremental.js';
 import { callNamenode, NamenodeUnreachable } from './namenode-call.js';
+import { type Recheck, ReportScope } from './report-scope.js';
 import { WakeableSleep } from './wakeable-sleep.js';
 
 /**
@@ -33,41 +34,6 @@ const LONG_PAUSE_MS = 1000;
 const MAX_PENDING_CHANGES = 32_768;
 /** The most damaged replicas that wait for one namenode. Readers and the block scanner find the others again. */
 const MAX_PENDING_BAD_BLOCKS = 4096;
-
-export interface ActorTimes {
-  readonly heartbeatMs: number;
-  readonly fullReportMs: number;
-  /** The first full report is delayed by a random time up to this. */
-  readonly fullReportDelayMs: number;
-  /** Incremental reports are collected for this long. */
-  readonly incrementalMs: number;
-  /** With more replicas than this, the report of each volume is a separate message. */
-  readonly splitThreshold: number;
-}
-
-/** In seconds, how long it takes to collect a report, to send it and to get the answer. */
-export interface ReportLatencies {
-  readonly heartbeat: HistogramSeries;
-  readonly incremental: HistogramSeries;
-  readonly full: HistogramSeries;
-}
-
-export interface ActorOptions {
-  /** host:port, for messages. */
-  readonly name: string;
-  readonly caller: RpcCaller;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
-  readonly times: ActorTimes;
-  readonly latencies: ReportLatencies;
-  readonly load: () => DatanodeLoad;
-  readonly cache: Pick<ReplicaCache, 'capacityBytes' | 'usedBytes' | 'version' | 'blocks'>;
-  readonly failedDirectories: () => readonly FailedDirectory[];
-  readonly defer: (action: () => void) => void;
-  /** Gets host:port of every namenode of every nameservice, with each heartbeat. Apache's namenodes do not tell this. */
-  readonly onNamenodeList: (addresses: readonly string[]) => void;
-}
 
 /**
  * Serves one namenode (BPServiceActor): handshake, registration, heartbeats and reports. It retries forever, at first
@@ -85,6 +51,9 @@ export class NamenodeActor implements Actor {
   private readonly service: BlockPoolService;
   private readonly alarm: WakeableSleep;
   private readonly reports = new IncrementalReports();
+  private readonly scope: ReportScope;
+  /** The recheck that the next incremental report answers. */
+  private recheck: Recheck | undefined;
   private readonly badBlocks: LocatedBlockProto[] = [];
   private readonly digests: DigestReporter;
   /** True while another actor reports to the same namenode, at another of its addresses. */
@@ -114,7 +83,11 @@ export class NamenodeActor implements Actor {
     this.options = options;
     this.name = options.name;
     this.alarm = new WakeableSleep(options.clock);
-    this.digests = new DigestReporter(() => service.store);
+    this.scope = new ReportScope(service.owners, this);
+    this.digests = new DigestReporter(
+      () => service.store,
+      (blockId) => this.scope.has(blockId),
+    );
   }
 
   get caller(): RpcCaller {
@@ -158,14 +131,20 @@ export class NamenodeActor implements Actor {
 
   async stop(): Promise<void> {
     this.closed = true;
+    this.service.owners.recipients.delete(this.scope);
     this.alarm.wakeUp();
     await this.running;
     await this.digests.stop();
   }
 
-  /** A replica has changed. The namenode is told as soon as possible. */
+  /** There is something to report. During an outage, the next attempt is early enough. */
+  wake(): void {
+    if (this.outageMs === null) this.alarm.wakeUp();
+  }
+
+  /** A replica has changed. Unless another nameservice owns it, the namenode is told as soon as possible. */
   queueReplica(volume: Volume, info: ReceivedDeletedBlockInfoProto): void {
-    if (this.spare) return;
+    if (this.spare || !this.scope.has(info.block.blockId as BlockId)) return;
     this.reports.add(volume, info);
     const { size } = this.reports;
     if (size >= MAX_PENDING_CHANGES / 2) this.incrementalDueMs = 0;
@@ -174,7 +153,7 @@ export class NamenodeActor implements Actor {
       // After a registration, the namenode does not rely on what it knows of this datanode until the full report.
       this.registered = false;
     }
-    if (this.outageMs === null) this.alarm.wakeUp();
+    this.wake();
   }
 
   /** The digest of a replica that the namenode already knows was computed. */
@@ -185,7 +164,7 @@ export class NamenodeActor implements Actor {
   queueBadBlock(block: LocatedBlockProto): void {
     if (this.spare || this.badBlocks.length >= MAX_PENDING_BAD_BLOCKS) return;
     this.badBlocks.push(block);
-    if (this.outageMs === null) this.alarm.wakeUp();
+    this.wake();
   }
 
   /** Sends the next heartbeat now. */
@@ -255,9 +234,33 @@ export class NamenodeActor implements Actor {
     }
     if (!this.registered || this.closed) return 0;
     if (this.badBlocks.length > 0) await this.reportBad();
-    if (!this.reports.isEmpty && nowMs >= this.incrementalDueMs) await this.incremental();
+    if (this.hasChanges && nowMs >= this.incrementalDueMs) await this.incremental();
     if (this.leaseId !== 0n && nowMs >= this.fullReportDueMs) await this.full();
-    return this.reports.isEmpty ? this.heartbeatDueMs : Math.min(this.heartbeatDueMs, this.incrementalDueMs);
+    if (this.service.owners.takeRepeat()) await repeatUnowned(this.service.store!, this.service.owners, this.pause);
+    this.planRecheck();
+    return this.hasChanges ? Math.min(this.heartbeatDueMs, this.incrementalDueMs) : this.heartbeatDueMs;
+  }
+
+  private get hasChanges(): boolean {
+    return !this.reports.isEmpty || this.recheck !== undefined;
+  }
+
+  private readonly pause = (): Promise<void> => new Promise(this.options.defer);
+
+  /** Other reports go on while a recheck waits for the other nameservices. */
+  private planRecheck(): void {
+    if (this.scope.takeOverflow()) this.triggerBlockReport();
+    const recheck = this.scope.begin();
+    if (recheck === undefined) return;
+    void Promise.allSettled(this.service.heartbeatsToOthers(this)).then(() => {
+      if (this.scope.isRunning(recheck)) this.recheck = recheck;
+      this.wake();
+    });
+  }
+
+  private async learn(ownership: RfsOwnershipProto | undefined): Promise<void> {
+    let steps = 0;
+    for (const _ of this.scope.learn(ownership)) if (++steps > 1) await this.pause();
   }
 
   private async register(): Promise<void> {
@@ -266,6 +269,8 @@ export class NamenodeActor implements Actor {
     if (nameservice !== this.nameservice) this.service.dismiss(this);
     this.nameservice = nameservice;
     this.member = info.rfsMember;
+    this.scope.reset();
+    this.recheck = undefined;
     // If both reported, the namenode would see a datanode that moves to and fro.
     this.spare = this.member !== undefined && this.service.reporterTo(this.member, this) !== this;
     if (this.spare) {
@@ -326,6 +331,13 @@ export class NamenodeActor implements Actor {
     this.options.onNamenodeList(response.rfsNamenodes);
     if (response.rfsWantsReport === true) this.reportToLeader();
     this.processCommands(response.cmds);
+    this.scope.heard(
+      response.rfsScope,
+      response.haStatus.state === HaState.ACTIVE,
+      clock.monotonicMs(),
+      times.heartbeatMs,
+    );
+    this.scope.check(response.rfsChecks);
     this.service.verify(this, response.rfsVerify);
     this.digests.sent(digests);
   }
@@ -338,16 +350,25 @@ export class NamenodeActor implements Actor {
   }
 
   private async incremental(): Promise<void> {
+    const { scope, recheck } = this;
+    const rfsRechecked = recheck && scope.answer(recheck, this.reports, this.service.find);
     const taken = this.reports.take();
     const startedMs = this.options.clock.monotonicMs();
     this.incrementalDueMs = startedMs + this.options.times.incrementalMs;
     try {
-      await callNamenode(this.caller, 'blockReceivedAndDeleted', {
+      const { rfsOwnership, rfsChecks } = await callNamenode(this.caller, 'blockReceivedAndDeleted', {
         registration: this.registration!,
         blockPoolId: this.service.poolId,
         blocks: incrementalProto(taken),
+        rfsRechecked,
       });
       this.recordTime('incremental', startedMs);
+      if (recheck !== undefined) {
+        scope.answered();
+        this.recheck = undefined;
+      }
+      await this.learn(rfsOwnership);
+      scope.check(rfsChecks);
     } catch (error) {
       this.reports.putBack(taken);
       throw error;
@@ -359,30 +380,38 @@ export class NamenodeActor implements Actor {
   }
 
   private async full(): Promise<void> {
-    const { clock, random, times, defer, log } = this.options;
+    const { clock, random, times, log } = this.options;
     const startedMs = clock.monotonicMs();
     const others = this.service.heartbeatsToOthers(this);
     if (others.length > 0 && !(await this.settleSoon(others))) return;
     // Events before the full report are sent before it. Events that happen while it is collected are sent after it.
     if (!this.reports.isEmpty) await this.incremental();
     const store = this.service.store!;
-    const reports = await fullReport(store, this.service.isPendingDeletion, () => new Promise(defer));
+    const reports = await fullReport(
+      store,
+      this.service.isPendingDeletion,
+      (id, stamp) => this.scope.hasInFullReport(id, stamp),
+      this.pause,
+    );
     const leaseId = this.leaseId;
     this.leaseId = 0n;
     const id = BigInt(random.uint32()) * 0x100000n + BigInt(random.below(0x100000)) + 1n;
     const messages = store.finalizedCount < times.splitThreshold ? [reports] : reports.map((report) => [report]);
     for (const [curRpc, message] of messages.entries()) {
       const context = { totalRpcs: messages.length, curRpc, id, leaseId };
-      const { cmd } = await callNamenode(this.caller, 'blockReport', this.reportRequest(message, context));
+      const request = { registration: this.registration!, blockPoolId: this.service.poolId, reports: message, context };
+      const { cmd, rfsOwnership } = await callNamenode(this.caller, 'blockReport', request);
       if (cmd !== undefined) this.processCommands([cmd]);
+      await this.learn(rfsOwnership);
     }
+    this.scope.reportedAll();
     this.reportAtMs = startedMs;
     this.recordTime('full', startedMs);
     this.fullReportDueMs = startedMs + times.fullReportMs;
     if (this.comparesDigests) this.digests.begin();
     log.info('sent a full block report', {
       namenode: this.name,
-      replicas: store.finalizedCount,
+      replicas: reports.reduce((sum, { numberOfBlocks = 0 }) => sum + numberOfBlocks, 0),
       tookMs: Math.round(clock.monotonicMs() - startedMs),
     });
   }
@@ -397,13 +426,6 @@ export class NamenodeActor implements Actor {
         resolve(true);
       });
     });
-  }
-
-  private reportRequest(
-    reports: StorageBlockReportProto[],
-    context: { totalRpcs: number; curRpc: number; id: bigint; leaseId: bigint },
-  ) {
-    return { registration: this.registration!, blockPoolId: this.service.poolId, reports, context };
   }
 
   private async reportBad(): Promise<void> {

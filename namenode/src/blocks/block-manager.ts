@@ -101,14 +101,14 @@ export class BlockManager {
     this.recovery = new BlockRecovery(context, this.datanodes);
     this.located = new Locations(context, this.recovery);
     const { redundancy, sweeper, work, reports, reportProcessor, safeMode, recovery, datanodes } = this;
-    const hints = new LocationHints(context, { datanodes, redundancy, reports });
+    const hints = new LocationHints(context, { datanodes, redundancy, reports, reportProcessor });
     this.updater = new BlockMapUpdater(context, redundancy, reportProcessor, datanodes, recovery, hints);
     this.events = this.updater;
     this.adminManager = new DatanodeAdminManager(context, { datanodes, redundancy, sweeper, recovery });
     const { adminManager } = this;
-    this.pool = new SharedPool(context, { datanodes, adminManager, imports: this.updater.imports, hints });
+    this.pool = new SharedPool(context, { datanodes, adminManager, imports: this.updater.imports, hints, safeMode });
     const dispatcher = new CommandDispatcher(context, redundancy, recovery);
-    const receivers = { datanodes, leases, adminManager, dispatcher, reports, reportProcessor, safeMode, hints };
+    const receivers = { datanodes, leases, adminManager, dispatcher, reports, reportProcessor, safeMode };
     this.datanodeHandler = new DatanodeHandler(context, receivers);
     const parts = { redundancy, sweeper, adminManager, work, reports, reportProcessor, safeMode, pool: this.pool };
     this.tasks = new PeriodicTasks(context, datanodes, parts);

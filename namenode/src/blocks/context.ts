@@ -8,6 +8,7 @@ import { Digests } from './digests/digests.js';
 import type { FederationFacts } from './federation/federation-facts.js';
 import { Orphans } from './federation/orphans.js';
 import { RecentReports } from './federation/recent-reports.js';
+import { ReplicaChecks } from './federation/replica-checks.js';
 import { ParityMismatches } from './groups/parity-mismatches.js';
 import { BlockMap } from './map/block-map.js';
 import { Replicas } from './map/replicas.js';
@@ -51,6 +52,7 @@ export class BlockContext {
   readonly pulls: Pulls = new Pulls(this);
   readonly future: FutureReplicas = new FutureReplicas(this);
   readonly orphans: Orphans = new Orphans(this);
+  readonly checks = new ReplicaChecks(this.map);
   readonly recent = new RecentReports();
   private readonly placements: Readonly<Record<BlockManagerConfig['placementPolicy'], PlacementPolicy>>;
   readonly policyOf: PolicyOf;

@@ -148,6 +148,8 @@ export interface FullReport {
   readonly buffers: readonly Uint8Array[];
   /** Used when `buffers` is empty: [finalized, under construction, triplets, delimiter, quadruplets]. */
   readonly longs: readonly number[];
+  /** Called for each replica when it is processed. */
+  readonly onReplica?: ((id: BlockId) => void) | undefined;
 }
 
 /** BlockReportContextProto. */

@@ -1,8 +1,9 @@
 import type { InodeId } from '@rfs/base/ids';
+import { issuerOf, ROOT_GROUP } from '@rfs/base/ids';
 import { RowMiss } from '@rfs/base/store';
 import type { FederationFacts } from '../blocks/index.js';
 import { Intent } from '../generated/mounts.js';
-import { type Federation, issuerOf, ROOT_GROUP, type StateMachine } from '../namespace/index.js';
+import type { Federation, StateMachine } from '../namespace/index.js';
 
 /** Shows the block manager the state of a group that belongs to a federation. */
 export class AppliedFederation implements FederationFacts {
@@ -10,10 +11,6 @@ export class AppliedFederation implements FederationFacts {
 
   constructor(machine: StateMachine) {
     this.machine = machine;
-  }
-
-  get nameserviceCount(): number {
-    return this.federation.numbers.length;
   }
 
   get isExporting(): boolean {

@@ -8,6 +8,7 @@ import { hasControls, printable } from '@rfs/base/text';
 import { failure } from '@rfs/protocol/exceptions';
 import type {
   BlockReceivedAndDeletedRequestProto,
+  BlockReceivedAndDeletedResponseProto,
   BlockReportRequestProto,
   BlockReportResponseProto,
   CacheReportRequestProto,
@@ -24,7 +25,14 @@ import {
   NNHAStatusHeartbeatProto_State as HaState,
 } from '@rfs/protocol/messages';
 import type { ReplySink } from '@rfs/protocol/service';
-import type { BlockManager, DatanodeRegistration, Fingerprint, FullReport, IncrementalEntry } from '../blocks/index.js';
+import type {
+  BlockManager,
+  Datanode,
+  DatanodeRegistration,
+  Fingerprint,
+  FullReport,
+  IncrementalEntry,
+} from '../blocks/index.js';
 import {
   type BlockTokens,
   type ClockOffset,
@@ -34,15 +42,9 @@ import {
   storageReport,
   volumeFailures,
 } from '../clients/index.js';
-import {
-  type Federation,
-  type IdentityRow,
-  ROOT_GROUP,
-  runningTrial,
-  type StateMachine,
-  trialOf,
-} from '../namespace/index.js';
+import { type IdentityRow, runningTrial, type StateMachine, trialOf } from '../namespace/index.js';
 import { commandMessage } from './commands.js';
+import { nameserviceOf, otherNamenodes, reportScope } from './federation-fields.js';
 import type { HostManager } from './hosts/host-manager.js';
 import { HDFS_VERSION, storageInfo } from './storage-info.js';
 import { TrialStatus } from './trial-status.js';
@@ -88,8 +90,7 @@ export class DatanodeService {
   private readonly hosts: HostManager;
   private readonly leadership: Leadership;
   private readonly identity: () => IdentityRow | undefined;
-  private readonly federation: () => Federation | undefined;
-  private readonly tree: StateMachine['tree'];
+  private readonly machine: StateMachine;
   private readonly trialStatus = new TrialStatus();
   private readonly clock: Clock;
   private readonly logger: Logger;
@@ -105,8 +106,7 @@ export class DatanodeService {
     this.hosts = hosts;
     this.leadership = leadership;
     this.identity = () => machine.identity;
-    this.federation = () => machine.federation;
-    this.tree = machine.tree;
+    this.machine = machine;
     this.clock = clock;
     this.logger = logger;
     this.wake = wakeBlocks;
@@ -128,7 +128,7 @@ export class DatanodeService {
       state: undefined,
       rfsDigests: true,
       rfsMember: this.leadership.self || undefined,
-      rfsNameservice: nameserviceOf(this.federation()),
+      rfsNameservice: nameserviceOf(this.machine.federation),
     };
   }
 
@@ -209,7 +209,7 @@ export class DatanodeService {
     const datanode = this.blocks.datanodes.atAddress(address, datanodeID.xferPort);
     const keys = datanode?.uuid === datanodeID.datanodeUuid ? this.blockTokens.updateFor(datanode) : undefined;
     if (keys !== undefined) cmds.unshift({ cmdType: CommandType.KeyUpdateCommand, keyUpdateCmd: { keys } });
-    const trial = this.leadership.leading ? trialOf(this.tree.store) : undefined;
+    const trial = this.leadership.leading ? trialOf(this.machine.tree.store) : undefined;
     return {
       cmds,
       haStatus: {
@@ -225,8 +225,10 @@ export class DatanodeService {
         numBytes: lengthBytes,
       })),
       rfsWantsReport: answer.wantsReport,
-      rfsNameservice: nameserviceOf(this.federation()),
-      rfsNamenodes: [...this.leadership.namenodes, ...otherNamenodes(this.federation())],
+      rfsNameservice: nameserviceOf(this.machine.federation),
+      rfsScope: reportScope(this.machine, datanode),
+      rfsChecks: datanode?.uuid === datanodeID.datanodeUuid ? this.blocks.pool.checksOf(datanode) : undefined,
+      rfsNamenodes: [...this.leadership.namenodes, ...otherNamenodes(this.machine.federation)],
     };
   }
 
@@ -236,16 +238,18 @@ export class DatanodeService {
       sink.reply({ cmd: { cmdType: CommandType.RegisterCommand, registerCmd: {} } });
       return;
     }
+    const ownership = this.blocks.pool.ownership();
     const reports: FullReport[] = request.reports.map((report) => ({
       storage: storageDescription(report.storage),
       entryCount: report.numberOfBlocks ?? 0,
       buffers: report.blocksBuffers,
       longs: report.blocks,
+      onReplica: ownership && ((id) => ownership.add(id, false)),
     }));
     const context = request.context;
     let waiting = reports.length;
     const done = (): void => {
-      if (--waiting === 0) sink.reply(this.finalizeCommand());
+      if (--waiting === 0) sink.reply({ ...this.finalizeCommand(), rfsOwnership: ownership?.message() });
     };
     const refused = this.blocks.datanodeHandler.fullReport(
       request.registration.datanodeID.datanodeUuid,
@@ -265,10 +269,15 @@ export class DatanodeService {
     else this.wake();
   }
 
-  incrementalReport(request: BlockReceivedAndDeletedRequestProto, address: string): Failure | undefined {
+  incrementalReport(
+    request: BlockReceivedAndDeletedRequestProto,
+    address: string,
+  ): BlockReceivedAndDeletedResponseProto | Failure {
     // The next heartbeat tells the datanode to register. An exception here would only be logged by the datanode.
-    if (!this.isRegistered(request.registration, address)) return undefined;
+    if (!this.isRegistered(request.registration, address)) return {};
     const uuid = request.registration.datanodeID.datanodeUuid;
+    const { pool, datanodes } = this.blocks;
+    const ownership = pool.ownership();
     for (const storage of request.blocks) {
       const entries: IncrementalEntry[] = [];
       for (const { block, status, deleteHint, rfsDigest, rfsVerified } of storage.blocks) {
@@ -284,6 +293,7 @@ export class DatanodeService {
           print: fingerprint(rfsDigest),
           verified: rfsVerified ?? false,
         });
+        if (status !== BlockStatus.DELETED) ownership?.add(block.blockId as BlockId, true);
       }
       const described = storageDescription(storage.storage ?? { storageUuid: storage.storageUuid });
       const refused = this.blocks.datanodeHandler.incrementalReport(uuid, described, entries, this.clock.monotonicMs());
@@ -291,7 +301,11 @@ export class DatanodeService {
       if (refused !== undefined) this.refuse(refused, request.registration, address);
     }
     this.wake();
-    return undefined;
+    if (ownership === undefined) return {};
+    const datanode = datanodes.get(uuid) as Datanode;
+    const { checksId, absent = [] } = request.rfsRechecked ?? {};
+    pool.rechecked(datanode, checksId, absent.filter(isId) as BlockId[]);
+    return { rfsOwnership: ownership.message(), rfsChecks: pool.checksOf(datanode) };
   }
 
   /** The report of a datanode that is not registered is ignored. It sends another one when it has registered. */
@@ -342,13 +356,14 @@ export class DatanodeService {
    */
   private finalizeCommand(): BlockReportResponseProto {
     const identity = this.identity();
-    if (identity === undefined || !this.leadership.leading || runningTrial(this.tree.store)) return { cmd: undefined };
+    if (identity === undefined || !this.leadership.leading || runningTrial(this.machine.tree.store))
+      return { cmd: undefined };
     return { cmd: { cmdType: CommandType.FinalizeCommand, finalizeCmd: { blockPoolId: identity.blockPoolId } } };
   }
 
   /** Another datanode would obey only one nameservice, and the others would count replicas that they cannot manage. */
   private checkFederates({ rfsFederates }: DatanodeRegistrationProto): Failure | undefined {
-    if (rfsFederates === true || this.federation() === undefined) return undefined;
+    if (rfsFederates === true || this.machine.federation === undefined) return undefined;
     return failure(
       'IOException',
       "This cluster has several nameservices with one block pool. Apache's datanodes and those of older releases cannot serve it. Run a datanode of this release on the same directories",
@@ -368,17 +383,6 @@ export class DatanodeService {
         `${identity.clusterId}, namespace ${identity.namespaceId}: it has the data directory of another filesystem.`,
     );
   }
-}
-
-/** The root group has no name for datanodes, because they have served it before it got one. */
-function nameserviceOf(federation: Federation | undefined): string | undefined {
-  return federation?.self === ROOT_GROUP ? undefined : federation?.part.name;
-}
-
-/** host:port of the namenodes of the other nameservices. */
-function otherNamenodes(federation: Federation | undefined): string[] {
-  const others = federation?.table.nameservices.filter((_, number) => number !== federation.self) ?? [];
-  return others.flatMap(({ members }) => members.map(({ rpc }) => rpc));
 }
 
 /** The part of a digest that the namenode keeps; undefined when the datanode sent none. */

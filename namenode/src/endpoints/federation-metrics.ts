@@ -1,10 +1,16 @@
 import type { Metrics } from '@rfs/base/metrics';
+import type { BlockManager } from '../blocks/index.js';
 import type { FederationLayer } from '../federation/index.js';
 import { MoveState } from '../generated/mounts.js';
 import type { StateMachine } from '../namespace/index.js';
 
 /** Adds the metrics about a federation. With one nameservice they are 0. */
-export function watchFederation(metrics: Metrics, machine: StateMachine, layer: FederationLayer): void {
+export function watchFederation(
+  metrics: Metrics,
+  machine: StateMachine,
+  { pool }: BlockManager,
+  layer: FederationLayer,
+): void {
   const { counts } = layer.service;
   const moves = (state: MoveState): number =>
     machine.federation?.table.moves.filter((move) => move.state === state).length ?? 0;
@@ -30,6 +36,11 @@ export function watchFederation(metrics: Metrics, machine: StateMachine, layer: 
       'frozen_paths',
       'Paths whose calls wait for a move or a rename',
       () => machine.federation?.part.prepared?.frozen.length ?? 0,
+    ],
+    [
+      'unconfirmed_blocks',
+      'Blocks from other nameservices whose replicas the datanodes have not confirmed yet',
+      () => pool.unconfirmedBlocks,
     ],
     ['moves_pending', 'Moves that run or wait', () => moves(MoveState.PENDING)],
     ['moves_failed', 'Moves that have failed, among the last 20', () => moves(MoveState.FAILED)],

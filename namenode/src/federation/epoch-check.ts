@@ -1,10 +1,11 @@
 import type { Clock } from '@rfs/base/env';
 import { isFailure } from '@rfs/base/failure';
+import { ROOT_GROUP } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import type { BlockManager } from '../blocks/index.js';
 import type { GroupStatusProto } from '../generated/federation.js';
 import type { Nameservice } from '../generated/mounts.js';
-import { checkNotBehind, type Federation, ROOT_GROUP, type StateMachine } from '../namespace/index.js';
+import { checkNotBehind, type Federation, type StateMachine } from '../namespace/index.js';
 import { runLoop, Sleepers, type Task } from '../runtime/index.js';
 import type { Leaders } from './links/index.js';
 

@@ -1,12 +1,13 @@
 import { formatAddress } from '@rfs/base/address';
 import { type Failure, FailureError, isFailure } from '@rfs/base/failure';
+import { ROOT_GROUP } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import type { ClientMethod, ClientService } from '@rfs/protocol/service';
 import type { BalancerBlocks, FederationAdmin } from '../admin/index.js';
 import type { ClientsConfig, Dispatcher, DispatcherDeps, Handler, TokenRegistry } from '../clients/index.js';
 import type { Refreshed } from '../generated/federation.js';
 import { MoveKind } from '../generated/mounts.js';
-import { CommandKind, checkPathLength, ROOT_GROUP } from '../namespace/index.js';
+import { CommandKind, checkPathLength } from '../namespace/index.js';
 import type { RoutingLimits } from '../routing/index.js';
 import { run, runAll, type Task } from '../runtime/index.js';
 import { type BackupDeps, Backups } from './backup/index.js';

@@ -1,5 +1,6 @@
 import type { Clock, Timer } from '@rfs/base/env';
 import { Failure, isFailure } from '@rfs/base/failure';
+import { ROOT_GROUP } from '@rfs/base/ids';
 import type { Span } from '@rfs/base/tracing';
 import { failure, hasSubcode } from '@rfs/protocol/exceptions';
 import type { ReplySink } from '@rfs/protocol/service';
@@ -34,7 +35,6 @@ import {
   type Directory,
   Exporter,
   Federation,
-  ROOT_GROUP,
   removedNameservice,
   type SubtreeCheck,
 } from '../namespace/index.js';

@@ -1,7 +1,8 @@
 import { isFailure } from '@rfs/base/failure';
+import { ROOT_GROUP } from '@rfs/base/ids';
 import type { TokenRegistry } from '../clients/index.js';
 import type { Nameservice } from '../generated/mounts.js';
-import { ROOT_GROUP, type StateMachine } from '../namespace/index.js';
+import type { StateMachine } from '../namespace/index.js';
 import { run } from '../runtime/index.js';
 import { type Leaders, unreachableNameservice } from './links/index.js';
 

@@ -1,3 +1,4 @@
+import { ROOT_GROUP } from '@rfs/base/ids';
 import {
   type RfsFederationStatusResponseProto,
   type RfsMountPointProto,
@@ -5,7 +6,7 @@ import {
   RfsMoveStateProto,
 } from '@rfs/protocol/messages';
 import { type Move, MoveState, type Nameservice } from '../generated/mounts.js';
-import { type Federation, ROOT_GROUP, type SharedDirectory } from '../namespace/index.js';
+import type { Federation, SharedDirectory } from '../namespace/index.js';
 import { type Coordinator, percentOf } from './coordinator/index.js';
 import type { Participant } from './participant.js';
 

@@ -1,6 +1,7 @@
 import type { Clock } from '@rfs/base/env';
+import { ROOT_GROUP } from '@rfs/base/ids';
 import type { RfsFederationStatusResponseProto, RfsNameserviceLoadProto, RfsOwnerProto } from '@rfs/protocol/messages';
-import { ROOT_GROUP, type StateMachine, splitPath } from '../namespace/index.js';
+import { type StateMachine, splitPath } from '../namespace/index.js';
 import { REPORT_LIFETIME_MS } from './controller/index.js';
 import type { LoadReporter } from './load/index.js';
 import { mountPointOf, statusOfTable } from './status.js';

@@ -89,7 +89,6 @@ export {
   type SharedDirectory,
 } from './mounts/federation.js';
 export { overlap, ownerIn, wholeRange, withRange } from './mounts/hash-ranges.js';
-export { issuerOf, MAX_NAMESERVICES, nextOwnId, ROOT_GROUP } from './mounts/ids.js';
 export { type Scope, scopeOf } from './mounts/scope.js';
 export { checkMaySetQuota } from './ops/attributes/set-quota.js';
 export { MAX_REENCRYPTED_FILES } from './ops/encryption/reencryption.js';

@@ -2,6 +2,7 @@ import { dirname, join, resolve } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { isFailure } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
+import { ROOT_GROUP } from '@rfs/base/ids';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { ClientIdentity, type ClusterSecret } from '@rfs/protocol/rpc';
 import {
@@ -21,7 +22,6 @@ import { type AuditLog, type BlockTokenSettings, Callers } from '../clients/inde
 import { ClusterTopology, HostManager, readHostFiles } from '../datanodes/index.js';
 import { localRefresh } from '../endpoints/index.js';
 import { type Refresh, RpcLinks } from '../federation/index.js';
-import { ROOT_GROUP } from '../namespace/index.js';
 import { RpcForwarder } from '../routing/index.js';
 import { openAudit } from './audit.js';
 import { callQueueSettings } from './call-queue-config.js';

@@ -5,6 +5,8 @@
  * -2^63 + n becomes -(n + 1) in memory. No number can represent any other value exactly, so those are refused when they
  * are read.
  */
+export { issuerOf, MAX_NAMESERVICES, nextOwnId, ROOT_GROUP } from './nameservices.js';
+
 declare const brand: unique symbol;
 
 export type BlockId = number & { readonly [brand]: 'BlockId' };

@@ -1146,6 +1146,8 @@ export interface HeartbeatResponseProto {
   rfsWantsReport?: boolean | undefined;
   rfsNamenodes: string[];
   rfsNameservice?: string | undefined;
+  rfsScope?: RfsReportScopeProto | undefined;
+  rfsChecks?: RfsReplicaChecksProto | undefined;
 }
 
 export function encodeHeartbeatResponseProto(w: ByteWriter, m: HeartbeatResponseProto): void {
@@ -1198,6 +1200,18 @@ export function encodeHeartbeatResponseProto(w: ByteWriter, m: HeartbeatResponse
     w.varint32(8034);
     w.string(m.rfsNameservice);
   }
+  if (m.rfsScope !== undefined) {
+    w.varint32(8042);
+    at = w.beginDelimited();
+    encodeRfsReportScopeProto(w, m.rfsScope);
+    w.endDelimited(at);
+  }
+  if (m.rfsChecks !== undefined) {
+    w.varint32(8050);
+    at = w.beginDelimited();
+    encodeRfsReplicaChecksProto(w, m.rfsChecks);
+    w.endDelimited(at);
+  }
 }
 
 export function decodeHeartbeatResponseProto(r: ByteReader, end: number): HeartbeatResponseProto {
@@ -1211,6 +1225,8 @@ export function decodeHeartbeatResponseProto(r: ByteReader, end: number): Heartb
   let $rfsWantsReport: boolean | undefined = false;
   const $rfsNamenodes: string[] = [];
   let $rfsNameservice: string | undefined;
+  let $rfsScope: RfsReportScopeProto | undefined;
+  let $rfsChecks: RfsReplicaChecksProto | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -1244,16 +1260,221 @@ export function decodeHeartbeatResponseProto(r: ByteReader, end: number): Heartb
       case 8034:
         $rfsNameservice = r.utf8(r.varint32());
         break;
+      case 8042:
+        $rfsScope = decodeRfsReportScopeProto(r, r.delimitedEnd());
+        break;
+      case 8050:
+        $rfsChecks = decodeRfsReplicaChecksProto(r, r.delimitedEnd());
+        break;
       default:
         r.skipField(tag & 7);
     }
   }
   if (r.offset !== end) throw new MalformedBytes('HeartbeatResponseProto runs past its end');
   if ($haStatus === undefined) throw new MalformedBytes('HeartbeatResponseProto without its required haStatus');
-  return { cmds: $cmds, haStatus: $haStatus, rollingUpgradeStatus: $rollingUpgradeStatus, rollingUpgradeStatusV2: $rollingUpgradeStatusV2, fullBlockReportLeaseId: $fullBlockReportLeaseId, isSlownode: $isSlownode, rfsVerify: $rfsVerify, rfsWantsReport: $rfsWantsReport, rfsNamenodes: $rfsNamenodes, rfsNameservice: $rfsNameservice };
+  return { cmds: $cmds, haStatus: $haStatus, rollingUpgradeStatus: $rollingUpgradeStatus, rollingUpgradeStatusV2: $rollingUpgradeStatusV2, fullBlockReportLeaseId: $fullBlockReportLeaseId, isSlownode: $isSlownode, rfsVerify: $rfsVerify, rfsWantsReport: $rfsWantsReport, rfsNamenodes: $rfsNamenodes, rfsNameservice: $rfsNameservice, rfsScope: $rfsScope, rfsChecks: $rfsChecks };
 }
 
 export const HeartbeatResponseProto: Codec<HeartbeatResponseProto> = { name: 'HeartbeatResponseProto', encode: encodeHeartbeatResponseProto, decode: decodeHeartbeatResponseProto };
+
+export interface RfsReportScopeProto {
+  nameservice: number;
+  floorStamp: number;
+  lastStamp: number;
+  wantsAll: boolean;
+}
+
+export function encodeRfsReportScopeProto(w: ByteWriter, m: RfsReportScopeProto): void {
+  w.uint8(8);
+  w.varint32(m.nameservice);
+  w.uint8(16);
+  w.varint64(m.floorStamp);
+  w.uint8(24);
+  w.varint64(m.lastStamp);
+  w.uint8(32);
+  w.varint32(m.wantsAll ? 1 : 0);
+}
+
+export function decodeRfsReportScopeProto(r: ByteReader, end: number): RfsReportScopeProto {
+  let $nameservice: number | undefined;
+  let $floorStamp: number | undefined;
+  let $lastStamp: number | undefined;
+  let $wantsAll: boolean | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $nameservice = r.varint32();
+        break;
+      case 16:
+        $floorStamp = r.varint64();
+        break;
+      case 24:
+        $lastStamp = r.varint64();
+        break;
+      case 32:
+        $wantsAll = r.varint32() !== 0;
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsReportScopeProto runs past its end');
+  if ($nameservice === undefined) throw new MalformedBytes('RfsReportScopeProto without its required nameservice');
+  if ($floorStamp === undefined) throw new MalformedBytes('RfsReportScopeProto without its required floorStamp');
+  if ($lastStamp === undefined) throw new MalformedBytes('RfsReportScopeProto without its required lastStamp');
+  if ($wantsAll === undefined) throw new MalformedBytes('RfsReportScopeProto without its required wantsAll');
+  return { nameservice: $nameservice, floorStamp: $floorStamp, lastStamp: $lastStamp, wantsAll: $wantsAll };
+}
+
+export const RfsReportScopeProto: Codec<RfsReportScopeProto> = { name: 'RfsReportScopeProto', encode: encodeRfsReportScopeProto, decode: decodeRfsReportScopeProto };
+
+export interface RfsReplicaChecksProto {
+  id: number;
+  taken: number[];
+  released: number[];
+}
+
+export function encodeRfsReplicaChecksProto(w: ByteWriter, m: RfsReplicaChecksProto): void {
+  let at = 0;
+  w.uint8(8);
+  w.varint64(m.id);
+  if (m.taken.length > 0) {
+    w.uint8(18);
+    at = w.beginDelimited();
+    for (const item of m.taken) w.varintId(item);
+    w.endDelimited(at);
+  }
+  if (m.released.length > 0) {
+    w.uint8(26);
+    at = w.beginDelimited();
+    for (const item of m.released) w.varintId(item);
+    w.endDelimited(at);
+  }
+}
+
+export function decodeRfsReplicaChecksProto(r: ByteReader, end: number): RfsReplicaChecksProto {
+  let $id: number | undefined;
+  const $taken: number[] = [];
+  const $released: number[] = [];
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $id = r.varint64();
+        break;
+      case 16:
+        $taken.push(r.varintId());
+        break;
+      case 18: {
+        const stop = r.delimitedEnd();
+        while (r.offset < stop) $taken.push(r.varintId());
+        break;
+      }
+      case 24:
+        $released.push(r.varintId());
+        break;
+      case 26: {
+        const stop = r.delimitedEnd();
+        while (r.offset < stop) $released.push(r.varintId());
+        break;
+      }
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsReplicaChecksProto runs past its end');
+  if ($id === undefined) throw new MalformedBytes('RfsReplicaChecksProto without its required id');
+  return { id: $id, taken: $taken, released: $released };
+}
+
+export const RfsReplicaChecksProto: Codec<RfsReplicaChecksProto> = { name: 'RfsReplicaChecksProto', encode: encodeRfsReplicaChecksProto, decode: decodeRfsReplicaChecksProto };
+
+export interface RfsOwnershipProto {
+  owned: Uint8Array[];
+  disowned: Uint8Array[];
+}
+
+export function encodeRfsOwnershipProto(w: ByteWriter, m: RfsOwnershipProto): void {
+  for (const item of m.owned) {
+    w.uint8(10);
+    w.delimited(item);
+  }
+  for (const item of m.disowned) {
+    w.uint8(18);
+    w.delimited(item);
+  }
+}
+
+export function decodeRfsOwnershipProto(r: ByteReader, end: number): RfsOwnershipProto {
+  const $owned: Uint8Array[] = [];
+  const $disowned: Uint8Array[] = [];
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $owned.push(r.bytesCopy(r.varint32()));
+        break;
+      case 18:
+        $disowned.push(r.bytesCopy(r.varint32()));
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsOwnershipProto runs past its end');
+
+  return { owned: $owned, disowned: $disowned };
+}
+
+export const RfsOwnershipProto: Codec<RfsOwnershipProto> = { name: 'RfsOwnershipProto', encode: encodeRfsOwnershipProto, decode: decodeRfsOwnershipProto };
+
+export interface RfsRecheckedProto {
+  checksId?: number | undefined;
+  absent: number[];
+}
+
+export function encodeRfsRecheckedProto(w: ByteWriter, m: RfsRecheckedProto): void {
+  let at = 0;
+  if (m.checksId !== undefined) {
+    w.uint8(8);
+    w.varint64(m.checksId);
+  }
+  if (m.absent.length > 0) {
+    w.uint8(18);
+    at = w.beginDelimited();
+    for (const item of m.absent) w.varintId(item);
+    w.endDelimited(at);
+  }
+}
+
+export function decodeRfsRecheckedProto(r: ByteReader, end: number): RfsRecheckedProto {
+  let $checksId: number | undefined;
+  const $absent: number[] = [];
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $checksId = r.varint64();
+        break;
+      case 16:
+        $absent.push(r.varintId());
+        break;
+      case 18: {
+        const stop = r.delimitedEnd();
+        while (r.offset < stop) $absent.push(r.varintId());
+        break;
+      }
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsRecheckedProto runs past its end');
+
+  return { checksId: $checksId, absent: $absent };
+}
+
+export const RfsRecheckedProto: Codec<RfsRecheckedProto> = { name: 'RfsRecheckedProto', encode: encodeRfsRecheckedProto, decode: decodeRfsRecheckedProto };
 
 export interface BlockReportRequestProto {
   registration: DatanodeRegistrationProto;
@@ -1436,6 +1657,7 @@ export const StorageBlockReportProto: Codec<StorageBlockReportProto> = { name: '
 
 export interface BlockReportResponseProto {
   cmd?: DatanodeCommandProto | undefined;
+  rfsOwnership?: RfsOwnershipProto | undefined;
 }
 
 export function encodeBlockReportResponseProto(w: ByteWriter, m: BlockReportResponseProto): void {
@@ -1446,15 +1668,25 @@ export function encodeBlockReportResponseProto(w: ByteWriter, m: BlockReportResp
     encodeDatanodeCommandProto(w, m.cmd);
     w.endDelimited(at);
   }
+  if (m.rfsOwnership !== undefined) {
+    w.varint32(8010);
+    at = w.beginDelimited();
+    encodeRfsOwnershipProto(w, m.rfsOwnership);
+    w.endDelimited(at);
+  }
 }
 
 export function decodeBlockReportResponseProto(r: ByteReader, end: number): BlockReportResponseProto {
   let $cmd: DatanodeCommandProto | undefined;
+  let $rfsOwnership: RfsOwnershipProto | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
       case 10:
         $cmd = decodeDatanodeCommandProto(r, r.delimitedEnd());
+        break;
+      case 8010:
+        $rfsOwnership = decodeRfsOwnershipProto(r, r.delimitedEnd());
         break;
       default:
         r.skipField(tag & 7);
@@ -1462,7 +1694,7 @@ export function decodeBlockReportResponseProto(r: ByteReader, end: number): Bloc
   }
   if (r.offset !== end) throw new MalformedBytes('BlockReportResponseProto runs past its end');
 
-  return { cmd: $cmd };
+  return { cmd: $cmd, rfsOwnership: $rfsOwnership };
 }
 
 export const BlockReportResponseProto: Codec<BlockReportResponseProto> = { name: 'BlockReportResponseProto', encode: encodeBlockReportResponseProto, decode: decodeBlockReportResponseProto };
@@ -1678,6 +1910,7 @@ export interface BlockReceivedAndDeletedRequestProto {
   registration: DatanodeRegistrationProto;
   blockPoolId: string;
   blocks: StorageReceivedDeletedBlocksProto[];
+  rfsRechecked?: RfsRecheckedProto | undefined;
 }
 
 export function encodeBlockReceivedAndDeletedRequestProto(w: ByteWriter, m: BlockReceivedAndDeletedRequestProto): void {
@@ -1694,12 +1927,19 @@ export function encodeBlockReceivedAndDeletedRequestProto(w: ByteWriter, m: Bloc
     encodeStorageReceivedDeletedBlocksProto(w, item);
     w.endDelimited(at);
   }
+  if (m.rfsRechecked !== undefined) {
+    w.varint32(8010);
+    at = w.beginDelimited();
+    encodeRfsRecheckedProto(w, m.rfsRechecked);
+    w.endDelimited(at);
+  }
 }
 
 export function decodeBlockReceivedAndDeletedRequestProto(r: ByteReader, end: number): BlockReceivedAndDeletedRequestProto {
   let $registration: DatanodeRegistrationProto | undefined;
   let $blockPoolId: string | undefined;
   const $blocks: StorageReceivedDeletedBlocksProto[] = [];
+  let $rfsRechecked: RfsRecheckedProto | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -1712,6 +1952,9 @@ export function decodeBlockReceivedAndDeletedRequestProto(r: ByteReader, end: nu
       case 26:
         $blocks.push(decodeStorageReceivedDeletedBlocksProto(r, r.delimitedEnd()));
         break;
+      case 8010:
+        $rfsRechecked = decodeRfsRecheckedProto(r, r.delimitedEnd());
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -1719,27 +1962,51 @@ export function decodeBlockReceivedAndDeletedRequestProto(r: ByteReader, end: nu
   if (r.offset !== end) throw new MalformedBytes('BlockReceivedAndDeletedRequestProto runs past its end');
   if ($registration === undefined) throw new MalformedBytes('BlockReceivedAndDeletedRequestProto without its required registration');
   if ($blockPoolId === undefined) throw new MalformedBytes('BlockReceivedAndDeletedRequestProto without its required blockPoolId');
-  return { registration: $registration, blockPoolId: $blockPoolId, blocks: $blocks };
+  return { registration: $registration, blockPoolId: $blockPoolId, blocks: $blocks, rfsRechecked: $rfsRechecked };
 }
 
 export const BlockReceivedAndDeletedRequestProto: Codec<BlockReceivedAndDeletedRequestProto> = { name: 'BlockReceivedAndDeletedRequestProto', encode: encodeBlockReceivedAndDeletedRequestProto, decode: decodeBlockReceivedAndDeletedRequestProto };
 
-export type BlockReceivedAndDeletedResponseProto = Record<never, never>;
+export interface BlockReceivedAndDeletedResponseProto {
+  rfsOwnership?: RfsOwnershipProto | undefined;
+  rfsChecks?: RfsReplicaChecksProto | undefined;
+}
 
-export function encodeBlockReceivedAndDeletedResponseProto(_w: ByteWriter, _m: BlockReceivedAndDeletedResponseProto): void {}
+export function encodeBlockReceivedAndDeletedResponseProto(w: ByteWriter, m: BlockReceivedAndDeletedResponseProto): void {
+  let at = 0;
+  if (m.rfsOwnership !== undefined) {
+    w.varint32(8010);
+    at = w.beginDelimited();
+    encodeRfsOwnershipProto(w, m.rfsOwnership);
+    w.endDelimited(at);
+  }
+  if (m.rfsChecks !== undefined) {
+    w.varint32(8018);
+    at = w.beginDelimited();
+    encodeRfsReplicaChecksProto(w, m.rfsChecks);
+    w.endDelimited(at);
+  }
+}
 
 export function decodeBlockReceivedAndDeletedResponseProto(r: ByteReader, end: number): BlockReceivedAndDeletedResponseProto {
-
+  let $rfsOwnership: RfsOwnershipProto | undefined;
+  let $rfsChecks: RfsReplicaChecksProto | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
+      case 8010:
+        $rfsOwnership = decodeRfsOwnershipProto(r, r.delimitedEnd());
+        break;
+      case 8018:
+        $rfsChecks = decodeRfsReplicaChecksProto(r, r.delimitedEnd());
+        break;
       default:
         r.skipField(tag & 7);
     }
   }
   if (r.offset !== end) throw new MalformedBytes('BlockReceivedAndDeletedResponseProto runs past its end');
 
-  return {};
+  return { rfsOwnership: $rfsOwnership, rfsChecks: $rfsChecks };
 }
 
 export const BlockReceivedAndDeletedResponseProto: Codec<BlockReceivedAndDeletedResponseProto> = { name: 'BlockReceivedAndDeletedResponseProto', encode: encodeBlockReceivedAndDeletedResponseProto, decode: decodeBlockReceivedAndDeletedResponseProto };

@@ -1,6 +1,7 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
+import { ROOT_GROUP } from '@rfs/base/ids';
 import type { StoreReader } from '@rfs/base/store';
-import { openStored, ROOT_GROUP, scopeOf } from '../../namespace/index.js';
+import { openStored, scopeOf } from '../../namespace/index.js';
 import { type ExportedState, ExportJob, type ExportRequest, factsOf, WRITERS } from './job.js';
 import { mergeParts } from './parts/merge.js';
 

@@ -27,6 +27,13 @@ export type DatanodeCommand =
   | { readonly kind: 'recover'; readonly items: readonly RecoveryItem[] }
   | { readonly kind: 'balancerBandwidth'; readonly bytesPerSecond: number };
 
+/** Replicas of one datanode whose blocks this nameservice has got from another one, or no longer has. */
+export interface CheckBatch {
+  readonly id: number;
+  readonly taken: BlockId[];
+  readonly released: BlockId[];
+}
+
 export interface HeartbeatAnswer {
   /** Why the datanode cannot belong to the cluster. It gets this instead of the rest. */
   readonly refusal?: Failure;

@@ -254,12 +254,6 @@ export class DatanodeManager {
     return true;
   }
 
-  /** True when no live datanode owes a full report. */
-  areAllFresh(): boolean {
-    for (const datanode of this.byUuid.values()) if (datanode.alive && datanode.owesReport) return false;
-    return true;
-  }
-
   /** Until these storages report again, nothing is deleted because of what they had (markAllDatanodesStale). */
   markAllStale(): void {
     for (const datanode of this.byUuid.values()) {

@@ -2,7 +2,6 @@ import type { InodeId } from '@rfs/base/ids';
 
 /** What the block manager knows of the nameservices that share its datanodes. It always shows the applied log. */
 export interface FederationFacts {
-  readonly nameserviceCount: number;
   /** This nameservice has promised to give files away. Their new owner may be working on them before this one learns the decision. */
   readonly isExporting: boolean;
   /** This nameservice still has rows of files that it has given away. */

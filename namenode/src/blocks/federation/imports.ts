@@ -23,7 +23,7 @@ interface ImportDeps {
 }
 
 /**
- * The blocks that come from other nameservices. They are in the map and get reports, so readers find them at once when
+ * The blocks that come from other nameservices. They are in the map with their hints, so readers find them at once when
  * their import is committed. Then they are adopted in slices, and only from then on does this nameservice look after them.
  *
  * A concat during a copy lets several files list one block for a while. The first has the slot. When an import is
@@ -65,25 +65,21 @@ export class Imports {
     const slot = map.slotOf(block);
     this.unshadow(block, (other) => other.inode === inode);
     if (slot < 0 || map.inodeOf(slot) !== inode) return;
-    this.deps.remove(block);
+    this.remove(block);
     const next = this.unshadow(block, (_, at) => at === 0);
     if (next !== undefined) this.insert(next);
   }
 
   /** A block of this nameservice is about to be removed. What other files say about it is outdated. */
   removed(block: BlockId): void {
-    const { map, orphans } = this.context;
-    const slot = map.slotOf(block);
     this.shadowed.delete(block);
-    if (slot >= 0 && (map.isImported(slot) || map.isHinted(slot))) orphans.expect(block);
-    if (slot >= 0 && map.isImported(slot)) this.deps.hints.takeOver(slot);
   }
 
   end(importId: number, isCommitted: boolean): void {
     for (const id of this.shadowed.keys()) {
       const block = this.unshadow(id, (other) => other.importId === importId);
       if (block === undefined || !isCommitted) continue;
-      this.deps.remove(id);
+      this.remove(id);
       this.insert(block);
     }
     const blocks = this.running.get(importId);
@@ -121,6 +117,12 @@ export class Imports {
     this.running.clear();
     this.committed.length = 0;
     this.shadowed.clear();
+  }
+
+  private remove(block: BlockId): void {
+    const slot = this.context.map.slotOf(block);
+    if (slot >= 0) this.deps.hints.release(slot);
+    this.deps.remove(block);
   }
 
   private insert(block: ImportedBlock): void {

@@ -1,50 +1,39 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import { internalBlockId, owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { ImportedBlock, ReplicaRef } from '../../namespace/index.js';
 import type { BlockContext } from '../context.js';
-import type { Storage } from '../datanodes/datanode.js';
+import type { Datanode, Storage } from '../datanodes/datanode.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
-import { CORRUPT, EXCESS, HINTED, MISMATCHED, RBW } from '../map/block-map.js';
+import { CONFIRMED, CORRUPT, EXCESS, MISMATCHED, RBW, unitOf } from '../map/block-map.js';
 import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
 import type { FullReportProcessor } from '../reports/full-report-processor.js';
+import type { ReportProcessor } from '../reports/report-processor.js';
 
-/** The time from a take-over to its round of reports: a millisecond for each block that the round may report, within these. */
-const MIN_DELAY_MS = 10_000;
-const MAX_DELAY_MS = 3_600_000;
-/** When this share of the map waits, the round is worth its cost at once. */
-const LARGE_SHARE = 0.1;
-/** How often a running round checks whether it has ended. */
-const CHECK_MS = 1000;
+/** A release waits for so many heartbeats. By then the new owner has mostly claimed the replica, and nobody else hears of it. */
+const RELEASE_HEARTBEATS = 2;
+/** How often the checks of lost datanodes are looked for. */
+const LOSS_CHECK_MS = 1000;
 
 interface HintDeps {
   readonly datanodes: DatanodeManager;
   readonly redundancy: RedundancyMonitor;
   readonly reports: FullReportProcessor;
+  readonly reportProcessor: ReportProcessor;
 }
 
 /**
  * The locations that go with a block to another nameservice. They serve readers and repairs at once, but they may be
- * outdated, so no replica is deleted because of them. A round of full reports confirms or corrects them. One round serves all blocks that were taken over before it.
+ * outdated, so no replica is deleted because of them. The new owner has the datanodes that they name confirm them. The former
+ * owner releases the replicas that it knows, so that those which no hint names are reported to all.
  */
 export class LocationHints {
   private readonly context: BlockContext;
   private readonly deps: HintDeps;
-  /** The blocks for the next round, since when there are any, and the bit of HINTED that they have. */
-  private waiting: BlockId[] = [];
-  private waitingSinceMs = 0;
-  private bit = HINTED & -HINTED;
-  /** The blocks of the running round. They have the other bit. */
-  private checking: BlockId[] = [];
-  /** When to look for the end of the running round's reports; infinite while none are awaited. */
-  private checkMs = Number.POSITIVE_INFINITY;
+  private lossCheckMs = 0;
 
   constructor(context: BlockContext, deps: HintDeps) {
     this.context = context;
     this.deps = deps;
-  }
-
-  /** True while this node needs full reports, also if it does not lead. */
-  get awaitsReports(): boolean {
-    return this.checkMs < Number.POSITIVE_INFINITY;
   }
 
   /** What another nameservice is told about a block. */
@@ -113,10 +102,36 @@ export class LocationHints {
 
   /** This nameservice now owns the block. */
   takeOver(slot: number): void {
-    const { map, nowMs } = this.context;
-    if (this.waiting.length === 0) this.waitingSinceMs = nowMs;
-    this.waiting.push(map.idOf(slot));
-    map.setOrigin(slot, this.bit);
+    const { map, open, checks } = this.context;
+    map.setOrigin(slot, CONFIRMED);
+    this.forEachReplica(slot, (datanode, replica) => checks.ask(slot, datanode, replica));
+    const construction = open.get(slot);
+    for (const [at, { datanodeUuid }] of construction?.expected.entries() ?? []) {
+      const datanode = this.deps.datanodes.get(datanodeUuid);
+      if (datanode !== undefined) checks.ask(slot, datanode, internalBlockId(map.idOf(slot), construction!.unitAt(at)));
+    }
+  }
+
+  /** The block is about to leave the map, and its replicas stay. */
+  release(slot: number): void {
+    const { checks, nowMs, config } = this.context;
+    const fromMs = nowMs + RELEASE_HEARTBEATS * config.heartbeatIntervalMs;
+    this.forEachReplica(slot, (datanode, replica) => checks.release(datanode, replica, fromMs));
+  }
+
+  /** A datanode has reported the present state of some replicas, and lacks those in `absent`. */
+  rechecked(datanode: Datanode, batchId: number | undefined, absent: readonly BlockId[]): void {
+    const { map, checks } = this.context;
+    const { redundancy, reportProcessor } = this.deps;
+    for (const replica of absent) {
+      const slot = map.slotOf(owningBlockId(replica));
+      for (const storage of slot < 0 ? [] : datanode.storages) {
+        const ref = map.find(slot, storage.index, unitOf(replica));
+        if (ref >= 0) reportProcessor.removeReplica(slot, ref, storage);
+      }
+    }
+    if (batchId !== undefined)
+      checks.answered(datanode, batchId, (slot, move) => redundancy.refresh(slot, move?.added, move?.source));
   }
 
   /** No replica is deleted because of what a storage has reported so far. */
@@ -125,38 +140,29 @@ export class LocationHints {
     this.deps.reports.outdate();
   }
 
-  /** Begins and ends rounds, and confirms up to `budget` blocks. Returns the rest of the budget. */
+  /** Ends the checks of datanodes whose replicas no longer count. Returns the rest of the budget. */
   step(budget: number): number {
-    const { nowMs, map, orphans } = this.context;
-    if (this.checking.length === 0 && this.isDue()) this.begin();
-    if (nowMs >= this.checkMs) {
-      const hasEnded = this.deps.datanodes.areAllFresh();
-      this.checkMs = hasEnded ? Number.POSITIVE_INFINITY : nowMs + CHECK_MS;
-      if (hasEnded) orphans.roundEnded(this.waiting.length === 0);
-    }
+    const { nowMs, checks } = this.context;
+    if (nowMs < this.lossCheckMs) return budget;
     let left = budget;
-    for (; left > 0 && !this.awaitsReports && this.checking.length > 0; left--) {
-      const slot = map.slotOf(this.checking.pop() as BlockId);
-      // The datanode may have left and come back since the round began.
-      if (slot < 0 || (map.marksOf(slot) & HINTED & ~this.bit) === 0) continue;
-      map.setOrigin(slot, 0);
-      this.deps.redundancy.refresh(slot);
+    for (const datanode of checks.datanodes()) {
+      while (!datanode.alive && datanode.storages.length === 0) {
+        if (left <= 0) return left;
+        const batch = checks.batchOf(datanode, Number.POSITIVE_INFINITY);
+        if (batch === undefined) break;
+        this.rechecked(datanode, batch.id, []);
+        left -= batch.taken.length + batch.released.length;
+      }
     }
+    this.lossCheckMs = nowMs + LOSS_CHECK_MS;
     return left;
   }
 
-  private isDue(): boolean {
-    const { map, nowMs, federation } = this.context;
-    if (this.waiting.length === 0) return false;
-    const costMs = this.waiting.length >= LARGE_SHARE * map.size ? 0 : map.size * (federation?.nameserviceCount ?? 1);
-    return nowMs - this.waitingSinceMs >= Math.min(Math.max(costMs, MIN_DELAY_MS), MAX_DELAY_MS);
-  }
-
-  private begin(): void {
-    this.checking = this.waiting;
-    this.waiting = [];
-    this.bit ^= HINTED;
-    this.checkMs = this.context.nowMs;
-    this.distrustReports();
+  private forEachReplica(slot: number, visit: (datanode: Datanode, replica: BlockId) => void): void {
+    const { map, table } = this.context;
+    for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
+      const storage = table.get(map.storageAt(slot, ref));
+      if (storage !== undefined) visit(storage.datanode, map.replicaIdAt(slot, ref));
+    }
   }
 }

@@ -1,6 +1,4 @@
-import { IdMap } from '@rfs/base/collections';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { Datanode } from '../datanodes/datanode.js';
 import { InvalidateBlocks } from '../datanodes/invalidate-blocks.js';
 import type { FederationFacts } from './federation-facts.js';
@@ -28,8 +26,6 @@ export class Orphans {
   private readonly owner: Owner;
   private readonly queues = new Map<Datanode, InvalidateBlocks>();
   private count = 0;
-  /** Blocks that were removed while their replicas were only hints, in this round of reports and in the last one. */
-  private removed: [IdMap | undefined, IdMap | undefined] = [undefined, undefined];
 
   constructor(owner: Owner) {
     this.owner = owner;
@@ -37,25 +33,12 @@ export class Orphans {
 
   /** The datanode has reported a replica of a block that is not in the map, and that the log will not add. */
   nominate(datanode: Datanode, id: BlockId, stamp: GenerationStamp): void {
-    const [newer, older] = this.removed;
-    const block = owningBlockId(id);
     const isResponsible = this.owner.isOwnStamp(stamp) || this.owner.federation?.inherits(stamp);
-    if (this.count >= MAX_CANDIDATES || !(isResponsible || newer?.has(block) || older?.has(block))) return;
+    if (this.count >= MAX_CANDIDATES || !isResponsible) return;
     const queue = this.queues.get(datanode) ?? new InvalidateBlocks();
     this.queues.set(datanode, queue);
     queue.push(id, stamp);
     this.count++;
-  }
-
-  /** The block was removed, and may have replicas that no hint has named. The next round of reports finds them. */
-  expect(block: BlockId): void {
-    this.removed[0] ??= new IdMap();
-    this.removed[0].set(block, 0);
-  }
-
-  /** `isLast` is true when no block waits for another round. */
-  roundEnded(isLast: boolean): void {
-    this.removed = [undefined, isLast ? undefined : this.removed[0]];
   }
 
   /** Removes and returns up to `limit` replicas. */

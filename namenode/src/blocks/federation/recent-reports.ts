@@ -10,8 +10,8 @@ const GENERATION_BLOCKS = 8192;
 const STATES = { RECEIVING: ReplicaState.RBW, RECEIVED: ReplicaState.FINALIZED, DELETED: undefined } as const;
 
 /**
- * The last incremental report about each replica that has changed lately, whoever owns it. A replica may change after another
- * nameservice has read its locations, and before this node has applied their import.
+ * The last incremental report about each replica that has changed lately. A replica whose owner is not known may be reported
+ * after another nameservice has read the locations of its block, and before this node has applied their import.
  */
 export class RecentReports {
   private newer = new Map<BlockId, QueuedMessage[]>();

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ByteReader } from '@rfs/base/bytes';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import { type ImportedBlock, BlockState as StoredState } from '../../namespace/index.js';
 import { storageId, TestCluster, uuid } from '../cluster.fixture.js';
 import type { Datanode } from '../datanodes/datanode.js';
-import { BlockState } from '../types.js';
+import { BlockState, StorageType } from '../types.js';
 
 const BLOCK = 7 as BlockId;
 /** This nameservice gives out the odd stamps. */
@@ -15,7 +16,6 @@ const REPLICA = { id: BLOCK, stamp: THEIRS, lengthBytes: 100 };
 class Member extends TestCluster {
   readonly hidden = new Set<number>();
   readonly view = {
-    nameserviceCount: 2,
     inherits: () => false,
     isExporting: false,
     isEvicting: false,
@@ -48,14 +48,23 @@ class Member extends TestCluster {
     return [...this.heartbeats()].flatMap(([i, commands]) => commands.map(({ kind }) => `${kind} ${i}`));
   }
 
-  /** All datanodes answer the request for full reports. */
-  report(...holders: readonly number[]): void {
-    for (let i = 0; i < 4; i++) {
-      assert.ok(this.wantsReport(i));
-      this.fullReport(i, holders.includes(i) ? [REPLICA] : []);
-    }
-    this.settle();
-    this.advance(1000);
+  /** What a datanode is told about replicas with a new owner. */
+  checks(i: number) {
+    return this.blocks.pool.checksOf(this.blocks.datanodes.get(uuid(i)) as Datanode);
+  }
+
+  /** A datanode answers its checks. */
+  answer(i: number, hasReplica = true): void {
+    const datanode = this.blocks.datanodes.get(uuid(i)) as Datanode;
+    this.blocks.pool.rechecked(datanode, this.checks(i)?.id, hasReplica ? [] : [BLOCK]);
+  }
+
+  /** What the answer to a report says about the replica. */
+  says(hasChanged: boolean): string {
+    const ownership = this.blocks.pool.ownership();
+    ownership?.add(BLOCK, hasChanged);
+    const lists = Object.entries(ownership?.message() ?? {});
+    return lists.find(([, [ids]]) => ids !== undefined && new ByteReader(ids).zigzagId() === BLOCK)?.[0] ?? 'nothing';
   }
 }
 
@@ -123,35 +132,73 @@ test('a block is readable but passive during its import, and is repaired after i
   assert.deepEqual(member.blocks.pool.released(), [], 'the block needs the datanode');
 });
 
-test('hints justify no deletion until all datanodes have reported, and wrong ones go', () => {
-  for (const holders of [
-    [0, 1, 2],
-    [0, 1],
-  ]) {
+test('hints justify no deletion until their datanodes have answered, wrong ones go, and nobody sends a full report', () => {
+  for (const isThere of [true, false]) {
     const member = new Member().lead();
     member.import([0, 1, 2]);
+    assert.equal(member.checks(0), undefined);
     member.commit();
-    assert.deepEqual(member.orders(), []);
-    assert.equal(member.wantsReport(0), false, 'more blocks may come for the same round');
-    assert.deepEqual([...member.orders(10_000), ...member.orders()], []);
-    member.report(...holders);
-    assert.equal(member.orders().length, holders.length - 2);
-    assert.equal(member.where(BLOCK).length, 2);
+    assert.deepEqual([member.orders(), member.checks(0)?.taken, member.checks(3)], [[], [BLOCK], undefined]);
+    member.answer(0);
+    member.answer(1);
+    assert.deepEqual([member.orders(60_000), member.blocks.pool.unconfirmedBlocks], [[], 1]);
+    member.answer(2, isThere);
+    assert.deepEqual([member.orders().length, member.where(BLOCK).length], [Number(isThere), 2]);
+    assert.deepEqual(
+      [member.blocks.pool.unconfirmedBlocks, [0, 1, 2, 3].some((i) => member.wantsReport(i))],
+      [0, false],
+    );
   }
 });
 
-test('a follower asks for the same reports, and one block in a large map does not hurry them', () => {
-  const member = new Member();
-  for (let id = 100; id < 30_100; id++) member.restore(id);
-  member.blocks.endRebuild(1001 as GenerationStamp);
+test('a late report about a block that has moved here must be confirmed too, and keeps its delete hint', () => {
+  const member = new Member().lead();
   member.import([0, 1]);
   member.commit();
   member.orders();
-  member.orders(50_000);
-  assert.equal(member.wantsReport(0), false);
-  member.orders(20_000);
-  member.report(1, 2);
-  assert.deepEqual(member.where(BLOCK), [1, 2]);
+  for (const i of [0, 1]) member.answer(i);
+  const entry = { block: REPLICA, status: 'RECEIVED', deleteHint: uuid(1), print: undefined, verified: false } as never;
+  const storage = { id: storageId(2), type: StorageType.DISK, health: 'NORMAL' } as const;
+  member.blocks.datanodeHandler.incrementalReport(uuid(2), storage, [entry], member.nowMs);
+  assert.deepEqual(member.orders(), []);
+  member.answer(2);
+  assert.deepEqual(member.orders(), ['invalidate 1']);
+});
+
+test('a hint outlasts a full report that lacks it, and a lost datanode is not waited for', () => {
+  const member = new Member().lead();
+  member.import([0, 1]);
+  member.fullReport(0, []);
+  member.settle();
+  member.commit();
+  member.orders();
+  member.fullReport(0, []);
+  member.settle();
+  assert.deepEqual(member.where(BLOCK), [0, 1]);
+  member.answer(0);
+  member.blocks.expel(member.blocks.datanodes.get(uuid(1)) as Datanode);
+  member.advance(2000);
+  assert.deepEqual([member.where(BLOCK), member.blocks.pool.unconfirmedBlocks], [[0], 0]);
+});
+
+test('only a leader that is sure of a block claims its replicas', () => {
+  const member = new Member().lead();
+  const says = () => `${member.says(true)}, ${member.says(false)}`;
+  assert.equal(says(), 'disowned, disowned');
+  member.import([0]);
+  assert.equal(says(), 'disowned, disowned');
+  member.commit();
+  member.orders();
+  assert.equal(says(), 'disowned, nothing', 'it may have been restored');
+  member.blocks.safeMode.confirmEpoch();
+  assert.equal(says(), 'owned, owned');
+  member.view.isExporting = true;
+  assert.equal(says(), 'disowned, nothing');
+  Object.assign(member.view, { isExporting: false, isEvicting: true });
+  member.hidden.add(50);
+  assert.equal(says(), 'disowned, disowned');
+  member.blocks.setLeader(false, member.nowMs);
+  assert.equal(says(), 'nothing, nothing');
 });
 
 test('what was reported between the export and the import wins over the hints', () => {
@@ -185,18 +232,18 @@ test('the new owner orders a recovery again, and not before it owns the block', 
   assert.deepEqual([member.orders(), member.blocks.recoveriesToRepeat(member.nowMs)], [[], [50]]);
 });
 
-test('a block that is deleted right after its move also loses the replicas that no hint has named', () => {
+test('the former owner releases the replicas, after the new one has had time to claim them', () => {
   const member = new Member().lead();
-  member.import([0]);
-  member.commit();
-  member.blocks.events.blockRemoved(BLOCK);
-  assert.deepEqual(member.orders(), ['invalidate 0']);
-  member.orders(10_000);
-  member.report(3);
+  member.write(BLOCK, 2, 0, 1);
+  member.blocks.events.blockReleased(BLOCK, 1 as InodeId);
+  assert.equal(member.checks(0), undefined);
+  member.orders(7000);
   assert.deepEqual(
-    member.blocks.pool.orphans.take(9).map(({ datanode }) => datanode.uuid),
-    [uuid(3)],
+    [0, 1, 2].map((i) => member.checks(i)?.released),
+    [[BLOCK], [BLOCK], undefined],
   );
+  member.answer(0);
+  assert.equal(member.checks(0), undefined);
 });
 
 test('the former owner sends no deletion of a surplus replica from its promise on', () => {

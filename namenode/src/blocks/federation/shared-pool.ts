@@ -2,13 +2,16 @@ import type { BlockId } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { ReplicaRef, StorageRef } from '../../namespace/index.js';
 import type { BlockContext } from '../context.js';
+import type { CheckBatch } from '../datanodes/commands.js';
 import type { Datanode } from '../datanodes/datanode.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
 import type { DatanodeAdminManager } from '../redundancy/datanode-admin-manager.js';
 import { orderOrphanDeletion } from '../redundancy/deletion.js';
+import type { SafeMode } from '../safe-mode.js';
 import type { Imports } from './imports.js';
 import type { LocationHints } from './location-hints.js';
 import type { OrphanCandidate, Orphans } from './orphans.js';
+import { Ownership } from './ownership.js';
 
 /** A datanode that another nameservice knows registers here within so many heartbeats, if it runs. */
 const REGISTRATION_HEARTBEATS = 5;
@@ -19,6 +22,7 @@ interface PoolDeps {
   readonly adminManager: DatanodeAdminManager;
   readonly imports: Imports;
   readonly hints: LocationHints;
+  readonly safeMode: SafeMode;
 }
 
 /** The side of a block manager that faces the other nameservices of its block pool. */
@@ -60,6 +64,27 @@ export class SharedPool {
   /** The replicas that go with a block to another nameservice. */
   hintsOf(block: BlockId): ReplicaRef[] {
     return this.deps.hints.of(block);
+  }
+
+  /** The number of blocks from other nameservices whose replicas the datanodes have not confirmed yet. */
+  get unconfirmedBlocks(): number {
+    return this.context.checks.unconfirmedBlocks;
+  }
+
+  /** The replicas with a new owner that a datanode must be told about. None while the log is replayed after a start. */
+  checksOf(datanode: Datanode): CheckBatch | undefined {
+    const { checks, rebuilding, nowMs } = this.context;
+    return rebuilding ? undefined : checks.batchOf(datanode, nowMs);
+  }
+
+  /** @inheritdoc LocationHints */
+  rechecked(datanode: Datanode, batchId: number | undefined, absent: readonly BlockId[]): void {
+    this.deps.hints.rechecked(datanode, batchId, absent);
+  }
+
+  /** Begins the answer to a report; undefined with one nameservice. */
+  ownership(): Ownership | undefined {
+    return this.context.federation && new Ownership(this.context, this.deps.safeMode);
   }
 
   knows({ datanodeUuid, storageId }: StorageRef): boolean {

@@ -41,8 +41,10 @@ export const HAS_CORRUPT = 8;
 export const GROUP = 16;
 /** The block is being imported from another nameservice, which still looks after it. */
 export const IMPORTED = 32;
-/** With either bit, the block's replicas are what another nameservice has said. Rounds of reports use the bits in turn. */
-export const HINTED = 64 | 128;
+/** The block came from another nameservice, and datanodes have yet to confirm some of its replicas. */
+export const HINTED = 64;
+/** The block came from another nameservice, and datanodes have confirmed its replicas. */
+export const CONFIRMED = 128;
 /** Added to a state in the index of `counts`. */
 const IMPORTED_COUNTS = 4;
 
@@ -256,10 +258,10 @@ export class BlockMap {
     this.tally(slot, 1);
   }
 
-  /** `origin` is IMPORTED, one bit of HINTED, or 0. */
+  /** `origin` is IMPORTED, HINTED or CONFIRMED. */
   setOrigin(slot: number, origin: number): void {
     this.tally(slot, -1);
-    this.setMarks(slot, (this.marksOf(slot) & ~(IMPORTED | HINTED)) | origin);
+    this.setMarks(slot, (this.marksOf(slot) & ~(IMPORTED | HINTED | CONFIRMED)) | origin);
     this.tally(slot, 1);
   }
 

@@ -95,14 +95,21 @@ export class CommandDispatcher {
     const unknown: BlockRef[] = [];
     const limit = nowMs < this.context.config.deletesFromMs ? 0 : this.context.config.invalidateLimit;
     const looks = Math.min(queue.size, limit * LOOKS_PER_ORDER);
-    const holdsSurplus = this.context.federation?.isExporting === true;
     for (let looked = 0; looked < looks && known.length + unknown.length < limit && queue.shift(); looked++) {
       const { id, stamp, reason } = queue;
-      if (holdsSurplus && reason === DeletionReason.SURPLUS) queue.push(id, stamp, reason);
+      if (reason === DeletionReason.SURPLUS && this.mustWait(id)) queue.push(id, stamp, reason);
       else if (this.isStillInvalid(datanode, id, reason))
         (reason === DeletionReason.UNKNOWN ? unknown : known).push({ id, stamp, lengthBytes: 0 });
     }
     return { known, unknown };
+  }
+
+  /** True while the block may be going to another nameservice, or has a replica that is not confirmed. */
+  private mustWait(id: BlockId): boolean {
+    const { map, federation } = this.context;
+    if (federation === undefined) return false;
+    const slot = map.slotOf(owningBlockId(id));
+    return federation.isExporting || (slot >= 0 && map.isHinted(slot));
   }
 
   /** Checks a deletion again at the last moment. An excess replica that is needed again stays. */

@@ -7,7 +7,6 @@ import type { Datanode, Storage } from '../datanodes/datanode.js';
 import { MAX_CACHED_REPLICAS } from '../datanodes/datanode-cache.js';
 import type { DatanodeManager } from '../datanodes/datanode-manager.js';
 import { checkRegistration, checkStorages } from '../datanodes/identity.js';
-import type { LocationHints } from '../federation/location-hints.js';
 import { NOT_GOOD } from '../map/block-map.js';
 import type { CommandDispatcher } from '../redundancy/command-dispatcher.js';
 import type { DatanodeAdminManager } from '../redundancy/datanode-admin-manager.js';
@@ -44,7 +43,6 @@ export class DatanodeHandler {
   private readonly reports: FullReportProcessor;
   private readonly reportProcessor: ReportProcessor;
   private readonly safeMode: SafeMode;
-  private readonly hints: LocationHints;
 
   constructor(
     context: BlockContext,
@@ -56,7 +54,6 @@ export class DatanodeHandler {
       readonly reports: FullReportProcessor;
       readonly reportProcessor: ReportProcessor;
       readonly safeMode: SafeMode;
-      readonly hints: LocationHints;
     },
   ) {
     this.context = context;
@@ -67,7 +64,6 @@ export class DatanodeHandler {
     this.reports = parts.reports;
     this.reportProcessor = parts.reportProcessor;
     this.safeMode = parts.safeMode;
-    this.hints = parts.hints;
   }
 
   /** Refuses a datanode whose uuid another one has (REFUSED). */
@@ -110,7 +106,7 @@ export class DatanodeHandler {
       commands: obeys ? this.dispatcher.commands(datanode, report.xmitsInProgress, nowMs) : [],
       fullReportLeaseId,
       verify: obeys && datanode.verifies.length > 0 ? this.dispatcher.verifies(datanode) : [],
-      wantsReport: (leads || this.hints.awaitsReports) && datanode.owesReport,
+      wantsReport: leads && datanode.owesReport,
     };
   }
 

@@ -25,6 +25,7 @@ interface Job {
   readonly index: number;
   readonly epoch: number;
   cursor: ReportCursor;
+  onReplica: FullReport['onReplica'];
   sizeBytes: number;
   done: ReportDone;
   /** There was a heartbeat since this node became the leader, so the content of the report is newer than that. */
@@ -76,6 +77,7 @@ export class FullReportProcessor {
   /** Queues the report of a storage. The buffers must not change until `done`. */
   submit(storage: Storage, report: FullReport, done: ReportDone): void {
     const cursor = new ReportCursor(report);
+    const { onReplica } = report;
     const fresh = storage.heartbeatSinceTakeover;
     const sizeBytes = report.buffers.reduce((sum, { length }) => sum + length, 8 * report.longs.length);
     this.heldBytes += sizeBytes;
@@ -84,6 +86,7 @@ export class FullReportProcessor {
       waiting.done(undefined);
       this.heldBytes -= waiting.sizeBytes;
       waiting.cursor = cursor;
+      waiting.onReplica = onReplica;
       waiting.sizeBytes = sizeBytes;
       waiting.done = done;
       waiting.fresh = fresh;
@@ -92,7 +95,7 @@ export class FullReportProcessor {
     storage.epoch = (storage.epoch + 1) & EPOCH_MASK;
     storage.deletedSinceMark ??= new Set();
     const { index, epoch } = storage;
-    this.queue.push({ storage, index, epoch, cursor, sizeBytes, done, fresh, started: false });
+    this.queue.push({ storage, index, epoch, cursor, onReplica, sizeBytes, done, fresh, started: false });
   }
 
   /** The reports that have arrived so far do not end the staleness of their storages. */
@@ -151,6 +154,7 @@ export class FullReportProcessor {
     const slot = map.slotOf(owningBlockId(id));
     const deleted = storage.deletedSinceMark;
     if (deleted !== undefined && deleted.size > 0 && deleted.has(id)) return;
+    job.onReplica?.(id);
     if (!storage.hasReported) this.context.future.check(id, stamp, lengthBytes);
     if (slot < 0 && storage.reportCount === 0 && leader && stamp <= maxStamp) return;
     if (slot >= 0) {
@@ -203,11 +207,19 @@ export class FullReportProcessor {
       if (this.isIncomplete[index] === 0) continue;
       const job = this.incomplete.get(index) as Job;
       if (isRecent(map.flagsAt(slot, ref) & EPOCH_MASK, job.epoch) || this.isOutdated(job)) continue;
-      this.reportProcessor.removeReplica(slot, ref, job.storage);
+      this.dropUnreported(slot, ref, job);
       if (unreported(job) === 0) this.succeed(job);
       return true;
     }
     return false;
+  }
+
+  /** The datanode may have left a hinted replica out because it believes in the former owner. A check will tell. */
+  private dropUnreported(slot: number, ref: number, { storage, epoch }: Job): void {
+    const { map, replicas, checks } = this.context;
+    if (map.isHinted(slot)) checks.ask(slot, storage.datanode, map.replicaIdAt(slot, ref));
+    if (map.isHinted(slot) || map.isImported(slot)) replicas.touch(slot, ref, storage, map.flagsAt(slot, ref), epoch);
+    else this.reportProcessor.removeReplica(slot, ref, storage);
   }
 
   private succeed(job: Job): void {

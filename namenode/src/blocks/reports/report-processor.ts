@@ -1,8 +1,8 @@
 import { type BlockId, type GenerationStamp, LAST_RESERVED_BLOCK_ID } from '@rfs/base/ids';
-import { groupNumberOf, isStripedId, owningBlockId, widthOf } from '@rfs/protocol/erasure-coding';
+import { groupNumberOf, internalBlockId, isStripedId, owningBlockId, widthOf } from '@rfs/protocol/erasure-coding';
 import type { BlockContext } from '../context.js';
 import type { Datanode, Storage } from '../datanodes/datanode.js';
-import { CORRUPT, EPOCH_MASK, EXCESS, MISMATCHED, RBW, unitOf } from '../map/block-map.js';
+import { CONFIRMED, CORRUPT, EPOCH_MASK, EXCESS, HINTED, MISMATCHED, RBW, unitOf } from '../map/block-map.js';
 import { orderOrphanDeletion, repeatDeletion } from '../redundancy/deletion.js';
 import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
 import { isSuspect } from '../redundancy/suspect-replicas.js';
@@ -190,6 +190,17 @@ export class ReportProcessor {
     }
   }
 
+  /**
+   * If the block came from another nameservice, the report may be from before that, and the former owner may have had the
+   * replica deleted since. So the datanode must confirm it.
+   */
+  private add(slot: number, storage: Storage, unit: number, flags: number, epoch: number, hint?: Datanode): void {
+    const { map, replicas, checks } = this.context;
+    replicas.add(slot, storage, unit, flags, epoch);
+    if ((map.marksOf(slot) & (HINTED | CONFIRMED)) !== 0)
+      checks.ask(slot, storage.datanode, internalBlockId(map.idOf(slot), unit), hint);
+  }
+
   private writing(
     slot: number,
     storage: Storage,
@@ -208,7 +219,7 @@ export class ReportProcessor {
       return;
     }
     construction?.addReported(storage, unit, stamp, lengthBytes, false);
-    if (ref < 0) replicas.add(slot, storage, unit, RBW, epoch);
+    if (ref < 0) this.add(slot, storage, unit, RBW, epoch);
     else replicas.touch(slot, ref, storage, RBW, epoch);
   }
 
@@ -229,7 +240,7 @@ export class ReportProcessor {
     // A damaged replica is reported like a good one. Its repair is only done when it is reported as verified.
     if (pending.size > 0 && (!isSuspect(before) || (before & RBW) !== 0)) pending.arrived(slot, storage.datanode);
     if (ref < 0) {
-      replicas.add(slot, storage, unit, 0, epoch);
+      this.add(slot, storage, unit, 0, epoch, hint);
       if (print !== undefined) digests.record(slot, map.find(slot, storage.index, unit), print.high, print.low);
       this.redundancy.replicaAdded(slot, storage, hint);
     } else {
@@ -263,7 +274,7 @@ export class ReportProcessor {
     const { open, replicas, history, map, nowMs } = this.context;
     history.record(map.idOf(slot), 'ODD', storage.datanode, nowMs);
     open.get(slot)?.forget(storage, unit);
-    if (ref < 0) replicas.add(slot, storage, unit, CORRUPT | MISMATCHED, epoch);
+    if (ref < 0) this.add(slot, storage, unit, CORRUPT | MISMATCHED, epoch);
     else replicas.touch(slot, ref, storage, CORRUPT | MISMATCHED, epoch);
     replicas.setMismatch(slot, map.find(slot, storage.index, unit), stamp, lengthBytes);
     this.redundancy.refresh(slot);

@@ -1,6 +1,7 @@
 import type { Clock, Random } from '@rfs/base/env';
 import { type Failure, FailureError, isFailure, orThrow } from '@rfs/base/failure';
 import type { BlockId } from '@rfs/base/ids';
+import { ROOT_GROUP } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import { internalBlockBytes, internalBlockId, policyFromMessage } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
@@ -18,7 +19,6 @@ import {
   cacheDirectiveCounters,
   cacheDirectives,
   findCachePool,
-  ROOT_GROUP,
   type StateMachine,
 } from '../../namespace/index.js';
 import { run, type Task, wait } from '../../runtime/index.js';

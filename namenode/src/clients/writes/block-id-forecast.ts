@@ -1,7 +1,6 @@
-import { type BlockId, LAST_RESERVED_BLOCK_ID } from '@rfs/base/ids';
+import { type BlockId, LAST_RESERVED_BLOCK_ID, nextOwnId } from '@rfs/base/ids';
 import { groupId, isStriped, type Redundancy } from '@rfs/protocol/erasure-coding';
 import type { ProposalSink } from '../../consensus/replicator/index.js';
-import { nextOwnId } from '../../namespace/index.js';
 
 /**
  * Predicts the id of a new block, because its targets are chosen before the log gives out the id. The log counts up, so

@@ -39,11 +39,8 @@ export function addDatanodeProtocol(
         },
         fail: (failure) => call.fail(failure),
       }),
-    blockReceivedAndDeleted: (call, request) => {
-      const refused = service.incrementalReport(request, call.clientAddress);
-      if (refused === undefined) call.reply(NOTHING);
-      else call.fail(refused);
-    },
+    blockReceivedAndDeleted: (call, request) =>
+      answer(call, service.incrementalReport(request, call.clientAddress), (response) => response),
     cacheReport: (call, request) => answer(call, service.cacheReport(request, call.clientAddress), () => NOTHING),
     errorReport: (call) => call.reply(NOTHING),
     reportBadBlocks: (call, request) => changes.reportBadBlocks(request.blocks, call),

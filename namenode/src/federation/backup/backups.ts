@@ -1,10 +1,11 @@
 import type { Clock, Random } from '@rfs/base/env';
 import { type Failure, FailureError, isFailure, orThrow } from '@rfs/base/failure';
+import { ROOT_GROUP } from '@rfs/base/ids';
 import { BackupEncoder, type StateReader } from '../../admin/index.js';
 import type { Group } from '../../consensus/replicator/index.js';
 import type { PinnedStateProto } from '../../generated/backup.js';
 import type { NameserviceMember } from '../../generated/mounts.js';
-import { ROOT_GROUP, type StateMachine } from '../../namespace/index.js';
+import type { StateMachine } from '../../namespace/index.js';
 import { run, runAll, type Task, wait } from '../../runtime/index.js';
 import type { Coordinator } from '../coordinator/index.js';
 import {

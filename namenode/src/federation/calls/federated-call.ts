@@ -1,5 +1,6 @@
 import { ByteReader, ByteWriter, type Codec, MalformedBytes } from '@rfs/base/bytes';
 import { type Failure, FailureError, isFailure, orThrow } from '@rfs/base/failure';
+import { ROOT_GROUP } from '@rfs/base/ids';
 import { RowMiss } from '@rfs/base/store';
 import { failure, hasSubcode } from '@rfs/protocol/exceptions';
 import { protocols } from '@rfs/protocol/rpc';
@@ -14,7 +15,7 @@ import {
 import type { LocateRequestProto } from '../../generated/federation.js';
 import type { ForwardedCallProto } from '../../generated/forward.js';
 import type { Nameservice } from '../../generated/mounts.js';
-import { type Federation, NOT_HERE, ROOT_GROUP, type StateMachine } from '../../namespace/index.js';
+import { type Federation, NOT_HERE, type StateMachine } from '../../namespace/index.js';
 import { callOf, forwardedCall, isChange, isRepeatable } from '../../routing/index.js';
 import { settle, settleAll, type Task, wait } from '../../runtime/index.js';
 import { isUnanswered, isUnreachable, type Leaders, unreachableNameservice } from '../links/index.js';

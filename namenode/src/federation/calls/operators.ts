@@ -1,7 +1,8 @@
 import { FailureError, orThrow } from '@rfs/base/failure';
+import { ROOT_GROUP } from '@rfs/base/ids';
 import { SafeModeActionProto } from '@rfs/protocol/messages';
 import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
-import { needsOneNameservice, ROOT_GROUP } from '../../namespace/index.js';
+import { needsOneNameservice } from '../../namespace/index.js';
 import { settleAll, type Task } from '../../runtime/index.js';
 import { refusalOfMembers } from '../links/index.js';
 import { askAvailable } from './datanodes.js';

@@ -1,9 +1,10 @@
 import type { Failure } from '@rfs/base/failure';
+import { ROOT_GROUP } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import { type CallContext, type ClientMethod, hasCallId, type ReplySink } from '@rfs/protocol/service';
 import type { Admitted, Dispatcher, Handler } from '../../clients/index.js';
 import type { Group } from '../../consensus/replicator/index.js';
-import { type Federation, NOT_HERE, ROOT_GROUP, type StateMachine } from '../../namespace/index.js';
+import { type Federation, NOT_HERE, type StateMachine } from '../../namespace/index.js';
 import { callOf, isChange } from '../../routing/index.js';
 import { retryIdOf } from '../../runtime/index.js';
 import { isUnreachable } from '../links/index.js';

@@ -1,6 +1,7 @@
+import { ROOT_GROUP } from '@rfs/base/ids';
 import type { CallContext, ClientMethod, RequestOf } from '@rfs/protocol/service';
 import type { LocateRequestProto } from '../../generated/federation.js';
-import { type Federation, type Reach, ROOT_GROUP, renamedPath, splitPath } from '../../namespace/index.js';
+import { type Federation, type Reach, renamedPath, splitPath } from '../../namespace/index.js';
 import { callOf, type GatheredMethod } from '../../routing/index.js';
 import { type Gathering, ofDirectory, ofFilesystem } from './gathered.js';
 

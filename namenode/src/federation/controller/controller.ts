@@ -1,11 +1,11 @@
 import type { Clock } from '@rfs/base/env';
 import { FailureError, isFailure } from '@rfs/base/failure';
+import { ROOT_GROUP } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import { failure } from '@rfs/protocol/exceptions';
 import { RfsAdviceKindProto as Kind, type RfsAdviceProto, type RfsControllerStatusProto } from '@rfs/protocol/messages';
 import type { AnnounceSpareResponseProto } from '../../generated/load.js';
 import { MoveKind, MoveState, type Nameservice } from '../../generated/mounts.js';
-import { ROOT_GROUP } from '../../namespace/index.js';
 import { run, runLoop, Sleepers, settle, type Task } from '../../runtime/index.js';
 import { CONTROLLER, type Coordinator, type MoveRequest } from '../coordinator/index.js';
 import type { FederationLinks } from '../links/index.js';

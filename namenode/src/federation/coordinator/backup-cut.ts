@@ -1,7 +1,7 @@
 import { FailureError } from '@rfs/base/failure';
+import { ROOT_GROUP } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import type { PinnedStateProto } from '../../generated/backup.js';
-import { ROOT_GROUP } from '../../namespace/index.js';
 import { runAll, type Task } from '../../runtime/index.js';
 import type { Procedure, Procedures } from './procedures.js';
 

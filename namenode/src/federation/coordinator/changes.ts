@@ -1,4 +1,5 @@
 import { FailureError } from '@rfs/base/failure';
+import { ROOT_GROUP } from '@rfs/base/ids';
 import type { ClientMethod, RequestOf } from '@rfs/protocol/service';
 import { hasCallId } from '@rfs/protocol/service';
 import { type EntryRecord, Intent, type PrepareAnswer, type PrepareCommand } from '../../generated/mounts.js';
@@ -6,7 +7,6 @@ import {
   idOfRecord,
   NOT_HERE,
   needsOneNameservice,
-  ROOT_GROUP,
   renamedPath,
   type SharedDirectory,
   type StateMachine,

@@ -1,5 +1,6 @@
 import type { Clock } from '@rfs/base/env';
 import { type Failure, FailureError, isFailure, orThrow } from '@rfs/base/failure';
+import { ROOT_GROUP } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import { failure } from '@rfs/protocol/exceptions';
 import type { GroupStatusProto } from '../../generated/federation.js';
@@ -7,7 +8,6 @@ import type { Nameservice } from '../../generated/mounts.js';
 import {
   checkNotBehind,
   type Federation,
-  ROOT_GROUP,
   removedNameservice,
   type StateMachine,
   sharedAttributes,

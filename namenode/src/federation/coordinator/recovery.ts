@@ -1,12 +1,13 @@
 import { maxOf, pushAll } from '@rfs/base/collections';
 import { FailureError, isFailure } from '@rfs/base/failure';
+import { ROOT_GROUP } from '@rfs/base/ids';
 import { hasSubcode } from '@rfs/protocol/exceptions';
 import { RfsMismatchKindProto, type RfsMismatchProto } from '@rfs/protocol/messages';
 import type { ResponseOf } from '@rfs/protocol/service';
 import type { BlockManager } from '../../blocks/index.js';
 import type { GroupStatusProto } from '../../generated/federation.js';
 import type { MountTable, RecoverCommand, SharedAttributes } from '../../generated/mounts.js';
-import { checkNotBehind, Federation, ROOT_GROUP, type StateMachine } from '../../namespace/index.js';
+import { checkNotBehind, Federation, type StateMachine } from '../../namespace/index.js';
 import { settle, settleAll, type Task } from '../../runtime/index.js';
 import type { Leaders } from '../links/index.js';
 import type { Groups } from './groups.js';

@@ -1,9 +1,10 @@
 import type { Clock } from '@rfs/base/env';
 import { FailureError, isFailure } from '@rfs/base/failure';
+import { ROOT_GROUP } from '@rfs/base/ids';
 import type { RfsMountPointProto } from '@rfs/protocol/messages';
 import type { RequestOf, ResponseOf } from '@rfs/protocol/service';
 import { type DirectoryRange, Intent, MoveKind, MoveState, type Nameservice } from '../../generated/mounts.js';
-import { BUSY, type Federation, ROOT_GROUP, withRange } from '../../namespace/index.js';
+import { BUSY, type Federation, withRange } from '../../namespace/index.js';
 import { settle, type Task } from '../../runtime/index.js';
 import type { Groups } from './groups.js';
 import type { Procedure, Procedures } from './procedures.js';

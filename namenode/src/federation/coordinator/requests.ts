@@ -1,5 +1,6 @@
 import type { Clock } from '@rfs/base/env';
 import { FailureError, isFailure, orThrow } from '@rfs/base/failure';
+import { MAX_NAMESERVICES, ROOT_GROUP } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import {
   type DirectoryRange,
@@ -16,9 +17,7 @@ import {
   checkNoTrial,
   type Federation,
   isValidName,
-  MAX_NAMESERVICES,
   ownerIn,
-  ROOT_GROUP,
   removedNameservice,
   type SharedDirectory,
   type StateMachine,

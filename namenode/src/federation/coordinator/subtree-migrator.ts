@@ -1,10 +1,11 @@
 import type { Clock } from '@rfs/base/env';
 import { type Failure, FailureError, isFailure } from '@rfs/base/failure';
+import { ROOT_GROUP } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import { failure, hasSubcode } from '@rfs/protocol/exceptions';
 import type { BlockManager } from '../../blocks/index.js';
 import { type DirectoryRange, Intent, type Move, MoveKind, MoveState } from '../../generated/mounts.js';
-import { BUSY, type Federation, overlap, ROOT_GROUP, type SharedDirectory } from '../../namespace/index.js';
+import { BUSY, type Federation, overlap, type SharedDirectory } from '../../namespace/index.js';
 import { runLoop, Sleepers, settle, type Task } from '../../runtime/index.js';
 import type { Copy, CopyOrder } from './copy.js';
 import type { Groups } from './groups.js';

@@ -1,12 +1,13 @@
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
+import { ROOT_GROUP } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import { hasSubcode } from '@rfs/protocol/exceptions';
 import type { ReplySink } from '@rfs/protocol/service';
 import type { BlockManager, OrphanCandidate } from '../../blocks/index.js';
 import type { GroupStatusProto, VetoesProto } from '../../generated/federation.js';
 import type { Nameservice, NameserviceMember } from '../../generated/mounts.js';
-import { type Federation, ROOT_GROUP, type StateMachine } from '../../namespace/index.js';
+import type { Federation, StateMachine } from '../../namespace/index.js';
 import { runLoop, Sleepers, settleAll, type Task, wait } from '../../runtime/index.js';
 import type { GroupRequest, Leaders } from '../links/index.js';
 

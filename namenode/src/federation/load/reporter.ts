@@ -1,5 +1,6 @@
 import type { Clock } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
+import { ROOT_GROUP } from '@rfs/base/ids';
 import { RowMiss } from '@rfs/base/store';
 import type {
   RfsGroupFactsProto,
@@ -10,7 +11,7 @@ import type {
 import type { BlockManager } from '../../blocks/index.js';
 import type { Group } from '../../consensus/replicator/index.js';
 import type { LoadRequestProto, NamenodeLoadProto } from '../../generated/load.js';
-import { type Federation, ROOT_GROUP, retainedSpace, type StateMachine, splitPath } from '../../namespace/index.js';
+import { type Federation, retainedSpace, type StateMachine, splitPath } from '../../namespace/index.js';
 import { type Decay, decayOver, Popularity } from './popularity.js';
 import { largestDirectories, NOTABLE, subtreeLoad } from './subtrees.js';
 

@@ -1,6 +1,6 @@
 import { assert } from '@rfs/base/assert';
 import { ByteReader, ByteWriter } from '@rfs/base/bytes';
-import { type BlockId, type GenerationStamp, type InodeId, LAST_RESERVED_BLOCK_ID } from '@rfs/base/ids';
+import { type BlockId, type GenerationStamp, type InodeId, LAST_RESERVED_BLOCK_ID, nextOwnId } from '@rfs/base/ids';
 import type { StoreWriter } from '@rfs/base/store';
 import { groupId, isStriped, type Redundancy } from '@rfs/protocol/erasure-coding';
 import type { EventBuffer } from '../block-events/event-buffer.js';
@@ -14,7 +14,6 @@ import { NO_SPANS } from '../inodes/snapshot-spans.js';
 import { addTotalsOf, countChange, countRest, FileUsage } from '../inodes/usage.js';
 import type { Leases } from '../leases/leases.js';
 import type { Federation } from '../mounts/federation.js';
-import { nextOwnId } from '../mounts/ids.js';
 import { MetaRow, Table } from '../rows/keys.js';
 import type { Limits } from '../rows/limits.js';
 import type { BlockRow, IdentityRow, OpenFileRow, StateRow, StoredOpenFile } from '../rows/records.js';

@@ -1,4 +1,5 @@
 import { ByteReader, ByteWriter, type Codec, encoded } from '@rfs/base/bytes';
+import { ROOT_GROUP } from '@rfs/base/ids';
 import type { StoreReader, StoreWriter } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
 import {
@@ -11,7 +12,6 @@ import {
 import type { Refusal } from '../refusal.js';
 import { Keys, MetaRow, Table } from '../rows/keys.js';
 import { ownerIn } from './hash-ranges.js';
-import { ROOT_GROUP } from './ids.js';
 
 /** The most shared directories. Every decision sends their list to every group. */
 export const MAX_SHARED_DIRECTORIES = 1024;

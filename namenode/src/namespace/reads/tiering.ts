@@ -1,3 +1,4 @@
+import { ROOT_GROUP } from '@rfs/base/ids';
 import {
   LIFECYCLE_XATTR,
   type Lifecycle,
@@ -10,7 +11,6 @@ import {
 } from '@rfs/protocol/attributes';
 import { pathOf } from '../inodes/inode.js';
 import { isSameXAttr } from '../inodes/xattr.js';
-import { ROOT_GROUP } from '../mounts/ids.js';
 import { Table } from '../rows/keys.js';
 import { xattrsOf } from '../tree/attributes.js';
 import type { Tree } from '../tree/tree.js';

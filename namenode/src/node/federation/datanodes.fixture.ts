@@ -64,8 +64,20 @@ export class SharedDatanode {
         if (this.replicas.delete(block.id)) this.tell(block, 'DELETED');
       }
       if (wantsReport) this.report(node);
+      this.answerChecks(node);
     }
     this.federation.clock.setTimer(HEARTBEAT_MS, () => this.beat());
+  }
+
+  private answerChecks({ blocks: { pool, datanodes } }: TestNode): void {
+    const datanode = datanodes.get(this.uuid);
+    const batch = datanode && pool.checksOf(datanode);
+    if (datanode === undefined || batch === undefined) return;
+    pool.rechecked(
+      datanode,
+      batch.id,
+      batch.taken.filter((id) => !this.replicas.has(id)),
+    );
   }
 
   private tell(block: BlockRef, status: IncrementalEntry['status']): void {

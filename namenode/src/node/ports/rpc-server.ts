@@ -131,7 +131,7 @@ export async function openRpcServer(
     clock,
   });
   watchCallQueue(metrics, callQueue);
-  watchFederation(metrics, machine, running.services.federation);
+  watchFederation(metrics, machine, blocks, running.services.federation);
   if (core.state.remote) watchRemoteStore(metrics, core.state.remote);
   nodeMetrics.timeClients(running.services.activity.latencies);
   const leaving = failure('StandbyException', 'This namenode stops; ask another one');

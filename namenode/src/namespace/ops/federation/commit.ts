@@ -1,5 +1,6 @@
 import { assert } from '@rfs/base/assert';
 import { isFailure } from '@rfs/base/failure';
+import { ROOT_GROUP } from '@rfs/base/ids';
 import {
   type Decision,
   type DirectoryRange,
@@ -16,7 +17,6 @@ import { type Directory, type Inode, InodeKind } from '../../inodes/inode.js';
 import { NO_SPANS } from '../../inodes/snapshot-spans.js';
 import type { Federation, SharedDirectory } from '../../mounts/federation.js';
 import { isWhole, wholeRange } from '../../mounts/hash-ranges.js';
-import { ROOT_GROUP } from '../../mounts/ids.js';
 import { resolveInodes } from '../../permissions/resolve.js';
 import { inodeOfRow } from '../../transfer/inode-records.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';

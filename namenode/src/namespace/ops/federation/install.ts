@@ -1,4 +1,5 @@
 import { isFailure } from '@rfs/base/failure';
+import { ROOT_GROUP } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import { CommandKind } from '../../../generated/command.js';
 import {
@@ -18,7 +19,6 @@ import { NO_RANGES } from '../../commands/ranges.js';
 import { NOT_CACHED, SUCCESS } from '../../commands/replies.js';
 import { NO_SPANS } from '../../inodes/snapshot-spans.js';
 import { BUSY, Federation, outdated } from '../../mounts/federation.js';
-import { ROOT_GROUP } from '../../mounts/ids.js';
 import type { Refusal } from '../../refusal.js';
 import { Table } from '../../rows/keys.js';
 import { idOfRecord } from '../../transfer/inode-records.js';

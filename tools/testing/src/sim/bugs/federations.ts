@@ -94,6 +94,30 @@ export function allowAnyLeaving({ running, world }: SimMember): void {
   server.blocks.pool.allowsLeaving = () => true;
 }
 
+/** A namenode takes the locations that came with a block for confirmed, and tells no datanode that it owns the block. */
+export function trustHints({ running }: SimMember): void {
+  const blocks = running?.server?.blocks as unknown as { context: { checks: { ask(): void } } } | undefined;
+  if (blocks !== undefined) blocks.context.checks.ask = () => {};
+}
+
+/** A former owner does not tell the datanodes that it no longer has a block. */
+export function keepReplicas({ running }: SimMember): void {
+  const blocks = running?.server?.blocks as unknown as { context: { checks: { release(): void } } } | undefined;
+  if (blocks !== undefined) blocks.context.checks.release = () => {};
+}
+
+/** A leader claims every replica that is reported to it. */
+export function claimAnyReplica({ running }: SimMember): void {
+  const pool = running?.server?.blocks.pool;
+  if (pool === undefined) return;
+  const ownership = pool.ownership.bind(pool);
+  pool.ownership = () => {
+    const answer = ownership() as unknown as { owned: unknown; disowned: unknown } | undefined;
+    if (answer !== undefined) answer.disowned = answer.owned;
+    return answer as never;
+  };
+}
+
 /** The source of a rename purges its entry as soon as it thaws, even if the rename was aborted. */
 export function purgeOnThaw(member: SimMember): void {
   misreadDecisions(member, ({ procedureId }, { table }) => ({ procedureId, epoch: table.epoch }));

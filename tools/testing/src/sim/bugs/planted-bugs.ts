@@ -25,11 +25,14 @@ import {
 import {
   allowAnyLeaving,
   answerAnyPart,
+  claimAnyReplica,
   compareExportTimes,
   forgetFormerOwners,
   keepRenamed,
+  keepReplicas,
   pinWithoutTurn,
   purgeOnThaw,
+  trustHints,
   trustOldTable,
 } from './federations.js';
 import { compactApplied, compactCommitted, diskWithoutSync, forgetVote, keepJournal } from './journals.js';
@@ -434,5 +437,23 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     events: 150_000,
     options: { ...FEDERATION, datanodes: 5, losesDisks: false },
     bugHooks: { inside: allowAnyLeaving },
+  },
+  {
+    name: 'federation: a new owner does not have its hints confirmed',
+    events: 100_000,
+    options: { ...FEDERATION, datanodes: 5 },
+    bugHooks: { inside: trustHints },
+  },
+  {
+    name: 'federation: a former owner does not release its replicas',
+    events: 100_000,
+    options: { ...FEDERATION, datanodes: 5 },
+    bugHooks: { inside: keepReplicas },
+  },
+  {
+    name: 'federation: a leader claims the replicas of other nameservices',
+    events: 100_000,
+    options: { ...FEDERATION, datanodes: 5 },
+    bugHooks: { inside: claimAnyReplica },
   },
 ];

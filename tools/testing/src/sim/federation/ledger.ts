@@ -1,13 +1,7 @@
 import { isFailure } from '@rfs/base/failure';
+import { nextOwnId, ROOT_GROUP } from '@rfs/base/ids';
 import { Intent, MoveState } from '@rfs/namenode/federation';
-import {
-  CommandKind,
-  type CommandMessage,
-  type DecodedCommand,
-  nextOwnId,
-  ROOT_GROUP,
-  retainedEntries,
-} from '@rfs/namenode/namespace';
+import { CommandKind, type CommandMessage, type DecodedCommand, retainedEntries } from '@rfs/namenode/namespace';
 import { hasSubcode } from '@rfs/protocol/exceptions';
 import { type Entry, History } from '../checkers/history.js';
 import { answerOf, type LoggedChange, outcomeOf } from '../model/commands.js';

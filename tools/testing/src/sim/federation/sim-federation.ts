@@ -75,9 +75,11 @@ export class SimFederation {
     const { blockChecker } = root;
     for (const group of this.groups) group.endFaults();
     root.waitUntilHealthy(() => this.unfinished(), 'liveness');
-    root.waitUntilHealthy(() => blockChecker.misreplicated() ?? this.mistaken() ?? this.inService());
+    root.waitUntilHealthy(
+      () => blockChecker.misreplicated() ?? this.mistaken() ?? this.misdirected(false) ?? this.inService(),
+    );
     for (const { links } of root.datanodes) for (const link of links) link.reportSoon();
-    root.waitUntilHealthy(() => blockChecker.strays() ?? this.unfinished());
+    root.waitUntilHealthy(() => blockChecker.strays() ?? this.misdirected(true) ?? this.unfinished());
     this.check();
     const kept = ledger.added.reduce((sum, shadow) => sum + checkRows(shadow), 0);
     const wanted = ledger.model.blocks.kept.size;
@@ -151,6 +153,21 @@ export class SimFederation {
   private inService(): string | undefined {
     const leaders = this.ledger.added.map(({ number }) => this.groups[number]!.leader()?.running?.server);
     return leaders.map((server) => server && this.leaving.unfinished(server)).find((problem) => problem !== undefined);
+  }
+
+  /** Describes a replica that is reported to another group than its owner. With `isStrict`, none may be reported to all. */
+  private misdirected(isStrict: boolean): string | undefined {
+    for (const { number, name } of this.ledger.added) {
+      const pool = this.groups[number]!.leader()?.running?.server?.blocks.pool;
+      for (const { replicas, owners, id: datanode } of this.root.datanodes) {
+        for (const id of replicas.keys() as Iterable<BlockId>) {
+          const believed = owners.of(id);
+          if (pool?.has(id) && believed !== number && (isStrict || believed !== undefined))
+            return `${datanode.datanodeUuid} reports ${id} of ${name} to ${believed ?? 'all'}`;
+        }
+      }
+    }
+    return undefined;
   }
 
   /** Every namenode must know the replicas of its group's blocks, and no other blocks. */

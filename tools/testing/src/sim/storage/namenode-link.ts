@@ -1,18 +1,22 @@
 import type { Random, Timer } from '@rfs/base/env';
 import { Failure, isFailure } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import { IncrementalReports, incrementalProto } from '@rfs/datanode/reports';
+import { IncrementalReports, incrementalProto, type Recheck, ReportScope } from '@rfs/datanode/reports';
 import { failure } from '@rfs/protocol/exceptions';
 import type {
+  BlockReceivedAndDeletedResponseProto,
+  BlockReportResponseProto,
   DatanodeCommandProto,
   DatanodeRegistrationProto,
   HeartbeatResponseProto,
   NamespaceInfoProto,
   ReceivedDeletedBlockInfoProto,
+  RfsOwnershipProto,
 } from '@rfs/protocol/messages';
 import {
   ReceivedDeletedBlockInfoProto_BlockStatus as BlockStatus,
   DatanodeCommandProto_Type as CommandType,
+  NNHAStatusHeartbeatProto_State as HaState,
 } from '@rfs/protocol/messages';
 import { HEARTBEAT_MS } from '../settings.js';
 import type { SimProcess } from '../world/process.js';
@@ -37,11 +41,16 @@ export class NamenodeLink {
   readonly member: SimMember;
   /** True while the answer to a heartbeat may still come. */
   isBeating = false;
+  /** True while the namenode answers. */
+  isReporting = true;
+  readonly scope: ReportScope;
   private readonly world: World;
   private readonly datanode: SimDatanode;
   private readonly process: SimProcess;
   private readonly random: Random;
   private readonly reports = new IncrementalReports();
+  /** The running recheck, and the links whose heartbeats it still waits for. */
+  private recheck: { readonly of: Recheck; readonly awaited: Set<NamenodeLink> } | undefined;
   private registration: DatanodeRegistrationProto | undefined;
   private registered = false;
   private busy = false;
@@ -64,13 +73,15 @@ export class NamenodeLink {
     this.process = process;
     this.member = member;
     this.random = random;
+    this.scope = new ReportScope(datanode.owners, this);
   }
 
   /** A replica has changed. */
   note(info: ReceivedDeletedBlockInfoProto): void {
-    this.reports.add(this.datanode.volume, info);
     this.told.delete(info.block.blockId);
-    this.wake();
+    if (!this.scope.has(info.block.blockId as BlockId)) return;
+    this.reports.add(this.datanode.volume, info);
+    this.next();
   }
 
   /** Returns true when this finalized replica was reported to the namenode’s running program. */
@@ -91,27 +102,59 @@ export class NamenodeLink {
     this.fullReportDueMs = 0;
   }
 
-  /** Makes the next call that is due. */
+  /** There is something to report, once the present event has been handled. */
   wake(): void {
+    if (!this.busy) this.sleep(0);
+  }
+
+  /** Makes the next call that is due. */
+  next(): void {
     if (this.busy) return;
     const nowMs = this.process.monotonicMs();
+    this.planRecheck();
     if (!this.registered) this.introduce();
     else if (nowMs >= this.heartbeatDueMs) this.heartbeat(nowMs);
-    else if (!this.reports.isEmpty) this.incremental();
+    else if (!this.reports.isEmpty || this.recheck?.awaited.size === 0) this.incremental();
     else if (this.toldCache !== this.datanode.cache.blocks.join()) this.reportCache();
     else if (this.leaseId !== 0n && nowMs >= this.fullReportDueMs) this.full(nowMs);
     else this.sleep(this.heartbeatDueMs - nowMs);
+  }
+
+  private planRecheck(): void {
+    const { scope, datanode } = this;
+    if (datanode.owners.takeRepeat()) {
+      for (const id of datanode.replicas.keys() as Iterable<BlockId>)
+        if (datanode.owners.of(id) === undefined) datanode.owners.recheck(id, () => true);
+    }
+    if (scope.takeOverflow()) this.reportSoon();
+    const begun = scope.begin();
+    if (begun !== undefined) this.recheck = { of: begun, awaited: new Set(this.beatingOthers()) };
+  }
+
+  /** Another nameservice may be ordering the deletion of a replica whose block has moved here since. */
+  private beatingOthers(): NamenodeLink[] {
+    return this.links.filter(({ member, isBeating }) => isBeating && member.world !== this.member.world);
+  }
+
+  private get links(): readonly NamenodeLink[] {
+    return this.datanode.links as readonly NamenodeLink[];
+  }
+
+  private learn(ownership: RfsOwnershipProto | undefined): void {
+    Array.from(this.scope.learn(ownership));
   }
 
   private sleep(delayMs: number): void {
     this.timer?.cancel();
     this.timer = this.process.setTimer(delayMs, () => {
       this.busy = false;
-      this.wake();
+      this.next();
     });
   }
 
   private introduce(): void {
+    this.scope.reset();
+    this.recheck = undefined;
     this.ask<NamespaceInfoProto>(
       (server, back) => back(server.services.datanodes.versionRequest()),
       (info) => {
@@ -157,6 +200,13 @@ export class NamenodeLink {
         if (response.rfsWantsReport === true) this.reportToLeader();
         for (const { blockId } of response.rfsVerify) this.verify(blockId);
         this.obey(response.cmds, term);
+        this.scope.heard(
+          response.rfsScope,
+          response.haStatus.state === HaState.ACTIVE,
+          this.process.monotonicMs(),
+          HEARTBEAT_MS,
+        );
+        this.scope.check(response.rfsChecks);
       },
     );
   }
@@ -165,23 +215,29 @@ export class NamenodeLink {
   verify(id: number): void {
     const replica = this.datanode.replicas.get(id);
     if (replica?.state !== 'FINALIZED' || this.datanode.pulls.damagedRange(id) !== undefined) return;
+    if (!this.scope.has(id as BlockId)) return;
     const info = replicaInfo(id, replica.stamp, replica.text.length, BlockStatus.RECEIVED);
     this.reports.add(this.datanode.volume, { ...info, rfsVerified: true });
   }
 
   private incremental(): void {
+    const { scope, datanode } = this;
+    const recheck = this.recheck?.awaited.size === 0 ? this.recheck.of : undefined;
+    const rfsRechecked = recheck && scope.answer(recheck, this.reports, (id) => datanode.find(id));
+    for (const id of rfsRechecked?.absent ?? []) this.told.delete(id);
     const taken = this.reports.take();
     const blocks = incrementalProto(taken);
-    this.ask(
-      (server, back) => {
-        const registration = this.registration!;
-        back(
-          server.services.datanodes.incrementalReport({ registration, blockPoolId: '', blocks }, this.datanode.ip) ??
-            true,
-        );
-      },
-      () => {
+    const request = { registration: this.registration!, blockPoolId: '', blocks, rfsRechecked };
+    this.ask<BlockReceivedAndDeletedResponseProto>(
+      (server, back) => back(server.services.datanodes.incrementalReport(request, datanode.ip)),
+      ({ rfsOwnership, rfsChecks }) => {
         for (const { blocks: infos } of blocks) for (const info of infos) this.noteTold(info);
+        if (recheck !== undefined) {
+          scope.answered();
+          this.recheck = undefined;
+        }
+        this.learn(rfsOwnership);
+        scope.check(rfsChecks);
       },
       () => this.reports.putBack(taken),
     );
@@ -199,33 +255,34 @@ export class NamenodeLink {
   }
 
   private full(nowMs: number): void {
-    // Another nameservice may be ordering the deletion of a replica whose block has moved here since.
-    if (this.datanode.links.some(({ member, isBeating }) => isBeating && member.world !== this.member.world)) {
+    if (this.beatingOthers().length > 0) {
       this.sleep(WAIT_MS);
       return;
     }
     const { leaseId, random } = this;
     this.leaseId = 0n;
-    const { report, finalized } = this.datanode.fullReport();
+    const { report, finalized } = this.datanode.fullReport(this.scope);
     // The report leaves out replicas that are being deleted, so the namenode forgets them.
     for (const id of this.told.keys()) if (!finalized.has(id)) this.told.delete(id);
     const context = { totalRpcs: 1, curRpc: 0, id: BigInt(1 + random.below(1 << 30)), leaseId };
     const request = { registration: this.registration!, blockPoolId: '', reports: [report], context };
-    this.ask<{ cmd?: DatanodeCommandProto | undefined; term: number }>(
+    this.ask<BlockReportResponseProto & { term: number }>(
       (server, back) =>
         server.services.datanodes.blockReport(request, this.datanode.ip, {
-          reply: ({ cmd }) => {
+          reply: (response) => {
             server.reported(this.datanode);
-            back({ cmd, term: server.term });
+            back({ ...response, term: server.term });
           },
           fail: (refused) => back(refused),
         }),
-      ({ cmd, term }) => {
+      ({ cmd, rfsOwnership, term }) => {
         this.fullReportDueMs = nowMs + FULL_REPORT_MS;
         this.told.clear();
         // Replicas that have changed since the report was made are not reported yet.
         for (const [id, stamp] of finalized) if (this.datanode.holds(id, stamp)) this.told.set(id, stamp);
         if (cmd !== undefined) this.obey([cmd], term);
+        this.learn(rfsOwnership);
+        this.scope.reportedAll();
       },
     );
   }
@@ -264,11 +321,13 @@ export class NamenodeLink {
       },
       (result) => {
         this.isBeating = false;
+        for (const other of this.links) if (other.recheck?.awaited.delete(this)) other.wake();
         const refused = result instanceof Failure ? result : undefined;
-        if (result !== undefined && refused === undefined) {
+        this.isReporting = result !== undefined && refused === undefined;
+        if (this.isReporting) {
           this.busy = false;
           done(result as T);
-          this.wake();
+          this.next();
           return;
         }
         failed();

@@ -1,5 +1,13 @@
 import type { Random } from '@rfs/base/env';
-import { ActiveNamenodeTracker, type ReportedVolume, stateToProto, VolumeReport } from '@rfs/datanode/reports';
+import type { BlockId } from '@rfs/base/ids';
+import {
+  ActiveNamenodeTracker,
+  ReplicaOwners,
+  type ReportedVolume,
+  type ReportScope,
+  stateToProto,
+  VolumeReport,
+} from '@rfs/datanode/reports';
 import {
   BlockCommandProto_Action as Action,
   type BlockCommandProto,
@@ -55,6 +63,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
   volume: ReportedVolume;
   process: SimProcess | undefined;
   links: readonly NamenodeLink[] = [];
+  owners = this.noOwners();
   private uuid: string;
   private disks = 0;
   private readonly world: World;
@@ -101,10 +110,11 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
     this.process = process;
     afterRestart(this.replicas);
     this.nameservices.clear();
+    this.owners = this.noOwners();
     this.links = world.everyMember
       .filter(({ isJournalNode }) => !isJournalNode)
       .map((member) => new NamenodeLink(world, this, process, member, this.random));
-    for (const link of this.links) link.wake();
+    for (const link of this.links) link.next();
   }
 
   crash(): void {
@@ -185,12 +195,20 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
     };
   }
 
-  fullReport(): { report: StorageBlockReportProto; finalized: Map<number, number> } {
+  find(id: number): ReturnType<SimDatanode['find']> {
+    const replica = this.replicas.get(id);
+    if (replica === undefined || replica.state === 'TEMPORARY' || this.isGoing(id, replica)) return undefined;
+    const status = settledState(replica) === 'FINALIZED' ? BlockStatus.RECEIVED : BlockStatus.RECEIVING;
+    return { volume: this.volume, info: replicaInfo(id, replica.stamp, replica.text.length, status) };
+  }
+
+  fullReport(scope: ReportScope): { report: StorageBlockReportProto; finalized: Map<number, number> } {
     const report = new VolumeReport(this.volume);
     const finalized = new Map<number, number>();
     for (const [id, replica] of this.replicas) {
       const state = settledState(replica);
       if (state === 'TEMPORARY' || this.isGoing(id, replica)) continue;
+      if (!scope.hasInFullReport(id as BlockId, replica.stamp)) continue;
       report.add(id, replica.text.length, replica.stamp, stateToProto(state));
       if (state === 'FINALIZED') finalized.set(id, replica.stamp);
     }
@@ -231,6 +249,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
   }
 
   receiving(id: number, { stamp, text }: SimReplica): void {
+    this.owners.writing(id as BlockId, stamp);
     this.reportReplica(id, stamp, text.length, BlockStatus.RECEIVING);
   }
 
@@ -242,6 +261,10 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
     for (const link of this.links) link.verify(id);
   }
 
+  private noOwners(): ReplicaOwners {
+    return new ReplicaOwners((id) => this.replicas.has(id));
+  }
+
   private nameserviceOf({ member: { world } }: NamenodeLink): Nameservice {
     const known = this.nameservices.get(world) ?? { choice: new ActiveNamenodeTracker(), newestTerm: 0 };
     this.nameservices.set(world, known);
@@ -251,6 +274,7 @@ export class DatanodeMachine implements SimDatanode, ReplicaListener {
   private reportReplica(id: number, stamp: number, lengthBytes: number, status: BlockStatus): void {
     const info = replicaInfo(id, stamp, lengthBytes, status);
     for (const link of this.links) link.note(info);
+    this.owners.reported(id as BlockId, status === BlockStatus.DELETED);
   }
 
   private blockCommand({ action, blocks, targets }: BlockCommandProto): void {

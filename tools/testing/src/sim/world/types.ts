@@ -2,7 +2,7 @@
 
 import type { SimulatedDisk } from '@rfs/base/disk';
 import type { Disk, Random } from '@rfs/base/env';
-import type { ReportedVolume } from '@rfs/datanode/reports';
+import type { ReplicaOwners, ReportedVolume, ReportScope } from '@rfs/datanode/reports';
 import type { BlockManager } from '@rfs/namenode/blocks';
 import type { MembershipManager } from '@rfs/namenode/consensus/peers';
 import type { LogEntry, Message, PeerId } from '@rfs/namenode/consensus/raft';
@@ -201,6 +201,7 @@ export interface SimDatanode {
   volume: ReportedVolume;
   process: SimProcess | undefined;
   links: readonly NamenodeLinkView[];
+  readonly owners: ReplicaOwners;
   readonly isOn: boolean;
   readonly id: DatanodeIDProto;
   start(): void;
@@ -218,8 +219,10 @@ export interface SimDatanode {
     registration: DatanodeRegistrationProto,
     wantsLease: boolean,
   ): HeartbeatRequestProto;
-  /** All replicas that are not about to be deleted, and the stamps of the finalized ones. */
-  fullReport(): {
+  /** The present state of a replica; undefined if there is none, or if it is about to be deleted. */
+  find(id: number): { volume: ReportedVolume; info: ReceivedDeletedBlockInfoProto } | undefined;
+  /** The replicas in the scope that are not about to be deleted, and the stamps of the finalized ones. */
+  fullReport(scope: ReportScope): {
     report: StorageBlockReportProto;
     finalized: Map<number, number>;
   };
@@ -298,7 +301,7 @@ interface NamenodeLinkView {
   note(info: ReceivedDeletedBlockInfoProto): void;
   reportToLeader(): void;
   reportSoon(): void;
-  wake(): void;
+  next(): void;
 }
 
 /** What the other parts use of `SimForwarder`. */

@@ -1,0 +1,1 @@
+export { ReportingDatanode } from './reporting-datanode.js';

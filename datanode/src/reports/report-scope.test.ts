@@ -1,0 +1,141 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ByteWriter } from '@rfs/base/bytes';
+import type { BlockId } from '@rfs/base/ids';
+import { IncrementalReports } from './incremental.js';
+import { ReplicaOwners } from './replica-owners.js';
+import { MAX_RECHECKS, ReportScope } from './report-scope.js';
+
+const ID = 7 as BlockId;
+const HEARTBEAT_MS = 1000;
+/** The last stamp of each log. */
+const LAST_STAMP = 300;
+/** A generation stamp that the nameservice 1 has given out. */
+const STAMP = 260;
+
+/** A datanode with one replica, and the leaders of three nameservices. */
+class Datanode {
+  hasReplica = true;
+  nowMs = 0;
+  readonly owners = new ReplicaOwners(() => this.hasReplica);
+  readonly scopes = [0, 1, 2].map(() => new ReportScope(this.owners, { isReporting: true, wake: () => undefined }));
+
+  constructor() {
+    this.beat(0, 1, 2);
+  }
+
+  beat(...nameservices: number[]): void {
+    this.nowMs += HEARTBEAT_MS;
+    for (const nameservice of nameservices) {
+      const scope = { nameservice, floorStamp: 0, lastStamp: LAST_STAMP, wantsAll: false };
+      this.scopes[nameservice]?.heard(scope, true, this.nowMs, HEARTBEAT_MS);
+    }
+  }
+
+  say(nameservice: number, word: 'owned' | 'disowned'): void {
+    const ids = new ByteWriter();
+    ids.zigzagId(ID);
+    Array.from(this.scopes[nameservice]!.learn({ owned: [], disowned: [], [word]: [ids.written()] }));
+  }
+
+  check(nameservice: number, word: 'taken' | 'released'): void {
+    this.scopes[nameservice]?.check({ id: 1, taken: [], released: [], [word]: [ID] });
+  }
+
+  /** The nameservices that get the changes of the replica. */
+  get told(): number[] {
+    return [0, 1, 2].filter((at) => this.scopes[at]?.has(ID));
+  }
+
+  /** The nameservices that get the replica's state again now. */
+  rechecked(): number[] {
+    return [0, 1, 2].filter((at) => {
+      const recheck = this.scopes[at]?.begin();
+      this.scopes[at]?.answered();
+      return recheck?.ids.has(ID);
+    });
+  }
+}
+
+test('a replica is reported to all until a leader owns it, and a new one to the issuer of its stamp', () => {
+  const datanode = new Datanode();
+  assert.deepEqual(datanode.told, [0, 1, 2]);
+  datanode.say(2, 'owned');
+  datanode.say(0, 'disowned');
+  assert.deepEqual([datanode.told, datanode.rechecked()], [[2], []]);
+  datanode.owners.reported(ID, true);
+  datanode.owners.writing(ID, STAMP);
+  assert.deepEqual(datanode.told, [1]);
+  datanode.say(1, 'disowned');
+  assert.deepEqual(
+    [datanode.told, datanode.rechecked()],
+    [
+      [0, 1, 2],
+      [0, 2],
+    ],
+  );
+});
+
+test('a replica that has moved goes to its new owner alone, or to all if that does not know it', () => {
+  for (const isHinted of [true, false]) {
+    const datanode = new Datanode();
+    datanode.say(0, 'owned');
+    if (isHinted) {
+      datanode.check(1, 'taken');
+      assert.deepEqual(datanode.rechecked(), [1]);
+      datanode.say(1, 'owned');
+    }
+    datanode.check(0, 'released');
+    assert.deepEqual(
+      [datanode.told, datanode.rechecked()],
+      isHinted
+        ? [[1], []]
+        : [
+            [0, 1, 2],
+            [0, 1, 2],
+          ],
+    );
+  }
+});
+
+test('a late claim takes no replica from its owner, and one for a deleted replica is corrected', () => {
+  const datanode = new Datanode();
+  datanode.say(1, 'owned');
+  datanode.say(0, 'owned');
+  assert.deepEqual([datanode.told, datanode.rechecked()], [[0, 1, 2], [0]]);
+  datanode.hasReplica = false;
+  datanode.say(1, 'owned');
+  const scope = datanode.scopes[1]!;
+  assert.deepEqual(scope.answer(scope.begin()!, new IncrementalReports(), () => undefined).absent, [ID]);
+});
+
+test('a nameservice without a leader loses its replicas, unless the datanode itself was cut off', () => {
+  const datanode = new Datanode();
+  datanode.say(2, 'owned');
+  for (const scope of datanode.scopes) scope.reportedAll();
+  assert.deepEqual([datanode.owners.takeRepeat(), datanode.owners.takeRepeat()], [true, false]);
+  datanode.nowMs += 60_000;
+  for (let beats = 0; beats < 10; beats++) datanode.beat(0, 1);
+  assert.deepEqual([datanode.told, datanode.owners.takeRepeat()], [[2], false]);
+  for (let beats = 0; beats < 2; beats++) datanode.beat(0, 1);
+  assert.deepEqual([datanode.told, datanode.owners.takeRepeat()], [[0, 1, 2], true]);
+});
+
+test('a restored namenode sees the stamps that it has lost, whoever owns their blocks', () => {
+  const datanode = new Datanode();
+  datanode.say(2, 'owned');
+  const reported = (stamp: number) => datanode.scopes.map((scope) => scope.hasInFullReport(ID, stamp));
+  assert.deepEqual(
+    [reported(STAMP), reported(LAST_STAMP + 1)],
+    [
+      [false, false, true],
+      [false, true, true],
+    ],
+  );
+});
+
+test('too many rechecks become a full report', () => {
+  const scope = new Datanode().scopes[0]!;
+  for (let id = 0; id <= MAX_RECHECKS; id++) scope.recheck(id as BlockId);
+  assert.deepEqual([scope.takeOverflow(), scope.takeOverflow(), scope.begin()], [true, false, undefined]);
+});

@@ -1,0 +1,56 @@
+import { ByteWriter } from '@rfs/base/bytes';
+import type { BlockId } from '@rfs/base/ids';
+import { owningBlockId } from '@rfs/protocol/erasure-coding';
+import type { BlockContext } from '../context.js';
+import type { SafeMode } from '../safe-mode.js';
+
+/** A datanode handles a list of this length without a pause. */
+const LIST_BYTES = 64 * 1024;
+
+/**
+ * Collects what a leader answers about the replicas of one report. A datanode reports an owned replica to no other
+ * nameservice, so only a leader that is sure says that. Disowning is always safe.
+ */
+export class Ownership {
+  private readonly context: BlockContext;
+  private readonly safeMode: SafeMode;
+  private readonly owned = new IdLists();
+  private readonly disowned = new IdLists();
+
+  constructor(context: BlockContext, safeMode: SafeMode) {
+    this.context = context;
+    this.safeMode = safeMode;
+  }
+
+  /**
+   * @param hasChanged false in a full report. While files are being given away, their new owner may need a change before
+   * this nameservice learns the decision
+   */
+  add(replica: BlockId, hasChanged: boolean): void {
+    const { map, federation, leader, rebuilding } = this.context;
+    if (federation === undefined || !leader || rebuilding) return;
+    const slot = map.slotOf(owningBlockId(replica));
+    if (slot < 0 || map.isImported(slot) || (federation.isEvicting && federation.isHidden(map.inodeOf(slot)) !== false))
+      this.disowned.add(replica);
+    else if (this.safeMode.isEpochConfirmed && !federation.isExporting) this.owned.add(replica);
+    else if (hasChanged) this.disowned.add(replica);
+  }
+
+  /** Each element is a list of ids in zigzag encoding. */
+  message(): { owned: Uint8Array[]; disowned: Uint8Array[] } {
+    return { owned: this.owned.all(), disowned: this.disowned.all() };
+  }
+}
+
+class IdLists {
+  private readonly writers: ByteWriter[] = [];
+
+  add(id: BlockId): void {
+    if ((this.writers.at(-1)?.offset ?? LIST_BYTES) >= LIST_BYTES) this.writers.push(new ByteWriter(64));
+    this.writers.at(-1)?.zigzagId(id);
+  }
+
+  all(): Uint8Array[] {
+    return this.writers.map((writer) => writer.written());
+  }
+}

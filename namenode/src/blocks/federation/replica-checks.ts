@@ -1,0 +1,118 @@
+import { IdMap } from '@rfs/base/collections';
+import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import { owningBlockId } from '@rfs/protocol/erasure-coding';
+import type { CheckBatch } from '../datanodes/commands.js';
+import type { Datanode } from '../datanodes/datanode.js';
+import { InvalidateBlocks } from '../datanodes/invalidate-blocks.js';
+import { type BlockMap, CONFIRMED, HINTED } from '../map/block-map.js';
+
+/** The most replicas of each kind in a batch. Their report takes a few milliseconds. */
+const BATCH_REPLICAS = 1024;
+/** A check is about a replica with any generation stamp. */
+const ANY_STAMP = 0 as GenerationStamp;
+
+interface Queue {
+  readonly taken: InvalidateBlocks;
+  readonly released: InvalidateBlocks;
+  /** The released replicas wait until then, in monotonic ms. */
+  releaseMs: number;
+  /** The batch that the datanode has not answered. */
+  sent: CheckBatch | undefined;
+}
+
+/** The balancer has copied a replica to `added`, and wants that of `source` deleted. */
+interface BalancerMove {
+  readonly added: Datanode;
+  readonly source: Datanode;
+}
+
+/** What each datanode must be told about its replicas whose blocks have changed their nameservice. */
+export class ReplicaChecks {
+  private readonly map: BlockMap;
+  private readonly queues = new Map<Datanode, Queue>();
+  /** By block, the number of answers that it waits for. */
+  private readonly awaited = new IdMap();
+  private readonly moves = new Map<BlockId, BalancerMove>();
+  private lastBatchId = 0;
+
+  constructor(map: BlockMap) {
+    this.map = map;
+  }
+
+  /** The number of blocks that wait for an answer. */
+  get unconfirmedBlocks(): number {
+    return this.awaited.size;
+  }
+
+  /** The datanodes that have checks. */
+  datanodes(): IterableIterator<Datanode> {
+    return this.queues.keys();
+  }
+
+  /**
+   * Asks a datanode for the present state of a replica. The block at `slot` is HINTED until it has answered.
+   * @param deleteHint the datanode whose replica is deleted first if there are too many then
+   */
+  ask(slot: number, datanode: Datanode, replica: BlockId, deleteHint?: Datanode): void {
+    const block = this.map.idOf(slot);
+    this.queueOf(datanode).taken.push(replica, ANY_STAMP);
+    this.awaited.set(block, Math.max(this.awaited.get(block), 0) + 1);
+    this.map.setOrigin(slot, HINTED);
+    if (deleteHint !== undefined) this.moves.set(block, { added: datanode, source: deleteHint });
+  }
+
+  /** Tells a datanode, from `fromMs` (monotonic) on, that the map no longer has the block of its replica. */
+  release(datanode: Datanode, replica: BlockId, fromMs: number): void {
+    const queue = this.queueOf(datanode);
+    if (queue.released.size === 0) queue.releaseMs = fromMs;
+    queue.released.push(replica, ANY_STAMP);
+  }
+
+  /** The batch that the datanode must answer; undefined if there is none. */
+  batchOf(datanode: Datanode, nowMs: number): CheckBatch | undefined {
+    const queue = this.queues.get(datanode);
+    if (queue === undefined || queue.sent !== undefined) return queue?.sent;
+    const taken = shift(queue.taken);
+    const released = nowMs < queue.releaseMs ? [] : shift(queue.released);
+    if (taken.length + released.length > 0) queue.sent = { id: ++this.lastBatchId, taken, released };
+    return queue.sent;
+  }
+
+  /** Ends a batch, unless it has ended before. Calls `confirmed` for each block that no longer waits. */
+  answered(datanode: Datanode, batchId: number, confirmed: (slot: number, move?: BalancerMove) => void): void {
+    const queue = this.queues.get(datanode);
+    if (queue?.sent?.id !== batchId) return;
+    const { taken } = queue.sent;
+    queue.sent = undefined;
+    if (queue.taken.size + queue.released.size === 0) this.queues.delete(datanode);
+    for (const replica of taken) {
+      const block = owningBlockId(replica);
+      const left = this.awaited.delete(block) - 1;
+      if (left > 0) {
+        this.awaited.set(block, left);
+        continue;
+      }
+      const move = this.moves.get(block);
+      this.moves.delete(block);
+      const slot = this.map.slotOf(block);
+      if (slot < 0 || !this.map.isHinted(slot)) continue;
+      this.map.setOrigin(slot, CONFIRMED);
+      confirmed(slot, move);
+    }
+  }
+
+  private queueOf(datanode: Datanode): Queue {
+    let queue = this.queues.get(datanode);
+    if (queue === undefined) {
+      queue = { taken: new InvalidateBlocks(), released: new InvalidateBlocks(), releaseMs: 0, sent: undefined };
+      this.queues.set(datanode, queue);
+    }
+    return queue;
+  }
+}
+
+function shift(queue: InvalidateBlocks): BlockId[] {
+  const ids: BlockId[] = [];
+  while (ids.length < BATCH_REPLICAS && queue.shift()) ids.push(queue.id);
+  return ids;
+}
