@@ -258,7 +258,7 @@ export class NamenodeActor implements Actor {
     });
   }
 
-  private async learn(ownership: RfsOwnershipProto | undefined): Promise<void> {
+  private async learn(ownership: RfsOwnershipProto): Promise<void> {
     let steps = 0;
     for (const _ of this.scope.learn(ownership)) if (++steps > 1) await this.pause();
   }
@@ -367,7 +367,7 @@ export class NamenodeActor implements Actor {
         scope.answered();
         this.recheck = undefined;
       }
-      await this.learn(rfsOwnership);
+      if (rfsOwnership !== undefined) await this.learn(rfsOwnership);
       scope.check(rfsChecks);
     } catch (error) {
       this.reports.putBack(taken);
@@ -402,7 +402,7 @@ export class NamenodeActor implements Actor {
       const request = { registration: this.registration!, blockPoolId: this.service.poolId, reports: message, context };
       const { cmd, rfsOwnership } = await callNamenode(this.caller, 'blockReport', request);
       if (cmd !== undefined) this.processCommands([cmd]);
-      await this.learn(rfsOwnership);
+      if (rfsOwnership !== undefined) await this.learn(rfsOwnership);
     }
     this.scope.reportedAll();
     this.reportAtMs = startedMs;

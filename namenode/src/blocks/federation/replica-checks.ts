@@ -44,6 +44,10 @@ export class ReplicaChecks {
     return this.awaited.size;
   }
 
+  has(datanode: Datanode): boolean {
+    return this.queues.has(datanode);
+  }
+
   /** The datanodes that have checks. */
   datanodes(): IterableIterator<Datanode> {
     return this.queues.keys();

@@ -104,12 +104,15 @@ export class SharedPool {
     return this.deps.adminManager.released();
   }
 
-  /** True when the datanode has left service here, or no block of this nameservice keeps it from that. */
+  /**
+   * True when the datanode has left service here, or no block of this nameservice keeps it from that. Until a replica of a
+   * block that has moved is released, its new owner may not know that it needs the datanode.
+   */
   allowsLeaving(datanode: Datanode): boolean {
-    const { adminState } = datanode;
-    return (
-      adminState === 'DECOMMISSIONED' || adminState === 'IN_MAINTENANCE' || this.deps.adminManager.isReleased(datanode)
-    );
+    const { checks, federation } = this.context;
+    if (datanode.adminState === 'DECOMMISSIONED' || datanode.adminState === 'IN_MAINTENANCE') return true;
+    const isHandingOver = federation?.isEvicting === true || (datanode.alive && checks.has(datanode));
+    return !isHandingOver && this.deps.adminManager.isReleased(datanode);
   }
 
   /** Every nameservice has allowed the datanode to leave, under one epoch. */
