@@ -4,7 +4,7 @@ import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { silentLogger } from '@rfs/base/log';
 import { seededRandom, systemClock } from '@rfs/base/system';
 import { BlockPoolService, NamenodeActor } from '@rfs/datanode/reports';
-import { nodeFiles, openStore, RoundRobinPolicy, StorageDirectories, type Volume } from '@rfs/datanode/store';
+import { jobsOn, nodeFiles, openStore, RoundRobinPolicy, StorageDirectories, type Volume } from '@rfs/datanode/store';
 import type { BlockProto, BlockReceivedAndDeletedRequestProto } from '@rfs/protocol/messages';
 import { ClientIdentity, protocols, ReconnectingRpcClient, type RpcCaller } from '@rfs/protocol/rpc';
 import { sleep } from '../peers/index.js';
@@ -46,6 +46,7 @@ export class ReportingDatanode {
           files: FILES,
           clock: systemClock,
           choice: new RoundRobinPolicy(),
+          runJob: jobsOn(FILES),
           events: { ...events, fileSkipped: ignore, volumeFailed: ignore },
         }),
       execute: ignore,
