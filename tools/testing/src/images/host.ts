@@ -1,5 +1,5 @@
 import { userInfo } from 'node:os';
-import { loadConfig, namenodeOptions } from '@rfs/base/config';
+import { clientOptions, loadConfig, namenodeOptions } from '@rfs/base/config';
 import { nodeDisk } from '@rfs/base/disk';
 import { silentLogger } from '@rfs/base/log';
 import { systemClock, systemRandom } from '@rfs/base/system';
@@ -32,7 +32,7 @@ async function answer(request: HostRequest): Promise<HostAnswer> {
 
 async function start(directory: string): Promise<string> {
   const flags = { 'rpc-address': '127.0.0.1:0', 'http-address': '127.0.0.1:0', 'name-dir': `file://${directory}` };
-  const load = () => loadConfig(namenodeOptions, { flags });
+  const load = () => loadConfig({ ...clientOptions, ...namenodeOptions }, { flags });
 
   const namenode = await startNamenode(load(), {
     clock: systemClock,
