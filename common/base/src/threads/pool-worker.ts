@@ -5,7 +5,8 @@ import type { Logger } from '../log/index.js';
 import { SocketDescriptor } from '../system/index.js';
 import { Channel } from './channel.js';
 import type { ErrorClasses } from './errors.js';
-import { HEARTBEATS, type PoolToWorker, TAKEN, type WorkerStart, type WorkerToPool } from './protocol.js';
+import { HEARTBEATS, type PoolToWorker, TAKEN, THREAD_ID, type WorkerStart, type WorkerToPool } from './protocol.js';
+import { waitedForCoreMs } from './scheduling.js';
 
 /** A worker that has not yet taken this many connections gets no more. They do not count for any limit until then. */
 const MAX_UNTAKEN = 1024;
@@ -43,7 +44,7 @@ export class WorkerThread<WorkerCalls> implements PoolWorker<WorkerCalls> {
   /** The worker's metrics when it last answered. */
   metricsText = '';
   private readonly thread: Worker;
-  private readonly counters = new Int32Array(new SharedArrayBuffer(8));
+  private readonly counters = new Int32Array(new SharedArrayBuffer(3 * Int32Array.BYTES_PER_ELEMENT));
   private readonly log: Logger;
   private readonly onLost: (cause: unknown) => void;
   private readonly handed = new Map<number, SocketDescriptor>();
@@ -52,7 +53,8 @@ export class WorkerThread<WorkerCalls> implements PoolWorker<WorkerCalls> {
   private settleStart!: { resolve(): void; reject(cause: unknown): void };
   private handedCount = 0;
   private heartbeats = 0;
-  private missedHeartbeats = 0;
+  private silentMs = 0;
+  private waitedMs = 0;
   private isStopped = false;
 
   /** @param onLost is called at most once, and not after `stop` */
@@ -122,12 +124,17 @@ export class WorkerThread<WorkerCalls> implements PoolWorker<WorkerCalls> {
     this.control.notify('pool.accept', this.handedCount, descriptor.number, kind);
   }
 
-  /** The number of these checks in a row that have seen no new heartbeat. */
-  checkHeartbeat(): number {
+  /**
+   * Returns for how long the worker has had no heartbeat. The time in which it has waited for a core does not count.
+   * @param elapsedMs since the last check
+   */
+  checkHeartbeat(elapsedMs: number): number {
     const heartbeats = Atomics.load(this.counters, HEARTBEATS);
-    this.missedHeartbeats = heartbeats === this.heartbeats ? this.missedHeartbeats + 1 : 0;
+    const waitedMs = waitedForCoreMs(Atomics.load(this.counters, THREAD_ID));
+    this.silentMs = heartbeats === this.heartbeats ? this.silentMs + elapsedMs - (waitedMs - this.waitedMs) : 0;
     this.heartbeats = heartbeats;
-    return this.missedHeartbeats;
+    this.waitedMs = waitedMs;
+    return this.silentMs;
   }
 
   /** Stops the worker, and tells the pool. */

@@ -192,12 +192,13 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
    */
   private watch(): void {
     const { clock } = this.options;
+    const timeoutMs = this.heartbeatMs * HEARTBEATS_PER_TIMEOUT;
     const lateMs = clock.monotonicMs() + this.heartbeatMs * 1.2;
     this.after(this.heartbeatMs, () => {
       for (const thread of clock.monotonicMs() > lateMs ? [] : [...this.threads]) {
-        const allowed = HEARTBEATS_PER_TIMEOUT * (thread.isReady ? 1 : TIMEOUTS_PER_START);
-        if (thread.checkHeartbeat() < allowed) continue;
-        thread.lose(new Error(`its event loop has not turned for ${this.heartbeatMs * allowed} ms`));
+        const allowedMs = timeoutMs * (thread.isReady ? 1 : TIMEOUTS_PER_START);
+        if (thread.checkHeartbeat(this.heartbeatMs) < allowedMs) continue;
+        thread.lose(new Error(`its event loop has not turned for ${allowedMs} ms`));
       }
       this.watch();
     });

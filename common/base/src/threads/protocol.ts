@@ -10,13 +10,14 @@ export interface WorkerStart {
   readonly logs: { readonly debug: boolean; readonly info: boolean };
   readonly heartbeatMs: number;
   readonly closeTimeoutMs: number;
-  /** Shared memory with the counters HEARTBEATS and TAKEN. Only the worker writes there. */
+  /** Shared memory with the cells HEARTBEATS, TAKEN and THREAD_ID. Only the worker writes there. */
   readonly counters: Int32Array;
 }
 
 export const HEARTBEATS = 0;
 /** The number of connections that the worker has taken. */
 export const TAKEN = 1;
+export const THREAD_ID = 2;
 
 /** What the pool calls in each worker. */
 export interface PoolToWorker {

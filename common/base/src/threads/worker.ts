@@ -9,7 +9,8 @@ import { systemClock } from '../system/index.js';
 import { Channel } from './channel.js';
 import type { ErrorClasses } from './errors.js';
 import { ForwardingCounter, forwardingLogger } from './forwarding.js';
-import { HEARTBEATS, type PoolToWorker, TAKEN, type WorkerStart, type WorkerToPool } from './protocol.js';
+import { HEARTBEATS, type PoolToWorker, TAKEN, THREAD_ID, type WorkerStart, type WorkerToPool } from './protocol.js';
+import { systemThreadId } from './scheduling.js';
 
 /** What a worker gets from its pool. */
 export interface WorkerContext<MainCalls, Data> {
@@ -59,6 +60,7 @@ export async function runWorker<MainCalls, WorkerCalls extends object, Data = un
 ): Promise<void> {
   const { index, count, counters, ...given } = workerData as WorkerStart;
   const pool = new Channel<WorkerToPool>(parentPort as MessagePort, known.errors);
+  Atomics.store(counters, THREAD_ID, systemThreadId());
   setInterval(() => Atomics.add(counters, HEARTBEATS, 1), given.heartbeatMs);
   let readFacts = (): LogFacts => ({});
   const log = forwardingLogger(pool, given.logs, () => readFacts());

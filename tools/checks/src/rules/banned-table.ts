@@ -104,7 +104,11 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   { path: 'common/base/src/system/local-ipc.ts', kinds: ['fs'], reason: 'the descriptor of shared memory' },
   { path: 'common/base/src/system/locked-memory.ts', kinds: ['fs'], reason: 'the limits of this process in /proc' },
   { path: 'common/base/src/system/socket-descriptor.ts', kinds: ['fs'], reason: 'the descriptors of sockets' },
-  { path: 'common/base/src/threads/', kinds: ['process', 'net', 'timer'], reason: 'worker threads and their sockets' },
+  {
+    path: 'common/base/src/threads/',
+    kinds: ['process', 'net', 'timer', 'fs'],
+    reason: 'worker threads, their sockets, and what /proc says of them',
+  },
   { path: 'common/base/src/disk/', kinds: ['fs'], reason: 'the real Disk' },
   { path: 'common/apache/src/image/', kinds: ['fs'], reason: 'reads an image at any offset' },
   { path: 'namenode/src/node/adoption/check.ts', kinds: ['fs'], reason: 'asks how much room the disk has' },
