@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { classPath, runProgram } from '../peers/index.js';
 import { writeNameDirectory } from './image.js';
 import { DATANODES, hostOf } from './layout.js';
-import { checkRoom } from './machine.js';
+import { untilRoom } from './machine.js';
 import { Meter } from './meter.js';
 import { commonSettings, Namenode, type ScaleOptions, type ScalePeer } from './namenode.js';
 
@@ -29,11 +29,11 @@ export class ApacheSteps implements ScalePeer {
   private readonly directory: string;
   private readonly logs: string;
   private readonly files: number;
-  private readonly fsckEndMs: number;
+  private readonly endMs: number;
   private readonly namenode: Namenode;
 
-  constructor({ directory, logs, files, fsckEndMs }: ScaleOptions) {
-    this.fsckEndMs = fsckEndMs;
+  constructor({ directory, logs, files, endMs }: ScaleOptions) {
+    this.endMs = endMs;
     this.directory = directory;
     this.logs = logs;
     this.files = files;
@@ -49,7 +49,7 @@ export class ApacheSteps implements ScalePeer {
     const heapBytes = MIN_HEAP_BYTES + HEAP_BYTES_PER_FILE * files;
     await this.stop();
     rmSync(directory, { recursive: true, force: true });
-    checkRoom(this.logs, { diskBytes: IMAGE_BYTES_PER_FILE * files, memoryBytes: heapBytes });
+    await untilRoom(this.logs, { diskBytes: IMAGE_BYTES_PER_FILE * files, memoryBytes: heapBytes });
     writeNameDirectory(join(directory, 'name'), files);
     const words = await this.commandLine(heapBytes);
     await meter.startClient(namenode.rpc);
@@ -67,7 +67,7 @@ export class ApacheSteps implements ScalePeer {
 
   private async fsck(meter: Meter): Promise<void> {
     await this.watch(meter);
-    await this.namenode.fsck(meter, this.fsckEndMs);
+    await this.namenode.fsck(meter, this.endMs);
   }
 
   private async loseRack(meter: Meter): Promise<void> {

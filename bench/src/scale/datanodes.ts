@@ -24,9 +24,13 @@ export class Datanodes {
     void this.copyUntilStopped();
   }
 
-  /** True when the namenode has processed so many full reports of each datanode. */
-  haveReported(times: number): boolean {
-    return this.byHost.size === DATANODES && [...this.byHost.values()].every(({ fullReports }) => fullReports >= times);
+  /** True when the namenode has processed a full report of each datanode. */
+  haveReported(): boolean {
+    return this.byHost.size === DATANODES && [...this.byHost.values()].every(({ fullReports }) => fullReports > 0);
+  }
+
+  forgetReports(): void {
+    for (const datanode of this.byHost.values()) datanode.fullReports = 0;
   }
 
   stopFirstRack(): void {

@@ -2,26 +2,44 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { openSync, statfsSync } from 'node:fs';
 import { freemem } from 'node:os';
+import process from 'node:process';
+import { sleep } from '../peers/index.js';
 
 /** So much is left for other users of the machine. */
 const SPARE_DISK_BYTES = 6e9;
 const SPARE_MEMORY_BYTES = 5e9;
 
-/** Throws unless so much more can be used. */
-export function checkRoom(
-  directory: string,
-  { diskBytes = 0, memoryBytes }: { diskBytes?: number; memoryBytes?: number },
-): void {
+/** How often, and how far apart, a step asks for room. */
+const ROOM_TRIES = 36;
+const ROOM_PAUSE_MS = 5000;
+
+interface Room {
+  readonly diskBytes?: number;
+  readonly memoryBytes?: number;
+}
+
+/** Says why so much more cannot be used; undefined if it can. */
+export function lackOfRoom(directory: string, { diskBytes = 0, memoryBytes }: Room): string | undefined {
   const { bavail, bsize } = statfsSync(directory);
-  const check = (what: string, neededBytes: number, freeBytes: number): void => {
-    if (neededBytes <= freeBytes) return;
+  const lack = (what: string, neededBytes: number, freeBytes: number): string | undefined => {
     const [needed, free] = [neededBytes, freeBytes].map((bytes) => (bytes / 1e9).toFixed(1));
-    throw new Error(
-      `this step needs ${needed} GB of ${what} with its reserve, and ${free} GB are free. Make room, or use fewer files`,
-    );
+    return neededBytes > freeBytes ? `${needed} GB of ${what} must be free, but only ${free} GB are` : undefined;
   };
-  check(`disk in ${directory}`, diskBytes + SPARE_DISK_BYTES, bavail * bsize);
-  if (memoryBytes !== undefined) check('memory', memoryBytes + SPARE_MEMORY_BYTES, freemem());
+  return (
+    lack(`the disk of ${directory}`, diskBytes + SPARE_DISK_BYTES, bavail * bsize) ??
+    (memoryBytes === undefined ? undefined : lack('memory', memoryBytes + SPARE_MEMORY_BYTES, freemem()))
+  );
+}
+
+/** Waits until so much more can be used. Throws after three minutes. */
+export async function untilRoom(directory: string, room: Room): Promise<void> {
+  for (let tries = 1; ; tries++) {
+    const lack = lackOfRoom(directory, room);
+    if (lack === undefined) return;
+    if (tries === ROOM_TRIES) throw new Error(`${lack}. Make room, or use fewer files`);
+    process.stderr.write(`${lack}\n`);
+    await sleep(ROOM_PAUSE_MS);
+  }
 }
 
 /** Starts a program that is killed when this process ends in any way. Its output is added to the file `log`. */

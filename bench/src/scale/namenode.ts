@@ -21,6 +21,7 @@ const RETRY_MS = 10;
 const SAMPLES = 1000;
 /** The repair after the loss of a rack is watched for so long. */
 const REPAIR_MS = 30_000;
+const MIN_FSCK_MS = 60_000;
 /** fsck prints a dot for so many files. */
 const FILES_PER_DOT = 100;
 const HEALTHY = ['Under-replicated blocks:\t0 ', 'Mis-replicated blocks:\t\t0 ', 'is HEALTHY'];
@@ -98,9 +99,14 @@ export class Namenode {
     this.datanodes = new Datanodes(this.rpc, this.files);
   }
 
-  /** Waits until each datanode has reported so many times. Throws if a file then lacks a location. */
-  async untilReported(times = 1): Promise<void> {
-    await this.until(() => (this.datanodes as Datanodes).haveReported(times));
+  /** Only later reports count for `untilReported`. */
+  forgetReports(): void {
+    this.datanodes?.forgetReports();
+  }
+
+  /** Waits until each datanode has reported. Throws if a file then lacks a location. */
+  async untilReported(): Promise<void> {
+    await this.until(() => (this.datanodes as Datanodes).haveReported());
     const sample = Array.from({ length: SAMPLES }, (_, at) => pathOf(Math.floor((at * this.files) / SAMPLES)));
     await this.ask(sample.map(locations), locationsReply(REPLICAS));
   }
@@ -112,18 +118,19 @@ export class Namenode {
   }
 
   /**
-   * Checks the whole namespace, or as much as it can up to `endMs` (since the epoch). Throws if a whole check does not find all files
+   * Checks the whole namespace, or as much as it can up to `endMs` (since the epoch), but for a minute at least. Throws if a whole check does not find all files
    * healthy.
    */
   async fsck(meter: Meter, endMs: number): Promise<void> {
     await meter.phase('fsck', async () => {
       const [answer] = await once(get(`http://${this.http}/fsck?ugi=${USER}&path=%2F`), 'response');
+      const lastMs = Math.max(endMs, Date.now() + MIN_FSCK_MS);
       let [end, dots] = ['', 0];
       for await (const text of (answer as IncomingMessage).setEncoding('utf8')) {
         end = (end + text).slice(-4000);
         dots += text.split('.').length - 1;
         meter.facts['files that fsck has checked'] = Math.min(this.files, dots * FILES_PER_DOT);
-        if (Date.now() > endMs) return;
+        if (Date.now() > lastMs) return;
       }
       const expected = [`Total files:\t${this.files}\n`, ...HEALTHY];
       if (!expected.every((text) => end.includes(text))) throw new Error(`fsck has ended with: ${end}`);
@@ -171,8 +178,8 @@ export interface ScaleOptions {
   /** The directories for the large data, and for the logs. */
   readonly directory: string;
   readonly logs: string;
-  /** When fsck is broken off, in ms since the epoch. */
-  readonly fsckEndMs: number;
+  /** When the backup and fsck are broken off, in ms since the epoch. */
+  readonly endMs: number;
 }
 
 /** What a peer can be measured with. Each step works after any other one, and after an interruption. */

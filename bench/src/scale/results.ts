@@ -46,13 +46,24 @@ export class Results {
   }
 }
 
-/** The phases of some steps of one peer, and then their other figures. */
-export function tablesOf(peer: string, results: readonly StepResult[]): string {
-  const title = `${peer}, ${results[0]?.files.toLocaleString('en')} files`;
+/** For each number of files in the results of one peer: the phases of the steps, and then their other figures. */
+export function tablesOf(peer: string, results: readonly StepResult[]): string[] {
+  return [...new Set(results.map(({ files }) => files))].flatMap((files) =>
+    twoTables(
+      `${peer}, ${files.toLocaleString('en')} files`,
+      results.filter((result) => result.files === files),
+    ),
+  );
+}
+
+function twoTables(title: string, results: readonly StepResult[]): string[] {
   const waits = ['read p99 ms', 'read max ms', 'change p99 ms', 'change max ms'];
   const phases = results.flatMap(({ phases }) => phases.map(rowOf));
   const facts = results.flatMap(({ facts }) => Object.entries(facts).map(([name, value]) => [name, rounded(value)]));
-  return `${table([[title, 's', 'cpu s', 'memory GB', ...waits, 'load'], ...phases])}\n${table([[title, 'value'], ...facts])}`;
+  return [
+    table([[title, 's', 'cpu s', 'memory GB', ...waits, 'load'], ...phases]),
+    table([[title, 'value'], ...facts]),
+  ];
 }
 
 export function rowOf({ name, seconds, cpuSeconds, memoryBytes, reads, changes, load }: Phase): string[] {

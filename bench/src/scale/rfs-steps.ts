@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { nodeFlags, PROGRAM, readMetrics, runProgram, sleep } from '../peers/index.js';
 import { IMAGE, writeNameDirectory } from './image.js';
-import { checkRoom, startChild } from './machine.js';
+import { startChild, untilRoom } from './machine.js';
 import { Meter } from './meter.js';
 import { commonSettings, Namenode, type ScaleOptions, type ScalePeer } from './namenode.js';
 
@@ -30,12 +30,12 @@ export class RfsSteps implements ScalePeer {
   private readonly directory: string;
   private readonly logs: string;
   private readonly files: number;
-  private readonly fsckEndMs: number;
+  private readonly endMs: number;
   private readonly members: Readonly<Record<MemberId, Namenode>>;
   private leader: Namenode;
 
-  constructor({ directory, logs, files, fsckEndMs }: ScaleOptions) {
-    this.fsckEndMs = fsckEndMs;
+  constructor({ directory, logs, files, endMs }: ScaleOptions) {
+    this.endMs = endMs;
     this.directory = directory;
     this.logs = logs;
     this.files = files;
@@ -57,7 +57,7 @@ export class RfsSteps implements ScalePeer {
     const { image, store, importMemory } = BYTES_PER_FILE;
     await this.stop();
     rmSync(directory, { recursive: true, force: true });
-    checkRoom(this.logs, { diskBytes: (image + store) * files, memoryBytes: importMemory * files });
+    await untilRoom(this.logs, { diskBytes: (image + store) * files, memoryBytes: importMemory * files });
     const name = join(directory, 'nn1');
     meter.facts['image, GB'] = writeNameDirectory(name, files) / 1e9;
     const log = join(this.logs, 'import.log');
@@ -79,7 +79,7 @@ export class RfsSteps implements ScalePeer {
     const { nn1 } = this.members;
     if (!existsSync(join(this.directory, 'imported'))) await this.unmeasured(this.steps.import);
     await this.stop();
-    checkRoom(this.logs, { memoryBytes: BYTES_PER_FILE.memory * this.files });
+    await untilRoom(this.logs, { memoryBytes: BYTES_PER_FILE.memory * this.files });
     if (existsSync(join(this.directory, 'jn1'))) this.start('jn1');
     this.leader = nn1;
     await meter.startClient(nn1.rpc);
@@ -98,16 +98,20 @@ export class RfsSteps implements ScalePeer {
   private async backup(meter: Meter): Promise<void> {
     const { rpc, http } = await this.watchLeader(meter);
     const words = [...RFS, 'backup', '-fs', `hdfs://${rpc}`, '-D', `dfs.namenode.http-address=${http}`, '-'];
+    // With 0, `timeout` has no limit. It ends with 124 at the limit.
+    const seconds = Number.isFinite(this.endMs) ? Math.max(1, (this.endMs - Date.now()) / 1000) : 0;
+    const script = `timeout ${seconds} "$@" | wc -c; echo $PIPESTATUS`;
     await meter.phase('backup into a pipe', async () => {
-      const bytes = await runProgram('bash', ['-o', 'pipefail', '-c', '"$@" | wc -c', 'bash', ...words]);
-      meter.facts['backup, GB'] = Number(bytes) / 1e9;
+      const [bytes, status] = (await runProgram('bash', ['-c', script, 'bash', ...words])).split('\n');
+      if (status !== '0' && status !== '124') throw new Error(`rfs backup has ended with ${status}`);
+      meter.facts[status === '0' ? 'backup, GB' : 'backup until it was broken off, GB'] = Number(bytes) / 1e9;
     });
     await this.notePause(this.leader, meter, 'the backup');
   }
 
   private async fsck(meter: Meter): Promise<void> {
     const leader = await this.watchLeader(meter);
-    await leader.fsck(meter, this.fsckEndMs);
+    await leader.fsck(meter, this.endMs);
     await this.notePause(leader, meter, 'fsck');
   }
 
@@ -118,7 +122,7 @@ export class RfsSteps implements ScalePeer {
     rmSync(join(this.directory, 'nn2'), { recursive: true, force: true });
     if (nn1.process === undefined) await this.unmeasured(this.steps.restart);
     // The leader makes a copy of its store, and the new member fetches that.
-    checkRoom(this.logs, {
+    await untilRoom(this.logs, {
       diskBytes: 2 * BYTES_PER_FILE.store * this.files,
       memoryBytes: BYTES_PER_FILE.memory * this.files,
     });
@@ -140,18 +144,19 @@ export class RfsSteps implements ScalePeer {
   private async failover(meter: Meter): Promise<void> {
     const { nn1, nn2 } = this.members;
     if (nn1.process === undefined || nn2.process === undefined) await this.unmeasured(this.steps['catch-up']);
-    if ((await readMetrics(nn1.http))('rfs_raft_is_leader') !== 1) throw new Error('the leader has changed by itself');
     await nn2.until(async () => (await this.voters()) === 3);
-    this.leader = nn2;
+    const [victim, next] = (await readMetrics(nn1.http))('rfs_raft_is_leader') === 1 ? [nn1, nn2] : [nn2, nn1];
+    this.leader = next;
     await this.watchLeader(meter);
     await sleep(1000);
+    next.forgetReports();
     await meter.phase('kill -9 of the leader: first change', () => {
-      void nn1.kill();
-      return nn2.untilItChanges(10);
+      void victim.kill();
+      return next.untilItChanges(10);
     });
-    await meter.phase('... all datanodes have reported again', () => nn2.untilReported(2));
-    await meter.phase('... all blocks are checked', () => this.untilIdle(nn2));
-    await this.notePause(nn2, meter, 'the failover, new member');
+    await meter.phase('... all datanodes have reported again', () => next.untilReported());
+    await meter.phase('... all blocks are checked', () => this.untilIdle(next));
+    await this.notePause(next, meter, 'the failover, new leader');
   }
 
   private async loseRack(meter: Meter): Promise<void> {
@@ -221,6 +226,8 @@ export class RfsSteps implements ScalePeer {
       `dfs.namenode.name.dir=${join(this.directory, id)}`,
       `dfs.namenode.rpc-address=${rpc}`,
       `dfs.namenode.http-address=${http}`,
+      // On a busy machine, the default would cause elections. A leader that ends is noticed by its connections.
+      'rfs.raft.election-timeout=5s',
       `rfs.raft.peers=${Object.values(this.members).map((member) => member.rpc)}`,
     ];
     return settings.flatMap((setting) => ['-D', setting]);

@@ -5,7 +5,7 @@ import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { sleep } from '../peers/index.js';
 import { ApacheSteps } from './apache-steps.js';
-import { checkRoom } from './machine.js';
+import { lackOfRoom } from './machine.js';
 import { Meter } from './meter.js';
 import type { ScalePeer } from './namenode.js';
 import { Results, tablesOf } from './results.js';
@@ -23,13 +23,13 @@ import { RfsSteps } from './rfs-steps.js';
 const { values } = parseArgs({
   options: {
     files: { type: 'string', default: '100000000' },
-    /** With this default, Apache's heap has 5 GB. */
+    /** With this default, Apache's heap has 5 GB. Each further million needs 0.4 GB. */
     'apache-files': { type: 'string', default: '10000000' },
     dir: { type: 'string' },
     /** Runs only these steps, separated by commas, also if they have a result. The large data is kept. */
     steps: { type: 'string' },
-    /** fsck is the longest step. It is broken off at this time, and its result says how far it has come. */
-    'fsck-until': { type: 'string' },
+    /** The backup and fsck are broken off at this time, and their results say how far they have come. */
+    until: { type: 'string' },
     /** Runs the steps in this process, and prints no tables. */
     attached: { type: 'boolean', default: false },
   },
@@ -40,9 +40,9 @@ const data = join(directory, 'data');
 const pidFile = join(directory, 'pid');
 const rfsFiles = Number(values.files);
 const apacheFiles = Math.min(rfsFiles, Number(values['apache-files']));
-const fsckEndMs = values['fsck-until'] === undefined ? Number.POSITIVE_INFINITY : Date.parse(values['fsck-until']);
-if (Number.isNaN(fsckEndMs)) throw new Error('--fsck-until must be a time such as 2030-01-31T12:00Z');
-const optionsOf = (name: string, files: number) => ({ directory: join(data, name), logs: directory, files, fsckEndMs });
+const endMs = values.until === undefined ? Number.POSITIVE_INFINITY : Date.parse(values.until);
+if (Number.isNaN(endMs)) throw new Error('--until must be a time such as 2030-01-31T12:00Z');
+const optionsOf = (name: string, files: number) => ({ directory: join(data, name), logs: directory, files, endMs });
 const peers: readonly { name: string; files: number; peer: ScalePeer }[] = [
   { name: 'rfs', files: rfsFiles, peer: new RfsSteps(optionsOf('rfs', rfsFiles)) },
   { name: 'Apache HDFS', files: apacheFiles, peer: new ApacheSteps(optionsOf('apache', apacheFiles)) },
@@ -59,10 +59,8 @@ if (values.attached) await runSteps();
 else {
   if (dueSteps().length > 0) await followRun();
   const { steps } = new Results(directory);
-  const tables = peers.flatMap(({ name, peer }) => {
-    const results = Object.keys(peer.steps).flatMap((step) => steps[step] ?? []);
-    return results.length === 0 ? [] : tablesOf(name, results);
-  });
+  const resultsOf = (peer: ScalePeer) => Object.keys(peer.steps).flatMap((step) => steps[step] ?? []);
+  const tables = peers.flatMap(({ name, peer }) => tablesOf(name, resultsOf(peer)));
   process.stdout.write(tables.join('\n'));
 }
 
@@ -77,7 +75,10 @@ async function runSteps(): Promise<void> {
   const results = new Results(directory);
   const due = dueSteps();
   // Others may fill the disk during a step. The error ends this process, and so its children.
-  setInterval(() => checkRoom(directory, {}), POLL_MS).unref();
+  setInterval(() => {
+    const lack = lackOfRoom(directory, {});
+    if (lack !== undefined) throw new Error(lack);
+  }, POLL_MS).unref();
   for (const { files, peer } of peers) {
     for (const [step, run] of Object.entries(peer.steps).filter(([step]) => due.includes(step))) {
       process.stderr.write(`${new Date().toISOString()} ${step}\n`);
