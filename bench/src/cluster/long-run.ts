@@ -57,7 +57,9 @@ async function runWorkload(minutes: number): Promise<void> {
   const workload = spawn('bash', [WORKLOAD, values.seed, `${minutes + 0.2}m`], {
     env: { ...process.env, TMPDIR: DIRECTORY },
     stdio: ['ignore', process.stderr, process.stderr],
+    detached: true,
   });
+  process.once('exit', () => workload.exitCode ?? process.kill(-workload.pid!, 'SIGTERM'));
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
   const ended = once(workload, 'exit').then(([code]) => {
     if (code === 0) return;
