@@ -163,7 +163,9 @@ async function reconstruct(cluster: ProcessCluster, client: DfsClient): Promise<
   await inAllStreams(filesOf(client).write);
   await rfs('dfsadmin', '-safemode', 'enter');
   for (const path of blockFiles(cluster)) rmSync(path);
-  killHard(cluster.now().datanodes[0]?.pid as number);
+  const killed = cluster.now().datanodes[0]?.pid as number;
+  killHard(killed);
+  await until('the datanode has restarted', () => (cluster.now().datanodes[0]?.pid || killed) !== killed);
   await until('the namenode misses the internal blocks', () => isMissing(streams));
   const work = async (): Promise<void> => {
     await rfs('dfsadmin', '-safemode', 'leave');
