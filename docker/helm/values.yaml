@@ -27,7 +27,7 @@ backups:
   storage: { size: 50Gi, className: "" }
 
 datanode:
-  # A datanode has up to four worker threads for its disk. For a faster one, set rfs.datanode.workers in `settings`.
+  # A datanode has up to four worker threads, within its CPU limit. For a faster disk, set rfs.datanode.workers in `settings`.
   replicas: 3
   storage: { size: 500Gi, className: "" }
   resources: { requests: { cpu: "1", memory: 1Gi }, limits: { memory: 4Gi } }
@@ -39,7 +39,7 @@ datanode:
 # rfs.s3.public-buckets in `settings` opens buckets for objects that everybody may read.
 s3:
   replicas: 0
-  # The threads of a gateway. With 0 there is one for each core of its node, and at most 16. Set it if you limit the CPU.
+  # The threads of a gateway. With 0 there is one for each core of its CPU limit or its node, and at most 16.
   workers: 0
   resources: { requests: { cpu: "1", memory: 512Mi }, limits: { memory: 2Gi } }
   nodeSelector: {}

@@ -1,6 +1,6 @@
-import { availableParallelism } from 'node:os';
 import { type Config, datanodeOptions as options } from '@rfs/base/config';
 import type { Random } from '@rfs/base/env';
+import { usableCores } from '@rfs/base/system';
 import { type ClientSettings, clientSettings } from '@rfs/client/settings';
 import { QOP_OF_PROTECTION } from '@rfs/protocol/sasl';
 import type { DiskBalancerSettings } from '../disk-balancer/index.js';
@@ -22,7 +22,7 @@ const WORKERS_PER_DISK = 4;
 const MAX_DEFAULT_WORKERS = 32;
 
 /** rfs.datanode.workers. By default one core is left for the main thread, and for the threads that call disks. */
-export function workerCount(config: Config, cores = availableParallelism()): number {
+export function workerCount(config: Config, cores = usableCores()): number {
   const forDisks = WORKERS_PER_DISK * config.get(options.dataDirs).length;
   return config.get(options.workers) ?? Math.max(1, Math.min(cores - 1, forDisks, MAX_DEFAULT_WORKERS));
 }

@@ -1,5 +1,6 @@
 export { systemClock } from './clock.js';
 export { compiledFunctions } from './compiled.js';
+export { usableCores } from './cores.js';
 export { send, sendFile, wakeAfter } from './descriptors.js';
 export { loadKoffi } from './koffi.js';
 export {

@@ -1,9 +1,10 @@
-import { availableParallelism, hostname } from 'node:os';
+import { hostname } from 'node:os';
 import { formatAddress } from '@rfs/base/address';
 import { type Config, s3Options as options } from '@rfs/base/config';
 import { sitePolicyOf } from '@rfs/base/http';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { Metrics, openProcessMetrics } from '@rfs/base/metrics';
+import { usableCores } from '@rfs/base/system';
 import { WorkerPool } from '@rfs/base/threads';
 import { watchRevocations } from '@rfs/client/dfs';
 import { type HttpPlugin, httpPortsOf, openAuthenticator, openHttpServer } from '@rfs/protocol/http';
@@ -73,7 +74,7 @@ async function build(config: Config, env: S3GatewayEnv, lifecycle: Lifecycle): P
     },
   });
   metrics.measure('rfs_s3_keys_in_use', 'Access keys that were used at this gateway lately', () => keys.size);
-  const count = config.get(options.s3Workers) ?? Math.min(availableParallelism(), MAX_DEFAULT_WORKERS);
+  const count = config.get(options.s3Workers) ?? Math.min(usableCores(), MAX_DEFAULT_WORKERS);
   const data: WorkerData = { user: env.user, buckets, running: RunningRequests.memory(count) };
   const pool: WorkerPool<MainCalls, WorkerCalls> = await lifecycle.open(
     'workers',

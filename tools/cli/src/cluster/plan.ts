@@ -1,5 +1,5 @@
-import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
+import { usableCores } from '@rfs/base/system';
 import { type ClusterTls, clusterTlsIn, secureClientProperties, secureDaemonProperties } from './security.js';
 
 /** The number of namenodes and journal nodes. All of them vote. */
@@ -109,7 +109,7 @@ const QUICK_REPLACEMENT = {
 
 /** The datanodes share the cores of one machine, and each of their workers costs memory and time at the start. */
 function workersOfEach(datanodes: number): number {
-  return Math.max(1, Math.min(MAX_WORKERS, Math.floor((availableParallelism() - 1) / datanodes)));
+  return Math.max(1, Math.min(MAX_WORKERS, Math.floor((usableCores() - 1) / datanodes)));
 }
 
 /** The address a datanode listens on. */
