@@ -10,7 +10,7 @@ for port in http=namenodes.http data=datanodes.data ipc=datanodes.ipc web=datano
   path=${port#*=}; ports+=("--${port%=*}" "$(describe "d['${path%.*}'][0]['${path#*.}']")")
 done
 ports+=(--s3 "$(describe "d['s3']['endpoint']")" --kms "$(describe "d['kms']['uri']")" --socket "$(find "$CLUSTER" -type s -name 'socket.*')")
-ports+=("--access-key=$(describe "d['s3']['accessKey']")" "--secret-key=$(describe "d['s3']['secretKey']")")
+ports+=(--s3-admin "$(describe "d['s3']['http']")" "--access-key=$(describe "d['s3']['accessKey']")" "--secret-key=$(describe "d['s3']['secretKey']")")
 pids=$(describe "d['namenodes'][0]['pid'], d['datanodes'][0]['pid'], d['s3']['pid'], d['kms']['pid']")
 # The garbage collector explains this much growth. A real leak would be much larger after so many frames.
 allowed_kib=163840

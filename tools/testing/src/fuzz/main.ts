@@ -12,7 +12,7 @@ import { kmsFrames } from './kms-frames.js';
 import { LocalFrames } from './local-frames.js';
 import { fuzzLogins } from './logins.js';
 import { RpcFrames, served } from './rpc-frames.js';
-import { fillBucket } from './s3-bucket.js';
+import { fillBucket, untilIdle } from './s3-bucket.js';
 import { S3Frames } from './s3-frames.js';
 import { type DomainSocket, type Port, talk } from './talk.js';
 import { WebFrames } from './web-frames.js';
@@ -41,6 +41,7 @@ const { values } = parseArgs({
     flight: { type: 'string', default: '' },
     kms: { type: 'string', default: '' },
     s3: { type: 'string', default: '' },
+    's3-admin': { type: 'string', default: '' },
     'access-key': { type: 'string', default: '' },
     'secret-key': { type: 'string', default: '' },
   },
@@ -135,6 +136,7 @@ async function fuzz(): Promise<Record<string, number>> {
     await Promise.all(Array.from({ length: lanes }, lane));
   };
   await send(LANES, Number(values.frames) * S3_SHARE, [{ port: portOf(values.s3), frames: s3 }]);
+  await untilIdle(portOf(values['s3-admin']));
   await send(LANES, Number(values.frames) * (1 - S3_SHARE), targets);
   await send(FLIGHT_LANES, Number(values.frames) * FLIGHT_SHARE, [
     { port: portOf(values.flight), frames: flightFrames },

@@ -1,9 +1,12 @@
+import { systemClock } from '@rfs/base/system';
 import { S3_BUCKET, S3_PART, S3_UPLOAD_KEY, type S3Call, type S3Frames } from './s3-frames.js';
 import { type Port, talk } from './talk.js';
 import { httpRequest } from './web-frames.js';
 
 const UPLOADS = 20;
 const ANSWER_MS = 30_000;
+const IDLE_MS = 120_000;
+const POLL_MS = 100;
 
 /** Makes the bucket and the uploads that the frames name. Throws if the gateway refuses one of these requests. */
 export async function fillBucket(port: Port, frames: S3Frames): Promise<void> {
@@ -23,5 +26,20 @@ export async function fillBucket(port: Port, frames: S3Frames): Promise<void> {
       /<UploadId>([^<]*)/.exec(await ask({ method: 'POST', path, query: { uploads: '' } })) ?? [];
     await ask({ method: 'PUT', path, query: { uploadId, partNumber: '1' } }, S3_PART);
     frames.uploadIds.push(uploadId);
+  }
+}
+
+/**
+ * Waits until the gateway serves no request. It completes a write whose body has arrived, even if the client has left.
+ * Throws if a request never ends.
+ */
+export async function untilIdle({ host, port }: Port): Promise<void> {
+  const endMs = systemClock.monotonicMs() + IDLE_MS;
+  for (;;) {
+    const metrics = await (await fetch(`http://${host}:${port}/metrics`)).text();
+    const running = /^rfs_s3_requests_running (\d+)$/m.exec(metrics)?.[1];
+    if (running === '0') return;
+    if (systemClock.monotonicMs() > endMs) throw new Error(`the S3 gateway still serves ${running} requests`);
+    await new Promise<void>((resolve) => systemClock.setTimer(POLL_MS, resolve));
   }
 }
