@@ -20,13 +20,13 @@ import { ChannelClosed, type PoolWorker, WorkerPool } from './index.js';
 const HANG_TIMEOUT_MS = 6000;
 const configOf = (greeting: string) => loadConfig({}, { properties: { greeting } });
 
-async function start(t: TestContext, count: number, greeting = 'hello') {
+async function start(t: TestContext, count: number, greeting = 'hello', data = (): void => undefined) {
   const [clock, metrics, config] = [new VirtualClock(), new Metrics(), configOf(greeting)];
   const lines: string[] = [];
   const lost: PoolWorker<EchoCalls>[] = [];
   const events = new EventTarget();
   const pool = await WorkerPool.start<{ blocks(): void }, EchoCalls>({
-    ...{ count, config, clock, metrics, hangTimeoutMs: HANG_TIMEOUT_MS },
+    ...{ count, data, config, clock, metrics, hangTimeoutMs: HANG_TIMEOUT_MS },
     entry: new URL('./echo-worker.fixture.js', import.meta.url),
     log: openLog({ level: 'info', clock, sink: (line) => lines.push(line) }).logger,
     calls: () => ({ blocks: () => void events.dispatchEvent(new Event('blocks')) }),
@@ -108,4 +108,22 @@ test('the peers of a worker that hangs see their connections end, and no descrip
 
 test('the start of a pool throws what the start of a worker throws', async (t) => {
   await assert.rejects(start(t, 2, 'refuse'), StartRefused);
+});
+
+test('when the system has no thread left, a start is refused, and a replacement is tried again', async (t) => {
+  let hasThreads = false;
+  const check = (): void => {
+    if (!hasThreads) throw Object.assign(new Error('EAGAIN'), { code: 'ERR_WORKER_INIT_FAILED' });
+  };
+  await assert.rejects(start(t, 1, 'hello', check), { name: 'StartRefused', message: /EAGAIN.*TasksMax/ });
+  hasThreads = true;
+  const { pool, clock } = await start(t, 1, 'hello', check);
+  const victim = pool.workers[0] as PoolWorker<EchoCalls>;
+  hasThreads = false;
+  victim.channel.notify('crash');
+  await victim.exited;
+  assert.equal(pool.choose(), undefined);
+  hasThreads = true;
+  clock.advance(1000);
+  assert.equal(await pool.choose()?.channel.call('greeting'), 'hello');
 });

@@ -4,8 +4,10 @@ import type { ResourceLimits } from 'node:worker_threads';
 import type { Address } from '../address/index.js';
 import type { Config } from '../config/index.js';
 import type { Clock, Timer } from '../env/index.js';
+import { StartRefused } from '../failure/index.js';
 import type { Logger } from '../log/index.js';
 import { type Metrics, sumOfTotals } from '../metrics/index.js';
+import { usableCores } from '../system/index.js';
 import type { ErrorClasses } from './errors.js';
 import { type PoolWorker, WorkerThread } from './pool-worker.js';
 
@@ -73,6 +75,11 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
     this.heartbeatMs = (options.hangTimeoutMs ?? HANG_TIMEOUT_MS) / HEARTBEATS_PER_TIMEOUT;
     this.closeTimeoutMs = options.closeTimeoutMs ?? CLOSE_TIMEOUT_MS;
     metrics.measure('rfs_workers', 'Worker threads that serve', () => this.ready().length);
+    metrics.measure(
+      'rfs_usable_cores',
+      'Cores that the process may use, within the CPU limit of its cgroup',
+      usableCores,
+    );
     metrics.measureTotal('rfs_workers_lost_total', 'Worker threads that died or hung', () => this.lostCount);
     metrics.include(() => this.metricsTexts());
     config.onAdopt((key) => {
@@ -80,7 +87,7 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
     });
   }
 
-  /** Resolves when all workers serve. Throws what the start of one of them throws. */
+  /** Resolves when all workers serve. Throws what the start of one of them throws, or StartRefused if the system refuses a thread. */
   static async start<MainCalls extends object, WorkerCalls>(
     options: WorkerPoolOptions<MainCalls, WorkerCalls>,
   ): Promise<WorkerPool<MainCalls, WorkerCalls>> {
@@ -91,7 +98,11 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
       if (pool.threads.size < options.count) throw new Error('a worker has ended during the start; see the log');
     } catch (error) {
       await pool.close();
-      throw error;
+      if ((error as NodeJS.ErrnoException).code !== 'ERR_WORKER_INIT_FAILED') throw error;
+      throw new StartRefused(
+        `${options.count} worker threads cannot start (${(error as Error).message}). Raise the limits on open files and ` +
+          'on threads (ulimit -n and -u, or LimitNOFILE and TasksMax of systemd), or set fewer workers',
+      );
     }
     pool.state = 'serving';
     return pool;
@@ -182,8 +193,18 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
     this.lostCount++;
     this.lostTotals = sumOfTotals([this.lostTotals, thread.metricsText]);
     this.options.onLost?.(thread);
-    if (isReady) this.spawn(index);
-    else this.after(RESTART_DELAY_MS, () => this.spawn(index));
+    if (isReady) this.respawn(index);
+    else this.after(RESTART_DELAY_MS, () => this.respawn(index));
+  }
+
+  /** The constructor of a thread throws when the process may have no more of them. The other workers serve meanwhile. */
+  private respawn(index: number): void {
+    try {
+      this.spawn(index);
+    } catch (error) {
+      this.options.log.error('a worker thread cannot be replaced yet', { worker: index, error });
+      this.after(RESTART_DELAY_MS, () => this.respawn(index));
+    }
   }
 
   /**

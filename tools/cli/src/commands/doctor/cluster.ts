@@ -103,19 +103,25 @@ export async function checkCluster(
 export async function httpsPortsOf(authority: string, client: HttpClient): Promise<HttpsPort[]> {
   if (client.scheme !== 'https') return [];
   const namenodes = everyHttpAddress(authority, client.options.config);
+  return [
+    ...namenodes.map(({ host, port }) => ({ host, port, name: host })),
+    ...(await liveDatanodesOf(authority, client)),
+  ];
+}
+
+/** The web ports of the live datanodes; none if no namenode tells them. */
+export async function liveDatanodesOf(authority: string, client: HttpClient): Promise<HttpsPort[]> {
+  const namenodes = everyHttpAddress(authority, client.options.config);
   const answers = await Promise.all(
     namenodes.map((at) => ask<Datanodes>(client, client.urlOf(at, '/api/v1/datanodes'))),
   );
   const datanodes = answers.find((answer) => typeof answer !== 'string')?.datanodes ?? [];
-  return [
-    ...namenodes.map(({ host, port }) => ({ host, port, name: host })),
-    ...datanodes.flatMap(({ state, url, hostName }) => {
-      const { host, port } = parseAuthority(new URL(url).host) ?? {};
-      if (state !== 'live' || host === undefined || port === undefined) return [];
-      // On one machine, WebHDFS redirects to the address.
-      return [{ host, port, name: isLoopback(host) && hostName !== 'localhost' ? host : hostName }];
-    }),
-  ];
+  return datanodes.flatMap(({ state, url, hostName }) => {
+    const { host, port } = parseAuthority(new URL(url).host) ?? {};
+    if (state !== 'live' || host === undefined || port === undefined) return [];
+    // On one machine, WebHDFS redirects to the address.
+    return [{ host, port, name: isLoopback(host) && hostName !== 'localhost' ? host : hostName }];
+  });
 }
 
 /**

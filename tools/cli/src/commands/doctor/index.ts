@@ -22,6 +22,7 @@ import { checkReplicaTrash } from './replica-trash.js';
 import { checkS3, S3_OPTIONS } from './s3.js';
 import { checkSettings } from './settings.js';
 import { checkThrottles } from './throttles.js';
+import { checkWorkers } from './workers.js';
 
 const USAGE = `Usage: rfs doctor [--conf DIRECTORY] [--json]
 
@@ -69,10 +70,11 @@ export const doctor: Command = {
           ...(await checkKms(new Admin(generic, context), client, systemClock)),
           ...(await checkMirrors(authority, client, systemClock)),
           ...(await checkThrottles({ authority, http })),
+          ...(await checkWorkers(authority, http, systemClock.nowMs())),
         ];
         const http = new HttpClient({ authority, config, user, credentials });
         report(await checkCluster(authority, http, systemClock, askLeader));
-        report(await checkS3(config, http));
+        report(await checkS3(config, http, systemClock.nowMs()));
         report(await checkShownCertificates(await httpsPortsOf(authority, http), systemClock.nowMs()));
       }
       if (isJson) terminal.out(`${JSON.stringify(all)}\n`);

@@ -1,0 +1,86 @@
+import { type HttpClient, reasonOf } from '@rfs/client/http';
+import { liveDatanodesOf } from './cluster.js';
+import { advice, type Finding, fine } from './finding.js';
+
+const TIMEOUT_MS = 3000;
+const MAX_DATANODES = 200;
+/** More workers than this for each core only cost memory. */
+const WORKERS_PER_CORE = 2;
+/** Workers that were busy for this share of the time since their start are the limit at peaks. */
+const BUSY_SHARE = 0.5;
+
+/** A daemon with worker threads. */
+interface Threaded {
+  /** Begins a sentence, such as `The datanode dn1:9864`. */
+  readonly name: string;
+  /** The setting for the number of its workers. */
+  readonly key: string;
+}
+
+/** Checks the worker threads of the first live datanodes. Without a datanode there is no finding. */
+export async function checkWorkers(authority: string, http: HttpClient, nowMs: number): Promise<readonly Finding[]> {
+  const datanodes = (await liveDatanodesOf(authority, http)).slice(0, MAX_DATANODES);
+  const answers = await Promise.all(
+    datanodes.map(({ host, name, port }) => {
+      const url = http.urlOf({ host: http.scheme === 'https' ? name : host, port }, '/metrics');
+      return askWorkers({ name: `The datanode ${url.host}`, key: 'rfs.datanode.workers' }, url, http, nowMs);
+    }),
+  );
+  const found = summaryOf(answers);
+  if (found.length > 0 || datanodes.length === 0) return found;
+  return [fine(`No worker thread was lost, and their number fits the cores (datanodes asked: ${datanodes.length}).`)];
+}
+
+/** The problems of one daemon's workers, or why they are unknown. `url` is that of its metrics. */
+export async function askWorkers(
+  daemon: Threaded,
+  url: URL,
+  http: HttpClient,
+  nowMs: number,
+): Promise<Finding[] | string> {
+  try {
+    const response = await http.fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
+    const text = await response.text();
+    if (response.ok) return workerFindings(daemon, text, nowMs);
+    // Apache's datanodes have neither this page nor workers.
+    return response.status === 404 ? [] : `${url.host} answers ${response.status}`;
+  } catch (error) {
+    return `${url.host}: ${reasonOf(error as Error)}`;
+  }
+}
+
+/** All daemons that could not be asked make one finding, because they usually have one cause. */
+export function summaryOf(answers: readonly (Finding[] | string)[]): Finding[] {
+  const found = answers.flatMap((answer) => (typeof answer === 'string' ? [] : answer));
+  const reasons = answers.filter((answer) => typeof answer === 'string');
+  if (reasons.length === 0) return found;
+  const text = `The worker threads of ${reasons.length} of ${answers.length} daemons were not checked (${reasons[0]}).`;
+  return [
+    ...found,
+    advice(text, 'Run rfs doctor where their HTTP ports can be reached, as a user who may read /metrics.'),
+  ];
+}
+
+/** @param metrics in the text format of Prometheus */
+export function workerFindings({ name, key }: Threaded, metrics: string, nowMs: number): Finding[] {
+  const sumOf = (metric: string): number =>
+    [...metrics.matchAll(new RegExp(`^${metric}(?:\\{.*\\})? (\\S+)$`, 'gm'))].reduce(
+      (sum, [, value]) => sum + Number(value),
+      0,
+    );
+  const [workers, cores, lost] = [sumOf('rfs_workers'), sumOf('rfs_usable_cores'), sumOf('rfs_workers_lost_total')];
+  const busy = sumOf('rfs_worker_busy_seconds_total') / workers / (nowMs / 1000 - sumOf('process_start_time_seconds'));
+  const found: Finding[] = [];
+  if (lost > 0) {
+    const text = `${name} has lost worker threads since its start (${lost}), each with its connections.`;
+    found.push(advice(text, 'Look for "a worker thread is lost" in its log, and report the cause.'));
+  }
+  const sizes = `${name} has worker threads: ${workers}, and cores: ${cores}.`;
+  if (workers > cores * WORKERS_PER_CORE) {
+    found.push(advice(`${sizes} So many only cost memory.`, `Lower or remove ${key}, and restart it.`));
+  } else if (workers < cores - 1 && busy > BUSY_SHARE) {
+    const text = `${sizes} The workers were busy for ${Math.round(busy * 100)} % of the time.`;
+    found.push(advice(text, `Raise ${key}, and restart it.`));
+  }
+  return found;
+}
