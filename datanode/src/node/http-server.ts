@@ -1,6 +1,12 @@
 import { datanodeOptions as options } from '@rfs/base/config';
 import { sitePolicyOf } from '@rfs/base/http';
-import { type HandedServer, httpPortsOf, openAuthenticator, openHandedHttpServer } from '@rfs/protocol/http';
+import {
+  type HandedServer,
+  type HttpServerOptions,
+  httpPortsOf,
+  openAuthenticator,
+  openHandedHttpServer,
+} from '@rfs/protocol/http';
 import { logIn } from '@rfs/protocol/rpc';
 import { datanodePages } from '../endpoints/index.js';
 import type { DataWorker } from '../workers/index.js';
@@ -8,6 +14,9 @@ import { hostNameOf } from './base.js';
 import type { DatanodeEnv } from './env.js';
 import { openWebHdfs } from './webhdfs.js';
 import type { DatanodeWorkerContext } from './worker-data.js';
+
+/** Running requests get this much of the time in which a datanode must close. Replicas and disks need the rest. */
+const DRAIN_MS = 1000;
 
 /** A worker's HTTP server: WebHDFS, and the pages whose contents the main thread has. Throws StartRefused. */
 export function openHttpServer(
@@ -22,7 +31,7 @@ export function openHttpServer(
   const { credentials } = logIn(config, 'datanode', host, { user, clock, log }, lifecycle);
   const addresses = { http: config.get(options.httpAddress), https: config.get(options.httpsAddress) };
   const ownHosts = [host, addresses.http.host, addresses.https.host, config.get(options.dataAddress).host];
-  return openHandedHttpServer({
+  const server: HttpServerOptions = {
     ...httpPortsOf(config, addresses, { clock, log, credentials }, lifecycle),
     authenticator: openAuthenticator(config, {
       ...{ user, host, clock, revocations },
@@ -33,5 +42,6 @@ export function openHttpServer(
     logger: log,
     sites: { ...sitePolicyOf(config, ownHosts), datanodeUuid, isOnLoopback },
     plugins: [datanodePages(main, flight), openWebHdfs(context, { ...env, credentials }, localReads)],
-  });
+  };
+  return openHandedHttpServer(server, clock, DRAIN_MS);
 }

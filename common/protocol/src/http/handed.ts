@@ -1,5 +1,6 @@
 import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
+import type { Clock } from '@rfs/base/env';
 import type { HandedConnection } from '@rfs/base/threads';
 import type { TlsPort } from './connection.js';
 
@@ -7,7 +8,7 @@ import type { TlsPort } from './connection.js';
 export interface HandedServer {
   /** Serves a connection of the kind `http` or `https`. */
   readonly accept: (connection: HandedConnection) => void;
-  /** Lets running requests end, and closes idle connections. */
+  /** Closes idle connections, and gives running requests a limited time. */
   readonly close: () => Promise<void>;
 }
 
@@ -31,9 +32,13 @@ export class HandedConnections {
     (tls?.server ?? this.server).emit('connection', socket);
   };
 
-  /** Breaks handshakes off. Resolves when the server has closed the other connections. */
-  async close(): Promise<void> {
+  /** Breaks handshakes off. Resolves when the other connections are closed: by the server, or by force after `drainMs`. */
+  async close(clock: Clock, drainMs: number): Promise<void> {
+    const deadline = clock.setTimer(drainMs, () => {
+      for (const socket of this.sockets) socket.destroy();
+    });
     const closed = [...this.sockets].map((socket) => new Promise((resolve) => socket.once('close', resolve)));
     await Promise.all([this.tls?.close(), ...closed]);
+    deadline.cancel();
   }
 }

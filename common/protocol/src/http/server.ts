@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import type { Address } from '@rfs/base/address';
 import { assert } from '@rfs/base/assert';
+import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { guardServer, type SitePolicy } from '@rfs/base/http';
 import type { Logger } from '@rfs/base/log';
@@ -70,14 +71,21 @@ export async function openHttpServer(options: HttpServerOptions): Promise<HttpSe
   return { httpPort, httpsPort, port: httpPort || httpsPort, close };
 }
 
-/** The same server for a worker thread. It gets its connections from the main thread, and opens no port. */
-export async function openHandedHttpServer(options: HttpServerOptions): Promise<HandedServer> {
+/**
+ * The same server for a worker thread. It gets its connections from the main thread, and opens no port.
+ * @param drainMs how long running requests may go on when it closes
+ */
+export async function openHandedHttpServer(
+  options: HttpServerOptions,
+  clock: Clock,
+  drainMs: number,
+): Promise<HandedServer> {
   const { app, tls } = await assemble(options);
   await app.ready();
   const connections = new HandedConnections(app.server, tls);
   return {
     accept: connections.accept,
-    close: async () => void (await Promise.all([connections.close(), app.close()])),
+    close: async () => void (await Promise.all([connections.close(clock, drainMs), app.close()])),
   };
 }
 

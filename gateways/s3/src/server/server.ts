@@ -33,10 +33,8 @@ export function openS3Server(
     accept: connections.accept,
     async close() {
       isClosing = true;
-      const deadline = clock.setTimer(DRAIN_MS, () => server.closeAllConnections());
       server.close();
-      await connections.close();
-      deadline.cancel();
+      await connections.close(clock, DRAIN_MS);
     },
   };
 }
