@@ -100,6 +100,7 @@ export const BANNED_IN_SIMULATED: Banned = { ...BANNED_IN_PURE, instead: 'use a 
 /** The seams: the files whose purpose is to make such calls. A path that ends in `/` is a directory. */
 export const SEAMS: readonly { readonly path: string; readonly kinds: readonly Kind[]; readonly reason: string }[] = [
   { path: 'common/base/src/system/', kinds: ['clock', 'timer', 'chance'], reason: 'the real Clock and Random' },
+  { path: 'common/base/src/system/cores.ts', kinds: ['fs'], reason: 'the CPU limit of this process in /sys' },
   { path: 'common/base/src/system/memory.ts', kinds: ['process'], reason: 'frees memory with a message to nobody' },
   { path: 'common/base/src/system/local-ipc.ts', kinds: ['fs'], reason: 'the descriptor of shared memory' },
   { path: 'common/base/src/system/locked-memory.ts', kinds: ['fs'], reason: 'the limits of this process in /proc' },
