@@ -5,6 +5,7 @@ import type {
   BlockReportRequestProto,
   DatanodeCommandProto,
   HeartbeatRequestProto,
+  RfsReplicaChecksProto,
 } from '@rfs/protocol/messages';
 import {
   DatanodeCommandProto_Type as CommandType,
@@ -32,6 +33,10 @@ export class FakeNamenode implements RpcCaller {
   comparesDigests = false;
   member: number | undefined;
   nameservice: string | undefined;
+  /** The number of its nameservice in a federation. */
+  number: number | undefined;
+  /** These checks are sent with the next answer to a heartbeat. */
+  checks: RfsReplicaChecksProto | undefined;
   /** Answers are on their way until this resolves. */
   delay: Promise<void> | undefined;
   private lease = 100n;
@@ -83,10 +88,14 @@ export class FakeNamenode implements RpcCaller {
       case 'sendHeartbeat': {
         const heartbeat = request as HeartbeatRequestProto;
         this.heartbeats.push(heartbeat);
-        const cmds = this.commands;
+        const { commands: cmds, checks: rfsChecks, number } = this;
         this.commands = [];
+        this.checks = undefined;
         return {
           cmds,
+          rfsChecks,
+          rfsScope:
+            number === undefined ? number : { nameservice: number, floorStamp: 0, lastStamp: 0, wantsAll: false },
           rfsVerify: this.verify.splice(0),
           rfsWantsReport: this.wantsReport,
           rfsNameservice: this.nameservice,

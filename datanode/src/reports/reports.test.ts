@@ -234,6 +234,35 @@ test('a full report waits for the orders that another nameservice has sent', asy
   await fixture.end();
 });
 
+test('the answer to a new owner waits for the orders of the former one, and lacks what they delete', async () => {
+  const fixture = new Fixture([1, 2]).start(2, (namenode, number) => {
+    Object.assign(namenode, { number, nameservice: number === 0 ? undefined : 'ns2' });
+  });
+  const [former, owner] = fixture.namenodes as [FakeNamenode, FakeNamenode];
+  const beatUntil = async (condition: () => boolean): Promise<void> => {
+    for (; !condition(); await new Promise(setImmediate)) fixture.clock.advance(TIMES.heartbeatMs / 100);
+  };
+  const answer = () => owner.increments.find(({ rfsRechecked }) => rfsRechecked?.checksId === 7);
+  // The replicas without an owner are repeated once after the first full reports.
+  await Promise.all([former, owner].map((namenode) => namenode.until(() => namenode.increments.length === 1)));
+  let deliver!: () => void;
+  former.delay = new Promise((resolve) => {
+    deliver = resolve;
+  });
+  former.commands = [invalidateCommand(1)];
+  await beatUntil(() => former.commands.length === 0);
+  owner.checks = { id: 7, taken: [1, 2, 3], released: [] };
+  const beats = owner.heartbeats.length;
+  await beatUntil(() => owner.heartbeats.length > beats + 2);
+  assert.equal(answer(), undefined);
+  fixture.going.push(1);
+  deliver();
+  await beatUntil(() => answer() !== undefined);
+  const present = answer()?.blocks.flatMap(({ blocks }) => blocks.map(({ block }) => block.blockId));
+  assert.deepEqual([present, answer()?.rfsRechecked?.absent, fixture.executed.length], [[2], [1, 3], 1]);
+  await fixture.end();
+});
+
 test('a namenode of another namespace is refused', async () => {
   const fixture = new Fixture().start(2, (namenode, index) => {
     namenode.namespaceId = 7 + index;

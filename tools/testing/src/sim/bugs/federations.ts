@@ -5,6 +5,7 @@ import {
   type Federation,
   NOT_HERE,
   RETRY_EXPIRY_MS,
+  type ReplicaRef,
   splitPath,
 } from '@rfs/namenode/namespace';
 import { isChange } from '../clients/calls.js';
@@ -94,16 +95,49 @@ export function allowAnyLeaving({ running, world }: SimMember): void {
   server.blocks.pool.allowsLeaving = () => true;
 }
 
-/** A namenode takes the locations that came with a block for confirmed, and tells no datanode that it owns the block. */
-export function trustHints({ running }: SimMember): void {
-  const blocks = running?.server?.blocks as unknown as { context: { checks: { ask(): void } } } | undefined;
-  if (blocks !== undefined) blocks.context.checks.ask = () => {};
+/**
+ * A namenode takes the locations that came with a block for confirmed, and tells no datanode that it owns the block. That matters
+ * only if a replica is deleted during the move, so the hints name one too many.
+ */
+export function trustHints(member: SimMember): void {
+  skipChecks(member, 'ask');
+  outdateHints(member, (hints, absent) => [...hints, ...absent.slice(0, 1)]);
 }
 
-/** A former owner does not tell the datanodes that it no longer has a block. */
-export function keepReplicas({ running }: SimMember): void {
-  const blocks = running?.server?.blocks as unknown as { context: { checks: { release(): void } } } | undefined;
-  if (blocks !== undefined) blocks.context.checks.release = () => {};
+/**
+ * A former owner does not tell the datanodes that it no longer has a block. That matters only if a replica is added during the
+ * move, so the hints lack one.
+ */
+export function keepReplicas(member: SimMember): void {
+  skipChecks(member, 'release');
+  outdateHints(member, (hints) => (hints.length > 1 ? hints.slice(1) : hints));
+}
+
+function skipChecks({ running }: SimMember, kind: 'ask' | 'release'): void {
+  const blocks = running?.server?.blocks as unknown as { context: { checks: Record<string, () => void> } } | undefined;
+  if (blocks !== undefined) blocks.context.checks[kind] = () => {};
+}
+
+/** This alone is no bug. `change` also gets hints for the datanodes that have no replica. */
+function outdateHints(
+  { running }: SimMember,
+  change: (hints: ReplicaRef[], absent: ReplicaRef[]) => ReplicaRef[],
+): void {
+  if (running?.server === undefined) return;
+  const { pool, datanodes } = running.server.blocks;
+  const hintsOf = pool.hintsOf.bind(pool);
+  pool.hintsOf = (block) => {
+    const hints = hintsOf(block);
+    const [first] = hints;
+    if (first === undefined || first.progress !== undefined) return hints;
+    const absent = [...datanodes.all()]
+      .filter(({ uuid }) => !hints.some(({ storage }) => storage.datanodeUuid === uuid))
+      .flatMap(({ uuid, storages }) => storages.map(({ id }) => ({ datanodeUuid: uuid, storageId: id })));
+    return change(
+      hints,
+      absent.map((storage) => ({ ...first, storage })),
+    );
+  };
 }
 
 /** A leader claims every replica that is reported to it. */
@@ -112,8 +146,8 @@ export function claimAnyReplica({ running }: SimMember): void {
   if (pool === undefined) return;
   const ownership = pool.ownership.bind(pool);
   pool.ownership = () => {
-    const answer = ownership() as unknown as { owned: unknown; disowned: unknown } | undefined;
-    if (answer !== undefined) answer.disowned = answer.owned;
+    const answer = ownership() as unknown as { owned: { add(id: number): void }; disowned: unknown } | undefined;
+    if (answer !== undefined) answer.disowned = { add: (id: number) => answer.owned.add(id), all: () => [] };
     return answer as never;
   };
 }

@@ -440,19 +440,19 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'federation: a new owner does not have its hints confirmed',
-    events: 100_000,
+    events: 30_000,
     options: { ...FEDERATION, datanodes: 5 },
     bugHooks: { inside: trustHints },
   },
   {
     name: 'federation: a former owner does not release its replicas',
-    events: 100_000,
+    events: 30_000,
     options: { ...FEDERATION, datanodes: 5 },
     bugHooks: { inside: keepReplicas },
   },
   {
     name: 'federation: a leader claims the replicas of other nameservices',
-    events: 100_000,
+    events: 30_000,
     options: { ...FEDERATION, datanodes: 5 },
     bugHooks: { inside: claimAnyReplica },
   },
