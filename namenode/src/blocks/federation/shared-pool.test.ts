@@ -132,6 +132,19 @@ test('a block is readable but passive during its import, and is repaired after i
   assert.deepEqual(member.blocks.pool.released(), [], 'the block needs the datanode');
 });
 
+test('a datanode that waits for the other nameservices is checked again when a second one begins to leave', () => {
+  const member = new Member().lead();
+  const { blocks } = member;
+  const [first, second] = [0, 1].map((i) => blocks.datanodes.get(uuid(i))) as [Datanode, Datanode];
+  blocks.setDecommissioning(first, true, member.nowMs);
+  member.write(BLOCK, 2, 0, 1, 2);
+  member.orders();
+  assert.equal(blocks.pool.allowsLeaving(first), true);
+  blocks.setDecommissioning(second, true, member.nowMs);
+  blocks.pool.finishLeaving(first);
+  assert.deepEqual([blocks.pool.allowsLeaving(first), first.adminState], [false, 'DECOMMISSION_INPROGRESS']);
+});
+
 test('hints justify no deletion until their datanodes have answered, wrong ones go, and nobody sends a full report', () => {
   for (const isThere of [true, false]) {
     const member = new Member().lead();

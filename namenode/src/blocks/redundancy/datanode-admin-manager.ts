@@ -124,7 +124,7 @@ export class DatanodeAdminManager {
     if (context.nowMs >= this.nextExpiryMs) this.expire();
     if (!context.populating) {
       if (this.cursor >= 0) this.restart();
-      if (this.hasReleased) this.withdrawReleases();
+      this.withdrawReleases();
       return budget;
     }
     if (this.cursor < 0) {
@@ -148,6 +148,7 @@ export class DatanodeAdminManager {
   private move(datanode: Datanode, state: AdminState): void {
     datanode.leavingServiceStatus = new LeavingServiceStatus(this.context.nowMs);
     this.datanodes.setAdminState(datanode, state);
+    this.withdrawReleases();
     this.restart();
   }
 
@@ -168,8 +169,9 @@ export class DatanodeAdminManager {
     this.nextPassMs = Number.NEGATIVE_INFINITY;
   }
 
-  /** Only a leader notices when a block needs a datanode again. */
+  /** A block may need a released datanode again, without `changed` seeing it: another datanode leaves, or this node does not lead. */
   private withdrawReleases(): void {
+    if (!this.hasReleased) return;
     this.hasReleased = false;
     for (const { leavingServiceStatus: status } of this.datanodes.all())
       if (status !== undefined) status.isReleased = false;
