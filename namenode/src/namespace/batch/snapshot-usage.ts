@@ -4,7 +4,7 @@ import { addAll, addBytes, LOW_BYTES } from '../inodes/byte-counts.js';
 import { type Directory, type File, InodeKind } from '../inodes/inode.js';
 import { commonSpans, type Span, spansAfter } from '../inodes/snapshot-spans.js';
 import { storagePolicyOf } from '../inodes/storage-policies.js';
-import { restOf, SNAPSHOT_ONLY, SNAPSHOT_ONLY_INODES, usageOf } from '../inodes/usage.js';
+import { restOf, SNAPSHOT_ONLY, SNAPSHOT_ONLY_INODES, spaceOf, usageOf } from '../inodes/usage.js';
 import { Table } from '../rows/keys.js';
 import { type BlockRow, BlockState } from '../rows/records.js';
 import { findQuotaOwner, NO_QUOTA_OWNER, QuotaMark, type QuotaOwner } from '../snapshots/quota-owner.js';
@@ -71,8 +71,7 @@ function countTree(view: UsageHost, quotaOwner: QuotaOwner, row: Uint8Array, sig
     if (inode.kind !== InodeKind.DIRECTORY) {
       addBytes(usageOf(at, SNAPSHOT_ONLY_INODES), sign, 0);
       if (inode.kind !== InodeKind.FILE) continue;
-      const space = Math.min(storedBytes(inode.redundancy, inode.lengthBytes), LOW_BYTES - 1);
-      addBytes(usageOf(at, policy), sign * inode.lengthBytes, sign * space);
+      addBytes(usageOf(at, policy), sign * inode.lengthBytes, sign * spaceOf(inode));
       continue;
     }
     addBytes(usageOf(at, SNAPSHOT_ONLY_INODES), sign * (inode.fileCount + inode.directoryCount + 1), 0);

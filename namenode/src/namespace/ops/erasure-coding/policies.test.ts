@@ -96,6 +96,20 @@ test('a snapshot keeps the groups of a deleted file, with their policy and their
   assert.deepEqual([scanned(harness, 10).size, usedSpace(harness)], [0, 0]);
 });
 
+test('a file that was moved out of a snapshot counts with the parity of each short group', () => {
+  const harness = withPolicy();
+  for (const path of ['/ec/a', '/ec/b']) write(harness, path, [1024]);
+  harness.run('alice', CommandKind.CONCAT, { target: '/ec/a', sources: ['/ec/b'] });
+  const space = usedSpace(harness);
+  harness.run('root', CommandKind.ALLOW_SNAPSHOT, { path: '/ec' });
+  harness.run('root', CommandKind.CREATE_SNAPSHOT, { path: '/ec', name: 's' });
+  harness.run('root', CommandKind.RENAME, { source: '/ec/a', destination: '/a' });
+  assert.equal(usedSpace(harness), 2 * space);
+  harness.run('root', CommandKind.DELETE_SNAPSHOT, { path: '/ec', name: 's' });
+  harness.run('root', CommandKind.PURGE, { limit: 100 });
+  assert.equal(usedSpace(harness), space);
+});
+
 test('a snapshot has the policy that its directory had', () => {
   const harness = withPolicy();
   harness.run('root', CommandKind.ALLOW_SNAPSHOT, { path: '/ec' });
