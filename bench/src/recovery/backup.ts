@@ -50,7 +50,7 @@ await inScratch('backup', async (directory) => {
   const settings = ['--name-dir', restored, '--rpc-address', '127.0.0.1:0'];
   rows.push(['restore', ...(await alone(() => rfs('restore', file, ...settings)))]);
   await checkRestored(restored);
-  process.stdout.write(`${files} files, ${(statSync(file).size / 1e6).toFixed(0)} MB\n${table(rows)}`);
+  process.stdout.write(`${files} files, ${(statSync(file).size / 1e6).toFixed(0)} MB\n\n${table(rows)}`);
 });
 
 async function makeFiles(rpc: string) {
