@@ -60,7 +60,9 @@ export async function loseWorker(fault: 'dies' | 'hangs'): Promise<void> {
 
     writeFileSync(join(root, 'next'), fault);
     renameSync(join(root, 'next'), join(root, 'fault'));
-    const state = () => metrics('workers_lost_total', 'workers', 'datanode_writers', 'datanode_transfers');
+    // The worker serves /metrics too, so a request may be lost with it.
+    const state = () =>
+      metrics('workers_lost_total', 'workers', 'datanode_writers', 'datanode_transfers').catch(String);
     await until('the worker is replaced', async () => (await state()) === '1 1 0 0', 120_000);
     await until('its files are closed', () => openReplicaFiles(datanode.pid).length === 0);
     await until('the open file is recovered', () => client.recoverLease('/open'));
