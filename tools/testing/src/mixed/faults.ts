@@ -9,6 +9,8 @@ import type { Run } from './run.js';
 
 const KINDS = ['kill', 'flip', 'flip', 'freeze', 'lose', 'decommission'] as const;
 const REPLICAS_AT_ONCE = 4;
+/** A freeze must end by itself: curl waits without a timeout when WebHDFS redirects it to the frozen datanode. */
+const MAX_FREEZE_MS = 90_000;
 /** Three times rfs.conversion.grace, as workload.sh sets it. */
 const ABANDONED_MS = 30_000;
 
@@ -58,6 +60,7 @@ export class Faults {
     if (kind === 'decommission') await this.exclude(victim.data);
     const freezes = kind === 'freeze' && isRunning(victim);
     if (freezes) hang(victim.pid);
+    const timeout = setTimeout(() => freezes && resume(victim.pid), MAX_FREEZE_MS);
     try {
       while (goesOn()) {
         await this.run.pause(2000 + random.below(4000));
@@ -66,6 +69,7 @@ export class Faults {
         if (kind === 'flip' || kind === 'lose') for (let n = 0; n < REPLICAS_AT_ONCE; n++) this.damageReplica();
       }
     } finally {
+      clearTimeout(timeout);
       if (freezes) resume(victim.pid);
     }
   }
