@@ -61,7 +61,7 @@ else {
   const { steps } = new Results(directory);
   const resultsOf = (peer: ScalePeer) => Object.keys(peer.steps).flatMap((step) => steps[step] ?? []);
   const tables = peers.flatMap(({ name, peer }) => tablesOf(name, resultsOf(peer)));
-  process.stdout.write(tables.join('\n'));
+  process.stdout.write(tables.join(''));
 }
 
 function dueSteps(): string[] {
