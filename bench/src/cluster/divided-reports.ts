@@ -23,9 +23,18 @@ const TURNS = 4;
 const REPLICAS = 3;
 /** What the store writes later belongs to the turn. */
 const SETTLE_MS = 300;
+const IDLE_MS = 5000;
 const { username: user } = userInfo();
 
-const rows = [['groups', 'cpu us for a file, median group', 'root group', 'reported replicas for a file, per group']];
+const rows = [
+  [
+    'groups',
+    'cpu us for a file',
+    'without the idle time',
+    'idle, % of a core',
+    'reported replicas for a file, per group',
+  ],
+];
 for (const count of values.groups.split(',').map(Number)) {
   process.stderr.write(`${count} groups\n`);
   await inScratch('divided-reports', async (scratch) => {
@@ -57,22 +66,37 @@ async function mountPointOf({ rpc }: Daemon, at: number): Promise<Load> {
   return load;
 }
 
-/** The groups work one after the other, so each has the machine as a single one would. Its time includes that of waiting. */
+/**
+ * The groups work one after the other, so each has the machine as a single one would. A run with more groups takes
+ * longer, so the CPU time of an idle group is measured too. The figures are those of the median group.
+ */
 async function measure(
   namenodes: readonly Daemon[],
   loads: readonly Load[],
   datanodes: readonly ReportingDatanode[],
 ): Promise<string[]> {
   const reported = () => datanodes.reduce((sum, { reportedReplicas }) => sum + reportedReplicas, 0);
-  let before = { cpu: [0], reported: 0 };
-  for (let turn = -WARM_UP_TURNS; turn < TURNS; turn++) {
-    if (turn === 0) before = { cpu: namenodes.map(({ pid }) => cpuMs(pid)), reported: reported() };
-    for (const [at, load] of loads.entries())
-      await makeFilesWithBlocks(load, datanodes, FILES, (index) => `/g${at}/t${turn}/f${index}`);
-    await sleep(SETTLE_MS);
-  }
+  const usedMs = () => namenodes.map(({ pid }) => cpuMs(pid));
+  /** What each group uses during `work`, and how long that takes. */
+  const during = async (work: () => Promise<unknown>) => {
+    const [before, startMs] = [usedMs(), performance.now()];
+    await work();
+    return { cpuMs: usedMs().map((ms, at) => ms - (before[at] as number)), tookMs: performance.now() - startMs };
+  };
+  const play = async (name: string, turns: number): Promise<void> => {
+    for (let turn = 0; turn < turns; turn++) {
+      for (const [at, load] of loads.entries())
+        await makeFilesWithBlocks(load, datanodes, FILES, (index) => `/g${at}/${name}${turn}/f${index}`);
+      await sleep(SETTLE_MS);
+    }
+  };
+  await play('warm', WARM_UP_TURNS);
+  const reportedBefore = reported();
+  const busy = await during(() => play('turn', TURNS));
   const files = FILES * TURNS;
-  const costsUs = namenodes.map(({ pid }, at) => (1000 * (cpuMs(pid) - (before.cpu[at] as number))) / files);
-  const replicas = (reported() - before.reported) / files / namenodes.length;
-  return [median(costsUs).toFixed(0), (costsUs[0] as number).toFixed(0), replicas.toFixed(1)];
+  const replicas = (reported() - reportedBefore) / files / namenodes.length;
+  const idle = await during(() => sleep(IDLE_MS));
+  const idleShare = median(idle.cpuMs) / idle.tookMs;
+  const costsMs = [median(busy.cpuMs), median(busy.cpuMs) - idleShare * busy.tookMs];
+  return [...costsMs.map((ms) => ((1000 * ms) / files).toFixed(0)), (100 * idleShare).toFixed(1), replicas.toFixed(1)];
 }

@@ -158,7 +158,6 @@ async function reconstruct(cluster: ProcessCluster, client: DfsClient): Promise<
     if (code !== 0) throw new Error(`rfs ${words.join(' ')}: ${err}`);
     return out;
   };
-  const isMissing = async (count: number) => (await client.fsStats()).underReplicatedBlocks === count;
   await rfs('ec', '-setPolicy', '-path', '/', '-policy', POLICY);
   await inAllStreams(filesOf(client).write);
   await rfs('dfsadmin', '-safemode', 'enter');
@@ -166,10 +165,15 @@ async function reconstruct(cluster: ProcessCluster, client: DfsClient): Promise<
   const killed = cluster.now().datanodes[0]?.pid as number;
   killHard(killed);
   await until('the datanode has restarted', () => (cluster.now().datanodes[0]?.pid || killed) !== killed);
-  await until('the namenode misses the internal blocks', () => isMissing(streams));
+  await until(
+    'the namenode misses the internal blocks',
+    async () => (await client.fsStats()).underReplicatedBlocks === streams,
+  );
   const work = async (): Promise<void> => {
     await rfs('dfsadmin', '-safemode', 'leave');
-    await until('the internal blocks are back', () => isMissing(0));
+    // The namenode's count drops when it gives the orders. Each internal block has two files.
+    const finalized = () => blockFiles(cluster).filter((path) => path.includes('/finalized/'));
+    await until('the internal blocks are back', () => finalized().length === 2 * streams);
   };
   // The rate includes the time until the namenode gives its orders, and there is no run to warm up.
   rows.push(
