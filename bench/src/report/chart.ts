@@ -24,6 +24,7 @@ export function chart(panels: readonly Panel[], xUnit: string, marks: readonly n
   const ticks = Array.from({ length: TICKS + 1 }, (_, tick) => Math.round((steps * tick) / TICKS));
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${bottom + 30}" font-family="sans-serif" font-size="12">`,
+    `<title>${panels.map(({ unit }) => unit).join('; ')}</title>`,
     '<rect width="100%" height="100%" fill="#fff"/>',
     ...panels.flatMap((panel, at) => drawPanel(panel, (at + 1) * PANEL_HEIGHT - 4, x)),
     ...marks.map((step) => `<path d="M${x(step)} 30V${bottom}" stroke="#888" stroke-dasharray="4"/>`),
