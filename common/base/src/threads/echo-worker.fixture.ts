@@ -7,13 +7,13 @@ import { runWorker } from './index.js';
 export interface EchoCalls {
   greeting(): string;
   crash(): void;
-  /** Blocks the thread in a system call until somebody writes to this named pipe. */
+  /** Blocks the thread in a system call until the writer of this named pipe closes it. */
   block(pipe: string): void;
 }
 
 const greeting = option({ key: 'greeting', type: types.text(), default: 'none', help: '' });
 
-await runWorker<{ blocks(): void }, EchoCalls>({ options: { greeting } }, ({ index, config, log, metrics, main }) => {
+await runWorker<object, EchoCalls>({ options: { greeting } }, ({ index, config, log, metrics }) => {
   if (config.get(greeting) === 'refuse') throw new StartRefused('the greeting is refused');
   const served = metrics.counters('served_total', 'Connections', 'kind');
   metrics.measure('alive', 'Always 1', () => 1);
@@ -25,7 +25,6 @@ await runWorker<{ blocks(): void }, EchoCalls>({ options: { greeting } }, ({ ind
         throw new Error('planted');
       },
       block(pipe) {
-        main.notify('blocks');
         execFileSync('cat', [pipe]);
       },
     },

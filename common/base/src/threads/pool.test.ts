@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
+import { open } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -24,12 +24,11 @@ async function start(t: TestContext, count: number, greeting = 'hello', data = (
   const [clock, metrics, config] = [new VirtualClock(), new Metrics(), configOf(greeting)];
   const lines: string[] = [];
   const lost: PoolWorker<EchoCalls>[] = [];
-  const events = new EventTarget();
-  const pool = await WorkerPool.start<{ blocks(): void }, EchoCalls>({
+  const pool = await WorkerPool.start<object, EchoCalls>({
     ...{ count, data, config, clock, metrics, hangTimeoutMs: HANG_TIMEOUT_MS },
     entry: new URL('./echo-worker.fixture.js', import.meta.url),
     log: openLog({ level: 'info', clock, sink: (line) => lines.push(line) }).logger,
-    calls: () => ({ blocks: () => void events.dispatchEvent(new Event('blocks')) }),
+    calls: () => ({}),
     onLost: (worker) => lost.push(worker),
   });
   const listener = await pool.listen({ host: '127.0.0.1', port: 0 }, 'echo');
@@ -42,7 +41,7 @@ async function start(t: TestContext, count: number, greeting = 'hello', data = (
     const socket = dial();
     return { socket, index: String((await once(socket, 'data'))[0]) };
   };
-  return { pool, clock, metrics, config, lines, lost, events, dial, greeted };
+  return { pool, clock, metrics, config, lines, lost, dial, greeted };
 }
 
 test('connections go to the worker with the fewest, and logs, metrics and settings are shared', async (t) => {
@@ -87,12 +86,13 @@ test('the peers of a worker that hangs see their connections end, and no descrip
   t.after(() => rmSync(directory, { recursive: true }));
   const pipe = join(directory, 'pipe');
   execFileSync('mkfifo', [pipe]);
-  const { pool, clock, lost, events, dial, greeted } = await start(t, 1);
+  const { pool, clock, lost, dial, greeted } = await start(t, 1);
   const descriptors = readdirSync('/dev/fd').length;
   const victim = pool.workers[0] as PoolWorker<EchoCalls>;
   const { socket: taken } = await greeted();
   victim.channel.notify('block', pipe);
-  await once(events, 'blocks');
+  // Opening returns when the pipe has its reader. Only from then on does the worker hang.
+  const writer = await open(pipe, 'w');
   const inFlight = dial().resume();
   while (victim.connectionCount < 2) await turn();
   clock.advance(HANG_TIMEOUT_MS / 2);
@@ -100,7 +100,7 @@ test('the peers of a worker that hangs see their connections end, and no descrip
   while (lost.length === 0) clock.advance(HANG_TIMEOUT_MS / 6);
   await Promise.all([once(taken, 'close'), once(inFlight, 'close')]);
   assert.ok(pool.hangs);
-  await writeFile(pipe, '');
+  await writer.close();
   await victim.exited;
   assert.equal(await pool.workers[0]?.channel.call('greeting'), 'hello');
   assert.equal(readdirSync('/dev/fd').length, descriptors);
