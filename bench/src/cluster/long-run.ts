@@ -7,8 +7,8 @@ import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { DfsClient } from '@rfs/client/dfs';
-import { loginFromEnvironment } from '@rfs/testing/cluster';
-import { anonymousMb, describeNow, openDescriptors, readMetrics, sleep } from '../peers/index.js';
+import { loginFromEnvironment, openFiles } from '@rfs/testing/cluster';
+import { anonymousMb, describeNow, readMetrics, sleep } from '../peers/index.js';
 import { chart, median, table } from '../report/index.js';
 
 /**
@@ -90,7 +90,7 @@ async function sample(cluster: string, minutes: number): Promise<void> {
     const metric = await readMetrics(namenodes[0]!.http);
     const figures = {
       'memory, MB': ofEach(anonymousMb),
-      'file descriptors': ofEach(openDescriptors),
+      'file descriptors': ofEach(openFiles),
       'journal, MB': { namenode: metric('rfs_journal_size_bytes') / 2 ** 20 },
       'median latency, ms': medians,
       'load average': { machine: loadavg()[0]! },

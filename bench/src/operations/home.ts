@@ -1,8 +1,8 @@
 import { userInfo } from 'node:os';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { SafeModeActionProto } from '@rfs/protocol/messages';
 import { protocols } from '@rfs/protocol/rpc';
 import { LoadConnection } from '../load/index.js';
+import { sleep } from '../peers/index.js';
 
 /** Makes `/bench` for the ordinary user `user`, so that permissions are checked as usual. */
 export async function makeHome(rpc: string, user: string): Promise<void> {

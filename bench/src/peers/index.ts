@@ -20,7 +20,6 @@ export {
   anonymousMb,
   cpuMs,
   endedProgramsMs,
-  openDescriptors,
   peakMb,
   pin,
   pinLoad,

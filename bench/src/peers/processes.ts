@@ -1,5 +1,5 @@
 import { execFileSync, spawn } from 'node:child_process';
-import { openSync, readdirSync, readFileSync } from 'node:fs';
+import { openSync, readFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import process from 'node:process';
 import { LOAD_CORE } from './peer.js';
@@ -31,11 +31,6 @@ export function cpuMs(pid: number): number {
 /** The memory of a process that belongs to no file, in MB. */
 export function anonymousMb(pid: number): number {
   return Number(/RssAnon:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
-}
-
-/** How many file descriptors a process has open. */
-export function openDescriptors(pid: number): number {
-  return readdirSync(`/proc/${pid}/fd`).length;
 }
 
 /** The most memory that a process has had so far, in MB. */

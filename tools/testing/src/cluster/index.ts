@@ -7,6 +7,7 @@ export {
   hang,
   isAlive,
   killHard,
+  openFiles,
   PROGRAM,
   ProcessCluster,
   resume,

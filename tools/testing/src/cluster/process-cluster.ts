@@ -187,6 +187,11 @@ export function isAlive(pid: number): boolean {
   }
 }
 
+/** Number of file descriptors that a process has open. */
+export function openFiles(pid: number): number {
+  return readdirSync(`/proc/${pid}/fd`).length;
+}
+
 /** Kills a process with SIGKILL. */
 export function killHard(pid: number): void {
   process.kill(pid, 'SIGKILL');

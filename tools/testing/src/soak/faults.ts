@@ -1,9 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import type { Random } from '@rfs/base/env';
-import { hang, killHard, type ProcessCluster, resume } from '../cluster/index.js';
+import { hang, killHard, openFiles, type ProcessCluster, resume } from '../cluster/index.js';
 import type { FaultyDatanode } from './faulty-datanode.js';
-import { openFiles } from './samples.js';
 
 const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 

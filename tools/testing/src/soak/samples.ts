@@ -1,14 +1,10 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
+import { openFiles } from '../cluster/index.js';
 
 /** The private memory of a process in MiB, and its number of open file descriptors. */
 export interface Sample {
   readonly mib: number;
   readonly files: number;
-}
-
-/** Number of file descriptors that a process has open. */
-export function openFiles(pid: number): number {
-  return readdirSync(`/proc/${pid}/fd`).length;
 }
 
 /** Undefined when there is no such process. */
