@@ -8,8 +8,8 @@ image:
 nameservice: rfs
 
 # The names of more groups of namenodes, such as [ns2, ns3], among which `rfs federation` divides the namespace
-# (docs/federation.md). Each is like `namenode`, and joins by itself. Clients need no change. Never remove a name.
-# With `secure`, the certificate must be for the new pods too: see secure.hosts.
+# (docs/guides/clusters/federation.md). Each is like `namenode`, and joins by itself. Clients need no change. Never
+# remove a name. With `secure`, the certificate must be for the new pods too: see secure.hosts.
 furtherNameservices: []
 
 namenode:
@@ -19,9 +19,10 @@ namenode:
   nodeSelector: {}
   tolerations: []
 
-# The leader keeps backups of the namespace on a second volume of its pod, in /backups (docs/disaster-recovery.md). Choose a
-# class that outlives the loss of the other volumes, or copy the files away. Each needs about 150 bytes for a file, and
-# rfs.backup.interval and rfs.backup.keep in `settings` say how many there are. This cannot be changed by `helm upgrade`.
+# The leader keeps backups of the namespace on a second volume of its pod, in /backups
+# (docs/guides/emergencies/disaster-recovery.md). Choose a class that outlives the loss of the other volumes, or copy
+# the files away. Each needs about 150 bytes for a file, and rfs.backup.interval and rfs.backup.keep in `settings` say
+# how many there are. This cannot be changed by `helm upgrade`.
 backups:
   enabled: true
   storage: { size: 50Gi, className: "" }
@@ -34,7 +35,7 @@ datanode:
   nodeSelector: {}
   tolerations: []
 
-# Gateways for S3 clients (docs/s3.md), behind the Service RELEASE-s3 with the port 9878. Users get keys:
+# Gateways for S3 clients (docs/guides/clients/s3.md), behind the Service RELEASE-s3 with the port 9878. Users get keys:
 #   kubectl exec RELEASE-namenode-0 -- rfs s3 key create alice
 # rfs.s3.public-buckets in `settings` opens buckets for objects that everybody may read.
 s3:
@@ -45,8 +46,8 @@ s3:
   nodeSelector: {}
   tolerations: []
 
-# Keeps a copy of a directory of another cluster in this one, or the other way round (docs/mirror.md). Both are URIs. To promote the
-# target, first empty `source`, which stops the mirror.
+# Keeps a copy of a directory of another cluster in this one, or the other way round (docs/guides/clusters/mirror.md).
+# Both are URIs. To promote the target, first empty `source`, which stops the mirror.
 mirror:
   source: ""
   target: ""
@@ -55,12 +56,13 @@ mirror:
   nodeSelector: {}
   tolerations: []
 
-# Keep the namespace in TiKV or PostgreSQL (docs/stores.md): the name of a Secret whose key `url` is the value of rfs.store.
-# Its other keys are files in /store, for certificates. The namenodes' volumes then hold only the journal.
+# Keep the namespace in TiKV or PostgreSQL (docs/guides/clusters/stores.md): the name of a Secret whose key `url` is the
+# value of rfs.store. Its other keys are files in /store, for certificates. The namenodes' volumes then hold only the
+# journal.
 store:
   existingSecret: ""
 
-# Access policies (docs/security/ranger.md), from one of two sources.
+# Access policies (docs/guides/security/ranger.md), from one of two sources.
 ranger:
   # Ranger Admin, such as https://ranger.example.com:6182, and the name of this filesystem there.
   url: ""
@@ -78,18 +80,19 @@ ranger:
 outside:
   enabled: false
 
-# Short-circuit reads (docs/short-circuit-reads.md): a directory of each node for the datanode's socket, such as
-# /var/lib/rfs. It must exist, belong to the user of the pods, and have mode 755. Clients mount it at the same path. They
-# need hostNetwork, and this needs `outside`, because a client reads directly only from a datanode with its own address.
+# Short-circuit reads (docs/guides/clients/short-circuit-reads.md): a directory of each node for the datanode's socket,
+# such as /var/lib/rfs. It must exist, belong to the user of the pods, and have mode 755. Clients mount it at the same
+# path. They need hostNetwork, and this needs `outside`, because a client reads directly only from a datanode with its
+# own address.
 shortCircuit:
   hostPath: ""
 
-# Centralized caching (docs/caching.md): the memory that each datanode may lock, such as 2g. Add as much to its memory limit. The
-# container runtime must allow it (LimitMEMLOCK), or the datanodes refuse to start.
+# Centralized caching (docs/guides/data/caching.md): the memory that each datanode may lock, such as 2g. Add as much to
+# its memory limit. The container runtime must allow it (LimitMEMLOCK), or the datanodes refuse to start.
 cache:
   size: ""
 
-# Refuse strangers and encrypt all connections, without Kerberos (docs/security/README.md). Users get tokens:
+# Refuse strangers and encrypt all connections, without Kerberos (docs/guides/security/README.md). Users get tokens:
 #   kubectl exec RELEASE-namenode-0 -- rfs token create alice --out /tmp/alice.token
 # Prometheus can then read /metrics only with the setting rfs.http.metrics.anonymous: "true".
 secure:
@@ -106,7 +109,8 @@ secure:
 # may read pods and nodes of the Kubernetes API.
 rackLabel: topology.kubernetes.io/zone
 
-# For so long, `rfs fs -undelete` brings back what was deleted or replaced (docs/undelete.md). "0" switches that off.
+# For so long, `rfs fs -undelete` brings back what was deleted or replaced (docs/guides/data/undelete.md). "0" switches
+# that off.
 deleteRetention: 1d
 
 # More settings for hdfs-site.xml, for example dfs.replication: "2". To stop DNS rebinding, list the names of your

@@ -10,7 +10,7 @@ groups:
         annotations:
           summary: 'No namenode leads. Clients cannot change anything.'
           action: 'Run "rfs haadmin -status" and start the members that are unreachable.'
-          runbook: docs/operations.md#checklist
+          runbook: docs/guides/emergencies/checklist.md#checklist
       - alert: RfsFederationNameserviceSilent
         expr: max(rfs_federation_silent_nameservices and on (instance) rfs_raft_is_leader == 1) > 0
         for: 1m
@@ -18,7 +18,7 @@ groups:
         annotations:
           summary: 'A nameservice of the federation has no leader. Its files cannot be used.'
           action: '"rfs federation status" names it, unless it is the root group. Start its namenodes.'
-          runbook: docs/operations.md#checklist
+          runbook: docs/guides/emergencies/checklist.md#checklist
       - alert: RfsFederationAdvice
         expr: max(rfs_federation_advice) > 0
         for: 30m
@@ -26,7 +26,7 @@ groups:
         annotations:
           summary: 'The controller of the federation has advice that nobody follows.'
           action: '"rfs federation status" shows it.'
-          runbook: docs/operations.md#checklist
+          runbook: docs/guides/emergencies/checklist.md#checklist
       - alert: RfsNamenodeDown
         expr: up{job="rfs-namenode"} == 0
         for: 2m
@@ -34,7 +34,7 @@ groups:
         annotations:
           summary: 'The namenode {{ $labels.instance }} does not answer.'
           action: 'Look at the end of its log and start it again. Until then, do not stop another namenode.'
-          runbook: docs/operations.md#by-symptom
+          runbook: docs/guides/emergencies/symptoms.md
       - alert: RfsSafeMode
         expr: rfs_safe_mode == 1 and on (instance) rfs_raft_is_leader == 1
         for: 15m
@@ -42,7 +42,7 @@ groups:
         annotations:
           summary: 'The file system has been in safe mode for 15 minutes. Clients cannot change anything.'
           action: '"rfs doctor" says why. Usually, start the datanodes that are down.'
-          runbook: docs/operations.md#checklist
+          runbook: docs/guides/emergencies/checklist.md#checklist
       - alert: RfsUserThrottled
         expr: max(rfs_throttled_users) > 0
         for: 24h
@@ -50,7 +50,7 @@ groups:
         annotations:
           summary: 'A user has been throttled for a day.'
           action: '"rfs throttle" names them. If the cause is gone, run "rfs throttle USER off".'
-          runbook: docs/fairness.md#throttle-a-user
+          runbook: docs/guides/operations/fairness.md#throttle-a-user
       - alert: RfsNamenodeBehind
         expr: >-
           max by (group) (rfs_committed_index * on (instance) group_left (group) rfs_raft_group_info)
@@ -60,21 +60,21 @@ groups:
         annotations:
           summary: 'The namenode {{ $labels.instance }} is {{ $value }} changes behind the others.'
           action: 'Look at its disk and its processor. If its state is being copied, wait.'
-          runbook: docs/operations.md#what-to-expect
+          runbook: docs/guides/operations/namenodes.md#what-to-expect
       - alert: RfsDiskSilent
         expr: rfs_disk_stall_seconds > 5
         labels: { severity: critical }
         annotations:
           summary: 'The disk of the namenode {{ $labels.instance }} has not answered for {{ $value | humanizeDuration }}.'
           action: 'Check the disk or replace it. Other namenodes continue.'
-          runbook: docs/operations.md#what-to-expect
+          runbook: docs/guides/operations/namenodes.md#what-to-expect
       - alert: RfsNameDirectoryFailed
         expr: rfs_name_directories_failed > 0
         labels: { severity: warning }
         annotations:
           summary: 'A name directory of {{ $labels.instance }} has failed and gets no more changes.'
           action: 'Repair or replace its disk, and restart the node.'
-          runbook: docs/lost-disk.md#one-of-several-name-directories
+          runbook: docs/guides/emergencies/lost-disk.md#one-of-several-name-directories
       - alert: RfsStoreUnavailable
         expr: rfs_store_available == 0
         for: 1m
@@ -82,7 +82,7 @@ groups:
         annotations:
           summary: 'The namenode {{ $labels.instance }} cannot use the store of the namespace. Calls that need it wait.'
           action: '"rfs doctor" shows the error. Start the servers of rfs.store, or repair the network to them.'
-          runbook: docs/stores.md#when-the-store-fails
+          runbook: docs/guides/clusters/stores.md#when-the-store-fails
       - alert: RfsStoreBehind
         expr: rfs_store_buffer_bytes / rfs_store_buffer_limit_bytes > 0.25
         for: 5m
@@ -90,7 +90,7 @@ groups:
         annotations:
           summary: 'Changes pile up in the namenode {{ $labels.instance }}, because the store does not take them fast enough.'
           action: 'Look at the disks and the load of the servers of rfs.store.'
-          runbook: docs/stores.md#when-the-store-fails
+          runbook: docs/guides/clusters/stores.md#when-the-store-fails
       - alert: RfsBackupOld
         expr: min(rfs_backup_age_seconds) > 2 * max(rfs_backup_interval_seconds)
         for: 15m
@@ -98,7 +98,7 @@ groups:
         annotations:
           summary: 'No backup of the namespace has succeeded for more than two intervals.'
           action: '"rfs doctor" shows the cause. Check that rfs.backup.dir has room, and that safe mode is off.'
-          runbook: docs/disaster-recovery.md#backups-by-themselves
+          runbook: docs/guides/emergencies/disaster-recovery.md#backups-by-themselves
       - alert: RfsPoliciesOld
         expr: rfs_policies_age_seconds > 10 * rfs_policies_interval_seconds
         for: 5m
@@ -106,7 +106,7 @@ groups:
         annotations:
           summary: 'The namenode {{ $labels.instance }} has got no access policies in ten polls, so changes have no effect.'
           action: '"rfs doctor" shows the cause. Check Ranger Admin, or rfs.ranger.policy.file.'
-          runbook: docs/security/ranger.md#when-something-fails
+          runbook: docs/guides/security/ranger.md#when-something-fails
       - alert: RfsJournalSlow
         expr: histogram_quantile(0.99, rate(rfs_journal_sync_seconds_bucket[5m])) > 0.25
         for: 10m
@@ -114,7 +114,7 @@ groups:
         annotations:
           summary: 'The journal of {{ $labels.instance }} needs up to {{ $value | humanizeDuration }} to write a change.'
           action: 'Give the name directory a faster disk, or a disk that no other program uses.'
-          runbook: docs/operations.md#monitor
+          runbook: docs/guides/operations/monitoring.md
       - alert: RfsChangesRefused
         expr: rate(rfs_proposals_refused_total[5m]) > 0
         for: 5m
@@ -122,7 +122,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} refuses changes because too many are waiting.'
           action: 'Look for a slow disk of the journal, and for the busiest users in the console.'
-          runbook: docs/operations.md#monitor
+          runbook: docs/guides/operations/monitoring.md
       - alert: RfsCallsSentBack
         expr: rate(rfs_calls_without_leader_total[5m]) > 0
         for: 5m
@@ -130,14 +130,14 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} finds no leader for the calls of its clients.'
           action: 'Check the network between the namenodes and run "rfs haadmin -status".'
-          runbook: docs/operations.md#what-to-expect
+          runbook: docs/guides/operations/namenodes.md#what-to-expect
       - alert: RfsAuditLinesLost
         expr: increase(rfs_audit_lines_lost_total[10m]) > 0
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} could not write {{ $value | humanize }} lines of its audit log.'
           action: 'Make space on the disk of the audit log, or move the log to a faster disk.'
-          runbook: docs/operations.md#audit-log
+          runbook: docs/guides/operations/monitoring.md#audit-log
   - name: rfs-blocks
     rules:
       - alert: RfsBlocksMissing
@@ -147,7 +147,7 @@ groups:
         annotations:
           summary: '{{ $value }} blocks have no good replica, or too few internal blocks of a block group. Their files cannot be read.'
           action: 'Start the datanodes that are down, with their old directories. "rfs fsck / --explain" names the files and datanodes.'
-          runbook: docs/operations.md#checklist
+          runbook: docs/guides/emergencies/checklist.md#checklist
       - alert: RfsBlocksInDanger
         expr: rfs_blocks_highest_priority > 0 and on (instance) rfs_raft_is_leader == 1
         for: 30m
@@ -155,7 +155,7 @@ groups:
         annotations:
           summary: '{{ $value }} blocks have had only one replica, or no spare internal block, for 30 minutes.'
           action: 'Start datanodes that are down, or add new ones. "rfs dfsadmin -metasave" lists the blocks that wait.'
-          runbook: docs/operations.md#checklist
+          runbook: docs/guides/emergencies/checklist.md#checklist
       - alert: RfsBlocksCorrupt
         expr: rfs_blocks_corrupt + rfs_block_groups_parity_mismatch > 0 and on (instance) rfs_raft_is_leader == 1
         for: 1h
@@ -163,7 +163,7 @@ groups:
         annotations:
           summary: '{{ $value }} blocks have had corrupt replicas or wrong parity for an hour. Usually replicas are replaced within minutes.'
           action: '"rfs fsck / --explain" names them and the next step.'
-          runbook: docs/operations.md#checklist
+          runbook: docs/guides/emergencies/checklist.md#checklist
       - alert: RfsSpaceLow
         expr: rfs_remaining_bytes / rfs_capacity_bytes < 0.1 and on (instance) rfs_raft_is_leader == 1
         for: 15m
@@ -171,14 +171,14 @@ groups:
         annotations:
           summary: 'Only {{ $value | humanizePercentage }} of the space is free.'
           action: 'Delete files, empty the trash, or add datanodes and run "rfs balancer".'
-          runbook: docs/operations.md#by-symptom
+          runbook: docs/guides/emergencies/symptoms.md
       - alert: RfsLifecycleFails
         expr: increase(rfs_lifecycle_failures_total[2h]) > 0
         labels: { severity: warning }
         annotations:
           summary: 'Lifecycle rules could not remove {{ $value | humanize }} files.'
           action: 'The log of {{ $labels.instance }} has the cause.'
-          runbook: docs/lifecycle.md#whose-rights
+          runbook: docs/guides/data/lifecycle.md#whose-rights
   - name: rfs-datanodes
     rules:
       - alert: RfsDatanodeDown
@@ -188,14 +188,14 @@ groups:
         annotations:
           summary: 'The datanode {{ $labels.instance }} does not answer.'
           action: 'Look at the end of its log and start it again. Its blocks are copied from other datanodes meanwhile.'
-          runbook: docs/operations.md#by-symptom
+          runbook: docs/guides/emergencies/symptoms.md
       - alert: RfsVolumeFailed
         expr: rfs_datanode_volumes_failed > 0
         labels: { severity: warning }
         annotations:
           summary: '{{ $value }} volumes of the datanode {{ $labels.instance }} have failed.'
           action: 'Replace the disk that its log names, and restart the datanode.'
-          runbook: docs/lost-disk.md#a-disk-of-a-datanode
+          runbook: docs/guides/emergencies/lost-disk.md#a-disk-of-a-datanode
       - alert: RfsDatanodeFull
         expr: rfs_datanode_available_bytes / rfs_datanode_capacity_bytes < 0.05
         for: 15m
@@ -203,14 +203,14 @@ groups:
         annotations:
           summary: 'The datanode {{ $labels.instance }} has only {{ $value | humanizePercentage }} of its space left.'
           action: 'Run "rfs balancer". If all datanodes are full, add disks or datanodes.'
-          runbook: docs/operations.md#by-symptom
+          runbook: docs/guides/emergencies/symptoms.md
       - alert: RfsReplicasDamaged
         expr: increase(rfs_datanode_scan_damaged_total[1h]) + increase(rfs_datanode_corrupt_total[1h]) > 0
         labels: { severity: warning }
         annotations:
           summary: '{{ $value | humanize }} replicas on {{ $labels.instance }} are damaged. Good copies replace them.'
           action: 'If this happens again, the disk is failing: replace it.'
-          runbook: docs/operations.md#by-symptom
+          runbook: docs/guides/emergencies/symptoms.md
   - name: rfs-mirrors
     rules:
       - alert: RfsMirrorBehind
@@ -220,7 +220,7 @@ groups:
         annotations:
           summary: 'The mirror {{ $labels.instance }} is down, skips entries, or is more than 15 minutes behind. A disaster would lose those changes.'
           action: 'Read its output: it says why it has stopped, or why its rounds fail. If they are only slow, raise --bandwidth or --streams.'
-          runbook: docs/mirror.md#when-it-stops
+          runbook: docs/guides/clusters/mirror.md#when-it-stops
   - name: rfs-processes
     rules:
       - alert: RfsDaemonBusy
@@ -230,7 +230,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has more work than its processor can do. Its clients wait.'
           action: 'Look for other programs on the machine, and for the busiest users with rfs top. If cores are idle, raise rfs.datanode.workers or rfs.s3.workers.'
-          runbook: docs/operations.md#monitor
+          runbook: docs/guides/operations/monitoring.md
       - alert: RfsFilesRunOut
         expr: process_open_fds{job=~"rfs-.*"} / process_max_fds > 0.8
         for: 5m
@@ -238,4 +238,4 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors.'
           action: 'Raise its limit (ulimit -n, or LimitNOFILE in systemd) and restart it.'
-          runbook: docs/operations.md#by-symptom
+          runbook: docs/guides/emergencies/symptoms.md

@@ -1,4 +1,4 @@
-// Both sides of the messages between the main thread and the workers (docs/decisions/datanodes/workers.md).
+// Both sides of the messages between the main thread and the workers (docs/explanation/decisions/datanodes/workers.md).
 export { ConnectionLimits } from './connection-limits.js';
 export { DataWorker } from './data-worker.js';
 export { mainCalls } from './main-calls.js';

@@ -40,7 +40,7 @@ const UPDATES_PER_INTERVAL = 4;
 
 /**
  * Issues block tokens, and exports their keys. A key's id is the number of its interval since 1970, so keys roll on all
- * namenodes at the same time, without a log entry (docs/decisions/namenodes/derived-keys.md).
+ * namenodes at the same time, without a log entry (docs/explanation/decisions/namenodes/derived-keys.md).
  */
 export class BlockTokens {
   private readonly settings: BlockTokenSettings | undefined;

@@ -1,4 +1,5 @@
-// A name directory may have Apache's `current` beside rfs's own files, when its cluster moves in (docs/moving-in.md).
+// A name directory may have Apache's `current` beside rfs's own files, when its cluster moves in
+// (docs/guides/clusters/moving-in.md).
 import { join } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { type Disk, pause } from '@rfs/base/env';

@@ -62,8 +62,15 @@ test('no retired word is on a page', () => {
 
 test('the messages that the guides for operators quote are in the code, so that they can be found in a log', () => {
   const code = project.files.map(({ test, withStrings }) => (test ? '' : withStrings)).join('\n');
-  for (const page of ['operations', 'lost-disk', 'upgrade']) {
-    const text = readFileSync(join(projectDirectory, 'docs', `${page}.md`), 'utf8').replace(/\s+/g, ' ');
+  const guides = [
+    'emergencies/checklist',
+    'emergencies/symptoms',
+    'emergencies/lost-disk',
+    'operations/namenodes',
+    'operations/upgrade',
+  ];
+  for (const page of guides) {
+    const text = readFileSync(join(projectDirectory, 'docs/guides', `${page}.md`), 'utf8').replace(/\s+/g, ' ');
     // At least four words without numbers: others are names, or contain values.
     const quotes = [...text.matchAll(/ \(?"([a-z]+(?: [a-z;,]+){3,})"/g)].map(([, quote]) => quote as string);
     assert.deepEqual(

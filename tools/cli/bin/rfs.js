@@ -37,7 +37,7 @@ else import('../dist/main.js');
 
 /**
  * Runs the bundle with the compiled code that an earlier start of the same command has kept
- * (docs/decisions/building/bundled-program.md).
+ * (docs/explanation/decisions/building/bundled-program.md).
  */
 function runBundle() {
   const path = join(BUNDLE, 'rfs.cjs');

@@ -3,12 +3,12 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { ProcessCluster } from './cluster/index.js';
 
-const PAGE = new URL('../../../docs/metrics.md', import.meta.url);
+const PAGE = new URL('../../../docs/reference/metrics.md', import.meta.url);
 const INTRO = `# Metrics
 
 Each daemon serves its metrics at \`/metrics\` on its HTTP port, in Prometheus's format. Dashboards and alerts are in
-\`docker/grafana\` and \`docker/prometheus\`. HDFS's own beans are at \`/jmx\`. A remote store adds [its own](stores.md#watching-it),
-and so do [backups](disaster-recovery.md#backups-by-themselves) and [access policies](security/ranger.md#when-something-fails).
+\`docker/grafana\` and \`docker/prometheus\`. HDFS's own beans are at \`/jmx\`. A remote store adds [its own](../guides/clusters/stores.md#watching-it),
+and so do [backups](../guides/emergencies/disaster-recovery.md#backups-by-themselves) and [access policies](../guides/security/ranger.md#when-something-fails).
 
 This page is generated from a running cluster: \`UPDATE=1 node --test tools/testing/dist/metrics.it.test.js\`.
 `;
@@ -24,7 +24,7 @@ function section(title: string, rows: Iterable<string>): string {
   return `\n## ${title}\n\n| name | type | meaning |\n|---|---|---|\n${[...rows].sort().join('')}`;
 }
 
-test('docs/metrics.md lists every metric of the daemons', async (t) => {
+test('docs/reference/metrics.md lists every metric of the daemons', async (t) => {
   const cluster = await ProcessCluster.start(
     '--namenodes',
     '3',

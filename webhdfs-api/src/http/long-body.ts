@@ -17,7 +17,7 @@ interface WithHandle {
 /**
  * Receives a long body without Node's HTTP parser. The parser copies each 64 KiB into new memory. Copying and
  * allocating cost as much as all other work on the data. After the request, the connection is used only for this body
- * and its answer (docs/decisions/datanodes/one-pass-uploads.md).
+ * and its answer (docs/explanation/decisions/datanodes/one-pass-uploads.md).
  */
 export class LongBody {
   /** The response for this request. The connection is closed after it. */

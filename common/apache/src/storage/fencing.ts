@@ -83,7 +83,7 @@ export async function fenceIfStale(directory: string, clusterId: string, lastTxi
   if (lastTxid !== undefined && seenTxid <= lastTxid) return setStorageType(directory, FENCED);
   throw new StartRefused(
     `this file system has gone back to Apache HDFS, which has reached transaction ${seenTxid} in ${directory}. rfs would delete ` +
-      'the blocks that were written since. To move in again, see "Moving in again" in docs/moving-in.md',
+      'the blocks that were written since. To move in again, see "Moving in again" in docs/guides/clusters/moving-in.md',
   );
 }
 

@@ -14,7 +14,7 @@ import {
 } from './index.js';
 
 /** The path from dist/config to the page under the repository's root. */
-const PAGE = join(import.meta.dirname, ...Array<string>(4).fill('..'), 'docs', 'configuration.md');
+const PAGE = join(import.meta.dirname, ...Array<string>(4).fill('..'), 'docs', 'reference', 'configuration.md');
 
 const HEAD = `# Configuration
 
@@ -29,7 +29,7 @@ end of this page explains how rfs treats the other keys of HDFS.
 
 `;
 
-test('docs/configuration.md is up to date with the tables', () => {
+test('docs/reference/configuration.md is up to date with the tables', () => {
   const page =
     HEAD +
     configurationPage([

@@ -25,7 +25,9 @@ function row(option: Option<unknown>): string {
     ...(option.flag === undefined ? [] : [`flag \`--${option.flag}\``]),
     ...(option.variable === undefined ? [] : [`environment \`${option.variable}\``]),
     ...(option.scoped ? ['per node as `key.<nameservice>.<node>`'] : []),
-    ...(option.reconfigurable ? ['changes [without a restart](operations.md#change-a-setting)'] : []),
+    ...(option.reconfigurable
+      ? ['changes [without a restart](../guides/operations/start-and-stop.md#change-a-setting)']
+      : []),
   ];
   const meaning = also.length === 0 ? option.help : `${option.help} (${also.join(', ')})`;
   const fallback = option.defaultText === undefined || option.defaultText === '' ? '' : `\`${option.defaultText}\``;

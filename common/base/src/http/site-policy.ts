@@ -8,7 +8,10 @@ import { webOptions } from '../config/index.js';
  */
 export const DATANODE_ID_PARAMETER = 'datanodeuuid';
 
-/** Which names an HTTP port answers to, and which web pages may use it (docs/decisions/namenodes/other-sites.md). */
+/**
+ * Which names an HTTP port answers to, and which web pages may use it
+ * (docs/explanation/decisions/namenodes/other-sites.md).
+ */
 export interface SitePolicy {
   /** The names of this daemon and its cluster that are in the settings. */
   readonly ownHosts?: readonly string[];

@@ -1,4 +1,4 @@
-// A pool of worker threads that serve connections (docs/decisions/building/worker-pool.md).
+// A pool of worker threads that serve connections (docs/explanation/decisions/building/worker-pool.md).
 export { Channel, ChannelClosed, channelPair, transferring } from './channel.js';
 export type { ErrorClasses } from './errors.js';
 export { type PoolListener, WorkerPool, type WorkerPoolOptions } from './pool.js';

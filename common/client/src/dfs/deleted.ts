@@ -1,7 +1,10 @@
 import type { RfsDeletedProto } from '@rfs/protocol/messages';
 import type { NamenodeCalls } from '../namenodes/index.js';
 
-/** What was deleted or replaced, and is retained (docs/undelete.md). Apache's namenode does not have these calls. */
+/**
+ * What was deleted or replaced, and is retained (docs/guides/data/undelete.md). Apache's namenode does not have these
+ * calls.
+ */
 export class DfsDeleted {
   private readonly namenodes: NamenodeCalls;
 

@@ -4,7 +4,7 @@ import { failure } from '@rfs/protocol/exceptions';
 import { XAttrSetFlagProto } from '@rfs/protocol/messages';
 import type { NamenodeCalls } from '../namenodes/index.js';
 
-/** The lifecycle rules of directories (docs/lifecycle.md). */
+/** The lifecycle rules of directories (docs/guides/data/lifecycle.md). */
 export class DfsLifecycle {
   private readonly namenodes: Pick<NamenodeCalls, 'call'>;
 

@@ -26,7 +26,10 @@ export interface MirrorOptions extends MirrorEnvironment {
   readonly skipsFailed: boolean;
 }
 
-/** Keeps a directory equal to one in another cluster, with calls that Apache HDFS has too (docs/decisions/clients/mirror.md). */
+/**
+ * Keeps a directory equal to one in another cluster, with calls that Apache HDFS has too
+ * (docs/explanation/decisions/clients/mirror.md).
+ */
 export class Mirror {
   /** What all rounds of this process have copied or read so far. */
   readonly totals = { files: 0, bytes: 0 };

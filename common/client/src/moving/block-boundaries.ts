@@ -8,7 +8,7 @@ import {
 /**
  * Where the blocks of a converted file begin. Hadoop's stream keeps the layout that it was opened with, and mixes the blocks
  * that it knows with those that it asks for later. With these boundaries it gets the right bytes or an error
- * (docs/decisions/namenodes/conversion.md).
+ * (docs/explanation/decisions/namenodes/conversion.md).
  */
 
 /** How a file is cut into blocks. */

@@ -82,7 +82,7 @@ export function needsConversion({ status }: FoundFile, policy: ErasureCodingPoli
 /**
  * Gives a closed file another erasure coding policy, or replicas, in place. It writes a copy with the new layout and reads
  * it back. Then one command swaps the blocks of the two, unless the file has changed meanwhile
- * (docs/decisions/namenodes/conversion.md). Only for superusers. Throws FailureError.
+ * (docs/explanation/decisions/namenodes/conversion.md). Only for superusers. Throws FailureError.
  */
 export async function convertFile(
   connector: NamenodeConnector,

@@ -4,7 +4,7 @@ import { Originals, sharingKey } from './duplicates.js';
 import { StoredBlocks } from './stored-blocks.js';
 import { addUsage, noUsage } from './usage.js';
 
-/** The size of a datanode's frames (docs/formats/datanode.md). */
+/** The size of a datanode's frames (docs/reference/formats/datanode.md). */
 const SAMPLE_BYTES = 32 * 1024;
 const SAMPLES = 256;
 

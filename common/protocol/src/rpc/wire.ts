@@ -119,7 +119,7 @@ export function atEndOfTurn(action: () => void): void {
 /**
  * A libuv handle. Node passes it between its own sockets through the `handle` option, but does not declare it in its
  * types. It is needed because `onread` is only available for outgoing sockets
- * (docs/decisions/datanodes/receive-into-own-memory.md).
+ * (docs/explanation/decisions/datanodes/receive-into-own-memory.md).
  */
 interface WithHandle {
   readonly _handle: object;

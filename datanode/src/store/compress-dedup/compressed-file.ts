@@ -1,4 +1,7 @@
-/** The data file of a compressed replica: a header, an index and frames. The format is in docs/formats/datanode.md. */
+/**
+ * The data file of a compressed replica: a header, an index and frames. The format is in
+ * docs/reference/formats/datanode.md.
+ */
 import { crc32c } from '@rfs/base/checksum';
 import { compress, uncompressSync } from 'lz4-napi';
 import { readBytes, writeBytes } from '../content/integrity.js';

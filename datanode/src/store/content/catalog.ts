@@ -35,7 +35,7 @@ export interface CatalogRecord {
  * Stores digests and lengths of the finalized replicas of one volume, in one append-only file for each directory. A record
  * is valid only while a replica with its id and generation stamp exists. So nothing has to be written here when a
  * replica is deleted, appended to or recovered. Outdated records are removed when there are more of them than of the
- * others. The format is in docs/formats/datanode.md.
+ * others. The format is in docs/reference/formats/datanode.md.
  */
 export class DigestCatalog {
   private readonly files: FileSystem;

@@ -29,8 +29,8 @@ export interface Checkpoint {
 }
 
 /**
- * The replica trash of one volume. It keeps replicas whose deletion may be a mistake (docs/deletions.md). Nothing is
- * copied: the files only get other names. The format is in docs/formats/datanode.md.
+ * The replica trash of one volume. It keeps replicas whose deletion may be a mistake (docs/explanation/deletions.md).
+ * Nothing is copied: the files only get other names. The format is in docs/reference/formats/datanode.md.
  *
  * No time is stored. After a start, all replicas get the full interval again. So neither a wrong clock nor a long outage
  * empties the trash before an operator could restore it.

@@ -21,7 +21,8 @@ const MAX_VAIN_WAITS = 3;
 
 /**
  * Waits for several packets at a time while a sender streams, like a network card that delays its interrupts. To wake up,
- * to write and to send acks cost the same for one packet as for four (docs/decisions/datanodes/cost-of-a-byte.md).
+ * to write and to send acks cost the same for one packet as for four
+ * (docs/explanation/decisions/datanodes/cost-of-a-byte.md).
  */
 export class ReadCoalescer {
   private readonly source: Pick<Connection, 'wakeAfter'>;

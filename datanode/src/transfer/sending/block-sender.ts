@@ -103,7 +103,7 @@ export class BlockSender {
     this.packetBytes = wholeChunks(FIRST_PACKET_BYTES, replica.format);
     this.share = share;
     this.position = range.startBytes;
-    // docs/decisions/datanodes/cost-of-a-byte.md has the reason for each condition.
+    // docs/explanation/decisions/datanodes/cost-of-a-byte.md has the reason for each condition.
     const mayUseFile = range.isSteady && withChecksums && replica.meta !== null && throttle === null;
     const { packets } = connection.context.pool;
     this.passing = mayUseFile

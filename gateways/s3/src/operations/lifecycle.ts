@@ -7,7 +7,9 @@ import { type Call, documentOf, NO_CONTENT } from './call.js';
 const DAY_MS = 86_400_000;
 const MAX_ID_CHARS = 255;
 
-/** PutBucketLifecycleConfiguration. The namenode keeps the rules and carries them out (docs/lifecycle.md). */
+/**
+ * PutBucketLifecycleConfiguration. The namenode keeps the rules and carries them out (docs/guides/data/lifecycle.md).
+ */
 export async function putBucketLifecycle(call: Call): Promise<Reply> {
   const { bucket } = call;
   await bucket.require();

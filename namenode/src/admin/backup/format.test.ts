@@ -34,7 +34,7 @@ function read(pieces: readonly Uint8Array[]) {
   return { rows, summary: decoder.end() };
 }
 
-test('the format of a backup is pinned (docs/formats/backup.md)', () => {
+test('the format of a backup is pinned (docs/reference/formats/backup.md)', () => {
   assert.deepEqual(
     framesOf().map((frame) => Buffer.from(frame).toString('hex')),
     [

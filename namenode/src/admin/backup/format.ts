@@ -1,4 +1,4 @@
-// The bytes of a backup file: docs/formats/backup.md.
+// The bytes of a backup file: docs/reference/formats/backup.md.
 import { ByteReader, ByteWriter, encoded, MalformedBytes } from '@rfs/base/bytes';
 import { crc32c } from '@rfs/base/checksum';
 import { NewerRelease, StartRefused } from '@rfs/base/failure';

@@ -69,7 +69,10 @@ export function exportCaller({ user, groups, superuser, call }: Caller) {
 
 /** The state of the namespace that an export shows. */
 export interface ExportedState {
-  /** The index of the last log entry, and the time of that entry. A federation has a position (docs/events.md). */
+  /**
+   * The index of the last log entry, and the time of that entry. A federation has a position
+   * (docs/guides/data/events.md).
+   */
   readonly index: number | string;
   readonly timeMs: number;
   readonly clusterId: string;

@@ -45,8 +45,8 @@ export const MAX_QUERY_ROWS = 1000;
 const MAX_EXPORT_BYTES = 1024 ** 3;
 
 /**
- * Answers SQL over the namespace (docs/decisions/clients/questions-with-duckdb.md). The SQL runs in another process,
- * which gets nothing but exports that were made with the permissions of the caller.
+ * Answers SQL over the namespace (docs/explanation/decisions/clients/questions-with-duckdb.md). The SQL runs in another
+ * process, which gets nothing but exports that were made with the permissions of the caller.
  */
 export class Queries {
   private readonly deps: QueryDeps;

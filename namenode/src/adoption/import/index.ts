@@ -1,4 +1,4 @@
-// Fills a store with the image and the edits of Apache's namenode (docs/decisions/namenodes/import.md).
+// Fills a store with the image and the edits of Apache's namenode (docs/explanation/decisions/namenodes/import.md).
 export { replayEdits } from './edits/edits.js';
 export type { Fate } from './findings.js';
 export { importImage } from './import-image.js';

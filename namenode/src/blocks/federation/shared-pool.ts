@@ -54,7 +54,10 @@ export class SharedPool {
     return this.context.map.slotOf(owningBlockId(replica)) >= 0;
   }
 
-  /** Orders a deletion. Every nameservice must have denied having the block, under one epoch (docs/deletions.md). */
+  /**
+   * Orders a deletion. Every nameservice must have denied having the block, under one epoch
+   * (docs/explanation/deletions.md).
+   */
   deleteOrphan({ datanode, id, stamp }: OrphanCandidate): void {
     const { context } = this;
     if (context.populating && !context.rebuilding && datanode.alive && !this.has(id))

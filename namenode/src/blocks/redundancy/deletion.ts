@@ -15,7 +15,8 @@ const counts = new ReplicaCounts();
 
 /**
  * Orders the deletion of an excess or corrupt replica on `datanode`. Stops the node if the replica is still needed: the
- * caller must have checked that (docs/deletions.md). Does nothing while the block's replicas are only hints.
+ * caller must have checked that (docs/explanation/deletions.md). Does nothing while the block's replicas are only
+ * hints.
  */
 export function orderDeletion(context: BlockContext, slot: number, ref: number, datanode: Datanode): void {
   const { map, replicas } = context;

@@ -29,7 +29,7 @@ const isDamaged = (flags: number): boolean => (flags & (CORRUPT | EXCESS)) === C
 /**
  * Orders pulls: a datanode fetches ranges of a block from all holders. A repair is a pull by a datanode with a damaged or
  * outdated replica, which fetches only what differs. After a failure, the block gets plain transfers and deletions as in
- * HDFS until it is healthy. Only datanodes of rfs take part, and no block groups. See docs/repair.md.
+ * HDFS until it is healthy. Only datanodes of rfs take part, and no block groups. See docs/explanation/repair.md.
  */
 export class Pulls {
   private readonly context: PullContext;

@@ -5,8 +5,8 @@ import { type FeedEvent, FeedFlag, FeedKind, storagePolicyById } from '../../nam
 const quote = JSON.stringify;
 
 /**
- * An event as one line of JSON, as described in docs/events.md. An empty path is one that the reader may not know.
- * `digest` is that of the file of a `close` event.
+ * An event as one line of JSON, as described in docs/guides/data/events.md. An empty path is one that the reader may
+ * not know. `digest` is that of the file of a `close` event.
  *
  * PERF: the text of the usual events is put together here. JSON.stringify would take three times as long for an object.
  */

@@ -22,8 +22,8 @@ const MAX_NAME_BYTES = 2500;
 
 /**
  * Signs delegation tokens. The keys follow from the cluster's secret and the time, so all namenodes have them, and they
- * are in no log and no backup (docs/decisions/namenodes/derived-keys.md). Only a cluster that has moved in has stored keys,
- * those of Apache (namespace/tokens/apache-tokens.ts).
+ * are in no log and no backup (docs/explanation/decisions/namenodes/derived-keys.md). Only a cluster that has moved in
+ * has stored keys, those of Apache (namespace/tokens/apache-tokens.ts).
  */
 export class TokenSigner {
   private readonly secret: ClusterSecret;

@@ -6,8 +6,8 @@ import { EntryKind, encodeMembership, soleMember } from '../raft/index.js';
 import { contentOf, DIRECTORY, entry, hardState, logText, WatchedJournal } from './journal.fixture.js';
 
 /**
- * Checks every byte of the format. A change here is a new format version: it needs a line in docs/formats/journal.md
- * and code that can still read the old version.
+ * Checks every byte of the format. A change here is a new format version: it needs a line in
+ * docs/reference/formats/journal.md and code that can still read the old version.
  */
 const NAME = 'edits-0000000000000001-0000000000000001.log';
 const HEADER = [

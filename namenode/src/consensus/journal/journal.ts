@@ -32,11 +32,10 @@ const ZEROS = new Uint8Array(RESERVED_BYTES);
 export const MAX_ENTRY_BYTES = 32 << 20;
 
 /**
- * The Raft log on disk: the write-ahead log, which replaces HDFS's edit log (`docs/formats/journal.md`). It does group
- * commit: appends that arrive during a write wait, and then become one write together.
- * They are durable when that write has ended. Only one write runs at a time, so all bytes before it are
- * durable, and each frame records this length. With it, recovery can distinguish corruption from data that was never
- * acknowledged.
+ * The Raft log on disk: the write-ahead log, which replaces HDFS's edit log (`docs/reference/formats/journal.md`). It
+ * does group commit: appends that arrive during a write wait, and then become one write together. They are durable when
+ * that write has ended. Only one write runs at a time, so all bytes before it are durable, and each frame records this
+ * length. With it, recovery can distinguish corruption from data that was never acknowledged.
  */
 export class Journal implements SavedLog {
   private readonly disk: Disk;

@@ -37,7 +37,10 @@ export interface BackupDeps {
 /** Takes the next piece of a backup. It throws FailureError if nobody wants more. */
 type WritePiece = (bytes: Uint8Array) => Task<void>;
 
-/** A namenode's part in backups (docs/decisions/namenodes/backup.md). A filesystem with one nameservice takes the same path. */
+/**
+ * A namenode's part in backups (docs/explanation/decisions/namenodes/backup.md). A filesystem with one nameservice
+ * takes the same path.
+ */
 export class Backups {
   private readonly deps: BackupDeps;
   private readonly pins: Pins;

@@ -1,7 +1,9 @@
 import type { AclEntry } from '@rfs/protocol/attributes';
 import type { XAttr } from '../inodes/xattr.js';
 
-/** What happened, in the low bits of a record's first byte. The numbers are stored; see docs/formats/store.md. */
+/**
+ * What happened, in the low bits of a record's first byte. The numbers are stored; see docs/reference/formats/store.md.
+ */
 export const FeedKind = {
   MKDIR: 1,
   CREATE: 2,

@@ -92,7 +92,7 @@ function rowsOf(harness: Harness): string[] {
 }
 
 describe('the format of the store', () => {
-  test('matches docs/formats/store.md byte by byte: a change needs a new version', () => {
+  test('matches docs/reference/formats/store.md byte by byte: a change needs a new version', () => {
     assert.equal(NEWEST_VERSION, 1);
     assert.deepEqual(rowsOf(everything()), BASIC);
     const before = rowsOf(everything());

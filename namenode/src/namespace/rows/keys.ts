@@ -1,6 +1,8 @@
 import { idHigh, idLow } from '@rfs/base/ids';
 
-/** The first byte of every key. These numbers are never reused for another table; see docs/formats/store.md. */
+/**
+ * The first byte of every key. These numbers are never reused for another table; see docs/reference/formats/store.md.
+ */
 export const Table = {
   META: 0x01,
   NAMES: 0x02,

@@ -21,7 +21,7 @@ export interface QuotaOwner {
 
 export const NO_QUOTA_OWNER: QuotaOwner = { directory: 0, policy: 0, blockBytes: 0 };
 
-/** What a row version says about the entry in it: see docs/formats/store.md. */
+/** What a row version says about the entry in it: see docs/reference/formats/store.md. */
 export const QuotaMark = {
   /** The entry is not counted: it still exists, or no snapshot that quotas count has it. */
   NONE: 0,

@@ -13,7 +13,7 @@ export function trialOf(store: StoreReader): TrialRecord | undefined {
   return readRow(store, KEY, TrialRecord);
 }
 
-/** The trial, as long as the file system can go back to Apache HDFS (docs/moving-in.md). */
+/** The trial, as long as the file system can go back to Apache HDFS (docs/guides/clusters/moving-in.md). */
 export function runningTrial(store: StoreReader): TrialRecord | undefined {
   const trial = trialOf(store);
   return trial?.finalizedMs === undefined ? trial : undefined;

@@ -1,4 +1,4 @@
-// Moving in from Apache HDFS (docs/moving-in.md). A namenode loads this only when it is asked to.
+// Moving in from Apache HDFS (docs/guides/clusters/moving-in.md). A namenode loads this only when it is asked to.
 export type { Fate, Progress } from '../../adoption/import/index.js';
 export { adopt, prepareAdoption } from './adopt.js';
 export { type CheckedImage, checkImage } from './check.js';

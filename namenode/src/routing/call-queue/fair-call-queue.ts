@@ -53,7 +53,8 @@ export interface CallQueueCounts {
 
 /**
  * Shares the namenode's time between users by weighted fair queueing on the measured cost of their calls
- * (docs/decisions/namenodes/fair-call-queue.md). A call begins at once while nobody waits and the turn has time left.
+ * (docs/explanation/decisions/namenodes/fair-call-queue.md). A call begins at once while nobody waits and the turn has
+ * time left.
  */
 export class FairCallQueue {
   /** The number of waiting calls. */

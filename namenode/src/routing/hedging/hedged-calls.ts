@@ -55,7 +55,7 @@ interface Running {
 }
 
 /**
- * Lets one copy of a hedged call take effect (docs/decisions/namenodes/hedged-calls.md). Hadoop's
+ * Lets one copy of a hedged call take effect (docs/explanation/decisions/namenodes/hedged-calls.md). Hadoop's
  * RequestHedgingProxyProvider sends a call to all namenodes and expects the standbys to refuse it. Here they forward it,
  * so the copies meet at the leader.
  *

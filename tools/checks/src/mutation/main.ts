@@ -1,7 +1,7 @@
 /**
- * main.js [--seed S] [--count N] [--only TEXT] measures the tests (npm run mutate; docs/testing.md). It makes N random
- * mutations of the compiled code, one at a time and in a copy of the project, and prints whether a test notices each.
- * With --only it tries only those of them whose path contains the text.
+ * main.js [--seed S] [--count N] [--only TEXT] measures the tests (npm run mutate; docs/guides/development/testing.md).
+ * It makes N random mutations of the compiled code, one at a time and in a copy of the project, and prints whether a
+ * test notices each. With --only it tries only those of them whose path contains the text.
  */
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

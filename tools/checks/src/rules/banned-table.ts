@@ -95,7 +95,10 @@ export const BANNED_IN_PURE: Banned = {
 
 /** The simulator runs these layers, and it runs no microtasks. */
 export const SIMULATED_LAYERS = ['runtime', 'clients', 'routing', 'federation'].map((name) => `namenode/src/${name}/`);
-export const BANNED_IN_SIMULATED: Banned = { ...BANNED_IN_PURE, instead: 'use a callback or a task (docs/waiting.md)' };
+export const BANNED_IN_SIMULATED: Banned = {
+  ...BANNED_IN_PURE,
+  instead: 'use a callback or a task (docs/explanation/waiting.md)',
+};
 
 /** The seams: the files whose purpose is to make such calls. A path that ends in `/` is a directory. */
 export const SEAMS: readonly { readonly path: string; readonly kinds: readonly Kind[]; readonly reason: string }[] = [

@@ -1,6 +1,8 @@
 import { type Finding, finding, type Project } from './finding.js';
 
-/** Retired words, each with the standard term (docs/glossary.md). A pattern also finds the word inside a name. */
+/**
+ * Retired words, each with the standard term (docs/reference/glossary.md). A pattern also finds the word inside a name.
+ */
 const RETIRED: readonly (readonly [pattern: RegExp, instead: string])[] = [
   [/patience/gi, 'the timeout, delay or cooldown that it is'],
   [/\b(?:interface|type) Parts\b/g, 'dependencies, named one by one'],

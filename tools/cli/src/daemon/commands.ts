@@ -25,7 +25,7 @@ export const NAMENODE = {
   switches: {
     bootstrap: 'create a new filesystem in an empty directory; a single namenode does this unless datanodes have one',
     adopt:
-      "first take the filesystem over from Apache's stopped namenodes, unless that has happened (docs/moving-in.md)",
+      "first take the filesystem over from Apache's stopped namenodes, unless that has happened (docs/guides/clusters/moving-in.md)",
     export: "do not start; write the namespace as an image from which Apache's namenode starts",
     force: 'with --export: go on although Apache may lose files, or be unable to read them',
   },

@@ -39,7 +39,10 @@ export async function warningsOf(path: string, body: object): Promise<readonly s
   return (await change<{ warnings?: readonly string[] }>(path, { ...body, ask: true })).warnings ?? [];
 }
 
-/** The changes of the namespace at and below a path (docs/events.md). Without the position `after`, they begin now. */
+/**
+ * The changes of the namespace at and below a path (docs/guides/data/events.md). Without the position `after`, they
+ * begin now.
+ */
 export function openEvents(path: string, after: string | undefined): EventSource {
   const url = origin.value + address(`/events?${new URLSearchParams(after ? { path, after } : { path, from: 'now' })}`);
   return new EventSource(url, { withCredentials: credentialsFor(origin.value) === 'include' });

@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { openEvents, origin, user } from '../api/index.js';
 
-/** An event of docs/events.md. Its other fields depend on its type. */
+/** An event of docs/guides/data/events.md. Its other fields depend on its type. */
 export interface Change {
   readonly index: number;
   readonly type: string;

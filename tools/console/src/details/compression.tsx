@@ -3,7 +3,7 @@ import { parentOf, Section, SmallForm, useAnswer } from '../parts/index.js';
 import type { SectionProps } from './props.js';
 import { readXAttrs, writeXAttr } from './xattrs.js';
 
-/** It has the settings of `rfs storage` as JSON (docs/storage.md). */
+/** It has the settings of `rfs storage` as JSON (docs/guides/data/storage.md). */
 const XATTR = 'user.rfs.storage';
 
 /** A field that is left out is inherited. */

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Runs the commands at the top of docs/moving-in.md, and those of its way back, on one namenode and one datanode of Apache.
+# Runs the commands at the top of docs/guides/clusters/moving-in.md, and those of its way back, on one namenode and one
+# datanode of Apache.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$here/daemons_lib.sh"
 need java
@@ -15,7 +16,7 @@ hadoop_xml "fs.defaultFS=hdfs://127.0.0.1:$(free_port)" "dfs.namenode.http-addre
   "dfs.datanode.ipc.address=127.0.0.1:$(free_port)" | tee conf/core-site.xml > conf/hdfs-site.xml
 
 # commands HEADING: the first block of commands below that heading. The further namenodes are left out.
-commands() { awk -v heading="$1" 'index($0, heading) == 1 { on = 1 } on && /further namenode/ { exit } on && /^    / { found = 1; print; next } found { exit }' "$project/docs/moving-in.md"; }
+commands() { awk -v heading="$1" 'index($0, heading) == 1 { on = 1 } on && /further namenode/ { exit } on && /^    / { found = 1; print; next } found { exit }' "$project/docs/guides/clusters/moving-in.md"; }
 
 # follow HEADING: daemons run in the background, and the next command waits until they serve
 follow() {

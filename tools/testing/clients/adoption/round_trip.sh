@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# round_trip.sh [FIRST_SEED [ROUNDS [STEPS]]]: one cluster moves in and back, as docs/moving-in.md describes it, once for each seed.
-# A random workload runs on Apache, with a checkpoint in the middle and a kill at the end. rfs must show the same. After more
-# changes and an export, Apache must show the same again. One datanode is Apache's, and two are those of rfs.
+# round_trip.sh [FIRST_SEED [ROUNDS [STEPS]]]: one cluster moves in and back, as docs/guides/clusters/moving-in.md
+# describes it, once for each seed. A random workload runs on Apache, with a checkpoint in the middle and a kill at the
+# end. rfs must show the same. After more changes and an export, Apache must show the same again. One datanode is
+# Apache's, and two are those of rfs.
 first=${1:-1} rounds=${2:-1} steps=${3:-80}
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$here/adoption_lib.sh"

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Maintains the table in docs/compatibility.md: Apache Hadoop's own test classes, run on Apache HDFS and on rfs.
+"""Maintains the table in docs/reference/compatibility.md: Apache Hadoop's own test classes, run on Apache HDFS and on rfs.
 
 compatibility.py write [rfs|apache] CLASS...   runs the classes on both, or on one, and writes their rows. It does not
                                                change the reasons for differences; write missing ones by hand
@@ -15,7 +15,7 @@ import subprocess
 import sys
 
 PROJECT = os.path.abspath(os.path.join(os.path.dirname(__file__), '../../../..'))
-PAGE = os.path.join(PROJECT, 'docs/compatibility.md')
+PAGE = os.path.join(PROJECT, 'docs/reference/compatibility.md')
 COMPAT = os.path.join(PROJECT, 'tools/compat')
 # Some tests give the daemons a Java class that invents groups. Their configuration also lists these groups.
 GROUPS = '-D hadoop.security.group.mapping=org.apache.hadoop.security.ShellBasedUnixGroupsMapping'

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# PostgreSQL is away for a while, and then comes back in an older state, as docs/stores.md describes it. A real Prometheus
-# has the project's alerts.
+# PostgreSQL is away for a while, and then comes back in an older state, as docs/guides/clusters/stores.md describes it.
+# A real Prometheus has the project's alerts.
 STORE=postgres
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 need prometheus pg_dump psql

@@ -123,7 +123,7 @@ test('a second mirror is kept out, and one that has lost its lock stops', async 
   });
 });
 
-test('the commands of docs/disaster-recovery.md', async () => {
+test('the commands of docs/guides/emergencies/disaster-recovery.md', async () => {
   const [source, target] = await sites('/guide', { f: 'one' });
   const guide = new GuideSection('A second site', { 'hdfs://main/data': source.uri, 'hdfs://spare/data': target.uri });
   assert.match(await guide.run('rfs mirror --once', {}), /is complete; files copied: 1, bytes: 3/);

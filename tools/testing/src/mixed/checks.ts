@@ -75,7 +75,8 @@ async function placementProblem(run: Run): Promise<string | undefined> {
       const { b, locs, blockIndices, corrupt } = block;
       const datanodes = new Set(locs.map(({ id }) => id.xferPort)).size;
       const parts = policy && usedDataUnits(policy, b.numBytes ?? 0) + policy.parityUnits;
-      // A snapshot shows the replication of its time, but its blocks have that of the present file (docs/compatibility.md).
+      // A snapshot shows the replication of its time, but its blocks have that of the present file
+      // (docs/reference/compatibility.md).
       const isEnough = parts
         ? datanodes === parts && new Set(blockIndices).size === parts
         : isInSnapshot(path)
@@ -128,7 +129,8 @@ async function quotaProblem(run: Run, directory: string): Promise<string | undef
   const kept = (await dfs.getQuotaUsage(directory)).spaceConsumedBytes;
   const counted = (await dfs.getContentSummary(directory)).spaceConsumedBytes;
   const hasSnapshots = directory === SNAPSHOTTABLE && model.snapshots.length > 0;
-  // A summary counts a deleted file as its last snapshot has it, and the quota all its blocks (docs/compatibility.md).
+  // A summary counts a deleted file as its last snapshot has it, and the quota all its blocks
+  // (docs/reference/compatibility.md).
   if (hasSnapshots ? kept >= counted && counted >= modelBytes : kept === counted && kept === modelBytes)
     return undefined;
   return `${directory} has a quota usage of ${kept} bytes, a summary of ${counted}, and files of ${modelBytes}`;

@@ -43,7 +43,9 @@ function letterOf(engine: PolicyEngine, request: AccessRequest): 'A' | 'D' | 'U'
   return verdict.allowed ? 'A' : 'D';
 }
 
-/** rfs may only be stricter, and only where an override policy makes Ranger stop early (docs/security/ranger.md). */
+/**
+ * rfs may only be stricter, and only where an override policy makes Ranger stop early (docs/guides/security/ranger.md).
+ */
 function isDocumented({ set }: PolicyEngine, letters: string): boolean {
   return letters === 'DA' && [...set.policies, ...set.tagPolicies].some(({ priority }) => priority > 0);
 }

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { runRfs } from '../cluster/index.js';
 
-const PAGE = new URL('../../../../docs/disaster-recovery.md', import.meta.url);
+const PAGE = new URL('../../../../docs/guides/emergencies/disaster-recovery.md', import.meta.url);
 
-/** The commands of docs/disaster-recovery.md, by the headings of their sections. */
+/** The commands of docs/guides/emergencies/disaster-recovery.md, by the headings of their sections. */
 export function commandsOfGuide(): Map<string, string[]> {
   const sections = readFileSync(PAGE, 'utf8').split(/^## /m).slice(1);
   return new Map(
@@ -12,7 +12,7 @@ export function commandsOfGuide(): Map<string, string[]> {
   );
 }
 
-/** Runs the commands of one section of docs/disaster-recovery.md as they are written there. */
+/** Runs the commands of one section of docs/guides/emergencies/disaster-recovery.md as they are written there. */
 export class GuideSection {
   private readonly commands: readonly string[];
   private readonly ran = new Set<string>();

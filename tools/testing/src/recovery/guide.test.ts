@@ -7,7 +7,7 @@ import { commandsOfGuide } from './guide.fixture.js';
 
 const SOURCES = fileURLToPath(new URL('../../src', import.meta.url));
 
-test('a test runs each section of docs/disaster-recovery.md that has commands, with `new GuideSection(heading)`', () => {
+test('a test runs each section of docs/guides/emergencies/disaster-recovery.md that has commands, with `new GuideSection(heading)`', () => {
   const files = readdirSync(SOURCES, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.ts'));
   const code = files.map((path) => readFileSync(join(SOURCES, path), 'utf8')).join('');
   const untested = [...commandsOfGuide()].filter(

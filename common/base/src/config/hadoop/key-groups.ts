@@ -194,7 +194,7 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
   ),
   group(
     'needless',
-    "These keys tune Java's own code for logins, TLS and ciphers. rfs's settings for that are in docs/security.",
+    "These keys tune Java's own code for logins, TLS and ciphers. rfs's settings for that are in docs/guides/security.",
     `hadoop.security.group.mapping.*
     hadoop.security.openssl.* hadoop.security.java.* hadoop.security.secure.* hadoop.security.random.*
     hadoop.security.saslproperties.* hadoop.security.token.* hadoop.security.service.*

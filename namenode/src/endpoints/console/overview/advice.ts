@@ -44,7 +44,9 @@ export const ADVICE: Readonly<Record<string, Advice>> = {
     'Check Ranger Admin, or rfs.ranger.policy.file. No change of a policy has an effect until then.',
   ),
   'policies-unmanaged': advice('Name their source again, or remove them with rfs.ranger.drop-policies=true.'),
-  'policies-undecidable': advice('Write them without scripts. docs/security/ranger.md lists the conditions that work.'),
+  'policies-undecidable': advice(
+    'Write them without scripts. docs/guides/security/ranger.md lists the conditions that work.',
+  ),
   'backup-late': advice('Check that rfs.backup.dir has room and may be written, and that all nameservices run.'),
   trial: advice('When you have decided to stay with rfs, end the trial. That frees the space:', 'rfs adopt --finalize'),
   'safe-mode': advice(

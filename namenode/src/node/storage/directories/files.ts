@@ -46,7 +46,7 @@ export function checkNotExported(disk: Disk, directory: string): void {
   if (!disk.exists(join(directory, NODE_FILES.exported))) return;
   throw new StartRefused(
     'this file system was exported to Apache HDFS, and rfs would delete the blocks that were written since. To move in ' +
-      'again, see "Moving in again" in docs/moving-in.md',
+      'again, see "Moving in again" in docs/guides/clusters/moving-in.md',
   );
 }
 

@@ -14,7 +14,8 @@ const PROBE_MS = 5000;
 
 /**
  * The directories of dfs.namenode.name.dir (NNStorage). The node works in the first one. Each further one is a mirror: it
- * gets every write of the journal, and checkpoints of the store (`docs/decisions/namenodes/name-directories.md`).
+ * gets every write of the journal, and checkpoints of the store
+ * (`docs/explanation/decisions/namenodes/name-directories.md`).
  */
 export class NameDirectories implements Mirrors {
   readonly first: string;

@@ -12,7 +12,7 @@ export { adoptBeforeStart } from './import.js';
 const USAGE = `$0 --check | --prepare [options]
   $0 [--finalize [--force]]
 
-For a cluster that moves in from Apache HDFS (docs/moving-in.md). On the machine of Apache's namenode, --check says what the move
+For a cluster that moves in from Apache HDFS (docs/guides/clusters/moving-in.md). On the machine of Apache's namenode, --check says what the move
 needs, and --prepare imports while Apache runs. Each has its own --help. The switch is "rfs namenode --adopt".
 
 After the switch, without options, it shows whether the cluster is on trial, and the space that the trial holds.`;

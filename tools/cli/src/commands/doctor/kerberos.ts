@@ -16,7 +16,7 @@ import type { ClientConfig } from '../../hadoop/index.js';
 import { type Finding, failed, fine } from './finding.js';
 
 const TIMEOUT_MS = 5000;
-const SEE_GUIDE = 'See docs/security/kerberos.md.';
+const SEE_GUIDE = 'See docs/guides/security/kerberos.md.';
 
 /** Checks the keytabs of this machine against the KDC, the user's ticket, and a login at each namenode. */
 export async function checkKerberos(client: ClientConfig, namenodes: readonly Address[]): Promise<readonly Finding[]> {

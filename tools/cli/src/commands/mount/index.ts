@@ -70,7 +70,8 @@ export const mount: Command = {
       throw new UsageError('a path in the cluster and a local directory are expected: rfs mount PATH DIR');
     if (!(flags.cacheSeconds >= 0 && flags.cacheSeconds <= 86_400))
       throw new UsageError('--cache-seconds must be from 0 to 86400');
-    if (process.platform !== 'linux') throw new UsageError('it works only on Linux. docs/nfs.md shows another way');
+    if (process.platform !== 'linux')
+      throw new UsageError('it works only on Linux. docs/guides/clients/nfs.md shows another way');
     await serve({ ...flags, words }, generic, context);
     return 0;
   },

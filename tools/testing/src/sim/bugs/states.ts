@@ -64,7 +64,7 @@ export function protectByFile(entries: readonly LogEntry[], { world }: SimMember
   });
 }
 
-/** The keys of the retry cache’s rows begin with this byte (docs/formats/store.md). */
+/** The keys of the retry cache’s rows begin with this byte (docs/reference/formats/store.md). */
 const RETRY_ROWS = 0x15;
 
 export function forgetRetries(copy: ImageStore): ImageStore {

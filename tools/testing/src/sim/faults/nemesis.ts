@@ -26,7 +26,7 @@ interface Fault {
   readonly strike: () => void;
 }
 
-/** Causes faults in the cluster, within the limits that docs/testing.md describes. */
+/** Causes faults in the cluster, within the limits that docs/explanation/simulator.md describes. */
 export class Nemesis {
   readonly struck: Record<string, number> = {};
   private readonly world: SimCluster;

@@ -1,7 +1,7 @@
 import { option } from '../../option.js';
 import { boolean, duration, integer } from '../../types.js';
 
-/** The namenode's settings of centralized caching (docs/caching.md). */
+/** The namenode's settings of centralized caching (docs/guides/data/caching.md). */
 export const cachingOptions = {
   cachingEnabled: option({
     key: 'dfs.namenode.caching.enabled',

@@ -1,7 +1,7 @@
 import { option } from '../../option.js';
 import { duration, size } from '../../types.js';
 
-/** Settings of tiering rules and conversions (docs/erasure-coding.md). */
+/** Settings of tiering rules and conversions (docs/guides/data/erasure-coding.md). */
 export const tieringOptions = {
   tieringIntervalMs: option({
     key: 'rfs.tiering.interval',

@@ -1,7 +1,7 @@
 import { option } from '../../option.js';
 import { decimal, duration, integer } from '../../types.js';
 
-/** Settings of undelete (docs/undelete.md). */
+/** Settings of undelete (docs/guides/data/undelete.md). */
 export const undeleteOptions = {
   deleteRetentionMs: option({
     key: 'rfs.delete.retention',

@@ -5,7 +5,7 @@ import { userOptions } from './users.js';
 
 const AUTHORIZER = 'org.apache.ranger.authorization.hadoop.RangerHdfsAuthorizer';
 
-/** Access policies (docs/security/ranger.md). Most keys are those of ranger-hdfs-security.xml. */
+/** Access policies (docs/guides/security/ranger.md). Most keys are those of ranger-hdfs-security.xml. */
 export const rangerOptions = {
   rangerAuthorizer: optional({
     key: 'dfs.namenode.inode.attributes.provider.class',
