@@ -268,7 +268,6 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   { path: 'tools/cli/src/commands/namenode-scope.ts', kinds: ['net'], reason: 'finds its own machine in the settings' },
   { path: 'tools/cli/src/commands/token/save.ts', kinds: ['net'], reason: 'finds the addresses of namenodes' },
   { path: 'tools/cli/src/commands/mirror/metrics.ts', kinds: ['net'], reason: 'serves the metrics of a mirror' },
-  { path: 'tools/cli/src/commands/version.ts', kinds: ['fs'], reason: 'reads its own package' },
   { path: 'tools/cli/src/commands/meta/files.ts', kinds: ['fs'], reason: 'the files that exports are written to' },
   {
     path: 'tools/cli/src/commands/doctor/',

@@ -32,7 +32,7 @@ if (process.argv.includes('--after')) {
 /** Writes a manual page for each command to dist/manual. They are the help texts of the commands. */
 function writeManual(): void {
   const directory = join(CLI, 'dist/manual');
-  const { version } = manifest(CLI);
+  const { version } = manifest(ROOT);
   const help = (...args: string[]): string =>
     execFileSync(process.execPath, [join(CLI, 'bin/rfs.js'), ...args], { encoding: 'utf8' });
   const pages: Page[] = [

@@ -49,7 +49,7 @@ export function mockDetails(datanode: Datanode | undefined, nowMs: number): Node
   return {
     atMs: nowMs,
     failure: null,
-    release: '0.1.0',
+    release: '1.0.0',
     startedMs: nowMs - 41 * DAY_MS,
     memoryBytes: 2.1e9,
     openFiles: 612,

@@ -15,7 +15,7 @@ export function mockOverview(nodes: readonly Datanode[], nowMs: number): Overvie
     atMs: nowMs,
     clusterId: 'CID-5e3b6f0c-7f7c-4f0e-9a53-0d8a1c2b6e11',
     version: '3.4.1',
-    release: '0.1.0',
+    release: '1.0.0',
     startedMs: nowMs - 41 * DAY_MS,
     answeredBy: 'namenode1',
     leader: 'namenode1',
