@@ -1,12 +1,15 @@
 # One image for every role: docker run rfs namenode, docker run rfs datanode, docker run rfs up. compose.yaml runs a cluster.
+# The context is a clone, or the archive that `npm run release` makes.
 FROM node:26-slim AS build
 # To compile lmdb with optimization, and two small C files that make datanodes faster.
 RUN apt-get update && apt-get install -y --no-install-recommends g++ make python3
 WORKDIR /source
 COPY . .
-RUN npm ci && npm exec -c 'sh docker/optimize-lmdb.sh'
-# The bundled program, the console, and the packages with native code that the program loads from node_modules.
-RUN node docker/collect.mjs /rfs
+# The context of a release has the packed program already.
+RUN [ -d dist ] || { npm ci && npm run package; }
+WORKDIR /rfs
+RUN tar -xzf /source/dist/rfs-hdfs-*.tgz --strip-components 1 && npm install --ignore-scripts --no-audit --no-fund \
+  && npm run postinstall && npm exec -c 'sh /source/docker/optimize-lmdb.sh'
 
 FROM node:26-slim
 COPY --from=build /rfs /rfs

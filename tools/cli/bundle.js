@@ -1,7 +1,7 @@
 // Part of `npm run build`: bundles the compiled modules of `rfs` into a few files in dist/bundle. A daemon starts more
 // than twice as fast from them, because Node.js does not have to find and load hundreds of modules.
 // Nothing is replaced or left out, so daemons run the same code as tests.
-import { readdirSync, readFileSync, rmSync, utimesSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { build } from 'esbuild';
 
@@ -16,6 +16,7 @@ const common = {
   // These packages find their native binaries by their own location.
   external: JSON.parse(readFileSync(join(import.meta.dirname, 'external.json'), 'utf8')),
   metafile: true,
+  absWorkingDir: import.meta.dirname,
   logLevel: 'warning',
 };
 
@@ -60,7 +61,10 @@ const builds = await Promise.all([
     '../../gateways/s3/dist/server/s3-worker.js',
   ),
 ]);
-const written = new Set(builds.flatMap(({ metafile }) => Object.keys(metafile.outputs)).map((path) => basename(path)));
+const outputs = Object.assign({}, ...builds.map(({ metafile }) => metafile.outputs));
+// tools/release finds the bundled packages in this file.
+writeFileSync(join(import.meta.dirname, 'dist/metafile.json'), JSON.stringify({ outputs }));
+const written = new Set(Object.keys(outputs).map((path) => basename(path)));
 for (const file of readdirSync(DIRECTORY)) if (!written.has(file)) rmSync(join(DIRECTORY, file));
 // bin/rfs.js keeps the compiled code of earlier programs here.
 rmSync(join(import.meta.dirname, 'dist/compiled'), { recursive: true, force: true });

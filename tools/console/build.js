@@ -33,6 +33,8 @@ const { metafile } = await build({
   absWorkingDir: DIRECTORY,
   logLevel: 'warning',
 });
+// tools/release finds the bundled packages in this file.
+writeFileSync(join(DIRECTORY, 'dist/metafile.json'), JSON.stringify(metafile));
 
 const outputs = Object.entries(metafile.outputs).map(([path, { entryPoint }]) => ({
   path: join(DIRECTORY, path),

@@ -21,7 +21,7 @@ const directory = mkdtempSync(join(tmpdir(), 'rfs-compiled-'));
 const compiled = join(directory, 'dist/compiled');
 after(() => rmSync(directory, { recursive: true }));
 
-for (const path of ['bin', 'dist/bundle', 'package.json']) {
+for (const path of ['bin', 'dist/bundle']) {
   cpSync(join(CLI, path), join(directory, path), { recursive: true });
 }
 beforeEach(() => rmSync(compiled, { recursive: true, force: true }));

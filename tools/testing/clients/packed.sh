@@ -4,13 +4,8 @@
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 same "$(cd "$project" && npx rfs version | head -c 4)" "rfs " "npx rfs works in the clone, as in the README"
 export npm_config_ignore_scripts=true npm_config_audit=false npm_config_fund=false npm_config_update_notifier=false
-(
-  cd "$project"
-  npm run --silent prepack
-  npm pack --silent --pack-destination "$work" > /dev/null
-  npm run --silent postpack
-)
-npm install --silent --global --prefix "$work/installed" "$work"/rfs-*.tgz
+tarball=$(node "$project/tools/release/dist/package/main.js" "$work")
+npm install --silent --global --prefix "$work/installed" "$tarball"
 PATH=$work/installed/bin:$PATH
 cd "$work"
 echo "installed" > words

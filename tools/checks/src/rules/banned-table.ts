@@ -259,7 +259,6 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   },
   { path: 'tools/cli/src/users/', kinds: ['fs'], reason: 'the users and groups of this machine' },
   { path: 'tools/cli/src/main.ts', kinds: ['environment'], reason: 'where the words of the command line come in' },
-  { path: 'tools/cli/src/packing/main.ts', kinds: ['fs', 'process', 'environment'], reason: 'started by npm pack' },
   {
     path: 'tools/cli/src/commands/up.ts',
     kinds: ['fs', 'process'],
@@ -377,6 +376,11 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   },
   { path: 'namenode/src/blocks/redundancy/deletion.ts', kinds: ['deletion'], reason: 'asserts that a replica may go' },
   { path: 'tools/testing/src/', kinds: ['error text', 'deletion'], reason: 'checks messages, and plants bugs' },
+  {
+    path: 'tools/release/src/',
+    kinds: ['fs', 'process', 'environment', 'chance'],
+    reason: 'packs files, and hashes them',
+  },
   { path: 'tools/protogen/src/', kinds: ['fs', 'environment'], reason: 'reads and writes sources' },
 ];
 

@@ -51,6 +51,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@rfs/console': [],
   '@rfs/checks': [],
   '@rfs/protogen': [],
+  '@rfs/release': ['@rfs/cli'],
 };
 
 /** What the files that put a daemon together (`src/node` or `src/node.ts`) may import in addition. */

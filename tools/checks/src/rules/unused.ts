@@ -4,7 +4,10 @@ import { type Finding, finding, type Project } from './finding.js';
 /** Files that nothing imports because something outside the sources starts them. */
 const ENTRIES: readonly { readonly pattern: RegExp; readonly reason: string }[] = [
   { pattern: /^tools\/[\w-]+\/src\/main\.tsx?$/, reason: 'a program, started by its package' },
-  { pattern: /^tools\/(checks|cli|testing|console)\/src\/[\w-]+\/main\.ts$/, reason: 'a program, started by a script' },
+  {
+    pattern: /^tools\/(checks|release|testing|console)\/src\/[\w-]+\/main\.ts$/,
+    reason: 'a program, started by a script',
+  },
   { pattern: /^tools\/checks\/src\/run-tests\.ts$/, reason: 'started by npm test' },
   { pattern: /^tools\/checks\/src\/fixed-seed\.ts$/, reason: 'loaded by npm test' },
   { pattern: /^tools\/checks\/src\/runner\/reporter\.ts$/, reason: 'loaded by node:test' },

@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { COMMANDS } from '../commands/index.js';
-import { manualPage, pageName } from './page.js';
+import { manualPage } from './manual-page.js';
 
 test('a manual page shows the text as it is', () => {
   const text = "Usage: rfs x [-a]\n.starts with a dot\n'and this\nC:\\directory\n\n";
@@ -23,10 +21,4 @@ C:\\edirectory
 .BR rfs (1)
 `,
   );
-});
-
-test('the package installs the manual page of every command', () => {
-  const { man } = JSON.parse(readFileSync(new URL('../../../../package.json', import.meta.url), 'utf8'));
-  const names = ['rfs', ...Object.keys(COMMANDS).map((name) => `rfs ${name}`)];
-  assert.deepEqual(man.sort(), names.map((name) => `tools/cli/dist/manual/${pageName(name)}.1`).sort());
 });

@@ -1,0 +1,96 @@
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { formatJson, gitHubRepository, type Manifest, ReleaseError, ROOT, readText, run } from '../project.js';
+import {
+  billOfMaterials,
+  bundledDirectories,
+  type Component,
+  findComponents,
+  type Lock,
+  thirdPartyNotices,
+} from '../third-party/index.js';
+
+/** What goes into an npm package, apart from the files that each of ours has. */
+export interface Contents {
+  /** The package.json that is published. */
+  readonly manifest: Manifest;
+  /** For each path in the package, the file or directory of the clone that is copied there. */
+  readonly copied: Readonly<Record<string, string>>;
+  /** For each path in the package, its text. */
+  readonly generated: Readonly<Record<string, string>>;
+  /** The workspaces whose bundles are in the package. Each has esbuild's dist/metafile.json. */
+  readonly bundles: readonly string[];
+}
+
+/** Files of a build or of tests. A `.node` file would run only on systems like the one that has compiled it. */
+const NOT_FOR_USERS = /\.(map|node|tsbuildinfo|log)$|\.(test|fixture|suite)\.|(^|\/)metafile\.json$/;
+
+/** `packages` of the clone's package-lock.json. */
+export const readLock = (): Lock => JSON.parse(readText('package-lock.json')).packages;
+
+/** The packages of others that users get with these contents. */
+export function componentsOf({ manifest, bundles }: Contents): Component[] {
+  const bundled = bundles.flatMap((workspace) =>
+    bundledDirectories(JSON.parse(readText(`${workspace}/dist/metafile.json`)), workspace),
+  );
+  const external = Object.keys({ ...manifest.dependencies, ...manifest.optionalDependencies });
+  return findComponents(readLock(), bundled, external);
+}
+
+/**
+ * Writes the tarball of a package, with LICENSE, NOTICE, THIRD-PARTY-NOTICES.txt and sbom.cdx.json. The clone must be built.
+ * It stays as it is, because the package is put together in a temporary directory.
+ * @returns the path of the tarball, NAME-VERSION.tgz in `directory`
+ * @throws ReleaseError if a license is missing or not accepted, or the tarball would have a wrong file
+ */
+export function pack(contents: Contents, directory: string): string {
+  const staged = mkdtempSync(join(tmpdir(), 'rfs-package-'));
+  try {
+    stage(contents, staged);
+    checkFiles(staged);
+    mkdirSync(directory, { recursive: true });
+    return join(directory, run('npm', ['pack', '--silent', '--pack-destination', directory], staged).trim());
+  } finally {
+    rmSync(staged, { recursive: true });
+  }
+}
+
+/** The paths of the files that `npm pack` takes from a directory, relative to it. */
+export function packedFiles(directory: string): string[] {
+  const report = run('npm', ['pack', '--dry-run', '--json', '--ignore-scripts'], directory);
+  const [{ files }] = Object.values(JSON.parse(report)) as [{ files: { path: string }[] }];
+  return files.map(({ path }) => path);
+}
+
+function stage(contents: Contents, staged: string): void {
+  const { manifest, copied, generated } = contents;
+  const components = componentsOf(contents);
+  // npm accepts a provenance statement only if the package names the repository that has built it.
+  const repository = gitHubRepository() && { type: 'git', url: `git+https://github.com/${gitHubRepository()}.git` };
+  for (const [path, source] of Object.entries({ ...copied, LICENSE: 'LICENSE', NOTICE: 'NOTICE' })) {
+    cpSync(join(ROOT, source), join(staged, path), { recursive: true });
+  }
+  const texts = {
+    ...generated,
+    'package.json': formatJson({ ...manifest, repository }),
+    'THIRD-PARTY-NOTICES.txt': thirdPartyNotices(manifest.name, components, ROOT),
+    'sbom.cdx.json': formatJson(billOfMaterials(manifest, components)),
+  };
+  for (const [path, text] of Object.entries(texts)) {
+    mkdirSync(dirname(join(staged, path)), { recursive: true });
+    writeFileSync(join(staged, path), text);
+  }
+}
+
+function checkFiles(staged: string): void {
+  const packed = new Set(packedFiles(staged));
+  for (const path of readdirSync(staged, { recursive: true, encoding: 'utf8' })) {
+    if (statSync(join(staged, path)).isDirectory()) continue;
+    if (!packed.has(path)) throw new ReleaseError(`npm would leave ${path} out of the package. Give it another name.`);
+    if (NOT_FOR_USERS.test(path)) throw new ReleaseError(`${path} does not belong in a package. Leave it out.`);
+    if (readFileSync(join(staged, path)).includes(join(ROOT, 'node_modules'))) {
+      throw new ReleaseError(`${path} has a path of this machine, ${ROOT}. Make the build write relative paths.`);
+    }
+  }
+}
