@@ -5,9 +5,9 @@ import { loadavg } from 'node:os';
 import { join, resolve } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
-import { systemClock, systemRandom } from '@rfs/base/system';
-import { DfsClient } from '@rfs/client/dfs';
-import { loginFromEnvironment, openFiles } from '@rfs/testing/cluster';
+import type { DfsClient } from '@rfs/client/dfs';
+import { findClientConfig, openClient } from '@rfs/client/environment';
+import { openFiles } from '@rfs/testing/cluster';
 import { anonymousMb, describeNow, readMetrics, sleep } from '../peers/index.js';
 import { chart, median, table } from '../report/index.js';
 
@@ -75,15 +75,10 @@ async function runWorkload(minutes: number): Promise<void> {
 
 async function sample(cluster: string, minutes: number): Promise<void> {
   const { namenodes, datanodes, s3, conf } = describeNow(join(DIRECTORY, cluster, 'cluster'));
-  process.env.HADOOP_CONF_DIR = conf;
   const pids = { namenode: namenodes[0]!.pid, datanode: datanodes[0]!.pid, 'S3 gateway': s3!.pid };
   const ofEach = (read: (pid: number) => number) =>
     Object.fromEntries(Object.entries(pids).map(([name, pid]) => [name, read(pid)]));
-  const client = new DfsClient({
-    ...loginFromEnvironment(),
-    clock: systemClock,
-    random: systemRandom(),
-  });
+  const client = openClient(findClientConfig({ environment: process.env, confDirectory: conf }));
   const startMs = performance.now();
   for (let minute = 1; minute <= minutes; minute++) {
     const { medians, failedProbes } = await probeUntil(client, startMs + minute * 60_000);

@@ -7,11 +7,14 @@ const LONGEST_DELAY_MS = 0x7fffffff;
 
 class SystemTimer implements Timer {
   private readonly action: () => void;
+  private readonly unref: boolean;
   private handle: NodeJS.Timeout;
 
-  constructor(delayMs: number, action: () => void) {
+  constructor(delayMs: number, action: () => void, unref: boolean) {
     this.action = action;
-    this.handle = this.arm(delayMs);
+    this.unref = unref;
+    // Node.js wakes the process too early for a fraction of a millisecond, and then once more.
+    this.handle = this.arm(Math.ceil(Math.max(0, delayMs)));
   }
 
   cancel(): void {
@@ -19,10 +22,13 @@ class SystemTimer implements Timer {
   }
 
   private arm(delayMs: number): NodeJS.Timeout {
-    if (delayMs <= LONGEST_DELAY_MS) return setTimeout(this.action, delayMs);
-    return setTimeout(() => {
-      this.handle = this.arm(delayMs - LONGEST_DELAY_MS);
-    }, LONGEST_DELAY_MS);
+    const handle =
+      delayMs <= LONGEST_DELAY_MS
+        ? setTimeout(this.action, delayMs)
+        : setTimeout(() => {
+            this.handle = this.arm(delayMs - LONGEST_DELAY_MS);
+          }, LONGEST_DELAY_MS);
+    return this.unref ? handle.unref() : handle;
   }
 }
 
@@ -30,6 +36,11 @@ class SystemTimer implements Timer {
 export const systemClock: Clock = {
   nowMs: () => Date.now(),
   monotonicMs: () => performance.now(),
-  // Node.js wakes the process too early for a fraction of a millisecond, and then once more.
-  setTimer: (delayMs, action) => new SystemTimer(Math.ceil(Math.max(0, delayMs)), action),
+  setTimer: (delayMs, action) => new SystemTimer(delayMs, action, false),
+};
+
+/** Like `systemClock`, but its timers do not keep the process running. */
+export const unrefClock: Clock = {
+  ...systemClock,
+  setTimer: (delayMs, action) => new SystemTimer(delayMs, action, true),
 };

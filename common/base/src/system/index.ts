@@ -1,4 +1,4 @@
-export { systemClock } from './clock.js';
+export { systemClock, unrefClock } from './clock.js';
 export { compiledFunctions } from './compiled.js';
 export { usableCores } from './cores.js';
 export { send, sendFile, wakeAfter } from './descriptors.js';

@@ -32,6 +32,7 @@ import { DfsAttributes } from './attributes.js';
 import { DfsDeleted } from './deleted.js';
 import { DfsEncryption } from './encryption.js';
 import { DfsEntries } from './entries.js';
+import { DfsInotify } from './inotify.js';
 import { DfsLifecycle } from './lifecycle.js';
 import { DfsS3Keys } from './s3-keys.js';
 import { DfsSnapshots } from './snapshots.js';
@@ -77,6 +78,8 @@ export interface DfsClientOptions {
   readonly onLongWait?: () => void;
   /** Each read sees all earlier changes, also those of other clients. A follower then asks the leader for a read index. */
   readonly linearizableReads?: boolean;
+  /** The connections do not keep the process alive. With `unrefClock`, nothing of this client does. */
+  readonly unref?: boolean;
 }
 
 export interface OpenOptions extends ExpectedFile {
@@ -108,6 +111,7 @@ export class DfsClient {
   readonly attributes: DfsAttributes;
   readonly deleted: DfsDeleted;
   readonly entries: DfsEntries;
+  readonly inotify: DfsInotify;
   readonly lifecycle: DfsLifecycle;
   readonly snapshots: DfsSnapshots;
   readonly encryption: DfsEncryption;
@@ -146,9 +150,11 @@ export class DfsClient {
       tracer: this.tracer,
       onLongWait: options.onLongWait,
       linearizableReads: options.linearizableReads,
+      unref: options.unref,
     });
     this.attributes = new DfsAttributes(this.namenodes);
     this.entries = new DfsEntries(this.namenodes);
+    this.inotify = new DfsInotify(this.namenodes);
     this.lifecycle = new DfsLifecycle(this.namenodes);
     this.deleted = new DfsDeleted(this.namenodes);
     this.snapshots = new DfsSnapshots(this.namenodes);
@@ -159,7 +165,7 @@ export class DfsClient {
       withToken: (token) => (this.credentials ?? Credentials.ofClient(config)).withToken(token),
     };
     const fetchKey = async () => (await this.namenodes.call('getDataEncryptionKey', {})).dataEncryptionKey;
-    this.dialer = new DatanodeDialer(this.settings, clock, fetchKey);
+    this.dialer = new DatanodeDialer(this.settings, clock, fetchKey, options.unref);
     this.connections = new DatanodeConnections(this.dialer, this.settings, clock);
     // HDFS's tools recognize lease holders by names of this form (DFSClient).
     this.clientName = `DFSClient_NONMAPREDUCE_${random.below(2 ** 31)}`;

@@ -4,6 +4,7 @@ export type { DfsOutputStream, Publication } from '../writing/index.js';
 export type { DfsAttributes } from './attributes.js';
 export { DfsClient, type DfsClientOptions, type OpenOptions, type RenameOptions } from './client.js';
 export type { DfsDeleted } from './deleted.js';
+export type { InotifyEvent } from './inotify.js';
 export { DfsLifecycle } from './lifecycle.js';
 export { watchRevocations } from './revocations.js';
 export { DfsS3Keys } from './s3-keys.js';

@@ -24,6 +24,11 @@ export class DfsSnapshots {
     await this.namenodes.call('allowSnapshot', { snapshotRoot: directory });
   }
 
+  /** Undoes `allow`. Throws SnapshotException while the directory has snapshots. */
+  async disallow(directory: string): Promise<void> {
+    await this.namenodes.call('disallowSnapshot', { snapshotRoot: directory });
+  }
+
   /** The changes between two snapshots. Without `to`, those up to the present state. */
   async diff(directory: string, from: string, to = ''): Promise<DiffEntry[]> {
     const request = { snapshotRoot: directory, fromSnapshot: from, toSnapshot: to };

@@ -29,6 +29,8 @@ export interface NamenodeGroupOptions {
   readonly credentials?: Credentials | undefined;
   readonly settings: ClientSettings;
   readonly linearizableReads?: boolean | undefined;
+  /** The connections do not keep the process alive. */
+  readonly unref?: boolean | undefined;
   /**
    * Returns the local address from which to connect to a host. Without it, or if it returns undefined, the system
    * chooses.
@@ -115,6 +117,7 @@ export class NamenodeGroup implements NamenodeCalls {
             pingMs: settings.pingMs,
             livenessProbe: others ? watching(index) : undefined,
             maxFrameBytes: settings.maxResponseBytes,
+            unref: options.unref,
           },
           // The caller does the waiting here, so the connection itself must accept every attempt at once.
           { firstMs: 0, maxMs: 0 },

@@ -130,6 +130,11 @@ export class DataSocket implements DataLink {
     });
   }
 
+  /** From now on, this connection does not keep the process alive. */
+  unref(): void {
+    this.socket.unref();
+  }
+
   resume(): void {
     if (!this.ended) this.socket.resume();
   }

@@ -20,12 +20,15 @@ export class DatanodeDialer {
   private readonly settings: ClientSettings;
   private readonly clock: Clock;
   private readonly fetchKey: EncryptionKeySource;
+  private readonly unref: boolean;
   private cached: CachedKey | undefined;
 
-  constructor(settings: ClientSettings, clock: Clock, fetchKey: EncryptionKeySource) {
+  /** @param unref true when the connections must not keep the process alive */
+  constructor(settings: ClientSettings, clock: Clock, fetchKey: EncryptionKeySource, unref = false) {
     this.settings = settings;
     this.clock = clock;
     this.fetchKey = fetchKey;
+    this.unref = unref;
   }
 
   /**
@@ -51,7 +54,9 @@ export class DatanodeDialer {
         this.clock,
         first,
       );
-    return login === undefined ? dial(events) : logIn(dial, login, socketTimeoutMs, events);
+    const socket = await (login === undefined ? dial(events) : logIn(dial, login, socketTimeoutMs, events));
+    if (this.unref && !(socket instanceof Error)) socket.unref();
+    return socket;
   }
 
   /** Undefined when there is no handshake. */

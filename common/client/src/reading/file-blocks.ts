@@ -13,6 +13,8 @@ const NO_IV = new Uint8Array(0);
 export interface ExpectedFile {
   /** Opening and reading throw FileNotFoundException when the path leads to another inode than this one. */
   readonly fileId?: number | undefined;
+  /** Like `fileId`, with the inode that is found first. Apache's namenode does not tell it, so nothing is checked there. */
+  readonly sameFile?: boolean;
   /** They throw InvalidPathHandleException when the file has another content version than this one. */
   readonly version?: string | undefined;
 }
@@ -45,7 +47,7 @@ export class FileBlocks {
   private length = 0;
   private closed = false;
   /** What the first answer said. */
-  private first: { readonly encryption: FileEncryptionInfoProto | undefined } | undefined;
+  private first: Pick<LocatedBlocksProto, 'fileEncryptionInfo' | 'rfsFileId'> | undefined;
 
   constructor(
     path: string,
@@ -75,7 +77,7 @@ export class FileBlocks {
 
   /** Undefined for a file that is not encrypted. */
   get encryption(): FileEncryptionInfoProto | undefined {
-    return this.first?.encryption;
+    return this.first?.fileEncryptionInfo;
   }
 
   /** Requests the first blocks and the length. */
@@ -123,7 +125,7 @@ export class FileBlocks {
   }
 
   private async locate(offset: number): Promise<LocatedBlocksProto> {
-    const { fileId, version } = this.expected;
+    const { sameFile, fileId = sameFile ? this.first?.rfsFileId : undefined, version } = this.expected;
     const { locations } = await this.namenodes.call('getBlockLocations', {
       src: this.path,
       offset,
@@ -138,7 +140,7 @@ export class FileBlocks {
     if (this.first !== undefined && Buffer.compare(this.encryption?.iv ?? NO_IV, encryption?.iv ?? NO_IV) !== 0) {
       throw new FailureError(failure('IOException', `${this.path} was replaced by another file while it was read`));
     }
-    this.first ??= { encryption };
+    this.first ??= { fileEncryptionInfo: encryption, rfsFileId: locations.rfsFileId };
     return locations;
   }
 

@@ -105,10 +105,14 @@ export class DfsInputStream {
     return this.blocks.isClosed;
   }
 
-  /** Reads from `position` until `into` is full or the file ends. Returns the number of bytes. */
-  async read(position: number, into: Uint8Array): Promise<number> {
+  /**
+   * Reads from `position` until `into` is full or the file ends. Returns the number of bytes. Once `stop` has aborted, `into` is
+   * not changed any more, and the reason is thrown.
+   */
+  async read(position: number, into: Uint8Array, stop?: AbortSignal): Promise<number> {
     let filled = 0;
     for await (const piece of this.stream(position, into.length)) {
+      stop?.throwIfAborted();
       into.set(piece, filled);
       filled += piece.length;
     }

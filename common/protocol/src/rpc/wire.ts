@@ -61,6 +61,8 @@ export interface Dialling {
   /** The local address. By default the system chooses one. */
   readonly bindAddress?: string | undefined;
   readonly tls?: MemberTls | undefined;
+  /** The connection does not keep the process alive. */
+  readonly unref?: boolean | undefined;
 }
 
 /** Opens a port. `accept` gets each new connection and returns the handler of its events. */
@@ -94,7 +96,7 @@ export function listen(
  * Connects. `opened` is called before any event. If connecting fails, only `closed`
  * is called.
  */
-export function dial({ host, port, bindAddress, tls }: Dialling, events: WireEvents, opened: () => void): Wire {
+export function dial({ host, port, bindAddress, tls, unref }: Dialling, events: WireEvents, opened: () => void): Wire {
   const wire = new TcpWire();
   const options = {
     host,
@@ -104,6 +106,7 @@ export function dial({ host, port, bindAddress, tls }: Dialling, events: WireEve
   };
   const socket = tls ? connectTls({ ...options, ...tls.connectOptions() }, opened) : net.connect(options, opened);
   socket.setNoDelay(true);
+  if (unref) socket.unref();
   wire.use(socket);
   wire.attach(events, tls);
   // Nobody listens for 'data' events, but only a socket that is read from notices that the other end has closed.

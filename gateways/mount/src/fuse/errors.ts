@@ -1,6 +1,5 @@
 import { constants } from 'node:os';
-
-export type Errno = keyof typeof constants.errno;
+import type { Errno } from '@rfs/client/errno';
 
 /** The error that the system call of a program gets. */
 export class ErrnoError extends Error {

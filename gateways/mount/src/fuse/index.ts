@@ -1,6 +1,6 @@
 // The FUSE protocol of Linux. Nothing here knows HDFS.
 export { FuseDevice } from './device.js';
-export { type Errno, ErrnoError } from './errors.js';
+export { ErrnoError } from './errors.js';
 export type { FileSystem, RequestOf } from './operations.js';
 export { mayHaveDescriptor, runsInOtherProcess } from './processes.js';
 export { type Attributes, type DirectoryEntry, directoryEntryBytes, type Entry, type Opened } from './replies.js';

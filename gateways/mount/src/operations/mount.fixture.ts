@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
+import type { Errno } from '@rfs/client/errno';
 import { clientOf, ProcessCluster, runRfs } from '@rfs/testing/cluster';
 import { Spool } from '../files/index.js';
-import type { Errno } from '../fuse/index.js';
 import { Context, errnoOf, fileSystemOf } from './index.js';
 
 /** Their numbers on Linux. */

@@ -5,12 +5,12 @@ import { type ClientRequest, createServer, type IncomingHttpHeaders, type Incomi
 import type { AddressInfo } from 'node:net';
 import { userInfo } from 'node:os';
 import { buffer } from 'node:stream/consumers';
-import { clientOptions, clientRules, loadConfig, readConfigDirectory } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import { silentLogger } from '@rfs/base/log';
 import { Metrics } from '@rfs/base/metrics';
-import { systemClock, systemRandom } from '@rfs/base/system';
-import { DfsClient } from '@rfs/client/dfs';
+import { systemRandom } from '@rfs/base/system';
+import type { DfsClient } from '@rfs/client/dfs';
+import { findClientConfig, openClient } from '@rfs/client/environment';
 import type { ProcessCluster } from '@rfs/testing/cluster';
 import { SignatureV4 } from '@smithy/signature-v4';
 import { uriEncode, uriEncodePath } from '../http/index.js';
@@ -202,9 +202,8 @@ export class TestGateway {
   }
 
   private connect(user: string): DfsClient {
-    const config = loadConfig(clientOptions, { xml: readConfigDirectory(this.cluster.description.conf) }, clientRules);
-    const env = { clock: systemClock, random: systemRandom(), linearizableReads: true };
-    return new DfsClient({ authority: this.cluster.rpc, config, user, ...env });
+    const environment = { HADOOP_CONF_DIR: this.cluster.description.conf, HADOOP_USER_NAME: user };
+    return openClient(findClientConfig({ environment }), { authority: this.cluster.rpc, linearizableReads: true });
   }
 }
 

@@ -5,7 +5,8 @@ import type { Clock, Random } from '@rfs/base/env';
 import { StartRefused } from '@rfs/base/failure';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Logger } from '@rfs/base/log';
-import { DfsClient } from '@rfs/client/dfs';
+import type { DfsClient } from '@rfs/client/dfs';
+import { openClient } from '@rfs/client/environment';
 import { usesKerberos, withHost } from '@rfs/protocol/kerberos';
 import { Credentials, certificateOf } from '@rfs/protocol/rpc';
 import { isBucketName } from '../api/index.js';
@@ -30,7 +31,7 @@ export function openClients(config: Config, env: ThreadEnv, lifecycle: Lifecycle
   credentials.certificate?.start(clock, log);
   lifecycle.add('cluster certificate', () => credentials.certificate?.close());
   const clientOf = (user: string, proof: Credentials): DfsClient =>
-    new DfsClient({ authority, config, clock, random, user, credentials: proof, linearizableReads: true });
+    openClient({ config, user, credentials: proof }, { authority, clock, random, linearizableReads: true });
   const ownClient = clientOf(credentials.user ?? env.user, credentials);
   lifecycle.add('client', () => ownClient.close());
   return { credentials, clientOf, ownClient };

@@ -16,6 +16,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@rfs/kms': ['@rfs/base', '@rfs/protocol', '@rfs/client'],
   '@rfs/s3': ['@rfs/base', '@rfs/protocol', '@rfs/client'],
   '@rfs/mount': ['@rfs/base', '@rfs/protocol', '@rfs/client'],
+  'rfs-hdfs-client': ['@rfs/base', '@rfs/protocol', '@rfs/client'],
   '@rfs/cli': [
     '@rfs/base',
     '@rfs/protocol',

@@ -1,6 +1,9 @@
 import { resolveLink, type SourceFile } from '../source/index.js';
 import { type Finding, finding, type Project } from './finding.js';
 
+/** The entry points of the published client. Other people's programs use all that they export. */
+const PUBLISHED = /^gateways\/node\/src\/(testing\/)?index\.ts$/;
+
 /** Files that nothing imports because something outside the sources starts them. */
 const ENTRIES: readonly { readonly pattern: RegExp; readonly reason: string }[] = [
   { pattern: /^tools\/[\w-]+\/src\/main\.tsx?$/, reason: 'a program, started by its package' },
@@ -15,6 +18,8 @@ const ENTRIES: readonly { readonly pattern: RegExp; readonly reason: string }[] 
     pattern: /^bench\/src\/(all|scale\/scale|(cluster|data|endpoints|metadata|recovery)\/[\w-]+)\.ts$/,
     reason: 'a benchmark, started by hand',
   },
+  { pattern: PUBLISHED, reason: 'imported by users' },
+  { pattern: /^gateways\/node\/src\/examples\//, reason: 'a program, started by a test' },
   { pattern: /\.test\.ts$/, reason: 'started by the test runner' },
 ];
 
@@ -94,6 +99,7 @@ function markUsed(
     }
   };
   for (const file of files) {
+    if (PUBLISHED.test(file.path)) mark(file.path, '*');
     for (const link of file.links.filter((each) => !each.reExport)) {
       const target = resolveLink(file, link.specifier, packages);
       for (const { theirs } of link.names) mark(target, theirs);

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Clock, Random } from '@rfs/base/env';
 import { isFailure, orThrow } from '@rfs/base/failure';
-import { NamenodeGroup, namenodesOf } from '@rfs/client/namenodes';
+import { NamenodeGroup, namenodesOf, ownAuthority } from '@rfs/client/namenodes';
 import { clientSettings } from '@rfs/client/settings';
 import { hasSubcode } from '@rfs/protocol/exceptions';
 import { ownLogin } from './own-login.js';
@@ -25,9 +25,18 @@ export function sparesIn(directory: string): number {
 /** Adds the groups after the first to the federation, unless they are in it. Each must have a leader. Returns the numbers of those that were removed. */
 export async function addFurtherGroups({ groups }: ClusterPlan, clock: Clock, random: Random): Promise<number[]> {
   const [root, ...further] = groups.map((members) => members[0] as DaemonPlan);
-  const { authority: name, config, ...login } = ownLogin((root as DaemonPlan).properties);
+  const { config, user, credentials } = ownLogin((root as DaemonPlan).properties);
+  const name = ownAuthority(config);
   const addresses = namenodesOf(name, config);
-  const namenodes = new NamenodeGroup({ ...login, name, addresses, settings: clientSettings(config), clock, random });
+  const namenodes = new NamenodeGroup({
+    user,
+    credentials,
+    name,
+    addresses,
+    settings: clientSettings(config),
+    clock,
+    random,
+  });
   try {
     const removed: number[] = [];
     for (const [at, first] of further.entries()) {

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { readPrivateText, writePrivateFile } from '@rfs/base/disk';
 import type { Clock, Random } from '@rfs/base/env';
-import { DfsClient } from '@rfs/client/dfs';
+import { openClient } from '@rfs/client/environment';
 import { ownLogin } from './own-login.js';
 import type { DaemonPlan } from './plan.js';
 
@@ -12,7 +12,7 @@ export interface S3Key {
 
 /** An S3 key of the user who runs the cluster. It stays the same after a restart, unless it was revoked. */
 export async function ownS3Key({ directory, properties }: DaemonPlan, clock: Clock, random: Random): Promise<S3Key> {
-  const client = new DfsClient({ ...ownLogin(properties), clock, random });
+  const client = openClient(ownLogin(properties), { clock, random });
   try {
     const file = join(directory, 'access-key');
     const accessKey = readPrivateText(file)?.trim() ?? '';

@@ -216,6 +216,8 @@ function stopSignal(): Promise<void> {
     process.on('SIGINT', resolve);
     process.on('SIGTERM', resolve);
     process.on('disconnect', resolve);
+    // The parent may have ended while this program was loaded.
+    if (process.connected === false) resolve();
   });
 }
 

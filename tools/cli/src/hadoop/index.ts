@@ -1,3 +1,4 @@
+export type { ClientConfig } from '@rfs/client/environment';
 export { type GenericOptions, takeGeneric } from '../generic/index.js';
-export { type ClientConfig, clientConfig } from './client-config.js';
+export { clientConfig } from './client-config.js';
 export { locate } from './locate.js';

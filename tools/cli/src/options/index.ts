@@ -1,5 +1,6 @@
 import { ConfigError } from '@rfs/base/config';
 import { FailureError, StartRefused } from '@rfs/base/failure';
+import { DEFAULT_NAMENODE } from '@rfs/client/environment';
 import type { Argv } from 'yargs';
 import type { Terminal } from '../terminal/index.js';
 
@@ -11,9 +12,6 @@ export class UsageError extends Error {
 /** The exit code for wrong arguments, as in shells and getopt. */
 const EXIT_USAGE = 2;
 const EXIT_REFUSED = 1;
-
-/** Where commands look for a namenode when nobody has named one. */
-export const DEFAULT_NAMENODE = 'localhost:8020';
 
 /** Joins the lines of each paragraph, because yargs breaks them again to fit the terminal. Indented lines stay. */
 export function paragraphs(text: string): string {

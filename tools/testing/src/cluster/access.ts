@@ -1,9 +1,8 @@
 import { userInfo } from 'node:os';
-import { clientOptions, clientRules, loadConfig, readConfigDirectory } from '@rfs/base/config';
 import { systemClock, systemRandom } from '@rfs/base/system';
-import { DfsClient } from '@rfs/client/dfs';
-import { ownAuthority } from '@rfs/client/namenodes';
-import { ClientIdentity, Credentials, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
+import type { DfsClient } from '@rfs/client/dfs';
+import { findClientConfig, openClient } from '@rfs/client/environment';
+import { ClientIdentity, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
 import { type ProcessCluster, runRfs } from './process-cluster.js';
 
 /**
@@ -26,25 +25,7 @@ export function rpcOf(cluster: ProcessCluster, rpc = cluster.rpc, user = userInf
  * them
  */
 export function clientOf(cluster: ProcessCluster, authority = cluster.rpc): DfsClient {
-  return new DfsClient({
-    authority,
-    config: loadConfig(clientOptions, { xml: readConfigDirectory(cluster.description.conf) }, clientRules),
-    user: userInfo().username,
-    clock: systemClock,
-    random: systemRandom(),
-  });
-}
-
-/** The cluster of HADOOP_CONF_DIR, and the login that the environment gives: for a program that a client script starts. */
-export function loginFromEnvironment() {
-  const xml = readConfigDirectory(process.env.HADOOP_CONF_DIR as string);
-  const config = loadConfig(clientOptions, { xml, environment: process.env }, []);
-  return {
-    authority: ownAuthority(config),
-    config,
-    user: userInfo().username,
-    credentials: Credentials.ofClient(config),
-  };
+  return openClient(findClientConfig({ environment: {}, confDirectory: cluster.description.conf }), { authority });
 }
 
 /** A member of the group in the output of `rfs haadmin -status --json`. */

@@ -1,4 +1,4 @@
-export { clientOf, loginFromEnvironment, type MemberStatus, membersOf, rpcOf } from './access.js';
+export { clientOf, type MemberStatus, membersOf, rpcOf } from './access.js';
 export { DaemonProcess, NamenodeProcess } from './daemon-process.js';
 export {
   askToStop,

@@ -1,12 +1,11 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, writeSync } from 'node:fs';
-import type { Socket } from 'node:net';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { UpProcess } from '@rfs/client/local-cluster';
 
 /** The rfs command. */
 export const PROGRAM = fileURLToPath(new URL('../../../cli/bin/rfs.js', import.meta.url));
-const READY_MS = 90_000;
 const POLL_MS = 20;
 /** What rfs up says about a daemon that has ended in a way that no test asks for. */
 const CRASH = /^(\S+) ended (?!by SIGKILL|by SIGTERM|with code 0).*/m;
@@ -73,55 +72,29 @@ export class ProcessCluster {
   readonly readyMs: number;
   /** What rfs up has written to its standard error since it was ready. */
   complaints = '';
-  private readonly child: ChildProcess;
-  private readonly ended: Promise<{ code: number | null; signal: NodeJS.Signals | null }>;
+  private readonly up: UpProcess<ClusterDescription>;
 
-  private constructor(child: ChildProcess, description: ClusterDescription, readyMs: number) {
-    this.child = child;
-    this.description = description;
+  private constructor(up: UpProcess<ClusterDescription>, readyMs: number) {
+    this.up = up;
+    this.description = up.description;
     this.readyMs = readyMs;
-    child.stderr?.on('data', (text: string) => {
+    up.child.stderr?.on('data', (text: string) => {
       this.complaints += text;
       this.failOnCrash(text);
     });
-    this.keepAlive(false);
-    this.ended = new Promise((resolve) => child.once('exit', (code, signal) => resolve({ code, signal })));
   }
 
   /** Starts `rfs up --json` with more arguments, and waits for its description. */
-  static start(...words: readonly string[]): Promise<ProcessCluster> {
+  static async start(...words: readonly string[]): Promise<ProcessCluster> {
     const startedMs = performance.now();
-    const child = spawn(process.execPath, [PROGRAM, 'up', '--json', ...words], {
-      stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
-    });
-    return new Promise((resolve, reject) => {
-      let output = '';
-      let complaints = '';
-      const late = setTimeout(() => {
-        child.kill('SIGKILL');
-        reject(timeoutError(`rfs up is not ready after ${READY_MS} ms: ${complaints}`));
-      }, READY_MS);
-      child.stderr?.setEncoding('utf8').on('data', (text: string) => {
-        complaints += text;
-      });
-      child.once('exit', (code) => {
-        clearTimeout(late);
-        reject(new Error(`rfs up ended with ${code}: ${complaints}`));
-      });
-      child.stdout?.setEncoding('utf8').on('data', (text: string) => {
-        output += text;
-        if (!output.endsWith('\n')) return;
-        clearTimeout(late);
-        const description = JSON.parse(output) as ClusterDescription;
-        resolve(new ProcessCluster(child, description, performance.now() - startedMs));
-      });
-    });
+    const up = await UpProcess.start<ClusterDescription>(PROGRAM, words);
+    return new ProcessCluster(up, performance.now() - startedMs);
   }
 
   /** Process ids of rfs up and of the daemons that it started first. */
   get pids(): readonly number[] {
     const { namenodes, datanodes } = this.description;
-    return [this.child.pid as number, ...namenodes.map(({ pid }) => pid), ...datanodes.map(({ pid }) => pid)];
+    return [this.up.child.pid as number, ...namenodes.map(({ pid }) => pid), ...datanodes.map(({ pid }) => pid)];
   }
 
   /** host:port of the first namenode's RPC. */
@@ -139,9 +112,7 @@ export class ProcessCluster {
   async stop(signal: NodeJS.Signals = 'SIGINT'): Promise<Ending> {
     const lost = this.lostWorkers();
     const startedMs = performance.now();
-    this.keepAlive(true);
-    this.child.kill(signal);
-    const ending = await this.ended;
+    const ending = await this.up.stop(signal);
     if (lost.length > 0) throw new Error(lost.join('\n'));
     return { ...ending, tookMs: performance.now() - startedMs };
   }
@@ -161,15 +132,6 @@ export class ProcessCluster {
     writeSync(2, `a daemon has crashed: ${crash}\n${log.split('\n').slice(-CRASH_LOG_LINES).join('\n')}\n`);
     // An exception could end as a mere diagnostic, and the test as a time-out that may be tried again.
     process.exit(CRASH_EXIT_CODE);
-  }
-
-  private keepAlive(wanted: boolean): void {
-    const { child } = this;
-    const handles = [child, child.channel, child.stdout as Socket, child.stderr as Socket];
-    for (const handle of handles) {
-      if (wanted) handle?.ref();
-      else handle?.unref();
-    }
   }
 }
 

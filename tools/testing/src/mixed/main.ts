@@ -3,9 +3,8 @@
 // A user, an operator and faults run at once, in rounds. After each round the cluster must heal and equal the model.
 // The seed fixes the choices, but not the timing. MOUNT_DIRECTORY may be empty. ROUNDS is a number, or the minutes of
 // a long run, such as 120m.
-import { seededRandom, systemClock, systemRandom } from '@rfs/base/system';
-import { DfsClient } from '@rfs/client/dfs';
-import { loginFromEnvironment } from '../cluster/index.js';
+import { seededRandom } from '@rfs/base/system';
+import { findClientConfig, openClient } from '@rfs/client/environment';
 import { checkAll, checkDeletion } from './checks.js';
 import { Faults } from './faults.js';
 import { Fault } from './model.js';
@@ -21,12 +20,7 @@ const [seed = '', rounds = '', directory = '', webLogin = '', mounted = '', ...j
 const { AWS_ENDPOINT_URL = '', AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY } = process.env;
 const random = seededRandom(seed);
 // The other protocols change files too, so this client must see more than its own changes.
-const dfs = new DfsClient({
-  ...loginFromEnvironment(),
-  linearizableReads: true,
-  clock: systemClock,
-  random: systemRandom(),
-});
+const dfs = openClient(findClientConfig({ environment: process.env }), { linearizableReads: true });
 const run = new Run(dfs, directory, rounds.endsWith('m'));
 const protocols = [
   hadoop(java),

@@ -4,7 +4,8 @@ import { appendFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
-import { NamenodeGroup, namenodesOf } from '@rfs/client/namenodes';
+import { findClientConfig } from '@rfs/client/environment';
+import { NamenodeGroup, namenodesOf, ownAuthority } from '@rfs/client/namenodes';
 import { clientSettings } from '@rfs/client/settings';
 import {
   HdfsFileStatusProto_FileType as FileType,
@@ -12,13 +13,13 @@ import {
   type RfsMoveRequestProto,
   RfsMoveStateProto,
 } from '@rfs/protocol/messages';
-import { loginFromEnvironment } from '../cluster/index.js';
 
 const POLL_MS = 10;
 
 const [log = '', pauseMs] = process.argv.slice(2);
 const random = systemRandom();
-const { authority: name, config, user, credentials } = loginFromEnvironment();
+const { config, user, credentials } = findClientConfig({ environment: process.env });
+const name = ownAuthority(config);
 const namenodes = new NamenodeGroup({
   name,
   addresses: namenodesOf(name, config),

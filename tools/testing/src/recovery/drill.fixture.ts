@@ -1,14 +1,11 @@
 import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
-import { tmpdir, userInfo } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
-import { clientOptions, loadConfig, readConfigDirectory } from '@rfs/base/config';
-import { systemClock, systemRandom } from '@rfs/base/system';
-import { DfsClient } from '@rfs/client/dfs';
-import { ownAuthority } from '@rfs/client/namenodes';
-import { Credentials } from '@rfs/protocol/rpc';
+import type { DfsClient } from '@rfs/client/dfs';
+import { findClientConfig, openClient } from '@rfs/client/environment';
 import { ProcessCluster, runRfs, until } from '../cluster/index.js';
 import { GuideSection } from './guide.fixture.js';
 
@@ -154,11 +151,7 @@ function environmentOf({ description: { conf, tls } }: ProcessCluster): Record<s
 }
 
 async function withClient<T>(cluster: ProcessCluster, work: (client: DfsClient) => Promise<T>): Promise<T> {
-  const xml = readConfigDirectory(cluster.description.conf);
-  const config = loadConfig(clientOptions, { xml, environment: environmentOf(cluster) }, []);
-  const login = { user: userInfo().username, credentials: Credentials.ofClient(config) };
-  const authority = ownAuthority(config);
-  const client = new DfsClient({ ...login, authority, config, clock: systemClock, random: systemRandom() });
+  const client = openClient(findClientConfig({ environment: environmentOf(cluster) }));
   return work(client).finally(() => client.close());
 }
 

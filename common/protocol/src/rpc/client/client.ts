@@ -75,10 +75,10 @@ export class RpcClient implements RpcCaller, WireEvents {
     this.onConnected = done;
     this.lastHeardMs = options.clock.monotonicMs();
     this.frames = new FrameReader(this, options.maxFrameBytes ?? 128 * 1024 * 1024);
-    const { host, port, bindAddress, secret, credentials } = options;
+    const { host, port, bindAddress, secret, credentials, unref } = options;
     const certificate = credentials?.certificate;
     const tls = secret?.tls ?? (certificate && certificateTls(certificate));
-    this.wire = dial({ host, port, bindAddress, tls }, this, () => this.opened());
+    this.wire = dial({ host, port, bindAddress, tls, unref }, this, () => this.opened());
     this.sendBuffer = new SendBuffer(this.wire, () => undefined);
     this.timer = options.clock.setTimer(options.connectTimeoutMs ?? 20_000, () => {
       this.end(failure('ConnectException', `${this.name}: could not connect in time`));

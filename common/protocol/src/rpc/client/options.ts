@@ -36,6 +36,8 @@ export interface RpcClientOptions {
   readonly livenessProbe?: LivenessProbe | undefined;
   /** The longest answer in bytes (ipc.maximum.response.length). */
   readonly maxFrameBytes?: number;
+  /** The connection does not keep the process alive. */
+  readonly unref?: boolean | undefined;
   /** Called once, when an open connection has ended. */
   readonly onClosed?: (reason: HdfsFailure) => void;
 }

@@ -1,6 +1,7 @@
 import { maxOf } from '@rfs/base/collections';
 import { systemClock, systemRandom } from '@rfs/base/system';
-import { DfsClient } from '@rfs/client/dfs';
+import type { DfsClient } from '@rfs/client/dfs';
+import { openClient } from '@rfs/client/environment';
 import { HttpClient } from '@rfs/client/http';
 import { clientSettings } from '@rfs/client/settings';
 import yargs from 'yargs';
@@ -51,14 +52,7 @@ export const bench: Command = {
       const home = `${clientSettings(config).homePrefix}/${user}`;
       const { authority, path } = locate(paths[0] ?? home, defaultFs, home);
       const random = systemRandom();
-      client = new DfsClient({
-        authority,
-        config,
-        user,
-        credentials,
-        clock: systemClock,
-        random: random.fork('client'),
-      });
+      client = openClient({ config, user, credentials }, { authority });
       const directory = `${path === '/' ? '' : path}/rfs-bench-${random.below(2 ** 31)}`;
       const load = new LoadReader(new HttpClient({ authority, config, user, credentials }), systemClock);
       await load.findDaemons(authority);

@@ -1,6 +1,6 @@
 import { idToText } from '@rfs/base/ids';
-import { systemClock, systemRandom } from '@rfs/base/system';
-import { DfsClient } from '@rfs/client/dfs';
+import type { DfsClient } from '@rfs/client/dfs';
+import { openClient } from '@rfs/client/environment';
 import type { ParityResult } from '@rfs/client/reading';
 import { policyFromMessage } from '@rfs/protocol/erasure-coding';
 import { clientConfig } from '../../hadoop/index.js';
@@ -27,11 +27,11 @@ export const verifyEC: DebugCommand = {
     const file = popValue(args, '-file');
     const choice = { only: popValue(args, '-blockId'), goesOn: popFlag(args, '-skipFailureBlocks') };
     if (file === undefined) throw new UsageError('You must supply a -file argument to verifyEC.');
-    const { config, user, credentials, defaultFs } = clientConfig(context.generic, context);
+    const found = clientConfig(context.generic, context);
     const name = parseName(file);
-    const { scheme, authority } = name.authority ? name : parseName(defaultFs);
+    const { scheme, authority } = name.authority ? name : parseName(found.defaultFs);
     if ((name.scheme ?? scheme) !== 'hdfs' || !authority) throw new UsageError(`${file} is not in an HDFS file system`);
-    const client = new DfsClient({ authority, config, user, credentials, clock: systemClock, random: systemRandom() });
+    const client = openClient(found, { authority });
     try {
       const path = absolute(name.path, client.homeDirectory);
       const problem = await whyNotCheckable(client, path);

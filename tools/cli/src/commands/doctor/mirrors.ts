@@ -1,7 +1,6 @@
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
-import { systemRandom } from '@rfs/base/system';
-import { DfsClient } from '@rfs/client/dfs';
+import { openClient } from '@rfs/client/environment';
 import { lagMsOf, MirrorRefused, mirrorTargets } from '@rfs/client/mirror';
 import type { ClientConfig } from '../../hadoop/index.js';
 import { advice, type Finding, fine } from './finding.js';
@@ -11,12 +10,8 @@ const TIMEOUT_MS = 3000;
 const BEHIND_MS = 900_000;
 
 /** Names each directory that is the target of a mirror, with the age of its newest snapshot. Only for superusers. */
-export async function checkMirrors(
-  authority: string,
-  { config, user, credentials }: ClientConfig,
-  clock: Clock,
-): Promise<readonly Finding[]> {
-  const client = new DfsClient({ authority, config, user, credentials, clock, random: systemRandom() });
+export async function checkMirrors(authority: string, login: ClientConfig, clock: Clock): Promise<readonly Finding[]> {
+  const client = openClient(login, { authority, clock });
   const timer = clock.setTimer(TIMEOUT_MS, () => client.close());
   const found: Finding[] = [];
   try {

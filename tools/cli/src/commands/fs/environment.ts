@@ -1,6 +1,7 @@
 import type { Clock, Random } from '@rfs/base/env';
 import type { Tracer } from '@rfs/base/tracing';
-import { DfsClient } from '@rfs/client/dfs';
+import type { DfsClient } from '@rfs/client/dfs';
+import { openClient } from '@rfs/client/environment';
 import { HttpClient, webAddresses } from '@rfs/client/http';
 import { clientSettings } from '@rfs/client/settings';
 import type { ClientConfig } from '../../hadoop/index.js';
@@ -27,7 +28,8 @@ export class Environment {
   readonly settings: Settings;
   private readonly clients: DfsClient[] = [];
 
-  constructor({ config, user, credentials, defaultFs }: ClientConfig, host: Host, tracer?: Tracer) {
+  constructor(found: ClientConfig, host: Host, tracer?: Tracer) {
+    const { config, user, credentials, defaultFs } = found;
     const { clock, random } = host;
     this.settings = (key) => config.raw(key);
     this.systems = new FileSystems(new LocalFiles(host.workingDirectory), parseName(defaultFs), (scheme, authority) => {
@@ -43,11 +45,8 @@ export class Environment {
         if (namenodes === undefined) throw new ShellError(`Does not contain a valid host:port authority: ${authority}`);
         return new WebFiles(authority, { namenodes, client, settings: clientSettings(config), clock, tracer });
       }
-      const client = new DfsClient({
+      const client = openClient(found, {
         authority,
-        config,
-        user,
-        credentials,
         clock,
         random: random.fork(authority),
         tracer,

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { securityOptions } from '@rfs/base/config';
 import { systemClock, systemRandom } from '@rfs/base/system';
-import { DfsClient } from '@rfs/client/dfs';
+import { openClient } from '@rfs/client/environment';
 import { Mirror, type MirrorEnvironment, MirrorRefused, promote, Tree, verify } from '@rfs/client/mirror';
 import { type ClientConfig, clientConfig, locate, takeGeneric } from '../../hadoop/index.js';
 import { UsageError, waitingFor } from '../../options/index.js';
@@ -39,17 +39,15 @@ export const mirror: Command = {
   },
 };
 
-function openTree(word: string, { config, user, credentials, defaultFs }: ClientConfig, terminal: Terminal): Tree {
+function openTree(word: string, found: ClientConfig, terminal: Terminal): Tree {
   if (!/^(\/|[a-z]+:\/\/)/i.test(word) || /\/(\.|\.\.|\.snapshot|\.reserved)(\/|$)/.test(word)) {
     throw new UsageError(
       `${word}: a URI or an absolute path is expected, without ".", "..", ".snapshot" and ".reserved"`,
     );
   }
-  const { authority, path } = locate(word, defaultFs, '/');
-  const client = new DfsClient({
-    ...{ authority, config, user, credentials },
-    clock: systemClock,
-    random: systemRandom(),
+  const { authority, path } = locate(word, found.defaultFs, '/');
+  const client = openClient(found, {
+    authority,
     // The state and the locks are shared with other processes.
     linearizableReads: true,
     onLongWait: () => terminal.err(waitingFor(authority)),

@@ -1,4 +1,5 @@
-import { DfsClient } from '@rfs/client/dfs';
+import type { DfsClient } from '@rfs/client/dfs';
+import { openClient } from '@rfs/client/environment';
 import type { Env } from '../../daemon/index.js';
 import type { ClientConfig } from '../../hadoop/index.js';
 import { waitingFor } from '../../options/index.js';
@@ -14,12 +15,11 @@ export class Clients {
 
   constructor(authority: string, { config, user, credentials }: ClientConfig, { clock, random, log }: Env) {
     const isProven = credentials.user !== undefined && credentials.certificate === undefined;
+    const loginOf = (uid: number) => ({ config, credentials, user: uid === OWN_UID ? user : localUsers().name(uid) });
     this.create = (uid) =>
-      new DfsClient({
+      openClient(loginOf(uid), {
         authority,
-        config,
-        credentials,
-        ...(uid === OWN_UID ? { user } : { user: localUsers().name(uid), realUser: isProven ? user : undefined }),
+        realUser: isProven && uid !== OWN_UID ? user : undefined,
         linearizableReads: true,
         clock,
         random: random.fork(String(uid)),

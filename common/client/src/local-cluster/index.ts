@@ -1,0 +1,1 @@
+export { UpProcess } from './up-process.js';

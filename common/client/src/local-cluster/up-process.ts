@@ -1,0 +1,84 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import type { Socket } from 'node:net';
+import { systemClock } from '@rfs/base/system';
+
+const READY_MS = 90_000;
+
+interface Exit {
+  readonly code: number | null;
+  readonly signal: NodeJS.Signals | null;
+}
+
+/**
+ * `rfs up` as a child process, for tests. It does not keep this process alive. It stops and removes its temporary
+ * directory when this process ends in any way, because their IPC channel then closes.
+ */
+export class UpProcess<Description> {
+  /** What `rfs up --json` has printed. */
+  readonly description: Description;
+  readonly child: ChildProcess;
+  private readonly ended: Promise<Exit>;
+
+  private constructor(child: ChildProcess, description: Description) {
+    this.child = child;
+    this.description = description;
+    this.ended = new Promise((resolve) => child.once('exit', (code, signal) => resolve({ code, signal })));
+    this.keepAlive(false);
+  }
+
+  /**
+   * Starts a cluster, and waits until it serves. Throws with the standard error of `rfs up` when that ends first, and a
+   * TimeoutError after 90 s.
+   * @param program the path of rfs.js
+   * @param words more arguments of `rfs up`
+   * @param env by default that of this process
+   */
+  static start<Description>(
+    program: string,
+    words: readonly string[],
+    env?: NodeJS.ProcessEnv,
+  ): Promise<UpProcess<Description>> {
+    const child = spawn(process.execPath, [program, 'up', '--json', ...words], {
+      stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+      env,
+    });
+    return new Promise((resolve, reject) => {
+      let output = '';
+      let complaints = '';
+      const late = systemClock.setTimer(READY_MS, () => {
+        child.kill('SIGTERM');
+        reject(new DOMException(`rfs up is not ready after ${READY_MS} ms: ${complaints}`, 'TimeoutError'));
+      });
+      const fail = (error: Error): void => {
+        late.cancel();
+        reject(error);
+      };
+      child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+        complaints += text;
+      });
+      child.once('error', fail);
+      child.once('exit', (code) => fail(new Error(`rfs up ended with ${code}: ${complaints}`)));
+      child.stdout?.setEncoding('utf8').on('data', (text: string) => {
+        output += text;
+        if (!output.endsWith('\n')) return;
+        late.cancel();
+        resolve(new UpProcess(child, JSON.parse(output) as Description));
+      });
+    });
+  }
+
+  /** Sends a signal, and waits until `rfs up` has ended. */
+  stop(signal: NodeJS.Signals): Promise<Exit> {
+    this.keepAlive(true);
+    this.child.kill(signal);
+    return this.ended;
+  }
+
+  private keepAlive(wanted: boolean): void {
+    const { child } = this;
+    for (const handle of [child, child.channel, child.stdout as Socket, child.stderr as Socket]) {
+      if (wanted) handle?.ref();
+      else handle?.unref();
+    }
+  }
+}

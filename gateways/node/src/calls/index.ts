@@ -1,0 +1,5 @@
+export { attributeCalls } from './attributes.js';
+export { blockCalls } from './blocks.js';
+export { directoryCalls } from './directories.js';
+export { eventCalls } from './events.js';
+export { snapshotCalls } from './snapshots.js';

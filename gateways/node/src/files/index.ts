@@ -1,0 +1,2 @@
+export { fileCalls } from './calls.js';
+export { MAX_REPLICATION } from './writer.js';

@@ -1,0 +1,53 @@
+import { Readable } from 'node:stream';
+import type { DfsInputStream } from '@rfs/client/dfs';
+import type { ReadStreamOptions } from '../api/index.js';
+import { checkInteger, checkOptions, Refusal, type Session } from '../session/index.js';
+
+/** The limit of `readFile` in Node.js. */
+const MAX_READ_FILE_BYTES = 2 ** 31 - 1;
+/** As in the read streams of `node:fs`. */
+const HIGH_WATER_MARK_BYTES = 64 * 1024;
+
+/** Opens a file at an absolute path. Reading fails rather than go on in another file that has replaced it. */
+export function openInput({ client }: Session, path: string): Promise<DfsInputStream> {
+  return client.open(path, { sameFile: true });
+}
+
+/** The bytes from `position` to the end of the file, or their text. */
+export async function readRest(
+  input: DfsInputStream,
+  position: number,
+  { encoding, signal }: { encoding?: BufferEncoding | null | undefined; signal?: AbortSignal | undefined },
+): Promise<Buffer | string> {
+  const length = Math.max(0, input.lengthBytes - position);
+  if (length > MAX_READ_FILE_BYTES) throw new Refusal('EFBIG', `${length} bytes are too many; use createReadStream`);
+  const bytes = Buffer.allocUnsafe(length);
+  await input.read(position, bytes, signal);
+  return encoding ? bytes.toString(encoding) : bytes;
+}
+
+/**
+ * A stream of a file. Throws a TypeError for wrong options.
+ * @param open is called at the first read
+ * @param position where the stream begins unless the options have a `start`
+ */
+export function readStream(
+  session: Session,
+  path: string,
+  open: () => Promise<DfsInputStream>,
+  given: BufferEncoding | ReadStreamOptions | undefined,
+  position = 0,
+): Readable {
+  const options = checkOptions(given, ['start', 'end', 'encoding', 'highWaterMark']);
+  const { start = position, end = Number.POSITIVE_INFINITY, encoding, signal } = options;
+  checkInteger('start', start);
+  if (end !== Number.POSITIVE_INFINITY) checkInteger('end', end, start);
+  async function* chunks(): AsyncGenerator<Buffer, void> {
+    const input = await session.run({ syscall: 'open', path }, signal, open);
+    const pieces = session.iterate({ syscall: 'read', path }, signal, input.stream(start, end - start + 1));
+    // A piece is valid only until the next one, and a stream's consumer may keep its chunks.
+    for await (const piece of pieces) yield Buffer.from(piece);
+  }
+  const highWaterMark = options.highWaterMark ?? HIGH_WATER_MARK_BYTES;
+  return Readable.from(chunks(), { objectMode: false, highWaterMark, encoding, signal });
+}

@@ -1,0 +1,4 @@
+/// <reference types="node" preserve="true" />
+export type * from './api/index.js';
+export { HdfsError } from './api/index.js';
+export { connect } from './connect.js';

@@ -1,0 +1,72 @@
+import { ConfigError } from '@rfs/base/config';
+import { type Failure, FailureError, StartRefused } from '@rfs/base/failure';
+import { type Errno, errnoOfFailure } from '@rfs/client/errno';
+import { type ExceptionCode, failure, hasSubcode, javaClassOf } from '@rfs/protocol/exceptions';
+import { HdfsError } from '../api/index.js';
+
+/** What an error says about its call. */
+export interface Call {
+  readonly syscall: string;
+  readonly path: string;
+  readonly dest?: string | undefined;
+}
+
+/** A refusal whose code this client has found out. `errorOf` adds the call. */
+export class Refusal extends Error {
+  readonly code: Errno;
+
+  /** @param cause the less exact refusal of the cluster */
+  constructor(code: Errno, reason: string, cause?: unknown) {
+    super(reason, { cause });
+    this.code = code;
+  }
+}
+
+/** The errors that no local file system has. The mount gives EIO for them. */
+const REMOTE: Partial<Record<ExceptionCode, Errno>> = {
+  ConnectException: 'EHOSTUNREACH',
+  EOFException: 'ECONNRESET',
+  MissingEventsException: 'ESTALE',
+  SaslException: 'EACCES',
+  SocketTimeoutException: 'ETIMEDOUT',
+  UnknownHostException: 'EHOSTUNREACH',
+  UnresolvedPathException: 'ELOOP',
+};
+
+/** The error that the user gets. Bugs and the errors of the user's own streams stay as they are. */
+export function errorOf(error: unknown, call: Call): unknown {
+  const code = codeOf(error);
+  if (code === undefined) return error;
+  const { message, cause } = error as Error;
+  const refused = error instanceof Refusal ? cause : error;
+  const exception = refused instanceof FailureError ? javaClassOf(refused.failure.code) : undefined;
+  return new HdfsError(message.trim().replace(/\.$/, ''), { ...call, code, exception });
+}
+
+/** The code that `errorOf` will give; undefined for an error that stays as it is. */
+export function codeOf(error: unknown): Errno | undefined {
+  if (error instanceof Refusal) return error.code;
+  if (error instanceof FailureError) return codeOfFailure(error.failure);
+  return error instanceof ConfigError || error instanceof StartRefused ? 'EINVAL' : undefined;
+}
+
+function codeOfFailure(refusal: Failure): Errno {
+  if (hasSubcode(refusal, 'CONNECTION_REFUSED')) return 'ECONNREFUSED';
+  return REMOTE[refusal.code as ExceptionCode] ?? errnoOfFailure(refusal);
+}
+
+/** The refusal for a path about which the namenode has only said that nothing is there. */
+export function missing(): FailureError {
+  return new FailureError(failure('FileNotFoundException', 'no such file or directory'));
+}
+
+/** The error that the functions of Node.js give for an aborted signal. */
+export function abortError({ reason }: AbortSignal): Error {
+  const error = new Error('The operation was aborted', { cause: reason });
+  return Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' });
+}
+
+/** Throws `abortError` if the signal is aborted. */
+export function throwIfAborted(signal: AbortSignal | undefined): void {
+  if (signal?.aborted) throw abortError(signal);
+}

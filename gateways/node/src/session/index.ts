@@ -1,0 +1,4 @@
+export { bytesOf, checkInteger, checkOptions, invalidArgument } from './arguments.js';
+export { type Call, codeOf, errorOf, missing, Refusal, throwIfAborted } from './errors.js';
+export { Session } from './session.js';
+export { statsOf } from './stats.js';

@@ -1,0 +1,162 @@
+import { posix } from 'node:path';
+import { pause, type Timer } from '@rfs/base/env';
+import { systemClock, unrefClock } from '@rfs/base/system';
+import type { DfsClient, FileStatus } from '@rfs/client/dfs';
+import type { Abortable } from '../api/index.js';
+import { checkOptions, invalidArgument } from './arguments.js';
+import { abortError, type Call, errorOf, missing, Refusal, throwIfAborted } from './errors.js';
+
+/** How often the namenode is asked whether it has recovered the last block of a file. */
+const RECOVERY_POLL_MS = 100;
+
+/**
+ * The calls and open writers of one FileSystem. No socket or timer of its DfsClient keeps the process alive; a running call
+ * does. So an idle program ends without `close`, and the files that it has left open for writing are completed first.
+ */
+export class Session {
+  /** The sessions with open writers. They share one listener, because Node.js warns of more than ten. */
+  private static readonly writing = new Set<Session>();
+
+  readonly client: DfsClient;
+  readonly url: string;
+  private readonly running = new Set<Promise<unknown>>();
+  private keepAlive: Timer | undefined;
+  /** For each open writer, the function that completes its file. */
+  private readonly writers = new Set<() => Promise<void>>();
+  private closing: Promise<void> | undefined;
+
+  /** @param client must have `unref` and `unrefClock` */
+  constructor(client: DfsClient, url: string) {
+    this.client = client;
+    this.url = url;
+  }
+
+  /** True from the call of `close` on. */
+  get isClosed(): boolean {
+    return this.closing !== undefined;
+  }
+
+  /** The absolute and normalized form of a user's path. */
+  resolve(path: string): string {
+    if (typeof path !== 'string') throw invalidArgument('path', path, 'a string');
+    if (path === '') throw missing();
+    if (`${path}/`.startsWith(`${this.url}/`)) return posix.resolve('/', path.slice(this.url.length + 1));
+    if (path.startsWith('hdfs:///')) return posix.resolve(path.slice('hdfs://'.length));
+    if (/^[a-z][a-z\d+.-]*:\//i.test(path)) throw new Refusal('EXDEV', `this client is connected to ${this.url}`);
+    return posix.resolve(this.client.homeDirectory, path);
+  }
+
+  /** The status at an absolute path, also of a symbolic link. Throws FileNotFoundException. */
+  async status(path: string): Promise<FileStatus> {
+    const status = await this.client.getFileLinkInfo(path);
+    if (status === undefined) throw missing();
+    return status;
+  }
+
+  /** Waits until the namenode has recovered the last block of a file, and has closed it. */
+  async untilFileClosed(path: string, signal: AbortSignal | undefined): Promise<void> {
+    while (!(await this.client.isFileClosed(path))) {
+      await pause(unrefClock, RECOVERY_POLL_MS, signal);
+      throwIfAborted(signal);
+    }
+  }
+
+  /** Like `run`, for a call with one path and no other option than `signal`. `work` gets the absolute path. */
+  async call<T>(
+    syscall: string,
+    path: string,
+    options: Abortable | undefined,
+    work: (path: string) => Promise<T>,
+  ): Promise<T> {
+    return this.run({ syscall, path }, checkOptions(options).signal, () => work(this.resolve(path)));
+  }
+
+  /** Like `track`, for a new call of the user. After `close` it fails with EBADF. */
+  run<T>(call: Call, signal: AbortSignal | undefined, work: () => Promise<T>): Promise<T> {
+    return this.track(call, signal, async () => {
+      if (this.isClosed) throw new Refusal('EBADF', 'the file system is closed');
+      return work();
+    });
+  }
+
+  /**
+   * Runs `work`, and turns its refusal into an HdfsError. The process and `close` wait for it, but only until `signal` aborts:
+   * the cluster may be hanging.
+   */
+  async track<T>(call: Call, signal: AbortSignal | undefined, work: () => Promise<T>): Promise<T> {
+    throwIfAborted(signal);
+    const result = signal === undefined ? work() : untilAborted(work(), signal);
+    this.running.add(result);
+    this.keepAlive ??= systemClock.setTimer(Number.MAX_SAFE_INTEGER, () => undefined);
+    try {
+      return await result;
+    } catch (error) {
+      throw errorOf(error, call);
+    } finally {
+      this.running.delete(result);
+      if (this.running.size === 0) {
+        this.keepAlive?.cancel();
+        this.keepAlive = undefined;
+      }
+    }
+  }
+
+  /** The values of `source`. Each step is a call of its own, so a loop that is never finished holds up nothing. */
+  async *iterate<T>(
+    call: Call,
+    signal: AbortSignal | undefined,
+    source: AsyncGenerator<T, void>,
+  ): AsyncGenerator<T, void> {
+    try {
+      for (;;) {
+        const next = await this.run(call, signal, () => source.next());
+        if (next.done) return;
+        yield next.value;
+      }
+    } finally {
+      // After an abort, this waits for the step that still runs.
+      void source.return();
+    }
+  }
+
+  /** Has `complete` called at `close`, or before the process ends. Returns the function that undoes this. */
+  addWriter(complete: () => Promise<void>): () => void {
+    const { writing } = Session;
+    if (writing.size === 0) process.on('beforeExit', Session.completeAll);
+    writing.add(this);
+    this.writers.add(complete);
+    return () => {
+      this.writers.delete(complete);
+      if (this.writers.size === 0) writing.delete(this);
+      if (writing.size === 0) process.off('beforeExit', Session.completeAll);
+    };
+  }
+
+  /** See FileSystem.close. */
+  close(): Promise<void> {
+    this.closing ??= this.completeWriters().finally(() => this.client.close());
+    return this.closing;
+  }
+
+  /** A failure is an unhandled rejection, so the process does not end with the code 0. */
+  private static completeAll(): void {
+    for (const session of Session.writing) void session.completeWriters();
+  }
+
+  private async completeWriters(): Promise<void> {
+    await Promise.allSettled(this.running);
+    const failures: unknown[] = [];
+    // A stream of a handle is newer than the handle, and must end first.
+    for (const complete of [...this.writers].reverse()) await complete().catch((error) => failures.push(error));
+    await Promise.allSettled(this.running);
+    if (failures.length > 0) throw failures[0];
+  }
+}
+
+function untilAborted<T>(result: Promise<T>, signal: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const abort = (): void => reject(abortError(signal));
+    signal.addEventListener('abort', abort, { once: true });
+    result.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
+  });
+}
