@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { systemClock } from '@rfs/base/system';
 
@@ -31,16 +31,15 @@ export class UpProcess<Description> {
    * TimeoutError after 90 s.
    * @param program the path of rfs.js
    * @param words more arguments of `rfs up`
-   * @param env by default that of this process
    */
   static start<Description>(
     program: string,
     words: readonly string[],
-    env?: NodeJS.ProcessEnv,
+    options: Pick<SpawnOptions, 'env' | 'signal'> = {},
   ): Promise<UpProcess<Description>> {
     const child = spawn(process.execPath, [program, 'up', '--json', ...words], {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
-      env,
+      ...options,
     });
     return new Promise((resolve, reject) => {
       let output = '';

@@ -32,7 +32,7 @@ export type WatchEvent = {
   readonly eventType: 'rename' | 'change';
   /** As in `node:fs`: the path relative to the watched one, or the name of the watched one. For a rename, the new name if that is watched. */
   readonly filename: string;
-  /** Save it to go on after this event. A few events may then come again, but none is lost. */
+  /** Save it to go on after this event, with the same path and options. A few events may then come again, but none is lost. */
   readonly cursor: number;
   /** The absolute path. For a rename, the old one. */
   readonly path: string;

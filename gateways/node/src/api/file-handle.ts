@@ -1,5 +1,5 @@
 import type { Readable, Writable } from 'node:stream';
-import type { FileData, ReadStreamOptions, WriteStreamOptions } from './files.js';
+import type { FileData, ReadStreamOptions, WriteStreamOptions } from './file-options.js';
 import type { Abortable, Stats } from './stats.js';
 
 /** The options of `FileHandle.read`. */

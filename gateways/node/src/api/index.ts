@@ -4,7 +4,8 @@ export type { Dir, DirectoryCalls, Dirent, ListOptions } from './directories.js'
 export { HdfsError } from './errors.js';
 export type { EventCalls, WatchEvent, Watcher, WatchOptions } from './events.js';
 export type { FileHandle, ReadOptions } from './file-handle.js';
+export type { FileData, ReadStreamOptions, WriteFlag, WriteOptions, WriteStreamOptions } from './file-options.js';
 export type { ConnectOptions, FileSystem } from './file-system.js';
-export type { FileCalls, FileData, ReadStreamOptions, WriteFlag, WriteOptions, WriteStreamOptions } from './files.js';
+export type { FileCalls } from './files.js';
 export type { SnapshotCalls, SnapshotChange } from './snapshots.js';
 export type { Abortable, EntryKind, Stats } from './stats.js';

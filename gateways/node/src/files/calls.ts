@@ -1,5 +1,5 @@
 import type { Abortable, FileCalls, FileData, WriteFlag, WriteOptions } from '../api/index.js';
-import { checkInteger, checkOptions, type Session } from '../session/index.js';
+import { checkInteger, checkOptions, onAbort, type Session } from '../session/index.js';
 import { readHandle, writeHandle } from './handles.js';
 import { openInput, readRest, readStream } from './reading.js';
 import { writeStream } from './write-stream.js';
@@ -23,8 +23,7 @@ export function fileCalls(session: Session): FileCalls {
   /** Opens, writes and closes a file. It must be called inside of `session.run`. */
   async function writeWhole(path: string, flag: WriteFlag, options: WriteOptions, pieces: Pieces): Promise<void> {
     const writer = await Writer.open(session, path, flag, options);
-    const abort = (): void => writer.abort();
-    options.signal?.addEventListener('abort', abort);
+    const forget = options.signal && onAbort(options.signal, () => writer.abort());
     try {
       await writer.writeAll(pieces);
       await writer.close();
@@ -33,7 +32,7 @@ export function fileCalls(session: Session): FileCalls {
       await Promise.allSettled([writer.close()]);
       throw error;
     } finally {
-      options.signal?.removeEventListener('abort', abort);
+      forget?.();
     }
   }
 

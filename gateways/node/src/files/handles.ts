@@ -73,6 +73,7 @@ export function readHandle(session: Session, path: string, input: DfsInputStream
 /** The handle of a file that is open for writing. `status` is from before the first write. */
 export function writeHandle(session: Session, writer: Writer, status: FileStatus): FileHandle {
   const { path } = writer;
+  writer.completeAtEnd();
   const size = (): number => status.lengthBytes + writer.writtenBytes;
   const close = () => writer.close();
   const { rejecting, throwing } = wrongDirection('read', path, 'writing');

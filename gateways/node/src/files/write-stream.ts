@@ -11,15 +11,13 @@ import type { Writer } from './writer.js';
 export function writeStream(session: Session, opening: Promise<Writer>, options: WriteStreamOptions): Writable {
   const { encoding: defaultEncoding, highWaterMark, signal } = options;
   let writer: Writer | undefined;
-  let forget: (() => void) | undefined;
   const opened = opening.then((result) => {
     writer = result;
-    forget = session.addWriter(() => finished(stream.writableEnded ? stream : stream.end()));
   });
   const writeAll = async (chunks: readonly { chunk: Buffer }[]): Promise<void> => {
     for (const { chunk } of chunks) await writer!.write(chunk);
   };
-  const stream = new Writable({
+  const stream: Writable = new Writable({
     defaultEncoding,
     highWaterMark,
     signal,
@@ -27,7 +25,6 @@ export function writeStream(session: Session, opening: Promise<Writer>, options:
     writev: (chunks, done) => void writeAll(chunks).then(() => done(), done),
     final: (done) => void writer!.close().then(() => done(), done),
     destroy(error, done) {
-      forget?.();
       if (error?.name === 'AbortError') writer?.abort();
       (writer?.close() ?? Promise.resolve()).then(
         () => done(error),
@@ -35,5 +32,9 @@ export function writeStream(session: Session, opening: Promise<Writer>, options:
       );
     },
   });
-  return stream;
+  const forget = session.addWriter(async () => {
+    // The user of a destroyed stream has its error already.
+    if (!stream.destroyed) await finished(stream.writableEnded ? stream : stream.end());
+  });
+  return stream.once('close', forget);
 }

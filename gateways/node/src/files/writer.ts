@@ -28,7 +28,8 @@ export class Writer {
   writtenBytes = 0;
   private readonly session: Session;
   private readonly output: DfsOutputStream;
-  private readonly forget: () => void;
+  private readonly aborted = new AbortController();
+  private forget: (() => void) | undefined;
   private last: Promise<unknown> = Promise.resolve();
   private closing: Promise<void> | undefined;
 
@@ -36,7 +37,6 @@ export class Writer {
     this.session = session;
     this.path = path;
     this.output = output;
-    this.forget = session.addWriter(() => this.close());
   }
 
   /** Opens a file. It must be called inside of `session.run`. */
@@ -45,6 +45,11 @@ export class Writer {
     if (options.signal?.aborted) output.abort();
     throwIfAborted(options.signal);
     return new Writer(session, path, output);
+  }
+
+  /** Has the file completed when the file system is closed or the process ends, unless that has happened before. */
+  completeAtEnd(): void {
+    this.forget = this.session.addWriter(() => this.close());
   }
 
   /** Runs an operation after the earlier ones. Fails with EBADF after `close`. */
@@ -61,7 +66,7 @@ export class Writer {
   /** The caller may reuse `bytes` when the promise resolves. */
   write(bytes: Uint8Array): Promise<void> {
     this.writtenBytes += bytes.length;
-    return this.enqueue('write', undefined, (output) => output.write(bytes));
+    return this.enqueue('write', this.aborted.signal, (output) => output.write(bytes));
   }
 
   /** Writes one piece after the other. A single piece keeps its place among other writes. */
@@ -72,15 +77,18 @@ export class Writer {
 
   /** Completes the file after the earlier operations. Later calls have the same result. */
   close(): Promise<void> {
-    this.closing ??= this.enqueue('close', undefined, (output) => output.close()).finally(this.forget);
+    this.closing ??= this.enqueue('close', this.aborted.signal, (output) => output.close()).finally(() =>
+      this.forget?.(),
+    );
     return this.closing;
   }
 
   /** Stops at once, without waiting for the cluster. The namenode closes the file with the bytes that have arrived. */
   abort(): void {
     this.closing ??= Promise.resolve();
+    this.aborted.abort();
     this.output.abort();
-    this.forget();
+    this.forget?.();
   }
 }
 

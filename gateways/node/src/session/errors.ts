@@ -59,14 +59,3 @@ function codeOfFailure(refusal: Failure): Errno {
 export function missing(): FailureError {
   return new FailureError(failure('FileNotFoundException', 'no such file or directory'));
 }
-
-/** The error that the functions of Node.js give for an aborted signal. */
-export function abortError({ reason }: AbortSignal): Error {
-  const error = new Error('The operation was aborted', { cause: reason });
-  return Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' });
-}
-
-/** Throws `abortError` if the signal is aborted. */
-export function throwIfAborted(signal: AbortSignal | undefined): void {
-  if (signal?.aborted) throw abortError(signal);
-}

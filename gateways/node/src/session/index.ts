@@ -1,4 +1,5 @@
+export { onAbort, throwIfAborted } from './abort.js';
 export { bytesOf, checkInteger, checkOptions, invalidArgument } from './arguments.js';
-export { type Call, codeOf, errorOf, missing, Refusal, throwIfAborted } from './errors.js';
+export { type Call, codeOf, errorOf, missing, Refusal } from './errors.js';
 export { Session } from './session.js';
 export { statsOf } from './stats.js';

@@ -3,8 +3,9 @@ import { pause, type Timer } from '@rfs/base/env';
 import { systemClock, unrefClock } from '@rfs/base/system';
 import type { DfsClient, FileStatus } from '@rfs/client/dfs';
 import type { Abortable } from '../api/index.js';
+import { throwIfAborted, untilAborted } from './abort.js';
 import { checkOptions, invalidArgument } from './arguments.js';
-import { abortError, type Call, errorOf, missing, Refusal, throwIfAborted } from './errors.js';
+import { type Call, errorOf, missing, Refusal } from './errors.js';
 
 /** How often the namenode is asked whether it has recovered the last block of a file. */
 const RECOVERY_POLL_MS = 100;
@@ -151,12 +152,4 @@ export class Session {
     await Promise.allSettled(this.running);
     if (failures.length > 0) throw failures[0];
   }
-}
-
-function untilAborted<T>(result: Promise<T>, signal: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const abort = (): void => reject(abortError(signal));
-    signal.addEventListener('abort', abort, { once: true });
-    result.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
-  });
 }

@@ -30,7 +30,7 @@ export async function startCluster(options?: ClusterOptions): Promise<TestCluste
     ...Object.entries(config).flatMap(([key, value]) => ['-D', `${key}=${value}`]),
   ];
   const inherited = Object.fromEntries(Object.entries(process.env).filter(([name]) => !CLUSTER_VARIABLE.test(name)));
-  const up = await UpProcess.start<Description>(program, words, inherited);
+  const up = await UpProcess.start<Description>(program, words, { env: inherited, signal: checked.signal });
   const { hdfs, webhdfs, conf, tls } = up.description;
   const env = { HADOOP_CONF_DIR: conf, ...(tls && { RFS_TLS_DIRECTORY: tls.directory }) };
   const stop = async (): Promise<void> => void (await up.stop('SIGTERM'));
@@ -46,6 +46,8 @@ export async function startCluster(options?: ClusterOptions): Promise<TestCluste
 
 /** The options of `startCluster`. */
 export interface ClusterOptions {
+  /** Stops the cluster, or its start. */
+  readonly signal?: AbortSignal | undefined;
   /** The number of datanodes. By default 1. */
   readonly datanodes?: number | undefined;
   /** The number of namenodes. By default 1. */

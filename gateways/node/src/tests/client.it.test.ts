@@ -1,0 +1,28 @@
+// The tests of the bundled client. tools/testing/clients/native/node.sh runs them on other clusters too: it sets
+// CLIENT_TESTS=environment, and with Kerberos BOB_KEYTAB.
+import { after, describe } from 'node:test';
+import { PROGRAM } from '@rfs/testing/cluster';
+import { connect } from 'rfs-hdfs-client';
+import { startCluster } from 'rfs-hdfs-client/testing';
+import { contentTests } from './contents.suite.js';
+import { hdfsTests } from './hdfs.suite.js';
+import { lifetimeTests } from './lifetime.suite.js';
+import { nodeFsTests } from './node-fs.suite.js';
+
+const { CLIENT_TESTS, BOB_KEYTAB } = process.env;
+const cluster = CLIENT_TESTS === 'environment' ? undefined : await startCluster({ program: PROGRAM });
+const env = cluster?.env ?? process.env;
+const fs = await connect(undefined, { env });
+const bob = BOB_KEYTAB ? { keytab: { principal: 'bob@EXAMPLE.TEST', path: BOB_KEYTAB } } : { user: 'bob' };
+const target = { fs, env, bob: { ...bob, env } };
+
+describe('the published client', { concurrency: true }, () => {
+  after(async () => {
+    await fs.close();
+    await cluster?.stop();
+  });
+  describe('answers as node:fs does', () => nodeFsTests(target));
+  describe('reads and writes', () => contentTests(target));
+  describe('has what only HDFS has', () => hdfsTests(target));
+  describe('begins and ends', () => lifetimeTests(target));
+});

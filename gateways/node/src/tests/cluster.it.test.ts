@@ -1,0 +1,67 @@
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, type TestContext, test } from 'node:test';
+import { type ClusterDescription, isAlive, PROGRAM, runRfs, until } from '@rfs/testing/cluster';
+import { startCluster } from 'rfs-hdfs-client/testing';
+import { evaluating, example, PACKAGE, runNode } from './target.fixture.js';
+
+function scratch(t: TestContext): string {
+  const directory = mkdtempSync(join(tmpdir(), 'rfs-client-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  return directory;
+}
+
+describe('the test cluster', { concurrency: true }, () => {
+  test('says what to install when rfs-hdfs is missing', async () => {
+    await assert.rejects(startCluster(), /npm install --save-dev rfs-hdfs$/);
+  });
+
+  test('is found in the package rfs-hdfs, runs its example, and ignores the variables of a real cluster', async (t) => {
+    const [modules, temporary] = [scratch(t), scratch(t)];
+    symlinkSync(join(PACKAGE, '../..'), join(modules, 'rfs-hdfs'));
+    const env = { NODE_PATH: modules, TMPDIR: temporary, RFS_STORE: 'postgres://production', HADOOP_USER_NAME: 'eve' };
+    assert.match(await runNode(['--test-reporter=tap', example('cluster')], env), /^# pass 1$/m);
+    assert.deepEqual(readdirSync(temporary), []);
+  });
+
+  test('leaves nothing behind when the process of the test is killed', async (t) => {
+    const temporary = scratch(t);
+    const program = `
+      import { startCluster } from 'rfs-hdfs-client/testing';
+      const { env } = await startCluster({ datanodes: 0, program: ${JSON.stringify(PROGRAM)} });
+      process.stdout.write(env.HADOOP_CONF_DIR);
+      process.stdin.resume();`;
+    const env = { ...process.env, TMPDIR: temporary };
+    const child = spawn(process.execPath, evaluating(program), {
+      cwd: PACKAGE,
+      env,
+      stdio: ['pipe', 'pipe', 'inherit'],
+    });
+    const [conf] = await once(child.stdout, 'data');
+    const { namenodes } = JSON.parse(readFileSync(join(`${conf}`, '../cluster.json'), 'utf8')) as ClusterDescription;
+    child.kill('SIGKILL');
+    await until('the cluster is gone', () => readdirSync(temporary).length === 0 && !isAlive(namenodes[0]!.pid));
+  });
+
+  test('can be secure and have several datanodes, on which the client writes erasure-coded files', async () => {
+    const config = { 'dfs.namenode.ec.system.default.policy': 'XOR-2-1-1024k' };
+    await using cluster = await startCluster({ program: PROGRAM, secure: true, datanodes: 3, config });
+    await assert.rejects(cluster.connect({ env: {} }), { code: 'EACCES' });
+    await using fs = await cluster.connect();
+    await fs.mkdir('/coded');
+    const { code, err } = await runRfs(['ec', '-setPolicy', '-path', '/coded'], cluster.env);
+    assert.equal(code, 0, err);
+    const handle = await fs.open('/coded/a', 'w');
+    await handle.write('striped');
+    await assert.rejects(handle.hflush(), { code: 'ENOTSUP' });
+    await handle.close();
+    await assert.rejects(fs.appendFile('/coded/a', '!'), { code: 'ENOTSUP' });
+    await fs.appendFile('/coded/a', ' twice', { newBlock: true });
+    assert.equal(await fs.readFile('/coded/a', 'utf8'), 'striped twice');
+    assert.equal((await fs.stat('/coded/a')).erasureCoded, true);
+  });
+});

@@ -1,0 +1,141 @@
+import assert from 'node:assert/strict';
+import { PassThrough } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { finished, pipeline } from 'node:stream/promises';
+import { test } from 'node:test';
+import { seededRandom } from '@rfs/base/system';
+import { connect, HdfsError } from 'rfs-hdfs-client';
+import type { Target } from './target.fixture.js';
+
+const MIB = 1024 * 1024;
+
+/** Files of several blocks, refusals, signals and paths. */
+export function contentTests({ fs, env, bob }: Target): void {
+  test('a file of several blocks is the same through streams and parallel positioned reads', async () => {
+    const bytes = Buffer.from(seededRandom('blocks').bytes(3 * MIB + 17));
+    const pieces = [bytes.subarray(0, 5), bytes.subarray(5, 2 * MIB), bytes.subarray(2 * MIB)];
+    await pipeline(pieces, fs.createWriteStream('/contents/blocks', { blockSize: MIB }));
+    assert.ok(bytes.equals(await buffer(fs.createReadStream('/contents/blocks'))));
+    assert.ok(bytes.equals(await fs.readFile('/contents/blocks')));
+    await using handle = await fs.open('/contents/blocks');
+    const reads = [0, MIB - 3, 2 * MIB, 3 * MIB - 50].map(async (position) => {
+      const { buffer, bytesRead } = await handle.read(Buffer.alloc(100), { position });
+      assert.deepEqual(buffer.subarray(0, bytesRead), bytes.subarray(position, position + 100));
+    });
+    await Promise.all(reads);
+
+    const blocks = await fs.blockLocations('/contents/blocks');
+    assert.deepEqual(
+      blocks.map(({ offset, length, datanodes }) => [offset, length, datanodes[0]?.address]),
+      [MIB, MIB, MIB, 17].map((length, at) => [at * MIB, length, '127.0.0.1']),
+    );
+    assert.deepEqual(await fs.blockLocations('/contents/blocks', { start: MIB, end: 2 * MIB - 1 }), [blocks[1]]);
+  });
+
+  test('writes that are not awaited keep their order', async () => {
+    const handle = await fs.open('/contents/ordered', 'w');
+    const lines = Array.from({ length: 200 }, (_, at) => `${String(at).repeat(500)}\n`);
+    await Promise.all([...lines.map((line) => handle.write(line)), handle.close()]);
+    assert.equal(await fs.readFile('/contents/ordered', 'utf8'), lines.join(''));
+  });
+
+  test('what HDFS cannot do is refused, and changes nothing', async () => {
+    const path = '/contents/refused';
+    await fs.writeFile(path, 'kept');
+    for (const flags of ['r+', 'w+', 'a+', 2]) await assert.rejects(fs.open(path, flags as never), { code: 'ENOTSUP' });
+    await assert.rejects(fs.truncate(path, 100), { code: 'EINVAL' });
+    await assert.rejects(fs.chmod(path, 0o4755), { code: 'ENOTSUP' });
+    await assert.rejects(fs.chown(path, 1000 as never), /HDFS has no numeric ids/);
+    await assert.rejects(fs.stat(path, { bigint: true } as never), { code: 'ERR_INVALID_ARG_VALUE' });
+    assert.throws(() => fs.createWriteStream(path, { start: 2 } as never), { code: 'ERR_INVALID_ARG_VALUE' });
+    await assert.rejects(fs.rm('/', { recursive: true }), { code: 'EBUSY' });
+    await using handle = await fs.open(path, 'a');
+    await assert.rejects(handle.write('x', 0), { code: 'ENOTSUP' });
+    await assert.rejects(fs.appendFile(path, 'x'), { code: 'EBUSY' });
+    assert.equal(await fs.readFile(path, 'utf8'), 'kept');
+  });
+
+  test("an error has the fields of node:fs and Hadoop's class", async () => {
+    await fs.writeFile('/contents/private', 'secret', { mode: 0o600 });
+    await using other = await connect(undefined, bob);
+    assert.deepEqual([other.user, other.homedir], ['bob', '/user/bob']);
+    const error = await other.rename('/contents/private', '/contents/stolen').catch((error) => error);
+    assert.ok(error instanceof HdfsError);
+    assert.deepEqual(
+      { ...error },
+      {
+        name: 'HdfsError',
+        code: 'EACCES',
+        errno: -13,
+        syscall: 'rename',
+        path: '/contents/private',
+        dest: '/contents/stolen',
+        exception: 'org.apache.hadoop.security.AccessControlException',
+      },
+    );
+    assert.match(error.message, /^EACCES: Permission denied: user=bob.*, rename '.*private' -> '.*stolen'$/);
+    await assert.rejects(other.readFile('/contents/private'), { code: 'EACCES', syscall: 'open' });
+    await assert.rejects(other.access('/contents/private', 4), { code: 'EACCES' });
+    await other.access('/contents/private');
+    await assert.rejects(other.readFile('/contents/private/below'), { code: 'ENOTDIR' });
+  });
+
+  test('a path is absolute, relative to the home directory, or a URL of this file system', async () => {
+    await fs.writeFile('paths/a', 'found');
+    const absolute = `${fs.homedir}/paths/a`;
+    for (const path of [absolute, `${fs.url}${absolute}`, `hdfs://${absolute}`, './paths//a']) {
+      assert.equal(await fs.readFile(path, 'utf8'), 'found');
+    }
+    await assert.rejects(fs.stat(`hdfs://elsewhere${absolute}`), { code: 'EXDEV' });
+    await assert.rejects(fs.rm('', { recursive: true }), { code: 'ENOENT' });
+  });
+
+  test('the settings of connect are honoured', async () => {
+    await using other = await connect(fs.url, {
+      env,
+      config: { 'dfs.blocksize': '2m', 'fs.permissions.umask-mode': '077' },
+    });
+    await other.writeFile('/contents/settings', '');
+    const { blockSize, mode } = await fs.stat('/contents/settings');
+    assert.deepEqual([blockSize, mode], [2 * MIB, 0o100600]);
+  });
+
+  test('a write whose source fails leaves a closed file with the bytes so far', async () => {
+    async function* failing() {
+      yield 'begun';
+      throw new RangeError('the source has failed');
+    }
+    await assert.rejects(fs.writeFile('/contents/failed', failing()), RangeError);
+    await fs.appendFile('/contents/failed', ' and ended');
+    assert.equal(await fs.readFile('/contents/failed', 'utf8'), 'begun and ended');
+  });
+
+  test('many calls can share a signal without a warning', async (t) => {
+    const warned = t.mock.method(process, 'emitWarning');
+    const { signal } = new AbortController();
+    await Promise.all(Array.from({ length: 20 }, () => fs.stat('/', { signal })));
+    assert.equal(warned.mock.callCount(), 0);
+  });
+
+  test('a signal ends a write whose source stalls, and a read in its middle', async () => {
+    await using other = await connect(undefined, { env });
+    const writing = new AbortController();
+    async function* stalling() {
+      yield 'begun';
+      writing.abort('enough');
+      yield* new PassThrough();
+    }
+    const written = other.writeFile('/contents/stalled', stalling(), { signal: writing.signal });
+    await assert.rejects(written, { name: 'AbortError', code: 'ABORT_ERR', cause: 'enough' });
+    const piping = new AbortController();
+    const stream = other.createWriteStream('/contents/piped');
+    stream.write('begun', () => piping.abort());
+    await assert.rejects(pipeline(new PassThrough(), stream, { signal: piping.signal }), { name: 'AbortError' });
+
+    await other.writeFile('/contents/long', Buffer.alloc(MIB));
+    const reading = new AbortController();
+    const chunks = other.createReadStream('/contents/long', { signal: reading.signal });
+    chunks.once('data', () => reading.abort());
+    await assert.rejects(finished(chunks), { name: 'AbortError' });
+  });
+}

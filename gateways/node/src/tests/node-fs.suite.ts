@@ -1,0 +1,183 @@
+import assert from 'node:assert/strict';
+import { constants, createReadStream, createWriteStream } from 'node:fs';
+import promises from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { pipeline } from 'node:stream/promises';
+import { test } from 'node:test';
+import type { FileHandle, FileSystem } from 'rfs-hdfs-client';
+import type { Target } from './target.fixture.js';
+
+/** `at` gives the path of a name in a directory with `file`, `empty/` and `full/inner`. */
+type Case = (fs: FileSystem, at: (name: string) => string) => Promise<unknown>;
+
+const local = { ...promises, createReadStream, createWriteStream } as unknown as FileSystem;
+const aborted = { signal: AbortSignal.abort() };
+
+const withHandle =
+  (flags: 'r' | 'w' | 'a', use: (handle: FileHandle) => Promise<unknown>): Case =>
+  async (fs, at) => {
+    const handle = await fs.open(at('file'), flags);
+    return use(handle).finally(() => handle.close());
+  };
+
+const CASES: Readonly<Record<string, Case>> = {
+  'stat of a file': async (fs, at) => {
+    const stats = await fs.stat(at('file'));
+    return [stats.size, stats.mode & constants.S_IFMT, stats.isFile(), stats.isDirectory(), stats.isSymbolicLink()];
+  },
+  'lstat of a directory': async (fs, at) => (await fs.lstat(at('full/'))).isDirectory(),
+  'stat of nothing': (fs, at) => fs.stat(at('none')),
+  'stat of an empty path': (fs) => fs.stat(''),
+  'access to a file': (fs, at) => fs.access(at('file'), constants.R_OK | constants.W_OK),
+  'access to nothing': (fs, at) => fs.access(at('none')),
+  chmod: (fs, at) => fs.chmod(at('file'), 0o640).then(async () => (await fs.stat(at('file'))).mode),
+  'chmod of nothing': (fs, at) => fs.chmod(at('none'), 0o640),
+  utimes: async (fs, at) => {
+    await fs.utimes(at('file'), 1000.5, new Date(2_000_000));
+    const { atimeMs, mtime } = await fs.stat(at('file'));
+    return [atimeMs, mtime];
+  },
+
+  'readFile as bytes': (fs, at) => fs.readFile(at('file')),
+  'readFile with an encoding': (fs, at) => fs.readFile(at('full/../file'), 'hex'),
+  'readFile with a wrong encoding': (fs, at) => fs.readFile(at('file'), 'none' as BufferEncoding),
+  'readFile of nothing': (fs, at) => fs.readFile(at('none')),
+  'readFile of a directory': (fs, at) => fs.readFile(at('empty')),
+  'readFile with an aborted signal': (fs, at) => fs.readFile(at('file'), aborted),
+  'writeFile over a file': (fs, at) => fs.writeFile(at('file'), '6869', 'hex'),
+  'writeFile of no bytes': (fs, at) => fs.writeFile(at('new'), ''),
+  'writeFile of pieces': (fs, at) =>
+    fs.writeFile(at('né w'), ['ä', Buffer.from('b'), Uint8Array.of(0, 99).subarray(1)]),
+  'writeFile with a mode': (fs, at) =>
+    fs.writeFile(at('new'), 'x', { mode: 0o600, flush: true }).then(async () => (await fs.stat(at('new'))).mode),
+  'writeFile of a number': (fs, at) => fs.writeFile(at('file'), 5 as never).catch((error) => error.name),
+  'writeFile with wx over a file': (fs, at) => fs.writeFile(at('file'), 'x', { flag: 'wx' }),
+  'writeFile over a directory': (fs, at) => fs.writeFile(at('empty'), 'x'),
+  'writeFile below a file': (fs, at) => fs.writeFile(at('file/new'), 'x'),
+  'writeFile without a parent': (fs, at) => fs.writeFile(at('none/new'), 'x', { createParent: false }),
+  'writeFile with an aborted signal': (fs, at) => fs.writeFile(at('file'), 'x', aborted),
+  'appendFile to a file': (fs, at) => fs.appendFile(at('file'), '!'),
+  'appendFile to nothing': (fs, at) => fs.appendFile(at('new'), '!'),
+  'appendFile to a directory': (fs, at) => fs.appendFile(at('empty'), '!'),
+  'appendFile with ax': (fs, at) => fs.appendFile(at('file'), '!', { flag: 'ax' }),
+  truncate: (fs, at) => fs.truncate(at('file'), 5),
+  'truncate to nothing': (fs, at) => fs.truncate(at('file')),
+  'truncate of a directory': (fs, at) => fs.truncate(at('empty')),
+  copyFile: async (fs, at) => {
+    await fs.chmod(at('file'), 0o666);
+    await fs.copyFile(at('file'), at('full/inner'));
+    return (await fs.stat(at('full/inner'))).mode;
+  },
+  'copyFile onto itself': (fs, at) => fs.copyFile(at('file'), at('./file')),
+  'copyFile of nothing': (fs, at) => fs.copyFile(at('none'), at('file')),
+  'copyFile with COPYFILE_EXCL': (fs, at) => fs.copyFile(at('file'), at('full/inner'), constants.COPYFILE_EXCL),
+
+  'a read stream of a range': (fs, at) => text(fs.createReadStream(at('file'), { start: 2, end: 6 })),
+  'a read stream behind the end': (fs, at) => text(fs.createReadStream(at('file'), { start: 100 })),
+  'a read stream of strings': (fs, at) => fs.createReadStream(at('file'), 'utf8').toArray(),
+  'a read stream of nothing': (fs, at) => text(fs.createReadStream(at('none'))),
+  'a write stream that appends': (fs, at) => pipeline(['a', 'b'], fs.createWriteStream(at('file'), { flags: 'a' })),
+  'a write stream over a directory': (fs, at) => pipeline(['a'], fs.createWriteStream(at('empty'))),
+
+  'open of nothing': (fs, at) => fs.open(at('none')),
+  'reads with and without a position': withHandle('r', async (handle) => [
+    await handle.read(Buffer.alloc(3)),
+    await handle.read(Buffer.alloc(8), 2, 4, 6),
+    await handle.read(new Uint16Array(2), { offset: 1, length: 2 }),
+    await handle.read(Buffer.alloc(8), { position: 9 }),
+    await handle.read(Buffer.alloc(1), { position: 50 }),
+    await handle.readFile('utf8'),
+    (await handle.stat()).size,
+  ]),
+  'writes of a handle': withHandle('a', async (handle) => [
+    await handle.write('ä'),
+    await handle.write(Buffer.from('abcd'), 1, 2),
+    await handle.writeFile(['x', 'y']),
+    await handle.sync(),
+    (await handle.stat()).size,
+  ]),
+  'a write to a reader': withHandle('r', (handle) => handle.write('x')),
+  'a read of a writer': withHandle('w', (handle) => handle.read(Buffer.alloc(1))),
+  'a read after close': withHandle('r', (handle) => handle.close().then(() => handle.read(Buffer.alloc(1)))),
+  'a write after close': withHandle('w', (handle) => handle.close().then(() => handle.write('x'))),
+  'the read stream of a handle': withHandle('r', (handle) => text(handle.createReadStream({ start: 6 }))),
+  'the write stream of a handle': withHandle('w', (handle) => pipeline(['a', 'b'], handle.createWriteStream())),
+
+  mkdir: (fs, at) => fs.mkdir(at('new'), { mode: 0o700 }).then(async () => (await fs.stat(at('new'))).mode),
+  'mkdir over a directory': (fs, at) => fs.mkdir(at('empty')),
+  'mkdir over a file': (fs, at) => fs.mkdir(at('file'), { recursive: true }),
+  'mkdir without a parent': (fs, at) => fs.mkdir(at('a/b')),
+  'mkdir below a file': (fs, at) => fs.mkdir(at('file/a/b'), { recursive: true }),
+  'mkdir with parents': async (fs, at) => void (await fs.mkdir(at('full/a/b'), { recursive: true })),
+  'mkdir with parents over a directory': (fs, at) => fs.mkdir(at('full'), { recursive: true }),
+  'readdir of a file': (fs, at) => fs.readdir(at('file')),
+  'readdir of nothing': (fs, at) => fs.readdir(at('none')),
+  'readdir with types': async (fs, at) =>
+    (await fs.readdir(at('full'), { withFileTypes: true })).map((entry) => [
+      entry.name,
+      entry.parentPath === at('full'),
+      entry.isFile(),
+      entry.isDirectory(),
+    ]),
+  opendir: async (fs, at) => {
+    const dir = await fs.opendir(at('full'));
+    return [(await dir.read())?.name, await dir.read(), await dir.close()];
+  },
+  'opendir of nothing': (fs, at) => fs.opendir(at('none')),
+  'opendir of a file': (fs, at) => fs.opendir(at('file')),
+
+  'rename over a file': (fs, at) => fs.rename(at('file'), at('full/inner')),
+  'rename over an empty directory': (fs, at) => fs.rename(at('full'), at('empty')),
+  'rename over a full directory': (fs, at) => fs.rename(at('empty'), at('full')),
+  'rename of a file over a directory': (fs, at) => fs.rename(at('file'), at('empty')),
+  'rename of a directory over a file': (fs, at) => fs.rename(at('empty'), at('file')),
+  'rename onto itself': (fs, at) => fs.rename(at('file'), at('file')),
+  'rename into itself': (fs, at) => fs.rename(at('full'), at('full/new')),
+  'rename of nothing': (fs, at) => fs.rename(at('none'), at('new')),
+  'rename without a parent': (fs, at) => fs.rename(at('file'), at('none/new')),
+  'rm of a file': (fs, at) => fs.rm(at('file')),
+  'rm of a directory': (fs, at) => fs.rm(at('empty')).catch((error) => error.code.endsWith('EISDIR')),
+  'rm of a tree': (fs, at) => fs.rm(at('full'), { recursive: true }),
+  'rm of nothing': (fs, at) => fs.rm(at('none'), { recursive: true }),
+  'rm of nothing with force': (fs, at) => fs.rm(at('none'), { force: true }),
+  rmdir: (fs, at) => fs.rmdir(at('empty')),
+  'rmdir of a full directory': (fs, at) => fs.rmdir(at('full')),
+  'rmdir of a file': (fs, at) => fs.rmdir(at('file')),
+  unlink: (fs, at) => fs.unlink(at('file')),
+  'unlink of nothing': (fs, at) => fs.unlink(at('none')),
+  // macOS says EPERM.
+  'unlink of a directory': (fs, at) => fs.unlink(at('empty')).catch(({ code }) => /^(EISDIR|EPERM)$/.test(code)),
+};
+
+/** What a case returns or throws, and all names and contents after it. */
+async function outcomeOf(run: Case, fs: FileSystem, prefix: string) {
+  const root = await fs.mkdtemp(prefix);
+  const at = (name: string): string => `${root}/${name}`;
+  try {
+    await Promise.all([fs.mkdir(at('empty')), fs.mkdir(at('full')), fs.writeFile(at('file'), 'hello world')]);
+    await fs.writeFile(at('full/inner'), '');
+    const result = await run(fs, at).then(
+      // Some results of node:fs have no prototype.
+      (value) => ({ value: JSON.stringify(value) }),
+      ({ code }) => ({ code }),
+    );
+    const tree: Record<string, string> = {};
+    for (const name of await fs.readdir(root, { recursive: true })) {
+      tree[name] = (await fs.stat(at(name))).isFile() ? await fs.readFile(at(name), 'utf8') : 'a directory';
+    }
+    return { result, tree };
+  } finally {
+    await fs.rm(root, { recursive: true });
+  }
+}
+
+/** Runs each case on the cluster and on a local directory, and compares the outcomes. */
+export function nodeFsTests({ fs }: Target): void {
+  for (const [name, run] of Object.entries(CASES)) {
+    test(name, async () => {
+      assert.deepEqual(await outcomeOf(run, fs, '/case-'), await outcomeOf(run, local, join(tmpdir(), 'rfs-case-')));
+    });
+  }
+}
