@@ -10,7 +10,7 @@ groups:
         annotations:
           summary: 'No namenode leads. Clients cannot change anything.'
           action: 'Run "rfs haadmin -status" and start the members that are unreachable.'
-          runbook: docs/guides/emergencies/checklist.md#checklist
+          runbook: docs/guides/emergencies/checklist.md
       - alert: RfsFederationNameserviceSilent
         expr: max(rfs_federation_silent_nameservices and on (instance) rfs_raft_is_leader == 1) > 0
         for: 1m
@@ -18,7 +18,7 @@ groups:
         annotations:
           summary: 'A nameservice of the federation has no leader. Its files cannot be used.'
           action: '"rfs federation status" names it, unless it is the root group. Start its namenodes.'
-          runbook: docs/guides/emergencies/checklist.md#checklist
+          runbook: docs/guides/emergencies/checklist.md
       - alert: RfsFederationAdvice
         expr: max(rfs_federation_advice) > 0
         for: 30m
@@ -26,7 +26,7 @@ groups:
         annotations:
           summary: 'The controller of the federation has advice that nobody follows.'
           action: '"rfs federation status" shows it.'
-          runbook: docs/guides/emergencies/checklist.md#checklist
+          runbook: docs/guides/emergencies/checklist.md
       - alert: RfsNamenodeDown
         expr: up{job="rfs-namenode"} == 0
         for: 2m
@@ -34,7 +34,7 @@ groups:
         annotations:
           summary: 'The namenode {{ $labels.instance }} does not answer.'
           action: 'Look at the end of its log and start it again. Until then, do not stop another namenode.'
-          runbook: docs/guides/emergencies/symptoms.md
+          runbook: docs/guides/emergencies/symptoms.md#namenodes-and-journal-nodes
       - alert: RfsSafeMode
         expr: rfs_safe_mode == 1 and on (instance) rfs_raft_is_leader == 1
         for: 15m
@@ -42,7 +42,7 @@ groups:
         annotations:
           summary: 'The file system has been in safe mode for 15 minutes. Clients cannot change anything.'
           action: '"rfs doctor" says why. Usually, start the datanodes that are down.'
-          runbook: docs/guides/emergencies/checklist.md#checklist
+          runbook: docs/guides/emergencies/checklist.md
       - alert: RfsUserThrottled
         expr: max(rfs_throttled_users) > 0
         for: 24h
@@ -147,7 +147,7 @@ groups:
         annotations:
           summary: '{{ $value }} blocks have no good replica, or too few internal blocks of a block group. Their files cannot be read.'
           action: 'Start the datanodes that are down, with their old directories. "rfs fsck / --explain" names the files and datanodes.'
-          runbook: docs/guides/emergencies/checklist.md#checklist
+          runbook: docs/guides/emergencies/checklist.md
       - alert: RfsBlocksInDanger
         expr: rfs_blocks_highest_priority > 0 and on (instance) rfs_raft_is_leader == 1
         for: 30m
@@ -155,7 +155,7 @@ groups:
         annotations:
           summary: '{{ $value }} blocks have had only one replica, or no spare internal block, for 30 minutes.'
           action: 'Start datanodes that are down, or add new ones. "rfs dfsadmin -metasave" lists the blocks that wait.'
-          runbook: docs/guides/emergencies/checklist.md#checklist
+          runbook: docs/guides/emergencies/checklist.md
       - alert: RfsBlocksCorrupt
         expr: rfs_blocks_corrupt + rfs_block_groups_parity_mismatch > 0 and on (instance) rfs_raft_is_leader == 1
         for: 1h
@@ -163,7 +163,7 @@ groups:
         annotations:
           summary: '{{ $value }} blocks have had corrupt replicas or wrong parity for an hour. Usually replicas are replaced within minutes.'
           action: '"rfs fsck / --explain" names them and the next step.'
-          runbook: docs/guides/emergencies/checklist.md#checklist
+          runbook: docs/guides/emergencies/checklist.md
       - alert: RfsSpaceLow
         expr: rfs_remaining_bytes / rfs_capacity_bytes < 0.1 and on (instance) rfs_raft_is_leader == 1
         for: 15m
@@ -171,7 +171,7 @@ groups:
         annotations:
           summary: 'Only {{ $value | humanizePercentage }} of the space is free.'
           action: 'Delete files, empty the trash, or add datanodes and run "rfs balancer".'
-          runbook: docs/guides/emergencies/symptoms.md
+          runbook: docs/guides/emergencies/symptoms.md#the-cluster-fills-up
       - alert: RfsLifecycleFails
         expr: increase(rfs_lifecycle_failures_total[2h]) > 0
         labels: { severity: warning }
@@ -188,7 +188,7 @@ groups:
         annotations:
           summary: 'The datanode {{ $labels.instance }} does not answer.'
           action: 'Look at the end of its log and start it again. Its blocks are copied from other datanodes meanwhile.'
-          runbook: docs/guides/emergencies/symptoms.md
+          runbook: docs/guides/emergencies/symptoms.md#a-datanode-is-dead
       - alert: RfsVolumeFailed
         expr: rfs_datanode_volumes_failed > 0
         labels: { severity: warning }
@@ -203,14 +203,14 @@ groups:
         annotations:
           summary: 'The datanode {{ $labels.instance }} has only {{ $value | humanizePercentage }} of its space left.'
           action: 'Run "rfs balancer". If all datanodes are full, add disks or datanodes.'
-          runbook: docs/guides/emergencies/symptoms.md
+          runbook: docs/guides/emergencies/symptoms.md#a-datanodes-disk-is-full
       - alert: RfsReplicasDamaged
         expr: increase(rfs_datanode_scan_damaged_total[1h]) + increase(rfs_datanode_corrupt_total[1h]) > 0
         labels: { severity: warning }
         annotations:
           summary: '{{ $value | humanize }} replicas on {{ $labels.instance }} are damaged. Good copies replace them.'
           action: 'If this happens again, the disk is failing: replace it.'
-          runbook: docs/guides/emergencies/symptoms.md
+          runbook: docs/guides/emergencies/symptoms.md#a-replica-is-damaged
   - name: rfs-mirrors
     rules:
       - alert: RfsMirrorBehind
@@ -238,4 +238,4 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors.'
           action: 'Raise its limit (ulimit -n, or LimitNOFILE in systemd) and restart it.'
-          runbook: docs/guides/emergencies/symptoms.md
+          runbook: docs/guides/emergencies/symptoms.md#file-descriptors-run-out

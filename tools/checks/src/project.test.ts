@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
+import { brokenLinks, readTexts, unlistedPages } from './pages/index.js';
 import {
   bannedCalls,
   constantGauges,
@@ -47,38 +46,36 @@ for (const [name, rule] of Object.entries(RULES)) {
   });
 }
 
+const texts = readTexts(projectDirectory);
+const pages = [...texts].filter(([path]) => path.endsWith('.md'));
+
+test('every link of a page, and every page that the code names, exists', () => {
+  assert.deepEqual(brokenLinks(texts), []);
+});
+
+test('every page is in an index', () => {
+  assert.deepEqual(unlistedPages(texts), []);
+});
+
 test('no retired word is on a page', () => {
-  const docs = readdirSync(join(projectDirectory, 'docs'), { recursive: true, encoding: 'utf8' });
-  const pages = [...readdirSync(projectDirectory), ...docs.map((name) => `docs/${name}`)];
-  const found = pages
-    .filter((page) => page.endsWith('.md'))
-    .flatMap((page) =>
-      retiredWordsIn(readFileSync(join(projectDirectory, page), 'utf8')).map(
-        ({ word, instead }) => `${page} has "${word}"; say: ${instead}`,
-      ),
-    );
+  const found = pages.flatMap(([path, text]) =>
+    retiredWordsIn(text).map(({ word, instead }) => `${path} has "${word}"; say: ${instead}`),
+  );
   assert.deepEqual(found, []);
 });
 
 test('the messages that the guides for operators quote are in the code, so that they can be found in a log', () => {
   const code = project.files.map(({ test, withStrings }) => (test ? '' : withStrings)).join('\n');
-  const guides = [
-    'emergencies/checklist',
-    'emergencies/symptoms',
-    'emergencies/lost-disk',
-    'operations/namenodes',
-    'operations/upgrade',
-  ];
-  for (const page of guides) {
-    const text = readFileSync(join(projectDirectory, 'docs/guides', `${page}.md`), 'utf8').replace(/\s+/g, ' ');
-    // At least four words without numbers: others are names, or contain values.
-    const quotes = [...text.matchAll(/ \(?"([a-z]+(?: [a-z;,]+){3,})"/g)].map(([, quote]) => quote as string);
-    assert.deepEqual(
-      quotes.filter((quote) => !code.includes(quote)),
-      [],
-      page,
-    );
-  }
+  const guides = pages.filter(([path]) => /^docs\/guides\/(emergencies|operations)\//.test(path));
+  // At least four words without numbers: others are names, or contain values.
+  const quotes = guides.flatMap(([path, text]) =>
+    [...text.replace(/\s+/g, ' ').matchAll(/ \(?"([a-z]+(?: [a-z;,]+){3,})"/g)].map(([, quote]) => ({ path, quote })),
+  );
+  assert.notEqual(quotes.length, 0);
+  assert.deepEqual(
+    quotes.filter(({ quote }) => !code.includes(quote as string)),
+    [],
+  );
 });
 
 test('the generated sources are up to date with the .proto files', () => {

@@ -34,6 +34,8 @@ function row(option: Option<unknown>): string {
   return `| \`${option.key}\` | ${fallback} | ${cell(option.type.expects)} | ${cell(meaning)} |`;
 }
 
+/** Escapes what would end a table's cell, and a `<` outside of code, which would begin an HTML tag. */
 function cell(text: string): string {
-  return text.replaceAll('|', '\\|').replaceAll('\n', ' ');
+  const withoutTags = text.replace(/`[^`]*`|</g, (match) => (match === '<' ? '&lt;' : match));
+  return withoutTags.replaceAll('|', '\\|').replaceAll('\n', ' ');
 }

@@ -35,17 +35,8 @@ def check_panels(project, prometheus):
         time.sleep(0.5)
 
 
-def check_runbooks(project, alerts):
-    """Each alert names a section of the documentation."""
-    for page, anchor in re.findall(r"runbook: (\S+)#(\S+)", alerts):
-        headings = re.findall(r"^#+ (.*)", (project / page).read_text(), flags=re.M)
-        if anchor not in [re.sub(r"[^a-z0-9 -]", "", heading.lower()).replace(" ", "-") for heading in headings]:
-            fail(f"{page} has no section {anchor}")
-
-
 def main(project, work, described, rfs):
     alerts = (project / "docker/prometheus/alerts.yml").read_text()
-    check_runbooks(project, alerts)
     cluster = Cluster(described)
     prometheus = Prometheus(project, work, described)
     try:

@@ -1,0 +1,22 @@
+import type { DefaultTheme } from 'vitepress';
+
+/** The search in the browser. VitePress sends these functions there as text, so they may use nothing outside of them. */
+export const search: DefaultTheme.Config['search'] = {
+  provider: 'local',
+  options: {
+    detailedView: true,
+    miniSearch: {
+      options: {
+        // People type whole questions. Their small words are dropped, and a plural finds the singular.
+        processTerm: (term) =>
+          /^(a|an|and|are|can|do|does|for|how|i|in|is|it|must|my|need|of|on|the|to|what|when|which|why)$/i.test(term)
+            ? null
+            : term.toLowerCase().replace(/(?<=\w{3})s$/, ''),
+      },
+      searchOptions: {
+        // Most readers want to do something, and few want to know how it is built.
+        boostDocument: (id: string) => (/\/(explanation|development|formats|bench|tools)\//.test(id) ? 0.5 : 1),
+      },
+    },
+  },
+};

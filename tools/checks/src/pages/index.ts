@@ -1,0 +1,2 @@
+export { readTexts } from './files.js';
+export { brokenLinks, unlistedPages } from './links.js';

@@ -1,0 +1,54 @@
+// node site.mjs CHROMIUM SITE: asks the search of the documentation's site, and looks at its diagrams on a phone.
+import assert from 'node:assert/strict';
+import { chromium } from 'playwright-core';
+
+/** Questions of a new operator. One of the first three results must be on this page below /docs. */
+const QUESTIONS = {
+  'Which ports do I open in the firewall?': 'reference/ports',
+  'How do I replace a failed disk?': 'guides/operations/disks',
+  'Why does safe mode stay on?': 'guides/emergencies/symptoms',
+};
+
+const [executablePath, site] = process.argv.slice(2);
+const browser = await chromium.launch({ executablePath });
+try {
+  const page = await browser.newPage();
+  const complaints = [];
+  page.on('pageerror', (error) => complaints.push(String(error)));
+  page.on('console', (message) => message.type() === 'error' && complaints.push(message.text()));
+  page.on('request', (request) => request.url().startsWith(site) || complaints.push(`asked ${request.url()}`));
+
+  for (const [question, answer] of Object.entries(QUESTIONS)) {
+    await page.goto(site, { waitUntil: 'networkidle' });
+    await page.getByRole('button', { name: 'Search' }).click();
+    await page.getByRole('searchbox').fill(question);
+    const results = page.getByRole('listbox').getByRole('link');
+    await results.first().waitFor();
+    const first = (await results.evaluateAll((links) => links.map((link) => link.href))).slice(0, 3);
+    const rank = first.findIndex((url) => url.startsWith(`${site}/docs/${answer}.html`));
+    assert.notEqual(rank, -1, `"${question}" finds ${first.join(', ')}`);
+    await results.nth(rank).click();
+    await page
+      .locator(`h1, h2, h3`)
+      .and(page.locator(`[id="${new URL(first[rank]).hash.slice(1)}"]`))
+      .waitFor();
+    console.log(`ok result ${rank + 1} for "${question}" leads to ${answer}`);
+  }
+
+  await page.setViewportSize({ width: 390, height: 800 });
+  for (const colorScheme of ['light', 'dark']) {
+    await page.emulateMedia({ colorScheme });
+    await page.goto(`${site}/docs/explanation/flows.html`, { waitUntil: 'networkidle' });
+    const shown = await page
+      .locator('.diagram img:visible')
+      .evaluateAll((pictures) => pictures.filter((each) => each.naturalWidth > 0).map((each) => each.className));
+    assert.deepEqual(shown, [colorScheme, colorScheme, colorScheme]);
+    assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), 'the page is too wide');
+    console.log(`ok a narrow page shows its diagrams in the ${colorScheme} theme`);
+  }
+
+  assert.deepEqual(complaints, []);
+  console.log('ok the browser has reported no error, and asked no other host');
+} finally {
+  await browser.close();
+}
