@@ -1,8 +1,15 @@
+import { createRequire } from 'node:module';
 import mermaid from 'mermaid';
 import type { MarkdownRenderer } from 'vitepress';
 
 const THEMES = { light: 'redux', dark: 'redux-dark' } as const;
 
+mermaid.initialize({
+  // The build must know the widths of the letters. These two fonts have nearly the same, and most machines have one of them.
+  fontFamily: 'Verdana, "DejaVu Sans", sans-serif',
+  fontTables: [createRequire(import.meta.url)('mermaid/fonts/verdana.json')],
+  sequence: { mirrorActors: false, diagramMarginX: 8, height: 40 },
+});
 await mermaid.preload({ types: ['sequence', 'flowchart', 'state'], themes: Object.values(THEMES) });
 
 /** A plugin that draws each `mermaid` block during the build, once for each theme. A mistake in one fails the build. */
@@ -16,9 +23,7 @@ export function diagrams(markdown: MarkdownRenderer): void {
 }
 
 function picture(source: string, scheme: keyof typeof THEMES): string {
-  const { svg, width } = mermaid.renderSync(source, {
-    config: { theme: THEMES[scheme], sequence: { mirrorActors: false } },
-  });
+  const { svg, width } = mermaid.renderSync(source, { config: { theme: THEMES[scheme] } });
   const url = `data:image/svg+xml;base64,${Buffer.from(svg).toString('base64')}`;
   return `<img class="${scheme}" style="--width: ${width}px" alt="A diagram of this section" src="${url}">`;
 }

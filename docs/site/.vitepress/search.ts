@@ -14,8 +14,9 @@ export const search: DefaultTheme.Config['search'] = {
             : term.toLowerCase().replace(/(?<=\w{3})s$/, ''),
       },
       searchOptions: {
-        // Most readers want to do something, and few want to know how it is built.
-        boostDocument: (id: string) => (/\/(explanation|development|formats|bench|tools)\//.test(id) ? 0.5 : 1),
+        // Tasks come first. The sections of the configuration are so long that they have nearly every word.
+        boostDocument: (id: string) =>
+          /decisions|development|formats|bench|tools|configuration/.test(id.split('#')[0]) ? 0.4 : 1,
       },
     },
   },
