@@ -16,7 +16,7 @@ const common = {
   // These packages find their native binaries by their own location.
   external: JSON.parse(readFileSync(join(import.meta.dirname, 'external.json'), 'utf8')),
   metafile: true,
-  absWorkingDir: import.meta.dirname,
+  absWorkingDir: join(import.meta.dirname, '../..'),
   logLevel: 'warning',
 };
 

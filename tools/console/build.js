@@ -30,23 +30,23 @@ const { metafile } = await build({
   jsx: 'automatic',
   jsxImportSource: 'preact',
   alias: { hysnappy: join(DIRECTORY, 'snappy.js') },
-  absWorkingDir: DIRECTORY,
+  absWorkingDir: ROOT,
   logLevel: 'warning',
 });
 // tools/release finds the bundled packages in this file.
 writeFileSync(join(DIRECTORY, 'dist/metafile.json'), JSON.stringify(metafile));
 
 const outputs = Object.entries(metafile.outputs).map(([path, { entryPoint }]) => ({
-  path: join(DIRECTORY, path),
+  path: join(ROOT, path),
   entryPoint,
 }));
-const outputOf = (source) => outputs.find(({ entryPoint }) => entryPoint === source).path;
+const outputOf = (source) => outputs.find(({ entryPoint }) => entryPoint === `tools/console/${source}`).path;
 const address = (path) => `/${relative(WEB, path)}`;
 // What the script imports is fetched together with it, not after it has been read.
-const { imports } = metafile.outputs[relative(DIRECTORY, outputOf('src/main.tsx'))];
+const { imports } = metafile.outputs[relative(ROOT, outputOf('src/main.tsx'))];
 const preloads = imports
   .filter(({ kind }) => kind === 'import-statement')
-  .map(({ path }) => `<link rel="modulepreload" href="${address(join(DIRECTORY, path))}" />`);
+  .map(({ path }) => `<link rel="modulepreload" href="${address(join(ROOT, path))}" />`);
 cpSync(join(DIRECTORY, 'public'), WEB, { recursive: true });
 const page = readFileSync(join(DIRECTORY, 'public/index.html'), 'utf8')
   .replace('{style}', address(outputOf('src/styles/main.css')))

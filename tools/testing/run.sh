@@ -30,7 +30,7 @@ PROGRESS=test-all.log
 
 # Prints "PART ci|all RUN" for each run. The slow test files are found here, so that none can be forgotten.
 all_runs() {
-  printf 'tests ci %s\n' 'npm test' packed
+  echo 'tests ci npm test'
   awk '/^\[/ { part = substr($1, 2, length($1) - 2) } $1 == "ci" || $1 == "all" { $1 = $1; print part, $0 }' "$clients/runs.txt"
   find . -name node_modules -prune -o -name '*.slow.test.ts' -printf '%P\n' | sed 's,/src/,/dist/,; s,ts$,js,' | sort |
     awk -v size=$SLOW_FILES_IN_PART '{ print "slow-" int((NR - 1) / size) + 1, "all slow_tests", $0 }'
@@ -158,12 +158,7 @@ second_tries() {
 run_these() {
   local run scripts=()
   for run in "$@"; do
-    case $run in
-      'npm test') npm_test ;;
-      # This script changes the clone while it packs, so it runs alone.
-      packed) attempt first packed ;;
-      *) scripts+=("$run") ;;
-    esac
+    if [ "$run" = 'npm test' ]; then npm_test; else scripts+=("$run"); fi
   done
   side_by_side "${scripts[@]}"
   second_tries

@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 /** The directory of the clone. */
@@ -35,13 +36,23 @@ export function run(program: string, args: readonly string[], directory = ROOT):
   return execFileSync(program, args, { cwd: directory, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] });
 }
 
+/** Calls `body` with a new directory, and removes that afterwards. */
+export function withTemporaryDirectory<T>(body: (directory: string) => T): T {
+  const directory = mkdtempSync(join(tmpdir(), 'rfs-release-'));
+  try {
+    return body(directory);
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+}
+
 /** `OWNER/NAME` of the repository while GitHub Actions makes a release, otherwise undefined. */
 export const gitHubRepository = (): string | undefined => process.env.GITHUB_REPOSITORY;
 
 /** Runs the body of a program. A `ReleaseError` is printed without its stack, and sets the exit code 1. */
-export function runProgram(body: () => void): void {
+export async function runProgram(body: () => Promise<void>): Promise<void> {
   try {
-    body();
+    await body();
   } catch (error) {
     if (!(error instanceof ReleaseError)) throw error;
     process.stderr.write(`${error.message}\n`);

@@ -163,6 +163,14 @@ hadoop_client() {
   esac
 }
 
+# node_binary VERSION: fetches the newest Node.js of a version such as 22, and prints the path of its program
+node_binary() {
+  local directory=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/node/$1 package
+  package=$(node -p '`node-${process.platform}-${process.arch}`')
+  npm install --silent --no-audit --no-fund --prefix "$directory" "$package@$1" >&2 || wrong "Node.js $1 cannot be installed"
+  echo "$directory/node_modules/$package/bin/node"
+}
+
 # hadoop_xml NAME=VALUE...: prints a file of Hadoop's settings
 hadoop_xml() {
   local each

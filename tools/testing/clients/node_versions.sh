@@ -7,12 +7,10 @@ parts=(common/base/dist/disk common/protocol/dist/rpc namenode/dist/store /http/
   webhdfs-api/dist/datanode tools/testing/dist/meta)
 if [ "${1:-}" = all ]; then parts=(""); shift; fi
 [ $# -gt 0 ] || set -- 22 "$(sed -n 's/^FROM node:\([0-9]*\).*/\1/p' "$project/docker/Dockerfile" | head -n 1)"
-package=$(node -p '`node-${process.platform}-${process.arch}`')
 path=$PATH
 for version in "$@"; do
-  directory=$HOME/.cache/rfs-clients/node/$version
-  PATH=$path npm install --silent --no-audit --no-fund --prefix "$directory" "$package@$version" || wrong "Node.js $version cannot be installed"
-  PATH=$directory/node_modules/$package/bin:$path
+  node=$(PATH=$path node_binary "$version")
+  PATH=$(dirname "$node"):$path
   version=$(node --version)
   run_tests "Node.js $version" "${parts[@]}"
   start_cluster 3 dfs.replication=3

@@ -1,2 +1,2 @@
-/** This release. A test compares it with the version of the package. */
+/** This release. tools/release/src/versions.ts compares it with package.json. */
 export const RFS_VERSION = '1.0.0';

@@ -16,3 +16,17 @@ export interface Command {
   /** Runs with the arguments after the command's name. Returns the exit code. */
   run(args: readonly string[], context: CommandContext): Promise<number>;
 }
+
+/** What a command prints for `--help`, on a terminal that is `columns` characters wide. */
+export async function helpOf(
+  run: (...args: Parameters<Command['run']>) => Promise<unknown>,
+  columns: number,
+): Promise<string> {
+  let help = '';
+  const keep = (text: string): void => {
+    help += text;
+  };
+  const terminal: Terminal = { out: keep, err: keep, taken: async () => {}, interactive: false, columns };
+  await run(['--help'], { terminal, environment: {}, workingDirectory: '/' });
+  return help;
+}

@@ -1,12 +1,14 @@
-// npm run package [DIRECTORY]: packs the program as it is in this clone, into dist or DIRECTORY, and prints the path of the
-// tarball. `npm run release` makes the same tarball, after more checks.
+// npm run package [-- [--client] [DIRECTORY]]: packs the program or the client as it is in this clone, into dist or DIRECTORY,
+// and prints the path of the tarball. `npm run release` makes the same tarballs, after more checks.
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { OUTPUT, runProgram } from '../project.js';
+import { clientContents } from './client.js';
 import { pack } from './pack.js';
 import { programContents } from './program.js';
 
-runProgram(() => {
-  const [directory = OUTPUT] = parseArgs({ allowPositionals: true }).positionals;
-  process.stdout.write(`${pack(programContents(), resolve(directory))}\n`);
+await runProgram(async () => {
+  const { values, positionals } = parseArgs({ options: { client: { type: 'boolean' } }, allowPositionals: true });
+  const contents = values.client ? clientContents() : await programContents();
+  process.stdout.write(`${pack(contents, resolve(positionals[0] ?? OUTPUT))}\n`);
 });

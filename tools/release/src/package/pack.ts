@@ -1,7 +1,16 @@
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { formatJson, gitHubRepository, type Manifest, ReleaseError, ROOT, readText, run } from '../project.js';
+import {
+  formatJson,
+  gitHubRepository,
+  type Manifest,
+  ReleaseError,
+  ROOT,
+  readManifest,
+  readText,
+  run,
+  withTemporaryDirectory,
+} from '../project.js';
 import {
   billOfMaterials,
   bundledDirectories,
@@ -23,19 +32,28 @@ export interface Contents {
   readonly bundles: readonly string[];
 }
 
+/** The path of the SBOM in a package. */
+export const SBOM = 'sbom.cdx.json';
+
 /** Files of a build or of tests. A `.node` file would run only on systems like the one that has compiled it. */
 const NOT_FOR_USERS = /\.(map|node|tsbuildinfo|log)$|\.(test|fixture|suite)\.|(^|\/)metafile\.json$/;
 
 /** `packages` of the clone's package-lock.json. */
 export const readLock = (): Lock => JSON.parse(readText('package-lock.json')).packages;
 
-/** The packages of others that users get with these contents. */
+/**
+ * The packages of others that users get with these contents.
+ * @throws ReleaseError if a bundled one does not have the version of package-lock.json
+ */
 export function componentsOf({ manifest, bundles }: Contents): Component[] {
   const bundled = bundles.flatMap((workspace) =>
-    bundledDirectories(JSON.parse(readText(`${workspace}/dist/metafile.json`)), workspace),
+    bundledDirectories(JSON.parse(readText(`${workspace}/dist/metafile.json`))),
   );
   const external = Object.keys({ ...manifest.dependencies, ...manifest.optionalDependencies });
-  return findComponents(readLock(), bundled, external);
+  const components = findComponents(readLock(), bundled, external);
+  const stale = components.find((each) => each.bundled && readManifest(each.directory).version !== each.version);
+  if (stale !== undefined) throw new ReleaseError(`${stale.directory} is not version ${stale.version}. Run npm ci.`);
+  return components;
 }
 
 /**
@@ -45,15 +63,12 @@ export function componentsOf({ manifest, bundles }: Contents): Component[] {
  * @throws ReleaseError if a license is missing or not accepted, or the tarball would have a wrong file
  */
 export function pack(contents: Contents, directory: string): string {
-  const staged = mkdtempSync(join(tmpdir(), 'rfs-package-'));
-  try {
+  return withTemporaryDirectory((staged) => {
     stage(contents, staged);
     checkFiles(staged);
     mkdirSync(directory, { recursive: true });
     return join(directory, run('npm', ['pack', '--silent', '--pack-destination', directory], staged).trim());
-  } finally {
-    rmSync(staged, { recursive: true });
-  }
+  });
 }
 
 /** The paths of the files that `npm pack` takes from a directory, relative to it. */
@@ -75,7 +90,7 @@ function stage(contents: Contents, staged: string): void {
     ...generated,
     'package.json': formatJson({ ...manifest, repository }),
     'THIRD-PARTY-NOTICES.txt': thirdPartyNotices(manifest.name, components, ROOT),
-    'sbom.cdx.json': formatJson(billOfMaterials(manifest, components)),
+    [SBOM]: formatJson(billOfMaterials(manifest, components)),
   };
   for (const [path, text] of Object.entries(texts)) {
     mkdirSync(dirname(join(staged, path)), { recursive: true });

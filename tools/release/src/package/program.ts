@@ -1,10 +1,12 @@
 import { COMMANDS } from '@rfs/cli/commands';
+import { helpOf } from '@rfs/cli/terminal';
 import { readManifest, readText, run } from '../project.js';
 import { locked } from '../third-party/index.js';
 import { manualPage, type Page, pageName } from './manual-page.js';
 import { type Contents, readLock } from './pack.js';
 
 const PROGRAM = 'tools/cli/bin/rfs.js';
+const MANUAL_COLUMNS = 80;
 
 /** These keep their paths, because the program finds them relative to its bundle. */
 const FILES = [
@@ -19,10 +21,10 @@ const FILES = [
 ];
 
 /** The package of the program `rfs`. Its name, version and description are those of the clone's package.json. */
-export function programContents(): Contents {
+export async function programContents(): Promise<Contents> {
   const { name, version, description, keywords, license, type, engines, scripts } = readManifest('.');
   const manual = Object.fromEntries(
-    manualPages().map((page) => [`man/${pageName(page.command)}.1`, manualPage(page, version)]),
+    (await manualPages()).map((page) => [`man/${pageName(page.command)}.1`, manualPage(page, version)]),
   );
   return {
     manifest: {
@@ -58,19 +60,21 @@ function externalPackages({ optional }: { optional: boolean }): Record<string, s
 }
 
 /** The manual pages are the help texts of the commands. */
-function manualPages(): Page[] {
-  const help = (...args: string[]): string => run(process.execPath, [PROGRAM, ...args]);
-  return [
+async function manualPages(): Promise<Page[]> {
+  const pages: Page[] = [
     {
       command: 'rfs',
       summary: 'a distributed file system that is compatible with HDFS',
-      text: help('--help'),
+      text: rfs('--help'),
       seeAlso: Object.keys(COMMANDS).map((name) => pageName(`rfs ${name}`)),
     },
-    ...Object.entries(COMMANDS).map(([name, { summary }]) => {
-      // Hadoop's shell describes its verbs only with -help.
-      const text = help(name, name === 'fs' ? '-help' : '--help');
-      return { command: `rfs ${name}`, summary, text, seeAlso: ['rfs'] };
-    }),
   ];
+  for (const [name, { summary, load }] of Object.entries(COMMANDS)) {
+    // Hadoop's shell describes its verbs only with -help, and writes to the standard output itself.
+    const text = name === 'fs' ? rfs('fs', '-help') : await helpOf((await load()).run, MANUAL_COLUMNS);
+    pages.push({ command: `rfs ${name}`, summary, text, seeAlso: ['rfs'] });
+  }
+  return pages;
 }
+
+const rfs = (...args: string[]): string => run(process.execPath, [PROGRAM, ...args]);

@@ -2,12 +2,12 @@
 # The packed client in an empty, strict TypeScript project: its types are checked with it, and its examples run.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 export npm_config_ignore_scripts=true npm_config_audit=false npm_config_fund=false npm_config_update_notifier=false
-(cd "$project" && npm pack --silent --workspace rfs-hdfs-client --pack-destination "$work" > /dev/null)
+tarball=$(node "$project/tools/release/dist/package/main.js" --client "$work")
 mkdir "$work/app"
 cd "$work/app"
 echo '{ "private": true, "type": "module" }' > package.json
 # Without --legacy-peer-deps, npm would ask the registry about the optional rfs-hdfs.
-npm install --silent --legacy-peer-deps "$work"/rfs-hdfs-client-*.tgz "@types/node@${1:-20}"
+npm install --silent --legacy-peer-deps "$tarball" "@types/node@${1:-20}"
 cp "$project"/gateways/node/src/examples/{copy,errors,log,watch,cluster}.ts .
 cat > tsconfig.json <<'END'
 { "compilerOptions": { "target": "es2022", "module": "nodenext", "strict": true, "skipLibCheck": false,

@@ -1,4 +1,4 @@
-import type { Command, Terminal } from '../../terminal/index.js';
+import { helpOf } from '../../terminal/index.js';
 import { commands } from '../fs/commands/index.js';
 
 /** An option or a verb: one or two dashes, and a name that begins with a letter. */
@@ -10,14 +10,8 @@ function optionsIn(text: string): string[] {
 }
 
 /** The options that a command names in its `--help`. `run` is the command, or as much of it as prints the help. */
-export async function optionsOf(run: (...args: Parameters<Command['run']>) => Promise<unknown>): Promise<string[]> {
-  let help = '';
-  const keep = (text: string): void => {
-    help += text;
-  };
-  const terminal: Terminal = { out: keep, err: keep, taken: async () => {}, interactive: false, columns: 1000 };
-  await run(['--help'], { terminal, environment: {}, workingDirectory: '/' });
-  return optionsIn(help);
+export async function optionsOf(run: Parameters<typeof helpOf>[0]): Promise<string[]> {
+  return optionsIn(await helpOf(run, 1000));
 }
 
 /** The options of each verb of `rfs fs`, by the verb with its dash. In the help, an option begins a line. */

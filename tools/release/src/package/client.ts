@@ -1,0 +1,17 @@
+import { join } from 'node:path';
+import { ROOT, readManifest } from '../project.js';
+import { type Contents, packedFiles } from './pack.js';
+
+const WORKSPACE = 'gateways/node';
+
+/** The package of the client: the files that its workspace names. */
+export function clientContents(): Contents {
+  // The workspace is private, so that nobody publishes it without the notices.
+  const { private: _, files: __, devDependencies: ___, ...manifest } = readManifest(WORKSPACE);
+  return {
+    manifest,
+    copied: Object.fromEntries(packedFiles(join(ROOT, WORKSPACE)).map((path) => [path, join(WORKSPACE, path)])),
+    generated: {},
+    bundles: [WORKSPACE],
+  };
+}

@@ -1,0 +1,63 @@
+# Machines for three_machines.sh. Each has its own processes, network, users and root directory, which is $work/NAME. Only /usr
+# and /dev are those of this machine. Shell scripts in the directory machine stand in for sudo and systemctl.
+need ip nsenter setpriv unshare useradd
+unshare --net --mount --pid --fork ip link add name switch type bridge 2> /dev/null ||
+  not_possible "namespaces and bridges cannot be created: run this as root"
+
+MACHINES=(node1 node2 node3)
+address_of() { echo "10.0.0.${1#node}"; }
+# The process 1 of each machine, by its name. The machine `switch` has only a network.
+declare -A init
+
+# boot NAME COMMAND: makes the namespaces of a machine, and runs the command in them
+boot() {
+  unshare --net --uts --mount --pid --kill-child sh -ec "$2; touch '$work/$1.booted'; exec sleep infinity" &
+  local parent=$!
+  disown $parent
+  wait_for test -e "$work/$1.booted"
+  rm "$work/$1.booted"
+  init[$1]=$(pgrep -P $parent)
+}
+
+# power_off NAME: ends all processes of the machine at once
+power_off() {
+  kill -KILL "${init[$1]}"
+  wait_for test ! -e "/proc/${init[$1]}"
+  unset "init[$1]"
+}
+
+power_off_all() { local each; for each in "${!init[@]}"; do power_off "$each"; done; }
+
+network_of() { nsenter --target "${init[$1]}" --net ip "${@:2}"; }
+
+# start_machines VERSION: machines with this version of Node.js, and without a compiler on their PATH
+start_machines() {
+  local name root each
+  boot switch 'ip link add name switch up type bridge'
+  for name in "${MACHINES[@]}"; do
+    root=$work/$name
+    mkdir -p "$root"/{usr,dev,proc,root/.npm,home/admin,var/log} "$work/npm-cache"
+    mkdir -m 1777 "$root/tmp"
+    for each in bin sbin lib lib64; do ln -s "usr/$each" "$root/$each"; done
+    cp -a /etc "$root/"
+    cp --remove-destination /etc/resolv.conf "$root/etc/"
+    [ -z "${NODE_EXTRA_CA_CERTS:-}" ] || cp --parents --remove-destination "$NODE_EXTRA_CA_CERTS" "$root"
+    for each in "${MACHINES[@]}"; do echo "$(address_of "$each") $each"; done >> "$root/etc/hosts"
+    make_prefix "$root/local" "$1" bash chown env mkdir mv sed setpriv sh sleep useradd
+    cp "$here"/machine/* "$root/local/bin/"
+    boot "$name" "cd '$root'; hostname $name; mount --rbind -o ro /usr usr; mount --bind local usr/local; mount --rbind /dev dev
+      mount -t proc proc proc; mount --bind ../npm-cache root/.npm; ip link set lo up"
+    network_of switch link add name "$name" master switch up type veth peer name eth0 netns "${init[$name]}"
+    network_of "$name" address add "$(address_of "$name")/24" dev eth0
+    network_of "$name" link set eth0 up
+  done
+}
+
+# on [--online] NAME: runs the commands of the standard input in a shell of root, until one fails. With --online they have the
+# network of this machine, which reaches npm's registry.
+on() {
+  local network=(--net)
+  [ "$1" != --online ] || { network=(); shift; }
+  nsenter --target "${init[$1]}" --mount --uts --pid "${network[@]}" chroot "$work/$1" \
+    /usr/bin/env -u TMPDIR --chdir /home/admin HOME=/root PATH=/usr/local/bin SHELLOPTS=errexit bash
+}
