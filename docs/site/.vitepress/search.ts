@@ -7,6 +7,8 @@ export const search: DefaultTheme.Config['search'] = {
     detailedView: true,
     miniSearch: {
       options: {
+        // A key such as dfs.replication is a term of its own, beside its words.
+        tokenize: (text) => [/[\p{L}\p{N}]+/gu, /\b[a-z]+(?:\.[\w-]+)+/g].flatMap((term) => text.match(term) ?? []),
         // People type whole questions. Their small words are dropped, and a plural finds the singular.
         processTerm: (term) =>
           /^(a|an|and|are|can|do|does|for|how|i|in|is|it|must|my|need|of|on|the|to|what|when|which|why)$/i.test(term)
@@ -14,9 +16,12 @@ export const search: DefaultTheme.Config['search'] = {
             : term.toLowerCase().replace(/(?<=\w{3})s$/, ''),
       },
       searchOptions: {
-        // Tasks come first. The sections of the configuration are so long that they have nearly every word.
-        boostDocument: (id: string) =>
-          /decisions|development|formats|bench|tools|configuration/.test(id.split('#')[0]) ? 0.4 : 1,
+        boostDocument: (id, term) => {
+          // The sections of the configuration are so long that they have nearly every word.
+          if (id.includes('/configuration.')) return term.includes('.') ? 2 : 0.4;
+          // Most readers want to do something, and few want to know how it is built.
+          return /\/(explanation(?!\/scaling)|development|formats|bench|tools)\//.test(id) ? 0.4 : 1;
+        },
       },
     },
   },
