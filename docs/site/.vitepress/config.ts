@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { defineConfig } from 'vitepress';
 import { anchorOf } from '../../../tools/checks/src/pages/markdown.ts';
 import { diagrams } from './diagrams.ts';
-import { likeGitHub } from './markdown.ts';
+import { likeGitHub, wrapLongNames } from './markdown.ts';
 import { pageOnSite, sidebar } from './navigation.ts';
 import { search } from './search.ts';
 
@@ -20,7 +20,7 @@ export default defineConfig({
   markdown: {
     anchor: { slugify: anchorOf },
     attrs: { disable: true },
-    config: (markdown) => markdown.use(likeGitHub).use(diagrams),
+    config: (markdown) => markdown.use(likeGitHub).use(wrapLongNames).use(diagrams),
   },
   themeConfig: {
     nav: [

@@ -8,7 +8,8 @@ mermaid.initialize({
   // The build must know the widths of the letters. These two fonts have nearly the same, and most machines have one of them.
   fontFamily: 'Verdana, "DejaVu Sans", sans-serif',
   fontTables: [createRequire(import.meta.url)('mermaid/fonts/verdana.json')],
-  sequence: { mirrorActors: false, diagramMarginX: 8, height: 40 },
+  sequence: { mirrorActors: false, diagramMarginX: 8 },
+  flowchart: { wrappingWidth: 220, nodeSpacing: 16 },
 });
 await mermaid.preload({ types: ['sequence', 'flowchart', 'state'], themes: Object.values(THEMES) });
 

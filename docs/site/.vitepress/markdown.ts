@@ -17,6 +17,14 @@ export function likeGitHub(markdown: MarkdownRenderer): void {
   });
 }
 
+/** A plugin that lets long keys and class names wrap after a dot. Otherwise they push a table's last columns out of sight. */
+export function wrapLongNames(markdown: MarkdownRenderer): void {
+  for (const type of ['text', 'code_inline']) {
+    const render = markdown.renderer.rules[type]!;
+    markdown.renderer.rules[type] = (...args) => render(...args).replace(/[\w.-]{24,}/g, (name) => name.replace(/\.(?=\w)/g, '.<wbr>'));
+  }
+}
+
 /** Points links to the pages of the site. A link to another file of the project becomes plain text, since the site lacks it. */
 function adjustLinks(tokens: Token[]): void {
   let isPlain = false;

@@ -7,6 +7,7 @@ const QUESTIONS = {
   'Which ports do I open in the firewall?': 'reference/ports',
   'How do I replace a failed disk?': 'guides/operations/disks',
   'Why does safe mode stay on?': 'guides/emergencies/symptoms',
+  'What is dfs.replication?': 'reference/configuration',
 };
 
 const [executablePath, site] = process.argv.slice(2);
