@@ -21,7 +21,8 @@ export function likeGitHub(markdown: MarkdownRenderer): void {
 export function wrapLongNames(markdown: MarkdownRenderer): void {
   for (const type of ['text', 'code_inline']) {
     const render = markdown.renderer.rules[type]!;
-    markdown.renderer.rules[type] = (...args) => render(...args).replace(/[\w.-]{24,}/g, (name) => name.replace(/\.(?=\w)/g, '.<wbr>'));
+    markdown.renderer.rules[type] = (...args) =>
+      render(...args).replace(/[\w.-]{24,}/g, (name) => name.replace(/\.(?=\w)/g, '.<wbr>'));
   }
 }
 

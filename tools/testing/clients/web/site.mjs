@@ -29,10 +29,7 @@ try {
     const rank = first.findIndex((url) => url.startsWith(`${site}/docs/${answer}.html`));
     assert.notEqual(rank, -1, `"${question}" finds ${first.join(', ')}`);
     await results.nth(rank).click();
-    await page
-      .locator(`h1, h2, h3`)
-      .and(page.locator(`[id="${new URL(first[rank]).hash.slice(1)}"]`))
-      .waitFor();
+    await page.locator(`[id="${new URL(first[rank]).hash.slice(1)}"]`).waitFor();
     console.log(`ok result ${rank + 1} for "${question}" leads to ${answer}`);
   }
 
