@@ -6,6 +6,12 @@ import { type BlockId, type GenerationStamp, idFromText, idLow, idToText } from 
  */
 export const DATANODE_LAYOUT_VERSION = -57;
 
+/**
+ * The version of all that only rfs has in a volume: the catalog, compressed and shared replicas, and the replica trash. A release
+ * must raise it in VERSION before it writes what older ones would take for damage (docs/reference/formats/datanode.md).
+ */
+export const RFS_LAYOUT_VERSION = 1;
+
 /** The number of directories for finalized replicas in a block pool: 32 times 32. */
 export const SUBDIR_COUNT = 1024;
 

@@ -1,10 +1,10 @@
 import type { DirectoryLock } from '@rfs/base/disk';
 import type { Random } from '@rfs/base/env';
-import { StartRefused } from '@rfs/base/failure';
+import { NewerRelease, StartRefused } from '@rfs/base/failure';
 import { formatProperties, parseProperties } from '@rfs/base/java-text';
 import { type CatalogRecord, DigestCatalog } from '../content/catalog.js';
 import type { FileSystem } from '../disk/files.js';
-import { blockPoolDirectories, DATANODE_LAYOUT_VERSION } from '../disk/layout.js';
+import { blockPoolDirectories, DATANODE_LAYOUT_VERSION, RFS_LAYOUT_VERSION } from '../disk/layout.js';
 import { type Reservation, Volume, type VolumeLocation } from './volume.js';
 
 /** The replica map has one byte for the volume of a replica. */
@@ -80,7 +80,10 @@ export class StorageDirectories {
     return this.directories.find(({ version }) => version.size > 0)?.version.get('clusterID');
   }
 
-  /** Locks the directories and reads which datanode they belong to. Throws StartRefused when too many fail. */
+  /**
+   * Locks the directories and reads which datanode they belong to. Throws StartRefused when too many fail, and NewerRelease
+   * when one has a newer layout.
+   */
   static async open(options: DirectoryOptions): Promise<StorageDirectories> {
     if (options.locations.length > MAX_VOLUMES) {
       throw new StartRefused(`dfs.datanode.data.dir has more than ${MAX_VOLUMES} directories. Run several datanodes`);
@@ -93,6 +96,9 @@ export class StorageDirectories {
     const locked = tried.filter((one): one is OpenDirectory => 'lock' in one);
     const failed = tried.filter((one): one is FailedDirectory => 'error' in one);
     try {
+      // Such a volume is not a failed one: an operator would replace its disk.
+      const newer = failed.find(({ error }) => error instanceof NewerRelease);
+      if (newer !== undefined) throw newer.error;
       const uuid = commonUuid(locked) ?? newUuid(options.random);
       const directories: OpenDirectory[] = [];
       for (const directory of locked) {
@@ -240,6 +246,7 @@ export class StorageDirectories {
         ['datanodeUuid', this.datanodeUuid],
         ['storageType', 'DATA_NODE'],
         ['layoutVersion', String(DATANODE_LAYOUT_VERSION)],
+        ['rfsLayoutVersion', String(RFS_LAYOUT_VERSION)],
       ]);
     }
     if ((await files.sizeBytes(`${directories.current}/VERSION`)) === null) {
@@ -278,6 +285,7 @@ async function openDirectory(
       'clusterID',
       'layoutVersion',
     ]);
+    checkRfsLayout(location.directory, version);
     const layout = Number(version.get('layoutVersion') ?? DATANODE_LAYOUT_VERSION);
     if (layout !== DATANODE_LAYOUT_VERSION) {
       throw new Error(
@@ -289,6 +297,15 @@ async function openDirectory(
     await lock.release();
     throw error;
   }
+}
+
+/** A volume that Apache has formatted does not have the property, and counts as version 1. */
+function checkRfsLayout(directory: string, version: ReadonlyMap<string, string>): void {
+  const found = version.get('rfsLayoutVersion') ?? '1';
+  if (!/^[1-9]\d*$/.test(found))
+    throw new Error(`${directory}/current/VERSION is damaged: its rfsLayoutVersion is ${found}`);
+  if (Number(found) > RFS_LAYOUT_VERSION)
+    throw new NewerRelease(`The volume ${directory} has version ${found}`, RFS_LAYOUT_VERSION);
 }
 
 /** Apache keeps the state before an upgrade beside `current`. Only its own datanode can finalize that or roll it back. */

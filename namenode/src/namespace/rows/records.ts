@@ -347,9 +347,9 @@ export function decodeOpenFile(reader: ByteReader): StoredOpenFile {
   const recoveryStamp = reader.varint64();
   const truncateBytes = reader.varint64() - 1;
   const excessBytes = truncateBytes >= 0 ? reader.varint64() : 0;
-  const copyId = reader.remaining > 0 ? reader.varint64() : 0;
-  const frozenUpTo = reader.remaining > 0 ? reader.varint32() : 0;
-  const user = reader.remaining > 0 ? reader.utf8(reader.varint32()) : '';
+  const copyId = reader.varint64();
+  const frozenUpTo = reader.varint32();
+  const user = reader.utf8(reader.varint32());
   return { holder, user, clientMachine, expected, recoveryStamp, truncateBytes, excessBytes, copyId, frozenUpTo };
 }
 
