@@ -35,6 +35,6 @@ export type { ConfigSnapshot } from './properties.js';
 export { secretsIn, withoutPassword } from './secrets.js';
 export { isSecure } from './secure.js';
 export { type SettingFacts, settingsOf } from './settings.js';
-export { type PostgresLocation, parseStoreUrl, type TikvLocation } from './store-url.js';
+export { type PostgresLocation, parseStoreUrl, storeWarning, type TikvLocation } from './store-url.js';
 export type { DurationUnit, OptionType, StorageDirectory, StorageTypeName } from './types.js';
 export * as types from './types.js';

@@ -42,6 +42,12 @@ function parsePostgres(url: string): PostgresLocation | undefined {
   return NAME.test(table) ? { engine: 'postgres', url, table } : undefined;
 }
 
+/** What an operator must know about the store with this URL, whose password may be hidden; undefined for most. */
+export function storeWarning(url: string): string | undefined {
+  if (!url.startsWith('tikv://')) return undefined;
+  return 'The TiKV engine is experimental: it was tested only against a mock of TiKV, and may change in any release';
+}
+
 function parseTikv(url: string): TikvLocation | undefined {
   const [, hosts = '', name = '', query] = /^tikv:\/\/([^/]+)\/([^?]+)(?:\?(.*))?$/.exec(url) ?? [];
   const pd = hosts.split(',').map((host) => parseAddress(host, PD_PORT));

@@ -1,4 +1,4 @@
-import { type Config, namenodeOptions as options } from '@rfs/base/config';
+import { type Config, namenodeOptions as options, storeWarning } from '@rfs/base/config';
 import { StartRefused } from '@rfs/base/failure';
 import { RESIDENT_ROWS } from '../../namespace/index.js';
 import {
@@ -40,6 +40,8 @@ export async function openRemoteState(deps: StateDeps): Promise<NamenodeState> {
   const { config, env, listener, lifecycle } = deps;
   const { clock, defer, log, fatal } = env;
   const location = engineSettings(config);
+  const warning = storeWarning(location.url);
+  if (warning !== undefined) log.warn(warning);
   const connection = await lifecycle.open(
     'connection to the store',
     () => new ThreadConnection(location, log, fatal),

@@ -3,6 +3,7 @@ import { accessSync, constants, existsSync, mkdirSync, mkdtempSync } from 'node:
 import { tmpdir, userInfo } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { storeWarning } from '@rfs/base/config';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import yargs from 'yargs';
 import {
@@ -82,7 +83,7 @@ async function parse(args: readonly string[], { terminal }: CommandContext): Pro
     .option('datanodes', { type: 'number', default: 1, describe: 'Number of datanodes' })
     .option('store', {
       type: 'string',
-      describe: 'Keep the namespace at this tikv:// or postgres:// URL; give it at every start',
+      describe: 'Keep the namespace at this postgres:// or (experimental) tikv:// URL; give it at every start',
     })
     .option('hosts', { type: 'boolean', default: false, describe: 'Give each datanode its own loopback address' })
     .option('flight', { type: 'boolean', default: true, describe: 'Serve Arrow Flight; --no-flight switches it off' })
@@ -134,6 +135,8 @@ async function runCluster(options: UpOptions, context: CommandContext): Promise<
   const directory = chooseDirectory(options, context);
   let cluster: Cluster | undefined;
   try {
+    const warning = storeWarning(options.store ?? '');
+    if (warning !== undefined) terminal.err(`rfs up: ${warning}\n`);
     cluster = await prepareCluster(directory, options, context);
     const ready = await Promise.race([cluster.start().then(() => true), stopAsked.then(() => false)]);
     if (!ready) return 0;

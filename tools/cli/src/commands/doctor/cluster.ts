@@ -1,5 +1,6 @@
 import { isLoopback, parseAuthority } from '@rfs/base/address';
 import { pushAll } from '@rfs/base/collections';
+import { storeWarning } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import { everyHttpAddress, type HttpClient, reasonOf, refusalIn } from '@rfs/client/http';
 import { bytes as sizeText } from '../dfsadmin/text/datanode-text.js';
@@ -91,6 +92,7 @@ export async function checkCluster(
       typeof answer === 'string' || answer === overview ? [] : nameDirectoriesOf(answer),
     ),
     ...storeOf(overview),
+    ...experimentalStoreOf(overview),
     ...backupsOf(overview),
     ...policiesOf(overview),
     ...retentionOf(overview),
@@ -193,6 +195,12 @@ function storeOf({ store }: Overview): readonly Finding[] {
       `The store ${url} answers in ${readMs} ms and is ${checkpointLag} changes behind. The cache serves ${cacheHitPercent}% of the reads.`,
     ),
   ];
+}
+
+export function experimentalStoreOf({ store }: Pick<Overview, 'store'>): readonly Finding[] {
+  const warning = storeWarning(store?.url ?? '');
+  if (warning === undefined) return [];
+  return [advice(`${warning}.`, 'Take backups with rfs backup. They can be restored into any store.')];
 }
 
 /** Policies that are missing or old have a sentence of the namenode. */

@@ -14,8 +14,8 @@ export const storeOptions = {
     variable: 'RFS_STORE',
     default: '',
     help:
-      'The URL of a store that holds the namespace for all namenodes: tikv://PD1,PD2,PD3/NAME or ' +
-      'postgres://USER:PASSWORD@HOST/DATABASE. By default each namenode has the namespace in its own directory.',
+      'The URL of a store that holds the namespace for all namenodes: postgres://USER:PASSWORD@HOST/DATABASE, or the ' +
+      'experimental tikv://PD1,PD2,PD3/NAME. By default each namenode has the namespace in its own directory.',
   }),
   storeTimeoutMs: option({
     key: 'rfs.store.timeout',
