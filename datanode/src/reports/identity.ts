@@ -1,3 +1,4 @@
+import { RFS_VERSION } from '@rfs/base/metrics';
 import type { DatanodeIDProto, DatanodeRegistrationProto } from '@rfs/protocol/messages';
 import type { NamespaceIdentity } from '../store/index.js';
 
@@ -49,6 +50,7 @@ export function registrationOf(address: DatanodeAddress, namespace: NamespaceIde
       allKeys: [],
     },
     softwareVersion: SOFTWARE_VERSION,
+    rfsRelease: RFS_VERSION,
     rfsPulls: true,
     rfsFederates: true,
     rfsGuardsGroups: true,

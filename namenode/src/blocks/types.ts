@@ -50,6 +50,8 @@ export interface DatanodeRegistration {
   readonly infoSecurePort: number;
   readonly ipcPort: number;
   readonly softwareVersion: string;
+  /** The release of rfs that it runs. Apache's datanodes have none. */
+  readonly release?: string | undefined;
   /** True when the operator has set `hostName` (dfs.datanode.hostname). Apache's datanodes do not say. */
   readonly hostNameConfigured?: boolean | undefined;
   /** True when it can pull replicas, and others can pull from it. Apache's datanodes cannot. */

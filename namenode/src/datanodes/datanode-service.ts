@@ -42,6 +42,7 @@ import {
   storageReport,
   volumeFailures,
 } from '../clients/index.js';
+import type { DatanodesOfReleaseProto } from '../generated/raft.js';
 import { type IdentityRow, runningTrial, type StateMachine, trialOf } from '../namespace/index.js';
 import { commandMessage } from './commands.js';
 import { nameserviceOf, otherNamenodes, reportScope } from './federation-fields.js';
@@ -135,6 +136,17 @@ export class DatanodeService {
   /** The datanodes to which a datanode may connect. */
   registeredDatanodes(): DatanodeIDProto[] {
     return Array.from(this.blocks.datanodes.all(), ({ registration }) => datanodeIdMessage(registration));
+  }
+
+  /** The names of the live datanodes, by the release that they run. */
+  byRelease(): DatanodesOfReleaseProto[] {
+    const found = new Map<string, DatanodesOfReleaseProto>();
+    for (const { name, registration } of this.blocks.datanodeReport('LIVE')) {
+      const release = registration.release ?? `Apache ${registration.softwareVersion}`;
+      if (!found.has(release)) found.set(release, { release, names: [] });
+      found.get(release)?.names.push(name);
+    }
+    return [...found.values()];
   }
 
   /**
@@ -366,7 +378,7 @@ export class DatanodeService {
     if (rfsFederates === true || this.machine.federation === undefined) return undefined;
     return failure(
       'IOException',
-      "This cluster has several nameservices with one block pool. Apache's datanodes and those of older releases cannot serve it. Run a datanode of this release on the same directories",
+      "This cluster has several nameservices with one block pool. Apache's datanodes cannot serve it. Run a datanode of rfs on the same directories",
     );
   }
 
@@ -420,6 +432,7 @@ function describe(registration: DatanodeRegistrationProto, address: string): Dat
     infoSecurePort: datanodeID.infoSecurePort ?? 0,
     ipcPort: datanodeID.ipcPort,
     softwareVersion: registration.softwareVersion,
+    release: registration.rfsRelease,
     hostNameConfigured: registration.rfsHostNameConfigured,
     pulls: registration.rfsPulls,
     federates: registration.rfsFederates,
@@ -427,8 +440,8 @@ function describe(registration: DatanodeRegistrationProto, address: string): Dat
   };
 }
 
-function checkNames({ hostName, uuid, softwareVersion }: DatanodeRegistration): Failure | undefined {
-  if (!hasControls(`${hostName}${uuid}${softwareVersion}`)) return undefined;
+function checkNames({ hostName, uuid, softwareVersion, release = '' }: DatanodeRegistration): Failure | undefined {
+  if (!hasControls(`${hostName}${uuid}${softwareVersion}${release}`)) return undefined;
   return failure('IOException', 'The names of this datanode contain control characters');
 }
 

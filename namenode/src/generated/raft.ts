@@ -533,21 +533,19 @@ export const DeliverResponseProto: Codec<DeliverResponseProto> = { name: 'Delive
 
 export interface SnapshotOfferRequestProto {
   index: number;
-  knownVersion?: number | undefined;
+  knownVersion: number;
 }
 
 export function encodeSnapshotOfferRequestProto(w: ByteWriter, m: SnapshotOfferRequestProto): void {
   w.uint8(8);
   w.varint64(m.index);
-  if (m.knownVersion !== undefined) {
-    w.uint8(16);
-    w.varint32(m.knownVersion);
-  }
+  w.uint8(16);
+  w.varint32(m.knownVersion);
 }
 
 export function decodeSnapshotOfferRequestProto(r: ByteReader, end: number): SnapshotOfferRequestProto {
   let $index: number | undefined;
-  let $knownVersion: number | undefined = 0;
+  let $knownVersion: number | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -563,6 +561,7 @@ export function decodeSnapshotOfferRequestProto(r: ByteReader, end: number): Sna
   }
   if (r.offset !== end) throw new MalformedBytes('SnapshotOfferRequestProto runs past its end');
   if ($index === undefined) throw new MalformedBytes('SnapshotOfferRequestProto without its required index');
+  if ($knownVersion === undefined) throw new MalformedBytes('SnapshotOfferRequestProto without its required knownVersion');
   return { index: $index, knownVersion: $knownVersion };
 }
 
@@ -886,6 +885,43 @@ export function decodeNextVersionProto(r: ByteReader, end: number): NextVersionP
 
 export const NextVersionProto: Codec<NextVersionProto> = { name: 'NextVersionProto', encode: encodeNextVersionProto, decode: decodeNextVersionProto };
 
+export interface DatanodesOfReleaseProto {
+  release: string;
+  names: string[];
+}
+
+export function encodeDatanodesOfReleaseProto(w: ByteWriter, m: DatanodesOfReleaseProto): void {
+  w.uint8(10);
+  w.string(m.release);
+  for (const item of m.names) {
+    w.uint8(18);
+    w.string(item);
+  }
+}
+
+export function decodeDatanodesOfReleaseProto(r: ByteReader, end: number): DatanodesOfReleaseProto {
+  let $release: string | undefined;
+  const $names: string[] = [];
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 10:
+        $release = r.utf8(r.varint32());
+        break;
+      case 18:
+        $names.push(r.utf8(r.varint32()));
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('DatanodesOfReleaseProto runs past its end');
+  if ($release === undefined) throw new MalformedBytes('DatanodesOfReleaseProto without its required release');
+  return { release: $release, names: $names };
+}
+
+export const DatanodesOfReleaseProto: Codec<DatanodesOfReleaseProto> = { name: 'DatanodesOfReleaseProto', encode: encodeDatanodesOfReleaseProto, decode: decodeDatanodesOfReleaseProto };
+
 export interface DescribeGroupResponseProto {
   clusterId: string;
   self: number;
@@ -901,6 +937,8 @@ export interface DescribeGroupResponseProto {
   version?: number | undefined;
   nextVersion?: NextVersionProto | undefined;
   bootstrapsAs?: string | undefined;
+  release: string;
+  datanodes: DatanodesOfReleaseProto[];
 }
 
 export function encodeDescribeGroupResponseProto(w: ByteWriter, m: DescribeGroupResponseProto): void {
@@ -947,6 +985,14 @@ export function encodeDescribeGroupResponseProto(w: ByteWriter, m: DescribeGroup
     w.uint8(114);
     w.string(m.bootstrapsAs);
   }
+  w.uint8(122);
+  w.string(m.release);
+  for (const item of m.datanodes) {
+    w.varint32(130);
+    at = w.beginDelimited();
+    encodeDatanodesOfReleaseProto(w, item);
+    w.endDelimited(at);
+  }
 }
 
 export function decodeDescribeGroupResponseProto(r: ByteReader, end: number): DescribeGroupResponseProto {
@@ -964,6 +1010,8 @@ export function decodeDescribeGroupResponseProto(r: ByteReader, end: number): De
   let $version: number | undefined;
   let $nextVersion: NextVersionProto | undefined;
   let $bootstrapsAs: string | undefined;
+  let $release: string | undefined;
+  const $datanodes: DatanodesOfReleaseProto[] = [];
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -1009,6 +1057,12 @@ export function decodeDescribeGroupResponseProto(r: ByteReader, end: number): De
       case 114:
         $bootstrapsAs = r.utf8(r.varint32());
         break;
+      case 122:
+        $release = r.utf8(r.varint32());
+        break;
+      case 130:
+        $datanodes.push(decodeDatanodesOfReleaseProto(r, r.delimitedEnd()));
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -1023,14 +1077,15 @@ export function decodeDescribeGroupResponseProto(r: ByteReader, end: number): De
   if ($committedIndex === undefined) throw new MalformedBytes('DescribeGroupResponseProto without its required committedIndex');
   if ($appliedIndex === undefined) throw new MalformedBytes('DescribeGroupResponseProto without its required appliedIndex');
   if ($leading === undefined) throw new MalformedBytes('DescribeGroupResponseProto without its required leading');
-  return { clusterId: $clusterId, self: $self, leader: $leader, term: $term, firstIndex: $firstIndex, lastIndex: $lastIndex, committedIndex: $committedIndex, appliedIndex: $appliedIndex, members: $members, leading: $leading, fetchedPercent: $fetchedPercent, version: $version, nextVersion: $nextVersion, bootstrapsAs: $bootstrapsAs };
+  if ($release === undefined) throw new MalformedBytes('DescribeGroupResponseProto without its required release');
+  return { clusterId: $clusterId, self: $self, leader: $leader, term: $term, firstIndex: $firstIndex, lastIndex: $lastIndex, committedIndex: $committedIndex, appliedIndex: $appliedIndex, members: $members, leading: $leading, fetchedPercent: $fetchedPercent, version: $version, nextVersion: $nextVersion, bootstrapsAs: $bootstrapsAs, release: $release, datanodes: $datanodes };
 }
 
 export const DescribeGroupResponseProto: Codec<DescribeGroupResponseProto> = { name: 'DescribeGroupResponseProto', encode: encodeDescribeGroupResponseProto, decode: decodeDescribeGroupResponseProto };
 
 export interface JoinRequestProto {
   member: MemberProto;
-  knownVersion?: number | undefined;
+  knownVersion: number;
   clusterId?: string | undefined;
 }
 
@@ -1040,10 +1095,8 @@ export function encodeJoinRequestProto(w: ByteWriter, m: JoinRequestProto): void
   at = w.beginDelimited();
     encodeMemberProto(w, m.member);
     w.endDelimited(at);
-  if (m.knownVersion !== undefined) {
-    w.uint8(16);
-    w.varint32(m.knownVersion);
-  }
+  w.uint8(16);
+  w.varint32(m.knownVersion);
   if (m.clusterId !== undefined) {
     w.uint8(26);
     w.string(m.clusterId);
@@ -1052,7 +1105,7 @@ export function encodeJoinRequestProto(w: ByteWriter, m: JoinRequestProto): void
 
 export function decodeJoinRequestProto(r: ByteReader, end: number): JoinRequestProto {
   let $member: MemberProto | undefined;
-  let $knownVersion: number | undefined = 0;
+  let $knownVersion: number | undefined;
   let $clusterId: string | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
@@ -1072,6 +1125,7 @@ export function decodeJoinRequestProto(r: ByteReader, end: number): JoinRequestP
   }
   if (r.offset !== end) throw new MalformedBytes('JoinRequestProto runs past its end');
   if ($member === undefined) throw new MalformedBytes('JoinRequestProto without its required member');
+  if ($knownVersion === undefined) throw new MalformedBytes('JoinRequestProto without its required knownVersion');
   return { member: $member, knownVersion: $knownVersion, clusterId: $clusterId };
 }
 

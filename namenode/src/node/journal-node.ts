@@ -64,7 +64,7 @@ export async function startJournalNode(config: Config, system: NamenodeEnv): Pro
   const failedLogins = new FailedLogins(metrics, log, clock);
   const groups = openGroups(config, clock, log);
   const superusers = superuserPolicy(groups, superuserRule(config, env.user));
-  addGroupProtocol(table, deps, superusers);
+  addGroupProtocol(table, deps, superusers, () => []);
   addHaProtocol(table, deps.takeover, superusers);
   const { bindHost, port, host } = rpcAddress(config);
   const security = rpcSecurity(config, {

@@ -70,6 +70,7 @@ export interface DatanodeRegistrationProto {
   rfsHostNameConfigured?: boolean | undefined;
   rfsPulls?: boolean | undefined;
   rfsFederates?: boolean | undefined;
+  rfsRelease?: string | undefined;
   rfsGuardsGroups?: boolean | undefined;
 }
 
@@ -101,6 +102,10 @@ export function encodeDatanodeRegistrationProto(w: ByteWriter, m: DatanodeRegist
     w.varint32(8024);
     w.varint32(m.rfsFederates ? 1 : 0);
   }
+  if (m.rfsRelease !== undefined) {
+    w.varint32(8034);
+    w.string(m.rfsRelease);
+  }
   if (m.rfsGuardsGroups !== undefined) {
     w.varint32(8160);
     w.varint32(m.rfsGuardsGroups ? 1 : 0);
@@ -115,6 +120,7 @@ export function decodeDatanodeRegistrationProto(r: ByteReader, end: number): Dat
   let $rfsHostNameConfigured: boolean | undefined;
   let $rfsPulls: boolean | undefined;
   let $rfsFederates: boolean | undefined;
+  let $rfsRelease: string | undefined;
   let $rfsGuardsGroups: boolean | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
@@ -140,6 +146,9 @@ export function decodeDatanodeRegistrationProto(r: ByteReader, end: number): Dat
       case 8024:
         $rfsFederates = r.varint32() !== 0;
         break;
+      case 8034:
+        $rfsRelease = r.utf8(r.varint32());
+        break;
       case 8160:
         $rfsGuardsGroups = r.varint32() !== 0;
         break;
@@ -152,7 +161,7 @@ export function decodeDatanodeRegistrationProto(r: ByteReader, end: number): Dat
   if ($storageInfo === undefined) throw new MalformedBytes('DatanodeRegistrationProto without its required storageInfo');
   if ($keys === undefined) throw new MalformedBytes('DatanodeRegistrationProto without its required keys');
   if ($softwareVersion === undefined) throw new MalformedBytes('DatanodeRegistrationProto without its required softwareVersion');
-  return { datanodeID: $datanodeID, storageInfo: $storageInfo, keys: $keys, softwareVersion: $softwareVersion, rfsHostNameConfigured: $rfsHostNameConfigured, rfsPulls: $rfsPulls, rfsFederates: $rfsFederates, rfsGuardsGroups: $rfsGuardsGroups };
+  return { datanodeID: $datanodeID, storageInfo: $storageInfo, keys: $keys, softwareVersion: $softwareVersion, rfsHostNameConfigured: $rfsHostNameConfigured, rfsPulls: $rfsPulls, rfsFederates: $rfsFederates, rfsRelease: $rfsRelease, rfsGuardsGroups: $rfsGuardsGroups };
 }
 
 export const DatanodeRegistrationProto: Codec<DatanodeRegistrationProto> = { name: 'DatanodeRegistrationProto', encode: encodeDatanodeRegistrationProto, decode: decodeDatanodeRegistrationProto };

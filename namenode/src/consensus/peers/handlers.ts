@@ -2,10 +2,11 @@ import { MalformedBytes } from '@rfs/base/bytes';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
+import { RFS_VERSION } from '@rfs/base/metrics';
 import { failure } from '@rfs/protocol/exceptions';
 import { guarded, type ProtocolTable, type RpcCall } from '@rfs/protocol/rpc';
 import type { ServicePolicy } from '@rfs/protocol/users';
-import type { DescribeGroupResponseProto, NextVersionProto } from '../../generated/raft.js';
+import type { DatanodesOfReleaseProto, DescribeGroupResponseProto, NextVersionProto } from '../../generated/raft.js';
 import { encodeMembership, type Message } from '../raft/index.js';
 import {
   type GroupView,
@@ -83,7 +84,7 @@ export function addMemberProtocols(table: ProtocolTable, services: MemberService
   });
   table.add(groupProtocol, {
     describe: (call) => call.reply(describeGroup(services)),
-    join: (call, { member, knownVersion = 0, clusterId }) => {
+    join: (call, { member, knownVersion, clusterId }) => {
       const isMeant = !clusterId || clusterId === services.clusterId();
       const elsewhere = isMeant
         ? leaderElsewhere(services)
@@ -102,14 +103,19 @@ export function addMemberProtocols(table: ProtocolTable, services: MemberService
 }
 
 /** Adds the protocol for operators. Only superusers may change the group. */
-export function addGroupProtocol(table: ProtocolTable, services: GroupServices, superusers: ServicePolicy): void {
+export function addGroupProtocol(
+  table: ProtocolTable,
+  services: GroupServices,
+  superusers: ServicePolicy,
+  datanodes: () => DatanodesOfReleaseProto[],
+): void {
   const { membershipManager } = services;
   table.add(groupProtocol, {
     ...guarded<typeof groupProtocol.methods>(superusers, {
       remove: (call, { member }) => order(services, call, (done) => membershipManager.remove(member, done)),
       transfer: (call, { member }) => order(services, call, (done) => membershipManager.transfer(member, done)),
     }),
-    describe: (call) => call.reply(describeGroup(services)),
+    describe: (call) => call.reply({ ...describeGroup(services), datanodes: datanodes() }),
   });
 }
 
@@ -177,6 +183,8 @@ export function describeGroup({
     fetchedPercent: share === undefined ? undefined : Math.floor(share * 100),
     version: versions.valid,
     nextVersion: group.leading ? nextVersion(group, versions) : undefined,
+    release: RFS_VERSION,
+    datanodes: [],
   };
 }
 

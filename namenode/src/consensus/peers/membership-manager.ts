@@ -97,7 +97,7 @@ export class MembershipManager {
   /**
    * Admits a node under a new Raft id. A member with the same name or address has lost its disk, and the same change
    * removes it. If the node already has an id, only its new addresses are recorded.
-   * @param knownVersion the newest version of the log's rules that the node's program knows; 0 if it does not say
+   * @param knownVersion the newest version of the log's rules that the node's program knows
    */
   join(node: Member, knownVersion: number, done: (result: Admitted | Failure) => void): void {
     const { roster } = this.group;

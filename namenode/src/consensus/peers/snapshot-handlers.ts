@@ -18,7 +18,7 @@ export function addSnapshotProtocol(
   versions: LogVersions,
 ): void {
   table.add(snapshotProtocol, {
-    offer: (call, { index, knownVersion = 0 }) => {
+    offer: (call, { index, knownVersion }) => {
       if (source === undefined) {
         call.fail(
           failure(

@@ -66,7 +66,7 @@ export interface HeartbeatReply extends Envelope {
   readonly readContext: number;
   /** The member is fetching the snapshot that InstallSnapshot has announced. */
   readonly fetching: boolean;
-  /** See `RaftOptions.knownVersion`. 0 from programs that are older than this field. */
+  /** See `RaftOptions.knownVersion`. */
   readonly knownVersion: number;
 }
 

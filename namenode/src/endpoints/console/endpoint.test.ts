@@ -39,6 +39,8 @@ async function open(t: TestContext, directory?: string, leader?: () => string | 
     appliedIndex: 1,
     leading: leader === undefined,
     fetchedPercent: undefined,
+    release: '1.0.0',
+    datanodes: [],
     members: members(),
   });
   const listeners = new Set<() => void>();

@@ -56,7 +56,7 @@ export function checkDatanodesFederate(blocks: Pick<BlockManager, 'datanodeRepor
   if (names.length === 0) return undefined;
   return failure(
     'IOException',
-    `${names.length} datanodes, such as ${names[0]}, are Apache's or of an older release. They cannot serve several ` +
-      'nameservices from one block pool. Replace them with datanodes of this release first',
+    `${names.length} datanodes, such as ${names[0]}, are Apache's. They cannot serve several ` +
+      'nameservices from one block pool. Replace them with datanodes of rfs first',
   );
 }

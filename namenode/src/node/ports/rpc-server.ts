@@ -61,7 +61,7 @@ export async function openRpcServer(
   addClientProtocol(table, rpcService);
   addDatanodeProtocol(table, datanodes, blockChanges, racks, running.datanodePolicy);
   addHaProtocol(table, core.takeover, callers.superusers);
-  addGroupProtocol(table, core, callers.superusers);
+  addGroupProtocol(table, core, callers.superusers, () => datanodes.byRelease());
   addServerProtocols(table, {
     blockTokens: running.services.clients.blockTokens,
     datanodes,

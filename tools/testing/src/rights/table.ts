@@ -218,7 +218,7 @@ const haService: Rights<typeof protocols.haService.methods> = {
 /** Members join through a separate port. */
 const group: Rights<typeof groupProtocol.methods> = {
   describe: ANYBODY,
-  join: { member: { id: 0, name: 'x', role: 1, rpc: '127.0.0.1:1', http: '127.0.0.1:1' } },
+  join: { knownVersion: 1, member: { id: 0, name: 'x', role: 1, rpc: '127.0.0.1:1', http: '127.0.0.1:1' } },
   remove: { member: 'x' },
   transfer: { member: '' },
 };

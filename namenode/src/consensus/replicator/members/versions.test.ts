@@ -15,8 +15,5 @@ test('the leader learns which version each member knows, and forgets it when a m
   group.run(2000);
   assert.deepEqual(missingVersion(view, 4), [`n${away} (does not answer)`]);
   assert.deepEqual(missingVersion(view, 5).sort(), [`n${away} (does not answer)`, `n${old} (knows version 4)`].sort());
-  group.open(old).start();
-  group.run(2000);
-  assert.ok(missingVersion(view, 4).includes(`n${old} (has an older release)`));
   assert.equal(replicator.leading, true);
 });

@@ -17,13 +17,9 @@ export interface LogVersions {
 export function missingVersion(group: Pick<Group, 'members' | 'knownVersion'>, version: number): string[] {
   return group.members.flatMap((member) => {
     const known = group.knownVersion(member.id);
-    return known !== undefined && known >= version ? [] : [`${member.name} (${reasonOf(known)})`];
+    if (known === undefined) return [`${member.name} (does not answer)`];
+    return known >= version ? [] : [`${member.name} (knows version ${known})`];
   });
-}
-
-function reasonOf(known: number | undefined): string {
-  if (known === undefined) return 'does not answer';
-  return known === 0 ? 'has an older release' : `knows version ${known}`;
 }
 
 /**

@@ -29,6 +29,8 @@ const GROUP: DescribeGroupResponseProto = {
   appliedIndex: 100,
   leading: true,
   fetchedPercent: undefined,
+  release: '1.0.0',
+  datanodes: [],
   members: [member(1, true), member(2, true), member(3, true)],
 };
 

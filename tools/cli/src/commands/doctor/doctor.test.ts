@@ -5,12 +5,13 @@ import { loadConfig } from '@rfs/base/config';
 import { systemClock } from '@rfs/base/system';
 import { takeGeneric } from '../../hadoop/index.js';
 import type { CommandContext } from '../../terminal/index.js';
-import { clockOf, differentStores, sentencesOf, unreachableFinding } from './cluster.js';
+import { clockOf, differentStores, experimentalStoreOf, sentencesOf, unreachableFinding } from './cluster.js';
 import { policyFinding } from './erasure-coding.js';
 import type { Finding } from './finding.js';
 import { doctor } from './index.js';
 import { checkMachine, DIRECTORIES, openFiles } from './machine.js';
 import { checkNames, type Resolver } from './names.js';
+import { releaseFinding } from './releases.js';
 import { trashFindings } from './replica-trash.js';
 import { checkSettings } from './settings.js';
 
@@ -169,4 +170,20 @@ test('a policy that needs more datanodes than there are gets advice, unless nobo
   assert.deepEqual(levels(found), ['advice', 'fine']);
   assert.match(found[0]!.next!, /rfs ec -disablePolicy -policy RS-6-3-1024k/);
   assert.match(found[1]!.text, /9 DataNodes are required/);
+});
+
+test('mixed releases are named, and a member that does not answer has none', () => {
+  const members = [
+    { name: 'nn1', release: '1.0.0' },
+    { name: 'nn2', release: undefined },
+  ];
+  const withDatanode = (release: string) => releaseFinding({ members, datanodes: [{ release, names: ['a:1'] }] });
+  assert.equal(withDatanode('1.0.0').level, 'fine');
+  assert.equal(withDatanode('1.1.0').text, 'The releases are mixed. 1.0.0: nn1. 1.1.0: 1 datanode (a:1).');
+});
+
+test('only TiKV is called experimental', () => {
+  const facts = { available: true, checkpointLag: 0, cacheHitPercent: 100, readMs: 1 };
+  const levelsAt = (url: string) => levels(experimentalStoreOf({ store: { ...facts, url } }));
+  assert.deepEqual([levelsAt('tikv://pd/main'), levelsAt('postgres://db/rfs')], [['advice'], []]);
 });

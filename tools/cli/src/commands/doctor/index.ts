@@ -7,6 +7,7 @@ import { clientConfig, locate, takeGeneric } from '../../hadoop/index.js';
 import { refuse, UsageError } from '../../options/index.js';
 import type { Command } from '../../terminal/index.js';
 import { Admin } from '../dfsadmin/index.js';
+import { GroupAdmin } from '../haadmin/index.js';
 import { checkCaching } from './caching.js';
 import { checkCertificate, checkShownCertificates } from './certificate.js';
 import { checkCluster, httpsPortsOf } from './cluster.js';
@@ -18,6 +19,7 @@ import { checkKms } from './kms.js';
 import { checkMachine, DIRECTORIES } from './machine.js';
 import { checkMirrors } from './mirrors.js';
 import { checkNames } from './names.js';
+import { checkReleases } from './releases.js';
 import { checkReplicaTrash } from './replica-trash.js';
 import { checkS3, S3_OPTIONS } from './s3.js';
 import { checkSettings } from './settings.js';
@@ -62,7 +64,9 @@ export const doctor: Command = {
         report(await checkMachine(config, systemClock));
         if (credentials.certificate) report(checkCertificate(credentials.certificate, systemClock.nowMs()));
         report(await checkKerberos(clientConfig(generic, context), namenodesOf(authority, config)));
+        const groupAt = (rpc?: string) => new GroupAdmin(generic, context, rpc);
         const askLeader = async () => [
+          ...(await checkReleases(new Admin(generic, context), groupAt, systemClock)),
           ...(await checkFederation(new Admin(generic, context), systemClock)),
           ...(await checkReplicaTrash(new Admin(generic, context), systemClock)),
           ...(await checkErasureCoding(new Admin(generic, context), config, systemClock)),

@@ -5,6 +5,10 @@ import type { Command, Terminal } from '../../terminal/index.js';
 import { COMMANDS, type Subcommand } from './commands.js';
 import { GroupAdmin } from './connection.js';
 
+export { GroupAdmin } from './connection.js';
+export { type RunningDaemons, releasesOf } from './releases.js';
+export { readStatus } from './status.js';
+
 /** The exit code of Hadoop's tools after a refusal or for wrong arguments: -1. */
 const EXIT_REFUSED = 255;
 

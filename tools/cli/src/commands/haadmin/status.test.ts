@@ -1,23 +1,28 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { GroupAdmin, GroupDescription } from './connection.js';
-import { readStatus } from './status.js';
+import { readStatus, statusText } from './status.js';
 
-test('a member counts as unreachable when a different node answers at its address', async () => {
+/** The status of three members, of which the first leads. `differences` says what members answer, by their ids. */
+function statusWith(differences: Readonly<Record<number, Partial<GroupDescription>>>) {
   const listed = (id: number) => ({
     member: { id, name: `namenode${id}`, role: 1 as const, rpc: `host:${id}`, http: '' },
     voter: true,
     matchIndex: 9,
     reachable: true,
   });
-  const said = (self: number, leading = false): GroupDescription => ({
+  const said = (self: number): GroupDescription => ({
     ...{ clusterId: 'CID-1', leader: 1, term: 3, firstIndex: 1, lastIndex: 9, committedIndex: 9, appliedIndex: 9 },
-    ...{ self, leading, members: [1, 2, 3].map(listed), fetchedPercent: undefined },
+    ...{ self, leading: self === 1, members: [1, 2, 3].map(listed), release: '1.9.0', datanodes: [] },
+    ...differences[self],
   });
+  const admin = { describe: async () => said(1), group: async (rpc: string) => said(Number(rpc.at(-1))) };
+  return readStatus(admin as unknown as GroupAdmin);
+}
+
+test('a member counts as unreachable when a different node answers at its address', async () => {
   // The second member has lost its disk and does not belong to a group yet.
-  const own: Record<string, GroupDescription> = { 'host:1': said(1, true), 'host:2': said(0), 'host:3': said(3) };
-  const admin = { describe: async () => own['host:1'], group: async (rpc: string) => own[rpc] };
-  const { members } = await readStatus(admin as unknown as GroupAdmin);
+  const { members } = await statusWith({ 2: { self: 0 } });
   assert.deepEqual(
     members.map(({ name, state, term }) => [name, state, term]),
     [
@@ -26,4 +31,20 @@ test('a member counts as unreachable when a different node answers at its addres
       ['namenode3', 'standby', 3],
     ],
   );
+});
+
+test('the table has the release of each member, and a summary only if the releases are mixed', async () => {
+  const same = statusText(await statusWith({ 1: { datanodes: [{ release: '1.9.0', names: ['a:1'] }] } }));
+  assert.match(same, /host:3 +1\.9\.0\n$/);
+  const datanodes = [
+    { release: 'Apache 3.4.1', names: ['a:1'] },
+    { release: '1.10.0', names: ['b:1', 'c:1', 'd:1', 'e:1'] },
+  ];
+  const mixed = statusText(await statusWith({ 1: { datanodes }, 2: { release: '1.10.0' } }));
+  assert.deepEqual(mixed.split('\n').slice(-5, -1), [
+    'The releases are mixed:',
+    '  1.9.0: namenode1, namenode3',
+    '  1.10.0: namenode2, 4 datanodes (b:1, c:1, d:1, ...)',
+    '  Apache 3.4.1: 1 datanode (a:1)',
+  ]);
 });

@@ -1,6 +1,7 @@
 import { FailureError } from '@rfs/base/failure';
 import { tableLines } from '../../text/index.js';
 import type { GroupAdmin, GroupDescription } from './connection.js';
+import { releasesOf } from './releases.js';
 
 /** A member of the group, as described by itself and by its leader. */
 export interface MemberStatus {
@@ -12,7 +13,8 @@ export interface MemberStatus {
   readonly votes: boolean;
   readonly rpc: string;
   readonly http: string;
-  /** Undefined for a member that does not answer. */
+  /** Such as 1.0.0. It is undefined for a member that does not answer, as are the term and the indexes. */
+  readonly release: string | undefined;
   readonly term: number | undefined;
   readonly firstIndex: number | undefined;
   readonly lastIndex: number | undefined;
@@ -30,6 +32,8 @@ export interface GroupStatus {
   readonly leader: string | undefined;
   readonly term: number;
   readonly members: readonly MemberStatus[];
+  /** The live datanodes, by the release that they run. */
+  readonly datanodes: GroupDescription['datanodes'];
   /** The version of the log's rules; undefined if no namenode answers. */
   readonly version: number | undefined;
   /** A newer version that the leader knows, and the members without which it cannot become valid. */
@@ -55,6 +59,7 @@ export async function readStatus(admin: GroupAdmin): Promise<GroupStatus> {
         votes: listed.voter,
         rpc: member.rpc,
         http: member.http,
+        release: own?.release,
         term: own?.term,
         firstIndex: own?.firstIndex,
         lastIndex: own?.lastIndex,
@@ -66,13 +71,27 @@ export async function readStatus(admin: GroupAdmin): Promise<GroupStatus> {
     }),
   );
   const leader = group.members.find(({ member }) => member.id === group.leader)?.member.name;
-  const { clusterId, term, version, nextVersion } = group;
-  return { clusterId, leader, term, members, version, nextVersion };
+  const { clusterId, term, datanodes, version, nextVersion } = group;
+  return { clusterId, leader, term, members, datanodes, version, nextVersion };
 }
 
 /** The status as a table for people. */
-export function statusText({ clusterId, leader, term, members, version, nextVersion }: GroupStatus): string {
-  const head = ['ID', 'NAME', 'STATE', 'VOTES', 'TERM', 'FIRST', 'LAST', 'COMMITTED', 'APPLIED', 'LAG', 'RPC'];
+export function statusText(status: GroupStatus): string {
+  const { clusterId, leader, term, members, version, nextVersion } = status;
+  const head = [
+    'ID',
+    'NAME',
+    'STATE',
+    'VOTES',
+    'TERM',
+    'FIRST',
+    'LAST',
+    'COMMITTED',
+    'APPLIED',
+    'LAG',
+    'RPC',
+    'RELEASE',
+  ];
   const rows = members.map((each) => [
     each.id,
     each.name,
@@ -85,8 +104,14 @@ export function statusText({ clusterId, leader, term, members, version, nextVers
     each.appliedIndex,
     each.lag,
     each.rpc,
+    each.release,
   ]);
   const title = `Cluster ${clusterId}, term ${term}, leader ${leader ?? 'nobody'}`;
+  const releases = releasesOf(status);
+  const mixed =
+    releases.length > 1
+      ? ['', 'The releases are mixed:', ...releases.map(({ release, daemons }) => `  ${release}: ${daemons}`)]
+      : [];
   const upgrade =
     nextVersion === undefined || nextVersion.waitsFor.length === 0
       ? []
@@ -95,7 +120,7 @@ export function statusText({ clusterId, leader, term, members, version, nextVers
           `The upgrade is not finished: the log keeps version ${version} and gets version ${nextVersion.version} when all`,
           `members have the new release. It waits for ${nextVersion.waitsFor.join(', ')}.`,
         ];
-  return `${[title, '', ...tableLines([head, ...rows]), ...upgrade].join('\n')}\n`;
+  return `${[title, '', ...tableLines([head, ...rows]), ...mixed, ...upgrade].join('\n')}\n`;
 }
 
 function stateText({ state, fetchedPercent }: MemberStatus): string {

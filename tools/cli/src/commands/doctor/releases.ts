@@ -1,0 +1,57 @@
+import type { Clock } from '@rfs/base/env';
+import { FailureError } from '@rfs/base/failure';
+import type { Admin } from '../dfsadmin/index.js';
+import { type GroupAdmin, type RunningDaemons, readStatus, releasesOf } from '../haadmin/index.js';
+import { advice, type Finding, fine } from './finding.js';
+
+const TIMEOUT_MS = 6000;
+
+/**
+ * Asks the members of all nameservices for their releases, and closes `admin`.
+ * @param groupAt connects to the group of the member with this RPC address, or without one to that of the settings
+ */
+export async function checkReleases(
+  admin: Admin,
+  groupAt: (rpc?: string) => GroupAdmin,
+  clock: Clock,
+): Promise<readonly Finding[]> {
+  const timer = clock.setTimer(TIMEOUT_MS, () => admin.close());
+  const statusAt = (rpc?: string) => {
+    const group = groupAt(rpc);
+    return readStatus(group).finally(() => group.close());
+  };
+  try {
+    const { nameservices } = await admin.namenodes.call('rfsFederationStatus', {});
+    // A cluster that never had a second nameservice lists none.
+    const groups = await Promise.all(
+      nameservices.length === 0
+        ? [statusAt()]
+        : nameservices.map(({ members }) => Promise.any(members.map(({ rpc }) => statusAt(rpc))).catch(noAnswer)),
+    );
+    return [
+      releaseFinding({ members: groups.flatMap(({ members }) => members), datanodes: groups[0]?.datanodes ?? [] }),
+    ];
+  } catch (error) {
+    if (!(error instanceof FailureError)) throw error;
+    return [advice(`The releases were not checked: ${error.message.split('\n')[0]}`, 'See rfs haadmin -status.')];
+  } finally {
+    timer.cancel();
+    admin.close();
+  }
+}
+
+/** A nameservice that does not answer has a finding of checkFederation. */
+function noAnswer({ errors }: AggregateError): RunningDaemons {
+  for (const error of errors) if (!(error instanceof FailureError)) throw error;
+  return { members: [], datanodes: [] };
+}
+
+/** Mixed releases work together, so they are no error. */
+export function releaseFinding(daemons: RunningDaemons): Finding {
+  const releases = releasesOf(daemons);
+  if (releases.length === 1) return fine(`All members and datanodes that answer run rfs ${releases[0]?.release}.`);
+  return advice(
+    `The releases are mixed. ${releases.map(({ release, daemons }) => `${release}: ${daemons}.`).join(' ')}`,
+    'That is usual during an upgrade. To finish it, install one release everywhere and restart these daemons in turn.',
+  );
+}
