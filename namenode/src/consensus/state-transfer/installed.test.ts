@@ -34,3 +34,16 @@ test('when a full disk prevents a new record, the old one stays', () => {
   assert.equal(written(disk, { ...FIRST, name: 'state-50-8' }), null);
   assert.equal(readInstalled(disk, '/name')?.name, 'state-50-8');
 });
+
+test('the record that 1.0 writes is read, and one of a newer version is refused', () => {
+  const read = (version: string) => {
+    const hex = `52465349 ${version} 000000000000002a 0000000000000003 00000007 01010100000000 0a73746174652d34322d37 1b7689f6`;
+    const disk = new SimulatedDisk();
+    disk.makeDirectory('/name');
+    disk.open('/name/installed-state').write([Buffer.from(hex.replaceAll(' ', ''), 'hex')], 0, assert.ifError);
+    disk.runAll();
+    return readInstalled(disk, '/name');
+  };
+  assert.deepEqual(read('00000001'), FIRST);
+  assert.throws(() => read('00000002'), { name: 'NewerRelease' });
+});

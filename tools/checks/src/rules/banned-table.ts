@@ -321,6 +321,11 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     reason: "a socket's own method, which it passes on",
   },
   {
+    path: 'tools/testing/src/formats/',
+    kinds: ['fs', 'net'],
+    reason: 'keeps the directories of a real cluster, and asks its WebHDFS',
+  },
+  {
     path: 'tools/testing/src/images/',
     kinds: ['timer', 'fs', 'process', 'exit', 'environment'],
     reason: 'records processes, and starts them on what power loss leaves',

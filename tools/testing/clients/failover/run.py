@@ -9,9 +9,9 @@ from load import SURFACES_BROKEN_CONNECTIONS, Load
 scenario, count, work, directory, rfs, go_writer = sys.argv[1:]
 KINDS = ["java-all", "java-one", "native-all", "native-one", "go-all", "go-one", "web-all", "web-one"]
 # In these scenarios every namenode is down for a while, so no client may depend on a single one.
-NO_SINGLE = ["each_in_turn", "rolling"]
+NO_SINGLE = ["each_in_turn", "rolling", "upgrade"]
 # In these scenarios nothing is killed, so no client may get an error.
-IN_ORDER = ["handover", "rolling", "rolling_datanodes"]
+IN_ORDER = ["handover", "rolling", "rolling_datanodes", "upgrade"]
 if scenario in NO_SINGLE:
     KINDS = [kind for kind in KINDS if kind.endswith("-all")]
 kinds = os.environ.get("CLIENTS", " ".join(KINDS)).split()

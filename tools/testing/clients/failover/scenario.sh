@@ -12,6 +12,7 @@ go_writer=$work/go-writer
 namenodes=3
 [ "$scenario" != each_in_turn ] || namenodes=2+1
 UP_OPTIONS="--namenodes ${NAMENODES:-$namenodes}"
+[ "$scenario" != upgrade ] || { rfs=${OLD_RFS:?run upgrade.sh}; UP_OPTIONS+=" --no-restart"; }
 # Hadoop's client leaves a silent namenode only after this time. The other libraries need a namenode that stays up.
 [ "$scenario" != frozen ] || export RPC_TIMEOUT_MS=${RPC_TIMEOUT_MS:-1000} CLIENTS=${CLIENTS:-java-all java-one native-one go-one web-one}
 case $scenario in torn_tail | lost_directory | full_disk) daemons_may_exit=1 ;; esac

@@ -1,0 +1,135 @@
+/**
+ * Reads all that a cluster stores. The result has only what 1.x promises to keep: messages of the protocols, and the JSON
+ * of commands. So it can be compared with what an older release has recorded.
+ */
+import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import { get } from 'node:https';
+import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import { type HdfsFileStatusProto, OpenFilesTypeProto } from '@rfs/protocol/messages';
+import type { KeptCluster } from './cluster.js';
+import { TREES } from './populate.js';
+
+/** HdfsFileStatusProto.FileType */
+const [DIRECTORY, FILE] = [1, 2];
+/** Fields of deleted entries. */
+const CHANGE_WITH_TIME = ['ageMs', 'remainingMs'];
+
+/** Changes nothing in the cluster. The result is plain JSON, with bytes in base64. */
+export async function observe(cluster: KeptCluster): Promise<unknown> {
+  const paths = {};
+  const [lists, commands, objects, tokenLogin] = await Promise.all([
+    listsOf(cluster),
+    commandsOf(cluster),
+    Promise.all(TREES.map((tree) => objectOf(cluster, tree))),
+    loginWithToken(cluster),
+    walk(cluster, '/', paths),
+  ]);
+  return JSON.parse(JSON.stringify({ paths, lists, commands, objects, tokenLogin }, asJson));
+}
+
+/** A replacer for JSON.stringify. It looks at the holder, because `value` has been through `Buffer.toJSON` already. */
+function asJson(this: Record<string, unknown>, key: string, value: unknown): unknown {
+  if (CHANGE_WITH_TIME.includes(key)) return undefined;
+  const original = this[key];
+  if (original instanceof Uint8Array) return Buffer.from(original).toString('base64');
+  return typeof value === 'bigint' ? String(value) : value;
+}
+
+/** Leaves out the fields that the recorded value does not have, because a later release may add fields. */
+export function withFieldsOf(recorded: unknown, value: unknown): unknown {
+  if (typeof recorded !== 'object' || recorded === null || typeof value !== 'object' || value === null) return value;
+  const [expected, found] = [recorded, value] as [Record<string, unknown>, Record<string, unknown>];
+  if (Array.isArray(value)) return value.map((each, at) => withFieldsOf(expected[at], each));
+  return Object.fromEntries(Object.keys(expected).map((key) => [key, withFieldsOf(expected[key], found[key])]));
+}
+
+async function walk(cluster: KeptCluster, src: string, paths: Record<string, object>): Promise<void> {
+  const { namenode } = cluster;
+  const status = (await namenode.call('getFileLinkInfo', { src })).fs as HdfsFileStatusProto;
+  paths[src] = { status };
+  if (status.fileType !== DIRECTORY && status.fileType !== FILE) return;
+  paths[src] = {
+    status,
+    acl: await namenode.call('getAclStatus', { src }),
+    xattrs: await namenode.call('getXAttrs', { src, xAttrs: [] }),
+    summary: await namenode.call('getContentSummary', { path: src }),
+    ...(status.fileType === FILE ? await fileAt(cluster, src) : await directoryAt(cluster, src, paths)),
+  };
+}
+
+async function directoryAt(cluster: KeptCluster, src: string, paths: Record<string, object>): Promise<object> {
+  const walkBelow = async (parent: string): Promise<string[]> => {
+    const entries: string[] = [];
+    for await (const { path } of cluster.client.list(parent)) entries.push(path);
+    await Promise.all(entries.map((path) => walk(cluster, path, paths)));
+    return entries;
+  };
+  const hasSnapshots = (await cluster.client.snapshots.directories()).includes(src);
+  return { entries: await walkBelow(src), snapshots: hasSnapshots ? await walkBelow(`${src}/.snapshot`) : undefined };
+}
+
+async function fileAt(cluster: KeptCluster, path: string): Promise<object> {
+  const { blocks, underConstruction } = await cluster.client.blockLocations(path, 0, Number.MAX_SAFE_INTEGER);
+  // After a reboot, the last block can be read only when its lease is recovered.
+  if (underConstruction) return { blockIds: blocks.map(({ b }) => b.blockId) };
+  return {
+    blocks: blocks.map(({ b }) => b),
+    sha256: createHash('sha256')
+      .update(await cluster.read(path))
+      .digest('hex'),
+  };
+}
+
+async function listsOf({ namenode }: KeptCluster): Promise<object> {
+  const diff = (tree: string) => ({ snapshotRoot: `/${tree}/snapshots`, fromSnapshot: 'first', toSnapshot: '' });
+  const directives = await namenode.call('listCacheDirectives', { prevId: 0, filter: {} });
+  const pools = await namenode.call('listCachePools', { prevPoolName: '' });
+  return {
+    cacheDirectives: directives.elements.map(({ info }) => info),
+    cachePools: pools.entries.map(({ info }) => info),
+    deleted: await Promise.all(
+      TREES.map((tree) => namenode.call('rfsListDeleted', { src: `/${tree}`, startAfter: '' })),
+    ),
+    diffs: await Promise.all(TREES.map((tree) => namenode.call('getSnapshotDiffReport', diff(tree)))),
+    ecPolicies: await namenode.call('getErasureCodingPolicies', {}),
+    openFiles: await namenode.call('listOpenFiles', { id: 0, types: [OpenFilesTypeProto.ALL_OPEN_FILES], path: '/' }),
+    reencryptions: await namenode.call('listReencryptionStatus', { id: 0 }),
+    revocations: await namenode.call('rfsListRevocations', { sinceMs: 0 }),
+    s3Keys: await namenode.call('rfsListS3Keys', {}),
+    zones: await namenode.call('listEncryptionZones', { id: 0 }),
+  };
+}
+
+const COMMANDS = [
+  'events',
+  'key list -metadata',
+  'lifecycle -get -path /in-store/rules',
+  'storagepolicies -getRule -path /in-store/rules',
+  'throttle',
+  'token list',
+];
+
+async function commandsOf(cluster: KeptCluster): Promise<object> {
+  const linesOf = async (command: string) => (await cluster.rfs(`${command} --json`)).trimEnd().split('\n');
+  const answers = COMMANDS.map(async (command) => [command, (await linesOf(command)).map((line) => JSON.parse(line))]);
+  return Object.fromEntries(await Promise.all(answers));
+}
+
+/** The secret of the key is derived from the cluster secret, so the derivation is a format too. */
+async function objectOf({ s3, processes }: KeptCluster, tree: string): Promise<object> {
+  const object = { Bucket: tree, Key: 'object' };
+  const { $metadata: _request, ...head } = await s3.headObject({ ...object, ChecksumMode: 'ENABLED' });
+  return { head, tags: (await s3.getObjectTagging(object)).TagSet, secretKey: processes.description.s3?.secretKey };
+}
+
+/** The home directory tells whom the namenode takes the token for. WebHDFS ignores the old address in the token's file. */
+async function loginWithToken(cluster: KeptCluster): Promise<unknown> {
+  const token = (await cluster.rfs('token show --url', join(cluster.directory, 'in-store.token'))).trim();
+  const url = `${cluster.processes.description.webhdfs}/webhdfs/v1/?op=GETHOMEDIRECTORY&delegation=${token}`;
+  const [response] = await once(get(url, { ca: cluster.ca }), 'response');
+  assert.equal(response.statusCode, 200, 'the token is refused');
+  return json(response);
+}

@@ -1,0 +1,158 @@
+/**
+ * What a release writes into its archive. A feature that stores something new belongs here. The tests rely on the paths
+ * that exist, also in older archives, so only add to them.
+ */
+import { join } from 'node:path';
+import { namedPolicy, policyMessage } from '@rfs/protocol/erasure-coding';
+import { until } from '../cluster/index.js';
+import type { KeptCluster } from './cluster.js';
+
+/** The same tree is written twice: the store has the first, and only the journal has the second. */
+export const TREES = ['in-store', 'in-journal'] as const;
+
+/** Nothing may expire while the archive is in use. */
+export const CENTURY = '36500d';
+
+const BLOCK_BYTES = 4096;
+const SMALL_BLOCKS = { blockSizeBytes: BLOCK_BYTES, replication: 1 };
+const STRIPES = namedPolicy({ id: 64, codec: 'rs', dataUnits: 2, parityUnits: 1, cellSizeBytes: 1024 });
+
+/** Numbered lines, so that each name and each position has other bytes, and the archive stays small. */
+export function contentOf(name: string, lengthBytes: number): Buffer {
+  const lines = Array.from({ length: lengthBytes / 16 + 1 }, (_, line) => `${name} ${line}\n`.padStart(64, '.'));
+  return Buffer.from(lines.join('')).subarray(0, lengthBytes);
+}
+
+/** The bytes of `TREE/open`, whose writer has synced them and never closes the file. */
+export const OPEN_CONTENT: Buffer = contentOf('open', 5000);
+
+/** Fills the directory `/tree`, and makes a key, a cache pool and a token with that name. */
+export async function populate(cluster: KeptCluster, tree: string): Promise<void> {
+  for (const step of [files, attributes, snapshots, erasureCoding, compression, zone, rules, deletions, logins]) {
+    await step(cluster, tree);
+  }
+  await mirror(cluster, tree);
+  const open = await cluster.client.create(`/${tree}/open`, { blockSizeBytes: BLOCK_BYTES });
+  await open.write(OPEN_CONTENT);
+  await open.hsync();
+}
+
+/** Copies `TREE/files` to `TREE/mirrored`, or goes on from the state of the last round. */
+export async function mirror(cluster: KeptCluster, tree: string): Promise<void> {
+  const at = `hdfs://${cluster.processes.rpc}/${tree}`;
+  await cluster.rfs(`mirror --once ${at}/files ${at}/mirrored`);
+}
+
+async function files(cluster: KeptCluster, tree: string): Promise<void> {
+  const at = `/${tree}/files`;
+  const lengths = {
+    empty: 0,
+    'ünï cödé 名': 1,
+    blocks: 10_000,
+    appended: 700,
+    truncated: 9000,
+    joined: 4096,
+    part: 99,
+  };
+  for (const [name, length] of Object.entries(lengths)) {
+    await cluster.write(`${at}/${name}`, contentOf(name, length), SMALL_BLOCKS);
+  }
+  await cluster.append(`${at}/appended`, contentOf('more', 5000));
+  await cluster.client.concat(`${at}/joined`, [`${at}/part`]);
+  await cluster.rfs(`fs -truncate -w 5000 ${at}/truncated`);
+  await cluster.client.setReplication(`${at}/empty`, 2);
+  await cluster.client.createSymlink(`${at}/blocks`, `/${tree}/link`);
+  const object = { Bucket: tree, Key: 'object', Body: contentOf('object', 300), ContentType: 'text/csv' };
+  await cluster.s3.putObject({ ...object, Metadata: { colour: 'green' }, Tagging: 'team=sales' });
+}
+
+async function attributes(cluster: KeptCluster, tree: string): Promise<void> {
+  const at = `/${tree}/attributes`;
+  await cluster.client.mkdirs(at, 0o1770);
+  await cluster.client.setOwner(at, 'alice', 'sales');
+  await cluster.rfs(`fs -setfacl -m user:bob:r-x,default:group:audit:rw- ${at}`);
+  await cluster.rfs(`dfsadmin -setQuota 100 ${at}`);
+  await cluster.rfs(`dfsadmin -setSpaceQuota 5t ${at}`);
+  await cluster.rfs(`dfsadmin -setSpaceQuota 1g -storageType SSD ${at}`);
+  await cluster.write(`${at}/file`, contentOf('attributes', 100), SMALL_BLOCKS);
+  await cluster.rfs(`fs -setfattr -n user.colour -v 0x00ff80 ${at}/file`);
+  await cluster.rfs(`fs -setfattr -n trusted.empty ${at}/file`);
+  await cluster.client.setPermission(`${at}/file`, 0o640);
+  await cluster.client.setTimes(`${at}/file`, 1_000_000_000_000, 1_100_000_000_000);
+  await cluster.client.mkdirs(`${at}/cold`);
+  await cluster.rfs(`storagepolicies -setStoragePolicy -path ${at}/cold -policy COLD`);
+}
+
+async function snapshots(cluster: KeptCluster, tree: string): Promise<void> {
+  const { client } = cluster;
+  const at = `/${tree}/snapshots`;
+  for (const name of ['changed', 'cut', 'deleted/file', 'moved']) {
+    await cluster.write(`${at}/${name}`, contentOf(name, 5000), SMALL_BLOCKS);
+  }
+  await client.snapshots.allow(at);
+  await client.snapshots.create(at, 'first');
+  await cluster.append(`${at}/changed`, contentOf('more', 100));
+  await client.snapshots.create(at, 'dropped');
+  await client.setPermission(`${at}/changed`, 0o600);
+  await client.delete(`${at}/deleted`, true);
+  await cluster.rfs(`dfsadmin -purgeDeleted ${at}`);
+  await client.rename2(`${at}/moved`, `${at}/renamed`);
+  await client.snapshots.create(at, 'new');
+  await client.snapshots.rename(at, 'new', 'second');
+  await client.snapshots.remove(at, 'dropped');
+  await cluster.rfs(`fs -truncate -w 1000 ${at}/cut`);
+}
+
+async function erasureCoding(cluster: KeptCluster, tree: string): Promise<void> {
+  const at = `/${tree}/striped`;
+  await cluster.namenode.call('addErasureCodingPolicies', { ecPolicies: [policyMessage(STRIPES)] });
+  await cluster.rfs(`ec -enablePolicy -policy ${STRIPES.name}`);
+  await cluster.client.mkdirs(at);
+  await cluster.rfs(`ec -setPolicy -path ${at} -policy ${STRIPES.name}`);
+  await cluster.write(`${at}/groups`, contentOf('groups', 11_000), { blockSizeBytes: BLOCK_BYTES });
+  await cluster.write(`/${tree}/converted`, contentOf('converted', 3000), SMALL_BLOCKS);
+  await cluster.rfs(`ec -convert -path /${tree}/converted -policy ${STRIPES.name} -readersClosed -ignoreRacks`);
+}
+
+async function compression(cluster: KeptCluster, tree: string): Promise<void> {
+  const at = `/${tree}/compressed`;
+  for (const name of ['twin1', 'twin2']) await cluster.write(`${at}/${name}`, contentOf(tree, 70_000));
+  await cluster.rfs(`storage set ${at} --compression lz4 --dedup`);
+  await cluster.rfs(`storage optimize ${at}`);
+}
+
+async function zone(cluster: KeptCluster, tree: string): Promise<void> {
+  const at = `/${tree}/zone`;
+  await cluster.rfs(`key create ${tree} -size 256 -description kept -attr team=sales`);
+  await cluster.client.mkdirs(at);
+  await cluster.rfs(`crypto -createZone -keyName ${tree} -path ${at}`);
+  await cluster.write(`${at}/reencrypted`, contentOf('reencrypted', 600), SMALL_BLOCKS);
+  await cluster.rfs(`key roll ${tree}`);
+  await cluster.rfs(`crypto -reencryptZone -start -path ${at}`);
+  await until('the zone is re-encrypted', async () =>
+    new RegExp(`${at} +Completed`).test(await cluster.rfs('crypto -listReencryptionStatus')),
+  );
+  await cluster.write(`${at}/file`, contentOf('secret', 600), SMALL_BLOCKS);
+}
+
+async function rules(cluster: KeptCluster, tree: string): Promise<void> {
+  const at = `/${tree}/rules`;
+  await cluster.write(`${at}/logs/file`, contentOf('rules', 100), SMALL_BLOCKS);
+  await cluster.rfs(`lifecycle -set -path ${at} -id old -prefix logs/ -expire ${CENTURY}`);
+  await cluster.rfs(`storagepolicies -setRule -path ${at} -after ${CENTURY} -policy COLD`);
+  await cluster.rfs(`cacheadmin -addPool ${tree} -owner alice -limit 1000000`);
+  await cluster.rfs(`cacheadmin -addDirective -path ${at}/logs -pool ${tree} -ttl ${CENTURY}`);
+  await cluster.rfs(`throttle ${tree} 50`);
+}
+
+async function deletions(cluster: KeptCluster, tree: string): Promise<void> {
+  await cluster.write(`/${tree}/deleted/file`, contentOf('deleted', 5000), SMALL_BLOCKS);
+  await cluster.client.delete(`/${tree}/deleted`, true);
+}
+
+async function logins(cluster: KeptCluster, tree: string): Promise<void> {
+  await cluster.rfs(`token create alice --lifetime ${CENTURY} --out`, join(cluster.directory, `${tree}.token`));
+  await cluster.rfs(`s3 key create alice --lifetime ${CENTURY}`);
+  await cluster.rfs(`s3 key create ${tree}`);
+  await cluster.rfs(`token revoke ${tree}`);
+}
