@@ -322,8 +322,8 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   },
   {
     path: 'tools/testing/src/formats/',
-    kinds: ['fs', 'net'],
-    reason: 'keeps the directories of a real cluster, and asks its WebHDFS',
+    kinds: ['fs', 'net', 'chance'],
+    reason: 'keeps the directories of a real cluster, asks its WebHDFS, and records SHA-256 digests',
   },
   {
     path: 'tools/testing/src/images/',
