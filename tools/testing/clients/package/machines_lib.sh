@@ -21,8 +21,9 @@ boot() {
 
 # power_off NAME: ends all processes of the machine at once
 power_off() {
-  kill -KILL "${init[$1]}"
-  wait_for test ! -e "/proc/${init[$1]}"
+  # The parent is unshare, whose end kills the process 1.
+  kill -KILL $(ps -o ppid= -p "${init[$1]}")
+  wait_for test ! -e "/proc/${init[$1]}/ns/net"
   unset "init[$1]"
 }
 
