@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { afterEach, test } from 'node:test';
 import { FailureError } from '@rfs/base/failure';
 import { seededRandom } from '@rfs/base/system';
+import { failure } from '@rfs/protocol/exceptions';
 import fc from 'fast-check';
 import type { DfsClient } from './client.js';
 import { FakeCluster } from './fake-cluster.fixture.js';
@@ -31,6 +32,13 @@ async function get(client: DfsClient, path: string, position = 0, length?: numbe
   for await (const piece of (await client.open(path)).stream(position, length)) pieces.push(piece);
   return Buffer.from(pieces.flatMap((piece) => [...piece]));
 }
+
+test('close fails when the lease was lost, because the last bytes were never sent', async () => {
+  const out = await (await start(1)).client().create('/a');
+  await out.write(someBytes(10));
+  out.leaseLost(failure('ConnectException', 'no namenode has answered'));
+  await assert.rejects(out.close(), /no namenode has answered/);
+});
 
 test('a file with several blocks can be read back, as a whole and in ranges', async () => {
   const client = (await start(3)).client();

@@ -217,7 +217,7 @@ export class Writers {
       onDone: (end) => {
         lease.remove(stream);
         this.open.delete(stream);
-        if (end === 'left open') void this.release(path, clientName);
+        return end === 'left open' ? this.release(path, clientName) : undefined;
       },
     });
     lease.add(stream);

@@ -34,17 +34,17 @@ const BY_EXCEPTION: Partial<Record<ExceptionCode, Errno>> = {
   XAttrNotFoundException: 'ENODATA',
 };
 
-/** HDFS tells these cases apart only by the message. The first match counts. */
+/** HDFS tells these cases apart only by the message. A pattern is anchored, because a message may contain any file name. */
 const BY_MESSAGE: readonly (readonly [RegExp, Errno])[] = [
   [/^File for given inode path does not exist/, 'ESTALE'],
   [/^Path is not a file: |^Cannot append to directory /, 'EISDIR'],
-  [/ \(is not a directory\)/, 'ENOTDIR'],
+  [/^\/.* \(is not a directory\)(\n|$)/s, 'ENOTDIR'],
   [/^rename destination directory is not empty/, 'ENOTEMPTY'],
   // mv copies the file when it gets this error.
-  [/ can't be moved (from|into|because) (an )?encryption zone/, 'EXDEV'],
+  [/^\/.* can't be moved (from|into|because) (an )?encryption zone/s, 'EXDEV'],
   [/^XAttr: .* already exists\. The REPLACE/s, 'EEXIST'],
   [/^XAttr: .* does not exist\. The CREATE|^No matching attributes found/s, 'ENODATA'],
-  [/^Cannot add additional XAttr|could only be written to \d+ of the/, 'ENOSPC'],
+  [/^Cannot add additional XAttr|^File \/.* could only be written to \d+ of the/s, 'ENOSPC'],
   [/^\w+: Pathname too long/, 'ENAMETOOLONG'],
 ];
 

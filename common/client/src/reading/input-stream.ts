@@ -75,6 +75,8 @@ export class DfsInputStream {
   private readonly options: InputStreamOptions;
   private readonly blocks: FileBlocks;
   private key: FileKey | undefined;
+  /** The length in `blocks` changes whenever they are located again. */
+  private length = 0;
 
   private constructor(options: InputStreamOptions) {
     this.options = options;
@@ -85,6 +87,7 @@ export class DfsInputStream {
   static async open(options: InputStreamOptions): Promise<DfsInputStream> {
     const stream = new DfsInputStream(options);
     await stream.blocks.open();
+    stream.length = stream.blocks.lengthBytes;
     const { encryption } = stream.blocks;
     if (encryption !== undefined) stream.key = await options.keyOf?.(encryption);
     return stream;
@@ -92,7 +95,7 @@ export class DfsInputStream {
 
   /** The number of bytes that could be read when the file was opened. */
   get lengthBytes(): number {
-    return this.blocks.lengthBytes;
+    return this.length;
   }
 
   /** The key of a file in an encryption zone, unless it was opened raw. */

@@ -21,9 +21,9 @@ export interface OutputStreamOptions extends WriterOptions {
   readonly fileKey?: FileKey | undefined;
   /**
    * Called once when writing has ended: the file is closed, still open at the namenode, or taken over by another
-   * client.
+   * client. Its result becomes `released`.
    */
-  readonly onDone: (end: 'closed' | 'left open' | 'lost') => void;
+  readonly onDone: (end: 'closed' | 'left open' | 'lost') => Promise<void> | undefined;
 }
 
 /** A large write is encrypted in pieces, so that it needs little memory and does not hold up the event loop. */
@@ -31,9 +31,12 @@ const ENCRYPTED_PIECE_BYTES = 256 * 1024;
 
 /** A file that is being written. The methods must not run at the same time: wait for each promise. */
 export class DfsOutputStream {
+  /** After an abort or a failed close: is done when the namenode was asked to close the file. It never rejects. */
+  released: Promise<void> | undefined;
   private readonly options: OutputStreamOptions;
   private readonly writer: BlockWriter;
   private state: 'open' | 'closing' | 'closed' = 'open';
+  private isLost = false;
   /** The bytes that this stream has written. */
   private lengthBytes = 0;
 
@@ -84,6 +87,7 @@ export class DfsOutputStream {
 
   /** Completes the file. When the promise is done, the file is stored safely. Calling it again does nothing. */
   async close(): Promise<void> {
+    if (this.isLost) this.writer.check();
     if (this.state === 'open') await this.finish((last) => completeFile(this.options, last));
   }
 
@@ -131,7 +135,8 @@ export class DfsOutputStream {
     if (this.state === 'closed') return;
     this.state = 'closed';
     this.writer.close();
-    this.options.onDone(how);
+    this.isLost = how === 'lost';
+    this.released = this.options.onDone(how);
   }
 
   private requireOpen(): void {
