@@ -3,7 +3,7 @@ import { findClientConfig, openClient } from '@rfs/client/environment';
 import type { ConnectOptions, FileSystem } from './api/index.js';
 import { attributeCalls, blockCalls, directoryCalls, eventCalls, snapshotCalls } from './calls/index.js';
 import { fileCalls } from './files/index.js';
-import { checkOptions, errorOf, Refusal, Session } from './session/index.js';
+import { checkOptions, errorOf, invalidArgument, Refusal, Session } from './session/index.js';
 
 /**
  * Connects to Apache HDFS or rfs. `url` is `hdfs://host:port`, or `hdfs://nameservice` for a nameservice of the configuration;
@@ -12,10 +12,12 @@ import { checkOptions, errorOf, Refusal, Session } from './session/index.js';
  * `ECONNREFUSED` or `EHOSTUNREACH` when no namenode can be reached, `EACCES` when the login fails, and `EINVAL` for a wrong setting.
  */
 export async function connect(url?: string | URL, options?: ConnectOptions): Promise<FileSystem> {
-  const session = openSession(url?.toString(), checkOptions(options, ['confDir', 'config', 'user', 'keytab', 'env']));
+  if (typeof (url ?? '') !== 'string' && !(url instanceof URL)) throw invalidArgument('url', url, 'a string or a URL');
+  const checked = checkOptions(options, ['confDir', 'config', 'user', 'keytab', 'env']);
+  const session = openSession(url?.toString(), checked);
   const { client } = session;
   try {
-    await session.run({ syscall: 'connect', path: session.url }, options?.signal, () => client.serverDefaults());
+    await session.run({ syscall: 'connect', path: session.url }, checked.signal, () => client.serverDefaults());
   } catch (error) {
     client.close();
     throw error;

@@ -45,9 +45,9 @@ export interface FileHandle extends AsyncDisposable {
     position?: number | null,
     encoding?: BufferEncoding,
   ): Promise<{ bytesWritten: number; buffer: string }>;
-  /** Writes all of `data` at the end of the file. The handle stays open. */
-  writeFile(data: FileData, encoding?: BufferEncoding): Promise<void>;
-  /** A stream to the end of the file. It closes the file when it ends. */
+  /** Writes all of `data` at the end of the file. Each piece of an iterable is a write of its own. The handle stays open. */
+  writeFile(data: FileData, options?: BufferEncoding | (Abortable & { encoding?: BufferEncoding })): Promise<void>;
+  /** A stream to the end of the file. It closes the file when it ends. If it is aborted, so is the handle, and `close` rejects. */
   createWriteStream(options?: Pick<WriteStreamOptions, 'encoding' | 'highWaterMark' | 'signal'>): Writable;
   /**
    * Waits until all datanodes of the pipeline have the written bytes in memory. New readers then see them, and they survive

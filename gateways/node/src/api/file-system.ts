@@ -46,7 +46,7 @@ export interface FileSystem
   readonly homedir: string;
   /**
    * Waits for the running calls, completes the files that are still open for writing, and closes the connections. Rejects if
-   * such a file cannot be completed. Later calls fail with `EBADF`. `await using` calls it.
+   * such a file cannot be completed, or if a source is still piped into it. Later calls fail with `EBADF`. `await using` calls it.
    */
   close(): Promise<void>;
 }

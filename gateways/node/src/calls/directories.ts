@@ -1,7 +1,15 @@
 import { posix } from 'node:path';
 import { systemRandom } from '@rfs/base/system';
 import type { DirectoryCalls, ListOptions } from '../api/index.js';
-import { checkInteger, checkOptions, codeOf, missing, Refusal, type Session } from '../session/index.js';
+import {
+  checkInteger,
+  checkOptions,
+  codeOf,
+  invalidArgument,
+  missing,
+  Refusal,
+  type Session,
+} from '../session/index.js';
 import { iterablePromise } from './iterable-promise.js';
 import { entriesOf, HdfsDirent, openDirectory } from './listing.js';
 
@@ -59,6 +67,7 @@ export function directoryCalls(session: Session): DirectoryCalls {
     },
 
     async mkdtemp(prefix, options) {
+      if (typeof prefix !== 'string') throw invalidArgument('prefix', prefix, 'a string');
       const path = prefix + Buffer.from(systemRandom().bytes(RANDOM_NAME_BYTES)).toString('hex');
       await session.call('mkdtemp', path, options, (absolute) => mkdirs(absolute, 0o700, false));
       return path;

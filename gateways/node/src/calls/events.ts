@@ -23,11 +23,13 @@ async function openWatcher(session: Session, path: string, given: WatchOptions |
     cursor: checkInteger('cursor', options.cursor ?? (await inotify.currentTxid())),
   }));
 
+  const ended = AbortSignal.any(signal ? [signal, session.closed] : [session.closed]);
+
   async function* events(): AsyncGenerator<WatchEvent, void> {
-    for (let txid = cursor; !session.isClosed; ) {
+    for (let txid = cursor; !session.closed.aborted; ) {
       const page = await session.run({ syscall: 'watch', path }, signal, () => inotify.after(txid));
       if (page === undefined) {
-        await pause(systemClock, interval, signal);
+        await pause(systemClock, interval, ended);
         continue;
       }
       for (const batch of page.batches) {

@@ -1,5 +1,6 @@
+import type { FileStatus } from '@rfs/client/dfs';
 import type { Abortable, FileCalls, FileData, WriteFlag, WriteOptions } from '../api/index.js';
-import { checkInteger, checkOptions, onAbort, type Session } from '../session/index.js';
+import { checkInteger, checkOptions, type Session, throwIfAborted } from '../session/index.js';
 import { readHandle, writeHandle } from './handles.js';
 import { openInput, readRest, readStream } from './reading.js';
 import { writeStream } from './write-stream.js';
@@ -21,19 +22,23 @@ export function fileCalls(session: Session): FileCalls {
   }
 
   /** Opens, writes and closes a file. It must be called inside of `session.run`. */
-  async function writeWhole(path: string, flag: WriteFlag, options: WriteOptions, pieces: Pieces): Promise<void> {
-    const writer = await Writer.open(session, path, flag, options);
-    const forget = options.signal && onAbort(options.signal, () => writer.abort());
-    try {
-      await writer.writeAll(pieces);
-      await writer.close();
-    } catch (error) {
-      // The file keeps what was written. The first error is the cause of any further one.
-      await Promise.allSettled([writer.close()]);
-      throw error;
-    } finally {
-      forget?.();
-    }
+  function writeWhole(path: string, flag: WriteFlag, options: WriteOptions, pieces: Pieces): Promise<void> {
+    return Writer.open(session, path, { ...options, flag }, async (writer) => {
+      try {
+        await writer.writeAll(pieces);
+        await writer.close();
+      } catch (error) {
+        // The file keeps what was written. The first error is the cause of any further one.
+        await Promise.allSettled([writer.close()]);
+        throw error;
+      }
+    });
+  }
+
+  /** True when replacing `to` would delete the source. A file has further paths below /.reserved, and a snapshot keeps its blocks. */
+  async function isSameFile(source: FileStatus, to: string): Promise<boolean> {
+    if (source.path.includes('/.snapshot/')) return false;
+    return (await client.getFileLinkInfo(to))?.fileId === source.fileId;
   }
 
   const writeFileWith =
@@ -55,7 +60,7 @@ export function fileCalls(session: Session): FileCalls {
 
     createWriteStream(path, given) {
       const options = checkOptions(given, [...WRITE_OPTIONS, 'flags', 'encoding', 'highWaterMark']);
-      const open = () => Writer.open(session, path, options.flags ?? 'w', options);
+      const open = () => Writer.open(session, path, { ...options, flag: options.flags ?? 'w' }, (writer) => writer);
       return writeStream(session, session.run({ syscall: 'open', path }, options.signal, open), options);
     },
 
@@ -67,15 +72,14 @@ export function fileCalls(session: Session): FileCalls {
           const input = await openInput(session, absolute);
           return readHandle(session, path, input, await session.status(absolute));
         }
-        const writer = await Writer.open(session, path, flags, options);
-        try {
-          const status = await session.status(absolute);
-          options.signal?.throwIfAborted();
-          return writeHandle(session, writer, status);
-        } catch (error) {
-          writer.abort();
-          throw error;
-        }
+        return Writer.open(session, path, { ...options, flag: flags }, async (writer) => {
+          try {
+            return writeHandle(session, writer, await session.status(absolute));
+          } catch (error) {
+            writer.abort();
+            throw error;
+          }
+        });
       });
     },
 
@@ -85,9 +89,9 @@ export function fileCalls(session: Session): FileCalls {
       await session.run({ syscall: 'copyfile', path: src, dest }, signal, async () => {
         const [from, to] = [session.resolve(src), session.resolve(dest)];
         const input = await openInput(session, from);
-        // Replacing the target would delete the source.
-        if (from === to && flag === 'w') return;
         const status = await session.status(from);
+        if (flag === 'w' && (await isSameFile(status, to))) return;
+        throwIfAborted(signal);
         await writeWhole(dest, flag, { mode: status.mode, signal }, input.stream());
         if (status.mode & client.settings.umask) await client.setPermission(to, status.mode);
       });
@@ -96,7 +100,7 @@ export function fileCalls(session: Session): FileCalls {
     truncate: (path, length = 0, options = {}) =>
       session.call('truncate', path, options, async (absolute) => {
         if (await client.truncate(absolute, checkInteger('length', length))) return;
-        await session.untilFileClosed(absolute, options.signal);
+        await session.untilFileClosed(absolute, options?.signal);
       }),
   };
 }

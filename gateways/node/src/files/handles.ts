@@ -15,12 +15,20 @@ export function readHandle(session: Session, path: string, input: DfsInputStream
     if (isClosed) throw new Refusal('EBADF', 'the file is closed');
     return input;
   };
-  /** Moves the position at once, so that reads at the same time get consecutive bytes. Returns where it was. */
-  const advance = (length: number): number => {
+  /**
+   * Reads at the handle's position. That moves at once, so that reads at the same time get consecutive bytes. A failure moves it
+   * back, so that no bytes are skipped.
+   */
+  async function readNext<T>(length: number, readAt: (position: number) => Promise<T>): Promise<T> {
     const from = current;
     current = Math.min(input.lengthBytes, from + length);
-    return from;
-  };
+    try {
+      return await readAt(from);
+    } catch (error) {
+      current = Math.min(current, from);
+      throw error;
+    }
+  }
   const close = async (): Promise<void> => {
     isClosed = true;
   };
@@ -41,16 +49,15 @@ export function readHandle(session: Session, path: string, input: DfsInputStream
     const length = checkInteger('length', options.length ?? bytes.length - offset, 0, bytes.length - offset);
     const position = checkInteger('position', options.position ?? -1, -1);
     const into = bytes.subarray(offset, offset + length);
-    const bytesRead = await session.run({ syscall: 'read', path }, options.signal, () =>
-      opened().read(position === -1 ? advance(length) : position, into, options.signal),
-    );
-    return { bytesRead, buffer };
+    const readAt = (from: number) =>
+      session.run({ syscall: 'read', path }, options.signal, () => opened().read(from, into, options.signal));
+    return { bytesRead: await (position === -1 ? readNext(length, readAt) : readAt(position)), buffer };
   }
 
   async function readFile(given?: BufferEncoding | (Abortable & { encoding?: BufferEncoding | null })) {
     const options = checkOptions(given, ['encoding']);
-    return session.run({ syscall: 'read', path }, options.signal, () =>
-      readRest(opened(), advance(input.lengthBytes), options),
+    return readNext(input.lengthBytes, (from) =>
+      session.run({ syscall: 'read', path }, options.signal, () => readRest(opened(), from, options)),
     );
   }
 
@@ -83,7 +90,7 @@ export function writeHandle(session: Session, writer: Writer, status: FileStatus
       const reason = `HDFS writes only at the end of a file, which is ${size()} and not ${position}`;
       throw errorOf(new Refusal('ENOTSUP', reason), { syscall: 'write', path });
     }
-    await writer.write(bytes);
+    await writer.write([bytes]);
     return bytes.length;
   }
 
@@ -110,7 +117,11 @@ export function writeHandle(session: Session, writer: Writer, status: FileStatus
     readFile: rejecting,
     createReadStream: throwing,
     write: write as FileHandle['write'],
-    writeFile: async (data, encoding) => writer.writeAll(piecesOf(data, encoding)),
+    async writeFile(data, options) {
+      const { encoding, signal } = checkOptions(options, ['encoding']);
+      const pieces = piecesOf(data, encoding);
+      await session.track({ syscall: 'write', path }, signal, () => writer.writeAll(pieces, signal));
+    },
     createWriteStream: (options) =>
       writeStream(session, Promise.resolve(writer), checkOptions(options, ['encoding', 'highWaterMark'])),
     hflush: flush('hflush'),

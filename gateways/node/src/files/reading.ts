@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import type { DfsInputStream } from '@rfs/client/dfs';
 import type { ReadStreamOptions } from '../api/index.js';
-import { checkInteger, checkOptions, Refusal, type Session } from '../session/index.js';
+import { checkInteger, checkOptions, onAbort, Refusal, type Session } from '../session/index.js';
 
 /** The limit of `readFile` in Node.js. */
 const MAX_READ_FILE_BYTES = 2 ** 31 - 1;
@@ -44,9 +44,15 @@ export function readStream(
   if (end !== Number.POSITIVE_INFINITY) checkInteger('end', end, start);
   async function* chunks(): AsyncGenerator<Buffer, void> {
     const input = await session.run({ syscall: 'open', path }, signal, open);
-    const pieces = session.iterate({ syscall: 'read', path }, signal, input.stream(start, end - start + 1));
-    // A piece is valid only until the next one, and a stream's consumer may keep its chunks.
-    for await (const piece of pieces) yield Buffer.from(piece);
+    const pieces = input.stream(start, end - start + 1);
+    // A stream that nobody reads to its end still has a connection to a datanode.
+    const forget = onAbort(session.closed, () => void pieces.return());
+    try {
+      // A piece is valid only until the next one, and a stream's consumer may keep its chunks.
+      for await (const piece of session.iterate({ syscall: 'read', path }, signal, pieces)) yield Buffer.from(piece);
+    } finally {
+      forget();
+    }
   }
   const highWaterMark = options.highWaterMark ?? HIGH_WATER_MARK_BYTES;
   return Readable.from(chunks(), { objectMode: false, highWaterMark, encoding, signal });

@@ -1,6 +1,6 @@
 import { Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
-import type { WriteStreamOptions } from '../api/index.js';
+import { HdfsError, type WriteStreamOptions } from '../api/index.js';
 import type { Session } from '../session/index.js';
 import type { Writer } from './writer.js';
 
@@ -14,16 +14,20 @@ export function writeStream(session: Session, opening: Promise<Writer>, options:
   const opened = opening.then((result) => {
     writer = result;
   });
-  const writeAll = async (chunks: readonly { chunk: Buffer }[]): Promise<void> => {
-    for (const { chunk } of chunks) await writer!.write(chunk);
+  const sources = new Set<unknown>();
+  let isCutOff = false;
+  const cutOff = (): Error | null => {
+    if (!isCutOff) return null;
+    const reason = 'the file system was closed before the source of the stream had ended';
+    return new HdfsError(reason, { code: 'EBADF', syscall: 'write', path: writer!.path });
   };
   const stream: Writable = new Writable({
     defaultEncoding,
     highWaterMark,
     signal,
     construct: (done) => void opened.then(() => done(), done),
-    writev: (chunks, done) => void writeAll(chunks).then(() => done(), done),
-    final: (done) => void writer!.close().then(() => done(), done),
+    writev: (chunks, done) => void writer!.write(chunks.map(({ chunk }) => chunk)).then(() => done(), done),
+    final: (done) => void writer!.close().then(() => done(cutOff()), done),
     destroy(error, done) {
       if (error?.name === 'AbortError') writer?.abort();
       (writer?.close() ?? Promise.resolve()).then(
@@ -34,7 +38,11 @@ export function writeStream(session: Session, opening: Promise<Writer>, options:
   });
   const forget = session.addWriter(async () => {
     // The user of a destroyed stream has its error already.
-    if (!stream.destroyed) await finished(stream.writableEnded ? stream : stream.end());
+    if (stream.destroyed) return void (await Promise.allSettled([finished(stream)]));
+    // A pipe drops the rest of its source without an error when the destination finishes.
+    isCutOff = session.closed.aborted && !stream.writableEnded && sources.size > 0;
+    await finished(stream.writableEnded ? stream : stream.end());
   });
+  stream.on('pipe', (source) => sources.add(source)).on('unpipe', (source) => sources.delete(source));
   return stream.once('close', forget);
 }

@@ -5,6 +5,7 @@ import {
   checkInteger,
   codeOf,
   invalidArgument,
+  onAbort,
   Refusal,
   type Session,
   throwIfAborted,
@@ -39,17 +40,38 @@ export class Writer {
     this.output = output;
   }
 
-  /** Opens a file. It must be called inside of `session.run`. */
-  static async open(session: Session, path: string, flag: WriteFlag, options: WriteOptions): Promise<Writer> {
-    const output = await openOutput(session.client, session.resolve(path), flag, options);
-    if (options.signal?.aborted) output.abort();
-    throwIfAborted(options.signal);
-    return new Writer(session, path, output);
+  /**
+   * Opens a file, and returns what `use` makes of it. Until then, the signal of the options aborts the writer. It must be called
+   * inside of `session.run`.
+   */
+  static async open<T>(
+    session: Session,
+    path: string,
+    options: WriteOptions & { readonly flag: WriteFlag },
+    use: (writer: Writer) => T | Promise<T>,
+  ): Promise<T> {
+    const opening = openOutput(session.client, session.resolve(path), options.flag, options).then(
+      (output) => new Writer(session, path, output),
+    );
+    const abort = async (): Promise<void> => {
+      const writer = await opening;
+      writer.abort();
+      await writer.output.released;
+    };
+    const { signal } = options;
+    const forget = signal && onAbort(signal, () => session.waitForRelease(path, abort()));
+    try {
+      const writer = await opening;
+      throwIfAborted(signal);
+      return await use(writer);
+    } finally {
+      forget?.();
+    }
   }
 
   /** Has the file completed when the file system is closed or the process ends, unless that has happened before. */
   completeAtEnd(): void {
-    this.forget = this.session.addWriter(() => this.close());
+    if (!this.aborted.signal.aborted) this.forget = this.session.addWriter(() => this.close());
   }
 
   /** Runs an operation after the earlier ones. Fails with EBADF after `close`. */
@@ -63,32 +85,40 @@ export class Writer {
     });
   }
 
-  /** The caller may reuse `bytes` when the promise resolves. */
-  write(bytes: Uint8Array): Promise<void> {
-    this.writtenBytes += bytes.length;
-    return this.enqueue('write', this.aborted.signal, (output) => output.write(bytes));
+  /** Writes the pieces as one operation. The caller may reuse them when the promise resolves. */
+  write(pieces: readonly Uint8Array[]): Promise<void> {
+    for (const { length } of pieces) this.writtenBytes += length;
+    return this.enqueue('write', this.aborted.signal, async (output) => {
+      for (const piece of pieces) await output.write(piece);
+    });
   }
 
-  /** Writes one piece after the other. A single piece keeps its place among other writes. */
-  async writeAll(pieces: Pieces): Promise<void> {
-    if (pieces instanceof Uint8Array) return this.write(pieces);
-    for await (const piece of pieces) await this.write(piece);
+  /** Writes one piece after the other, until `signal` aborts. A single piece keeps its place among other writes. */
+  async writeAll(pieces: Pieces, signal?: AbortSignal): Promise<void> {
+    if (pieces instanceof Uint8Array) return this.write([pieces]);
+    for await (const piece of pieces) {
+      throwIfAborted(signal);
+      await this.write([piece]);
+    }
   }
 
-  /** Completes the file after the earlier operations. Later calls have the same result. */
+  /** Completes the file after the earlier operations. Later calls have the same result. After `abort` it rejects. */
   close(): Promise<void> {
-    this.closing ??= this.enqueue('close', this.aborted.signal, (output) => output.close()).finally(() =>
-      this.forget?.(),
-    );
+    this.closing ??= this.enqueue('close', this.aborted.signal, (output) => output.close()).finally(() => this.end());
     return this.closing;
   }
 
   /** Stops at once, without waiting for the cluster. The namenode closes the file with the bytes that have arrived. */
   abort(): void {
-    this.closing ??= Promise.resolve();
     this.aborted.abort();
     this.output.abort();
+    this.end();
+  }
+
+  private end(): void {
     this.forget?.();
+    const { released } = this.output;
+    if (released !== undefined) this.session.waitForRelease(this.path, released);
   }
 }
 

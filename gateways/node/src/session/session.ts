@@ -9,6 +9,8 @@ import { type Call, errorOf, missing, Refusal } from './errors.js';
 
 /** How often the namenode is asked whether it has recovered the last block of a file. */
 const RECOVERY_POLL_MS = 100;
+/** How long `close` and the end of the process wait for the namenode to release the lease of a failed writer. */
+const RELEASE_WAIT_MS = 5000;
 
 /**
  * The calls and open writers of one FileSystem. No socket or timer of its DfsClient keeps the process alive; a running call
@@ -24,6 +26,7 @@ export class Session {
   private keepAlive: Timer | undefined;
   /** For each open writer, the function that completes its file. */
   private readonly writers = new Set<() => Promise<void>>();
+  private readonly closer = new AbortController();
   private closing: Promise<void> | undefined;
 
   /** @param client must have `unref` and `unrefClock` */
@@ -32,9 +35,9 @@ export class Session {
     this.url = url;
   }
 
-  /** True from the call of `close` on. */
-  get isClosed(): boolean {
-    return this.closing !== undefined;
+  /** Aborts when `close` is called. */
+  get closed(): AbortSignal {
+    return this.closer.signal;
   }
 
   /** The absolute and normalized form of a user's path. */
@@ -75,7 +78,7 @@ export class Session {
   /** Like `track`, for a new call of the user. After `close` it fails with EBADF. */
   run<T>(call: Call, signal: AbortSignal | undefined, work: () => Promise<T>): Promise<T> {
     return this.track(call, signal, async () => {
-      if (this.isClosed) throw new Refusal('EBADF', 'the file system is closed');
+      if (this.closed.aborted) throw new Refusal('EBADF', 'the file system is closed');
       return work();
     });
   }
@@ -100,6 +103,15 @@ export class Session {
         this.keepAlive = undefined;
       }
     }
+  }
+
+  /**
+   * Has the process and `close` wait until a lease is released, but not for long: the cluster may be hanging. If that fails,
+   * the lease expires.
+   */
+  waitForRelease(path: string, released: Promise<unknown>): void {
+    const waiting = this.track({ syscall: 'close', path }, AbortSignal.timeout(RELEASE_WAIT_MS), () => released);
+    void Promise.allSettled([waiting]);
   }
 
   /** The values of `source`. Each step is a call of its own, so a loop that is never finished holds up nothing. */
@@ -135,6 +147,7 @@ export class Session {
 
   /** See FileSystem.close. */
   close(): Promise<void> {
+    this.closer.abort();
     this.closing ??= this.completeWriters().finally(() => this.client.close());
     return this.closing;
   }

@@ -110,6 +110,65 @@ export function contentTests({ fs, env, bob }: Target): void {
     assert.equal(await fs.readFile('/contents/failed', 'utf8'), 'begun and ended');
   });
 
+  test('a wrong option is refused before anything is changed, and null is no option', async () => {
+    const path = '/contents/options/file';
+    const refused = { code: 'ERR_INVALID_ARG_VALUE' };
+    await fs.writeFile(path, 'kept', { signal: null, mode: null } as never);
+    await assert.rejects(fs.rm('/contents/options', { recursive: 'false' as never }), refused);
+    await assert.rejects(fs.writeFile(path, '', { signal: new AbortController() as never }), refused);
+    assert.throws(() => fs.createWriteStream(path, { highWaterMark: -1 }), refused);
+    await assert.rejects(connect({ user: 'bob' } as never), refused);
+    const handle = await fs.open(path, 'a');
+    await handle.writeFile('IQ==', { encoding: 'base64' });
+    await handle.close();
+    assert.equal(await fs.readFile(path, 'utf8'), 'kept!');
+  });
+
+  test('a file is not replaced by a copy of itself under another path, but by that in a snapshot', async () => {
+    const path = '/contents/itself/file';
+    await fs.writeFile(path, 'old');
+    const { ino } = await fs.stat(path);
+    for (const alias of [`/.reserved/raw${path}`, `/.reserved/.inodes/${ino}`]) await fs.copyFile(alias, path);
+    assert.equal((await fs.stat(path)).ino, ino);
+    await fs.allowSnapshots('/contents/itself');
+    const snapshot = await fs.createSnapshot('/contents/itself');
+    await fs.appendFile(path, ' and new');
+    await fs.copyFile(`${snapshot}/file`, path);
+    assert.equal(await fs.readFile(path, 'utf8'), 'old');
+  });
+
+  test('the name of a file does not change the code of an error', async () => {
+    const names = [
+      'a (is not a directory)',
+      'could only be written to 1 of the',
+      "a can't be moved from encryption zone",
+    ];
+    for (const name of names) await assert.rejects(fs.readFile(`/contents/${name}`), { code: 'ENOENT' });
+  });
+
+  test('a reader skips nothing after an aborted read, and keeps its length when it locates further blocks', async () => {
+    const path = '/contents/growing';
+    await fs.writeFile(path, ['first', Buffer.alloc(2 * MIB)], { blockSize: MIB });
+    await using other = await connect(undefined, { env, config: { 'dfs.client.read.prefetch.size': MIB } });
+    await using handle = await other.open(path);
+    await fs.appendFile(path, 'later');
+    const stop = new AbortController();
+    const aborted = handle.read(Buffer.alloc(5), { signal: stop.signal });
+    stop.abort();
+    await assert.rejects(aborted, { name: 'AbortError' });
+    assert.equal((await handle.readFile('latin1')).slice(0, 5), 'first');
+    assert.equal((await handle.stat()).size, 2 * MIB + 5);
+  });
+
+  test('a handle whose stream is aborted does not claim that its file is complete', async () => {
+    const handle = await fs.open('/contents/dropped', 'w');
+    const stop = new AbortController();
+    const stream = handle.createWriteStream({ signal: stop.signal });
+    stream.write('never sent', () => stop.abort());
+    await assert.rejects(finished(stream), { name: 'AbortError' });
+    await assert.rejects(handle.close(), { name: 'AbortError' });
+  });
+
   test('many calls can share a signal without a warning', async (t) => {
     const warned = t.mock.method(process, 'emitWarning');
     const { signal } = new AbortController();

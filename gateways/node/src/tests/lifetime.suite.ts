@@ -4,6 +4,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { PassThrough } from 'node:stream';
 import { test } from 'node:test';
 import { connect } from 'rfs-hdfs-client';
 import { evaluating, example, runNode, type Target } from './target.fixture.js';
@@ -36,7 +37,7 @@ export function lifetimeTests({ fs, env }: Target): void {
 
   test('close waits for calls, completes open files, ends watchers, and refuses later calls', async () => {
     const other = await connect(undefined, { env });
-    const watching = (await other.watch('/lifetime/quiet'))[Symbol.asyncIterator]().next();
+    const watching = (await other.watch('/lifetime/quiet', { interval: 3_600_000 }))[Symbol.asyncIterator]().next();
     await (await other.open('/lifetime/closed/handle', 'w')).write('1');
     other.createWriteStream('/lifetime/closed/ended').end('22');
     other.createWriteStream('/lifetime/closed/open').write('333');
@@ -51,6 +52,36 @@ export function lifetimeTests({ fs, env }: Target): void {
     assert.equal((await watching).done, true);
     await assert.rejects(other.stat('/'), { code: 'EBADF' });
   });
+
+  test('close fails if it cuts off the source of a stream', async () => {
+    const other = await connect(undefined, { env });
+    const source = new PassThrough();
+    source.pipe(other.createWriteStream('/lifetime/piped'));
+    source.write('begun');
+    await assert.rejects(other.close(), { code: 'EBADF', path: '/lifetime/piped' });
+  });
+
+  for (const [end, code] of Object.entries({ close: 'await fs.close(); process.exit();', exit: '' })) {
+    test(`an aborted writer leaves no lease behind at ${end}`, async () => {
+      const paths = ['opening', 'writing'].map((stage) => `/lifetime/aborted-${end}/${stage}`);
+      const program = `
+        import { connect } from 'rfs-hdfs-client';
+        const fs = await connect();
+        const stop = new AbortController();
+        const { signal } = stop;
+        function* source() {
+          fs.open('${paths[0]}', 'w', { signal }).catch(() => {});
+          stop.abort();
+        }
+        await fs.writeFile('${paths[1]}', source(), { signal }).catch(() => {});
+        ${code}`;
+      await runNode(evaluating(program), env);
+      for (const path of paths) {
+        assert.equal((await fs.stat(path)).size, 0);
+        await fs.appendFile(path, 'free');
+      }
+    });
+  }
 
   test('a program that closes nothing and awaits no write ends, and its files are complete', async () => {
     const program = `
