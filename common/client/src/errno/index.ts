@@ -46,6 +46,7 @@ const BY_MESSAGE: readonly (readonly [RegExp, Errno])[] = [
   [/^XAttr: .* does not exist\. The CREATE|^No matching attributes found/s, 'ENODATA'],
   [/^Cannot add additional XAttr|^File \/.* could only be written to \d+ of the/s, 'ENOSPC'],
   [/^\w+: Pathname too long/, 'ENAMETOOLONG'],
+  [/^This is not supported across nameservices/, 'ENOTSUP'],
 ];
 
 /** The error that a local file system would give for a refusal of HDFS; EIO if it has none. */
