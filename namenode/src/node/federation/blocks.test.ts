@@ -186,5 +186,5 @@ test("a federation and Apache's datanodes exclude each other", () => {
   assert.match((refusal as Failure).message, /such as 10.0.0.9:1, are Apache's/);
   blocks.expel(blocks.datanodes.get('u') as Datanode);
   federation.add();
-  assert.match((register() as Failure).message, /Apache's datanodes .* cannot serve it/);
+  assert.match((register() as Failure).message, /Apache's datanodes cannot serve it/);
 });
