@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { cpuMs, runProgram } from './processes.js';
+import { cpuMs, endedProgramsMs, runProgram } from './processes.js';
 
 const SCRIPT = resolve(import.meta.dirname, '../../../tools/compat/postgres.sh');
 
@@ -9,7 +9,7 @@ const SCRIPT = resolve(import.meta.dirname, '../../../tools/compat/postgres.sh')
 export interface Postgres {
   /** The value of `rfs.store`. */
   readonly url: string;
-  /** The CPU time of its running processes so far. */
+  /** The CPU time of its processes so far, also of those that have ended. */
   cpuMs(): number;
   /** The size of its tables and indexes on the disk. */
   storedMb(): number;
@@ -28,7 +28,11 @@ export async function startPostgres(directory: string): Promise<Postgres> {
     execFileSync(program, args, { encoding: 'utf8' }).match(/^\d+/gm)!.map(Number);
   return {
     url: `${url}?table=bench`,
-    cpuMs: () => numbersOf('pgrep', '-P', String(postmaster())).reduce((sum, pid) => sum + cpuMs(pid), 0),
+    cpuMs: () =>
+      numbersOf('pgrep', '-P', String(postmaster())).reduce(
+        (sum, pid) => sum + cpuMs(pid),
+        endedProgramsMs(postmaster()),
+      ),
     storedMb: () => numbersOf('du', '-sm', join(directory, 'data/base'))[0]!,
     remove: async () => void (await runProgram(SCRIPT, ['down', directory])),
   };
