@@ -131,7 +131,7 @@ export const expungeInfo: CommandInfo = {
   usage: '[-immediate] [-fs <path>]',
   help:
     'Deletes files that have been in the trash for longer than fs.trash.interval, and renames the rest to a checkpoint.\n' +
-    '  -immediate  Deletes all checkpoints.\n' +
+    '  -immediate  Empties the trash, including what was deleted since the last checkpoint.\n' +
     '  -fs  The filesystem whose trash is emptied.',
 };
 
@@ -147,8 +147,11 @@ export class Expunge extends Command {
     const text = this.options.value('fs');
     const files = text ? systems.of(parseName(text)) : systems.default;
     const trash = new Trash(this.shell, files);
-    await trash.expunge(this.options.has('immediate'));
-    if (!this.options.has('immediate')) await trash.checkpoint();
+    const isImmediate = this.options.has('immediate');
+    // As in Trash.expungeImmediately, `Current` first becomes a checkpoint, so that it is deleted too.
+    if (isImmediate) await trash.checkpoint();
+    await trash.expunge(isImmediate);
+    if (!isImmediate) await trash.checkpoint();
   }
 
   protected override process(): void {}
