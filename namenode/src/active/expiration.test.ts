@@ -4,6 +4,7 @@ import {
   IMPLICIT_ATTRIBUTE,
   LIFECYCLE_XATTR,
   type LifecycleRule,
+  MIRROR_TARGET_XATTR,
   OBJECT_ATTRIBUTE,
   STAGING_PREFIX,
   UPLOAD_ATTRIBUTE,
@@ -207,4 +208,19 @@ test('only the owner and superusers set rules, only for the owner, and copying a
   assert.equal(removal.refusal?.code, 'AccessControlException');
   assert.equal(node.call('getXAttrs', { src: '/d', xAttrs: [LIFECYCLE_XATTR] }).response?.xAttrs.length, 1);
   assert.deepEqual(node.call('getXAttrs', { src: '/d', xAttrs: [] }, ROOT).response?.xAttrs, []);
+});
+
+test('a rule changes nothing in the target of a mirror, and moves nothing into a trash there', async () => {
+  const { node, mkdirs, write, exists, pass, age } = setUp();
+  const mark = (src: string) => {
+    const xAttr = { ...MIRROR_TARGET_XATTR, value: Buffer.from('hdfs://main/d') };
+    assert.ok(node.call('setXAttr', { src, xAttr, flag: 1 }, ROOT).response);
+  };
+  for (const path of ['/d/copy/f', '/d/own']) write(path);
+  mkdirs('/user', 0o777, ROOT);
+  for (const path of ['/d/copy', '/user']) mark(path);
+  age();
+  assert.deepEqual(await pass([HOURLY]), [`/d/own: the trash ${TRASH} is in the target of a mirror`]);
+  assert.deepEqual(await pass([HOURLY], { retentionMs: 0 }), ['file']);
+  assert.deepEqual(['/d/copy/f', '/d/own', '/user/alice'].map(exists), [true, false, false]);
 });

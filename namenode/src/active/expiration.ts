@@ -85,8 +85,10 @@ export class ExpirationPass {
    * @param directoryKey the path relative to the directory of the rules: empty, or with a slash at its end
    */
   private async walk(directoryKey: string): Promise<boolean> {
+    const directory = posix.join(this.top, directoryKey, '.');
+    if (await this.isInMirrorTarget(directory)) return false;
     let hasExpired = false;
-    for await (const entry of this.entriesOf(posix.join(this.top, directoryKey, '.'))) {
+    for await (const entry of this.entriesOf(directory)) {
       const key = directoryKey + entry.name;
       const path = posix.join(this.top, key);
       if (entry.isOpen || this.job.skips(entry.fileId)) continue;
@@ -119,6 +121,10 @@ export class ExpirationPass {
       const xAttr = { namespace: XAttrNamespace.USER, name: IMPLICIT_ATTRIBUTE, value: Buffer.from('true') };
       await this.call('setXAttr', { src, xAttr, flag: CREATE_OR_REPLACE });
     }
+  }
+
+  private async isInMirrorTarget(src: string): Promise<boolean> {
+    return (await this.call('getFileInfo', { src, rfsChecksMirror: true })).rfsIsInMirrorTarget === true;
   }
 
   private enters(key: string, path: string): boolean {
@@ -158,6 +164,8 @@ export class ExpirationPass {
     const above = snapshottable.find((each) => src.startsWith(posix.join(each, '/')));
     const { zone } = await this.call('getEZForPath', { src: posix.dirname(src) });
     let path = `${trashRootIn(above, zone?.path, owner, `${homes}/${owner}`)}/Current`;
+    if (await this.isInMirrorTarget(path))
+      throw new FailureError(failure('IOException', `the trash ${path} is in the target of a mirror`));
     const names = src.split('/').slice(1);
     for (const [depth, name] of names.entries()) {
       const { fs } = await this.call('getFileInfo', { src: `${path}/${name}` });

@@ -339,11 +339,12 @@ export class TieringService {
     mover: Mover,
   ): Promise<void> {
     const src = inodePath(file.status.fileId);
+    const setsPolicy = policyName !== undefined && storagePolicyByName(policyName)?.id !== file.status.storagePolicy;
+    const converts = policy !== undefined && needsConversion(file, policy);
+    if ((setsPolicy || converts) && (await connector.files.entries.isInMirrorTarget(src))) return;
     // The policy comes first, so that a conversion writes to the right storages at once.
-    if (policyName !== undefined && storagePolicyByName(policyName)?.id !== file.status.storagePolicy) {
-      await connector.namenodes.call('setStoragePolicy', { src, policyName });
-    }
-    if (policy !== undefined && needsConversion(file, policy)) {
+    if (setsPolicy) await connector.namenodes.call('setStoragePolicy', { src, policyName });
+    if (converts) {
       await this.deps.convert(file, policy, stop);
       this.counters.converted.inc();
     } else if (policyName !== undefined) await mover.satisfy(file);

@@ -29,6 +29,7 @@ import {
   getQuotaUsage,
   InodeKind,
   isFileClosed,
+  isInMirrorTarget,
   isRawText,
   listByKey,
   listEntries,
@@ -183,6 +184,11 @@ export const reads = {
   getFileInfo: {
     ...entryRead('getfileinfo'),
     handler: (deps, request, _context, caller, sink) => {
+      if (request.rfsChecksMirror === true) {
+        const isInside = isInMirrorTarget(treeFor(deps, request.src), caller, request.src);
+        answer(sink, isInside, (rfsIsInMirrorTarget) => ({ rfsIsInMirrorTarget }));
+        return;
+      }
       if (request.rfsQuery !== undefined) {
         const entry = getEntry(treeFor(deps, request.src), caller, request.src, request.rfsQuery);
         answer(sink, entry, (rfsEntry) => ({ rfsEntry }));

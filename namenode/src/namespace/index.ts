@@ -156,6 +156,7 @@ export {
   scanBeforeRemoval,
 } from './reads/files.js';
 export { getListing, type Listing, listEntries, openListing } from './reads/listing.js';
+export { isInMirrorTarget } from './reads/mirror-target.js';
 export { QuotaScan } from './reads/quotas.js';
 export { ReadableUsage } from './reads/readable-usage.js';
 export { type Comparison, compareSnapshots, readersOf } from './reads/snapshots/compare.js';

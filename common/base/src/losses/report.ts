@@ -11,7 +11,7 @@ import { printable } from '../text/index.js';
 const KINDS = ['lost', 'replaced', 'shortened', 'open', 'reverted'] as const;
 export type LossKind = (typeof KINDS)[number];
 
-/** One affected file, link or directory. The entries below a directory are listed separately. */
+/** One affected file, link or directory. The entries below a lost directory are listed too, as far as their names are known. */
 export interface Loss {
   readonly kind: LossKind;
   /** Absolute. */

@@ -28,6 +28,13 @@ export class DfsEntries {
     return rfsEntry;
   }
 
+  /** True if only a mirror may change this path, so that automatic cleanup must skip it. Always false in Apache HDFS. */
+  async isInMirrorTarget(path: string): Promise<boolean> {
+    return (
+      (await this.namenodes.call('getFileInfo', { src: path, rfsChecksMirror: true })).rfsIsInMirrorTarget === true
+    );
+  }
+
   /** One page of a directory, in the order of keys. Undefined when `path` is not a directory. */
   async page(path: string, range: RfsKeyRangeProto): Promise<RfsEntryPageProto | undefined> {
     const request = { src: path, startAfter: NO_NAME, needLocation: false, rfsRange: range };

@@ -1,7 +1,8 @@
 import { FailureError } from '@rfs/base/failure';
-import { type AclEntry, RULE_XATTR, SATISFY_XATTR, wholeAcl } from '@rfs/protocol/attributes';
+import { type AclEntry, MIRROR_TARGET_XATTR, RULE_XATTR, SATISFY_XATTR, wholeAcl } from '@rfs/protocol/attributes';
 import { XAttrProto_XAttrNamespaceProto as Namespace, type XAttrProto } from '@rfs/protocol/messages';
 import type { DfsClient, FileStatus } from '../dfs/index.js';
+import type { Tree } from './tree.js';
 
 /** An extended attribute. Each character of its value is one byte. */
 interface XAttr {
@@ -22,8 +23,8 @@ export interface Attributes {
   readonly replication?: number | undefined;
 }
 
-/** These make a cluster change files by itself, and nobody but the mirror may change the target. */
-const NOT_COPIED = [RULE_XATTR, SATISFY_XATTR];
+/** These control a cluster's background work, so each site has its own. */
+const NOT_COPIED = [RULE_XATTR, SATISFY_XATTR, MIRROR_TARGET_XATTR];
 
 /** The S3 gateway's attributes that hold for one content version, which names an inode and a block of one cluster. */
 const VERSIONED: readonly string[] = ['s3.object', 's3.public'];
@@ -83,6 +84,18 @@ export async function setAttributes(
   }
   if (differs.has('replication')) await client.setReplication(path, want.replication!);
   if (differs.has('modifiedMs')) await client.setTimes(path, want.modifiedMs, -1);
+}
+
+/** Makes the target's cluster exclude the directory from its background work. */
+export async function markTarget(target: Tree, sourceUri: string): Promise<void> {
+  await target.client.attributes.setXAttr(target.root, { ...MIRROR_TARGET_XATTR, value: Buffer.from(sourceUri) });
+}
+
+/** Undoes `markTarget`, if the directory is marked. */
+export async function unmarkTarget({ client, root }: Tree): Promise<void> {
+  const { namespace, name } = MIRROR_TARGET_XATTR;
+  if ((await client.attributes.xattrs(root)).some((each) => each.namespace === namespace && each.name === name))
+    await client.attributes.removeXAttr(root, MIRROR_TARGET_XATTR);
 }
 
 const keyOf = ({ namespace, name }: XAttr): string => `${namespace}.${name}`;

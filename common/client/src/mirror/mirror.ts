@@ -65,7 +65,7 @@ export class Mirror {
   }
 
   /** Before the first round of a failback: the changes of the old source that never reached the copy. */
-  async unsentChanges(): Promise<DiffEntry[]> {
+  private async unsentChanges(): Promise<DiffEntry[]> {
     const { tree } = this.target;
     const { complete, saved } = this.state;
     if (complete === undefined || saved === undefined) return [];
@@ -92,9 +92,9 @@ export class Mirror {
 
     const snapshot = snapshotName(this.state.mirrorId, options.clock.nowMs());
     // A file is listed under the path that the snapshot has, even if a directory above it is renamed just before or after.
-    const openBefore = await this.openFiles();
+    const openBefore = await source.openFiles();
     await source.client.snapshots.create(source.root, snapshot);
-    const openFiles = [...new Set([...openBefore, ...(await this.openFiles())])];
+    const openFiles = [...new Set([...openBefore, ...(await source.openFiles())])];
     const scope = isFull ? Scope.whole() : await this.scopeOf(snapshot);
     const wereOpen = this.state.complete?.openFiles ?? [];
     for (const path of [...openFiles, ...wereOpen, ...wereOpen.map((each) => scope.newPathOf(each))])
@@ -152,11 +152,6 @@ export class Mirror {
       );
       return Scope.whole();
     }
-  }
-
-  private async openFiles(): Promise<string[]> {
-    const { client, root } = this.source;
-    return (await client.snapshots.openFiles(root)).map((path) => path.slice(root.length).replace(/^\//, ''));
   }
 
   /** The source keeps only the snapshot from which the next diff starts. Those of rounds that have failed go too. */

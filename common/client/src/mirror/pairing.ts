@@ -1,3 +1,4 @@
+import { markTarget } from './attributes.js';
 import { stampOf } from './names.js';
 import { isWithin } from './paths.js';
 import { MirrorRefused, OVERWRITE_ADVICE } from './refusal.js';
@@ -32,6 +33,7 @@ export async function pair(
   const state = await target.load();
   if (state !== undefined && !state.isPromoted && start !== 'overwrite') {
     await checkSource(source, tree, state);
+    await markTarget(tree, source.uri);
     return state;
   }
   if (state?.isPromoted && start === 'continue') {
@@ -49,6 +51,7 @@ export async function pair(
   await source.client.snapshots.allow(source.root);
   await tree.client.mkdirs(tree.root);
   await tree.client.snapshots.allow(tree.root);
+  await markTarget(tree, source.uri);
   const startedMs = environment.clock.nowMs();
   const saved = hasEntries || complete !== undefined ? `before-mirror-${stampOf(startedMs)}` : undefined;
   if (saved !== undefined) {
@@ -71,8 +74,9 @@ export async function checkSource(source: Tree, target: Tree, state: State): Pro
   );
 }
 
-async function commonCheckpoint(source: Tree, target: Tree, ofSource: State | undefined): Promise<Checkpoint> {
-  const common = ofSource?.complete;
+/** The snapshot at which `source` was promoted. Throws MirrorRefused unless both sides have it. */
+export async function commonCheckpoint(source: Tree, target: Tree, ofSource: State | undefined): Promise<Checkpoint> {
+  const common = ofSource?.isPromoted ? ofSource.complete : undefined;
   if (common === undefined)
     throw new MirrorRefused(
       `${source.uri} is no promoted copy. The first argument is the directory that has the newer data`,

@@ -1,10 +1,9 @@
 // The mirror's paths are relative to the mirrored directory, whose own path is empty.
 
+import { UNMIRRORED_TRASH } from '@rfs/protocol/attributes';
+
 /** New bytes wait here. It is inside the target, so it is in the same nameservice and encryption zone. No snapshot of the mirror has it. */
 export const STAGING = '.rfs-mirror';
-
-/** Each cluster empties the trash of an encryption zone or a snapshottable directory by itself. */
-const TRASH = '.Trash';
 
 export const join = (parent: string, name: string): string => (parent === '' ? name : `${parent}/${name}`);
 export const parentOf = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf('/')));
@@ -14,7 +13,7 @@ export const depthOf = (path: string): number => (path === '' ? 0 : path.split('
 /** False for the staging directory and the trash at the top, and what is in them. */
 export function isMirrored(path: string): boolean {
   const [top] = path.split('/', 1);
-  return top !== STAGING && top !== TRASH;
+  return top !== STAGING && top !== UNMIRRORED_TRASH;
 }
 
 /** True if the absolute `path` is `directory` or below it. */

@@ -1,11 +1,13 @@
 import type { Clock, Random } from '@rfs/base/env';
+import { MIRROR_TARGET_XATTR } from '@rfs/protocol/attributes';
 import type { DiffEntry } from '../dfs/index.js';
 import { applyPlan } from './apply.js';
+import { unmarkTarget } from './attributes.js';
 import { Lock, type LockOptions } from './lock.js';
 import { STAGING } from './paths.js';
 import { foreignChanges } from './plan.js';
 import { ForeignWrite, MirrorRefused, OVERWRITE_ADVICE } from './refusal.js';
-import { controlPath, readState, type State, writeState } from './state.js';
+import { type Checkpoint, controlPath, readState, type State, writeState } from './state.js';
 import type { Tree } from './tree.js';
 import { Workers } from './workers.js';
 
@@ -60,7 +62,7 @@ export class LockedTarget {
 
   /** Throws MirrorRefused if the directory has changed since its newest snapshot, other than by a committed round. */
   async refuseForeignChanges(state: State): Promise<void> {
-    const found = await this.foreignChanges(state);
+    const found = await foreignChangesOf(this.tree, state);
     if (found.length > 0)
       throw new ForeignWrite(
         `Somebody else has written to ${this.tree.uri}: ${firstFew(found.map(({ kind, path }) => `./${path} was ${kind}`))}. ${OVERWRITE_ADVICE}`,
@@ -80,22 +82,22 @@ export class LockedTarget {
     }
     return this.store({ ...state, complete, saved: undefined, committed: undefined });
   }
+}
 
-  private async foreignChanges({ saved, complete, committed }: State): Promise<DiffEntry[]> {
-    const plan = committed?.plan ?? [];
-    const { tree } = this;
-    const base = saved ?? complete?.snapshot;
-    if (base === undefined) {
-      return foreignChanges(
-        [...(await tree.list('')).keys()].map((path) => ({ kind: 'created', path })),
-        plan,
-      );
-    }
-    if (!(await tree.hasSnapshot(base))) {
-      throw new MirrorRefused(`Somebody has deleted the snapshot ${base} of ${tree.uri}. ${OVERWRITE_ADVICE}`);
-    }
-    return foreignChanges(await tree.client.snapshots.diff(tree.root, base), plan);
+/** The changes of a target since its newest snapshot that no committed round explains. Throws MirrorRefused if that snapshot is gone. */
+export async function foreignChangesOf(tree: Tree, { saved, complete, committed }: State): Promise<DiffEntry[]> {
+  const plan = committed?.plan ?? [];
+  const base = saved ?? complete?.snapshot;
+  if (base === undefined) {
+    return foreignChanges(
+      [...(await tree.list('')).keys()].map((path) => ({ kind: 'created', path })),
+      plan,
+    );
   }
+  if (!(await tree.hasSnapshot(base))) {
+    throw new MirrorRefused(`Somebody has deleted the snapshot ${base} of ${tree.uri}. ${OVERWRITE_ADVICE}`);
+  }
+  return foreignChanges(await tree.client.snapshots.diff(tree.root, base), plan);
 }
 
 /**
@@ -104,9 +106,7 @@ export class LockedTarget {
  */
 export function promote(tree: Tree, environment: MirrorEnvironment): Promise<string> {
   return LockedTarget.use(tree, environment, async (target) => {
-    let state = await target.load();
-    if (state === undefined)
-      throw new MirrorRefused(`${tree.uri} is not the target of a mirror. Name the copy, not the original`);
+    let state = checkTarget(tree, await target.load());
     try {
       state = await target.finishRound(state);
     } catch (error) {
@@ -114,18 +114,28 @@ export function promote(tree: Tree, environment: MirrorEnvironment): Promise<str
       if (!(error instanceof ForeignWrite)) throw error;
       environment.notify(`The last round has no snapshot, because somebody else has written to ${tree.uri} during it`);
     }
-    if (state.complete === undefined || state.saved !== undefined) {
-      throw new MirrorRefused(
-        `${tree.uri} is no copy yet: the first round from ${state.source} has not ended. Run the mirror again. Or give it up, and delete ${controlPath(tree, 'state.json')}`,
-      );
-    }
+    const { snapshot } = promotedCheckpoint(tree, { ...state, committed: undefined });
     await tree.client.delete(tree.absolute(STAGING), true);
     await target.store({ ...state, isPromoted: true, committed: undefined });
-    const { skipped } = state.complete;
-    if (skipped.length > 0)
-      environment.notify(`These entries are missing or older: ${firstFew(skipped.map((path) => `./${path}`))}`);
-    return state.complete.snapshot;
+    await unmarkTarget(tree);
+    return snapshot;
   });
+}
+
+/** Throws MirrorRefused if the directory has no state. */
+export function checkTarget(tree: Tree, state: State | undefined): State {
+  if (state !== undefined) return state;
+  throw new MirrorRefused(`${tree.uri} is not the target of a mirror. Name the copy, not the original`);
+}
+
+/** The round that a target has after its promotion. Throws MirrorRefused if there is none. */
+export function promotedCheckpoint(tree: Tree, { committed, complete, saved, source }: State): Checkpoint {
+  const checkpoint = committed ?? (saved === undefined ? complete : undefined);
+  if (checkpoint !== undefined) return checkpoint;
+  throw new MirrorRefused(
+    `${tree.uri} is no copy yet: the first round from ${source} has not ended. Run the mirror again. To give it up, delete ` +
+      `${controlPath(tree, 'state.json')} and the attribute trusted.${MIRROR_TARGET_XATTR.name} of ${tree.root}`,
+  );
 }
 
 /** The start of a list, for a message. */

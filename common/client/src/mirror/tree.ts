@@ -51,6 +51,12 @@ export class Tree {
     return status;
   }
 
+  /** The files below the directory that are being written. */
+  async openFiles(): Promise<string[]> {
+    const paths = await this.client.snapshots.openFiles(this.root);
+    return paths.map((path) => path.slice(this.root.length).replace(/^\//, ''));
+  }
+
   /** The entries of a directory by their names, without those at the top that are not mirrored. */
   async list(path: string): Promise<Map<string, FileStatus>> {
     const entries = new Map<string, FileStatus>();

@@ -12,6 +12,7 @@ export { aclEntryText, parseAclSpec } from './acl-text.js';
 export { contentVersionOf } from './content-version.js';
 export { fieldsOf } from './json.js';
 export { LIFECYCLE_XATTR, type Lifecycle, type LifecycleRule, parseLifecycle } from './lifecycle.js';
+export { MIRROR_TARGET_XATTR, UNMIRRORED_TRASH } from './mirror.js';
 export {
   FLIGHT_STAGING_PREFIX,
   IMPLICIT_ATTRIBUTE,

@@ -3995,6 +3995,7 @@ export const MetaSaveResponseProto: Codec<MetaSaveResponseProto> = { name: 'Meta
 export interface GetFileInfoRequestProto {
   src: string;
   rfsQuery?: RfsEntryQueryProto | undefined;
+  rfsChecksMirror?: boolean | undefined;
 }
 
 export function encodeGetFileInfoRequestProto(w: ByteWriter, m: GetFileInfoRequestProto): void {
@@ -4007,11 +4008,16 @@ export function encodeGetFileInfoRequestProto(w: ByteWriter, m: GetFileInfoReque
     encodeRfsEntryQueryProto(w, m.rfsQuery);
     w.endDelimited(at);
   }
+  if (m.rfsChecksMirror !== undefined) {
+    w.varint32(8016);
+    w.varint32(m.rfsChecksMirror ? 1 : 0);
+  }
 }
 
 export function decodeGetFileInfoRequestProto(r: ByteReader, end: number): GetFileInfoRequestProto {
   let $src: string | undefined;
   let $rfsQuery: RfsEntryQueryProto | undefined;
+  let $rfsChecksMirror: boolean | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -4021,13 +4027,16 @@ export function decodeGetFileInfoRequestProto(r: ByteReader, end: number): GetFi
       case 8010:
         $rfsQuery = decodeRfsEntryQueryProto(r, r.delimitedEnd());
         break;
+      case 8016:
+        $rfsChecksMirror = r.varint32() !== 0;
+        break;
       default:
         r.skipField(tag & 7);
     }
   }
   if (r.offset !== end) throw new MalformedBytes('GetFileInfoRequestProto runs past its end');
   if ($src === undefined) throw new MalformedBytes('GetFileInfoRequestProto without its required src');
-  return { src: $src, rfsQuery: $rfsQuery };
+  return { src: $src, rfsQuery: $rfsQuery, rfsChecksMirror: $rfsChecksMirror };
 }
 
 export const GetFileInfoRequestProto: Codec<GetFileInfoRequestProto> = { name: 'GetFileInfoRequestProto', encode: encodeGetFileInfoRequestProto, decode: decodeGetFileInfoRequestProto };
@@ -4035,6 +4044,7 @@ export const GetFileInfoRequestProto: Codec<GetFileInfoRequestProto> = { name: '
 export interface GetFileInfoResponseProto {
   fs?: HdfsFileStatusProto | undefined;
   rfsEntry?: RfsEntryProto | undefined;
+  rfsIsInMirrorTarget?: boolean | undefined;
 }
 
 export function encodeGetFileInfoResponseProto(w: ByteWriter, m: GetFileInfoResponseProto): void {
@@ -4051,11 +4061,16 @@ export function encodeGetFileInfoResponseProto(w: ByteWriter, m: GetFileInfoResp
     encodeRfsEntryProto(w, m.rfsEntry);
     w.endDelimited(at);
   }
+  if (m.rfsIsInMirrorTarget !== undefined) {
+    w.varint32(8016);
+    w.varint32(m.rfsIsInMirrorTarget ? 1 : 0);
+  }
 }
 
 export function decodeGetFileInfoResponseProto(r: ByteReader, end: number): GetFileInfoResponseProto {
   let $fs: HdfsFileStatusProto | undefined;
   let $rfsEntry: RfsEntryProto | undefined;
+  let $rfsIsInMirrorTarget: boolean | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -4065,13 +4080,16 @@ export function decodeGetFileInfoResponseProto(r: ByteReader, end: number): GetF
       case 8010:
         $rfsEntry = decodeRfsEntryProto(r, r.delimitedEnd());
         break;
+      case 8016:
+        $rfsIsInMirrorTarget = r.varint32() !== 0;
+        break;
       default:
         r.skipField(tag & 7);
     }
   }
   if (r.offset !== end) throw new MalformedBytes('GetFileInfoResponseProto runs past its end');
 
-  return { fs: $fs, rfsEntry: $rfsEntry };
+  return { fs: $fs, rfsEntry: $rfsEntry, rfsIsInMirrorTarget: $rfsIsInMirrorTarget };
 }
 
 export const GetFileInfoResponseProto: Codec<GetFileInfoResponseProto> = { name: 'GetFileInfoResponseProto', encode: encodeGetFileInfoResponseProto, decode: decodeGetFileInfoResponseProto };

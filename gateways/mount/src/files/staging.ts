@@ -115,7 +115,8 @@ export async function removeIfAbandoned(
   clock: Clock,
 ): Promise<void> {
   if (clock.nowMs() - modifiedMs < CLOSED_LIFETIME_MS) return;
-  const remove = async () => (await client.isFileClosed(path)) && client.delete(path, false);
+  const remove = async () =>
+    (await client.isFileClosed(path)) && !(await client.entries.isInMirrorTarget(path)) && client.delete(path, false);
   // It may have been published meanwhile, or this user may not delete it. Neither is a reason to fail a listing.
   await Promise.allSettled([remove()]);
 }

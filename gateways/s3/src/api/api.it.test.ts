@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { after, before, describe, test } from 'node:test';
 import { compareUtf8 } from '@rfs/base/bytes';
 import { seededRandom } from '@rfs/base/system';
-import { type AclEntry, parseAclSpec } from '@rfs/protocol/attributes';
+import { type AclEntry, MIRROR_TARGET_XATTR, parseAclSpec } from '@rfs/protocol/attributes';
 import { ProcessCluster, runRfs, until } from '@rfs/testing/cluster';
 import { setAttribute } from '../store/index.js';
 import { type Asking, PART, TestGateway, UPLOAD_LIFETIME_MS } from './gateway.fixture.js';
@@ -260,6 +260,16 @@ describe('multipart uploads', () => {
     await s3.ok('GET', '/abandoned');
     s3.aheadMs = 0;
     assert.deepEqual(await s3.names('/abandoned'), []);
+  });
+
+  test('an abandoned upload stays in the target of a mirror', async () => {
+    await s3.ok('PUT', '/mirrored');
+    await upload('/mirrored/f', ['content']);
+    await s3.hdfs().attributes.setXAttr('/mirrored', { ...MIRROR_TARGET_XATTR, value: Buffer.from('hdfs://main/') });
+    s3.advance(UPLOAD_LIFETIME_MS + 3_600_000);
+    await s3.ok('GET', '/mirrored');
+    s3.aheadMs = 0;
+    assert.equal((await s3.names('/mirrored')).length, 1);
   });
 
   test("no clean-up deletes another user's tree that was disguised as an upload, or moved into one", async () => {

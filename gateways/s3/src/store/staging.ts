@@ -119,13 +119,17 @@ export function removedMeanwhile(): S3Error {
   return new S3Error('ConditionalRequestConflict', 'Another client has moved or removed the upload. Try again.');
 }
 
-/** Removes a staged file or an upload if it is abandoned and this user may. Returns true when it is abandoned. */
+/**
+ * Removes a staged file or an upload if it is abandoned, this user may remove it, and it is not in the target of a mirror.
+ * Returns true when it is abandoned.
+ */
 export async function removeIfAbandoned(bucket: Bucket, directoryKey: string, entry: RfsEntryProto): Promise<boolean> {
   if (!STAGING_NAME.test(entry.name)) return false;
   const { clock, uploadLifetimeMs } = bucket.env;
   const isExpired = clock.nowMs() - timeOfToken(entry.name.slice(STAGING_PREFIX.length)) > uploadLifetimeMs;
   const isOrphan = isFile(entry) && !entry.isOpen && clock.nowMs() - entry.modifiedMs > CLOSED_LIFETIME_MS;
   if (!isExpired && !isOrphan) return false;
+  if (await bucket.client.entries.isInMirrorTarget(bucket.pathOf(directoryKey))) return true;
   const deletion = removeStaged(bucket, directoryKey + entry.name);
   await succeeds(deletion, 'AccessControlException', 'SnapshotAccessControlException', 'SafeModeException');
   return true;

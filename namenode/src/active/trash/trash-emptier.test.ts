@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { checkpointName } from '@rfs/base/java-text';
 import { silentLogger } from '@rfs/base/log';
+import { MIRROR_TARGET_XATTR } from '@rfs/protocol/attributes';
 import { TestGroup, type TestNode } from '../../node/group.fixture.js';
 import { TrashEmptier, type TrashSettings } from './trash-emptier.js';
 
@@ -77,6 +78,21 @@ test('deleted files become a checkpoint at the next full interval, which is dele
   assert.equal(names(node, '/user/ann/.Trash').length, 1, 'the younger one stays');
   assert.deepEqual(names(node, '/user/bob/.Trash'), []);
   assert.deepEqual(names(node, '/user'), ['ann', 'bob', 'eve']);
+});
+
+test('a trash in the target of a mirror is left alone, unless it is at the top and therefore not mirrored', async () => {
+  for (const [src, isLeft] of [
+    ['/user', true],
+    ['/user/ann', false],
+  ] as const) {
+    const { group } = setUp();
+    const node = group.node(1);
+    make(node, '/user/ann/.Trash/Current/f');
+    const xAttr = { ...MIRROR_TARGET_XATTR, value: Buffer.from('hdfs://main/user') };
+    assert.ok(node.call('setXAttr', { src, xAttr, flag: 1 }, ROOT).response);
+    await minute(group);
+    assert.equal(names(node, '/user/ann/.Trash').join() === 'Current', isLeft);
+  }
 });
 
 test('the trash of snapshottable directories is emptied too, if it is switched on', async () => {

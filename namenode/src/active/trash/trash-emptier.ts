@@ -102,6 +102,10 @@ export class TrashEmptier {
     const found = await this.ask('getFileInfo', { src: trash.root });
     if (isFailure(found)) return found;
     if (found.fs === undefined) return undefined;
+    // The source site empties a mirrored trash.
+    const mirror = await this.ask('getFileInfo', { src: trash.root, rfsChecksMirror: true });
+    if (isFailure(mirror)) return mirror;
+    if (mirror.rfsIsInMirrorTarget === true) return undefined;
     // In the shared trash of a zone, anybody can make a directory with the name of a superuser.
     const { owner } = found.fs;
     if (owner !== trash.user && owner !== this.deps.user) {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { DfsClient, FileStatus } from '@rfs/client/dfs';
 import type { Tree } from '@rfs/client/mirror';
-import { aclEntryText } from '@rfs/protocol/attributes';
+import { aclEntryText, MIRROR_TARGET_XATTR } from '@rfs/protocol/attributes';
 import { entriesBelow } from './changes.js';
 
 /** All bytes of a file. */
@@ -48,9 +48,9 @@ async function describe(client: DfsClient, status: FileStatus) {
     // An entry that comes and goes between two snapshots changes the time of its directory, and no diff shows that.
     modifiedMs: kind === 'file' ? modifiedMs : undefined,
     acl: hasAcl ? (await client.attributes.aclEntries(path)).map(aclEntryText) : [],
-    xattrs: (await client.attributes.xattrs(path)).map(
-      ({ name, value }) => `${name}=${Buffer.from(value ?? []).toString('hex')}`,
-    ),
+    xattrs: (await client.attributes.xattrs(path))
+      .filter(({ name }) => name !== MIRROR_TARGET_XATTR.name)
+      .map(({ name, value }) => `${name}=${Buffer.from(value ?? []).toString('hex')}`),
     bytes: lengthBytes > 0 ? (await read(client, path, lengthBytes)).toString('hex') : '',
   };
 }

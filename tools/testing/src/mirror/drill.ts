@@ -4,7 +4,7 @@ import { clientOptions, clientRules, loadConfig } from '@rfs/base/config';
 import { FailureError } from '@rfs/base/failure';
 import { seededRandom, systemClock, systemRandom } from '@rfs/base/system';
 import { DfsClient } from '@rfs/client/dfs';
-import { Mirror, type MirrorOptions, promote, Tree, verify } from '@rfs/client/mirror';
+import { failbackLosses, Mirror, type MirrorOptions, promote, Tree, verify } from '@rfs/client/mirror';
 import { failure } from '@rfs/protocol/exceptions';
 import { entriesBelow, put, RandomChanges } from './changes.js';
 import { assertEqualTrees, read } from './contents.js';
@@ -181,10 +181,8 @@ export async function failOverAndBack(first: Tree, second: Tree, seed: number): 
   await change(second);
   await assert.rejects(round(first, second), /was promoted/);
   await assert.rejects(round(second, first), /is not empty/);
-  const unsent = await Mirror.use(second, first, mirrorOptions({ start: 'failback' }), (mirror) =>
-    mirror.unsentChanges(),
-  );
-  assert.ok(unsent.some(({ kind, path }) => kind === 'created' && path === 'unsent'));
+  const { losses } = await failbackLosses(second, first, mirrorOptions());
+  assert.ok(losses.some(({ kind, path }) => kind === 'lost' && path === first.absolute('unsent')));
   // Each attempt gets further, until one ends.
   for (
     let steps = 5, left = steps;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FailureError } from '@rfs/base/failure';
-import { promote, verify } from '@rfs/client/mirror';
+import { promote, promotionLosses, type Tree, verify } from '@rfs/client/mirror';
 import { STORAGE_XATTR } from '@rfs/protocol/attributes';
 import { failure } from '@rfs/protocol/exceptions';
 import { XAttrProto_XAttrNamespaceProto as Namespace } from '@rfs/protocol/messages';
@@ -146,4 +146,50 @@ test('nothing is deleted at the target when the owner of the source deletes the 
   });
   await assert.rejects(round(source, target, { skipsFailed: true }), /Somebody has deleted the snapshot/);
   assert.equal(await textOf(target, 'f'), 'one');
+});
+
+test('the target is excluded from background work until it is promoted, except for its own trash', async () => {
+  const [source, target] = await sites('/marked', { 'd/f': 'one' });
+  const excluded = () =>
+    Promise.all(
+      ['', 'd/f', 'd/.Trash/missing', '.Trash/f'].map((path) =>
+        target.client.entries.isInMirrorTarget(target.absolute(path)),
+      ),
+    );
+  await round(source, target);
+  await round(source, target);
+  assert.deepEqual(await excluded(), [true, true, true, false]);
+  assert.equal(await source.client.entries.isInMirrorTarget(source.root), false);
+  await promote(target, mirrorOptions());
+  assert.deepEqual(await excluded(), [false, false, false, false]);
+});
+
+test('the dry run of a promotion names each kind of loss', async () => {
+  const files = {
+    appended: 'a',
+    rewritten: 'b',
+    'd/renamed': 'c',
+    deleted: 'd',
+    same: 'e',
+    '.Trash/f': 'f',
+    local: 'g',
+  };
+  const [source, target] = await sites('/losses', files);
+  const open = await source.client.create('/losses/open', { replication: 1 });
+  await round(source, target);
+  await write(open, 'late');
+  await write(await source.client.append('/losses/appended'), 'more');
+  await fill(source, { rewritten: 'B', 'new/deep/f': 'new' });
+  await source.client.rename2('/losses/d', '/losses/e');
+  await source.client.delete('/losses/deleted', false);
+  await target.client.delete(target.absolute('local'), false);
+  const listed = async (from?: Tree) =>
+    (await promotionLosses(from, target, mirrorOptions())).losses.map(
+      ({ kind, path }) => `${kind} ${path.slice(target.root.length + 1)}`,
+    );
+  assert.deepEqual(await listed(), ['lost local', 'open open']);
+  assert.deepEqual(await listed(source), [
+    ...['lost .Trash', 'lost .Trash/f', 'shortened appended', 'reverted deleted', 'reverted e', 'lost local'],
+    ...['lost new', 'lost new/deep', 'lost new/deep/f', 'open open', 'replaced rewritten'],
+  ]);
 });

@@ -3,6 +3,7 @@ import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import type { Loss } from '@rfs/base/losses';
 import { Mirror, promote, type Tree, verify } from '@rfs/client/mirror';
 import { XAttrProto_XAttrNamespaceProto as Namespace } from '@rfs/protocol/messages';
 import { ProcessCluster, runRfs } from '../cluster/index.js';
@@ -129,9 +130,12 @@ test('the commands of docs/guides/emergencies/disaster-recovery.md', async () =>
   assert.match(await guide.run('rfs mirror --once', {}), /is complete; files copied: 1, bytes: 3/);
   assert.match(await guide.run('rfs mirror verify', {}), /Compared 2 entries .*: all are equal/);
   await fill(source, { late: 'unsent' });
-  await guide.run('rfs mirror promote', {});
+  const { recoveryPoint, losses } = JSON.parse(await guide.run('rfs mirror promote --dry-run', {}));
+  assert.deepEqual([Date.parse(recoveryPoint) > 0, losses.map(({ path }: Loss) => path)], [true, ['/guide/late']]);
+  assert.match(await guide.run('rfs mirror promote hdfs', {}), /^Affected paths: 0\n.*lost but not listed/m);
   await fill(target, { f: 'two' });
-  assert.match(await guide.run('rfs mirror failback', {}), /^unsent: \.\/late was created$/m);
+  for (const command of ['rfs mirror failback --dry-run', 'rfs mirror failback hdfs'])
+    assert.match(await guide.run(command, {}), /^ {2}lost +\/guide\/late: created after the recovery point/m);
   await assertEqualTrees(target, source);
   guide.checkAllRan();
   const { code, err } = await runRfs(['mirror', '--overwrite', source.uri, target.uri]);

@@ -5,16 +5,18 @@ import type { Terminal } from '../../terminal/index.js';
 
 const USAGE = `$0 SOURCE TARGET [options]
   $0 verify SOURCE TARGET
-  $0 promote TARGET
-  $0 failback PROMOTED OLD_SOURCE
+  $0 promote [SOURCE] TARGET [--dry-run] [--json]
+  $0 failback PROMOTED OLD_SOURCE [--dry-run] [--json]
 
 Keeps a copy of a directory in another cluster, from snapshot diffs. Each side is rfs or Apache HDFS, as hdfs://HOST:PORT/PATH or
 hdfs://NAMESERVICE/PATH, and needs a superuser. The target must be missing or empty at first, and nobody else may write to it. Its
 newest snapshot is always an earlier state of the source.
 
-verify compares the newest snapshot of both sides. promote frees the target for writing, and needs no source. failback keeps
-what the old source has in a snapshot, lists its unsent changes, and makes it a copy of the promoted directory.`;
+verify compares the newest snapshot of both sides. promote frees the target for writing, and lists what the target lacks. It
+needs no source, but only a source can show the changes since the last round. failback keeps what the old source has in a snapshot,
+lists its unsent changes, and makes it a copy of the promoted directory.`;
 
+/** The least number of directories for each verb. The most is two. */
 const VERBS = { mirror: 2, verify: 2, promote: 1, failback: 2 } as const;
 
 /** Directories that hold for one side only. They replace HADOOP_CONF_DIR and rfs.tls.directory. */
@@ -28,6 +30,8 @@ export interface MirrorArguments {
   /** The last one is the target. */
   readonly directories: readonly string[];
   readonly isOnce: boolean;
+  readonly isDryRun: boolean;
+  readonly isJson: boolean;
   readonly isFull: boolean;
   readonly overwrites: boolean;
   readonly usesTargetLayout: boolean;
@@ -53,8 +57,8 @@ const APPLIES_TO: Readonly<Record<string, readonly MirrorArguments['verb'][]>> =
   bandwidth: ['mirror', 'failback'],
   keep: ['mirror', 'failback'],
   'skip-failed': ['mirror', 'failback'],
-  'source-conf': ['mirror', 'verify', 'failback'],
-  'source-tls': ['mirror', 'verify', 'failback'],
+  'dry-run': ['promote', 'failback'],
+  json: ['promote', 'failback'],
   'target-layout': ['mirror', 'failback'],
 };
 
@@ -64,6 +68,8 @@ export async function parseArguments(args: readonly string[], terminal: Terminal
     .parserConfiguration({ 'parse-positional-numbers': false, 'duplicate-arguments-array': false })
     .usage(paragraphs(USAGE))
     .option('once', { type: 'boolean', describe: 'end after one round' })
+    .option('dry-run', { type: 'boolean', describe: 'only list what would be lost' })
+    .option('json', { type: 'boolean', describe: 'print the loss report as one line of JSON' })
     .option('interval', { type: 'string', describe: 'from the start of one round to that of the next (default 60s)' })
     .option('bandwidth', { type: 'string', describe: 'the most bytes per second, such as 100m' })
     .option('streams', { type: 'string', describe: 'how many files are worked on at once (default 16)' })
@@ -90,13 +96,15 @@ export async function parseArguments(args: readonly string[], terminal: Terminal
   const [first = '', ...rest] = given._;
   const verb = first !== 'mirror' && Object.hasOwn(VERBS, first) ? (first as keyof typeof VERBS) : 'mirror';
   const directories = verb === 'mirror' ? given._ : rest;
-  if (directories.length !== VERBS[verb])
+  if (directories.length < VERBS[verb] || directories.length > 2)
     throw new UsageError(
-      `${VERBS[verb] === 1 ? 'one directory is' : 'two directories are'} expected; see rfs mirror --help`,
+      `${VERBS[verb] === 1 ? 'one or two directories are' : 'two directories are'} expected; see rfs mirror --help`,
     );
   for (const [name, verbs] of Object.entries(APPLIES_TO)) {
     if (given[name] !== undefined && !verbs.includes(verb)) throw new UsageError(`--${name} does not apply to ${verb}`);
   }
+  if (directories.length === 1 && (found['source-conf'] ?? found['source-tls']) !== undefined)
+    throw new UsageError('--source-conf and --source-tls need a source');
   if (found.overwrite && !found.once)
     throw new UsageError('--overwrite needs --once, so that no restart of a service overwrites again');
   const value = <T>(name: string, type: OptionType<T>): T | undefined => {
@@ -109,6 +117,8 @@ export async function parseArguments(args: readonly string[], terminal: Terminal
     verb,
     directories,
     isOnce: found.once === true || verb === 'failback',
+    isDryRun: found['dry-run'] === true,
+    isJson: found.json === true,
     isFull: found.full === true,
     overwrites: found.overwrite === true,
     usesTargetLayout: found['target-layout'] === true,

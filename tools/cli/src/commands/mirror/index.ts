@@ -1,8 +1,19 @@
 import { hostname } from 'node:os';
 import { securityOptions } from '@rfs/base/config';
+import { formatLossReport, type LossReport } from '@rfs/base/losses';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { openClient } from '@rfs/client/environment';
-import { Mirror, type MirrorEnvironment, MirrorRefused, promote, Tree, verify } from '@rfs/client/mirror';
+import {
+  failbackLosses,
+  Mirror,
+  type MirrorEnvironment,
+  MirrorRefused,
+  parseSnapshotName,
+  promote,
+  promotionLosses,
+  Tree,
+  verify,
+} from '@rfs/client/mirror';
 import { type ClientConfig, clientConfig, locate, takeGeneric } from '../../hadoop/index.js';
 import { UsageError, waitingFor } from '../../options/index.js';
 import { type Command, interruptible, type Terminal } from '../../terminal/index.js';
@@ -14,7 +25,7 @@ export const mirror: Command = {
   async run(words, context) {
     const { terminal } = context;
     const generic = takeGeneric(words);
-    const args = await parseArguments(generic.rest, terminal);
+    const args = await parseArguments(generic.json ? [...generic.rest, '--json'] : generic.rest, terminal);
     if (typeof args === 'number') return args;
     const settingsOf = ({ conf, tls }: Site): ClientConfig => {
       const properties = { ...generic.properties, ...(tls && { [securityOptions.tlsDirectory.key]: tls }) };
@@ -71,13 +82,25 @@ async function runVerb(
     stop,
     notify: (text) => terminal.err(`${text}\n`),
   };
+  const print = (report: LossReport): void =>
+    terminal.out(`${args.isJson ? JSON.stringify(report) : formatLossReport(report)}\n`);
+  // With --json, standard output has only the report.
+  const say = (line: string): void => (args.isJson ? terminal.err(`${line}\n`) : terminal.out(`${line}\n`));
   if (args.verb === 'promote') {
-    terminal.out(
-      `${target.uri} is promoted and may be written to. Its last snapshot from the source is ${await promote(target, environment)}\n`,
-    );
-    terminal.err(
-      'Quotas, storage and erasure coding policies of directories, and tiering and lifecycle rules were not copied. Set them now.\n',
-    );
+    const losses = () => promotionLosses(source === target ? undefined : source, target, environment);
+    const expected = await losses();
+    if (args.isDryRun) {
+      print(expected);
+      return 0;
+    }
+    const snapshot = await promote(target, environment);
+    // A running mirror may have completed another round, or the last round may have been dropped.
+    print(parseSnapshotName(snapshot)?.timeMs === Date.parse(expected.recoveryPoint ?? '') ? expected : await losses());
+    say(`${target.uri} is promoted and may be written to. Its last snapshot from the source is ${snapshot}`);
+    return 0;
+  }
+  if (args.verb === 'failback' && args.isDryRun) {
+    print(await failbackLosses(source, target, environment));
     return 0;
   }
   if (args.verb === 'verify') {
@@ -94,8 +117,8 @@ async function runVerb(
   const start = args.verb === 'failback' ? 'failback' : args.overwrites ? 'overwrite' : 'continue';
   const options = { ...environment, start, bandwidth, keepMs, usesTargetLayout, skipsFailed } as const;
   return Mirror.use(source, target, options, async (opened) => {
-    for (const { kind, path } of await opened.unsentChanges()) terminal.out(`unsent: ./${path} was ${kind}\n`);
-    await runRounds(opened, args, environment, terminal);
+    if (start === 'failback') print(await failbackLosses(source, target, environment));
+    await runRounds(opened, args, environment, say);
     return opened.skippedCount === 0 ? 0 : 1;
   });
 }

@@ -2,7 +2,6 @@ import { pause } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { Mirror, MirrorEnvironment } from '@rfs/client/mirror';
 import { messageOf } from '../../options/index.js';
-import type { Terminal } from '../../terminal/index.js';
 import { humanSize } from '../fs/format/size.js';
 import type { MirrorArguments } from './args.js';
 import { serveMetrics } from './metrics.js';
@@ -14,7 +13,7 @@ export async function runRounds(
   mirror: Mirror,
   args: MirrorArguments,
   environment: MirrorEnvironment,
-  terminal: Terminal,
+  say: (line: string) => void,
 ): Promise<void> {
   const { clock, stop, notify } = environment;
   let failedRounds = 0;
@@ -23,7 +22,7 @@ export async function runRounds(
     for (let { isFull } = args; !stop.aborted; ) {
       const nextMs = clock.monotonicMs() + args.intervalMs;
       try {
-        terminal.out(`${await roundWithProgress(mirror, isFull, environment)}\n`);
+        say(await roundWithProgress(mirror, isFull, environment));
         if (args.isOnce) return;
         isFull = false;
       } catch (error) {
