@@ -135,7 +135,7 @@ test('with a trash interval deleted files go to the trash, and expunge empties i
   const checkpoints = await good('-ls', '-C', '/user/root/.Trash');
   assert.match(checkpoints, /^\/user\/root\/\.Trash\/\d{12}\n$/);
   await good('-mkdir', '/bin/since-the-checkpoint');
-  await good(...trash, '-rm', '-r', '/bin/since-the-checkpoint');
+  assert.match((await fs([...trash, '-rm', '-r', '/bin/since-the-checkpoint'])).err, /^Moved/);
   await good(...trash, '-expunge', '-immediate');
   assert.equal(await good('-ls', '/user/root/.Trash'), '');
 });
