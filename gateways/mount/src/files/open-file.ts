@@ -1,7 +1,7 @@
 import type { Timer } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { DfsClient, DfsInputStream, DfsOutputStream } from '@rfs/client/dfs';
-import { Serial } from '../fuse/index.js';
+import { ErrnoError, Serial } from '../fuse/index.js';
 import type { Cursor } from './cursor.js';
 import type { Inode } from './inodes.js';
 import type { FileDeps } from './replacement.js';
@@ -69,7 +69,11 @@ export class OpenFile {
   async read(client: DfsClient, cursor: Cursor, offset: number, sizeBytes: number): Promise<Uint8Array> {
     const { writer } = this;
     const readSpooled = async () => {
-      if (writer.replacement?.isSpooled === false) await this.changing(() => writer.sync(client));
+      if (writer.replacement?.isSpooled === false) {
+        // Reading would publish the unfinished content.
+        if (writer.isReplacedByOther(client)) throw new ErrnoError('EBUSY', 'another user is rewriting the file');
+        await this.changing(() => writer.sync(client));
+      }
       return writer.replacement?.read(offset, sizeBytes);
     };
     const spooled = writer.replacement && (await this.serial.run(readSpooled));

@@ -33,13 +33,16 @@ export class Replacement {
   isSequential = false;
   /** True while no write began before the end of the content. */
   private isAscending = true;
+  /** The user who began the replacement. Only this user stages and publishes it, because the owner of a staged file can read it. */
+  readonly author: DfsClient;
   private readonly inode: Inode;
   private readonly deps: FileDeps;
   private content: SpoolFile | StagedFile;
   /** Undefined for a deleted file, which is never published. */
   private base: Base | undefined;
 
-  private constructor(inode: Inode, deps: FileDeps, content: SpoolFile, base: Base | undefined) {
+  private constructor(inode: Inode, deps: FileDeps, author: DfsClient, content: SpoolFile, base: Base | undefined) {
+    this.author = author;
     this.inode = inode;
     this.deps = deps;
     this.content = content;
@@ -62,7 +65,7 @@ export class Replacement {
       await file.close();
       throw error;
     }
-    const replacement = new Replacement(inode, deps, file, base);
+    const replacement = new Replacement(inode, deps, client, file, base);
     replacement.isSequential = keptBytes === 0;
     return replacement;
   }
@@ -96,7 +99,7 @@ export class Replacement {
     return this.spooled().read(offset, sizeBytes);
   }
 
-  async write(client: DfsClient, offset: number, bytes: Uint8Array): Promise<void> {
+  async write(offset: number, bytes: Uint8Array): Promise<void> {
     const { content, base, deps } = this;
     this.modifiedMs = Math.floor(deps.clock.nowMs());
     this.isSequential &&= offset === content.lengthBytes;
@@ -106,7 +109,7 @@ export class Replacement {
     const mustLeave = this.isSequential || !this.isSpooled || endBytes - content.lengthBytes > deps.spool.freeBytes;
     const streams = this.isAscending && mustLeave && endBytes > deps.spool.options.maxFileBytes;
     if (!streams || base === undefined) return this.spooled().write(offset, bytes);
-    const staged = await this.staged(client, base);
+    const staged = await this.staged(base);
     this.content = staged;
     if (content instanceof SpoolFile) await content.close();
     for (const piece of zeros(offset - staged.lengthBytes)) await staged.write(piece);
@@ -121,11 +124,11 @@ export class Replacement {
   }
 
   /** Stores the changes durably, all or none. If that fails, the spooled bytes are kept, and the error says where. */
-  async publish(client: DfsClient): Promise<void> {
+  async publish(): Promise<void> {
     const { inode, base } = this;
     if (base === undefined || this.modifiedMs === undefined) return;
     try {
-      const staged = await this.staged(client, base, this.lengthBytes);
+      const staged = await this.staged(base, this.lengthBytes);
       this.base = { ...base, version: await staged.publish(base.version) };
     } catch (error) {
       throw await this.keptAfter(error as Error);
@@ -146,8 +149,8 @@ export class Replacement {
   }
 
   /** A staged file with the whole content. `lengthBytes` is undefined if more will be written. */
-  private async staged(client: DfsClient, base: Base, lengthBytes?: number): Promise<StagedFile> {
-    const { content, inode: target } = this;
+  private async staged(base: Base, lengthBytes?: number): Promise<StagedFile> {
+    const { content, inode: target, author: client } = this;
     if (content instanceof StagedFile) return content;
     const directory = target.place?.parent ?? base.directory;
     return StagedFile.create({ client, target, directory, random: this.deps.random }, content.pieces(), lengthBytes);

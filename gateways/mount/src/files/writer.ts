@@ -36,11 +36,12 @@ export class Writer {
   /** @param offset undefined for O_APPEND: wherever the file ends */
   async write(client: DfsClient, offset: number | undefined, bytes: Uint8Array): Promise<void> {
     this.check();
+    await this.takeOver(client);
     if (this.replacement === undefined && (await this.append(client, offset, bytes))) return;
     const replacement = this.replacement ?? (await this.spoolForWrite(client, offset ?? 0));
     await this.guarded(async () => {
       limitHole(offset ?? 0, replacement.lengthBytes);
-      await replacement.write(client, offset ?? replacement.lengthBytes, bytes);
+      await replacement.write(offset ?? replacement.lengthBytes, bytes);
     });
   }
 
@@ -49,6 +50,7 @@ export class Writer {
     this.check();
     const { appender, inode } = this;
     if (lengthBytes === this.lengthBytes) return;
+    await this.takeOver(client);
     if (this.replacement?.isSpooled === false) await this.complete(client);
     if (this.replacement === undefined) {
       await this.guarded(() => appender.close());
@@ -69,12 +71,13 @@ export class Writer {
     return this.guarded(() => this.appender.flush());
   }
 
-  /** Makes all changes durable. The appender keeps the lease. */
+  /** Makes all changes durable, except another user's replacement. The appender keeps the lease. */
   async sync(client: DfsClient): Promise<void> {
     this.check();
+    if (this.isReplacedByOther(client)) return;
     await this.guarded(async () => {
       await this.appender.sync();
-      await this.replacement?.publish(client);
+      await this.replacement?.publish();
     });
     // What follows a sequential rewrite is likely an append, which need not upload the file again.
     const { isSequential = false, isSpooled = true, isUnlinked = false } = this.replacement ?? {};
@@ -90,7 +93,7 @@ export class Writer {
   /** After the last handle that writes. No program is left that could be told of a failure. */
   async end(client: DfsClient): Promise<void> {
     try {
-      if (this.failure === undefined) await this.complete(client);
+      if (this.failure === undefined) await this.complete(this.replacement?.author ?? client);
     } finally {
       this.failure = undefined;
     }
@@ -120,6 +123,19 @@ export class Writer {
     const { replacement } = this;
     this.replacement = undefined;
     await replacement?.close();
+  }
+
+  /** True while a replacement that another user has begun can still be published. */
+  isReplacedByOther({ user }: DfsClient): boolean {
+    const { replacement } = this;
+    return replacement !== undefined && !replacement.isUnlinked && replacement.author.user !== user;
+  }
+
+  /** Publishes and ends another user's replacement, so that no staged file has the bytes of two users. */
+  private async takeOver(client: DfsClient): Promise<void> {
+    if (!this.isReplacedByOther(client)) return;
+    await this.sync((this.replacement as Replacement).author);
+    await this.dropReplacement();
   }
 
   /** Returns false, and writes nothing, if the write cannot stream. */

@@ -13,7 +13,7 @@ type Changes = RequestOf<'setattr'>;
 /** The operations behind stat, chmod, chown, utimes, truncate, access and df. */
 export function attributeOperations(context: Context) {
   const { inodes } = context;
-  const { users, groups } = context.options;
+  const { users, groups, allowsOthers } = context.options;
 
   async function resize(inode: Inode, client: DfsClient, { lengthBytes, handle }: Changes): Promise<void> {
     if (lengthBytes === undefined) return;
@@ -48,8 +48,11 @@ export function attributeOperations(context: Context) {
   async function setTimes(inode: Inode, client: DfsClient, { modifiedMs, accessedMs }: Changes): Promise<void> {
     if (modifiedMs === undefined && accessedMs === undefined) return;
     if (Math.min(modifiedMs ?? 0, accessedMs ?? 0) < 0) throw new ErrnoError('EINVAL', 'a time before 1970');
+    const file = context.openFileOf(inode);
+    // The namenode must allow the change before it affects a file that another user may be writing.
+    if (file !== undefined && allowsOthers) await inode.setTimes(client, modifiedMs, accessedMs);
     // Completing the file later would set another time.
-    await context.openFileOf(inode)?.complete(client);
+    await file?.complete(client);
     await inode.setTimes(client, modifiedMs, accessedMs);
   }
 
@@ -83,7 +86,9 @@ export function attributeOperations(context: Context) {
     async access(request) {
       const { inode, client } =
         (request.bits & Access.WRITE) === 0 ? context.target(request) : context.writableTarget(request);
-      if (!inode.address.endsWith('/.snapshot')) await client.checkAccess(inode.address, request.bits);
+      if (inode.address.endsWith('/.snapshot')) return;
+      // No policy of Ranger allows a check without access bits, so F_OK requests the status.
+      await (request.bits === 0 ? context.refresh(inode, client) : client.checkAccess(inode.address, request.bits));
     },
 
     /** The quotas of the mounted directory, where they are lower than the capacity. Bytes count with all replicas. */

@@ -13,7 +13,7 @@ import { Context, errnoOf, fileSystemOf } from './index.js';
 /** Their numbers on Linux. */
 export const [O_RDONLY, O_WRONLY, O_RDWR, O_TRUNC, O_APPEND, O_DSYNC] = [0, 1, 2, 0o1000, 0o2000, 0o10000];
 export const ROOT = { nodeId: 1, uid: 0, threadId: 0 };
-const NO_CHANGES = {
+export const NO_CHANGES = {
   mode: undefined,
   ownerId: undefined,
   groupId: undefined,
@@ -29,13 +29,20 @@ export async function startCluster() {
   const settings = ['dfs.replication=1', 'dfs.blocksize=1m', 'dfs.ls.limit=7', 'dfs.heartbeat.interval=1'];
   const cluster = await ProcessCluster.start('--datanodes', '1', ...settings.flatMap((setting) => ['-D', setting]));
   const client = clientOf(cluster);
+  const others = new Map<number, DfsClient>();
+  const clientFor = (uid: number): DfsClient => {
+    if (uid === ROOT.uid) return client;
+    const other = others.get(uid) ?? clientOf(cluster, cluster.rpc, `user${uid}`);
+    others.set(uid, other);
+    return other;
+  };
   const spools = mkdtempSync(join(tmpdir(), 'rfs-spools-'));
   return {
     client,
-    mount: (path: string, options: Options = {}) => mount(client, join(spools, path), path, options),
+    mount: (path: string, options: Options = {}) => mount(clientFor, join(spools, path), path, options),
     rfs: (...args: string[]) => runRfs(args, { HADOOP_CONF_DIR: cluster.description.conf }),
     async stop() {
-      client.close();
+      for (const each of [client, ...others.values()]) each.close();
       await cluster.stop();
       rmSync(spools, { recursive: true });
     },
@@ -48,8 +55,9 @@ interface Options {
   readonly allowsOthers?: boolean;
 }
 
-/** A mount of a directory. Its clock stands still. */
-async function mount(client: DfsClient, directory: string, path: string, options: Options) {
+/** A mount of a directory. Its clock stands still. The local user with the id N is `userN` in the cluster. */
+async function mount(clientOf: (uid: number) => DfsClient, directory: string, path: string, options: Options) {
+  const client = clientOf(ROOT.uid);
   const { capacityBytes = 10_000_000, maxFileBytes = 5_000_000, allowsOthers = false } = options;
   await client.mkdirs(path);
   const invalidated: string[] = [];
@@ -60,12 +68,12 @@ async function mount(client: DfsClient, directory: string, path: string, options
   const names = { name: String, number: () => undefined };
   const random = seededRandom(path);
   const spool = new Spool({ directory, capacityBytes, maxFileBytes }, random);
-  const deps = { clientOf: () => client, users: names, groups: names, clock: new VirtualClock(), random, spool };
+  const deps = { clientOf, users: names, groups: names, clock: new VirtualClock(), random, spool };
   const context = new Context((await client.getFileInfo(path))!, kernel, { ...deps, cacheMs: 1000, allowsOthers });
   const files = fileSystemOf(context);
 
-  function handleOf(nodeId: number, handle: number, flags: number) {
-    const file = { ...ROOT, nodeId, handle };
+  function handleOf(nodeId: number, handle: number, flags: number, uid = ROOT.uid) {
+    const file = { ...ROOT, uid, nodeId, handle };
     return {
       file,
       write: (offset: number, data: string | Uint8Array, threadId = 0) =>
@@ -85,9 +93,9 @@ async function mount(client: DfsClient, directory: string, path: string, options
     };
   }
   const lookup = (name: string, parent = ROOT) => files.lookup({ ...parent, name });
-  async function open(name: string, flags: number) {
+  async function open(name: string, flags: number, uid = ROOT.uid) {
     const { nodeId } = await lookup(name);
-    return handleOf(nodeId, (await files.open({ ...ROOT, nodeId, flags })).handle, flags);
+    return handleOf(nodeId, (await files.open({ ...ROOT, uid, nodeId, flags })).handle, flags, uid);
   }
   async function create(name: string, flags = O_RDWR) {
     const { nodeId, handle } = await files.create({ ...ROOT, name, flags, mode: 0o666, umask: 0o022 });

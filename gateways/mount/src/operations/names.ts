@@ -1,5 +1,5 @@
 import type { DfsClient } from '@rfs/client/dfs';
-import { type Inode, type OpenFile, removeLastStaged } from '../files/index.js';
+import { Access, type Inode, type OpenFile, removeLastStaged } from '../files/index.js';
 import { type Entry, ErrnoError, type FileSystem, type RequestOf } from '../fuse/index.js';
 import { type Context, FILE_TYPES } from './context.js';
 import { errnoOf, replacing } from './errors.js';
@@ -47,6 +47,8 @@ export function nameOperations(context: Context) {
   async function deleting(parent: Inode, name: string, client: DfsClient, call: () => Promise<void>): Promise<void> {
     const inode = parent.children?.get(name);
     const file = context.openFileOf(inode);
+    // Spooling the file ends its append, which a user who may not delete it must not cause.
+    if (file !== undefined && context.options.allowsOthers) await client.checkAccess(parent.address, Access.WRITE);
     // Only a file that is gone can do without being published. The name is deleted whatever else this call says.
     const isGone = ({ inode }: OpenFile) =>
       inode.refresh(client).then(

@@ -3,7 +3,17 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
-import { failsWith, O_APPEND, O_RDONLY, O_RDWR, O_TRUNC, O_WRONLY, ROOT, startCluster } from './mount.fixture.js';
+import {
+  failsWith,
+  NO_CHANGES,
+  O_APPEND,
+  O_RDONLY,
+  O_RDWR,
+  O_TRUNC,
+  O_WRONLY,
+  ROOT,
+  startCluster,
+} from './mount.fixture.js';
 
 const { client, mount, rfs, stop } = await startCluster();
 after(stop);
@@ -50,6 +60,53 @@ test('a change is published whole at fsync and at close, and the file keeps all 
   );
   assert.equal(String(Buffer.from(await files.getxattr(xattr))), '1');
   assert.deepEqual(await namesIn('/changed'), ['f']);
+});
+
+/** A mount for all users, with a file `f` that user 1 may read and write, user 2 only read, and user 3 only write. */
+async function sharedMount(path: string, maxFileBytes = 1000) {
+  const mounted = await mount(path, { allowsOthers: true, maxFileBytes });
+  const entry = (name: string, access: number) => ({ scope: 0, type: 0, name, access }) as const;
+  await put(`${path}/f`, 'secret');
+  await client.attributes.modifyAcl(path, [entry('user1', 7), entry('user3', 7)]);
+  await client.attributes.modifyAcl(`${path}/f`, [entry('user1', 6), entry('user2', 4), entry('user3', 2)]);
+  return mounted;
+}
+
+test('a user who may not write a file can neither publish nor spoil the changes of another user', async () => {
+  const { files, open } = await sharedMount('/bystander');
+  const writer = await open('f', O_RDWR, 1);
+  await writer.write(0, 'S');
+  const reader = await open('f', O_RDONLY, 2);
+  await failsWith('EACCES', files.setattr({ ...reader.file, ...NO_CHANGES, lengthBytes: undefined, modifiedMs: 1 }));
+  await failsWith('EACCES', files.unlink({ ...ROOT, uid: 2, name: 'f' }));
+  await files.fsync(reader.file);
+  await reader.close();
+  assert.equal(await stored('/bystander/f'), 'secret');
+  await writer.close();
+  assert.equal(await stored('/bystander/f'), 'Secret');
+});
+
+test('a reader cannot make the mount publish the unfinished rewrite of another user', async () => {
+  const { open } = await sharedMount('/unfinished', 10);
+  const reader = await open('f', O_RDONLY, 2);
+  const writer = await open('f', O_WRONLY | O_TRUNC, 1);
+  await writer.write(0, 'more than the spool takes');
+  await failsWith('EBUSY', reader.read());
+  assert.equal(await stored('/unfinished/f'), 'secret');
+  await writer.close();
+  assert.equal(String(await reader.read()), 'more than the spool takes');
+  await reader.close();
+});
+
+test('changes are staged as their author, never as a later writer who may not read them', async (context) => {
+  const { open, context: mounted } = await sharedMount('/authors');
+  const creates = context.mock.method(mounted.options.clientOf(3), 'create');
+  const [first, second] = [await open('f', O_RDWR, 1), await open('f', O_WRONLY | O_APPEND, 3)];
+  await first.write(0, 'S');
+  await second.write(0, '!');
+  await second.close();
+  await first.close();
+  assert.deepEqual([await stored('/authors/f'), creates.mock.callCount()], ['Secret!', 0]);
 });
 
 test('a rewrite leaves the old content while a shell or a child process closes a copy of the descriptor', async () => {

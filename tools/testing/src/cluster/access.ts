@@ -19,13 +19,14 @@ export function rpcOf(cluster: ProcessCluster, rpc = cluster.rpc, user = userInf
 }
 
 /**
- * A client of the cluster, with the configuration that the cluster writes for clients, as the user that runs the
- * cluster. The caller closes it.
+ * A client of the cluster, with the configuration that the cluster writes for clients, by default as the user that
+ * runs the cluster. The caller closes it.
  * @param authority the address of one namenode (by default the first one), or the nameservice, which stands for all of
  * them
  */
-export function clientOf(cluster: ProcessCluster, authority = cluster.rpc): DfsClient {
-  return openClient(findClientConfig({ environment: {}, confDirectory: cluster.description.conf }), { authority });
+export function clientOf(cluster: ProcessCluster, authority = cluster.rpc, user?: string): DfsClient {
+  const environment = user === undefined ? {} : { HADOOP_USER_NAME: user };
+  return openClient(findClientConfig({ environment, confDirectory: cluster.description.conf }), { authority });
 }
 
 /** A member of the group in the output of `rfs haadmin -status --json`. */
