@@ -1,3 +1,4 @@
+export { ANONYMOUS_S3_KEY } from './anonymous.js';
 export type { Revocations, TokenAuthority, TokenOwner, ValidToken } from './authority.js';
 export { type BlockGrant, type BlockOperation, MODE_OF_OPERATION } from './block-grant.js';
 export type { BlockTokenFormat } from './block-identifier.js';

@@ -11,6 +11,7 @@ import { Metrics } from '@rfs/base/metrics';
 import { systemRandom } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
 import { findClientConfig, openClient } from '@rfs/client/environment';
+import { ANONYMOUS_S3_KEY } from '@rfs/protocol/tokens';
 import type { ProcessCluster } from '@rfs/testing/cluster';
 import { SignatureV4 } from '@smithy/signature-v4';
 import { uriEncode, uriEncodePath } from '../http/index.js';
@@ -85,9 +86,12 @@ export class TestGateway {
     };
     const listener = s3Listener({
       accounts: {
-        find: async (user) => (user === 'unknown' ? undefined : { user, secretKey: 'secret', client: this.hdfs(user) }),
+        find: async (key) => {
+          const user = key === ANONYMOUS_S3_KEY.accessKeyId ? ANONYMOUS_S3_KEY.user : key;
+          return user === 'unknown' ? undefined : { user, secretKey: 'secret', client: this.hdfs(user) };
+        },
       },
-      ...{ clock, random: systemRandom(), log: silentLogger, metrics: new Metrics(), ownClient: this.hdfs() },
+      ...{ clock, random: systemRandom(), log: silentLogger, metrics: new Metrics() },
       ...{ buckets: new Map([['mapped', '/deep/down']]), domains: ['s3.test'], region: 'us-east-1' },
       running: new RunningRequests(RunningRequests.memory(1), 0),
       publicBuckets: ['opened', 'opened-vault'],

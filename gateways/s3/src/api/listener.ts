@@ -1,8 +1,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Logger } from '@rfs/base/log';
 import type { Metrics } from '@rfs/base/metrics';
-import type { DfsClient } from '@rfs/client/dfs';
 import { noteLogin } from '@rfs/protocol/http';
+import { ANONYMOUS_S3_KEY } from '@rfs/protocol/tokens';
 import type { Account, Accounts } from '../accounts/index.js';
 import { S3Error, toS3Error } from '../errors/index.js';
 import { Exchange, parseRequest, type Reply, type S3Request } from '../http/index.js';
@@ -22,8 +22,6 @@ import type { RunningRequests } from './running-requests.js';
 
 export interface S3Options extends StoreEnv {
   readonly accounts: Accounts;
-  /** The gateway's own login. It only reads CORS rules and public objects. */
-  readonly ownClient: DfsClient;
   /** A host `BUCKET.DOMAIN` names a bucket. */
   readonly domains: readonly string[];
   /** What clients are told. They may sign for any region. */
@@ -115,10 +113,12 @@ class Listener {
     const request = parseRequest(served.incoming, options.domains);
     if (request.method === 'OPTIONS') {
       served.operation = 'Preflight';
-      return preflight(request, new Bucket(request.bucket, options.ownClient, options));
+      const { client } = await this.anonymousAccount();
+      return preflight(request, new Bucket(request.bucket, client, options));
     }
     const [account, chain] = await this.authenticate(request);
-    const { user, client } = account ?? { user: ANONYMOUS, client: options.ownClient };
+    const { client } = account ?? (await this.anonymousAccount());
+    const user = account?.user ?? ANONYMOUS;
     const payload = new Payload(request, chain, () => exchange.body());
     served.user = user;
     if (account !== undefined) noteLogin(served.incoming, account);
@@ -131,19 +131,10 @@ class Listener {
     }
     const [name, operation] = routeOf(request);
     served.operation = name;
-    const run = async (bucket: Bucket): Promise<Reply> => {
-      await bucket.checkOwner(request.headers.get('x-amz-expected-bucket-owner'));
-      return operation({ name, request, payload, exchange, bucket, user, region: options.region });
-    };
-    const mayBePublic = this.mayBePublic(request) && PUBLIC_OPERATIONS.includes(name);
-    try {
-      if (account === undefined) throw notSigned();
-      return await run(new Bucket(request.bucket, client, options));
-    } catch (error) {
-      // A user who may not enter the directories of a public object gets it like everybody else.
-      if (!mayBePublic || toS3Error(error).code !== 'AccessDenied') throw error;
-      return run(new PublicBucket(request.bucket, options.ownClient, options));
-    }
+    if (account === undefined && !PUBLIC_OPERATIONS.includes(name)) throw notSigned();
+    const bucket = new (account === undefined ? PublicBucket : Bucket)(request.bucket, client, options);
+    await bucket.checkOwner(request.headers.get('x-amz-expected-bucket-owner'));
+    return operation({ name, request, payload, exchange, bucket, user, region: options.region });
   }
 
   /** The proven caller, and the signatures that the body must continue. Neither for a request that needs no signature. */
@@ -166,9 +157,17 @@ class Listener {
   }
 
   private async accountOf(accessKeyId: string): Promise<Account> {
-    const account = await this.options.accounts.find(accessKeyId);
+    const isBuiltIn = accessKeyId === ANONYMOUS_S3_KEY.accessKeyId;
+    const account = isBuiltIn ? undefined : await this.options.accounts.find(accessKeyId);
     if (account !== undefined) return account;
     throw new S3Error('InvalidAccessKeyId', 'The access key does not exist, is revoked, or has expired.');
+  }
+
+  /** The account for requests without a signature. The gateway never reads files with its own rights. */
+  private async anonymousAccount(): Promise<Account> {
+    const account = await this.options.accounts.find(ANONYMOUS_S3_KEY.accessKeyId);
+    if (account === undefined) throw notSigned();
+    return account;
   }
 
   /** As in S3, only who may read an object chooses the headers of the answer: with them a text could become a web page. */

@@ -291,8 +291,11 @@ describe('canned ACLs', () => {
     await s3.hdfs().setPermission('/opened/closed', 0o700);
     assert.deepEqual(
       [await anonymous('/opened/closed/f', 'HEAD'), await s3.outcome('GET', '/opened/closed/f', { user: 'bob' })],
-      [200, 200],
+      [403, 'AccessDenied'],
     );
+    await s3.hdfs().attributes.modifyAcl('/opened/closed', [{ scope: 0, type: 0, name: 's3-anonymous', access: 1 }]);
+    assert.equal(await anonymous('/opened/closed/f'), 200);
+    assert.equal(await s3.outcome('GET', '/opened', { user: 'ANONYMOUS00000000000' }), 'InvalidAccessKeyId');
     await rfs('dfsadmin -allowSnapshot /opened');
     await s3.hdfs().snapshots.create('/opened', 's');
     await s3.append('/opened/rewritten', ' secret');

@@ -47,7 +47,7 @@ export async function deleteBucketCors({ bucket }: Call): Promise<Reply> {
 }
 
 /**
- * Answers a browser's OPTIONS request, which is never signed. If the gateway's own user may not read the rules, it lets
+ * Answers a browser's OPTIONS request, which is never signed. If the anonymous user may not read the rules, it lets
  * the browser go on: the request that follows is signed, and its answer has CORS headers only if the rules allow it.
  */
 export async function preflight({ headers }: S3Request, bucket: Bucket): Promise<Reply> {

@@ -41,7 +41,9 @@ export async function startS3Gateway(config: Config, env: S3GatewayEnv): Promise
 async function build(config: Config, env: S3GatewayEnv, lifecycle: Lifecycle): Promise<void> {
   const { clock, log } = env;
   const buckets = bucketsOf(config);
-  const { credentials, ownClient } = openClients(config, env, lifecycle);
+  const { credentials, clientOf } = openClients(config, env, lifecycle);
+  const ownClient = clientOf(credentials.user ?? env.user, credentials);
+  lifecycle.add('client', () => ownClient.close());
   const health = new Health(ownClient, clock);
   await health.refuseWithoutRights();
 

@@ -27,7 +27,7 @@ await runWorker<MainCalls, WorkerCalls, WorkerData>(
   { options: { ...clientOptions, ...httpSecurityOptions, ...options } },
   ({ index, data: { user, buckets, running }, main, config, log, metrics, lifecycle }) => {
     const random = systemRandom();
-    const { credentials, clientOf, ownClient } = openClients(config, { clock, random, log, user }, lifecycle);
+    const { credentials, clientOf } = openClients(config, { clock, random, log, user }, lifecycle);
     const accounts = new ClusterAccounts({
       clock,
       confirm: (accessKeyId) => main.call('confirmKey', accessKeyId),
@@ -35,7 +35,7 @@ await runWorker<MainCalls, WorkerCalls, WorkerData>(
     });
     lifecycle.add('accounts', () => accounts.close());
     const listener = s3Listener({
-      ...{ accounts, ownClient, clock, random, log, metrics, buckets },
+      ...{ accounts, clock, random, log, metrics, buckets },
       running: new RunningRequests(running, index),
       domains: config.get(options.s3Domains) ?? [],
       publicBuckets: config.get(options.s3PublicBuckets) ?? [],

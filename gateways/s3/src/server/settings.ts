@@ -32,9 +32,7 @@ export function openClients(config: Config, env: ThreadEnv, lifecycle: Lifecycle
   lifecycle.add('cluster certificate', () => credentials.certificate?.close());
   const clientOf = (user: string, proof: Credentials): DfsClient =>
     openClient({ config, user, credentials: proof }, { authority, clock, random, linearizableReads: true });
-  const ownClient = clientOf(credentials.user ?? env.user, credentials);
-  lifecycle.add('client', () => ownClient.close());
-  return { credentials, clientOf, ownClient };
+  return { credentials, clientOf };
 }
 
 function credentialsOf(config: Config): Credentials {

@@ -55,8 +55,8 @@ export function isMarkedPublic(entry: RfsEntryProto): boolean {
 }
 
 /**
- * An opened bucket as everybody sees it. Its client is a superuser, so it refuses each entry but those of objects that are
- * marked, readable for others, and not encrypted. Nobody learns from it which other keys exist.
+ * An opened bucket as a request without a signature sees it. Its client is the anonymous user. It refuses each entry but those of objects
+ * that are marked, readable for others, and not encrypted. Nobody learns from it which other keys exist.
  */
 export class PublicBucket extends Bucket {
   override async entry(key: string, attributes: AttributeName[] = []): Promise<RfsEntryProto> {
@@ -67,7 +67,8 @@ export class PublicBucket extends Bucket {
       const status = entry && isMarkedPublic(entry) ? await this.client.getFileInfo(this.pathOf(key)) : undefined;
       if (entry && status?.fileId === entry.fileId && status.mode & READ && !status.isEncrypted) return entry;
     } catch (error) {
-      if (!isRefusal(error, 'UnresolvedLinkException', 'UnresolvedPathException')) throw error;
+      if (!isRefusal(error, 'AccessControlException', 'UnresolvedLinkException', 'UnresolvedPathException'))
+        throw error;
     }
     throw new S3Error(
       'AccessDenied',

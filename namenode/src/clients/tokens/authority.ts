@@ -5,6 +5,7 @@ import { failure } from '@rfs/protocol/exceptions';
 import type { TokenProto } from '@rfs/protocol/messages';
 import type { ClientService } from '@rfs/protocol/service';
 import {
+  ANONYMOUS_S3_KEY,
   type DelegationToken,
   delegationTokenOf,
   describeDelegationToken,
@@ -146,7 +147,8 @@ export class DelegationTokenAuthority implements TokenAuthority {
 /** When a token expires, by the rows of this nameservice. */
 export function expiryOf({ tree: { store } }: StateMachine, token: TokenNameProto): Expiry {
   if (token.sequenceNumber === OF_S3_KEY) {
-    return findS3Key(store, token.realUser)?.user === token.owner ? token.maxDateMs : undefined;
+    const key = token.realUser === ANONYMOUS_S3_KEY.accessKeyId ? ANONYMOUS_S3_KEY : findS3Key(store, token.realUser);
+    return key?.user === token.owner ? token.maxDateMs : undefined;
   }
   if (token.sequenceNumber !== STATELESS) return findToken(store, token)?.expiryMs;
   return isRevoked(store, [token.owner, token.realUser], token.issueDateMs) ? undefined : token.maxDateMs;

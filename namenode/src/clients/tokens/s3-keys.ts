@@ -2,7 +2,7 @@ import type { Random } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { CallContext } from '@rfs/protocol/service';
-import { DELEGATION_TOKEN_KIND } from '@rfs/protocol/tokens';
+import { ANONYMOUS_S3_KEY, DELEGATION_TOKEN_KIND } from '@rfs/protocol/tokens';
 import {
   ACCESS_KEY_ID_LENGTH,
   CommandKind,
@@ -29,6 +29,7 @@ export interface S3KeyDeps extends TokenDeps {
  */
 export const OF_S3_KEY = -1;
 
+const ANONYMOUS_ROW = { user: ANONYMOUS_S3_KEY.user, groups: { names: [] }, createdMs: 0, expiresMs: undefined };
 const ID_PREFIX = 'RFS';
 const ID_ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
 const PAGE_KEYS = 1000;
@@ -113,7 +114,10 @@ export const s3Keys = {
         sink.fail(refusal);
         return;
       }
-      const row = findValidS3Key(deps.machine.tree.store, accessKeyId, deps.clock.nowMs());
+      const row =
+        accessKeyId === ANONYMOUS_S3_KEY.accessKeyId
+          ? ANONYMOUS_ROW
+          : findValidS3Key(deps.machine.tree.store, accessKeyId, deps.clock.nowMs());
       if (row === undefined) {
         sink.reply({ secret: undefined });
         return;

@@ -124,6 +124,7 @@ same("the parts of a finished object", (last["PartsCount"], last["Body"].read() 
                                         parts["TotalPartsCount"], [part["Size"] for part in parts["Parts"]]),
      (3, True, True, 3, [8 * MB, 8 * MB, 4 * MB + 17]))
 
+rfs("fs", "-setfacl", "-m", "user:s3-anonymous:--x", "/sales")
 for acl, wanted in ("private", ("AccessDenied", 403, [])), ("public-read", (None, b"acl", ["AllUsers"])):
     alice.upload_fileobj(io.BytesIO(b"acl"), "sales", "acl", ExtraArgs={"ACL": acl})
     grantees = [grant["Grantee"] for grant in alice.get_object_acl(Bucket="sales", Key="acl")["Grants"]]
