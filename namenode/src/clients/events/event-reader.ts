@@ -32,6 +32,21 @@ interface ToldText {
   readonly text: Buffer;
 }
 
+/** The state of filtering one page for a caller, which may take several slices. */
+interface Filtering {
+  readonly page: EventPage;
+  /** The range of the page's events to filter, and the log index after it. The newest page may grow meanwhile. */
+  readonly start: number;
+  readonly count: number;
+  readonly next: number;
+  /** The applied index when filtering began. */
+  readonly index: number;
+  position: number;
+  /** The results of permission checks so far. */
+  readonly known: Map<string, boolean>;
+  readonly told: { readonly index: number; readonly json: string }[];
+}
+
 /** So many different questions share their answers for a page. */
 const MAX_TEXTS = 8;
 const NOTHING = Buffer.alloc(0);
@@ -39,8 +54,8 @@ const NOTHING = Buffer.alloc(0);
 const toldTexts = new WeakMap<EventPage, Map<string, ToldText>>();
 
 /**
- * Reads events for one caller, page by page, as server-sent events. It keeps only its position, so a slow reader needs no
- * memory.
+ * Reads events for one caller, page by page, as server-sent events. Between pages it keeps only its position, so a slow
+ * reader needs no memory.
  */
 export class EventReader {
   /** Everything before this index was read. */
@@ -48,6 +63,7 @@ export class EventReader {
   private readonly pages: EventPages;
   private readonly machine: StateMachine;
   private readonly question: EventQuery;
+  private filtering: Filtering | undefined;
 
   constructor(pages: EventPages, machine: StateMachine, question: EventQuery) {
     this.pages = pages;
@@ -62,47 +78,63 @@ export class EventReader {
   }
 
   /**
-   * The text of the next events, which is empty if none of them is for this caller. Undefined when they are no longer
-   * kept.
+   * The text of the next events. It is empty if none of them is for this caller, or if the page needs another call. Undefined
+   * when the events are no longer kept.
+   * @param isSliceOver is polled after each event whose permissions were checked
    */
-  read(): Buffer | undefined {
-    const page = this.pages.read(this.next);
-    if (page === undefined) return undefined;
-    const { events } = page;
-    const start = firstFrom(events, this.next);
-    this.next = Math.max(this.next, page.next);
-    return start === events.length ? NOTHING : this.textOf(page, start);
+  read(isSliceOver = (): boolean => false): Buffer | undefined {
+    if (this.filtering === undefined) {
+      const page = this.pages.read(this.next);
+      if (page === undefined) return undefined;
+      const { appliedIndex: index } = this.machine;
+      const [start, count] = [firstFrom(page.events, this.next), page.events.length];
+      const next = Math.max(this.next, page.next);
+      const known = toldTexts.get(page)?.get(this.cacheKey);
+      const isCached = known?.start === start && known.count === count && known.index === index;
+      if (isCached || start === count) {
+        this.next = next;
+        return isCached ? known.text : NOTHING;
+      }
+      this.filtering = { page, start, count, next, index, position: start, known: new Map(), told: [] };
+    }
+    const { filtering } = this;
+    if (!this.filter(filtering, isSliceOver)) return NOTHING;
+    this.filtering = undefined;
+    this.next = filtering.next;
+    return this.cachedText(filtering);
   }
 
-  private textOf(page: EventPage, start: number): Buffer {
+  /** Readers with the same key get the same text. */
+  private get cacheKey(): string {
     const { caller, below } = this.question;
-    const who = `${caller.superuser ? '' : `${caller.user}@${caller.call.address}`}:${below}`;
-    const { appliedIndex: index } = this.machine;
-    const count = page.events.length;
-    let told = toldTexts.get(page);
-    const known = told?.get(who);
-    if (known?.start === start && known.count === count && known.index === index) return known.text;
-    if (told === undefined || told.size >= MAX_TEXTS) {
-      told = new Map();
-      toldTexts.set(page, told);
+    return caller.superuser ? below : JSON.stringify([caller.user, caller.groups, caller.call.address, below]);
+  }
+
+  private cachedText({ page, start, count, index, told }: Filtering): Buffer {
+    let texts = toldTexts.get(page);
+    if (texts === undefined || texts.size >= MAX_TEXTS) {
+      texts = new Map();
+      toldTexts.set(page, texts);
     }
-    const text = Buffer.from(this.chosen(page.events, start));
-    told.set(who, { start, count, index, text });
+    const text = Buffer.from(streamText(told));
+    texts.set(this.cacheKey, { start, count, index, text });
     return text;
   }
 
-  private chosen(events: readonly DecodedEvent[], start: number): string {
+  /** Returns true when all events of the range are filtered. */
+  private filter(filtering: Filtering, isSliceOver: () => boolean): boolean {
     const { below, caller } = this.question;
-    const known = new Map<string, boolean>();
-    const told: { index: number; json: string }[] = [];
-    for (let i = start; i < events.length; i++) {
-      const { event, json, digestOf } = events[i] as DecodedEvent;
+    const { page, count, known, told } = filtering;
+    while (filtering.position < count) {
+      const { event, json, digestOf } = page.events[filtering.position++] as DecodedEvent;
       if (below !== '' && !concerns(event, below)) continue;
+      const checksBefore = known.size;
       const whole = digestOf === undefined || this.mayRead(digestOf) ? json : eventJson(event);
       const text = caller.superuser ? whole : (this.visiblePart(event, whole, known) ?? this.missed(event, known));
       if (text !== undefined) told.push({ index: event.index, json: text });
+      if ((known.size > checksBefore || digestOf !== undefined) && isSliceOver()) break;
     }
-    return streamText(told);
+    return filtering.position === count;
   }
 
   /**
@@ -181,16 +213,17 @@ export class EventReader {
     const names = path.split('/').slice(1);
     let at: Directory = tree.root() as Directory;
     for (let i = 0; i < names.length; i++) {
-      if (!mayAccess(tree, this.question.caller, at, Access.READ_EXECUTE)) return false;
       const next = tree.child(at, names[i] as string);
       if (next?.kind !== InodeKind.DIRECTORY) {
         const rest = names.slice(i + 1);
         // A directory that is newer than the directory may have replaced the one that contained it.
-        return at.id < directory.id && (rest.length === 0 || pathOf(directory).endsWith(`/${rest.join('/')}`));
+        const leadsThere =
+          at.id < directory.id && (rest.length === 0 || pathOf(directory).endsWith(`/${rest.join('/')}`));
+        return leadsThere && mayList(tree, this.question.caller, at);
       }
       at = next;
     }
-    return true;
+    return mayFind(tree, this.question.caller, at);
   }
 }
 

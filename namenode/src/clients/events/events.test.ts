@@ -55,6 +55,22 @@ test('only the last event of a change has an id, so that a reader gets a change 
   assert.deepEqual(toldTo(harness, 'root', '', index + 1), []);
 });
 
+test('a page is filtered in slices, which give the same text as one pass', () => {
+  const harness = Harness.made();
+  harness.run('alice', CommandKind.MKDIRS, { path: '/d'.repeat(20), mode: 0o755 });
+  const { machine } = harness;
+  const slicesOf = (isSliceOver: () => boolean): string[] => {
+    const query = { caller: callerOf('alice'), below: '/d', from: 1 };
+    const reader = new EventReader(new EventPages(machine, NO_DIGESTS), machine, query);
+    const slices: string[] = [];
+    while (!reader.isAtEnd) slices.push(String(reader.read(isSliceOver)));
+    return slices;
+  };
+  const [whole, sliced] = [slicesOf(() => false), slicesOf(() => true)];
+  assert.deepEqual([whole.length, sliced.length], [1, 20]);
+  assert.equal(sliced.join(''), whole[0]);
+});
+
 test('a path limits the events to those that change something there', () => {
   const harness = Harness.made();
   for (const path of ['/a/b', '/ab', '/c']) harness.run('root', CommandKind.MKDIRS, { path, mode: 0o755 });

@@ -61,7 +61,7 @@ export class ChangeStreams {
     max: MAX_READERS,
     maxPerUser: MAX_OF_ONE_USER,
   });
-  /** The streams that may have something to send. They are served round-robin. */
+  /** The streams that may have something to send. Users are served round-robin, and so are the streams of each. */
   private readonly ready = new Set<EventStream>();
   private readonly scheduler: CooperativeScheduler;
   private timer: Timer | null = null;
@@ -128,6 +128,7 @@ export class ChangeStreams {
     // With this id, a reader whose connection breaks before the first event resumes at the right position.
     response.write(`retry: 1000\nid: ${from - 1}\n\n`);
     const stream = new EventStream(
+      caller.user,
       response,
       feed.open({ caller, below, from }),
       follows ? undefined : newest,
@@ -193,7 +194,7 @@ export class ChangeStreams {
       if (stream.go(this.options.clock.monotonicMs() + SLICE_MS)) this.wake(stream);
       return true;
     };
-    this.scheduler.addForClient({ step }, () => stream.abort());
+    this.scheduler.addForClient({ step }, () => stream.abort(), stream.user);
   };
 
   /**

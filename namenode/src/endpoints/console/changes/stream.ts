@@ -5,7 +5,7 @@ import type { Clock } from '@rfs/base/env';
 export interface EventSource {
   readonly next: number;
   readonly isAtEnd: boolean;
-  read(): Buffer | string | undefined;
+  read(isSliceOver: () => boolean): Buffer | string | undefined;
 }
 
 /** A reader is behind when so much is waiting for it. Fewer but larger writes cost less. */
@@ -13,6 +13,8 @@ const MAX_WAITING_BYTES = 256 * 1024;
 
 /** Sends the events of one source at the speed of its reader. */
 export class EventStream {
+  /** The user whose share of the scheduler the stream uses. */
+  readonly user: string;
   private readonly response: ServerResponse;
   private readonly source: EventSource;
   /** The stream ends when everything up to this index was sent; undefined: it follows the changes. */
@@ -23,12 +25,14 @@ export class EventStream {
   private sentNext: number;
 
   constructor(
+    user: string,
     response: ServerResponse,
     source: EventSource,
     until: number | undefined,
     clock: Clock,
     wake: (stream: EventStream) => void,
   ) {
+    this.user = user;
     this.response = response;
     this.source = source;
     this.until = until;
@@ -53,14 +57,15 @@ export class EventStream {
 
   private write(endMs: number): boolean {
     const { source, response, clock, until } = this;
+    const isSliceOver = (): boolean => clock.monotonicMs() >= endMs;
     while (!this.waitsForReader && !response.writableEnded && !response.destroyed) {
       if (until !== undefined && source.next > until) {
         response.end();
         return false;
       }
       if (source.isAtEnd) return false;
-      if (clock.monotonicMs() >= endMs) return true;
-      const text = source.read();
+      if (isSliceOver()) return true;
+      const text = source.read(isSliceOver);
       if (text === undefined) {
         response.end(
           `event: gone\ndata: ${JSON.stringify({ from: source.next, message: 'These events are no longer kept' })}\n\n`,
