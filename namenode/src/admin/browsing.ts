@@ -1,5 +1,5 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
-import { superuserRefusal } from '@rfs/protocol/exceptions';
+import { failure, superuserRefusal } from '@rfs/protocol/exceptions';
 import { type Callers, treeFor } from '../clients/index.js';
 import {
   Access,
@@ -7,6 +7,7 @@ import {
   type ExplainedAccess,
   explainAccess,
   getAccess,
+  getFileInfo,
   listOpenFiles,
 } from '../namespace/index.js';
 import { withRows } from '../runtime/index.js';
@@ -30,8 +31,9 @@ export function readRights(
 ): void {
   const read = (): void => {
     const tree = treeFor(deps, path);
-    const reached = getAccess(tree, caller, path, Access.NONE);
-    const may = (access: Access): boolean => getAccess(tree, caller, path, access) === true;
+    const probing = caller.unaudited();
+    const reached = getFileInfo(tree, probing, path) ?? failure('FileNotFoundException', `Path not found: ${path}`);
+    const may = (access: Access): boolean => getAccess(tree, probing, path, access) === true;
     const { ownersSetQuota } = deps.machine.limits;
     if (isFailure(reached)) done(reached);
     else done({ read: may(Access.READ), write: may(Access.WRITE), execute: may(Access.EXECUTE), ownersSetQuota });
@@ -90,7 +92,7 @@ export function readAccess(
   done: (found: UserAccess | Failure) => void,
 ): void {
   const explain = (caller: Caller): void => {
-    const actions = explainAccess(treeFor(deps, path), caller, path);
+    const actions = explainAccess(treeFor(deps, path), caller.unaudited(), path);
     done(isFailure(actions) ? actions : { groups: [...caller.groups], actions });
   };
   const found = (caller: Caller | Failure): void =>
@@ -98,5 +100,5 @@ export function readAccess(
   if (user === asker.user && (asker.superuser || address === asker.call.address || asker.call.address === ''))
     found(asker);
   else if (!asker.superuserByRight) done(superuserRefusal(asker.user));
-  else deps.callers.resolveIdentity({ user, clientAddress: address }, found);
+  else deps.callers.resolveIdentity({ user, clientAddress: address }, 'access', found);
 }

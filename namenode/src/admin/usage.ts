@@ -107,7 +107,7 @@ export function findQuotas(
 export function mayKnow({ machine: { tree, misses } }: UsageDeps, caller: Caller, path: string): boolean {
   if (caller.superuser) return true;
   const isReadable = (): boolean => {
-    const found = getReadable(tree, caller, path, '');
+    const found = getReadable(tree, caller.unaudited(), path, '');
     return !isFailure(found) && mayFind(tree, caller, found);
   };
   return misses.orMiss(isReadable) === true;

@@ -56,14 +56,20 @@ export class Callers {
   /**
    * The caller of a read that does not pass the dispatcher. The groups that an identity provider has asserted count
    * instead of those that are looked up.
+   * @param operation the name under which Ranger's audit log records its denials
    */
   resolveIdentity(
     identity: Pick<Identity, 'user' | 'groups' | 'clientAddress'>,
+    operation: string,
     done: (caller: Caller | Failure) => void,
   ): void {
     const { user, groups, clientAddress } = identity;
     const admit = (caller: Caller | Failure): void =>
-      done(!isFailure(caller) && this.gate?.appliesTo(caller) ? this.gate.admit(caller, clientAddress) : caller);
+      done(
+        !isFailure(caller) && this.gate?.appliesTo(caller)
+          ? this.gate.admitRead(caller, clientAddress, operation)
+          : caller,
+      );
     if (groups === undefined) this.resolve(user, admit);
     else admit(this.make(user, groups));
   }

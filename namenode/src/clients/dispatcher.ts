@@ -8,6 +8,7 @@ import { withRows } from '../runtime/index.js';
 import type { AuditLog } from './audit/audit-log.js';
 import type { Calls, CallTraits, Handler } from './call.js';
 import type { Callers } from './callers.js';
+import type { GatedCall } from './policy-gate.js';
 
 export interface DispatcherDeps {
   readonly machine: Pick<StateMachine, 'misses'>;
@@ -61,7 +62,7 @@ export class Dispatcher<Deps extends DispatcherDeps = DispatcherDeps> {
       const { gate } = deps.callers;
       if (isFailure(caller)) answers.fail(caller);
       else if (gate?.appliesTo(caller)) {
-        gate.serve(caller, context.clientAddress, operationOf(method, call.audit), answers, (admitted, audited) =>
+        gate.serve(caller, gatedCallOf(method, call, request, context), answers, (admitted, audited) =>
           resume(() => handler(deps, request as never, context, admitted, audited, resume)),
         );
       } else resume(() => handler(deps, request as never, context, caller, answers, resume));
@@ -86,9 +87,20 @@ export class Dispatcher<Deps extends DispatcherDeps = DispatcherDeps> {
   }
 }
 
-/** The name of a call in Ranger's audit records. The one command that depends on the request is the newer rename. */
-function operationOf(method: ClientMethod, rule: CallTraits['audit']): string {
-  return rule !== 'NONE' && typeof rule.command === 'string' ? rule.command : method.replace(/2$/, '');
+/** A call as Ranger's audit records describe it. The one command that depends on the request is the newer rename. */
+function gatedCallOf(
+  method: ClientMethod,
+  { audit, target }: CallTraits,
+  request: unknown,
+  context: CallContext,
+): GatedCall {
+  const rule = audit === 'NONE' ? undefined : audit;
+  return {
+    name: typeof rule?.command === 'string' ? rule.command : method.replace(/2$/, ''),
+    callerContext: context.callerContext,
+    address: context.clientAddress,
+    path: () => (typeof target === 'function' ? target(request).path : rule?.source?.(request, undefined)) ?? '',
+  };
 }
 
 /** Counts a call. Returns the sink that writes its result to the audit log. */

@@ -2,7 +2,22 @@ import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { ReplySink } from '@rfs/protocol/service';
-import type { Caller, Decision, StateMachine } from '../namespace/index.js';
+import { Access, type Caller, type Decision, type StateMachine } from '../namespace/index.js';
+
+/** What the audit log says about a call, besides its decisions. */
+export interface AuditedOperation {
+  /** The name of the call in HDFS's audit log. */
+  readonly name: string;
+  /** Hadoop's CallerContext, which names the job or the query. */
+  readonly callerContext?: string | undefined;
+}
+
+/** A call to which the policies apply. */
+export interface GatedCall extends AuditedOperation {
+  readonly address: string;
+  /** The path in the request; empty if it has none. Only a refusal needs it. */
+  readonly path: () => string;
+}
 
 export interface PolicyGateDeps {
   readonly machine: Pick<StateMachine, 'tree'>;
@@ -10,7 +25,7 @@ export interface PolicyGateDeps {
   /** This namenode's settings name a source of policies. */
   readonly isRequired: boolean;
   /** Undefined when decisions are not audited. */
-  readonly audit: ((operation: string, decision: Decision) => void) | undefined;
+  readonly audit: ((operation: AuditedOperation, decision: Decision) => void) | undefined;
 }
 
 const NO_POLICIES = failure(
@@ -28,29 +43,57 @@ export class PolicyGate {
     this.nowMs = () => deps.clock.nowMs();
   }
 
+  /** True while this namenode's settings name a source of policies, and the log has none yet. */
+  get awaitsPolicies(): boolean {
+    return this.deps.isRequired && this.deps.machine.tree.authorizer === undefined;
+  }
+
   appliesTo(caller: Caller): boolean {
     return !caller.superuser && (this.deps.isRequired || this.deps.machine.tree.authorizer !== undefined);
   }
 
-  /** The caller with the facts that policies ask for. Refuses while the log has no policies. */
-  admit(caller: Caller, address: string, observe?: (decision: Decision) => void): Caller | Failure {
-    if (this.deps.machine.tree.authorizer === undefined) return NO_POLICIES;
-    return caller.inCall({ address, nowMs: this.nowMs, observe });
+  /** Admits a read that does not pass the dispatcher. Only its denials are audited. */
+  admitRead(caller: Caller, address: string, name: string): Caller | Failure {
+    return this.admit(caller, address, this.deps.audit && ((decision) => this.auditDenial(name, decision)));
+  }
+
+  /** Writes a decision to the audit log if it denies. */
+  auditDenial(name: string, decision: Decision): void {
+    if (!decision.allowed) this.deps.audit?.({ name }, decision);
   }
 
   /** Admits a call and runs it. Its decisions are audited when it is answered. */
   serve<Response>(
     caller: Caller,
-    address: string,
-    operation: string,
+    call: GatedCall,
     sink: ReplySink<Response>,
     run: (caller: Caller, sink: ReplySink<Response>) => void,
   ): void {
     const { audit } = this.deps;
-    const audited = audit && new AuditedCall(sink, (decision) => audit(operation, decision));
-    const admitted = this.admit(caller, address, audited && ((decision) => audited.add(decision)));
+    const audited =
+      audit &&
+      new AuditedCall(
+        sink,
+        (decision) => audit(call, decision),
+        () => this.refusalOf(caller, call),
+      );
+    const admitted = this.admit(caller, call.address, audited && ((decision) => audited.add(decision)));
     if (isFailure(admitted)) sink.fail(admitted);
     else run(admitted, audited ?? sink);
+  }
+
+  /** The caller with the facts that policies ask for. Refuses while the log has no policies. */
+  private admit(caller: Caller, address: string, observe?: (decision: Decision) => void): Caller | Failure {
+    if (this.deps.machine.tree.authorizer === undefined) return NO_POLICIES;
+    return caller.inCall({ address, nowMs: this.nowMs, observe });
+  }
+
+  /** The record of a refusal in which no policy had a say, as for a non-owner. Ranger logs it as a denial of `execute`. */
+  private refusalOf({ user, groups }: Caller, call: GatedCall): Decision {
+    const path = call.path();
+    const subject = { path, owner: '', isFile: false, access: Access.EXECUTE };
+    const request = { user, groups, address: call.address, timeMs: this.nowMs(), ...subject };
+    return { request, resource: path, allowed: false, verdict: undefined };
   }
 }
 
@@ -59,9 +102,12 @@ class AuditedCall<Response> implements ReplySink<Response> {
   readonly replyBytes?: (response: Uint8Array, stateId: number) => void;
   private readonly sink: ReplySink<Response>;
   private readonly audit: (decision: Decision) => void;
+  private readonly refusal: () => Decision;
   private decisions: Map<string, Decision> | undefined;
 
-  constructor(sink: ReplySink<Response>, audit: (decision: Decision) => void) {
+  /** @param refusal makes the record for a call that is refused although none of its decisions denies */
+  constructor(sink: ReplySink<Response>, audit: (decision: Decision) => void, refusal: () => Decision) {
+    this.refusal = refusal;
     this.sink = sink;
     this.audit = audit;
     if (sink.replyBytes === undefined) return;
@@ -73,7 +119,7 @@ class AuditedCall<Response> implements ReplySink<Response> {
 
   add(decision: Decision): void {
     this.decisions ??= new Map();
-    this.decisions.set(`${decision.request.access}${decision.request.path}`, decision);
+    this.decisions.set(`${decision.request.access}${decision.request.path}\0${decision.resource}`, decision);
   }
 
   reply(response: Response, stateId?: number): void {
@@ -82,12 +128,16 @@ class AuditedCall<Response> implements ReplySink<Response> {
   }
 
   fail(refusal: Failure, stateId?: number): void {
-    this.record(true);
+    this.record(refusal.code === 'AccessControlException');
     this.sink.fail(refusal, stateId);
   }
 
-  /** A denial in a call that has succeeded has only chosen between two answers. */
-  private record(hasFailed: boolean): void {
-    for (const decision of this.decisions?.values() ?? []) if (decision.allowed || hasFailed) this.audit(decision);
+  private record(isRefused: boolean): void {
+    let hasDenial = false;
+    for (const decision of this.decisions?.values() ?? []) {
+      hasDenial ||= !decision.allowed;
+      this.audit(decision);
+    }
+    if (isRefused && !hasDenial) this.audit(this.refusal());
   }
 }

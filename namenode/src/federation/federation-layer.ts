@@ -170,6 +170,7 @@ export class FederationLayer {
       find,
       leaders,
       participant,
+      awaitsPolicies: () => deps.callers.gate?.awaitsPolicies ?? false,
       rootName,
       maxRenamedEntries,
     };

@@ -35,6 +35,7 @@ import {
   type Directory,
   Exporter,
   Federation,
+  policiesOf,
   removedNameservice,
   type SubtreeCheck,
 } from '../namespace/index.js';
@@ -222,6 +223,12 @@ export class Participant {
     },
     prepare: (request, sink) => this.withRows(() => this.prepare(request, sink), sink),
     installTable: (command, sink) => this.installTable(command, sink),
+    installPolicies: (command, sink) =>
+      this.deps.proposer.proposeInternal(
+        CommandKind.SET_POLICIES,
+        command,
+        new ReplyingSink(sink, () => this.status()),
+      ),
     exportPage: (request, sink) => this.withRows(() => answer(sink, this.exportPage(request)), sink),
     endExport: ({ procedureId }, sink) => {
       this.endExports((running) => running.procedureId === procedureId);
@@ -259,6 +266,7 @@ export class Participant {
     const { machine, group, blocks } = this.deps;
     const { federation, identity } = machine;
     const part = federation?.part;
+    const policies = policiesOf(machine.tree)?.header;
     return {
       name: part?.name ?? '',
       clusterId: identity?.clusterId ?? '',
@@ -274,6 +282,8 @@ export class Participant {
       isEpochConfirmed: blocks.safeMode.isEpochConfirmed,
       lacksAddresses: federation?.lacksAddresses,
       lastInodeId: machine.state.lastInodeId,
+      policiesDigest: policies?.digest,
+      policiesConfirmedMs: policies?.confirmedMs,
     };
   }
 
@@ -297,7 +307,10 @@ export class Participant {
     return refusal ?? { epoch: machine.federation?.epoch ?? 0, path };
   }
 
-  private prepare({ command, caller: origin }: PrepareRequestProto, sink: ReplySink<PrepareAnswer>): void {
+  private prepare(
+    { command, caller: origin, callerContext }: PrepareRequestProto,
+    sink: ReplySink<PrepareAnswer>,
+  ): void {
     const { proposer, callers } = this.deps;
     const refusal = NEEDS_REPORTS.has(command.intent) || origin !== undefined ? this.checkReported() : undefined;
     if (refusal !== undefined) sink.fail(refusal);
@@ -307,8 +320,10 @@ export class Participant {
       const caller = callers.make(user, groups);
       const run = (admitted: Caller, audited: ReplySink<PrepareAnswer>): void =>
         this.prepareFor(admitted, clientMachine, command, audited);
-      const operation = command.deletion === undefined ? 'rename' : 'delete';
-      if (callers.gate?.appliesTo(caller)) callers.gate.serve(caller, clientMachine, operation, sink, run);
+      const { deletion, rename, rename2 } = command;
+      const path = (): string => deletion?.path ?? (rename ?? rename2)?.source ?? command.path ?? '';
+      const call = { name: deletion === undefined ? 'rename' : 'delete', callerContext, address: clientMachine, path };
+      if (callers.gate?.appliesTo(caller)) callers.gate.serve(caller, call, sink, run);
       else run(caller, sink);
     }
   }

@@ -407,6 +407,7 @@ export const SkipIdsCommand: Codec<SkipIdsCommand> = { name: 'SkipIdsCommand', e
 export interface SetPoliciesCommand {
   digest: string;
   policies?: Uint8Array | undefined;
+  confirmedMs?: number | undefined;
 }
 
 export function encodeSetPoliciesCommand(w: ByteWriter, m: SetPoliciesCommand): void {
@@ -416,11 +417,16 @@ export function encodeSetPoliciesCommand(w: ByteWriter, m: SetPoliciesCommand): 
     w.uint8(18);
     w.delimited(m.policies);
   }
+  if (m.confirmedMs !== undefined) {
+    w.uint8(24);
+    w.varint64(m.confirmedMs);
+  }
 }
 
 export function decodeSetPoliciesCommand(r: ByteReader, end: number): SetPoliciesCommand {
   let $digest: string | undefined;
   let $policies: Uint8Array | undefined;
+  let $confirmedMs: number | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -430,13 +436,16 @@ export function decodeSetPoliciesCommand(r: ByteReader, end: number): SetPolicie
       case 18:
         $policies = r.bytesCopy(r.varint32());
         break;
+      case 24:
+        $confirmedMs = r.varint64();
+        break;
       default:
         r.skipField(tag & 7);
     }
   }
   if (r.offset !== end) throw new MalformedBytes('SetPoliciesCommand runs past its end');
   if ($digest === undefined) throw new MalformedBytes('SetPoliciesCommand without its required digest');
-  return { digest: $digest, policies: $policies };
+  return { digest: $digest, policies: $policies, confirmedMs: $confirmedMs };
 }
 
 export const SetPoliciesCommand: Codec<SetPoliciesCommand> = { name: 'SetPoliciesCommand', encode: encodeSetPoliciesCommand, decode: decodeSetPoliciesCommand };

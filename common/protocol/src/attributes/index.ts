@@ -19,6 +19,7 @@ export {
   isStaging,
   MOUNT_STAGING_PREFIX,
   OBJECT_ATTRIBUTE,
+  STAGING_INFIX,
   STAGING_PREFIX,
   UPLOAD_ATTRIBUTE,
 } from './staging.js';

@@ -5,6 +5,8 @@
 export const STAGING_PREFIX = '.s3-staging-';
 export const MOUNT_STAGING_PREFIX = '.rfs-mount-staging-';
 export const FLIGHT_STAGING_PREFIX = '.flight-staging-';
+/** What all three prefixes contain. */
+export const STAGING_INFIX = '-staging-';
 /** The user attribute of the directory of a multipart upload. Its JSON has the `key` that the upload is for. */
 export const UPLOAD_ATTRIBUTE = 's3.upload';
 /** The user attribute that describes an S3 object. A directory has it if it was put as one. */

@@ -16,6 +16,7 @@ test('the first matching filter says whether a decision is audited, and else its
   const settings = {
     clusterName: '',
     clusterType: '',
+    isStrict: false,
     fallsBack: true,
     utcOffsetMs: 0,
     superUsers: [],

@@ -34,8 +34,14 @@ export class RangerAudit {
   /**
    * The line for a decision, without a line feed. Undefined if a filter or the deciding policy leaves it out.
    * @param operation the name of the call in HDFS's audit log
+   * @param callerContext Hadoop's CallerContext of the call
    */
-  lineOf(engine: PolicyEngine, operation: string, decision: AuditedDecision): string | undefined {
+  lineOf(
+    engine: PolicyEngine,
+    operation: string,
+    decision: AuditedDecision,
+    callerContext?: string,
+  ): string | undefined {
     const { request, resource, allowed, verdict } = decision;
     const filter = engine.set.auditFilters.find((each) => this.matches(each, engine, operation, decision));
     if (!(filter?.isAudited ?? verdict?.isAudited ?? true)) return undefined;
@@ -55,6 +61,7 @@ export class RangerAudit {
       reason: request.path,
       enforcer: verdict === undefined && engine.set.fallsBack ? 'hadoop-acl' : 'ranger-acl',
       cliIP: request.address,
+      reqData: callerContext,
       agentHost: this.agent.hostName,
       logType: 'RangerAudit',
       id: `${this.agent.id}-${number}`,

@@ -3,7 +3,14 @@ import { test } from 'node:test';
 import { JsonObject, PolicyError, reducePolicies, undecidablePolicies } from '../policies/index.js';
 import { type AccessRequest, matcherOf, PolicyEngine } from './index.js';
 
-const SETTINGS = { clusterName: 'prod', clusterType: '', fallsBack: true, utcOffsetMs: 0, superGroups: [] };
+const SETTINGS = {
+  clusterName: 'prod',
+  clusterType: '',
+  isStrict: false,
+  fallsBack: true,
+  utcOffsetMs: 0,
+  superGroups: [],
+};
 const REQUEST = {
   user: 'alice',
   groups: ['eng'],
@@ -135,7 +142,8 @@ test('many policies are read in slices', async () => {
     settings,
     async () => void pauses++,
   );
-  assert.deepEqual([policies.length, pauses], [640, 10]);
+  // 3 pauses are in the check of the fields, and 10 in the reduction.
+  assert.deepEqual([policies.length, pauses], [640, 13]);
 });
 
 test('a document that could have lost a denial is refused', async () => {
@@ -146,7 +154,6 @@ test('a document that could have lost a denial is refused', async () => {
     { policies: [{ policyItems: [READ] }] },
     { policies: [on('/a', { denyPolicyItems: [{ ...READ, users: 'alice' }] })] },
     { policies: [on('/a', { zoneName: 'missing' })] },
-    { policies: [on('/a', { denyPolicyItems: [{ ...READ, accesses: [{ type: 'all' }] }] })] },
     { policies: [], policyDeltas: [{}] },
     { policies: [on('/a', { denyPolicyItems: [{ ...READ, roles: ['r'] }] })] },
   ];

@@ -12,7 +12,13 @@ import type { AccessRequest, Verdict } from './request.js';
 import { ResourceIndex } from './resource-index.js';
 
 const BITS = Object.values(ACCESS_BITS);
-const PRIVILEGED: Verdict = { allowed: true, policyId: -1, policyVersion: 0, policyName: '', isAudited: true };
+const PRIVILEGED: Verdict = {
+  allowed: true,
+  policyId: -1,
+  policyVersion: 0,
+  policyName: "Ranger's super.users or super.groups",
+  isAudited: true,
+};
 
 /** A policy whose resource matches a request. */
 interface Candidate {

@@ -17,7 +17,7 @@ export interface AccessRequest {
 /** The answer of a policy. */
 export interface Verdict {
   readonly allowed: boolean;
-  /** -1 for a user to whom the settings allow everything. */
+  /** -1 if a built-in rule decides, such as that for Ranger's super users. `policyName` then describes the rule. */
   readonly policyId: number;
   readonly policyVersion: number;
   readonly policyName: string;

@@ -123,6 +123,8 @@ export interface PolicySet {
   readonly usesOnlyRangerGroups: boolean;
   /** The first one that matches decides. */
   readonly auditFilters: readonly AuditFilter[];
+  /** The parts of the documents that have no effect, for `rfs doctor`. Absent without any. */
+  readonly warnings?: readonly string[];
 }
 
 export function itemsOf({ allow, allowExceptions, deny, denyExceptions }: Policy): readonly Item[] {

@@ -1,4 +1,5 @@
 import { type Cluster, conditionsOf } from './conditions.js';
+import type { Findings } from './findings.js';
 import type { JsonObject } from './json.js';
 import { ACCESS_BITS, type Condition, type Item, type Policy, type Principals, type Resource } from './policy-set.js';
 import { scheduleConditions } from './schedules.js';
@@ -11,6 +12,8 @@ const BITS = new Map<string, number>(
 const ACCESS_POLICY = 0;
 /** A simple policy takes 0.02 ms, and one with a time zone 1 ms. */
 const POLICIES_PER_SLICE = 64;
+/** An absolute path, or a wildcard, a macro or a script that can stand for its beginning. */
+const MATCHES_PATHS = /^[/*?{$]/;
 const SCRIPT = /\$\{\{.*\}\}/s;
 
 /** What is needed to read the policies of one service. */
@@ -18,6 +21,7 @@ export interface Service {
   readonly serviceDef: JsonObject;
   readonly cluster: Cluster;
   readonly resourceName: 'path' | 'tag';
+  readonly findings: Findings;
   /** Lets other work run. */
   readonly pause: () => Promise<void>;
 }
@@ -38,6 +42,7 @@ function policyOf(json: JsonObject, id: number, service: Service, zone: string):
   const given = [json.object('resources'), ...json.objects('additionalResources')].map((each) => {
     const resource = resourceOf(each.object(resourceName));
     if (resource.values.length === 0) throw each.error(`names no ${resourceName}`);
+    if (resourceName === 'path') checkPaths(each, resource.values, service.findings);
     return resource;
   });
   const hasScript = given.some(({ values }) => values.some((value) => SCRIPT.test(value)));
@@ -64,6 +69,12 @@ function policyOf(json: JsonObject, id: number, service: Service, zone: string):
   };
 }
 
+/** Reports values that no path can match, such as `hdfs://lake/sales`. */
+export function checkPaths(holder: JsonObject, values: readonly string[], findings: Findings): void {
+  for (const value of values.filter((each) => !MATCHES_PATHS.test(each)))
+    findings.ignored(holder, `has the path "${value}", which matches nothing: a path begins with "/", and is no URI`);
+}
+
 /** Widens a resource to all that it could match, whatever its scripts would return. */
 function withoutScripts(resource: Resource): Resource {
   const values = resource.isExcludes
@@ -72,13 +83,16 @@ function withoutScripts(resource: Resource): Resource {
   return { ...resource, values };
 }
 
-function itemOf(json: JsonObject, { serviceDef, cluster, resourceName }: Service): Item {
+function itemOf(json: JsonObject, { serviceDef, cluster, resourceName, findings }: Service): Item {
   const types = json.objects('accesses').flatMap((each) => (each.flag('isAllowed', true) ? [each.text('type')] : []));
   const accessTypes = serviceDef.objects('accessTypes');
-  // Ranger Admin declares its types. In a file that was written by hand, a misspelled one would deny nothing.
-  const unknown = resourceName === 'path' && accessTypes.length === 0 && types.find((type) => accessOf([type]) === 0);
-  if (typeof unknown === 'string')
-    throw json.error(`has the access type "${unknown}" instead of read, write, execute or _ALL`);
+  // A tag policy also has the types of other services.
+  const isUnknown = (type: string): boolean =>
+    accessOf([type]) === 0 &&
+    (resourceName === 'path' || !type.includes(':') || type.startsWith('hdfs:')) &&
+    !accessTypes.some((declared) => declared.text('name') === type);
+  for (const type of types.filter(isUnknown))
+    findings.ignored(json, `has the access type "${type}" instead of read, write, execute or _ALL`);
   const implied = accessTypes.flatMap((declared) =>
     types.includes(declared.text('name')) ? declared.texts('impliedGrants') : [],
   );

@@ -1,6 +1,8 @@
 import type { Cluster } from './conditions.js';
-import { JsonObject } from './json.js';
-import { accessOf, policiesIn, principalsOf, resourceOf } from './policy.js';
+import { Findings } from './findings.js';
+import { JsonObject, PolicyError } from './json.js';
+import { MODEL, unknownFields } from './model.js';
+import { accessOf, checkPaths, policiesIn, principalsOf, resourceOf } from './policy.js';
 import { type AuditFilter, itemsOf, type PolicySet, type Principals, type Role, type Tag } from './policy-set.js';
 import { scheduleConditions } from './schedules.js';
 
@@ -9,6 +11,11 @@ export type DocumentKind = 'policies' | 'roles' | 'tags' | 'users';
 
 /** What the site's settings add to the documents. */
 export interface PluginSettings extends Cluster {
+  /**
+   * True for files, which people write: anything that Ranger would ignore is an error. For downloads it is a warning, because a
+   * newer Ranger Admin may send new fields, and new denials must still take effect.
+   */
+  readonly isStrict: boolean;
   readonly fallsBack: boolean;
   readonly utcOffsetMs: number;
   readonly superUsers: readonly string[];
@@ -16,6 +23,9 @@ export interface PluginSettings extends Cluster {
   /** Whether the groups that users have in Ranger count, beside their own ones or instead of them. */
   readonly rangerGroups: 'none' | 'added' | 'only';
 }
+
+/** Checking the fields of an object takes about 1 µs. */
+const OBJECTS_PER_SLICE = 1024;
 
 /** A document must have one of these fields. Otherwise any JSON object would count as one without denials. */
 const TELLING_FIELDS: Record<DocumentKind, readonly string[]> = {
@@ -34,15 +44,26 @@ export async function reducePolicies(
   settings: PluginSettings,
   pause = (): Promise<void> => Promise.resolve(),
 ): Promise<PolicySet> {
-  const document = async (kind: DocumentKind): Promise<JsonObject> => checkWhole(await read(kind), kind);
+  const findings = new Findings(settings.isStrict);
+  const document = async (kind: DocumentKind): Promise<JsonObject> => {
+    const json = checkWhole(await read(kind), kind);
+    let count = 0;
+    for (const [holder, names] of unknownFields(json, MODEL[kind])) {
+      for (const name of names) findings.ignored(holder, unknownField(name));
+      if (++count % OBJECTS_PER_SLICE === 0) await pause();
+    }
+    return json;
+  };
   const main = await document('policies');
+  // Ranger Admin leaves out an empty list.
+  if (settings.isStrict && !main.has('policies')) throw main.error('has no field "policies". Write [] for none');
   const config = main.object('serviceConfig');
-  const rules = await rulesOf(main, settings, pause);
-  const auditFilters = auditFiltersOf(config);
+  const rules = await rulesOf(main, settings, findings, pause);
+  const auditFilters = usableAuditFilters(config, findings);
   const principals = [...[...rules.policies, ...rules.tagPolicies].flatMap(itemsOf), ...auditFilters];
   const mapping = settings.rangerGroups === 'none' ? undefined : (await document('users')).object('userGroupMapping');
   const privileged = listedIn(config, 'ranger.plugin.super');
-  return {
+  const set: PolicySet = {
     service: main.text('serviceName'),
     version: main.number('policyVersion', 0),
     fallsBack: settings.fallsBack,
@@ -53,12 +74,18 @@ export async function reducePolicies(
       roles: [],
     },
     ...rules,
-    tagged: main.has('tagPolicies') ? taggedIn(await document('tags')) : [],
+    tagged: main.has('tagPolicies') ? taggedIn(await document('tags'), findings) : [],
     roles: principals.some(({ roles }) => roles.length > 0) ? rolesIn(await document('roles')) : [],
     userGroups: mapping?.names.map((user) => [user, mapping.texts(user)]) ?? [],
     usesOnlyRangerGroups: settings.rangerGroups === 'only',
     auditFilters,
   };
+  const { warnings } = findings;
+  return warnings.length === 0 ? set : { ...set, warnings };
+}
+
+function unknownField(name: string): string {
+  return `has the field "${name}", which Ranger 2.9 does not define`;
 }
 
 function checkWhole(document: JsonObject, kind: DocumentKind): JsonObject {
@@ -73,9 +100,10 @@ function checkWhole(document: JsonObject, kind: DocumentKind): JsonObject {
 async function rulesOf(
   main: JsonObject,
   cluster: Cluster,
+  findings: Findings,
   pause: () => Promise<void>,
 ): Promise<Pick<PolicySet, 'policies' | 'tagPolicies' | 'zones'>> {
-  const service = { serviceDef: main.object('serviceDef'), cluster, pause, resourceName: 'path' } as const;
+  const service = { serviceDef: main.object('serviceDef'), cluster, findings, pause, resourceName: 'path' } as const;
   for (const resource of service.serviceDef.objects('resources')) {
     const options = resource.object('matcherOptions');
     if (options.option('ignoreCase') === 'true' || options.option('wildCard') === 'false') {
@@ -86,6 +114,7 @@ async function rulesOf(
   const zones = byName.names.map((name) => {
     const zone = byName.object(name);
     const values = zone.objects('resources').flatMap((resource) => resource.texts('path'));
+    checkPaths(zone, values, findings);
     const resource = { values, isRecursive: true, isExcludes: false };
     return { name, resource, hasTagService: zone.flag('containsAssociatedTagService') };
   });
@@ -101,7 +130,7 @@ async function rulesOf(
   return { policies, tagPolicies, zones };
 }
 
-function taggedIn(document: JsonObject): PolicySet['tagged'] {
+function taggedIn(document: JsonObject, findings: Findings): PolicySet['tagged'] {
   const [tags, tagIds] = [document.object('tags'), document.object('resourceToTagIds')];
   const tagOf = (id: number): Tag => {
     if (!tags.has(String(id))) throw tags.error(`lacks the tag ${id}`);
@@ -113,10 +142,11 @@ function taggedIn(document: JsonObject): PolicySet['tagged'] {
     const conditions = scheduleConditions(tag.objects('validityPeriods'));
     return { type: tag.text('type'), expiryMs: Number.isNaN(expiryMs) ? null : expiryMs, conditions };
   };
-  return document.objects('serviceResources').map((each) => ({
-    resource: resourceOf(each.object('resourceElements').object('path')),
-    tags: tagIds.numbers(String(each.number('id', -1))).map(tagOf),
-  }));
+  return document.objects('serviceResources').map((each) => {
+    const resource = resourceOf(each.object('resourceElements').object('path'));
+    checkPaths(each, resource.values, findings);
+    return { resource, tags: tagIds.numbers(String(each.number('id', -1))).map(tagOf) };
+  });
 }
 
 function rolesIn(document: JsonObject): Role[] {
@@ -138,11 +168,24 @@ function listedIn(config: JsonObject, prefix: string): Principals {
   return { users: listed('users'), groups: listed('groups'), roles: listed('roles') };
 }
 
+/** Invalid filters must not delay new denials. They are all dropped, so that nothing is missing from the audit log. */
+function usableAuditFilters(config: JsonObject, findings: Findings): AuditFilter[] {
+  try {
+    return auditFiltersOf(config);
+  } catch (error) {
+    if (!(error instanceof PolicyError)) throw error;
+    findings.warn(new PolicyError(`no audit filter applies, because ${error.message}`));
+    return [];
+  }
+}
+
 function auditFiltersOf(config: JsonObject): AuditFilter[] {
   const key = 'ranger.plugin.audit.filters';
   // Ranger writes this list with single quotes.
   const given = JsonObject.parse(`{"filters": ${config.text(key).replaceAll("'", '"').trim() || '[]'}}`, key);
   const filters = given.objects('filters').flatMap((filter): AuditFilter[] => {
+    for (const [holder, [name]] of unknownFields(filter, MODEL.auditFilter))
+      if (name !== undefined) throw holder.error(unknownField(name));
     if (!filter.has('isAudited')) return [];
     const resources = filter.object('resources');
     return [

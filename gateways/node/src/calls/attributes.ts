@@ -23,9 +23,11 @@ export function attributeCalls(session: Session): AttributeCalls {
       session.call('lstat', path, options, async (absolute) => statsOf(await session.status(absolute))),
 
     access: (path, mode = 0, options = {}) =>
-      session.call('access', path, options, (absolute) =>
-        client.checkAccess(absolute, checkInteger('mode', mode, 0, 7)),
-      ),
+      session.call('access', path, options, async (absolute) => {
+        // No policy of Ranger allows a check without access bits, so F_OK requests the status.
+        if (checkInteger('mode', mode, 0, 7) !== 0) await client.checkAccess(absolute, mode);
+        else if ((await client.getFileInfo(absolute)) === undefined) throw missing();
+      }),
 
     chmod: (path, mode, options) =>
       session.call('chmod', path, options, (absolute) => {

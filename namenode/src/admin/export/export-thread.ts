@@ -88,7 +88,9 @@ async function run({ location, request }: ThreadStart, inbox: Inbox): Promise<vo
     return;
   }
   try {
-    const job = ExportJob.begin(view, request);
+    const job = ExportJob.begin(view, request, ({ request, resource, allowed, verdict }) => {
+      if (!allowed) inbox.post({ denial: { request, resource, allowed, verdict } });
+    });
     if (isFailure(job)) {
       inbox.post({ refused: { code: job.code, message: job.message } });
       return;

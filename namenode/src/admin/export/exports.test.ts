@@ -17,6 +17,7 @@ const exports = new Exports({
   location: () => store.directory,
   whenDurable: (done) => store.whenDurable(done),
   blocks: {} as never,
+  audit: () => undefined,
   scheduler: { addForClient: () => undefined },
 });
 after(async () => {

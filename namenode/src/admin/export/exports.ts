@@ -3,6 +3,7 @@ import { Failure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { Identity } from '@rfs/protocol/service';
 import type { BlockManager, Storage } from '../../blocks/index.js';
+import type { Decision } from '../../namespace/index.js';
 import type { ExportedState, ExportRequest } from './job.js';
 import type { FromThread, MergeStart, ThreadStart, ToThread } from './messages.js';
 import type { TableName } from './tables/table.js';
@@ -39,6 +40,8 @@ export interface ExportDeps {
   /** Calls back when everything that was applied until now is on disk. */
   readonly whenDurable: (done: (error: Error | null) => void) => void;
   readonly blocks: Pick<BlockManager, 'scanLocations' | 'safeMode'>;
+  /** Receives the decision of the access policies that has refused an export. */
+  readonly audit: (denial: Decision) => void;
   readonly scheduler: { addForClient(work: { step(): boolean }, refuse: (refusal: Failure) => void): void };
 }
 
@@ -115,6 +118,7 @@ export class Exports {
       if ('piece' in message) listener.chunk(message.piece);
       else if ('asks' in message) this.answer(worker, message.asks, known, listener);
       else if ('state' in message) listener.begun(message.state);
+      else if ('denial' in message) this.deps.audit(message.denial);
       else if ('refused' in message) listener.refused(new Failure(message.refused.code, message.refused.message));
       else if ('rows' in message) listener.ended(message.rows);
     });

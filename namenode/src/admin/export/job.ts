@@ -4,6 +4,7 @@ import { failure } from '@rfs/protocol/exceptions';
 import type { ReplicaLocations } from '../../blocks/index.js';
 import {
   Caller,
+  type Decision,
   getReadable,
   openStored,
   scopeOf,
@@ -104,8 +105,12 @@ export class ExportJob {
     this.writer = new Writer(columns.filter(({ isUsed }) => isUsed));
   }
 
-  /** Finds the path, and refuses what the user may not read. */
-  static begin(store: StoreReader, request: ExportRequest): ExportJob | Failure {
+  /** Finds the path, and refuses what the user may not read. `observe` receives the decisions of the access policies. */
+  static begin(
+    store: StoreReader,
+    request: ExportRequest,
+    observe?: (decision: Decision) => void,
+  ): ExportJob | Failure {
     const stored = openStored(store);
     if (stored === undefined) return failure('RetriableException', 'There is no filesystem yet');
     const { path, fingerprint } = request;
@@ -113,7 +118,11 @@ export class ExportJob {
     if (fingerprint !== undefined && fingerprint !== (federation && scopeOf(federation, path).fingerprint))
       return OWNERS_CHANGED;
     const { address = '', timeMs = Number.NaN } = request.call ?? {};
-    const caller = new Caller(request.user, request.groups, request.superuser).inCall({ address, nowMs: () => timeMs });
+    const caller = new Caller(request.user, request.groups, request.superuser).inCall({
+      address,
+      nowMs: () => timeMs,
+      observe,
+    });
     const tree = treeAt(stored.tree, path);
     const top = getReadable(tree, caller, path, 'File does not exist: ');
     if (isFailure(top)) return top;

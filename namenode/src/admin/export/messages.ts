@@ -1,4 +1,5 @@
 import type { ReplicaLocations } from '../../blocks/index.js';
+import type { Decision } from '../../namespace/index.js';
 import type { EngineSettings } from '../../store/index.js';
 import type { ExportedState, ExportRequest } from './job.js';
 
@@ -23,9 +24,13 @@ export type ToThread =
   | { readonly bytes: Uint8Array | null }
   | { readonly stop: true };
 
-/** Messages from the thread, in this order: `state` or `refused`, then chunks and questions about blocks or parts, then `rows`. */
+/**
+ * Messages from the thread, in this order: `state` or `refused`, then chunks and questions about blocks or parts, then `rows`.
+ * Under access policies, a `denial` precedes the refusal that it causes.
+ */
 export type FromThread =
   | { readonly state: ExportedState }
+  | { readonly denial: Decision }
   | { readonly refused: { readonly code: string; readonly message: string } }
   | { readonly piece: Uint8Array }
   | { readonly asks: Float64Array }

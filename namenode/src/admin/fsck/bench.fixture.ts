@@ -139,7 +139,7 @@ export class Bench {
       },
     } as ClientService;
     const callers = {
-      resolveIdentity: (_identity: unknown, done: (caller: ReturnType<typeof callerOf>) => void) =>
+      resolveIdentity: (_identity: unknown, _operation: string, done: (caller: ReturnType<typeof callerOf>) => void) =>
         done(callerOf(user)),
     };
     const settings = { defaultReplication: 3, minReplication: 1, staleIntervalMs: 30_000, defaultStoragePolicy: HOT };

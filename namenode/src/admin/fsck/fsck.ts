@@ -59,7 +59,7 @@ export class Fsck {
       void checkWholeTree(parts, options, report, output);
       return;
     }
-    this.callers.resolveIdentity(identity, (caller) => {
+    this.callers.resolveIdentity(identity, 'fsck', (caller) => {
       if (isFailure(caller)) {
         const text = `${caller.message}\n\nFsck on path '${options.path}' FAILED\n`;
         output.write(checkPart ? report.ending({ kind: 'failed', message: caller.message }) : text);

@@ -10,7 +10,8 @@ import { checkedIdentity } from '../nameservices/index.js';
 export interface CallerOptions {
   /** The pattern for the names that a request gives without proof. */
   readonly userPattern: JavaPattern;
-  readonly resolve: (identity: Identity, done: (caller: Caller | Failure) => void) => void;
+  /** `operation` names the request in Ranger's audit log. */
+  readonly resolve: (identity: Identity, operation: string, done: (caller: Caller | Failure) => void) => void;
 }
 
 /** The caller of a request with their groups, for checks of permissions. */
@@ -22,5 +23,6 @@ export async function callerOf(request: FastifyRequest, options: CallerOptions):
     const text = `Invalid value: "${wrong}" does not belong to the domain ${options.userPattern.text}`;
     return failure('IllegalArgumentException', text);
   }
-  return new Promise((done) => options.resolve(checkedIdentity(request, identity), done));
+  const operation = request.routeOptions.url ?? '';
+  return new Promise((done) => options.resolve(checkedIdentity(request, identity), operation, done));
 }

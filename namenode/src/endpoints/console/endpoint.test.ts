@@ -115,7 +115,7 @@ async function open(t: TestContext, directory?: string, leader?: () => string | 
     readUsage: (caller, { path }, done) => done(failure('AccessControlException', `${caller.user} ${path}`)),
     callers: {
       userPattern: { text: '[a-z.]+', whole: /^[a-z.]+$/ },
-      resolve: ({ user }, done) => done(new Caller(user, ['staff'], user === 'root')),
+      resolve: ({ user }, _operation, done) => done(new Caller(user, ['staff'], user === 'root')),
     },
     scheme: 'http',
     askPeer: (address, path, init, login) =>

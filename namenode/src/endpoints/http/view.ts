@@ -89,6 +89,8 @@ export interface PolicyStatus {
         readonly confirmedMs: number;
         /** The policies with something that rfs cannot evaluate. */
         readonly undecidable: readonly string[];
+        /** The parts of Ranger's documents that have no effect. */
+        readonly warnings: readonly string[];
       }
     | undefined;
 }

@@ -3,11 +3,13 @@ import { type Failure, FailureError, isFailure, orThrow } from '@rfs/base/failur
 import { ROOT_GROUP } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import { failure } from '@rfs/protocol/exceptions';
+import type { SetPoliciesCommand } from '../../generated/command.js';
 import type { GroupStatusProto } from '../../generated/federation.js';
 import type { Nameservice } from '../../generated/mounts.js';
 import {
   checkNotBehind,
   type Federation,
+  policiesOf,
   removedNameservice,
   type StateMachine,
   sharedAttributes,
@@ -34,6 +36,8 @@ export interface GroupsDeps {
   readonly leaders: Leaders;
   /** The root group's own. */
   readonly participant: Pick<Participant, 'call' | 'members' | 'heardOf'>;
+  /** True while the root group's first access policies are still to come. The other groups keep theirs meanwhile. */
+  readonly awaitsPolicies: () => boolean;
 }
 
 /** What the coordinator knows of one group. */
@@ -44,7 +48,7 @@ export interface GroupState {
   problem: Failure | undefined;
 }
 
-/** Keeps the mount table and the shared attributes of every group up to date, and follows their status. */
+/** Keeps the mount table, the shared attributes and the access policies of every group up to date, and follows their status. */
 export class Groups {
   /** By nameservice. */
   readonly states: GroupState[] = [];
@@ -102,13 +106,15 @@ export class Groups {
     );
   }
 
-  /** Waits until a group has the present table and attributes. Throws at once while it is known not to answer. */
+  /** Waits until a group has the present table, attributes and policies. Throws at once while it is known not to answer. */
   *current(nameservice: number): Task<void> {
     const { epoch, part } = this.federation;
     while (nameservice !== ROOT_GROUP) {
       const { status, problem } = this.states[nameservice] ?? {};
       if (problem !== undefined) throw new FailureError(problem);
-      if (status !== undefined && status.epoch >= epoch && status.attributesVersion >= part.attributesVersion) return;
+      const hasTable =
+        status !== undefined && status.epoch >= epoch && status.attributesVersion >= part.attributesVersion;
+      if (hasTable && this.hasPolicies(status)) return;
       yield* this.listeners.sleep(POLL_MS);
     }
   }
@@ -135,7 +141,27 @@ export class Groups {
     state.problem = removedNameservice(this.federation.nameOf(nameservice));
   }
 
-  private *update(nameservice: number, { status: last, problem }: GroupState): Task<GroupStatusProto> {
+  private *update(nameservice: number, state: GroupState): Task<GroupStatusProto> {
+    const status = yield* this.updateTable(nameservice, state);
+    const command = nameservice === ROOT_GROUP ? undefined : this.policiesFor(status);
+    return command ? this.verified(nameservice, yield* this.ask(nameservice, 'installPolicies', command)) : status;
+  }
+
+  private hasPolicies({ policiesDigest }: GroupStatusProto): boolean {
+    return policiesDigest === this.deps.machine.tree.authorizer?.digest || this.deps.awaitsPolicies();
+  }
+
+  /** The command that gives a group the root group's policies and their age. Undefined if it has both. */
+  private policiesFor(status: GroupStatusProto): SetPoliciesCommand | undefined {
+    const own = policiesOf(this.deps.machine.tree);
+    if (own === undefined) return this.hasPolicies(status) ? undefined : { digest: '' };
+    const { digest, confirmedMs } = own.header;
+    if (!this.hasPolicies(status))
+      return { digest, confirmedMs, policies: Buffer.from(JSON.stringify(own.engine.set)) };
+    return status.policiesConfirmedMs === confirmedMs ? undefined : { digest, confirmedMs };
+  }
+
+  private *updateTable(nameservice: number, { status: last, problem }: GroupState): Task<GroupStatusProto> {
     const mayInstall = nameservice !== ROOT_GROUP && last !== undefined && problem === undefined && this.isBehind(last);
     const known = mayInstall ? last : this.verified(nameservice, yield* this.ask(nameservice, 'status', {}));
     if (nameservice === ROOT_GROUP || !this.isBehind(known)) return known;

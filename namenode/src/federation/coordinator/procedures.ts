@@ -91,7 +91,8 @@ export class Procedure {
       groups: [...client.caller.groups],
       clientMachine: client.context.clientAddress,
     };
-    const answer = yield* settle(groups.ask(group, 'prepare', { command, caller }));
+    const callerContext = client?.context.callerContext;
+    const answer = yield* settle(groups.ask(group, 'prepare', { command, caller, callerContext }));
     if (isFailure(answer) ? hasSubcode(answer, 'UNREACHABLE_NAMESERVICE') : answer.verdict === undefined)
       this.participants.add(name);
     this.isVetoed ||= isFailure(answer);

@@ -11,11 +11,12 @@ import type { Refusal } from '../refusal.js';
 
 const digestRange = range('length of the digest of the policies', 0, 128);
 const textRange = range('size of the policies in bytes', 0, MAX_POLICY_BYTES);
+const timeRange = range('time at which the policies were confirmed', 0, Number.MAX_SAFE_INTEGER);
 
 export const accessPolicyCommands = {
   [CommandKind.SET_POLICIES]: command({
     codec: SetPoliciesCommand,
-    ranges: (c) => digestRange(c.digest.length) ?? textRange(c.policies?.length ?? 0),
+    ranges: (c) => digestRange(c.digest.length) ?? textRange(c.policies?.length ?? 0) ?? timeRange(c.confirmedMs ?? 0),
     footprint: () => NO_INODE,
     reply: NOT_CACHED,
     apply: setPolicies,
@@ -23,11 +24,12 @@ export const accessPolicyCommands = {
 };
 
 /** Replaces, confirms or removes the policies. Safe mode does not prevent this, because a new denial must take effect. */
-function setPolicies({ view, timeMs }: OpContext, { digest, policies: text }: SetPoliciesCommand): true | Refusal {
+function setPolicies({ view, timeMs }: OpContext, command: SetPoliciesCommand): true | Refusal {
+  const { digest, policies: text, confirmedMs = timeMs } = command;
   const { tree, writer, state } = view;
   const known = policiesOf(tree);
   if (known?.header.digest === digest) {
-    const confirmed = new StoredPolicies({ ...known.header, confirmedMs: timeMs }, known.engine);
+    const confirmed = new StoredPolicies({ ...known.header, confirmedMs }, known.engine);
     view.changes++;
     confirmed.save(writer);
     tree.authorizer = confirmed;
@@ -37,7 +39,7 @@ function setPolicies({ view, timeMs }: OpContext, { digest, policies: text }: Se
   if (digest !== '') {
     const engine = text && validEngineOf(text);
     if (text === undefined || engine === undefined) return failure('IOException', 'The command has no valid policies');
-    const header = { digest, sinceIndex: state.appliedIndex, confirmedMs: timeMs, lengthBytes: text.length };
+    const header = { digest, sinceIndex: state.appliedIndex, confirmedMs, lengthBytes: text.length };
     next = new StoredPolicies(header, engine);
   }
   view.changes++;

@@ -1,6 +1,6 @@
 // How HDFS's checks become questions to an authorizer (RangerAccessControlEnforcer). Without one, nothing here runs.
 import type { AccessRequest } from '@rfs/ranger/engine';
-import { type Directory, type Inode, InodeKind, pathOf, RETAINED_ROOT_ID } from '../inodes/inode.js';
+import { type Directory, type Inode, InodeKind, pathOf } from '../inodes/inode.js';
 import type { Refusal } from '../refusal.js';
 import type { Authorizer } from '../tree/authorizer.js';
 import { joinPath } from '../tree/path.js';
@@ -17,7 +17,7 @@ export interface Subject {
   readonly path: string;
   /** The path of the call. */
   readonly resource: string;
-  /** The directories that the call passes through, from the root on. */
+  /** The directories that the call passes through, from the root on. Those known to be passable by their modes may be left out. */
   readonly dirs: readonly Directory[];
 }
 
@@ -32,30 +32,38 @@ export function subjectIn(path: ResolvedPath, depth: number, inode: Inode): Subj
   return { inode, path: text, resource: path.text, dirs: path.dirs };
 }
 
-/** An inode that a scan has found. */
-export function subjectOf(inode: Inode, path = pathOf(inode)): Subject {
-  const dirs: Directory[] = [];
-  for (let at = inode.parent; at !== null && at.id !== RETAINED_ROOT_ID; at = at.parent) dirs.push(at);
-  return { inode, path, resource: path, dirs: dirs.reverse() };
+/**
+ * The check with which every call begins. It requests `execute` on one inode: the path itself, or for a file or a missing path
+ * the nearest directory above it. Returns the denial, if there is one. Without the fallback, a policy must allow the request.
+ * With it, an undecided request is allowed, and the modes of the ancestors count only for a later check that falls back to them.
+ */
+export function authorizeTraversal(tree: Tree, caller: Caller, path: ResolvedPath): Outcome | undefined {
+  const outcome = traversalOutcome(tree, caller, path);
+  return outcome.allowed ? undefined : outcome;
+}
+
+/** Like `authorizeTraversal`, but also returns an outcome that allows. */
+export function traversalOutcome(tree: Tree, caller: Caller, path: ResolvedPath): Outcome {
+  const { last, dirs, text: resource } = path;
+  const authorizer = tree.authorizer as Authorizer;
+  const request =
+    last === undefined || last.kind === InodeKind.FILE
+      ? requestFor(tree, caller, dirs.at(-1) as Directory, joinPath(path.components, dirs.length - 1), Access.EXECUTE)
+      : requestFor(tree, caller, last, resource, Access.EXECUTE);
+  const verdict = verdictFor(authorizer, request);
+  const allowed = verdict?.allowed ?? authorizer.fallsBack;
+  const refusal = allowed ? undefined : permissionDenied(caller.user, Access.EXECUTE, resource);
+  return { request, resource, allowed, verdict, refusal };
 }
 
 /**
- * The check with which every call begins. It asks for `execute` on one directory: the path itself, or the nearest one above
- * it. What is undecided is allowed. The modes on the way count only for a later check that falls back to them.
+ * Requests one access, and falls back to modes and ACLs if that is undecided.
+ * @param decide `policyVerdictFor` for a check that exposes no staged data
  */
-export function authorizeTraversal(tree: Tree, caller: Caller, path: ResolvedPath): Outcome | undefined {
-  const { last, dirs } = path;
-  const isDirectory = last?.kind === InodeKind.DIRECTORY;
-  const directory = isDirectory ? last : (dirs[dirs.length - 1] as Directory);
-  const text = isDirectory ? path.text : joinPath(path.components, dirs.length - 1);
-  return denialAt(tree, caller, directory, text, Access.EXECUTE, path.text);
-}
-
-/** Asks for one access, and falls back to modes and ACLs if that is undecided. */
-export function authorize(tree: Tree, caller: Caller, subject: Subject, access: Access): Outcome {
+export function authorize(tree: Tree, caller: Caller, subject: Subject, access: Access, decide = verdictFor): Outcome {
   const { inode, path, resource } = subject;
   const request = requestFor(tree, caller, inode, path, access);
-  const verdict = verdictFor(tree.authorizer as Authorizer, request);
+  const verdict = decide(tree.authorizer as Authorizer, request);
   let refusal: Refusal | undefined;
   if (verdict === undefined) refusal = checkFallback(tree, caller, subject, access);
   else if (!verdict.allowed) refusal = permissionDenied(caller.user, access, resource);

@@ -38,6 +38,11 @@ export class Caller {
     return new Caller(this.user, this.groups, this.superuser, this.superuserByRight, call);
   }
 
+  /** The same caller for a check that only selects what a response shows. Its denials are no refusals, and are not audited. */
+  unaudited(): Caller {
+    return this.call.observe === undefined ? this : this.inCall({ ...this.call, observe: undefined });
+  }
+
   /** Looks up the numbers of the caller's names again if names were added. */
   private bind(names: StringTable): void {
     if (this.namesSeen === names.count) return;

@@ -1,5 +1,7 @@
+import { isStaging, STAGING_INFIX } from '@rfs/protocol/attributes';
 import type { AccessRequest, Verdict } from '@rfs/ranger/engine';
 import type { Authorizer } from '../tree/authorizer.js';
+import { Access } from './access.js';
 
 /** A check under an authorizer, and its outcome. */
 export interface Decision {
@@ -26,8 +28,29 @@ export const UNKNOWN_CALL: CallFacts = { address: '', nowMs: () => Number.NaN };
 
 const SNAPSHOT = /\/\.snapshot(?:\/[^/]+|$)/;
 
-/** Asks an authorizer. Unlike in Ranger, a denial of `/a/x` also covers `/a/.snapshot/s/x`. */
+const STAGED: Verdict = {
+  allowed: false,
+  policyId: -1,
+  policyVersion: 0,
+  policyName: 'the rule that staged data is private',
+  isAudited: true,
+};
+
+/**
+ * Decides a request. The gateways stage data under temporary names, which the policies for its destination need not match. So
+ * only the owner may read or write a staged file or an upload, whatever the policies allow.
+ */
 export function verdictFor(authorizer: Authorizer, request: AccessRequest): Verdict | undefined {
+  const { path, user, owner, access } = request;
+  const isForeign = user !== owner && (access & ~Access.EXECUTE) !== 0;
+  if (isForeign && path.includes(STAGING_INFIX) && path.split('/').some(isStaging)) return STAGED;
+  return policyVerdictFor(authorizer, request);
+}
+
+/** The verdict of the policies alone. Unlike in Ranger, a denial of `/a/x` also covers `/a/.snapshot/s/x`. */
+export function policyVerdictFor(authorizer: Authorizer, request: AccessRequest): Verdict | undefined {
+  // As in Ranger, no policy decides a request without access types.
+  if (request.access === Access.NONE) return undefined;
   const verdict = authorizer.decide(request);
   if (verdict?.allowed === false || !request.path.includes('/.snapshot')) return verdict;
   const live = authorizer.decide({ ...request, path: request.path.replace(SNAPSHOT, '') || '/' });

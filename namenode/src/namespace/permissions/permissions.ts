@@ -6,7 +6,7 @@ import { joinPath } from '../tree/path.js';
 import { type ResolvedPath, resolvedOf } from '../tree/resolved-path.js';
 import type { Tree } from '../tree/tree.js';
 import { Access } from './access.js';
-import { authorize, authorizeTraversal, enforce, subjectIn, subjectOf } from './authorization.js';
+import { authorize, authorizeTraversal, enforce, subjectIn } from './authorization.js';
 import type { Caller } from './caller.js';
 import { attributes, denied } from './modes.js';
 
@@ -31,14 +31,28 @@ export function mayFind(tree: Tree, caller: Caller, inode: Inode): boolean {
 
 /**
  * Whether a caller can find a directory by listing directories, and list its entries. They begin at the root, or at a
- * directory that the authorizer opens to them.
+ * directory that the authorizer opens to them. The authorizer gets at most one request for each directory.
  */
 export function mayList(tree: Tree, caller: Caller, directory: Directory): boolean {
   if (caller.superuser) return true;
+  if (tree.authorizer !== undefined) return mayListUnderPolicies(tree, caller, directory);
   for (let at: Directory | null = directory; at !== null; at = at.parent) {
-    const outcome = tree.authorizer && authorize(tree, caller, subjectOf(at), Access.READ_EXECUTE);
-    if (!(outcome?.allowed ?? caller.mayByMode(at, Access.READ_EXECUTE, tree))) return false;
-    if (outcome?.verdict !== undefined) break;
+    if (!caller.mayByMode(at, Access.READ_EXECUTE, tree)) return false;
+  }
+  return true;
+}
+
+function mayListUnderPolicies(tree: Tree, caller: Caller, directory: Directory): boolean {
+  const resolved = resolvedOf(directory);
+  if (authorizeTraversal(tree, caller, resolved) !== undefined) return false;
+  let path = resolved.text;
+  // The fallback of the first check covers the modes of all ancestors, so the later checks skip them.
+  let { dirs } = resolved;
+  for (let inode: Directory | null = directory; inode !== null; inode = inode.parent) {
+    const { allowed, verdict } = authorize(tree, caller, { inode, path, resource: path, dirs }, Access.READ_EXECUTE);
+    if (!allowed || verdict !== undefined) return allowed;
+    path = path.slice(0, path.lastIndexOf('/') || 1);
+    dirs = [];
   }
   return true;
 }
@@ -153,7 +167,7 @@ function checkInode(
   inode: Inode,
   access: Access,
 ): Refusal {
-  if (tree.authorizer !== undefined && access !== Access.NONE) {
+  if (tree.authorizer !== undefined) {
     return enforce(caller, authorize(tree, caller, subjectIn(path, depth, inode), access));
   }
   if (caller.mayByMode(inode, access, tree)) return undefined;

@@ -111,6 +111,6 @@ export function resolveFile(
   if (fileId === 0) return resolvePath(tree, caller, path, PathUse.CHANGE);
   const inode = tree.byId(fileId);
   const resolved = inode && resolvedOf(inode);
-  const isVisible = resolved !== undefined && checkTraverse(tree, caller, resolved) === undefined;
+  const isVisible = resolved !== undefined && checkTraverse(tree, caller.unaudited(), resolved) === undefined;
   return isVisible ? resolved : new ResolvedPath(splitPath(path), [], inode);
 }

@@ -1,12 +1,14 @@
 import type { Failure } from '@rfs/base/failure';
 import type { StoreReader } from '@rfs/base/store';
 import type { ExceptionCode } from '@rfs/protocol/exceptions';
-import { type Directory, type Inode, InodeKind, STICKY_BIT } from '../inodes/inode.js';
+import { type Directory, type Inode, InodeKind, RETAINED_ROOT_ID, STICKY_BIT } from '../inodes/inode.js';
 import { Keys, nameInKey, Table } from '../rows/keys.js';
+import { resolvedOf } from '../tree/resolved-path.js';
 import type { Tree } from '../tree/tree.js';
 import { Access } from './access.js';
-import { authorize, checkFallback, denialAt, enforce, subjectOf } from './authorization.js';
+import { authorize, checkFallback, denialAt, enforce, firstClosed } from './authorization.js';
 import type { Caller } from './caller.js';
+import { policyVerdictFor } from './decisions.js';
 import { denied } from './modes.js';
 import { checkSticky } from './permissions.js';
 
@@ -14,24 +16,32 @@ import { checkSticky } from './permissions.js';
 interface Waiting {
   readonly directory: Directory;
   readonly path: string;
+  /** Under an authorizer, the first ancestor whose mode or ACL does not let the caller pass. */
+  readonly closed: Directory | undefined;
 }
 
 /**
+ * Why a tree is checked. A removal skips empty directories, and checks the owner of each entry in a sticky directory. In a
+ * snapshot, Ranger leaves a content summary to modes and ACLs, so there they must allow it as well as the policies.
+ */
+type Purpose = 'removal' | 'summary' | 'diff';
+
+/**
  * Checks the access to a directory and to every directory below it (FSPermissionChecker.checkSubAccess), a limited
- * number of entries at a time. With `ignoreEmpty`, which deletes use, empty directories are not checked, and in sticky
- * directories the owner of each entry is checked.
+ * number of entries at a time. The cost for a directory does not depend on the number of its ancestors.
  */
 export class SubtreeAccessScan {
   private readonly tree: Tree;
   private readonly store: StoreReader;
   private readonly caller: Caller;
   private readonly access: Access;
-  private readonly ignoreEmpty: boolean;
+  private readonly isRemoval: boolean;
   private readonly waiting: Waiting[];
   private readonly keys = new Keys();
   private current: Waiting | undefined;
   private after: string | undefined;
-  private hasUndecided = false;
+  /** Modes and ACLs must allow the whole tree, also where a policy does. */
+  private needsModes: boolean;
   /** The first refusal of modes and ACLs in a directory that the authorizer has allowed. */
   private fallbackRefusal: Failure<ExceptionCode> | undefined;
   /** The id of the directory at which the scan began. */
@@ -46,15 +56,18 @@ export class SubtreeAccessScan {
     top: Directory,
     path: string,
     access: Access,
-    ignoreEmpty: boolean,
+    purpose: Purpose,
   ) {
     this.inodeId = top.id;
     this.tree = tree;
     this.store = store;
     this.caller = caller;
     this.access = access;
-    this.ignoreEmpty = ignoreEmpty;
-    this.waiting = caller.superuser ? [] : [{ directory: top, path: path === '/' ? '' : path }];
+    this.isRemoval = purpose === 'removal';
+    this.needsModes = purpose === 'summary' && tree.isSnapshot;
+    const ancestors = tree.authorizer === undefined ? [] : resolvedOf(top).dirs;
+    const closed = firstClosed(tree, caller, ancestors[0]?.id === RETAINED_ROOT_ID ? ancestors.slice(1) : ancestors);
+    this.waiting = caller.superuser ? [] : [{ directory: top, path: path === '/' ? '' : path, closed }];
   }
 
   /** Checks about `budget` entries. Returns true when the scan has ended and `refusal` is final. */
@@ -76,42 +89,45 @@ export class SubtreeAccessScan {
   private enter(next: Waiting): boolean {
     const { directory } = next;
     const empty = directory.childCount === 0;
-    if (empty && this.ignoreEmpty) {
+    if (empty && this.isRemoval) {
       // A delete of the directory itself would be refused too.
       const { tree, caller } = this;
       this.refusal =
         tree.authorizer && enforce(caller, denialAt(tree, caller, directory, next.path || '/', Access.EXECUTE));
       return false;
     }
-    this.refusal = this.check(directory, next.path || '/');
+    this.refusal = this.check(next);
     if (empty || this.refusal !== undefined) return false;
     this.current = next;
     this.after = undefined;
     return true;
   }
 
-  private check(directory: Directory, path: string): Failure<ExceptionCode> | undefined {
+  private check({ directory, path: prefix, closed }: Waiting): Failure<ExceptionCode> | undefined {
+    const path = prefix || '/';
     const { tree, caller, access } = this;
     if (tree.authorizer === undefined) {
       return caller.mayByMode(directory, access, tree)
         ? undefined
         : denied(tree.names, caller, directory, path, access);
     }
-    const subject = subjectOf(directory, path);
-    let outcome = authorize(tree, caller, subject, access);
+    const subject = { inode: directory, path, resource: path, dirs: closed === undefined ? [] : [closed] };
+    // Another user's upload must not stop a recursive delete or a content summary.
+    let outcome = authorize(tree, caller, subject, access, policyVerdictFor);
     // As in Ranger, modes and ACLs must allow a whole removal if one directory is undecided. Unlike there, denials below it count.
-    if (this.ignoreEmpty && outcome.allowed) {
-      this.hasUndecided ||= outcome.verdict === undefined;
+    if ((this.isRemoval || this.needsModes) && outcome.allowed) {
+      this.needsModes ||= outcome.verdict === undefined;
       this.fallbackRefusal ??= checkFallback(tree, caller, subject, access);
-      const refusal = this.hasUndecided ? this.fallbackRefusal : undefined;
+      const refusal = this.needsModes ? this.fallbackRefusal : undefined;
       if (refusal !== undefined) outcome = { ...outcome, allowed: false, verdict: undefined, refusal };
     }
     return outcome.allowed && directory.id !== this.inodeId ? undefined : enforce(caller, outcome);
   }
 
   private scanEntries(budget: number): number {
-    const { directory, path } = this.current as Waiting;
-    const sticky = this.ignoreEmpty && (directory.mode & STICKY_BIT) !== 0;
+    const { directory, path, closed: above } = this.current as Waiting;
+    const closed = above ?? (this.tree.authorizer && firstClosed(this.tree, this.caller, [directory]));
+    const sticky = this.isRemoval && (directory.mode & STICKY_BIT) !== 0;
     let seen = 0;
     let stopped = false;
     this.store.range(
@@ -131,7 +147,8 @@ export class SubtreeAccessScan {
           this.refusal = checkSticky(this.tree.names, this.caller, directory, child, `${path}/${name}`);
           if (this.refusal !== undefined) return false;
         }
-        if (child.kind === InodeKind.DIRECTORY) this.waiting.push({ directory: child, path: `${path}/${name}` });
+        if (child.kind === InodeKind.DIRECTORY)
+          this.waiting.push({ directory: child, path: `${path}/${name}`, closed });
         return true;
       },
     );

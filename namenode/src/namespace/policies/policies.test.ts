@@ -14,7 +14,7 @@ import {
   treeAt,
 } from '../index.js';
 import type { Directory } from '../inodes/inode.js';
-import { NOBODY } from '../permissions/caller.js';
+import { Caller, NOBODY } from '../permissions/caller.js';
 import { getContentSummary } from '../reads/content-summary.js';
 import { openStored } from '../reads/stored-namespace.js';
 import { policiesCommand, type SimplePolicy } from './policies.fixture.js';
@@ -61,6 +61,97 @@ test('a policy opens a path below a closed directory, and modes decide the rest'
 test('without the fallback, what no policy allows is denied, but not to a superuser', () => {
   const harness = withPolicies([{ path: '/', deny: { users: ['root'], access: Access.ALL } }], false);
   assert.deepEqual([may(harness, 'bob', '/open'), may(harness, 'root', '/open')], [false, true]);
+});
+
+test('without the fallback, a policy must allow the traversal, also for the owner', () => {
+  const harness = withPolicies([{ path: '/open/a', allow: ALICE_ALL }], false);
+  harness.run('root', CommandKind.SET_OWNER, { path: '/open/a', owner: 'bob' });
+  const stats = (user: User, path: string) => !isFailure(getFileInfo(harness.machine.tree, callerOf(user), path));
+  assert.deepEqual(
+    [
+      stats('alice', '/open/a/secret'),
+      stats('alice', '/open/a/missing'),
+      stats('alice', '/open'),
+      stats('bob', '/open/a'),
+    ],
+    [true, true, false, false],
+  );
+  assert.equal(harness.outcome('bob', CommandKind.SET_PERMISSION, { path: '/open/a', mode: 0o700 }), DENIED);
+});
+
+test('as in Ranger, no policy allows a check without access bits, or a content summary in a snapshot', () => {
+  const harness = withPolicies([{ path: '/closed', allow: ALICE_ALL }]);
+  harness.run('root', CommandKind.ALLOW_SNAPSHOT, { path: '/closed' });
+  harness.run('root', CommandKind.CREATE_SNAPSHOT, { path: '/closed', name: 's' });
+  assert.deepEqual(
+    [may(harness, 'alice', '/closed/a', Access.NONE), may(harness, 'alice', '/open/a', Access.NONE)],
+    [false, true],
+  );
+  const sums = (path: string): boolean => {
+    const tree = treeAt(harness.machine.tree, path);
+    const summary = getContentSummary(tree, tree.store, callerOf('alice'), path);
+    return 'scan' in summary && summary.scan.step(100) && summary.scan.refusal === undefined;
+  };
+  assert.deepEqual([sums('/closed'), sums('/closed/.snapshot/s')], [true, false]);
+});
+
+test('only its owner reads, changes, renames or undeletes an upload, but others may delete the tree that has it', () => {
+  const harness = withPolicies([{ path: '/open', allow: { groups: ['public'], access: Access.ALL } }]);
+  harness.run('root', CommandKind.CONFIGURE, { ...harness.machine.limits, deleteRetentionMs: 1000 });
+  const upload = '/open/a/.s3-staging-1';
+  harness.run('alice', CommandKind.MKDIRS, { path: `${upload}/part`, mode: 0o777 });
+  for (const path of [upload, `${upload}/part`]) {
+    assert.deepEqual([may(harness, 'alice', path), may(harness, 'bob', path)], [true, false]);
+    assert.equal(harness.outcome('bob', CommandKind.MKDIRS, { path: `${path}/x`, mode: 0o777 }), DENIED);
+    assert.equal(harness.outcome('bob', CommandKind.RENAME, { source: path, destination: '/open/mine' }), DENIED);
+  }
+  const inodeId = directoryAt(harness, upload).id;
+  assert.equal(harness.outcome('bob', CommandKind.DELETE, { path: upload, recursive: true }), true);
+  assert.equal(harness.outcome('bob', CommandKind.UNDELETE, { path: '/open/mine', inodeId }), DENIED);
+});
+
+test('sharing a directory by a policy, a schedule or a rename does not share what was deleted from it', () => {
+  const both = { users: ['alice', 'bob'], access: Access.ALL };
+  const fromMs = 5_000_000;
+  const later = [{ kind: 'schedules', schedules: [{ period: [fromMs, 2 * fromMs], recurrences: [] }] }] as const;
+  const policies = [
+    { path: '/closed', allow: ALICE_ALL },
+    { path: '/closed/shared', allow: both },
+    { path: '/closed/scheduled', allow: { ...both, conditions: later } },
+  ];
+  const harness = withPolicies(policies);
+  harness.run('root', CommandKind.CONFIGURE, { ...harness.machine.limits, deleteRetentionMs: 2 * fromMs });
+  for (const name of ['a', 'moved', 'shared', 'scheduled']) {
+    harness.run('alice', CommandKind.MKDIRS, { path: `/closed/${name}/pay`, mode: 0o755 });
+    harness.run('alice', CommandKind.DELETE, { path: `/closed/${name}/pay`, recursive: true });
+  }
+  const undeletes = (user: User, name: string) =>
+    !isFailure(harness.run(user, CommandKind.UNDELETE, { path: `/closed/${name}/pay` }, { timeMs: fromMs }));
+  // The modes above the directory are the same at both places.
+  harness.run('root', CommandKind.RENAME, { source: '/closed/shared', destination: '/closed/kept' });
+  harness.run('root', CommandKind.RENAME, { source: '/closed/moved', destination: '/closed/shared' });
+  assert.deepEqual([undeletes('bob', 'shared'), undeletes('bob', 'scheduled')], [false, false]);
+  harness.run('root', CommandKind.RENAME, { source: '/closed/shared', destination: '/closed/moved' });
+  harness.run('root', CommandKind.RENAME, { source: '/closed/kept', destination: '/closed/shared' });
+  assert.ok(undeletes('bob', 'shared'));
+  harness.run('root', CommandKind.SET_POLICIES, policiesCommand([{ path: '/closed', allow: both }]));
+  assert.deepEqual([undeletes('bob', 'a'), undeletes('alice', 'a')], [false, true]);
+});
+
+test('the checks of a deep path and of a deep tree are linear in its depth', (context) => {
+  const depth = 300;
+  const harness = withPolicies([{ path: '/other', allow: ALICE_ALL }]);
+  const path = `/open${'/d'.repeat(depth)}`;
+  harness.run('alice', CommandKind.MKDIRS, { path, mode: 0o755 });
+  const { tree } = harness.machine;
+  const caller = new Caller('alice', [], false);
+  const modeChecks = context.mock.method(caller, 'mayByMode');
+  const requests = context.mock.method(tree.authorizer!, 'decide');
+  assert.ok(mayList(tree, caller, directoryAt(harness, path)));
+  const summary = getContentSummary(tree, tree.store, caller, '/open');
+  assert.ok('scan' in summary && summary.scan.step(10 * depth) && summary.scan.refusal === undefined);
+  assert.ok(modeChecks.mock.callCount() < 5 * depth, `${modeChecks.mock.callCount()} checks of modes`);
+  assert.ok(requests.mock.callCount() < 3 * depth, `${requests.mock.callCount()} requests`);
 });
 
 test('a denial covers the path in snapshots, and by its inode id', () => {

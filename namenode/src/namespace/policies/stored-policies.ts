@@ -24,12 +24,14 @@ export class StoredPolicies implements Authorizer {
   readonly header: Header;
   readonly engine: PolicyEngine;
   readonly sinceIndex: number;
+  readonly digest: string;
   readonly fallsBack: boolean;
 
   constructor(header: Header, engine: PolicyEngine) {
     this.header = header;
     this.engine = engine;
     this.sinceIndex = header.sinceIndex;
+    this.digest = header.digest;
     this.fallsBack = engine.set.fallsBack;
   }
 

@@ -64,7 +64,7 @@ export function getContentSummary(
     return failure('FileNotFoundException', `${missing} does not exist: ${resolved.text}`);
   const summary = summaryOf(tree, inode);
   if (caller.superuser || inode.kind !== InodeKind.DIRECTORY) return summary;
-  const scan = new SubtreeAccessScan(tree, store, caller, inode, resolved.text, Access.READ_EXECUTE, false);
+  const scan = new SubtreeAccessScan(tree, store, caller, inode, resolved.text, Access.READ_EXECUTE, 'summary');
   return { summary, scan };
 }
 

@@ -31,7 +31,7 @@ const MAX_CURSOR_BYTES = HARD_NAME_BYTES + 15;
 /** The most pages that one call reads to fill its own. */
 const MAX_PAGES = 10;
 const WHO_MAY =
-  'After a change of the permissions of its directories, an entry is only for its owner, the user who has deleted it, and superusers';
+  'After a change of the permissions of its directories or of the access policies, an entry is only for its owner, the user who has deleted it, and superusers';
 const NOTHING: Space = { lengthBytes: 0, spaceBytes: 0, files: 0, directories: 0 };
 
 /** The totals of all that is retained. */
@@ -73,9 +73,18 @@ export function listDeleted(
  * Users empty a directory before they share it or give it away. Those who get rights by that must not find what was in it.
  * @param digest of the present permissions of the entry's directory
  */
-function isHidden(tree: Tree, caller: Caller, { inode, record }: Retained, digest: Uint8Array): boolean {
-  if (caller.superuser || caller.user === record.user || caller.owns(inode, tree.names)) return false;
-  return Buffer.compare(digest, record.permissionsDigest) !== 0;
+function isHidden(tree: Tree, caller: Caller, retained: Retained, digest: Uint8Array): boolean {
+  return !isOwnDeletion(tree, caller, retained) && Buffer.compare(digest, retained.record.permissionsDigest) !== 0;
+}
+
+function isOwnDeletion(tree: Tree, caller: Caller, { inode, record }: Retained): boolean {
+  return caller.superuser || caller.user === record.user || caller.owns(inode, tree.names);
+}
+
+/** A policy with a schedule shares a directory without any change of the policies. So they must also allow it as of the deletion. */
+function checkAtDeletion(tree: Tree, caller: Caller, retained: Retained, former: ResolvedPath): Refusal | undefined {
+  if (tree.authorizer === undefined || isOwnDeletion(tree, caller, retained)) return undefined;
+  return checkParentForRemoval(tree, caller.inCall({ ...caller.call, nowMs: () => retained.record.timeMs }), former);
 }
 
 /** Where an entry would be if it had not been deleted. Its directory may have been renamed since. */
@@ -158,7 +167,7 @@ function checkMayHaveDeleted(tree: Tree, caller: Caller, retained: Retained): Re
     if (checkTraverse(tree, caller, former) === undefined) {
       return isHidden(tree, caller, retained, permissionsDigestOf(tree, parent))
         ? failure('AccessControlException', `Permission denied: ${caller.user} cannot undelete ${inode.id}. ${WHO_MAY}`)
-        : checkParentForRemoval(tree, caller, former);
+        : (checkAtDeletion(tree, caller, retained, former) ?? checkParentForRemoval(tree, caller, former));
     }
   }
   return failure(
@@ -182,5 +191,5 @@ export function scanBeforeUndelete(
   const found = findUndeleted(tree, caller, path, inodeId);
   if (isFailure(found) || found.inode.kind !== InodeKind.DIRECTORY) return undefined;
   if (!needsSubtreeCheck(caller, found) || !needsScanBefore(found.inode, caller.superuser)) return undefined;
-  return new SubtreeAccessScan(tree, tree.store, caller, found.inode, found.record.path, Access.ALL, true);
+  return new SubtreeAccessScan(tree, tree.store, caller, found.inode, found.record.path, Access.ALL, 'removal');
 }

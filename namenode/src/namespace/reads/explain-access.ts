@@ -1,7 +1,7 @@
 import { isFailure } from '@rfs/base/failure';
 import { type Directory, type Inode, InodeKind, pathOf } from '../inodes/inode.js';
 import { Access } from '../permissions/access.js';
-import { authorize, authorizeTraversal, firstClosed, type Outcome, subjectIn } from '../permissions/authorization.js';
+import { authorize, firstClosed, type Outcome, subjectIn, traversalOutcome } from '../permissions/authorization.js';
 import { type Caller, NOBODY } from '../permissions/caller.js';
 import { attributes } from '../permissions/modes.js';
 import { checkSticky } from '../permissions/permissions.js';
@@ -53,8 +53,9 @@ const SUPERUSER: Answer = { allowed: true, by: 'superuser', reason: 'nothing is 
 function explainTraversal(tree: Tree, caller: Caller, path: ResolvedPath): Answer {
   if (caller.superuser) return SUPERUSER;
   if (tree.authorizer !== undefined) {
-    const denial = authorizeTraversal(tree, caller, path);
-    return denial ? byPolicy(denial) : { allowed: true, by: 'no policy', reason: 'no policy denies execute' };
+    const outcome = traversalOutcome(tree, caller, path);
+    if (!outcome.allowed || !tree.authorizer.fallsBack) return byPolicy(outcome);
+    return { allowed: true, by: 'no policy', reason: 'no policy denies execute' };
   }
   const closed = firstClosed(tree, caller, path.dirs);
   if (closed !== undefined) return byMode(tree, closed, false);
@@ -77,7 +78,7 @@ function explainCheck(tree: Tree, caller: Caller, path: ResolvedPath, [action, i
 function byPolicy({ allowed, verdict, request }: Outcome): Answer {
   if (verdict === undefined) return { allowed, by: 'no policy', reason: 'no policy allows it, and modes do not count' };
   const { policyId, policyName } = verdict;
-  const policy = policyId < 0 ? "Ranger's super.users or super.groups" : `policy ${policyId} "${policyName}"`;
+  const policy = policyId < 0 ? policyName : `policy ${policyId} "${policyName}"`;
   return { allowed, by: 'policy', reason: `${policy}, on ${request.path}` };
 }
 

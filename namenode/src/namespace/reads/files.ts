@@ -94,7 +94,7 @@ export function scanBeforeRemoval(
   if (isFailure(resolved) || resolved.last?.kind !== InodeKind.DIRECTORY) return undefined;
   if (!needsScanBefore(resolved.last, caller.superuser)) return undefined;
   if (checkParentForRemoval(tree, caller, resolved) !== undefined) return undefined;
-  return new SubtreeAccessScan(tree, store, caller, resolved.last, resolved.text, Access.ALL, true);
+  return new SubtreeAccessScan(tree, store, caller, resolved.last, resolved.text, Access.ALL, 'removal');
 }
 
 /** `named` is the path in the refusal's message. By default it is the path to which the client's path leads. */

@@ -78,7 +78,8 @@ export function mayUseBlocks(tree: Tree, caller: Caller, fileId: number): boolea
   const file = tree.byId(fileId);
   if (file?.kind !== InodeKind.FILE) return false;
   if (file.underConstruction && mayUseLease(tree, caller, file)) return true;
-  return mayAccess(tree, caller, file, Access.READ) && checkTraverse(tree, caller, resolvedOf(file)) === undefined;
+  const isReachable = checkTraverse(tree, caller.unaudited(), resolvedOf(file)) === undefined;
+  return isReachable && mayAccess(tree, caller, file, Access.READ);
 }
 
 function forWriting(tree: Tree, file: File): FileForWriting {

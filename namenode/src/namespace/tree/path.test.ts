@@ -186,7 +186,7 @@ describe('many entries', () => {
     const { tree } = harness.machine;
     const big = tree.byId(16386);
     assert.ok(big?.kind === 1);
-    const scan = new SubtreeAccessScan(tree, harness.store, callerOf('bob'), big, '/big', 7, true);
+    const scan = new SubtreeAccessScan(tree, harness.store, callerOf('bob'), big, '/big', 7, 'removal');
     let slices = 1;
     while (!scan.step(1000)) slices++;
     assert.ok(slices >= 5);

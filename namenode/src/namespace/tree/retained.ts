@@ -1,15 +1,14 @@
-import { blake3 } from '@rfs/base/checksum';
-import { AclScope } from '@rfs/protocol/attributes';
-import type { Directory } from '../inodes/inode.js';
-import { aclOf } from './attributes.js';
 // With rfs.delete.retention, a deleted inode is moved below a second root, to which no path leads. So its blocks, attributes and
 // snapshots are treated as after a rename, and the totals of that root are the space of all that is retained. Its entries are
 // named by the log index of their deletion, so the oldest comes first.
 
 import { ByteReader, ByteWriter } from '@rfs/base/bytes';
+import { blake3 } from '@rfs/base/checksum';
+import { AclScope } from '@rfs/protocol/attributes';
 import { type DeletionRecord, decodeDeletionRecord } from '../../generated/command.js';
-import { type Inode, RETAINED_ROOT_ID } from '../inodes/inode.js';
+import { type Directory, type Inode, pathOf, RETAINED_ROOT_ID } from '../inodes/inode.js';
 import { nameInKey, Table } from '../rows/keys.js';
+import { aclOf } from './attributes.js';
 import type { Tree } from './tree.js';
 
 /** An entry of the second root. */
@@ -33,13 +32,17 @@ export function cursorOf(record: DeletionRecord): string {
   return `${formerName(record)}/${retainedName(record)}`;
 }
 
-/** A digest of all that decides who may reach, list and change a directory. */
+/**
+ * A digest of all that decides who may access, list and change a directory. Policies match paths, so under an authorizer it
+ * covers the policies and the directory's path as well.
+ */
 export function permissionsDigestOf(tree: Tree, directory: Directory): Uint8Array {
   const levels: unknown[] = [];
   for (let at: Directory | null = directory; at !== null; at = at.parent) {
     const entries = aclOf(tree, at).entries.filter(({ scope }) => scope === AclScope.ACCESS);
     levels.push([at.owner, at.group, at.mode, entries.map(({ type, name, access }) => [type, name, access])]);
   }
+  if (tree.authorizer !== undefined) levels.push(tree.authorizer.digest, pathOf(directory));
   return blake3(Buffer.from(JSON.stringify(levels)));
 }
 

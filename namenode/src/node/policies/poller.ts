@@ -1,6 +1,7 @@
 import { blake3 } from '@rfs/base/checksum';
 import type { Clock, Timer } from '@rfs/base/env';
 import { isFailure } from '@rfs/base/failure';
+import { ROOT_GROUP } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import { type DocumentKind, type JsonObject, type PluginSettings, reducePolicies } from '@rfs/ranger/policies';
 import type { PolicySource } from '@rfs/ranger/sources';
@@ -17,7 +18,7 @@ type Command = CommandMessage<typeof CommandKind.SET_POLICIES>;
 
 export interface PollerDeps {
   readonly group: Pick<Group, 'leading' | 'watch'>;
-  readonly machine: Pick<StateMachine, 'tree'>;
+  readonly machine: Pick<StateMachine, 'tree' | 'federation'>;
   readonly proposer: Pick<Proposer, 'proposeInternal'>;
   readonly clock: Clock;
   readonly log: Pick<Logger, 'info' | 'error'>;
@@ -37,8 +38,13 @@ interface Polled {
   readonly command: Command;
 }
 
+/** False for an additional nameservice of a federation. It receives its policies from the root nameservice. */
+export function isRootGroup({ federation }: PollerDeps['machine']): boolean {
+  return (federation?.self ?? ROOT_GROUP) === ROOT_GROUP;
+}
+
 /**
- * While this node leads, it reads the policies at an interval and puts each new version into the log. A poll counts only if
+ * While this node leads the root nameservice, it reads the policies at an interval and puts each new version into the log. A poll counts only if
  * all its documents are valid. After any error the log keeps what it has.
  */
 export class PolicyPoller {
@@ -93,6 +99,7 @@ export class PolicyPoller {
   private async poll(term: AbortSignal): Promise<string | undefined> {
     const { machine, proposer, log } = this.deps;
     const { source } = this.settings;
+    if (!isRootGroup(machine)) return undefined;
     const command = source === undefined ? { digest: '' } : await this.read(source, term);
     term.throwIfAborted();
     const { digest } = command;

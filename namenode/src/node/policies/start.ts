@@ -4,14 +4,14 @@ import type { Lifecycle } from '@rfs/base/lifecycle';
 import { RangerAudit } from '@rfs/ranger/audit';
 import type { PolicyEngine } from '@rfs/ranger/engine';
 import { undecidablePolicies } from '@rfs/ranger/policies';
-import { PolicyGate } from '../../clients/index.js';
+import { type AuditedOperation, PolicyGate } from '../../clients/index.js';
 import type { PolicyStatus } from '../../endpoints/index.js';
 import { type Decision, policiesOf } from '../../namespace/index.js';
 import type { Proposer } from '../../runtime/index.js';
 import { openAuditFile } from '../audit.js';
 import type { NamenodeCore } from '../core.js';
 import type { NamenodeEnv } from '../env.js';
-import { PolicyPoller, type PollerSettings } from './poller.js';
+import { isRootGroup, PolicyPoller, type PollerSettings } from './poller.js';
 import { policySourceOf } from './source.js';
 
 /** The gate for calls, with Ranger's audit log if the settings name a file for it. */
@@ -32,9 +32,10 @@ export async function openPolicyGate(
   );
   const id = Buffer.from(random.fork('Ranger audit').bytes(16)).toString('hex');
   const records = new RangerAudit({ hostName: hostname(), clusterName: config.get(options.rangerClusterName), id });
-  const audit = (operation: string, decision: Decision): void => {
+  const contextLength = config.get(options.callerContextLength);
+  const audit = ({ name, callerContext }: AuditedOperation, decision: Decision): void => {
     const policies = policiesOf(machine.tree);
-    const line = policies && records.lineOf(policies.engine, operation, decision);
+    const line = policies && records.lineOf(policies.engine, name, decision, callerContext?.slice(0, contextLength));
     if (line !== undefined) file.write(`${line}\n`);
   };
   return new PolicyGate({ machine, clock, isRequired, audit });
@@ -78,14 +79,16 @@ export function startPolicies(
   const undecidable = new WeakMap<PolicyEngine, readonly string[]>();
   return () => {
     const stored = policiesOf(machine.tree);
-    const polling = { source: source?.name, intervalMs, error: poller?.error };
+    const polling = isRootGroup(machine)
+      ? { source: source?.name, intervalMs, error: poller?.error }
+      : { source: 'the root nameservice', intervalMs, error: undefined };
     if (stored === undefined) return source && { ...polling, inForce: undefined };
     const { engine, header } = stored;
-    const { version, policies, tagPolicies } = engine.set;
+    const { version, policies, tagPolicies, warnings = [] } = engine.set;
     const found = undecidable.get(engine) ?? undecidablePolicies(engine.set);
     undecidable.set(engine, found);
     const count = policies.length + tagPolicies.length;
-    return { ...polling, inForce: { version, count, confirmedMs: header.confirmedMs, undecidable: found } };
+    return { ...polling, inForce: { version, count, confirmedMs: header.confirmedMs, undecidable: found, warnings } };
   };
 }
 
@@ -93,6 +96,7 @@ function pluginSettingsOf(config: Config): PollerSettings['plugin'] {
   const rangerGroups = config.get(options.usesRangerGroups) ? 'added' : 'none';
   return {
     fallsBack: config.get(options.rangerFallback) ?? config.get(options.policyFile) !== undefined,
+    isStrict: config.get(options.policyFile) !== undefined,
     clusterName: config.get(options.rangerClusterName),
     clusterType: config.get(options.rangerClusterType),
     superUsers: config.get(options.rangerSuperUsers),

@@ -56,7 +56,7 @@ export function consoleOf(namenode: Namenode, { view, askPeer, nameservices, pag
     service: running.services.service,
     callers: {
       userPattern: config.get(options.webUserPattern),
-      resolve: (identity, done) => running.callers.resolveIdentity(identity, done),
+      resolve: (identity, operation, done) => running.callers.resolveIdentity(identity, operation, done),
     },
     settings: () => settingsOf(config, options),
     scheme: httpSchemeOf(config),
@@ -118,6 +118,7 @@ function exportOptions({ config, core: { state, blocks }, running }: Namenode) {
     whenDurable: (done) => state.store.whenDurable(done),
     blocks,
     scheduler: running.services.runtime.scheduler,
+    audit: (denial) => running.callers.gate?.auditDenial('export', denial),
   });
   return {
     startExport: (request, listener) =>

@@ -8,7 +8,15 @@ import { type RandomCase, RandomCases } from './random-cases.js';
 // main.js SEED CASES ORACLE...: asks rfs's engine and the oracle (RangerOracle.java) the same random questions.
 const [seed, caseCount, program = '', ...words] = process.argv.slice(2);
 const REQUESTS_PER_CASE = 300;
-const SETTINGS = { clusterName: '', clusterType: '', fallsBack: true, utcOffsetMs: 0, superUsers: [], superGroups: [] };
+const SETTINGS = {
+  clusterName: '',
+  clusterType: '',
+  isStrict: false,
+  fallsBack: true,
+  utcOffsetMs: 0,
+  superUsers: [],
+  superGroups: [],
+};
 
 const random = new RandomCases(seededRandom(Number(seed)));
 const cases = Array.from({ length: Number(caseCount) }, () => random.next(REQUESTS_PER_CASE));

@@ -42,7 +42,7 @@ async function openEvents(
     logger: { error: () => undefined },
     callers: {
       userPattern: { text: '[a-z.]+', whole: /^[a-z.]+$/ },
-      resolve: ({ user }, done) => done(new Caller(user, [], false)),
+      resolve: ({ user }, _operation, done) => done(new Caller(user, [], false)),
     },
     feed: {
       oldest: () => OLDEST,

@@ -44,6 +44,9 @@ export const ADVICE: Readonly<Record<string, Advice>> = {
     'Check Ranger Admin, or rfs.ranger.policy.file. No change of a policy has an effect until then.',
   ),
   'policies-unmanaged': advice('Name their source again, or remove them with rfs.ranger.drop-policies=true.'),
+  'policies-ignored': advice(
+    'Correct them in Ranger. If a newer version of Ranger has added a field, check what it does.',
+  ),
   'policies-undecidable': advice(
     'Write them without scripts. docs/guides/security/ranger.md lists the conditions that work.',
   ),

@@ -27,7 +27,11 @@ export function policyProblems({
   else if (error !== undefined || ageMs > Math.max(60_000, MISSED_POLLS * intervalMs)) {
     problems.push(['policies-old', 'warning', old + cause]);
   }
-  const { undecidable } = inForce;
+  const { undecidable, warnings } = inForce;
+  if (warnings.length > 0) {
+    const named = warnings.slice(0, MAX_NAMED).join('; ');
+    problems.push(['policies-ignored', 'warning', `Parts of the access policies have no effect: ${named}.`]);
+  }
   if (undecidable.length > 0) {
     const more = undecidable.length > MAX_NAMED ? ` and ${undecidable.length - MAX_NAMED} more` : '';
     const named = undecidable.slice(0, MAX_NAMED).join(', ') + more;

@@ -11,6 +11,7 @@ import { type File, InodeKind } from '../../inodes/inode.js';
 import { FileUsage } from '../../inodes/usage.js';
 import { XAttrNamespace, xattrSize } from '../../inodes/xattr.js';
 import { MAX_NAMES, nameOwnedBy } from '../../mounts/owned-names.js';
+import { checkOwner } from '../../permissions/permissions.js';
 import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
 import { contentVersion } from '../../tree/content-version.js';
@@ -79,10 +80,12 @@ function publish(context: OpContext, command: PublishCommand): Published | Refus
   return isFailure(file) ? { refusal: file } : { version: contentVersion(tree, file) };
 }
 
-/** The path of the staged file, unless somebody has moved or deleted it. */
+/** The path of the staged file, unless somebody has moved or deleted it. Only its owner may publish it. */
 function findStaged({ view, caller }: OpContext, { path, fileId }: PublishCommand): ResolvedPath | Refusal {
   const source = resolvePath(view.tree, caller, path, PathUse.CHANGE_LINK);
-  if (isFailure(source) || (source.last?.kind === InodeKind.FILE && source.last.id === fileId)) return source;
+  if (isFailure(source)) return source;
+  if (source.last?.kind === InodeKind.FILE && source.last.id === fileId)
+    return checkOwner(view.tree.names, caller, source) ?? source;
   return failure('FileNotFoundException', `The staged file ${path} was moved or deleted`);
 }
 

@@ -125,7 +125,7 @@ export function checkSubtreeRemoval(
     return failure('RetriableException', `${path} has changed while the permissions below it were checked; try again`);
   }
   view.flushDirectories();
-  const scan = new SubtreeAccessScan(view.tree, view.writer, caller, inode, path, Access.ALL, true);
+  const scan = new SubtreeAccessScan(view.tree, view.writer, caller, inode, path, Access.ALL, 'removal');
   scan.step(Number.POSITIVE_INFINITY);
   return scan.refusal;
 }

@@ -96,7 +96,7 @@ export function readersOf(
     const top = resolvePath(seen, caller, text, PathUse.USE);
     if (isFailure(top) || top.last?.kind !== InodeKind.DIRECTORY) continue;
     scans.push(
-      new SubtreeAccessScan(seen, seen.isSnapshot ? seen.store : store, caller, top.last, path, Access.READ, false),
+      new SubtreeAccessScan(seen, seen.isSnapshot ? seen.store : store, caller, top.last, path, Access.READ, 'diff'),
     );
   }
   return scans;
@@ -124,7 +124,7 @@ function readersUnderPolicies(
     const top = resolvePath(seen, NOBODY, text, PathUse.USE);
     if (isFailure(top) || top.last?.kind !== InodeKind.DIRECTORY) return [];
     const rows = seen.isSnapshot ? seen.store : store;
-    return [new SubtreeAccessScan(seen, rows, caller, top.last, top.text, Access.READ_EXECUTE, false)];
+    return [new SubtreeAccessScan(seen, rows, caller, top.last, top.text, Access.READ_EXECUTE, 'diff')];
   });
 }
 

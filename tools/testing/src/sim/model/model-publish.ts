@@ -45,6 +45,7 @@ export function publish(
   const { path, target, mode } = m;
   const source = walkTo(model.root, path, true);
   if (!mayWalk(caller, source) || source.last?.id !== m.fileId) return REFUSED;
+  if (!caller.superuser && caller.user !== source.last.owner) return REFUSED;
   const closed = source.last.holder === undefined ? 'true' : step(CommandKind.COMPLETE, m);
   if (closed !== 'true') return closed;
   for (const { name } of m.xattrs) {
@@ -87,6 +88,6 @@ function replaceContent(
   if (!isRetained) return 'true';
   for (const block of former.blocks) block.file = former;
   model.files.set(former.id, former);
-  model.retention.retain(former, target.names.at(-1)!, caller.user);
+  model.retention.retain(former, target.names.at(-1)!, caller);
   return 'true';
 }

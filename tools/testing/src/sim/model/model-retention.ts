@@ -4,6 +4,7 @@ import { REFUSED } from './model-blocks.js';
 import { type ModelNode, newDirectory, put, zoneOf } from './model-files.js';
 import { leaveMoved } from './model-gone.js';
 import { walkTo } from './model-path.js';
+import { pathOfNode } from './model-policies.js';
 import { hasRoomForMove } from './model-quotas.js';
 import { freeze } from './model-snapshots.js';
 
@@ -17,13 +18,16 @@ interface Deletion {
   readonly permissions: string;
 }
 
-/** Those of a directory and of all above it. */
-function permissionsOf(node: ModelNode | undefined): string {
+/** The owners, modes and ACLs of a directory and of all above it. */
+function modesOf(node: ModelNode | undefined): string {
   if (node === undefined) return '';
   const { owner, group, mode, list } = node;
-  return (
-    JSON.stringify([owner, group, mode, list?.group, [...(list?.named ?? [])].sort()]) + permissionsOf(node.parent)
-  );
+  return JSON.stringify([owner, group, mode, list?.group, [...(list?.named ?? [])].sort()]) + modesOf(node.parent);
+}
+
+/** All that decides who may change a directory. Policies match its path. */
+function permissionsOf({ policies }: ModelCaller, node: ModelNode): string {
+  return modesOf(node) + (policies === undefined ? '' : JSON.stringify([policies, pathOfNode(node)]));
 }
 
 /** What was deleted or replaced, and can be undeleted. */
@@ -44,9 +48,10 @@ export class ModelRetention {
   }
 
   /** Takes a node that has just left the entry `name` of its parent. */
-  retain(node: ModelNode, name: string, user: string): void {
+  retain(node: ModelNode, name: string, caller: ModelCaller): void {
+    const { user } = caller;
     const parent = node.parent!;
-    this.deletions.push({ node, parent, name, user, zone: zoneOf(parent), permissions: permissionsOf(parent) });
+    this.deletions.push({ node, parent, name, user, zone: zoneOf(parent), permissions: permissionsOf(caller, parent) });
     freeze(node);
     leaveMoved(parent, node);
     put(this.root, String(node.id), node);
@@ -66,7 +71,7 @@ export class ModelRetention {
     if (found === undefined) return REFUSED;
     const { node, parent, name, user, zone, permissions } = found;
     const isStranger = !caller.superuser && caller.user !== user && caller.user !== node.owner;
-    if (isStranger && permissions !== permissionsOf(parent)) return REFUSED;
+    if (isStranger && permissions !== permissionsOf(caller, parent)) return REFUSED;
     if (!mayTake(caller, { ...to, last: node }) || (caller.user !== user && !mayRemoveBelow(caller, node)))
       return REFUSED;
     if (zoneOf(parent) !== zone || zone?.zone?.running !== undefined) return REFUSED;

@@ -336,9 +336,9 @@ export class ModelFiles {
   }
 
   /** A node has left its entry. */
-  private deleteNode({ user }: ModelCaller, node: ModelNode, name: string): void {
+  private deleteNode(caller: ModelCaller, node: ModelNode, name: string): void {
     this.snapshots.forget(node);
-    if (this.retention.isOn) this.retention.retain(node, name, user);
+    if (this.retention.isOn) this.retention.retain(node, name, caller);
     else this.removeNode(node);
   }
 
