@@ -142,7 +142,7 @@ test('many policies are read in slices', async () => {
     settings,
     async () => void pauses++,
   );
-  // 3 pauses are in the check of the fields, and 10 in the reduction.
+  // 3 pauses are in the check of the fields, and 10 between the policies.
   assert.deepEqual([policies.length, pauses], [640, 13]);
 });
 
