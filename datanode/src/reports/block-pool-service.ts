@@ -45,6 +45,10 @@ export type Commander = () => RpcCaller | undefined;
 interface Nameservice {
   readonly choice: ActiveNamenodeTracker<Actor>;
   readonly failedPulls: BlockProto[];
+  /** The Raft group of each namenode whose last answer has claimed the active role. */
+  readonly incarnations: Map<Actor, number>;
+  /** Namenodes of two Raft groups are active. Each would delete the replicas of the other, so none is obeyed. */
+  isSplit: boolean;
 }
 
 export interface BlockPoolServiceOptions {
@@ -136,7 +140,9 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
 
   /** The actor no longer speaks for its nameservice. */
   dismiss(actor: Actor): void {
-    this.nameserviceOf(actor).choice.forget(actor);
+    const { choice, incarnations } = this.nameserviceOf(actor);
+    choice.forget(actor);
+    incarnations.delete(actor);
   }
 
   /** Null until a namenode has told which namespace it serves. */
@@ -191,7 +197,8 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   }
 
   isActive(namenode: Actor): boolean {
-    return this.nameserviceOf(namenode).choice.active === namenode;
+    const { choice, isSplit } = this.nameserviceOf(namenode);
+    return choice.active === namenode && !isSplit;
   }
 
   /**
@@ -245,8 +252,9 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   }
 
   /** Handles the role of the namenode in its answer to a heartbeat. */
-  onActiveClaim(actor: Actor, { state, txid }: NNHAStatusHeartbeatProto): void {
+  onActiveClaim(actor: Actor, { state, txid }: NNHAStatusHeartbeatProto, incarnationId?: number): void {
     const { options } = this;
+    this.checkSplit(actor, state === HaState.ACTIVE ? incarnationId : undefined);
     const { choice } = this.nameserviceOf(actor);
     const believed = choice.believedTxid;
     const verdict = choice.onHeartbeatResponse(actor, state === HaState.ACTIVE, txid);
@@ -276,7 +284,7 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
     const { choice } = this.nameserviceOf(actor);
     if (command.cmdType === CommandType.RegisterCommand) actor.registerAgain();
     else if (command.keyUpdateCmd !== undefined) this.options.addKeys(command.keyUpdateCmd.keys);
-    else if (actor === choice.active) this.options.execute(command, () => choice.active?.caller);
+    else if (this.isActive(actor)) this.options.execute(command, () => choice.active?.caller);
     else if (command.cmdType !== CommandType.NullDatanodeCommand) {
       this.options.log.debug('a command of a namenode that is not active was ignored', {
         namenode: actor.name,
@@ -370,8 +378,27 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
     this.broadcastBadBlock(block, holder, []);
   }
 
+  /** @param incarnationId undefined unless the namenode claims to be active */
+  private checkSplit(actor: Actor, incarnationId: number | undefined): void {
+    const nameservice = this.nameserviceOf(actor);
+    const { incarnations, isSplit: wasSplit } = nameservice;
+    for (const other of incarnations.keys()) if (!other.contact.connected) incarnations.delete(other);
+    if (incarnationId === undefined) incarnations.delete(actor);
+    else incarnations.set(actor, incarnationId);
+    nameservice.isSplit = new Set(incarnations.values()).size > 1;
+    if (nameservice.isSplit === wasSplit) return;
+    const facts = { namenodes: [...incarnations.keys()].map(({ name }) => name) };
+    if (wasSplit) this.options.log.info('only one Raft group is active again', facts);
+    else this.options.log.error('namenodes of two Raft groups are active; none is obeyed. See "rfs doctor"', facts);
+  }
+
   private nameserviceOf({ nameservice: name }: Actor): Nameservice {
-    const known = this.nameservices.get(name) ?? { choice: new ActiveNamenodeTracker<Actor>(), failedPulls: [] };
+    const known = this.nameservices.get(name) ?? {
+      choice: new ActiveNamenodeTracker<Actor>(),
+      failedPulls: [],
+      incarnations: new Map(),
+      isSplit: false,
+    };
     this.nameservices.set(name, known);
     return known;
   }

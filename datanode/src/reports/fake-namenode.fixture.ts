@@ -22,6 +22,7 @@ export class FakeNamenode implements RpcCaller {
   readonly increments: BlockReceivedAndDeletedRequestProto[] = [];
   state: HaState = HaState.ACTIVE;
   txid = 1;
+  incarnationId = 0;
   reachable = true;
   namespaceId = 7;
   /** These commands are sent with the next answer to a heartbeat. */
@@ -97,6 +98,7 @@ export class FakeNamenode implements RpcCaller {
           rfsScope:
             number === undefined ? number : { nameservice: number, floorStamp: 0, lastStamp: 0, wantsAll: false },
           rfsVerify: this.verify.splice(0),
+          rfsIncarnationId: this.incarnationId,
           rfsWantsReport: this.wantsReport,
           rfsNameservice: this.nameservice,
           rfsNamenodes: ['nn0:8020'],

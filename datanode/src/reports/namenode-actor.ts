@@ -328,7 +328,7 @@ export class NamenodeActor implements Actor {
     this.recordTime('heartbeat', nowMs);
     this.heartbeatDueMs = nextMs;
     this.leaseId = response.fullBlockReportLeaseId ?? 0n;
-    this.service.onActiveClaim(this, response.haStatus);
+    this.service.onActiveClaim(this, response.haStatus, response.rfsIncarnationId);
     this.service.onUpgradeStatus(this, response.rollingUpgradeStatusV2 ?? response.rollingUpgradeStatus);
     this.options.onNamenodeList(response.rfsNamenodes);
     if (response.rfsWantsReport === true) this.reportToLeader();

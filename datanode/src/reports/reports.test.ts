@@ -184,6 +184,25 @@ test('a namenode with two addresses gets reports at one of them, and at the othe
   await fixture.end();
 });
 
+test('while namenodes of two Raft groups are active, none is obeyed', async () => {
+  const fixture = new Fixture([1]).start(2, (namenode, index) => {
+    Object.assign(namenode, { incarnationId: index, txid: 9 - index });
+  });
+  const [kept, rival] = fixture.namenodes as [FakeNamenode, FakeNamenode];
+  await Promise.all([kept, rival].map((namenode) => namenode.until(() => namenode.reports.length === 1)));
+  const obeyed = async (): Promise<number> => {
+    for (const namenode of [kept, rival]) namenode.commands = [invalidateCommand(1)];
+    for (const beats = kept.heartbeats.length + 3; kept.heartbeats.length < beats; await new Promise(setImmediate))
+      fixture.clock.advance(TIMES.heartbeatMs / 10);
+    return fixture.executed.splice(0).length;
+  };
+  assert.equal(await obeyed(), 0);
+  rival.reachable = false;
+  await obeyed();
+  assert.equal(await obeyed(), 1);
+  await fixture.end();
+});
+
 test('each nameservice has an active namenode of its own, whatever their numbers are', async () => {
   const fixture = new Fixture([1]).start(3, (namenode, index) => {
     Object.assign(namenode, { nameservice: index === 0 ? undefined : 'ns2', member: index === 2 ? 2 : 1 });

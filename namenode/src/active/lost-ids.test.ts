@@ -3,7 +3,8 @@ import { test } from 'node:test';
 import { SafeModeActionProto as Action } from '@rfs/protocol/messages';
 import { encodeReport } from '../blocks/cluster.fixture.js';
 import { TestDatanode } from '../datanodes/datanode.fixture.js';
-import { TestGroup } from '../node/group.fixture.js';
+import { CommandEncoder, CommandKind, RELEASE } from '../namespace/index.js';
+import { TestGroup, TestNode } from '../node/group.fixture.js';
 
 /** A group, and a datanode that reports to the namenode with this number. Ids and stamps count from the log's last. */
 function reporting(number: number) {
@@ -49,6 +50,56 @@ test('a leader with an old namespace changes and deletes nothing until forceExit
   assert.deepEqual([blocks.safeMode.on, blocks.stats(0).bytesInFuture], [false, 0]);
   full(10, 20);
   assert.equal(deletions().length, 2);
+});
+
+/** Appends the first entry after a restore of a backup with this age. */
+function restore(group: TestGroup, ageMs = 0): void {
+  const timeMs = group.clock.nowMs();
+  const header = { timeMs, user: '', groups: [], superuser: true, callId: -1 };
+  const message = { on: true, restore: { backupMs: timeMs - ageMs } };
+  const entry = new CommandEncoder().encode(CommandKind.SET_SAFE_MODE, header, message);
+  group.node(1).propose(entry, { applied: () => undefined, refused: () => assert.fail('the restore was refused') });
+  group.commit();
+}
+
+for (const exit of [Action.SAFEMODE_LEAVE, Action.SAFEMODE_FORCE_EXIT]) {
+  test(`a restore skips the lost stamps, and a late replica with one causes safe mode again (exit ${exit})`, () => {
+    const { group, blocks, full, deletions, setSafeMode, skipped } = reporting(1);
+    restore(group);
+    assert.ok(skipped() >= 2 ** 31);
+    assert.deepEqual(setSafeMode(exit), { result: false });
+    full(10);
+    full(10);
+    assert.deepEqual([blocks.safeMode.needsForceExit, deletions()], [true, []]);
+    assert.deepEqual(setSafeMode(Action.SAFEMODE_FORCE_EXIT), { result: false });
+    full(10);
+    assert.equal(deletions().length, 1);
+  });
+}
+
+test('a later restore of the same backup skips more numbers than an earlier one can have issued', () => {
+  const [earlier, later] = [reporting(1), reporting(1)];
+  restore(earlier.group, 1000);
+  restore(later.group, 2000);
+  assert.ok(later.skipped() - earlier.skipped() > 100_000);
+});
+
+test('forceExit ends the startup safe mode of each running namenode, but not that of one that replays it', () => {
+  const { group, setSafeMode } = reporting(1);
+  const restart = (number: number): void => {
+    group.nodes[number - 1] = new TestNode(group, number, true, RELEASE);
+    group.elect(group.node(1));
+    group.commit();
+    group.clock.advance(1000);
+  };
+  restart(2);
+  assert.equal(group.node(2).blocks.safeMode.on, true);
+  setSafeMode(Action.SAFEMODE_FORCE_EXIT);
+  restart(3);
+  assert.deepEqual(
+    group.nodes.map(({ blocks }) => blocks.safeMode.on),
+    [false, false, true],
+  );
 });
 
 test('future stamps mean nothing to a follower, whose log may lag, until it leads', () => {

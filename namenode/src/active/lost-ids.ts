@@ -43,23 +43,31 @@ export class LostIds {
     // A first report that is still to come may show that the namespace is old.
     if (safeMode.startup || !datanodes.haveReported()) return;
     this.inFlight = true;
-    this.skip(() => {
+    this.skip(false, () => {
       this.inFlight = false;
     });
   }
 
-  /** Makes the log skip all numbers that were reported so far. `done` gets the refusal, if there is one. */
-  skip(done: (refusal: Failure | undefined) => void): void {
+  /**
+   * Makes the log skip all numbers that were reported so far. `done` gets the refusal, if there is one.
+   * @param releasesSkippedStamps also gives up the replicas that are newer than a restored state
+   */
+  skip(releasesSkippedStamps: boolean, done: (refusal: Failure | undefined) => void): void {
     const { id, stamp } = this.blocks.highestPending;
     const skipped = { lastBlockId: Math.max(id, this.machine.state.lastBlockId) + MARGIN, lastStamp: stamp + MARGIN };
-    this.proposer.proposeInternal(CommandKind.SKIP_IDS, skipped, {
-      applied: (result) => {
-        if (isFailure(result)) return done(result);
-        this.blocks.observeStamp(this.machine.state.lastStamp as GenerationStamp);
-        this.logger.warn('the log skips the ids of replicas that it has not created; they will be deleted', skipped);
-        done(undefined);
+    this.proposer.proposeInternal(
+      CommandKind.SKIP_IDS,
+      { ...skipped, releasesSkippedStamps },
+      {
+        applied: (result) => {
+          if (isFailure(result)) return done(result);
+          this.blocks.observeStamp(this.machine.state.lastStamp as GenerationStamp);
+          this.blocks.setSkippedStamps(this.machine.state.skippedStamps);
+          this.logger.warn('the log skips the ids of replicas that it has not created; they will be deleted', skipped);
+          done(undefined);
+        },
+        refused: done,
       },
-      refused: done,
-    });
+    );
   }
 }

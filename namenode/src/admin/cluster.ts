@@ -158,11 +158,12 @@ export const clusterCalls = {
         return;
       }
       const on = action === SafeModeAction.SAFEMODE_ENTER;
+      const isForced = action === SafeModeAction.SAFEMODE_FORCE_EXIT;
       const { blocks, machine, proposer } = deps;
       const change = (): void =>
-        proposer.propose(CommandKind.SET_SAFE_MODE, { on }, caller, context, {
+        proposer.propose(CommandKind.SET_SAFE_MODE, { on, isForced }, caller, context, {
           applied: (result, index) => {
-            if (action === SafeModeAction.SAFEMODE_FORCE_EXIT) blocks.safeMode.confirmEpoch();
+            if (isForced) blocks.safeMode.confirmEpoch();
             // Uses the present state and not `on`: a repeated call gets its old result, and safe mode may have been changed
             // since then.
             blocks.setManualSafeMode(machine.state.safeMode);
@@ -175,8 +176,8 @@ export const clusterCalls = {
         });
       // For an outdated nameservice, the newer blocks may be those of living files elsewhere.
       const mayGiveUpBlocks = blocks.safeMode.needsForceExit && blocks.safeMode.outdated === undefined;
-      if (action !== SafeModeAction.SAFEMODE_FORCE_EXIT || !mayGiveUpBlocks) change();
-      else deps.lostIds.skip((refused) => (refused === undefined ? change() : sink.fail(refused)));
+      if (!isForced || !mayGiveUpBlocks) change();
+      else deps.lostIds.skip(true, (refused) => (refused === undefined ? change() : sink.fail(refused)));
     },
   },
   rollingUpgrade: {

@@ -16,7 +16,7 @@ export interface FederationAdmin {
   /** Returns the id of the move. */
   move(request: RequestOf<'rfsMove'>, user: string): Task<number>;
   remove(request: RequestOf<'rfsRemoveNameservice'>, user: string): Task<ResponseOf<'rfsRemoveNameservice'>>;
-  recover(isConfirmed: boolean): Task<ResponseOf<'rfsRecoverFederation'>>;
+  recover(isConfirmed: boolean, offset?: number): Task<ResponseOf<'rfsRecoverFederation'>>;
   cancel(moveId: number): Task<unknown>;
   follow(adviceId: string, user: string): Task<unknown>;
 }
@@ -99,7 +99,7 @@ export const federationCalls = {
     route: 'LEADER',
     target: 'ROOT',
     audit: { command: ({ isConfirmed }) => (isConfirmed ? 'recoverFederation' : 'checkFederation') },
-    handler: order((admin, { isConfirmed }) => admin.recover(isConfirmed)),
+    handler: order((admin, { isConfirmed, offset }) => admin.recover(isConfirmed, offset)),
   },
   rfsFollowAdvice: {
     route: 'CHANGE',

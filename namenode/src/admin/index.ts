@@ -31,6 +31,7 @@ export { TABLE_NAMES } from './export/tables/table.js';
 export { type FederationAdmin, federationCalls } from './federation-calls.js';
 export type { FsckRequest } from './fsck/fsck.js';
 export { Fsck } from './fsck/fsck.js';
+export type { LossLine } from './fsck/losses.js';
 export { SharedCorruptList } from './fsck/shared-corrupt-list.js';
 export type { FsckParts } from './fsck/whole-tree.js';
 export { findProblems, type HealthReport, PROBLEM_KINDS, type ProblemKind, type ProblemQuery } from './health.js';

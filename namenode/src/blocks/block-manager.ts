@@ -1,7 +1,7 @@
 import { IdMap } from '@rfs/base/collections';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import { owningBlockId, type Redundancy, usedDataUnits } from '@rfs/protocol/erasure-coding';
-import type { NamespaceEvents, StorageRef } from '../namespace/index.js';
+import type { NamespaceEvents, StampRange, StorageRef } from '../namespace/index.js';
 import type { EarlyChanges } from './block-map-updater.js';
 import { BlockMapUpdater } from './block-map-updater.js';
 import type { BlockManagerConfig } from './config.js';
@@ -26,7 +26,7 @@ import type { BlockLocations } from './queries/locations.js';
 import { Locations } from './queries/locations.js';
 import type { MetaSaveBlock } from './queries/metasave-scan.js';
 import { scanForMetaSave } from './queries/metasave-scan.js';
-import { type NewerReplicas, newerReplicas } from './queries/newer-replicas.js';
+import { hasNewerReplica, type NewerReplicas, newerReplicas } from './queries/newer-replicas.js';
 import { clusterStats } from './queries/stats.js';
 import { BlockRecovery } from './redundancy/block-recovery.js';
 import { CommandDispatcher } from './redundancy/command-dispatcher.js';
@@ -189,6 +189,11 @@ export class BlockManager {
     this.updater.observeStamp(stamp);
   }
 
+  /** The stamps that restores have skipped. They do not count as issued. */
+  setSkippedStamps(ranges: readonly StampRange[]): void {
+    this.context.skippedStamps = ranges;
+  }
+
   /**
    * This node has become the leader and has applied the first entry of its term, or it no longer leads. A new leader
    * does not assume that storages have only what they last reported. It deletes excess replicas only after a storage
@@ -310,6 +315,10 @@ export class BlockManager {
 
   newerReplicas(block: BlockId): NewerReplicas | undefined {
     return newerReplicas(this.context, this.reportProcessor.messages, block);
+  }
+
+  hasNewerReplica(block: BlockId): boolean {
+    return hasNewerReplica(this.context, this.reportProcessor.messages, block);
   }
 
   /** Finds the replicas of many blocks. `known` has the volumes that the receiver of the answers knows. */

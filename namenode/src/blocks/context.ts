@@ -1,4 +1,5 @@
 import type { InodeId } from '@rfs/base/ids';
+import type { StampRange } from '../namespace/index.js';
 import { HOT, type StoragePolicy } from '../namespace/index.js';
 import type { BlockManagerConfig } from './config.js';
 import type { Storage } from './datanodes/datanode.js';
@@ -75,6 +76,8 @@ export class BlockContext {
   listeningSinceMs = Number.NEGATIVE_INFINITY;
   /** The highest generation stamp that the applied log has given out. */
   maxStamp = 0;
+  /** The stamps up to `maxStamp` that restores have skipped. Only the lost log can have issued them. */
+  skippedStamps: readonly StampRange[] = [];
   /** Undefined while no other nameservice shares the datanodes. */
   federation: FederationFacts | undefined;
 
@@ -108,6 +111,13 @@ export class BlockContext {
   /** False for a generation stamp of another nameservice. It says nothing about the log of this one. */
   isOwnStamp(stamp: number): boolean {
     return this.federation === undefined || this.federation.issues(stamp);
+  }
+
+  /** True if the applied log has not issued this stamp: it has not reached the stamp yet, or a restore has skipped it. */
+  isUnissued(stamp: number): boolean {
+    if (stamp > this.maxStamp) return true;
+    for (const { after, last } of this.skippedStamps) if (stamp > after && stamp <= last) return this.isOwnStamp(stamp);
+    return false;
   }
 
   /**

@@ -124,6 +124,7 @@ export class BlockMapLoader implements SlicedWork {
 
   private finish(): void {
     if (this.phase !== 'FILLED' || !this.isCaughtUp) return;
+    this.blocks.setSkippedStamps(this.machine.state.skippedStamps);
     this.blocks.endRebuild(this.machine.state.lastStamp as GenerationStamp);
     this.done();
   }

@@ -22,6 +22,11 @@ export class CatchUp implements ReadSink {
     this.reached = reached;
   }
 
+  /** True when entries are applied as they are committed, and no longer replayed. */
+  get isDone(): boolean {
+    return this.done;
+  }
+
   start(): void {
     this.timer = null;
     this.group.readIndex(this);

@@ -73,6 +73,8 @@ export interface Leadership {
   readonly claimsActive: boolean;
   /** The applied index. It is higher with every claim (BPOfferService.updateActorStatesFromHeartbeat). */
   readonly appliedIndex: number;
+  /** Changes with each restore; undefined while this node has no group. */
+  readonly incarnationId?: number | undefined;
   /** host:port of every namenode of the group. */
   readonly namenodes: string[];
 }
@@ -236,6 +238,7 @@ export class DatanodeService {
         genStamp: stamp,
         numBytes: lengthBytes,
       })),
+      rfsIncarnationId: this.leadership.incarnationId,
       rfsWantsReport: answer.wantsReport,
       rfsNameservice: nameserviceOf(this.machine.federation),
       rfsScope: reportScope(this.machine, datanode),

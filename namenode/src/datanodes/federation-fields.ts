@@ -23,7 +23,7 @@ export function reportScope(
   return {
     nameservice: federation.self,
     floorStamp: federation.table.floor?.lastStamp ?? 0,
-    lastStamp: state.lastStamp,
+    lastStamp: state.skippedStamps[0]?.after ?? state.lastStamp,
     // The store has no hints, so the blocks of a running import have lost them.
     wantsAll: federation.part.imports.length > 0 && datanode?.storages.some(({ hasReported }) => !hasReported) === true,
   };

@@ -224,7 +224,7 @@ export class FederationLayer {
       move: ({ kind, path, nameservice = '' }, user) =>
         coordinator.move(kind === MoveKind.MOVE ? { kind, path, user, nameservice } : { kind, path, user }),
       remove: (request, user) => coordinator.remove(request, user),
-      recover: (isConfirmed) => coordinator.recover(isConfirmed),
+      recover: (isConfirmed, offset) => coordinator.recover(isConfirmed, offset),
       cancel: (id) => coordinator.cancel(id),
       *follow(id, user) {
         if (controller === undefined)

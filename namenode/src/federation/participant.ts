@@ -284,6 +284,7 @@ export class Participant {
       lastInodeId: machine.state.lastInodeId,
       policiesDigest: policies?.digest,
       policiesConfirmedMs: policies?.confirmedMs,
+      recoveryPointMs: machine.state.recoveryPointMs,
     };
   }
 

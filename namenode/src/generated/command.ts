@@ -371,6 +371,7 @@ export const RaiseVersionCommand: Codec<RaiseVersionCommand> = { name: 'RaiseVer
 export interface SkipIdsCommand {
   lastBlockId: number;
   lastStamp: number;
+  releasesSkippedStamps?: boolean | undefined;
 }
 
 export function encodeSkipIdsCommand(w: ByteWriter, m: SkipIdsCommand): void {
@@ -378,11 +379,16 @@ export function encodeSkipIdsCommand(w: ByteWriter, m: SkipIdsCommand): void {
   w.varintId(m.lastBlockId);
   w.uint8(16);
   w.varint64(m.lastStamp);
+  if (m.releasesSkippedStamps !== undefined) {
+    w.uint8(24);
+    w.varint32(m.releasesSkippedStamps ? 1 : 0);
+  }
 }
 
 export function decodeSkipIdsCommand(r: ByteReader, end: number): SkipIdsCommand {
   let $lastBlockId: number | undefined;
   let $lastStamp: number | undefined;
+  let $releasesSkippedStamps: boolean | undefined = false;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -392,6 +398,9 @@ export function decodeSkipIdsCommand(r: ByteReader, end: number): SkipIdsCommand
       case 16:
         $lastStamp = r.varint64();
         break;
+      case 24:
+        $releasesSkippedStamps = r.varint32() !== 0;
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -399,7 +408,7 @@ export function decodeSkipIdsCommand(r: ByteReader, end: number): SkipIdsCommand
   if (r.offset !== end) throw new MalformedBytes('SkipIdsCommand runs past its end');
   if ($lastBlockId === undefined) throw new MalformedBytes('SkipIdsCommand without its required lastBlockId');
   if ($lastStamp === undefined) throw new MalformedBytes('SkipIdsCommand without its required lastStamp');
-  return { lastBlockId: $lastBlockId, lastStamp: $lastStamp };
+  return { lastBlockId: $lastBlockId, lastStamp: $lastStamp, releasesSkippedStamps: $releasesSkippedStamps };
 }
 
 export const SkipIdsCommand: Codec<SkipIdsCommand> = { name: 'SkipIdsCommand', encode: encodeSkipIdsCommand, decode: decodeSkipIdsCommand };
@@ -599,29 +608,41 @@ export const ConfigureCommand: Codec<ConfigureCommand> = { name: 'ConfigureComma
 
 export interface SetSafeModeCommand {
   on: boolean;
-  skippedIds?: number | undefined;
+  restore?: RestoreProto | undefined;
+  isForced?: boolean | undefined;
 }
 
 export function encodeSetSafeModeCommand(w: ByteWriter, m: SetSafeModeCommand): void {
+  let at = 0;
   w.uint8(8);
   w.varint32(m.on ? 1 : 0);
-  if (m.skippedIds !== undefined) {
-    w.uint8(16);
-    w.varint64(m.skippedIds);
+  if (m.restore !== undefined) {
+    w.uint8(26);
+    at = w.beginDelimited();
+    encodeRestoreProto(w, m.restore);
+    w.endDelimited(at);
+  }
+  if (m.isForced !== undefined) {
+    w.uint8(32);
+    w.varint32(m.isForced ? 1 : 0);
   }
 }
 
 export function decodeSetSafeModeCommand(r: ByteReader, end: number): SetSafeModeCommand {
   let $on: boolean | undefined;
-  let $skippedIds: number | undefined = 0;
+  let $restore: RestoreProto | undefined;
+  let $isForced: boolean | undefined = false;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
       case 8:
         $on = r.varint32() !== 0;
         break;
-      case 16:
-        $skippedIds = r.varint64();
+      case 26:
+        $restore = decodeRestoreProto(r, r.delimitedEnd());
+        break;
+      case 32:
+        $isForced = r.varint32() !== 0;
         break;
       default:
         r.skipField(tag & 7);
@@ -629,10 +650,40 @@ export function decodeSetSafeModeCommand(r: ByteReader, end: number): SetSafeMod
   }
   if (r.offset !== end) throw new MalformedBytes('SetSafeModeCommand runs past its end');
   if ($on === undefined) throw new MalformedBytes('SetSafeModeCommand without its required on');
-  return { on: $on, skippedIds: $skippedIds };
+  return { on: $on, restore: $restore, isForced: $isForced };
 }
 
 export const SetSafeModeCommand: Codec<SetSafeModeCommand> = { name: 'SetSafeModeCommand', encode: encodeSetSafeModeCommand, decode: decodeSetSafeModeCommand };
+
+export interface RestoreProto {
+  backupMs?: number | undefined;
+}
+
+export function encodeRestoreProto(w: ByteWriter, m: RestoreProto): void {
+  if (m.backupMs !== undefined) {
+    w.uint8(8);
+    w.varint64(m.backupMs);
+  }
+}
+
+export function decodeRestoreProto(r: ByteReader, end: number): RestoreProto {
+  let $backupMs: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $backupMs = r.varint64();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RestoreProto runs past its end');
+
+  return { backupMs: $backupMs };
+}
+
+export const RestoreProto: Codec<RestoreProto> = { name: 'RestoreProto', encode: encodeRestoreProto, decode: decodeRestoreProto };
 
 export interface PurgeCommand {
   limit: number;

@@ -52,6 +52,7 @@ export interface GroupStatusProto {
   isEpochConfirmed: boolean;
   lacksAddresses?: boolean | undefined;
   lastInodeId?: number | undefined;
+  recoveryPointMs?: number | undefined;
   policiesDigest?: string | undefined;
   policiesConfirmedMs?: number | undefined;
 }
@@ -100,6 +101,10 @@ export function encodeGroupStatusProto(w: ByteWriter, m: GroupStatusProto): void
     w.uint8(112);
     w.varint64(m.lastInodeId);
   }
+  if (m.recoveryPointMs !== undefined) {
+    w.uint8(120);
+    w.varint64(m.recoveryPointMs);
+  }
   if (m.policiesDigest !== undefined) {
     w.varint32(162);
     w.string(m.policiesDigest);
@@ -125,6 +130,7 @@ export function decodeGroupStatusProto(r: ByteReader, end: number): GroupStatusP
   let $isEpochConfirmed: boolean | undefined;
   let $lacksAddresses: boolean | undefined;
   let $lastInodeId: number | undefined;
+  let $recoveryPointMs: number | undefined = 0;
   let $policiesDigest: string | undefined;
   let $policiesConfirmedMs: number | undefined;
   while (r.offset < end) {
@@ -177,6 +183,9 @@ export function decodeGroupStatusProto(r: ByteReader, end: number): GroupStatusP
       case 112:
         $lastInodeId = r.varint64();
         break;
+      case 120:
+        $recoveryPointMs = r.varint64();
+        break;
       case 162:
         $policiesDigest = r.utf8(r.varint32());
         break;
@@ -196,7 +205,7 @@ export function decodeGroupStatusProto(r: ByteReader, end: number): GroupStatusP
   if ($leader === undefined) throw new MalformedBytes('GroupStatusProto without its required leader');
   if ($fileCount === undefined) throw new MalformedBytes('GroupStatusProto without its required fileCount');
   if ($isEpochConfirmed === undefined) throw new MalformedBytes('GroupStatusProto without its required isEpochConfirmed');
-  return { name: $name, clusterId: $clusterId, epoch: $epoch, attributesVersion: $attributesVersion, preparedId: $preparedId, importIds: $importIds, isEvicting: $isEvicting, members: $members, leader: $leader, fileCount: $fileCount, frozen: $frozen, isEpochConfirmed: $isEpochConfirmed, lacksAddresses: $lacksAddresses, lastInodeId: $lastInodeId, policiesDigest: $policiesDigest, policiesConfirmedMs: $policiesConfirmedMs };
+  return { name: $name, clusterId: $clusterId, epoch: $epoch, attributesVersion: $attributesVersion, preparedId: $preparedId, importIds: $importIds, isEvicting: $isEvicting, members: $members, leader: $leader, fileCount: $fileCount, frozen: $frozen, isEpochConfirmed: $isEpochConfirmed, lacksAddresses: $lacksAddresses, lastInodeId: $lastInodeId, recoveryPointMs: $recoveryPointMs, policiesDigest: $policiesDigest, policiesConfirmedMs: $policiesConfirmedMs };
 }
 
 export const GroupStatusProto: Codec<GroupStatusProto> = { name: 'GroupStatusProto', encode: encodeGroupStatusProto, decode: decodeGroupStatusProto };

@@ -120,6 +120,7 @@ export interface GroupProto {
   clusterId: string;
   lastId: number;
   members: MemberProto[];
+  incarnation?: IncarnationProto | undefined;
 }
 
 export function encodeGroupProto(w: ByteWriter, m: GroupProto): void {
@@ -134,12 +135,19 @@ export function encodeGroupProto(w: ByteWriter, m: GroupProto): void {
     encodeMemberProto(w, item);
     w.endDelimited(at);
   }
+  if (m.incarnation !== undefined) {
+    w.uint8(34);
+    at = w.beginDelimited();
+    encodeIncarnationProto(w, m.incarnation);
+    w.endDelimited(at);
+  }
 }
 
 export function decodeGroupProto(r: ByteReader, end: number): GroupProto {
   let $clusterId: string | undefined;
   let $lastId: number | undefined;
   const $members: MemberProto[] = [];
+  let $incarnation: IncarnationProto | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -152,6 +160,9 @@ export function decodeGroupProto(r: ByteReader, end: number): GroupProto {
       case 26:
         $members.push(decodeMemberProto(r, r.delimitedEnd()));
         break;
+      case 34:
+        $incarnation = decodeIncarnationProto(r, r.delimitedEnd());
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -159,10 +170,63 @@ export function decodeGroupProto(r: ByteReader, end: number): GroupProto {
   if (r.offset !== end) throw new MalformedBytes('GroupProto runs past its end');
   if ($clusterId === undefined) throw new MalformedBytes('GroupProto without its required clusterId');
   if ($lastId === undefined) throw new MalformedBytes('GroupProto without its required lastId');
-  return { clusterId: $clusterId, lastId: $lastId, members: $members };
+  return { clusterId: $clusterId, lastId: $lastId, members: $members, incarnation: $incarnation };
 }
 
 export const GroupProto: Codec<GroupProto> = { name: 'GroupProto', encode: encodeGroupProto, decode: decodeGroupProto };
+
+export interface IncarnationProto {
+  id: number;
+  restoredMs: number;
+  index: number;
+  backupMs?: number | undefined;
+}
+
+export function encodeIncarnationProto(w: ByteWriter, m: IncarnationProto): void {
+  w.uint8(8);
+  w.varint64(m.id);
+  w.uint8(16);
+  w.varint64(m.restoredMs);
+  w.uint8(24);
+  w.varint64(m.index);
+  if (m.backupMs !== undefined) {
+    w.uint8(32);
+    w.varint64(m.backupMs);
+  }
+}
+
+export function decodeIncarnationProto(r: ByteReader, end: number): IncarnationProto {
+  let $id: number | undefined;
+  let $restoredMs: number | undefined;
+  let $index: number | undefined;
+  let $backupMs: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $id = r.varint64();
+        break;
+      case 16:
+        $restoredMs = r.varint64();
+        break;
+      case 24:
+        $index = r.varint64();
+        break;
+      case 32:
+        $backupMs = r.varint64();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('IncarnationProto runs past its end');
+  if ($id === undefined) throw new MalformedBytes('IncarnationProto without its required id');
+  if ($restoredMs === undefined) throw new MalformedBytes('IncarnationProto without its required restoredMs');
+  if ($index === undefined) throw new MalformedBytes('IncarnationProto without its required index');
+  return { id: $id, restoredMs: $restoredMs, index: $index, backupMs: $backupMs };
+}
+
+export const IncarnationProto: Codec<IncarnationProto> = { name: 'IncarnationProto', encode: encodeIncarnationProto, decode: decodeIncarnationProto };
 
 export interface LogEntryProto {
   index: number;
@@ -377,6 +441,7 @@ export interface HandshakeRequestProto {
   from: number;
   to: number;
   address?: string | undefined;
+  incarnationId?: number | undefined;
 }
 
 export function encodeHandshakeRequestProto(w: ByteWriter, m: HandshakeRequestProto): void {
@@ -390,6 +455,10 @@ export function encodeHandshakeRequestProto(w: ByteWriter, m: HandshakeRequestPr
     w.uint8(34);
     w.string(m.address);
   }
+  if (m.incarnationId !== undefined) {
+    w.uint8(40);
+    w.varint64(m.incarnationId);
+  }
 }
 
 export function decodeHandshakeRequestProto(r: ByteReader, end: number): HandshakeRequestProto {
@@ -397,6 +466,7 @@ export function decodeHandshakeRequestProto(r: ByteReader, end: number): Handsha
   let $from: number | undefined;
   let $to: number | undefined;
   let $address: string | undefined;
+  let $incarnationId: number | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -412,6 +482,9 @@ export function decodeHandshakeRequestProto(r: ByteReader, end: number): Handsha
       case 34:
         $address = r.utf8(r.varint32());
         break;
+      case 40:
+        $incarnationId = r.varint64();
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -420,7 +493,7 @@ export function decodeHandshakeRequestProto(r: ByteReader, end: number): Handsha
   if ($clusterId === undefined) throw new MalformedBytes('HandshakeRequestProto without its required clusterId');
   if ($from === undefined) throw new MalformedBytes('HandshakeRequestProto without its required from');
   if ($to === undefined) throw new MalformedBytes('HandshakeRequestProto without its required to');
-  return { clusterId: $clusterId, from: $from, to: $to, address: $address };
+  return { clusterId: $clusterId, from: $from, to: $to, address: $address, incarnationId: $incarnationId };
 }
 
 export const HandshakeRequestProto: Codec<HandshakeRequestProto> = { name: 'HandshakeRequestProto', encode: encodeHandshakeRequestProto, decode: decodeHandshakeRequestProto };
@@ -939,6 +1012,8 @@ export interface DescribeGroupResponseProto {
   bootstrapsAs?: string | undefined;
   release: string;
   datanodes: DatanodesOfReleaseProto[];
+  incarnation?: IncarnationProto | undefined;
+  isStarting?: boolean | undefined;
 }
 
 export function encodeDescribeGroupResponseProto(w: ByteWriter, m: DescribeGroupResponseProto): void {
@@ -993,6 +1068,16 @@ export function encodeDescribeGroupResponseProto(w: ByteWriter, m: DescribeGroup
     encodeDatanodesOfReleaseProto(w, item);
     w.endDelimited(at);
   }
+  if (m.incarnation !== undefined) {
+    w.varint32(138);
+    at = w.beginDelimited();
+    encodeIncarnationProto(w, m.incarnation);
+    w.endDelimited(at);
+  }
+  if (m.isStarting !== undefined) {
+    w.varint32(144);
+    w.varint32(m.isStarting ? 1 : 0);
+  }
 }
 
 export function decodeDescribeGroupResponseProto(r: ByteReader, end: number): DescribeGroupResponseProto {
@@ -1012,6 +1097,8 @@ export function decodeDescribeGroupResponseProto(r: ByteReader, end: number): De
   let $bootstrapsAs: string | undefined;
   let $release: string | undefined;
   const $datanodes: DatanodesOfReleaseProto[] = [];
+  let $incarnation: IncarnationProto | undefined;
+  let $isStarting: boolean | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -1063,6 +1150,12 @@ export function decodeDescribeGroupResponseProto(r: ByteReader, end: number): De
       case 130:
         $datanodes.push(decodeDatanodesOfReleaseProto(r, r.delimitedEnd()));
         break;
+      case 138:
+        $incarnation = decodeIncarnationProto(r, r.delimitedEnd());
+        break;
+      case 144:
+        $isStarting = r.varint32() !== 0;
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -1078,7 +1171,7 @@ export function decodeDescribeGroupResponseProto(r: ByteReader, end: number): De
   if ($appliedIndex === undefined) throw new MalformedBytes('DescribeGroupResponseProto without its required appliedIndex');
   if ($leading === undefined) throw new MalformedBytes('DescribeGroupResponseProto without its required leading');
   if ($release === undefined) throw new MalformedBytes('DescribeGroupResponseProto without its required release');
-  return { clusterId: $clusterId, self: $self, leader: $leader, term: $term, firstIndex: $firstIndex, lastIndex: $lastIndex, committedIndex: $committedIndex, appliedIndex: $appliedIndex, members: $members, leading: $leading, fetchedPercent: $fetchedPercent, version: $version, nextVersion: $nextVersion, bootstrapsAs: $bootstrapsAs, release: $release, datanodes: $datanodes };
+  return { clusterId: $clusterId, self: $self, leader: $leader, term: $term, firstIndex: $firstIndex, lastIndex: $lastIndex, committedIndex: $committedIndex, appliedIndex: $appliedIndex, members: $members, leading: $leading, fetchedPercent: $fetchedPercent, version: $version, nextVersion: $nextVersion, bootstrapsAs: $bootstrapsAs, release: $release, datanodes: $datanodes, incarnation: $incarnation, isStarting: $isStarting };
 }
 
 export const DescribeGroupResponseProto: Codec<DescribeGroupResponseProto> = { name: 'DescribeGroupResponseProto', encode: encodeDescribeGroupResponseProto, decode: decodeDescribeGroupResponseProto };
@@ -1087,6 +1180,7 @@ export interface JoinRequestProto {
   member: MemberProto;
   knownVersion: number;
   clusterId?: string | undefined;
+  incarnationId?: number | undefined;
 }
 
 export function encodeJoinRequestProto(w: ByteWriter, m: JoinRequestProto): void {
@@ -1101,12 +1195,17 @@ export function encodeJoinRequestProto(w: ByteWriter, m: JoinRequestProto): void
     w.uint8(26);
     w.string(m.clusterId);
   }
+  if (m.incarnationId !== undefined) {
+    w.uint8(32);
+    w.varint64(m.incarnationId);
+  }
 }
 
 export function decodeJoinRequestProto(r: ByteReader, end: number): JoinRequestProto {
   let $member: MemberProto | undefined;
   let $knownVersion: number | undefined;
   let $clusterId: string | undefined;
+  let $incarnationId: number | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -1119,6 +1218,9 @@ export function decodeJoinRequestProto(r: ByteReader, end: number): JoinRequestP
       case 26:
         $clusterId = r.utf8(r.varint32());
         break;
+      case 32:
+        $incarnationId = r.varint64();
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -1126,7 +1228,7 @@ export function decodeJoinRequestProto(r: ByteReader, end: number): JoinRequestP
   if (r.offset !== end) throw new MalformedBytes('JoinRequestProto runs past its end');
   if ($member === undefined) throw new MalformedBytes('JoinRequestProto without its required member');
   if ($knownVersion === undefined) throw new MalformedBytes('JoinRequestProto without its required knownVersion');
-  return { member: $member, knownVersion: $knownVersion, clusterId: $clusterId };
+  return { member: $member, knownVersion: $knownVersion, clusterId: $clusterId, incarnationId: $incarnationId };
 }
 
 export const JoinRequestProto: Codec<JoinRequestProto> = { name: 'JoinRequestProto', encode: encodeJoinRequestProto, decode: decodeJoinRequestProto };

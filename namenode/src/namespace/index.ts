@@ -123,6 +123,7 @@ export {
   getBlocksOfInode,
   getFileBlocks,
 } from './reads/blocks.js';
+export { compareNamespaces, entryBatches } from './reads/compare-namespaces.js';
 export { type ContentSummary, getContentSummary, getQuotaUsage } from './reads/content-summary.js';
 export {
   descendantOf,
@@ -189,7 +190,7 @@ export { RETRY_EXPIRY_MS } from './retry-cache/retry-cache.js';
 export { StateHash, stateHash } from './rows/hash.js';
 export { HARD_NAME_BYTES, idInKey, nameInKey, Table, tableBounds } from './rows/keys.js';
 export type { Limits } from './rows/limits.js';
-export type { BlockRow } from './rows/records.js';
+export type { BlockRow, StampRange } from './rows/records.js';
 export { BlockState, decodeBlock, type IdentityRow } from './rows/records.js';
 export { RESIDENT_ROWS } from './rows/resident-rows.js';
 export { MAX_NAME_LENGTH, MAX_OWNERS_AND_GROUPS } from './rows/string-table.js';

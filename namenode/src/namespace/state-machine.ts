@@ -361,6 +361,7 @@ export class StateMachine {
     const { state } = view;
     const { kind, message, origin, callId, clientIdAt } = command;
     this.onApplying(origin.caller.user);
+    view.previousTimeMs = state.timeMs;
     advanceLogTime(state, command.timeMs);
     const defect = this.defects.size > 0 ? this.defects.get(entry.index) : undefined;
     if (defect !== undefined) throw defect;
@@ -422,7 +423,10 @@ export class StateMachine {
       lastInodeId: ROOT_INODE_ID,
       lastBlockId: LAST_RESERVED_BLOCK_ID,
       lastStamp: FIRST_GENERATION_STAMP,
+      skippedStamps: [],
+      recoveryPointMs: 0,
       safeMode: false,
+      forcedExitCount: 0,
       blockCount: 0,
       detachedCount: 0,
     };

@@ -35,7 +35,7 @@ export async function becomeSoleMember(
   const command = new CommandEncoder().encode(CommandKind.SET_SAFE_MODE, header, safeMode);
   const journal = { disk, directory: join(directory, JOURNAL), clock, random: random.fork('restore') };
   const forced = await new Promise<ForcedCluster>((resolve, reject) => {
-    forceNewCluster(journal, { node, command, checkpoint }, (result) =>
+    forceNewCluster(journal, { node, command, checkpoint, backupMs: safeMode.restore?.backupMs }, (result) =>
       result instanceof Error ? reject(result) : resolve(result),
     );
   });

@@ -7,6 +7,7 @@ import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Logger } from '@rfs/base/log';
 import { ClientIdentity, type ClusterSecret } from '@rfs/protocol/rpc';
 import {
+  checkRivalGroups,
   GroupJoiner,
   HaTransitions,
   JournalNodeTransfer,
@@ -105,6 +106,7 @@ export async function openGroup(
           return own && peerAddress(own);
         },
         clusterId,
+        incarnationId: () => group.incarnation?.id,
         durableIndexReport: () => replicator.retention.durableIndexReport,
         log,
         stuckMs: Math.max(STUCK_MS, STUCK_TIMEOUTS * config.get(options.electionTimeoutMs)),
@@ -216,7 +218,8 @@ export async function openGroup(
  * Throws StartRefused for the journal of another member. HDFS's standbys may begin with a copy of the active's directory, but
  * here two nodes would then have one Raft id, and both could lead. A member may still get a new name or a new address.
  */
-function checkOwnJournal({ self, storedMembers }: Replicator, { node, contacts }: NodeConfig, directory: string): void {
+function checkOwnJournal({ self, storedRoster }: Replicator, { node, contacts }: NodeConfig, directory: string): void {
+  const storedMembers = storedRoster.members;
   const owner = storedMembers.find(({ id }) => id === self);
   if (owner === undefined || owner.name === node.name) return;
   if (!contacts.includes(peerAddress(owner)) && !storedMembers.some(({ name }) => name === node.name)) return;
@@ -224,6 +227,24 @@ function checkOwnJournal({ self, storedMembers }: Replicator, { node, contacts }
     `${directory} has the journal of the member ${owner.name} (${owner.rpc}), and this node is ${node.name}. Empty its name ` +
       `directories, except for the cluster secret: it then joins the group. If it is that member, start it with --id ${owner.name}`,
   );
+}
+
+/**
+ * Called when the member port is open, before the replicator starts. Returns true if this node must delete its restored state and
+ * join the group that another member has restored from the same backup. Throws StartRefused if there is any other second group.
+ */
+export async function mustRejoin(
+  { clock, random, user }: NamenodeEnv,
+  { replicator, group, nodeConfig, secret }: RaftMember,
+): Promise<boolean> {
+  const { incarnation } = group;
+  if (incarnation === undefined) return false;
+  const { clusterId, members } = replicator.storedRoster;
+  const others = members.filter(({ id }) => id !== group.self).map(peerAddress);
+  const caller = { user, secret, identity: new ClientIdentity(random.fork('rivals')), clock };
+  const own = { clusterId, incarnation, lastIndex: replicator.lastIndex };
+  const addresses = [...new Set([...nodeConfig.contacts, ...others])];
+  return (await checkRivalGroups(caller, own, addresses, replicator.isSoleVoter)) === 'rejoin';
 }
 
 /** Logs the leader each time that it changes, and tells when this node's own role does. */

@@ -1,5 +1,6 @@
-export type { BackupSummary } from '../admin/index.js';
+export type { BackupSummary, LossLine } from '../admin/index.js';
 export { checkBackup, readBackup, saveBackup } from './backup/file.js';
+export { overwriteLosses } from './backup/losses.js';
 export { type Restored, restoreBackup, restoreInPlace } from './backup/restore.js';
 export { BackupTables } from './backup/tables.js';
 export type { ServiceConfig } from './config.js';

@@ -14,7 +14,7 @@ import { JournalNodeApplier } from '../consensus/replicator/index.js';
 import { addHaProtocol, NamenodeMetrics, openHttp } from '../endpoints/index.js';
 import { NEWEST_VERSION } from '../namespace/index.js';
 import type { NamenodeEnv } from './env.js';
-import { openGroup, openJoining } from './group.js';
+import { mustRejoin, openGroup, openJoining } from './group.js';
 import type { RunningNamenode } from './node.js';
 import { nodeConfigOf } from './node-config.js';
 import { httpAddress, rpcAddress } from './ports/addresses.js';
@@ -125,6 +125,11 @@ export async function startJournalNode(config: Config, system: NamenodeEnv): Pro
     (opened) => opened.close(),
   );
   const joining = openJoining(config, env, deps, { rpc: server.port, http: httpServer.port, member }, lifecycle);
+  // No restore runs on a journal node, so it can only be refused.
+  await mustRejoin(env, deps).catch(async (refusal) => {
+    await lifecycle.close();
+    throw refusal;
+  });
   if (!replicator.mustJoin) replicator.start(() => undefined);
   deps.membershipManager.start();
   joining.start();

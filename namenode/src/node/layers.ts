@@ -346,6 +346,9 @@ function leadershipOf({ group, machine }: ServiceDeps): Leadership {
     get appliedIndex() {
       return machine.appliedIndex;
     },
+    get incarnationId() {
+      return group.incarnation?.id;
+    },
     get namenodes() {
       // A single namenode may not know the address that others use for it.
       return group.members.length < 2

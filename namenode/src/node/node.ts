@@ -4,13 +4,14 @@ import { Lifecycle } from '@rfs/base/lifecycle';
 import { logIn } from '@rfs/protocol/rpc';
 import { addFederationProtocol, addForwardProtocol } from '../endpoints/index.js';
 import { keepApacheFenced } from './apache-directories.js';
+import { discardRestoredState } from './backup/restore.js';
 import { startBackups } from './backup/start.js';
 import { checkNotOfApache, mayBootstrap } from './bootstrap.js';
 import { openCore } from './core.js';
 import { DataProcess } from './data-process/index.js';
 import type { NamenodeEnv } from './env.js';
 import { awaitAssignment, runSpare } from './federation/spare.js';
-import { openJoining, transferLeadership } from './group.js';
+import { mustRejoin, openJoining, transferLeadership } from './group.js';
 import { nodeConfigOf } from './node-config.js';
 import { openServices } from './open-services.js';
 import { startPolicies } from './policies/start.js';
@@ -101,6 +102,12 @@ async function startMember(
   const ports = { rpc: rpc.port, http: http.port, member };
   const joining = openJoining(config, env, core, ports, lifecycle);
   if (!servesAlone) {
+    if (await mustRejoin(env, core).catch(giveUp)) {
+      log.warn('another member was restored from the same backup; this node deletes its own copy and joins that group');
+      await lifecycle.close();
+      await discardRestoredState(config, system);
+      return startMember(config, system, false, removed);
+    }
     const leads = running.begin();
     const { datanodes } = running.services;
     const creates = mustJoin && (alone || bootstrap) && (await mayBootstrap({ config, env, core, joining, datanodes }));

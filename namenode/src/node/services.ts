@@ -139,7 +139,7 @@ export class Services {
     this.federation.applied();
     this.adminStates.refresh();
     this.activity.start();
-    this.active.services.applied();
+    this.active.services.applied(false);
     this.active.services.start();
     this.loadBlockMap();
     this.catchUp.start();
@@ -153,9 +153,10 @@ export class Services {
   applied(): void {
     this.noteFederation();
     this.blocks.observeStamp(this.machine.state.lastStamp as GenerationStamp);
+    this.blocks.setSkippedStamps(this.machine.state.skippedStamps);
     this.active.purger.wake();
     this.active.reencrypter?.wake();
-    this.active.services.applied();
+    this.active.services.applied(this.catchUp.isDone);
     this.routing.router.applied();
     if (this.machine.federation !== undefined) this.federation.applied();
     for (const listener of this.appliedListeners) listener();

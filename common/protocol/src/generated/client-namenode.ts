@@ -8366,20 +8366,29 @@ export const RfsRemoveNameserviceResponseProto: Codec<RfsRemoveNameserviceRespon
 
 export interface RfsRecoverFederationRequestProto {
   isConfirmed: boolean;
+  offset?: number | undefined;
 }
 
 export function encodeRfsRecoverFederationRequestProto(w: ByteWriter, m: RfsRecoverFederationRequestProto): void {
   w.uint8(8);
   w.varint32(m.isConfirmed ? 1 : 0);
+  if (m.offset !== undefined) {
+    w.uint8(16);
+    w.varint64(m.offset);
+  }
 }
 
 export function decodeRfsRecoverFederationRequestProto(r: ByteReader, end: number): RfsRecoverFederationRequestProto {
   let $isConfirmed: boolean | undefined;
+  let $offset: number | undefined = 0;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
       case 8:
         $isConfirmed = r.varint32() !== 0;
+        break;
+      case 16:
+        $offset = r.varint64();
         break;
       default:
         r.skipField(tag & 7);
@@ -8387,7 +8396,7 @@ export function decodeRfsRecoverFederationRequestProto(r: ByteReader, end: numbe
   }
   if (r.offset !== end) throw new MalformedBytes('RfsRecoverFederationRequestProto runs past its end');
   if ($isConfirmed === undefined) throw new MalformedBytes('RfsRecoverFederationRequestProto without its required isConfirmed');
-  return { isConfirmed: $isConfirmed };
+  return { isConfirmed: $isConfirmed, offset: $offset };
 }
 
 export const RfsRecoverFederationRequestProto: Codec<RfsRecoverFederationRequestProto> = { name: 'RfsRecoverFederationRequestProto', encode: encodeRfsRecoverFederationRequestProto, decode: decodeRfsRecoverFederationRequestProto };
@@ -8397,6 +8406,7 @@ export interface RfsRecoverFederationResponseProto {
   absent: string[];
   mismatches: RfsMismatchProto[];
   mismatchCount: number;
+  recoveryPointMs?: number | undefined;
 }
 
 export function encodeRfsRecoverFederationResponseProto(w: ByteWriter, m: RfsRecoverFederationResponseProto): void {
@@ -8417,6 +8427,10 @@ export function encodeRfsRecoverFederationResponseProto(w: ByteWriter, m: RfsRec
   }
   w.uint8(32);
   w.varint64(m.mismatchCount);
+  if (m.recoveryPointMs !== undefined) {
+    w.uint8(40);
+    w.varint64(m.recoveryPointMs);
+  }
 }
 
 export function decodeRfsRecoverFederationResponseProto(r: ByteReader, end: number): RfsRecoverFederationResponseProto {
@@ -8424,6 +8438,7 @@ export function decodeRfsRecoverFederationResponseProto(r: ByteReader, end: numb
   const $absent: string[] = [];
   const $mismatches: RfsMismatchProto[] = [];
   let $mismatchCount: number | undefined;
+  let $recoveryPointMs: number | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -8439,13 +8454,16 @@ export function decodeRfsRecoverFederationResponseProto(r: ByteReader, end: numb
       case 32:
         $mismatchCount = r.varint64();
         break;
+      case 40:
+        $recoveryPointMs = r.varint64();
+        break;
       default:
         r.skipField(tag & 7);
     }
   }
   if (r.offset !== end) throw new MalformedBytes('RfsRecoverFederationResponseProto runs past its end');
   if ($mismatchCount === undefined) throw new MalformedBytes('RfsRecoverFederationResponseProto without its required mismatchCount');
-  return { outdated: $outdated, absent: $absent, mismatches: $mismatches, mismatchCount: $mismatchCount };
+  return { outdated: $outdated, absent: $absent, mismatches: $mismatches, mismatchCount: $mismatchCount, recoveryPointMs: $recoveryPointMs };
 }
 
 export const RfsRecoverFederationResponseProto: Codec<RfsRecoverFederationResponseProto> = { name: 'RfsRecoverFederationResponseProto', encode: encodeRfsRecoverFederationResponseProto, decode: decodeRfsRecoverFederationResponseProto };

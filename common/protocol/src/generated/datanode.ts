@@ -1157,6 +1157,7 @@ export interface HeartbeatResponseProto {
   rfsNameservice?: string | undefined;
   rfsScope?: RfsReportScopeProto | undefined;
   rfsChecks?: RfsReplicaChecksProto | undefined;
+  rfsIncarnationId?: number | undefined;
 }
 
 export function encodeHeartbeatResponseProto(w: ByteWriter, m: HeartbeatResponseProto): void {
@@ -1221,6 +1222,10 @@ export function encodeHeartbeatResponseProto(w: ByteWriter, m: HeartbeatResponse
     encodeRfsReplicaChecksProto(w, m.rfsChecks);
     w.endDelimited(at);
   }
+  if (m.rfsIncarnationId !== undefined) {
+    w.varint32(8056);
+    w.varint64(m.rfsIncarnationId);
+  }
 }
 
 export function decodeHeartbeatResponseProto(r: ByteReader, end: number): HeartbeatResponseProto {
@@ -1236,6 +1241,7 @@ export function decodeHeartbeatResponseProto(r: ByteReader, end: number): Heartb
   let $rfsNameservice: string | undefined;
   let $rfsScope: RfsReportScopeProto | undefined;
   let $rfsChecks: RfsReplicaChecksProto | undefined;
+  let $rfsIncarnationId: number | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -1275,13 +1281,16 @@ export function decodeHeartbeatResponseProto(r: ByteReader, end: number): Heartb
       case 8050:
         $rfsChecks = decodeRfsReplicaChecksProto(r, r.delimitedEnd());
         break;
+      case 8056:
+        $rfsIncarnationId = r.varint64();
+        break;
       default:
         r.skipField(tag & 7);
     }
   }
   if (r.offset !== end) throw new MalformedBytes('HeartbeatResponseProto runs past its end');
   if ($haStatus === undefined) throw new MalformedBytes('HeartbeatResponseProto without its required haStatus');
-  return { cmds: $cmds, haStatus: $haStatus, rollingUpgradeStatus: $rollingUpgradeStatus, rollingUpgradeStatusV2: $rollingUpgradeStatusV2, fullBlockReportLeaseId: $fullBlockReportLeaseId, isSlownode: $isSlownode, rfsVerify: $rfsVerify, rfsWantsReport: $rfsWantsReport, rfsNamenodes: $rfsNamenodes, rfsNameservice: $rfsNameservice, rfsScope: $rfsScope, rfsChecks: $rfsChecks };
+  return { cmds: $cmds, haStatus: $haStatus, rollingUpgradeStatus: $rollingUpgradeStatus, rollingUpgradeStatusV2: $rollingUpgradeStatusV2, fullBlockReportLeaseId: $fullBlockReportLeaseId, isSlownode: $isSlownode, rfsVerify: $rfsVerify, rfsWantsReport: $rfsWantsReport, rfsNamenodes: $rfsNamenodes, rfsNameservice: $rfsNameservice, rfsScope: $rfsScope, rfsChecks: $rfsChecks, rfsIncarnationId: $rfsIncarnationId };
 }
 
 export const HeartbeatResponseProto: Codec<HeartbeatResponseProto> = { name: 'HeartbeatResponseProto', encode: encodeHeartbeatResponseProto, decode: decodeHeartbeatResponseProto };

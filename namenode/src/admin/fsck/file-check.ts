@@ -102,7 +102,7 @@ function verdict({ files }: FsckOptions, path: string, problems: Problems): stri
   return (missing > 0 ? line(missingText) : '') + (corrupt > 0 ? line(corruptText) : '');
 }
 
-/** This text is ours, and `rfs restore` reads it. */
+/** This text is ours. */
 function newerText({ blocks }: FileCheckDeps, path: string, found: FileBlocks): string {
   for (const { id, offsetBytes, lengthBytes } of found.blocks) {
     const newer = blocks.newerReplicas(id);

@@ -3,6 +3,7 @@ import type { LossyFile } from '@rfs/client/moving';
 import type { CallContext, ClientService, Identity } from '@rfs/protocol/service';
 import { type Callers, internalContext } from '../../clients/index.js';
 import type { FsckDeps } from './deps.js';
+import { LOSS_REPORT } from './losses.js';
 import { fsckOptions } from './options.js';
 import { type FsckSettings, PART_REPORT, TextReport } from './report.js';
 import { type FsckOutput, FsckRun } from './run.js';
@@ -54,7 +55,8 @@ export class Fsck {
     const source = options.blockIds === undefined ? options.path : `blocksIds=[${options.blockIds.join(', ')}]`;
     // In HDFS this line has no protocol.
     this.deps.audit?.write('fsck', true, { ...context, protocol: 'null' }, source);
-    const report = checkPart ? PART_REPORT : new TextReport(this.deps, this.settings, options, user, address);
+    const whole = options.losses ? LOSS_REPORT : new TextReport(this.deps, this.settings, options, user, address);
+    const report = checkPart ? PART_REPORT : whole;
     if (parts !== undefined) {
       void checkWholeTree(parts, options, report, output);
       return;
@@ -62,7 +64,7 @@ export class Fsck {
     this.callers.resolveIdentity(identity, 'fsck', (caller) => {
       if (isFailure(caller)) {
         const text = `${caller.message}\n\nFsck on path '${options.path}' FAILED\n`;
-        output.write(checkPart ? report.ending({ kind: 'failed', message: caller.message }) : text);
+        output.write(checkPart || options.losses ? report.ending({ kind: 'failed', message: caller.message }) : text);
         output.end();
         return;
       }

@@ -14,6 +14,8 @@ export interface FsckOptions {
   readonly storagePolicies: boolean;
   /** Prints what happened to each block with a problem, and what to do. HDFS does not have this option. */
   readonly explain: boolean;
+  /** Lists what a restore has lost, as JSON, and changes nothing. HDFS does not have this option. */
+  readonly losses: boolean;
   readonly showProgress: boolean;
   /** Also checks what the snapshots below the path have. */
   readonly includeSnapshots: boolean;
@@ -42,6 +44,7 @@ export function fsckOptions(parameters: URLSearchParams): FsckOptions {
     maintenance: has('maintenance'),
     storagePolicies: has('storagepolicies'),
     explain: has('explain'),
+    losses: has('rfslosses'),
     showProgress: has('showprogress'),
     includeSnapshots: has('includeSnapshots'),
     openFiles: has('openforwrite'),

@@ -17,6 +17,7 @@ import { blockText } from './block-text.js';
 import { CorruptList } from './corrupt-list.js';
 import type { FsckDeps } from './deps.js';
 import { checkFile, type FileCheckDeps } from './file-check.js';
+import { lossLine, nameserviceLine } from './losses.js';
 import type { FsckOptions } from './options.js';
 import { PolicySummary } from './policy-summary.js';
 import type { Ending, FsckSettings, Report } from './report.js';
@@ -156,6 +157,7 @@ export class FsckRun implements SlicedWork {
           this.snapshottable.add(joined(parent, found.name));
         }
       }
+      if (options.losses) this.text += nameserviceLine(this.deps);
       this.visit({ path, status });
     }
   }
@@ -247,6 +249,10 @@ export class FsckRun implements SlicedWork {
     if (isFailure(found)) {
       if (found.code !== 'FileNotFoundException') this.fail(found.message);
       return 1;
+    }
+    if (this.question.options.losses) {
+      this.text += lossLine(this.deps, path, status, found);
+      return 1 + found.blocks.length;
     }
     const check = status.ecPolicy === undefined ? this.check : this.stripedCheck;
     const { text, lost } = checkFile(check, path, status, found);

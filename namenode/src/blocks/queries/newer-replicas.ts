@@ -45,3 +45,17 @@ export function newerReplicas(
   const lengthBytes = minOf(newest.map(([, replica]) => replica.lengthBytes));
   return { id, stamp, lengthBytes, storages: newest.map(([storage]) => storage) };
 }
+
+/** True if any datanode has reported the block with a newer generation stamp than the namespace has. */
+export function hasNewerReplica(
+  { map, replicas }: BlockContext,
+  messages: PendingDatanodeMessages,
+  id: BlockId,
+): boolean {
+  const slot = map.slotOf(id);
+  if (slot < 0) return false;
+  const stamp = map.stampOf(slot);
+  for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref))
+    if (replicas.stampAt(slot, ref) > stamp) return true;
+  return messages.peek(id).some((message) => message.state !== undefined && message.stamp > stamp);
+}

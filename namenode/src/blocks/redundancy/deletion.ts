@@ -72,7 +72,7 @@ export function orderOrphanDeletion(
     `a namenode that does not know all blocks deletes blk_${idToText(id)}`,
   );
   assert(
-    context.map.slotOf(owningBlockId(id)) < 0 && (context.federation !== undefined || !(stamp > context.maxStamp)),
+    context.map.slotOf(owningBlockId(id)) < 0 && (context.federation !== undefined || !context.isUnissued(stamp)),
     `blk_${idToText(id)}_${stamp} is not an orphan`,
   );
   datanode.invalidates.push(id, stamp, DeletionReason.UNKNOWN);

@@ -149,14 +149,14 @@ export class FullReportProcessor {
     const lengthBytes = lengths[at] as number;
     const state = states[at] as ReplicaState;
     const { storage, epoch } = job;
-    const { map, leader, maxStamp } = this.context;
+    const { map, leader } = this.context;
     if (Number.isNaN(id)) return;
     const slot = map.slotOf(owningBlockId(id));
     const deleted = storage.deletedSinceMark;
     if (deleted !== undefined && deleted.size > 0 && deleted.has(id)) return;
     job.onReplica?.(id);
     if (!storage.hasReported) this.context.future.check(id, stamp, lengthBytes);
-    if (slot < 0 && storage.reportCount === 0 && leader && stamp <= maxStamp) return;
+    if (slot < 0 && storage.reportCount === 0 && leader && !this.context.isUnissued(stamp)) return;
     if (slot >= 0) {
       const ref = map.find(slot, storage.index, unitOf(id));
       const isNewer = ref >= 0 && isRecent(map.flagsAt(slot, ref) & EPOCH_MASK, epoch);

@@ -4,7 +4,12 @@ import type { BlockId } from '@rfs/base/ids';
 import { FutureReplicas } from './future-replicas.js';
 
 test('the bytes with stamps from the future are counted, and those of block groups also by themselves', () => {
-  const future = new FutureReplicas({ leader: true, maxStamp: 1001, isOwnStamp: () => true });
+  const future = new FutureReplicas({
+    leader: true,
+    maxStamp: 1001,
+    isOwnStamp: () => true,
+    isUnissued: (stamp) => stamp > 1001,
+  });
   future.check(1 as BlockId, 1001, 1);
   future.check(2 as BlockId, 1002, 10);
   future.check(-1 as BlockId, 1002, 100);

@@ -13,18 +13,21 @@ interface AppliedLog {
   /** The highest generation stamp that the applied log has given out. */
   readonly maxStamp: number;
   isOwnStamp(stamp: number): boolean;
+  isUnissued(stamp: number): boolean;
 }
 
 /**
  * Replicas with generation stamps that the log has not given out (BlockManagerSafeMode.checkBlocksWithFutureGS). On the
  * leader they show that the namespace is older than the data. On a follower they mean nothing, because its log may lag.
- * They stop counting once the log has passed their stamps, which `-safemode forceExit` makes it do.
+ * They stop counting once their stamps count as issued, which `-safemode forceExit` brings about.
  *
  * Only the first full report of a storage counts. Any client can write a replica with any stamp to a datanode, and must
  * not be able to stop a running cluster with it.
  */
 export class FutureReplicas {
   private readonly log: AppliedLog;
+  /** Both are 0 without such replicas. The lowest may be a skipped stamp while the highest is one that the log reaches. */
+  private lowestStamp = 0;
   private highestStamp = 0;
   private lengthBytes = 0;
   private unitLengthBytes = 0;
@@ -36,7 +39,11 @@ export class FutureReplicas {
 
   /** True when this node leads and there are such replicas. */
   get exist(): boolean {
-    return this.highestStamp > this.log.maxStamp && this.log.leader;
+    return this.log.leader && this.areKnown;
+  }
+
+  private get areKnown(): boolean {
+    return this.log.isUnissued(this.highestStamp) || this.log.isUnissued(this.lowestStamp);
   }
 
   /** The number of their blocks and block groups; 0 unless they `exist`. */
@@ -56,19 +63,22 @@ export class FutureReplicas {
 
   /** The stamps so far may have been those of other nameservices. */
   forget(): void {
+    this.lowestStamp = 0;
     this.highestStamp = 0;
   }
 
   /** Checks a replica in the first full report of its storage. */
   check(id: BlockId, stamp: number, lengthBytes: number): void {
-    const { maxStamp } = this.log;
-    if (!(stamp > maxStamp && stamp < maxStamp + MAX_LEAD && this.log.isOwnStamp(stamp))) return;
-    if (this.highestStamp <= maxStamp) {
+    const { log } = this;
+    if (!(log.isUnissued(stamp) && stamp < log.maxStamp + MAX_LEAD && log.isOwnStamp(stamp))) return;
+    if (!this.areKnown) {
+      this.lowestStamp = stamp;
       this.lengthBytes = 0;
       this.unitLengthBytes = 0;
       this.blockIds.clear();
     }
     this.blockIds.set(owningBlockId(id), 0);
+    this.lowestStamp = Math.min(this.lowestStamp, stamp);
     this.highestStamp = Math.max(this.highestStamp, stamp);
     this.lengthBytes += lengthBytes;
     if (isStripedId(id)) this.unitLengthBytes += lengthBytes;

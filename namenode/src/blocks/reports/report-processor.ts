@@ -308,7 +308,7 @@ export class ReportProcessor {
    * one may already lead, and this node may learn about it only later.
    */
   private isAhead(stamp: GenerationStamp): boolean {
-    return stamp > this.context.maxStamp;
+    return this.context.isUnissued(stamp);
   }
 
   private enqueue(

@@ -95,7 +95,12 @@ export class GroupJoiner {
       asked.add(contact);
       const member = memberMessage({ ...node, id: group.self });
       const answer = await callMember(this.options, contact, (client) =>
-        callAsync(client, groupProtocol, 'join', { member, knownVersion, clusterId }),
+        callAsync(client, groupProtocol, 'join', {
+          member,
+          knownVersion,
+          clusterId,
+          incarnationId: group.incarnation?.id,
+        }),
       );
       if (this.closed) return;
       if (isFailure(answer)) {

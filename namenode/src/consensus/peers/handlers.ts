@@ -51,8 +51,8 @@ const NOTHING = {};
 export function addMemberProtocols(table: ProtocolTable, services: MemberServices, log: Logger): void {
   const { replicator, membershipManager } = services;
   table.add(peerProtocol, {
-    handshake: (call, { clusterId, from, to, address }) => {
-      const refusal = checkHandshake(services, clusterId, to);
+    handshake: (call, { clusterId, from, to, address, incarnationId }) => {
+      const refusal = checkHandshake(services, clusterId, to) ?? checkIncarnation(services, incarnationId);
       if (refusal !== undefined) {
         // When a node joins, the members connect to it before the node knows that it is a member.
         if (refusal.code !== 'RetriableException')
@@ -84,10 +84,10 @@ export function addMemberProtocols(table: ProtocolTable, services: MemberService
   });
   table.add(groupProtocol, {
     describe: (call) => call.reply(describeGroup(services)),
-    join: (call, { member, knownVersion, clusterId }) => {
+    join: (call, { member, knownVersion, clusterId, incarnationId }) => {
       const isMeant = !clusterId || clusterId === services.clusterId();
       const elsewhere = isMeant
-        ? leaderElsewhere(services)
+        ? (checkIncarnation(services, incarnationId) ?? leaderElsewhere(services))
         : failure('IOException', `This node is not in ${clusterId}`);
       if (isFailure(elsewhere)) call.fail(elsewhere);
       else if (elsewhere !== undefined)
@@ -141,6 +141,13 @@ function checkHandshake({ group, clusterId }: MemberServices, foreign: string, t
   return undefined;
 }
 
+/** Two incarnations of a group have different logs, and may use the same Raft ids. */
+function checkIncarnation({ group }: GroupServices, foreign: number | undefined): Failure | undefined {
+  const own = group.incarnation?.id;
+  if (own === undefined || foreign === undefined || own === foreign) return undefined;
+  return failure('IOException', 'A restore has split this cluster into two Raft groups. See "rfs doctor"');
+}
+
 /** The leader if it is another member, undefined if it is this one, a failure if there is no known leader. */
 function leaderElsewhere({ group }: GroupServices): Member | undefined | Failure {
   if (group.leading) return undefined;
@@ -185,6 +192,8 @@ export function describeGroup({
     nextVersion: group.leading ? nextVersion(group, versions) : undefined,
     release: RFS_VERSION,
     datanodes: [],
+    incarnation: group.incarnation,
+    isStarting: replicator.membership === undefined,
   };
 }
 

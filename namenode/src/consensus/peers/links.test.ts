@@ -70,6 +70,7 @@ function linksTo(
     self: () => 1,
     address: () => undefined,
     clusterId: () => 'CID-a',
+    incarnationId: () => undefined,
     durableIndexReport: () => ({ durable: 0 as LogIndex, groupDurable: undefined }),
     user: 'rfs',
     secret: SECRET,

@@ -144,7 +144,7 @@ export class MembershipManager {
       rpc: node.rpc,
       replaces: replaced.map((m) => m.id),
     });
-    this.change(voters, learners, { clusterId: this.clusterId(), lastId: id, members }, (refusal) => {
+    this.change(voters, learners, { ...roster, clusterId: this.clusterId(), lastId: id, members }, (refusal) => {
       done(refusal ?? this.admitted(id));
     });
   }
@@ -340,8 +340,11 @@ export class MembershipManager {
     const moved = { ...node, isReader: known?.isReader, replaces: known?.replaces };
     const members = [...roster.members.filter(({ id }) => id !== node.id), moved];
     const lastId = Math.max(roster.lastId, node.id);
-    this.change(membership.voters, membership.learners, { clusterId: this.clusterId(), lastId, members }, (refusal) =>
-      done(refusal ?? this.admitted(node.id)),
+    this.change(
+      membership.voters,
+      membership.learners,
+      { ...roster, clusterId: this.clusterId(), lastId, members },
+      (refusal) => done(refusal ?? this.admitted(node.id)),
     );
   }
 

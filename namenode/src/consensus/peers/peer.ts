@@ -16,6 +16,7 @@ export interface PeerContext extends MemberCaller {
   /** host:port where others connect to this node; undefined while it is not in its own log. */
   readonly address: () => string | undefined;
   readonly clusterId: () => string;
+  readonly incarnationId: () => number | undefined;
   readonly durableIndexReport: () => DurableIndexReport;
   readonly log: Logger;
   /** If a member does not answer a request for this long, it is stuck, and its connection is replaced. */
@@ -183,7 +184,13 @@ export class Peer {
     this.askedBytes = 0;
     this.askedMs = Number.NEGATIVE_INFINITY;
     const { context, id: to } = this;
-    const request = { clusterId: context.clusterId(), from: context.self(), to, address: context.address() };
+    const request = {
+      clusterId: context.clusterId(),
+      from: context.self(),
+      to,
+      address: context.address(),
+      incarnationId: context.incarnationId(),
+    };
     const handshakeDone = (result: object | Failure): void => {
       if (this.client !== client) return;
       if (isFailure(result)) {

@@ -16,8 +16,8 @@ import {
 import { ApplyLoop, type ApplySource } from './apply-loop.js';
 import { DiskMonitor } from './disk-monitor.js';
 import { ElectionClock } from './election-clock.js';
-import type { Member } from './members/group.js';
 import { Leadership } from './members/leadership.js';
+import { NO_ROSTER, type Roster } from './members/roster.js';
 import { DEFAULT_LIMITS, type ReplicatorLimits, type ReplicatorOptions } from './options.js';
 import { PendingAppends } from './pending-appends.js';
 import { PendingReads } from './pending-reads.js';
@@ -177,9 +177,9 @@ export class Replicator implements JournalObserver, ApplySource, SnapshotTarget,
     return isSoleVoterIn(this.journal);
   }
 
-  /** The members that the journal names, also before the start. */
-  get storedMembers(): readonly Member[] {
-    return rosterIn(this.journal)?.members ?? [];
+  /** The group that the journal describes, also before the start. */
+  get storedRoster(): Roster {
+    return rosterIn(this.journal) ?? NO_ROSTER;
   }
 
   /** Starts as the learner `id` of a group that has admitted it with `membership`, until the log has a newer one. */

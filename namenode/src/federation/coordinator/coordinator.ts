@@ -109,11 +109,11 @@ export class Coordinator {
   }
 
   /** Compares the groups with the newest mount table. If `isConfirmed`, the outdated ones take it. */
-  recover(isConfirmed: boolean): Task<ResponseOf<'rfsRecoverFederation'>> {
+  recover(isConfirmed: boolean, offset = 0): Task<ResponseOf<'rfsRecoverFederation'>> {
     const { groups, procedures } = this;
     const { machine, blocks, leaders } = this.deps;
     const recovery = new Recovery({ machine, blocks, leaders, groups, procedureId: procedures.newId() }, isConfirmed);
-    return procedures.exclusively(recovery.run());
+    return procedures.exclusively(recovery.run(offset));
   }
 
   *cancel(moveId: number): Task<void> {

@@ -66,3 +66,40 @@ export function* surplusIn(
   for (const [id, parent] of parents) if (directories.has(parent)) surplus.delete(id);
   return surplus;
 }
+
+/**
+ * The entries below those of `surplusIn` that none of `others` has. They are given up with their directory, so their only copy is
+ * lost. This reads all entries again, because an entry may come before the directories above it.
+ */
+export function* droppedBelow(
+  groups: Groups,
+  { contact, wanted }: OutdatedGroup,
+  others: readonly Contact[],
+  surplus: ReadonlyMap<number, RfsMismatchProto>,
+): Task<RfsMismatchProto[]> {
+  const dropped: RfsMismatchProto[] = [];
+  if (surplus.size === 0) return dropped;
+  const tops = new Set([...surplus.values()].map(({ path }) => path));
+  const isBelowTop = (path: string): boolean => {
+    for (let end = path.lastIndexOf('/'); end > 0; end = path.lastIndexOf('/', end - 1))
+      if (tops.has(path.slice(0, end))) return true;
+    return false;
+  };
+  let from: Uint8Array | undefined;
+  do {
+    const page = yield* groups.ask(contact, 'inodePage', { from });
+    from = page.next && Uint8Array.from(page.next);
+    const listed = page.inodes.filter(({ id }) => !wanted.shared.has(id) && !surplus.has(id));
+    const own = yield* groups.ask(contact, 'findInodes', {
+      inodes: listed.map((each) => ({ ...each, blockId: undefined })),
+    });
+    const paths = new Map(
+      own.found.flatMap(({ id, path }) => (path !== undefined && isBelowTop(path) ? [[id, path]] : [])),
+    );
+    const inodes = listed.filter(({ id }) => paths.has(id));
+    const answers = yield* runAll(others.map((other) => groups.ask(other, 'findInodes', { inodes })));
+    for (const { found } of answers) for (const { id } of found) paths.delete(id);
+    for (const path of paths.values()) dropped.push({ kind: Kind.DROPPED, nameservice: wanted.part.name, path });
+  } while (from !== undefined);
+  return dropped;
+}

@@ -1,4 +1,4 @@
-import { maxOf, pushAll } from '@rfs/base/collections';
+import { maxOf, minOf, pushAll } from '@rfs/base/collections';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import { hasSubcode } from '@rfs/protocol/exceptions';
@@ -11,10 +11,11 @@ import { checkNotBehind, Federation, type StateMachine } from '../../namespace/i
 import { settle, settleAll, type Task } from '../../runtime/index.js';
 import type { Leaders } from '../links/index.js';
 import type { Groups } from './groups.js';
-import { type Contact, missingIn, type OutdatedGroup, surplusIn } from './mismatches.js';
+import { type Contact, droppedBelow, missingIn, type OutdatedGroup, surplusIn } from './mismatches.js';
 import { illegal } from './requests.js';
 
-const MAX_LISTED = 1000;
+/** The paths of one response have about this many characters at most. Each further response compares the groups again. */
+const RESPONSE_CHARACTERS = 8 << 20;
 /** A group that does not answer may have seen later epochs, attributes and inode ids, but not so many. */
 const MARGIN = 2 ** 24;
 
@@ -43,7 +44,7 @@ export class Recovery {
   private readonly isConfirmed: boolean;
   /** By name. The root group comes first. */
   private readonly answering = new Map<string, Answering>();
-  private readonly report = { outdated: [] as string[], mismatches: [] as RfsMismatchProto[], mismatchCount: 0 };
+  private readonly mismatches: RfsMismatchProto[] = [];
 
   /** Unless `isConfirmed`, it only reports. */
   constructor(deps: RecoveryDeps, isConfirmed: boolean) {
@@ -51,8 +52,11 @@ export class Recovery {
     this.isConfirmed = isConfirmed;
   }
 
-  /** Throws the refusal of a group. */
-  *run(): Task<ResponseOf<'rfsRecoverFederation'>> {
+  /**
+   * Throws the refusal of a group.
+   * @param offset the response begins with this mismatch
+   */
+  *run(offset: number): Task<ResponseOf<'rfsRecoverFederation'>> {
     const { machine, blocks, groups, procedureId } = this.deps;
     const newest = yield* this.newestTable();
     const names = newest.table.nameservices.flatMap(({ name, isRemoved }) => (isRemoved ? [] : [name]));
@@ -76,12 +80,19 @@ export class Recovery {
     const lastInodeId = MARGIN + maxOf(present.map(({ status }) => status.lastInodeId ?? 0));
     for (const group of outdated.sort((one, other) => other.old.epoch - one.old.epoch)) {
       const doubledIds = yield* this.compare(group, current);
-      if (!this.isConfirmed) continue;
-      yield* groups.ask(group.contact, 'recover', { ...next, doubledIds, lastInodeId });
+      if (this.isConfirmed) yield* groups.ask(group.contact, 'recover', { ...next, doubledIds, lastInodeId });
       current.push(group.contact);
     }
     if (this.isConfirmed && isRootOutdated) blocks.safeMode.confirmEpoch();
-    return { ...this.report, absent };
+    const outdatedNames = outdated.map(({ wanted }) => wanted.part.name);
+    const points = outdatedNames.map((name) => this.answering.get(name)?.status.recoveryPointMs ?? 0);
+    return {
+      outdated: outdatedNames,
+      absent,
+      mismatches: pageOf(this.mismatches, offset),
+      mismatchCount: this.mismatches.length,
+      recoveryPointMs: points.length === 0 || points.includes(0) ? undefined : minOf(points),
+    };
   }
 
   /** Asks the groups in the table of the root group, those that have announced themselves, and those in any newer table. */
@@ -135,13 +146,11 @@ export class Recovery {
 
   /** Adds a group to the report. Returns the ids of its doubled inodes. */
   private *compare(group: OutdatedGroup, current: readonly Contact[]): Task<number[]> {
-    const { report } = this;
-    report.outdated.push(group.wanted.part.name);
     if (!group.old.hasMissed(group.wanted.table)) return [];
-    const surplus = yield* surplusIn(this.deps.groups, group, current);
-    const mismatches = [...missingIn(group), ...surplus.values()];
-    report.mismatchCount += mismatches.length;
-    pushAll(report.mismatches, mismatches.slice(0, MAX_LISTED - report.mismatches.length));
+    const { groups } = this.deps;
+    const surplus = yield* surplusIn(groups, group, current);
+    pushAll(this.mismatches, [...missingIn(group), ...surplus.values()]);
+    pushAll(this.mismatches, yield* droppedBelow(groups, group, current, surplus));
     return [...surplus].flatMap(([id, { kind }]) => (kind === RfsMismatchKindProto.DOUBLED ? [id] : []));
   }
 }
@@ -156,6 +165,17 @@ function refuseUncompared(table: MountTable, absent: readonly string[], outdated
         `with "rfs federation remove ${name} --lost". Then run this again`,
     );
   }
+}
+
+function pageOf(mismatches: readonly RfsMismatchProto[], offset: number): RfsMismatchProto[] {
+  const page: RfsMismatchProto[] = [];
+  let characters = 0;
+  for (const mismatch of mismatches.slice(offset)) {
+    if (characters > RESPONSE_CHARACTERS) break;
+    characters += mismatch.path.length + (mismatch.keptPath?.length ?? 0);
+    page.push(mismatch);
+  }
+  return page;
 }
 
 function isNewer(one: GroupStatusProto, other: GroupStatusProto): boolean {

@@ -52,6 +52,8 @@ export class BatchView {
   identity: IdentityRow | undefined;
   /** The number of changes since the view was created. It limits the work of a batch. */
   changes = 0;
+  /** The time of the log before the command that is being applied. */
+  previousTimeMs = 0;
   /** Keeps old rows that snapshots still need. */
   readonly copyOnWrite: CopyOnWrite;
   /** Records the changes for those who follow them. */

@@ -160,10 +160,15 @@ const messages: Messages = {
     eventMs: maybe(edge),
     deleteRetentionMs: maybe(mostly(fc.constant(1000), edge)),
   }),
-  [CommandKind.SET_SAFE_MODE]: fc.record({ on: mostly(fc.constant(false), fc.constant(true)) }),
+  [CommandKind.SET_SAFE_MODE]: fc.record({
+    on: mostly(fc.constant(false), fc.constant(true)),
+    isForced: fc.boolean(),
+    restore: mostly(fc.constant(undefined), fc.record({ backupMs: edge })),
+  }),
   [CommandKind.SKIP_IDS]: fc.record({
     lastBlockId: mostly(fc.integer({ min: 0, max: 2 ** 31 }), edge),
     lastStamp: mostly(fc.integer({ min: 0, max: 5000 }), edge),
+    releasesSkippedStamps: fc.boolean(),
   }),
   [CommandKind.UNDELETE]: fc.record({ path, inodeId: maybe(inodeId), subtreeCheck }),
   [CommandKind.PURGE_DELETED]: fc.record({

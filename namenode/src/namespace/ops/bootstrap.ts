@@ -21,6 +21,7 @@ import { MetaRow } from '../rows/keys.js';
 import { encodeLimits, limitsOf } from '../rows/limits.js';
 import { encodeIdentity, type IdentityRow } from '../rows/records.js';
 import { FIRST_VERSION } from '../rows/versions.js';
+import { skipLostNumbers } from './restore.js';
 
 /** Leaves enough numbers for all blocks to come, also for groups, which take 16 ids each. */
 const skippedRange = range('number of skipped ids', 0, 2 ** 48);
@@ -68,7 +69,7 @@ export const bootstrapCommands = {
   }),
   [CommandKind.SET_SAFE_MODE]: command({
     codec: SetSafeModeCommand,
-    ranges: (c) => skippedRange(c.skippedIds ?? 0),
+    ranges: (c) => sizeRange(c.restore?.backupMs ?? 0),
     footprint: () => NO_INODE,
     reply: BOOLEAN,
     apply: setSafeMode,
@@ -114,8 +115,9 @@ function raiseVersion({ view, release }: OpContext, { version }: RaiseVersionCom
 }
 
 /** New blocks get ids and generation stamps above these numbers. */
-function skipIds({ view }: OpContext, { lastBlockId, lastStamp }: SkipIdsCommand): true {
+function skipIds({ view }: OpContext, { lastBlockId, lastStamp, releasesSkippedStamps }: SkipIdsCommand): true {
   const { state } = view;
+  if (releasesSkippedStamps === true) state.skippedStamps = [];
   state.lastBlockId = Math.max(state.lastBlockId, lastBlockId);
   state.lastStamp = Math.max(state.lastStamp, lastStamp);
   view.changes++;
@@ -135,8 +137,8 @@ function configure({ view }: OpContext, command: ConfigureCommand): true {
 /** Turns safe mode on or off by command. Returns whether it is on now. */
 function setSafeMode({ view }: OpContext, command: SetSafeModeCommand): boolean {
   view.state.safeMode = command.on;
-  view.state.lastInodeId += command.skippedIds ?? 0;
-  view.state.lastBlockId += command.skippedIds ?? 0;
+  if (command.isForced === true) view.state.forcedExitCount++;
+  if (command.restore !== undefined) skipLostNumbers(view.state, command.restore.backupMs ?? view.previousTimeMs);
   view.changes++;
   return command.on;
 }

@@ -44,6 +44,12 @@ export interface StoredOpenFile extends OpenFileRow {
   frozenUpTo: number;
 }
 
+/** The generation stamps above `after`, up to and including `last`. */
+export interface StampRange {
+  readonly after: number;
+  readonly last: number;
+}
+
 /** The numbers that exist once for the filesystem and change often. */
 export interface StateRow {
   version: number;
@@ -60,8 +66,17 @@ export interface StateRow {
   lastInodeId: number;
   lastBlockId: number;
   lastStamp: number;
+  /**
+   * The generation stamps that restores have skipped, the oldest first. A replica with such a stamp is newer than the restored
+   * state. `-safemode forceExit` empties the list when it gives up such replicas.
+   */
+  skippedStamps: readonly StampRange[];
+  /** The point in time that the last restore has recovered; 0 without a restore. */
+  recoveryPointMs: number;
   /** Safe mode that was turned on by command. */
   safeMode: boolean;
+  /** How often `-safemode forceExit` was applied. */
+  forcedExitCount: number;
   blockCount: number;
   /** The number of rows in the DETACHED table. */
   detachedCount: number;
@@ -371,6 +386,14 @@ export function encodeState(writer: ByteWriter, state: StateRow): void {
     writer.int64(toMs);
     writer.int64(byMs);
   }
+  if (state.recoveryPointMs + state.forcedExitCount + state.skippedStamps.length === 0) return;
+  writer.int64(state.recoveryPointMs);
+  writer.int64(state.forcedExitCount);
+  writer.uint8(state.skippedStamps.length);
+  for (const { after, last } of state.skippedStamps) {
+    writer.int64(after);
+    writer.int64(last);
+  }
 }
 
 export function decodeState(reader: ByteReader): StateRow {
@@ -390,6 +413,17 @@ export function decodeState(reader: ByteReader): StateRow {
     agedMs: reader.int64(),
     timeTerm: reader.int64(),
     timeSteps: Array.from({ length: reader.uint8() }, () => ({ toMs: reader.int64(), byMs: reader.int64() })),
+    ...decodeRecovery(reader),
+  };
+}
+
+/** The end of the state's row, which only a group has that was restored or forced out of safe mode. */
+function decodeRecovery(reader: ByteReader): Pick<StateRow, 'recoveryPointMs' | 'forcedExitCount' | 'skippedStamps'> {
+  if (reader.remaining === 0) return { recoveryPointMs: 0, forcedExitCount: 0, skippedStamps: [] };
+  return {
+    recoveryPointMs: reader.int64(),
+    forcedExitCount: reader.int64(),
+    skippedStamps: Array.from({ length: reader.uint8() }, () => ({ after: reader.int64(), last: reader.int64() })),
   };
 }
 

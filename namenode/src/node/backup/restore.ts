@@ -1,18 +1,16 @@
 import { join } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { removeEntries, writePrivateFile } from '@rfs/base/disk';
-import type { Disk } from '@rfs/base/env';
 import { StartRefused } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { type BackupSummary, visitRows } from '../../admin/index.js';
-import type { StoredCheckpoint } from '../../consensus/replicator/index.js';
 import type { BackedUpState } from '../../generated/backup.js';
 import { groupIdOf, restoredValue } from '../../namespace/index.js';
 import { openEngine, parseHead, type RemoteEngine, readHead } from '../../store/index.js';
 import type { OfflineEnv } from '../env.js';
-import { becomeSoleMember, type SoleMember } from '../forced-cluster.js';
+import { becomeSoleMember, type NewLog, type SoleMember } from '../forced-cluster.js';
 import { markSecure } from '../secret.js';
 import { RESTORING, removeDurably } from '../storage/directories/files.js';
 import { lockNameDirectories, openNameDirectories } from '../storage/directories/name-directories.js';
@@ -21,13 +19,6 @@ import { engineSettings } from '../storage/remote-state.js';
 import { markRemote, openStateDirectory } from '../storage/state-directory.js';
 import { checkRoom, readBackup } from './file.js';
 import { checkDirectory, checkNobodyLeads, checkStore, checkUnused, nameserviceIn, STATE_FILES } from './refusals.js';
-
-/**
- * The lost namenodes have given out more ids than the restored state knows, and datanodes that are down or mounts may still use
- * them. A restore skips this many, and a random number more, so that two restores of one backup differ too. It skips no
- * generation stamps, because they show which replicas are newer.
- */
-const SKIPPED_IDS = 2 ** 31;
 
 /** What a restore has prepared. */
 export interface Restored extends SoleMember {
@@ -61,8 +52,7 @@ export async function restoreBackup(
     const engine = await openRemote(config, env, lifecycle);
     if (engine !== undefined) await checkStore(engine, { clusterId, file, overwrites });
 
-    for (const directory of directories) writePrivateFile(join(directory, RESTORING), '');
-    for (const directory of directories) await removeEntries(directory, STATE_FILES);
+    await emptyDirectories(directories);
     await checkRoom(first);
     const target = await (engine === undefined ? localTarget(disk, first) : remoteTarget(engine, true));
     await copyRows(file, backup, number, target);
@@ -71,7 +61,7 @@ export async function restoreBackup(
     if (backup.isSecure) markSecure(first);
     // The next start fills the other name directories.
     const checkpoint = { ...position, lastMemberId: state.lastMemberId };
-    const restored = await goOnAlone(config, env, disk, first, checkpoint);
+    const restored = await goOnAlone(config, env, { disk, directory: first, checkpoint }, backup.timeMs);
     for (const directory of directories) removeDurably(disk, directory, RESTORING);
     return { ...restored, from: { backup, state } };
   });
@@ -89,10 +79,10 @@ export function restoreInPlace(config: Config, env: OfflineEnv): Promise<Restore
     // First finish the installation of another member's state if a crash interrupted it: the journal may start after that state.
     if (engine === undefined) await openStateDirectory(env.disk, first, env);
     const head = engine && (await readHead(engine));
-    if (head === undefined) return goOnAlone(config, env, disk, first, undefined);
+    if (head === undefined) return goOnAlone(config, env, { disk, directory: first, checkpoint: undefined });
     const { clusterId, index, term } = parseHead(head);
     const checkpoint = { clusterId, index: index as LogIndex, term: term as Term, lastMemberId: 0 };
-    return goOnAlone(config, env, disk, first, checkpoint);
+    return goOnAlone(config, env, { disk, directory: first, checkpoint });
   });
 }
 
@@ -105,11 +95,11 @@ export async function copyRows(file: string, backup: BackupSummary, number: numb
   if (again.timeMs !== backup.timeMs) throw new StartRefused(`${file} was replaced while it was read. Run this again`);
 }
 
-async function whileStopped(
+async function whileStopped<Result>(
   config: Config,
   { clock, log }: OfflineEnv,
-  work: (lifecycle: Lifecycle) => Promise<Restored>,
-): Promise<Restored> {
+  work: (lifecycle: Lifecycle) => Promise<Result>,
+): Promise<Result> {
   if (config.get(options.role) === 'journal')
     throw new StartRefused('a journal node has no namespace, so it cannot continue alone. Run this on a namenode');
   const lifecycle = new Lifecycle(clock, log, config.get(options.closeTimeoutMs));
@@ -132,14 +122,30 @@ export async function openRemote(
   return engine;
 }
 
-/** The new log begins by turning safe mode on. So no replica is deleted before an operator has seen what is lost. */
+/**
+ * The new log begins by turning safe mode on. So no replica is deleted before an operator has seen what is lost.
+ * @param backupMs undefined for a restore in place
+ */
 function goOnAlone(
   config: Config,
   env: OfflineEnv,
-  disk: Disk,
-  directory: string,
-  checkpoint: StoredCheckpoint | undefined,
+  log: Omit<NewLog, 'safeMode'>,
+  backupMs?: number,
 ): Promise<Restored> {
-  const safeMode = { on: true, skippedIds: SKIPPED_IDS + env.random.below(SKIPPED_IDS) };
-  return becomeSoleMember(config, env, { disk, directory, checkpoint, safeMode });
+  return becomeSoleMember(config, env, { ...log, safeMode: { on: true, restore: { backupMs } } });
+}
+
+/** Deletes the state that a restore has written and that no start has used, so that this namenode joins a group. */
+export function discardRestoredState(config: Config, env: OfflineEnv): Promise<void> {
+  return whileStopped(config, env, async (lifecycle) => {
+    const directories = await lockNameDirectories(config, env, lifecycle);
+    await emptyDirectories(directories);
+    for (const directory of directories) removeDurably(env.disk, directory, RESTORING);
+  });
+}
+
+/** The namenode does not start until the caller has removed the marker RESTORING. */
+async function emptyDirectories(directories: readonly string[]): Promise<void> {
+  for (const directory of directories) writePrivateFile(join(directory, RESTORING), '');
+  for (const directory of directories) await removeEntries(directory, STATE_FILES);
 }

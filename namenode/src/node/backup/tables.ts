@@ -1,13 +1,14 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { assert } from '@rfs/base/assert';
 import { nodeDisk } from '@rfs/base/disk';
 import { FailureError, orThrow } from '@rfs/base/failure';
 import type { Store } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
 import { type BackupSummary, type ExportRequest, exportStores, NEEDS_PLACES } from '../../admin/index.js';
 import { stateDirectory } from '../../consensus/state-transfer/index.js';
-import { HOT } from '../../namespace/index.js';
+import { entryBatches, HOT, InodeKind, openStored, type StoredNamespace } from '../../namespace/index.js';
 import { openLmdbStore } from '../../store/index.js';
 import { localTarget } from '../storage/migration/ends.js';
 import { settled } from '../storage/storage.js';
@@ -54,6 +55,24 @@ export class BackupTables {
     const index = nameservices.map((state) => state.index).join('.');
     const bytes = orThrow(exportStores(this.stores, request, { index, timeMs, clusterId }));
     return { bytes, index, time: new Date(timeMs).toISOString() };
+  }
+
+  /** The namespace of a nameservice, by its position in the backup. */
+  namespace(number: number): StoredNamespace {
+    const namespace = openStored(this.stores[number] as Store);
+    assert(namespace !== undefined, 'a backup has a nameservice without a file system');
+    return namespace;
+  }
+
+  /** The files of all nameservices, in batches. */
+  *files(): Generator<{ id: number; path: string; lengthBytes: number }[]> {
+    for (const number of this.stores.keys()) {
+      for (const batch of entryBatches(this.namespace(number).tree)) {
+        yield batch.flatMap(({ path, inode }) =>
+          inode.kind === InodeKind.FILE ? [{ id: inode.id, path, lengthBytes: inode.lengthBytes }] : [],
+        );
+      }
+    }
   }
 
   async close(): Promise<void> {

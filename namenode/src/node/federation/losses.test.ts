@@ -145,6 +145,28 @@ for (const [old, present] of [
   });
 }
 
+test('a recovery names each entry whose only copy is below a doubled directory, also in further responses', () => {
+  const cluster = new Cluster();
+  // The deepest directory is the oldest, so its entries come before the directories above it.
+  for (const path of ['/d/old/f', '/d/in/kept', '/d/in/sub/g']) cluster.write(path);
+  cluster.must('rename', { src: '/d/old', dst: '/d/in/sub/old' });
+  cluster.move('/d', 'ns2');
+  cluster.settle();
+  const backup = cluster.second.log.length;
+  cluster.must('rename', { src: '/d/in/sub', dst: '/d/archive' });
+  cluster.must('rename', { src: '/d/in', dst: '/in' });
+  cluster.settle();
+  restore(cluster.second, backup);
+  cluster.datanode.join(cluster.second);
+  cluster.clock.advance(2000);
+  const { mismatches, mismatchCount } = recover(cluster, false);
+  const dropped = mismatches.filter(({ kind }) => kind === Kind.DROPPED).map(({ path }) => path);
+  assert.deepEqual(dropped.sort(), ['/d/in/sub', '/d/in/sub/g', '/d/in/sub/old', '/d/in/sub/old/f']);
+  const rest = orThrow(cluster.coordinate((coordinator) => coordinator.recover(false, 2)));
+  assert.deepEqual([rest.mismatches, rest.mismatchCount], [mismatches.slice(2), mismatchCount]);
+  assert.deepEqual(recover(cluster, true).mismatches, mismatches);
+});
+
 test('a root group that has recovered without another one does not trust it when it returns', () => {
   const cluster = new Cluster();
   const { root, second } = cluster;

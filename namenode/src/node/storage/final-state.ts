@@ -9,9 +9,9 @@ import { isSoleVoterIn } from '../../consensus/replicator/index.js';
 import { stateDirectory } from '../../consensus/state-transfer/index.js';
 import { IGNORED_EVENTS, openStored, StateMachine, type StoredNamespace } from '../../namespace/index.js';
 import { openLmdbStore, removeLmdbStore } from '../../store/index.js';
-import type { NamenodeEnv } from '../env.js';
+import type { OfflineEnv } from '../env.js';
 import type { NameDirectories } from './directories/name-directories.js';
-import { localTarget } from './migration/ends.js';
+import { localTarget, type Source } from './migration/ends.js';
 import { copyState, openSource, withJournal } from './migration/migrate.js';
 import { settled } from './storage.js';
 
@@ -25,7 +25,7 @@ const BATCH_BYTES = 1 << 20;
  */
 export async function openFinalState(
   config: Config,
-  env: NamenodeEnv,
+  env: OfflineEnv,
   directories: NameDirectories,
   lifecycle: Lifecycle,
 ): Promise<{ readonly namespace: StoredNamespace; readonly isSoleVoter: boolean }> {
@@ -33,16 +33,7 @@ export async function openFinalState(
   return withJournal(env, directories.journal, async (journal) => {
     let store = local;
     if (store === undefined || journal.lastIndex > source.position.index) {
-      const directory = join(directories.first, COPY);
-      removeLmdbStore(directory);
-      lifecycle.add('files of the copy', () => removeLmdbStore(directory));
-      env.disk.makeDirectory(directory);
-      await copyState(source, await localTarget(env.disk, directory), () => undefined);
-      store = await lifecycle.open(
-        'copy of the store',
-        () => openLmdbStore(join(directory, stateDirectory(undefined))),
-        (opened) => settled((done) => opened.close(done)),
-      );
+      store = await openCopy(source, env, directories.first, lifecycle);
       await replay(journal, store);
     }
     const namespace = openStored(store);
@@ -50,6 +41,25 @@ export async function openFinalState(
       throw new StartRefused(`${directories.first} has no file system of rfs. Check the configuration`);
     return { namespace, isSoleVoter: isSoleVoterIn(journal) };
   });
+}
+
+/** Copies a state into a local store in a name directory. `lifecycle` removes the copy. */
+export async function openCopy(
+  source: Source,
+  { disk }: OfflineEnv,
+  nameDirectory: string,
+  lifecycle: Lifecycle,
+): Promise<Store> {
+  const directory = join(nameDirectory, COPY);
+  removeLmdbStore(directory);
+  lifecycle.add('files of the copy', () => removeLmdbStore(directory));
+  disk.makeDirectory(directory);
+  await copyState(source, await localTarget(disk, directory), () => undefined);
+  return lifecycle.open(
+    'copy of the store',
+    () => openLmdbStore(join(directory, stateDirectory(undefined))),
+    (opened) => settled((done) => opened.close(done)),
+  );
 }
 
 async function replay(journal: Journal, store: Store): Promise<void> {

@@ -78,6 +78,7 @@ export const PURE_MAY_IMPORT: readonly string[] = [
   '@rfs/base/collections',
   '@rfs/base/failure',
   '@rfs/base/ids',
+  '@rfs/base/losses',
   '@rfs/base/store',
   '@rfs/protocol/attributes',
   '@rfs/protocol/erasure-coding',

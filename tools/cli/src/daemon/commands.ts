@@ -40,16 +40,19 @@ export const RESTORE = {
   name: 'restore',
   table: NAMENODE.table,
   rules: NAMENODE.rules,
-  usage: `$0 FILE | --in-place | --report | --adopt [PATH...] [options]
+  usage: `$0 FILE | --in-place | --report [FILE] | --adopt [PATH...] [options]
 
 Prepares a stopped namenode from a file of "rfs backup". It becomes the only member of its group, with the addresses, the name
-and the store in its settings, and starts in safe mode. The other members then join with empty directories.
+and the store in its settings, and starts in safe mode. The other members then join, with empty directories or with the same
+backup restored.
 
 Run it as the user of the namenode, and with its settings. In a federation, run it on one namenode of each nameservice.`,
   switches: {
-    overwrite: 'delete the file system that the name directories or the remote store have now',
+    overwrite: 'delete the file system that the name directories or the remote store have now, and list what is lost',
+    'dry-run': 'only list the changes that this namenode has and the backup lacks',
+    json: 'print the loss report as one line of JSON',
     'in-place': 'use no file, but go on from what this namenode has, after a majority is lost for good',
-    report: 'ask the running cluster which files have lost blocks, and how many blocks are newer',
+    report: 'ask the running cluster which files are lost, changed or open, and how many blocks are newer',
     adopt: 'in the running cluster, give files that were appended to or truncated the content of their newer replicas',
   },
 } satisfies DaemonCommand;

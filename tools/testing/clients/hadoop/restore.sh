@@ -29,8 +29,11 @@ refused "a full disk is named" "is full" "$rfs" restore namespace.backup --name-
 
 "$rfs" restore namespace.backup
 up
-wait_for reports "/d/old: 4 bytes in the restored state, 8 on"
+wait_for reports "/d/old: .*original 4 bytes, recovered 8 bytes"
 "$rfs" dfsadmin -safemode forceExit
+# The lost block would keep the followers in the startup safe mode.
+has_left_safe_mode() { curl -fs "http://$1/jmx?qry=Hadoop:service=NameNode,name=NameNodeInfo" | grep -E '"Safemode" ?: ?""' > /dev/null; }
+for http in $(describe "' '.join(n['http'] for n in d['namenodes'])"); do wait_for has_left_safe_mode "$http"; done
 leader=$("$rfs" haadmin -getAllServiceState | awk '$2 == "active" { print $1 }')
 kill -9 "$(describe "next(n['pid'] for n in d['namenodes'] if n['rpc'].endswith(':${leader##*:}'))")"
 wait_for "$rfs" restore --adopt /d/old

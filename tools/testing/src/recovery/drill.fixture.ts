@@ -45,6 +45,8 @@ export async function drill(t: TestContext, before: readonly string[], after: re
   const guide = new GuideSection('Restore', { ...files, '/logs/app.log': '/a/log' });
   for (const name of ['ns1', 'ns2']) {
     const { id, dir } = namenodes.findLast(({ nameservice }) => nameservice === name)!;
+    const dryRun = await guide.run('rfs restore --dry-run', { HADOOP_CONF_DIR: join(dir, 'conf') });
+    assert.match(dryRun, /^Recovery point: 2.*\nAffected paths: 0\nThis namenode has no namespace/);
     const out = await guide.run('rfs restore namespace', { HADOOP_CONF_DIR: join(dir, 'conf') });
     assert.match(out, new RegExp(`^(${id}|[\\d.:]+) is now the only member of ${name}`, 'm'));
     // This file keeps a namenode from starting without authentication.
@@ -53,8 +55,11 @@ export async function drill(t: TestContext, before: readonly string[], after: re
   const restored = await up('new', after);
   const environment = environmentOf(restored);
   const report = await guide.run('rfs restore --report', environment);
-  assert.match(report, /have lost blocks: 1\..*\n {2}\/b\/deleted\n.*newer replicas: 3\./);
-  assert.match(report, /^ {2}\/a\/log: 1200 bytes in the restored state, 1204 on the datanodes$/m);
+  assert.deepEqual(
+    report.match(/^ {2}\w+ +\/[ab]\/[a-z]+/gm)?.map((line) => line.trim().replace(/ +/, ' ')),
+    ['replaced /a/log', 'lost /b/deleted', 'replaced /b/open', 'replaced /b/rewritten'],
+  );
+  assert.match(report, /\/a\/log: .*\(original 1200 bytes, recovered 1204 bytes\)$/m);
   assert.match(report, /newer than the restored state: [1-9]/);
   await withClient(restored, (client) => assert.rejects(client.mkdirs('/b/early'), /safe mode/));
   await guide.run('rfs restore --adopt', environment, 1);

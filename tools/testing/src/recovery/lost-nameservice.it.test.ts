@@ -25,18 +25,21 @@ test('a lost nameservice is restored alone and recovered, and is given up when i
   const { pid, dir } = cluster.description.namenodes.find(({ nameservice }) => nameservice === 'ns2')!;
   const [backup, conf] = [join(root, 'backup'), join(dir, 'conf')];
   await rfs('fs -mkdir -p /data/kept /data/renamed');
+  await rfs('fs -touchz /vanishes');
   await rfs('federation move /data ns2');
   await rfs(`backup ${backup}`);
   await rfs('fs -mv /data/renamed /renamed');
+  await rfs('fs -mv /vanishes /data/vanishes');
   await killHard(pid);
   rmSync(join(dir, 'name'), { recursive: true });
 
-  const guide = new GuideSection('A nameservice is lost');
+  const guide = new GuideSection('A nameservice is lost', { 'namespace.backup': backup });
   await rfs(`restore ${backup} --conf ${conf}`);
   restored = new NamenodeProcess(['--conf', conf]);
   await restored.rpc();
   assert.match(await guide.run('rfs federation recover', environment), /^doubled {2}\/data\/renamed: .* \/renamed /m);
   await guide.run('rfs federation recover --yes', environment);
+  assert.match(await guide.run('rfs restore --report', environment), /^ {2}lost +\/vanishes: in the backup/m);
   await rfs('dfsadmin -safemode forceExit');
   assert.equal(await rfs('fs -ls -R -C /'), '/data\n/data/kept\n/renamed\n');
 

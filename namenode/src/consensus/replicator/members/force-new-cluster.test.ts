@@ -63,7 +63,9 @@ test('a member continues alone with all entries of its journal, under the name a
   const { voters, outgoing, learners, context } = decodeMembership(journal.memberships.at(-1)?.data as Uint8Array);
   assert.deepEqual([voters, outgoing, learners], [[2], [], []]);
   // Ids that were given out are never given out again.
-  assert.deepEqual(decodeRoster(context), { clusterId: 'CID', lastId: 7, members: [self] });
+  const { incarnation, ...roster } = decodeRoster(context);
+  assert.deepEqual(roster, { clusterId: 'CID', lastId: 7, members: [self] });
+  assert.deepEqual([incarnation?.id !== 0, incarnation?.index], [true, 4]);
 });
 
 test('an empty journal is refused, and so is one whose owner is not in the group', () => {

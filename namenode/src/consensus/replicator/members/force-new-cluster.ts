@@ -34,6 +34,8 @@ export interface NewCluster {
    * random step, so that no lost member takes an entry of the new log for one of its own.
    */
   readonly checkpoint?: StoredCheckpoint | undefined;
+  /** When the backup began that the checkpoint is from. */
+  readonly backupMs?: number | undefined;
 }
 
 /** With a checkpoint, the term is raised by up to this much. */
@@ -44,12 +46,12 @@ type Done = (result: ForcedCluster | Error) => void;
 /**
  * The journal's part of `rfs restore`, named as in etcd. Called before a start: the owner of this journal becomes the only
  * member. All entries of its journal count as committed, even those that never were. Entries that only the other
- * members had are lost. Raft gives no guarantee here: if two members of the group do this, or if a lost member returns
- * with its old directory, there are two groups. Fails with StartRefused when the journal has no owner or no membership.
+ * members had are lost. Raft gives no guarantee here, so the group gets a new incarnation, by which members and datanodes
+ * detect a second group. Fails with StartRefused when the journal has no owner or no membership.
  */
 export function forceNewCluster(
   options: Omit<JournalOptions, 'observer'>,
-  { node, command, checkpoint }: NewCluster,
+  { node, command, checkpoint, backupMs }: NewCluster,
   done: Done,
 ): void {
   let result: ForcedCluster | Error;
@@ -70,16 +72,17 @@ export function forceNewCluster(
   if (journal.isNew) journal.initialize(roster.lastId);
   const { owner, hardState } = journal;
   const self = { ...node, id: owner };
-  const membership = encodeMembership({ ...soleMember(owner), context: encodeRoster({ ...roster, members: [self] }) });
-  let { lastIndex } = journal;
-  if (checkpoint !== undefined && !hasEntry(journal, checkpoint)) {
-    journal.resetTo({ index: checkpoint.index, term: checkpoint.term, membership });
-    lastIndex = checkpoint.index;
-  }
+  const reset = checkpoint !== undefined && !hasEntry(journal, checkpoint) ? checkpoint : undefined;
+  const lastIndex = reset?.index ?? journal.lastIndex;
+  const commit = (lastIndex + 2) as LogIndex;
+  const id = 1 + options.random.uint32() * 2 ** 16 + options.random.below(2 ** 16);
+  const incarnation = { id, restoredMs: Math.floor(options.clock.nowMs()), index: commit, backupMs };
+  const context = encodeRoster({ ...roster, members: [self], incarnation });
+  const membership = encodeMembership({ ...soleMember(owner), context });
+  if (reset !== undefined) journal.resetTo({ index: reset.index, term: reset.term, membership });
   result = { self, lost: roster.members.filter(({ id }) => id !== owner), lastIndex };
   const step = checkpoint === undefined ? 1 : 1 + options.random.below(MAX_TERM_STEP);
   const term = (Math.max(hardState.term, checkpoint?.term ?? 0) + step) as Term;
-  const commit = (lastIndex + 2) as LogIndex;
   // The command comes first. So a crash cannot leave a member that may lead alone without it.
   const entries: LogEntry[] = [
     { index: (lastIndex + 1) as LogIndex, term, kind: EntryKind.normal, data: command },

@@ -1,8 +1,11 @@
+import type { IncarnationProto } from '../../../generated/raft.js';
 import type { PeerId } from '../../raft/index.js';
 import type { Replicator } from '../replicator.js';
 import type { ReadSink } from '../types.js';
 import type { Group, Member } from './group.js';
 import { decodeRoster, NO_ROSTER, type Roster } from './roster.js';
+
+const ORIGINAL: IncarnationProto = { id: 0, restoredMs: 0, index: 0 };
 
 /** The group as the replicator of one member knows it. */
 export class GroupView implements Group {
@@ -53,6 +56,12 @@ export class GroupView implements Group {
 
   get members(): readonly Member[] {
     return this.roster.members;
+  }
+
+  /** Also known before the start. A node that catches up may have a membership from before a restore, which does not name it. */
+  get incarnation(): IncarnationProto | undefined {
+    const { members, incarnation = ORIGINAL } = this.replicator.membership ? this.roster : this.replicator.storedRoster;
+    return members.some(({ id }) => id === this.self) ? incarnation : undefined;
   }
 
   knownVersion(member: PeerId): number | undefined {

@@ -1,4 +1,5 @@
 import { formatAddress, requireAddress } from '@rfs/base/address';
+import type { IncarnationProto } from '../../../generated/raft.js';
 import type { PeerId } from '../../raft/index.js';
 import type { ReadSink } from '../types.js';
 
@@ -56,6 +57,8 @@ export interface Group {
   /** The leader, as far as this member knows; undefined when there is none. */
   readonly leader: Member | undefined;
   readonly members: readonly Member[];
+  /** Which of the groups with this cluster id it is. Undefined while this node is not in its own log. */
+  readonly incarnation?: IncarnationProto | undefined;
   /**
    * On the leader: the newest version of the log's rules that the program of a member knows. 0 if the program is too old
    * to say it; undefined if the member does not answer.

@@ -1,5 +1,11 @@
 import { ByteReader, ByteWriter, MalformedBytes } from '@rfs/base/bytes';
-import { decodeGroupProto, encodeGroupProto, type MemberProto, MemberRole } from '../../../generated/raft.js';
+import {
+  decodeGroupProto,
+  encodeGroupProto,
+  type IncarnationProto,
+  type MemberProto,
+  MemberRole,
+} from '../../../generated/raft.js';
 import type { PeerId } from '../../raft/index.js';
 import type { Member } from './group.js';
 
@@ -10,6 +16,8 @@ export interface Roster {
   /** The highest Raft id that was ever given out. Ids are never used twice, even when their members are removed. */
   readonly lastId: PeerId;
   readonly members: readonly Member[];
+  /** Undefined for a group that no restore has created. */
+  readonly incarnation?: IncarnationProto | undefined;
 }
 
 export const NO_ROSTER: Roster = { clusterId: '', lastId: 0, members: [] };
@@ -21,6 +29,7 @@ export function encodeRoster(roster: Roster): Uint8Array {
     clusterId: roster.clusterId,
     lastId: roster.lastId,
     members: roster.members.map(memberMessage),
+    incarnation: roster.incarnation,
   });
   return writer.copy();
 }
@@ -28,8 +37,8 @@ export function encodeRoster(roster: Roster): Uint8Array {
 /** Decodes a roster. Throws MalformedBytes. An empty context gives {@link NO_ROSTER}. */
 export function decodeRoster(context: Uint8Array): Roster {
   if (context.length === 0) return NO_ROSTER;
-  const { clusterId, lastId, members } = decodeGroupProto(new ByteReader(context), context.length);
-  return { clusterId, lastId, members: members.map(memberOf) };
+  const { clusterId, lastId, members, incarnation } = decodeGroupProto(new ByteReader(context), context.length);
+  return { clusterId, lastId, members: members.map(memberOf), ...(incarnation && { incarnation }) };
 }
 
 /** Encodes a member for the wire. */

@@ -6,7 +6,7 @@ import { hasEntry, Journal } from '../../../consensus/journal/index.js';
 import { rosterIn } from '../../../consensus/replicator/index.js';
 import { StateHash } from '../../../namespace/index.js';
 import { openEngine, openLmdbStore, type Row } from '../../../store/index.js';
-import type { NamenodeEnv } from '../../env.js';
+import type { NamenodeEnv, OfflineEnv } from '../../env.js';
 import { type NameDirectories, openNameDirectories } from '../directories/name-directories.js';
 import { engineSettings } from '../remote-state.js';
 import { openStateDirectory } from '../state-directory.js';
@@ -72,7 +72,7 @@ export async function migrateStore(
 /** The store of a stopped namenode, checked against its journal. `local` is undefined for a remote one. Throws StartRefused. */
 export async function openSource(
   config: Config,
-  env: NamenodeEnv,
+  env: OfflineEnv,
   directories: NameDirectories,
   lifecycle: Lifecycle,
 ): Promise<{ readonly source: Source; readonly local: Store | undefined }> {
@@ -91,7 +91,7 @@ export async function openSource(
   return { source, local };
 }
 
-function connect(config: Config, { log }: NamenodeEnv, url: string, lifecycle: Lifecycle) {
+function connect(config: Config, { log }: OfflineEnv, url: string, lifecycle: Lifecycle) {
   return lifecycle.open(
     'connection to a store',
     () => openEngine({ ...engineSettings(config), url }, log),
@@ -101,7 +101,7 @@ function connect(config: Config, { log }: NamenodeEnv, url: string, lifecycle: L
 
 /** Opens the journal of a stopped namenode while `read` runs. */
 export async function withJournal<T>(
-  { disk, clock, random }: NamenodeEnv,
+  { disk, clock, random }: OfflineEnv,
   directory: string,
   read: (journal: Journal) => Promise<T>,
 ): Promise<T> {

@@ -1,10 +1,11 @@
 import { FailureError } from '@rfs/base/failure';
+import type { Loss } from '@rfs/base/losses';
 import { systemClock } from '@rfs/base/system';
 import { failure } from '@rfs/protocol/exceptions';
 import { SafeModeActionProto } from '@rfs/protocol/messages';
 import { adminCommand } from '../dfsadmin/admin-command.js';
 import type { Admin } from '../dfsadmin/connection.js';
-import { damagedFiles, describeChange } from './losses.js';
+import { restoredFiles } from './losses.js';
 
 const HELP = `rfs restore --adopt [PATH...]
 
@@ -28,8 +29,8 @@ export const adoptReplicas = adminCommand({
       // Otherwise each call would wait for the end of safe mode.
       if ((await admin.namenodes.call('setSafeMode', { action: SafeModeActionProto.SAFEMODE_GET })).result)
         throw new FailureError(failure('IOException', 'The cluster is in safe mode. See "rfs restore --report" first'));
-      const { changedFiles } = await damagedFiles(admin.web);
-      const changes = new Map(changedFiles.map((file) => [file.path, describeChange(file)]));
+      const { adoptable } = await restoredFiles(admin.web);
+      const changes = new Map(adoptable.map((file) => [file.path, describeChange(file)]));
       // A snapshot has the block of its file.
       const paths = words.length > 0 ? words : [...changes.keys()].filter((path) => !path.includes('/.snapshot/'));
       const adopted: string[] = [];
@@ -50,6 +51,10 @@ export const adoptReplicas = adminCommand({
       return [{ adopted }, text];
     },
 });
+
+function describeChange({ path, originalBytes, recoveredBytes }: Loss): string {
+  return `${path}: ${originalBytes} bytes in the restored state, ${recoveredBytes} on the datanodes`;
+}
 
 async function untilClosed({ namenodes }: Admin, src: string): Promise<void> {
   for (let waitedMs = 0; waitedMs < TIMEOUT_MS; waitedMs += POLL_MS) {

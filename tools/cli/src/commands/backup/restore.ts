@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
-import { type Restored, restoreBackup, restoreInPlace } from '@rfs/namenode/node';
+import { formatLossReport } from '@rfs/base/losses';
+import { overwriteLosses, type Restored, restoreBackup, restoreInPlace } from '@rfs/namenode/node';
 import { configure, RESTORE, systemEnv } from '../../daemon/index.js';
 import { UsageError } from '../../options/index.js';
 import type { Command, CommandContext } from '../../terminal/index.js';
@@ -16,7 +17,7 @@ const SECRET_LINES = {
 };
 
 const NEXT_STEPS = `Next:
-  1. Start this namenode. Start the other members with empty name directories and the same cluster secret.
+  1. Start this namenode. Start the other members with the same cluster secret, and empty name directories or this backup restored.
   2. Restart the datanodes. The cluster stays in safe mode and deletes nothing.
   3. See what is lost:          rfs restore --report
   4. Accept it:                 rfs dfsadmin -safemode forceExit
@@ -26,10 +27,11 @@ const NEXT_STEPS = `Next:
 /** `rfs restore`: prepares a stopped namenode, tells what a restored cluster has lost, or adopts its newer replicas. */
 export const restore: Command = {
   run(args, context) {
+    const refused = (error: unknown) => explain('rfs restore', error, context.terminal);
     for (const [flag, command] of Object.entries({ '--report': reportLosses, '--adopt': adoptReplicas })) {
-      if (args.includes(flag)) return command.run(args.toSpliced(args.indexOf(flag), 1), context);
+      if (args.includes(flag)) return command.run(args.toSpliced(args.indexOf(flag), 1), context).catch(refused);
     }
-    return prepare(args, context).catch((error) => explain('rfs restore', error, context.terminal));
+    return prepare(args, context).catch(refused);
   },
 };
 
@@ -38,16 +40,32 @@ async function prepare(args: readonly string[], context: CommandContext): Promis
   if (typeof configured === 'number') return configured;
   const { config, switches, words } = configured;
   const [file] = words;
-  const overwrites = switches.has('overwrite');
-  if (switches.has('in-place') ? words.length > 0 || overwrites : words.length !== 1)
+  const [overwrites, isDryRun, isJson] = ['overwrite', 'dry-run', 'json'].map((name) => switches.has(name));
+  if (words.length !== (switches.has('in-place') ? 0 : 1))
     throw new UsageError('either one file or --in-place is expected; see rfs restore --help');
+  if (file === undefined && (overwrites || isDryRun || isJson))
+    throw new UsageError('--overwrite, --dry-run and --json need a file; see rfs restore --help');
+  const { terminal } = context;
   const env = await systemEnv(config, 'namenode');
-  const restoring =
-    file === undefined
-      ? restoreInPlace(config, env)
-      : restoreBackup(config, env, resolve(context.workingDirectory, file), overwrites);
-  context.terminal.out(textOf(await restoring.finally(env.flush)));
-  return 0;
+  try {
+    if (file === undefined) {
+      terminal.out(textOf(await restoreInPlace(config, env)));
+      return 0;
+    }
+    const path = resolve(context.workingDirectory, file);
+    if (overwrites || isDryRun || isJson) {
+      const report = await overwriteLosses(config, env, path);
+      terminal.out(`${isJson ? JSON.stringify(report) : formatLossReport(report)}\n`);
+    }
+    if (isDryRun) return 0;
+    const text = textOf(await restoreBackup(config, env, path, overwrites === true));
+    // With --json, standard output has only the report.
+    if (isJson) terminal.err(text);
+    else terminal.out(text);
+    return 0;
+  } finally {
+    await env.flush();
+  }
 }
 
 function textOf({ self, lost, lastIndex, from, secret }: Restored): string {

@@ -1,5 +1,7 @@
 import dns from 'node:dns/promises';
+import { formatAddress } from '@rfs/base/address';
 import { pushAll } from '@rfs/base/collections';
+import { clientOptions } from '@rfs/base/config';
 import { systemClock } from '@rfs/base/system';
 import { HttpClient } from '@rfs/client/http';
 import { namenodesOf } from '@rfs/client/namenodes';
@@ -19,6 +21,7 @@ import { checkKms } from './kms.js';
 import { checkMachine, DIRECTORIES } from './machine.js';
 import { checkMirrors } from './mirrors.js';
 import { checkNames } from './names.js';
+import { checkRaftGroups } from './raft-groups.js';
 import { checkReleases } from './releases.js';
 import { checkReplicaTrash } from './replica-trash.js';
 import { checkS3, S3_OPTIONS } from './s3.js';
@@ -77,6 +80,9 @@ export const doctor: Command = {
           ...(await checkWorkers(authority, http, systemClock.nowMs())),
         ];
         const http = new HttpClient({ authority, config, user, credentials });
+        const authorities = [authority, ...(config.get(clientOptions.nameservices) ?? [])];
+        const namenodes = authorities.flatMap((each) => namenodesOf(each, config).map(formatAddress));
+        report(await checkRaftGroups(groupAt(), namenodes));
         report(await checkCluster(authority, http, systemClock, askLeader));
         report(await checkS3(config, http, systemClock.nowMs()));
         report(await checkShownCertificates(await httpsPortsOf(authority, http), systemClock.nowMs()));

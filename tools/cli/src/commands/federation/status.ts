@@ -87,7 +87,7 @@ function moveLines({ moves }: Status): string[] {
 }
 
 /** The name of a value of an enum, in lower case. */
-export function wordFor(names: Readonly<Record<string, number>>, value: number): string | undefined {
+function wordFor(names: Readonly<Record<string, number>>, value: number): string | undefined {
   return Object.keys(names)
     .find((name) => names[name] === value)
     ?.toLowerCase();

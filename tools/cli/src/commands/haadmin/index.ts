@@ -5,7 +5,7 @@ import type { Command, Terminal } from '../../terminal/index.js';
 import { COMMANDS, type Subcommand } from './commands.js';
 import { GroupAdmin } from './connection.js';
 
-export { GroupAdmin } from './connection.js';
+export { GroupAdmin, type GroupDescription } from './connection.js';
 export { type RunningDaemons, releasesOf } from './releases.js';
 export { readStatus } from './status.js';
 

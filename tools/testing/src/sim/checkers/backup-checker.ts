@@ -119,18 +119,28 @@ export class BackupChecker {
     const { index, term, lastMemberId } = nameservices[replica.number]!;
     const disk = new SimulatedDisk();
     const header = { timeMs: 0, user: '', groups: [], superuser: true, callId: -1 };
-    const command = new CommandEncoder().encode(CommandKind.SET_SAFE_MODE, header, { on: true });
+    const command = new CommandEncoder().encode(CommandKind.SET_SAFE_MODE, header, {
+      on: true,
+      restore: { backupMs: 0 },
+    });
     const checkpoint = { clusterId, index: index as LogIndex, term: term as Term, lastMemberId };
     const options = { disk, directory: JOURNAL_DIRECTORY, clock: new VirtualClock(), random };
     forceNewCluster(options, { node: NEW_NODE, command, checkpoint }, (result) =>
       must(!(result instanceof Error), 'backup', () => `a restore fails: ${result}`),
     );
     disk.runAll();
+    const backedUpStamp = replica.machine.state.lastStamp;
     writeJournal(disk.crash(random), random, (journal) => {
       const entries = journal.read(journal.firstIndex, (journal.lastIndex + 1) as LogIndex, Number.POSITIVE_INFINITY);
       for (const entry of entries) replica.apply(entry);
     });
     must(replica.machine.state.safeMode, 'backup', () => `${replica.name} is not in safe mode after a restore`);
+    const { skippedStamps, lastStamp } = replica.machine.state;
+    must(
+      skippedStamps.some(({ after, last }) => after === backedUpStamp && last === lastStamp && last > after),
+      'backup',
+      () => `${replica.name} would issue the generation stamps after ${backedUpStamp} again`,
+    );
     return replica;
   }
 }

@@ -1,0 +1,60 @@
+// The check behind `rfs restore --report`: the files of a restored namespace, compared with the replicas on the datanodes.
+import type { Loss } from '@rfs/base/losses';
+import { BlockState, type FileBlocks, type FileStatus } from '../../namespace/index.js';
+import type { FsckDeps } from './deps.js';
+import { healthOf } from './replicas.js';
+import type { Ending, Report } from './report.js';
+
+/** A line of JSON in the response to `/fsck?rfslosses`. Empty lines may be in between, and the last line is the `Ending`. */
+export type LossLine =
+  /** Once for each nameservice. `recoveryPointMs` is 0 if it was never restored. */
+  | { readonly kind: 'nameservice'; readonly recoveryPointMs: number; readonly isInSafeMode: boolean }
+  /** `isAdoptable`: `rfs restore --adopt` can give the file its newer replicas. */
+  | { readonly kind: 'file'; readonly loss: Loss; readonly isAdoptable: boolean }
+  | Ending;
+
+export const LOSS_REPORT: Report = { opening: () => '', progress: (text) => text, ending: lineOf };
+
+/** The first line of a nameservice. */
+export function nameserviceLine({ machine: { state } }: FsckDeps): string {
+  return lineOf({ kind: 'nameservice', recoveryPointMs: state.recoveryPointMs, isInSafeMode: state.safeMode });
+}
+
+/** The line of a file; empty if the file is intact. */
+export function lossLine({ blocks, machine }: FsckDeps, path: string, status: FileStatus, found: FileBlocks): string {
+  const line = (loss: Omit<Loss, 'path'>, isAdoptable = false) =>
+    lineOf({ kind: 'file', loss: { ...loss, path }, isAdoptable });
+  const unreadable = found.blocks.filter(({ id, state, lengthBytes }) => {
+    if (state !== BlockState.COMPLETE) return false;
+    const health = healthOf(
+      blocks,
+      status.ecPolicy ?? status.replication,
+      lengthBytes,
+      blocks.inspect(id)?.replicas ?? [],
+    );
+    return health.isCorrupt || health.total < health.minimum;
+  });
+  for (const { id, offsetBytes, lengthBytes } of found.underConstruction ? [] : unreadable) {
+    const newer = blocks.newerReplicas(id);
+    if (newer === undefined) continue;
+    const lengths = { originalBytes: offsetBytes + lengthBytes, recoveredBytes: offsetBytes + newer.lengthBytes };
+    return line(
+      { kind: 'replaced', reason: 'appended to or truncated later, and only newer replicas are left', ...lengths },
+      true,
+    );
+  }
+  if (unreadable.length > 0) {
+    const reason = `${unreadable.length} of ${found.blocks.length} blocks cannot be read`;
+    return line({ kind: 'lost', reason, originalBytes: status.lengthBytes });
+  }
+  // After safe mode, a file may have been opened by a writer of the restored cluster.
+  if (found.underConstruction)
+    return machine.state.safeMode ? line({ kind: 'open', reason: 'being written at the recovery point' }) : '';
+  if (!found.blocks.some(({ id }) => blocks.hasNewerReplica(id))) return '';
+  const reason = 'appended to or truncated later, and the newer replicas are given up';
+  return line({ kind: 'replaced', reason, recoveredBytes: status.lengthBytes });
+}
+
+function lineOf(line: LossLine): string {
+  return `${JSON.stringify(line)}\n`;
+}
