@@ -89,7 +89,7 @@ export {
   type SharedDirectory,
 } from './mounts/federation.js';
 export { overlap, ownerIn, wholeRange, withRange } from './mounts/hash-ranges.js';
-export { type Scope, scopeOf } from './mounts/scope.js';
+export { isScopeFrozen, type Scope, scopeOf } from './mounts/scope.js';
 export { checkMaySetQuota } from './ops/attributes/set-quota.js';
 export { MAX_REENCRYPTED_FILES } from './ops/encryption/reencryption.js';
 export type { AddedEcPolicies } from './ops/erasure-coding/policies.js';

@@ -81,7 +81,7 @@ export class ExportEndpoint {
       if (isFailure(query)) return refuse(reply, query);
       const fingerprint = partAskedIn(request);
       const late =
-        (fingerprint === undefined ? undefined : nameservices?.gatherer.checkPart({ path: query.path, fingerprint })) ??
+        (fingerprint === undefined ? undefined : nameservices?.gatherer.beginPart({ path: query.path, fingerprint })) ??
         (await newest(service, caller.user));
       if (late !== undefined) return refuse(reply, late);
       // Then this namenode only joins the parts, and their namenodes count the exports.

@@ -43,11 +43,9 @@ export function fsckEndpoint({ start, nameservices }: FsckEndpointOptions): Http
       }
       const { identity } = loginOf(request);
       const fingerprint = partAskedIn(request);
-      const checkPart =
-        fingerprint === undefined
-          ? undefined
-          : () => nameservices?.gatherer.checkPart({ path: pathIn(parameters), fingerprint });
-      const refusal = checkPart?.();
+      const part = fingerprint === undefined ? undefined : { path: pathIn(parameters), fingerprint };
+      const checkPart = part && (() => nameservices?.gatherer.checkPart(part));
+      const refusal = part && nameservices?.gatherer.beginPart(part);
       if (refusal !== undefined) return refuse(reply, refusal);
       const isDivided = checkPart === undefined && nameservices !== undefined && nameservices.gatherer.count > 1;
       const parts = isDivided ? partsOf(nameservices, parameters, identity, reply.raw) : undefined;

@@ -2,7 +2,14 @@ import { type Failure, FailureError, isFailure, orThrow } from '@rfs/base/failur
 import { hasSubcode } from '@rfs/protocol/exceptions';
 import { OWNERS_CHANGED } from '../../admin/index.js';
 import type { Nameservice } from '../../generated/mounts.js';
-import { type Federation, needsOneNameservice, type Scope, scopeOf } from '../../namespace/index.js';
+import {
+  BUSY,
+  type Federation,
+  isScopeFrozen,
+  needsOneNameservice,
+  type Scope,
+  scopeOf,
+} from '../../namespace/index.js';
 import type { Task } from '../../runtime/index.js';
 import { isUnreachable, type Leaders, NOT_LEADING, type Send, unreachableNameservice } from '../links/index.js';
 import type { HeldCalls } from './held-calls.js';
@@ -62,7 +69,7 @@ export class Gatherer {
   }
 
   /**
-   * The answer of a nameservice's leader, which calls `checkPart`. Throws its refusal.
+   * The answer of a nameservice's leader, which calls `beginPart`. Throws its refusal.
    * @param scope undefined for an answer that does not depend on owners
    */
   ask<T>(nameservice: number, scope: PathScope | undefined, user: string, send: Send<T>): Task<T> {
@@ -75,8 +82,16 @@ export class Gatherer {
   }
 
   /**
-   * Refuses to answer a part, unless this namenode leads and knows the same owners as the sender. Call it before and after
-   * each read of the tree.
+   * Like `checkPart`, before the first read of the tree. It also refuses while a prepared move or rename concerns the path.
+   * One that is prepared later does no harm: the rows that it freezes were current after the scan had begun.
+   */
+  beginPart(scope: Pick<PathScope, 'path' | 'fingerprint'>): Failure | undefined {
+    return this.checkPart(scope) ?? (isScopeFrozen(this.federation, scope.path) ? BUSY : undefined);
+  }
+
+  /**
+   * Refuses to answer a part, unless this namenode leads and knows the same owners as the sender. Call it with each read
+   * of the tree.
    */
   checkPart(scope: Pick<PathScope, 'path' | 'fingerprint'> | undefined): Failure | undefined {
     return this.deps.group.leading ? this.checkOwners(scope) : NOT_LEADING;

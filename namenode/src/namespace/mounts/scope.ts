@@ -13,8 +13,7 @@ export interface Scope {
 
 /** `path` is absolute, and may begin with `/.reserved/raw`. */
 export function scopeOf(federation: Federation, path: string): Scope {
-  const names = path.split('/').filter((name) => name !== '');
-  const components = names[0] === '.reserved' && names[1] === 'raw' ? names.slice(2) : names;
+  const components = componentsOf(path);
   const shared = federation.sharedAt(components);
   if (shared === undefined || shared.isUndivided) {
     const owner = federation.ownerOf(components);
@@ -22,4 +21,17 @@ export function scopeOf(federation: Federation, path: string): Scope {
   }
   const ranges = shared.subtree().map((each) => [each.path, each.ranges.map(({ end, owner }) => [end, owner])]);
   return { owners: shared.ownersBelow, fingerprint: `x${crc32c(Buffer.from(JSON.stringify(ranges)))}` };
+}
+
+/**
+ * True while this group has prepared a procedure that concerns entries at or below `path`. The root group may have decided
+ * it already, and then the rows here are outdated although the fingerprint is not.
+ */
+export function isScopeFrozen(federation: Federation, path: string): boolean {
+  return federation.isFrozen(componentsOf(path), 'SUBTREE');
+}
+
+function componentsOf(path: string): string[] {
+  const names = path.split('/').filter((name) => name !== '');
+  return names[0] === '.reserved' && names[1] === 'raw' ? names.slice(2) : names;
 }

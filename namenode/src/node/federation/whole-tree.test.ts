@@ -193,3 +193,20 @@ test('a rename between groups is an event in each, and users are told of events 
   assert.deepEqual(eventsOf(root), ['rename null /f']);
   assert.deepEqual(eventsOf(second), ['delete /m/f', 'mkdir /m/a', 'missed /m']);
 });
+
+test('a nameservice that has prepared a rename, and has missed its decision, begins no scan of the affected paths', () => {
+  const { federation, ask, second } = divided();
+  ask('mkdirs', { src: '/d', masked, createParent: true });
+  const leader = second.leader ?? assert.fail('no leader');
+  const begin = (path: string) =>
+    leader.services.federation.gatherer.beginPart({ path, ...scopeOf(federation.table, path) })?.code;
+  const { epoch } = federation.table;
+  federation.root.node(1).call('rename', { src: '/d', dst: '/m/d' }, { user: 'root', callId: 9000 });
+  federation.until(() => leader.machine.federation?.part.prepared !== undefined);
+  federation.down.add(second);
+  federation.until(() => federation.table.epoch > epoch);
+  assert.deepEqual(['/', '/m', '/s/m'].map(begin), ['RetriableException', 'RetriableException', undefined]);
+  federation.down.clear();
+  federation.settle();
+  assert.deepEqual(['/', '/m'].map(begin), [undefined, undefined]);
+});

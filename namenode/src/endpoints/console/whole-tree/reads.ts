@@ -1,4 +1,3 @@
-import type { Failure } from '@rfs/base/failure';
 import type { Nameservices } from '../../nameservices/index.js';
 import { API, type ApiRequest, type Route, type RouteParts } from '../route.js';
 
@@ -26,8 +25,7 @@ export async function answerPart(
   request: ApiRequest,
   fingerprint: string,
 ): Promise<unknown> {
-  const check = (): Failure | undefined =>
-    nameservices.gatherer.checkPart({ path: (route.parts as RouteParts).path(request.query), fingerprint });
-  const answer = check() ?? (await route.run(request));
-  return check() ?? answer;
+  const part = { path: (route.parts as RouteParts).path(request.query), fingerprint };
+  const answer = nameservices.gatherer.beginPart(part) ?? (await route.run(request));
+  return nameservices.gatherer.checkPart(part) ?? answer;
 }

@@ -110,7 +110,7 @@ export class TreeInspector {
     const check = (): Failure | undefined => server!.services.federation.gatherer.checkPart(scope);
     const readable = (): void =>
       withRows(machine.misses, () => back(check() ?? filesAt(machine.tree, scope.path)), { fail: back });
-    const refusal = check();
+    const refusal = server!.services.federation.gatherer.beginPart(scope);
     if (refusal !== undefined) back(refusal);
     else process.setTimer(this.random.below(PAUSE_MS), () => replicator.readIndex({ readable, refused: back }));
   }
