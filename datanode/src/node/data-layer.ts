@@ -99,7 +99,7 @@ export class DataLayer {
       followTrial: (isFinalized) => this.pool?.trashEmptier.follow(isFinalized),
       isPendingDeletion: (blockId, generationStamp) =>
         this.pool?.deletions.isOrdered(blockId, generationStamp) ?? false,
-      verify: (blockId) => this.pool?.scanners.verify(blockId),
+      verify: (block) => this.pool?.scanners.verify(block),
       fatal: env.fatal,
     });
     this.publishMetrics();

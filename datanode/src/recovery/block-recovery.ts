@@ -21,8 +21,9 @@ export interface RecoveryPlan<T> {
  *   matter. (HDFS can never recover a block whose finalized replicas have different lengths.)
  * - Otherwise replicas that were being written decide. They are truncated to the shortest one, since each has all
  *   acknowledged data.
- * - Otherwise the replicas left by crashes decide. Each of them may have lost its end, so the longest one counts. (HDFS
- *   truncates them to the shortest, and so loses data that others still have.)
+ * - If none was being written, the replicas that a power loss has left count too. Any replica may then have lost its end,
+ *   also a finalized one, so the longest decides. (HDFS truncates them to the shortest, and so loses data that others
+ *   still have.)
  * @param truncateTo the new length if a client truncates the block. Some replicas may already have been cut by an earlier
  * attempt and others not. All of them take part. (HDFS can never recover such a block.)
  */
@@ -32,17 +33,15 @@ export function planRecovery<T extends { readonly info: RecoveryInfo }>(
 ): RecoveryPlan<T> {
   const inState = (state: RecoveryInfo['originalState']) =>
     candidates.filter(({ info }) => info.originalState === state);
-  const finalized = inState('FINALIZED');
-  const written = inState('RBW');
-  if (finalized.length > 0) {
-    const lengthBytes = truncateTo ?? maxOf(finalized.map(({ info }) => info.lengthBytes));
-    const participants = [...finalized, ...written].filter(({ info }) => info.lengthBytes >= lengthBytes);
-    return { participants, lengthBytes };
-  }
-  const rest = written.length > 0 ? written : inState('RWR');
-  const lengths = rest.map(({ info }) => info.lengthBytes);
-  const lengthBytes = truncateTo ?? (written.length > 0 ? minOf(lengths) : maxOf(lengths));
-  return { participants: rest.filter(({ info }) => info.lengthBytes >= lengthBytes), lengthBytes };
+  const [finalized, written, left] = [inState('FINALIZED'), inState('RBW'), inState('RWR')];
+  const eligible = [...finalized, ...(written.length > 0 ? written : left)];
+  const lengthsOf = (some: readonly T[]) => some.map(({ info }) => info.lengthBytes);
+  const agreedBytes = () => {
+    if (written.length === 0) return maxOf(lengthsOf(eligible));
+    return finalized.length > 0 ? maxOf(lengthsOf(finalized)) : minOf(lengthsOf(written));
+  };
+  const lengthBytes = truncateTo ?? agreedBytes();
+  return { participants: eligible.filter(({ info }) => info.lengthBytes >= lengthBytes), lengthBytes };
 }
 
 /**

@@ -169,6 +169,7 @@ test('finalized replicas decide; otherwise those being written, otherwise those 
   assert.deepEqual(planRecovery([left, short, same]), { participants: [short, same], lengthBytes: 8 });
   assert.deepEqual(planRecovery([left, leftShort]), { participants: [left], lengthBytes: 9 });
   const cut = candidate('FINALIZED', 6);
+  assert.deepEqual(planRecovery([cut, left]), { participants: [left], lengthBytes: 9 }, 'a power loss has cut it');
   const tooShort = candidate('FINALIZED', 5);
   assert.deepEqual(planRecovery([finalized, cut, tooShort], 6), { participants: [finalized, cut], lengthBytes: 6 });
 });

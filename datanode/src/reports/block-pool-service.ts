@@ -26,7 +26,7 @@ import {
   settledState,
   type Volume,
 } from '../store/index.js';
-import { blockToProto } from '../transfer/index.js';
+import { blockFromProto, blockToProto } from '../transfer/index.js';
 import { ActiveNamenodeTracker } from './active-namenode.js';
 import type { ReplicaTest } from './full-report.js';
 import { type DatanodeAddress, datanodeId, registrationOf } from './identity.js';
@@ -67,7 +67,7 @@ export interface BlockPoolServiceOptions {
   /** True for a replica that a namenode has ordered to delete. */
   readonly isPendingDeletion: ReplicaTest;
   /** Checks a replica before all others. */
-  readonly verify: (blockId: BlockId) => void;
+  readonly verify: (block: Block) => void;
   /** Takes the status of a trial or a rolling upgrade. */
   readonly followTrial: (isFinalized: boolean) => void;
   /** Called when the datanode cannot serve this namespace. */
@@ -347,7 +347,9 @@ export class BlockPoolService implements Omit<ReplicaEvents, 'volumeFailed' | 'f
   /** Checks replicas for a namenode, but only for the active one. */
   verify(actor: Actor, blocks: readonly BlockProto[]): void {
     if (!this.isActive(actor)) return;
-    for (const { blockId } of blocks) this.options.verify(blockId as BlockId);
+    for (const { blockId, genStamp: generationStamp, numBytes } of blocks) {
+      this.options.verify(blockFromProto({ poolId: this.poolId, blockId, generationStamp, numBytes }));
+    }
   }
 
   deleted(blockId: number, generationStamp: number, volume: Volume): void {

@@ -84,7 +84,7 @@ export class Fixture {
       },
       followTrial: () => undefined,
       isPendingDeletion: (blockId) => this.going.includes(blockId),
-      verify: (blockId) => this.verified.push(blockId),
+      verify: ({ blockId }) => this.verified.push(blockId),
       fatal: (error) => this.fatal.push(error),
     });
   }

@@ -188,10 +188,10 @@ test('a check for a namenode runs at once, even with the scan off, and reports g
   node.flipByte(2);
   node.scan({ periodMs: -1 });
   node.scanners.start();
-  for (const id of [1, 2, 9, 1]) node.scanners.verify(id as BlockId);
+  for (const id of [1, 2, 9, 1]) node.scanners.verify(block(id));
   while (node.verified.length + node.bad.length < 2) await node.turns(1);
   assert.deepEqual([node.verified, node.bad], [[1], [2]]);
-  node.scanners.verify(1 as BlockId);
+  node.scanners.verify(block(1));
   while (node.verified.length < 2) await node.turns(1);
   await node.end();
 });

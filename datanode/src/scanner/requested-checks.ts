@@ -1,5 +1,5 @@
 import type { BlockId } from '@rfs/base/ids';
-import type { ReplicaStore } from '../store/index.js';
+import { type Block, finalizeWhole, type ReplicaStore } from '../store/index.js';
 import type { ReplicaCheck, VerifiedReplica } from './replica-check.js';
 
 /** More checks than this do not wait. A namenode that gets no result asks again. */
@@ -12,12 +12,13 @@ export interface RequestedChecksOptions {
 }
 
 /**
- * Runs the checks that a namenode orders when the replicas of a block differ. They run at once, one after another and
- * at full speed, even if the block scanner is off or has just checked the same replica.
+ * Runs the checks that a namenode requests, and those of replicas that a power loss may have torn. They run at once, one
+ * after another and at full speed, even if the block scanner is off or has just checked the same replica.
  */
 export class RequestedChecks {
   private readonly options: RequestedChecksOptions;
-  private readonly waiting = new Set<BlockId>();
+  /** With the namenode's version of the block, if the namenode has requested the check. */
+  private readonly waiting = new Map<BlockId, Block | undefined>();
   private running: Promise<void> | null = null;
   private readonly stopped = new AbortController();
 
@@ -25,10 +26,14 @@ export class RequestedChecks {
     this.options = options;
   }
 
-  add(blockId: BlockId): void {
-    if (this.stopped.signal.aborted || this.waiting.size >= WAITING_LIMIT) return;
-    this.waiting.add(blockId);
-    this.running ??= this.work();
+  /** Checks the replica of a block that the namenode has committed. A whole replica in `rbw` is finalized first. */
+  add(block: Block): void {
+    if (this.waiting.size < WAITING_LIMIT) this.enqueue(block.blockId, block);
+  }
+
+  /** Checks finalized replicas, however many they are. */
+  addFinalized(blockIds: readonly BlockId[]): void {
+    for (const blockId of blockIds) this.enqueue(blockId, undefined);
   }
 
   /** Resolves when no read is running any more. */
@@ -38,15 +43,23 @@ export class RequestedChecks {
     await this.running;
   }
 
+  private enqueue(blockId: BlockId, committed: Block | undefined): void {
+    if (this.stopped.signal.aborted) return;
+    this.waiting.set(blockId, committed);
+    // A run without work would end before it is assigned, and no later one would start.
+    this.running ??= Promise.resolve().then(() => this.work());
+  }
+
   private async work(): Promise<void> {
     const { store, check, onVerified: sound } = this.options;
-    for (const blockId of this.waiting) {
+    for (const [blockId, committed] of this.waiting) {
       this.waiting.delete(blockId);
       const volume = store.view(blockId)?.volume;
       if (volume === undefined || volume.failure !== null) continue;
       try {
+        if (committed !== undefined) await finalizeWhole(store, committed);
         const replica = await check.check(blockId, volume, { signal: this.stopped.signal });
-        if (replica !== null) sound(replica);
+        if (replica !== null && committed !== undefined) sound(replica);
       } catch (error) {
         store.diskError(volume, error as Error);
       }

@@ -82,11 +82,13 @@ export class Scanners {
   start(): void {
     for (const scanner of this.volumes.values()) scanner.start();
     this.directories?.start();
+    for (const volume of this.store.volumes) this.ordered.addFinalized(volume.writtenBeforeBoot.take());
   }
 
   /** Starts to scan a new volume. The scan ends by itself when the volume fails or is removed. */
   add(volume: Volume): void {
     this.prepare(volume)?.start();
+    this.ordered.addFinalized(volume.writtenBeforeBoot.take());
   }
 
   /** A read of the replica failed, but this does not prove that the replica is bad. It is checked before others. */
@@ -113,8 +115,8 @@ export class Scanners {
   }
 
   /** A namenode wants a check of the replica. It runs at once, and a good result is reported too. */
-  verify(blockId: BlockId): void {
-    this.ordered.add(blockId);
+  verify(block: Block): void {
+    this.ordered.add(block);
   }
 
   /** Resolves when no read is running and the cursors are saved. */

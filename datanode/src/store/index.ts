@@ -56,9 +56,9 @@ export { AvailableSpacePolicy, RoundRobinPolicy, type VolumeChoosingPolicy } fro
 export { append, recoverAppend, recoverClose, recoverRbw } from './writing/append-and-pipeline-recovery.js';
 export { initReplicaRecovery, type RecoveryInfo, updateReplicaUnderRecovery } from './writing/block-recovery.js';
 export { convertTemporaryToRbw, createRbw, createTemporary, type Target } from './writing/creating.js';
-export { announce, finalizeReplica, recordDigest } from './writing/finalize.js';
-export { syncFile } from './writing/hard-links.js';
+export { announce, type Finalization, finalizeReplica, finalizeWhole, recordDigest } from './writing/finalize.js';
 export { createRepair, finalizeRepair } from './writing/repairing.js';
 export type { OpenForWrite, ReplicaWriteClient } from './writing/replica-user.js';
 export { ReplicaWriter, type WriteListener } from './writing/replica-writer.js';
+export { syncFile } from './writing/syncing.js';
 export { WriteProgress } from './writing/write-progress.js';

@@ -23,9 +23,9 @@ export interface ReplicaOwner {
 }
 
 /**
- * A replica that is not finalized: it is being written, copied or recovered, or was left by a crash. Its methods and
- * `ReplicaStore.settle` assert these invariants:
- * - The transitions are TEMPORARY → RBW; RBW, RWR or FINALIZED → RUR; and TEMPORARY, RBW or RUR → FINALIZED.
+ * A replica that is not finalized: it is being written, copied or recovered, or was left by a crash. Its methods
+ * assert these invariants:
+ * - The transitions are TEMPORARY → RBW; RBW, RWR or FINALIZED → RUR; and any state → FINALIZED.
  * - Only RBW and TEMPORARY have a writer.
  * - The generation stamp and the recovery id only grow.
  */

@@ -44,14 +44,18 @@ export async function locate(
 ): Promise<ReplicaLocation> {
   const replica = store.openReplica(block.blockId);
   if (replica !== undefined) await waitForBytes(store, replica, untilBytes);
-  return settled ? store.serialized(block.blockId, () => locateNow(store, block)) : locateNow(store, block);
+  return settled
+    ? store.serialized(block.blockId, () => locateNow(store, block, untilBytes))
+    : locateNow(store, block, untilBytes);
 }
 
 /**
  * The replica of a block. One that is newer than the block is accepted too (BlockSender's constructor). Throws
  * ReplicaNotFoundException, or IOException when it cannot be read.
+ * @param knowsRange true when the reader requests a range whose end it knows. It may then also read a replica that a
+ * power loss has left, whose visible length is unknown
  */
-export function readableView(store: ReplicaStore, block: Block): ReplicaView {
+export function readableView(store: ReplicaStore, block: Block, knowsRange = false): ReplicaView {
   const view = store.viewInPool(block);
   if (view === null) throw refusal('ReplicaNotFoundException', `Replica not found for ${blockText(block)}`);
   if (view.generationStamp < block.generationStamp) {
@@ -60,14 +64,14 @@ export function readableView(store: ReplicaStore, block: Block): ReplicaView {
       `Replica gen stamp < block genstamp, block=${blockText(block)}, replica stamp=${view.generationStamp}`,
     );
   }
-  if (view.visibleBytes === undefined) {
+  if (view.visibleBytes === undefined && !knowsRange) {
     throw refusal('IOException', `Replica is not readable, block=${blockText(block)}, replica state=${view.state}`);
   }
   return view;
 }
 
-async function locateNow(store: ReplicaStore, block: Block): Promise<ReplicaLocation> {
-  const view = readableView(store, block);
+async function locateNow(store: ReplicaStore, block: Block, untilBytes: number): Promise<ReplicaLocation> {
+  const view = readableView(store, block, untilBytes > 0);
   const open = store.openReplica(block.blockId);
   return {
     view: portable(view),

@@ -98,8 +98,7 @@ export class ReplicaReaders {
       meta,
       format,
       view,
-
-      steadyBytes: view.visibleBytes!,
+      steadyBytes: view.visibleBytes ?? 0,
       endBytes: view.onDiskBytes,
       lastChunk: async (endBytes) =>
         meta && locator.serialized(view.blockId, () => readLastChunk(data, meta, format, endBytes)),

@@ -259,7 +259,6 @@ export class ReplicaStore {
 
   /** Registers an open replica as finalized. Its files are already in place. */
   settle(replica: OpenReplica): void {
-    assert(replica.state !== 'RWR', `${replica} is finalized without a recovery`);
     this.open.drop(replica);
     replica.leave();
     this.keepFinalized(replica.blockId, replica.generationStamp, replica.onDiskBytes, replica.volume);

@@ -73,7 +73,7 @@ export async function scanVolume(files: FileSystem, volume: Volume, sink: ScanSi
   });
   const subdirs = (await findSubdirs(scan)).values();
   const work = async (): Promise<void> => {
-    for (const subdir of subdirs) await scanFinalized(scan, subdir);
+    for (const subdir of subdirs) await scanFinalized(scan, subdir, sameBoot);
   };
   // No worker may find replicas after the volume has failed.
   for (const result of await Promise.allSettled(Array.from({ length: PARALLEL_DIRECTORIES }, work))) {
@@ -101,7 +101,7 @@ async function findSubdirs({ files, volume, guard }: Scan): Promise<number[]> {
   return Array.from({ length: SUBDIR_COUNT }, (_, subdir) => subdir).filter((subdir) => found.has(subdirPath(subdir)));
 }
 
-function scanFinalized(scan: Scan, subdir: number): Promise<void> {
+function scanFinalized(scan: Scan, subdir: number, sameBoot: boolean): Promise<void> {
   const { files, volume, sink, guard } = scan;
   const directory = `${volume.directories.finalized}/${subdirPath(subdir)}`;
   const dataOf = (blockId: BlockId): string => `${directory}/${blockFileName(blockId)}`;
@@ -122,6 +122,7 @@ function scanFinalized(scan: Scan, subdir: number): Promise<void> {
       const stamp = found.stamps.get(blockId) ?? (0 as GenerationStamp);
       const stats = allStats[index];
       if (!stats) continue;
+      if (!sameBoot) volume.writtenBeforeBoot.add(blockId, stats.modifiedMs);
       if (stats.links === 1 && !hasCompressedSize(stats.sizeBytes)) {
         sink.finalized(blockId, stamp, stats.sizeBytes, volume);
         continue;
@@ -187,7 +188,7 @@ export async function loadUnfinalized(
   const paths = replicaPaths(volume.directories.rbw, blockId, stamp);
   const replica = new OpenReplica(blockId, stamp, volume, 'RWR');
   await breakHardLinks(files, replica, paths);
-  const survivor = await truncateToVerified(files, paths);
+  const survivor = await truncateToVerified(files, paths, sameBoot ? 'last chunk' : 'all chunks');
   replica.setLength(survivor.lengthBytes);
 
   replica.hasAllAcked = await hasAllAcked(files, paths, survivor, sameBoot);

@@ -157,8 +157,11 @@ export class Writer implements ReplicaWriteClient, WriteListener {
   }
 
   async finish(store: ReplicaStore): Promise<void> {
+    const isSynced = this.writer.hasSyncedBytes;
+    if (isSynced) this.writer.sync(true);
     await this.stop();
-    await store.serialized(this.replica.blockId, () => finalizeReplica(store, this.replica, this.writer.digest()));
+    const finalization = { digest: this.writer.digest(), isSynced };
+    await store.serialized(this.replica.blockId, () => finalizeReplica(store, this.replica, finalization));
   }
 }
 

@@ -4,6 +4,7 @@ import type { DatanodeInfoProto, ShortCircuitShmIdProto, ShortCircuitShmSlotProt
 import type {
   Block,
   ChecksumFormat,
+  Finalization,
   PortableView,
   ReadRequest,
   ReplicaLocation,
@@ -58,14 +59,9 @@ export interface WriteGrant {
 }
 
 /** What becomes of a replica that was written completely. */
-export interface Completion {
+export interface Completion extends Finalization {
   /** It is finalized, joins a pipeline, or replaces the damaged replica with the same generation stamp. */
   readonly ending: 'finalize' | 'rbw' | 'repair';
-  /** Null when the replica was not written from its first byte. */
-  readonly digest: Uint8Array | null;
-  /** True when the replica must also survive a power loss. */
-  readonly syncsDirectory: boolean;
-  readonly deleteHint?: string;
   /** True when the balancer must not move the replica. */
   readonly pinned?: boolean;
   /** True when the namenodes must hear that a replica which was here before is good now. */

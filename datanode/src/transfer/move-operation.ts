@@ -161,8 +161,7 @@ async function receiveFrom(service: TransferService, block: Block, request: OpRe
         isOnlyReplica: false,
         plan: { ending: 'finalize', deleteHint: request.delHint },
         expectedDigest: undefined,
-        syncOnClose: settings.syncOnClose,
-
+        syncOnClose: false,
         share: {
           client: BACKGROUND,
           take: (bytes, resume) => {

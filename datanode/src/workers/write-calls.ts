@@ -124,9 +124,8 @@ class RemoteWrite implements ReplicaWriteClient {
       replica.leave();
       if (!store.has(replica) || replica.state === 'RUR') throw new Error(`the replica was taken over: ${replica}`);
       if (ending === 'repair') await finalizeRepair(store, replica, digest!);
-      else await finalizeReplica(store, replica, digest, completion.deleteHint);
+      else await finalizeReplica(store, replica, completion);
       if (completion.pinned) await pinReplica(store, replica);
-      if (completion.syncsDirectory) await volume.syncFinalized(blockId);
       if (completion.confirms)
         verified({ poolId: store.poolId, blockId, generationStamp, lengthBytes }, volume, digest!);
     });

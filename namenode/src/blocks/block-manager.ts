@@ -267,8 +267,8 @@ export class BlockManager {
   }
 
   /** Undefined for a block that is not in the map. */
-  locations(block: BlockId, reader: ReaderLocation | undefined): BlockLocations | undefined {
-    return this.located.of(block, reader);
+  locations(block: BlockId, reader: ReaderLocation | undefined, listsShort = false): BlockLocations | undefined {
+    return this.located.of(block, reader, listsShort);
   }
 
   /**

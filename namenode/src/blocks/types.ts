@@ -248,3 +248,8 @@ export interface RandomSource {
   /** A separate stream for the component `name`. It does not depend on how many numbers others draw. */
   fork(name: string): RandomSource;
 }
+
+/** True when the block has its final generation stamp and length. */
+export function isCommitted(state: BlockState): boolean {
+  return state === BlockState.COMPLETE || state === BlockState.COMMITTED;
+}

@@ -80,8 +80,8 @@ export function needsConversion({ status }: FoundFile, policy: ErasureCodingPoli
 }
 
 /**
- * Gives a closed file another erasure coding policy, or replicas, in place. It writes a copy with the new layout and reads
- * it back. Then one command swaps the blocks of the two, unless the file has changed meanwhile
+ * Gives a closed file another erasure coding policy, or replicas, in place. It writes and syncs a copy with the new layout,
+ * and reads it back. Then one command swaps the blocks of the two, unless the file has changed meanwhile
  * (docs/explanation/decisions/namenodes/conversion.md). Only for superusers. Throws FailureError.
  */
 export async function convertFile(
@@ -119,6 +119,7 @@ export async function convertFile(
     ecPolicyName: policy.name,
     replication,
     blockSizeBytes,
+    syncBlocks: true,
   });
   const copy = inodePath(output.fileId);
   const touchLater = (): Timer =>

@@ -22,9 +22,12 @@ export class ReplicatedWriter implements BlockWriter {
    * following data.
    */
   private flushedInBlock = 0;
+  /** An hsync reaches only the current block. So after the first one, each block is synced when it ends. */
+  private syncsBlocks: boolean;
 
   constructor(options: WriterOptions) {
     this.options = options;
+    this.syncsBlocks = options.syncBlocks;
     this.shape = packetShape(Math.min(options.writePacketBytes, options.blockSizeBytes), options.bytesPerChecksum);
     this.memory = new PacketMemory(this.shape);
     this.streamer = new DataStreamer(options, this.memory, options.appendTo, options.previous);
@@ -71,9 +74,10 @@ export class ReplicatedWriter implements BlockWriter {
 
   async flush(sync: boolean, { updateLength = false, endBlock = false }: SyncOptions): Promise<void> {
     const news = this.hasNews;
+    this.syncsBlocks ||= sync;
     if (endBlock && this.bytesInBlock > 0) {
       if (news) await this.sendCurrent();
-      await this.endBlock(sync);
+      await this.endBlock();
     } else if (news || (sync && this.bytesInBlock > 0)) {
       // There is no new data, but the old data may not be on disk yet. An empty packet asks for the sync.
       const packet = news ? this.current! : this.packetAt(this.bytesInBlock, 0, false);
@@ -137,9 +141,9 @@ export class ReplicatedWriter implements BlockWriter {
   }
 
   /** Ends the current block with an empty packet. The next byte begins a new block. */
-  private async endBlock(sync = false): Promise<void> {
+  private async endBlock(): Promise<void> {
     const packet = this.packetAt(this.bytesInBlock, 0, true);
-    packet.sync = sync || this.options.syncBlocks;
+    packet.sync = this.syncsBlocks;
     this.current = undefined;
     this.bytesInBlock = 0;
     this.flushedInBlock = 0;

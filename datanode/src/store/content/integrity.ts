@@ -7,7 +7,7 @@ import {
   decodeMetaHeader,
   META_HEADER_BYTES,
 } from '../disk/meta-header.js';
-import { continueCrc } from './chunk-checksums.js';
+import { continueCrc, findBadChunk } from './chunk-checksums.js';
 
 /** What is left of a replica that was not closed. */
 export interface VerifiedPrefix {
@@ -16,13 +16,22 @@ export interface VerifiedPrefix {
   readonly format: ChecksumFormat | null;
 }
 
+/** How much is read at a time to verify all chunks of a replica. */
+const VERIFIED_PIECE_BYTES = 1024 * 1024;
+
 /**
  * Finds how much of a replica in `rbw` matches its checksums, and cuts off the rest
- * (BlockPoolSlice.validateIntegrityAndSetLength). It reads only the last chunk: data is written before its checksums,
- * so earlier chunks are complete. HDFS drops a last chunk that does not match its checksum. We keep the longest part
- * from its beginning that does match: this part was acknowledged before the crash interrupted a write to the chunk.
+ * (BlockPoolSlice.validateIntegrityAndSetLength). HDFS drops a last chunk that does not match its checksum. We keep the
+ * longest part from its beginning that does match: this part was acknowledged before the crash interrupted a write to the
+ * chunk.
+ * @param suspect Data is written before its checksums, so after a crash of the process only the last chunk can be
+ * incomplete. After a power loss any page of either file can be missing.
  */
-export async function truncateToVerified(files: FileSystem, paths: ReplicaPaths): Promise<VerifiedPrefix> {
+export async function truncateToVerified(
+  files: FileSystem,
+  paths: ReplicaPaths,
+  suspect: 'last chunk' | 'all chunks',
+): Promise<VerifiedPrefix> {
   const dataLength = await files.sizeBytes(paths.data);
   const metaLength = await files.sizeBytes(paths.meta);
   if (dataLength === null || metaLength === null || metaLength < META_HEADER_BYTES)
@@ -31,7 +40,7 @@ export async function truncateToVerified(files: FileSystem, paths: ReplicaPaths)
   try {
     const meta = await files.open(paths.meta, 'update');
     try {
-      return await cutOpen(data, dataLength, meta, metaLength);
+      return await cutOpen(data, dataLength, meta, metaLength, suspect === 'all chunks');
     } finally {
       await meta.close();
     }
@@ -45,6 +54,7 @@ async function cutOpen(
   dataLength: number,
   meta: BlockFile,
   metaLength: number,
+  verifiesAll: boolean,
 ): Promise<VerifiedPrefix> {
   const format = decodeMetaHeader(await readBytes(meta, META_HEADER_BYTES, 0));
   if (format === null) return { lengthBytes: 0, format: null };
@@ -55,12 +65,20 @@ async function cutOpen(
     Math.ceil(dataLength / bytesPerChecksum),
     Math.floor((metaLength - META_HEADER_BYTES) / size),
   );
-  let lengthBytes = 0;
-  if (chunks > 0) {
-    const lastStart = (chunks - 1) * bytesPerChecksum;
-    const chunk = await readBytes(data, Math.min(bytesPerChecksum, dataLength - lastStart), lastStart);
-    const sum = await readBytes(meta, size, META_HEADER_BYTES + (chunks - 1) * size);
-    lengthBytes = lastStart + longestMatch(format, chunk, sum.readUInt32BE(0));
+  const chunksInPiece = Math.ceil(VERIFIED_PIECE_BYTES / bytesPerChecksum);
+  let first = verifiesAll ? 0 : Math.max(0, chunks - 1);
+  let lengthBytes = first * bytesPerChecksum;
+  for (; first < chunks; first += chunksInPiece) {
+    const count = Math.min(chunksInPiece, chunks - first);
+    const piece = await readBytes(data, Math.min(count * bytesPerChecksum, dataLength - lengthBytes), lengthBytes);
+    const sums = await readBytes(meta, count * size, META_HEADER_BYTES + first * size);
+    const bad = findBadChunk(format, piece, sums);
+    if (bad < 0) lengthBytes += piece.length;
+    else {
+      const chunk = piece.subarray(bad * bytesPerChecksum, (bad + 1) * bytesPerChecksum);
+      lengthBytes += bad * bytesPerChecksum + longestMatch(format, chunk, sums.readUInt32BE(bad * size));
+      break;
+    }
   }
   if (lengthBytes < dataLength) await data.truncate(lengthBytes);
   const keptMeta = META_HEADER_BYTES + Math.ceil(lengthBytes / bytesPerChecksum) * size;
@@ -102,4 +120,9 @@ export function writeBytes(file: BlockFile, bytes: Uint8Array, position: number)
   return new Promise((resolve, reject) => {
     file.write([bytes], position, (error) => (error === null ? resolve() : reject(error)));
   });
+}
+
+/** fdatasync of an open file. */
+export function syncOpenFile(file: BlockFile): Promise<void> {
+  return new Promise((resolve, reject) => file.sync((error) => (error === null ? resolve() : reject(error))));
 }

@@ -11,7 +11,7 @@ import {
 } from '../disk/meta-header.js';
 import { refusal } from '../refusal.js';
 import { continueCrc } from './chunk-checksums.js';
-import { longestMatch, readBytes, writeBytes } from './integrity.js';
+import { longestMatch, readBytes, syncOpenFile, writeBytes } from './integrity.js';
 
 /** A replica that is ready for more data after a certain length. */
 export interface ReadyTail {
@@ -71,7 +71,11 @@ async function cutOpen(data: BlockFile, meta: BlockFile, paths: ReplicaPaths, le
   }
   // In this order, the last checksum always matches bytes that are on disk, and never fewer bytes than are kept.
   if ((await meta.sizeBytes()) > metaLength(format, lengthBytes)) await meta.truncate(metaLength(format, lengthBytes));
-  if (newSum !== null) await writeBytes(meta, newSum, sumAt);
+  if (newSum !== null) {
+    await writeBytes(meta, newSum, sumAt);
+    // Otherwise a power loss could leave the old checksum without the bytes that it covers.
+    await syncOpenFile(meta);
+  }
   // A writer that has crashed may have left reserved space behind the end. This gives it back too.
   if (dataLength > lengthBytes || lengthBytes > ROOM_BYTES) await data.truncate(lengthBytes);
   return { format, crc };

@@ -51,6 +51,7 @@ export interface FileStats {
   readonly sizeBytes: number;
   /** The number of hard links. */
   readonly links: number;
+  readonly modifiedMs: number;
 }
 
 export interface FileSystemSpace {

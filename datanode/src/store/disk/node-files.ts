@@ -169,7 +169,7 @@ export const nodeFiles: FileSystem = {
           reject(error);
           return;
         }
-        found.push(error === null ? { sizeBytes: stats.size, links: stats.nlink } : null);
+        found.push(error === null ? { sizeBytes: stats.size, links: stats.nlink, modifiedMs: stats.mtimeMs } : null);
         next();
       };
       next();

@@ -12,7 +12,8 @@ type Entries = ReadonlyMap<string, number>;
 
 /**
  * The real disk, and all that a power loss after any operation on it may leave. Each directory by itself is either as it
- * was last synced, or as it is now. The same holds for the contents of all files together.
+ * was last synced, or as it is now, but no rename loses a file. Each file by itself has its synced content, its present
+ * content, or its present length with zeros behind the synced content.
  */
 export class PowerLoss {
   private readonly images = new Map<string, Image>();
@@ -44,6 +45,14 @@ export class PowerLoss {
       this.syncedEntries.set(directory, entries);
       for (const [path, inode] of entries) if (path !== unsynced) this.sync(inode);
     }
+  }
+
+  /** The different images since the last call. The first image of the next call is one of the present moment. */
+  take(): Image[] {
+    const images = [...this.images.values()];
+    this.images.clear();
+    this.takeImages();
+    return images;
   }
 
   /** Stops recording, and returns the different images. */
@@ -115,17 +124,33 @@ export class PowerLoss {
       const states = String(synced) === String(current) ? [current] : [synced, current];
       trees = trees.flatMap((tree) => states.map((state) => [...tree, ...state]));
     }
-    const lost = (inode: number) => this.syncedBytes.get(inode) ?? Buffer.alloc(0);
+    const inodesOf = (entries: Iterable<Entries>) => new Set([...entries].flatMap((each) => [...each.values()]));
+    const named = inodesOf(now.values());
+    const kept = [...inodesOf(this.syncedEntries.values())].filter((inode) => named.has(inode));
     for (const tree of trees) {
-      for (const contentOf of [lost, (inode: number) => this.bytesOf(inode)]) {
-        const image = new Map(tree.map(([path, inode]) => [relative(root, path), { inode, bytes: contentOf(inode) }]));
-        // Files in `tmp` are removed at start, whatever they contain.
-        const key = [...image].map(
-          ([path, { inode, bytes }]) => `${path} ${inode} ${path.includes('/tmp/') || crc32c(bytes)}`,
+      if (!kept.every((inode) => tree.some(([, each]) => each === inode))) continue;
+      // Files in `tmp` are removed at start, whatever they contain. The catalog has a checksum for each record.
+      const matters = tree.filter(([path]) => !/\/tmp\/|rfs-digests/.test(path)).map(([, inode]) => inode);
+      for (const contents of this.contentsOf(new Set(matters))) {
+        const bytesOf = (inode: number) => contents.get(inode) ?? this.syncedBytes.get(inode) ?? Buffer.alloc(0);
+        const image = new Map(tree.map(([path, inode]) => [relative(root, path), { inode, bytes: bytesOf(inode) }]));
+        this.images.set(
+          String([...image].map(([path, { inode, bytes }]) => `${path} ${inode} ${crc32c(bytes)}`)),
+          image,
         );
-        this.images.set(String(key), image);
       }
     }
+  }
+
+  /** All combinations of what a power loss may leave of these files. */
+  private contentsOf(inodes: ReadonlySet<number>): Map<number, Buffer>[] {
+    let combinations = [new Map<number, Buffer>()];
+    for (const inode of inodes) {
+      const [synced, present] = [this.syncedBytes.get(inode) ?? Buffer.alloc(0), this.bytesOf(inode)];
+      const versions = synced.equals(present) ? [present] : [synced, present, Buffer.concat([synced], present.length)];
+      combinations = combinations.flatMap((others) => versions.map((bytes) => new Map([...others, [inode, bytes]])));
+    }
+    return combinations;
   }
 }
 

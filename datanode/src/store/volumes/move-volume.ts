@@ -6,8 +6,8 @@ import { refusal } from '../refusal.js';
 import { readableView } from '../replica-location.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
 import { announce } from '../writing/finalize.js';
-import { syncFile } from '../writing/hard-links.js';
 import { checkWorks, moveIn } from '../writing/moving.js';
+import { syncFile } from '../writing/syncing.js';
 import type { StorageType, Volume } from './volume.js';
 
 /** Describes the move of a replica. */

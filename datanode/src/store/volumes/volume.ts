@@ -7,6 +7,7 @@ import { ReplicaTrash } from '../deleting/trash.js';
 import type { FileSystem, FileSystemSpace } from '../disk/files.js';
 import { GroupCommit } from '../disk/group-commit.js';
 import { type BlockPoolDirectories, subdirOf, subdirPath } from '../disk/layout.js';
+import { RecentWrites } from './recent-writes.js';
 
 /** Storage types with HDFS's names, as in the prefixes in `dfs.datanode.data.dir` and in reports. */
 export type StorageType = 'DISK' | 'SSD' | 'ARCHIVE' | 'RAM_DISK' | 'NVDIMM';
@@ -42,6 +43,8 @@ export class Volume {
   /** True after an operator has removed or replaced the volume. It does not count as failed then. */
   isRemoved = false;
   failedAtMs = 0;
+  /** The finalized replicas that a power loss before this start may have torn. The scanners take them. */
+  readonly writtenBeforeBoot = new RecentWrites();
   /** The space that block and meta files would use if none were compressed or shared. */
   plainBytes = 0;
   readonly savings = new Savings();
@@ -162,6 +165,11 @@ export class Volume {
     const above = this.durableSubdirs.has(subdir) ? [] : [dirname(directory), this.directories.finalized];
     await Promise.all([directory, ...above].map((each) => this.directorySyncs.add(each)));
     this.durableSubdirs.add(subdir);
+  }
+
+  /** Makes the names of the replicas in `rbw` survive a power loss. */
+  syncRbw(): Promise<void> {
+    return this.directorySyncs.add(this.directories.rbw);
   }
 
   unlock(): Promise<void> {

@@ -8,10 +8,11 @@ import { OpenReplica } from '../open-replica.js';
 import { refusal } from '../refusal.js';
 import { closeFiles } from '../replica-files.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
-import { announce, finalizeReplica } from './finalize.js';
-import { breakHardLinks, syncFile, unshareData } from './hard-links.js';
+import { announce, finalizeRecovered } from './finalize.js';
+import { breakHardLinks, unshareData } from './hard-links.js';
 import { moveOut } from './moving.js';
 import { existing, handOver, type OpenForWrite, openWritable, type ReplicaWriteClient } from './replica-user.js';
+import { syncReplica } from './syncing.js';
 
 /**
  * Opens a finalized replica for appending. It must have exactly the block's generation stamp and length
@@ -103,20 +104,16 @@ export function recoverClose(
     const open = store.openReplica(block.blockId);
     if (open !== undefined) {
       await bumpGenerationStamp(store, open, newStamp);
-      await finalizeReplica(store, open, null);
+      await finalizeRecovered(store, open);
     } else {
       const digest = await view.volume.catalog.find(subdirOf(view.blockId), view.blockId, view.generationStamp);
-      await store.files.rename(
-        store.pathsAt(view.volume, view.blockId, view.generationStamp).meta,
-        store.pathsAt(view.volume, view.blockId, newStamp).meta,
-      );
+      const paths = store.pathsAt(view.volume, view.blockId, view.generationStamp);
+      await syncReplica(store.files, paths);
+      await store.files.rename(paths.meta, store.pathsAt(view.volume, view.blockId, newStamp).meta);
       store.restamp(view, newStamp);
+      await view.volume.syncFinalized(view.blockId);
       await announce(store, { ...view, generationStamp: newStamp }, digest, '');
     }
-    // The lost last packet may have asked for a sync, and it is not sent again.
-    const { data, meta } = store.pathsAt(view.volume, view.blockId, newStamp);
-    await Promise.all([syncFile(store.files, data), syncFile(store.files, meta)]);
-    await view.volume.syncFinalized(view.blockId);
     return existing(store, block);
   });
 }
@@ -147,7 +144,7 @@ export async function shorten(store: ReplicaStore, replica: OpenReplica, lengthB
   } catch (error) {
     // A refusal is thrown before anything has changed.
     if (error instanceof FailureError) throw error;
-    const keptBytes = (await truncateToVerified(store.files, paths)).lengthBytes;
+    const keptBytes = (await truncateToVerified(store.files, paths, 'last chunk')).lengthBytes;
     replica.cut(keptBytes, Math.min(replica.ackedBytes, keptBytes));
     throw error;
   }
@@ -155,7 +152,7 @@ export async function shorten(store: ReplicaStore, replica: OpenReplica, lengthB
 
 /**
  * Moves a finalized replica to `rbw` with a new generation stamp. The steps that can fail come first, so the replica is
- * unchanged if they do.
+ * unchanged if they do. If only the final sync fails, it stays in `rbw` for a recovery.
  */
 async function reopen(
   store: ReplicaStore,
@@ -171,15 +168,18 @@ async function reopen(
   if (view.volume.savings.isReduced(view.blockId)) await unshareData(store, replica, from.data);
   await breakHardLinks(files, replica, from);
   const tail = await truncateReplica(files, from, view.lengthBytes);
+  // A recovery of the append needs the length that the namenode has recorded.
+  await syncReplica(files, from);
   const writable = await openWritable(files, from, 'update', tail);
   try {
     await moveOut(files, from, await replica.paths());
+    store.keepOpen(replica);
+    await Promise.all([view.volume.syncRbw(), view.volume.syncFinalized(view.blockId)]);
   } catch (error) {
     await closeFiles(writable);
     store.diskError(view.volume, error as Error);
     throw error;
   }
-  store.keepOpen(replica);
   store.events.receiving(replica);
   return handOver(replica, writable, user, estimatedBytes);
 }
@@ -196,6 +196,7 @@ async function resume(
   const writable = await openWritable(store.files, await replica.paths(), 'update', tail);
   try {
     await bumpGenerationStamp(store, replica, newStamp);
+    await replica.volume.syncRbw();
   } catch (error) {
     await closeFiles(writable);
     throw error;

@@ -9,7 +9,7 @@ import { refusal } from '../refusal.js';
 import type { ReplicaStore } from '../replica-store.js';
 import type { Volume } from '../volumes/volume.js';
 import { bumpGenerationStamp, shorten } from './append-and-pipeline-recovery.js';
-import { finalizeReplica } from './finalize.js';
+import { finalizeRecovered } from './finalize.js';
 import { unshareData } from './hard-links.js';
 
 /** The state of a replica before its recovery began (ReplicaRecoveryInfo). */
@@ -102,7 +102,7 @@ export function updateReplicaUnderRecovery(
       if (replica.recoveredFrom !== 'FINALIZED') await shorten(store, replica, newBytes);
       else if (newBytes < replica.onDiskBytes) await shortenFinalized(store, replica, newBytes);
     }
-    await finalizeReplica(store, replica, null);
+    await finalizeRecovered(store, replica);
     return replica.volume;
   });
 }
@@ -157,5 +157,5 @@ async function copyShortened(
   copy.setLength(lengthBytes);
   copy.volume.plainBytes += spaceOf(lengthBytes);
   store.keepOpen(copy);
-  await store.serialized(newBlockId, () => finalizeReplica(store, copy, null));
+  await store.serialized(newBlockId, () => finalizeRecovered(store, copy));
 }

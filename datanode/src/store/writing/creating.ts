@@ -1,10 +1,10 @@
 import type { GenerationStamp } from '@rfs/base/ids';
 import type { Block } from '../block.js';
 import type { ChecksumFormat } from '../disk/meta-header.js';
-import { type OpenReplica, replicaPaths } from '../open-replica.js';
+import type { OpenReplica } from '../open-replica.js';
 import type { ReplicaStore } from '../replica-store.js';
 import type { StorageType } from '../volumes/volume.js';
-import { replaceReplica } from './moving.js';
+import { installCopy } from './moving.js';
 import { alreadyExists, handOver, type OpenForWrite, openWritable, type ReplicaWriteClient } from './replica-user.js';
 
 /**
@@ -78,14 +78,7 @@ export function createTemporary(
  * (FsDatasetImpl.convertTemporaryToRbw).
  */
 export function convertTemporaryToRbw(store: ReplicaStore, replica: OpenReplica): Promise<void> {
-  const { blockId, generationStamp, volume } = replica;
-  const to = replicaPaths(volume.directories.rbw, blockId, generationStamp);
-  return store.serialized(blockId, () =>
-    replaceReplica(store, replica, to, () => {
-      replica.convertToRbw();
-      store.keepOpen(replica);
-    }),
-  );
+  return store.serialized(replica.blockId, () => installCopy(store, replica, 'RBW'));
 }
 
 /** Creates a replica and its files. Call it only while no other operation on the block runs. */

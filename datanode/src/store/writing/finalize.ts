@@ -1,27 +1,58 @@
+import type { Block } from '../block.js';
 import { subdirOf } from '../disk/layout.js';
 import type { OpenReplica } from '../open-replica.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
-import { moveIn, replaceReplica } from './moving.js';
+import { installCopy, moveIn } from './moving.js';
+import { syncReplica } from './syncing.js';
+
+/** What the writer of a replica knows about it. */
+export interface Finalization {
+  /** The digest of the whole content; null when it must be computed later from the disk (DigestQueue). */
+  readonly digest: Uint8Array | null;
+  /** True when the files are synced. Their new names are then synced too, before the replica is reported. */
+  readonly isSynced: boolean;
+  /** For the namenode: the uuid of the datanode whose replica should be deleted. */
+  readonly deleteHint?: string;
+}
 
 /**
- * Finalizes a replica that has no writer any more. Call it only while no other operation on the block runs.
- * @param digest the digest of the whole content; null when it must be computed later from the disk (DigestQueue)
+ * Finalizes a replica that has no writer any more. A copy is always synced. Call it only while no other operation on the
+ * block runs.
  */
 export async function finalizeReplica(
   store: ReplicaStore,
   replica: OpenReplica,
-  digest: Uint8Array | null,
-  deleteHint = '',
+  { digest, isSynced, deleteHint = '' }: Finalization,
 ): Promise<void> {
   const { volume, blockId, generationStamp } = replica;
-  const to = store.pathsAt(volume, blockId, generationStamp);
-  if (replica.directory !== null) await volume.finalizedDirectory(blockId);
-  if (replica.state === 'TEMPORARY') await replaceReplica(store, replica, to, () => store.settle(replica));
+  if (replica.state === 'TEMPORARY') await installCopy(store, replica, 'FINALIZED');
   else {
-    if (replica.directory !== null) await moveIn(store.files, await replica.paths(), to);
+    if (replica.directory !== null) {
+      await volume.finalizedDirectory(blockId);
+      await moveIn(store.files, await replica.paths(), store.pathsAt(volume, blockId, generationStamp));
+    }
     store.settle(replica);
+    if (isSynced) await volume.syncFinalized(blockId);
   }
   await announce(store, store.view(blockId)!, digest, deleteHint);
+}
+
+/** Syncs and finalizes a replica at the end of a recovery. Call it only while no other operation on the block runs. */
+export async function finalizeRecovered(store: ReplicaStore, replica: OpenReplica): Promise<void> {
+  await syncReplica(store.files, await replica.paths());
+  await finalizeReplica(store, replica, { digest: null, isSynced: true });
+}
+
+/**
+ * Finalizes a replica that a power loss has left in `rbw`, if it has the generation stamp and all bytes of `block`.
+ * @param block a block that the namenode has committed
+ */
+export function finalizeWhole(store: ReplicaStore, block: Block): Promise<void> {
+  return store.serialized(block.blockId, async () => {
+    const replica = store.openReplica(block.blockId);
+    const isWhole = replica?.generationStamp === block.generationStamp && replica.onDiskBytes === block.lengthBytes;
+    if (isWhole && replica.state === 'RWR') await finalizeRecovered(store, replica);
+  });
 }
 
 /**

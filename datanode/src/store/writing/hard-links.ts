@@ -1,10 +1,10 @@
 import { dirname } from 'node:path';
 import { unlessAbsent } from '@rfs/base/disk';
-import { withFile } from '../compress-dedup/data-file.js';
 import type { FileSystem } from '../disk/files.js';
 import type { ReplicaPaths } from '../disk/layout.js';
 import type { OpenReplica } from '../open-replica.js';
 import type { ReplicaStore } from '../replica-store.js';
+import { syncFile } from './syncing.js';
 
 /**
  * Must be called before existing files of a replica are changed. A file with a second hard link is part of a backup or
@@ -53,14 +53,4 @@ async function replaceByCopy(
     await files.remove(staged);
     throw error;
   }
-}
-
-/** fdatasync of the file at `path`. */
-export function syncFile(files: FileSystem, path: string): Promise<void> {
-  return withFile(
-    files,
-    path,
-    'update',
-    (file) => new Promise((resolve, reject) => file.sync((error) => (error === null ? resolve() : reject(error)))),
-  );
 }

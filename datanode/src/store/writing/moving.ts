@@ -1,11 +1,11 @@
 import type { FileSystem } from '../disk/files.js';
 import type { ReplicaPaths } from '../disk/layout.js';
-import type { OpenReplica } from '../open-replica.js';
+import { type OpenReplica, replicaPaths } from '../open-replica.js';
 import { refusal } from '../refusal.js';
 import type { ReplicaStore } from '../replica-store.js';
 import type { Volume } from '../volumes/volume.js';
-import { syncFile } from './hard-links.js';
 import { alreadyExists } from './replica-user.js';
+import { syncReplica } from './syncing.js';
 
 /**
  * Moves a replica into `finalized` or `rbw`. The checksums are moved first. If a crash happens in between, the data is
@@ -38,38 +38,35 @@ async function inOrder(
 }
 
 /**
- * Puts a complete copy in its place, and then removes the existing replica of the block, which must be older. If a
- * crash happens before the copy's data is renamed, the old replica is unchanged, but there are also checksums that do
- * not match it. Call it only while no other operation on the block runs.
- * @param settle records the copy in memory
+ * Makes a complete copy durable in its place, and then removes the existing replica of the block, which must be older. The
+ * namenode may delete the source of the copy as soon as the copy is reported. If a crash happens before the copy's data is
+ * renamed, the old replica is unchanged, but there are also checksums that do not match it. Call it only while no other
+ * operation on the block runs.
+ * @param state what the copy becomes
  */
-export async function replaceReplica(
-  store: ReplicaStore,
-  copy: OpenReplica,
-  to: ReplicaPaths,
-  settle: () => void,
-): Promise<void> {
+export async function installCopy(store: ReplicaStore, copy: OpenReplica, state: 'FINALIZED' | 'RBW'): Promise<void> {
   const { files } = store;
-  const from = await copy.paths();
-  const old = store.view(copy.blockId);
-  if (old === null) {
-    await moveIn(files, from, to);
-    settle();
-    return;
-  }
-  const isWritten = (store.openReplica(copy.blockId)?.owner ?? null) !== null;
-  if (isWritten || old.generationStamp >= copy.generationStamp) {
+  const { blockId, generationStamp, volume } = copy;
+  const old = store.view(blockId);
+  const isWritten = (store.openReplica(blockId)?.owner ?? null) !== null;
+  if (old !== null && (isWritten || old.generationStamp >= generationStamp)) {
     throw alreadyExists({ ...copy, poolId: store.poolId, lengthBytes: copy.onDiskBytes }, old.state);
   }
-  const oldPaths = await store.pathsOf(old);
-  // The power may fail at any moment, and one of the two replicas must then be on disk.
-  await syncFile(files, from.data);
-  await syncFile(files, from.meta);
-  checkWorks(copy.volume);
+  const directory = state === 'RBW' ? volume.directories.rbw : await volume.finalizedDirectory(blockId);
+  const [from, to] = [await copy.paths(), replicaPaths(directory, blockId, generationStamp)];
+  const oldPaths = old && (await store.pathsOf(old));
+  await syncReplica(files, from);
+  checkWorks(volume);
   await moveIn(files, from, to);
-  store.forget(old);
-  settle();
-  if (old.volume !== copy.volume) store.events.deleted(copy.blockId, old.generationStamp, old.volume);
+  if (old !== null) store.forget(old);
+  if (state === 'FINALIZED') store.settle(copy);
+  else {
+    copy.convertToRbw();
+    store.keepOpen(copy);
+  }
+  await (state === 'RBW' ? volume.syncRbw() : volume.syncFinalized(blockId));
+  if (old === null || oldPaths === null) return;
+  if (old.volume !== volume) store.events.deleted(blockId, old.generationStamp, old.volume);
   try {
     if (oldPaths.data !== to.data) await files.remove(oldPaths.data);
     await files.remove(oldPaths.meta);

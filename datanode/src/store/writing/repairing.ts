@@ -5,9 +5,9 @@ import { refusal } from '../refusal.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
 import { createFiles } from './creating.js';
 import { announce } from './finalize.js';
-import { syncFile } from './hard-links.js';
 import { checkWorks } from './moving.js';
 import { alreadyExists, type OpenForWrite, type ReplicaWriteClient } from './replica-user.js';
+import { syncReplica } from './syncing.js';
 
 /**
  * Creates the copy that will replace a damaged replica with the block's own stamp. It is on the same volume: of two
@@ -42,8 +42,7 @@ export async function finalizeRepair(store: ReplicaStore, copy: OpenReplica, dig
   const from = await copy.paths();
   const to = store.pathsAt(volume, blockId, generationStamp);
   if (await files.isSticky(to.data)) await files.setSticky(from.data);
-  await syncFile(files, from.data);
-  await syncFile(files, from.meta);
+  await syncReplica(files, from);
   checkWorks(volume);
   await files.rename(from.data, to.data);
   try {

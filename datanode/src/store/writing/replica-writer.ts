@@ -2,7 +2,7 @@ import { Blake3 } from '@rfs/base/checksum';
 import { continueCrc } from '../content/chunk-checksums.js';
 
 import { ROOM_BYTES } from '../disk/descriptors.js';
-import type { BlockFile, FileSystem } from '../disk/files.js';
+import type { BlockFile, FileSystem, WriteDone } from '../disk/files.js';
 
 import { type ChecksumFormat, checksumBytes } from '../disk/meta-header.js';
 import type { WritableFiles } from './replica-user.js';
@@ -32,7 +32,9 @@ export interface WriteTarget extends WritableFiles {
 /**
  * Writes the data and checksums of a replica in order. Packets that arrive in one turn of the event loop, or while a
  * write is running, are written together. In each batch the data is written first. So after a crash, the last checksum
- * matches the beginning of the data on disk, which recovery can find.
+ * matches the beginning of the data on disk, which recovery can find. The checksum of a partial chunk is overwritten in
+ * place. If that chunk has synced bytes, the new data is synced first: otherwise a power loss could leave a checksum that
+ * verifies none of them.
  */
 export class ReplicaWriter {
   readonly format: ChecksumFormat;
@@ -52,7 +54,9 @@ export class ReplicaWriter {
   private syncing = 0;
   private synced = 0;
   /** The names of the files in `rbw`. */
-  private names: 'new' | 'due' | 'synced' = 'new';
+  private names: 'new' | 'due' | 'synced';
+  /** The length that may be durable: what an earlier writer has left, or what the last sync has covered. */
+  private syncedBytes: number;
   /** The CRC of the partial chunk at the end; 0 at a chunk boundary. */
   private tail: number;
   private keepsPartialPage = false;
@@ -70,6 +74,8 @@ export class ReplicaWriter {
     this.tail = target.crc;
     this.hasher = progress.onDiskBytes === 0 ? new Blake3() : null;
     this.buffer = new WriteBuffer(format, progress.onDiskBytes);
+    this.names = target.isNew ? 'new' : 'synced';
+    this.syncedBytes = progress.onDiskBytes;
     if (target.isNew) this.buffer.addHeader();
   }
 
@@ -119,6 +125,11 @@ export class ReplicaWriter {
     this.syncsWanted++;
     this.start();
     return this.syncsWanted;
+  }
+
+  /** True when the replica has or will have synced bytes. It must then be synced when it is finalized. */
+  get hasSyncedBytes(): boolean {
+    return this.syncedBytes > 0 || this.syncsWanted > 0;
   }
 
   get syncsDone(): number {
@@ -171,30 +182,57 @@ export class ReplicaWriter {
     const { data, checksums: pieces, checksumsAt: position } = this.buffer.take(this.dueBytes);
     this.syncing = this.syncsWanted;
     const checksums = pieces.length === 0 ? undefined : { descriptor: this.meta.descriptor, pieces, position };
-    if (data.length > 0)
-      this.data.write(data, this.progress.onDiskBytes, this.written, checksums, this.listener.client);
-    else if (checksums !== undefined) this.meta.write(pieces, position, this.written, undefined, this.listener.client);
-    else this.written(null);
+    const { client } = this.listener;
+    const { onDiskBytes } = this.progress;
+    const { bytesPerChecksum } = this.format;
+    if (data.length === 0) {
+      if (checksums === undefined) this.written(null);
+      else this.meta.write(pieces, position, this.written, undefined, client);
+    } else if (
+      checksums !== undefined &&
+      onDiskBytes < Math.ceil(this.syncedBytes / bytesPerChecksum) * bytesPerChecksum
+    ) {
+      const writeChecksums = this.unlessFailed(() =>
+        this.meta.write(
+          pieces,
+          position,
+          this.unlessFailed(() => this.syncIfWanted([this.meta])),
+          undefined,
+          client,
+        ),
+      );
+      this.data.write(
+        data,
+        onDiskBytes,
+        this.unlessFailed(() => this.data.sync(writeChecksums, client)),
+        undefined,
+        client,
+      );
+    } else this.data.write(data, onDiskBytes, this.written, checksums, client);
   };
 
-  private readonly written = (error: Error | null): void => {
-    if (error !== null) this.fail(error);
-    else if (this.syncing === this.synced) this.finish();
-    else this.syncFiles();
-  };
+  private readonly written = this.unlessFailed(() => this.syncIfWanted([this.data, this.meta]));
+
+  private unlessFailed(next: () => void): WriteDone {
+    return (error) => (error === null ? next() : this.fail(error));
+  }
 
   /** The first sync includes the directory, because the names of the files are new (BlockReceiver.flushOrSync). */
-  private syncFiles(): void {
+  private syncIfWanted(unsynced: readonly BlockFile[]): void {
+    if (this.syncing === this.synced) {
+      this.finish();
+      return;
+    }
+    this.syncedBytes = this.buffer.startBytes;
     const isFirst = this.names === 'due';
     if (isFirst) this.names = 'synced';
-    let running = isFirst ? 3 : 2;
+    let running = unsynced.length + (isFirst ? 1 : 0);
     const synced = (error: Error | null): void => {
       if (this.failure !== null) return;
       if (error !== null) this.fail(error);
       else if (--running === 0) this.finish();
     };
-    this.data.sync(synced, this.listener.client);
-    this.meta.sync(synced, this.listener.client);
+    for (const file of unsynced) file.sync(synced, this.listener.client);
     if (isFirst) this.files.syncDirectory(this.directory).then(() => synced(null), synced);
   }
 

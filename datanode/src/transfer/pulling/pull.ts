@@ -60,7 +60,7 @@ export class Pull implements PipelineClient {
 
   /** Resolves when the replica is finalized. After a rejection, the old replica is no worse than before. */
   async run(): Promise<void> {
-    const { main, readers, writes, settings } = this.service;
+    const { main, readers, writes } = this.service;
     const { block } = this;
     const old = await OldReplica.open(readers, block);
     try {
@@ -80,11 +80,10 @@ export class Pull implements PipelineClient {
         writer.append(bytes, checksumsOf(format, bytes));
         await writer.drained();
       }
-      if (settings.syncOnClose) writer.sync(true);
       await this.closeWriter();
       this.stopped.signal.throwIfAborted();
       const ending = hasSameStamp ? 'repair' : 'finalize';
-      await copy.settle({ ending, syncsDirectory: settings.syncOnClose, confirms: present !== null }, digest);
+      await copy.settle({ ending, confirms: present !== null }, digest);
     } finally {
       this.progress.holdersLeft = this.ranges.leftCount;
       await this.stop();

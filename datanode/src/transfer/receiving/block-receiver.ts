@@ -35,6 +35,7 @@ interface ReceiverOptions {
   readonly maxBytes?: number;
   /** True when the data comes from a client, and goes to no other datanode. */
   readonly isOnlyReplica: boolean;
+  /** Has a meaning only for a client's pipeline, because the store syncs every copy. */
   readonly syncOnClose: boolean;
   /** Whose turn the data needs. Reading stops from a `take` that returns false until its `resume`. */
   readonly share: Pick<Share, 'client' | 'take'>;
@@ -65,7 +66,6 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, M
   /** The data that has arrived while it was throttled. */
   private uncountedBytes = 0;
   private lastSeen = false;
-  private dirSync = false;
   private finished = false;
   /** Set when the replica is being closed, after success or failure. */
   private closing: Promise<void> | null = null;
@@ -249,9 +249,9 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, M
     if (packet.last) {
       this.lastSeen = true;
       this.options.source.expectNothing();
-      this.dirSync = packet.sync || this.options.syncOnClose;
     }
-    const syncNumber = packet.sync || (packet.last && this.options.syncOnClose) ? writer.sync(packet.last) : 0;
+    const closesSynced = packet.last && (this.options.syncOnClose || writer.hasSyncedBytes);
+    const syncNumber = packet.sync || closesSynced ? writer.sync(packet.last) : 0;
     this.responder.add(packet, Status.SUCCESS, syncNumber);
     if (!isNew) this.written(writer.progress.onDiskBytes);
     if (this.lastSeen) return;
@@ -355,7 +355,7 @@ export class BlockReceiver implements PipelineClient, PacketResponderListener, M
   private async finalize(): Promise<void> {
     const { plan, expectedDigest } = this.options;
     await this.taken.writer.close();
-    await this.taken.settle({ ...plan, syncsDirectory: this.dirSync }, expectedDigest);
+    await this.taken.settle(plan, expectedDigest);
   }
 
   /** Ends the transfer after an error. The replica stays for recovery, but an unfinished copy is removed. */

@@ -78,13 +78,16 @@ export class ReplicaInPipeline {
    * Brings a complete replica into its final state. The writer must be closed.
    * @param expectedDigest the digest that the whole replica must have
    */
-  async settle(completion: Omit<Completion, 'digest'>, expectedDigest: Uint8Array | undefined): Promise<void> {
+  async settle(
+    completion: Omit<Completion, 'digest' | 'isSynced'>,
+    expectedDigest: Uint8Array | undefined,
+  ): Promise<void> {
     const digest = this.writer.digest();
     if (expectedDigest !== undefined && digest !== null && Buffer.compare(expectedDigest, digest) !== 0) {
       throw new Error('the digest of the copy differs from its source');
     }
     if (this.ending !== undefined) throw new Error('the replica was taken over');
-    this.ending = this.owner.end({ ...completion, digest });
+    this.ending = this.owner.end({ ...completion, digest, isSynced: this.writer.hasSyncedBytes });
     await this.ending;
   }
 

@@ -61,8 +61,7 @@ export async function writeBlock(
         pinned: service.settings.pinning && acks && (request.pinning ?? false),
       },
       expectedDigest: request.rfsDigest,
-
-      syncOnClose: service.settings.syncOnClose,
+      syncOnClose: acks && service.settings.syncOnClose,
       share,
       wait: (delayMs, action) => service.clock.setTimer(delayMs, action),
       onCorruption: () => blameSource(service, asked, request),

@@ -17,10 +17,12 @@ const units = new InternalBlockCounts();
  * Where the internal blocks of a complete block group can be read. If the good replicas are too few, those that were
  * reported as damaged are listed too, because most of their bytes may be right (BlockManager.createLocatedBlock). A
  * replica with another stamp or length is never listed: it would decode to wrong bytes.
+ * @param listsShort for a reader that salvages a prefix: replicas with the right stamp that have lost their end are listed too
  */
 export function readableUnits(
   context: BlockContext,
   slot: number,
+  listsShort = false,
 ): { found: InternalBlockLocation[]; corrupt: boolean } {
   const { wanted, minimum } = units.count(context, slot);
   const replicas = replicasOf(context, slot).filter(({ bits }) => isReadable(bits));
@@ -37,5 +39,8 @@ export function readableUnits(
   // Excess replicas will be deleted soon, but they are better than none.
   add(CORRUPT | MISMATCHED | RBW);
   const corrupt = countUnits(listed) < minimum && add(MISMATCHED | RBW);
-  return { found, corrupt };
+  if (!listsShort) return { found, corrupt };
+  const isShort = ({ ref }: { ref: number }) =>
+    context.replicas.mismatchAt(slot, ref)?.stamp === context.map.stampOf(slot);
+  return { found: [...found, ...replicas.filter(isShort)], corrupt };
 }

@@ -34,13 +34,13 @@ export class Locations {
   }
 
   /** Undefined for a block that is not in the map. The distances are those of DatanodeManager.sortLocatedBlocks. */
-  of(block: BlockId, reader: ReaderLocation | undefined): BlockLocations | undefined {
+  of(block: BlockId, reader: ReaderLocation | undefined, listsShort: boolean): BlockLocations | undefined {
     const slot = this.context.map.slotOf(block);
     if (slot < 0) return undefined;
     const open = this.context.map.stateOf(slot) === BlockState.COMPLETE ? undefined : this.context.open.get(slot);
     if (this.context.map.isGroup(slot)) {
       if (open !== undefined) return this.ofGroup(this.recovery.units(slot, open), false);
-      const { found, corrupt } = readableUnits(this.context, slot);
+      const { found, corrupt } = readableUnits(this.context, slot, listsShort);
       return this.ofGroup(found, corrupt);
     }
     if (open !== undefined) {

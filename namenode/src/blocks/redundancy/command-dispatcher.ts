@@ -6,7 +6,7 @@ import type { DatanodeCommand } from '../datanodes/commands.js';
 import type { Datanode } from '../datanodes/datanode.js';
 import { DeletionReason } from '../datanodes/invalidate-blocks.js';
 import { EXCESS, unitOf } from '../map/block-map.js';
-import type { BlockRef } from '../types.js';
+import { type BlockRef, isCommitted } from '../types.js';
 import type { BlockRecovery } from './block-recovery.js';
 import { isDispensable } from './deletion.js';
 import type { RedundancyMonitor } from './redundancy-monitor.js';
@@ -77,13 +77,14 @@ export class CommandDispatcher {
     this.redundancy.refresh(slot);
   }
 
-  /** The replicas that the datanode must check. */
+  /** The replicas that the datanode must check. It finalizes those that have this stamp and length, so both must be final. */
   verifies(datanode: Datanode): BlockRef[] {
     const { map } = this.context;
     const blocks: BlockRef[] = [];
     for (const id of datanode.verifies.splice(0, this.context.config.invalidateLimit)) {
       const slot = map.slotOf(owningBlockId(id));
-      if (slot >= 0) blocks.push({ id, stamp: map.stampOf(slot), lengthBytes: map.unitLength(slot, unitOf(id)) });
+      if (slot >= 0 && isCommitted(map.stateOf(slot)))
+        blocks.push({ id, stamp: map.stampOf(slot), lengthBytes: map.unitLength(slot, unitOf(id)) });
     }
     return blocks;
   }

@@ -4,8 +4,7 @@ import { storagePolicyByName } from '../../namespace/index.js';
 import { indexOf, storageId, TestCluster, uuid } from '../cluster.fixture.js';
 import type { DatanodeCommand } from '../datanodes/commands.js';
 import type { Storage } from '../datanodes/datanode.js';
-import type { BlockRef } from '../types.js';
-import { StorageType } from '../types.js';
+import { type BlockRef, ReplicaState, StorageType } from '../types.js';
 
 const { DISK, SSD, ARCHIVE } = StorageType;
 const EXPIRY_MS = 2 * 300_000 + 10 * 3000;
@@ -136,6 +135,23 @@ test('a replica that was wrongly reported as damaged is good again once its data
   assert.equal(cluster.blocks.locations(block.id, undefined)?.corrupt, false);
   cluster.advance(EXPIRY_MS);
   assert.deepEqual(cluster.verifies(0), []);
+});
+
+test('a whole replica that a power loss has left in rbw is verified and good again, and a short one is not', () => {
+  const cluster = new TestCluster({ redundancyIntervalMs: 0 }).start(1).lead();
+  for (const id of [1, 2]) cluster.write(id, 1, 0);
+  const left = { stamp: 1001, state: ReplicaState.RWR };
+  cluster.fullReport(0, [
+    { ...left, id: 1, lengthBytes: 100 },
+    { ...left, id: 2, lengthBytes: 99 },
+  ]);
+  cluster.settle();
+  assert.equal(cluster.blocks.missingBlocks, 2);
+  cluster.advance(1);
+  assert.deepEqual(cluster.verifies(0), [1]);
+  cluster.incremental(0, 'RECEIVED', { id: 1, stamp: 1001, lengthBytes: 100 }, '', true);
+  assert.equal(cluster.blocks.missingBlocks, 1);
+  assert.deepEqual(cluster.where(1), [0]);
 });
 
 test('a replica that stays damaged is checked again, less and less often', () => {

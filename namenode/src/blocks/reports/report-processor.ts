@@ -7,7 +7,7 @@ import { orderOrphanDeletion, repeatDeletion } from '../redundancy/deletion.js';
 import type { RedundancyMonitor } from '../redundancy/redundancy-monitor.js';
 import { isSuspect } from '../redundancy/suspect-replicas.js';
 import type { BlockRef, Fingerprint, IncrementalEntry } from '../types.js';
-import { BlockState, ReplicaState } from '../types.js';
+import { BlockState, isCommitted, ReplicaState } from '../types.js';
 import { MAX_LEAD } from './future-replicas.js';
 import { PendingDatanodeMessages, type QueuedMessage } from './pending-messages.js';
 import type { Watchers } from './watchers.js';
@@ -72,12 +72,14 @@ export class ReportProcessor {
         if (ref >= 0) replicas.touch(slot, ref, storage, map.flagsAt(slot, ref), epoch);
         return;
       case 'corrupt':
+      case 'unfinalized':
         if (!this.context.leader) {
           if (ref >= 0) replicas.touch(slot, ref, storage, map.flagsAt(slot, ref), epoch);
           this.enqueue(storage, id, stamp, lengthBytes, state, print);
           return;
         }
-        this.corrupt(slot, storage, unit, ref, stamp, lengthBytes, epoch);
+        if (verdict === 'corrupt') this.corrupt(slot, storage, unit, ref, stamp, lengthBytes, epoch);
+        else this.unfinalized(slot, storage, unit, ref, epoch);
         return;
       case 'writing':
         this.writing(slot, storage, unit, ref, stamp, lengthBytes, epoch);
@@ -280,6 +282,15 @@ export class ReportProcessor {
     this.redundancy.refresh(slot);
   }
 
+  /** The replica counts as suspect, so its datanode is asked to verify it. That also finalizes it. */
+  private unfinalized(slot: number, storage: Storage, unit: number, ref: number, epoch: number): void {
+    const { map, replicas, suspects } = this.context;
+    if (ref < 0) this.add(slot, storage, unit, CORRUPT, epoch);
+    else replicas.touch(slot, ref, storage, CORRUPT | (map.flagsAt(slot, ref) & EXCESS), epoch);
+    suspects.add(slot);
+    this.redundancy.refresh(slot);
+  }
+
   private unknown(
     storage: Storage,
     id: BlockId,
@@ -337,9 +348,10 @@ export class ReportProcessor {
 
 /**
  * The result of checking a reported replica (BlockManager.checkReplicaCorrupt and isBlockUnderConstruction): it is good
- * and finalized, it is being written, it can be ignored, or it is corrupt.
+ * and finalized, it is being written, it can be ignored, or it is corrupt. An `unfinalized` replica has all bytes of a
+ * committed block, but a power loss has undone its move out of `rbw`. HDFS counts it as corrupt.
  */
-type Verdict = 'finalized' | 'writing' | 'ignore' | 'corrupt';
+type Verdict = 'finalized' | 'unfinalized' | 'writing' | 'ignore' | 'corrupt';
 
 /** `stamp` and `lengthBytes` belong to the block, and the other values to the replica. */
 function checkReplica(
@@ -356,6 +368,13 @@ function checkReplica(
       return stamp === replicaStamp && lengthBytes === replicaLengthBytes ? 'finalized' : 'corrupt';
     case ReplicaState.RBW:
     case ReplicaState.RWR:
+      if (
+        replica === ReplicaState.RWR &&
+        isCommitted(block) &&
+        stamp === replicaStamp &&
+        lengthBytes === replicaLengthBytes
+      )
+        return 'unfinalized';
       if (block !== BlockState.COMPLETE) return stamp > replicaStamp ? 'corrupt' : 'writing';
       if (stamp !== replicaStamp) return 'corrupt';
       return replica === ReplicaState.RBW ? 'ignore' : 'corrupt';

@@ -1,4 +1,10 @@
-import { adminManagerOf, earlyReportsOf, pullsOf, reconstructionSchedulerOf } from '../members/inside.js';
+import {
+  adminManagerOf,
+  earlyReportsOf,
+  pullsOf,
+  reconstructionSchedulerOf,
+  reportProcessorOf,
+} from '../members/inside.js';
 import type { SimMember } from '../world/types.js';
 
 /**
@@ -47,4 +53,10 @@ export function keepCached({ running }: SimMember): void {
   const { datanodeHandler: handler, datanodes } = blocks;
   const take = handler.cacheReport.bind(handler);
   handler.cacheReport = (uuid, ids) => take(uuid, [...(datanodes.get(uuid)?.cache.reported ?? []), ...ids]);
+}
+
+/** Never has a whole replica finalized that a power loss has left in `rbw`. */
+export function neverFinalize({ running }: SimMember): void {
+  const blocks = running?.server?.blocks;
+  if (blocks !== undefined) reportProcessorOf(blocks).unfinalized = () => {};
 }

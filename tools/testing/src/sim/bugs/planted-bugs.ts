@@ -5,6 +5,7 @@ import {
   dropEarlyReports,
   keepCached,
   needGoodReplica,
+  neverFinalize,
   spareNothing,
   stopAtHopelessBlock,
   trustReports,
@@ -308,6 +309,12 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     events: 40_000,
     options: DAMAGE,
     bugHooks: { inside: needGoodReplica },
+  },
+  {
+    name: 'a whole replica stays unfinalized after a power failure',
+    events: 40_000,
+    options: { focus: ['power failure of a datanode'] },
+    bugHooks: { inside: neverFinalize },
   },
   {
     name: 'a internal block is rebuilt under the wrong index by its datanode',

@@ -2,7 +2,7 @@ import type { BlockId } from '@rfs/base/ids';
 import { isStripedId } from '@rfs/protocol/erasure-coding';
 import { BlockCommandProto_Action as Action, type DatanodeCommandProto } from '@rfs/protocol/messages';
 import type { ModelBlock } from '../model/model-files.js';
-import { type SimReplica, settledState } from '../storage/replica.js';
+import { isWhole, type SimReplica, settledState } from '../storage/replica.js';
 import { must } from '../world/failure.js';
 import type { Running, SimDatanode, SimServer, World } from '../world/types.js';
 import type { GroupChecker } from './group-checker.js';
@@ -235,7 +235,7 @@ export class BlockChecker {
         if (isStripedId(id as BlockId)) continue;
         const block = byId.get(id);
         if (block !== undefined && this.isUnfinished(block)) continue;
-        if (block === undefined || !isRight(block, replica)) {
+        if (block === undefined || !isRight(block, replica) || replica.state === 'RWR') {
           const what = block === undefined ? 'no block' : blockText(block);
           return `${node.id.datanodeUuid} keeps ${replica.state} ${id}_${replica.stamp} of ${what}`;
         }
@@ -391,7 +391,7 @@ function isOpen({ state }: ModelBlock): boolean {
 }
 
 function isRight({ stamp, lengthBytes }: ModelBlock, replica: SimReplica): boolean {
-  return replica.stamp === stamp && replica.text.length === lengthBytes && settledState(replica) === 'FINALIZED';
+  return isWhole(replica, stamp, lengthBytes);
 }
 
 /** Returns true when losing `other` loses nothing, because `one` has at least the same. */

@@ -3,7 +3,7 @@ import { isStripedId, owningBlockId, usedDataUnits } from '@rfs/protocol/erasure
 import { sweeperOf } from '../members/inside.js';
 import type { ModelBlock } from '../model/model-files.js';
 import { type ModelInternalBlock, SIM_POLICY, unitsOf, unitText } from '../model/model-groups.js';
-import { settledState } from '../storage/replica.js';
+import { isWhole } from '../storage/replica.js';
 import { must } from '../world/failure.js';
 import type { SimDatanode, SimServer, World } from '../world/types.js';
 
@@ -191,5 +191,5 @@ function rightUnits(group: ModelBlock, nodes: readonly SimDatanode[]): ModelInte
 
 function isRightAt({ stamp }: ModelBlock, { id, lengthBytes }: ModelInternalBlock, { replicas }: SimDatanode): boolean {
   const replica = replicas.get(id);
-  return replica?.stamp === stamp && replica.text.length === lengthBytes && settledState(replica) === 'FINALIZED';
+  return replica !== undefined && isWhole(replica, stamp, lengthBytes);
 }

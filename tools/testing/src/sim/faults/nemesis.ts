@@ -70,6 +70,7 @@ export class Nemesis {
       { name: 'remove a member', weight: 2, strike: () => this.removeMember(this.pick()) },
       { name: 'lose a disk', weight: 3, strike: () => this.loseDisk(this.pick()) },
       { name: 'crash a datanode', weight: 12, strike: () => this.crashDatanode(this.pickDatanode()) },
+      { name: 'power failure of a datanode', weight: 4, strike: () => this.cutDatanodePower(this.pickDatanode()) },
       { name: 'pause a datanode', weight: 6, strike: () => this.pauseDatanode(this.pickDatanode()) },
       { name: 'cut off a datanode', weight: 8, strike: () => this.cutDatanode(this.pickDatanode()) },
       { name: "lose a datanode's disk", weight: 6, strike: () => this.loseReplicas(this.pickDatanode()) },
@@ -149,6 +150,19 @@ export class Nemesis {
   /** For a moment, or for so long that the datanode counts as dead. */
   private crashDatanode(node: SimDatanode | undefined): void {
     if (node?.isOn === true) this.world.crashDatanode(node, 20 + this.random.below(this.outageMs()));
+  }
+
+  /** All bytes survive, but some replicas are back in `rbw`. Lost bytes are left to the tests on real disks. */
+  private cutDatanodePower(node: SimDatanode | undefined): void {
+    if (node?.isOn !== true) return;
+    this.crashDatanode(node);
+    for (const [id, replica] of node.replicas) {
+      if (replica.state !== 'FINALIZED' || node.pulls.damagedRange(id) !== undefined || this.random.below(2) === 0)
+        continue;
+      this.world.groupChecker.excuse(id);
+      replica.state = 'RWR';
+      replica.formerStamp = replica.stamp;
+    }
   }
 
   private pauseDatanode(node: SimDatanode | undefined): void {

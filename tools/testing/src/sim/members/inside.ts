@@ -113,3 +113,8 @@ export function pullsOf(blocks: BlockManager): { orderLastResort: () => void } {
 export function executorOf(machine: StateMachine): { execute: (entry: unknown) => unknown } {
   return machine as unknown as ReturnType<typeof executorOf>;
 }
+
+/** The part of a block manager that judges reported replicas. */
+export function reportProcessorOf(blocks: BlockManager): { unfinalized: () => void } {
+  return (blocks as unknown as { reportProcessor: { unfinalized: () => void } }).reportProcessor;
+}

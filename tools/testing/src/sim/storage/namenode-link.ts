@@ -198,7 +198,10 @@ export class NamenodeLink {
         this.leaseId = response.fullBlockReportLeaseId ?? 0n;
         this.datanode.heard(this, { status: response.haStatus, term });
         if (response.rfsWantsReport === true) this.reportToLeader();
-        for (const { blockId } of response.rfsVerify) this.verify(blockId);
+        for (const { blockId: id, genStamp: stamp, numBytes = 0 } of response.rfsVerify) {
+          this.datanode.work.finalizeWhole({ id, stamp }, numBytes);
+          this.verify(id);
+        }
         this.obey(response.cmds, term);
         this.scope.heard(
           response.rfsScope,

@@ -148,6 +148,13 @@ export class ReplicaWork {
     return true;
   }
 
+  /** The real finalizeWhole: a replica that a power loss has left is finalized if it is the committed block. */
+  finalizeWhole({ id, stamp }: BlockName, lengthBytes: number): void {
+    const replica = this.replicas.get(id);
+    if (replica?.state === 'RWR' && replica.stamp === stamp && replica.text.length === lengthBytes)
+      this.finalize(id, replica);
+  }
+
   private reopen(id: number, replica: SimReplica, stamp: number, length: number): boolean {
     replica.state = 'RBW';
     replica.stamp = stamp;

@@ -11,6 +11,8 @@ export interface SimReplica {
   /** During a recovery: its id, and the state before it. */
   recoveryId: number;
   recoveredFrom: RecoveryInfo['originalState'];
+  /** The stamp with which it was finalized, if a power loss has undone that. */
+  formerStamp?: number;
 }
 
 /** A block as in orders and calls. */
@@ -26,6 +28,12 @@ export function newReplica(stamp: number, text: string, state: SimReplicaState):
 /** The state that counts: an unfinished recovery does not change it. */
 export function settledState({ state, recoveredFrom }: SimReplica): SimReplicaState {
   return state === 'RUR' ? recoveredFrom : state;
+}
+
+/** True when the replica has the final content of the block with this stamp and length, in whichever directory. */
+export function isWhole(replica: SimReplica, stamp: number, lengthBytes: number): boolean {
+  const isFinal = settledState(replica) === 'FINALIZED' || replica.formerStamp === stamp;
+  return isFinal && replica.stamp === stamp && replica.text.length === lengthBytes;
 }
 
 /** Changes the replicas as a restart of the datanode does: their writers are gone. */

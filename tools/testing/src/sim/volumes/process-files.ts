@@ -71,7 +71,9 @@ export class ProcessFiles {
       this.run(() =>
         paths
           .map((path) => this.find(path))
-          .map((inode) => (inode === undefined ? null : { sizeBytes: inode.bytes.length, links: inode.links })),
+          .map((inode) =>
+            inode === undefined ? null : { sizeBytes: inode.bytes.length, links: inode.links, modifiedMs: 0 },
+          ),
       ),
     linkCount: (path) => this.run(() => this.existing(path).links),
     fileId: (path) => this.run(() => this.find(path)?.number.toString() ?? null),

@@ -91,7 +91,9 @@ export class Workload {
     );
     await pipeline.stop();
     if (this.random.below(5) > 0)
-      await store.serialized(blockId, () => finalizeReplica(store, replica, writer.digest()));
+      await store.serialized(blockId, () =>
+        finalizeReplica(store, replica, { digest: writer.digest(), isSynced: false }),
+      );
   }
 }
 

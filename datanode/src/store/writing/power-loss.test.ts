@@ -1,0 +1,180 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { BlockId } from '@rfs/base/ids';
+import { checksumsOf } from '../content/chunk-checksums.js';
+import { type Image, PowerLoss, restoreImage } from '../disk/power-loss.fixture.js';
+import type { ReplicaStore } from '../replica-store.js';
+import { block, bytes, content, create, Fixture, FORMAT, stamp, stored, TARGET, Writer } from '../store.fixture.js';
+import { append, recoverClose, recoverRbw } from './append-and-pipeline-recovery.js';
+import { initReplicaRecovery, updateReplicaUnderRecovery } from './block-recovery.js';
+import { convertTemporaryToRbw, createTemporary } from './creating.js';
+import { finalizeWhole } from './finalize.js';
+
+const ID = 5 as BlockId;
+const DATA = bytes(3000);
+/** The bytes that are durable before each change. They end inside a chunk. */
+const SYNCED = 700;
+
+/** What the datanode has acknowledged or reported after a change, so that the namenode may have made it durable. */
+interface Promised {
+  readonly stamp: number;
+  /** Set for a finalized replica. */
+  readonly lengthBytes?: number;
+}
+
+interface Change extends Promised {
+  readonly before: (store: ReplicaStore) => Promise<Writer>;
+  readonly change: (store: ReplicaStore, writer: Writer) => Promise<unknown>;
+  /** The bytes that no power loss during the change may take; SYNCED by default. */
+  readonly keptBytes?: number;
+}
+
+async function write(writer: Writer, to: number): Promise<Writer> {
+  const from = writer.writer.lengthBytes;
+  await writer.write(DATA.subarray(from, to), checksumsOf(FORMAT, DATA.subarray(from - (from % 512), to)));
+  return writer;
+}
+
+async function hsynced(store: ReplicaStore): Promise<Writer> {
+  const writer = await write(await create(store, block(ID)), SYNCED);
+  writer.writer.sync();
+  await writer.writer.drained();
+  return writer;
+}
+
+async function finalized(store: ReplicaStore): Promise<Writer> {
+  await stored(store, block(ID), DATA.subarray(0, SYNCED));
+  return new Writer(store.files);
+}
+
+async function appending(store: ReplicaStore, writer: Writer, to: number): Promise<Writer> {
+  await append(store, block(ID), stamp(1002), SYNCED, writer);
+  return write(writer, to);
+}
+
+async function copying(store: ReplicaStore): Promise<Writer> {
+  const writer = new Writer(store.files);
+  await createTemporary(store, block(ID, 1002), TARGET, writer);
+  return write(writer, 1300);
+}
+
+async function recover(store: ReplicaStore, lengthBytes: number, recoveryId = 2000): Promise<void> {
+  const info = await initReplicaRecovery(store, block(ID), recoveryId);
+  await updateReplicaUnderRecovery(store, { ...block(ID), ...info }, stamp(recoveryId), ID, lengthBytes);
+}
+
+const CHANGES: Readonly<Record<string, Change>> = {
+  'more data in the synced chunk': { before: hsynced, change: (_, writer) => write(writer, 900), stamp: 1001 },
+  'more chunks': { before: hsynced, change: (_, writer) => write(writer, 3000), stamp: 1001 },
+  'a close after more data': {
+    before: hsynced,
+    change: async (store, writer) => (await write(writer, 1300)).finish(store),
+    stamp: 1001,
+    lengthBytes: 1300,
+  },
+  'an append': { before: finalized, change: (store, writer) => appending(store, writer, 701), stamp: 1002 },
+  'an append and its close': {
+    before: finalized,
+    change: async (store, writer) => (await appending(store, writer, 1300)).finish(store),
+    stamp: 1002,
+    lengthBytes: 1300,
+  },
+  'a pipeline recovery': {
+    before: (store) => hsynced(store).then((writer) => write(writer, 900)),
+    change: (store, { replica }) => {
+      replica.progress.reset(900, 800);
+      return recoverRbw(store, block(ID), stamp(1002), 800, 900, new Writer(store.files));
+    },
+    stamp: 1002,
+  },
+  'the recovery of a close': {
+    before: hsynced,
+    change: (store, writer) => write(writer, 1300).then(() => recoverClose(store, block(ID), stamp(1002), 1300)),
+    stamp: 1002,
+    lengthBytes: 1300,
+  },
+  'a lease recovery': {
+    before: hsynced,
+    change: (store, writer) => write(writer, 3000).then(() => recover(store, 1300)),
+    stamp: 2000,
+    lengthBytes: 1300,
+  },
+  'a truncate': {
+    before: finalized,
+    change: (store) => recover(store, 600),
+    keptBytes: 600,
+    stamp: 2000,
+    lengthBytes: 600,
+  },
+  'a first copy': {
+    before: async (store) => new Writer(store.files),
+    change: async (store) => (await copying(store)).finish(store),
+    keptBytes: 0,
+    stamp: 1002,
+    lengthBytes: 1300,
+  },
+  'a copy that replaces a replica': {
+    before: finalized,
+    change: async (store) => (await copying(store)).finish(store),
+    stamp: 1002,
+    lengthBytes: 1300,
+  },
+  'a copy that joins a pipeline': {
+    before: finalized,
+    change: async (store) => {
+      const writer = await copying(store);
+      await writer.stop();
+      await convertTemporaryToRbw(store, writer.replica);
+    },
+    stamp: 1002,
+  },
+};
+
+async function startOn(image: Image, check: (store: ReplicaStore) => Promise<void>): Promise<void> {
+  // Syncs take most of the time, and nothing here needs them.
+  const node = new Fixture(1, { ...new PowerLoss().files, bootId: async () => 'a later boot' });
+  restoreImage(image, node.root);
+  await node.start();
+  await check(node.store).finally(() => node.end());
+}
+
+for (const [name, { before, change, keptBytes = SYNCED, ...promised }] of Object.entries(CHANGES)) {
+  test(`${name}: a power loss takes no synced byte, and nothing that the namenode may have recorded`, async () => {
+    const disk = new PowerLoss();
+    const node = await new Fixture(1, disk.files).start();
+    const writer = await before(node.store);
+    disk.begin(node.root);
+    await change(node.store, writer);
+    const [during, after] = [disk.take(), disk.end()];
+    await node.end();
+    for (const image of keptBytes === 0 ? [] : during) {
+      await startOn(image, async (store) => {
+        await recover(store, keptBytes, 3000);
+        assert.deepEqual(await content(store, ID), DATA.subarray(0, keptBytes));
+      });
+    }
+    assert.ok(after.length > 0);
+    for (const image of after) {
+      await startOn(image, async (store) => {
+        const kept = await content(store, ID);
+        assert.deepEqual(kept, DATA.subarray(0, promised.lengthBytes ?? Math.max(keptBytes, kept.length)));
+        assert.equal(store.view(ID)?.generationStamp, promised.stamp);
+        assert.equal(store.view(ID)?.state, promised.lengthBytes === undefined ? 'RWR' : 'FINALIZED');
+      });
+    }
+  });
+}
+
+test('a replica that a power loss has left in rbw is finalized only with the stamp and length of its block', async () => {
+  const node = await new Fixture(1).start();
+  await (await hsynced(node.store)).stop();
+  node.files.bootId = async () => 'a later boot';
+  const { store } = await node.crash();
+  await finalizeWhole(store, block(ID, 1002, SYNCED));
+  await finalizeWhole(store, block(ID, 1001, SYNCED + 1));
+  assert.equal(store.view(ID)?.state, 'RWR');
+  await finalizeWhole(store, block(ID, 1001, SYNCED));
+  assert.equal(store.view(ID)?.state, 'FINALIZED');
+  assert.deepEqual(await content(store, ID), DATA.subarray(0, SYNCED));
+  await node.end();
+});

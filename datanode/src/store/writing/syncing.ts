@@ -1,0 +1,20 @@
+/**
+ * The durability of a replica never decreases. Only a new replica whose writer requests no sync stays in the page cache.
+ * Every other change of a replica is synced before the datanode acknowledges or reports it, because the namenode makes the
+ * new generation stamp or length durable, and then rejects the former state (docs/explanation/power-loss.md).
+ */
+import { withFile } from '../compress-dedup/data-file.js';
+import { syncOpenFile } from '../content/integrity.js';
+import type { FileSystem } from '../disk/files.js';
+import type { ReplicaPaths } from '../disk/layout.js';
+
+/** fdatasync of the file at `path`. */
+export function syncFile(files: FileSystem, path: string): Promise<void> {
+  return withFile(files, path, 'update', syncOpenFile);
+}
+
+/** Syncs the data of a replica, and then its checksums. Their directory entries are not synced. */
+export async function syncReplica(files: FileSystem, { data, meta }: ReplicaPaths): Promise<void> {
+  await syncFile(files, data);
+  await syncFile(files, meta);
+}
