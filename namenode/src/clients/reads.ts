@@ -107,7 +107,8 @@ function answerLocations(
     sink.fail(found);
     return;
   }
-  const source = locationSource(deps, context, deps.blockTokens.source(context, ['read']), true);
+  const usual = locationSource(deps, context, deps.blockTokens.source(context, ['read']), true);
+  const source = request.rfsListsShortReplicas === true ? { ...usual, listsShort: true } : usual;
   let located = locatedBlocks(source, found);
   if (located === RESTARTING) {
     const arrivedMs = heldSinceMs ?? deps.clock.monotonicMs();

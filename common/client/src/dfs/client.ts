@@ -88,6 +88,8 @@ export interface OpenOptions extends ExpectedFile {
   readonly readAheadBytes?: number;
   /** Returns the stored bytes of an encrypted file, without its key. */
   readonly raw?: boolean;
+  /** With false, opening and reading fail as soon as each replica has failed once. */
+  readonly retries?: boolean;
 }
 
 export interface RenameOptions {
@@ -259,7 +261,7 @@ export class DfsClient {
 
   /** Opens a file for reading. */
   async open(path: string, options: OpenOptions = {}): Promise<DfsInputStream> {
-    const { verifyChecksum = true, readAheadBytes, raw } = options;
+    const { verifyChecksum = true, readAheadBytes, raw, retries = true } = options;
     return DfsInputStream.open({
       path,
       clientName: this.clientName,
@@ -271,7 +273,7 @@ export class DfsClient {
       localReplicas: this.localReplicas,
       namenodes: this.namenodes,
       connections: this.connections,
-      settings: this.settings,
+      settings: retries ? this.settings : { ...this.settings, blockAcquireFailures: 1, lastBlockLengthRetries: 0 },
       clock: this.clock,
       random: this.random,
       tracer: this.tracer,

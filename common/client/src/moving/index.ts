@@ -3,7 +3,8 @@
 export { NamenodeConnector } from './connector.js';
 export { type Conversion, convertFile, deleteOldCopies, needsConversion, usablePolicy } from './convert.js';
 export { type FoundFile, filesBelow, inodePath, SYSTEM_DIRECTORY } from './files-below.js';
-export { type LossyBlock, type LossyFile, LostFound } from './lost-found.js';
+export { copyToLostFound, type LossyBlock, type LossyFile } from './lost-found.js';
 export { chooseTarget, Mover, type MoverCounts, noMoves } from './mover.js';
 export { BlockPinned } from './replace-block.js';
 export { completeBlocks, type Replica } from './replicas.js';
+export { salvage } from './salvage.js';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '@rfs/base/log';
-import { type LossyFile, LostFound } from './lost-found.js';
+import { copyToLostFound, type LossyFile } from './lost-found.js';
 
 const BYTES = Uint8Array.from({ length: 50 }, (_, i) => i);
 const block = (at: number, known: boolean) => ({ offsetBytes: at * 10, lengthBytes: 10, known });
@@ -10,53 +10,45 @@ const block = (at: number, known: boolean) => ({ offsetBytes: at * 10, lengthByt
 function setUp(existing: Readonly<Record<string, string>> = {}) {
   const made: string[] = [];
   const files = new Map<string, number[]>();
-  let open = 0;
-  const lostFound = new LostFound((user = 'namenode') => {
-    open++;
-    return {
-      getFileInfo: async (path) => (existing[path] === undefined ? undefined : { kind: existing[path] }),
-      mkdirs: async (path, mode) => {
-        made.push(`${user} ${path} ${mode?.toString(8)}`);
-        return true;
+  const clientOf = (user: string): Parameters<typeof copyToLostFound>[1]['caller'] => ({
+    getFileInfo: async (path) => (existing[path] === undefined ? undefined : { kind: existing[path] }),
+    mkdirs: async (path, mode) => {
+      made.push(`${user} ${path} ${mode?.toString(8)}`);
+      return true;
+    },
+    open: async () => ({
+      async *stream(position, lengthBytes) {
+        assert.equal(user, 'alice', 'the namenode must not read for a user');
+        yield BYTES.subarray(position, position + lengthBytes / 2);
+        if (position === 20) throw new Error('all replicas are bad');
+        yield BYTES.subarray(position + lengthBytes / 2, position + lengthBytes);
       },
-      open: async () => ({
-        async *stream(position, lengthBytes) {
-          assert.equal(user, 'alice', 'the namenode must not read for a user');
-          yield BYTES.subarray(position, position + lengthBytes / 2);
-          if (position === 20) throw new Error('all replicas are bad');
-          yield BYTES.subarray(position + lengthBytes / 2, position + lengthBytes);
-        },
-      }),
-      create: async (path) => {
-        const bytes: number[] = [];
-        files.set(path, bytes);
-        return { write: async (piece: Uint8Array) => bytes.push(...piece), close: async () => undefined };
-      },
-      rename2: async (from, to) => {
-        for (const [path, bytes] of [...files]) if (files.delete(path)) files.set(path.replace(from, to), bytes);
-      },
-      delete: async (directory) => {
-        for (const path of files.keys()) if (path.startsWith(`${directory}/`)) files.delete(path);
-        return true;
-      },
-      close: () => {
-        open--;
-      },
-    };
-  }, silentLogger);
-  const rescue = (file: LossyFile) => lostFound.rescue(file, 'alice');
-  return { rescue, made, files, left: () => open };
+    }),
+    create: async (path) => {
+      const bytes: number[] = [];
+      files.set(path, bytes);
+      return { write: async (piece: Uint8Array) => bytes.push(...piece), close: async () => undefined };
+    },
+    rename2: async (from, to) => {
+      for (const [path, bytes] of [...files]) if (files.delete(path)) files.set(path.replace(from, to), bytes);
+    },
+    delete: async (directory) => {
+      for (const path of files.keys()) if (path.startsWith(`${directory}/`)) files.delete(path);
+      return true;
+    },
+  });
+  const rescuers = { superuser: clientOf('namenode'), caller: clientOf('alice'), log: silentLogger };
+  return { rescue: (file: LossyFile) => copyToLostFound(file, rescuers), made, files };
 }
 
 test('each run of remaining blocks becomes a separate file', async () => {
-  const { rescue, made, files, left } = setUp();
+  const { rescue, made, files } = setUp();
   const blocks = [block(0, true), block(1, true), block(2, false), block(3, true), block(4, true)];
   assert.equal(await rescue({ path: '/d/a', mode: 0o640, blocks }), true);
   assert.deepEqual(made, ['namenode /lost+found undefined', 'alice /lost+found/d/a._COPYING_ 740']);
   assert.deepEqual([...files.keys()], ['/lost+found/d/a/0', '/lost+found/d/a/1']);
   assert.deepEqual(files.get('/lost+found/d/a/0'), [...BYTES.subarray(0, 20)]);
   assert.deepEqual(files.get('/lost+found/d/a/1'), [...BYTES.subarray(30, 50)]);
-  assert.equal(left(), 0);
 });
 
 test('an unreadable block ends its run, and the caller is told', async () => {
@@ -79,5 +71,5 @@ test('existing remains are not changed; a file with the name of the directory is
   assert.equal(await there.rescue({ path: '/a', mode: 0o644, blocks: [block(0, true)] }), true);
   const blocked = setUp({ '/lost+found': 'file' });
   await assert.rejects(blocked.rescue({ path: '/a', mode: 0o644, blocks: [block(0, true)] }), /not a directory/);
-  for (const { made, files, left } of [there, blocked]) assert.deepEqual([made.length, files.size, left()], [0, 0, 0]);
+  for (const { made, files } of [there, blocked]) assert.deepEqual([made.length, files.size], [0, 0]);
 });

@@ -2,7 +2,7 @@ import { FailureError } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { failure } from '@rfs/protocol/exceptions';
 
-const DIRECTORY = '/lost+found';
+export const LOST_FOUND_DIRECTORY = '/lost+found';
 /** The owner may list and fill a directory. */
 const OWNER_ALL = 0o700;
 
@@ -11,10 +11,9 @@ interface RescueFileSystem {
   getFileInfo(path: string): Promise<{ readonly kind: string; readonly isEncrypted?: boolean } | undefined>;
   mkdirs(path: string, mode?: number): Promise<boolean>;
   open(path: string): Promise<{ stream(position: number, lengthBytes: number): AsyncIterable<Uint8Array> }>;
-  create(path: string, options: { readonly overwrite: boolean }): Promise<RescueOutput>;
+  create(path: string, options: { readonly overwrite: boolean; readonly syncBlocks: boolean }): Promise<RescueOutput>;
   rename2(from: string, to: string): Promise<void>;
   delete(path: string, recursive: boolean): Promise<boolean>;
-  close(): void;
 }
 
 interface RescueOutput {
@@ -38,84 +37,74 @@ export interface LossyFile {
   readonly blocks: readonly LossyBlock[];
 }
 
+/** The clients that copy a file, and where they log. */
+interface Rescuers {
+  /** A superuser's, which creates /lost+found. */
+  readonly superuser: RescueFileSystem;
+  /** That of the user who has requested the copy. It reads and writes all data. */
+  readonly caller: RescueFileSystem;
+  readonly log: Logger;
+}
+
 /**
- * Saves what is left of files under /lost+found, as `hdfs fsck -move` does. The remains of /a/b become the files
+ * Saves what is left of a file under /lost+found, as `hdfs fsck -move` does. The remains of /a/b become the files
  * /lost+found/a/b/0, 1 and so on, one for each run of blocks that could be read (NamenodeFsck.copyBlocksToLostFound).
- * The original file is not removed.
+ * They are synced, because the original is usually deleted next. Resolves to false when a block could not be read; the
+ * log contains the reason. Rejects when no copy was made.
  */
-export class LostFound {
-  private readonly open: (user?: string) => RescueFileSystem;
-  private readonly log: Logger;
-
-  /** @param open opens a client for a user, or for the namenode itself without one. It is closed after use. */
-  constructor(open: (user?: string) => RescueFileSystem, log: Logger) {
-    this.open = open;
-    this.log = log;
+export async function copyToLostFound(file: LossyFile, { superuser, caller, log }: Rescuers): Promise<boolean> {
+  const { path } = file;
+  const target = LOST_FOUND_DIRECTORY + path;
+  await prepare(superuser);
+  if ((await superuser.getFileInfo(target)) !== undefined) {
+    log.warn('the remains of a file are not copied, because older ones exist', { path, target });
+    return true;
   }
+  // A copy that was interrupted must not count as the remains of the file.
+  const unfinished = `${target}._COPYING_`;
+  if ((await caller.getFileInfo(unfinished)) !== undefined) await caller.delete(unfinished, true);
+  await caller.mkdirs(unfinished, file.mode | OWNER_ALL);
+  const whole = await copy(caller, file, unfinished, log);
+  await caller.rename2(unfinished, target);
+  log.info('copied the remains of a file', { path, target, whole });
+  return whole;
+}
 
-  /**
-   * Copies what is left of a file, for a user. Resolves to false when a block could not be read; the log contains
-   * the reason. Rejects when no copy was made.
-   */
-  async rescue(file: LossyFile, user: string): Promise<boolean> {
-    const { path } = file;
-    const own = this.open();
-    const asked = this.open(user);
-    const target = `${DIRECTORY}${path}`;
-    try {
-      await this.prepare(own);
-      if ((await own.getFileInfo(target)) !== undefined) {
-        this.log.warn('the remains of a file are not copied, because older ones exist', { path, target });
-        return true;
+/** Copies block after block. A block that cannot be read, or has no known replica, ends the current run. */
+async function copy(
+  files: RescueFileSystem,
+  { path, blocks }: LossyFile,
+  target: string,
+  log: Logger,
+): Promise<boolean> {
+  // The remains leave their encryption zone, so they must stay encrypted.
+  const isEncrypted = (await files.getFileInfo(path))?.isEncrypted === true;
+  const file = await files.open(isEncrypted ? `/.reserved/raw${path}` : path);
+  let out: RescueOutput | undefined;
+  let rows = 0;
+  let whole = true;
+  for (const { offsetBytes, lengthBytes, known } of blocks) {
+    if (known) {
+      out ??= await files.create(`${target}/${rows++}`, { overwrite: true, syncBlocks: true });
+      try {
+        for await (const piece of file.stream(offsetBytes, lengthBytes)) await out.write(piece);
+        continue;
+      } catch (error) {
+        whole = false;
+        log.error('a block of a file cannot be copied', { path, target, offsetBytes, error });
       }
-      // A copy that was interrupted must not count as the remains of the file.
-      const unfinished = `${target}._COPYING_`;
-      if ((await asked.getFileInfo(unfinished)) !== undefined) await asked.delete(unfinished, true);
-      await asked.mkdirs(unfinished, file.mode | OWNER_ALL);
-      const whole = await this.copy(asked, file, unfinished);
-      await asked.rename2(unfinished, target);
-      this.log.info('copied the remains of a file', { path, target, whole });
-      return whole;
-    } finally {
-      own.close();
-      asked.close();
-    }
-  }
-
-  /**
-   * Copies block after block, with the user's own permissions. A block that cannot be read, or without a known replica,
-   * ends the current run.
-   */
-  private async copy(files: RescueFileSystem, { path, blocks }: LossyFile, target: string): Promise<boolean> {
-    // The remains leave their encryption zone, so they must stay encrypted.
-    const isEncrypted = (await files.getFileInfo(path))?.isEncrypted === true;
-    const file = await files.open(isEncrypted ? `/.reserved/raw${path}` : path);
-    let out: RescueOutput | undefined;
-    let rows = 0;
-    let whole = true;
-    for (const { offsetBytes, lengthBytes, known } of blocks) {
-      if (known) {
-        out ??= await files.create(`${target}/${rows++}`, { overwrite: true });
-        try {
-          for await (const piece of file.stream(offsetBytes, lengthBytes)) await out.write(piece);
-          continue;
-        } catch (error) {
-          whole = false;
-          this.log.error('a block of a file cannot be copied', { path, target, offsetBytes, error });
-        }
-      }
-      await out?.close();
-      out = undefined;
     }
     await out?.close();
-    return whole;
+    out = undefined;
   }
+  await out?.close();
+  return whole;
+}
 
-  private async prepare(own: RescueFileSystem): Promise<void> {
-    const found = await own.getFileInfo(DIRECTORY);
-    if (found === undefined) await own.mkdirs(DIRECTORY);
-    else if (found.kind !== 'directory') {
-      throw new FailureError(failure('IOException', `${DIRECTORY} is not a directory. Rename it`));
-    }
+async function prepare(superuser: RescueFileSystem): Promise<void> {
+  const found = await superuser.getFileInfo(LOST_FOUND_DIRECTORY);
+  if (found === undefined) await superuser.mkdirs(LOST_FOUND_DIRECTORY);
+  else if (found.kind !== 'directory') {
+    throw new FailureError(failure('IOException', `${LOST_FOUND_DIRECTORY} is not a directory. Rename it`));
   }
 }

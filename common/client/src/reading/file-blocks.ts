@@ -17,6 +17,10 @@ export interface ExpectedFile {
   readonly sameFile?: boolean;
   /** They throw InvalidPathHandleException when the file has another content version than this one. */
   readonly version?: string | undefined;
+  /** The assumed length of an unfinished last block. Its datanodes are not asked, and reading fails where it really ends. */
+  readonly lastBlockBytes?: number;
+  /** Internal blocks that have lost their end are read too, as far as they go. */
+  readonly readsShortReplicas?: boolean;
 }
 
 /** A block of a file, and the datanodes that have it. */
@@ -131,6 +135,7 @@ export class FileBlocks {
       offset,
       length: this.settings.readPrefetchBytes,
       rfsIfVersion: version,
+      rfsListsShortReplicas: this.expected.readsShortReplicas,
     });
     if (locations === undefined || (fileId !== undefined && locations.rfsFileId !== fileId)) {
       throw new FailureError(failure('FileNotFoundException', `File does not exist: ${this.path}`));
@@ -158,7 +163,11 @@ export class FileBlocks {
     let answer: LastBlockLength = { kind: 'known', lengthBytes: 0 };
     // A block group can only be read when it is complete. Apache's namenode also announces an open one as growing.
     if (growing !== undefined && located.ecPolicy === undefined) {
-      answer = await visibleLength(growing, this.caller, this.settings, this.clock);
+      const { lastBlockBytes: lengthBytes } = this.expected;
+      answer =
+        lengthBytes === undefined
+          ? await visibleLength(growing, this.caller, this.settings, this.clock)
+          : { kind: 'known', lengthBytes };
       if (answer.kind === 'unknown') return answer;
       this.insert(toFileBlock(located, growing, answer.lengthBytes));
     }

@@ -130,6 +130,7 @@ export interface GetBlockLocationsRequestProto {
   offset: number;
   length: number;
   rfsIfVersion?: string | undefined;
+  rfsListsShortReplicas?: boolean | undefined;
 }
 
 export function encodeGetBlockLocationsRequestProto(w: ByteWriter, m: GetBlockLocationsRequestProto): void {
@@ -143,6 +144,10 @@ export function encodeGetBlockLocationsRequestProto(w: ByteWriter, m: GetBlockLo
     w.varint32(8010);
     w.string(m.rfsIfVersion);
   }
+  if (m.rfsListsShortReplicas !== undefined) {
+    w.varint32(8016);
+    w.varint32(m.rfsListsShortReplicas ? 1 : 0);
+  }
 }
 
 export function decodeGetBlockLocationsRequestProto(r: ByteReader, end: number): GetBlockLocationsRequestProto {
@@ -150,6 +155,7 @@ export function decodeGetBlockLocationsRequestProto(r: ByteReader, end: number):
   let $offset: number | undefined;
   let $length: number | undefined;
   let $rfsIfVersion: string | undefined;
+  let $rfsListsShortReplicas: boolean | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -165,6 +171,9 @@ export function decodeGetBlockLocationsRequestProto(r: ByteReader, end: number):
       case 8010:
         $rfsIfVersion = r.utf8(r.varint32());
         break;
+      case 8016:
+        $rfsListsShortReplicas = r.varint32() !== 0;
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -173,7 +182,7 @@ export function decodeGetBlockLocationsRequestProto(r: ByteReader, end: number):
   if ($src === undefined) throw new MalformedBytes('GetBlockLocationsRequestProto without its required src');
   if ($offset === undefined) throw new MalformedBytes('GetBlockLocationsRequestProto without its required offset');
   if ($length === undefined) throw new MalformedBytes('GetBlockLocationsRequestProto without its required length');
-  return { src: $src, offset: $offset, length: $length, rfsIfVersion: $rfsIfVersion };
+  return { src: $src, offset: $offset, length: $length, rfsIfVersion: $rfsIfVersion, rfsListsShortReplicas: $rfsListsShortReplicas };
 }
 
 export const GetBlockLocationsRequestProto: Codec<GetBlockLocationsRequestProto> = { name: 'GetBlockLocationsRequestProto', encode: encodeGetBlockLocationsRequestProto, decode: decodeGetBlockLocationsRequestProto };

@@ -1164,6 +1164,7 @@ export interface LocatedBlockProto {
   storageIDs: string[];
   blockIndices?: Uint8Array | undefined;
   blockTokens: TokenProto[];
+  rfsHasNewerReplicas?: boolean | undefined;
 }
 
 export function encodeLocatedBlockProto(w: ByteWriter, m: LocatedBlockProto): void {
@@ -1210,6 +1211,10 @@ export function encodeLocatedBlockProto(w: ByteWriter, m: LocatedBlockProto): vo
     encodeTokenProto(w, item);
     w.endDelimited(at);
   }
+  if (m.rfsHasNewerReplicas !== undefined) {
+    w.varint32(8008);
+    w.varint32(m.rfsHasNewerReplicas ? 1 : 0);
+  }
 }
 
 export function decodeLocatedBlockProto(r: ByteReader, end: number): LocatedBlockProto {
@@ -1223,6 +1228,7 @@ export function decodeLocatedBlockProto(r: ByteReader, end: number): LocatedBloc
   const $storageIDs: string[] = [];
   let $blockIndices: Uint8Array | undefined;
   const $blockTokens: TokenProto[] = [];
+  let $rfsHasNewerReplicas: boolean | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -1271,6 +1277,9 @@ export function decodeLocatedBlockProto(r: ByteReader, end: number): LocatedBloc
       case 82:
         $blockTokens.push(decodeTokenProto(r, r.delimitedEnd()));
         break;
+      case 8008:
+        $rfsHasNewerReplicas = r.varint32() !== 0;
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -1280,7 +1289,7 @@ export function decodeLocatedBlockProto(r: ByteReader, end: number): LocatedBloc
   if ($offset === undefined) throw new MalformedBytes('LocatedBlockProto without its required offset');
   if ($corrupt === undefined) throw new MalformedBytes('LocatedBlockProto without its required corrupt');
   if ($blockToken === undefined) throw new MalformedBytes('LocatedBlockProto without its required blockToken');
-  return { b: $b, offset: $offset, locs: $locs, corrupt: $corrupt, blockToken: $blockToken, isCached: $isCached, storageTypes: $storageTypes, storageIDs: $storageIDs, blockIndices: $blockIndices, blockTokens: $blockTokens };
+  return { b: $b, offset: $offset, locs: $locs, corrupt: $corrupt, blockToken: $blockToken, isCached: $isCached, storageTypes: $storageTypes, storageIDs: $storageIDs, blockIndices: $blockIndices, blockTokens: $blockTokens, rfsHasNewerReplicas: $rfsHasNewerReplicas };
 }
 
 export const LocatedBlockProto: Codec<LocatedBlockProto> = { name: 'LocatedBlockProto', encode: encodeLocatedBlockProto, decode: decodeLocatedBlockProto };

@@ -124,8 +124,7 @@ function shortage({ redundancy, total, minimum }: BlockHealth): string | undefin
 }
 
 function salvage(path: string): string {
-  const word = shellWord(path);
-  return `rfs fsck ${word} -move, then rfs fsck ${word} -delete.`;
+  return `rfs fsck ${shellWord(path)} -salvage.`;
 }
 
 function tooFew(deps: ExplainDeps, patient: AffectedFile): Explanation {

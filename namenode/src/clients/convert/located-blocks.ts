@@ -27,6 +27,8 @@ export interface LocationSource {
   readonly leads: boolean;
   /** The caller can wait for datanodes that are restarting: see {@link RESTARTING}. */
   readonly mayWait: boolean;
+  /** The caller salvages a file, and also wants the internal blocks that have lost their end. */
+  readonly listsShort?: boolean | undefined;
 }
 
 /** The answer for a reader that may wait, while all datanodes with one of the blocks have announced that they stop. */
@@ -132,7 +134,7 @@ function locate(
   placed: BlockAtOffset,
   { ecPolicy, blockSizeBytes }: FileStatus,
 ): LocatedBlockProto | Failure {
-  const locations = source.blocks.locations(placed.id, source.reader);
+  const locations = source.blocks.locations(placed.id, source.reader, source.listsShort);
   const isComplete = placed.state === BlockState.COMPLETE;
   const live = locations?.storages ?? [];
   // Datanodes that will stop come last, so if the first one stops, all of them do.
@@ -163,6 +165,8 @@ function locate(
     storages,
     locations?.corrupt ?? false,
   );
+  const isLost = isComplete && (storages.length === 0 || located.corrupt);
+  if (isLost && source.blocks.newerReplicas(placed.id) !== undefined) return { ...located, rfsHasNewerReplicas: true };
   if (ecPolicy === undefined) return located;
   const units = locations?.units ?? [];
   const isCached = storages.map(({ datanode }, at) => datanode.cache.has(internalBlockId(placed.id, units[at] ?? 0)));

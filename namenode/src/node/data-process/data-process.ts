@@ -6,7 +6,7 @@ import { Lifecycle } from '@rfs/base/lifecycle';
 import { type LogFacts, type Logger, silentLogger } from '@rfs/base/log';
 import { systemClock as clock, systemRandom } from '@rfs/base/system';
 import { DfsClient } from '@rfs/client/dfs';
-import { convertFile, LostFound, NamenodeConnector } from '@rfs/client/moving';
+import { convertFile, copyToLostFound, NamenodeConnector } from '@rfs/client/moving';
 import { REPLICATION_POLICY } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import { logIn } from '@rfs/protocol/rpc';
@@ -41,7 +41,11 @@ function openJobs({ settings, user, rpcAddress: authority }: Start): (job: Job, 
       const login = asked === undefined ? { user, credentials } : ofUser;
       return new DfsClient({ ...login, authority, config, clock, random: systemRandom() });
     };
-    return new LostFound(clientOf, log).rescue(job.file, job.user);
+    const [superuser, caller] = [clientOf(), clientOf(job.user)];
+    return copyToLostFound(job.file, { superuser, caller, log }).finally(() => {
+      superuser.close();
+      caller.close();
+    });
   };
 }
 

@@ -7,7 +7,13 @@ export interface FsckArgs {
   readonly parameters: readonly (readonly [name: string, value: string])[];
   readonly listCorrupt: boolean;
   readonly json: boolean;
+  readonly salvage: boolean;
+  /** Options of `salvage`. */
+  readonly dryRun: boolean;
+  readonly ignoreDead: boolean;
 }
+
+const SALVAGE_WORDS = ['-salvage', '--dry-run', '--ignore-dead'];
 
 /** The options without a value, and their names in /fsck (DFSck.doWork). */
 const SWITCHES: Readonly<Record<string, string>> = {
@@ -38,6 +44,7 @@ export function parseFsckArgs(args: readonly string[]): FsckArgs {
     const parameter = SWITCHES[word];
     if (parameter !== undefined) parameters.push([parameter, '1']);
     else if (word === '--json') json = true;
+    else if (SALVAGE_WORDS.includes(word)) continue;
     else if (word === '--explain') parameters.push(['explain', '1']);
     else if (word === '-blockId') {
       const names: string[] = [];
@@ -48,7 +55,10 @@ export function parseFsckArgs(args: readonly string[]): FsckArgs {
     else if (path === undefined) path = word;
     else throw new UsageError(`can only operate on one path at a time '${word}'\n${FSCK_USAGE}`);
   }
-  return { path, parameters, listCorrupt: args.includes('-list-corruptfileblocks'), json };
+  const [salvage = false, dryRun = false, ignoreDead = false] = SALVAGE_WORDS.map((word) => args.includes(word));
+  if (salvage && parameters.length > 0) throw new UsageError('-salvage cannot be combined with the options of a check');
+  if (!salvage && (dryRun || ignoreDead)) throw new UsageError('--dry-run and --ignore-dead are options of -salvage');
+  return { path, parameters, listCorrupt: args.includes('-list-corruptfileblocks'), json, salvage, dryRun, ignoreDead };
 }
 
 /** The options of HDFS's command. */
@@ -66,6 +76,10 @@ export const FSCK_USAGE = `Usage: rfs fsck [-fs hdfs://host:port] [--conf direct
   -storagepolicies             show on which storage types the blocks are
   -move                        copy what is left of files that lost blocks to /lost+found
   -delete                      delete files that lost blocks
+  -salvage                     shorten each damaged file to its longest verified prefix, and list the files.
+                               Intact blocks behind the damage are copied to /lost+found
+  -salvage --dry-run           only list them
+  -salvage --ignore-dead       proceed although dead datanodes may have intact replicas
   --explain                    explain for each block with a problem what happened, when, and what to do
   --json                       print the result as one JSON object
 

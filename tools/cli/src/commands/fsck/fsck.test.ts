@@ -19,9 +19,18 @@ test("words become the parameters of HDFS's servlet", () => {
       ],
       listCorrupt: false,
       json: true,
+      salvage: false,
+      dryRun: false,
+      ignoreDead: false,
     },
   );
-  for (const wrong of [['-nosuch'], ['/a', '/b'], ['/a', '-blockId']]) {
+  for (const wrong of [
+    ['-nosuch'],
+    ['-delete', '--dry-run'],
+    ['-salvage', '-delete'],
+    ['/a', '/b'],
+    ['/a', '-blockId'],
+  ]) {
     assert.throws(() => parseFsckArgs(wrong), UsageError);
   }
 });

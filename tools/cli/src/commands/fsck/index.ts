@@ -37,6 +37,7 @@ async function check(args: readonly string[], context: CommandContext): Promise<
   const { terminal } = context;
   const generic = takeGeneric(args);
   const parsed = parseFsckArgs(generic.rest);
+  if (parsed.salvage) return (await import('./salvage.js')).salvageFiles(parsed, generic, context);
   const json = parsed.json || generic.json;
   const { config, user, credentials, defaultFs } = clientConfig(generic, context);
   const home = `${clientSettings(config).homePrefix}/${user}`;

@@ -1,0 +1,28 @@
+import { formatLossReport } from '@rfs/base/losses';
+import { printable } from '@rfs/base/text';
+import { salvage } from '@rfs/client/moving';
+import type { GenericOptions } from '../../hadoop/index.js';
+import type { CommandContext } from '../../terminal/index.js';
+import { Admin } from '../dfsadmin/connection.js';
+import type { FsckArgs } from './args.js';
+
+/** `rfs fsck -salvage`. Returns the exit code: 1 if a damaged file is left, as after a check. Throws FailureError. */
+export async function salvageFiles(args: FsckArgs, generic: GenericOptions, context: CommandContext): Promise<number> {
+  const { terminal } = context;
+  const { path: word = '/', dryRun, ignoreDead } = args;
+  const admin = new Admin(generic, context);
+  try {
+    const onFile = (path: string, index: number, count: number): void =>
+      terminal.err(`[${index + 1}/${count}] ${printable(path)}\n`);
+    const report = await salvage(admin.connector(word), admin.at(word).path, { dryRun, ignoreDead, onFile });
+    const lines = [
+      formatLossReport(report),
+      ...report.skipped.map(({ path, reason }) => printable(`Skipped ${path}: ${reason}`)),
+      ...(dryRun ? ['This was a dry run. No file was changed.'] : []),
+    ];
+    terminal.out(`${args.json || generic.json ? JSON.stringify(report) : lines.join('\n')}\n`);
+    return report.skipped.length > 0 ? 1 : 0;
+  } finally {
+    admin.close();
+  }
+}
