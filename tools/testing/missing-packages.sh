@@ -26,6 +26,7 @@ python3 -c 'import ensurepip, venv' 2> /dev/null || echo python3-venv
 if [ "${1:-}" = --all ]; then
   need faketime faketime
   need ip iproute2
+  need mkfs.ext4 e2fsprogs
   need nfs-cat libnfs-utils
   need promtool prometheus
   need rclone rclone

@@ -15,6 +15,8 @@ TARGET=${TARGET:-rfs}
 rfs=$project/node_modules/.bin/rfs
 work=$(mktemp -d "${TMPDIR:-/tmp}/rfs-clients-XXXXXX")
 up_pid=
+# File systems below $work, which are unmounted after the cluster has stopped.
+disks=()
 TIMED_OUT=124
 NOT_POSSIBLE=77
 # A script that makes a daemon refuse to start or to go on, with exit code 1, sets this.
@@ -243,6 +245,7 @@ finish() {
   [ -z "$killer_pid" ] || kill "$killer_pid" 2> /dev/null || true
   cleanup || true
   stop_cluster || true
+  [ ${#disks[@]} = 0 ] || umount --lazy "${disks[@]}" || true
   [ -z "${POSTGRES_DIRECTORY:-}" ] || "$compat/postgres.sh" down "$POSTGRES_DIRECTORY" || true
   if [ -n "${KEEP:-}" ]; then echo "kept $work" >&2; else rm -rf "$work"; fi
   exit $code

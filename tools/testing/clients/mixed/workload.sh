@@ -4,7 +4,10 @@
 # daemons are killed and replicas damaged. The bits of the seed choose the cluster:
 #   1 a mount   2 a secure cluster   4 two nameservices with moves   8 PostgreSQL   16 placement on the ring
 # With 8 and 16, the store is the stand-in for TiKV. ROUNDS may be minutes, such as 120m: bench/src/cluster/long-run.ts does that.
+# With ROUNDS such as 5cuts, each daemon has its own ext4 file system on a loop device, and each round ends in a real power cut.
 seed=${1:-0} rounds=${2:-2}
+# The mounts and their loop devices go with this namespace, however the script ends.
+if [[ $rounds = *cuts && -z ${OWN_MOUNTS:-} ]]; then OWN_MOUNTS=true exec unshare --mount bash "$0" "$@"; fi
 has() { (((seed & $1) == $1)); }
 if has 24; then STORE=tikv; elif has 8; then STORE=postgres; fi
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
@@ -21,6 +24,18 @@ if has 16; then placement=ring; fi
 # Small blocks and journals, and daemons that find and repair damage within seconds. A long run scans less often.
 [[ $rounds = *m ]] && slow=3 || slow=1
 touch "$work/excludes"
+if [[ $rounds = *cuts ]]; then
+  need mkfs.ext4
+  ! has 4 && ! has 8 || wrong "power cuts need one nameservice with a local store"
+  mkdir "$work/disks"
+  for daemon in namenode{1..3} datanode{1..6}; do
+    mkdir -p "$work/cluster/$daemon"
+    truncate -s 2G "$work/disks/$daemon"
+    mkfs.ext4 -q -E lazy_itable_init=1,lazy_journal_init=1 "$work/disks/$daemon"
+    mount -o loop "$work/disks/$daemon" "$work/cluster/$daemon"
+    disks+=("$work/cluster/$daemon")
+  done
+fi
 start_s3 6 "rfs.namenode.placement.policy=$placement" "dfs.hosts.exclude=$work/excludes" \
   dfs.blocksize=262144 dfs.namenode.fs-limits.min-block-size=0 dfs.balancer.getBlocks.min-block-size=1 \
   dfs.namenode.redundancy.interval.seconds=1 dfs.namenode.decommission.interval=1 dfs.namenode.reconstruction.pending.timeout-sec=10 \
@@ -59,7 +74,7 @@ END
 if has 1; then start_mount mounted /mixed; mounted=$work/mounted; fi
 if has 4; then "${keep_moving[@]}" 1000 & mover_pid=$!; fi
 
-node "$project/tools/testing/dist/mixed/main.js" "$seed" "$rounds" "$CLUSTER" "$web_login" "$mounted" \
+UP_PID=$up_pid node "$project/tools/testing/dist/mixed/main.js" "$seed" "$rounds" "$CLUSTER" "$web_login" "$mounted" \
   env "${as_user[@]}" java -Xmx400m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$(jars)" "$here/Files.java" > steps 2> errors ||
   { KEEP=1; tail -n 5 errors >&2; tail -n 20 steps >&2; wrong "seed $seed; all steps are in $work/steps"; }
 tail -n 1 steps

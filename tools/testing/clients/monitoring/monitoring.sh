@@ -9,8 +9,6 @@ gcc -shared -fPIC -O1 -o "$work/faulty_disk.so" "$clients/disks/faulty_disk.c" -
 rules=$project/docker/prometheus
 promtool check config "$rules/prometheus.yml" > "$work/config" || { cat "$work/config" >&2; wrong "the configuration of Prometheus"; }
 
-disks=()
-cleanup() { stop_cluster; for disk in "${disks[@]}"; do umount --lazy "$disk"; done; }
 for number in 1 2 3; do
   disk=$work/cluster/datanode$number
   mkdir -p "$disk"

@@ -2,19 +2,22 @@
 //   node main.js SEED ROUNDS CLUSTER_DIRECTORY WEBHDFS_LOGIN MOUNT_DIRECTORY JAVA_COMMAND...
 // A user, an operator and faults run at once, in rounds. After each round the cluster must heal and equal the model.
 // The seed fixes the choices, but not the timing. MOUNT_DIRECTORY may be empty. ROUNDS is a number, or the minutes of
-// a long run, such as 120m.
+// a long run, such as 120m, or a number of rounds that each end in a power cut, such as 5cuts. These need UP_PID.
 import { seededRandom } from '@rfs/base/system';
 import { findClientConfig, openClient } from '@rfs/client/environment';
 import { checkAll, checkDeletion } from './checks.js';
 import { Faults } from './faults.js';
 import { Fault } from './model.js';
 import { operate } from './operator.js';
+import { PowerCuts } from './power-cuts.js';
 import { hadoop, mount, s3, webHdfs } from './protocols.js';
 import { Run } from './run.js';
 import { User } from './user.js';
 
 /** The operations of the user in one round. It is a count, so that a busy machine does not test less. */
 const STEPS = 100;
+/** The most operations before a power cut. The disks are synced before one of them. */
+const STEPS_TO_CUT = 24;
 
 const [seed = '', rounds = '', directory = '', webLogin = '', mounted = '', ...java] = process.argv.slice(2);
 const { AWS_ENDPOINT_URL = '', AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY } = process.env;
@@ -53,9 +56,34 @@ async function playRound(round: number): Promise<void> {
   await checkAll(run, random.fork(`check ${round}`), protocols);
 }
 
+/** The power fails in the middle of an operation of the user, while the operator converts and moves files. */
+async function playRoundWithPowerCut(round: number): Promise<void> {
+  const choices = random.fork(`power ${round}`);
+  const power = new PowerCuts(run, choices, Number(process.env.UP_PID));
+  const operator = random.fork(`operator ${round}`);
+  const operating = (async () => {
+    while (!run.isAfterPowerCut) await operate(run, operator);
+  })();
+  const steps = STEPS_TO_CUT / 2 + choices.below(STEPS_TO_CUT / 2);
+  const syncStep = choices.below(steps);
+  for (let step = 0; step < steps; step++) {
+    if (step === syncStep) power.syncDisks();
+    await user.step();
+  }
+  const using = async () => {
+    while (!run.isAfterPowerCut) await user.step();
+  };
+  await Promise.all([operating, using(), run.pause(choices.below(1000)).then(() => power.cut())]);
+  await power.check();
+}
+
 try {
   const limit = Number.parseFloat(rounds);
-  for (let round = 0; (run.isLong ? performance.now() / 60_000 : round) < limit; round++) await playRound(round);
+  const cutsPower = rounds.endsWith('cuts');
+  for (let round = 0; (run.isLong ? performance.now() / 60_000 : round) < limit; round++) {
+    await (cutsPower ? playRoundWithPowerCut(round) : playRound(round));
+  }
+  if (cutsPower) await checkAll(run, random.fork('check'), protocols);
   for (const { name } of protocols) {
     const hasWorked = ['write', 'append'].some((verb) => run.counts.has(`${verb} by ${name}`));
     if (!hasWorked && run.counts.has(`write by ${name} failed`)) throw new Fault(`every write by ${name} has failed`);

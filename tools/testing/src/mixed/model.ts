@@ -3,6 +3,8 @@ import type { Random } from '@rfs/base/env';
 const KIB = 1024;
 /** The replication factors that files get. */
 export const REPLICATIONS = [2, 3, 4];
+/** dfs.blocksize, as workload.sh sets it. */
+export const BLOCK_BYTES = 256 * KIB;
 /** The directory of the workload, which is a bucket and the root of the mount too. */
 export const ROOT = '/mixed';
 /** The directories that get files. workload.sh gives them their policies. */
@@ -47,6 +49,8 @@ export class Model {
   /** The content of each file by its path, also of those in snapshots. */
   readonly files = new Map<string, Buffer>();
   readonly snapshots: string[] = [];
+  /** How many bytes of a content must survive a power loss; by default none. A rename or a snapshot keeps the buffer. */
+  private readonly durable = new WeakMap<Buffer, number>();
 
   /** The paths of the files outside snapshots. */
   get current(): string[] {
@@ -55,6 +59,23 @@ export class Model {
 
   bytesOf(path: string): Buffer {
     return this.files.get(path) as Buffer;
+  }
+
+  /** Gives a file a content, whose first `durableBytes` must survive a power loss. */
+  set(path: string, bytes: Buffer, durableBytes: number): void {
+    const content = bytes.subarray();
+    this.files.set(path, content);
+    this.durable.set(content, Math.min(durableBytes, content.length));
+  }
+
+  durableBytesOf(path: string): number {
+    const content = this.files.get(path);
+    return (content && this.durable.get(content)) ?? 0;
+  }
+
+  /** All disks were synced. */
+  markDurable(): void {
+    for (const content of this.files.values()) this.durable.set(content, content.length);
   }
 
   addSnapshot(name: string): void {

@@ -8,6 +8,8 @@ import type { Run } from './run.js';
 /** A way to the files other than the project's client. Each method throws when its call fails. */
 export interface Protocol {
   readonly name: string;
+  /** True when the bytes that it has written survive a power loss. */
+  readonly isDurable?: boolean;
   read(path: string): Promise<Buffer>;
   /** Creates the file, or replaces it. */
   write(path: string, bytes: Buffer): Promise<unknown>;
@@ -59,6 +61,7 @@ export function s3(endpoint: string, key: string): Protocol {
   const signed = signedForS3(key);
   return {
     name: 'S3',
+    isDurable: true,
     read: (path) => curl([...signed, endpoint + path]),
     write: (path, bytes) => curl([...signed, '--request', 'PUT', endpoint + path], bytes),
     lengthOf: async (path) =>
@@ -75,6 +78,7 @@ export function mount(directory: string): Protocol {
   };
   return {
     name: 'the mount',
+    isDurable: true,
     read: (path) => readFile(local(path)),
     write: (path, bytes) => writeFile(local(path), bytes),
     append: (path, bytes) => appendFile(local(path), bytes),

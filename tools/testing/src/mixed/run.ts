@@ -11,6 +11,13 @@ const READ_ATTEMPTS = 4;
 /** A long run measures latency, so it leaves the machine mostly idle. */
 const LONG_RUN_SLOWDOWN = 8;
 
+/** A write whose result is not known. The file is unchanged, or a prefix of `whole` with at least `durableBytes`. */
+export interface InterruptedWrite {
+  readonly path: string;
+  readonly whole: Buffer;
+  readonly durableBytes: number;
+}
+
 /** What the parts of one run of the workload share. */
 export class Run {
   readonly model = new Model();
@@ -21,6 +28,10 @@ export class Run {
   readonly directory: string;
   /** A long run never kills the first namenode and the first datanode, so that their leaks would add up. */
   readonly isLong: boolean;
+  /** True from a power cut until the files were checked. Reads may fail meanwhile, and nothing needs to heal. */
+  isAfterPowerCut = false;
+  /** The write that has failed at the power cut. */
+  interrupted: InterruptedWrite | undefined;
 
   constructor(dfs: DfsClient, directory: string, isLong: boolean) {
     this.dfs = dfs;
@@ -55,12 +66,23 @@ export class Run {
     }
   }
 
+  /** Each recoverLease starts the recovery again, so it is repeated seldom. */
+  recoverLease(path: string): Promise<void> {
+    const { dfs } = this;
+    let polls = 0;
+    return this.eventually(async () => {
+      const isClosed = polls++ % 30 === 0 ? await dfs.recoverLease(path) : await dfs.isFileClosed(path);
+      return isClosed || this.isAfterPowerCut ? undefined : `the lease of ${path} is not recovered`;
+    });
+  }
+
   /** Repeats a read that fails. The faults stay within the redundancy, so several failures in a row are a Fault. */
   async retrying<T>(read: () => Promise<T>): Promise<T> {
     for (let attempt = 1; ; attempt++) {
       try {
         return await read();
       } catch (error) {
+        if (this.isAfterPowerCut) throw error;
         if (attempt === READ_ATTEMPTS) throw new Fault(`a read has failed ${attempt} times: ${firstLine(error)}`);
         this.note('read repeated', firstLine(error));
         await sleep(3000);

@@ -1,7 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '@rfs/base/env';
 import type { DfsInputStream, DfsOutputStream } from '@rfs/client/dfs';
-import { compare, DIRECTORIES, Fault, pick, REPLICATIONS, SNAPSHOTTABLE, someBytes, someLength } from './model.js';
+import {
+  BLOCK_BYTES,
+  compare,
+  DIRECTORIES,
+  Fault,
+  pick,
+  REPLICATIONS,
+  SNAPSHOTTABLE,
+  someBytes,
+  someLength,
+} from './model.js';
 import type { Protocol } from './protocols.js';
 import { firstLine, type Run } from './run.js';
 
@@ -23,6 +33,10 @@ interface Outcomes {
   readonly whole: Buffer;
   /** …of at least this length. */
   readonly certainBytes: number;
+  /** So many of them survive a power loss, even if the write fails. */
+  readonly durableBytes: number;
+  /** True when all of them survive a power loss once the write has succeeded. */
+  readonly isDurable: boolean;
 }
 
 /** Changes and reads files, one call at a time, and keeps the model. Each operation gets the path of some file. */
@@ -57,13 +71,17 @@ export class User {
   private async create(other: string): Promise<void> {
     const { path, bytes } = this.newContent(other);
     const options = { overwrite: true, replication: pick(this.random, [2, 3, 3]) };
-    await this.fill('create', path, NOTHING, bytes, () => this.run.dfs.create(path, options));
+    await this.fill('create', path, NOTHING, bytes, (syncBlocks) =>
+      this.run.dfs.create(path, { ...options, syncBlocks }),
+    );
   }
 
   private async append(path: string): Promise<void> {
     const { dfs, model } = this.run;
     const newBlock = (await this.isStriped(path)) || this.random.below(4) === 0;
-    await this.fill('append', path, model.bytesOf(path), this.appendix(), () => dfs.append(path, { newBlock }));
+    await this.fill('append', path, model.bytesOf(path), this.appendix(), (syncBlocks) =>
+      dfs.append(path, { newBlock, syncBlocks }),
+    );
   }
 
   /** All protocols change one file in turn. After each of them, all must see the same bytes and length. */
@@ -91,8 +109,10 @@ export class User {
     return this.writeWith(pick(this.random, this.protocols), path, bytes);
   }
 
-  private writeWith({ name, write }: Protocol, path: string, bytes: Buffer): Promise<void> {
-    return this.change(`write by ${name}`, path, { whole: bytes, certainBytes: 0 }, () => write(path, bytes));
+  private writeWith({ name, write, isDurable = false }: Protocol, path: string, bytes: Buffer): Promise<void> {
+    return this.change(`write by ${name}`, path, { whole: bytes, certainBytes: 0, durableBytes: 0, isDurable }, () =>
+      write(path, bytes),
+    );
   }
 
   private async patchBy(path: string): Promise<void> {
@@ -101,14 +121,22 @@ export class User {
     const [before, bytes] = [this.run.model.bytesOf(path), this.appendix()];
     const offset = this.random.below(before.length + 1);
     const whole = Buffer.concat([before.subarray(0, offset), bytes, before.subarray(offset + bytes.length)]);
-    await this.change(`patch by ${name}`, path, { whole, certainBytes: 0 }, () => patch(path, offset, bytes));
+    // A patch at the end is an append, which syncs only what it writes.
+    const { isDurable } = this.extending(path, before, bytes, true);
+    await this.change(`patch by ${name}`, path, { whole, certainBytes: 0, durableBytes: 0, isDurable }, () =>
+      patch(path, offset, bytes),
+    );
   }
 
-  private async appendBy(path: string, { name, append } = pick(this.random, this.protocols)): Promise<void> {
+  private async appendBy(
+    path: string,
+    { name, append, isDurable = false } = pick(this.random, this.protocols),
+  ): Promise<void> {
     if (append === undefined) return;
     const [before, bytes] = [this.run.model.bytesOf(path), this.appendix()];
-    const outcomes = { whole: Buffer.concat([before, bytes]), certainBytes: before.length };
-    await this.change(`append by ${name}`, path, outcomes, () => append(path, bytes));
+    await this.change(`append by ${name}`, path, this.extending(path, before, bytes, isDurable), () =>
+      append(path, bytes),
+    );
   }
 
   private async truncate(path: string): Promise<void> {
@@ -119,9 +147,11 @@ export class User {
       pick(this.random, [someLength(this.random), this.random.below(bytes.length + 1)]),
     );
     await dfs.truncate(path, length);
-    model.files.set(path, bytes.subarray(0, length));
+    model.set(path, bytes.subarray(0, length), model.durableBytesOf(path));
     this.run.note('truncate', `${path} to ${length}`);
-    await this.run.eventually(async () => ((await dfs.isFileClosed(path)) ? undefined : `${path} is still open`));
+    await this.run.eventually(async () =>
+      this.run.isAfterPowerCut || (await dfs.isFileClosed(path)) ? undefined : `${path} is still open`,
+    );
   }
 
   private async concat(path: string): Promise<void> {
@@ -130,7 +160,8 @@ export class User {
     if (siblings.length === 0) return;
     const source = pick(this.random, siblings);
     await dfs.concat(path, [source]);
-    model.files.set(path, Buffer.concat([model.bytesOf(path), model.bytesOf(source)]));
+    const { whole, durableBytes, isDurable } = this.extending(path, model.bytesOf(path), model.bytesOf(source), true);
+    model.set(path, whole, durableBytes + (isDurable ? model.durableBytesOf(source) : 0));
     model.files.delete(source);
     this.run.note('concat', `${path} ${source}`);
   }
@@ -195,25 +226,38 @@ export class User {
     this.run.note('read of an old stream', old.path);
   }
 
-  /** Writes with the project's client: with or without hflush, and sometimes without a close. */
+  /** The outcomes of a write of `bytes` behind `before`. */
+  private extending(path: string, before: Buffer, bytes: Buffer, isSynced: boolean): Outcomes {
+    const durableBytes = Math.min(before.length, this.run.model.durableBytesOf(path));
+    const isDurable = isSynced && durableBytes === before.length;
+    return { whole: Buffer.concat([before, bytes]), certainBytes: before.length, durableBytes, isDurable };
+  }
+
+  /** Writes with the project's client: with or without SYNC_BLOCK, hflush or hsync, and sometimes without a close. */
   private fill(
     what: string,
     path: string,
     before: Buffer,
     bytes: Buffer,
-    open: () => Promise<DfsOutputStream>,
+    open: (syncBlocks: boolean) => Promise<DfsOutputStream>,
   ): Promise<void> {
     const { random } = this;
-    const outcomes = { whole: Buffer.concat([before, bytes]), certainBytes: before.length };
+    const syncBlocks = random.below(3) === 0;
+    const outcomes = { ...this.extending(path, before, bytes, syncBlocks) };
     return this.change(what, path, outcomes, async () => {
-      const out = await open();
+      const out = await open(syncBlocks);
       try {
         const first = random.below(bytes.length + 1);
         await out.write(bytes.subarray(0, first));
-        if (random.below(3) === 0) {
-          await out.hflush();
-          // As in HDFS, hflush promises nothing for a striped file.
-          if (!(await this.isStriped(path))) outcomes.certainBytes += first;
+        if (random.below(2) === 0) {
+          const syncs = random.below(2) === 0;
+          await (syncs ? out.hsync() : out.hflush());
+          // As in HDFS, a flush promises nothing for a striped file, and hsync reaches only the current block.
+          const isPromised = !(await this.isStriped(path));
+          const isContiguous =
+            outcomes.durableBytes === before.length && (syncBlocks || before.length + first < BLOCK_BYTES);
+          if (isPromised) outcomes.certainBytes += first;
+          if (isPromised && syncs && isContiguous) outcomes.durableBytes += first;
           await sleep(random.below(1000));
         }
         await out.write(bytes.subarray(first));
@@ -232,32 +276,32 @@ export class User {
     const before = run.model.files.get(path);
     try {
       await write();
-      run.model.files.set(path, outcomes.whole);
+      run.model.set(path, outcomes.whole, outcomes.isDurable ? outcomes.whole.length : outcomes.durableBytes);
       return run.note(what, `${path}, ${outcomes.whole.length} bytes`);
     } catch (error) {
       run.note(`${what} failed`, `${path}: ${firstLine(error)}`);
     }
+    // A power cut from now on ends this check with an error, and then has its own.
+    run.interrupted = { path, ...outcomes };
+    if (run.isAfterPowerCut) return;
+    await this.checkFailedWrite(path, before, outcomes);
+    run.interrupted = undefined;
+  }
+
+  private async checkFailedWrite(path: string, before: Buffer | undefined, outcomes: Outcomes): Promise<void> {
+    const { run } = this;
     if ((await run.retrying(() => run.dfs.getFileInfo(path))) === undefined) {
       if (before !== undefined || outcomes.certainBytes > 0)
         throw new Fault(`${path} is gone after a write has failed`);
       return;
     }
-    await this.recoverLease(path);
+    await run.recoverLease(path);
     const got = await run.read(path);
+    if (run.isAfterPowerCut) throw new Error('the power was cut');
     const prefix = outcomes.whole.subarray(0, Math.max(outcomes.certainBytes, got.length));
     const isUntouched = before?.equals(got) === true && outcomes.certainBytes === 0;
     if (!isUntouched) compare('a read after lease recovery', path, got, prefix);
-    run.model.files.set(path, got);
-  }
-
-  /** Each recoverLease starts the recovery again, so it is repeated seldom. */
-  private recoverLease(path: string): Promise<void> {
-    const { dfs } = this.run;
-    let polls = 0;
-    return this.run.eventually(async () => {
-      const isClosed = polls++ % 30 === 0 ? await dfs.recoverLease(path) : await dfs.isFileClosed(path);
-      return isClosed ? undefined : `the lease of ${path} is not recovered`;
-    });
+    if (!isUntouched) run.model.set(path, got, outcomes.durableBytes);
   }
 
   /** Often the content of another file, so that there is something to deduplicate. Sometimes it replaces that file. */

@@ -1,0 +1,191 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import type { Random } from '@rfs/base/env';
+import type { LossReport } from '@rfs/base/losses';
+import { SafeModeActionProto } from '@rfs/protocol/messages';
+import { hang, isAlive, killHard, resume, runRfs, until } from '../cluster/index.js';
+import { compare, Fault, isInSnapshot, pick, SNAPSHOTTABLE } from './model.js';
+import type { Run } from './run.js';
+
+/** EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH: nothing more reaches the devices, neither data nor the journal. */
+const SHUT_DOWN = `import fcntl, os, struct, sys
+for path in sys.argv[1:]: fcntl.ioctl(os.open(path, os.O_RDONLY), 0x8004587d, struct.pack('I', 2))`;
+
+/** Who loses power. */
+const SCOPES = ['all daemons', 'all daemons', 'all datanodes', 'some daemons'] as const;
+
+/**
+ * Cuts the power of daemons whose directories are ext4 file systems on loop devices, which workload.sh has mounted. The
+ * clients keep running, as on other machines.
+ */
+export class PowerCuts {
+  private readonly run: Run;
+  private readonly random: Random;
+  /** The process of `rfs up`, which restarts the daemons. */
+  private readonly supervisorPid: number;
+
+  constructor(run: Run, random: Random, supervisorPid: number) {
+    this.run = run;
+    this.random = random;
+    this.supervisorPid = supervisorPid;
+  }
+
+  /** Makes all files durable, as half a minute without writes does. */
+  syncDisks(): void {
+    execFileSync('sync', ['-f', ...this.run.daemons.datanodes.map(({ dir }) => dir)]);
+    this.run.model.markDurable();
+  }
+
+  /** Cuts the power, and brings the cluster back as an operator would, up to the end of safe mode. */
+  async cut(): Promise<void> {
+    const { run, random } = this;
+    const { namenodes, datanodes } = run.daemons;
+    const scope = pick(random, SCOPES);
+    const victims = [...(scope === 'all datanodes' ? [] : namenodes), ...datanodes].filter(
+      () => scope !== 'some daemons' || random.below(2) === 0,
+    );
+    run.isAfterPowerCut = true;
+    hang(this.supervisorPid);
+    try {
+      for (const { pid } of victims) hang(pid);
+      execFileSync('python3', ['-c', SHUT_DOWN, ...victims.map(({ dir }) => dir)]);
+      for (const { pid } of victims) killHard(pid);
+      run.note(`power cut of ${scope}`, victims.map(({ id }) => id).join(' '));
+      await until('the daemons have exited', () => !victims.some(({ pid }) => isAlive(pid)));
+      for (const { dir } of victims) await this.reboot(dir);
+    } finally {
+      resume(this.supervisorPid);
+    }
+    await this.awaitDaemons(victims.map(({ pid }) => pid));
+    await run.eventually(async () => {
+      await runRfs(['dfsadmin', '-safemode', 'leave']);
+      return (await run.dfs.safeMode(SafeModeActionProto.SAFEMODE_GET)) ? 'the cluster is in safe mode' : undefined;
+    });
+  }
+
+  /** Checks all files when no client writes any more, and takes what is left into the model. Throws a Fault. */
+  async check(): Promise<void> {
+    const { run } = this;
+    const { model, interrupted } = run;
+    await this.checkDurableBytes();
+    await this.deleteDamagedSnapshots();
+    const listed = await this.salvage();
+    run.isAfterPowerCut = false;
+    run.interrupted = undefined;
+    if (interrupted !== undefined) {
+      const { path, whole, durableBytes } = interrupted;
+      const got = await this.recovered(path);
+      const before = model.files.get(path);
+      const isUnchanged = got === undefined ? before === undefined : this.mayBeLeftOf(path, got);
+      if (!isUnchanged || (got?.length ?? 0) < durableBytes) {
+        compare(
+          'an interrupted write',
+          path,
+          got ?? Buffer.alloc(0),
+          whole.subarray(0, Math.max(durableBytes, got?.length ?? 0)),
+        );
+      }
+      if (got !== undefined) model.set(path, got, 0);
+    }
+    for (const path of model.current) {
+      const [got, wanted] = [await run.read(path), model.bytesOf(path)];
+      compare(
+        'a read after a power cut',
+        path,
+        got,
+        wanted.subarray(0, Math.max(model.durableBytesOf(path), got.length)),
+      );
+      if (got.length === wanted.length) continue;
+      if (!listed.has(path)) throw new Fault(`${path} has ${got.length} of ${wanted.length} bytes, and was not listed`);
+      run.note('unsynced tail lost', `${path}: ${got.length} of ${wanted.length} bytes are left`);
+      model.set(path, got, model.durableBytesOf(path));
+    }
+  }
+
+  private async reboot(directory: string): Promise<void> {
+    await until(`${directory} is unmounted`, () => spawnSync('umount', [directory]).status === 0);
+    execFileSync('mount', ['-o', 'loop', join(this.run.directory, '../disks', basename(directory)), directory]);
+    // The kernel's boot id stays the same, so the recorded one is changed.
+    for (const volume of ['data', 'archive']) {
+      const bootFile = join(directory, volume, 'current/rfs-boot-id');
+      if (existsSync(bootFile)) writeFileSync(bootFile, 'an earlier boot');
+    }
+  }
+
+  /** Waits until the daemons have replaced these processes, and each datanode has reported since. */
+  private awaitDaemons(formerPids: readonly number[]): Promise<void> {
+    const { run } = this;
+    const [sinceMs, before] = [Date.now(), run.daemons.datanodes];
+    const restarted = before.filter(({ pid }) => pid === 0 || formerPids.includes(pid));
+    return run.eventually(async () => {
+      const { namenodes, datanodes } = run.daemons;
+      const down = [...namenodes, ...datanodes].find(({ pid }) => pid === 0 || formerPids.includes(pid));
+      if (down !== undefined) return `${down.id} is not restarted`;
+      const reports = await run.dfs.datanodeReport();
+      const silent = datanodes.find(({ id, data }) => {
+        const reportedMs = reports.find((each) => data.endsWith(`:${each.id.xferPort}`))?.lastBlockReportTime ?? 0;
+        return reportedMs <= (restarted.some((each) => each.id === id) ? sinceMs : 0);
+      });
+      return silent && `${silent.id} has not reported`;
+    });
+  }
+
+  /** The durable bytes of each closed file must become readable without any repair by the operator. */
+  private async checkDurableBytes(): Promise<void> {
+    const { run } = this;
+    for (const [path, bytes] of run.model.files) {
+      const wanted = bytes.subarray(0, run.model.durableBytesOf(path));
+      if (wanted.length === 0 || path === run.interrupted?.path) continue;
+      const got = Buffer.alloc(wanted.length);
+      await run.eventually(async () => {
+        const count = await (await run.dfs.open(path)).read(0, got);
+        return count === got.length ? undefined : `${path} has ${count} of ${got.length} durable bytes`;
+      });
+      compare('a read of durable bytes', path, got, wanted);
+    }
+  }
+
+  /** A snapshot cannot be salvaged, so one with unsynced bytes may have to go. */
+  private async deleteDamagedSnapshots(): Promise<void> {
+    const { dfs, model } = this.run;
+    for (const name of [...model.snapshots]) {
+      const paths = [...model.files.keys()].filter((path) => isInSnapshot(path) && path.includes(`/${name}/`));
+      if (paths.every((path) => model.durableBytesOf(path) === model.bytesOf(path).length)) continue;
+      await dfs.snapshots.remove(SNAPSHOTTABLE, name);
+      model.removeSnapshot(name);
+    }
+  }
+
+  /** Returns the paths that `rfs fsck -salvage` has listed. It is repeated if a tiering rule gets in its way. */
+  private async salvage(): Promise<Set<string>> {
+    const listed = new Set<string>();
+    await this.run.eventually(async () => {
+      await this.run.dfs.delete('/lost+found', true);
+      const { code, out, err } = await runRfs(['fsck', '/', '-salvage', '--json']);
+      if (out === '') return err;
+      const { losses, skipped } = JSON.parse(out) as LossReport & { skipped: { path: string }[] };
+      for (const { path } of losses) listed.add(path);
+      for (const { path } of skipped) await runRfs(['debug', 'recoverLease', '-path', path]);
+      return code === 0 ? undefined : out;
+    });
+    return listed;
+  }
+
+  /** The content of a file after its lease recovery; undefined if it does not exist. */
+  private async recovered(path: string): Promise<Buffer | undefined> {
+    const { run } = this;
+    if ((await run.dfs.getFileInfo(path)) === undefined) return undefined;
+    await run.recoverLease(path);
+    await this.salvage();
+    return run.read(path);
+  }
+
+  /** True when `got` is what a power loss may leave of the file in the model. */
+  private mayBeLeftOf(path: string, got: Buffer): boolean {
+    const { model } = this.run;
+    return (
+      got.length >= model.durableBytesOf(path) && model.files.get(path)?.subarray(0, got.length).equals(got) === true
+    );
+  }
+}
