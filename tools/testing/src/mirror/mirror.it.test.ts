@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FailureError } from '@rfs/base/failure';
 import { promote, promotionLosses, type Tree, verify } from '@rfs/client/mirror';
+import { inodePath } from '@rfs/client/moving';
 import { STORAGE_XATTR } from '@rfs/protocol/attributes';
 import { failure } from '@rfs/protocol/exceptions';
 import { XAttrProto_XAttrNamespaceProto as Namespace } from '@rfs/protocol/messages';
@@ -159,6 +160,8 @@ test('the target is excluded from background work until it is promoted, except f
   await round(source, target);
   await round(source, target);
   assert.deepEqual(await excluded(), [true, true, true, false]);
+  // The mount and the tiering rules name files by their ids.
+  assert.equal(await target.client.entries.isInMirrorTarget(inodePath((await target.existing('d/f')).fileId)), true);
   assert.equal(await source.client.entries.isInMirrorTarget(source.root), false);
   await promote(target, mirrorOptions());
   assert.deepEqual(await excluded(), [false, false, false, false]);

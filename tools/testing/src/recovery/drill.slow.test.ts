@@ -37,7 +37,7 @@ test('a remote store is overwritten only on demand, and not while a group uses i
   await restart(async () => {
     rmSync(join(directory, 'namenode1/name'), { recursive: true });
     assert.match((await runRfs(['restore', file, ...conf])).err, /the remote store has a file system/);
-    await rfs('restore', file, ...conf, '--overwrite');
+    assert.match(await rfs('restore', file, ...conf, '--overwrite'), /^ {2}lost +\/new: created after/m);
   });
   await rfs('fs', '-mkdir', '/newest');
   assert.equal(await rfs('fs', '-ls', '-C', '/'), '/newest\n/old\n');
