@@ -13,6 +13,7 @@ import {
   SnapshotsHeader,
 } from '@rfs/apache/image';
 import { ROOT_INODE_ID } from '@rfs/base/ids';
+import { NEWEST_LAYOUT } from '@rfs/protocol/layouts';
 import { blockIdOf, FILE_BYTES, FILES_PER_TABLE, nameOf, REPLICAS, stampOf, TABLES_PER_DATABASE } from './layout.js';
 
 export const IMAGE = 'current/fsimage_0000000000000000001';
@@ -24,7 +25,7 @@ const TIME_MS = 1_700_000_000_000;
 export function writeNameDirectory(directory: string, files: number): number {
   mkdirSync(join(directory, 'current'), { recursive: true });
   const [file, md5] = [openSync(join(directory, IMAGE), 'w'), createHash('md5')];
-  const writer = new ImageWriter((bytes) => {
+  const writer = new ImageWriter(NEWEST_LAYOUT, (bytes) => {
     writeSync(file, bytes);
     md5.update(bytes);
   });

@@ -43,7 +43,7 @@ import {
   volumeFailures,
 } from '../clients/index.js';
 import type { DatanodesOfReleaseProto } from '../generated/raft.js';
-import { type IdentityRow, runningTrial, type StateMachine, trialOf } from '../namespace/index.js';
+import { type IdentityRow, type StateMachine, trialOf } from '../namespace/index.js';
 import { commandMessage } from './commands.js';
 import { nameserviceOf, otherNamenodes, reportScope } from './federation-fields.js';
 import type { HostManager } from './hosts/host-manager.js';
@@ -367,12 +367,12 @@ export class DatanodeService {
 
   /**
    * If a datanode's directories are still in the state of an old upgrade, it is finalized once the leader has the report
-   * (DNA_FINALIZE), but not during a trial.
+   * (DNA_FINALIZE). That holds during a trial too: the import has required Apache to finalize the upgrade, and Apache's datanode
+   * has no trash until it hears of that.
    */
   private finalizeCommand(): BlockReportResponseProto {
     const identity = this.identity();
-    if (identity === undefined || !this.leadership.leading || runningTrial(this.machine.tree.store))
-      return { cmd: undefined };
+    if (identity === undefined || !this.leadership.leading) return { cmd: undefined };
     return { cmd: { cmdType: CommandType.FinalizeCommand, finalizeCmd: { blockPoolId: identity.blockPoolId } } };
   }
 

@@ -3112,6 +3112,7 @@ export interface TrialRecord {
   heldBytes: number;
   finalizedMs?: number | undefined;
   lastTxid: number;
+  layoutVersion: number;
 }
 
 export function encodeTrialRecord(w: ByteWriter, m: TrialRecord): void {
@@ -3125,6 +3126,8 @@ export function encodeTrialRecord(w: ByteWriter, m: TrialRecord): void {
   }
   w.uint8(32);
   w.varint64(m.lastTxid);
+  w.uint8(40);
+  w.zigzag32(m.layoutVersion);
 }
 
 export function decodeTrialRecord(r: ByteReader, end: number): TrialRecord {
@@ -3132,6 +3135,7 @@ export function decodeTrialRecord(r: ByteReader, end: number): TrialRecord {
   let $heldBytes: number | undefined;
   let $finalizedMs: number | undefined;
   let $lastTxid: number | undefined;
+  let $layoutVersion: number | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -3147,6 +3151,9 @@ export function decodeTrialRecord(r: ByteReader, end: number): TrialRecord {
       case 32:
         $lastTxid = r.varint64();
         break;
+      case 40:
+        $layoutVersion = r.zigzag32();
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -3155,7 +3162,8 @@ export function decodeTrialRecord(r: ByteReader, end: number): TrialRecord {
   if ($startedMs === undefined) throw new MalformedBytes('TrialRecord without its required startedMs');
   if ($heldBytes === undefined) throw new MalformedBytes('TrialRecord without its required heldBytes');
   if ($lastTxid === undefined) throw new MalformedBytes('TrialRecord without its required lastTxid');
-  return { startedMs: $startedMs, heldBytes: $heldBytes, finalizedMs: $finalizedMs, lastTxid: $lastTxid };
+  if ($layoutVersion === undefined) throw new MalformedBytes('TrialRecord without its required layoutVersion');
+  return { startedMs: $startedMs, heldBytes: $heldBytes, finalizedMs: $finalizedMs, lastTxid: $lastTxid, layoutVersion: $layoutVersion };
 }
 
 export const TrialRecord: Codec<TrialRecord> = { name: 'TrialRecord', encode: encodeTrialRecord, decode: decodeTrialRecord };

@@ -93,7 +93,7 @@ export { isScopeFrozen, type Scope, scopeOf } from './mounts/scope.js';
 export { checkMaySetQuota } from './ops/attributes/set-quota.js';
 export { MAX_REENCRYPTED_FILES } from './ops/encryption/reencryption.js';
 export type { AddedEcPolicies } from './ops/erasure-coding/policies.js';
-export { putEcPolicy } from './ops/erasure-coding/policies.js';
+export { nextEcPolicyId, putEcPolicy } from './ops/erasure-coding/policies.js';
 export { convertibleFile } from './ops/erasure-coding/swap-blocks.js';
 export { renamedPath } from './ops/federation/guard.js';
 export { COPY_LOST } from './ops/federation/import.js';
@@ -195,7 +195,14 @@ export { BlockState, decodeBlock, type IdentityRow } from './rows/records.js';
 export { RESIDENT_ROWS } from './rows/resident-rows.js';
 export { MAX_NAME_LENGTH, MAX_OWNERS_AND_GROUPS } from './rows/string-table.js';
 export { NEWEST_VERSION, RELEASE, type Release } from './rows/versions.js';
-export { decodeRowVersion, type RowVersion, rowKeyOfVersion, snapshotOfVersion } from './snapshots/row-versions.js';
+export {
+  blockIdIn,
+  decodeRowVersion,
+  newestRowVersion,
+  oldestVersion,
+  rowKeyOfVersion,
+  snapshotOfVersion,
+} from './snapshots/row-versions.js';
 export { findSnapshotBlock, type MappedBlock } from './snapshots/snapshot-blocks.js';
 export type { Snapshot } from './snapshots/snapshot-manager.js';
 export { SnapshotRows } from './snapshots/snapshot-rows.js';
@@ -235,5 +242,15 @@ export { type Edek, type EncryptionZone, ZONE_XATTR, zoneAt } from './tree/encry
 export { type FileStatus, statusAt } from './tree/file-status.js';
 export { checkPathLength, isRawText, isValidName, splitPath } from './tree/path.js';
 export { cursorOf, type Retained, retainedEntries, retainedName } from './tree/retained.js';
+export { rootAbove, rootsBelow } from './tree/snapshottable.js';
 export type { Tree } from './tree/tree.js';
-export { checkNoTrial, runningTrial, startTrial, trialOf } from './trial/trial.js';
+export {
+  checkNoTrial,
+  isApacheUpgrading,
+  layoutOfStoragePolicy,
+  layoutOfStorageType,
+  runningTrial,
+  setApacheUpgrading,
+  startTrial,
+  trialOf,
+} from './trial/trial.js';

@@ -5,7 +5,7 @@ export { type Restored, restoreBackup, restoreInPlace } from './backup/restore.j
 export { BackupTables } from './backup/tables.js';
 export type { ServiceConfig } from './config.js';
 export type { NamenodeEnv } from './env.js';
-export { exportToApache } from './export.js';
+export { type ExportReport, exportToApache } from './export.js';
 export { startJournalNode } from './journal-node.js';
 export { type RunningNamenode, startNamenode } from './node.js';
 export { Services } from './services.js';

@@ -36,7 +36,7 @@ function adopted() {
   const names = { owner: 'ann@EXAMPLE.COM', renewer: 'yarn', realUser: 'oozie/host@EXAMPLE.COM' };
   const token = { ...names, issueDateMs: nowMs, maxDateMs: nowMs + 9000, sequenceNumber: 41, masterKeyId: 3 };
   const importRows = (writer: StoreWriter): void => {
-    startTrial(writer, nowMs, 0);
+    startTrial(writer, nowMs, 0, -67);
     putMasterKey(writer, { id: 3, expiryMs: nowMs + 1, key: KEY });
     for (const sequenceNumber of [41, 40])
       putApacheToken(writer, { ...token, sequenceNumber }, nowMs + 2000, shortName);
@@ -129,7 +129,7 @@ test('the space of deleted replicas is counted once, and outlasts a failover', (
 
 test('a datanode of Apache that has missed the end of the trial is first told to turn its trash on', () => {
   const status = new TrialStatus();
-  const trial = { startedMs: 1, heldBytes: 0, finalizedMs: 2, lastTxid: 0 };
+  const trial = { startedMs: 1, heldBytes: 0, finalizedMs: 2, lastTxid: 0, layoutVersion: -67 };
   const told = (datanode: Partial<DatanodeRegistration>) =>
     [1, 2].map(() => status.next(trial, 'BP-1', datanode as DatanodeRegistration).rollingUpgradeStatusV2?.finalized);
   assert.deepEqual(told({}), [false, true]);
@@ -145,7 +145,7 @@ test("a further nameservice is refused during the trial, and while Apache's key 
   const dates = { issueDateMs: nowMs, maxDateMs: nowMs + 1e6 };
   const token = { owner: 'ann', renewer: '', realUser: '', ...dates, sequenceNumber: 1, masterKeyId: 3 };
   write((writer) => {
-    startTrial(writer, nowMs, 0);
+    startTrial(writer, nowMs, 0, -67);
     putMasterKey(writer, { id: 3, expiryMs: nowMs, key: KEY });
     putApacheToken(writer, token, token.maxDateMs, shortName);
   });

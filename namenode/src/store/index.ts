@@ -23,5 +23,6 @@ export { checkpointLag, type RemoteStoreStatus } from './remote/status.js';
 export { readHead } from './remote/text-engine.js';
 export { ThreadConnection } from './remote/thread-connection.js';
 export { readRowsFile, writeRowsFile } from './rows-file.js';
+export { Scratch, type ScratchTable } from './scratch.js';
 export { bytesOf, textOf } from './sorted-map.js';
 export { warmUp } from './warm-up.js';

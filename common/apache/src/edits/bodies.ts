@@ -1,4 +1,5 @@
 import { type ByteReader, MalformedBytes } from '@rfs/base/bytes';
+import { Layout, supports } from '@rfs/protocol/layouts';
 import { readIdentifier, readSized, readVariableLong } from '@rfs/protocol/tokens';
 import { AclEditLogProto, XAttrEditLogProto } from '../generated/edits.js';
 import type { EditFields, EditKind, EditOp, FileState } from './ops.js';
@@ -17,9 +18,8 @@ import {
   string,
 } from './values.js';
 
-/** The layouts that added fields to ops (NameNodeLayoutVersion). Newer layouts have lower numbers. */
-const ERASURE_CODING = -64;
-const SNAPSHOT_MODIFICATION_TIME = -66;
+/** The length of the ids of a call, without and with a client id. */
+const CALL_BYTES = [6, 22];
 
 /** Options.Rename.OVERWRITE */
 const OVERWRITE = 1;
@@ -36,7 +36,7 @@ const BODIES: { readonly [Kind in EditKind]: Body<EditFields[Kind]> } = {
       ...writer(r),
       overwrite: r.uint8() !== 0,
       storagePolicyId: r.uint8(),
-      ecPolicyId: layout <= ERASURE_CODING ? r.uint8() : 0,
+      ecPolicyId: supports(layout, Layout.ERASURE_CODING) ? r.uint8() : 0,
       ...fromCall(r),
     }),
   ],
@@ -168,8 +168,13 @@ function named(r: ByteReader) {
   return { name: string(r), ...fromCall(r) };
 }
 
+/** Hadoop 3.3.0 logs the time but has the layout of 3.2 (HDFS-15566), so there only the length of the op shows it. */
 function snapshotEnd(r: ByteReader, layout: number) {
-  return { timeMs: layout <= SNAPSHOT_MODIFICATION_TIME ? r.int64() : undefined, ...fromCall(r) };
+  const isOf330 = layout === Layout.EXPANDED_STRING_TABLE && !CALL_BYTES.includes(r.remaining);
+  return {
+    timeMs: isOf330 || supports(layout, Layout.SNAPSHOT_MODIFICATION_TIME) ? r.int64() : undefined,
+    ...fromCall(r),
+  };
 }
 
 function xattrChange(r: ByteReader) {

@@ -154,3 +154,20 @@ test('a random body with a right checksum is an op or is refused', async () => {
   }
   assert.ok(refused > 500 && refused < 3500);
 });
+
+test('layout -65 has the time of a snapshot op if Hadoop 3.3.0 has written it, and not if 3.2 has', async () => {
+  const names = Buffer.from('\0\x02/d\0\x01s', 'latin1');
+  const time = Buffer.from('0000000000000007', 'hex');
+  const calls = [Buffer.alloc(6), Buffer.alloc(22).fill(16, 1, 2)];
+  const bodies = calls.flatMap((call) => [Buffer.concat([names, call]), Buffer.concat([names, time, call])]);
+  const { ops } = await read(
+    segmentOf(
+      bodies.map((body, at) => frame(26, at + 1, body)),
+      -65,
+    ),
+  );
+  assert.deepEqual(
+    ops.map((op) => op.kind === 'CREATE_SNAPSHOT' && op.timeMs),
+    [undefined, 7, undefined, 7],
+  );
+});

@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { ByteReader, MalformedBytes } from '@rfs/base/bytes';
 import { StartRefused } from '@rfs/base/failure';
-import { LAYOUT_VERSION } from '../image/index.js';
+import { NEWEST_LAYOUT } from '@rfs/protocol/layouts';
 import { decodeOp } from './bodies.js';
 import type { EditOp } from './ops.js';
 import { Window } from './window.js';
@@ -13,8 +13,11 @@ const HEADER_BYTES = 8;
 /** The opcode, the length and the txid. */
 const HEAD_BYTES = 13;
 const CHECKSUM_BYTES = 4;
-/** The default of dfs.namenode.max.op.size. */
-const MAX_OP_BYTES = 50 << 20;
+/**
+ * dfs.namenode.max.op.size (50 MiB by default) limits only what Apache reads. Its writer has no limit, and the checksum decides
+ * whether a length is right. This bounds the memory that a damaged length can claim.
+ */
+const MAX_OP_BYTES = 1 << 30;
 /** OP_INVALID. Apache fills the file with it ahead of its writes. */
 const PADDING = 0xff;
 
@@ -85,8 +88,8 @@ export async function* readSegment(segment: Segment): AsyncGenerator<EditOp, voi
 }
 
 function headerProblem(layout: number, flags: number): string | undefined {
-  if (layout > OLDEST_LAYOUT || layout < LAYOUT_VERSION) {
-    return `its layout is ${layout}, and only ${OLDEST_LAYOUT} to ${LAYOUT_VERSION} are known`;
+  if (layout > OLDEST_LAYOUT || layout < NEWEST_LAYOUT) {
+    return `its layout is ${layout}, and only ${OLDEST_LAYOUT} to ${NEWEST_LAYOUT} are known`;
   }
   return flags === 0 ? undefined : `its header has the unknown flags ${flags}`;
 }

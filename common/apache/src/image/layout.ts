@@ -4,9 +4,6 @@ export const IMAGE_MAGIC = 'HDFSIMG1';
 /** The version of the file's frame (FSImageUtil.FILE_VERSION). */
 export const IMAGE_FILE_VERSION = 1;
 
-/** The layout of Hadoop 3.4 (NameNodeLayoutVersion). Newer layouts have lower numbers. */
-export const LAYOUT_VERSION = -67;
-
 /** The sections of an image, in the order in which Apache loads them (FSImageFormatProtobuf.SectionName). */
 export const SECTION_NAMES = [
   'NS_INFO',
@@ -30,6 +27,8 @@ const SYSTEM = 3;
 export const STORAGE_POLICY_XATTR = { namespace: SYSTEM, name: 'hsm.block.storage.policy.id' };
 /** The one with its erasure coding policy: an int32 length and the name (FSDirErasureCodingOp). */
 export const EC_POLICY_XATTR = { namespace: SYSTEM, name: 'hdfs.erasurecoding.policy' };
+/** The one that marks a snapshot as deleted while older ones exist (HDFS-15480). */
+export const DELETED_SNAPSHOT_XATTR = { namespace: SYSTEM, name: 'hdfs.snapshot.deleted' };
 
 /** The name of the image that ends with this transaction (NNStorage.getImageFileName). */
 export function imageName(txid: number): string {

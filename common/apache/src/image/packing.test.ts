@@ -9,19 +9,25 @@ function again<T>(codec: Codec<T>, message: T): T {
   return codec.decode(new ByteReader(bytes), bytes.length);
 }
 
-test('what is packed is unpacked, also with numbers that need all 24 bits of a half', () => {
-  const packer = new Packer();
-  for (let at = 0; at < 70_000; at++) packer.permission({ owner: `u${at}`, group: `g${at}`, mode: 0 });
-  const permission = { owner: 'ann', group: 'staff', mode: 0o1750 };
-  const entry = { scope: 1, type: 1, access: 5, name: 'staff' };
-  const xattr = { namespace: 4, name: 'hdfs.crypto.encryption.zone', value: Uint8Array.of(1) };
-  const packed = [packer.permission(permission), packer.aclEntry(entry), packer.xattr(xattr)] as const;
-  const { header, entries } = packer.table();
-  const unpacker = new Unpacker(header, entries);
-  assert.deepEqual(unpacker.permission(packed[0]), permission);
-  assert.deepEqual(unpacker.aclEntry(packed[1]), entry);
-  assert.deepEqual(unpacker.xattr(packed[2]), xattr);
-});
+for (const [layout, maskBits] of [
+  [-64, 0],
+  [-65, 3],
+] as const) {
+  test(`what is packed for layout ${layout} is unpacked, also with numbers that need all 24 bits of a half`, () => {
+    const packer = new Packer(layout);
+    for (let at = 0; at < 70_000; at++) packer.permission({ owner: `u${at}`, group: `g${at}`, mode: 0 });
+    const permission = { owner: 'ann', group: 'staff', mode: 0o1750 };
+    const entry = { scope: 1, type: 1, access: 5, name: 'staff' };
+    const xattr = { namespace: 4, name: 'hdfs.crypto.encryption.zone', value: Uint8Array.of(1) };
+    const packed = [packer.permission(permission), packer.aclEntry(entry), packer.xattr(xattr)] as const;
+    const { header, entries } = packer.table();
+    assert.equal(header.maskBits, maskBits);
+    const unpacker = new Unpacker(header, entries);
+    assert.deepEqual(unpacker.permission(packed[0]), permission);
+    assert.deepEqual(unpacker.aclEntry(packed[1]), entry);
+    assert.deepEqual(unpacker.xattr(packed[2]), xattr);
+  });
+}
 
 test('a table without mask bits has one numbering, and a name that it lacks is refused', () => {
   const unpacker = new Unpacker({ maskBits: 0 }, [

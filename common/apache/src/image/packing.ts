@@ -2,6 +2,7 @@
 // these names, packed into integers together with other bits.
 import { MalformedBytes } from '@rfs/base/bytes';
 import { type AclEntry, AclType } from '@rfs/protocol/attributes';
+import { Layout, supports } from '@rfs/protocol/layouts';
 import type { ImageString, ImageXAttr, StringsHeader } from '../generated/image.js';
 
 /** Each kind of name is numbered on its own (SerialNumberManager). */
@@ -87,7 +88,15 @@ export class Unpacker {
 
 /** The reverse of Unpacker. It numbers the names that it meets, so its table is written last. */
 export class Packer {
-  private readonly numbers: Record<Kind, Map<string, number>> = { 1: new Map(), 2: new Map(), 3: new Map() };
+  private readonly maskBits: number;
+  private readonly numbers: Record<Kind, Map<string, number>>;
+
+  constructor(layout: number) {
+    const isExpanded = supports(layout, Layout.EXPANDED_STRING_TABLE);
+    const shared = new Map<string, number>();
+    this.maskBits = isExpanded ? MASK_BITS : 0;
+    this.numbers = isExpanded ? { 1: shared, 2: new Map(), 3: new Map() } : { 1: shared, 2: shared, 3: shared };
+  }
 
   permission({ owner, group, mode }: Permission): PackedPermission {
     const groupNumber = this.number(Kind.GROUP, group);
@@ -110,10 +119,11 @@ export class Packer {
 
   /** The string table for all that was packed so far. */
   table(): { header: StringsHeader; entries: ImageString[] } {
-    const entries = Object.values(Kind).flatMap((kind) =>
-      Array.from(this.numbers[kind], ([str, number]) => ({ id: tableId(kind, number, MASK_BITS), str })),
+    const { maskBits } = this;
+    const entries = (maskBits === 0 ? [Kind.USER] : Object.values(Kind)).flatMap((kind) =>
+      Array.from(this.numbers[kind], ([str, number]) => ({ id: tableId(kind, number, maskBits), str })),
     );
-    return { header: { numEntry: entries.length, maskBits: MASK_BITS }, entries };
+    return { header: { numEntry: entries.length, maskBits }, entries };
   }
 
   private number(kind: Kind, name: string): number {

@@ -1,12 +1,11 @@
 import { createReadStream, createWriteStream, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { createGunzip, createInflate, type ZlibOptions } from 'node:zlib';
 import { ByteReader, type Codec, MalformedBytes } from '@rfs/base/bytes';
 import { StartRefused } from '@rfs/base/failure';
+import { NEWEST_LAYOUT } from '@rfs/protocol/layouts';
 import { ImageSummary } from '../generated/image.js';
-import { IMAGE_FILE_VERSION, IMAGE_MAGIC, LAYOUT_VERSION, SECTION_NAMES, type SectionName } from './layout.js';
+import { IMAGE_FILE_VERSION, IMAGE_MAGIC, SECTION_NAMES, type SectionName } from './layout.js';
 import { PagedFile } from './paged-file.js';
 
 /** The layout of Hadoop 2.6. Its features are all that later ones build on. */
@@ -14,12 +13,6 @@ const OLDEST_LAYOUT = -60;
 /** Protobuf's Java parser reads no longer message. */
 const MAX_MESSAGE_BYTES = 64 << 20;
 const MAX_VARINT_BYTES = 5;
-
-const DECOMPRESSORS: Readonly<Record<string, (options: ZlibOptions) => Transform>> = {
-  'org.apache.hadoop.io.compress.DefaultCodec': createInflate,
-  'org.apache.hadoop.io.compress.DeflateCodec': createInflate,
-  'org.apache.hadoop.io.compress.GzipCodec': createGunzip,
-};
 
 /** The error for an image that cannot be right. `place` says where. */
 function damagedImage(path: string, place: string, why: string): StartRefused {
@@ -90,6 +83,8 @@ export class Sections {
   readonly codec: string | undefined;
   private readonly file: PagedFile;
   private readonly extents = new Map<string, Extent>();
+  /** The offsets of the sub-sections, which divide sections for parallel loading (HDFS-14617). */
+  private readonly divisions: number[] = [];
 
   /**
    * Throws StartRefused. A compressed image is decompressed into files in `scratch`, which have no name from then on. So
@@ -114,12 +109,14 @@ export class Sections {
     const { summary, start } = this.readSummary();
     this.layoutVersion = summary.layoutVersion | 0;
     this.codec = summary.codec || undefined;
-    if (summary.ondiskVersion !== IMAGE_FILE_VERSION || this.layoutVersion < LAYOUT_VERSION)
+    if (summary.ondiskVersion !== IMAGE_FILE_VERSION || this.layoutVersion < NEWEST_LAYOUT)
       throw new StartRefused(`${path} has layout ${this.layoutVersion}, which is newer than that of Hadoop 3.5`);
     if (this.layoutVersion > OLDEST_LAYOUT) throw tooOld(path);
     for (const { name = '', offset = 0, length = 0 } of summary.sections) {
-      // Sub-sections are parts of other sections, for parallel loading (HDFS-14617).
-      if (name.endsWith('_SUB')) continue;
+      if (name.endsWith('_SUB')) {
+        this.divisions.push(offset);
+        continue;
+      }
       if (!SECTION_NAMES.includes(name as SectionName) || this.extents.has(name))
         throw this.damagedAt(start, `it lists an unexpected section ${JSON.stringify(name)}`);
       if (offset < IMAGE_MAGIC.length || offset + length > start)
@@ -165,11 +162,12 @@ export class Sections {
   }
 
   private async decompress(codec: string, scratch: string): Promise<void> {
-    const decompressor = Object.hasOwn(DECOMPRESSORS, codec) ? DECOMPRESSORS[codec] : undefined;
-    if (decompressor === undefined) {
+    // The libraries of the codecs are loaded only for a compressed image.
+    const decompress = (await import('../compression/index.js')).codecOfClass(codec);
+    if (decompress === undefined) {
       throw new StartRefused(
-        `${this.path} is compressed with ${codec}, but rfs reads only DefaultCodec and GzipCodec. Choose one of them in ` +
-          'dfs.image.compression.codec, and let Apache write a new image',
+        `${this.path} is compressed with ${codec}, which is not a codec of Apache Hadoop. Set dfs.image.compression.codec ` +
+          'to org.apache.hadoop.io.compress.DefaultCodec, and let Apache write a new image',
       );
     }
     const directory = mkdtempSync(join(scratch, 'rfs-image-'));
@@ -177,10 +175,14 @@ export class Sections {
       for (const [name, { start, end }] of this.extents) {
         if (start === end) continue;
         const path = join(directory, name);
-        const compressed = createReadStream(this.path, { start, end: end - 1 });
-        await pipeline(compressed, decompressor({ chunkSize: 1 << 20 }), createWriteStream(path)).catch((error) => {
-          throw String(error.code).startsWith('Z_') ? this.damagedAt(start, `${name}: ${error.message}`) : error;
-        });
+        // Since Hadoop 3.5, each sub-section is a compressed stream of its own.
+        const starts = [start, ...this.divisions.filter((offset) => offset > start && offset < end)];
+        for (const [at, from] of starts.entries()) {
+          const compressed = createReadStream(this.path, { start: from, end: (starts[at + 1] ?? end) - 1 });
+          await pipeline(decompress(compressed), createWriteStream(path, { flags: 'a' })).catch((error) => {
+            throw error instanceof MalformedBytes ? this.damagedAt(from, `${name}: ${error.message}`) : error;
+          });
+        }
         const file = new PagedFile(path);
         this.extents.set(name, { file, start: 0, end: file.sizeBytes });
       }

@@ -5,7 +5,7 @@ import { ImageCreatedName, ImageSummary, ImageWriter, SECTION_NAMES } from './in
 
 test('the summary at the end of an image names the bytes of each section, also across pieces', () => {
   const pieces: Buffer[] = [];
-  const writer = new ImageWriter((bytes) => pieces.push(Buffer.from(bytes)));
+  const writer = new ImageWriter(-67, (bytes) => pieces.push(Buffer.from(bytes)));
   const names = SECTION_NAMES.filter((name) => name !== 'STRING_TABLE');
   for (const name of names) writer.section(name, () => writer.add(ImageCreatedName, { name: Buffer.alloc(3e5, name) }));
   const size = writer.finish();

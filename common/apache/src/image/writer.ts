@@ -1,6 +1,6 @@
 import { ByteWriter, type Codec } from '@rfs/base/bytes';
 import { type ImageSection, ImageString, ImageSummary, StringsHeader } from '../generated/image.js';
-import { IMAGE_FILE_VERSION, IMAGE_MAGIC, LAYOUT_VERSION, type SectionName } from './layout.js';
+import { IMAGE_FILE_VERSION, IMAGE_MAGIC, type SectionName } from './layout.js';
 import { Packer } from './packing.js';
 
 /** The sink gets pieces of about this size. */
@@ -9,14 +9,20 @@ const PIECE_BYTES = 1 << 20;
 /** Writes an uncompressed image from its first byte to its last, one section after the other. */
 export class ImageWriter {
   /** Packs the names in this image's messages. */
-  readonly packer = new Packer();
+  readonly packer: Packer;
+  readonly layout: number;
   private readonly sink: (bytes: Uint8Array) => void;
   private readonly bytes = new ByteWriter(2 * PIECE_BYTES);
   private readonly sections: ImageSection[] = [];
   private sunk = 0;
 
-  /** @param sink must have used the bytes when it returns */
-  constructor(sink: (bytes: Uint8Array) => void) {
+  /**
+   * @param layout the layout version. The caller adds only what it supports.
+   * @param sink must have used the bytes when it returns
+   */
+  constructor(layout: number, sink: (bytes: Uint8Array) => void) {
+    this.layout = layout;
+    this.packer = new Packer(layout);
     this.sink = sink;
     this.bytes.utf8(IMAGE_MAGIC);
   }
@@ -44,7 +50,7 @@ export class ImageWriter {
     });
     const start = this.position;
     const { sections } = this;
-    this.add(ImageSummary, { ondiskVersion: IMAGE_FILE_VERSION, layoutVersion: LAYOUT_VERSION >>> 0, sections });
+    this.add(ImageSummary, { ondiskVersion: IMAGE_FILE_VERSION, layoutVersion: this.layout >>> 0, sections });
     this.bytes.uint32(this.position - start);
     this.flush();
     return this.sunk;

@@ -7,6 +7,7 @@ import { pushAll } from '@rfs/base/collections';
 import { type Config, namenodeOptions as options, types } from '@rfs/base/config';
 import { readText, unlessAbsent } from '@rfs/base/disk';
 import { StartRefused } from '@rfs/base/failure';
+import { NEWEST_LAYOUT, OLDEST_LAYOUT } from '@rfs/protocol/layouts';
 import { type ApacheVersion, readVersion, versionPath } from './version.js';
 
 /** DFS_JOURNALNODE_RPC_PORT_DEFAULT */
@@ -96,6 +97,35 @@ export async function openApacheStorage(config: Config): Promise<ApacheStorage> 
     );
   }
   return { ...locations, version: common, images, seenTxid: Math.max(seenTxid, images[0].txid) };
+}
+
+/** What Apache keeps beside `current` from `namenode -upgrade` until the upgrade is finalized or rolled back (Storage). */
+const UPGRADE_DIRECTORIES = ['previous', 'previous.tmp', 'finalized.tmp', 'removed.tmp'];
+
+/**
+ * Throws StartRefused unless the file system has a supported layout and no unfinalized upgrade. During such an upgrade Apache's
+ * datanodes have no trash, and `-rollback` deletes every replica that was written since it began (BlockPoolSliceStorage).
+ */
+export async function checkMigratable({ directories, version }: ApacheStorage): Promise<void> {
+  const { layoutVersion } = version;
+  if (layoutVersion > OLDEST_LAYOUT || layoutVersion < NEWEST_LAYOUT)
+    throw new StartRefused(`the file system has layout ${layoutVersion}, but rfs migrates only from Hadoop 2.7 to 3.5`);
+  const found: string[] = [];
+  for (const directory of directories) {
+    const names = await unlessAbsent(readdir(directory), []);
+    for (const name of names) if (UPGRADE_DIRECTORIES.includes(name)) found.push(join(directory, name));
+  }
+  if (found.length === 0) return;
+  throw new StartRefused(
+    `an upgrade of Apache HDFS was not finalized (${found.join(', ')}), so its datanodes would not keep deleted replicas ` +
+      'during the trial. While Apache runs, finalize it: hdfs dfsadmin -finalizeUpgrade',
+  );
+}
+
+/** Apache keeps this image from the start of a rolling upgrade to its end (FSImage.hasRollbackFSImage). */
+export async function hasRollbackImage({ imageDirectories }: Locations): Promise<boolean> {
+  const found = await Promise.all(imageDirectories.map((directory) => filesIn(directory, /^fsimage_rollback_(\d+)$/)));
+  return found.flat().length > 0;
 }
 
 function checkSame(first: ApacheVersion, other: ApacheVersion, directory: string): void {

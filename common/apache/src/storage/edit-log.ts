@@ -24,8 +24,8 @@ export class MissingEdits extends StartRefused {
  * All ops after `txid`, without a gap. If a copy of a segment is damaged, another one takes its place.
  *
  * With `'committed'`, Apache may run and nothing is changed. The ops are those that no crash and no failover can take
- * back. With `'final'`, Apache is stopped, and the ops are those that its next start would replay. That fences the journal
- * nodes for good, so read the committed ops first: most refusals then come while Apache can still start.
+ * back. With `'final'`, Apache is stopped, and the ops are those that its next start would replay. The journal nodes
+ * then promise a new epoch, as they do for each new writer, so Apache can still start afterwards.
  *
  * Throws DamagedEdits, MissingEdits or another StartRefused, after the last good op.
  */

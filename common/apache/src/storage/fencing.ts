@@ -58,17 +58,28 @@ async function checkNobodyListens(address: Address, env: ApacheEnv): Promise<voi
 /**
  * Keeps Apache's namenodes from serving their stale image. Those of this machine, and all that share a directory with it,
  * end at their start. With journal nodes, no other one can become active. No image and no edits change. It can be
- * repeated. Throws StartRefused if no majority of the journal nodes answers.
+ * repeated. The journal nodes come last, because only a format undoes their fence. So a journal node is fenced only while the
+ * directories are. Throws StartRefused if no majority of the journal nodes answers.
  */
 export async function fenceApache(storage: ApacheStorage, env: ApacheEnv): Promise<void> {
-  if (storage.journal !== undefined) await new Quorum(storage.journal, storage, env).fence();
   for (const directory of storage.directories) await setStorageType(directory, FENCED);
+  if (storage.journal !== undefined) await new Quorum(storage.journal, storage, env).fence();
 }
 
 /** True if a directory or a journal node is fenced. Throws StartRefused if no majority of the journal nodes answers. */
 export async function isFenced(storage: ApacheStorage, env: ApacheEnv): Promise<boolean> {
   if (storage.version.isFenced || storage.journal === undefined) return storage.version.isFenced;
-  return new Quorum(storage.journal, storage, env).isFenced();
+  return new Quorum(storage.journal, storage, env).isFenced('majority');
+}
+
+/** True if any journal node is fenced. Throws StartRefused unless all of them answer, as `unfenceApache` does. */
+export async function isJournalFenced(storage: ApacheStorage, env: ApacheEnv): Promise<boolean> {
+  return storage.journal !== undefined && new Quorum(storage.journal, storage, env).isFenced('all');
+}
+
+/** Throws StartRefused unless all journal nodes answer. */
+export async function checkJournalAnswers(storage: ApacheStorage, env: ApacheEnv): Promise<void> {
+  await isJournalFenced(storage, env);
 }
 
 /**
@@ -93,8 +104,13 @@ export async function fenceIfStale(directory: string, clusterId: string, lastTxi
  */
 export async function unfenceApache(config: Config, env: ApacheEnv): Promise<void> {
   const storage = await openApacheStorage(config);
-  const { journal, images, directories } = storage;
+  const { journal, images } = storage;
   if (journal !== undefined) await new Quorum(journal, storage, env).unfence(images[0]?.txid ?? 0);
+  await unfenceDirectories(storage);
+}
+
+/** The part of `unfenceApache` that needs no journal node. */
+export async function unfenceDirectories({ directories }: ApacheStorage): Promise<void> {
   for (const directory of directories) await setStorageType(directory, NAME_NODE);
 }
 

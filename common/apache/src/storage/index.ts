@@ -1,7 +1,24 @@
 // Where Apache's namenode keeps its images and edits, and how it is kept from using them.
-export { type ApacheImage, type ApacheStorage, locationsOf, newestImage, openApacheStorage } from './directories.js';
+export {
+  type ApacheImage,
+  type ApacheStorage,
+  checkMigratable,
+  hasRollbackImage,
+  locationsOf,
+  newestImage,
+  openApacheStorage,
+} from './directories.js';
 export { editsAfter, MissingEdits } from './edit-log.js';
-export { checkApacheStopped, fenceApache, fenceIfStale, isFenced, unfenceApache } from './fencing.js';
+export {
+  checkApacheStopped,
+  checkJournalAnswers,
+  fenceApache,
+  fenceIfStale,
+  isFenced,
+  isJournalFenced,
+  unfenceApache,
+  unfenceDirectories,
+} from './fencing.js';
 export type { ApacheEnv } from './journal-node.js';
-export { checkImageIsNewest, saveImage } from './saving.js';
+export { checkMaySave, saveImage } from './saving.js';
 export { type ApacheVersion, readVersion } from './version.js';

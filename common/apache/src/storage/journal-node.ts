@@ -37,7 +37,7 @@ export const QJOURNAL = {
 };
 
 /** A writer needs a higher epoch than all before it, so none can follow this one. */
-const LAST_EPOCH = MAX_LONG;
+export const LAST_EPOCH = MAX_LONG;
 
 /** Makes one call on a connection of its own. */
 export async function callOnce<Methods extends MethodSet, Name extends keyof Methods & string>(
@@ -88,22 +88,26 @@ export class JournalNode {
       });
   }
 
+  async promisedEpoch(): Promise<number> {
+    return (await this.call('getJournalState', this.journal)).lastPromisedEpoch;
+  }
+
   async isFenced(): Promise<boolean> {
-    return (await this.call('getJournalState', this.journal)).lastPromisedEpoch === LAST_EPOCH;
+    return (await this.promisedEpoch()) === LAST_EPOCH;
   }
 
-  /** From now on, this node takes no edits from any namenode, and promises no new epoch. Only `format` ends that. */
-  async fence(): Promise<void> {
-    if (await this.isFenced()) return;
-    await this.call('newEpoch', { ...this.journal, nsInfo: this.namespace(), epoch: LAST_EPOCH });
+  /** From now on, this node takes no edits from a writer with a lower epoch. Only `format` takes LAST_EPOCH back. */
+  async promise(epoch: number): Promise<void> {
+    if (epoch === LAST_EPOCH && (await this.isFenced())) return;
+    await this.call('newEpoch', { ...this.journal, nsInfo: this.namespace(), epoch });
   }
 
-  /** What a fenced node knows about a segment. Unlike the rest of a recovery, this changes no edits. */
-  recoveryState(segmentTxId: number) {
+  /** What a node that has promised `epoch` knows about a segment. Unlike the rest of a recovery, this changes no edits. */
+  recoveryState(segmentTxId: number, epoch: number) {
     const { jid: journalId, nameServiceId } = this.journal;
     // The numbers must grow within an epoch, also from one process to the next.
     const ipcSerialNumber = Math.floor(this.env.clock.nowMs());
-    const reqInfo = { journalId, nameServiceId, epoch: LAST_EPOCH, ipcSerialNumber };
+    const reqInfo = { journalId, nameServiceId, epoch, ipcSerialNumber };
     return this.call('prepareRecovery', { reqInfo, segmentTxId });
   }
 

@@ -1,8 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
+import { maxOf } from '@rfs/base/collections';
 import { StartRefused } from '@rfs/base/failure';
 import { type EditOp, readSegment, type Segment } from '../edits/index.js';
 import type { ApacheStorage, QuorumJournal } from './directories.js';
-import { type ApacheEnv, JournalNode } from './journal-node.js';
+import { type ApacheEnv, JournalNode, LAST_EPOCH } from './journal-node.js';
 
 /** One way to read the transactions from `firstTxid` to `lastTxid`, which is undefined if it is not known yet. */
 export interface EditSource extends Pick<Segment, 'firstTxid' | 'lastTxid'> {
@@ -23,13 +24,20 @@ export class Quorum {
     this.majority = Math.floor(this.nodes.length / 2) + 1;
   }
 
-  /** Returns the nodes that are fenced now. They are a majority, so every writer needs one of them. */
-  fence(): Promise<JournalNode[]> {
-    return ask(this.nodes, this.majority, (node) => node.fence().then(() => node));
+  /** Fences a majority, of which every writer needs one node. */
+  async fence(): Promise<void> {
+    await this.promise(LAST_EPOCH);
   }
 
-  async isFenced(): Promise<boolean> {
-    return (await ask(this.nodes, this.majority, (node) => node.isFenced())).includes(true);
+  /** @param asked the nodes that must answer */
+  async isFenced(asked: 'majority' | 'all'): Promise<boolean> {
+    const needed = asked === 'all' ? this.nodes.length : this.majority;
+    return (await ask(this.nodes, needed, (node) => node.isFenced())).includes(true);
+  }
+
+  /** Returns the nodes that have promised the epoch. */
+  private promise(epoch: number): Promise<JournalNode[]> {
+    return ask(this.nodes, this.majority, (node) => node.promise(epoch).then(() => node));
   }
 
   /** Formats the journal if it is fenced. Its edits must all be in the image with `imageTxid`. */
@@ -61,16 +69,18 @@ export class Quorum {
     return [...finalized(segments), ...(open.length === this.majority ? [agreed] : [])];
   }
 
-  /** Fences the journal. Returns the edits from `txid` on that a new writer would keep (recoverUnclosedSegment). */
+  /** Takes the next epoch, as a new writer does, and returns the edits from `txid` on that it would keep (recoverUnclosedSegment). */
   async recovered(txid: number): Promise<EditSource[]> {
-    const listed = await ask(await this.fence(), this.majority, async (node) => {
+    const promised = maxOf(await ask(this.nodes, this.majority, (node) => node.promisedEpoch()));
+    const ownEpoch = promised === LAST_EPOCH ? LAST_EPOCH : promised + 1;
+    const listed = await ask(await this.promise(ownEpoch), this.majority, async (node) => {
       return { node, segments: await node.segmentsFrom(txid) };
     });
     const all = listed.flatMap(({ segments }) => segments);
     const lastStart = lastStartOf(all);
     if (!all.some(({ firstTxid }) => firstTxid === lastStart)) return [];
     const states = await ask(listed, this.majority, async ({ node, segments }) => {
-      const { segmentState, acceptedInEpoch = 0, lastWriterEpoch } = await node.recoveryState(lastStart);
+      const { segmentState, acceptedInEpoch = 0, lastWriterEpoch } = await node.recoveryState(lastStart, ownEpoch);
       const segment = segments.find(({ firstTxid }) => firstTxid === lastStart);
       if (segment === undefined || segmentState === undefined) return [];
       const epoch = segmentState.isInProgress ? Math.max(acceptedInEpoch, lastWriterEpoch) : Number.MAX_VALUE;

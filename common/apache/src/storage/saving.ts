@@ -3,27 +3,38 @@ import { dirname, join } from 'node:path';
 import { makeDurableDirectory, nodeDisk, writePrivateFile } from '@rfs/base/disk';
 import { StartRefused } from '@rfs/base/failure';
 import { formatProperties } from '@rfs/base/java-text';
-import { imageName, LAYOUT_VERSION } from '../image/index.js';
+import { imageName } from '../image/index.js';
 import { type Locations, openApacheStorage } from './directories.js';
+import { checkJournalAnswers } from './fencing.js';
+import type { ApacheEnv } from './journal-node.js';
 import { type ApacheVersion, NAME_NODE, readVersion, versionEntries, versionPath } from './version.js';
 
-/** Whose image it is. */
-export type ImageOwner = Omit<ApacheVersion, 'layoutVersion' | 'isFenced'>;
+/** Whose image it is, and its layout. */
+export type ImageOwner = Omit<ApacheVersion, 'isFenced'>;
 
 const OWNER_ONLY = 0o600;
 
-/** Throws StartRefused if an image with this txid would hide another file system, or newer changes of the same one. */
-export async function checkImageIsNewest(locations: Locations, owner: ImageOwner, txid: number): Promise<void> {
+/**
+ * Throws StartRefused if an image with this txid would hide another file system or newer changes of the same one, or if a journal
+ * node that must be formatted afterwards does not answer.
+ */
+export async function checkMaySave(
+  locations: Locations,
+  owner: Pick<ImageOwner, 'clusterId' | 'blockPoolId'>,
+  txid: number,
+  env: ApacheEnv,
+): Promise<void> {
   const versions = await Promise.all(locations.directories.map(readVersion));
   if (versions.every((version) => version === undefined)) return;
-  const { version, seenTxid, imageDirectories } = await openApacheStorage(locations.config);
+  const storage = await openApacheStorage(locations.config);
+  const { version, seenTxid, imageDirectories } = storage;
   const place = imageDirectories.join(', ');
   if (version.clusterId !== owner.clusterId || version.blockPoolId !== owner.blockPoolId) {
     throw new StartRefused(
       `${place} has the image of another file system, ${version.clusterId}. Move its "current" away`,
     );
   }
-  if (seenTxid <= txid) return;
+  if (seenTxid <= txid) return checkJournalAnswers(storage, env);
   throw new StartRefused(
     `Apache has reached transaction ${seenTxid} in ${place}, but the state of rfs ends at ${txid}. An export would undo ` +
       "Apache's changes. If Apache has run since an export, just start it again",
@@ -55,7 +66,7 @@ export async function saveImage<Written extends { readonly md5: string }>(
       cTime: `${owner.cTime}`,
       storageType: (await versionEntries(directory))?.get('storageType') ?? NAME_NODE,
       blockpoolID: owner.blockPoolId,
-      layoutVersion: `${LAYOUT_VERSION}`,
+      layoutVersion: `${owner.layoutVersion}`,
     };
     writePrivateFile(versionPath(directory), formatProperties(new Map(Object.entries(entries)), 'rfs'));
   }

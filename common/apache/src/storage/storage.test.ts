@@ -4,7 +4,6 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { MAX_LONG } from '@rfs/base/bytes';
 import { lockDirectory } from '@rfs/base/disk';
 import { HAServiceStateProto } from '@rfs/protocol/messages';
 import { ProtocolTable, protocols, RpcServer } from '@rfs/protocol/rpc';
@@ -99,7 +98,7 @@ test("with a shared directory, the end of a namenode's own log does not count", 
   assert.equal(await last('final'), '5 by 2');
 });
 
-test('journal nodes give what a majority agrees on, and at the switch what a recovery would choose', async (t) => {
+test('journal nodes give what a majority agrees on, and at the cutover what a recovery would choose', async (t) => {
   const [stale, long, short] = [
     await journalNode(t, 1, [[3, 20]]),
     await journalNode(t, 2, [[3, 9]]),
@@ -112,7 +111,7 @@ test('journal nodes give what a majority agrees on, and at the switch what a rec
   assert.equal(long.state.epoch, 2);
   assert.equal(await all.last('final'), '9 by 2');
   assert.equal(await all.last('final', 9), 'none');
-  assert.equal(long.state.epoch, MAX_LONG);
+  assert.equal(long.state.epoch, 4, 'reading does not fence, so Apache can take a higher epoch');
   const one = nameDirectories(t, () => sharing('127.0.0.1:1', '127.0.0.1:2', short.address));
   assert.match(await one.last('committed'), /2 of Apache's journal nodes must answer/);
 });

@@ -11,7 +11,7 @@ export const NAME_NODE = 'NAME_NODE';
 /** The storage type of a fenced name directory. Apache's namenode ends with "No enum constant" and this text. */
 export const FENCED =
   'NAME_NODE - rfs has taken over this file system. This image is stale, and a namenode that started from it would ' +
-  'delete all newer blocks. The way back is rfs namenode --export';
+  'delete all newer blocks. To roll back, run rfs namenode --export, or rfs adopt --abort if the cutover has not finished';
 
 /** What the file `current/VERSION` of a name directory says (NNStorage). */
 export interface ApacheVersion {

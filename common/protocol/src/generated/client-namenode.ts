@@ -6775,6 +6775,7 @@ export interface RfsTrialProto {
   startedMs: number;
   heldBytes: number;
   finalizedMs?: number | undefined;
+  layoutVersion: number;
 }
 
 export function encodeRfsTrialProto(w: ByteWriter, m: RfsTrialProto): void {
@@ -6786,12 +6787,15 @@ export function encodeRfsTrialProto(w: ByteWriter, m: RfsTrialProto): void {
     w.uint8(24);
     w.varint64(m.finalizedMs);
   }
+  w.uint8(32);
+  w.zigzag32(m.layoutVersion);
 }
 
 export function decodeRfsTrialProto(r: ByteReader, end: number): RfsTrialProto {
   let $startedMs: number | undefined;
   let $heldBytes: number | undefined;
   let $finalizedMs: number | undefined;
+  let $layoutVersion: number | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -6804,6 +6808,9 @@ export function decodeRfsTrialProto(r: ByteReader, end: number): RfsTrialProto {
       case 24:
         $finalizedMs = r.varint64();
         break;
+      case 32:
+        $layoutVersion = r.zigzag32();
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -6811,7 +6818,8 @@ export function decodeRfsTrialProto(r: ByteReader, end: number): RfsTrialProto {
   if (r.offset !== end) throw new MalformedBytes('RfsTrialProto runs past its end');
   if ($startedMs === undefined) throw new MalformedBytes('RfsTrialProto without its required startedMs');
   if ($heldBytes === undefined) throw new MalformedBytes('RfsTrialProto without its required heldBytes');
-  return { startedMs: $startedMs, heldBytes: $heldBytes, finalizedMs: $finalizedMs };
+  if ($layoutVersion === undefined) throw new MalformedBytes('RfsTrialProto without its required layoutVersion');
+  return { startedMs: $startedMs, heldBytes: $heldBytes, finalizedMs: $finalizedMs, layoutVersion: $layoutVersion };
 }
 
 export const RfsTrialProto: Codec<RfsTrialProto> = { name: 'RfsTrialProto', encode: encodeRfsTrialProto, decode: decodeRfsTrialProto };

@@ -10,15 +10,15 @@ import {
 } from '@rfs/apache/image';
 import { type Directory, type File, InodeKind, openFileRow, SnapshotRows, type Tree } from '../../namespace/index.js';
 import { sortedByName } from './entries.js';
-import { type Child, type ChildrenDiff, type Places, snapshotId } from './places.js';
+import type { Histories, Seen } from './histories.js';
+import { type Child, type ChildrenDiff, type Incarnation, type Places, snapshotId } from './places.js';
 import type { Records } from './records.js';
-import type { Seen, Sightings } from './sightings.js';
 
 /** What the sections with inodes are made from. */
 export interface Sources {
   readonly tree: Tree;
   readonly records: Records;
-  readonly sightings: Sightings;
+  readonly histories: Histories;
   readonly places: Places;
 }
 
@@ -29,11 +29,12 @@ const NO_CHANGE: ChildrenDiff = { created: [], deleted: [] };
  * for each place that it has left, because Apache makes one before a rename or a delete, and relies on it later.
  */
 export function writeDiffs(image: ImageWriter, sources: Sources): void {
-  for (const id of sources.sightings.ids()) {
-    const history = sources.sightings.of(id).reverse();
-    const { kind } = (history[0] as Seen).inode;
-    if (kind === InodeKind.FILE) writeFileDiffs(image, sources, id, history);
-    else if (kind === InodeKind.DIRECTORY) writeDirectoryDiffs(image, sources, id, history);
+  for (const id of sources.histories.ids()) {
+    for (const incarnation of sources.places.incarnationsOf(id)) {
+      const kind = incarnation.history[0]?.inode.kind;
+      if (kind === InodeKind.FILE) writeFileDiffs(image, sources, incarnation);
+      else if (kind === InodeKind.DIRECTORY) writeDirectoryDiffs(image, sources, incarnation);
+    }
   }
 }
 
@@ -48,11 +49,12 @@ export function splitChildren(children: readonly Child[]): { ids: number[]; refe
   return { ids, references };
 }
 
-/** @param history the newest snapshot first */
-function writeFileDiffs(image: ImageWriter, sources: Sources, inodeId: number, history: readonly Seen[]): void {
-  const { tree, records, places } = sources;
+function writeFileDiffs(image: ImageWriter, { tree, records, places }: Sources, incarnation: Incarnation): void {
+  const { id: inodeId } = incarnation;
+  const history = incarnation.history.toReversed();
+  const lastSnapshots = new Set(places.lastSnapshots.values([inodeId]));
   const stateIn = ({ snapshot, inode }: Seen) => records.file(new SnapshotRows(tree.store, snapshot), inode as File);
-  const present = tree.byId(inodeId) as File | undefined;
+  const present = incarnation.present as File | undefined;
   const last = present === undefined ? stateIn(history[0] as Seen) : records.file(tree.store, present);
   let { blocks } = last;
   let later = { copy: copyOf(last), fileSize: blocks.reduce((sum, { numBytes = 0 }) => sum + numBytes, 0) };
@@ -61,9 +63,8 @@ function writeFileDiffs(image: ImageWriter, sources: Sources, inodeId: number, h
   const frozenUpTo = openFileRow(tree, inodeId)?.frozenUpTo ?? 0;
   // Apache destroys a deleted file together with its last diff, also if later snapshots have it (FileWithSnapshotFeature).
   const frozen = history.find(({ snapshot }) => present === undefined || snapshot.number <= frozenUpTo);
-  for (const [at, seen] of history.entries()) {
-    const isNeeded = seen === frozen || places.lastSnapshots.get(inodeId)?.includes(seen.snapshot) === true;
-    if (!isNeeded && isSame(sources, seen, history[at - 1])) continue;
+  for (const seen of history) {
+    const isNeeded = seen === frozen || lastSnapshots.has(seen.snapshot.number);
     const file = stateIn(seen);
     const state = { copy: copyOf(file), fileSize: (seen.inode as File).lengthBytes };
     // Without blocks of its own, a diff uses the beginning of the next list (INodeFile.getBlocks).
@@ -87,46 +88,43 @@ function copyOf(file: ImageFile): ImageFile {
   return { ...file, blocks: [], fileUC: undefined };
 }
 
-/** @param history the newest snapshot first */
-function writeDirectoryDiffs(image: ImageWriter, sources: Sources, inodeId: number, history: readonly Seen[]): void {
-  const { tree, records, places } = sources;
+function writeDirectoryDiffs(image: ImageWriter, { tree, records, places }: Sources, incarnation: Incarnation): void {
+  const { id: inodeId } = incarnation;
+  const history = incarnation.history.toReversed();
+  const lastSnapshots = new Set(places.lastSnapshots.values([inodeId]));
+  const changedAfter = new Set(places.changedAfter.values([inodeId]));
   const stateIn = ({ snapshot, inode }: Seen) =>
     records.directory(new SnapshotRows(tree.store, snapshot), inode as Directory);
-  const present = tree.byId(inodeId) as Directory | undefined;
+  const present = incarnation.present as Directory | undefined;
   let later = present === undefined ? stateIn(history[0] as Seen) : records.directory(tree.store, present);
-  let childrenSize = present?.childCount ?? places.lastChildren.get(inodeId)?.length ?? 0;
-  const diffs: { diff: ImageDirectoryDiff; created: ChildrenDiff['created'] }[] = [];
-  for (const [at, seen] of history.entries()) {
+  const withDiffs = history.flatMap((seen) => {
+    const { number } = seen.snapshot;
     const isSnapshotRoot = seen.parent === undefined;
-    const state = isSame(sources, seen, history[at - 1]) ? later : stateIn(seen);
-    const isLeft = places.lastSnapshots.get(inodeId)?.includes(seen.snapshot) === true;
-    const hasCopy = !isSnapshotRoot && (isLeft || !isDeepStrictEqual(state, later));
-    const change = places.diffOf(inodeId, seen.snapshot);
+    const state = seen.isAsNext ? later : stateIn(seen);
+    const hasCopy = !isSnapshotRoot && (lastSnapshots.has(number) || !isDeepStrictEqual(state, later));
     later = state;
-    if (!isSnapshotRoot && !hasCopy && change === undefined) continue;
-    const { created, deleted } = change ?? NO_CHANGE;
+    return isSnapshotRoot || hasCopy || changedAfter.has(number) ? [{ seen, isSnapshotRoot, hasCopy }] : [];
+  });
+  if (withDiffs.length === 0) return;
+  image.add(DiffsHeader, { type: ImageDiffType.DIRECTORYDIFF, inodeId, numOfDiff: withDiffs.length });
+  let childrenSize = present?.childCount ?? [...places.lastChildren.values([inodeId])].length;
+  // Only the lists of one diff are in memory at a time.
+  for (const { seen, isSnapshotRoot, hasCopy } of withDiffs) {
+    const { created, deleted } = changedAfter.has(seen.snapshot.number)
+      ? places.diffOf(inodeId, seen.snapshot)
+      : NO_CHANGE;
     const { ids, references } = splitChildren(deleted);
     childrenSize += deleted.length - created.length;
-    const diff = {
+    image.add(ImageDirectoryDiff, {
       snapshotId: snapshotId(seen.snapshot),
       childrenSize,
       isSnapshotRoot,
       name: hasCopy ? Buffer.from(seen.inode.name) : undefined,
-      snapshotCopy: hasCopy ? state : undefined,
+      snapshotCopy: hasCopy ? stateIn(seen) : undefined,
       createdListSize: created.length,
       deletedINode: ids,
       deletedINodeRef: references,
-    };
-    diffs.push({ diff, created });
-  }
-  if (diffs.length > 0) image.add(DiffsHeader, { type: ImageDiffType.DIRECTORYDIFF, inodeId, numOfDiff: diffs.length });
-  for (const { diff, created } of diffs) {
-    image.add(ImageDirectoryDiff, diff);
+    });
     for (const { name } of sortedByName(created)) image.add(ImageCreatedName, { name: Buffer.from(name) });
   }
-}
-
-/** PERF: with many snapshots, most have the same rows as the next one, which then need not be read. */
-function isSame({ sightings }: Sources, { inode, snapshot }: Seen, next: Seen | undefined): boolean {
-  return next?.inode === inode && !sightings.mayDiffer(inode.id, snapshot, next.snapshot);
 }

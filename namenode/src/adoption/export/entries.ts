@@ -1,41 +1,61 @@
+import type { StoreReader } from '@rfs/base/store';
 import {
   type Directory,
   type Inode,
   InodeKind,
   idInKey,
   nameInKey,
+  pathOf,
   Table,
   type Tree,
   tableBounds,
 } from '../../namespace/index.js';
 
-/** So many entries of each directory on a path are in memory. */
-const PAGE_ENTRIES = 1000;
+/** So many rows of each iteration are in memory. */
+const PAGE_ROWS = 1000;
 
-/** The present rows of a directory's entries. The inodes have their names, but no parents. */
-export function* entriesOf(tree: Tree, directory: number): Generator<Inode, void> {
-  const { store, keys } = tree;
-  for (let from: Uint8Array | undefined = keys.from(Table.ENTRIES, directory); from !== undefined; ) {
-    const page: Inode[] = [];
-    const start = from;
-    from = undefined;
-    store.range(start, keys.to(Table.ENTRIES, directory), (key, row) => {
-      if (page.length < PAGE_ENTRIES) page.push(tree.decodeDetached(nameInKey(key), row));
-      else from = Uint8Array.from(key);
-      return from === undefined;
+/** Copies of the rows from `from` up to, but not including, `to`. */
+export function* rowsIn(
+  store: StoreReader,
+  from: Uint8Array,
+  to: Uint8Array,
+): Generator<{ key: Buffer; value: Buffer }, void> {
+  const end = Buffer.from(to);
+  for (let next: Uint8Array | undefined = Buffer.from(from); next !== undefined; ) {
+    const page: { key: Buffer; value: Buffer }[] = [];
+    const start = next;
+    next = undefined;
+    store.range(start, end, (key, value) => {
+      if (page.length < PAGE_ROWS) page.push({ key: Buffer.from(key), value: Buffer.from(value) });
+      else next = Buffer.from(key);
+      return next === undefined;
     });
     yield* page;
   }
 }
 
-/** Visits the root and all inodes below it, each directory before its entries. A tree may have any depth. */
-export function visitTree(tree: Tree, visit: (inode: Inode) => void): void {
-  const open: Iterator<Inode, void>[] = [[tree.root() as Directory].values()];
+/** The present rows of a directory's entries. The inodes have their names, but no parents. */
+export function* entriesOf(tree: Tree, directory: number): Generator<Inode, void> {
+  const { store, keys } = tree;
+  for (const { key, value } of rowsIn(store, keys.from(Table.ENTRIES, directory), keys.to(Table.ENTRIES, directory)))
+    yield tree.decodeDetached(nameInKey(key), value);
+}
+
+/** Visits `top` and all inodes below it, each directory before its entries. A tree may have any depth. */
+export function visitTree(
+  tree: Tree,
+  visit: (inode: Inode, path: () => string) => void,
+  top: Inode = tree.root() as Directory,
+): void {
+  const open: Iterator<Inode, void>[] = [[top].values()];
+  const names: string[] = [];
+  const path = (): string => [pathOf(top).replace(/\/$/, ''), ...names.slice(1, open.length)].join('/') || '/';
   for (let entries = open.at(-1); entries !== undefined; entries = open.at(-1)) {
     const { done, value: inode } = entries.next();
     if (done) open.pop();
     else {
-      visit(inode);
+      names[open.length - 1] = inode.name;
+      visit(inode, path);
       if (inode.kind === InodeKind.DIRECTORY && inode.childCount > 0) open.push(entriesOf(tree, inode.id));
     }
   }

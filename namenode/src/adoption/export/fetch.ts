@@ -22,7 +22,7 @@ export async function fetchImage(
 ): Promise<ImageFacts & { readonly name: string; readonly bytes: Readable }> {
   const directory = await mkdtemp(join(tmpdir(), 'rfs-image-'));
   const file = await open(join(directory, 'image'), 'w+').finally(() => rm(directory, { recursive: true }));
-  const worker = new Worker(THREAD, { workerData: { location, file: file.fd } });
+  const worker = new Worker(THREAD, { workerData: { location, file: file.fd, scratchDirectory: tmpdir() } });
   try {
     const [facts] = (await once(worker, 'message', { signal })) as [ImageFacts];
     return { ...facts, name: imageName(facts.txid), bytes: file.createReadStream({ start: 0 }) };

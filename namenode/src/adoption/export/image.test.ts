@@ -1,14 +1,22 @@
 import assert from 'node:assert/strict';
+import { tmpdir } from 'node:os';
 import { test } from 'node:test';
 import { CachesHeader, ImageChildren, ImageKey, ImageToken, SecretsHeader } from '@rfs/apache/image';
+import { isFailure } from '@rfs/base/failure';
 import { ROOT_INODE_ID } from '@rfs/base/ids';
-import { CacheDirectiveInfoProto, CachePoolInfoProto } from '@rfs/protocol/messages';
+import {
+  CacheDirectiveInfoProto,
+  CachePoolInfoProto,
+  RfsPublishModeProto,
+  StorageTypeProto,
+} from '@rfs/protocol/messages';
 import { ClusterSecret } from '@rfs/protocol/rpc';
 import { encodeDelegationToken, tokenPassword } from '@rfs/protocol/tokens';
 import fc from 'fast-check';
 import { TokenSigner } from '../../clients/index.js';
 import { callerOf, Harness } from '../../namespace/harness.fixture.js';
 import {
+  type AllocatedBlock,
   CommandKind,
   type FileBlocks,
   type FileStatus,
@@ -25,6 +33,7 @@ import {
   treeAt,
   type XAttr,
 } from '../../namespace/index.js';
+import { FILE, withPolicy, write } from '../../namespace/ops/erasure-coding/striped.fixture.js';
 import { namesIn } from '../../namespace/reads/listing.fixture.js';
 import { run, step, withTwoSnapshots } from '../../namespace/snapshots/copies.fixture.js';
 import { writeImage } from './image.js';
@@ -34,9 +43,14 @@ import { findObstacles } from './obstacles.js';
 const root = callerOf('root');
 const stored = ({ store }: Harness) => openStored(store) as StoredNamespace;
 
-function imageOf(harness: Harness, signer?: TokenSigner): LoadedImage {
+const obstaclesOf = (harness: Harness, layout = -67) =>
+  findObstacles(stored(harness).tree, { layout, scratchDirectory: tmpdir() });
+
+function imageOf(harness: Harness, signer?: TokenSigner, layout = -67): LoadedImage {
   const pieces: Buffer[] = [];
-  writeImage(stored(harness), { txid: 1, ...(signer && { signer }) }, (bytes) => pieces.push(Buffer.from(bytes)));
+  writeImage(stored(harness), { txid: 1, layout, scratchDirectory: tmpdir(), ...(signer && { signer }) }, (bytes) =>
+    pieces.push(Buffer.from(bytes)),
+  );
   return new LoadedImage(Buffer.concat(pieces));
 }
 
@@ -87,7 +101,7 @@ test('Apache finds in the image what rfs shows, in the present and in every snap
       for (const one of some) run(harness, one, capture);
       const { tree } = harness.machine;
       // A truncate that has not ended is an obstacle to the export.
-      if (findObstacles(tree).some(({ text }) => text.startsWith('A truncate'))) {
+      if (obstaclesOf(harness).some(({ text }) => text.startsWith('A truncate'))) {
         fc.pre(false);
       }
       const image = imageOf(harness);
@@ -162,9 +176,9 @@ test('cache pools and directives are in the image', () => {
   assert.equal(next(section, CacheDirectiveInfoProto).path, '/a');
 });
 
-test('compression, retained entries and a running truncate are named with what undoes them', () => {
+test('compression, retained entries and a running truncate are named with all affected paths', () => {
   const harness = withTwoSnapshots();
-  assert.deepEqual(findObstacles(stored(harness).tree), []);
+  assert.deepEqual(obstaclesOf(harness), []);
   const value = Buffer.from('{"compression":"lz4","dedup":true}');
   harness.run('root', CommandKind.SET_XATTR, {
     path: '/a',
@@ -177,14 +191,75 @@ test('compression, retained entries and a running truncate are named with what u
   harness.run('root', CommandKind.CONFIGURE, { ...harness.machine.limits, deleteRetentionMs: 1e9 });
   run(harness, { op: 'delete', path: '/a/a' });
   run(harness, { op: 'truncate', path: '/b/b', to: 50 });
-  const found = findObstacles(stored(harness).tree).map(({ text, remedy }) => [
+  run(harness, { op: 'append', path: '/a/b', close: false });
+  const found = obstaclesOf(harness).map(({ text, severity, losses }) => [
     text.split('. ')[0],
-    remedy !== undefined,
+    severity,
+    ...losses.map(({ kind, path }) => `${kind} ${path}`),
   ]);
   assert.deepEqual(found, [
-    ['Replicas are compressed at /a', true],
-    ['Deleted entries are retained: 1', true],
-    ['A truncate of /b/b has not ended', true],
-    ['Replicas are deduplicated at /a', false],
+    ['Replicas are compressed at /a', 'problem', 'lost /a/b'],
+    ['Deleted entries are retained: 1', 'problem', 'lost /a/a', 'lost /a/a/b'],
+    ['A truncate of /b/b has not finished', 'problem', 'replaced /b/b'],
+    ['Open files stay open', 'note', 'open /a/b'],
+    ['Replicas are deduplicated at /a', 'note'],
   ]);
+});
+
+/** Gives /ec/f one new block group, or none, as the mount does when a program rewrites a file. Returns the ids. */
+function replaceContent(harness: Harness, isEmpty = false): number[] {
+  const path = '/ec/staged';
+  const { id: fileId } = harness.run('alice', CommandKind.CREATE, { ...FILE, path }) as FileStatus;
+  const staged = { path, fileId, clientName: 'c' };
+  const added = isEmpty
+    ? []
+    : [harness.run('alice', CommandKind.ADD_BLOCK, { ...staged, minimal: [], targets: [] }) as AllocatedBlock];
+  const minimal = added.map(({ id, stamp }) => ({ blockId: id, stamp, lengthBytes: 10 }));
+  const publish = { target: '/ec/f', mode: RfsPublishModeProto.REPLACE_CONTENT, xattrs: [], maxXAttrs: 9 };
+  const answer = harness.run('alice', CommandKind.PUBLISH, { ...staged, ...publish, last: minimal[0], minimal });
+  assert.ok(!isFailure(answer), JSON.stringify(answer));
+  return added.map(({ id }) => id);
+}
+
+test('each former content of an erasure-coded file is an inode of its own, because Apache has no block groups in diffs', () => {
+  const harness = withPolicy();
+  harness.run('root', CommandKind.ALLOW_SNAPSHOT, { path: '/ec' });
+  const contents = [write(harness, '/ec/f', [6144, 100])];
+  for (const isEmpty of [false, true, false]) {
+    for (const name of ['a', 'b'])
+      harness.run('root', CommandKind.CREATE_SNAPSHOT, { path: '/ec', name: name + contents.length });
+    contents.push(replaceContent(harness, isEmpty));
+  }
+  const image = imageOf(harness);
+  const { id: directory } = getFileInfo(harness.machine.tree, root, '/ec') as FileStatus;
+  const ids = [0, 1, 2, 3, 4, 5, undefined].map((snapshot) => {
+    const [{ id } = assert.fail()] = image.directory(directory, snapshot)?.entries ?? [];
+    const { blocks, sizeBytes } = image.file(id, snapshot);
+    assert.deepEqual(blocks, image.inodes.get(id)?.file?.blocks, 'a diff has blocks');
+    assert.deepEqual(sizeBytes === 0 ? [] : blocks.map(({ blockId }) => blockId), contents[(snapshot ?? 6) >> 1]);
+    return id;
+  });
+  assert.equal(new Set(ids).size, 3);
+  assert.equal(ids.at(-1), (getFileInfo(harness.machine.tree, root, '/ec/f') as FileStatus).id);
+});
+
+test('what an older layout cannot hold is named with all paths, and is not in its image', () => {
+  const harness = withPolicy();
+  for (const path of ['/ec/f', '/ec/d/gone']) write(harness, path, [100]);
+  harness.run('root', CommandKind.ALLOW_SNAPSHOT, { path: '/ec' });
+  harness.run('root', CommandKind.CREATE_SNAPSHOT, { path: '/ec', name: 's' });
+  run(harness, { op: 'delete', path: '/ec/d' });
+  harness.run('root', CommandKind.SET_STORAGE_POLICY, { path: '/ec/f', policyId: 14 });
+  harness.run('root', CommandKind.SET_QUOTA, { path: '/', spaceQuotaBytes: 9, storageType: StorageTypeProto.NVDIMM });
+  const named = (layout: number) =>
+    obstaclesOf(harness, layout).map(({ severity, losses }) => [severity, ...losses.map(({ path }) => path).sort()]);
+  assert.deepEqual(named(-67), []);
+  assert.deepEqual(named(-66), [['problem', '/', '/ec/f']]);
+  assert.deepEqual(named(-63), [
+    ['blocker', '/ec/.snapshot/s/d/gone', '/ec/.snapshot/s/f', '/ec/f'],
+    ['problem', '/', '/ec', '/ec/f'],
+  ]);
+  const inodes = [...imageOf(harness, undefined, -66).inodes.values()];
+  assert.ok(inodes.every(({ file, directory }) => !file?.storagePolicyID && !directory?.typeQuotas));
+  assert.throws(() => imageOf(Harness.made(), undefined, -63).section('ERASURE_CODING'), /ERASURE_CODING/);
 });

@@ -1,4 +1,5 @@
-// The namespace as an image of Apache HDFS: for the way back, and for `dfsadmin -fetchImage`.
+// The namespace as an image of Apache HDFS: for a rollback, and for `dfsadmin -fetchImage`.
 export { fetchImage } from './fetch.js';
-export { handBack, type SavedImage } from './hand-back.js';
-export { checkOneNameservice, type Finding, findObstacles } from './obstacles.js';
+export { checkHandBack, handBack, type SavedImage } from './hand-back.js';
+export { writeImage } from './image.js';
+export { checkOneNameservice, findObstacles, type Obstacle } from './obstacles.js';

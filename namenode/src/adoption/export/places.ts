@@ -1,7 +1,9 @@
 import type { ImageReference } from '@rfs/apache/image';
-import { type Inode, InodeKind, type Snapshot, type Tree } from '../../namespace/index.js';
+import { isStriped } from '@rfs/protocol/erasure-coding';
+import { blockIdIn, type Inode, InodeKind, type Snapshot, SnapshotRows, type Tree } from '../../namespace/index.js';
+import type { Scratch, ScratchTable } from '../../store/index.js';
 import { entriesOf } from './entries.js';
-import type { Seen, Sightings } from './sightings.js';
+import { firstIndex, type Histories, type Seen } from './histories.js';
 
 /** An entry of a directory in the image. */
 export interface Child {
@@ -17,10 +19,26 @@ export interface ChildrenDiff {
   readonly deleted: Child[];
 }
 
-/** An inode that only snapshots have, in the last of them. */
-interface Deleted extends Seen {
+/** An inode that only snapshots have, as the last of them has it. */
+export interface Deleted {
+  /** Its id in the image. */
   readonly id: number;
+  readonly name: string;
+  readonly row: Uint8Array;
+  readonly snapshotNumber: number;
 }
+
+/** One inode of the image. */
+export interface Incarnation {
+  readonly id: number;
+  /** The oldest first. */
+  readonly history: Seen[];
+  /** Undefined if only snapshots have it. */
+  readonly present: Inode | undefined;
+}
+
+/** The cache of timelines is emptied when it has this many snapshots in all. */
+const CACHED_SNAPSHOTS = 1_000_000;
 
 /** The time that an inode has spent in one place without a break. It is the present place if `last` is undefined. */
 interface Stay {
@@ -41,45 +59,96 @@ export function snapshotId({ number }: Snapshot): number {
  * several places is reached through references: one with a name for each place that it has left, and one for its last place.
  */
 export class Places {
-  readonly references: ImageReference[] = [];
+  readonly references: ScratchTable<ImageReference>;
   /** By inode: the reference of its present place. */
-  readonly presentReferences = new Map<number, number>();
-  readonly deleted = new Map<number, Deleted>();
-  /** By deleted directory: the entries that were deleted together with it. */
-  readonly lastChildren = new Map<number, Child[]>();
-  /** By inode: the last snapshots of the places that it was deleted or moved from. */
-  readonly lastSnapshots = new Map<number, Snapshot[]>();
+  readonly presentReferences: ScratchTable<number>;
+  readonly deleted: ScratchTable<Deleted>;
+  /** A list for each deleted directory: the entries that were deleted together with it. */
+  readonly lastChildren: ScratchTable<Child>;
+  /** A list for each inode: the numbers of the last snapshots of the places that it was deleted or moved from. */
+  readonly lastSnapshots: ScratchTable<number>;
+  /** By directory and snapshot number: the snapshots for which `diffOf` is not empty. */
+  readonly changedAfter: ScratchTable<number>;
   lastInodeId: number;
   private readonly tree: Tree;
-  private readonly sightings: Sightings;
-  private readonly diffs = new Map<number, Map<Snapshot, ChildrenDiff>>();
+  private readonly histories: Histories;
+  /** Lists by directory and snapshot number. */
+  private readonly createdNames: ScratchTable<string>;
+  private readonly deletedChildren: ScratchTable<Child>;
+  /** By inode and position: the ids of its earlier incarnations. */
+  private readonly formerIds: ScratchTable<number>;
   /** By directory: the snapshots that have it, the oldest first. */
   private readonly timelines = new Map<number, Snapshot[]>();
+  private cachedSnapshots = 0;
 
-  constructor(tree: Tree, sightings: Sightings, lastInodeId: number) {
+  constructor(tree: Tree, histories: Histories, scratch: Scratch, lastInodeId: number) {
     this.tree = tree;
-    this.sightings = sightings;
+    this.histories = histories;
     this.lastInodeId = lastInodeId;
-    for (const id of sightings.ids()) {
-      const present = tree.byId(id);
-      this.place(id, this.staysOf(id, present));
-      if (present?.kind === InodeKind.DIRECTORY) this.addNewEntries(id);
+    this.references = scratch.table();
+    this.presentReferences = scratch.table();
+    this.deleted = scratch.table();
+    this.lastChildren = scratch.table();
+    this.lastSnapshots = scratch.table();
+    this.changedAfter = scratch.table();
+    this.createdNames = scratch.table();
+    this.deletedChildren = scratch.table();
+    this.formerIds = scratch.table();
+    scratch.forEach(histories.ids(), (id) => {
+      for (const incarnation of this.incarnationsOf(id)) {
+        this.place(incarnation.id, this.staysOf(incarnation));
+        if (incarnation.present?.kind === InodeKind.DIRECTORY) this.addNewEntries(id);
+      }
+    });
+  }
+
+  diffOf(directory: number, { number }: Snapshot): ChildrenDiff {
+    return {
+      created: Array.from(this.createdNames.values([directory, number]), (name) => ({ name })),
+      deleted: [...this.deletedChildren.values([directory, number])],
+    };
+  }
+
+  /**
+   * The inodes that the image has for one of rfs, the oldest first. rfs can replace the content of an erasure-coded file in
+   * place, but Apache loads the blocks of a snapshot diff as replicated ones (FSImageFormatPBSnapshot.loadFileDiffList). So each
+   * former content becomes a deleted file with a new id.
+   */
+  incarnationsOf(id: number): Incarnation[] {
+    const present = this.tree.byId(id);
+    const history = this.histories.of(id);
+    const firstBlock = (seen: Seen | undefined): number | undefined => {
+      const { store, keys } = this.tree;
+      return blockIdIn((seen === undefined ? store : new SnapshotRows(store, seen.snapshot)).get(keys.block(id, 0)));
+    };
+    const incarnations: Incarnation[] = [];
+    let from = 0;
+    for (const [at, seen] of history.entries()) {
+      const { inode } = seen;
+      if (inode.kind !== InodeKind.FILE || !isStriped(inode.redundancy) || inode.lengthBytes === 0) continue;
+      const next = history[at + 1];
+      if ((next ?? present) === undefined || firstBlock(seen) === firstBlock(next)) continue;
+      incarnations.push({ id: this.formerId(id, at), history: history.slice(from, at + 1), present: undefined });
+      from = at + 1;
     }
+    return [...incarnations, { id, history: history.slice(from), present }];
   }
 
-  diffOf(directory: number, snapshot: Snapshot): ChildrenDiff | undefined {
-    return this.diffs.get(directory)?.get(snapshot);
+  private formerId(id: number, position: number): number {
+    const known = this.formerIds.get([id, position]);
+    if (known === undefined) this.formerIds.put([id, position], ++this.lastInodeId);
+    return known ?? this.lastInodeId;
   }
 
-  private staysOf(id: number, present: Inode | undefined): Stay[] {
+  private staysOf({ history, present }: Incarnation): Stay[] {
     const stays: Stay[] = [];
     const extend = (parent: number, name: string, last: Seen | undefined): void => {
       const stay = stays.at(-1);
       const goesOn = stay?.parent === parent && stay.name === name;
-      if (goesOn && stay.last?.snapshot === this.before(parent, last?.snapshot)) stay.last = last;
-      else stays.push({ parent, name, first: last?.snapshot, last });
+      if (goesOn && stay.last?.snapshot === this.before(parent, last?.since)) stay.last = last;
+      else stays.push({ parent, name, first: last?.since, last });
     };
-    for (const seen of this.sightings.of(id)) if (seen.parent !== undefined) extend(seen.parent, seen.inode.name, seen);
+    for (const seen of history) if (seen.parent !== undefined) extend(seen.parent, seen.inode.name, seen);
     if (present?.parent) extend(present.parent.id, present.name, undefined);
     return stays;
   }
@@ -93,19 +162,22 @@ export class Places {
     for (const stay of stays) {
       const { parent, name, first, last } = stay;
       const isFinal = stay === stays.at(-1);
-      const reference = stays.length === 1 ? undefined : this.references.push(this.referenceTo(id, stay, isFinal)) - 1;
+      const reference =
+        stays.length === 1 ? undefined : this.references.append([], this.referenceTo(id, stay, isFinal));
       const child = { id, name, reference };
-      this.addCreated(parent, child, first);
+      this.addCreated(parent, name, first);
       if (last === undefined) {
-        if (reference !== undefined) this.presentReferences.set(id, reference);
+        if (reference !== undefined) this.presentReferences.put([id], reference);
         continue;
       }
-      if (isFinal) this.deleted.set(id, { ...last, id });
+      const snapshotNumber = last.snapshot.number;
+      if (isFinal) this.deleted.append([], { id, name, row: last.row, snapshotNumber });
       const endsWithParent = this.tree.byId(parent) === undefined && last.snapshot === this.before(parent, undefined);
-      if (isFinal && endsWithParent) listIn(this.lastChildren, parent).push(child);
+      if (isFinal && endsWithParent) this.lastChildren.append([parent], child);
       else {
-        this.changeAfter(parent, last.snapshot).deleted.push(child);
-        listIn(this.lastSnapshots, id).push(last.snapshot);
+        this.changedAfter.put([parent, snapshotNumber], snapshotNumber);
+        this.deletedChildren.append([parent, snapshotNumber], child);
+        this.lastSnapshots.append([id], snapshotNumber);
       }
     }
   }
@@ -120,39 +192,36 @@ export class Places {
   private addNewEntries(directory: number): void {
     const timeline = this.timelineOf(directory);
     for (const entry of entriesOf(this.tree, directory)) {
-      if (this.sightings.has(entry.id)) continue;
-      const first = timeline.find((snapshot) => this.sightings.hasEntry(snapshot, directory, entry));
-      this.addCreated(directory, { name: entry.name }, first);
+      if (!this.histories.has(entry.id))
+        this.addCreated(directory, entry.name, this.histories.firstWith(timeline, directory, entry));
     }
   }
 
-  private addCreated(directory: number, entry: { readonly name: string }, first: Snapshot | undefined): void {
-    const before = this.before(directory, first);
-    if (before !== undefined) this.changeAfter(directory, before).created.push(entry);
+  private addCreated(directory: number, name: string, first: Snapshot | undefined): void {
+    const number = this.before(directory, first)?.number;
+    if (number === undefined) return;
+    this.changedAfter.put([directory, number], number);
+    this.createdNames.append([directory, number], name);
   }
 
   /** The last snapshot that has a directory before `later`, or before the present. */
   private before(directory: number, later: Snapshot | undefined): Snapshot | undefined {
     const timeline = this.timelineOf(directory);
-    return later === undefined ? timeline.at(-1) : timeline[timeline.indexOf(later) - 1];
+    return timeline[firstIndex(timeline, ({ number }) => later !== undefined && number >= later.number) - 1];
   }
 
+  /** The snapshots that have a directory, the oldest first. */
   private timelineOf(directory: number): Snapshot[] {
-    const timeline = this.timelines.get(directory) ?? this.sightings.of(directory).map(({ snapshot }) => snapshot);
+    const cached = this.timelines.get(directory);
+    if (cached !== undefined) return cached;
+    if (this.cachedSnapshots > CACHED_SNAPSHOTS) {
+      this.timelines.clear();
+      this.cachedSnapshots = 0;
+    }
+    const timeline = this.histories.of(directory).map(({ snapshot }) => snapshot);
     this.timelines.set(directory, timeline);
+    // An entry of the cache takes as much memory as about 16 snapshots in it.
+    this.cachedSnapshots += timeline.length + 16;
     return timeline;
   }
-
-  private changeAfter(directory: number, snapshot: Snapshot): ChildrenDiff {
-    const diffs = this.diffs.get(directory) ?? new Map<Snapshot, ChildrenDiff>();
-    const diff = diffs.get(snapshot) ?? { created: [], deleted: [] };
-    this.diffs.set(directory, diffs.set(snapshot, diff));
-    return diff;
-  }
-}
-
-function listIn<T>(lists: Map<number, T[]>, id: number): T[] {
-  const list = lists.get(id) ?? [];
-  lists.set(id, list);
-  return list;
 }

@@ -5,13 +5,16 @@ import {
   type ImageInode,
   ImageInodeType,
   type ImageLease,
+  type ImageWriter,
   type Packer,
   STORAGE_POLICY_XATTR,
 } from '@rfs/apache/image';
+import { assert } from '@rfs/base/assert';
 import { ByteReader, MAX_LONG } from '@rfs/base/bytes';
 import { ROOT_INODE_ID } from '@rfs/base/ids';
 import type { StoreReader } from '@rfs/base/store';
 import { isStriped } from '@rfs/protocol/erasure-coding';
+import { Layout, supports } from '@rfs/protocol/layouts';
 import type { BlockProto, StorageTypeProto } from '@rfs/protocol/messages';
 import {
   type BlockRow,
@@ -23,6 +26,8 @@ import {
   type Inode,
   InodeFlag,
   InodeKind,
+  layoutOfStoragePolicy,
+  layoutOfStorageType,
   NO_QUOTA,
   openFileRow,
   Table,
@@ -35,15 +40,20 @@ import {
 /** For a file that was deleted while it was open. Apache drops such a lease when it expires. */
 const NO_WRITER: ImageLease = { clientName: 'HDFS_NameNode', clientMachine: '' };
 
-/** Makes the messages of an image from the rows of inodes. Each method takes the present rows, or those of a snapshot. */
+/**
+ * Makes the messages of an image from the rows of inodes. Each method takes the present rows, or those of a snapshot. Policies
+ * and quotas that the layout cannot hold are left out.
+ */
 export class Records {
   private readonly tree: Tree;
   private readonly packer: Packer;
+  private readonly layout: number;
   private readonly reader = new ByteReader(new Uint8Array(0));
 
-  constructor(tree: Tree, packer: Packer) {
+  constructor(tree: Tree, { packer, layout }: ImageWriter) {
     this.tree = tree;
     this.packer = packer;
+    this.layout = layout;
   }
 
   inode(rows: StoreReader, inode: Inode, id: number = inode.id): ImageInode {
@@ -64,7 +74,9 @@ export class Records {
 
   directory(rows: StoreReader, directory: Directory): ImageDirectory {
     const { id, namespaceQuota, typeQuotas } = directory;
-    const quotas = typeQuotas.map(({ type, bytes }) => ({ storageType: type as StorageTypeProto, quota: bytes }));
+    const quotas = typeQuotas
+      .filter(({ type }) => supports(this.layout, layoutOfStorageType(type)))
+      .map(({ type, bytes }) => ({ storageType: type as StorageTypeProto, quota: bytes }));
     return {
       modificationTime: directory.mtimeMs,
       // Apache counts the usage of the whole tree in the quota of the root.
@@ -82,6 +94,8 @@ export class Records {
     const { redundancy } = file;
     const blocks = this.blocks(rows, file);
     const striping = isStriped(redundancy) ? redundancy : undefined;
+    const hasStriping = supports(this.layout, Layout.ERASURE_CODING);
+    assert(hasStriping || striping === undefined, 'the layout cannot hold an erasure-coded file');
     return {
       replication: striping === undefined ? file.replication : undefined,
       modificationTime: file.mtimeMs,
@@ -92,8 +106,8 @@ export class Records {
       fileUC: this.lease(rows, file, blocks.at(-1)),
       acl: this.acl(rows, file),
       xAttrs: this.xattrs(rows, file, []),
-      storagePolicyID: file.storagePolicy,
-      blockType: striping === undefined ? 0 : 1,
+      storagePolicyID: this.storagePolicy(file),
+      blockType: hasStriping ? Number(striping !== undefined) : undefined,
       erasureCodingPolicyID: striping?.id,
     };
   }
@@ -127,6 +141,10 @@ export class Records {
     return decodeBlock(this.reader);
   }
 
+  private storagePolicy({ storagePolicy }: File | Directory): number {
+    return supports(this.layout, layoutOfStoragePolicy(storagePolicy)) ? storagePolicy : 0;
+  }
+
   private permission({ owner, group, mode }: Inode) {
     const { names } = this.tree;
     return this.packer.permission({ owner: names.text(owner), group: names.text(group), mode });
@@ -144,12 +162,14 @@ export class Records {
   }
 
   /** Apache keeps a directory's policies and its encryption zone in attributes. */
-  private settingsOf(rows: StoreReader, { id, flags, storagePolicy, ecPolicy }: Directory): XAttr[] {
+  private settingsOf(rows: StoreReader, directory: Directory): XAttr[] {
+    const { id, flags, ecPolicy } = directory;
+    const storagePolicy = this.storagePolicy(directory);
     const settings: XAttr[] = [];
     if (storagePolicy !== 0) {
       settings.push({ ...STORAGE_POLICY_XATTR, value: Uint8Array.of(storagePolicy) });
     }
-    if (ecPolicy !== null) {
+    if (ecPolicy !== null && supports(this.layout, Layout.ERASURE_CODING)) {
       // WritableUtils.writeString
       const value = Buffer.from(`\0\0\0\0${ecPolicy.name}`);
       value.writeInt32BE(value.length - 4);

@@ -59,7 +59,7 @@ export async function* opsAfter(txid: number): AsyncGenerator<EditOp> {
 }
 
 /** Imports an image into a store in memory. */
-export async function imported(path: string, store = new MemoryStore()): Promise<Slices> {
+export async function imported(path: string, store = new MemoryStore(), settings = SETTINGS): Promise<Slices> {
   const slices = new Slices(store);
   const image = await ImageReader.open(path, tmpdir());
   const version = {
@@ -69,8 +69,9 @@ export async function imported(path: string, store = new MemoryStore()): Promise
     cTime: 1,
     layoutVersion: -67,
     isFenced: false,
+    hasRollbackImage: false,
   };
-  await importImage(image, version, slices, SETTINGS).finally(() => image.close());
+  await importImage(image, version, slices, settings).finally(() => image.close());
   return slices;
 }
 

@@ -39,7 +39,7 @@ export function checkCacheCounts(pools: number, directives: number, note: Note):
 
 export function checkedPoolName({ poolName = '' }: CachePoolInfoProto, note: Note): string {
   if (poolName.length > MAX_POOL_NAME_LENGTH) note(Finding.LONG_POOL_NAME);
-  return poolName;
+  return poolName.slice(0, MAX_POOL_NAME_LENGTH);
 }
 
 /** The same for a directive. Apache stores its expiry as an absolute time. */

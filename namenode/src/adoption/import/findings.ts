@@ -1,4 +1,5 @@
 import { StartRefused } from '@rfs/base/failure';
+import { MAX_CELL_BYTES } from '@rfs/protocol/erasure-coding';
 import {
   HARD_NAME_BYTES,
   MAX_CACHE_DIRECTIVES,
@@ -29,7 +30,7 @@ export const Finding = {
   RANDOM_BLOCK_ID: kind(
     'refused',
     'files with the random block ids of Hadoop before 2.1',
-    'rfs has 53 bits for an id. Copy these files under Apache, and delete the originals and their snapshots',
+    'rfs supports only sequential ids. Copy these files under Apache, and delete the originals and their snapshots',
   ),
   INVALID_NAME: kind('refused', 'names that are not UTF-8, or that no path can have', 'Rename them'),
   LONG_NAME: kind('refused', `names of more than ${HARD_NAME_BYTES} bytes`, 'Rename them'),
@@ -46,9 +47,9 @@ export const Finding = {
     'entries with the storage policy PROVIDED',
     'rfs cannot read replicas in another store. Copy these files into HDFS, and unset the policy',
   ),
-  UNKNOWN_CODEC: kind(
+  UNSUPPORTED_POLICY: kind(
     'refused',
-    'files with another erasure codec than rs and xor',
+    `erasure-coded files with a codec other than rs and xor, or with cells of more than ${MAX_CELL_BYTES >> 20} MiB`,
     'rfs could not repair them. Copy them into a directory with a policy such as RS-6-3-1024k',
   ),
   LONG_POOL_NAME: kind(
@@ -62,10 +63,20 @@ export const Finding = {
     `cache directives beyond ${MAX_CACHE_DIRECTIVES}`,
     'Use hdfs cacheadmin -removeDirective',
   ),
-  ROLLING_UPGRADE: kind(
+  NESTED_SNAPSHOTS: kind(
     'refused',
-    'rolling upgrades in progress',
-    'Run hdfs dfsadmin -rollingUpgrade finalize, and let Apache write a new image',
+    'directories with snapshots that are inside another directory with snapshots',
+    'A rename before Hadoop 3.3 could nest them (HDFS-14925). Delete the snapshots of the inner or the outer directory',
+  ),
+  NESTED_SNAPSHOTTABLE: kind(
+    'ignored',
+    'snapshottable directories without snapshots that are nested with another one',
+    'They are no longer snapshottable, because rfs allows no nesting (HDFS-14925)',
+  ),
+  DELETED_SNAPSHOT: kind(
+    'ignored',
+    'deleted snapshots that wait for their turn (dfs.namenode.snapshot.deletion.ordered)',
+    'The import completes their deletion',
   ),
   INVALID_TIME: kind('ignored', 'times before 1970, or after the year 287,000', 'They become 0'),
   UNREACHABLE: kind(
@@ -74,14 +85,34 @@ export const Finding = {
     'Old faults of snapshots leave them behind. Their blocks are deleted',
   ),
   LAZY_PERSIST: kind('kept', 'entries with the storage policy LAZY_PERSIST', 'rfs writes their new replicas to a disk'),
-  DELETED_SNAPSHOT: kind(
-    'kept',
-    'snapshots that wait for their ordered deletion',
-    'They become ordinary snapshots. Delete them again under rfs',
-  ),
 } as const;
 
-/** Is told each finding. If it returns, the reading goes on with a harmless value. */
+/** A kind of finding with all places that have it. */
+export interface Found extends FindingKind {
+  readonly count: number;
+  /** Empty for what has no path, such as a cache pool. */
+  readonly paths: readonly string[];
+}
+
+/** Collects the findings of a dry run. */
+export class Findings {
+  private readonly byKind = new Map<FindingKind, { readonly paths: Set<string>; withoutPath: number }>();
+
+  add(kind: FindingKind, path?: string): void {
+    const places = this.byKind.get(kind) ?? { paths: new Set<string>(), withoutPath: 0 };
+    this.byKind.set(kind, places);
+    if (path === undefined) places.withoutPath++;
+    else places.paths.add(path);
+  }
+
+  list(): Found[] {
+    return Array.from(this.byKind, ([kind, { paths, withoutPath }]) => {
+      return { ...kind, count: paths.size + withoutPath, paths: [...paths].sort() };
+    });
+  }
+}
+
+/** Receives each finding. If it returns, the import continues with a substitute that the store can hold. */
 export type Note = (finding: FindingKind) => void;
 
 /** The error of an import that meets something that is refused. `place` names what was being read. */

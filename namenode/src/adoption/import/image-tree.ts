@@ -40,7 +40,7 @@ const NO_PARENT = -1;
 export class ImageTree {
   readonly image: ImageReader;
   readonly translator: Translator;
-  /** The oldest first. */
+  /** All that the image has, the oldest first. */
   readonly snapshots: readonly ImportedSnapshot[];
   /** For the inodes that were created, moved or deleted after a snapshot. */
   readonly placements = new Map<number, Placement[]>();
@@ -59,6 +59,7 @@ export class ImageTree {
     this.image = image;
     this.translator = new Translator((finding) => note(finding, this.position));
     this.translator.policies = [...SYSTEM_POLICIES, ...image.ecPolicies().map(policyFromMessage)];
+    this.translator.legacyStampLimit = image.header.genstampV1Limit ?? 0;
     this.parents = new Int32Array(image.inodes.count).fill(NO_PARENT);
     this.references = image.references();
     this.snapshots = this.checked(() => this.readSnapshots());
@@ -93,22 +94,6 @@ export class ImageTree {
     } catch (error) {
       throw this.located(error);
     }
-  }
-
-  /** A path of the inode, for messages. If it has none now, one that it had in a snapshot. */
-  pathAt(position: number): string {
-    const { inodes } = this.image;
-    const names: string[] = [];
-    const seen = new Set<number>();
-    for (let at = position; inodes.idAt(at) !== ROOT_INODE_ID; ) {
-      const placed = this.placements.get(inodes.idAt(at))?.reduce((a, b) => (a.upTo > b.upTo ? a : b));
-      const parent = placed?.directory ?? this.parentOf(at);
-      if (parent === undefined || seen.has(parent)) return `inode ${inodes.idAt(position)}`;
-      seen.add(parent);
-      names.push(placed?.name ?? Buffer.from(inodes.inodeAt(at).name ?? []).toString());
-      at = this.positionOf(parent);
-    }
-    return `/${names.reverse().join('/')}`;
   }
 
   private inodeAt(position: number): ImageInode {

@@ -28,6 +28,8 @@ import {
   withoutSnapshots,
 } from './apache-cluster.fixture.js';
 import { replayEdits } from './edits/edits.js';
+import { Findings } from './findings.js';
+import { checkNoRollingUpgrade } from './import-image.js';
 import { Slices } from './slices.js';
 import { surveyImage } from './survey.js';
 
@@ -86,7 +88,7 @@ test('an op that does not fit is refused with its transaction, and leaves no tra
   assert.equal(new Slices(store).loader.machine.appliedIndex, 831);
 });
 
-test("Apache's editsStored is replayed up to its rolling upgrade", async () => {
+test("Apache's editsStored is replayed, and its rolling upgrade is an obstacle only until it is finalized", async () => {
   const name = join(import.meta.dirname, '../../../../common/apache/testdata/editsStored');
   const ops: EditOp[] = [];
   for await (const op of readSegment({ name, firstTxid: 1, lastTxid: undefined, open: () => createReadStream(name) }))
@@ -99,7 +101,11 @@ test("Apache's editsStored is replayed up to its rolling upgrade", async () => {
     '/ 0, /directory_mkdir 0, /ec 0, /ec/RS-3-2 6, /ec/replicated 10, /file_concat_target 4608, /file_create 512, ' +
       '/file_moved 0, /file_symlink 0, /hard-lease-recovery-test 11, /update_blocks 0',
   );
-  await assert.rejects(replayEdits(toAsync(ops.slice(-3)), slices, SETTINGS), /cannot take over rolling upgrades/);
+  const { store } = slices.loader.machine.tree;
+  await replayEdits(toAsync(ops.slice(-3, -2)), slices, SETTINGS);
+  assert.throws(() => checkNoRollingUpgrade(store), /a rolling upgrade is in progress/);
+  await replayEdits(toAsync(ops.slice(-2)), slices, SETTINGS);
+  checkNoRollingUpgrade(store);
 });
 
 test('more cache directives than rfs can hold are refused', async () => {
@@ -115,16 +121,21 @@ test('more cache directives than rfs can hold are refused', async () => {
   await assert.rejects(add(33), /cannot take over cache directives beyond 100000/);
 });
 
-/** The image with each section compressed, as FSImageFormatProtobuf does it. */
-function compressed(image: Buffer, codec: string, compress: (bytes: Buffer) => Buffer): Uint8Array {
+/** The image with each section compressed, as FSImageFormatProtobuf does it. Hadoop 3.5 compresses each sub-section alone. */
+function compressed(image: Buffer, codec: string, compress: (bytes: Buffer) => Buffer, isParallel = false): Uint8Array {
   const reader = new ByteReader(image, image.length - 4 - image.readUInt32BE(image.length - 4));
   const summary = ImageSummary.decode(reader, reader.delimitedEnd());
   const writer = new ByteWriter(image.length);
   writer.utf8('HDFSIMG1');
-  const sections = summary.sections.map(({ name, offset = 0, length = 0 }) => {
-    const bytes = compress(image.subarray(offset, offset + length));
-    writer.bytes(bytes);
-    return { name, offset: writer.offset - bytes.length, length: bytes.length };
+  const sections = summary.sections.flatMap(({ name, offset = 0, length = 0 }) => {
+    const start = writer.offset;
+    const cuts = isParallel && name === 'INODE' ? [0, 100, 2000] : [0];
+    const subSections = cuts.map((cut, at) => {
+      const bytes = compress(image.subarray(offset + cut, offset + (cuts[at + 1] ?? length)));
+      writer.bytes(bytes);
+      return { name: `${name}_SUB`, offset: writer.offset - bytes.length, length: bytes.length };
+    });
+    return [...(cuts.length > 1 ? subSections : []), { name, offset: start, length: writer.offset - start }];
   });
   const [start, bytes] = [writer.offset, encoded(ImageSummary, { ...summary, codec, sections })];
   writer.varint32(bytes.length);
@@ -133,14 +144,27 @@ function compressed(image: Buffer, codec: string, compress: (bytes: Buffer) => B
   return writer.written();
 }
 
+/** A Zstandard frame with a window of 128 KiB and one raw block (RFC 8878). */
+function zstdFrame(bytes: Buffer): Buffer {
+  const head = Buffer.from('28b52ffd0038000000', 'hex');
+  head.writeUIntLE((bytes.length << 3) | 1, 6, 3);
+  return Buffer.concat([head, bytes]);
+}
+
 test('a compressed image gives the same, and an unknown codec is refused with the way out', async (t) => {
   const [path, image] = [scratchFile(t), readFileSync(NEWEST)];
-  for (const [codec, compress] of Object.entries({ DefaultCodec: deflateSync, GzipCodec: gzipSync })) {
-    writeFileSync(path, compressed(image, `org.apache.hadoop.io.compress.${codec}`, compress));
-    assert.deepEqual(dumpOf((await imported(path)).loader.machine), apacheDump());
+  for (const [codec, compress] of Object.entries({
+    DefaultCodec: deflateSync,
+    GzipCodec: gzipSync,
+    ZStandardCodec: zstdFrame,
+  })) {
+    for (const isParallel of [false, true]) {
+      writeFileSync(path, compressed(image, `org.apache.hadoop.io.compress.${codec}`, compress, isParallel));
+      assert.deepEqual(dumpOf((await imported(path)).loader.machine), apacheDump());
+    }
   }
-  writeFileSync(path, compressed(image, 'org.apache.hadoop.io.compress.SnappyCodec', gzipSync));
-  await assert.rejects(imported(path), /SnappyCodec.*dfs.image.compression.codec/);
+  writeFileSync(path, compressed(image, 'org.apache.hadoop.io.compress.LzoCodec', gzipSync));
+  await assert.rejects(imported(path), /LzoCodec.*dfs.image.compression.codec/);
 });
 
 test('a truncated image is refused with the file and the offset', async (t) => {
@@ -170,7 +194,8 @@ test('the survey counts what an image has, and names what rfs refuses with its p
   const survey = async () => {
     const reader = await ImageReader.open(path, tmpdir());
     t.after(() => reader.close());
-    return surveyImage(reader);
+    const findings = new Findings();
+    return { contents: surveyImage(reader, findings), findings: findings.list() };
   };
   writeFileSync(path, image);
   const { contents, findings } = await survey();
@@ -182,7 +207,7 @@ test('the survey counts what an image has, and names what rfs refuses with its p
   writeFileSync(path, image.fill(0xff, at, at + 1));
   const refused = (await survey()).findings.filter(({ fate }) => fate === 'refused');
   assert.deepEqual(
-    refused.map(({ count, examples }) => [count, examples]),
+    refused.map(({ count, paths }) => [count, paths]),
     [[1, ['/\ufffd']]],
   );
   await assert.rejects(imported(path), /inode 16386: rfs cannot take over names that are not UTF-8/);

@@ -16,12 +16,13 @@ test('any history of snapshots is the same after an export and an import, and ca
   const path = join(directory, 'fsimage');
   const steps = fc.array(step, { minLength: 20, maxLength: 120, size: 'max' });
   await fc.assert(
-    fc.asyncProperty(steps, fc.boolean(), async (some, capture) => {
+    fc.asyncProperty(steps, fc.boolean(), fc.constantFrom(-63, -67), async (some, capture, layout) => {
+      const options = { txid: 1, layout, scratchDirectory: directory };
       const harness = withTwoSnapshots();
       for (const one of some) run(harness, one, capture);
-      fc.pre(findObstacles(harness.machine.tree).length === 0);
+      fc.pre(findObstacles(harness.machine.tree, options).every(({ severity }) => severity === 'note'));
       writeFileSync(path, '');
-      writeImage(openStored(harness.store) as StoredNamespace, { txid: 1 }, (bytes) => appendFileSync(path, bytes));
+      writeImage(openStored(harness.store) as StoredNamespace, options, (bytes) => appendFileSync(path, bytes));
       const slices = await imported(path);
       assert.deepEqual(dumpOf(slices.loader.machine), dumpOf(harness.machine));
       await withoutSnapshots(slices);

@@ -1,3 +1,5 @@
+import type { Findings } from './findings.js';
+
 /** How far a part of the import is. */
 export interface Progress {
   readonly phase: 'inodes' | 'snapshots' | 'edits';
@@ -13,4 +15,6 @@ export interface ImportSettings {
   /** The user of a Kerberos principal (hadoop.security.auth_to_local); empty if it has none. */
   readonly shortName: (principal: string) => string;
   readonly report: (progress: Progress) => void;
+  /** In a dry run, the import continues after what it would refuse, and adds the findings of the edits here. */
+  readonly dryRun?: Findings | undefined;
 }

@@ -5,8 +5,10 @@ import {
   InodeKind,
   type NamespaceLoader,
   RETAINED_ROOT_ID,
+  rootAbove,
 } from '../../namespace/index.js';
 import { type ImageTree, type Placement, PRESENT } from './image-tree.js';
+import type { KeptSnapshots } from './kept-snapshots.js';
 import { firstPlacement, parkedName } from './oldest-state.js';
 
 /** An inode with placements. */
@@ -28,10 +30,14 @@ interface Change {
  * Changes the oldest state into each snapshot in turn, takes that snapshot, and ends with the present state. So the copy-on-write
  * of the namespace makes all rows that snapshots need, and quotas count them. Yields wherever a transaction may end.
  */
-export function* replaySnapshots(tree: ImageTree, loader: NamespaceLoader): Generator<void, void> {
+export function* replaySnapshots(
+  tree: ImageTree,
+  { snapshots, roots }: KeptSnapshots,
+  loader: NamespaceLoader,
+): Generator<void, void> {
   const history = new History(tree, loader);
-  const { snapshotCounter = 0, snapshottableDir } = tree.image.snapshots();
-  for (const { id, name, root } of tree.snapshots) {
+  const { snapshotCounter = 0 } = tree.image.snapshots();
+  for (const { id, name, root } of snapshots) {
     yield* history.changeTo(id, root.id);
     const directory = history.directory(root.id);
     loader.allowSnapshots(directory);
@@ -41,7 +47,7 @@ export function* replaySnapshots(tree: ImageTree, loader: NamespaceLoader): Gene
   yield* history.changeTo(PRESENT, ROOT_INODE_ID);
   yield* history.removeParked();
   loader.skipSnapshotsTo(snapshotCounter);
-  for (const id of snapshottableDir) loader.allowSnapshots(history.directory(id));
+  for (const id of roots) loader.allowSnapshots(history.directory(id));
   for (const block of tree.storedBlocks) yield loader.setStoredLength(block);
 }
 
@@ -97,9 +103,8 @@ class History {
   directory(id: number): Directory {
     const directory = this.loader.view.tree.byId(id);
     if (directory?.kind !== InodeKind.DIRECTORY) throw this.damaged(id, 'has snapshots, but no path');
-    for (let above = directory.parent; above !== null; above = above.parent)
-      if (this.loader.view.tree.snapshots.isRoot(above.id))
-        throw this.damaged(id, 'is in another snapshottable directory');
+    if (rootAbove(this.loader.view.tree, directory) !== undefined)
+      throw this.damaged(id, 'has a snapshot from a time when it was in another directory with snapshots');
     return directory;
   }
 

@@ -3,19 +3,10 @@ import { ROOT_INODE_ID } from '@rfs/base/ids';
 import { isStriped, widthOf } from '@rfs/protocol/erasure-coding';
 import { InodeKind, type InodeState } from '../../namespace/index.js';
 import { checkCacheCounts, checkedPoolName } from './caches.js';
-import { Finding, type FindingKind } from './findings.js';
+import { Finding, type FindingKind, type Findings } from './findings.js';
+import { pathInImage } from './image-paths.js';
 import { ImageTree } from './image-tree.js';
-
-const EXAMPLES = 3;
-/** The extended attribute of a snapshot that waits for its ordered deletion (HDFS-15480). */
-const DELETED_SNAPSHOT = 'hdfs.snapshot.deleted';
-
-/** How often an image has a kind of finding. */
-export interface Found extends FindingKind {
-  readonly count: number;
-  /** A few paths. */
-  readonly examples: readonly string[];
-}
+import { keptSnapshots } from './kept-snapshots.js';
 
 /** What an image has, also in its snapshots. */
 export interface Contents {
@@ -42,23 +33,17 @@ export interface Contents {
   cacheDirectives: number;
 }
 
-/** Reads a whole image as the import would, and writes nothing. Throws StartRefused if it is damaged. */
-export function surveyImage(image: ImageReader): { contents: Contents; findings: Found[] } {
-  /** For each kind, how many inodes have it, and the positions of the first ones. */
-  const noted = new Map<FindingKind, { count: number; positions: number[]; last?: number | undefined }>();
-  const note = (finding: FindingKind, position?: number): void => {
-    const known = noted.get(finding) ?? { count: 0, positions: [] };
-    noted.set(finding, known);
-    if (position !== undefined && (position === known.last || known.positions.includes(position))) return;
-    known.last = position;
-    if (known.count++ < EXAMPLES && position !== undefined) known.positions.push(position);
-  };
-  const tree = new ImageTree(image, note);
+/** Reads a whole image as the import would, and adds to `findings`. Throws StartRefused if the image is damaged. */
+export function surveyImage(image: ImageReader, findings: Findings): Contents {
+  // Paths are known only when the whole tree has been read.
+  const noted: [FindingKind, position: number][] = [];
+  const tree = new ImageTree(image, (finding, position) => noted.push([finding, position]));
+  const note = (finding: FindingKind, path?: string): void => findings.add(finding, path);
   const { pools, directives } = image.caches();
   const contents: Contents = {
     ...{ files: 0, directories: 0, links: 0, blocks: 0, replicas: 0, bytes: 0, nameBytes: 0, attributeBytes: 0 },
     ...{ openFiles: 0, stripedFiles: 0, withAcl: 0, withXAttrs: 0, quotas: 0, encryptionZones: 0 },
-    snapshots: tree.snapshots.length,
+    snapshots: keptSnapshots(tree, note).snapshots.length,
     changedInodes: new Set([...tree.placements.keys(), ...tree.versions.keys()]).size,
     tokens: image.secrets().numTokens ?? 0,
     cacheDirectives: directives.length,
@@ -68,17 +53,12 @@ export function surveyImage(image: ImageReader): { contents: Contents; findings:
     contents.nameBytes += name.length;
     count(contents, state);
     const isPlaced = tree.parentOf(position) !== undefined || tree.placements.has(state.id);
-    if (!isPlaced && state.id !== ROOT_INODE_ID) note(Finding.UNREACHABLE, position);
+    if (!isPlaced && state.id !== ROOT_INODE_ID) noted.push([Finding.UNREACHABLE, position]);
   }
-  for (const { root } of tree.snapshots)
-    if (root.xattrs?.some(({ name }) => name === DELETED_SNAPSHOT)) note(Finding.DELETED_SNAPSHOT);
+  for (const [finding, position] of noted) note(finding, pathInImage(tree, image.inodes.idAt(position)));
   checkCacheCounts(pools.length, directives.length, note);
   for (const pool of pools) checkedPoolName(pool, note);
-  if (image.header.rollingUpgradeStartTime) note(Finding.ROLLING_UPGRADE);
-  const findings = Array.from(noted, ([kind, { count, positions }]) => {
-    return { ...kind, count, examples: positions.map((position) => tree.pathAt(position)) };
-  });
-  return { contents, findings };
+  return contents;
 }
 
 function count(contents: Contents, state: InodeState): void {

@@ -12,11 +12,13 @@ import {
   type Unpacker,
 } from '@rfs/apache/image';
 import { ByteReader, MAX_LONG, MalformedBytes } from '@rfs/base/bytes';
-import { type BlockId, type GenerationStamp, isId, ROOT_INODE_ID } from '@rfs/base/ids';
+import { blake3 } from '@rfs/base/checksum';
+import { type BlockId, type GenerationStamp, ROOT_INODE_ID } from '@rfs/base/ids';
 import {
   type ErasureCodingPolicy,
   isStriped,
   isStripedId,
+  MAX_CELL_BYTES,
   MAX_UNITS,
   REPLICATION_POLICY,
   type Redundancy,
@@ -47,6 +49,8 @@ import { Finding, type Note } from './findings.js';
 const MIN_BLOCK_BYTES = 1 << 20;
 export const MODE_BITS = 0o1777;
 const PROVIDED_POLICY = storagePolicyByName('PROVIDED')?.id;
+/** rfs numbers blocks and block groups with one counter, and the id of a group is 16 times its number. */
+export const MAX_BLOCK_ID = 2 ** 48;
 const CODECS = ['rs', 'xor'];
 const NONE: readonly never[] = [];
 const NO_BYTES = new Uint8Array(0);
@@ -59,6 +63,10 @@ export class Translator {
   readonly note: Note;
   /** The erasure coding policies that Apache knows. */
   policies: readonly ErasureCodingPolicy[] = [];
+  /** Blocks with lower generation stamps have random ids (BlockIdManager.isLegacyBlock). */
+  legacyStampLimit = 0;
+  /** The names that a dry run has replaced, by their substitutes. */
+  readonly originalNames = new Map<string, string>();
   private readonly owners = new Set<string>();
   private readonly reader = new ByteReader(NO_BYTES);
 
@@ -70,23 +78,39 @@ export class Translator {
   name(bytes: Uint8Array = NO_BYTES): string {
     this.reader.reset(bytes);
     const name = this.reader.utf8(bytes.length);
-    if (name.includes('\ufffd') && !isUtf8(bytes)) this.note(Finding.INVALID_NAME);
-    return this.checkedName(name);
+    if (!name.includes('\ufffd') || isUtf8(bytes)) return this.checkedName(name);
+    this.note(Finding.INVALID_NAME);
+    return this.substitute(name, bytes);
   }
 
   checkedName(name: string): string {
-    if (name === '' || name === '.snapshot' || name.includes('/')) this.note(Finding.INVALID_NAME);
-    if (name.length * 3 > HARD_NAME_BYTES && Buffer.byteLength(name) > HARD_NAME_BYTES) this.note(Finding.LONG_NAME);
-    return name;
+    const isInvalid = name === '' || name === '.snapshot' || name.includes('/');
+    if (!isInvalid && !isTooLong(name)) return name;
+    this.note(isInvalid ? Finding.INVALID_NAME : Finding.LONG_NAME);
+    return this.substitute(name);
+  }
+
+  /** A path of an op with the substitutes of its long names. */
+  path(path: string): string {
+    if (!isTooLong(path)) return path;
+    return path.replace(/[^/]+/g, (name) => (isTooLong(name) ? this.substitute(name) : name));
+  }
+
+  private substitute(name: string, bytes: Uint8Array = Buffer.from(name)): string {
+    const substitute = Buffer.from(blake3(bytes)).toString('hex');
+    this.originalNames.set(substitute, name);
+    return substitute;
   }
 
   /** The name of an owner or a group. */
   owner(name: string): string {
-    if (name.length > MAX_NAME_LENGTH) this.note(Finding.LONG_OWNER);
     if (this.owners.has(name)) return name;
-    if (this.owners.size < MAX_OWNERS_AND_GROUPS) this.owners.add(name);
-    else this.note(Finding.MANY_OWNERS);
-    return name;
+    if (name.length <= MAX_NAME_LENGTH && this.owners.size < MAX_OWNERS_AND_GROUPS) {
+      this.owners.add(name);
+      return name;
+    }
+    this.note(name.length > MAX_NAME_LENGTH ? Finding.LONG_OWNER : Finding.MANY_OWNERS);
+    return '';
   }
 
   time(timeMs = 0): number {
@@ -107,34 +131,45 @@ export class Translator {
     if (ecPolicyId === REPLICATION_POLICY.id) return Math.max(1, replication);
     const policy = this.policies.find(({ id }) => id === ecPolicyId);
     if (policy === undefined) throw new MalformedBytes(`there is no erasure coding policy ${ecPolicyId}`);
-    if (!CODECS.includes(policy.codec)) this.note(Finding.UNKNOWN_CODEC);
+    if (!CODECS.includes(policy.codec) || policy.cellSizeBytes > MAX_CELL_BYTES) this.note(Finding.UNSUPPORTED_POLICY);
     return policy;
   }
 
   blockSize(bytes = 0): number {
-    if (bytes < 0 || bytes > MAX_BLOCK_BYTES) this.note(Finding.LARGE_NUMBER);
-    return bytes || MIN_BLOCK_BYTES;
+    return this.number(bytes, MAX_BLOCK_BYTES) || MIN_BLOCK_BYTES;
   }
 
   stamp(stamp = 0): GenerationStamp {
-    if (stamp < 0 || !Number.isSafeInteger(stamp)) this.note(Finding.LARGE_NUMBER);
-    return stamp as GenerationStamp;
+    return this.number(stamp, Number.MAX_SAFE_INTEGER) as GenerationStamp;
+  }
+
+  private number(value: number, max: number): number {
+    if (value >= 0 && value <= max) return value;
+    this.note(Finding.LARGE_NUMBER);
+    return 0;
   }
 
   /** All blocks are complete, except the last one of an open file. */
   blocks(blocks: readonly BlockProto[], redundancy: Redundancy, isOpen: boolean): BlockRow[] {
+    const isSequential = ({ blockId, genStamp = 0 }: BlockProto): boolean =>
+      Math.abs(blockId) <= MAX_BLOCK_ID &&
+      isStripedId(blockId as BlockId) === isStriped(redundancy) &&
+      genStamp >= this.legacyStampLimit;
+    if (!blocks.every(isSequential)) {
+      this.note(Finding.RANDOM_BLOCK_ID);
+      return [];
+    }
     return blocks.map(({ blockId, genStamp, numBytes = 0 }, at) => {
-      const id = blockId as BlockId;
-      if (!isId(id) || isStripedId(id) !== isStriped(redundancy)) this.note(Finding.RANDOM_BLOCK_ID);
-      if (numBytes > MAX_UNITS * MAX_BLOCK_BYTES) this.note(Finding.LARGE_NUMBER);
       const state = isOpen && at === blocks.length - 1 ? BlockState.UNDER_CONSTRUCTION : BlockState.COMPLETE;
-      return { id, stamp: this.stamp(genStamp), lengthBytes: numBytes, state };
+      const lengthBytes = this.number(numBytes, MAX_UNITS * MAX_BLOCK_BYTES);
+      return { id: blockId as BlockId, stamp: this.stamp(genStamp), lengthBytes, state };
     });
   }
 
   xattrs(xattrs: readonly XAttr[]): readonly XAttr[] {
-    if (totalXAttrSize(xattrs) > MAX_XATTRS_BYTES) this.note(Finding.LARGE_XATTRS);
-    return xattrs;
+    if (totalXAttrSize(xattrs) <= MAX_XATTRS_BYTES) return xattrs;
+    this.note(Finding.LARGE_XATTRS);
+    return NONE;
   }
 
   /** The extended attributes of a directory, and those of its fields that are among them. */
@@ -229,6 +264,10 @@ export class Translator {
     if (ecPolicy === undefined) throw new MalformedBytes(`there is no erasure coding policy ${name}`);
     return { ecPolicy };
   }
+}
+
+function isTooLong(name: string): boolean {
+  return name.length * 3 > HARD_NAME_BYTES && Buffer.byteLength(name) > HARD_NAME_BYTES;
 }
 
 function aclIn(acl: ImageAcl | undefined, unpacker: Unpacker) {

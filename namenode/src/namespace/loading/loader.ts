@@ -10,7 +10,7 @@ import { IGNORED_EVENTS } from '../block-events/events.js';
 import { type Directory, type File, type Inode, InodeKind } from '../inodes/inode.js';
 import { NO_SPANS } from '../inodes/snapshot-spans.js';
 import { type CommandMessage, commandOf } from '../ops/index.js';
-import { markSnapshottable, takeSnapshot } from '../ops/snapshots/commands.js';
+import { markSnapshottable, takeSnapshot, unmarkSnapshottable } from '../ops/snapshots/commands.js';
 import { purge } from '../ops/tree/purge.js';
 import { removeInode } from '../ops/tree/removal.js';
 import { Table, tableBounds } from '../rows/keys.js';
@@ -137,6 +137,11 @@ export class NamespaceLoader {
 
   allowSnapshots(root: Directory): void {
     if (!this.view.tree.snapshots.isRoot(root.id)) markSnapshottable(this.view, root);
+  }
+
+  /** The directory must have no snapshots. */
+  disallowSnapshots(root: Directory): void {
+    unmarkSnapshottable(this.view, root);
   }
 
   /** The next snapshot gets this id, as clients see it. */

@@ -74,7 +74,15 @@ export const Table = {
 } as const;
 
 /** The rows of the META table, by their second byte. */
-export const MetaRow = { STATE: 0, IDENTITY: 1, LIMITS: 2, MOUNT_TABLE: 3, PARTICIPATION: 4, TRIAL: 8 } as const;
+export const MetaRow = {
+  STATE: 0,
+  IDENTITY: 1,
+  LIMITS: 2,
+  MOUNT_TABLE: 3,
+  PARTICIPATION: 4,
+  TRIAL: 8,
+  APACHE_UPGRADE: 9,
+} as const;
 
 /** The longest name, in bytes, that fits into a key. It applies even if the configured limits are higher. */
 export const HARD_NAME_BYTES = 480;

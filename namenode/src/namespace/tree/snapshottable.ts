@@ -82,7 +82,7 @@ export function rootsBelow(tree: Tree, top: Directory): Directory[] {
 }
 
 /** The nearest snapshottable directory above. */
-function rootAbove(tree: Tree, directory: Directory): Directory | undefined {
+export function rootAbove(tree: Tree, directory: Directory): Directory | undefined {
   for (let at = directory.parent; at !== null; at = at.parent) if (tree.snapshots.isRoot(at.id)) return at;
   return undefined;
 }

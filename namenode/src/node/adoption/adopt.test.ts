@@ -1,127 +1,12 @@
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
-import { type TestContext, test } from 'node:test';
-import { openApacheStorage } from '@rfs/apache/storage';
-import { clientOptions, loadConfig, namenodeOptions } from '@rfs/base/config';
-import { nodeDisk } from '@rfs/base/disk';
-import type { Disk } from '@rfs/base/env';
-import { isFailure } from '@rfs/base/failure';
-import { silentLogger } from '@rfs/base/log';
-import { systemClock, systemRandom } from '@rfs/base/system';
-import { SafeModeActionProto } from '@rfs/protocol/messages';
-import { ClientIdentity, callAsync, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
-import type { NamenodeEnv } from '../env.js';
-import { exportToApache } from '../export.js';
-import { startNamenode } from '../node.js';
-import { adopt, prepareAdoption } from './adopt.js';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { ImageReader } from '@rfs/apache/image';
+import { readVersion } from '@rfs/apache/storage';
+import { type ExportReport, exportToApache } from '../export.js';
+import { APACHE, LAST_EDITS, LAST_IMAGE, LAST_TXID, Machine, movedIn } from './machine.fixture.js';
 
-/** The name directory of a real cluster; see its README. */
-const APACHE = join(import.meta.dirname, '../../../testdata/apache/current');
-const LAST_TXID = 831;
-const LAST_IMAGE = 'fsimage_0000000000000000831';
-const LAST_EDITS = 'edits_0000000000000000491-0000000000000000831';
-const nothing = (): void => undefined;
-
-/** The name directories `a` and `b` of a stopped namenode. By default, Apache has left an image and edits behind it there. */
-class Machine {
-  readonly top = mkdtempSync(join(tmpdir(), 'rfs-adopt-'));
-  settings: Record<string, string> = { 'dfs.namenode.name.dir': `${this.path('a')},${this.path('b')}` };
-  disk: Disk = nodeDisk;
-  private readonly t: TestContext;
-
-  constructor(t: TestContext, original?: Machine) {
-    this.t = t;
-    t.after(() => rmSync(this.top, { recursive: true }));
-    // Reading a lock file would release its lock.
-    const filter = (path: string) => !path.endsWith('.lock') && !path.endsWith('lock.mdb');
-    if (original !== undefined) cpSync(original.top, this.top, { recursive: true, filter });
-    else this.copyFromApache((name) => !name.startsWith(LAST_IMAGE));
-  }
-
-  path(...names: readonly string[]): string {
-    return join(this.top, ...names);
-  }
-
-  copyFromApache(isWanted: (name: string) => boolean): void {
-    for (const name of ['a', 'b']) {
-      rmSync(this.path(name, 'current'), { recursive: true, force: true });
-      cpSync(APACHE, this.path(name, 'current'), { recursive: true, filter: (path) => isWanted(basename(path)) });
-    }
-  }
-
-  get config() {
-    const flags = { 'rpc-address': '127.0.0.1:0', 'http-address': '127.0.0.1:0' };
-    return loadConfig({ ...clientOptions, ...namenodeOptions }, { flags, properties: this.settings });
-  }
-
-  get env(): NamenodeEnv {
-    return {
-      ...{ clock: systemClock, random: systemRandom(), disk: this.disk, log: silentLogger, user: 'hdfs' },
-      defer: (action) => setImmediate(action),
-      reread: () => this.config,
-      fatal: assert.ifError,
-      runBalancer: () => nothing,
-    };
-  }
-
-  prepare = () => prepareAdoption(this.config, this.env, nothing);
-  adopt = () => adopt(this.config, this.env, nothing);
-  export = () => exportToApache(this.config, this.env, true, nothing);
-  isFenced = async () => (await openApacheStorage(this.config)).version.isFenced;
-
-  /** Runs the namenode, creates a directory if one is given, and returns how many entries there are. */
-  async serve(directory?: string): Promise<number> {
-    const namenode = await startNamenode(this.config, this.env);
-    const { clock, random, user } = this.env;
-    const protocol = protocols.client;
-    const caller = { user, protocol, identity: new ClientIdentity(random), clock };
-    const client = new ReconnectingRpcClient({ ...namenode.rpc, ...caller });
-    try {
-      if (directory !== undefined) {
-        await callAsync(client, protocol, 'setSafeMode', { action: SafeModeActionProto.SAFEMODE_LEAVE });
-        await callAsync(client, protocol, 'mkdirs', { src: directory, masked: { perm: 0o755 }, createParent: true });
-      }
-      const answer = await callAsync(client, protocol, 'getContentSummary', { path: '/' });
-      assert.ok(!isFailure(answer));
-      return answer.summary.fileCount + answer.summary.directoryCount;
-    } finally {
-      client.close();
-      await namenode.close();
-    }
-  }
-
-  /** What a `kill -9` would leave at each use of the disk during `work`, if the names of the files differ from the one before. */
-  async crashesOf(work: () => Promise<unknown>): Promise<Machine[]> {
-    const crashes = new Map<string, Machine>();
-    const get = (disk: Disk, name: keyof Disk) => {
-      const files = readdirSync(this.top, { recursive: true }).join();
-      if (!crashes.has(files)) crashes.set(files, new Machine(this.t, this));
-      return disk[name];
-    };
-    this.disk = new Proxy(nodeDisk, { get });
-    await work();
-    this.disk = nodeDisk;
-    return [...crashes.values()];
-  }
-
-  /** What the guide asks for before the cluster moves in again. */
-  removeStateOfRfs(): void {
-    for (const name of ['a', 'b'])
-      for (const entry of readdirSync(this.path(name)))
-        if (entry !== 'current') rmSync(this.path(name, entry), { recursive: true });
-  }
-}
-
-/** A machine that has moved in and has made a change, and the number of its entries. */
-async function movedIn(t: TestContext): Promise<[Machine, number]> {
-  const machine = new Machine(t);
-  await machine.adopt();
-  return [machine, await machine.serve('/under-rfs')];
-}
-
-test('a preparation catches up with the edits, and after the switch nothing is imported again', async (t) => {
+test('a preparation catches up with the edits, and after the cutover nothing is imported again', async (t) => {
   const machine = new Machine(t);
   machine.copyFromApache((name) => !name.startsWith(LAST_IMAGE) && name !== LAST_EDITS);
   assert.match((await machine.prepare()).image ?? '', /fsimage_0+490$/);
@@ -151,7 +36,7 @@ test('a prepared store is not used when Apache was set back', async (t) => {
   assert.equal((await machine.prepare()).txid, 490);
 });
 
-test('a switch that is killed at any step can be repeated, and no namenode serves before', async (t) => {
+test('a cutover that is killed at any step can be repeated, and no namenode serves before', async (t) => {
   const machine = new Machine(t);
   const crashes = await machine.crashesOf(machine.adopt);
   const entries = await machine.serve();
@@ -164,7 +49,7 @@ test('a switch that is killed at any step can be repeated, and no namenode serve
 });
 
 for (const name of ['a', 'b']) {
-  test(`the directory ${name} comes back with the mark of an unfinished switch, and no change is lost`, async (t) => {
+  test(`the directory ${name} comes back with the mark of an unfinished cutover, and no change is lost`, async (t) => {
     const [machine, entries] = await movedIn(t);
     writeFileSync(machine.path(name, 'adopting'), '');
     await machine.adopt();
@@ -214,4 +99,90 @@ test('rfs does not start once Apache has gone on in its directory, although its 
   const copy = new Machine(t, machine);
   for (const name of ['a', 'b']) renameSync(copy.path(name, 'current'), copy.path(`${name}-of-apache`));
   assert.equal(await copy.serve(), entries);
+});
+
+/** The names and the bytes of Apache's files. VERSION counts by its entries, since a fence rewrites it. */
+async function filesOfApache(machine: Machine): Promise<unknown[]> {
+  const current = machine.path('a', 'current');
+  const files = readdirSync(current).map((name) => [name, name === 'VERSION' || readFileSync(`${current}/${name}`)]);
+  return [files, await readVersion(machine.path('a')), await readVersion(machine.path('b'))];
+}
+
+test('the check imports the edits too, exports the result, and leaves nothing behind', async (t) => {
+  const machine = new Machine(t);
+  const { image, refusals, dryRun } = await machine.check();
+  assert.deepEqual([image.txid, refusals, dryRun?.txid, dryRun?.rollback.layoutVersion], [490, [], LAST_TXID, -67]);
+  assert.deepEqual(readdirSync(machine.path('a')), ['current']);
+});
+
+const REFUSED: Record<string, readonly [(machine: Machine) => void, RegExp]> = {
+  'an unfinalized upgrade': [(machine) => mkdirSync(machine.path('b', 'previous')), /b\/previous.*-finalizeUpgrade/],
+  'damage in the segment in progress': [
+    (machine) => {
+      for (const name of ['a', 'b']) {
+        const bytes = readFileSync(machine.path(name, 'current', LAST_EDITS));
+        rmSync(machine.path(name, 'current', LAST_EDITS));
+        writeFileSync(machine.path(name, 'current', 'edits_inprogress_491'), bytes.fill(0x55, 5000, 5001));
+      }
+    },
+    /edits_inprogress_491 is damaged.*namenode -recover/,
+  ],
+  'a missing last segment': [
+    (machine) => machine.copyFromApache((name) => !name.startsWith(LAST_IMAGE) && name !== LAST_EDITS),
+    /the edits from transaction 491 to \d+ are not in/,
+  ],
+};
+
+for (const [what, [cause, message]] of Object.entries(REFUSED)) {
+  test(`the check reports ${what}, and the cutover refuses it without fencing Apache`, async (t) => {
+    const machine = new Machine(t);
+    cause(machine);
+    const before = await filesOfApache(machine);
+    assert.match((await machine.check()).refusals.join('\n'), message);
+    await assert.rejects(machine.adopt(), message);
+    assert.deepEqual(await filesOfApache(machine), before);
+    assert.equal(await machine.abort(), 'not-begun');
+  });
+}
+
+test('a cutover that is killed at any step can be aborted, also by an abort that is killed, and then begun again', async (t) => {
+  const machine = new Machine(t);
+  const before = await filesOfApache(machine);
+  const crashes = await machine.crashesOf(machine.adopt);
+  const entries = await machine.serve();
+  await assert.rejects(machine.abort(), /the cutover has finished/);
+  const unfinished = crashes.filter((crash) => existsSync(crash.path('a', 'adopting')));
+  const last = unfinished.at(-1) as Machine;
+  assert.equal(await last.isFenced(), true);
+  assert.match((await last.check()).refusals.join(), /rfs adopt --abort/);
+  for (const crash of [...(await last.crashesOf(last.abort)), ...unfinished]) {
+    await crash.abort();
+    assert.deepEqual(await filesOfApache(crash), before);
+    await assert.rejects(crash.serve(), /holds a file system of Apache/);
+  }
+  await last.adopt();
+  assert.equal(await last.serve(), entries);
+});
+
+test('the export writes the layout that was imported, and a dry run only reports', async (t) => {
+  const machine = new Machine(t);
+  for (const name of ['a', 'b']) {
+    const path = machine.path(name, 'current', 'VERSION');
+    writeFileSync(path, readFileSync(path, 'utf8').replace('layoutVersion=-67', 'layoutVersion=-66'));
+  }
+  await machine.adopt();
+  const reports: ExportReport[] = [];
+  const report = (each: ExportReport): number => reports.push(each);
+  const { config, env } = machine;
+  assert.equal(await exportToApache(config, env, { force: true, dryRun: true }, report), undefined);
+  await assert.rejects(exportToApache(config, env, { force: true, layout: -63 }, report), /nothing was written/);
+  assert.deepEqual(
+    reports.map(({ layoutVersion }) => layoutVersion),
+    [-66, -63],
+  );
+  assert.ok(reports[1]?.losses.some(({ kind, reason }) => kind === 'lost' && reason === 'erasure-coded'));
+  await machine.serve();
+  const image = await ImageReader.open((await machine.export())?.paths[0] as string, machine.top);
+  image.close();
+  assert.deepEqual([image.sections.layoutVersion, (await readVersion(machine.path('b')))?.layoutVersion], [-66, -66]);
 });

@@ -3,6 +3,8 @@ import {
   type ApacheEnv,
   type ApacheStorage,
   checkApacheStopped,
+  checkMigratable,
+  editsAfter,
   fenceApache,
   isFenced,
   openApacheStorage,
@@ -15,7 +17,7 @@ import type { LogIndex, Term } from '@rfs/base/ids';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { ownNameservice } from '@rfs/client/namenodes';
 import { logIn } from '@rfs/protocol/rpc';
-import { type Progress, Slices } from '../../adoption/import/index.js';
+import { checkNoRollingUpgrade, type Progress, Slices } from '../../adoption/import/index.js';
 import { stateDirectory } from '../../consensus/state-transfer/index.js';
 import { appliedIn, startTrial } from '../../namespace/index.js';
 import { clusterOfStore, STATE_FILES } from '../backup/refusals.js';
@@ -31,32 +33,32 @@ import { copyState } from '../storage/migration/migrate.js';
 import { markRemote } from '../storage/state-directory.js';
 import { type CaughtUp, PreparedStore } from './prepared-store.js';
 
-type Env = OfflineEnv & ApacheEnv;
+export type Env = OfflineEnv & ApacheEnv;
 type Report = (progress: Progress) => void;
 
 /** `rfs adopt --prepare`: imports what Apache has so far, while it runs. Throws StartRefused. */
 export function prepareAdoption(config: Config, system: OfflineEnv, report: Report): Promise<CaughtUp> {
   return loggedIn(config, system, async (env, lifecycle) => {
-    const importer = otherImporter(config);
-    if (importer !== undefined)
-      throw new StartRefused(`only the first namenode of ${options.namenodeIds.key} imports. Run this on ${importer}`);
+    checkIsImporter(config);
     const storage = await openApacheStorage(config);
-    for (const directory of storage.imageDirectories) checkNotExported(env.disk, directory);
-    if ((await hasMovedIn(config, env)) || (await isFenced(storage, env)))
-      throw new StartRefused('this cluster has moved to rfs already. See "rfs adopt"');
-    return (await PreparedStore.open(storage, env, lifecycle, report)).catchUp();
+    await checkNotMigrated(storage, env);
+    await checkMigratable(storage);
+    const prepared = await PreparedStore.open(storage, env, lifecycle, { report });
+    const caughtUp = await prepared.catchUp();
+    await prepared.use(checkNoRollingUpgrade);
+    return caughtUp;
   });
 }
 
 /**
- * `rfs namenode --adopt`: takes the filesystem over from Apache's stopped namenodes. Afterwards this namenode starts as the only
- * member of its group. It does nothing if that has happened before, or if this namenode is one that joins. After any failure it
- * can be run again. Throws StartRefused.
+ * `rfs namenode --adopt`, the cutover: takes the filesystem over from Apache's stopped namenodes. Afterwards this namenode starts
+ * as the only member of its group. It does nothing if that has happened before, or if this namenode is one that joins. After any
+ * failure it can be run again, or aborted. Throws StartRefused.
  */
 export function adopt(config: Config, system: OfflineEnv, report: Report): Promise<void> {
   return loggedIn(config, system, async (env, lifecycle) => {
     const { disk, log } = env;
-    const interrupted = nameDirectoriesOf(config).filter((path) => disk.exists(join(path, ADOPTING)));
+    const interrupted = interruptedDirectories(config, env);
     const isResumed = interrupted.length > 0;
     if (!isResumed && (otherImporter(config) !== undefined || (await hasMovedIn(config, env)))) return;
     if (isResumed && hasEnded(config, env)) {
@@ -68,20 +70,25 @@ export function adopt(config: Config, system: OfflineEnv, report: Report): Promi
     const storage = await openApacheStorage(config);
     const directories = await lockNameDirectories(config, env, lifecycle);
     if (!isResumed) await checkNobodyHasAdopted(storage, env);
+    await checkMigratable(storage);
     const target = await openRemoteTarget(storage, env, lifecycle, isResumed);
-    const prepared = await PreparedStore.open(storage, env, lifecycle, report);
+    const prepared = await PreparedStore.open(storage, env, lifecycle, { report });
     const { image } = await prepared.catchUp();
-
-    // Up to here, Apache can simply be started again.
-    for (const directory of directories) writePrivateFile(join(directory, ADOPTING), '');
-    await fenceApache(storage, env);
     const { txid } = await prepared.replay('final');
+    await prepared.use(checkNoRollingUpgrade);
+
+    // rfs does not start while this marker exists.
+    for (const directory of directories) writePrivateFile(join(directory, ADOPTING), '');
     for (const directory of directories) await removeEntries(directory, STATE_FILES);
     const [directory] = directories as [string];
-    const { clusterId, index, term } = await install(prepared, directory, target, env);
+    const { clusterId, index, term } = await install(prepared, storage, directory, target, env);
     const checkpoint = { clusterId, index: index as LogIndex, term: term as Term, lastMemberId: 0 };
     const { secret } = await becomeSoleMember(config, env, { disk, directory, checkpoint, safeMode: { on: false } });
-    // The first of these removals ends the switch.
+
+    // Up to here, Apache can simply be started again.
+    await fenceApache(storage, env);
+    await checkNoEditsAfter(txid, storage, env);
+    // The first of these removals ends the cutover.
     for (const each of directories) removeDurably(disk, each, ADOPTING);
     log.info("adopted Apache's file system; the trial runs until rfs adopt --finalize", {
       image,
@@ -89,6 +96,41 @@ export function adopt(config: Config, system: OfflineEnv, report: Report): Promi
       secret: secret.path,
     });
   });
+}
+
+/** No lock keeps a namenode on another machine from starting before the fence, and from writing to the shared edits. */
+async function checkNoEditsAfter(txid: number, storage: ApacheStorage, env: Env): Promise<void> {
+  if (storage.journal === undefined && storage.sharedDirectory === undefined) return;
+  for await (const op of editsAfter(storage, txid, 'final', env)) {
+    throw new StartRefused(
+      `a namenode of Apache has written transaction ${op.txid} during the cutover. Stop it, and run this again`,
+    );
+  }
+}
+
+/** Throws StartRefused on any namenode but the one that imports. */
+export function checkIsImporter(config: Config): void {
+  const importer = otherImporter(config);
+  if (importer !== undefined)
+    throw new StartRefused(`only the first namenode of ${options.namenodeIds.key} imports. Run this on ${importer}`);
+}
+
+/** Throws StartRefused if a cutover has begun, or if the state of an earlier migration is still there. */
+export async function checkNotMigrated(storage: ApacheStorage, env: Env): Promise<void> {
+  const { config, imageDirectories } = storage;
+  for (const directory of imageDirectories) checkNotExported(env.disk, directory);
+  if (hasUnfinishedCutover(config, env))
+    throw new StartRefused('a cutover has not finished. Run "rfs namenode --adopt" again, or "rfs adopt --abort"');
+  if ((await hasMovedIn(config, env)) || (await isFenced(storage, env)))
+    throw new StartRefused('this cluster has moved to rfs already. See "rfs adopt"');
+}
+
+export function hasUnfinishedCutover(config: Config, env: OfflineEnv): boolean {
+  return interruptedDirectories(config, env).length > 0 && !hasEnded(config, env);
+}
+
+function interruptedDirectories(config: Config, { disk }: OfflineEnv): string[] {
+  return nameDirectoriesOf(config).filter((path) => disk.exists(join(path, ADOPTING)));
 }
 
 /** The namenode that imports, if it is not this one. With a fixed choice, two namenodes can never make two groups. */
@@ -100,24 +142,24 @@ function otherImporter(config: Config): string | undefined {
   return first === config.get(options.namenodeId) ? undefined : first;
 }
 
-/** Another namenode may have imported since the switch of this one was interrupted. */
-function checkStillImporter(config: Config): void {
+/** Another namenode may have imported since the cutover of this one was interrupted. */
+export function checkStillImporter(config: Config): void {
   const importer = otherImporter(config);
   if (importer === undefined) return;
   throw new StartRefused(
-    `the switch of this namenode was interrupted, and ${importer} is now the first of ${options.namenodeIds.key}. If ${importer} ` +
+    `the cutover of this namenode was interrupted, and ${importer} is now the first of ${options.namenodeIds.key}. If ${importer} ` +
       'has moved in, remove all but "current" from the name directories here, and this one joins. Otherwise restore the order',
   );
 }
 
 /** The fence counts too, because an operator may empty the journal of a member. Apache's image is stale then. */
-async function hasMovedIn(config: Config, { disk }: OfflineEnv): Promise<boolean> {
+export async function hasMovedIn(config: Config, { disk }: OfflineEnv): Promise<boolean> {
   for (const directory of nameDirectoriesOf(config))
     if (disk.exists(join(directory, JOURNAL)) || (await readVersion(directory))?.isFenced) return true;
   return false;
 }
 
-/** True if the namenode may have served. A directory that was away meanwhile can still have the mark of an unfinished switch. */
+/** True if the namenode may have served. A directory that was away meanwhile can still have the mark of an unfinished cutover. */
 function hasEnded(config: Config, { disk }: OfflineEnv): boolean {
   const has = (directory: string, name: string): boolean => disk.exists(join(directory, name));
   return nameDirectoriesOf(config).some((directory) => has(directory, JOURNAL) && !has(directory, ADOPTING));
@@ -140,8 +182,8 @@ async function checkNobodyHasAdopted(storage: ApacheStorage, env: Env): Promise<
   );
 }
 
-/** Undefined without a remote store. One that has more than an interrupted switch has left is refused before Apache is fenced. */
-async function openRemoteTarget(
+/** Undefined without a remote store. One that has more than an interrupted cutover has left is refused before Apache is fenced. */
+export async function openRemoteTarget(
   { config, version }: ApacheStorage,
   env: Env,
   lifecycle: Lifecycle,
@@ -155,6 +197,7 @@ async function openRemoteTarget(
 /** Begins the trial, and makes the prepared store that of the namenode. */
 async function install(
   prepared: PreparedStore,
+  { version }: ApacheStorage,
   directory: string,
   remote: Target | undefined,
   env: Env,
@@ -162,7 +205,7 @@ async function install(
   const position = await prepared.use(async (store) => {
     const { loader } = new Slices(store);
     loader.transaction(() => {
-      startTrial(loader.view.writer, env.clock.nowMs(), appliedIn(store).index);
+      startTrial(loader.view.writer, env.clock.nowMs(), appliedIn(store).index, version.layoutVersion);
       loader.startEvents();
     });
     const source = localSource(store);
@@ -177,7 +220,7 @@ async function install(
 }
 
 /** Apache's daemons admit only the namenode's principal. */
-async function loggedIn<T>(
+export async function loggedIn<T>(
   config: Config,
   system: OfflineEnv,
   work: (env: Env, lifecycle: Lifecycle) => Promise<T>,

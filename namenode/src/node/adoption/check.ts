@@ -1,10 +1,30 @@
 import { statfs } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { ImageReader } from '@rfs/apache/image';
-import { newestImage, openApacheStorage } from '@rfs/apache/storage';
+import {
+  type ApacheStorage,
+  checkJournalAnswers,
+  checkMigratable,
+  newestImage,
+  openApacheStorage,
+} from '@rfs/apache/storage';
 import type { Config } from '@rfs/base/config';
-import type { Clock } from '@rfs/base/env';
-import { type Contents, type Found, surveyImage } from '../../adoption/import/index.js';
+import { StartRefused } from '@rfs/base/failure';
+import type { Lifecycle } from '@rfs/base/lifecycle';
+import { findObstacles, type Obstacle, writeImage } from '../../adoption/export/index.js';
+import {
+  type Contents,
+  checkNoRollingUpgrade,
+  Findings,
+  type Found,
+  type Progress,
+  surveyImage,
+} from '../../adoption/import/index.js';
+import { openStored, type StoredNamespace } from '../../namespace/index.js';
+import { openRemote } from '../backup/restore.js';
+import type { OfflineEnv } from '../env.js';
+import { checkRemoteTarget } from '../storage/migration/ends.js';
+import { checkIsImporter, checkNotMigrated, type Env, loggedIn } from './adopt.js';
+import { PreparedStore } from './prepared-store.js';
 
 /** What the move of a cluster needs, estimated from its image. */
 export interface Needs {
@@ -13,10 +33,9 @@ export interface Needs {
   readonly importMemoryBytes: number;
   /** In the first name directory. */
   readonly diskBytes: number;
-  readonly importMs: number;
 }
 
-/** What `rfs adopt --check` has found in the name directories. */
+/** Apache's newest image. */
 export interface CheckedImage {
   readonly clusterId: string;
   readonly path: string;
@@ -24,10 +43,29 @@ export interface CheckedImage {
   readonly sizeBytes: number;
   readonly txid: number;
   readonly contents: Contents;
-  readonly findings: readonly Found[];
   readonly needs: Needs;
   readonly directory: string;
   readonly freeDiskBytes: number;
+}
+
+/** An import of the image and the edits into a temporary store, and an export of that. */
+export interface DryRun {
+  /** The last transaction that was imported. */
+  readonly txid: number;
+  readonly importMs: number;
+  /** The layout that a rollback writes, and what it would report if it ran now. */
+  readonly rollback: { readonly layoutVersion: number; readonly obstacles: readonly Obstacle[] };
+}
+
+/** What `rfs adopt --check` has found. */
+export interface Checked {
+  readonly image: CheckedImage;
+  /** Those of the image and of the edits. */
+  readonly findings: readonly Found[];
+  /** The errors with which the import, the cutover or the export would end, apart from the findings. */
+  readonly refusals: readonly string[];
+  /** Undefined if it has not reached its end. The last refusal says why. */
+  readonly dryRun: DryRun | undefined;
 }
 
 // The figures are measured by bench/src/scale.
@@ -38,40 +76,107 @@ const MEMORY = { block: 40, replica: 10 };
 const IMPORT_MEMORY = { fixed: 500 << 20, inode: 32, changedInode: 1500 };
 /** Rows without names and attributes. A name is in two rows, and the import fills nine tenths of LMDB's pages. */
 const DISK = { inode: 95, block: 36, changedInode: 400, factor: 1.2 };
-/** How much longer the import takes than the check. */
-const IMPORT_FACTOR = 3;
+/** How often the edits of a running namenode are read before a failure that keeps changing is reported. */
+const READ_ATTEMPTS = 5;
 
-/** Reads Apache's newest image, and changes nothing. Throws StartRefused if there is none, or if it is damaged. */
-export async function checkImage(config: Config, clock: Clock): Promise<CheckedImage> {
-  const storage = await openApacheStorage(config);
-  const startMs = clock.monotonicMs();
-  const { path, txid } = await newestImage(storage);
-  const image = await ImageReader.open(path, tmpdir());
-  try {
-    const { contents, findings } = surveyImage(image);
-    const needs = needsOf(contents, clock.monotonicMs() - startMs);
-    const [directory] = storage.imageDirectories as [string];
-    const { bavail, bsize } = await statfs(directory);
-    const { layoutVersion, sizeBytes } = image.sections;
-    const { clusterId } = storage.version;
-    return {
-      clusterId,
-      path,
-      layoutVersion,
-      sizeBytes,
-      txid,
-      contents,
-      findings,
-      needs,
-      directory,
-      freeDiskBytes: bavail * bsize,
+/**
+ * Runs all validations of a migration and a rollback while Apache may run, and leaves nothing behind. Throws StartRefused only if
+ * there is no image that can be read.
+ */
+export function checkMigration(
+  config: Config,
+  system: OfflineEnv,
+  report: (progress: Progress) => void,
+): Promise<Checked> {
+  return loggedIn(config, system, async (env, lifecycle) => {
+    const storage = await openApacheStorage(config);
+    const findings = new Findings();
+    const image = await checkImage(storage, findings);
+    const refusals = new Set<string>();
+    const attempt: Attempt = async (step) => {
+      try {
+        return await step();
+      } catch (error) {
+        if (!(error instanceof StartRefused)) throw error;
+        refusals.add(error.message);
+        return undefined;
+      }
     };
+    await attempt(() => checkIsImporter(config));
+    await attempt(() => checkNotMigrated(storage, env));
+    await attempt(() => checkMigratable(storage));
+    await attempt(() => checkJournalAnswers(storage, env));
+    await attempt(() => checkRemoteStore(config, env, lifecycle));
+    const dryRun = await attempt(async () => {
+      if (image.needs.diskBytes > image.freeDiskBytes)
+        throw new StartRefused(`${image.directory} has too little room for the import. Free some space`);
+      const store = await PreparedStore.open(storage, env, lifecycle, { report, dryRun: findings });
+      try {
+        return await runDry(store, storage, env, attempt);
+      } finally {
+        store.remove();
+      }
+    });
+    return { image, findings: findings.list(), refusals: [...refusals], dryRun };
+  });
+}
+
+/** Runs a step, and records its refusal. */
+type Attempt = <T>(step: () => T | Promise<T>) => Promise<T | undefined>;
+
+async function checkImage(storage: ApacheStorage, findings: Findings): Promise<CheckedImage> {
+  const [directory] = storage.imageDirectories as [string];
+  const { bavail, bsize } = await statfs(directory);
+  const { path, txid } = await newestImage(storage);
+  const image = await ImageReader.open(path, directory);
+  try {
+    const contents = surveyImage(image, findings);
+    const { layoutVersion, sizeBytes } = image.sections;
+    const file = { path, layoutVersion, sizeBytes, txid };
+    const disk = { directory, freeDiskBytes: bavail * bsize };
+    return { clusterId: storage.version.clusterId, ...file, contents, needs: needsOf(contents), ...disk };
   } finally {
     image.close();
   }
 }
 
-function needsOf(contents: Contents, checkMs: number): Needs {
+async function checkRemoteStore(config: Config, env: Env, lifecycle: Lifecycle): Promise<void> {
+  const engine = await openRemote(config, env, lifecycle);
+  if (engine !== undefined) await checkRemoteTarget(engine, false);
+}
+
+async function runDry(store: PreparedStore, storage: ApacheStorage, { clock }: Env, attempt: Attempt): Promise<DryRun> {
+  const startMs = clock.monotonicMs();
+  await store.importNewestImage();
+  const txid = await replayAll(store, storage);
+  const importMs = Math.ceil(clock.monotonicMs() - startMs);
+  await attempt(() => store.use(checkNoRollingUpgrade));
+  const { layoutVersion } = storage.version;
+  const obstacles = await store.use((opened) => {
+    const namespace = openStored(opened) as StoredNamespace;
+    const target = { layout: layoutVersion, scratchDirectory: storage.imageDirectories[0] as string };
+    writeImage(namespace, { ...target, txid }, () => undefined);
+    return findObstacles(namespace.tree, target);
+  });
+  return { txid, importMs, rollback: { layoutVersion, obstacles } };
+}
+
+/**
+ * Applies the edits as strictly as the cutover does, except on journal nodes, where that would depose the active namenode. A
+ * segment that is being written can look damaged for a moment, so only a failure that repeats counts.
+ */
+async function replayAll(store: PreparedStore, { journal }: ApacheStorage): Promise<number> {
+  for (let attempts = 1, previous = ''; ; attempts++) {
+    try {
+      return (await store.replay(journal === undefined ? 'final' : 'committed')).txid;
+    } catch (error) {
+      if (!(error instanceof StartRefused) || error.message === previous || attempts === READ_ATTEMPTS) throw error;
+      previous = error.message;
+    }
+  }
+}
+
+function needsOf(contents: Contents): Needs {
   const { blocks, replicas, changedInodes, nameBytes, attributeBytes } = contents;
   const inodes = contents.files + contents.directories + contents.links;
   const rowBytes =
@@ -80,6 +185,5 @@ function needsOf(contents: Contents, checkMs: number): Needs {
     memoryBytes: PROCESS_BYTES + blocks * MEMORY.block + replicas * MEMORY.replica,
     importMemoryBytes: IMPORT_MEMORY.fixed + inodes * IMPORT_MEMORY.inode + changedInodes * IMPORT_MEMORY.changedInode,
     diskBytes: Math.ceil(rowBytes * DISK.factor),
-    importMs: Math.ceil(checkMs * IMPORT_FACTOR),
   };
 }

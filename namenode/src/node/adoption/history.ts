@@ -4,6 +4,8 @@ import { type ApacheEnv, type ApacheStorage, editsAfter, MissingEdits } from '@r
 import { readPrivateText, writePrivateFile } from '@rfs/base/disk';
 import type { Disk } from '@rfs/base/env';
 
+const TENTATIVE = 'tentative\n';
+
 /**
  * Remembers in a file one of the last ops that a prepared store has. If Apache is set back to an older image, or its edits are cut
  * by `namenode -recover`, it gives the same transaction ids to other ops. The store then lacks those.
@@ -30,10 +32,21 @@ export class History {
     if (last !== undefined) writePrivateFile(this.path, textOf(last));
   }
 
+  /** Passes on ops that a recovery of Apache's journal may yet take back. A store with one of them is never reused. */
+  async *tentatively(ops: AsyncIterable<EditOp>): AsyncGenerator<EditOp> {
+    let isFirst = true;
+    for await (const op of ops) {
+      if (isFirst) writePrivateFile(this.path, TENTATIVE);
+      isFirst = false;
+      yield op;
+    }
+  }
+
   /** False if Apache's edits no longer have the op that is remembered. Throws StartRefused if they cannot be read. */
   async isUnchanged(): Promise<boolean> {
     const text = readPrivateText(this.path);
     if (text === undefined) return true;
+    if (text === TENTATIVE) return false;
     try {
       for await (const op of editsAfter(this.storage, Number.parseInt(text, 10) - 1, 'committed', this.env))
         return textOf(op) === text;

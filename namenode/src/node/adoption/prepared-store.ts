@@ -1,21 +1,24 @@
 import { dirname, join } from 'node:path';
 import { ImageReader } from '@rfs/apache/image';
-import { type ApacheEnv, type ApacheStorage, editsAfter, newestImage } from '@rfs/apache/storage';
+import { type ApacheEnv, type ApacheStorage, editsAfter, hasRollbackImage, newestImage } from '@rfs/apache/storage';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { lockDirectory, makeDurableDirectory } from '@rfs/base/disk';
 import { isFailure, StartRefused } from '@rfs/base/failure';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Store } from '@rfs/base/store';
 import { authToLocalFrom } from '@rfs/protocol/kerberos';
-import { type ImportSettings, importImage, type Progress, replayEdits, Slices } from '../../adoption/import/index.js';
+import { type ImportSettings, importImage, replayEdits, Slices } from '../../adoption/import/index.js';
 import { appliedIn, openStored } from '../../namespace/index.js';
 import { makeLmdbStore, openLmdbStore, removeLmdbStore } from '../../store/index.js';
 import type { OfflineEnv } from '../env.js';
 import { settled } from '../storage/storage.js';
 import { History } from './history.js';
 
-/** The directory of the prepared store, in the first name directory. While an image is imported, it has the suffix `.new`. */
+/** The directories of the stores, in the first name directory. While an image is imported, they have the suffix `.new`. */
 const PREPARED = 'prepared-store';
+const DRY_RUN = 'dry-run-store';
+
+type Observers = Pick<ImportSettings, 'report' | 'dryRun'>;
 
 /** What a catch-up has done. */
 export interface CaughtUp {
@@ -34,14 +37,14 @@ export class PreparedStore {
   private readonly settings: ImportSettings;
   private readonly history: History;
 
-  /** Locks the store against other processes. */
+  /** Locks the store against other processes. A dry run has a store of its own. */
   static async open(
     storage: ApacheStorage,
     env: OfflineEnv & ApacheEnv,
     lifecycle: Lifecycle,
-    report: (progress: Progress) => void,
+    observers: Observers,
   ): Promise<PreparedStore> {
-    const prepared = new PreparedStore(storage, env, report);
+    const prepared = new PreparedStore(storage, env, observers);
     makeDurableDirectory(env.disk, dirname(prepared.path));
     await lifecycle.open(
       'lock of the prepared store',
@@ -51,12 +54,12 @@ export class PreparedStore {
     return prepared;
   }
 
-  private constructor(storage: ApacheStorage, env: OfflineEnv & ApacheEnv, report: (progress: Progress) => void) {
-    this.path = join(storage.imageDirectories[0] as string, PREPARED);
+  private constructor(storage: ApacheStorage, env: OfflineEnv & ApacheEnv, observers: Observers) {
+    this.path = join(storage.imageDirectories[0] as string, observers.dryRun ? DRY_RUN : PREPARED);
     this.storage = storage;
     this.env = env;
     this.history = new History(`${this.path}.last-op`, storage, env);
-    this.settings = { ...settingsOf(storage.config), report };
+    this.settings = { ...settingsOf(storage.config), ...observers };
   }
 
   /**
@@ -84,7 +87,11 @@ export class PreparedStore {
     return this.use(async (store) => {
       const before = appliedIn(store).index;
       const ops = editsAfter(this.storage, before, extent, this.env);
-      await replayEdits(extent === 'final' ? ops : this.history.following(ops), new Slices(store), this.settings);
+      await replayEdits(
+        extent === 'final' ? this.history.tentatively(ops) : this.history.following(ops),
+        new Slices(store),
+        this.settings,
+      );
       const txid = appliedIn(store).index;
       return { image: undefined, edits: txid - before, txid };
     });
@@ -108,7 +115,8 @@ export class PreparedStore {
     return keys.every((key) => identity?.[key] === this.storage.version[key]);
   }
 
-  private async importNewestImage(): Promise<string> {
+  /** Replaces the store by one with only the newest image, and returns the path of that. Throws StartRefused. */
+  async importNewestImage(): Promise<string> {
     const { disk } = this.env;
     const unfinished = `${this.path}.new`;
     this.discard();
@@ -119,8 +127,9 @@ export class PreparedStore {
         throw new StartRefused(
           `${path} has the transactions up to ${image.header.transactionId}. Give it its right name`,
         );
+      const origin = { ...this.storage.version, hasRollbackImage: await hasRollbackImage(this.storage) };
       await makeLmdbStore(disk, unfinished);
-      await this.use((store) => importImage(image, this.storage.version, new Slices(store), this.settings), unfinished);
+      await this.use((store) => importImage(image, origin, new Slices(store), this.settings), unfinished);
     } catch (error) {
       removeLmdbStore(unfinished);
       throw error;
@@ -130,6 +139,12 @@ export class PreparedStore {
     disk.rename(unfinished, this.path);
     disk.syncDirectorySync(dirname(this.path));
     return path;
+  }
+
+  /** Removes the store and its lock file. This object must not be used again. */
+  remove(): void {
+    this.discard();
+    this.env.disk.removeSync(`${this.path}.lock`);
   }
 
   /** Removes the store. It is renamed first, so that a crash cannot leave a part of it. */

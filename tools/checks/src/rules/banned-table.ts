@@ -172,6 +172,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     reason: 'reads the rack table, runs the script',
   },
   { path: 'namenode/src/endpoints/console/pages/pages.ts', kinds: ['fs'], reason: "reads the console's files" },
+  { path: 'namenode/src/store/scratch.ts', kinds: ['fs'], reason: 'makes a temporary file' },
   { path: 'namenode/src/store/lmdb.ts', kinds: ['fs'], reason: 'makes the directories of copies of the real store' },
   { path: 'namenode/src/store/remote/engines/tikv.ts', kinds: ['concat'], reason: 'keys and values get a prefix' },
   {

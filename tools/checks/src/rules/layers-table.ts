@@ -82,6 +82,7 @@ export const PURE_MAY_IMPORT: readonly string[] = [
   '@rfs/base/store',
   '@rfs/protocol/attributes',
   '@rfs/protocol/erasure-coding',
+  '@rfs/protocol/layouts',
   '@rfs/protocol/exceptions',
   '@rfs/protocol/messages',
   '@rfs/protocol/types',

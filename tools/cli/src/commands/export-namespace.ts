@@ -1,29 +1,55 @@
 import type { Config } from '@rfs/base/config';
-import { exportToApache, type NamenodeEnv } from '@rfs/namenode/node';
+import { formatLossReport } from '@rfs/base/losses';
+import { printable } from '@rfs/base/text';
+import { type ExportReport, exportToApache, type NamenodeEnv } from '@rfs/namenode/node';
+import { layoutText, NEWEST_LAYOUT, OLDEST_LAYOUT } from '@rfs/protocol/layouts';
+import { refuse, UsageError } from '../options/index.js';
 import type { Terminal } from '../terminal/index.js';
 
-/** `rfs namenode --export`. Returns the exit code. */
+const NEXT_STEPS =
+  "Now start Apache's namenode here. Each other one first needs: hdfs namenode -bootstrapStandby -force\n" +
+  'Start no namenode of rfs again. To migrate again later, first remove all but "current" and "in_use.lock" from the\n' +
+  'name directories of all namenodes, and empty those of rfs journalnode. A remote store must be an empty one.\n';
+
+/** `rfs namenode --export`. Returns the exit code, which for a dry run is that which the export would have. */
 export async function exportCommand(
   config: Config,
   env: NamenodeEnv,
-  force: boolean,
+  switches: ReadonlySet<string>,
+  layoutWord: string | undefined,
   terminal: Terminal,
 ): Promise<number> {
+  const layout = layoutWord === undefined ? undefined : Number(layoutWord);
+  if (layout !== undefined && !(Number.isInteger(layout) && layout <= OLDEST_LAYOUT && layout >= NEWEST_LAYOUT)) {
+    const usage = new UsageError(`--layout must be from ${layoutText(OLDEST_LAYOUT)} to ${layoutText(NEWEST_LAYOUT)}`);
+    return refuse('rfs namenode', usage, terminal);
+  }
+  const isJson = switches.has('json');
   try {
-    const { paths, inodeCount, txid } = await exportToApache(config, env, force, ({ text, remedy }) => {
-      terminal.err(remedy === undefined ? `note: ${text}\n` : `problem: ${text}\n  what helps: ${remedy}\n`);
-    });
-    terminal.out(
-      `Wrote ${inodeCount} inodes, up to transaction ${txid}, to\n${paths.map((path) => `  ${path}\n`).join('')}`,
+    const options = { force: switches.has('force'), dryRun: switches.has('dry-run'), layout };
+    const saved = await exportToApache(config, env, options, (report) =>
+      terminal.out(`${isJson ? JSON.stringify(report) : reportText(report)}\n`),
     );
-    terminal.out(
-      "Now start Apache's namenode here. A further one first needs: hdfs namenode -bootstrapStandby -force\n" +
-        'Start no namenode of rfs again. To move in again later, first remove all but "current" and "in_use.lock" from the\n' +
-        'name directories of all namenodes, and empty those of rfs journalnode. A remote store must be an empty one.\n',
-    );
+    const result =
+      saved === undefined
+        ? 'This was a dry run. The export can run.\n'
+        : `Wrote ${saved.inodeCount} inodes, up to transaction ${saved.txid}, to\n${saved.paths.map((path) => `  ${path}\n`).join('')}${NEXT_STEPS}`;
+    if (isJson) terminal.err(result);
+    else terminal.out(result);
     return 0;
   } catch (error) {
     terminal.err(`rfs namenode: ${(error as Error).message}\n`);
     return 1;
   }
+}
+
+function reportText({ layoutVersion, obstacles, ...losses }: ExportReport): string {
+  return [
+    `The image gets ${layoutText(layoutVersion)}.`,
+    // The caveats are among the obstacles.
+    formatLossReport({ ...losses, caveats: [] }),
+    ...obstacles.map(
+      ({ severity, text, remedy }) => `${severity}: ${printable(text)}${remedy ? `\n  remedy: ${remedy}` : ''}`,
+    ),
+  ].join('\n');
 }

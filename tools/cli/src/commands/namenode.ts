@@ -14,6 +14,7 @@ const PROGRAM = fileURLToPath(new URL('../../bin/rfs.js', import.meta.url));
 const CONSOLE = fileURLToPath(new URL('../../../console/dist/web', import.meta.url));
 
 const TABLE = NAMENODE.table;
+const EXPORT_OPTIONS = ['force', 'dry-run', 'json', 'layout'];
 
 /** `hdfs namenode -format` is the first command that an operator of HDFS tries. */
 const NO_FORMAT =
@@ -33,9 +34,10 @@ export const namenode: Command = {
     const env = { ...system, reread, runBalancer, consoleDirectory: CONSOLE };
     const newStore = parameters['migrate-store'];
     if (newStore !== undefined) return migrateStoreCommand(config, env, newStore, context.terminal);
-    if (switches.has('export')) return exportCommand(config, env, switches.has('force'), context.terminal);
-    if (switches.has('force'))
-      return refuse('rfs namenode', new UsageError('--force needs --export'), context.terminal);
+    if (switches.has('export')) return exportCommand(config, env, switches, parameters.layout, context.terminal);
+    const misplaced = EXPORT_OPTIONS.find((name) => switches.has(name) || parameters[name] !== undefined);
+    if (misplaced !== undefined)
+      return refuse('rfs namenode', new UsageError(`--${misplaced} needs --export`), context.terminal);
     const refusal = (error: unknown): string => `rfs namenode: ${reasonOf(error, TABLE, config)}`;
     try {
       if (switches.has('adopt')) await (await import('./adopt/index.js')).adoptBeforeStart(config, system);

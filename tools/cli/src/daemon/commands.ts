@@ -28,8 +28,12 @@ export const NAMENODE = {
       "first take the filesystem over from Apache's stopped namenodes, unless that has happened (docs/guides/clusters/moving-in.md)",
     export: "do not start; write the namespace as an image from which Apache's namenode starts",
     force: 'with --export: go on although Apache may lose files, or be unable to read them',
+    'dry-run': 'with --export: only report what would be lost',
+    json: 'with --export: print the report as JSON',
   },
   parameters: {
+    layout:
+      'with --export: the layout version of the image, such as --layout=-67 for Hadoop 3.4; by default the one that was imported',
     'migrate-store':
       'do not start; copy the namespace to the store with this URL, or with "local" to the name directory',
   },
@@ -64,8 +68,9 @@ export const CHECK = {
   ...ADOPT,
   usage: `$0 --check [options]
 
-Reads the configuration and the newest image of Apache's namenode on this machine, and changes nothing. It says what the move
-needs, and what rfs keeps, ignores or refuses. The exit code is 1 if something stands in the way.`,
+A dry run of the migration and of a rollback, while Apache runs. It imports the image and the edits into a temporary store in the
+first name directory, and changes nothing else. It reports what the migration needs, and what rfs keeps, ignores or refuses, with
+all refused paths. The exit code is 1 if something is refused. Run it on the first namenode, as its user and with its settings.`,
 } satisfies DaemonCommand;
 
 export const PREPARE = {
@@ -74,6 +79,14 @@ export const PREPARE = {
 
 Imports the image and the edits of Apache's namenode while it runs. Each repetition catches up with its edits, so that
 "rfs namenode --adopt" has little left to do. Run it on the first namenode, as its user and with its settings.`,
+} satisfies DaemonCommand;
+
+export const ABORT = {
+  ...ADOPT,
+  usage: `$0 --abort [options]
+
+Undoes a cutover ("rfs namenode --adopt") that has failed or was interrupted, so that Apache's namenodes can start again. Run it
+on the first namenode, as its user and with its settings. After a cutover that has finished, use "rfs namenode --export".`,
 } satisfies DaemonCommand;
 
 /** A datanode is also a DFS client: for WebHDFS it reads and writes whole files. */

@@ -1,4 +1,4 @@
-export { CHECK, DATANODE, KMS, NAMENODE, PREPARE, RESTORE, S3 } from './commands.js';
+export { ABORT, CHECK, DATANODE, KMS, NAMENODE, PREPARE, RESTORE, S3 } from './commands.js';
 export { configure } from './configure.js';
 export { type Env, systemEnv } from './env.js';
 export { type Running, runInForeground } from './foreground.js';

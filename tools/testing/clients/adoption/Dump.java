@@ -13,30 +13,30 @@ import org.apache.hadoop.ipc.RemoteException;
 /**
  * Prints all that a superuser can see of the default file system, also in snapshots, in a stable order. Each line is
  * "KIND PATH FACTS". A question that fails gives "KIND PATH ERROR class". What a restart of Apache's namenode changes is
- * left out, except for the kinds "usage" and "modified". With the argument "hadoop2", it asks nothing that only Hadoop 3 knows.
+ * left out, except for the kinds "usage" and "modified". With the argument "old", it asks nothing that only Hadoop 3 or 3.4 knows.
  * The argument "exported" is for Apache's namenode on an image that rfs has written: see diff.
  */
 public class Dump {
   static final PrintStream OUT = new PrintStream(System.out, false, UTF_8);
   static DistributedFileSystem fs;
-  static boolean isHadoop2;
+  static boolean isOld;
   static boolean isExported;
   /** A snapshot changes the time of its directory, but Hadoop 2 does not log that time. */
   static final Set<String> WITHOUT_TIME = new HashSet<>();
 
   public static void main(String[] args) throws Exception {
-    isHadoop2 = List.of(args).contains("hadoop2");
+    isOld = List.of(args).contains("old");
     isExported = List.of(args).contains("exported");
     FileSystem.enableSymlinks();
     var conf = new HdfsConfiguration();
     conf.setInt("dfs.client.retry.window.base", 100);
     fs = (DistributedFileSystem) FileSystem.get(conf);
     var roots = fs.getSnapshottableDirListing();
-    if (isHadoop2 && roots != null) for (var root : roots) WITHOUT_TIME.add(root.getFullPath().toString());
+    if (isOld && roots != null) for (var root : roots) WITHOUT_TIME.add(root.getFullPath().toString());
     walk("/", (HdfsFileStatus) fs.getFileStatus(new Path("/")));
     if (roots != null) for (var root : Arrays.stream(roots).map(each -> each.getFullPath()).sorted().toList()) snapshots(root);
     var rest = new TreeSet<String>();
-    if (!isHadoop2) for (var each : fs.getAllErasureCodingPolicies()) rest.add("ecPolicy " + each.getPolicy().getName() + " " + each.getPolicy().getId() + " " + each.getState());
+    if (!isOld) for (var each : fs.getAllErasureCodingPolicies()) rest.add("ecPolicy " + each.getPolicy().getName() + " " + each.getPolicy().getId() + " " + each.getState());
     for (var all = fs.listEncryptionZones(); all.hasNext(); ) rest.add("zone " + all.next());
     for (var all = fs.listCachePools(); all.hasNext(); ) rest.add("pool " + all.next().getInfo());
     for (var all = fs.listCacheDirectives(null); all.hasNext(); ) rest.add("directive " + all.next().getInfo());
@@ -52,7 +52,7 @@ public class Dump {
   }
 
   static void snapshots(Path root) throws Exception {
-    if (isHadoop2) {
+    if (isOld) {
       for (var each : fs.listStatus(new Path(root, ".snapshot"))) walk(each.getPath().toUri().getPath(), (HdfsFileStatus) each);
       return;
     }

@@ -12,10 +12,10 @@ adoption_tool() {
 # workload SEED N [KIND...] | workload thaw: see Workload.java
 workload() { adoption_tool Workload "$@"; }
 
-# dump [hadoop2|exported]: see Dump.java
+# dump [old|exported]: see Dump.java
 dump() { adoption_tool Dump "$@"; }
 
-# facts [hadoop2]: the sorted dump without what a restart may change. Apache counts quotas anew at each start, and then takes equal
+# facts [old]: the sorted dump without what a restart may change. Apache counts quotas anew at each start, and then takes equal
 # attributes for different ones. The time of a directory in one of its snapshots may go on changing, and its diff between two
 # snapshots names renames that happened after both.
 facts() { dump "$@" | grep -vE '^(usage|modified|diff) |^times .*/\.snapshot/.*, 0\]$' | LC_ALL=C sort; }

@@ -3,10 +3,19 @@ declare -A pids=()
 printf '%s\n' log4j.rootLogger=WARN,out log4j.appender.out=org.apache.log4j.ConsoleAppender \
   log4j.appender.out.layout=org.apache.log4j.SimpleLayout > "$work/log4j.properties"
 
+# use_hadoop VERSION [GROUP:NAME:VERSION...]: `apache` runs this version from now on instead of 3.4.1, with these further jars
+apache_jars=
+use_hadoop() {
+  # The jars of some versions lack the pages that their daemons look for.
+  mkdir -p "$work"/pages/webapps/{hdfs,datanode,journal,static}
+  apache_jars=$work/pages:$(with_dependencies org.apache.hadoop:hadoop-{common,hdfs,hdfs-client}:"$1")
+  [ $# = 1 ] || apache_jars+=:$(from_maven "${@:2}")
+}
+
 # apache CONF CLASS ARGUMENTS...: replaces this shell by a class below org.apache.hadoop.hdfs
 apache() {
-  exec java -Xmx400m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "-Dlog4j.configuration=file:$work/log4j.properties" \
-    ${KRB5_CONFIG:+"-Djava.security.krb5.conf=$KRB5_CONFIG"} -cp "$(CONF=$1 jars)" "org.apache.hadoop.hdfs.$2" "${@:3}"
+  exec java -Xmx400m $SMALL_JVM "-Dlog4j.configuration=file:$work/log4j.properties" \
+    ${KRB5_CONFIG:+"-Djava.security.krb5.conf=$KRB5_CONFIG"} -cp "$1:${apache_jars:-$(CONF=$1 jars)}" "org.apache.hadoop.hdfs.$2" "${@:3}"
 }
 
 # ours CONF ARGUMENTS...: replaces this shell by rfs
@@ -41,6 +50,12 @@ listens() { (exec 3<> "/dev/tcp/127.0.0.1/$1"); }
 
 # serves DATANODES: the active namenode has left safe mode, and has this many live datanodes
 serves() { timeout 30 "$rfs" dfsadmin -report -live > "$work/report" && grep "Live datanodes ($1)" "$work/report" && ! grep 'Safe mode is ON' "$work/report"; }
+
+# checkpoint: lets Apache's namenode write a new image
+checkpoint() { local verb; for verb in '-safemode enter' -saveNamespace '-safemode leave'; do "$rfs" dfsadmin $verb > /dev/null; done; }
+
+# remove_state_of_rfs NAME_DIRECTORY: what the guide asks for before a cluster is migrated again
+remove_state_of_rfs() { find "$1" -mindepth 1 -maxdepth 1 ! -name current ! -name in_use.lock -exec rm -r {} +; }
 
 # in_trash DATA_DIRECTORY: the number of replicas in the trash of either program
 in_trash() { find "$1" \( -path '*/trash/*' -o -path '*/rfs-trash/*' \) -name '*.meta' 2> /dev/null | wc -l; }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the commands at the top of docs/guides/clusters/moving-in.md, and those of its way back, on one namenode and one
+# Runs the commands at the top of docs/guides/clusters/moving-in.md, and those of its rollback, on one namenode and one
 # datanode of Apache.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$here/daemons_lib.sh"

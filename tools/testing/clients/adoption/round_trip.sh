@@ -50,7 +50,7 @@ start_apache
 
 for seed in $(seq "$first" $((first + rounds - 1))); do
   on_apache "$seed"
-  for verb in '-safemode enter' -saveNamespace '-safemode leave'; do "$rfs" dfsadmin $verb > /dev/null; done
+  checkpoint
   "$rfs" adopt --check > report || wrong "the check: $(cat report)"
   [ $((seed % 2)) = 0 ] || "$rfs" adopt --prepare > prepared 2>&1 || wrong "the preparation: $(cat prepared)"
   on_apache $((seed + 1000))
@@ -77,5 +77,5 @@ for seed in $(seq "$first" $((first + rounds - 1))); do
   compare before after || wrong "seed $seed: Apache shows something else"
   "$rfs" fsck / 2>&1 | grep 'is HEALTHY' > /dev/null || wrong "seed $seed: fsck under Apache"
   ok "seed $seed: Apache shows the same $(wc -l < after) facts again, with $(grep -c '^snapshot ' after) snapshots"
-  find name -mindepth 1 -maxdepth 1 ! -name current ! -name in_use.lock -exec rm -r {} +
+  remove_state_of_rfs name
 done

@@ -12,10 +12,12 @@ import { attributeHandlers } from './attributes.js';
 import { entryHandlers } from './entries.js';
 import { filesystemHandlers } from './filesystem.js';
 import type { Handlers, Replay } from './replay.js';
+import { snapshotHandlers } from './snapshots.js';
 
 const HANDLERS: Handlers<EditKind> = {
   ...entryHandlers,
   ...attributeHandlers,
+  ...snapshotHandlers,
   ...filesystemHandlers,
   ...tokenHandlers,
 };
@@ -31,11 +33,13 @@ export async function replayEdits(ops: AsyncIterable<EditOp>, slices: Slices, se
   const { loader } = slices;
   let present: EditOp | undefined;
   const place = (): string => `transaction ${present?.txid} of Apache's edits (${describe(present as EditOp)})`;
-  const translator = new Translator((finding) => {
-    if (finding.fate === 'refused') throw refusal(place(), finding);
-  });
+  const note: Replay['note'] = (finding, path) => {
+    if (settings.dryRun !== undefined) settings.dryRun.add(finding, path ?? pathIn(present as EditOp));
+    else if (finding.fate === 'refused') throw refusal(place(), finding);
+  };
+  const translator = new Translator(note);
   translator.policies = listEcPolicies(loader.machine).map(({ policy }) => policy);
-  const replay: Replay = { loader, translator, settings };
+  const replay: Replay = { loader, translator, settings, note };
   function* apply(batch: readonly EditOp[]): Generator<void> {
     for (present of batch) {
       loader.advanceTo(present.txid);
@@ -57,6 +61,12 @@ export async function replayEdits(ops: AsyncIterable<EditOp>, slices: Slices, se
   };
   for await (const op of ops) if (batch.push(op) === BATCH_OPS) await flush();
   await flush();
+}
+
+/** The path that an op leaves changed. */
+function pathIn(op: EditOp): string | undefined {
+  if ('destination' in op) return op.destination;
+  return 'path' in op ? op.path : undefined;
 }
 
 function describe(op: EditOp): string {

@@ -11,7 +11,8 @@ import {
   type InodeState,
 } from '../../../namespace/index.js';
 import { MODE_BITS } from '../translator.js';
-import { fileAt, type Handlers, inodeAt, placeOf, type Replay, touch, withAcl, xattrOf } from './replay.js';
+import { fileAt, find, type Handlers, inodeAt, placeOf, type Replay, touch, withAcl, xattrOf } from './replay.js';
+import { unnestMove } from './snapshots.js';
 
 /** The ops that create, move and delete entries, and those of writers. */
 export const entryHandlers: Handlers<
@@ -31,9 +32,9 @@ export const entryHandlers: Handlers<
 > = {
   ADD: (op, replay) => {
     const { loader, translator } = replay;
-    if (op.overwrite) remove(replay, loader.find(op.path), op.modificationTimeMs);
+    if (op.overwrite) remove(replay, find(replay, op.path), op.modificationTimeMs);
     // Before layout -62, this op also opened a file for an append.
-    if (loader.find(op.path) !== undefined) return append(replay, { ...op, newBlock: false });
+    if (find(replay, op.path) !== undefined) return append(replay, { ...op, newBlock: false });
     const writer = { holder: op.clientName, clientMachine: op.clientMachine };
     const file = add(replay, op, {
       ...commonOf(replay, op),
@@ -53,15 +54,15 @@ export const entryHandlers: Handlers<
     const atimeMs = replay.translator.time(op.accessTimeMs);
     add(replay, op, { ...commonOf(replay, { ...op, acl: [] }), kind: InodeKind.SYMLINK, atimeMs, target: op.target });
   },
-  DELETE: ({ path, timeMs }, replay) => remove(replay, replay.loader.find(path), timeMs),
+  DELETE: ({ path, timeMs }, replay) => remove(replay, find(replay, path), timeMs),
   RENAME: ({ path, destination, timeMs, overwrite }, replay) => {
     const source = inodeAt(replay, path);
-    if (overwrite) remove(replay, replay.loader.find(destination), timeMs);
+    if (overwrite) remove(replay, find(replay, destination), timeMs);
     move(replay, source, destination, timeMs);
   },
   RENAME_OLD: ({ path, destination, timeMs }, replay) => {
     const source = inodeAt(replay, path);
-    const isInto = replay.loader.find(destination)?.kind === InodeKind.DIRECTORY;
+    const isInto = find(replay, destination)?.kind === InodeKind.DIRECTORY;
     const target = isInto ? `${destination === '/' ? '' : destination}/${source.name}` : destination;
     // Apache also logs a rename to the same path. For a directory, that looks like a move into itself.
     if (target !== path && destination !== path) move(replay, source, target, timeMs);
@@ -140,6 +141,7 @@ function remove(replay: Replay, inode: Inode | undefined, timeMs: number): void 
 function move(replay: Replay, source: Inode, destination: string, timeMs: number): void {
   const { parent, name } = placeOf(replay, destination);
   for (const directory of [source.parent as Directory, parent]) touch(replay, directory, timeMs);
+  if (source.kind === InodeKind.DIRECTORY) unnestMove(replay, source, parent, destination);
   replay.loader.move(source, parent, name);
 }
 

@@ -1,9 +1,8 @@
 import type { EditOp } from '@rfs/apache/edits';
 import { MalformedBytes } from '@rfs/base/bytes';
-import { isId } from '@rfs/base/ids';
+import { namedPolicy } from '@rfs/protocol/erasure-coding';
 import { ErasureCodingPolicyState as State } from '@rfs/protocol/messages';
 import {
-  type AddedEcPolicies,
   CommandKind,
   cacheDirectiveCounters,
   cachePools,
@@ -11,22 +10,20 @@ import {
   deleteCachePool,
   findCacheDirective,
   listEcPolicies,
+  nextEcPolicyId,
+  putEcPolicy,
+  setApacheUpgrading,
 } from '../../../namespace/index.js';
 import { checkCacheCounts, importCacheDirective, importCachePool } from '../caches.js';
-import { Finding } from '../findings.js';
-import { directoryAt, type Handlers, type Replay } from './replay.js';
+import { MAX_BLOCK_ID } from '../translator.js';
+import type { Handlers, Replay } from './replay.js';
 
 const NO_LIMIT = 2 ** 32 - 1;
 
 const nothing = (): void => undefined;
 
-/** The ops about snapshots, counters, caches and erasure coding policies. */
+/** The ops about counters, caches, erasure coding policies and upgrades. */
 export const filesystemHandlers: Handlers<
-  | 'ALLOW_SNAPSHOT'
-  | 'DISALLOW_SNAPSHOT'
-  | 'CREATE_SNAPSHOT'
-  | 'RENAME_SNAPSHOT'
-  | 'DELETE_SNAPSHOT'
   | 'SET_GENSTAMP_V1'
   | 'SET_GENSTAMP_V2'
   | 'ALLOCATE_BLOCK_ID'
@@ -45,26 +42,10 @@ export const filesystemHandlers: Handlers<
   | 'START_LOG_SEGMENT'
   | 'END_LOG_SEGMENT'
 > = {
-  ALLOW_SNAPSHOT: ({ path }, replay) => replay.loader.allowSnapshots(directoryAt(replay, path)),
-  DISALLOW_SNAPSHOT: ({ path }, { loader }) => void loader.run(CommandKind.DISALLOW_SNAPSHOT, { path }),
-  CREATE_SNAPSHOT: (op, replay) => {
-    setTime(replay, op);
-    const limits = { directoryLimit: NO_LIMIT, totalLimit: NO_LIMIT };
-    const command = { path: op.path, name: op.name, ...limits, captureOpenFiles: replay.settings.capturesOpenFiles };
-    replay.loader.run(CommandKind.CREATE_SNAPSHOT, command);
-  },
-  RENAME_SNAPSHOT: (op, replay) => {
-    setTime(replay, op);
-    replay.loader.run(CommandKind.RENAME_SNAPSHOT, { path: op.path, oldName: op.name, newName: op.newName });
-  },
-  DELETE_SNAPSHOT: (op, replay) => {
-    setTime(replay, op);
-    replay.loader.run(CommandKind.DELETE_SNAPSHOT, { path: op.path, name: op.name });
-  },
   SET_GENSTAMP_V1: reserveStamp,
   SET_GENSTAMP_V2: reserveStamp,
   ALLOCATE_BLOCK_ID: ({ blockId }, { loader }) => {
-    if (!isId(blockId)) throw new MalformedBytes('its block id is out of range');
+    if (!(Math.abs(blockId) <= MAX_BLOCK_ID)) throw new MalformedBytes('its block id is out of range');
     loader.reserve({ blockId });
   },
   ADD_CACHE_POOL: (op, replay) => {
@@ -85,24 +66,26 @@ export const filesystemHandlers: Handlers<
   },
   ADD_ERASURE_CODING_POLICY: ({ schema, cellBytes: cellSizeBytes }, { loader, translator }) => {
     const { codecName: codec, dataUnits, parityUnits } = schema;
-    const policies = [{ id: 0, name: '', codec, dataUnits, parityUnits, cellSizeBytes }];
-    const [added] = loader.run(CommandKind.ADD_EC_POLICIES, { policies }) as AddedEcPolicies;
-    if (typeof added === 'string') throw new MalformedBytes(added);
+    // Apache has validated the policy, with its own limit for the size of a cell.
+    const policy = namedPolicy({
+      id: nextEcPolicyId(translator.policies),
+      codec,
+      dataUnits,
+      parityUnits,
+      cellSizeBytes,
+    });
+    if (translator.policies.some(({ name }) => name === policy.name)) return;
+    putEcPolicy(loader.view, policy, State.DISABLED);
     translator.policies = listEcPolicies(loader.view).map(({ policy }) => policy);
   },
   ENABLE_ERASURE_CODING_POLICY: settingPolicyState(State.ENABLED),
   DISABLE_ERASURE_CODING_POLICY: settingPolicyState(State.DISABLED),
   REMOVE_ERASURE_CODING_POLICY: settingPolicyState(State.REMOVED),
-  ROLLING_UPGRADE_START: (_op, { translator }) => translator.note(Finding.ROLLING_UPGRADE),
-  ROLLING_UPGRADE_FINALIZE: nothing,
+  ROLLING_UPGRADE_START: (_op, { loader }) => setApacheUpgrading(loader.view.writer, true),
+  ROLLING_UPGRADE_FINALIZE: (_op, { loader }) => setApacheUpgrading(loader.view.writer, false),
   START_LOG_SEGMENT: nothing,
   END_LOG_SEGMENT: nothing,
 };
-
-/** Before layout -66, the ops of snapshots have no time, and the directory keeps its own. */
-function setTime(replay: Replay, { path, timeMs }: Pick<EditOp<'CREATE_SNAPSHOT'>, 'path' | 'timeMs'>): void {
-  replay.loader.timeMs = replay.translator.time(timeMs ?? directoryAt(replay, path).mtimeMs);
-}
 
 function reserveStamp({ stamp }: { readonly stamp: number }, { loader, translator }: Replay): void {
   loader.reserve({ stamp: translator.stamp(stamp) });

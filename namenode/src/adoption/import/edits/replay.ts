@@ -12,6 +12,7 @@ import {
   splitAcl,
   type XAttr,
 } from '../../../namespace/index.js';
+import type { FindingKind } from '../findings.js';
 import type { ImportSettings } from '../settings.js';
 import type { Translator } from '../translator.js';
 
@@ -20,13 +21,19 @@ export interface Replay {
   readonly loader: NamespaceLoader;
   readonly translator: Translator;
   readonly settings: ImportSettings;
+  /** @param path by default that of the op */
+  readonly note: (finding: FindingKind, path?: string) => void;
 }
 
 /** For each of these kinds, what FSEditLogLoader.applyEditLogOp does. A handler throws if the op does not fit the state. */
 export type Handlers<Kind extends EditKind> = { readonly [Each in Kind]: (op: EditOp<Each>, replay: Replay) => void };
 
-export function inodeAt({ loader }: Replay, path: string): Inode {
-  const inode = loader.find(path);
+export function find({ loader, translator }: Replay, path: string): Inode | undefined {
+  return loader.find(translator.path(path));
+}
+
+export function inodeAt(replay: Replay, path: string): Inode {
+  const inode = find(replay, path);
   if (inode === undefined) throw new MalformedBytes(`${path} does not exist`);
   return inode;
 }

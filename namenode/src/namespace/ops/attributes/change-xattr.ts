@@ -40,7 +40,7 @@ import { xattrsOf } from '../../tree/attributes.js';
 import { enabledEcPolicy } from '../../tree/ec-policies.js';
 import { EDEK_XATTR, edekIn, ZONE_XATTR, zoneAt } from '../../tree/encryption.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
-import { checkNoTrial } from '../../trial/trial.js';
+import { checkNoTrial, checkTrialErasureCoding, checkTrialStoragePolicy } from '../../trial/trial.js';
 import { checkEdekXAttr, setZoneXAttr } from '../encryption/zones.js';
 
 /** XAttrSetFlagProto */
@@ -223,5 +223,7 @@ function checkRule(view: BatchView, inode: Inode, value: Uint8Array): Refusal | 
     return illegal(`Existing files cannot get a storage policy with the name ${storagePolicy}`);
   }
   const policy = ecPolicy === undefined ? undefined : enabledEcPolicy(view, ecPolicy);
-  return isFailure(policy) ? policy : undefined;
+  if (isFailure(policy)) return policy;
+  const onTrial = policy === undefined ? undefined : checkTrialErasureCoding(view.writer);
+  return onTrial ?? checkTrialStoragePolicy(view.writer, storagePolicyByName(storagePolicy ?? '')?.id ?? 0);
 }

@@ -16,6 +16,7 @@ import type { Refusal } from '../../refusal.js';
 import type { Limits } from '../../rows/limits.js';
 import type { StringTable } from '../../rows/string-table.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
+import { checkTrialLayout, layoutOfStorageType } from '../../trial/trial.js';
 
 /** -1 removes a quota. Above 2^53 not every number is exact, but a quota is always stored exactly as it is written. */
 const quotaRange = range('quota', -1, LARGEST_LIMIT, 'IllegalArgumentException');
@@ -51,6 +52,8 @@ function setQuota(context: OpContext, command: SetQuotaCommand): true | Refusal 
     return failure('PathIsNotDirectoryException', `\`${path.text}': Is not a directory`);
   }
   const { namespaceQuota, spaceQuotaBytes, storageType = 0 } = command;
+  const onTrial = checkTrialLayout(view.writer, layoutOfStorageType(storageType), 'a quota for this storage type');
+  if (onTrial !== undefined) return onTrial;
   if (namespaceQuota !== undefined) directory.namespaceQuota = quotaOf(namespaceQuota);
   if (spaceQuotaBytes !== undefined) {
     if (storageType !== 0) setTypeQuota(directory, storageType, quotaOf(spaceQuotaBytes));

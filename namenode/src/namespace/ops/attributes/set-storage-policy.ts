@@ -14,6 +14,7 @@ import { Access } from '../../permissions/access.js';
 import { checkAccess } from '../../permissions/permissions.js';
 import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
+import { checkTrialStoragePolicy } from '../../trial/trial.js';
 
 export const storagePolicyCommands = {
   [CommandKind.SET_STORAGE_POLICY]: command({
@@ -29,7 +30,9 @@ export const storagePolicyCommands = {
 function setStoragePolicy(context: OpContext, command: SetStoragePolicyCommand): true | Refusal {
   const { view, caller } = context;
   const verb = command.policyId === 0 ? 'unset' : 'set';
-  const refusal = checkSafeMode(context, `Cannot ${verb} storage policy for ${command.path}`);
+  const refusal =
+    checkSafeMode(context, `Cannot ${verb} storage policy for ${command.path}`) ??
+    checkTrialStoragePolicy(view.writer, command.policyId);
   if (refusal !== undefined) return refusal;
   const path = resolvePath(view.tree, caller, command.path, PathUse.CHANGE);
   if (isFailure(path)) return path;

@@ -30,6 +30,7 @@ import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
 import { Table } from '../../rows/keys.js';
 import { enabledEcPolicy, listEcPolicies } from '../../tree/ec-policies.js';
+import { checkTrialErasureCoding } from '../../trial/trial.js';
 
 /** ErasureCodeConstants.MAX_POLICY_ID */
 const MAX_POLICY_ID = 127;
@@ -67,11 +68,11 @@ export const ecPolicyCommands = {
 /** Adds disabled policies. One that exists already is returned as it is (ErasureCodingPolicyManager.addPolicy). */
 function addEcPolicies(context: OpContext, command: AddEcPoliciesCommand): AddedEcPolicies | Refusal {
   const { view } = context;
-  const refusal = checkSafeMode(context, 'Cannot add erasure coding policy');
+  const refusal = checkSafeMode(context, 'Cannot add erasure coding policy') ?? checkTrialErasureCoding(view.writer);
   if (refusal !== undefined) return refusal;
   return command.policies.map((asked) => {
     const known = listEcPolicies(view).map(({ policy }) => policy);
-    const id = known.reduce((next, policy) => Math.max(next, policy.id + 1), FIRST_USER_POLICY_ID);
+    const id = nextEcPolicyId(known);
     const policy = namedPolicy({ ...asked, id });
     const answer = whyInvalid(policy) ?? known.find(({ name }) => name === policy.name);
     if (answer !== undefined) return answer;
@@ -84,6 +85,11 @@ function addEcPolicies(context: OpContext, command: AddEcPoliciesCommand): Added
     putEcPolicy(view, policy, State.DISABLED);
     return policy;
   });
+}
+
+/** The id of the next user-defined policy. */
+export function nextEcPolicyId(known: readonly ErasureCodingPolicy[]): number {
+  return known.reduce((next, policy) => Math.max(next, policy.id + 1), FIRST_USER_POLICY_ID);
 }
 
 function whyInvalid({ codec, dataUnits, parityUnits, cellSizeBytes }: ErasureCodingPolicy): string | undefined {
@@ -106,7 +112,9 @@ const VERBS = { [State.DISABLED]: 'disable', [State.ENABLED]: 'enable', [State.R
 function setEcPolicyState(context: OpContext, command: SetEcPolicyStateCommand): true | Refusal {
   const { name } = command;
   const state = command.state as State;
-  const refusal = checkSafeMode(context, `Cannot ${VERBS[state]} erasure coding policy ${name}`);
+  const refusal =
+    checkSafeMode(context, `Cannot ${VERBS[state]} erasure coding policy ${name}`) ??
+    checkTrialErasureCoding(context.view.writer);
   if (refusal !== undefined) return refusal;
   const known = listEcPolicies(context.view).find(({ policy }) => policy.name === name);
   if (known === undefined) return illegal(`The policy name ${name} does not exist`);
@@ -122,7 +130,9 @@ function setEcPolicyState(context: OpContext, command: SetEcPolicyStateCommand):
 function setEcPolicy(context: OpContext, command: SetEcPolicyCommand): true | Refusal {
   const { view, caller } = context;
   const verb = command.name === undefined ? 'unset' : 'set';
-  const refusal = checkSafeMode(context, `Cannot ${verb} erasure coding policy on `, command.path);
+  const refusal =
+    checkSafeMode(context, `Cannot ${verb} erasure coding policy on `, command.path) ??
+    checkTrialErasureCoding(view.writer);
   if (refusal !== undefined) return refusal;
   const policy = command.name === undefined ? null : enabledEcPolicy(view, command.name);
   if (isFailure(policy)) return policy;

@@ -45,6 +45,7 @@ import {
   splitPath,
 } from '../../tree/path.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
+import { checkTrialErasureCoding, checkTrialStoragePolicy } from '../../trial/trial.js';
 import { edekForCreate } from '../encryption/zones.js';
 import { checkNewEntries, checkParentDirectory, makeAncestors, ownersOf } from '../tree/new-entries.js';
 import { deleteInode } from '../tree/retention.js';
@@ -91,7 +92,10 @@ function create(context: OpContext, command: CreateCommand): FileStatus | Refusa
   const refusal = checkName(command.path, path) ?? checkSafeMode(context, 'Cannot create file', command.path);
   if (refusal !== undefined) return refusal;
   if (isFailure(path)) return path;
-  const unfit = checkTarget(context, command, path) ?? checkBlockSize(context, command.blockSizeBytes);
+  const unfit =
+    checkTarget(context, command, path) ??
+    checkBlockSize(context, command.blockSizeBytes) ??
+    checkTrialStoragePolicy(view.writer, command.storagePolicy ?? 0);
   if (unfit !== undefined) return unfit;
   const ancestor = path.dirs.at(-1) as Directory;
   const redundancy = redundancyAtCreation(context, command, ancestor);
@@ -142,7 +146,7 @@ function redundancyAtCreation(context: OpContext, command: CreateCommand, direct
   if (shouldReplicate || policy === undefined || policy === REPLICATION_POLICY) {
     return checkReplication(context, path, replication) ?? replication;
   }
-  if (blockSizeBytes >= policy.cellSizeBytes) return policy;
+  if (blockSizeBytes >= policy.cellSizeBytes) return checkTrialErasureCoding(context.view.writer) ?? policy;
   return failure(
     'IOException',
     `Specified block size (${blockSizeBytes}) is less than the cell size (${policy.cellSizeBytes}) of the erasure ` +

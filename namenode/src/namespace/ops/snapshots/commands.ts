@@ -97,7 +97,7 @@ function disallowSnapshot(context: OpContext, { path }: DisallowSnapshotCommand)
   if (refusal !== undefined) return refusal;
   const directory = directoryAt(context, path);
   if (isFailure(directory)) return directory;
-  const { snapshots, keys } = view.tree;
+  const { snapshots } = view.tree;
   if (!snapshots.isRoot(directory.id)) return true;
   if (snapshots.of(directory.id).length > 0) {
     return failure(
@@ -105,10 +105,14 @@ function disallowSnapshot(context: OpContext, { path }: DisallowSnapshotCommand)
       `The directory ${path} has snapshot(s). Please redo the operation after removing all the snapshots.`,
     );
   }
+  unmarkSnapshottable(view, directory);
+  return true;
+}
+
+export function unmarkSnapshottable(view: BatchView, directory: Directory): void {
   directory.flags &= ~InodeFlag.SNAPSHOTTABLE;
   view.touch(directory);
-  snapshots.disallow(view.writer, keys, directory.id);
-  return true;
+  view.tree.snapshots.disallow(view.writer, view.tree.keys, directory.id);
 }
 
 /** Creates a snapshot. The reply is its path (FSDirSnapshotOp.createSnapshot). */

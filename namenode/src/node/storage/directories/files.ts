@@ -27,7 +27,7 @@ export const OUT_OF_DATE = 'out-of-date';
 /** Is in a name directory from the first write of a restore to its last. */
 export const RESTORING = 'restoring';
 
-/** Is in a name directory from the fencing of Apache's namenodes to the end of the import. */
+/** Is in a name directory from the first write of a cutover until Apache is fenced, or the cutover is aborted. */
 export const ADOPTING = 'adopting';
 
 /** Why the journal of this directory must not be used; undefined when it may. */

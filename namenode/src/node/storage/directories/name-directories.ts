@@ -139,7 +139,9 @@ export async function openNameDirectories(
     throw new StartRefused(`a restore into ${unfinished} has not ended. Run "rfs restore FILE" again`);
   const adopting = paths.find((path) => env.disk.exists(join(path, ADOPTING)));
   if (adopting !== undefined)
-    throw new StartRefused(`the import into ${adopting} has not ended. Run "rfs namenode --adopt" again`);
+    throw new StartRefused(
+      `the import into ${adopting} has not ended. Run "rfs namenode --adopt" again, or "rfs adopt --abort"`,
+    );
   const hasStore = config.get(options.role) !== 'journal' && config.get(options.store) === '';
   const checkpointIndex = mirrors.length === 0 ? 0 : await restoreDirectories(paths, hasStore, env);
   const refusal = checkUpToDate(env.disk, first);

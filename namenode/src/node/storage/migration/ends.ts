@@ -111,19 +111,28 @@ export async function remoteSource(engine: RemoteEngine): Promise<Source> {
   return { position: head, page: remotePages(engine, () => head.text) };
 }
 
-/**
- * The target must be empty, or hold what an interrupted migration or restore has left. That is removed.
- * @param replaces a namespace that is there is removed too
- */
-export async function remoteTarget(engine: RemoteEngine, replaces = false): Promise<Target> {
-  let head = await readHead(engine);
-  const isInterrupted = head?.startsWith(MIGRATING_HEAD) === true;
-  if (head !== undefined && !isInterrupted && !replaces) {
+/** Throws StartRefused if `remoteTarget` must not overwrite the store. Changes nothing, and returns the head. */
+export async function checkRemoteTarget(engine: RemoteEngine, replaces: boolean): Promise<string | undefined> {
+  const head = await readHead(engine);
+  if (head !== undefined && !head.startsWith(MIGRATING_HEAD) && !replaces) {
     const { clusterId, index } = parseHead(head);
     throw new StartRefused(
       `the new store already holds cluster ${clusterId} up to log entry ${index}. Use another name or table in its URL`,
     );
   }
+  if (head === undefined && (await remotePages(engine, () => head)(Uint8Array.of(0))).length > 0) {
+    throw new StartRefused('the new store is not empty. Use another name or table in its URL');
+  }
+  return head;
+}
+
+/**
+ * The target must be empty, or hold what an interrupted migration or restore has left. That is removed.
+ * @param replaces a namespace that is there is removed too
+ */
+export async function remoteTarget(engine: RemoteEngine, replaces = false): Promise<Target> {
+  let head = await checkRemoteTarget(engine, replaces);
+  const isInterrupted = head?.startsWith(MIGRATING_HEAD) === true;
   // The count goes on, so that a late commit of the interrupted migration finds another head.
   let count = isInterrupted ? Number(head?.slice(MIGRATING_HEAD.length)) : 0;
   const commit = async (writes: readonly Write[], next = `${MIGRATING_HEAD} ${++count}`): Promise<void> => {
@@ -132,9 +141,6 @@ export async function remoteTarget(engine: RemoteEngine, replaces = false): Prom
     head = next;
   };
   const page = remotePages(engine, () => head);
-  if (head === undefined && (await page(Uint8Array.of(0))).length > 0) {
-    throw new StartRefused('the new store is not empty. Use another name or table in its URL');
-  }
   await commit([]);
   for await (const rows of pagesOf(remotePages(engine, () => head, END_OF_ALL)))
     await commit(rows.map(({ key }) => ({ key, value: null })));

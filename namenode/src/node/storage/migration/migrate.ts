@@ -6,7 +6,7 @@ import { hasEntry, Journal } from '../../../consensus/journal/index.js';
 import { rosterIn } from '../../../consensus/replicator/index.js';
 import { StateHash } from '../../../namespace/index.js';
 import { openEngine, openLmdbStore, type Row } from '../../../store/index.js';
-import type { NamenodeEnv, OfflineEnv } from '../../env.js';
+import type { OfflineEnv } from '../../env.js';
 import { type NameDirectories, openNameDirectories } from '../directories/name-directories.js';
 import { engineSettings } from '../remote-state.js';
 import { openStateDirectory } from '../state-directory.js';
@@ -43,7 +43,7 @@ export interface Migrated {
  */
 export async function migrateStore(
   config: Config,
-  env: NamenodeEnv,
+  env: OfflineEnv,
   to: string,
   progress: MigrationProgress,
 ): Promise<Migrated> {

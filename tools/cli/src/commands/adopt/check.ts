@@ -1,9 +1,9 @@
 import { type Config, datanodeOptions, datanodeRules, surveySettings } from '@rfs/base/config';
-import { systemClock } from '@rfs/base/system';
-import { checkImage } from '@rfs/namenode/node/adoption';
-import { CHECK, configure, NAMENODE, reasonOf } from '../../daemon/index.js';
+import { checkMigration } from '@rfs/namenode/node/adoption';
+import { CHECK, configure, NAMENODE, reasonOf, systemEnv } from '../../daemon/index.js';
 import type { Command } from '../../terminal/index.js';
 import { scopeOf } from '../namenode-scope.js';
+import { progressEvery } from './import.js';
 import { isReady, reportText, type SettingFinding } from './report.js';
 
 /** `rfs adopt --check`. Its exit code is 1 if something stands in the way. */
@@ -15,14 +15,18 @@ export const check: Command = {
     const configured = await configure({ ...CHECK, rules: [], table, scope: scopeOf }, args, context);
     if (typeof configured === 'number') return configured;
     const { config, switches } = configured;
+    const env = await systemEnv(config, 'namenode');
     try {
-      const report = { image: await checkImage(config, systemClock), settings: settingsOf(config) };
+      const progress = progressEvery(env.clock, (text) => terminal.err(`${text}\n`));
+      const report = { ...(await checkMigration(config, env, progress)), settings: settingsOf(config) };
       const json = JSON.stringify({ isReady: isReady(report), ...report });
       terminal.out(`${switches.has('json') ? json : reportText(report)}\n`);
       return isReady(report) ? 0 : 1;
     } catch (error) {
       terminal.err(`rfs adopt: ${reasonOf(error, table, config)}\n`);
       return 1;
+    } finally {
+      env.flush();
     }
   },
 };

@@ -22,7 +22,7 @@ export const prepare: Command = {
       const lines = [
         ...(done.image === undefined ? [] : [`Imported ${done.image}.`]),
         `Applied ${grouped(done.edits)} edits. rfs has everything up to transaction ${done.txid}.`,
-        "Repeat this shortly before the switch. Then stop Apache's namenodes, and start: rfs namenode --adopt",
+        "Repeat this shortly before the cutover. Then stop Apache's namenodes, and start: rfs namenode --adopt",
       ];
       terminal.out(`${switches.has('json') ? JSON.stringify(done) : lines.join('\n')}\n`);
       return 0;
@@ -44,7 +44,7 @@ export function adoptBeforeStart(config: Config, env: Env): Promise<void> {
   return adopt(config, env, report);
 }
 
-function progressEvery(clock: Clock, show: (text: string) => void): (progress: Progress) => void {
+export function progressEvery(clock: Clock, show: (text: string) => void): (progress: Progress) => void {
   let shownMs = clock.monotonicMs();
   return ({ phase, done, total }) => {
     if (clock.monotonicMs() - shownMs < PROGRESS_INTERVAL_MS) return;

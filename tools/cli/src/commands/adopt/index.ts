@@ -3,24 +3,26 @@ import { takeGeneric } from '../../hadoop/index.js';
 import { paragraphs, parseOptions, UsageError } from '../../options/index.js';
 import type { Command } from '../../terminal/index.js';
 import { Admin } from '../dfsadmin/index.js';
+import { abort } from './abort.js';
 import { check } from './check.js';
 import { prepare } from './import.js';
 import { finalizeTrial, showTrial } from './trial.js';
 
 export { adoptBeforeStart } from './import.js';
 
-const USAGE = `$0 --check | --prepare [options]
+const USAGE = `$0 --check | --prepare | --abort [options]
   $0 [--finalize [--force]]
 
-For a cluster that moves in from Apache HDFS (docs/guides/clusters/moving-in.md). On the machine of Apache's namenode, --check says what the move
-needs, and --prepare imports while Apache runs. Each has its own --help. The switch is "rfs namenode --adopt".
+Migrates a cluster from Apache HDFS (docs/guides/clusters/moving-in.md). On the machine of Apache's namenode, --check is a dry run,
+--prepare imports while Apache runs, and --abort undoes an unfinished cutover. Each has its own --help. The cutover is
+"rfs namenode --adopt".
 
-After the switch, without options, it shows whether the cluster is on trial, and the space that the trial holds.`;
+After the cutover, without options, it shows whether the cluster is on trial, and the space that the trial holds.`;
 
 /** `rfs adopt` */
 export const adopt: Command = {
   async run(words, context) {
-    for (const [flag, command] of Object.entries({ '--check': check, '--prepare': prepare })) {
+    for (const [flag, command] of Object.entries({ '--check': check, '--prepare': prepare, '--abort': abort })) {
       if (words.includes(flag)) return command.run(words.toSpliced(words.indexOf(flag), 1), context);
     }
     const { terminal } = context;

@@ -1,6 +1,7 @@
 import { maxOf } from '@rfs/base/collections';
 import { grouped, printable } from '@rfs/base/text';
-import type { CheckedImage, Fate } from '@rfs/namenode/node/adoption';
+import type { Checked, CheckedImage, Fate } from '@rfs/namenode/node/adoption';
+import { layoutText } from '@rfs/protocol/layouts';
 import { binaryPrefix, tableLines } from '../../text/index.js';
 
 /** Settings of Apache that rfs does not simply honour. */
@@ -11,14 +12,15 @@ export interface SettingFinding {
 }
 
 /** What `rfs adopt --check` has found. */
-export interface Report {
-  readonly image: CheckedImage;
+export interface Report extends Checked {
   readonly settings: readonly SettingFinding[];
 }
 
 const LINE_CHARS = 100;
+/** The text has so many paths of a finding that is not refused. JSON has all. */
+const EXAMPLES = 3;
 const TITLES: Readonly<Record<Fate, string>> = {
-  refused: 'Refused: change this before the move',
+  refused: 'Refused: change this before the migration',
   ignored: 'Ignored',
   kept: 'Kept, with a difference',
 };
@@ -26,9 +28,8 @@ const TITLES: Readonly<Record<Fate, string>> = {
 const size = (bytes: number): string => binaryPrefix(bytes, 'B', 1);
 const indented = (lines: readonly string[], depth = 2): string[] => lines.map((line) => ' '.repeat(depth) + line);
 
-export function isReady({ image, settings }: Report): boolean {
-  const isRefused = [...image.findings, ...settings].some(({ fate }) => fate === 'refused');
-  return !isRefused && image.needs.diskBytes <= image.freeDiskBytes;
+export function isReady({ findings, settings, refusals }: Report): boolean {
+  return refusals.length === 0 && ![...findings, ...settings].some(({ fate }) => fate === 'refused');
 }
 
 export function reportText(report: Report): string {
@@ -39,8 +40,9 @@ export function reportText(report: Report): string {
       ...indented([`${image.path} (${size(image.sizeBytes)}, layout ${image.layoutVersion})`]),
     ],
     ['Kept as it is', ...indented(contentLines(image))],
-    ['The move needs about', ...indented(needLines(image))],
+    ['The migration needs about', ...indented(needLines(report))],
     ...(Object.keys(TITLES) as Fate[]).map((fate) => findingLines(report, fate)),
+    rollbackLines(report),
     verdictLines(report),
   ];
   return parts
@@ -70,38 +72,56 @@ function contentLines({ contents }: CheckedImage): string[] {
   return tableLines(rows.map(([what, count, remark = '']) => [what, grouped(count).padStart(width), remark]));
 }
 
-function needLines({ needs, directory, freeDiskBytes }: CheckedImage): string[] {
-  const seconds = Math.ceil(needs.importMs / 1000);
+function needLines({ image: { needs, directory, freeDiskBytes }, dryRun }: Report): string[] {
+  const seconds = Math.ceil((dryRun?.importMs ?? 0) / 1000);
   const time = seconds < 120 ? `${seconds} s` : `${Math.ceil(seconds / 60)} min`;
   return tableLines([
     ['memory', size(needs.memoryBytes), `for each namenode, and ${size(needs.importMemoryBytes)} during the import`],
     ['disk', size(needs.diskBytes), `in ${directory}, where ${size(freeDiskBytes)} are free`],
-    ['time', time, 'for the import, which --prepare does while Apache runs'],
+    ...(dryRun === undefined ? [] : [['time', time, 'for the import, which --prepare does while Apache runs']]),
   ]);
 }
 
-function findingLines({ image, settings }: Report, fate: Fate): string[] {
-  const ofImage = image.findings
+function findingLines({ findings, settings, refusals }: Report, fate: Fate): string[] {
+  const ofNamespace = findings
     .filter((finding) => finding.fate === fate)
-    .flatMap(({ count, what, examples, advice }) => {
-      const more = count > examples.length && examples.length > 0 ? ['...'] : [];
-      return [
-        `${what}: ${grouped(count)}`,
-        ...indented([...examples.map(printable), ...more, ...wrapped(`${advice}.`)]),
-      ];
+    .flatMap(({ count, what, paths, advice }) => {
+      const shown = fate === 'refused' ? paths : paths.slice(0, EXAMPLES);
+      const more = shown.length < paths.length ? ['... (--json lists all)'] : [];
+      return [`${what}: ${grouped(count)}`, ...indented([...shown.map(printable), ...more, ...wrapped(`${advice}.`)])];
     });
   const ofSettings = settings
     .filter((finding) => finding.fate === fate)
     .flatMap(({ keys, why }) => [...wrapped(keys.join(', ')), ...indented(wrapped(why))]);
-  const lines = [...ofImage, ...ofSettings];
+  const ofSteps = fate === 'refused' ? refusals.map(printable) : [];
+  const lines = [...ofNamespace, ...ofSettings, ...ofSteps];
   return lines.length === 0 ? [] : [TITLES[fate], ...indented(lines)];
 }
 
+function rollbackLines({ dryRun }: Report): string[] {
+  if (dryRun === undefined) return [];
+  const { layoutVersion, obstacles } = dryRun.rollback;
+  const lines = obstacles
+    .filter(({ severity }) => severity !== 'note')
+    .flatMap(({ text, losses }) => [...wrapped(text), ...indented(losses.map(({ path }) => printable(path)))]);
+  return [
+    `A rollback writes ${layoutText(layoutVersion)}.${lines.length > 0 ? ' Now it would refuse:' : ''}`,
+    ...indented(lines),
+  ];
+}
+
 function verdictLines(report: Report): string[] {
-  const { needs, freeDiskBytes, directory } = report.image;
-  if (isReady(report)) return ['This cluster can move in. Nothing was changed. The next step: rfs adopt --prepare'];
-  const reason = needs.diskBytes > freeDiskBytes ? `${directory} has too little room` : 'something is refused';
-  return [`This cluster cannot move in yet, because ${reason}. Nothing was changed.`];
+  const { dryRun, findings } = report;
+  const reached =
+    dryRun === undefined ? 'The dry run has stopped early.' : `The dry run has reached transaction ${dryRun.txid}.`;
+  if (isReady(report))
+    return [`${reached} Nothing was changed.`, 'This cluster can be migrated. The next step: rfs adopt --prepare'];
+  const needsImage = findings.some(({ fate }) => fate === 'refused');
+  return [
+    `${reached} Nothing was changed.`,
+    'This cluster cannot be migrated yet. Fix what is refused, and repeat the check.',
+    ...(needsImage ? ['Before that, let Apache write a new image: hdfs dfsadmin -saveNamespace (in safe mode)'] : []),
+  ];
 }
 
 function wrapped(text: string): string[] {

@@ -1,4 +1,5 @@
 import { binaryPrefix } from '@rfs/base/java-text';
+import { layoutText } from '@rfs/protocol/layouts';
 import type { RfsTrialProto } from '@rfs/protocol/messages';
 import type { Admin } from '../dfsadmin/index.js';
 
@@ -15,6 +16,7 @@ export async function showTrial({ namenodes }: Admin, json: boolean): Promise<st
   return [
     `${since}, and is on trial.`,
     `Its datanodes keep deleted replicas, about ${sizeText(trial.heldBytes)} so far.`,
+    `A rollback writes ${layoutText(trial.layoutVersion)}.`,
     '',
     '  To stay with rfs and free that space:  rfs adopt --finalize',
     '  To go back, stop rfs and run:          rfs namenode --export',

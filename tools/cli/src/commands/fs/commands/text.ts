@@ -1,7 +1,6 @@
 import { MalformedBytes } from '@rfs/base/bytes';
 import type { CommandInfo } from '../command/command.js';
 import { ShellError } from '../command/errors.js';
-import { ChunkReader } from '../decompress/chunk-reader.js';
 import type { ByteSource } from '../files/contract.js';
 import type { Item } from '../model/item.js';
 import { Cat } from './cat.js';
@@ -10,7 +9,7 @@ export const textInfo: CommandInfo = {
   name: 'text',
   usage: '[-ignoreCrc] <src> ...',
   help:
-    'Like cat, but decompresses files (gzip, or by the name .gz, .bz2, .deflate, .snappy, .lz4). It shows sequence\n' +
+    'Like cat, but decompresses files (gzip, or by the name .gz, .bz2, .deflate, .snappy, .lz4, .zst). It shows sequence\n' +
     'files as lines with key, tab and value, and Avro files as JSON.',
 };
 
@@ -19,7 +18,7 @@ export class Text extends Cat {
     // These load native libraries, which no other command needs.
     const { avroFileLines } = await import('../records/avro-file.js');
     const { sequenceFileLines } = await import('../records/sequence-file.js');
-    const { codecOfName, gunzip } = await import('../decompress/codecs.js');
+    const { ChunkReader, codecOfName, gunzip } = await import('@rfs/apache/compression');
     const input = new ChunkReader(source);
     try {
       const head = Buffer.from(await input.peek(3)).toString('latin1');

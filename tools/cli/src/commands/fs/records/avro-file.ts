@@ -1,7 +1,6 @@
 import { inflateRawSync } from 'node:zlib';
+import { bunzip, type ChunkReader, decompressAll, decompressSnappy } from '@rfs/apache/compression';
 import { ByteReader, MalformedBytes } from '@rfs/base/bytes';
-import type { ChunkReader } from '../decompress/chunk-reader.js';
-import { bunzip, decompressAll, decompressSnappy } from '../decompress/codecs.js';
 import { avroRecords, avroType } from './avro-json.js';
 
 const MAGIC_BYTES = 4;

@@ -1,6 +1,7 @@
 import { Readable, type Transform } from 'node:stream';
 import { createGunzip, createInflate } from 'node:zlib';
 import { ByteWriter, MalformedBytes } from '@rfs/base/bytes';
+import { Decompress as Unzstd } from 'fzstd';
 import { uncompress as unlz4 } from 'lz4-napi';
 import { uncompress as unsnappy } from 'snappy';
 import { bunzip2 } from './bzip2.js';
@@ -9,8 +10,11 @@ import { ChunkReader } from './chunk-reader.js';
 /** Decompresses a stream of bytes. Throws MalformedBytes if they do not have its format. */
 export type Codec = (compressed: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>;
 
-export const gunzip: Codec = (compressed) => throughZlib(compressed, createGunzip(), 'gzip');
-const inflate: Codec = (compressed) => throughZlib(compressed, createInflate(), 'deflate');
+/** PERF: each chunk of output costs a round trip to another thread. */
+const ZLIB_OPTIONS = { chunkSize: 256 << 10 };
+
+export const gunzip: Codec = (compressed) => throughZlib(compressed, createGunzip(ZLIB_OPTIONS), 'gzip');
+const inflate: Codec = (compressed) => throughZlib(compressed, createInflate(ZLIB_OPTIONS), 'deflate');
 export const bunzip: Codec = (compressed) => bunzip2(new ChunkReader(compressed));
 
 /** Hadoop's codecs, with the names of their classes and the suffixes of their files. */
@@ -20,11 +24,16 @@ const CODECS: readonly { readonly classes: readonly string[]; readonly end: stri
   { classes: ['BZip2Codec'], end: '.bz2', decompress: bunzip },
   { classes: ['SnappyCodec'], end: '.snappy', decompress: (compressed) => inBlocks(compressed, decompressSnappy) },
   { classes: ['Lz4Codec'], end: '.lz4', decompress: (compressed) => inBlocks(compressed, decompressLz4) },
+  { classes: ['ZStandardCodec'], end: '.zst', decompress: unzstd },
+  { classes: ['PassthroughCodec'], end: '.passthrough', decompress: (bytes) => bytes },
 ];
+
+/** Input is decoded in small steps, because it can expand by a factor of 30,000. */
+const ZSTD_STEP_BYTES = 4096;
 
 const PACKAGE = 'org.apache.hadoop.io.compress.';
 
-/** The codec with the class name from a sequence file. */
+/** The codec with the class name from a sequence file or an image. */
 export function codecOfClass(name: string): Codec | undefined {
   const simple = name.startsWith(PACKAGE) ? name.slice(PACKAGE.length) : undefined;
   return simple === undefined ? undefined : CODECS.find(({ classes }) => classes.includes(simple))?.decompress;
@@ -56,6 +65,25 @@ function decompressLz4(compressed: Uint8Array, maxBytes: number): Promise<Uint8A
   sized.writeUInt32LE(Math.min(maxBytes, 255 * compressed.length));
   sized.set(compressed, 4);
   return unlz4(sized).catch(() => notIn('LZ4'));
+}
+
+async function* unzstd(compressed: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
+  const output: Uint8Array[] = [];
+  const decoder = new Unzstd((bytes) => output.push(bytes));
+  const decode = (bytes: Uint8Array, isLast: boolean): Uint8Array[] => {
+    try {
+      decoder.push(bytes, isLast);
+    } catch {
+      notIn('Zstandard');
+    }
+    return output.splice(0);
+  };
+  for await (const piece of compressed) {
+    // The decoder keeps its input, so it gets copies.
+    for (let at = 0; at < piece.length; at += ZSTD_STEP_BYTES)
+      yield* decode(new Uint8Array(piece.subarray(at, at + ZSTD_STEP_BYTES)), false);
+  }
+  yield* decode(new Uint8Array(0), true);
 }
 
 function notIn(format: string): never {
