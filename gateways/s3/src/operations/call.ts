@@ -32,6 +32,13 @@ export async function entryOf({ bucket, request: { key } }: Call, name: Attribut
   return key === '' ? bucket.require([name]) : (await requireObject(bucket, key, name)).entry;
 }
 
+/** Like `entryOf`, for a request that depends on whether the attribute exists. Refuses a user who may not read it. */
+export async function readableEntryOf(call: Call, name: AttributeName): Promise<RfsEntryProto> {
+  const entry = await entryOf(call, name);
+  await call.bucket.checkReadable(call.request.key, entry, name);
+  return entry;
+}
+
 /** The body as a document with this root, checked against its checksum and the elements of the operation. */
 export async function documentOf(call: Call, root: string, maxBytes = MAX_XML_BYTES): Promise<XmlElement> {
   // The checksum in the headers of a completion is that of the object.

@@ -9,14 +9,12 @@ import {
   setAttribute,
 } from '../store/index.js';
 import { childrenOf, malformedXml, textOf, textsOf, type XmlElement, xmlDocument } from '../xml/index.js';
-import { type Call, documentOf, NO_CONTENT } from './call.js';
+import { type Call, documentOf, NO_CONTENT, readableEntryOf } from './call.js';
 
 const METHODS = ['GET', 'HEAD', 'PUT', 'POST', 'DELETE'];
 const MAX_RULES = 100;
 const VARY = 'Origin, Access-Control-Request-Headers, Access-Control-Request-Method';
 const ANY: CorsRule = { origins: ['*'], methods: METHODS, headers: ['*'], exposed: [] };
-/** Reading an attribute of a directory needs this access. */
-const READ = 0o4;
 
 export async function putBucketCors(call: Call): Promise<Reply> {
   const { bucket } = call;
@@ -41,8 +39,9 @@ export async function getBucketCors({ bucket }: Call): Promise<Reply> {
   return { xml: xmlDocument('CORSConfiguration', { CORSRule }) };
 }
 
-export async function deleteBucketCors({ bucket }: Call): Promise<Reply> {
-  await removeAttribute(bucket.client, bucket.path, await bucket.require(['s3.cors']), 's3.cors');
+export async function deleteBucketCors(call: Call): Promise<Reply> {
+  const { client, path } = call.bucket;
+  await removeAttribute(client, path, await readableEntryOf(call, 's3.cors'), 's3.cors');
   return NO_CONTENT;
 }
 
@@ -77,9 +76,9 @@ export async function corsHeaders({ method }: S3Request, origin: string, bucket:
 }
 
 async function rulesOf(bucket: Bucket): Promise<readonly CorsRule[]> {
-  const rules = attributeOf(await bucket.require(['s3.cors']), 's3.cors');
-  if (rules === undefined) await bucket.client.checkAccess(bucket.path, READ);
-  return rules ?? [];
+  const entry = await bucket.require(['s3.cors']);
+  await bucket.checkReadable('', entry, 's3.cors');
+  return attributeOf(entry, 's3.cors') ?? [];
 }
 
 function allow(

@@ -2,7 +2,7 @@ import { S3Error } from '../errors/index.js';
 import { parseQuery, type Reply, type S3Request } from '../http/index.js';
 import { attributeOf, type Pairs, removeAttribute, setAttribute } from '../store/index.js';
 import { childrenOf, malformedXml, textOf, type XmlElement, xmlDocument } from '../xml/index.js';
-import { type Call, documentOf, entryOf, NO_CONTENT } from './call.js';
+import { type Call, documentOf, entryOf, NO_CONTENT, readableEntryOf } from './call.js';
 
 const MAX_OBJECT_TAGS = 10;
 const MAX_BUCKET_TAGS = 50;
@@ -24,7 +24,7 @@ export function tagsIn(set: XmlElement, maxCount = MAX_BUCKET_TAGS): Pairs {
 
 /** GetObjectTagging and GetBucketTagging. */
 export async function getTagging(call: Call): Promise<Reply> {
-  const tags = attributeOf(await entryOf(call, 's3.tags'), 's3.tags') ?? [];
+  const tags = attributeOf(await readableEntryOf(call, 's3.tags'), 's3.tags') ?? [];
   if (tags.length === 0 && call.request.key === '') throw new S3Error('NoSuchTagSet', 'The bucket has no tags.');
   return { xml: xmlDocument('Tagging', { TagSet: { Tag: tags.map(([Key, Value]) => ({ Key, Value })) } }) };
 }
@@ -41,7 +41,7 @@ export async function putTagging(call: Call): Promise<Reply> {
 
 export async function deleteTagging(call: Call): Promise<Reply> {
   const { bucket, request } = call;
-  await removeAttribute(bucket.client, bucket.pathOf(request.key), await entryOf(call, 's3.tags'), 's3.tags');
+  await removeAttribute(bucket.client, bucket.pathOf(request.key), await readableEntryOf(call, 's3.tags'), 's3.tags');
   return NO_CONTENT;
 }
 

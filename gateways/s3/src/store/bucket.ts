@@ -19,6 +19,7 @@ export interface StoreEnv {
 /** How often a step is tried while other clients keep changing the same path. */
 export const MAX_ATTEMPTS = 10;
 const PAGE_ENTRIES = 1000;
+const READ = 0o4;
 
 export function isDirectory(entry: RfsEntryProto | undefined): boolean {
   return entry?.fileType === FileType.IS_DIR;
@@ -65,6 +66,14 @@ export class Bucket {
     const entry = await this.entry('', attributes);
     if (entry !== undefined && isDirectory(entry)) return entry;
     throw new S3Error('NoSuchBucket', `The bucket ${this.name} does not exist: there is no directory ${this.path}.`);
+  }
+
+  /**
+   * Throws AccessControlException if an attribute may be missing from an entry only because the user may not read it. The namenode
+   * leaves such attributes out without an error.
+   */
+  async checkReadable(key: string, entry: RfsEntryProto, name: AttributeName): Promise<void> {
+    if (!entry.xattrs.some((xattr) => xattr.name === name)) await this.client.checkAccess(this.pathOf(key), READ);
   }
 
   /** Throws AccessDenied if a request expects another owner. */

@@ -3,7 +3,7 @@ import type { FileKey } from '@rfs/client/kms';
 import { isStaging } from '@rfs/protocol/attributes';
 import type { RfsEntryProto } from '@rfs/protocol/messages';
 import { type Digest, md5Hex } from '../checksums/index.js';
-import { isRefusal, S3Error } from '../errors/index.js';
+import { isRefusal, S3Error, succeeds } from '../errors/index.js';
 import { CANNED_ACL_NAMES, initialMode } from './acls.js';
 import { attributeOf, setAttribute, type UploadRecord } from './attributes.js';
 import { type Bucket, isDirectory } from './bucket.js';
@@ -75,7 +75,10 @@ export async function findUpload(bucket: Bucket, key: string, id: string): Promi
   const [, token, depth] = UPLOAD_ID.exec(id) ?? [];
   const above = ancestorsOf(key)[Number(depth)];
   if (token !== undefined && above !== undefined) {
-    const entry = await bucket.entry(above + STAGING_PREFIX + token, ['s3.upload']);
+    const own = above + STAGING_PREFIX + token;
+    const entry = await bucket.entry(own, ['s3.upload']);
+    // The upload may be completed or aborted between these two calls.
+    if (entry !== undefined) await succeeds(bucket.checkReadable(own, entry, 's3.upload'), 'FileNotFoundException');
     const upload = entry && uploadOf(above, token, entry);
     if (upload?.key === key) return upload;
   }
