@@ -89,6 +89,15 @@ export function checkKeepsDenials(
   return undefined;
 }
 
+/**
+ * Unlike in Ranger, a denial of `write` on an entry also refuses a rename over it. S3 and Flight overwrite a file in that way,
+ * where other clients need `write` on the file.
+ */
+export function checkMayReplace(tree: Tree, caller: Caller, { last, text }: ResolvedPath): Refusal | undefined {
+  if (tree.authorizer === undefined || caller.superuser || last === undefined) return undefined;
+  return enforce(caller, denialAt(tree, caller, last, text, Access.WRITE));
+}
+
 /** Undefined unless the authorizer itself denies the access. Modes and ACLs are not asked. */
 export function denialAt(
   tree: Tree,

@@ -185,6 +185,14 @@ test('an empty directory whose own delete is denied stops a recursive delete', (
   assert.equal(harness.outcome('alice', CommandKind.DELETE, { path: '/open/a', recursive: true }), DENIED);
 });
 
+test('a rename cannot replace an entry whose `write` is denied', () => {
+  const harness = withPolicies([{ path: '/open/a/secret/x', deny: { ...ALICE_ALL, access: Access.WRITE } }]);
+  harness.run('root', CommandKind.MKDIRS, { path: '/open/new', mode: 0o777 });
+  const move = { source: '/open/new', destination: '/open/a/secret/x', overwrite: true };
+  assert.equal(harness.outcome('alice', CommandKind.RENAME2, move), DENIED);
+  assert.equal(harness.outcome('bob', CommandKind.RENAME2, move), true);
+});
+
 test('an entry cannot be renamed or undeleted out of its own denial', () => {
   const harness = withPolicies([{ path: '/open/a/secret*', deny: { ...ALICE_ALL, access: Access.READ } }]);
   const move = { source: '/open/a/secret', destination: '/open/mine', overwrite: false };

@@ -9,7 +9,7 @@ import { NO_RANGES } from '../../commands/ranges.js';
 import { SUCCESS } from '../../commands/replies.js';
 import { type Directory, type Inode, InodeKind } from '../../inodes/inode.js';
 import { Access } from '../../permissions/access.js';
-import { checkKeepsDenials } from '../../permissions/authorization.js';
+import { checkKeepsDenials, checkMayReplace } from '../../permissions/authorization.js';
 import { checkAncestor, checkParentForRemoval } from '../../permissions/permissions.js';
 import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
@@ -66,6 +66,7 @@ export function planRename2(context: OpContext, source: ResolvedPath, command: R
     checkPair(source, destination, command.overwrite === true) ??
     // HDFS does not look at the sticky bit here, so there anybody can replace the files of others in /tmp.
     (destination.last && checkParentForRemoval(view.tree, caller, destination)) ??
+    checkMayReplace(view.tree, caller, destination) ??
     checkParentForRename(destination) ??
     checkMoveInZones(view.tree, source, destination);
   if (denied !== undefined) return denied;

@@ -31,6 +31,11 @@ function isDenied({ policies, user, superuser }: ModelCaller, path: string, acce
   return policies !== undefined && !superuser && verdictOf(policies, user, path, access) === false;
 }
 
+/** Returns true when a policy denies the caller to replace the entry at a path. */
+export function isProtected(caller: ModelCaller, target: ModelPath): boolean {
+  return target.last !== undefined && isDenied(caller, textOf(target), WRITE);
+}
+
 /** Returns true when a rename would take its source out of a denial. */
 export function escapesDenial(caller: ModelCaller, source: ModelPath, target: ModelPath): boolean {
   const escapes = (access: number) =>

@@ -1,6 +1,7 @@
 import type { CommandKind, CommandMessage } from '@rfs/namenode/namespace';
 import {
   escapesDenial,
+  isProtected,
   type ModelCaller,
   may,
   mayMake,
@@ -60,6 +61,7 @@ export function rename2(
   const target = walkTo(root, m.destination, true);
   if (!mayWalk(caller, source) || !mayWalk(caller, target) || protection.covers(root, source)) return REFUSED;
   if (!mayTake(caller, source) || !mayMake(caller, target) || escapesDenial(caller, source, target)) return REFUSED;
+  if (isProtected(caller, target)) return REFUSED;
   if (m.toTrash === true && !mayRemoveBelow(caller, source.last)) return REFUSED;
   const { last: moved } = source;
   const { parent, last: replaced } = target;
