@@ -1,1 +1,1 @@
-export { FlightServer } from './server.js';
+export { type FlightMethod, FlightServer } from './server.js';

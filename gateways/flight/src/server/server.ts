@@ -52,6 +52,17 @@ interface Access {
 
 type Context = PlanningContext & NamespaceContext;
 
+/** The methods of FlightService that are served. */
+export type FlightMethod =
+  | 'Handshake'
+  | 'ListFlights'
+  | 'GetFlightInfo'
+  | 'GetSchema'
+  | 'DoGet'
+  | 'DoPut'
+  | 'DoAction'
+  | 'ListActions';
+
 export interface FlightServerOptions {
   /** `release` must be called when the request has ended. */
   readonly acquire: (user: FlightUser) => Access & { readonly release: () => void };
@@ -85,7 +96,7 @@ export class FlightServer {
     this.options = options;
     this.locations = new Locations(options.clock, options.http);
     this.engine = new FilterEngine(options.scratchDirectory);
-    const methods: Readonly<Record<string, GrpcMethod>> = {
+    const methods: Readonly<Record<FlightMethod, GrpcMethod>> = {
       Handshake: (call) => this.handshake(call),
       ListFlights: (call) => this.asUser(call, (context) => this.list(call, context)),
       GetFlightInfo: (call) => this.asUser(call, (context) => this.plan(call, context)),

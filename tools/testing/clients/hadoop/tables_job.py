@@ -4,6 +4,12 @@ from concurrent.futures import ThreadPoolExecutor
 from pyspark.sql import SparkSession
 
 home, *formats = sys.argv[1:]
+# Hive alone needs no further jars.
+extensions = {
+    "spark.sql.extensions":
+        "io.delta.sql.DeltaSparkSessionExtension,org.apache.iceberg.spark.extensions.IcebergSparkSessionExtensions",
+    "spark.sql.catalog.spark_catalog": "org.apache.spark.sql.delta.catalog.DeltaCatalog",
+}
 spark = SparkSession.builder.master("local[2]").enableHiveSupport().config(map={
     "spark.ui.enabled": "false",
     "spark.ui.showConsoleProgress": "false",
@@ -12,9 +18,7 @@ spark = SparkSession.builder.master("local[2]").enableHiveSupport().config(map={
     "spark.sql.shuffle.partitions": "2",
     "spark.sql.sources.parallelPartitionDiscovery.parallelism": "2",
     "spark.sql.warehouse.dir": f"{home}/warehouse",
-    "spark.sql.extensions":
-        "io.delta.sql.DeltaSparkSessionExtension,org.apache.iceberg.spark.extensions.IcebergSparkSessionExtensions",
-    "spark.sql.catalog.spark_catalog": "org.apache.spark.sql.delta.catalog.DeltaCatalog",
+    **({} if formats == ["hive"] else extensions),
     "spark.sql.catalog.ice": "org.apache.iceberg.spark.SparkCatalog",
     "spark.sql.catalog.ice.type": "hadoop",
     "spark.sql.catalog.ice.warehouse": f"{home}/ice",

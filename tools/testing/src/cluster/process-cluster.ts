@@ -49,6 +49,8 @@ export interface ClusterDescription {
     readonly data: string;
     readonly http: string;
     readonly ipc: string;
+    /** Absent with `--no-flight`. */
+    readonly flight?: string;
     readonly dir: string;
   }[];
 }

@@ -1,0 +1,3 @@
+import { describeMatrix } from './matrix.fixture.js';
+
+for (const nameservices of [1, 2]) describeMatrix('policies without the fallback', nameservices);
