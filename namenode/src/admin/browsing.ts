@@ -11,7 +11,7 @@ import {
   listOpenFiles,
 } from '../namespace/index.js';
 import { withRows } from '../runtime/index.js';
-import { mayKnow, type UsageDeps } from './usage.js';
+import { findKnown, type UsageDeps } from './usage.js';
 
 /** What a caller may do with a path, by policies, its mode and its ACL. */
 export interface Rights {
@@ -60,14 +60,18 @@ export function findOpenFiles(
   const prefix = below.replace(/\/*$/, '/');
   const find = (): void => {
     const open = listOpenFiles(deps.machine.tree, deps.machine.leases, MAX_OPEN_FILES);
-    const files = open
-      .filter(({ path }) => `${path}/`.startsWith(prefix) && mayKnow(deps, caller, path))
-      .map(({ path, holder, clientMachine }) =>
-        caller.superuserByRight
-          ? { path, client: holder, machine: clientMachine }
-          : { path, client: null, machine: null },
-      );
-    done({ files, complete: open.length < MAX_OPEN_FILES });
+    const paths = open.map(({ path }) => path).filter((path) => `${path}/`.startsWith(prefix));
+    findKnown(deps, caller, paths, (known) => {
+      if (isFailure(known)) return done(known);
+      const files = open
+        .filter(({ path }) => known.has(path))
+        .map(({ path, holder, clientMachine }) =>
+          caller.superuserByRight
+            ? { path, client: holder, machine: clientMachine }
+            : { path, client: null, machine: null },
+        );
+      done({ files, complete: open.length < MAX_OPEN_FILES });
+    });
   };
   withRows(deps.machine.misses, find, { fail: done });
 }

@@ -113,6 +113,8 @@ class HealthCheck implements SlicedWork {
   /** The number of problems that were listed, or that the caller may not see. */
   private through = 0;
   private waiting: Candidate[] | undefined;
+  /** The open files that are still to be checked. */
+  private open: ReturnType<typeof listOpenFiles> | undefined;
 
   constructor(
     deps: HealthDeps,
@@ -142,7 +144,7 @@ class HealthCheck implements SlicedWork {
       this.report(next);
     }
     if (this.waiting.length > 0 && this.problems.length < this.limit) return false;
-    this.reportOpenFiles();
+    if (!this.reportOpenFiles()) return false;
     const all = Object.values(this.counts).reduce((sum, each) => sum + each, 0);
     const causes = this.causes.all;
     const causesComplete = causes.reduce((sum, { blocks }) => sum + blocks, 0) >= all;
@@ -197,11 +199,12 @@ class HealthCheck implements SlicedWork {
 
   /**
    * Adds files that are still open although their writer is gone or has finished. Until they are closed, other clients
-   * may have to wait for them.
+   * may have to wait for them. Returns true when all are checked.
    */
-  private reportOpenFiles(): void {
+  private reportOpenFiles(): boolean {
     const { blocks, machine } = this.deps;
-    for (const { id, path } of listOpenFiles(machine.tree, machine.leases, MAX_OPEN)) {
+    this.open ??= listOpenFiles(machine.tree, machine.leases, MAX_OPEN);
+    for (const { id, path } of this.open.splice(0, BLOCKS_AT_ONCE)) {
       const last = getBlocksOfInode(machine.tree, id)?.last;
       if (last === undefined || last.state === BlockState.COMPLETE || last.state === BlockState.UNDER_CONSTRUCTION)
         continue;
@@ -214,6 +217,7 @@ class HealthCheck implements SlicedWork {
       const [happened, next] = explainOpen(blocks, path, last);
       this.problems.push({ kind: 'open', cause: 'open', path, block: `blk_${idToText(last.id)}`, happened, next });
     }
+    return this.open.length === 0;
   }
 }
 

@@ -40,4 +40,4 @@ export { OWNERS_CHANGED } from './parts.js';
 export { EARLIER } from './query/messages.js';
 export { MAX_QUERY_ROWS, Queries, type QuerySettings } from './query/queries.js';
 export { trialCalls } from './trial.js';
-export { findQuotas, mayKnow, readUsage, type Usage, type UsageQuery } from './usage.js';
+export { findKnown, findQuotas, readUsage, type Usage, type UsageQuery } from './usage.js';

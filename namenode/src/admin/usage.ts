@@ -100,12 +100,30 @@ export function findQuotas(
   withRows(deps.machine.misses, begin, { fail: done });
 }
 
+/** Finds the paths that a caller may know. The check of a deep path can take milliseconds, so each is a step of its own. */
+export function findKnown(
+  deps: UsageDeps,
+  caller: Caller,
+  paths: readonly string[],
+  done: (known: ReadonlySet<string> | Failure) => void,
+): void {
+  const known = new Set<string>();
+  const pending = [...paths];
+  const step = (): boolean => {
+    const path = pending.pop();
+    if (path === undefined) done(known);
+    else if (mayKnow(deps, caller, path)) known.add(path);
+    return path === undefined;
+  };
+  if (caller.superuser) done(new Set(paths));
+  else deps.scans.addForClient({ step }, done, caller.user);
+}
+
 /**
  * Whether a caller may know that a path exists: they must be able to list all directories from the root to it, and to read
  * it. False also if a remote store cannot tell now.
  */
-export function mayKnow({ machine: { tree, misses } }: UsageDeps, caller: Caller, path: string): boolean {
-  if (caller.superuser) return true;
+function mayKnow({ machine: { tree, misses } }: UsageDeps, caller: Caller, path: string): boolean {
   const isReadable = (): boolean => {
     const found = getReadable(tree, caller.unaudited(), path, '');
     return !isFailure(found) && mayFind(tree, caller, found);

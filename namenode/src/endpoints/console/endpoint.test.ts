@@ -82,7 +82,7 @@ async function open(t: TestContext, directory?: string, leader?: () => string | 
     findProblems: () => undefined,
     settings: () => [],
     refresh: { groups: () => undefined, proxyUsers: () => Promise.resolve(undefined) },
-    mayKnow: () => true,
+    findKnown: (_caller, paths, done) => done(new Set(paths)),
     otherNameservices: () => [],
     throttles: () => new Map(),
     runBalancer: (threshold, listener) => {

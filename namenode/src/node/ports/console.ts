@@ -4,10 +4,10 @@ import { httpSchemeOf, isSecure, namenodeOptions as options, settingsOf } from '
 import { readText, replaceFile } from '@rfs/base/disk';
 import {
   Exports,
+  findKnown,
   findOpenFiles,
   findProblems,
   findQuotas,
-  mayKnow,
   readAccess,
   readRights,
   readUsage,
@@ -102,7 +102,7 @@ function treeOptions({ config, env: { clock }, core: { machine, blocks }, runnin
   return {
     findProblems: (caller, query, done) =>
       findProblems({ machine, blocks, scheduler, clock }, caller, staleIntervalMs, query, done),
-    mayKnow: (caller, path) => mayKnow({ machine, scans }, caller, path),
+    findKnown: (caller, paths, done) => findKnown({ machine, scans }, caller, paths, done),
     readAccess: (asker, query, done) => readAccess({ machine, scans, callers: running.callers }, asker, query, done),
     readRights: (caller, path, done) => readRights({ machine, scans }, caller, path, done),
     findOpenFiles: (caller, path, done) => findOpenFiles({ machine, scans }, caller, path, done),

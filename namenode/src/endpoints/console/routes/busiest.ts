@@ -1,3 +1,4 @@
+import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Login } from '@rfs/protocol/http';
 import { type Static, Type } from '@sinclair/typebox';
 import { type Activity, joinTopReports, type TopReport } from '../../../admin/index.js';
@@ -18,7 +19,11 @@ export interface BusiestOptions {
   /** host:port of the HTTP ports of the namenodes in the other nameservices. */
   readonly otherNameservices: () => readonly string[];
   /** Whether a caller may see a path. */
-  readonly mayKnow: (caller: Caller, path: string) => boolean;
+  readonly findKnown: (
+    caller: Caller,
+    paths: readonly string[],
+    done: (known: ReadonlySet<string> | Failure) => void,
+  ) => void;
   /** The calls per second of the throttled users. */
   readonly throttles: () => ReadonlyMap<string, number>;
 }
@@ -47,7 +52,7 @@ export async function withOtherNamenodes(
 
 /** The route that says who and what the namenodes work for. */
 export function busiestRoute(options: BusiestOptions): Route {
-  const { activity, mayKnow, throttles } = options;
+  const { activity, findKnown, throttles } = options;
   return get('/busiest', {
     summary:
       'The busiest operations, users, jobs and directories of the last minutes at all namenodes, without directories ' +
@@ -59,7 +64,10 @@ export function busiestRoute(options: BusiestOptions): Route {
     reply: busiest,
     run: async ({ caller, identity, isForwarded, query: { minutes } }) => {
       const counted = activity.calls.of(minutes);
-      const own = { ...counted, directories: counted.directories.filter(({ name }) => mayKnow(caller, name)) };
+      const paths = counted.directories.map(({ name }) => name);
+      const known = await new Promise<ReadonlySet<string> | Failure>((done) => findKnown(caller, paths, done));
+      if (isFailure(known)) return known;
+      const own = { ...counted, directories: counted.directories.filter(({ name }) => known.has(name)) };
       const { report, unreachable } = isForwarded
         ? { report: own, unreachable: [] }
         : await withOtherNamenodes(options, own, minutes, { identity, token: undefined });
