@@ -1,5 +1,5 @@
 import { ANONYMOUS_S3_KEY } from '@rfs/protocol/tokens';
-import type { Right } from './row.fixture.js';
+import type { Right } from './answer.fixture.js';
 import { DEEP_DIRECTORY, OPEN_DIRECTORY, USER } from './site.fixture.js';
 import { FILE, SECOND_FILE, type TreeOptions, userEntry } from './tree.fixture.js';
 

@@ -3,7 +3,8 @@ import { connect, type IncomingHttpHeaders } from 'node:http2';
 import { buffer } from 'node:stream/consumers';
 import type { FlightMethod } from '@rfs/flight/server';
 import { tableFromArrays, tableToIPC } from 'apache-arrow';
-import { type Answer, NO_FILE, type Rows, rowsOf } from './row.fixture.js';
+import type { Answer } from './answer.fixture.js';
+import { NO_FILE, type Rows, rowsOf } from './row.fixture.js';
 import { type Site, USER } from './site.fixture.js';
 import { FILE, SUBDIRECTORY, type Tree } from './tree.fixture.js';
 

@@ -1,4 +1,5 @@
-import { ADMINISTRATORS, type Answer, NO_FILE, type Rows, rowsOf } from './row.fixture.js';
+import type { Answer } from './answer.fixture.js';
+import { ADMINISTRATORS, NO_FILE, type Rows, rowsOf } from './row.fixture.js';
 import { CODING_POLICY, type Site, USER } from './site.fixture.js';
 import { FILE, LINK, SECOND_FILE, SNAPSHOT, SUBDIRECTORY, type Tree, XATTR } from './tree.fixture.js';
 

@@ -2,11 +2,12 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { until } from '@rfs/testing/cluster';
+import type { Answer, Right } from './answer.fixture.js';
 import { allPolicies, COLUMNS, type Column, PERMITTED, type Regime, shapesOf } from './columns.fixture.js';
 import { FLIGHT_ACTION_ROWS, FLIGHT_NAMESPACE_ROWS, FLIGHT_ROWS } from './flight.fixture.js';
 import { ROUTE_ROWS, WEBHDFS_ROWS } from './http.fixture.js';
 import { MOUNT_ROWS } from './mount.fixture.js';
-import type { Answer, Right, Row, Rows } from './row.fixture.js';
+import type { Row, Rows } from './row.fixture.js';
 import { CALLER_CONTEXT, RPC_ROWS, RPC_VARIANT_ROWS } from './rpc.fixture.js';
 import { ANONYMOUS_S3_ROWS, S3_ROWS } from './s3.fixture.js';
 import { Site } from './site.fixture.js';

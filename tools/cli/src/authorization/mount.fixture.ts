@@ -3,7 +3,8 @@ import { seededRandom, VirtualClock } from '@rfs/base/system';
 import { Spool } from '@rfs/mount/files';
 import type { FileSystem } from '@rfs/mount/fuse';
 import { Context, errnoOf, fileSystemOf } from '@rfs/mount/operations';
-import { type Answer, answerOf, NO_FILE, type Right, type Row, type Rows, rowsOf } from './row.fixture.js';
+import { type Answer, answerOf, type Right } from './answer.fixture.js';
+import { NO_FILE, type Row, type Rows, rowsOf } from './row.fixture.js';
 import type { Site } from './site.fixture.js';
 import { EMPTY_DIRECTORY, FILE, SECOND_FILE, type Tree, XATTR } from './tree.fixture.js';
 

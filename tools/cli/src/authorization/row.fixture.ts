@@ -1,21 +1,7 @@
 // The vocabulary of the authorization matrix (docs/guides/development/testing.md#the-authorization-matrix).
+import type { Answer, Right } from './answer.fixture.js';
 import type { Site } from './site.fixture.js';
 import type { Tree } from './tree.fixture.js';
-
-/**
- * The right that a request needs, or that a secret is protected by.
- * - `status`: to traverse to an entry. For a change, also to own it.
- * - `file`: to read or write the file.
- * - `directory`: to list or change the directory.
- */
-export type Right = 'status' | 'file' | 'directory';
-
-export interface Answer {
-  /** `done`, `denied`, or a description of any other error. */
-  readonly outcome: string;
-  /** Every field of the response. */
-  readonly text: string;
-}
 
 /** One way to read or change data or metadata. */
 export interface Row {
@@ -53,18 +39,4 @@ export function rowsOf<Request>(send: (site: Site, request: Request, tree: Tree)
     change: (needs: Right, make: Make) => row(needs, true, make),
     filtered: (make: Make, shows?: Row['shows']) => row(undefined, false, make, shows),
   };
-}
-
-/** All fields of a value, with bytes as text. */
-export function textOf(value: unknown): string {
-  if (value instanceof Uint8Array) return Buffer.from(value).toString('latin1');
-  return typeof value === 'object' && value !== null ? Object.values(value).map(textOf).join(' ') : String(value);
-}
-
-/** The answer for a call that throws its errors. */
-export function answerOf(call: Promise<unknown>, isDenial: (error: Error) => boolean): Promise<Answer> {
-  return call.then(
-    (result) => ({ outcome: 'done', text: textOf(result) }),
-    (error: Error) => ({ outcome: isDenial(error) ? 'denied' : String(error), text: error.message }),
-  );
 }

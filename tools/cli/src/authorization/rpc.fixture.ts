@@ -1,7 +1,8 @@
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { callAsync, protocols } from '@rfs/protocol/rpc';
 import type { ClientMethod, RequestOf } from '@rfs/protocol/service';
-import { ADMINISTRATORS, type Answer, answerOf, NO_FILE, type Row, type Rows, rowsOf, textOf } from './row.fixture.js';
+import { type Answer, answerOf, textOf } from './answer.fixture.js';
+import { ADMINISTRATORS, NO_FILE, type Row, type Rows, rowsOf } from './row.fixture.js';
 import { CACHE_POOL, CODING_POLICY, must, type Site, USER } from './site.fixture.js';
 import {
   createRequest,

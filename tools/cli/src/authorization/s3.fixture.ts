@@ -1,6 +1,7 @@
 import type { S3, S3ServiceException } from '@aws-sdk/client-s3';
 import type { OperationName } from '@rfs/s3/operations';
-import { type Answer, answerOf, NO_FILE, type Row, type Rows, rowsOf } from './row.fixture.js';
+import { type Answer, answerOf } from './answer.fixture.js';
+import { NO_FILE, type Row, type Rows, rowsOf } from './row.fixture.js';
 import type { Site } from './site.fixture.js';
 import { CORS, FILE, LIFECYCLE, TAGGING, type Tree } from './tree.fixture.js';
 

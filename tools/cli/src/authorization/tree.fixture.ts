@@ -3,7 +3,7 @@ import { blake3 } from '@rfs/base/checksum';
 import type { DfsClient } from '@rfs/client/dfs';
 import { AclScope, AclType } from '@rfs/protocol/attributes';
 import { tableFromArrays, tableToIPC } from 'apache-arrow';
-import { type Right, textOf } from './row.fixture.js';
+import { type Right, textOf } from './answer.fixture.js';
 import { CACHE_POOL, type Clients, CODING_POLICY, must, OPEN_DIRECTORY, type Site, USER } from './site.fixture.js';
 
 /** The names that the user under test knows without listing the directory. */
@@ -160,7 +160,8 @@ export async function stateOf({ admin }: Site, { dir, out }: Tree): Promise<stri
   const pending = [dir];
   for (const path of pending) {
     const status = (await dfs.getFileLinkInfo(path))!;
-    state.push(JSON.stringify(status));
+    // A user who may write the directory can stage a file there, which changes its time.
+    state.push(JSON.stringify(path === dir ? { ...status, modifiedMs: 0 } : status));
     if (status.kind === 'link') continue;
     state.push(textOf([path, await dfs.attributes.aclEntries(path), await dfs.attributes.xattrs(path)]));
     if (status.kind === 'directory') for await (const child of dfs.list(path)) pending.push(child.path);

@@ -160,9 +160,10 @@ test('nobody gains a right while Ranger Admin returns garbage, is killed, and th
   assert.match(await site.get(ROOT, '/metrics'), /^rfs_policies_version 1$/m);
 
   rmSync(join(site.directory, 'status'));
-  site.put('policies.json', policies(2, ['bob']));
+  site.put('policies.json', policies(2, ['bob']).replace('{', '{"newField":1,'));
   await site.startAdmin(port);
   await until('the new version applies', async () => (await site.listings()) === BOB_DENIED);
+  assert.match(await site.rfs('doctor'), /have no effect: .* has the field "newField"/);
 });
 
 test('policies in a file hold for events, exports and SQL, and are audited and explained', async (context) => {
@@ -224,7 +225,7 @@ test('policies in a file hold for events, exports and SQL, and are audited and e
   assert.match(await site.get('bob', '/api/v1/access?user=alice&path=/open'), /Superuser privilege is required/);
 });
 
-test('every nameservice of a federation has the policies, also for a rename between two of them', async (context) => {
+test('every nameservice of a federation gets the policies of the root, also for a rename between two of them', async (context) => {
   const site = new Site(context);
   site.put('lake_roles.json', ROLES);
   site.put('lake.json', policies(1, ['alice']));

@@ -1,0 +1,61 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type Failure, isFailure } from '@rfs/base/failure';
+import { VirtualClock } from '@rfs/base/system';
+import { failure } from '@rfs/protocol/exceptions';
+import { callerOf, Harness } from '../namespace/harness.fixture.js';
+import { Access, type Caller, CommandKind, getAccess } from '../namespace/index.js';
+import { policiesCommand } from '../namespace/policies/policies.fixture.js';
+import { PolicyGate } from './policy-gate.js';
+
+const harness = Harness.made();
+harness.run('root', CommandKind.MKDIRS, { path: '/secret', mode: 0o777 });
+harness.run(
+  'root',
+  CommandKind.SET_POLICIES,
+  policiesCommand([{ path: '/secret', deny: { users: ['bob'], access: 7 } }]),
+);
+const { machine } = harness;
+
+/** The audit records of a call of bob, which fails if `answer` returns a failure. */
+function recordsOf(answer: (caller: Caller) => Failure | true): string[] {
+  const records: string[] = [];
+  const gate = new PolicyGate({
+    ...{ machine, clock: new VirtualClock(), isRequired: true },
+    audit: ({ name, callerContext }, { resource, allowed, verdict }) =>
+      records.push([name, callerContext, resource, allowed, verdict?.policyId ?? 'none'].join(' ')),
+  });
+  const call = { name: 'call', callerContext: 'job', address: '10.0.0.1', path: () => '/requested' };
+  gate.serve(callerOf('bob'), call, { reply: () => undefined, fail: () => undefined }, (caller, sink) => {
+    const result = answer(caller);
+    if (isFailure(result)) sink.fail(result);
+    else sink.reply(result);
+  });
+  return records;
+}
+
+const check = (caller: Caller) => getAccess(machine.tree, caller, '/secret', Access.READ);
+
+test('a refusal in which no policy had a say is audited, and another error is not', () => {
+  assert.deepEqual(
+    recordsOf(() => failure('AccessControlException', 'not the owner')),
+    ['call job /requested false none'],
+  );
+  assert.deepEqual(
+    recordsOf(() => failure('FileNotFoundException', 'missing')),
+    [],
+  );
+});
+
+test('a denial is audited once, also when the response carries it, unless the check only selects what is shown', () => {
+  const denial = ['call job /secret false 1'];
+  assert.deepEqual(recordsOf(check), denial);
+  assert.deepEqual(
+    recordsOf((caller) => isFailure(check(caller)) || assert.fail()),
+    denial,
+  );
+  assert.deepEqual(
+    recordsOf((caller) => isFailure(check(caller.unaudited())) || assert.fail()),
+    [],
+  );
+});

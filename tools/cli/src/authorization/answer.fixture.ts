@@ -1,0 +1,28 @@
+/**
+ * The right that a request needs, or that a secret is protected by.
+ * - `status`: to traverse to an entry. For a change, also to own it.
+ * - `file`: to read or write the file.
+ * - `directory`: to list or change the directory.
+ */
+export type Right = 'status' | 'file' | 'directory';
+
+export interface Answer {
+  /** `done`, `denied`, or a description of any other error. */
+  readonly outcome: string;
+  /** Every field of the response. */
+  readonly text: string;
+}
+
+/** All fields of a value, with bytes as text. */
+export function textOf(value: unknown): string {
+  if (value instanceof Uint8Array) return Buffer.from(value).toString('latin1');
+  return typeof value === 'object' && value !== null ? Object.values(value).map(textOf).join(' ') : String(value);
+}
+
+/** The answer for a call that throws its errors. */
+export function answerOf(call: Promise<unknown>, isDenial: (error: Error) => boolean): Promise<Answer> {
+  return call.then(
+    (result) => ({ outcome: 'done', text: textOf(result) }),
+    (error: Error) => ({ outcome: isDenial(error) ? 'denied' : String(error), text: error.message }),
+  );
+}
