@@ -42,6 +42,7 @@ export class ActiveServices {
   private readonly onReady: () => void;
   private readonly version: VersionUpgrade;
   private leads = false;
+  private exitCount = 0;
   private forcedExitCount = 0;
   /** Callbacks that wait until the log has the limits that were set last. */
   private waiting: (() => void)[] = [];
@@ -68,14 +69,13 @@ export class ActiveServices {
 
   /**
    * More of the log was applied. Every replica follows the safe mode that is in the log.
-   * @param isCaughtUp false while the log is replayed. A forced exit from before the start does not end the startup safe mode
+   * @param isCaughtUp false while the log is replayed. An exit from before the start does not end the startup safe mode
    */
   applied(isCaughtUp: boolean): void {
     const { machine, blocks } = this.deps;
-    if (isCaughtUp && machine.state.forcedExitCount > this.forcedExitCount) {
-      blocks.safeMode.confirmEpoch();
-      blocks.setManualSafeMode(false);
-    }
+    if (isCaughtUp && machine.state.forcedExitCount > this.forcedExitCount) blocks.safeMode.confirmEpoch();
+    if (isCaughtUp && machine.state.exitCount > this.exitCount) blocks.setManualSafeMode(false);
+    this.exitCount = machine.state.exitCount;
     this.forcedExitCount = machine.state.forcedExitCount;
     if (machine.state.safeMode !== blocks.safeMode.manuallyOn) blocks.safeMode.follow(machine.state.safeMode);
   }

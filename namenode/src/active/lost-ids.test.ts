@@ -127,3 +127,13 @@ test('a refusal because of safe mode names the host of the namenode', () => {
   const { refusal } = node.call('mkdirs', { src: '/a', masked: { perm: 0o755 }, createParent: true }, { user: 'root' });
   assert.match(refusal?.message ?? '', /turned on manually.* NamenodeHostName:nn1$/);
 });
+
+test('-safemode leave also ends the startup safe mode of a standby, so that a failover does not undo it', () => {
+  const { group, setSafeMode } = reporting(1);
+  const { safeMode } = group.node(2).blocks;
+  group.clock.advance(1000);
+  safeMode.reenter();
+  assert.deepEqual(setSafeMode(Action.SAFEMODE_LEAVE), { result: false });
+  group.node(2).catchUp();
+  assert.equal(safeMode.on, false);
+});

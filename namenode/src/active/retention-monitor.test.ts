@@ -9,7 +9,7 @@ import { RetentionMonitor, type RetentionMonitorDeps } from './retention-monitor
 const HOUR_MS = 3_600_000;
 
 /** A leader with deleted files /0, /1 ... of 100 bytes each, on datanodes with a capacity of 10,000. */
-function setUp(count: number, maxInodes = 1000) {
+function setUp(count: number, maxInodes = 1000, diskBytes = Number.POSITIVE_INFINITY) {
   const h = Harness.made();
   const clock = new VirtualClock();
   h.timeMs = clock.nowMs();
@@ -39,9 +39,19 @@ function setUp(count: number, maxInodes = 1000) {
   const fakes = {
     blocks: { stats: () => stats, safeMode: { startup: false } },
     proposer: { leading: true, proposeInternal },
+    scans: {
+      addForClient: (work: { step(): boolean }) => {
+        while (!work.step());
+      },
+    },
+    diskBytes: () => diskBytes,
   };
   const deps = { ...fakes, machine: h.machine, clock, logger: silentLogger, blockSizeBytes: 100 };
-  const monitor = new RetentionMonitor(deps as unknown as RetentionMonitorDeps, { minFreeRatio: 0.1, maxInodes });
+  const monitor = new RetentionMonitor(deps as unknown as RetentionMonitorDeps, {
+    minFreeRatio: 0.1,
+    maxInodes,
+    maxMetadataBytes: 1 << 30,
+  });
   monitor.start();
   const after = (ms: number): string => {
     clock.advance(ms);
@@ -81,4 +91,27 @@ test('beyond the most files the oldest are purged, but not in safe mode', () => 
   assert.equal(after(1000), '/0/1/2/3');
   h.run('root', CommandKind.SET_SAFE_MODE, { on: false });
   assert.equal(after(1000), '/2/3');
+});
+
+/** eve creates /eve/d with a subdirectory, which has so many bytes of attributes, and deletes it. */
+function churn(h: Harness, attributeBytes: number): void {
+  h.run('root', CommandKind.MKDIRS, { path: '/eve/d/sub', mode: 0o755, createParent: true });
+  const attribute = { namespace: 0, name: 'a', value: new Uint8Array(attributeBytes), flags: 3, limit: 32 };
+  assert.equal(h.run('root', CommandKind.SET_XATTR, { path: '/eve/d/sub', ...attribute }), true);
+  h.run('root', CommandKind.SET_OWNER, { path: '/eve/d', owner: 'eve' });
+  h.run('root', CommandKind.DELETE, { path: '/eve/d', recursive: true });
+}
+
+test('retained attributes may take a tenth of the disk, and their owner loses the entries, not the oldest', () => {
+  const { h, after } = setUp(3, 1000, 1_000_000);
+  for (let round = 0; round < 9; round++) churn(h, 10_000);
+  assert.equal(after(1000), `/0/1/2${'/eve/d'.repeat(9)}`);
+  for (let round = 0; round < 100; round++) churn(h, 10_000);
+  assert.equal(after(1000), `/0/1/2${'/eve/d'.repeat(8)}`);
+});
+
+test('a user who deletes many entries does not shorten the retention of one who deletes few', () => {
+  const { h, after } = setUp(3, 10);
+  for (let round = 0; round < 300; round++) churn(h, 1);
+  assert.equal(after(1000), `/0/1/2${'/eve/d'.repeat(3)}`);
 });

@@ -4,15 +4,15 @@ import type { BlockManager } from '../blocks/index.js';
 import {
   ageOfDeletion,
   CommandKind,
-  InodeKind,
   MAX_PURGED_ENTRIES,
+  RetainedWalk,
   retainedEntries,
   retainedSpace,
   type Space,
   type StateMachine,
-  spaceOfInode,
 } from '../namespace/index.js';
-import type { Proposer } from '../runtime/index.js';
+import type { ClientScans, Proposer } from '../runtime/index.js';
+import { EarlyPurge } from './retention-shares.js';
 
 /** When retained entries are purged before their time. */
 export interface RetentionLimits {
@@ -20,12 +20,17 @@ export interface RetentionLimits {
   readonly minFreeRatio: number;
   /** rfs.delete.retention.max-files */
   readonly maxInodes: number;
+  /** rfs.delete.retention.max-metadata-bytes */
+  readonly maxMetadataBytes: number;
 }
 
 export interface RetentionMonitorDeps {
   readonly machine: StateMachine;
   readonly blocks: Pick<BlockManager, 'stats' | 'safeMode'>;
   readonly proposer: Proposer;
+  readonly scans: Pick<ClientScans, 'addForClient'>;
+  /** The size of the disk with the store; infinite if it is not known. */
+  readonly diskBytes: () => number;
   readonly clock: Clock;
   readonly logger: Pick<Logger, 'warn'>;
   /** dfs.blocksize */
@@ -35,17 +40,24 @@ export interface RetentionMonitorDeps {
 const CHECK_MS = 1000;
 /** After a purge, datanodes need this long to delete the replicas and to report their free space. */
 const SPACE_COOLDOWN_MS = 30_000;
+/** The share of the store's disk that retained metadata may take. */
+const DISK_SHARE = 0.1;
+/** An early purge goes this far below the limits on metadata, so that the next deletion does not cause another one. */
+const HEADROOM = 0.1;
 
-/** Purges retained entries while this node leads, the oldest first: when their time is over, and when a limit is reached. */
+/** Purges retained entries while this node leads: when they expire, and when a limit is reached. */
 export class RetentionMonitor {
   /** The entries that this node has purged before their time. */
   purgedEarlyCount = 0;
   private readonly deps: RetentionMonitorDeps;
   private readonly limits: RetentionLimits;
-  /** The bytes of replicas that are still to be freed. */
-  private lackingBytes = 0;
+  /** Follows the deletions, and adds them to `metadataBytes`. */
+  private newest = new RetainedWalk();
+  /** An estimate: it does not fall when entries expire or are undeleted. An early purge measures again. */
+  private metadataBytes = 0;
   private nextSpaceCheckMs = 0;
-  private inFlight = false;
+  private isExpiring = false;
+  private isScanning = false;
   private timer: Timer | undefined;
 
   constructor(deps: RetentionMonitorDeps, limits: RetentionLimits) {
@@ -70,58 +82,123 @@ export class RetentionMonitor {
     this.timer = undefined;
   }
 
-  private check(): void {
+  private get isActive(): boolean {
     const { machine, blocks, proposer } = this.deps;
-    if (this.inFlight || this.timer === undefined) return;
-    const isActive = proposer.leading && !blocks.safeMode.startup && !machine.state.safeMode;
-    if (isActive && (machine.tree.retainedRoot()?.childCount ?? 0) > 0) machine.misses.orMiss(() => this.purgeOldest());
-    else this.lackingBytes = 0;
+    return this.timer !== undefined && proposer.leading && !blocks.safeMode.startup && !machine.state.safeMode;
   }
 
-  private purgeOldest(): void {
-    const { machine, proposer, clock } = this.deps;
-    this.checkSpace();
-    const { files, directories } = this.space;
-    let excessInodes = files + directories - this.limits.maxInodes;
-    let { lackingBytes } = this;
-    let earlyCount = 0;
-    const entries: { inodeId: number }[] = [];
-    for (const { inode, record } of retainedEntries(machine.tree, MAX_PURGED_ENTRIES)) {
-      const isExpired = ageOfDeletion(machine.state, record, clock.nowMs()) > record.retentionMs;
-      if (!isExpired && lackingBytes <= 0 && excessInodes <= 0) break;
-      const space = spaceOfInode(inode);
-      lackingBytes -= space.spaceBytes;
-      excessInodes -= space.files + space.directories + (inode.kind === InodeKind.DIRECTORY ? 1 : 0);
-      if (!isExpired) earlyCount++;
-      entries.push({ inodeId: inode.id });
+  private check(): void {
+    const { machine } = this.deps;
+    if (!this.isActive || (machine.tree.retainedRoot()?.childCount ?? 0) === 0) {
+      this.newest = new RetainedWalk();
+      this.metadataBytes = 0;
+      return;
     }
-    if (entries.length === 0) return;
-    this.inFlight = true;
-    const applied = (): void => {
-      if (this.lackingBytes > 0) this.nextSpaceCheckMs = clock.monotonicMs() + SPACE_COOLDOWN_MS;
-      this.lackingBytes = lackingBytes;
-      this.purgedEarlyCount += earlyCount;
-      this.inFlight = false;
-      this.check();
-    };
-    const refused = (): void => {
-      this.inFlight = false;
-    };
-    proposer.proposeInternal(CommandKind.PURGE_DELETED, { entries }, { applied, refused });
+    if (!this.isExpiring) machine.misses.orMiss(() => this.purgeExpired());
+    if (!this.isScanning)
+      this.scan(
+        () => this.measureNewest(),
+        () => this.checkLimits(),
+      );
   }
 
-  /** Finds out how much must be freed, unless the space of an earlier purge may still be on its way. */
-  private checkSpace(): void {
-    const { machine, blocks, clock, logger, blockSizeBytes } = this.deps;
+  private purgeExpired(): void {
+    const { machine, clock } = this.deps;
+    const oldest = retainedEntries(machine.tree, MAX_PURGED_ENTRIES);
+    const kept = oldest.findIndex(
+      ({ record }) => ageOfDeletion(machine.state, record, clock.nowMs()) <= record.retentionMs,
+    );
+    const expired = oldest.slice(0, kept < 0 ? undefined : kept).map(({ inode }) => inode.id);
+    if (expired.length === 0) return;
+    this.isExpiring = true;
+    this.purge(expired, (isApplied) => {
+      this.isExpiring = false;
+      if (isApplied) this.check();
+    });
+  }
+
+  /** Runs `step` in slices until it returns true, and then `done`. It gives up when this node is no longer active. */
+  private scan(step: () => boolean, done: () => void): void {
+    const end = (): void => {
+      this.isScanning = false;
+    };
+    const guarded = (): boolean => {
+      const { isActive } = this;
+      if (isActive && !step()) return false;
+      end();
+      if (isActive) done();
+      return true;
+    };
+    this.isScanning = true;
+    this.deps.scans.addForClient({ step: guarded }, end);
+  }
+
+  private measureNewest(): boolean {
+    const entry = this.newest.step(this.deps.machine.tree);
+    if (typeof entry === 'object') this.metadataBytes += entry.metadataBytes;
+    return entry === 'END';
+  }
+
+  private checkLimits(): void {
+    const { maxInodes } = this.limits;
+    const maxBytes = Math.min(this.limits.maxMetadataBytes, this.deps.diskBytes() * DISK_SHARE);
+    const { files, directories } = this.space;
+    const lackingBytes = this.lackingBytes();
+    if (lackingBytes <= 0 && files + directories <= maxInodes && this.metadataBytes <= maxBytes) return;
+    const excess = (used: number, limit: number): number =>
+      used > limit ? used - Math.ceil(limit * (1 - HEADROOM)) : 0;
+    const purge = new EarlyPurge(({ inodes, metadataBytes }) => ({
+      inodes: excess(inodes, maxInodes),
+      metadataBytes: excess(metadataBytes, maxBytes),
+      spaceBytes: lackingBytes > 0 ? this.lackingBytes() : 0,
+    }));
+    this.continuePurge(purge, () => {
+      this.metadataBytes = Math.min(purge.total.metadataBytes, maxBytes * (1 - HEADROOM));
+      if (lackingBytes > 0) this.nextSpaceCheckMs = this.deps.clock.monotonicMs() + SPACE_COOLDOWN_MS;
+    });
+  }
+
+  /** Selects and purges one batch after another. `done` is not called if that is interrupted. */
+  private continuePurge(purge: EarlyPurge, done: () => void): void {
+    let isComplete = false;
+    const select = (): boolean => {
+      isComplete = purge.step(this.deps.machine.tree);
+      return isComplete || purge.selected.length === MAX_PURGED_ENTRIES;
+    };
+    this.scan(select, () => {
+      const batch = purge.selected.splice(0);
+      if (batch.length === 0) return done();
+      this.isScanning = true;
+      this.purge(batch, (isApplied) => {
+        this.isScanning = false;
+        if (!isApplied) return;
+        this.purgedEarlyCount += batch.length;
+        if (!isComplete) return this.continuePurge(purge, done);
+        this.deps.logger.warn(
+          'deleted data was purged early, because a limit of its retention was reached',
+          purge.total,
+        );
+        done();
+      });
+    });
+  }
+
+  private purge(inodeIds: readonly number[], done: (isApplied: boolean) => void): void {
+    const entries = inodeIds.map((inodeId) => ({ inodeId }));
+    const sink = { applied: () => done(true), refused: () => done(false) };
+    this.deps.proposer.proposeInternal(CommandKind.PURGE_DELETED, { entries }, sink);
+  }
+
+  /** The bytes of replicas that must be freed; 0 while the space of an earlier purge may still be on its way. */
+  private lackingBytes(): number {
+    const { machine, blocks, clock, blockSizeBytes } = this.deps;
     const nowMs = clock.monotonicMs();
-    if (this.lackingBytes > 0 || nowMs < this.nextSpaceCheckMs || machine.state.detachedCount > 0) return;
+    if (nowMs < this.nextSpaceCheckMs || machine.state.detachedCount > 0) return 0;
     const { capacityBytes, restartingCapacityBytes, remainingBytes, pendingDeletionBlocks } = blocks.stats(nowMs);
     const freeBytes = remainingBytes + pendingDeletionBlocks * blockSizeBytes;
     // All nameservices see the same datanodes, and each frees its share.
     const nameservices = machine.federation?.numbers.length || 1;
     const wantedBytes = (capacityBytes - restartingCapacityBytes) * this.limits.minFreeRatio;
-    this.lackingBytes = Math.ceil((wantedBytes - freeBytes) / nameservices);
-    if (this.lackingBytes > 0)
-      logger.warn('the datanodes are nearly full, so deleted data is purged early', { bytes: this.lackingBytes });
+    return Math.ceil((wantedBytes - freeBytes) / nameservices);
   }
 }

@@ -37,6 +37,7 @@ export type { FsckParts } from './fsck/whole-tree.js';
 export { findProblems, type HealthReport, PROBLEM_KINDS, type ProblemKind, type ProblemQuery } from './health.js';
 export { MetaFiles, metaSaveCalls } from './metasave/metasave.js';
 export { OWNERS_CHANGED } from './parts.js';
+export { type ExportFile, openExportFile } from './query/export-file.js';
 export { EARLIER } from './query/messages.js';
 export { MAX_QUERY_ROWS, Queries, type QuerySettings } from './query/queries.js';
 export { trialCalls } from './trial.js';

@@ -160,6 +160,7 @@ export { getListing, type Listing, listEntries, openListing } from './reads/list
 export { isInMirrorTarget } from './reads/mirror-target.js';
 export { QuotaScan } from './reads/quotas.js';
 export { ReadableUsage } from './reads/readable-usage.js';
+export { type MeasuredEntry, RetainedWalk } from './reads/retained-walk.js';
 export { type Comparison, compareSnapshots, readersOf } from './reads/snapshots/compare.js';
 export {
   type ListedSnapshot,
@@ -235,7 +236,7 @@ export { Exporter, UNITS_PER_STORAGE } from './transfer/exporter.js';
 export { inodePage } from './transfer/inode-pages.js';
 export { idOfRecord, sharedAttributes } from './transfer/inode-records.js';
 export { checkDivisible, checkRangeMovable, needsOneNameservice } from './transfer/movable.js';
-export { aclOf, xattrsOf } from './tree/attributes.js';
+export { aclOf, rootXAttrs, xattrsOf } from './tree/attributes.js';
 export { formerBlockSizeOf, hasConversions, nameForCopy } from './tree/conversions.js';
 export { enabledEcPolicies, listEcPolicies } from './tree/ec-policies.js';
 export { type Edek, type EncryptionZone, ZONE_XATTR, zoneAt } from './tree/encryption.js';

@@ -426,6 +426,7 @@ export class StateMachine {
       skippedStamps: [],
       recoveryPointMs: 0,
       safeMode: false,
+      exitCount: 0,
       forcedExitCount: 0,
       blockCount: 0,
       detachedCount: 0,

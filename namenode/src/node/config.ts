@@ -77,6 +77,7 @@ export function serviceConfig(config: Config): Omit<ServiceConfig, 'callQueue'> 
     retention: {
       minFreeRatio: config.get(options.retentionMinFreeRatio),
       maxInodes: config.get(options.retentionMaxInodes),
+      maxMetadataBytes: config.get(options.retentionMaxMetadataBytes),
     },
     storagePolicies: storagePolicyRule(config),
     defaultStoragePolicy: defaultStoragePolicy(config),

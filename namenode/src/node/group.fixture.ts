@@ -79,7 +79,7 @@ export const SERVICE_CONFIG = {
   leaseRecheckMs: 2000,
   completeWaitMs: 300,
   purgeEntries: PURGE,
-  retention: { minFreeRatio: 0.1, maxInodes: 20 },
+  retention: { minFreeRatio: 0.1, maxInodes: 20, maxMetadataBytes: 1 << 30 },
   storagePolicies: 'on' as const,
   defaultStoragePolicy: HOT,
   typeQuotas: true,

@@ -106,6 +106,8 @@ export interface ServiceDeps {
   /** Without it there are no load reports and no controller. */
   readonly control?: ControlDeps | undefined;
   readonly sendAccessTimes: SendAccessTimes;
+  /** The disk with the store. Without it, no space is reserved. */
+  readonly disk?: { readonly totalBytes: number; readonly refusal: Failure | undefined } | undefined;
   /** This node's disk is full, so other members of its group should serve. */
   readonly isSteppingDown: () => boolean;
   /** While this is false, no call is answered from the state because of its state id. */
@@ -119,13 +121,13 @@ type Clients = ReturnType<typeof clientsLayer>;
 type Routing = ReturnType<typeof routingLayer>;
 
 /** The proposer, and the queues of long work. */
-export function runtimeLayer({ machine, blocks, group, log, clock, defer, logger }: ServiceDeps) {
+export function runtimeLayer({ machine, blocks, group, log, clock, defer, logger, disk }: ServiceDeps) {
   const scheduler = new CooperativeScheduler(machine.misses, clock, defer, logger);
   const ticker = new BlockTicker(blocks, scheduler, clock, group);
   return {
     scheduler,
     scans: new ScanScheduler(machine, clock, defer, logger),
-    proposer: new Proposer(log, machine, clock),
+    proposer: new Proposer(log, machine, clock, disk),
     ticker,
     wakeBlocks: (): void => ticker.wake(),
   };
@@ -182,7 +184,7 @@ export function datanodesLayer(deps: ServiceDeps, { proposer, wakeBlocks }: Runt
 /** What only the leader runs. */
 export function activeLayer(
   deps: ServiceDeps,
-  { proposer, wakeBlocks }: Runtime,
+  { proposer, scans, wakeBlocks }: Runtime,
   { leases, leaseManager, edeks }: Clients,
 ) {
   const { machine, blocks, group, clock, logger, config } = deps;
@@ -194,7 +196,16 @@ export function activeLayer(
   const reencrypter = edeks && new Reencrypter({ machine, proposer, edeks, clock, logger }, config.reencryptionEntries);
   const { blockSizeBytes } = config;
   const retention = new RetentionMonitor(
-    { machine, blocks, proposer, clock, logger, blockSizeBytes },
+    {
+      machine,
+      blocks,
+      proposer,
+      scans,
+      clock,
+      logger,
+      blockSizeBytes,
+      diskBytes: () => deps.disk?.totalBytes ?? Number.POSITIVE_INFINITY,
+    },
     config.retention,
   );
   const trial = new TrialMonitor({ machine, blocks, proposer, clock });

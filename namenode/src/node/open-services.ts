@@ -1,5 +1,6 @@
 import { dirname, join, resolve } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
+import { diskSpace } from '@rfs/base/disk';
 import { isFailure } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
 import { ROOT_GROUP } from '@rfs/base/ids';
@@ -33,6 +34,7 @@ import { openKeyProvider } from './key-provider.js';
 import { openPolicyGate } from './policies/start.js';
 import { rpcAddress } from './ports/addresses.js';
 import { Services } from './services.js';
+import { DiskReserve } from './storage/disk-reserve.js';
 import { JournalTrimmer, type Stored } from './storage/storage.js';
 
 const HOST_LISTS = [options.hostsFile, options.excludedHostsFile, options.hostsProvider];
@@ -116,7 +118,9 @@ export async function openServices(
   const active = new Promise<void>((resolve) => {
     onActive = resolve;
   });
+  const disk = await openDiskReserve(config, env, core, lifecycle);
   const services = new Services({
+    disk,
     machine,
     blocks,
     group,
@@ -143,7 +147,7 @@ export async function openServices(
     clusterId,
     links: new RpcLinks({ clock, identity, user, secret: core.secret }),
     refresh,
-    control: controlOf(config, core),
+    control: controlOf(config, core, log),
     onActive,
     sendAccessTimes: (inodeIds) => {
       if (group.leader !== undefined) forwarder.touchAccessTimes(group.leader, inodeIds);
@@ -188,6 +192,23 @@ export async function openServices(
       await active;
     },
   };
+}
+
+async function openDiskReserve(
+  config: Config,
+  { clock, log: logger }: NamenodeEnv,
+  { state, directories, replicator }: NamenodeCore,
+  lifecycle: Lifecycle,
+): Promise<DiskReserve> {
+  const measure = () => diskSpace(directories.first);
+  const onChange = (isLow: boolean): void => {
+    replicator.spaceGuard.wantsHandover = isLow;
+  };
+  const deps = { clock, logger, measure, reusableBytes: state.reusableBytes ?? (() => 0), onChange };
+  const disk = new DiskReserve(deps, config.get(options.reservedDiskBytes));
+  lifecycle.add('DiskReserve', () => disk.close());
+  await disk.start();
+  return disk;
 }
 
 /** The directory of the log file. If the log goes to standard error, a directory inside the namenode's own directory. */

@@ -77,6 +77,8 @@ export class Services {
     const routing = routingLayer(deps, clients, (method, request, context, sink) =>
       serving().serve(method, request, context, sink),
     );
+    for (const queue of [runtime.scheduler, runtime.scans])
+      queue.onWork = (user, ms) => routing.callQueue.charge(user, ms);
     const federation = federationLayer(deps, runtime, clients, admin, routing);
 
     // A call passes the federation only if there is a mount table, and the hedging only if there is another namenode.

@@ -37,6 +37,11 @@ interface VersionedState {
   readonly decisions: Pick<StateMachine['decisions'], 'at'>;
 }
 
+/** `refusal` is set while the rest of the disk is reserved for superusers and for the namenode's own changes. */
+interface DiskState {
+  readonly refusal: Failure | undefined;
+}
+
 const NO_CALL = -1;
 const MAX_RESENDS = 1023;
 /** The retry cache keeps a record for each attempt that has failed, so all attempts from this one on count as one. */
@@ -58,11 +63,13 @@ export class Proposer {
   private readonly log: ReplicatedLog;
   private readonly machine: VersionedState;
   private readonly time: SteadyClock;
+  private readonly disk: DiskState | undefined;
   private arrivalMs: number | undefined;
   private arrivalTimeMs = 0;
 
   /** @param machine its state says which version of the rules the log has now */
-  constructor(log: ReplicatedLog, machine: VersionedState, clock: Clock) {
+  constructor(log: ReplicatedLog, machine: VersionedState, clock: Clock, disk?: DiskState) {
+    this.disk = disk;
     this.log = log;
     this.machine = machine;
     this.time = new SteadyClock(clock);
@@ -83,7 +90,7 @@ export class Proposer {
     context: CallContext,
     sink: ProposalSink,
   ): void {
-    const refusal = this.refusalFor(kind, message);
+    const refusal = this.refusalFor(kind, message) ?? (caller.superuserByRight ? undefined : this.disk?.refusal);
     if (refusal !== undefined) {
       sink.refused(refusal);
       return;

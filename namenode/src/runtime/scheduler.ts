@@ -32,6 +32,8 @@ export type ClientScheduler = Pick<CooperativeScheduler, 'addForClient' | 'lengt
  * scheduling: it uses a few ms in each iteration of the event loop, so that calls are answered in between.
  */
 export class CooperativeScheduler {
+  /** Is told the time of each step of a user's work, in ms. */
+  onWork: ((user: string, ms: number) => void) | undefined;
   private readonly queue: SlicedWork[] = [];
   /** For each user with work in the queue: their further work. So users take turns. */
   private readonly behind = new Map<string, SlicedWork[]>();
@@ -89,7 +91,10 @@ export class CooperativeScheduler {
       }
     };
     const step = (): boolean => {
+      const onWork = user === '' ? undefined : this.onWork;
+      const beganMs = onWork && this.clock.monotonicMs();
       const isDone = guardedStep();
+      onWork?.(user, this.clock.monotonicMs() - (beganMs as number));
       if (isDone) this.addNextOf(user);
       return isDone;
     };

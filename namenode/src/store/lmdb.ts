@@ -71,6 +71,8 @@ export interface ExchangeableStore extends LocalStore {
    * succeeds. Meanwhile `whenDurable` reports the error at once. Without `flushOptions`, which has the clock, the error is final.
    */
   readonly isDiskFull: boolean;
+  /** The space of the free pages in its file. New rows use them before the file grows. */
+  readonly reusableBytes: number;
   /**
    * From now on, all reads and writes use the content of `other`. The old content is dropped. Nothing may have been
    * written to `other`, and `other` must not be used afterwards. Open snapshots are closed. `done` is called when the old
@@ -116,6 +118,17 @@ class LmdbStore implements ExchangeableStore {
 
   get isDiskFull(): boolean {
     return this.diskFullError !== null;
+  }
+
+  get reusableBytes(): number {
+    const stats = this.database.getStats() as Record<
+      'pageSize' | 'lastPageNumber' | 'treeBranchPageCount' | 'treeLeafPageCount' | 'overflowPages',
+      number
+    >;
+    return (
+      (stats.lastPageNumber - stats.treeBranchPageCount - stats.treeLeafPageCount - stats.overflowPages) *
+      stats.pageSize
+    );
   }
 
   /** Why rows do not reach the disk; null while they do. */

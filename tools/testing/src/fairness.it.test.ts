@@ -78,6 +78,27 @@ describe('three namenodes that several users share', () => {
     assert.ok((await metric('rfs_call_queue_wait_seconds_total')) > 0);
   });
 
+  test('fsck and the API of the console wait for the turn of a throttled user', async () => {
+    const calls = await flood();
+    const get = (path: string, user: string) => fetch(`http://${first().http}/${path}&user.name=${user}`);
+    const paths = ['fsck?path=/', 'api/v1/space?path=/'];
+    let answers = 0;
+    const waiting = paths.map((path) => get(path, 'etl').finally(() => answers++));
+    for (const path of paths) assert.equal((await get(path, 'ann')).status, 200);
+    assert.equal(answers, 0);
+    await rfs('throttle', 'etl', 'off');
+    await Promise.all(calls);
+    for (const answer of await Promise.all(waiting)) assert.equal(answer.status, 200);
+  });
+
+  test('concurrent changes of throttles are all stored', async () => {
+    const users = ['a', 'b', 'c', 'd', 'e', 'f'];
+    await Promise.all(users.map((user) => rfs('throttle', user, '5')));
+    assert.equal((await rfs('throttle')).out.match(/ may make 5 /g)?.length, users.length);
+    await Promise.all(users.map((user) => rfs('throttle', user, 'off')));
+    assert.equal((await rfs('throttle')).out, 'Nobody is throttled.\n');
+  });
+
   test("a change that a standby forwards does not wait behind another user's", async () => {
     const { namenodes } = cluster.description;
     const leads = await Promise.all(namenodes.map((each) => metric('rfs_raft_is_leader', each)));

@@ -1,10 +1,10 @@
 import '@abraham/reflection';
 import { createPrivateKey, KeyObject, webcrypto } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import * as x509 from '@peculiar/x509';
-import { writePrivateFile } from '../disk/index.js';
+import { writeDurableFile, writePrivateFile } from '../disk/index.js';
 import type { Clock } from '../env/index.js';
 import { StartRefused } from '../failure/index.js';
 import { jksTrustStore } from '../tls/index.js';
@@ -38,8 +38,8 @@ export class CertificateAuthority {
       const { certificate, key } = await makeAuthority(clock);
       mkdirSync(directory, { recursive: true });
       writePrivateFile(keyFile, pemOf(key));
-      writeFileSync(join(directory, 'truststore.jks'), jksTrustStore(new Uint8Array(certificate.rawData)));
-      writeFileSync(certificateFile, `${certificate.toString('pem')}\n`);
+      writeDurableFile(join(directory, 'truststore.jks'), jksTrustStore(new Uint8Array(certificate.rawData)));
+      writeDurableFile(certificateFile, `${certificate.toString('pem')}\n`);
     }
     if (!existsSync(keyFile)) {
       throw new StartRefused(
@@ -76,8 +76,8 @@ export class CertificateAuthority {
     });
     mkdirSync(directory, { recursive: true });
     writePrivateFile(join(directory, 'tls.key'), pemOf(privateKey));
-    writeFileSync(join(directory, 'tls.crt'), `${certificate.toString('pem')}\n`);
-    writeFileSync(join(directory, 'ca.crt'), `${this.certificate.toString('pem')}\n`);
+    writeDurableFile(join(directory, 'tls.crt'), `${certificate.toString('pem')}\n`);
+    writeDurableFile(join(directory, 'ca.crt'), `${this.certificate.toString('pem')}\n`);
     return certificate.notAfter;
   }
 }

@@ -22,10 +22,15 @@ export function readPrivateText(path: string): string | undefined {
 
 /** Writes a file that only its owner can read, durably and atomically: a reader sees the old or the new content. */
 export function writePrivateFile(path: string, content: string | Uint8Array): void {
+  writeDurableFile(path, content, OWNER_ONLY);
+}
+
+/** Creates or replaces a file atomically, and syncs it. The umask applies to the mode. */
+export function writeDurableFile(path: string, content: string | Uint8Array, mode = 0o666): void {
   const fresh = `${path}.new`;
   // A file that is there already may belong to somebody else, or be a link.
   rmSync(fresh, { force: true });
-  const file = openSync(fresh, 'wx', OWNER_ONLY);
+  const file = openSync(fresh, 'wx', mode);
   try {
     writeFileSync(file, content);
     fsyncSync(file);

@@ -11,5 +11,5 @@ export { DfsS3Keys } from './s3-keys.js';
 export type { DfsSnapshots, DiffEntry } from './snapshots.js';
 export type { FileStatus } from './status.js';
 export type { ContentSummary, FsStats, QuotaUsage, ServerDefaults, StorageKind, TypeUsage } from './summaries.js';
-export { getThrottles, setThrottles } from './throttles.js';
+export { getThrottles, setThrottle } from './throttles.js';
 export type { CreateFileOptions } from './writers.js';

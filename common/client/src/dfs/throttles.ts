@@ -1,5 +1,5 @@
 import { FailureError } from '@rfs/base/failure';
-import { parseThrottles, THROTTLES_XATTR } from '@rfs/protocol/attributes';
+import { THROTTLES } from '@rfs/protocol/attributes';
 import { failure } from '@rfs/protocol/exceptions';
 import { XAttrSetFlagProto } from '@rfs/protocol/messages';
 import type { NamenodeCalls } from '../namenodes/index.js';
@@ -9,19 +9,22 @@ type Namenodes = Pick<NamenodeCalls, 'call'>;
 /** The calls per second of the throttled users. Only for superusers. Throws FailureError. */
 export async function getThrottles(namenodes: Namenodes): Promise<Map<string, number>> {
   try {
-    const { xAttrs } = await namenodes.call('getXAttrs', { src: '/', xAttrs: [THROTTLES_XATTR] });
-    return parseThrottles(xAttrs[0]?.value);
+    // A listing would only leave the throttles out for other users. A request by name is refused.
+    await namenodes.call('getXAttrs', { src: '/', xAttrs: [THROTTLES.xattr('')] });
   } catch (error) {
     const code = error instanceof FailureError ? error.failure.code : undefined;
-    if (code === 'XAttrNotFoundException') return new Map();
-    if (code !== 'AccessControlException') throw error;
-    throw new FailureError(failure(code, 'Only a superuser may list or change throttles'));
+    if (code === 'AccessControlException')
+      throw new FailureError(failure(code, 'Only a superuser may list or change throttles'));
+    if (code !== 'XAttrNotFoundException') throw error;
   }
+  return THROTTLES.entriesIn((await namenodes.call('getXAttrs', { src: '/', xAttrs: [] })).xAttrs);
 }
 
-/** Replaces all throttles. Only for superusers. Throws FailureError. */
-export async function setThrottles(namenodes: Namenodes, rates: ReadonlyMap<string, number>): Promise<void> {
-  const value = Buffer.from(JSON.stringify(Object.fromEntries(rates)));
+/** Limits the calls per second of one user, or with undefined ends that. Only for superusers. Throws FailureError. */
+export async function setThrottle(namenodes: Namenodes, user: string, rate: number | undefined): Promise<void> {
+  const request = { src: '/', xAttr: THROTTLES.xattr(user, rate) };
   const flag = XAttrSetFlagProto.XATTR_CREATE | XAttrSetFlagProto.XATTR_REPLACE;
-  await namenodes.call('setXAttr', { src: '/', xAttr: { ...THROTTLES_XATTR, value }, flag });
+  await (rate === undefined
+    ? namenodes.call('removeXAttr', request)
+    : namenodes.call('setXAttr', { ...request, flag }));
 }

@@ -9,6 +9,7 @@ export {
   wholeAcl,
 } from './acl.js';
 export { aclEntryText, parseAclSpec } from './acl-text.js';
+export { adminTableOf, DATANODE_REQUESTS, THROTTLES } from './admin-state.js';
 export { contentVersionOf } from './content-version.js';
 export { fieldsOf } from './json.js';
 export { LIFECYCLE_XATTR, type Lifecycle, type LifecycleRule, parseLifecycle } from './lifecycle.js';
@@ -30,7 +31,6 @@ export {
   STORAGE_XATTR,
   type StorageSettings,
 } from './storage-settings.js';
-export { parseThrottles, THROTTLES_XATTR } from './throttles.js';
 export { CONVERSIONS_DIRECTORY, parseTieringRule, RULE_XATTR, SATISFY_XATTR, type TieringRule } from './tiering.js';
 export {
   decodeXAttrValue,

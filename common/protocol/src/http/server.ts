@@ -9,6 +9,7 @@ import type { Logger } from '@rfs/base/log';
 import type { CertificateWatcher } from '@rfs/base/tls';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { failure } from '../exceptions/index.js';
+import type { Identity } from '../service/index.js';
 import { type Access, ROUTE_ACCESS } from './access.js';
 import type { HttpAuthenticator } from './authenticator.js';
 import { limitConnections, TlsPort } from './connection.js';
@@ -34,6 +35,8 @@ export interface HttpServerOptions extends HttpPorts {
   /** By default only the port's own pages may use it. */
   readonly sites?: SitePolicy;
   readonly plugins?: readonly HttpPlugin[];
+  /** Lets a request with a login wait for its user's turn. A failure refuses it. Routes with their own login do not pass here. */
+  readonly awaitTurn?: (identity: Identity) => Promise<Failure | undefined>;
 }
 
 /** The open ports. The number of a port that is not open is 0. */
@@ -98,7 +101,7 @@ async function assemble(options: HttpServerOptions): Promise<{ app: FastifyInsta
     const access = url === undefined ? 'anybody' : (ROUTE_ACCESS.get(url) as Access);
     const isPublic = access === 'anybody' || (access === 'metrics' && authenticator.options.anonymousMetrics);
     if (isPublic || access === 'handler') return done();
-    admit(authenticator, access, request, reply).then((refusal) => (refusal ? refuse(reply, refusal) : done()), done);
+    admit(options, access, request, reply).then((refusal) => (refusal ? refuse(reply, refusal) : done()), done);
   });
   const logins: HttpPlugin = (scope) => addLoginRoutes(scope, authenticator);
   for (const plugin of [logins, ...(options.plugins ?? [])]) await app.register(async (scope) => plugin(scope));
@@ -132,7 +135,7 @@ async function createApp(logger: Logger): Promise<FastifyInstance> {
 }
 
 async function admit(
-  authenticator: HttpAuthenticator,
+  { authenticator, awaitTurn }: HttpServerOptions,
   access: Access,
   request: FastifyRequest,
   reply: FastifyReply,
@@ -142,7 +145,7 @@ async function admit(
   authenticator.endWithLogin(login, reply.raw);
   const { isAdministrator } = authenticator.options;
   const isAllowed = access === 'user' || isAdministrator === undefined || (await isAdministrator(login.identity));
-  if (isAllowed === true) return undefined;
+  if (isAllowed === true) return awaitTurn?.(login.identity);
   if (isFailure(isAllowed)) return isAllowed;
   const text = `User ${login.identity.user} is unauthorized to access this page; see dfs.cluster.administrators`;
   return failure('AccessControlException', text);

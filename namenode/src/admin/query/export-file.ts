@@ -5,7 +5,7 @@ import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { ExportListener, RunningExport } from '../export/exports.js';
 
-/** A file for one table of a query. It has no name, so nobody else can open it and a crash leaves nothing behind. */
+/** A file for one table of a query, or for what the reader of an export has not taken. It has no name, so nobody else can open it and a crash leaves nothing behind. */
 export type ExportFile = FileHandle;
 
 /** The caller must close it. */

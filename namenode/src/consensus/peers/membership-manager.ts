@@ -245,7 +245,8 @@ export class MembershipManager {
    * hangs, while the disks of others work.
    */
   private shouldStepDown(): boolean {
-    return this.isJournalNode || this.replicator.spaceGuard.isFull || this.replicator.disks.shouldStepDown;
+    const { spaceGuard, disks } = this.replicator;
+    return this.isJournalNode || spaceGuard.isFull || spaceGuard.wantsHandover || disks.shouldStepDown;
   }
 
   private leadsOthers(): boolean {
@@ -257,6 +258,7 @@ export class MembershipManager {
   private check(): void {
     this.checkedAtIndex = this.replicator.lastIndex;
     if (!this.leadsOthers()) {
+      if (this.transferTarget !== NO_PEER) this.replicator.spaceGuard.wantsHandover = false;
       this.transferTarget = NO_PEER;
       return;
     }

@@ -18,12 +18,13 @@ function node(harness: Harness) {
   const admission = new HostManager(blocks, clock, () => Promise.resolve(NO_HOSTS));
   const service = {
     stateId: 0,
-    call: (_method, request, { user }, sink) => {
+    call: (method, request, { user }, sink) => {
       const { xAttr, flag } = request as {
         xAttr: { namespace: number; name: string; value: Uint8Array };
         flag: number;
       };
-      const reply = harness.run(user as 'root', CommandKind.SET_XATTR, { path: '/', ...xAttr, flags: flag, limit: 32 });
+      const kind = method === 'setXAttr' ? CommandKind.SET_XATTR : CommandKind.REMOVE_XATTR;
+      const reply = harness.run(user as 'root', kind, { path: '/', ...xAttr, flags: flag, limit: 32 });
       if (isFailure(reply)) sink.fail(reply);
       else sink.reply({} as never);
     },
@@ -55,6 +56,20 @@ test('every namenode applies an order until it is withdrawn, even one that start
   assert.deepEqual(follower.states(), requested);
   assert.equal(await give(['10.0.0.1:9866', '10.0.0.1:9867'], { kind: 'recommission' }, { user: 'root' }), undefined);
   assert.deepEqual(leader.states(), ['NORMAL', 'NORMAL']);
+});
+
+test('requests at different namenodes do not overwrite each other, and a repeated withdrawal succeeds', async () => {
+  const harness = Harness.made();
+  const [one, other] = [node(harness), node(harness)];
+  const root = { user: 'root' };
+  await Promise.all([
+    one.orders.set(['10.0.0.1:9866'], { kind: 'decommission' }, root),
+    other.orders.set(['10.0.0.1:9867'], { kind: 'maintenance', untilMs: null }, root),
+  ]);
+  assert.deepEqual(other.states(), ['DECOMMISSION_INPROGRESS', 'ENTERING_MAINTENANCE']);
+  for (const _ of [1, 2])
+    assert.equal(await other.orders.set(['10.0.0.1:9866'], { kind: 'recommission' }, root), undefined);
+  assert.deepEqual(other.states(), ['NORMAL', 'ENTERING_MAINTENANCE']);
 });
 
 test('only superusers may give orders, and the files of hosts have priority over orders', async () => {

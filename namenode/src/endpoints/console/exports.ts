@@ -1,7 +1,6 @@
 import type { OutgoingHttpHeaders } from 'node:http';
-import { Readable } from 'node:stream';
 import { Permits } from '@rfs/base/collections';
-import type { Clock, Timer } from '@rfs/base/env';
+import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { loginOf, refuse } from '@rfs/protocol/http';
@@ -10,11 +9,9 @@ import { Type } from '@sinclair/typebox';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import {
   type ExportedState,
-  type ExportRequest,
   exportCaller,
   FORMATS,
   type Format,
-  type RunningExport,
   type StartExport,
   TABLE_NAMES,
 } from '../../admin/index.js';
@@ -24,6 +21,7 @@ import { partAskedIn } from '../nameservices/index.js';
 import { type CallerOptions, callerOf } from './callers.js';
 import { oneOf } from './contract/schema.js';
 import { refuseOthers } from './endpoint.js';
+import { Export } from './export-stream.js';
 import { API } from './route.js';
 import { readQuery } from './validation.js';
 import { type WholeTreeExportOptions, wholeTreeExports } from './whole-tree/export.js';
@@ -42,13 +40,6 @@ const MEDIA_TYPES: Readonly<Record<Format, string>> = {
   jsonl: 'application/x-ndjson; charset=utf-8',
 };
 
-/** The number of chunks that may wait for a slow reader (backpressure). */
-const PIECES_AHEAD = 2;
-/**
- * A reader that takes nothing for this long is disconnected. Until an export ends, the store cannot use the space of old
- * rows again.
- */
-const IDLE_TIMEOUT_MS = 600_000;
 /** More exports at a time are refused, because each one uses a processor core and some hundred MB. */
 const MAX_EXPORTS = 4;
 const MAX_OF_ONE_USER = 2;
@@ -66,6 +57,8 @@ export class ExportEndpoint {
   private readonly options: ExportEndpointOptions;
   private readonly running = new Set<Export>();
   private readonly permits = new Permits({ what: 'exports', max: MAX_EXPORTS, maxPerUser: MAX_OF_ONE_USER });
+  /** For exports whose parts this namenode only joins. One of the parts may need a permit of this namenode too. */
+  private readonly joins = new Permits({ what: 'exports', max: MAX_EXPORTS, maxPerUser: MAX_OF_ONE_USER });
 
   constructor(options: ExportEndpointOptions) {
     this.options = options;
@@ -84,25 +77,30 @@ export class ExportEndpoint {
         (fingerprint === undefined ? undefined : nameservices?.gatherer.beginPart({ path: query.path, fingerprint })) ??
         (await newest(service, caller.user));
       if (late !== undefined) return refuse(reply, late);
-      // Then this namenode only joins the parts, and their namenodes count the exports.
       const isJoined = fingerprint === undefined && (nameservices?.gatherer.count ?? 1) > 1;
       const known = request.headers['if-none-match'];
       if (!isJoined && known === tagOf(service.stateId, group().clusterId)) return reply.code(304).send();
       const { columns, ...wanted } = query;
       const { user } = caller;
-      const full = isJoined ? undefined : this.permits.acquire(user);
+      const permits = isJoined ? this.joins : this.permits;
+      const full = permits.acquire(user);
       if (full !== undefined) return refuse(reply, failure('RetriableException', full));
       const start: StartExport = isJoined
         ? (asked, listener) => wholeTreeExports(this.options)(asked, listener, loginOf(request).identity)
         : startExport;
-      const made = new Export(start, clock, {
-        ...{ ...wanted, ...exportCaller(caller), fingerprint },
-        columns: columns === '' ? undefined : columns.split(','),
-      });
+      const changes = () => (caller.superuserByRight ? 0 : service.stateId);
+      const made = new Export(
+        start,
+        { clock, changes },
+        {
+          ...{ ...wanted, ...exportCaller(caller), fingerprint },
+          columns: columns === '' ? undefined : columns.split(','),
+        },
+      );
       this.running.add(made);
       made.once('close', () => {
         this.running.delete(made);
-        if (!isJoined) this.permits.release(user);
+        permits.release(user);
       });
       const state = await made.state;
       if (isFailure(state)) return refuse(reply, state);
@@ -143,57 +141,4 @@ function send(
     'X-Rfs-Time': new Date(timeMs).toISOString(),
   };
   return reply.headers(headers).send(made);
-}
-
-/** The bytes of an export. They are made as fast as they are read. */
-class Export extends Readable {
-  /** Resolves when the export begins or is refused. */
-  readonly state: Promise<ExportedState | Failure>;
-  /** Undefined while it starts. It may be refused at once. */
-  private export: RunningExport | undefined;
-  /** Runs while a chunk waits for the reader. */
-  private idleTimer: Timer | null = null;
-
-  constructor(start: StartExport, clock: Clock, request: Omit<ExportRequest, 'defaultPolicy'>) {
-    super({ highWaterMark: 1 });
-    // Without a listener, a failure before the answer begins would end the namenode. `state` tells the caller.
-    this.on('error', () => undefined);
-    let begin: (state: ExportedState | Failure) => void = () => undefined;
-    this.state = new Promise((resolve) => {
-      begin = resolve;
-    });
-    this.export = start(request, {
-      begun: begin,
-      refused: (refusal) => {
-        begin(refusal);
-        this.destroy();
-      },
-      chunk: (bytes) => {
-        // One more may come after the reader has gone.
-        if (this.destroyed) return;
-        this.idleTimer?.cancel();
-        this.idleTimer = clock.setTimer(IDLE_TIMEOUT_MS, () => this.destroy(new Error('nobody reads the export')));
-        this.push(bytes);
-      },
-      ended: () => {
-        this.push(null);
-      },
-      failed: (error) => {
-        begin(failure('IOException', `The export failed: ${error.message}`));
-        this.destroy(error);
-      },
-    });
-    for (let ahead = 1; ahead < PIECES_AHEAD; ahead++) this.export?.more();
-  }
-
-  override _read(): void {
-    this.idleTimer?.cancel();
-    this.export?.more();
-  }
-
-  override _destroy(error: Error | null, done: (error: Error | null) => void): void {
-    this.idleTimer?.cancel();
-    this.export?.stop();
-    done(error);
-  }
 }

@@ -72,12 +72,17 @@ export function cacheDirectiveCounters(store: StoreReader): CacheDirectiveCounte
 
 /** Adds or replaces a directive. Later ones get higher ids. */
 export function putCacheDirective(writer: StoreWriter, directive: CacheDirectiveRecord): void {
-  const isNew = findCacheDirective(writer, directive.id) === undefined;
+  const before = findCacheDirective(writer, directive.id);
   writer.put(directiveKey(directive.id), encoded(CacheDirectiveRecord, directive));
-  if (isNew) countDirectives(writer, 1, directive.id + 1);
+  if (before === undefined) countDirectives(writer, 1, directive.id + 1);
+  else countInPool(writer, before.pool, -1);
+  countInPool(writer, directive.pool, 1);
 }
 
 export function deleteCacheDirective(writer: StoreWriter, id: number): void {
+  const before = findCacheDirective(writer, id);
+  if (before === undefined) return;
+  countInPool(writer, before.pool, -1);
   writer.delete(directiveKey(id));
   countDirectives(writer, -1, 1);
 }
@@ -87,6 +92,27 @@ export function countDirectives(writer: StoreWriter, added: number, nextId: numb
   const before = cacheDirectiveCounters(writer);
   const counters = { nextId: Math.max(before.nextId, nextId), count: before.count + added };
   writer.put(COUNTERS_KEY, encoded(CacheDirectiveCounters, counters));
+}
+
+/** The number of directives of a pool. */
+export function directivesInPool(store: StoreReader, pool: string): number {
+  const row = store.get(poolCountKey(pool));
+  return row === undefined ? 0 : new ByteReader(row).uint32();
+}
+
+function countInPool(writer: StoreWriter, pool: string, added: number): void {
+  const count = directivesInPool(writer, pool) + added;
+  const row = Buffer.alloc(4);
+  row.writeUInt32BE(count);
+  if (count === 0) writer.delete(poolCountKey(pool));
+  else writer.put(poolCountKey(pool), row);
+}
+
+/** No directive has the id 0, so these rows come before all directives. */
+function poolCountKey(pool: string): Buffer {
+  const key = Buffer.alloc(9 + Buffer.byteLength(pool));
+  key.write(pool, directiveKey(0).copy(key));
+  return key;
 }
 
 function poolKey(name: string): Buffer {

@@ -137,6 +137,7 @@ function configure({ view }: OpContext, command: ConfigureCommand): true {
 /** Turns safe mode on or off by command. Returns whether it is on now. */
 function setSafeMode({ view }: OpContext, command: SetSafeModeCommand): boolean {
   view.state.safeMode = command.on;
+  if (!command.on) view.state.exitCount++;
   if (command.isForced === true) view.state.forcedExitCount++;
   if (command.restore !== undefined) skipLostNumbers(view.state, command.restore.backupMs ?? view.previousTimeMs);
   view.changes++;

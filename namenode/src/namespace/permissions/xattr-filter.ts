@@ -1,5 +1,5 @@
 import type { Failure } from '@rfs/base/failure';
-import { LIFECYCLE_XATTR, xattrText } from '@rfs/protocol/attributes';
+import { adminTableOf, LIFECYCLE_XATTR, xattrText } from '@rfs/protocol/attributes';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
 import type { Inode } from '../inodes/inode.js';
 import { isSameXAttr, UNREADABLE_BY_SUPERUSER, type XAttrId, XAttrNamespace } from '../inodes/xattr.js';
@@ -13,7 +13,7 @@ type Refusal = Failure<ExceptionCode>;
 /**
  * Whether a caller may see an attribute. All users may see those in the user namespace. Superusers may also see trusted
  * ones. Raw ones are visible to callers who use the path below `/.reserved/raw`. In the other namespaces, clients may
- * see only one attribute (XAttrPermissionFilter).
+ * see only one attribute (XAttrPermissionFilter), and superusers the administrative state.
  */
 export function isVisible(caller: Caller, path: string, xattr: XAttrId): boolean {
   switch (xattr.namespace) {
@@ -24,7 +24,7 @@ export function isVisible(caller: Caller, path: string, xattr: XAttrId): boolean
     case XAttrNamespace.RAW:
       return isRawText(path);
     default:
-      return xattrText(xattr) === UNREADABLE_BY_SUPERUSER;
+      return adminTableOf(xattr) === undefined ? xattrText(xattr) === UNREADABLE_BY_SUPERUSER : caller.superuserByRight;
   }
 }
 

@@ -75,6 +75,8 @@ export interface StateRow {
   recoveryPointMs: number;
   /** Safe mode that was turned on by command. */
   safeMode: boolean;
+  /** How often `-safemode leave` or `forceExit` was applied. */
+  exitCount: number;
   /** How often `-safemode forceExit` was applied. */
   forcedExitCount: number;
   blockCount: number;
@@ -386,8 +388,9 @@ export function encodeState(writer: ByteWriter, state: StateRow): void {
     writer.int64(toMs);
     writer.int64(byMs);
   }
-  if (state.recoveryPointMs + state.forcedExitCount + state.skippedStamps.length === 0) return;
+  if (state.recoveryPointMs + state.exitCount + state.skippedStamps.length === 0) return;
   writer.int64(state.recoveryPointMs);
+  writer.int64(state.exitCount);
   writer.int64(state.forcedExitCount);
   writer.uint8(state.skippedStamps.length);
   for (const { after, last } of state.skippedStamps) {
@@ -417,11 +420,14 @@ export function decodeState(reader: ByteReader): StateRow {
   };
 }
 
-/** The end of the state's row, which only a group has that was restored or forced out of safe mode. */
-function decodeRecovery(reader: ByteReader): Pick<StateRow, 'recoveryPointMs' | 'forcedExitCount' | 'skippedStamps'> {
-  if (reader.remaining === 0) return { recoveryPointMs: 0, forcedExitCount: 0, skippedStamps: [] };
+/** The end of the state's row, which only a group has that was restored, or taken out of safe mode by a command. */
+function decodeRecovery(
+  reader: ByteReader,
+): Pick<StateRow, 'recoveryPointMs' | 'exitCount' | 'forcedExitCount' | 'skippedStamps'> {
+  if (reader.remaining === 0) return { recoveryPointMs: 0, exitCount: 0, forcedExitCount: 0, skippedStamps: [] };
   return {
     recoveryPointMs: reader.int64(),
+    exitCount: reader.int64(),
     forcedExitCount: reader.int64(),
     skippedStamps: Array.from({ length: reader.uint8() }, () => ({ after: reader.int64(), last: reader.int64() })),
   };

@@ -39,3 +39,9 @@ export function xattrsOf({ store, keys }: Pick<Tree, 'store' | 'keys'>, inode: I
   }
   return xattrs;
 }
+
+/** The attributes of `/`, which has the administrative state; none before the file system exists. */
+export function rootXAttrs(tree: Tree): XAttr[] {
+  const root = tree.root();
+  return root === undefined ? [] : xattrsOf(tree, root);
+}

@@ -1,4 +1,3 @@
-import { statfs } from 'node:fs/promises';
 import { ImageReader } from '@rfs/apache/image';
 import {
   type ApacheStorage,
@@ -8,6 +7,7 @@ import {
   openApacheStorage,
 } from '@rfs/apache/storage';
 import type { Config } from '@rfs/base/config';
+import { diskSpace } from '@rfs/base/disk';
 import { StartRefused } from '@rfs/base/failure';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { findObstacles, type Obstacle, writeImage } from '../../adoption/export/index.js';
@@ -126,14 +126,14 @@ type Attempt = <T>(step: () => T | Promise<T>) => Promise<T | undefined>;
 
 async function checkImage(storage: ApacheStorage, findings: Findings): Promise<CheckedImage> {
   const [directory] = storage.imageDirectories as [string];
-  const { bavail, bsize } = await statfs(directory);
+  const { availableBytes } = await diskSpace(directory);
   const { path, txid } = await newestImage(storage);
   const image = await ImageReader.open(path, directory);
   try {
     const contents = surveyImage(image, findings);
     const { layoutVersion, sizeBytes } = image.sections;
     const file = { path, layoutVersion, sizeBytes, txid };
-    const disk = { directory, freeDiskBytes: bavail * bsize };
+    const disk = { directory, freeDiskBytes: availableBytes };
     return { clusterId: storage.version.clusterId, ...file, contents, needs: needsOf(contents), ...disk };
   } finally {
     image.close();

@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
-import { open, realpath, rename, rm, stat, statfs } from 'node:fs/promises';
+import { open, realpath, rename, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { unlessAbsent } from '@rfs/base/disk';
+import { diskSpace, unlessAbsent } from '@rfs/base/disk';
 import { StartRefused } from '@rfs/base/failure';
 import { BackupDecoder, type BackupPage, type BackupSummary } from '../../admin/index.js';
 
@@ -74,7 +74,7 @@ export async function saveBackup(path: string, bytes: AsyncIterable<Uint8Array>)
 
 /** Throws StartRefused if the disk of a name directory has no room even for an empty store. */
 export async function checkRoom(directory: string): Promise<void> {
-  const { bavail, bsize } = await statfs(directory);
-  if (bavail * bsize < MIN_FREE_BYTES)
+  const { availableBytes } = await diskSpace(directory);
+  if (availableBytes < MIN_FREE_BYTES)
     throw new StartRefused(`The disk of ${directory} is full. Make room, and run this again`);
 }

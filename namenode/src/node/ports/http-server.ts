@@ -4,6 +4,7 @@ import { sitePolicyOf } from '@rfs/base/http';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { openProcessMetrics } from '@rfs/base/metrics';
 import { type HttpAuthenticator, openAuthenticator } from '@rfs/protocol/http';
+import { internalContext } from '../../clients/index.js';
 import { describeGroup } from '../../consensus/peers/index.js';
 import { callQueueBeans, fsckEndpoint, hadoopPages, Nameservices, openHttp, Pages } from '../../endpoints/index.js';
 import type { DataProcess } from '../data-process/index.js';
@@ -50,6 +51,10 @@ export async function openHttpServer(
       openHttp({
         ...httpPorts(config, env, lifecycle),
         authenticator,
+        awaitTurn: (identity) =>
+          new Promise((resolve) =>
+            running.services.routing.callQueue.awaitTurn({ ...internalContext(identity.user), ...identity }, resolve),
+          ),
         view,
         beans: callQueueBeans(running.services.routing.callQueue, rpc.port),
         readTopReport,

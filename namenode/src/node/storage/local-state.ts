@@ -93,6 +93,7 @@ export async function openLocalState(deps: StateDeps): Promise<NamenodeState> {
     get location() {
       return store.directory;
     },
+    reusableBytes: () => store.reusableBytes,
     replication: {
       applier: applierOf(machine, store, listener.applied),
       engine: lmdbEngine(store, directories, machine, listener.replaced, env.defer, env.log),

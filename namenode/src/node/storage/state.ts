@@ -35,6 +35,8 @@ export interface NamenodeState {
   readonly remote?: RemoteStore;
   /** What another thread needs to open the store: the directory of LMDB, or the settings of the engine. */
   readonly location: string | EngineSettings;
+  /** The free space inside the file of a local store. */
+  readonly reusableBytes?: () => number;
   readonly replication: Pick<RaftMemberDeps, 'applier' | 'engine' | 'onReset'>;
   /** False while a remote store is ahead of the journal, and may be that of another log. */
   readonly isVerified?: () => boolean;

@@ -1,5 +1,5 @@
 import { type Clock, Throttle } from '@rfs/base/env';
-import { isDefect } from '@rfs/base/failure';
+import { type Failure, isDefect } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { defectRefusal, failure } from '@rfs/protocol/exceptions';
 import type { CallContext, ClientMethod, ClientService, ReplySink } from '@rfs/protocol/service';
@@ -139,6 +139,17 @@ export class FairCallQueue {
         this.chargeTo(payer, price);
       }
     };
+  }
+
+  /** Calls `done` when it is the caller's turn, for a request that is no call of ClientProtocol. It counts as one call. */
+  awaitTurn(context: CallContext, done: (refusal?: Failure) => void): void {
+    const sink = { reply: () => done(), fail: done };
+    this.admit('msync', {}, context, sink, (_method, _request, _context, call) => call.reply({}));
+  }
+
+  /** Charges a user for work beside the queue, such as a slice of a long read. */
+  charge(user: string, ms: number): void {
+    this.scheduler.accountOf(user).charge(0, ms);
   }
 
   /** From now on, changes of this user are being applied. Empty for those of the namenode itself, and at the end. */

@@ -115,7 +115,6 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   },
   { path: 'common/base/src/disk/', kinds: ['fs'], reason: 'the real Disk' },
   { path: 'common/apache/src/image/', kinds: ['fs'], reason: 'reads an image at any offset' },
-  { path: 'namenode/src/node/adoption/check.ts', kinds: ['fs'], reason: 'asks how much room the disk has' },
   { path: 'common/base/src/config/', kinds: ['fs'], reason: 'reads configuration files' },
   { path: 'common/base/src/log/', kinds: ['fs'], reason: 'opens the log file' },
   {
@@ -357,6 +356,11 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   { path: 'tools/testing/src/fuzz/logins.ts', kinds: ['net'], reason: 'damages bytes on their way' },
   { path: 'tools/testing/src/fuzz/s3-frames.ts', kinds: ['chance'], reason: 'signs requests' },
   { path: 'tools/testing/src/fuzz/main.ts', kinds: ['environment'], reason: 'a program of its own' },
+  {
+    path: 'tools/testing/src/tenants/',
+    kinds: ['net', 'timer', 'fs', 'process', 'environment', 'console'],
+    reason: 'attacks and measures a real cluster',
+  },
   { path: 'tools/testing/src/kerberos/main.ts', kinds: ['environment'], reason: 'a program of its own' },
   { path: 'tools/testing/src/mirror/main.ts', kinds: ['environment'], reason: 'a program of its own' },
   { path: 'tools/testing/src/main.ts', kinds: ['environment'], reason: 'a program of its own' },

@@ -1,6 +1,6 @@
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { type DirectoryLock, lockDirectory, writePrivateFile } from '@rfs/base/disk';
+import { type DirectoryLock, lockDirectory, writeDurableFile, writePrivateFile } from '@rfs/base/disk';
 import type { Clock, Random, Timer } from '@rfs/base/env';
 import { type CertificateWatcher, clusterCertificate } from '@rfs/base/tls';
 import { ClusterSecret } from '@rfs/protocol/rpc';
@@ -155,7 +155,7 @@ export class Cluster {
       (ids) => !ids.some((id) => existsSync(join(options.directory, id, 'name', 'journal'))),
     );
     mkdirSync(join(options.directory, 'logs'), { recursive: true });
-    writeFileSync(join(options.directory, PORTS_FILE), `${JSON.stringify(ports)}\n`);
+    writeDurableFile(join(options.directory, PORTS_FILE), `${JSON.stringify(ports)}\n`);
     if (!existsSync(plan.secretFile)) writePrivateFile(plan.secretFile, `${ClusterSecret.make()}\n`);
     if (options.secure) {
       const hosts = ports.datanodes.map((_ports, index) => datanodeHost(index, options.ownHosts));
@@ -285,7 +285,7 @@ export class Cluster {
     const text = `${JSON.stringify(this.describe(), (name, value) => (name === 'secretKey' ? undefined : value))}\n`;
     if (text === this.described) return;
     this.described = text;
-    replaceFile(this.descriptionFile, text);
+    writeDurableFile(this.descriptionFile, text);
   }
 }
 
@@ -352,12 +352,6 @@ async function choosePorts(
     ? { api: await find(NAMENODE_HOST, before?.s3?.api), admin: await find(NAMENODE_HOST, before?.s3?.admin) }
     : undefined;
   return { namenodes, furtherGroups, spares, datanodes, kms, s3 };
-}
-
-/** Replaces a file. A reader sees either the old text or the new one, never a part of it. */
-function replaceFile(path: string, text: string): void {
-  writeFileSync(`${path}.new`, text);
-  renameSync(`${path}.new`, path);
 }
 
 /** Removes the directory of a temporary cluster. */

@@ -1,7 +1,7 @@
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { secretsIn, writeHadoopXml } from '@rfs/base/config';
-import { writePrivateFile } from '@rfs/base/disk';
+import { writeDurableFile, writePrivateFile } from '@rfs/base/disk';
 
 type Properties = Readonly<Record<string, string>>;
 
@@ -16,9 +16,7 @@ export function writeConf(directory: string, properties: Properties): void {
     const own = Object.entries(properties).filter(([name]) => fileOf(name) === file);
     if (own.length === 0) continue;
     const path = join(directory, file);
-    const write = secrets.some((name) => fileOf(name) === file) ? writePrivateFile : writeFileSync;
-    // The file of an earlier start may have another mode.
-    rmSync(path, { force: true });
+    const write = secrets.some((name) => fileOf(name) === file) ? writePrivateFile : writeDurableFile;
     write(path, writeHadoopXml(Object.fromEntries(own)));
   }
 }

@@ -1,4 +1,4 @@
-import { getThrottles, setThrottles } from '@rfs/client/dfs';
+import { getThrottles, setThrottle } from '@rfs/client/dfs';
 import { takeGeneric } from '../hadoop/index.js';
 import { refuse, UsageError } from '../options/index.js';
 import type { Command } from '../terminal/index.js';
@@ -33,7 +33,7 @@ export const throttle: Command = {
       if (user !== undefined) {
         if (rate !== 'off') rates.set(user, Number(rate));
         else if (!rates.delete(user)) throw new UsageError(`${user} is not throttled`);
-        await setThrottles(admin.namenodes, rates);
+        await setThrottle(admin.namenodes, user, rates.get(user));
       }
       const lines = [...rates].map(([name, calls]) => `${name} may make ${calls} calls per second at each namenode.\n`);
       if (generic.json || args.includes('--json')) terminal.out(`${JSON.stringify(Object.fromEntries(rates))}\n`);

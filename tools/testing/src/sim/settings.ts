@@ -56,7 +56,7 @@ export const SERVICE: ServiceConfig = {
   leaseRecheckMs: 2000,
   completeWaitMs: 300,
   purgeEntries: 4,
-  retention: { minFreeRatio: 0.1, maxInodes: 40 },
+  retention: { minFreeRatio: 0.1, maxInodes: 40, maxMetadataBytes: 1 << 30 },
   storagePolicies: 'on',
   defaultStoragePolicy: HOT,
   typeQuotas: true,

@@ -135,8 +135,8 @@ export const KEY_GROUPS: readonly KeyGroup[] = [
   ),
   group(
     'missing',
-    'The namenode does not check how full its disk is. When the disk is full, it refuses changes.',
-    'dfs.namenode.resource.*',
+    'The namenode checks only the disk of its first name directory, every second.',
+    'dfs.namenode.resource.check.interval dfs.namenode.resource.checked.*',
   ),
   group(
     'missing',

@@ -13,6 +13,11 @@ const WARN_AT = [0.5, 0.75, 0.9];
  * and drops nothing.
  */
 export class SpaceGuard {
+  /**
+   * The disk is nearly full, so another member should lead. It is cleared after one transfer of leadership: the disks of the
+   * others may be no better, and superusers then need a steady leader to free them.
+   */
+  wantsHandover = false;
   private readonly journal: Journal;
   private readonly applier: Pick<Applier, 'isDiskFull'>;
   private readonly clock: Clock;

@@ -1,5 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import {
+  adminTableOf,
   LIFECYCLE_XATTR,
   parseLifecycle,
   parseStorageSettings,
@@ -187,6 +188,7 @@ function checkTotalSize(xattrs: readonly XAttr[]): Refusal | undefined {
 /** Checks attributes that have a meaning for HDFS itself (FSDirXAttrOp.unprotectedSetXAttrs). */
 function checkMeaning(view: BatchView, inode: Inode, xattr: XAttr): Refusal | undefined {
   if (isSameXAttr(xattr, EDEK_XATTR)) return checkEdekXAttr(view.tree, inode, xattr.value);
+  if (adminTableOf(xattr) !== undefined) return checkAdminState(inode, xattr);
   if (isSameXAttr(xattr, RULE_XATTR)) return checkRule(view, inode, xattr.value);
   if (isSameXAttr(xattr, LIFECYCLE_XATTR)) return checkLifecycle(view, inode, xattr.value);
   if (isSameXAttr(xattr, STORAGE_XATTR)) return checkStorageSettings(view, xattr.value);
@@ -195,6 +197,13 @@ function checkMeaning(view: BatchView, inode: Inode, xattr: XAttr): Refusal | un
 }
 
 const illegal = (text: string): Refusal => failure('HadoopIllegalArgumentException', text);
+
+function checkAdminState({ parent }: Inode, xattr: XAttr): Refusal | undefined {
+  if (parent === null && adminTableOf(xattr)?.entriesIn([xattr]).size === 1) return undefined;
+  return illegal(
+    `${xattrText(xattr)} must be an attribute of / with a valid value. "rfs throttle" and the console set it.`,
+  );
+}
 
 function checkStorageSettings({ writer }: BatchView, value: Uint8Array): Refusal | undefined {
   const settings = parseStorageSettings(value);

@@ -14,6 +14,7 @@ import { checkSafeMode, type OpContext } from '../../batch/context.js';
 import {
   cacheDirectiveCounters,
   deleteCacheDirective,
+  directivesInPool,
   findCacheDirective,
   findCachePool,
   MAX_CACHE_DIRECTIVES,
@@ -72,6 +73,8 @@ function addDirective(context: OpContext, change: CacheDirectiveCommand): number
   if (count >= MAX_CACHE_DIRECTIVES) {
     return invalidRequest(`There are ${count} cache directives already. Remove those that have expired.`);
   }
+  const crowded = checkShare(context, pool);
+  if (crowded !== undefined) return crowded;
   const expires = expiration ?? { millis: pool.maxTtlMs, isRelative: true };
   return save(context, pool, { id: nextId, path, replication }, expires, change.demand) ?? nextId;
 }
@@ -81,6 +84,8 @@ function modifyDirective(context: OpContext, change: CacheDirectiveCommand): tru
   if (isFailure(before)) return before;
   const pool = writablePool(context, change.pool ?? before.pool);
   if (isFailure(pool)) return pool;
+  const crowded = pool.name === before.pool ? undefined : checkShare(context, pool);
+  if (crowded !== undefined) return crowded;
   const { path = before.path, replication = before.replication } = change;
   const expiration = change.expiration ?? { millis: before.expiresMs, isRelative: false };
   // As in HDFS, a directive that stays in its pool may exceed the limit. The monitor still keeps to it.
@@ -94,6 +99,15 @@ function removeDirective(context: OpContext, { id }: RemoveCacheDirectiveCommand
   context.view.changes++;
   deleteCacheDirective(context.view.writer, id);
   return true;
+}
+
+/** A pool leaves at least as many directives to the others as it has, so that its users cannot take them all. */
+function checkShare({ view: { writer } }: OpContext, { name }: CachePoolRecord): Refusal | undefined {
+  const own = directivesInPool(writer, name);
+  if (own < MAX_CACHE_DIRECTIVES - cacheDirectiveCounters(writer).count) return undefined;
+  return invalidRequest(
+    `Pool ${name} has ${own} cache directives, which is its share. Remove those that have expired.`,
+  );
 }
 
 /** Stores a directive, unless it is not valid in this pool. */

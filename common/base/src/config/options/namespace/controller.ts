@@ -7,7 +7,7 @@ export const controllerOptions = {
     key: 'rfs.federation.controller.acts',
     type: choice('never', 'members', 'always'),
     default: 'never',
-    help: 'When the controller follows its own advice. With members it gives out and takes back spares, but moves nothing.',
+    help: 'When the controller follows its own advice. With members it gives out and takes back spares, but moves nothing. The value always is experimental.',
   }),
   controllerMaxCalls: option({
     key: 'rfs.federation.controller.max-calls',

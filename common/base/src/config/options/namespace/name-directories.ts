@@ -1,5 +1,5 @@
 import { option, optional } from '../../option.js';
-import { boolean, directories, duration, integer, permissions, text } from '../../types.js';
+import { boolean, directories, duration, integer, permissions, size, text } from '../../types.js';
 
 /** Settings of a node's directories, and of creating a file system in them. */
 export const nameDirectoryOptions = {
@@ -40,6 +40,12 @@ export const nameDirectoryOptions = {
     type: integer(0),
     default: '1',
     help: 'The node stops when fewer of its name directories work.',
+  }),
+  reservedDiskBytes: option({
+    key: 'dfs.namenode.resource.du.reserved',
+    type: size(),
+    default: '104857600',
+    help: "With less free space on a namenode's disk, only superusers can make changes. At most a quarter of the disk is reserved.",
   }),
   allowFormat: option({
     key: 'dfs.namenode.support.allow.format',

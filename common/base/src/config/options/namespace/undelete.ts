@@ -1,5 +1,5 @@
 import { option } from '../../option.js';
-import { decimal, duration, integer } from '../../types.js';
+import { decimal, duration, integer, size } from '../../types.js';
 
 /** Settings of undelete (docs/guides/data/undelete.md). */
 export const undeleteOptions = {
@@ -19,6 +19,14 @@ export const undeleteOptions = {
     key: 'rfs.delete.retention.max-files',
     type: integer(1),
     default: '10000000',
-    help: 'The most deleted files and directories that a nameservice retains. Beyond it, the oldest are purged early.',
+    help: 'The most deleted files and directories that a nameservice retains. Beyond it, some are purged early.',
+  }),
+  retentionMaxMetadataBytes: option({
+    key: 'rfs.delete.retention.max-metadata-bytes',
+    type: size(1),
+    default: '8g',
+    help:
+      "The most space that retained entries take in a namenode's store, and at most a tenth of its disk. Beyond it, some " +
+      'are purged early.',
   }),
 };

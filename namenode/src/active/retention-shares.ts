@@ -1,0 +1,93 @@
+import { InodeKind, type MeasuredEntry, RetainedWalk, spaceOfInode, type Tree } from '../namespace/index.js';
+
+const RESOURCES = ['inodes', 'spaceBytes', 'metadataBytes'] as const;
+
+/** What retained entries use: memory for inodes and blocks, space on the datanodes, and space in the store. */
+export type RetainedUsage = Record<(typeof RESOURCES)[number], number>;
+
+/**
+ * Chooses the retained entries that are purged early. The owners who have the most of a resource pay for it, with their oldest
+ * entries (max-min fairness), so one user cannot shorten the retention of those who have less. It first sums up the usage of each
+ * owner, and then selects entries. Both passes run in steps.
+ */
+export class EarlyPurge {
+  /** The sum of all owners, less what was selected so far. Complete once the first pass has ended. */
+  readonly total = noUsage();
+  /** The inode ids of the selected entries. The caller takes them out. */
+  readonly selected: number[] = [];
+  private readonly excessOf: (total: RetainedUsage) => RetainedUsage;
+  /** By owner: the usage during the first pass, and what must still be freed during the second. */
+  private readonly owners = new Map<number, RetainedUsage>();
+  private walk = new RetainedWalk();
+  private isSelecting = false;
+
+  /** @param excessOf says how much of each resource must be freed; 0 or less for none */
+  constructor(excessOf: (total: RetainedUsage) => RetainedUsage) {
+    this.excessOf = excessOf;
+  }
+
+  /** Does one step. Returns true when no more entries will be selected. */
+  step(tree: Tree): boolean {
+    const { owners, isSelecting } = this;
+    if (isSelecting && owners.size === 0) return true;
+    const entry = this.walk.step(tree, ({ owner }) => !isSelecting || owners.has(owner));
+    if (entry === undefined) return false;
+    if (entry === 'END') {
+      if (!isSelecting) this.assignExcess();
+      return isSelecting;
+    }
+    const { id, owner } = entry.inode;
+    const [own = noUsage(), usage] = [owners.get(owner), usageOf(entry)];
+    if (isSelecting && !RESOURCES.some((resource) => own[resource] > 0 && usage[resource] > 0)) return false;
+    for (const resource of RESOURCES) {
+      const change = isSelecting ? -usage[resource] : usage[resource];
+      own[resource] += change;
+      this.total[resource] += change;
+    }
+    if (isSelecting) this.selected.push(id);
+    if (isSelecting && isPaid(own)) owners.delete(owner);
+    else owners.set(owner, own);
+    return false;
+  }
+
+  private assignExcess(): void {
+    const excess = this.excessOf(this.total);
+    const all = [...this.owners.values()];
+    for (const resource of RESOURCES) {
+      const share = fairShare(
+        all.map((usage) => usage[resource]),
+        excess[resource],
+      );
+      for (const usage of all) usage[resource] -= share;
+    }
+    for (const [owner, debt] of this.owners) if (isPaid(debt)) this.owners.delete(owner);
+    this.walk = new RetainedWalk();
+    this.isSelecting = true;
+  }
+}
+
+/** The level such that the parts of `amounts` above it add up to `excess`; infinite without an excess. */
+function fairShare(amounts: number[], excess: number): number {
+  if (excess <= 0) return Number.POSITIVE_INFINITY;
+  amounts.sort((a, b) => b - a);
+  let sum = 0;
+  for (const [index, amount] of amounts.entries()) {
+    sum += amount;
+    const level = (sum - excess) / (index + 1);
+    if (level >= (amounts[index + 1] ?? 0)) return level;
+  }
+  return 0;
+}
+
+function usageOf({ inode, metadataBytes }: MeasuredEntry): RetainedUsage {
+  const { files, directories, spaceBytes } = spaceOfInode(inode);
+  return { inodes: files + directories + (inode.kind === InodeKind.DIRECTORY ? 1 : 0), spaceBytes, metadataBytes };
+}
+
+function noUsage(): RetainedUsage {
+  return { inodes: 0, spaceBytes: 0, metadataBytes: 0 };
+}
+
+function isPaid(debt: RetainedUsage): boolean {
+  return RESOURCES.every((resource) => debt[resource] <= 0);
+}

@@ -1,0 +1,93 @@
+import { type Inode, InodeFlag, InodeKind } from '../inodes/inode.js';
+import { startAfter } from '../permissions/subtree-scan.js';
+import { nameInKey, Table } from '../rows/keys.js';
+import type { Tree } from '../tree/tree.js';
+
+/** Estimates of what the store needs for an inode without its name and attributes, and for a block. */
+const INODE_BYTES = 256;
+const BLOCK_BYTES = 64;
+const PAGE_ENTRIES = 200;
+
+/** A retained entry, with everything below it. */
+export interface MeasuredEntry {
+  readonly inode: Inode;
+  /** The approximate size of its rows in the store. */
+  readonly metadataBytes: number;
+}
+
+/**
+ * Visits the retained entries in small steps, oldest first. The namespace may change between two steps, and a step that
+ * throws a RowMiss can be repeated.
+ */
+export class RetainedWalk {
+  /** The name of the last entry that was begun. */
+  private after = '';
+  /** The entry that is being measured, and the directories in it that are not read to their ends. */
+  private current:
+    | { readonly id: number; bytes: number; readonly pending: { id: number; after: string }[] }
+    | undefined;
+
+  /**
+   * Does one step. Returns an entry when it is measured, and `END` when there is no newer one yet.
+   * @param isWanted false skips an entry without measuring it
+   */
+  step(tree: Tree, isWanted: (inode: Inode) => boolean = () => true): MeasuredEntry | 'END' | undefined {
+    const { current } = this;
+    if (current === undefined) return this.begin(tree, isWanted);
+    const level = current.pending.at(-1);
+    if (level === undefined) {
+      const inode = tree.byIdOrRetained(current.id);
+      this.current = undefined;
+      // It may have been undeleted or purged meanwhile.
+      return inode !== undefined && inode.parent === tree.retainedRoot()
+        ? { inode, metadataBytes: current.bytes }
+        : undefined;
+    }
+    const page = childrenOf(tree, level.id, level.after, PAGE_ENTRIES);
+    current.bytes += page.reduce((sum, child) => sum + bytesOf(tree, child), 0);
+    if (page.length < PAGE_ENTRIES) current.pending.pop();
+    level.after = page.at(-1)?.name ?? '';
+    for (const { id, kind } of page) if (kind === InodeKind.DIRECTORY) current.pending.push({ id, after: '' });
+    return undefined;
+  }
+
+  private begin(tree: Tree, isWanted: (inode: Inode) => boolean): 'END' | undefined {
+    const root = tree.retainedRoot();
+    const [inode] = root === undefined ? [] : childrenOf(tree, root.id, this.after, 1);
+    if (inode === undefined) return 'END';
+    const { id, kind, name } = inode;
+    if (isWanted(inode)) {
+      this.current = {
+        id,
+        bytes: bytesOf(tree, inode),
+        pending: kind === InodeKind.DIRECTORY ? [{ id, after: '' }] : [],
+      };
+    }
+    this.after = name;
+    return undefined;
+  }
+}
+
+function childrenOf(tree: Tree, directoryId: number, after: string, limit: number): Inode[] {
+  const directory = tree.byIdOrRetained(directoryId);
+  if (directory?.kind !== InodeKind.DIRECTORY) return [];
+  const { keys, store } = tree;
+  const children: Inode[] = [];
+  const add = (key: Uint8Array, row: Uint8Array): boolean =>
+    children.push(tree.peek(directory, nameInKey(key), row)) < limit;
+  store.range(startAfter(keys, directoryId, after), keys.to(Table.ENTRIES, directoryId), add);
+  return children;
+}
+
+function bytesOf({ store, keys }: Tree, inode: Inode): number {
+  const rowBytes = (flag: number, table: typeof Table.ACLS | typeof Table.XATTRS): number =>
+    (inode.flags & flag) === 0 ? 0 : (store.get(keys.ofInode(table, inode.id))?.length ?? 0);
+  const ownBytes =
+    inode.kind === InodeKind.FILE
+      ? inode.blockCount * BLOCK_BYTES
+      : inode.kind === InodeKind.SYMLINK
+        ? inode.target.length
+        : 0;
+  const attributeBytes = rowBytes(InodeFlag.HAS_ACL, Table.ACLS) + rowBytes(InodeFlag.HAS_XATTRS, Table.XATTRS);
+  return INODE_BYTES + inode.name.length + ownBytes + attributeBytes;
+}

@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { silentLogger } from '@rfs/base/log';
+import { VirtualClock } from '@rfs/base/system';
+import { DiskReserve } from './disk-reserve.js';
+
+test('ordinary users are refused within the reserve, until space is freed on the disk or in the store', async () => {
+  const clock = new VirtualClock();
+  const disk = { totalBytes: 1000, availableBytes: 500, reusableBytes: 0 };
+  const changes: boolean[] = [];
+  const deps = { clock, logger: silentLogger, measure: async () => disk, reusableBytes: () => disk.reusableBytes };
+  const reserve = new DiskReserve({ ...deps, onChange: (isLow) => changes.push(isLow) }, 100);
+  const refusalWith = async (availableBytes: number, reusableBytes: number) => {
+    Object.assign(disk, { availableBytes, reusableBytes });
+    clock.advance(1000);
+    await nextTurn();
+    return reserve.refusal?.message;
+  };
+  await reserve.start();
+  assert.equal(await refusalWith(100, 0), undefined);
+  assert.match((await refusalWith(99, 0)) ?? '', /only superusers can make changes/);
+  assert.equal(await refusalWith(90, 10), undefined);
+  assert.notEqual(await refusalWith(40, 900), undefined, 'the journal needs the disk itself');
+  assert.deepEqual(changes, [true, false, true]);
+  reserve.close();
+});

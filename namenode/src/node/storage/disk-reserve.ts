@@ -1,0 +1,76 @@
+import type { DiskSpace } from '@rfs/base/disk';
+import type { Clock, Timer } from '@rfs/base/env';
+import type { Failure } from '@rfs/base/failure';
+import type { Logger } from '@rfs/base/log';
+import { failure, retriable } from '@rfs/protocol/exceptions';
+
+const CHECK_MS = 1000;
+/** Below this multiple of the reserve, the disk is checked ten times as often. */
+const NEAR = 4;
+/** On a small disk, the reserve is at most this share. */
+const MAX_SHARE = 0.25;
+
+export interface DiskReserveDeps {
+  readonly clock: Clock;
+  readonly logger: Pick<Logger, 'warn' | 'info'>;
+  /** The disk with the store. */
+  readonly measure: () => Promise<DiskSpace>;
+  /** The free space inside the store's file, which never shrinks. */
+  readonly reusableBytes: () => number;
+  /** Is called when the reserve is reached, and when it is free again. */
+  readonly onChange: (isLow: boolean) => void;
+}
+
+/**
+ * Keeps the end of a namenode's disk for superusers, because a deletion needs space in the journal and in the store too
+ * (NameNodeResourceChecker). HDFS enters safe mode instead, in which nothing can be deleted.
+ */
+export class DiskReserve {
+  totalBytes = Number.POSITIVE_INFINITY;
+  /** The refusal for the changes of ordinary users; undefined while there is enough space. */
+  refusal: Failure | undefined;
+  private readonly deps: DiskReserveDeps;
+  private readonly wantedBytes: number;
+  private timer: Timer | undefined;
+  private isClosed = false;
+
+  /** @param wantedBytes dfs.namenode.resource.du.reserved */
+  constructor(deps: DiskReserveDeps, wantedBytes: number) {
+    this.deps = deps;
+    this.wantedBytes = wantedBytes;
+  }
+
+  /** Checks the disk now and from then on. Only one check runs at a time, so a disk that hangs holds one thread. */
+  async start(): Promise<void> {
+    const { clock, measure, logger } = this.deps;
+    const space = await measure().catch((error) => logger.warn('the free space of the disk cannot be read', { error }));
+    if (this.isClosed) return;
+    const isNear = space !== undefined && this.judge(space.totalBytes, space.availableBytes);
+    this.timer = clock.setTimer(isNear ? CHECK_MS / 10 : CHECK_MS, () => void this.start());
+  }
+
+  close(): void {
+    this.isClosed = true;
+    this.timer?.cancel();
+  }
+
+  /** Returns true when the reserve may be reached soon. */
+  private judge(totalBytes: number, availableBytes: number): boolean {
+    const { reusableBytes, logger, onChange } = this.deps;
+    this.totalBytes = totalBytes;
+    const reserveBytes = Math.min(this.wantedBytes, totalBytes * MAX_SHARE);
+    // The journal cannot use the store's free pages, so they replace only half of the reserve.
+    const isLow =
+      availableBytes < reserveBytes && availableBytes + Math.min(reusableBytes(), reserveBytes / 2) < reserveBytes;
+    if (isLow !== (this.refusal !== undefined)) {
+      const text =
+        'Resources are low on the namenode: its disk is nearly full, so only superusers can make changes. Add space, or delete files';
+      this.refusal = isLow ? retriable(failure('SafeModeException', text)) : undefined;
+      if (isLow)
+        logger.warn('the disk is nearly full, so only superusers can make changes', { availableBytes, reserveBytes });
+      else logger.info('the disk has free space again', { availableBytes });
+      onChange(isLow);
+    }
+    return availableBytes < NEAR * reserveBytes;
+  }
+}

@@ -1,0 +1,1 @@
+export { S3Frames } from './s3-frames.js';
