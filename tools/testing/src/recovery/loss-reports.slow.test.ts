@@ -1,9 +1,9 @@
 // One property for all recovery procedures, after random changes: each byte that was acknowledged before the recovery point is
 // readable or its file is listed, and later changes are listed if a surviving namespace shows them.
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { Random } from '@rfs/base/env';
 import type { LossReport } from '@rfs/base/losses';
@@ -154,6 +154,22 @@ async function site(t: TestContext, ...words: string[]) {
       );
       return announced;
     },
+    /** Kills the namenode and exports it. A new import of that image stands in for Apache's namenode. Returns the report. */
+    async exportAndImport(): Promise<LossReport> {
+      const { pid, dir } = cluster.description.namenodes[0]!;
+      await killHard(pid);
+      const conf = join(dir, 'conf');
+      const announced = await report(`namenode --conf ${conf} --export --dry-run`);
+      assert.deepEqual(await report(`namenode --conf ${conf} --export`), announced);
+      const marker = readdirSync(dir, { recursive: true, encoding: 'utf8' }).find(
+        (path) => basename(path) === 'exported',
+      );
+      const names = join(dir, dirname(marker ?? assert.fail('the export has left no marker')));
+      for (const name of readdirSync(names)) if (name !== 'current') rmSync(join(names, name), { recursive: true });
+      restored = new NamenodeProcess(['--conf', conf, '--adopt']);
+      await restored.rpc();
+      return announced;
+    },
   };
 }
 
@@ -195,4 +211,16 @@ test("the mirror's failover and failback", async (t) => {
   const failedBack = await main.report(`mirror failback ${target.uri} ${source.uri}`);
   assert.deepEqual(failedBack.losses, announced.losses);
   await checkReports(history, source, [failedBack], true);
+});
+
+test('an export to Apache HDFS', async (t) => {
+  const { rfs, tree, exportAndImport } = await site(t);
+  const { atDisaster } = await play(tree(), seededRandom(SEED), async () => undefined);
+  // An export recovers the last state, whose time is that of this command.
+  const earliestMs = systemClock.nowMs();
+  await rfs('dfsadmin -safemode enter');
+  const history = { earliestMs, latestMs: systemClock.nowMs(), atPoint: atDisaster, atDisaster };
+  const exported = await exportAndImport();
+  await rfs('dfsadmin -safemode wait');
+  await checkReports(history, tree(), [exported], true);
 });
