@@ -220,6 +220,8 @@ public class Workload {
     for (var root : snapshottable()) {
       for (var each : fs.listStatus(new Path(root, ".snapshot"))) all.add(Path.getPathWithoutSchemeAndAuthority(each.getPath()));
     }
+    // With ordered deletion, Apache lists a deleted snapshot as NAME#ID until its turn comes.
+    all.removeIf(each -> each.getName().contains("#"));
     return all;
   }
 
