@@ -135,3 +135,17 @@ test('a walk that finds no rows can be stopped', () => {
   job.read(() => steps++ > 0);
   assert.ok(job.read(), 'the rest was not read yet');
 });
+
+test('large attributes end a group of rows early, so that its memory is bounded', () => {
+  const h = Harness.made();
+  const attribute = { namespace: 0, value: Buffer.alloc(16_000, 'a'), flags: 3, limit: 32 };
+  for (let count = 0; count < 3000; count++) {
+    h.run('root', CommandKind.MKDIRS, { path: `/${count}`, mode: 0o755, createParent: true });
+    h.run('root', CommandKind.SET_XATTR, { path: `/${count}`, name: 'a', ...attribute });
+  }
+  const asked = { path: '/', table: 'directories', format: 'csv', columns: undefined, rows: true } as const;
+  const job = ExportJob.begin(h.store, { ...asked, user: 'root', groups: [], superuser: true, defaultPolicy: 7 });
+  assert.ok(!isFailure(job));
+  while (job.read()) assert.ok(job.take(undefined).length < 36 << 20);
+  assert.equal(job.rows, 3001);
+});

@@ -80,7 +80,7 @@ export interface ExportedState {
 }
 
 /** The number of entries between two checks of the size of the columns. */
-const STEP_ENTRIES = 1000;
+const STEP_ENTRIES = 100;
 
 /** An export that is made incrementally, from a store that does not change. */
 export class ExportJob {

@@ -14,6 +14,7 @@ export const HOME = '/eve';
 /** Her quota of names is enough for one path of the greatest depth. */
 export const QUOTA = { names: 1100, bytes: 1 << 30 };
 
+const PHASE_MS = 20_000;
 const MAX_DEPTH = 990;
 const ATTRIBUTE = Buffer.alloc(16_000, 1);
 const LARGE_FILE = `${HOME}/large`;
@@ -42,7 +43,8 @@ export class GreedyUser {
   private readonly random: Random;
   private readonly dfs: DfsClient;
   private readonly callers: ReconnectingRpcClient[];
-  private readonly held: { destroy(): void }[] = [];
+  private readonly held: Socket[] = [];
+  private readonly unreadRpc: Socket[] = [];
   private s3: S3Frames | undefined;
 
   constructor(cluster: ProcessCluster, random: Random) {
@@ -52,22 +54,23 @@ export class GreedyUser {
     this.callers = cluster.description.namenodes.map(({ rpc }) => rpcOf(cluster, rpc, USER));
   }
 
-  /** Runs all her actions at the same time, each in a loop, until `isOver` returns true. */
+  /**
+   * Plays until `isOver` returns true. In each phase she repeats some of her actions, all at the same time. With all of them, her own
+   * unread responses would hold back her changes.
+   */
   async play(isOver: () => boolean): Promise<void> {
     await this.prepare();
-    const actions = [
-      this.churnAttributes,
-      this.churnDeepTree,
-      this.readDeepPaths,
-      this.leaveRpcUnread,
-      this.leaveHttpUnread,
-      this.occupyPorts,
-    ];
-    await Promise.all(
-      actions.map(async (action) => {
-        while (!isOver()) await action.call(this);
-      }),
-    );
+    const changes = [this.churnAttributes, this.churnDeepTree];
+    const actions = [...changes, this.readDeepPaths, this.leaveRpcUnread, this.leaveHttpUnread, this.occupyPorts];
+    for (let phase = 0; !isOver(); phase++) {
+      const chosen = phase === 0 ? actions : phase % 2 === 1 ? changes : actions.filter(() => this.random.below(3) > 0);
+      const endMs = systemClock.monotonicMs() + PHASE_MS;
+      const repeat = async (action: () => Promise<void>) => {
+        while (!isOver() && systemClock.monotonicMs() < endMs) await action.call(this);
+      };
+      await Promise.all(chosen.map(repeat));
+      for (const socket of this.unreadRpc.splice(0)) socket.destroy();
+    }
   }
 
   close(): void {
@@ -108,6 +111,7 @@ export class GreedyUser {
   /** Sends calls with large responses through a proxy that forwards nothing back. */
   private async leaveRpcUnread(): Promise<void> {
     const upstream = this.hold('unread RPC', this.pick(this.cluster.description.namenodes).rpc);
+    this.unreadRpc.push(upstream);
     const proxy = createServer((socket) => socket.on('error', () => upstream.destroy()).pipe(upstream));
     await new Promise<void>((resolve) => proxy.listen(0, '127.0.0.1', resolve));
     const caller = rpcOf(this.cluster, `127.0.0.1:${(proxy.address() as { port: number }).port}`, USER);

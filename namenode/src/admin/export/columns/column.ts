@@ -12,6 +12,8 @@ export interface ColumnFacts {
   readonly optional: boolean;
 }
 
+const SHORT_BYTES = 128;
+
 /** Texts, as UTF-8 bytes one after the other. Every row has one. */
 export class TextColumn {
   readonly facts: ColumnFacts;
@@ -35,9 +37,17 @@ export class TextColumn {
     if (at + end - start > this.bytes.length) this.grow(at + end - start);
     const { bytes } = this;
     // PERF: most texts are short, and for those a loop takes less time than a call of `set`.
-    for (let from = start; from < end; from++) bytes[at++] = source[from] as number;
+    if (end - start <= SHORT_BYTES) for (let from = start; from < end; from++) bytes[at++] = source[from] as number;
+    else {
+      bytes.set(source.subarray(start, end), at);
+      at += end - start;
+    }
     if (++this.rows === this.ends.length) this.ends = enlarged(this.ends, new Int32Array(this.rows * 2));
     this.ends[this.rows] = at;
+  }
+
+  get textBytes(): number {
+    return this.isUsed ? (this.ends[this.rows] as number) : 0;
   }
 
   textAt(row: number): string {
@@ -65,6 +75,8 @@ export class WordColumn {
   readonly words: string[] = [];
   codes = new Int32Array(1 << 10);
   rows = 0;
+  /** About the size of the words of all rows, because text formats repeat them. */
+  textBytes = 0;
   private readonly known = new Map<string, number>();
   private last: string | null = null;
   private lastCode = NO_WORD;
@@ -85,6 +97,7 @@ export class WordColumn {
     }
     if (this.rows === this.codes.length) this.codes = enlarged(this.codes, new Int32Array(this.rows * 2));
     this.codes[this.rows++] = this.lastCode;
+    this.textBytes += word?.length ?? 0;
   }
 
   textAt(row: number): string | null {
@@ -94,6 +107,7 @@ export class WordColumn {
 
   clear(): void {
     this.rows = 0;
+    this.textBytes = 0;
     this.words.length = 0;
     this.known.clear();
     this.last = null;
@@ -114,6 +128,7 @@ export class WordColumn {
 export class NumberColumn {
   readonly facts: ColumnFacts;
   isUsed = true;
+  readonly textBytes = 0;
   values = new Float64Array(1 << 10);
   rows = 0;
 

@@ -1,7 +1,7 @@
 import { compareUtf8 } from '@rfs/base/bytes';
 import { jsonLines } from '../../parts.js';
 import { type Column, type ColumnFacts, NumberColumn, TextColumn, WordColumn } from '../columns/column.js';
-import { GROUP_ROWS } from '../tables/table.js';
+import { roomIn } from '../tables/table.js';
 import type { TableWriter } from '../writer.js';
 import type { Row } from './part-writer.js';
 
@@ -65,9 +65,10 @@ export async function* mergeParts(
       const reading = part.advance();
       if (reading !== undefined) await reading;
     }
-    if (++rows % GROUP_ROWS === 0) yield flush();
+    rows++;
+    if (roomIn(columns) <= 0) yield flush();
   }
-  if (rows % GROUP_ROWS !== 0) yield flush();
+  if ((columns[0] as Column).rows > 0) yield flush();
   yield writer.end(tableFacts);
   return rows;
 }

@@ -11,7 +11,7 @@ import {
   mayAccess,
 } from '../../../namespace/index.js';
 import { type Column, NumberColumn, TextColumn, WordColumn } from '../columns/column.js';
-import { column, GROUP_ROWS, type Table, type TableSource } from './table.js';
+import { column, roomIn, type Table, type TableSource } from './table.js';
 
 const STATES: Readonly<Record<BlockState, string>> = {
   [BlockState.UNDER_CONSTRUCTION]: 'writing',
@@ -58,7 +58,7 @@ export class BlocksTable implements Table {
   }
 
   get room(): number {
-    return GROUP_ROWS - this.offset.rows;
+    return roomIn(this.columns);
   }
 
   get asks(): Float64Array {

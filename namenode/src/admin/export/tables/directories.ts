@@ -1,7 +1,7 @@
 import { type Inode, InodeKind, ReadableUsage } from '../../../namespace/index.js';
 import { type Column, NumberColumn } from '../columns/column.js';
 import { EntryColumns } from './entry-columns.js';
-import { column, GROUP_ROWS, type Table, type TableSource } from './table.js';
+import { column, GROUP_ROWS, roomIn, type Table, type TableSource } from './table.js';
 
 /** One row for each directory, with the usage of everything below it that the caller may list. */
 export class DirectoriesTable implements Table {
@@ -29,7 +29,7 @@ export class DirectoriesTable implements Table {
   }
 
   get room(): number {
-    return GROUP_ROWS - this.entries.rows;
+    return roomIn(this.columns);
   }
 
   add(inode: Inode): void {

@@ -2,7 +2,7 @@ import { isStriped } from '@rfs/protocol/erasure-coding';
 import { type Inode, InodeKind, spaceOf } from '../../../namespace/index.js';
 import { type Column, NumberColumn, WordColumn } from '../columns/column.js';
 import { EntryColumns } from './entry-columns.js';
-import { column, GROUP_ROWS, type Table, type TableSource } from './table.js';
+import { column, roomIn, type Table, type TableSource } from './table.js';
 
 const DOT = 0x2e;
 
@@ -39,7 +39,7 @@ export class FilesTable implements Table {
   }
 
   get room(): number {
-    return GROUP_ROWS - this.length.rows;
+    return roomIn(this.columns);
   }
 
   add(inode: Inode): void {
