@@ -109,6 +109,11 @@ function answerLocations(
   }
   const usual = locationSource(deps, context, deps.blockTokens.source(context, ['read']), true);
   const source = request.rfsListsShortReplicas === true ? { ...usual, listsShort: true } : usual;
+  // Readers and datanodes report damaged replicas only to the leader, and a salvage discards bytes because of this answer.
+  if (source.listsShort === true && !source.leads) {
+    sink.fail(failure('ObserverRetryOnActiveException', 'Only the leader knows which replicas are damaged.'));
+    return;
+  }
   let located = locatedBlocks(source, found);
   if (located === RESTARTING) {
     const arrivedMs = heldSinceMs ?? deps.clock.monotonicMs();

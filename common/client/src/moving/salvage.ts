@@ -139,7 +139,7 @@ async function salvageFile(
   const version = (await files.entries.get(path))?.version;
   const status = await files.getFileInfo(path);
   if (status === undefined) throw refused(ONLY_IN_SNAPSHOT);
-  const located = await files.blockLocations(path, 0, Number.MAX_SAFE_INTEGER);
+  const located = await leaderLocations(connector, path, 0, Number.MAX_SAFE_INTEGER);
   if (located.underConstruction && interrupted === undefined) {
     throw refused('it is open. If its writer is gone, run "rfs debug recoverLease -path PATH" and repeat the command');
   }
@@ -206,11 +206,22 @@ async function* readablePieces(input: DfsInputStream, from: number, to: number):
   }
 }
 
+/** The blocks of a byte range with all replicas that may have a prefix. Only the leader answers this request. */
+async function leaderLocations(
+  { namenodes }: NamenodeConnector,
+  src: string,
+  offset: number,
+  length: number,
+): Promise<LocatedBlocksProto> {
+  const { locations } = await namenodes.call('getBlockLocations', { src, offset, length, rfsListsShortReplicas: true });
+  if (locations === undefined) throw refused(`${src} does not exist`);
+  return locations;
+}
+
 /** A failed read proves a loss only if the datanodes of the block with the byte at `offset` respond. */
 async function checkReachable(connector: NamenodeConnector, src: string, offset: number): Promise<void> {
-  const request = { src, offset, length: 1, rfsListsShortReplicas: true };
-  const { locations } = await connector.namenodes.call('getBlockLocations', request);
-  for (const datanode of (locations?.blocks[0] ?? locations?.lastBlock)?.locs ?? []) {
+  const { blocks, lastBlock } = await leaderLocations(connector, src, offset, 1);
+  for (const datanode of (blocks[0] ?? lastBlock)?.locs ?? []) {
     await connector.askDatanode(datanode.id, 'getDatanodeInfo', {}).catch((error: Error) => {
       throw refused(`the datanode ${nameOf(datanode)} has a replica and does not respond: ${error.message}`);
     });

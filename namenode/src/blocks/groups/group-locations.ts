@@ -38,9 +38,10 @@ export function readableUnits(
   add(NOT_GOOD);
   // Excess replicas will be deleted soon, but they are better than none.
   add(CORRUPT | MISMATCHED | RBW);
-  const corrupt = countUnits(listed) < minimum && add(MISMATCHED | RBW);
+  const isDamaged = countUnits(listed) < minimum;
+  const corrupt = isDamaged && add(MISMATCHED | RBW);
   if (!listsShort) return { found, corrupt };
   const isShort = ({ ref }: { ref: number }) =>
     context.replicas.mismatchAt(slot, ref)?.stamp === context.map.stampOf(slot);
-  return { found: [...found, ...replicas.filter(isShort)], corrupt };
+  return { found: [...found, ...replicas.filter(isShort)], corrupt: isDamaged };
 }

@@ -1,4 +1,6 @@
+import { join } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
+import { lockDirectory } from '@rfs/base/disk';
 import { StartRefused } from '@rfs/base/failure';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { type LossReport, lossReport } from '@rfs/base/losses';
@@ -20,11 +22,15 @@ const BLOCKS = 'Which files have lost blocks is known when the datanodes have re
 
 /**
  * What a restore of this backup deletes on the stopped namenode of this configuration: the changes that its namespace has and
- * the backup lacks. The namespace is not changed. Throws StartRefused or NewerRelease if the backup cannot be used.
+ * the backup lacks. The namespace is not changed. Throws StartRefused or NewerRelease if the backup cannot be used,
+ * or the namenode is running.
  */
 export async function overwriteLosses(config: Config, env: OfflineEnv, file: string): Promise<LossReport> {
   const backup = await readBackup(file);
   const number = nameserviceIn(backup, config, file);
+  // A running namenode is refused here, because below it would count as a damaged namespace with nothing to list.
+  for (const path of nameDirectoriesOf(config).filter((each) => env.disk.exists(each)))
+    await (await lockDirectory(join(path, 'in_use.lock'))).release();
   const lifecycle = new Lifecycle(env.clock, env.log, config.get(options.closeTimeoutMs));
   try {
     const latest = await openLatest(config, env, lifecycle);

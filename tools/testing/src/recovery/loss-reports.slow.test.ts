@@ -140,8 +140,12 @@ async function site(t: TestContext, ...words: string[]) {
     /** Kills a namenode, restores the backup over its namespace, and starts it. Returns the report of that restore. */
     async restore(index: number): Promise<LossReport> {
       const { pid, dir, http } = cluster.description.namenodes[index]!;
-      await killHard(pid);
       const conf = join(dir, 'conf');
+      await assert.rejects(
+        rfs(`restore ${backup} --conf ${conf} --dry-run`),
+        /is locked by .* Stop that process first/,
+      );
+      await killHard(pid);
       const announced = await report(`restore ${backup} --conf ${conf} --dry-run`);
       assert.deepEqual(await report(`restore ${backup} --conf ${conf} --overwrite`), announced);
       restored = new NamenodeProcess(['--conf', conf]);

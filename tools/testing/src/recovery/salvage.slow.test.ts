@@ -128,3 +128,30 @@ test('after a power loss, whole replicas recover by themselves, and fsck -salvag
   await until('no file is damaged', async () => (await rfs('fsck / -salvage')).code === 0);
   await must('fsck / -openforwrite');
 });
+
+test('fsck -salvage asks the leader, because the other namenodes do not know the replicas that readers found damaged', async (t) => {
+  const cluster = await ProcessCluster.start('--namenodes', '3', '--no-flight');
+  const { conf, datanodes, namenodes } = cluster.description;
+  const dfs = openClient(findClientConfig({ environment: {}, confDirectory: conf }));
+  t.after(async () => {
+    dfs.close();
+    await cluster.stop();
+  });
+  const rfs = (words: string) => runRfs(words.split(' '), { HADOOP_CONF_DIR: conf });
+  const out = await dfs.create('/torn', { replication: 1 });
+  await out.write(DATA.subarray(0, 100_000));
+  await out.close();
+  const [data] = replicaFiles(datanodes[0]!.dir);
+  writeFileSync(data!, Buffer.concat([DATA.subarray(0, 5200)], 100_000));
+  await assert.rejects((await dfs.open('/torn', { retries: false })).read(0, Buffer.alloc(100_000)));
+  await until('the file is corrupt', async () => (await rfs('fsck /')).code === 1);
+
+  const ids = namenodes.map(({ id }) => id);
+  for (const first of ids) {
+    const order = [first, ...ids.filter((id) => id !== first)].join(',');
+    const inOrder = `-D dfs.ha.namenodes.rfs=${order} -D dfs.client.failover.random.order=false`;
+    const result = await rfs(`fsck ${inOrder} / -salvage --dry-run --json`);
+    assert.equal(result.code, 0, result.out + result.err);
+    assert.equal((JSON.parse(result.out) as LossReport).losses[0]?.recoveredBytes, 5120);
+  }
+});

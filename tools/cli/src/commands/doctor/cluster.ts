@@ -128,10 +128,10 @@ export async function liveDatanodesOf(authority: string, client: HttpClient): Pr
 
 /**
  * @param name the origin of a namenode in the settings that does not answer
- * @param members the namenodes that the cluster has; undefined when none answers
+ * @param members the namenodes that the cluster has; undefined when none answers, and empty when that one has joined no group
  */
 export function unreachableFinding(name: string, reason: string, members: Overview['namenodes'] | undefined): Finding {
-  if (members === undefined || members.some(({ url }) => url === name)) {
+  if (members === undefined || members.length === 0 || members.some(({ url }) => url === name)) {
     return failed(`The namenode at ${name} does not answer: ${reason}.`, 'Start it there, or look at its log.');
   }
   const known = members.map((member) => `${member.name} at ${member.rpc}`).join(', ');

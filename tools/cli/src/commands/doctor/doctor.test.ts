@@ -106,6 +106,7 @@ test('a namenode that has moved is not taken for one that must be started', () =
   const members = [{ name: 'nn1', rpc: 'node5:8020', url: 'http://node5:9870' }];
   assert.match(unreachableFinding('http://node5:9870', 'timeout', members).text, /does not answer: timeout/);
   assert.match(unreachableFinding('http://node3:9870', 'timeout', undefined).text, /does not answer: timeout/);
+  assert.match(unreachableFinding('http://node3:9870', 'timeout', []).text, /does not answer: timeout/);
   assert.match(
     unreachableFinding('http://node3:9870', 'timeout', members).next ?? '',
     /^It has nn1 at node5:8020\. Correct .* start it/,
