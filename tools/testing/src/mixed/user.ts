@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '@rfs/base/env';
+import { FailureError } from '@rfs/base/failure';
 import type { DfsInputStream, DfsOutputStream } from '@rfs/client/dfs';
 import {
   BLOCK_BYTES,
@@ -146,7 +147,13 @@ export class User {
       bytes.length,
       pick(this.random, [someLength(this.random), this.random.below(bytes.length + 1)]),
     );
-    await dfs.truncate(path, length);
+    // If safe mode refuses a retry after a power cut, the first attempt may have been applied. A truncate can be repeated.
+    const attempt = (): Promise<unknown> =>
+      dfs.truncate(path, length).catch((error) => {
+        if (!(error instanceof FailureError) || error.failure.code !== 'SafeModeException') throw error;
+        return sleep(1000).then(attempt);
+      });
+    await attempt();
     model.set(path, bytes.subarray(0, length), model.durableBytesOf(path));
     this.run.note('truncate', `${path} to ${length}`);
     await this.run.eventually(async () =>
