@@ -68,6 +68,17 @@ export function testSeedsOfFederations(first: number, last: number, events: numb
   }
 }
 
+/** Declares a test for each seed, with access policies that the root group copies to two others while clients are busy. */
+export function testSeedsOfFederatedPolicies(first: number, last: number, events: number): void {
+  for (let seed = first; seed <= last; seed++) {
+    test(`seed ${seed} with access policies in a federation`, () => {
+      const { violation } = simulate({ seed, events, thinkMs: 5, datanodes: 0, nameservices: 3, policies: true });
+      const flags = '--think 5 --datanodes 0 --nameservices 3 --policies';
+      assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${events} ${flags}`);
+    });
+  }
+}
+
 /** Declares a test for each seed, with backups of one to three nameservices. Every second one has a remote store. */
 export function testSeedsWithBackups(first: number, last: number, events: number): void {
   for (let seed = first; seed <= last; seed++) {

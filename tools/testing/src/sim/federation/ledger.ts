@@ -7,6 +7,7 @@ import { type Entry, History } from '../checkers/history.js';
 import { answerOf, type LoggedChange, outcomeOf } from '../model/commands.js';
 import { ModelFiles } from '../model/model.js';
 import { namesOf } from '../model/model-files.js';
+import type { ModelPolicy } from '../model/model-policies.js';
 import { must } from '../world/failure.js';
 import { CallChecker, isNegative, type Outcome } from './call-checker.js';
 import { ShadowReplica } from './shadow-replica.js';
@@ -34,7 +35,9 @@ export class Ledger {
   movedRanges = 0;
   coordinatedChanges = 0;
   private readonly copies = new StaleCopies();
-  /** The last index at which a group lacked a change of a shared directory. */
+  /** The access policies that each group has last applied. The root group copies its own to the others. */
+  private readonly policies = new Map<ShadowReplica, readonly ModelPolicy[] | undefined>();
+  /** The last index at which a group lacked a change of a shared directory, or had other access policies than the root group. */
   private staleIndex = 0;
   /** By procedure, what its first participant has prepared, and when. */
   private readonly procedures = new Map<number, { readonly prepare: Prepare; readonly index: number }>();
@@ -57,6 +60,11 @@ export class Ledger {
   /** The version of the shared attributes that every group has. */
   get publishedVersion(): number {
     return Math.min(...this.added.map(({ attributesVersion }) => attributesVersion));
+  }
+
+  /** True when every group has the access policies of the root group. */
+  get hasSamePolicies(): boolean {
+    return this.added.every((group) => this.policies.get(group) === this.policies.get(this.root));
   }
 
   /** The history of a group. It compares the members with each other, and leaves the model to this ledger. */
@@ -88,11 +96,14 @@ export class Ledger {
   private follow(group: ShadowReplica, entry: Entry, change: LoggedChange): void {
     const { kind } = change.command;
     this.index++;
+    const policies = this.policies.get(group);
+    this.model.policies = policies;
     if (kind === CommandKind.PREPARE) this.prepare(group, entry, change.command);
     else if (kind === CommandKind.DECIDE) this.decide(entry, change);
     else if (INVISIBLE.includes(kind)) group.apply(entry);
     else this.change(group, entry, change);
-    if (!this.copies.isEmpty) this.staleIndex = this.index;
+    this.policies.set(group, this.model.policies);
+    if (!this.copies.isEmpty || !this.hasSamePolicies || this.model.policies !== policies) this.staleIndex = this.index;
     this.copies.published(this.publishedVersion);
     for (const reader of this.readers) reader();
   }
@@ -169,7 +180,7 @@ export class Ledger {
     const decision = table.nameservices.find((each) => each.decision?.epoch === table.epoch)?.decision;
     const procedure = decision && this.procedures.get(decision.procedureId);
     if (procedure?.prepare.intent === Intent.EXPORT_RANGE) this.movedRanges++;
-    // The participants have checked the permissions earlier, each with its own copies of the shared directories.
+    // The participants have checked the permissions earlier, each with its own copies of the shared directories and policies.
     const superuser = header.superuser === true || this.staleIndex >= (procedure?.index ?? 0);
     const command = procedure && clientCommand(procedure.prepare, { ...header, superuser });
     if (command === undefined) return;

@@ -89,7 +89,7 @@ export class SimFederation {
   private start(shadow: ShadowReplica, options: SimOptions, bugHooks: BugHooks): SimCluster {
     const { scheduler, network, everyMember, clients, ledger } = this;
     const isRoot = shadow === ledger.root;
-    const retains = options.retains ?? seededRandom(`${options.seed} retention`).below(3) === 0;
+    const retains = !options.policies && (options.retains ?? seededRandom(`${options.seed} retention`).below(3) === 0);
     const own = {
       seed: `${options.seed} ${shadow.name}`,
       voters: VOTERS,
@@ -98,7 +98,7 @@ export class SimFederation {
       caches: false,
       retains,
     };
-    return new SimCluster({ ...options, ...own, ...(!isRoot && { datanodes: 0 }) }, bugHooks, {
+    return new SimCluster({ ...options, ...own, ...(!isRoot && { datanodes: 0, policies: false }) }, bugHooks, {
       joinsAs: isRoot ? undefined : shadow.name,
       firstEndpoint: shadow.number * VOTERS,
       scheduler,
@@ -144,6 +144,7 @@ export class SimFederation {
     const move = root.federation?.table.moves.find(({ state }) => state === MoveState.PENDING);
     if (move !== undefined) return `the move of ${move.path} waits: ${progress?.problem?.message}`;
     if (publishedVersion < root.attributesVersion) return 'a group lacks the attributes of shared directories';
+    if (!this.ledger.hasSamePolicies) return 'a group lacks the access policies of the root group';
     const client = this.clients.find(({ waits }) => waits);
     if (client !== undefined) return `client ${client.number} waits`;
     return this.groups.find((group) => !group.isConverged())?.describeState();

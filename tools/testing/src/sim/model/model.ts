@@ -44,7 +44,8 @@ export class ModelFiles {
   private ownersSetQuota = false;
   /** The state of the one erasure coding policy that clients add. */
   ecPolicy: 'unknown' | 'added' | 'enabled' = 'unknown';
-  private policies: readonly ModelPolicy[] | undefined;
+  /** The access policies in force, if there are any. */
+  policies: readonly ModelPolicy[] | undefined;
   /** Safe mode is on: changes are refused. */
   isSafe = false;
 
