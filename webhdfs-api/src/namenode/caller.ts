@@ -2,7 +2,15 @@ import type { Random } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import type { Span } from '@rfs/base/tracing';
 import type { Login } from '@rfs/protocol/http';
-import type { CallContext, ClientMethod, ClientService, ReplySink, RequestOf, ResponseOf } from '@rfs/protocol/service';
+import {
+  type CallContext,
+  type ClientMethod,
+  type ClientService,
+  HTTP_REQUEST_BYTES,
+  type ReplySink,
+  type RequestOf,
+  type ResponseOf,
+} from '@rfs/protocol/service';
 
 /** The user and the client of a request. */
 export interface Caller {
@@ -41,6 +49,7 @@ export class Calls {
       protocol: 'webhdfs',
       // Later calls of the same request must not be answered from an older state.
       stateId: Math.max(caller.stateId, caller.seenStateId),
+      requestBytes: HTTP_REQUEST_BYTES,
       span: caller.span,
     };
     return new Promise((resolve) => {

@@ -9,7 +9,7 @@ import type { Logger } from '@rfs/base/log';
 import type { CertificateWatcher } from '@rfs/base/tls';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { failure } from '../exceptions/index.js';
-import type { Identity } from '../service/index.js';
+import { HTTP_REQUEST_BYTES, type Identity } from '../service/index.js';
 import { type Access, ROUTE_ACCESS } from './access.js';
 import type { HttpAuthenticator } from './authenticator.js';
 import { limitConnections, TlsPort } from './connection.js';
@@ -52,7 +52,7 @@ export interface HttpServer {
 /**
  * hadoop.http.max.request.header.size. WebHDFS has its paths in the request line, with up to three characters per byte.
  */
-const MAX_HEADER_BYTES = 65_536;
+const MAX_HEADER_BYTES = HTTP_REQUEST_BYTES;
 const TEXT = 'text/plain; charset=utf-8';
 
 /** Opens the HTTP ports of a daemon. No handler runs before the caller may use its route: see `ROUTE_ACCESS`. */

@@ -56,6 +56,12 @@ export interface CallContext extends Identity {
   readonly onRead?: (() => void) | undefined;
 }
 
+/**
+ * The `requestBytes` of a call for an HTTP request: the limit for its request line and headers. A waiting call keeps them in
+ * memory, even after its client has disconnected.
+ */
+export const HTTP_REQUEST_BYTES = 65_536;
+
 const CLIENT_ID_BYTES = 16;
 
 /** True when the retry cache can recognize the call. */

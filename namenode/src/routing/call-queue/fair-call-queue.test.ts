@@ -188,6 +188,16 @@ test('only the user with too many or too large waiting calls is told to try agai
   assert.deepEqual([queue.length, refused.at(-1)], [0, 'ann StandbyException']);
 });
 
+test('the waiting HTTP requests of a throttled user count with the memory of their headers', () => {
+  const { queue } = namenode();
+  queue.setThrottles(new Map([['eve', 1]]));
+  const refusals = new Set<string>();
+  for (let i = 0; i < 2000; i++)
+    queue.awaitTurn(internalContext('eve'), (refusal) => refusal && refusals.add(refusal.code));
+  assert.deepEqual([...refusals], ['RetriableException']);
+  assert.ok(queue.length > 1000 && queue.length <= 1024, `${queue.length} requests wait`);
+});
+
 test('a call whose client does not read steps aside, and one that meets a bug fails alone', () => {
   const { call, turns, callsOf, refused } = namenode();
   const held: (() => void)[] = [];

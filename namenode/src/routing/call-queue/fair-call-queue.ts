@@ -2,7 +2,13 @@ import { type Clock, Throttle } from '@rfs/base/env';
 import { type Failure, isDefect } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { defectRefusal, failure } from '@rfs/protocol/exceptions';
-import type { CallContext, ClientMethod, ClientService, ReplySink } from '@rfs/protocol/service';
+import {
+  type CallContext,
+  type ClientMethod,
+  type ClientService,
+  HTTP_REQUEST_BYTES,
+  type ReplySink,
+} from '@rfs/protocol/service';
 import type { Proceed } from '../hedging/index.js';
 import type { Account as AccountOf } from './account.js';
 import { DecayScheduler } from './decay-scheduler.js';
@@ -141,10 +147,11 @@ export class FairCallQueue {
     };
   }
 
-  /** Calls `done` when it is the caller's turn, for a request that is no call of ClientProtocol. It counts as one call. */
+  /** Calls `done` when it is the caller's turn, for an HTTP request that is no call of ClientProtocol. It counts as one call. */
   awaitTurn(context: CallContext, done: (refusal?: Failure) => void): void {
     const sink = { reply: () => done(), fail: done };
-    this.admit('msync', {}, context, sink, (_method, _request, _context, call) => call.reply({}));
+    const sized = { ...context, requestBytes: HTTP_REQUEST_BYTES };
+    this.admit('msync', {}, sized, sink, (_method, _request, _context, call) => call.reply({}));
   }
 
   /** Charges a user for work beside the queue, such as a slice of a long read. */
