@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { withFlight } from '@rfs/flight/listener';
 import { type NamenodeEnv, startJournalNode, startNamenode } from '@rfs/namenode/node';
-import { configure, NAMENODE, reasonOf, runInForeground, systemEnv } from '../daemon/index.js';
+import { type Configured, configure, NAMENODE, reasonOf, runInForeground, systemEnv } from '../daemon/index.js';
 import { refuse, UsageError } from '../options/index.js';
 import type { Command } from '../terminal/index.js';
 import { spawnBalancer } from './balancer/background.js';
@@ -15,6 +15,9 @@ const CONSOLE = fileURLToPath(new URL('../../../console/dist/web', import.meta.u
 
 const TABLE = NAMENODE.table;
 const EXPORT_OPTIONS = ['force', 'dry-run', 'json', 'layout'];
+/** These run instead of the namenode. */
+const OFFLINE_TASKS = ['export', 'migrate-store'];
+const START_OPTIONS = ['adopt', 'bootstrap'];
 
 /** `hdfs namenode -format` is the first command that an operator of HDFS tries. */
 const NO_FORMAT =
@@ -28,6 +31,8 @@ export const namenode: Command = {
     const configured = await configure({ ...NAMENODE, scope: scopeOf }, args, context);
     if (typeof configured === 'number') return configured;
     const { config, reread, switches, parameters } = configured;
+    const conflict = conflictIn(configured);
+    if (conflict !== undefined) return refuse('rfs namenode', new UsageError(conflict), context.terminal);
     const system = await systemEnv(config, 'namenode');
     const runBalancer: NamenodeEnv['runBalancer'] = (authority, threshold, listener) =>
       spawnBalancer(PROGRAM, config, authority, threshold, listener);
@@ -35,9 +40,6 @@ export const namenode: Command = {
     const newStore = parameters['migrate-store'];
     if (newStore !== undefined) return migrateStoreCommand(config, env, newStore, context.terminal);
     if (switches.has('export')) return exportCommand(config, env, switches, parameters.layout, context.terminal);
-    const misplaced = EXPORT_OPTIONS.find((name) => switches.has(name) || parameters[name] !== undefined);
-    if (misplaced !== undefined)
-      return refuse('rfs namenode', new UsageError(`--${misplaced} needs --export`), context.terminal);
     const refusal = (error: unknown): string => `rfs namenode: ${reasonOf(error, TABLE, config)}`;
     try {
       if (switches.has('adopt')) await (await import('./adopt/index.js')).adoptBeforeStart(config, system);
@@ -57,6 +59,15 @@ export const namenode: Command = {
     return code;
   },
 };
+
+/** Names an option that would be ignored because of the others. */
+function conflictIn({ switches, parameters }: Configured): string | undefined {
+  const isGiven = (name: string): boolean => switches.has(name) || parameters[name] !== undefined;
+  const [first, second] = [...OFFLINE_TASKS, ...START_OPTIONS].filter(isGiven);
+  if (second !== undefined && OFFLINE_TASKS.some(isGiven)) return `--${first} cannot be combined with --${second}`;
+  const misplaced = isGiven('export') ? undefined : EXPORT_OPTIONS.find(isGiven);
+  return misplaced && `--${misplaced} needs --export`;
+}
 
 /** `rfs journalnode`: a namenode that only votes and keeps the journal. */
 export const journalnode: Command = {

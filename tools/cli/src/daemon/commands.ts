@@ -44,6 +44,7 @@ export const RESTORE = {
   name: 'restore',
   table: NAMENODE.table,
   rules: NAMENODE.rules,
+  takesWords: true,
   usage: `$0 FILE | --in-place | --report [FILE] | --adopt [PATH...] [options]
 
 Prepares a stopped namenode from a file of "rfs backup". It becomes the only member of its group, with the addresses, the name

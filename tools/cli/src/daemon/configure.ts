@@ -11,7 +11,7 @@ import {
   readConfigDirectory,
 } from '@rfs/base/config';
 import yargs, { type Options } from 'yargs';
-import { paragraphs, parseOptions, propertiesOf, refuse } from '../options/index.js';
+import { paragraphs, parseOptions, propertiesOf, refuse, UsageError } from '../options/index.js';
 import type { CommandContext } from '../terminal/index.js';
 
 /** The result of a daemon's command line. */
@@ -40,6 +40,8 @@ export interface DaemonCommand {
   readonly switches: Readonly<Record<string, string>>;
   /** The same for flags that take a value. */
   readonly parameters?: Readonly<Record<string, string>>;
+  /** Whether it accepts arguments that are not options. */
+  readonly takesWords?: boolean;
   /** The beginning of the help text, if it is not that of a daemon. */
   readonly usage?: string;
   /** The end of the help text. */
@@ -56,7 +58,7 @@ core-site.xml and hdfs-site.xml of the configuration directory, the first that h
  * nothing must be started: the user has asked for help, or has been told about an error.
  */
 export async function configure(
-  { name, table, rules, switches, parameters = {}, scope, usage = USAGE, epilogue }: DaemonCommand,
+  { name, table, rules, switches, parameters = {}, takesWords, scope, usage = USAGE, epilogue }: DaemonCommand,
   args: readonly string[],
   { terminal, environment, workingDirectory }: CommandContext,
 ): Promise<Configured | number> {
@@ -75,7 +77,9 @@ export async function configure(
   if (typeof found === 'number') return found;
   const values = found as Record<string, unknown>;
   const { conf, D: settings } = values as { conf?: string; D?: string[] };
+  const words = values._ as string[];
   try {
+    if (!takesWords && words.length > 0) throw new UsageError(`Unknown argument: ${words[0]}`);
     const directory = conf ?? environment.HADOOP_CONF_DIR;
     const { username, homedir } = userInfo();
     const load = (own: ConfigSources['scope']): Config =>
@@ -97,7 +101,7 @@ export async function configure(
     return {
       config,
       reread,
-      words: values._ as string[],
+      words,
       switches: new Set(Object.keys(switches).filter((flag) => values[flag] === true)),
       parameters: Object.fromEntries(Object.keys(parameters).map((flag) => [flag, values[flag] as string | undefined])),
     };

@@ -42,9 +42,19 @@ export async function parseOptions<T>(
     help = output;
   });
   if (refused !== undefined) return refuse(name, new UsageError(refused), terminal);
-  if (help === '') return found as T;
-  terminal.out(`${help}\n`);
-  return 0;
+  if (help !== '') {
+    terminal.out(`${help}\n`);
+    return 0;
+  }
+  const misread = args.find((word) => isMisreadSwitch(word, found as Record<string, unknown>));
+  if (misread === undefined) return found as T;
+  return refuse(name, new UsageError(`${misread}: the value must be true or false, or be left out`), terminal);
+}
+
+/** yargs reads every value of a switch but "true" as false, so `--dry-run=yes` would start the real run. */
+function isMisreadSwitch(word: string, found: Record<string, unknown>): boolean {
+  const [, flag, value] = /^--([^=]+)=(.*)$/s.exec(word) ?? [];
+  return flag !== undefined && found[flag] === false && value !== 'false';
 }
 
 /** Hadoop's tools accept `-Dname=value`. yargs would read it as the flags -D, -n, -a and so on. */
