@@ -13,7 +13,7 @@ import type { OfflineEnv } from './env.js';
 import { rpcAddress } from './ports/addresses.js';
 import { openSecret } from './secret.js';
 import { NODE_FILES } from './storage/directories/files.js';
-import { openNameDirectories } from './storage/directories/name-directories.js';
+import { openUsedNameDirectories } from './storage/directories/name-directories.js';
 import { openFinalState } from './storage/final-state.js';
 
 /** Only in safe mode does a member know that the others have no later change. */
@@ -54,7 +54,7 @@ export async function exportToApache(
   const { checkHandBack, checkOneNameservice, findObstacles, handBack } = await import('../adoption/export/index.js');
   const lifecycle = new Lifecycle(system.clock, system.log, config.get(options.closeTimeoutMs));
   try {
-    const directories = await openNameDirectories(config, system, lifecycle);
+    const directories = await openUsedNameDirectories(config, system, lifecycle);
     const { namespace, isSoleVoter } = await openFinalState(config, system, directories, lifecycle);
     const layout = asked ?? trialOf(namespace.tree.store)?.layoutVersion ?? NEWEST_LAYOUT;
     const target = { layout, scratchDirectory: directories.first };

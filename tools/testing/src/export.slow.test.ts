@@ -34,7 +34,7 @@ test('an export after a crash has what only the journal has, can be repeated, an
   await kill();
   for (const _ of [1, 2]) {
     const { out, err } = await namenode('--export');
-    assert.match(out, /^Wrote 2 inodes/, err);
+    assert.match(out, /^Wrote 2 inodes/m, err);
   }
   const [, image = '', ...others] = readdirSync(current).sort();
   assert.deepEqual(others, [`${image}.md5`, 'seen_txid']);
@@ -50,7 +50,7 @@ test('a member of a group that was not in safe mode is exported only with --forc
   const { namenode, kill, current } = await start(t, '--namenodes', '3');
   await kill();
   const { code, err } = await namenode('--export');
-  assert.match(err, /may lack the last changes\.\n {2}what helps: rfs dfsadmin -safemode enter/);
+  assert.match(err, /may lack the last changes\.\n {2}remedy: rfs dfsadmin -safemode enter/);
   assert.deepEqual([code, existsSync(current)], [1, false]);
   assert.equal((await namenode('--export', '--force')).code, 0);
 });
@@ -59,7 +59,7 @@ test('a federation has no image, also not with --force', async (t) => {
   const { rfs, namenode, kill, current } = await start(t, '--nameservices', '2');
   assert.match((await rfs('dfsadmin', '-fetchImage', current)).err, /several nameservices/);
   await kill();
-  assert.match((await namenode('--export', '--force')).err, /what helps: rfs federation remove ns2/);
+  assert.match((await namenode('--export', '--force')).err, /remedy: rfs federation remove ns2/);
   assert.ok(!existsSync(current));
 });
 

@@ -6,10 +6,11 @@ import type { Lifecycle } from '@rfs/base/lifecycle';
 import { STATE_FILES } from '../backup/refusals.js';
 import type { OfflineEnv } from '../env.js';
 import { exportToApache } from '../export.js';
-import { ADOPTING, NODE_FILES, removeDurably } from '../storage/directories/files.js';
+import { ADOPTING, checkNotExported, NODE_FILES, removeDurably } from '../storage/directories/files.js';
 import { nameDirectoriesOf } from '../storage/directories/name-directories.js';
 import {
   adopt,
+  checkIsImporter,
   checkStillImporter,
   type Env,
   hasMovedIn,
@@ -36,7 +37,13 @@ export async function abortCutover(config: Config, system: OfflineEnv): Promise<
     // A cutover that runs holds the lock of this store.
     await PreparedStore.open(storage, env, lifecycle, { report: ignore });
     if (!hasUnfinishedCutover(config, env)) {
-      if (!(await hasMovedIn(config, env))) return 'not-begun';
+      if (!(await hasMovedIn(config, env))) {
+        // Another namenode cannot see how far the cutover has got.
+        checkIsImporter(config);
+        return 'not-begun';
+      }
+      // While Apache is fenced, an export has not finished and must be repeated.
+      if (!storage.version.isFenced) checkNotExported(env.disk, storage.imageDirectories[0] as string);
       throw new StartRefused(
         'the cutover has finished, and rfs may have served changes. To roll back, run "rfs namenode --export"',
       );

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { ImageReader } from '@rfs/apache/image';
 import { readVersion } from '@rfs/apache/storage';
 import { type ExportReport, exportToApache } from '../export.js';
+import { migrateStore } from '../storage/migration/migrate.js';
 import { APACHE, LAST_EDITS, LAST_IMAGE, LAST_TXID, Machine, movedIn } from './machine.fixture.js';
 
 test('a preparation catches up with the edits, and after the cutover nothing is imported again', async (t) => {
@@ -70,6 +71,7 @@ test('only the first namenode imports, and not if the shared edits show that ano
   configure(second, 'nn2', 'nn1,nn2');
   await assert.rejects(second.prepare(), /Run this on nn1/);
   for (const machine of [second, first]) await machine.adopt();
+  await assert.rejects(second.abort(), /Run this on nn1/);
   configure(second, 'nn2', 'nn2,nn1');
   await assert.rejects(second.adopt(), /another namenode has adopted/);
   configure(second, 'nn2', 'nn1,nn2');
@@ -82,6 +84,7 @@ test('an export that is killed never lets both programs start, and the cluster c
   const [machine, entries] = await movedIn(t);
   const crashes = await machine.crashesOf(machine.export);
   await assert.rejects(machine.prepare(), /Moving in again/);
+  await assert.rejects(machine.abort(), /was exported/);
   for (const crash of [...crashes, machine]) {
     if (!(await crash.isFenced())) await assert.rejects(crash.serve(), /was exported/);
     await crash.export();
@@ -113,6 +116,14 @@ test('the check imports the edits too, exports the result, and leaves nothing be
   const { image, refusals, dryRun } = await machine.check();
   assert.deepEqual([image.txid, refusals, dryRun?.txid, dryRun?.rollback.layoutVersion], [490, [], LAST_TXID, -67]);
   assert.deepEqual(readdirSync(machine.path('a')), ['current']);
+});
+
+test('an export or a store migration before the cutover is refused, and leaves nothing that blocks the cutover', async (t) => {
+  const machine = new Machine(t);
+  await assert.rejects(machine.export(), /no namenode of rfs has run in/);
+  const migration = migrateStore(machine.config, machine.env, 'postgres://127.0.0.1:1/rfs', () => undefined);
+  await assert.rejects(migration, /no namenode of rfs has run in/);
+  for (const name of ['a', 'b']) assert.deepEqual(readdirSync(machine.path(name)), ['current']);
 });
 
 const REFUSED: Record<string, readonly [(machine: Machine) => void, RegExp]> = {

@@ -151,6 +151,21 @@ export async function openNameDirectories(
   return directories;
 }
 
+/**
+ * `openNameDirectories` for a command that reads the state of a stopped namenode. It refuses directories without a journal before
+ * it creates one, because a cutover takes a journal to mean that the cluster has been migrated. Throws StartRefused.
+ */
+export async function openUsedNameDirectories(
+  config: Config,
+  env: OfflineEnv,
+  lifecycle: Lifecycle,
+): Promise<NameDirectories> {
+  const paths = nameDirectoriesOf(config);
+  if (!paths.some((path) => env.disk.exists(join(path, JOURNAL))))
+    throw new StartRefused(`no namenode of rfs has run in ${paths.join(', ')}. Check ${options.nameDirs.key}`);
+  return openNameDirectories(config, env, lifecycle);
+}
+
 function pathsOf(directories: readonly { readonly path: string }[] = []): string[] {
   return directories.map(({ path }) => resolve(path));
 }

@@ -7,7 +7,7 @@ import { rosterIn } from '../../../consensus/replicator/index.js';
 import { StateHash } from '../../../namespace/index.js';
 import { openEngine, openLmdbStore, type Row } from '../../../store/index.js';
 import type { OfflineEnv } from '../../env.js';
-import { type NameDirectories, openNameDirectories } from '../directories/name-directories.js';
+import { type NameDirectories, openUsedNameDirectories } from '../directories/name-directories.js';
 import { engineSettings } from '../remote-state.js';
 import { openStateDirectory } from '../state-directory.js';
 import { settled } from '../storage.js';
@@ -56,7 +56,7 @@ export async function migrateStore(
   }
   const lifecycle = new Lifecycle(env.clock, env.log, config.get(options.closeTimeoutMs));
   try {
-    const directories = await openNameDirectories(config, env, lifecycle);
+    const directories = await openUsedNameDirectories(config, env, lifecycle);
     const { source } = await openSource(config, env, directories, lifecycle);
     if (source.position.index === 0) throw new StartRefused(`the old store (${withoutPassword(from)}) is empty`);
     const target =
