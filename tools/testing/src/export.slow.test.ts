@@ -49,8 +49,8 @@ test('an export after a crash has what only the journal has, can be repeated, an
 test('a member of a group that was not in safe mode is exported only with --force', async (t) => {
   const { namenode, kill, current } = await start(t, '--namenodes', '3');
   await kill();
-  const { code, err } = await namenode('--export');
-  assert.match(err, /may lack the last changes\.\n {2}remedy: rfs dfsadmin -safemode enter/);
+  const { code, out } = await namenode('--export');
+  assert.match(out, /may lack the last changes\.\n {2}remedy: rfs dfsadmin -safemode enter/);
   assert.deepEqual([code, existsSync(current)], [1, false]);
   assert.equal((await namenode('--export', '--force')).code, 0);
 });
@@ -59,7 +59,7 @@ test('a federation has no image, also not with --force', async (t) => {
   const { rfs, namenode, kill, current } = await start(t, '--nameservices', '2');
   assert.match((await rfs('dfsadmin', '-fetchImage', current)).err, /several nameservices/);
   await kill();
-  assert.match((await namenode('--export', '--force')).err, /remedy: rfs federation remove ns2/);
+  assert.match((await namenode('--export', '--force')).out, /remedy: rfs federation remove ns2/);
   assert.ok(!existsSync(current));
 });
 

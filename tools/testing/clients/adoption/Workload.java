@@ -81,6 +81,15 @@ public class Workload {
         if (error instanceof RemoteException remote && remote.getClassName().matches("java.lang.(?!IllegalArg|Unsupp).*")) throw error;
       }
     }
+    provisionTrashRoots();
+  }
+
+  /** Both namenodes add missing trash roots when they start (checkAndProvisionSnapshotTrashRoots), which would change the dump. */
+  static void provisionTrashRoots() throws IOException {
+    if (!fs.getServerDefaults().getSnapshotTrashRootEnabled()) return;
+    for (var root : snapshottable()) {
+      if (!fs.exists(new Path(root, FileSystem.TRASH_PREFIX))) fs.provisionSnapshotTrash(root, HdfsAdmin.TRASH_PERMISSION);
+    }
   }
 
   static void list(Path directory) throws IOException {
