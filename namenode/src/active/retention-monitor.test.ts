@@ -115,3 +115,14 @@ test('a user who deletes many entries does not shorten the retention of one who 
   for (let round = 0; round < 300; round++) churn(h, 1);
   assert.equal(after(1000), `/0/1/2${'/eve/d'.repeat(3)}`);
 });
+
+test("a user who fills and deletes another user's directory does not shorten the retention of that user's deletions", () => {
+  const { h, after } = setUp(0, 10);
+  h.run('bob', CommandKind.MKDIRS, { path: '/own', mode: 0o755, createParent: false });
+  h.run('bob', CommandKind.DELETE, { path: '/own', recursive: true });
+  h.run('root', CommandKind.MKDIRS, { path: '/shared', mode: 0o777, createParent: false });
+  h.run('root', CommandKind.SET_OWNER, { path: '/shared', owner: 'bob' });
+  h.run('alice', CommandKind.MKDIRS, { path: `/shared${'/d'.repeat(20)}`, mode: 0o755, createParent: true });
+  assert.equal(h.run('alice', CommandKind.DELETE, { path: '/shared', recursive: true }), true);
+  assert.equal(after(1000), '/own');
+});

@@ -6,18 +6,19 @@ const RESOURCES = ['inodes', 'spaceBytes', 'metadataBytes'] as const;
 export type RetainedUsage = Record<(typeof RESOURCES)[number], number>;
 
 /**
- * Chooses the retained entries that are purged early. The owners who have the most of a resource pay for it, with their oldest
- * entries (max-min fairness), so one user cannot shorten the retention of those who have less. It first sums up the usage of each
- * owner, and then selects entries. Both passes run in steps.
+ * Chooses the retained entries that are purged early. The accounts that have the most of a resource pay for it, with their oldest
+ * entries (max-min fairness), so one user cannot shorten the retention of those who have less. An account is a pair of owner and
+ * deleting user: the trash emptier deletes for all owners, and a user can delete what others own. It first sums up the usage of each
+ * account, and then selects entries. Both passes run in steps.
  */
 export class EarlyPurge {
-  /** The sum of all owners, less what was selected so far. Complete once the first pass has ended. */
+  /** The sum of all accounts, less what was selected so far. Complete once the first pass has ended. */
   readonly total = noUsage();
   /** The inode ids of the selected entries. The caller takes them out. */
   readonly selected: number[] = [];
   private readonly excessOf: (total: RetainedUsage) => RetainedUsage;
-  /** By owner: the usage during the first pass, and what must still be freed during the second. */
-  private readonly owners = new Map<number, RetainedUsage>();
+  /** By account: the usage during the first pass, and what must still be freed during the second. */
+  private readonly accounts = new Map<string, RetainedUsage>();
   private walk = new RetainedWalk();
   private isSelecting = false;
 
@@ -28,31 +29,31 @@ export class EarlyPurge {
 
   /** Does one step. Returns true when no more entries will be selected. */
   step(tree: Tree): boolean {
-    const { owners, isSelecting } = this;
-    if (isSelecting && owners.size === 0) return true;
-    const entry = this.walk.step(tree, ({ owner }) => !isSelecting || owners.has(owner));
+    const { accounts, isSelecting } = this;
+    if (isSelecting && accounts.size === 0) return true;
+    const entry = this.walk.step(tree, (account) => !isSelecting || accounts.has(account));
     if (entry === undefined) return false;
     if (entry === 'END') {
       if (!isSelecting) this.assignExcess();
       return isSelecting;
     }
-    const { id, owner } = entry.inode;
-    const [own = noUsage(), usage] = [owners.get(owner), usageOf(entry)];
+    const { account, inode } = entry;
+    const [own = noUsage(), usage] = [accounts.get(account), usageOf(entry)];
     if (isSelecting && !RESOURCES.some((resource) => own[resource] > 0 && usage[resource] > 0)) return false;
     for (const resource of RESOURCES) {
       const change = isSelecting ? -usage[resource] : usage[resource];
       own[resource] += change;
       this.total[resource] += change;
     }
-    if (isSelecting) this.selected.push(id);
-    if (isSelecting && isPaid(own)) owners.delete(owner);
-    else owners.set(owner, own);
+    if (isSelecting) this.selected.push(inode.id);
+    if (isSelecting && isPaid(own)) accounts.delete(account);
+    else accounts.set(account, own);
     return false;
   }
 
   private assignExcess(): void {
     const excess = this.excessOf(this.total);
-    const all = [...this.owners.values()];
+    const all = [...this.accounts.values()];
     for (const resource of RESOURCES) {
       const share = fairShare(
         all.map((usage) => usage[resource]),
@@ -60,7 +61,7 @@ export class EarlyPurge {
       );
       for (const usage of all) usage[resource] -= share;
     }
-    for (const [owner, debt] of this.owners) if (isPaid(debt)) this.owners.delete(owner);
+    for (const [account, debt] of this.accounts) if (isPaid(debt)) this.accounts.delete(account);
     this.walk = new RetainedWalk();
     this.isSelecting = true;
   }

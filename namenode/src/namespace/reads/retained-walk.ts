@@ -1,6 +1,7 @@
 import { type Inode, InodeFlag, InodeKind } from '../inodes/inode.js';
 import { startAfter } from '../permissions/subtree-scan.js';
 import { nameInKey, Table } from '../rows/keys.js';
+import { retainedById } from '../tree/retained.js';
 import type { Tree } from '../tree/tree.js';
 
 /** Estimates of what the store needs for an inode without its name and attributes, and for a block. */
@@ -11,6 +12,8 @@ const PAGE_ENTRIES = 200;
 /** A retained entry, with everything below it. */
 export interface MeasuredEntry {
   readonly inode: Inode;
+  /** Identifies the pair of its owner and the user who deleted it. */
+  readonly account: string;
   /** The approximate size of its rows in the store. */
   readonly metadataBytes: number;
 }
@@ -24,14 +27,19 @@ export class RetainedWalk {
   private after = '';
   /** The entry that is being measured, and the directories in it that are not read to their ends. */
   private current:
-    | { readonly id: number; bytes: number; readonly pending: { id: number; after: string }[] }
+    | {
+        readonly id: number;
+        readonly account: string;
+        bytes: number;
+        readonly pending: { id: number; after: string }[];
+      }
     | undefined;
 
   /**
    * Does one step. Returns an entry when it is measured, and `END` when there is no newer one yet.
    * @param isWanted false skips an entry without measuring it
    */
-  step(tree: Tree, isWanted: (inode: Inode) => boolean = () => true): MeasuredEntry | 'END' | undefined {
+  step(tree: Tree, isWanted: (account: string) => boolean = () => true): MeasuredEntry | 'END' | undefined {
     const { current } = this;
     if (current === undefined) return this.begin(tree, isWanted);
     const level = current.pending.at(-1);
@@ -40,7 +48,7 @@ export class RetainedWalk {
       this.current = undefined;
       // It may have been undeleted or purged meanwhile.
       return inode !== undefined && inode.parent === tree.retainedRoot()
-        ? { inode, metadataBytes: current.bytes }
+        ? { inode, account: current.account, metadataBytes: current.bytes }
         : undefined;
     }
     const page = childrenOf(tree, level.id, level.after, PAGE_ENTRIES);
@@ -51,14 +59,16 @@ export class RetainedWalk {
     return undefined;
   }
 
-  private begin(tree: Tree, isWanted: (inode: Inode) => boolean): 'END' | undefined {
+  private begin(tree: Tree, isWanted: (account: string) => boolean): 'END' | undefined {
     const root = tree.retainedRoot();
     const [inode] = root === undefined ? [] : childrenOf(tree, root.id, this.after, 1);
     if (inode === undefined) return 'END';
     const { id, kind, name } = inode;
-    if (isWanted(inode)) {
+    const account = `${inode.owner} ${retainedById(tree, id)?.record.user}`;
+    if (isWanted(account)) {
       this.current = {
         id,
+        account,
         bytes: bytesOf(tree, inode),
         pending: kind === InodeKind.DIRECTORY ? [{ id, after: '' }] : [],
       };
