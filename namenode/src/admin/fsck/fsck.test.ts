@@ -360,5 +360,5 @@ test('a name in an advised command is one word, and no pattern', () => {
     return bench.ask('path=/d&explain=1');
   };
   assert.ok(adviceFor([0], 5).includes("rfs fs -setrep 3 '/d/\\* ;x'\n"));
-  assert.ok(adviceFor([], 2).includes("rfs fsck '/d/* ;x' -move, then rfs fsck '/d/* ;x' -delete"));
+  assert.ok(adviceFor([], 2).includes("rfs fsck '/d/* ;x' -salvage"));
 });
