@@ -161,7 +161,8 @@ export async function openUsedNameDirectories(
   lifecycle: Lifecycle,
 ): Promise<NameDirectories> {
   const paths = nameDirectoriesOf(config);
-  if (!paths.some((path) => env.disk.exists(join(path, JOURNAL))))
+  // An unfinished import or restore gets its own refusal.
+  if (!paths.some((path) => [JOURNAL, ADOPTING, RESTORING].some((name) => env.disk.exists(join(path, name)))))
     throw new StartRefused(`no namenode of rfs has run in ${paths.join(', ')}. Check ${options.nameDirs.key}`);
   return openNameDirectories(config, env, lifecycle);
 }
