@@ -62,7 +62,7 @@ export const namespaceChanges = {
           lengthBytes: request.rfsLength,
         };
       },
-      respond: (status: FileStatus) => ({ fs: statusMessage(status) }),
+      respond: (status: FileStatus) => ({ fs: statusMessage(status), rfsChecksHolder: true }),
     }),
   },
   mkdirs: {

@@ -14,7 +14,7 @@ import {
 } from '@rfs/protocol/messages';
 import { Credentials } from '@rfs/protocol/rpc';
 import { type ChecksumOptions, type FileChecksum, fileChecksum } from '../checksums/index.js';
-import { isNameservice, NamenodeGroup, namenodesOf } from '../namenodes/index.js';
+import { isNameservice, type NamenodeCalls, NamenodeGroup, namenodesOf, withSignal } from '../namenodes/index.js';
 import { DatanodeDialer } from '../network/index.js';
 import {
   checkParity,
@@ -27,7 +27,6 @@ import {
   StripeReader,
 } from '../reading/index.js';
 import { type ClientSettings, clientSettings, withPackets } from '../settings/index.js';
-import type { DfsOutputStream } from '../writing/index.js';
 import { DfsAttributes } from './attributes.js';
 import { DfsDeleted } from './deleted.js';
 import { DfsEncryption } from './encryption.js';
@@ -47,7 +46,7 @@ import {
   statsFromProto,
   summaryFromProto,
 } from './summaries.js';
-import { type AppendOptions, type CreateFileOptions, Writers } from './writers.js';
+import { type AppendOptions, type CreateFileOptions, type OpenedOutput, Writers } from './writers.js';
 
 export interface DfsClientOptions {
   /** `host:port`, or a nameservice from the configuration. */
@@ -118,7 +117,11 @@ export class DfsClient {
   readonly snapshots: DfsSnapshots;
   readonly encryption: DfsEncryption;
   readonly s3Keys: DfsS3Keys;
-  private readonly namenodes: NamenodeGroup;
+  private readonly group: NamenodeGroup;
+  /** The calls of `group`, with `signal`. */
+  private readonly namenodes: NamenodeCalls;
+  /** Only a result of `withSignal` has one. */
+  readonly signal: AbortSignal | undefined;
   private readonly datanodeCaller: DatanodeCaller;
   private readonly dialer: DatanodeDialer;
   private readonly connections: DatanodeConnections;
@@ -139,7 +142,7 @@ export class DfsClient {
     this.random = random;
     this.localReplicas = options.localReplicas;
     this.tracer = options.tracer;
-    this.namenodes = new NamenodeGroup({
+    this.group = new NamenodeGroup({
       addresses: options.namenodes ?? orderOf(authority, config, random),
       name: authority,
       user,
@@ -154,6 +157,7 @@ export class DfsClient {
       linearizableReads: options.linearizableReads,
       unref: options.unref,
     });
+    this.namenodes = this.group;
     this.attributes = new DfsAttributes(this.namenodes);
     this.entries = new DfsEntries(this.namenodes);
     this.inotify = new DfsInotify(this.namenodes);
@@ -183,14 +187,33 @@ export class DfsClient {
     );
   }
 
+  /**
+   * A view of this client whose calls to namenodes `signal` cancels (see NamenodeCalls). It shares the connections. The signal also
+   * applies to the files that the view opens for reading. It does not apply to `encryption`, nor to an output stream, which has `abort`.
+   */
+  withSignal(signal: AbortSignal): DfsClient {
+    const namenodes = withSignal(this.group, signal);
+    return Object.assign(Object.create(this), {
+      signal,
+      namenodes,
+      attributes: new DfsAttributes(namenodes),
+      deleted: new DfsDeleted(namenodes),
+      entries: new DfsEntries(namenodes),
+      inotify: new DfsInotify(namenodes),
+      lifecycle: new DfsLifecycle(namenodes),
+      snapshots: new DfsSnapshots(namenodes),
+      s3Keys: new DfsS3Keys(namenodes),
+    });
+  }
+
   /** The highest state id of all answers; -1 before the first answer. */
   get stateId(): number {
-    return this.namenodes.stateId;
+    return this.group.stateId;
   }
 
   /** From now on, reads return nothing older than this state, because the user has already seen it. */
   saw(stateId: number): void {
-    this.namenodes.saw(stateId);
+    this.group.saw(stateId);
   }
 
   /** The status of the file or directory at `path`; undefined when there is none. */
@@ -250,13 +273,13 @@ export class DfsClient {
   }
 
   /** Creates a file and opens it for writing. */
-  async create(path: string, options: CreateFileOptions = {}): Promise<DfsOutputStream> {
-    return this.writers.create(path, options);
+  async create(path: string, options: CreateFileOptions = {}): Promise<OpenedOutput> {
+    return this.writers.create(path, options, this.signal);
   }
 
   /** Opens a file for writing at its end. */
-  async append(path: string, options: AppendOptions = {}): Promise<DfsOutputStream> {
-    return this.writers.append(path, options);
+  async append(path: string, options: AppendOptions = {}): Promise<OpenedOutput> {
+    return this.writers.append(path, options, this.signal);
   }
 
   /** Opens a file for reading. */
@@ -421,7 +444,7 @@ export class DfsClient {
     this.writers.abortAll();
     this.encryption.close();
     this.connections.close();
-    this.namenodes.close();
+    this.group.close();
   }
 }
 

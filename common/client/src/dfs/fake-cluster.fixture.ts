@@ -207,6 +207,10 @@ export class FakeCluster {
         file.closed = this.notYet-- <= 0;
         call.reply({ result: file.closed });
       },
+      recoverLease: (call) => {
+        this.calls.push('recoverLease');
+        call.reply({ result: true });
+      },
       renewLease: (call) => call.reply({}),
       reportBadBlocks: (call, { blocks }) => {
         const bad = blocks.flatMap(({ locs }) => locs.map(({ id }) => id.hostName));

@@ -40,6 +40,14 @@ test('close fails when the lease was lost, because the last bytes were never sen
   await assert.rejects(out.close(), /no namenode has answered/);
 });
 
+test('an aborted writer does not send recoverLease to a namenode that ignores the holder', async () => {
+  const { calls, files } = await start(1);
+  const out = await cluster!.client().create('/a');
+  out.abort();
+  await out.released;
+  assert.deepEqual([calls, files.get('/a')!.closed], [[], true]);
+});
+
 test('a file with several blocks can be read back, as a whole and in ranges', async () => {
   const client = (await start(3)).client();
   const bytes = someBytes(64 * 1024 * 2 + 12_345);

@@ -12,4 +12,4 @@ export type { DfsSnapshots, DiffEntry } from './snapshots.js';
 export type { FileStatus } from './status.js';
 export type { ContentSummary, FsStats, QuotaUsage, ServerDefaults, StorageKind, TypeUsage } from './summaries.js';
 export { getThrottles, setThrottle } from './throttles.js';
-export type { CreateFileOptions } from './writers.js';
+export type { CreateFileOptions, OpenedOutput } from './writers.js';

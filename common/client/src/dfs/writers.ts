@@ -3,16 +3,22 @@ import { FailureError } from '@rfs/base/failure';
 import type { Tracer } from '@rfs/base/tracing';
 import { policyFromMessage, REPLICATION_POLICY } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
-import { CreateFlagProto, CryptoProtocolVersionProto, type HdfsFileStatusProto } from '@rfs/protocol/messages';
+import {
+  CreateFlagProto,
+  CryptoProtocolVersionProto,
+  type ExtendedBlockProto,
+  type HdfsFileStatusProto,
+} from '@rfs/protocol/messages';
 import type { RequestOf, ResponseOf } from '@rfs/protocol/service';
 import { cipherAt } from '../kms/index.js';
-import type { NamenodeCalls } from '../namenodes/index.js';
+import { type NamenodeCalls, withSignal } from '../namenodes/index.js';
 import type { DatanodeDialer } from '../network/index.js';
 import type { LocalReplicas } from '../reading/index.js';
 import type { ClientSettings } from '../settings/index.js';
 import { DfsOutputStream, type OutputStreamOptions, type Placement } from '../writing/index.js';
 import type { DfsEncryption } from './encryption.js';
 import { LeaseRenewer } from './lease-renewer.js';
+import { type FileStatus, statusFromProto } from './status.js';
 
 interface WriteOptions extends Placement {
   /** The datanodes sync each block to disk when it ends, so a closed file survives a power loss (CreateFlag.SYNC_BLOCK). */
@@ -46,6 +52,18 @@ export interface CreateFileOptions extends WriteOptions {
 export interface AppendOptions extends WriteOptions {
   /** The appended data begins a new block. An erasure-coded file can only be appended to in this way. */
   readonly newBlock?: boolean;
+}
+
+/** An output stream, with the status that its file had when it was opened. */
+export type OpenedOutput = DfsOutputStream & { readonly status: FileStatus };
+
+/** What `create` or `append` has granted. */
+interface Lease {
+  readonly path: string;
+  readonly clientName: string;
+  readonly status: HdfsFileStatusProto;
+  /** The namenode honours `rfsHolder` in recoverLease. */
+  readonly checksHolder: boolean | undefined;
 }
 
 type Opening = Pick<
@@ -94,7 +112,7 @@ export class Writers {
     this.tracer = tracer;
   }
 
-  async create(path: string, options: CreateFileOptions): Promise<DfsOutputStream> {
+  async create(path: string, options: CreateFileOptions, signal: AbortSignal | undefined): Promise<OpenedOutput> {
     const { settings } = this;
     const perm = options.mode ?? FILE_MODE & ~settings.umask;
     const overwrite = options.overwrite ? CreateFlagProto.OVERWRITE : 0;
@@ -102,7 +120,7 @@ export class Writers {
     const replicate = options.ecPolicyName === REPLICATION_POLICY.name ? CreateFlagProto.SHOULD_REPLICATE : 0;
     const blockSize = options.blockSizeBytes ?? settings.blockSizeBytes;
     const holder = this.nextHolder();
-    const { fs } = await this.createWithRetries({
+    const { fs, rfsChecksHolder } = await this.createWithRetries(signal, {
       src: path,
       masked: { perm },
       clientName: holder,
@@ -116,7 +134,8 @@ export class Writers {
       unmasked: { perm: options.unmaskedMode ?? options.mode ?? FILE_MODE },
     });
     if (fs === undefined) throw new FailureError(failure('IOException', `the namenode returned no status of ${path}`));
-    return this.start(path, holder, fs, {
+    const lease = { path, clientName: holder, status: fs, checksHolder: rfsChecksHolder };
+    return this.start(lease, {
       appendTo: undefined,
       previous: undefined,
       lazyPersist: options.lazyPersist ?? false,
@@ -126,20 +145,19 @@ export class Writers {
     });
   }
 
-  async append(path: string, options: AppendOptions): Promise<DfsOutputStream> {
+  async append(path: string, options: AppendOptions, signal: AbortSignal | undefined): Promise<OpenedOutput> {
     const holder = this.nextHolder();
-    const { block, stat } = await this.namenodes.call('append', {
-      src: path,
-      clientName: holder,
-      flag: CreateFlagProto.APPEND | (options.newBlock ? CreateFlagProto.NEW_BLOCK : 0),
-    });
+    const flag = CreateFlagProto.APPEND | (options.newBlock ? CreateFlagProto.NEW_BLOCK : 0);
+    const request = { src: path, clientName: holder, flag };
+    const { block, stat, rfsChecksHolder } = await this.namenodes.call('append', request, signal);
     if (stat === undefined)
       throw new FailureError(failure('IOException', `the namenode returned no status of ${path}`));
     const where = options.newBlock
       ? { appendTo: undefined, previous: block?.b }
       : { appendTo: block, previous: undefined };
     const { syncBlocks = false } = options;
-    return this.start(path, holder, stat, { ...where, lazyPersist: false, syncBlocks, placement: options });
+    const lease = { path, clientName: holder, status: stat, checksHolder: rfsChecksHolder };
+    return this.start(lease, { ...where, lazyPersist: false, syncBlocks, placement: options });
   }
 
   abortAll(): void {
@@ -147,10 +165,13 @@ export class Writers {
   }
 
   /** A namenode refuses a create if the file's encryption zone changed while it fetched a key. */
-  private async createWithRetries(request: RequestOf<'create'>): Promise<ResponseOf<'create'>> {
+  private async createWithRetries(
+    signal: AbortSignal | undefined,
+    request: RequestOf<'create'>,
+  ): Promise<ResponseOf<'create'>> {
     for (let retries = CREATE_RETRIES; ; retries--) {
       try {
-        return await this.namenodes.call('create', request);
+        return await this.namenodes.call('create', request, signal);
       } catch (error) {
         const isChanged = error instanceof FailureError && error.failure.code === 'RetryStartFileException';
         if (!isChanged || retries === 0) throw error;
@@ -164,37 +185,35 @@ export class Writers {
   }
 
   /**
-   * Asks the namenode to close a file whose writer was aborted, with the data that it has. Otherwise other clients must
-   * wait for the soft limit of its lease. They also must if this call fails.
+   * Asks the namenode to close a file whose writer has stopped, with the data that it has. The path may belong to another writer by
+   * now, so only a call that checks the lease holder is safe. Apache's recoverLease does not check it. Its `complete` does, but
+   * cannot close an unfinished block. A file that stays open can be taken over after the soft limit of its lease.
+   * @param last the block that an append has reopened, if the writer has not touched it
    */
-  private async release(path: string, clientName: string): Promise<void> {
-    await this.namenodes.attempt('recoverLease', { src: path, clientName, rfsHolder: clientName });
+  private async release(lease: Lease, last: ExtendedBlockProto | undefined): Promise<void> {
+    const { path: src, clientName, status } = lease;
+    if (lease.checksHolder) await this.namenodes.attempt('recoverLease', { src, clientName, rfsHolder: clientName });
+    else await this.namenodes.attempt('complete', { src, clientName, last, fileId: status.fileId });
   }
 
   /** A file that cannot be written, for lack of its key or its codec, is closed again as it is. */
-  private async start(
-    path: string,
-    clientName: string,
-    status: HdfsFileStatusProto,
-    how: Opening,
-  ): Promise<DfsOutputStream> {
+  private async start(lease: Lease, how: Opening): Promise<OpenedOutput> {
     try {
-      return await this.streamFor(path, clientName, status, how);
+      return await this.streamFor(lease, how);
     } catch (error) {
-      await this.release(path, clientName);
+      await this.release(lease, how.appendTo?.b);
       throw error;
     }
   }
 
-  private async streamFor(
-    path: string,
-    clientName: string,
-    status: HdfsFileStatusProto,
-    how: Opening,
-  ): Promise<DfsOutputStream> {
+  private async streamFor(lease: Lease, how: Opening): Promise<OpenedOutput> {
+    const { path, clientName, status } = lease;
     const { fileEncryptionInfo, length } = status;
     const fileKey = fileEncryptionInfo && (await this.encryption.keyOf(path, fileEncryptionInfo));
-    const lease = new LeaseRenewer(clientName, this.namenodes, this.clock);
+    // Once the stream has failed, none of its calls is sent again.
+    const stopped = new AbortController();
+    const namenodes = withSignal(this.namenodes, stopped.signal);
+    const renewer = new LeaseRenewer(clientName, namenodes, this.clock);
     const stream = new DfsOutputStream({
       path,
       fileId: status.fileId ?? 0,
@@ -208,20 +227,21 @@ export class Writers {
       fileKey,
       policy: status.ecPolicy && policyFromMessage(status.ecPolicy),
       isAppend: how.appendTo !== undefined,
-      namenodes: this.namenodes,
+      namenodes,
       dialer: this.dialer,
       settings: this.settings,
       clock: this.clock,
       localReplicas: this.localReplicas,
       tracer: this.tracer,
       onDone: (end) => {
-        lease.remove(stream);
+        renewer.remove(stream);
         this.open.delete(stream);
-        return end === 'left open' ? this.release(path, clientName) : undefined;
+        if (end !== 'closed') stopped.abort();
+        return end === 'left open' ? this.release(lease, stream.isUsed ? undefined : how.appendTo?.b) : undefined;
       },
     });
-    lease.add(stream);
+    renewer.add(stream);
     this.open.add(stream);
-    return stream;
+    return Object.assign(stream, { status: statusFromProto(status, path) });
   }
 }

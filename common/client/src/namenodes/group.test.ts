@@ -327,3 +327,28 @@ test('a call leaves a namenode that hangs as soon as another one leads', async (
     [1, 0, 1],
   );
 });
+
+test('a cancelled call is not retried, and does not wait for the end of its pause', async () => {
+  const nodes = [await Namenode.start(), await Namenode.start()];
+  for (const node of nodes) node.answer = standby;
+  const stop = new AbortController();
+  const result = groupOf(nodes, new VirtualClock()).call('delete', erase, stop.signal);
+  const turn = await networkTurns();
+  while (nodes[1]!.seen.length === 0) await turn();
+  await turn();
+  stop.abort();
+  await assert.rejects(result, /delete was cancelled/);
+  assert.deepEqual([nodes[0]!.seen.length, nodes[1]!.seen.length], [1, 1]);
+});
+
+test('a call that is cancelled while it connects is never sent, and one in flight gets its response', async () => {
+  const node = await Namenode.start();
+  const group = groupOf([node], new VirtualClock());
+  const [early, late] = [new AbortController(), new AbortController()];
+  const unsent = group.call('delete', erase, early.signal);
+  early.abort();
+  await assert.rejects(unsent, /delete was cancelled/);
+  node.answer = () => void late.abort();
+  assert.deepEqual(await group.call('delete', erase, late.signal), { result: true });
+  assert.equal(node.seen.length, 1);
+});

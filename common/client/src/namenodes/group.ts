@@ -1,9 +1,15 @@
 import type { Address } from '@rfs/base/config';
-import type { Clock, Random } from '@rfs/base/env';
+import { type Clock, pause, type Random } from '@rfs/base/env';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { type Span, SpanKind, type Tracer } from '@rfs/base/tracing';
 import { causeOf, causesFailover, failure, type HdfsFailure, rowOf } from '@rfs/protocol/exceptions';
-import { ClientIdentity, type Credentials, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
+import {
+  type CallOptions,
+  ClientIdentity,
+  type Credentials,
+  protocols,
+  ReconnectingRpcClient,
+} from '@rfs/protocol/rpc';
 import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
 import type { ClientSettings } from '../settings/index.js';
 import { livenessProbe } from './liveness-probe.js';
@@ -47,12 +53,29 @@ export interface NamenodeGroupOptions {
 /** The response to a call of ClientProtocol. */
 export type ClientResponse<M extends ClientMethod> = ResponseOf<M>;
 
-/** Makes calls to the namenodes of a file system. Any of them may answer. */
+/**
+ * Makes calls to the namenodes of a file system. Any of them may answer. After `signal` has aborted, a request is neither sent nor
+ * retried, and the call fails with InterruptedIOException. If the request is already in flight, the call still gets the response,
+ * so that the caller can release what it has acquired.
+ */
 export interface NamenodeCalls {
   /** Makes a call. Throws if it fails. */
-  call<M extends ClientMethod>(method: M, request: RequestOf<M>): Promise<ClientResponse<M>>;
+  call<M extends ClientMethod>(method: M, request: RequestOf<M>, signal?: AbortSignal): Promise<ClientResponse<M>>;
   /** Makes a call. If the file system refuses it, returns the failure. */
-  attempt<M extends ClientMethod>(method: M, request: RequestOf<M>): Promise<ClientResponse<M> | HdfsFailure>;
+  attempt<M extends ClientMethod>(
+    method: M,
+    request: RequestOf<M>,
+    signal?: AbortSignal,
+  ): Promise<ClientResponse<M> | HdfsFailure>;
+}
+
+/** The calls of `namenodes`, each of which `signal` cancels, in addition to its own signal. */
+export function withSignal(namenodes: NamenodeCalls, signal: AbortSignal): NamenodeCalls {
+  const either = (own: AbortSignal | undefined) => (own === undefined ? signal : AbortSignal.any([signal, own]));
+  return {
+    call: (method, request, own) => namenodes.call(method, request, either(own)),
+    attempt: (method, request, own) => namenodes.attempt(method, request, either(own)),
+  };
 }
 
 /**
@@ -125,15 +148,24 @@ export class NamenodeGroup implements NamenodeCalls {
     );
   }
 
-  async call<M extends ClientMethod>(method: M, request: RequestOf<M>): Promise<ClientResponse<M>> {
-    const result = await this.attempt(method, request);
+  async call<M extends ClientMethod>(
+    method: M,
+    request: RequestOf<M>,
+    signal?: AbortSignal,
+  ): Promise<ClientResponse<M>> {
+    const result = await this.attempt(method, request, signal);
     if (isRefusal(result)) throw new FailureError(result);
     return result;
   }
 
-  attempt<M extends ClientMethod>(method: M, request: RequestOf<M>): Promise<ClientResponse<M> | HdfsFailure> {
+  attempt<M extends ClientMethod>(
+    method: M,
+    request: RequestOf<M>,
+    signal?: AbortSignal,
+  ): Promise<ClientResponse<M> | HdfsFailure> {
     const span = this.options.tracer?.active?.child(method, SpanKind.CLIENT);
-    const result = span === undefined ? this.repeat(method, request) : this.traced(span, method, request);
+    const result =
+      span === undefined ? this.repeat(method, request, signal) : this.traced(span, method, request, signal);
     return this.onLongWait === undefined ? result : this.watched(result);
   }
 
@@ -153,8 +185,9 @@ export class NamenodeGroup implements NamenodeCalls {
     span: Span,
     method: M,
     request: RequestOf<M>,
+    signal: AbortSignal | undefined,
   ): Promise<ClientResponse<M> | HdfsFailure> {
-    const result = await this.repeat(method, request, span);
+    const result = await this.repeat(method, request, signal, span);
     span.end(isRefusal(result) ? result.code : undefined);
     return result;
   }
@@ -162,14 +195,17 @@ export class NamenodeGroup implements NamenodeCalls {
   private async repeat<M extends ClientMethod>(
     method: M,
     request: RequestOf<M>,
+    signal: AbortSignal | undefined,
     span?: Span,
   ): Promise<ClientResponse<M> | HdfsFailure> {
     const callId = this.identity.nextCallId();
     const startedMs = this.options.clock.monotonicMs();
+    const isStateless = UNCOORDINATED.has(method);
     let moves = 0;
     for (let retryCount = 0; ; retryCount++) {
+      if (signal?.aborted) return failure('InterruptedIOException', `${this.name}: ${method} was cancelled`);
       const asked = this.current;
-      const result = await this.once(asked, method, request, callId, retryCount, span);
+      const result = await this.once(asked, method, request, { callId, retryCount, isStateless, span, signal });
       if (!isRefusal(result) || this.closed) return result;
       const { retry } = rowOf(result.code);
       let pauseMs: number | undefined;
@@ -177,7 +213,7 @@ export class NamenodeGroup implements NamenodeCalls {
       else if (causesFailover(result.code)) pauseMs = this.movePause(asked, ++moves, result);
       else return result;
       if (pauseMs === undefined) return retry === 'again' ? (causeOf(result) ?? result) : result;
-      if (pauseMs > 0) await this.pause(pauseMs);
+      if (pauseMs > 0) await pause(this.options.clock, pauseMs, signal);
     }
   }
 
@@ -205,17 +241,14 @@ export class NamenodeGroup implements NamenodeCalls {
     index: number,
     method: M,
     request: RequestOf<M>,
-    callId: number,
-    retryCount: number,
-    span: Span | undefined,
+    options: CallOptions,
   ): Promise<ClientResponse<M> | HdfsFailure> {
     if (this.closed) return Promise.resolve(failure('IOException', `the client of ${this.name} is closed`));
     const client = this.clients[index]!;
     return new Promise((resolve) => {
       // `ClientMethod` and the protocol have the same names and messages, but the compiler cannot prove that.
       const done = resolve as (result: unknown) => void;
-      const isStateless = UNCOORDINATED.has(method);
-      client.call(protocols.client, method, request as never, done, { callId, retryCount, isStateless, span });
+      client.call(protocols.client, method, request as never, done, options);
     });
   }
 
@@ -251,12 +284,6 @@ export class NamenodeGroup implements NamenodeCalls {
   /** A random time between half and one and a half times `ms`, so that clients do not all come back at once. */
   private spread(ms: number): number {
     return ms / 2 + this.options.random.below(Math.max(1, Math.round(ms)));
-  }
-
-  private pause(ms: number): Promise<void> {
-    return new Promise((resolve) => {
-      this.options.clock.setTimer(ms, resolve);
-    });
   }
 }
 

@@ -8,4 +8,4 @@ export {
   ownNameservice,
   possibleNameservices,
 } from './addresses.js';
-export { type NamenodeCalls, NamenodeGroup } from './group.js';
+export { type NamenodeCalls, NamenodeGroup, withSignal } from './group.js';

@@ -14,6 +14,8 @@ export interface SyncOptions {
   readonly updateLength?: boolean;
   /** The next data begins a new block. */
   readonly endBlock?: boolean;
+  /** Cancels the call to the namenode. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Turns the bytes of a file into blocks on datanodes. */

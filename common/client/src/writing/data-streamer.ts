@@ -76,13 +76,18 @@ export class DataStreamer implements PipelineEvents {
   }
 
   /** Tells the namenode to keep the file's blocks and, with `updateLength`, the current length. */
-  async persist(updateLength: boolean): Promise<void> {
+  async persist(updateLength: boolean, signal: AbortSignal | undefined): Promise<void> {
     this.flushed = true;
     if (!this.unpersisted && !updateLength) return;
     this.unpersisted = false;
     const { path: src, clientName: client, fileId, namenodes } = this.options;
     const lastBlockLength = this.lastBlock?.numBytes ?? -1;
-    await namenodes.call('fsync', { src, client, lastBlockLength, fileId });
+    try {
+      await namenodes.call('fsync', { src, client, lastBlockLength, fileId }, signal);
+    } catch (error) {
+      this.unpersisted = true;
+      throw error;
+    }
   }
 
   /** The last block of the file, with the bytes that are acknowledged. */

@@ -33,6 +33,8 @@ const ENCRYPTED_PIECE_BYTES = 256 * 1024;
 export class DfsOutputStream {
   /** After an abort or a failed close: is done when the namenode was asked to close the file. It never rejects. */
   released: Promise<void> | undefined;
+  /** False while the stream has done nothing with the file's blocks. */
+  isUsed = false;
   private readonly options: OutputStreamOptions;
   private readonly writer: BlockWriter;
   private state: 'open' | 'closing' | 'closed' = 'open';
@@ -61,7 +63,7 @@ export class DfsOutputStream {
    * earlier write.
    */
   async write(bytes: Uint8Array): Promise<void> {
-    this.requireOpen();
+    this.beginOperation();
     this.lengthBytes += bytes.length;
     const { encrypt } = this.options;
     if (encrypt === undefined) return this.writer.write(bytes);
@@ -74,14 +76,14 @@ export class DfsOutputStream {
    * Waits until every datanode of the pipeline has all written data. New readers can then see it
    * (DFSOutputStream.hflush). For an erasure-coded file, this does nothing, as in HDFS, and hsync can only end a block group.
    */
-  async hflush(): Promise<void> {
-    this.requireOpen();
-    await this.writer.flush(false, {});
+  async hflush({ signal }: Pick<SyncOptions, 'signal'> = {}): Promise<void> {
+    this.beginOperation();
+    await this.writer.flush(false, { signal });
   }
 
   /** Like hflush, but also waits until every datanode has synced the data to disk. */
   async hsync(options: SyncOptions = {}): Promise<void> {
-    this.requireOpen();
+    this.beginOperation();
     await this.writer.flush(true, options);
   }
 
@@ -97,7 +99,7 @@ export class DfsOutputStream {
    * unchanged. Apache's namenode does not have this call.
    */
   async publish(publication: Publication): Promise<string> {
-    this.requireOpen();
+    this.beginOperation();
     const { options, lengthBytes } = this;
     const { namenodes, path, fileId, clientName, askedBlockSizeBytes: blockSize } = options;
     return this.finish((last) => {
@@ -122,6 +124,7 @@ export class DfsOutputStream {
 
   private async finish<T>(complete: (last: ExtendedBlockProto | undefined) => Promise<T>): Promise<T> {
     this.state = 'closing';
+    this.isUsed = true;
     try {
       const result = await complete(await this.writer.finish());
       this.end('closed');
@@ -139,8 +142,9 @@ export class DfsOutputStream {
     this.released = this.options.onDone(how);
   }
 
-  private requireOpen(): void {
+  private beginOperation(): void {
     this.writer.check();
     if (this.state !== 'open') throw new FailureError(failure('IOException', `${this.options.path} is closed`));
+    this.isUsed = true;
   }
 }

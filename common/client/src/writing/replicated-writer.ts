@@ -72,7 +72,7 @@ export class ReplicatedWriter implements BlockWriter {
     return this.current !== undefined && this.current.endInBlock > this.flushedInBlock;
   }
 
-  async flush(sync: boolean, { updateLength = false, endBlock = false }: SyncOptions): Promise<void> {
+  async flush(sync: boolean, { updateLength = false, endBlock = false, signal }: SyncOptions): Promise<void> {
     const news = this.hasNews;
     this.syncsBlocks ||= sync;
     if (endBlock && this.bytesInBlock > 0) {
@@ -89,7 +89,7 @@ export class ReplicatedWriter implements BlockWriter {
       if (kept !== undefined) this.current = this.packetWith(kept);
     }
     await this.streamer.waitForAll();
-    await this.streamer.persist(updateLength);
+    await this.streamer.persist(updateLength, signal);
   }
 
   /**

@@ -409,6 +409,7 @@ export const CreateRequestProto: Codec<CreateRequestProto> = { name: 'CreateRequ
 
 export interface CreateResponseProto {
   fs?: HdfsFileStatusProto | undefined;
+  rfsChecksHolder?: boolean | undefined;
 }
 
 export function encodeCreateResponseProto(w: ByteWriter, m: CreateResponseProto): void {
@@ -419,15 +420,23 @@ export function encodeCreateResponseProto(w: ByteWriter, m: CreateResponseProto)
     encodeHdfsFileStatusProto(w, m.fs);
     w.endDelimited(at);
   }
+  if (m.rfsChecksHolder !== undefined) {
+    w.varint32(8008);
+    w.varint32(m.rfsChecksHolder ? 1 : 0);
+  }
 }
 
 export function decodeCreateResponseProto(r: ByteReader, end: number): CreateResponseProto {
   let $fs: HdfsFileStatusProto | undefined;
+  let $rfsChecksHolder: boolean | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
       case 10:
         $fs = decodeHdfsFileStatusProto(r, r.delimitedEnd());
+        break;
+      case 8008:
+        $rfsChecksHolder = r.varint32() !== 0;
         break;
       default:
         r.skipField(tag & 7);
@@ -435,7 +444,7 @@ export function decodeCreateResponseProto(r: ByteReader, end: number): CreateRes
   }
   if (r.offset !== end) throw new MalformedBytes('CreateResponseProto runs past its end');
 
-  return { fs: $fs };
+  return { fs: $fs, rfsChecksHolder: $rfsChecksHolder };
 }
 
 export const CreateResponseProto: Codec<CreateResponseProto> = { name: 'CreateResponseProto', encode: encodeCreateResponseProto, decode: decodeCreateResponseProto };
@@ -488,6 +497,7 @@ export const AppendRequestProto: Codec<AppendRequestProto> = { name: 'AppendRequ
 export interface AppendResponseProto {
   block?: LocatedBlockProto | undefined;
   stat?: HdfsFileStatusProto | undefined;
+  rfsChecksHolder?: boolean | undefined;
 }
 
 export function encodeAppendResponseProto(w: ByteWriter, m: AppendResponseProto): void {
@@ -504,11 +514,16 @@ export function encodeAppendResponseProto(w: ByteWriter, m: AppendResponseProto)
     encodeHdfsFileStatusProto(w, m.stat);
     w.endDelimited(at);
   }
+  if (m.rfsChecksHolder !== undefined) {
+    w.varint32(8008);
+    w.varint32(m.rfsChecksHolder ? 1 : 0);
+  }
 }
 
 export function decodeAppendResponseProto(r: ByteReader, end: number): AppendResponseProto {
   let $block: LocatedBlockProto | undefined;
   let $stat: HdfsFileStatusProto | undefined;
+  let $rfsChecksHolder: boolean | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -518,13 +533,16 @@ export function decodeAppendResponseProto(r: ByteReader, end: number): AppendRes
       case 18:
         $stat = decodeHdfsFileStatusProto(r, r.delimitedEnd());
         break;
+      case 8008:
+        $rfsChecksHolder = r.varint32() !== 0;
+        break;
       default:
         r.skipField(tag & 7);
     }
   }
   if (r.offset !== end) throw new MalformedBytes('AppendResponseProto runs past its end');
 
-  return { block: $block, stat: $stat };
+  return { block: $block, stat: $stat, rfsChecksHolder: $rfsChecksHolder };
 }
 
 export const AppendResponseProto: Codec<AppendResponseProto> = { name: 'AppendResponseProto', encode: encodeAppendResponseProto, decode: decodeAppendResponseProto };

@@ -101,6 +101,7 @@ export const reopening = {
         const respond = (appended: AppendedFile) => ({
           block: appended.lastBlock && allocatedMessage(deps, context, appended.lastBlock),
           stat: statusMessage(appended.status),
+          rfsChecksHolder: true,
         });
         deps.proposer.propose(CommandKind.APPEND, command, caller, context, new ReplyingSink(sink, respond));
       };

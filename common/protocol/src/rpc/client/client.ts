@@ -121,6 +121,10 @@ export class RpcClient implements RpcCaller, WireEvents {
       done(failure('ConnectException', this.ended.message), NO_STATE_ID);
       return;
     }
+    if (options?.signal?.aborted) {
+      done(failure('InterruptedIOException', `${this.name}: ${name} was cancelled`), NO_STATE_ID);
+      return;
+    }
     const { identity, clock } = this.options;
     const callId = options?.callId ?? identity.nextCallId();
     const nowMs = clock.monotonicMs();

@@ -74,6 +74,11 @@ export interface CallOptions {
   readonly isStateless?: boolean;
   /** The call only asks how the server is. A server that owes only such answers is not asked for a sign of life. */
   readonly isProbe?: boolean;
+  /**
+   * If it has aborted when the connection is ready, the call is not sent and fails with InterruptedIOException. A call that was
+   * already sent still gets its response.
+   */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Gets the answer and its state id (NO_STATE_ID if it has none). Called once. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Clock } from '@rfs/base/env';
-import type { DfsInputStream, DfsOutputStream, FileStatus } from '@rfs/client/dfs';
+import type { DfsInputStream, FileStatus, OpenedOutput } from '@rfs/client/dfs';
 import { MEASURES, type MeasuredClient, type Result } from './measures.js';
 
 const LASTS_MS = 200;
@@ -29,7 +29,7 @@ function fake() {
         call();
         files.set(path, (files.get(path) as number) + bytes.length);
       };
-      return { write, close: async () => call() } as unknown as DfsOutputStream;
+      return { write, close: async () => call() } as unknown as OpenedOutput;
     },
     open: async (path) => {
       call();
