@@ -14,6 +14,8 @@ import { hasSource, projectDirectory, testedDirectories } from './source/index.j
 const CONCURRENT_PROCESSES = Math.min(availableParallelism() + 2, 8);
 /** So that a test that hangs does not block the others forever. */
 const PROCESS_TIMEOUT_MS = 5 * 60_000;
+/** A slow test file takes minutes even on an idle machine. */
+const SLOW_TIMEOUT_MS = 15 * 60_000;
 /** Half a second to load the code is more than most test files need, so this many of one package share a process. */
 const FILES_IN_PROCESS = 16;
 /** Test files that get a process of their own, because they take long or start processes and threads. */
@@ -41,7 +43,7 @@ function planProcesses(paths: readonly string[]): TestProcess[] {
 }
 
 async function runAndPrint(tests: TestProcess): Promise<ProcessResult> {
-  const result = await runProcess(tests, PROCESS_TIMEOUT_MS);
+  const result = await runProcess(tests, SLOW.test(tests.name) ? SLOW_TIMEOUT_MS : PROCESS_TIMEOUT_MS);
   const [progress = ''] = result.output.replace(TOTALS, '').split(FAILURES);
   process.stdout.write(`\n# ${withDuration(result)}\n${progress}`);
   return result;

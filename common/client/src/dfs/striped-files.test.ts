@@ -74,7 +74,7 @@ test('a healthy file is read with one request for each data unit, and without it
   );
 });
 
-test('a internal block that breaks off or has wrong bytes is decoded from there on, and the wrong one is reported', async (t) => {
+test('an internal block that breaks off or has wrong bytes is decoded from there on, and the wrong one is reported', async (t) => {
   const { cluster, client } = await start(t);
   await put(client, '/a');
   cluster.node('dn1').faults.cutReadAfter = 3 * CELL + 4096;

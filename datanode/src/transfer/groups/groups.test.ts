@@ -163,7 +163,7 @@ test('a damaged source is replaced by another, and a dead target does not stop t
   assert.equal(group.worker.counters.failed, 1);
 });
 
-test('a internal block that was decoded wrongly, or only in part, never becomes a replica', async (t) => {
+test('an internal block that was decoded wrongly, or only in part, never becomes a replica', async (t) => {
   const group = await Group.start(t, DATA.length);
   const { compute } = ErasureCoder.prototype;
   const spoiled = t.mock.method(ErasureCoder.prototype, 'compute');
@@ -215,7 +215,7 @@ test('the checksums of a group and of its beginnings are the same when internal 
   assert.match((await group.checksum([0, 1, 2], DATA.length + 1, MD5CRC)).message!, /does not fit/);
 });
 
-test('a internal block is served only to a reader that knows the layout of its group', async (t) => {
+test('an internal block is served only to a reader that knows the layout of its group', async (t) => {
   const groupBytes = CELL + 1;
   const { nodes } = await Group.start(t, groupBytes);
   const ofUnit = withLengths(EMPTY_TOKEN, CELL, groupBytes);

@@ -53,7 +53,7 @@ export class InternalBlockSender {
 
   async finish(): Promise<void> {
     const { lengthBytes } = this.target.unit;
-    assert(this.sentBytes === lengthBytes, `a internal block of ${lengthBytes} bytes ends after ${this.sentBytes}`);
+    assert(this.sentBytes === lengthBytes, `an internal block of ${lengthBytes} bytes ends after ${this.sentBytes}`);
     await this.sendPacket(NOTHING, NOTHING);
     this.connection!.end();
     this.connection = undefined;

@@ -146,6 +146,6 @@ test('large attributes end a group of rows early, so that its memory is bounded'
   const asked = { path: '/', table: 'directories', format: 'csv', columns: undefined, rows: true } as const;
   const job = ExportJob.begin(h.store, { ...asked, user: 'root', groups: [], superuser: true, defaultPolicy: 7 });
   assert.ok(!isFailure(job));
-  while (job.read()) assert.ok(job.take(undefined).length < 36 << 20);
+  while (job.read()) assert.ok(job.take(undefined).length < 4 << 20);
   assert.equal(job.rows, 3001);
 });

@@ -120,14 +120,18 @@ test('CSV puts special texts in quotes, and distinguishes an empty text from non
   );
 });
 
-test('JSON lines have one object for each row', () => {
-  const lines = write(JsonLinesWriter, [ROWS.slice(0, 1), ROWS.slice(1)])
-    .toString()
-    .trimEnd()
-    .split('\n');
-  assert.deepEqual(
-    lines.map((line) => JSON.parse(line)),
-    ROWS.map((row) => ({ ...row, modified: new Date(row.modified).toISOString() })),
+test('JSON lines have one object for each row, whatever needs an escape', () => {
+  const expected = (row: Row) => ({ ...row, modified: new Date(row.modified).toISOString() });
+  const escapes = ['/a"b', '/a\\b', '/a\u001fb'].map((path) => ({ ...(ROWS[0] as Row), path, target: path }));
+  fc.assert(
+    fc.property(fc.array(row, { maxLength: 4 }), (given) => {
+      const all = [escapes, given];
+      const lines = write(JsonLinesWriter, all).toString().trimEnd().split('\n');
+      assert.deepEqual(
+        lines.map((line) => JSON.parse(line)),
+        all.flat().map(expected),
+      );
+    }),
   );
 });
 

@@ -142,8 +142,10 @@ export class ExportJob {
    */
   read(isStopped = (): boolean => false): boolean {
     if (this.ended) return false;
-    while (!this.ended && this.table.room > 0 && !isStopped()) {
-      this.ended = this.walk.step(Math.min(STEP_ENTRIES, this.table.room));
+    while (!this.ended && !isStopped()) {
+      const room = this.table.room(this.writer.groupTextBytes);
+      if (room <= 0) break;
+      this.ended = this.walk.step(Math.min(STEP_ENTRIES, room));
     }
     return true;
   }

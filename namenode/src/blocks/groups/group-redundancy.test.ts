@@ -36,7 +36,7 @@ test('lost internal blocks are decoded on datanodes without an internal block, a
   assert.equal(cluster.blocks.stats(cluster.nowMs).pendingReconstructionBlocks, 0);
 });
 
-test('a internal block with two copies does not hide a lost one', () => {
+test('an internal block with two copies does not hide a lost one', () => {
   const cluster = new TestCluster().start(6).lead();
   const group = new TestGroup(cluster).write([0, 1, 2, 3]);
   group.receive(0, 4);
@@ -143,7 +143,7 @@ test('without a free datanode, a damaged internal block makes room unless the gr
   }
 });
 
-test('a internal block moves to an unused rack, and away from a datanode that has two', () => {
+test('an internal block moves to an unused rack, and away from a datanode that has two', () => {
   const racks = new TestCluster().start(12, 3).lead();
   const crowded = new TestGroup(racks).write([0, 3, 6, 1, 4]);
   const [[unit, target] = [-1, -1]] = crowded.orders().copied;

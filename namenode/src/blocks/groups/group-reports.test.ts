@@ -39,7 +39,7 @@ test('a group shorter than a stripe needs no replicas of its empty internal bloc
   assert.deepEqual(group.orders().deleted, [[1, 1]]);
 });
 
-test('a internal block with an index beyond the policy is never read, and is deleted', () => {
+test('an internal block with an index beyond the policy is never read, and is deleted', () => {
   const cluster = new TestCluster().start(6).lead();
   const group = new TestGroup(cluster).write();
   group.receive(7, 5);
@@ -70,7 +70,7 @@ test('reports of internal blocks wait until the log has their group', () => {
   assert.equal(group.where(), '0@1 2@1 4@1');
 });
 
-test('a internal block that failed during the write is not listed, and its old replica is deleted later', () => {
+test('an internal block that failed during the write is not listed, and its old replica is deleted later', () => {
   const cluster = new TestCluster().start(5).lead();
   const group = new TestGroup(cluster).allocate([0, 1, 2, 3, 4]);
   const { events } = cluster.blocks;

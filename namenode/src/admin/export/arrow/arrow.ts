@@ -1,7 +1,7 @@
 import { ByteWriter } from '@rfs/base/bytes';
 import { type Column, type ColumnKind, NO_WORD, NumberColumn, TextColumn, type WordColumn } from '../columns/column.js';
 import { packBits } from '../parquet/packing.js';
-import type { TableWriter } from '../writer.js';
+import { COLUMNAR_GROUP_TEXT_BYTES, type TableWriter } from '../writer.js';
 import { encodeFlat, type Flat, int8, int16, int32, int64 } from './flatbuffer.js';
 
 const MAGIC = 'ARROW1';
@@ -28,6 +28,7 @@ const TYPES: Readonly<Record<ColumnKind, readonly [type: number, Flat]>> = {
  * are written as plain text, because not all readers know Arrow's dictionaries.
  */
 export class ArrowWriter implements TableWriter {
+  readonly groupTextBytes = COLUMNAR_GROUP_TEXT_BYTES;
   private readonly columns: readonly Column[];
   private readonly out = new ByteWriter(1 << 20);
   private readonly body = new ByteWriter(1 << 20);

@@ -1,6 +1,6 @@
 import { ByteWriter } from '@rfs/base/bytes';
 import { type Column, type ColumnFacts, type ColumnKind, TextColumn, WordColumn } from '../columns/column.js';
-import type { TableWriter } from '../writer.js';
+import { COLUMNAR_GROUP_TEXT_BYTES, type TableWriter } from '../writer.js';
 import { ThriftType, ThriftWriter } from './thrift.js';
 import {
   Encoding,
@@ -45,6 +45,7 @@ interface Chunk extends WrittenValues {
  * groups of rows stay in memory until the end. If the first column is `path`, it must be sorted.
  */
 export class ParquetWriter implements TableWriter {
+  readonly groupTextBytes = COLUMNAR_GROUP_TEXT_BYTES;
   private readonly columns: readonly Column[];
   private readonly groups: { readonly rows: number; readonly chunks: readonly Chunk[] }[] = [];
   private readonly page = new ByteWriter(1 << 20);

@@ -66,7 +66,7 @@ export async function* mergeParts(
       if (reading !== undefined) await reading;
     }
     rows++;
-    if (roomIn(columns) <= 0) yield flush();
+    if (roomIn(columns, writer.groupTextBytes) <= 0) yield flush();
   }
   if ((columns[0] as Column).rows > 0) yield flush();
   yield writer.end(tableFacts);

@@ -1,12 +1,13 @@
 import { ByteWriter } from '@rfs/base/bytes';
 import { type Column, NumberColumn } from '../columns/column.js';
-import type { TableWriter } from '../writer.js';
+import { LINES_GROUP_TEXT_BYTES, type TableWriter } from '../writer.js';
 
 /** The values of a row; null where there is none. Times and flags are numbers. */
 export type Row = (string | number | null)[];
 
 /** Writes the part of one nameservice for `mergeParts`: lines of JSON, first the facts of the columns, then each `Row`. */
 export class PartWriter implements TableWriter {
+  readonly groupTextBytes = LINES_GROUP_TEXT_BYTES;
   private readonly columns: readonly Column[];
   private readonly out = new ByteWriter(1 << 20);
 

@@ -57,8 +57,8 @@ export class BlocksTable implements Table {
     ];
   }
 
-  get room(): number {
-    return roomIn(this.columns);
+  room(maxTextBytes: number): number {
+    return roomIn(this.columns, maxTextBytes);
   }
 
   get asks(): Float64Array {
@@ -150,8 +150,8 @@ export class ReplicasTable implements Table {
     ];
   }
 
-  get room(): number {
-    return this.blocks.room;
+  room(maxTextBytes: number): number {
+    return this.blocks.room(maxTextBytes);
   }
 
   get asks(): Float64Array {

@@ -28,8 +28,8 @@ export class DirectoriesTable implements Table {
     ];
   }
 
-  get room(): number {
-    return roomIn(this.columns);
+  room(maxTextBytes: number): number {
+    return roomIn(this.columns, maxTextBytes);
   }
 
   add(inode: Inode): void {

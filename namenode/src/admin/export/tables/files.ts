@@ -38,8 +38,8 @@ export class FilesTable implements Table {
     ];
   }
 
-  get room(): number {
-    return roomIn(this.columns);
+  room(maxTextBytes: number): number {
+    return roomIn(this.columns, maxTextBytes);
   }
 
   add(inode: Inode): void {

@@ -19,7 +19,7 @@ export interface TableSource {
 export interface Table {
   readonly columns: readonly Column[];
   /** How many more entries may be visited before the columns must be written. At most 0: they are full. */
-  readonly room: number;
+  room(maxTextBytes: number): number;
   /** Adds the rows of the inode that the walk has reached. */
   add(inode: Inode): void;
   /** The blocks whose replicas must be known before the columns can be written. */
@@ -31,14 +31,12 @@ export interface Table {
 
 /** The number of rows that are written together. Readers skip or read such a group as a whole. */
 export const GROUP_ROWS = 100_000;
-/** A group ends early with this much text, because a row can have a long path and megabytes of attributes. */
-const GROUP_TEXT_BYTES = 32 << 20;
 
 /** How many more rows fit into the group that these columns hold. */
-export function roomIn(columns: readonly Column[]): number {
+export function roomIn(columns: readonly Column[], maxTextBytes: number): number {
   let textBytes = 0;
   for (const each of columns) textBytes += each.textBytes;
-  return textBytes < GROUP_TEXT_BYTES ? GROUP_ROWS - (columns[0] as Column).rows : 0;
+  return textBytes < maxTextBytes ? GROUP_ROWS - (columns[0] as Column).rows : 0;
 }
 
 export const column = (name: string, kind: ColumnFacts['kind'], optional = false): ColumnFacts => ({

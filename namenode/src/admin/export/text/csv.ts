@@ -1,10 +1,11 @@
 import { ByteWriter } from '@rfs/base/bytes';
 import { csvField } from '@rfs/base/text';
 import { type Column, NumberColumn } from '../columns/column.js';
-import type { TableWriter } from '../writer.js';
+import { LINES_GROUP_TEXT_BYTES, type TableWriter } from '../writer.js';
 
 /** Writes rows as comma-separated values, with the names of the columns in the first line. */
 export class CsvWriter implements TableWriter {
+  readonly groupTextBytes = LINES_GROUP_TEXT_BYTES;
   private readonly columns: readonly Column[];
   private readonly out = new ByteWriter(1 << 20);
 

@@ -317,19 +317,19 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     bugHooks: { inside: neverFinalize },
   },
   {
-    name: 'a internal block is rebuilt under the wrong index by its datanode',
+    name: 'an internal block is rebuilt under the wrong index by its datanode',
     events: 60_000,
     options: GROUP_FAULTS,
     bugHooks: { decoded: swapDecodedUnits },
   },
   {
-    name: 'a internal block is rebuilt under the wrong index because the order lacks a source',
+    name: 'an internal block is rebuilt under the wrong index because the order lacks a source',
     events: 60_000,
     options: GROUP_FAULTS,
     bugHooks: { inside: leaveOutSource },
   },
   {
-    name: 'a internal block with two copies is counted twice',
+    name: 'an internal block with two copies is counted twice',
     events: 200_000,
     options: GROUP_FAULTS,
     bugHooks: { inside: countUnitTwice },

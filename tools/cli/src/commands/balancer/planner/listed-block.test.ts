@@ -36,7 +36,7 @@ test('of a block group, the source gives its own internal block, and only it can
   assert.deepEqual([block.id, block.bytes, proxy.uuid], [internalBlockId(groupId(1), 1), 7, 'a1']);
 });
 
-test('a internal block does not move to another internal block, or to a rack that would have more than its own has now', () => {
+test('an internal block does not move to another internal block, or to a rack that would have more than its own has now', () => {
   assert.deepEqual(
     ['a2', 'a3', 'b3', 'c1', 'c2'].filter((to) => move('a1', to)),
     ['a3', 'c2'],
