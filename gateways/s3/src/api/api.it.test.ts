@@ -8,6 +8,7 @@ import { type AclEntry, MIRROR_TARGET_XATTR, parseAclSpec } from '@rfs/protocol/
 import { ProcessCluster, runRfs, until } from '@rfs/testing/cluster';
 import { setAttribute } from '../store/index.js';
 import { type Asking, PART, TestGateway, UPLOAD_LIFETIME_MS } from './gateway.fixture.js';
+import { checkHistory } from './histories.fixture.js';
 
 let cluster: ProcessCluster;
 let s3: TestGateway;
@@ -102,6 +103,23 @@ describe('objects', () => {
     await race({ 'if-none-match': '*' }, 'first');
     await race({ 'if-match': await etagOf('/objects/x/lock') }, 'second');
     assert.deepEqual(await s3.names('/objects/x'), ['lock']);
+  });
+
+  test('of writers of a directory with If-None-Match, exactly one wins', async () => {
+    const put = (n: number) =>
+      (n % 2 ? s3 : other).outcome('PUT', '/objects/lock/', { headers: { 'if-none-match': '*' } });
+    const outcomes = await Promise.all([0, 1, 2, 3, 4, 5].map(put));
+    assert.deepEqual(outcomes.sort(), [200, ...Array(5).fill('PreconditionFailed')]);
+  });
+
+  test('concurrent Put, Copy, Complete, Delete and Get of one key are linearizable', () =>
+    checkHistory([s3, other], '/objects/history/key', { seed: 1, requestCount: 120 }));
+
+  test('a copy of an object to itself is refused while the file is being written', async () => {
+    const stream = await s3.hdfs().create('/objects/growing');
+    const headers = { 'x-amz-copy-source': 'objects/growing', 'x-amz-metadata-directive': 'REPLACE' };
+    assert.equal(await s3.outcome('PUT', '/objects/growing', { headers }), 'ConditionalRequestConflict');
+    await stream.close();
   });
 
   test('a name that cannot exist is not found', async () => {

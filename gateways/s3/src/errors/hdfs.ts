@@ -37,6 +37,11 @@ export function toS3Error(error: unknown): S3Error {
   return new S3Error('InternalError', 'The gateway failed. Its log has the cause, under the id of this request.');
 }
 
+/** True when the cluster has not answered a call in time. Then a change may or may not have taken effect. */
+export function isUnavailable(error: unknown): boolean {
+  return toS3Error(error).code === 'ServiceUnavailable';
+}
+
 /** True when the file system has refused a call with one of these exceptions. */
 export function isRefusal(error: unknown, ...codes: readonly ExceptionCode[]): boolean {
   return error instanceof FailureError && codes.includes(error.failure.code as ExceptionCode);

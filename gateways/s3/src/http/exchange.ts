@@ -73,6 +73,7 @@ export class Exchange {
 
   /** From now on, long work is answered with 200 and white space, as S3 does. An error is then in the body. */
   keepAlive(): void {
+    this.keepAliveTimer?.cancel();
     this.keepAliveTimer = this.clock.setTimer(KEEP_ALIVE_MS, () => {
       if (this.response.headersSent) this.response.write(' ');
       else this.response.writeHead(200, { 'content-type': 'application/xml' }).write(XML_DECLARATION);

@@ -1,18 +1,21 @@
 import type { DfsInputStream } from '@rfs/client/dfs';
 import { type Algorithm, checksumTypeOf, type Digest, Digester } from '../checksums/index.js';
-import { S3Error } from '../errors/index.js';
+import { isUnavailable, S3Error } from '../errors/index.js';
 import { cut, parseQuery, type Reply, type S3Request, uriDecode } from '../http/index.js';
 import { declaredChecksum } from '../signature/index.js';
 import {
   Bucket,
   type Content,
+  changedMeanwhile,
   checkKey,
+  MAX_ATTEMPTS,
   metadataOf,
   openObject,
   preconditionFailed,
   putObject,
   putPart,
   type S3Object,
+  tooManyAttempts,
 } from '../store/index.js';
 import { type XmlFields, xmlDocument } from '../xml/index.js';
 import type { Call } from './call.js';
@@ -22,7 +25,7 @@ import { isModified, type Range } from './reading.js';
 import { checkVersionId, MAX_PUT_BYTES } from './writing.js';
 
 interface Source {
-  readonly path: string;
+  readonly bucket: Bucket;
   readonly object: S3Object;
   readonly stream: DfsInputStream | undefined;
 }
@@ -35,15 +38,24 @@ export async function copyObject(call: Call): Promise<Reply> {
     replaces(request, 'x-amz-tagging-directive'),
   ];
   const [given, asked] = [metadataIn(call), declaredChecksum(request)?.algorithm];
-  const source = await openSource(call);
-  const { lengthBytes, checksum: old } = source.object;
-  if (source.path === bucket.pathOf(request.key) && !newHeaders && !newTags && asked === undefined) {
-    throw new S3Error('InvalidRequest', 'A copy of an object to itself must replace its metadata.');
-  }
-  const stored = metadataOf(source.object);
-  const metadata = { ...given, headers: (newHeaders ? given : stored).headers, tags: (newTags ? given : stored).tags };
-  const content = await copyOf(call, source, { offset: 0, lengthBytes }, asked ?? old?.algorithm);
-  const digest = await putObject(bucket, request.key, content, metadata, conditionsOf(request));
+  const digest = await withSource(call, async (source) => {
+    const { key, lengthBytes, checksum: old, entry } = source.object;
+    const isToItself = source.bucket.pathOf(key) === bucket.pathOf(request.key);
+    if (isToItself && !newHeaders && !newTags && asked === undefined) {
+      throw new S3Error('InvalidRequest', 'A copy of an object to itself must replace its metadata.');
+    }
+    // A file that is being written grows without a new version, and the copy would drop those bytes.
+    if (isToItself && entry.isOpen) throw changedMeanwhile(key);
+    const stored = metadataOf(source.object);
+    const metadata = {
+      ...given,
+      headers: (newHeaders ? given : stored).headers,
+      tags: (newTags ? given : stored).tags,
+    };
+    const content = await copyOf(call, source, { offset: 0, lengthBytes }, asked ?? old?.algorithm);
+    const conditions = { ...conditionsOf(request), basedOn: isToItself ? entry.version : undefined };
+    return putObject(bucket, request.key, content, metadata, conditions);
+  });
   const ChecksumType = digest.checksum && checksumTypeOf(digest.checksum);
   return { xml: xmlDocument('CopyObjectResult', { ...resultFields(call, digest), ChecksumType }) };
 }
@@ -51,11 +63,25 @@ export async function copyObject(call: Call): Promise<Reply> {
 export async function uploadPartCopy(call: Call): Promise<Reply> {
   const number = partNumberOf(call.request);
   const upload = await uploadOf(call);
-  const source = await openSource(call);
-  const content = await copyOf(call, source, sourceRange(call.request, source.object), upload.algorithm);
-  return {
-    xml: xmlDocument('CopyPartResult', resultFields(call, await putPart(call.bucket, upload, number, content))),
-  };
+  const digest = await withSource(call, async (source) => {
+    const content = await copyOf(call, source, sourceRange(call.request, source.object), upload.algorithm);
+    return putPart(call.bucket, upload, number, content);
+  });
+  return { xml: xmlDocument('CopyPartResult', resultFields(call, digest)) };
+}
+
+/** Runs a copy. If it fails while its source is replaced or deleted, it starts again, with the conditions on the source. */
+async function withSource(call: Call, copy: (source: Source) => Promise<Digest>): Promise<Digest> {
+  for (let attempt = 1; ; attempt++) {
+    const source = await openSource(call);
+    const { key, entry } = source.object;
+    try {
+      return await copy(source);
+    } catch (error) {
+      if (isUnavailable(error) || (await source.bucket.entry(key))?.version === entry.version) throw error;
+      if (attempt === MAX_ATTEMPTS) throw tooManyAttempts(key);
+    }
+  }
 }
 
 async function openSource({ request, bucket: target }: Call): Promise<Source> {
@@ -69,7 +95,7 @@ async function openSource({ request, bucket: target }: Call): Promise<Source> {
   await bucket.checkOwner(request.headers.get('x-amz-source-expected-bucket-owner'));
   const [object, stream] = await openObject(bucket, key, true);
   if (!isModified(request, 'x-amz-copy-source-', object)) throw preconditionFailed();
-  return { path: bucket.pathOf(key), object, stream };
+  return { bucket, object, stream };
 }
 
 async function copyOf(

@@ -18,7 +18,7 @@ export {
   removeAttribute,
   setAttribute,
 } from './attributes.js';
-export { Bucket, entriesIn, isDirectory, type StoreEnv } from './bucket.js';
+export { Bucket, entriesIn, isDirectory, MAX_ATTEMPTS, type StoreEnv, tooManyAttempts } from './bucket.js';
 export { type Completion, completeUpload } from './completion.js';
 export type { Metadata, StoredDigest } from './description.js';
 export { checkKey, isBucketName, isDirectoryKey, isKey, isServedName } from './keys.js';
@@ -35,7 +35,7 @@ export {
   type S3Object,
 } from './objects.js';
 export { type ObjectPart, unpackParts } from './parts.js';
-export { type Conditions, type Content, putObject } from './publish.js';
+export { type Conditions, type Content, changedMeanwhile, putObject } from './publish.js';
 export { removeBucket } from './removal.js';
 export {
   createUpload,

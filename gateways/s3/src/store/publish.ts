@@ -1,4 +1,4 @@
-import type { RfsEntryProto } from '@rfs/protocol/messages';
+import { type RfsEntryProto, type XAttrProto, XAttrSetFlagProto } from '@rfs/protocol/messages';
 import type { Digest } from '../checksums/index.js';
 import { isRefusal, S3Error, succeeds } from '../errors/index.js';
 import { applyAcl, initialMode } from './acls.js';
@@ -14,6 +14,8 @@ import { besideKey, removedMeanwhile, StagedFile } from './staging.js';
 export interface Conditions {
   readonly mustBeNew: boolean;
   readonly ifMatch: string | undefined;
+  /** The content version from which the new content was made, in a copy of an object to itself. It must still be there. */
+  readonly basedOn?: string | undefined;
 }
 
 /** Bytes to store. `digest` is called after the last piece. */
@@ -36,7 +38,7 @@ export async function putObject(
 ): Promise<StoredDigest> {
   // This only spares the upload. The namenode decides at the end.
   await checkConditions(bucket, key, conditions);
-  if (isDirectoryKey(key)) return putDirectory(bucket, key, content, metadata);
+  if (isDirectoryKey(key)) return putDirectory(bucket, key, content, metadata, conditions);
   const { acl } = metadata;
   const options = { lengthBytes: content.lengthBytes, mode: initialMode(acl, key) };
   const staged = await besideKey(bucket, key, (directoryKey) => StagedFile.create(bucket, directoryKey, options));
@@ -99,11 +101,13 @@ async function tryToPublish(
   conditions: Conditions,
 ): Promise<boolean> {
   const mode = conditions.mustBeNew ? 'CREATE_NEW' : 'REPLACE_FILE';
-  const ifVersion = conditions.ifMatch === undefined ? undefined : await checkConditions(bucket, key, conditions);
+  const { ifMatch, basedOn } = conditions;
+  const ifVersion = basedOn ?? (ifMatch === undefined ? undefined : await checkConditions(bucket, key, conditions));
   try {
     await staged.publish({ target: bucket.pathOf(key), mode, ifVersion, xattrs });
     return true;
   } catch (error) {
+    if (isRefusal(error, 'InvalidPathHandleException') && basedOn !== undefined) throw changedMeanwhile(key);
     if (isRefusal(error, 'FileNotFoundException', 'InvalidPathHandleException')) return false;
     if (isRefusal(error, 'FileAlreadyExistsException')) throw preconditionFailed();
     if (!isRefusal(error, 'IOException') || !isDirectory(await bucket.entry(key))) throw error;
@@ -111,18 +115,27 @@ async function tryToPublish(
   }
 }
 
-async function putDirectory(bucket: Bucket, key: string, content: Content, metadata: Metadata): Promise<StoredDigest> {
+async function putDirectory(
+  bucket: Bucket,
+  key: string,
+  content: Content,
+  metadata: Metadata,
+  conditions: Conditions,
+): Promise<StoredDigest> {
   for await (const piece of content.pieces) if (piece.length > 0) throw directoryWithData(key);
   const digest = { ...content.digest(), isEncrypted: false };
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
     const entry = await bucket.entry(key, ['s3.tags', 's3.public']);
+    if (conditions.basedOn !== undefined && entry?.version !== conditions.basedOn) throw changedMeanwhile(key);
     if (entry === undefined) {
+      await checkConditions(bucket, key, conditions);
       await makeParents(bucket, key);
       await makeImplicit(bucket, key);
       continue;
     }
     if (!isDirectory(entry)) throw parentIsFile(key);
-    if (await succeeds(describeDirectory(bucket, key, entry, digest, metadata), 'FileNotFoundException')) return digest;
+    const description = describeDirectory(bucket, key, entry, digest, metadata, conditions);
+    if (await succeeds(description, 'FileNotFoundException')) return digest;
   }
   throw tooManyAttempts(key);
 }
@@ -134,12 +147,26 @@ async function describeDirectory(
   entry: RfsEntryProto,
   digest: Digest,
   metadata: Metadata,
+  conditions: Conditions,
 ): Promise<void> {
   const [{ client }, path] = [bucket, bucket.pathOf(key)];
   if (metadata.acl !== undefined) await applyAcl(bucket, key, metadata.acl);
+  const [object, ...others] = describing(bucket, undefined, digest, metadata)(entry.version);
+  try {
+    // The first attribute makes the directory an object, so the namenode decides `If-None-Match` with it.
+    const flag = conditions.mustBeNew ? XAttrSetFlagProto.XATTR_CREATE : undefined;
+    await client.attributes.setXAttr(path, object as XAttrProto, flag);
+  } catch (error) {
+    if (isRefusal(error, 'IOException')) await checkConditions(bucket, key, conditions);
+    throw error;
+  }
   for (const name of ['s3.tags', 's3.public'] as const) await removeAttribute(client, path, entry, name);
-  for (const xattr of describing(bucket, undefined, digest, metadata)(entry.version))
-    await client.attributes.setXAttr(path, xattr);
+  for (const xattr of others) await client.attributes.setXAttr(path, xattr);
+}
+
+/** The error of a request whose object another client has changed, or is changing. */
+export function changedMeanwhile(key: string): S3Error {
+  return new S3Error('ConditionalRequestConflict', `Another client is changing "${key}". Try again.`);
 }
 
 export function directoryWithData(key: string): S3Error {

@@ -2,7 +2,7 @@ import type { DfsOutputStream, Publication } from '@rfs/client/dfs';
 import type { FileKey } from '@rfs/client/kms';
 import { inodePath } from '@rfs/client/moving';
 import type { RfsEntryProto } from '@rfs/protocol/messages';
-import { isRefusal, S3Error, succeeds } from '../errors/index.js';
+import { isRefusal, isUnavailable, S3Error, succeeds } from '../errors/index.js';
 import { attributeOf } from './attributes.js';
 import { type Bucket, entriesIn, isFile, MAX_ATTEMPTS, type StoreEnv, tooManyAttempts } from './bucket.js';
 import { nearestDirectory } from './directories.js';
@@ -110,7 +110,8 @@ export class StagedFile {
       this.stream.abort();
       // The writer of a deleted file fails in many ways: datanodes even close its connections.
       const wasRemoved = deletion.status === 'fulfilled' && !deletion.value;
-      throw wasRemoved && !(error instanceof S3Error) ? removedMeanwhile() : error;
+      // A publication whose response was lost has moved the file too. Its client must not be told that nothing was stored.
+      throw wasRemoved && !(error instanceof S3Error) && !isUnavailable(error) ? removedMeanwhile() : error;
     }
   }
 }

@@ -1,0 +1,1 @@
+export { isLinearizable, type Operation } from './linearizability.js';
