@@ -16,7 +16,8 @@ const COPIED_BYTES = 16;
 export class ByteWriter {
   buffer: Buffer;
   offset = 0;
-  private view: DataView;
+  /** A view of `buffer`. Both are replaced when it grows. */
+  view: DataView;
   /**
    * Views of the first bytes of `buffer`, by their length. Most messages are short, and the same lengths come again.
    */

@@ -1,10 +1,12 @@
 import { ByteWriter } from '@rfs/base/bytes';
-import { type Column, NO_WORD, NumberColumn, TextColumn, WordColumn } from '../columns/column.js';
+import { type Column, NO_WORD, NumberColumn, TextColumn, type WordColumn } from '../columns/column.js';
 import { LINES_GROUP_TEXT_BYTES, type TableWriter } from '../writer.js';
 
 const QUOTE = 0x22;
-/** 1 for the bytes that JSON must escape: control characters, the quote and the backslash. */
-const ESCAPED = Uint8Array.from({ length: 256 }, (_, byte) => Number(byte < 0x20 || byte === QUOTE || byte === 0x5c));
+const BACKSLASH = 0x5c;
+const SPACE = 0x20;
+/** A byte times this is a word that has it four times. */
+const EACH_BYTE = 0x01010101;
 
 /** Writes each row as a JSON object in a line of its own. */
 export class JsonLinesWriter implements TableWriter {
@@ -39,16 +41,31 @@ export class JsonLinesWriter implements TableWriter {
 /** PERF: an export holds a read transaction, and for long paths most of its time went into `JSON.stringify`. */
 function writeText(out: ByteWriter, column: TextColumn | WordColumn, row: number): void {
   const start = out.offset;
-  out.uint8(QUOTE);
-  if (column instanceof TextColumn) out.bytes(column.bytes.subarray(column.ends[row], column.ends[row + 1]));
-  else out.utf8(column.textAt(row) ?? '');
-  const { buffer, offset } = out;
-  let escaped = column instanceof WordColumn && column.codes[row] === NO_WORD ? 1 : 0;
-  for (let at = start + 1; at < offset; at++) escaped |= ESCAPED[buffer[at] as number] as number;
-  out.uint8(QUOTE);
-  if (escaped === 0) return;
+  if (column instanceof TextColumn || column.codes[row] !== NO_WORD) {
+    out.uint8(QUOTE);
+    if (column instanceof TextColumn) out.bytes(column.bytes.subarray(column.ends[row], column.ends[row + 1]));
+    else out.utf8(column.textAt(row) as string);
+    const end = out.offset;
+    out.int32(SPACE * EACH_BYTE);
+    if (!needsEscapes(out.view, start + 1, end)) {
+      out.offset = end;
+      out.uint8(QUOTE);
+      return;
+    }
+  }
   out.offset = start;
   out.utf8(JSON.stringify(column.textAt(row)));
+}
+
+/** True if the bytes have a control character, a quote or a backslash. It reads four at a time, so up to three beyond `end`. */
+function needsEscapes(view: DataView, start: number, end: number): boolean {
+  const below = (word: number, byte: number): number => (word - byte * EACH_BYTE) & ~word;
+  let found = 0;
+  for (let at = start; at < end; at += 4) {
+    const word = view.getInt32(at, true);
+    found |= below(word, SPACE) | below(word ^ (QUOTE * EACH_BYTE), 1) | below(word ^ (BACKSLASH * EACH_BYTE), 1);
+  }
+  return (found & (0x80 * EACH_BYTE)) !== 0;
 }
 
 function numberCell(column: NumberColumn, row: number): string {
