@@ -15,18 +15,33 @@ const withoutCompiledFiles = {
     })),
 };
 
-rmSync(join(DIST, 'bundle'), { recursive: true, force: true });
-const { metafile } = await build({
+/** CommonJS has no shared chunks. A second copy of the client would have its own HdfsError. */
+const withSharedClient = {
+  name: 'with shared client',
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /^\.\.\/connect\.js$/ }, () => ({ path: './index.cjs', external: true })),
+};
+
+const common = {
   absWorkingDir: join(import.meta.dirname, '../..'),
   entryPoints: { index: join(DIST, 'index.js'), testing: join(DIST, 'testing/index.js') },
   outdir: join(DIST, 'bundle'),
   bundle: true,
-  splitting: true,
-  format: 'esm',
   platform: 'node',
   target: 'node20',
-  plugins: [withoutCompiledFiles],
-  metafile: true,
   logLevel: 'warning',
-});
+};
+
+rmSync(join(DIST, 'bundle'), { recursive: true, force: true });
+const [{ metafile }] = await Promise.all([
+  build({ ...common, format: 'esm', splitting: true, plugins: [withoutCompiledFiles], metafile: true }),
+  // For loaders that cannot require an ES module, such as that of Jest.
+  build({
+    ...common,
+    format: 'cjs',
+    outExtension: { '.js': '.cjs' },
+    define: { 'import.meta.url': '__filename' },
+    plugins: [withoutCompiledFiles, withSharedClient],
+  }),
+]);
 writeFileSync(join(DIST, 'metafile.json'), JSON.stringify(metafile));

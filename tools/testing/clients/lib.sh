@@ -165,6 +165,16 @@ hadoop_client() {
   esac
 }
 
+# from_npm NAME@VERSION...: installs packages without their scripts, and prints the directory that has their node_modules
+from_npm() {
+  local directory=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/npm/$(digest <<< "$*" | head -c 16)
+  if [ ! -e "$directory/complete" ]; then
+    npm install --silent --ignore-scripts --no-audit --no-fund --prefix "$directory" "$@" >&2 || return 1
+    touch "$directory/complete"
+  fi
+  echo "$directory"
+}
+
 # node_binary VERSION: fetches the newest Node.js of a version such as 22, and prints the path of its program
 node_binary() {
   local directory=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/node/$1 package

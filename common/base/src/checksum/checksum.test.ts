@@ -7,6 +7,7 @@ import * as portable from './chunks.js';
 import * as usual from './index.js';
 import { Blake3, blake3, combineCrcs, crc32c } from './index.js';
 import { nativeBlake } from './native.js';
+import { tableCrc } from './table-crc.js';
 
 /** CRC32C bit by bit, written directly from the definition. */
 function naiveCrc32c(bytes: Uint8Array): number {
@@ -23,6 +24,13 @@ test('crc32c is the Castagnoli CRC of RFC 3720, also when computed piece by piec
   assert.equal(crc32c(new Uint8Array(32)), 0x8a9136aa);
   assert.equal(crc32c(Buffer.from('6789'), crc32c(Buffer.from('12345'))), 0xe3069283);
   fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => crc32c(bytes) === naiveCrc32c(bytes)));
+});
+
+test('the CRC32C in JavaScript is the same, also when it is continued', () => {
+  const bytes = fc.uint8Array({ maxLength: 300, size: 'max' });
+  fc.assert(
+    fc.property(bytes, bytes, (a, b) => tableCrc(b, tableCrc(a)) === naiveCrc32c(Uint8Array.from([...a, ...b]))),
+  );
 });
 
 test('the CRCs of two parts combine to the CRC of the whole', () => {

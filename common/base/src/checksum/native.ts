@@ -1,4 +1,5 @@
-import { createRequire } from 'node:module';
+import { ownRequire } from '../system/index.js';
+import { tableCrc } from './table-crc.js';
 
 type Crc32 = typeof import('@node-rs/crc32');
 type Blake = typeof import('@napi-rs/blake-hash');
@@ -9,8 +10,7 @@ interface BlakeHasher {
   digestBuffer(): Buffer;
 }
 
-const load = createRequire(import.meta.url);
-let crc: Crc32['crc32c'] | undefined;
+let crc: typeof tableCrc | undefined;
 let blake: Blake['Blake3Hasher'] | undefined;
 
 /**
@@ -18,12 +18,21 @@ let blake: Blake['Blake3Hasher'] | undefined;
  * 50 ms of CPU time, a fifth of `rfs fs -ls`, which needs neither.
  */
 export function nativeCrc(bytes: Uint8Array, initial?: number): number {
-  crc ??= (load('@node-rs/crc32') as Crc32).crc32c;
+  crc ??= loadCrc();
   return crc(bytes, initial);
+}
+
+/** The package is missing in a user's bundle of the client, and has no binary for some platforms. */
+function loadCrc(): typeof tableCrc {
+  try {
+    return (ownRequire()('@node-rs/crc32') as Crc32).crc32c;
+  } catch {
+    return tableCrc;
+  }
 }
 
 /** A new BLAKE3 hasher. */
 export function nativeBlake(): BlakeHasher {
-  blake ??= (load('@napi-rs/blake-hash') as Blake).Blake3Hasher;
+  blake ??= (ownRequire()('@napi-rs/blake-hash') as Blake).Blake3Hasher;
   return new blake() as BlakeHasher;
 }

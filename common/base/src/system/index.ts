@@ -14,6 +14,7 @@ export {
 } from './local-ipc.js';
 export { type MemoryLocker, systemMemoryLocker } from './locked-memory.js';
 export { freeMemory } from './memory.js';
+export { ownRequire } from './packages.js';
 export { lowerThreadPriority } from './priority.js';
 export { seededRandom, systemRandom } from './random.js';
 export { SocketDescriptor } from './socket-descriptor.js';

@@ -57,14 +57,14 @@ export function findClientConfig(
   const directory = sources.confDirectory ?? environment.HADOOP_CONF_DIR;
   const inDirectory = directory ? readConfigDirectory(resolve(workingDirectory, directory)) : [];
   const inFiles = confFiles.flatMap((file) => readConfigFile(resolve(workingDirectory, file)));
-  const user = environment.HADOOP_USER_NAME || userInfo().username;
+  const user = environment.HADOOP_USER_NAME || ownUserName();
   const config = loadConfig(
     { ...clientOptions, ...more },
     {
       properties,
       environment,
       xml: [...inDirectory, ...inFiles],
-      system: { 'user.name': user, 'user.home': homedir() },
+      system: { 'user.name': user, 'user.home': ownHome() },
     },
     rules,
   );
@@ -76,4 +76,22 @@ export function findClientConfig(
   // A member of the cluster may name any user.
   const proven = credentials.certificate === undefined ? credentials.user : undefined;
   return { config, user: proven ?? user, credentials, defaultFs: named.includes('://') ? named : `hdfs://${named}` };
+}
+
+/** A container often runs under a uid that has no name. The number then stands for it, as in `ls -l`. */
+function ownUserName(): string {
+  try {
+    return userInfo().username;
+  } catch {
+    return String(process.getuid?.());
+  }
+}
+
+/** Without HOME, a uid that has no name has no home directory either. Container runtimes give it the root. */
+function ownHome(): string {
+  try {
+    return homedir();
+  } catch {
+    return '/';
+  }
 }

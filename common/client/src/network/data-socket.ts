@@ -200,7 +200,8 @@ export function dialDatanode(
       bytes: () => false,
       closed: (error) => {
         timer.cancel();
-        resolve(error ?? new Error('the connection was closed'));
+        // Under Jest, an error of Node.js is no instance of this realm's Error.
+        resolve(new Error(error?.message ?? 'the connection was closed', { cause: error }));
       },
     };
     const socket = new DataSocket(host, port, clock, attempt);

@@ -1,5 +1,5 @@
-import { createRequire } from 'node:module';
 import { StartRefused } from '@rfs/base/failure';
+import { loadKoffi } from '@rfs/base/system';
 
 /** A pointer that the library owns. */
 export type Handle = bigint;
@@ -69,7 +69,7 @@ export class Gssapi {
   private readonly copy: NativeFunction;
 
   private constructor() {
-    const koffi = createRequire(import.meta.url)('koffi') as Koffi;
+    const koffi = openKoffi();
     this.koffi = koffi;
     this.library = openLibrary(koffi);
     koffi.struct('gss_buffer', { length: 'size_t', value: 'void *' });
@@ -163,6 +163,15 @@ export class Gssapi {
     const text = outBytes();
     this.call('display_status', code, kind, null, [0], text);
     return this.take(text).toString().replace(/\0+$/, '');
+  }
+}
+
+function openKoffi(): Koffi {
+  try {
+    return loadKoffi();
+  } catch (error) {
+    const [reason] = (error as Error).message.split('\n');
+    throw new StartRefused(`Kerberos needs the package koffi. Install it with npm, also beside a bundle. ${reason}`);
   }
 }
 

@@ -43,14 +43,11 @@ test('the bundle is small, and has no code of daemons, DuckDB, the mover or the 
   assert.ok(Object.values(outputs).reduce((sum, { bytes }) => sum + bytes, 0) < MAX_BUNDLE_BYTES);
 });
 
-test('the dependencies are the packages that the bundle loads, and nothing runs at installation', () => {
+test('the optional dependencies are the packages that the bundle loads, and nothing runs at installation', () => {
   const code = filesIn('dist/bundle').map(read).join('\n');
-  const loaded = code.matchAll(/(?:^import .* from |\b(?:load|require|import)\(|\.url\)\()"(?!node:|\.)([^"]+)"/gm);
-  assert.deepEqual(
-    new Set([...loaded].map(([, name]) => name)),
-    new Set(Object.keys({ ...manifest.dependencies, ...manifest.optionalDependencies })),
-  );
-  assert.equal(manifest.scripts, undefined);
+  const loaded = code.matchAll(/(?:^import .* from |\b(?:ownRequire\(\)|require|import)\()"(?!node:|\.)([^"]+)"/gm);
+  assert.deepEqual(new Set([...loaded].map(([, name]) => name)), new Set(Object.keys(manifest.optionalDependencies)));
+  assert.deepEqual([manifest.dependencies, manifest.scripts], [undefined, undefined]);
 });
 
 test('the published declarations import only each other and Node.js', () => {
