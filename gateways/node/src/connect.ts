@@ -1,9 +1,18 @@
+import { constants } from 'node:fs';
 import { unrefClock } from '@rfs/base/system';
 import { findClientConfig, openClient } from '@rfs/client/environment';
 import type { ConnectOptions, FileSystem } from './api/index.js';
-import { attributeCalls, blockCalls, directoryCalls, eventCalls, snapshotCalls } from './calls/index.js';
+import {
+  attributeCalls,
+  blockCalls,
+  directoryCalls,
+  eventCalls,
+  linkCalls,
+  snapshotCalls,
+  withCallbacks,
+} from './calls/index.js';
 import { fileCalls } from './files/index.js';
-import { checkOptions, errorOf, invalidArgument, Refusal, Session } from './session/index.js';
+import { checkOwnOptions, errorOf, invalidArgument, Refusal, Session } from './session/index.js';
 
 /**
  * Connects to Apache HDFS or rfs. `url` is `hdfs://host:port`, or `hdfs://nameservice` for a nameservice of the configuration;
@@ -13,29 +22,32 @@ import { checkOptions, errorOf, invalidArgument, Refusal, Session } from './sess
  */
 export async function connect(url?: string | URL, options?: ConnectOptions): Promise<FileSystem> {
   if (typeof (url ?? '') !== 'string' && !(url instanceof URL)) throw invalidArgument('url', url, 'a string or a URL');
-  const checked = checkOptions(options, ['confDir', 'config', 'user', 'keytab', 'env']);
+  const checked = checkOwnOptions(options, ['confDir', 'config', 'user', 'keytab', 'env']);
   const session = openSession(url?.toString(), checked);
-  const { client } = session;
+  const client = session.clientFor(undefined);
   try {
-    await session.run({ syscall: 'connect', path: session.url }, checked.signal, () => client.serverDefaults());
+    await session.run({ syscall: 'connect', path: session.url }, checked.signal, (calling) => calling.serverDefaults());
   } catch (error) {
     client.close();
     throw error;
   }
   const close = () => session.close();
-  return {
+  const promises = {
+    constants,
     url: session.url,
     user: client.user,
     homedir: client.homeDirectory,
     ...fileCalls(session),
     ...directoryCalls(session),
     ...attributeCalls(session),
+    ...linkCalls(session),
     ...blockCalls(session),
     ...snapshotCalls(session),
     ...eventCalls(session),
     close,
     [Symbol.asyncDispose]: close,
   };
+  return { ...withCallbacks(promises), promises };
 }
 
 function openSession(url: string | undefined, options: ConnectOptions): Session {

@@ -1,4 +1,4 @@
-import type { Abortable, Stats } from './stats.js';
+import type { Abortable, Mode, Stats } from './stats.js';
 
 /** An entry of an access control list, as `hdfs dfs -getfacl` prints it: `user:alice:r-x`, `group::r--`, `default:other::---`. */
 export type AclEntry = `${'' | 'default:'}${'user' | 'group' | 'mask' | 'other'}:${string}`;
@@ -7,16 +7,21 @@ export type AclEntry = `${'' | 'default:'}${'user' | 'group' | 'mask' | 'other'}
 export interface AttributeCalls {
   /** The status of a file or directory. */
   stat(path: string, options?: Abortable): Promise<Stats>;
-  /** Like `stat`, but also for a symbolic link. */
+  /** Like `stat`, but does not follow a symbolic link. */
   lstat(path: string, options?: Abortable): Promise<Stats>;
   /** Fails unless the path exists and this user has the rights in `mode`: `R_OK`, `W_OK` and `X_OK` of `node:fs`. */
   access(path: string, mode?: number, options?: Abortable): Promise<void>;
   /** Sets the permissions and the sticky bit. HDFS has no setuid and setgid bits. */
-  chmod(path: string, mode: number, options?: Abortable): Promise<void>;
-  /** Sets the names of the owner and the group. Undefined leaves one as it is. */
-  chown(path: string, owner: string | undefined, group?: string, options?: Abortable): Promise<void>;
+  chmod(path: string, mode: Mode, options?: Abortable): Promise<void>;
+  /** Sets the names of the owner and the group. Undefined, -1 and 0, which is the `uid` and `gid` of every entry, leave one as it is. Other numbers fail with `ENOTSUP`. */
+  chown(path: string, owner: string | number | undefined, group?: string | number, options?: Abortable): Promise<void>;
   /** Sets the times. As in `node:fs`, a number is in seconds since 1970. */
-  utimes(path: string, atime: Date | number, mtime: Date | number, options?: Abortable): Promise<void>;
+  utimes(
+    path: string,
+    atime: Date | number | string,
+    mtime: Date | number | string,
+    options?: Abortable,
+  ): Promise<void>;
   /** The whole ACL, with the entries that the mode stands for. */
   getAcl(path: string, options?: Abortable): Promise<AclEntry[]>;
   /** Replaces the ACL. It must have entries for the owner, the group and others. */

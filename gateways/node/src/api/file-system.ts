@@ -1,8 +1,10 @@
+import type { constants } from 'node:fs';
 import type { AttributeCalls } from './attributes.js';
 import type { BlockCalls } from './blocks.js';
 import type { DirectoryCalls } from './directories.js';
 import type { EventCalls } from './events.js';
 import type { FileCalls } from './files.js';
+import type { LinkCalls } from './links.js';
 import type { SnapshotCalls } from './snapshots.js';
 import type { Abortable } from './stats.js';
 
@@ -28,16 +30,22 @@ export interface ConnectOptions extends Abortable {
 
 /**
  * A connection to one HDFS file system. Any number of calls may run at the same time. A path is absolute, relative to
- * `homedir`, or begins with `url`. The methods need no `this`, so they can be passed around alone.
+ * `homedir`, or begins with `url`. The methods need no `this`, so they can be passed around alone. For libraries that
+ * were written for `node:fs`, its methods that take a callback also do so here, except for `open` and `watch`.
  */
 export interface FileSystem
   extends FileCalls,
     DirectoryCalls,
     AttributeCalls,
+    LinkCalls,
     BlockCalls,
     SnapshotCalls,
     EventCalls,
     AsyncDisposable {
+  /** The constants of `node:fs`. */
+  readonly constants: typeof constants;
+  /** The same methods, for libraries that use `fs.promises`. */
+  readonly promises: Omit<FileSystem, 'promises'>;
   /** `hdfs://host:port` or `hdfs://nameservice`. */
   readonly url: string;
   /** The user in whose name the calls are made. */

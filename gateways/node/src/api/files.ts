@@ -1,7 +1,7 @@
 import type { Readable, Writable } from 'node:stream';
 import type { FileHandle } from './file-handle.js';
 import type { FileData, ReadStreamOptions, WriteFlag, WriteOptions, WriteStreamOptions } from './file-options.js';
-import type { Abortable } from './stats.js';
+import type { Abortable, Mode } from './stats.js';
 
 /** The methods of a `FileSystem` for the contents of files. Readers verify checksums, and go on at another datanode when one fails. */
 export interface FileCalls {
@@ -12,21 +12,21 @@ export interface FileCalls {
   writeFile(
     path: string,
     data: FileData,
-    options?: BufferEncoding | (WriteOptions & { encoding?: BufferEncoding; flag?: WriteFlag }),
+    options?: BufferEncoding | (WriteOptions & { encoding?: BufferEncoding; flag?: WriteFlag | number }),
   ): Promise<void>;
   /** Like `writeFile` with the flag `a`. A file has one writer at a time; a second one gets `EBUSY`. */
   appendFile(
     path: string,
     data: FileData,
-    options?: BufferEncoding | (WriteOptions & { encoding?: BufferEncoding; flag?: WriteFlag }),
+    options?: BufferEncoding | (WriteOptions & { encoding?: BufferEncoding; flag?: WriteFlag | number }),
   ): Promise<void>;
   /** A stream of the bytes of a file, or of a range of them. The file is opened when the stream is first read. */
   createReadStream(path: string, options?: BufferEncoding | ReadStreamOptions): Readable;
   /** A stream into a file. At its event `finish`, the file is closed and everybody can read it. */
   createWriteStream(path: string, options?: BufferEncoding | WriteStreamOptions): Writable;
-  /** Opens a file for reading (`r`, the default) or for writing. A number as `options` is the mode. A signal aborts only the opening. */
-  open(path: string, flags?: 'r' | WriteFlag, options?: number | WriteOptions): Promise<FileHandle>;
-  /** Copies the bytes and the mode of a file through this process. With `constants.COPYFILE_EXCL` of `node:fs` as `mode`, `dest` must be new. */
+  /** Opens a file for reading (`r`, the default) or for writing. A number or a string as `options` is the mode. A signal aborts only the opening. */
+  open(path: string, flags?: 'r' | WriteFlag | number, options?: Mode | WriteOptions): Promise<FileHandle>;
+  /** Copies the bytes and the mode of a file through this process. With `constants.COPYFILE_EXCL` as `mode`, `dest` must be new. */
   copyFile(src: string, dest: string, mode?: number, options?: Abortable): Promise<void>;
   /** Cuts a file to `length` bytes, by default 0, and waits until it can be written again. A larger length fails with `EINVAL`. */
   truncate(path: string, length?: number, options?: Abortable): Promise<void>;

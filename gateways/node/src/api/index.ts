@@ -1,11 +1,12 @@
 export type { AclEntry, AttributeCalls } from './attributes.js';
 export type { BlockCalls, BlockLocation, Checksum, ContentSummary, StatsFs } from './blocks.js';
-export type { Dir, DirectoryCalls, Dirent, ListOptions } from './directories.js';
+export type { CopyOptions, Dir, DirectoryCalls, Dirent, ListOptions, NameOptions } from './directories.js';
 export { HdfsError } from './errors.js';
 export type { EventCalls, WatchEvent, Watcher, WatchOptions } from './events.js';
 export type { FileHandle, ReadOptions } from './file-handle.js';
 export type { FileData, ReadStreamOptions, WriteFlag, WriteOptions, WriteStreamOptions } from './file-options.js';
 export type { ConnectOptions, FileSystem } from './file-system.js';
 export type { FileCalls } from './files.js';
+export type { LinkCalls } from './links.js';
 export type { SnapshotCalls, SnapshotChange } from './snapshots.js';
-export type { Abortable, EntryKind, Stats } from './stats.js';
+export type { Abortable, EntryKind, Mode, Stats } from './stats.js';

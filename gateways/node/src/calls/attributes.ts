@@ -2,103 +2,126 @@ import { orThrow } from '@rfs/base/failure';
 import { aclEntryText, parseAclSpec, parseXAttrName, wholeAcl, xattrText } from '@rfs/protocol/attributes';
 import type { XAttrProto } from '@rfs/protocol/messages';
 import type { AclEntry, AttributeCalls } from '../api/index.js';
-import { bytesOf, checkInteger, invalidArgument, missing, Refusal, type Session, statsOf } from '../session/index.js';
+import {
+  bytesOf,
+  checkInteger,
+  checkMode,
+  invalidArgument,
+  missing,
+  OWNER_ID,
+  Refusal,
+  type Session,
+  statsOf,
+  statusAt,
+} from '../session/index.js';
+import { followLinks } from './links.js';
 
 /** The setuid and setgid bits. */
 const SET_ID_BITS = 0o6000;
 
 /** The implementation of AttributeCalls. */
 export function attributeCalls(session: Session): AttributeCalls {
-  const { client } = session;
-  const { attributes } = client;
   return {
     stat: (path, options) =>
-      session.call('stat', path, options, async (absolute) => {
-        const status = await client.getFileInfo(absolute);
-        if (status === undefined) throw missing();
-        return statsOf(status);
-      }),
+      session.call('stat', path, options, async (absolute, client) =>
+        statsOf(await followLinks(session, client, absolute)),
+      ),
 
     lstat: (path, options) =>
-      session.call('lstat', path, options, async (absolute) => statsOf(await session.status(absolute))),
+      session.call('lstat', path, options, async (absolute, client) => statsOf(await statusAt(client, absolute))),
 
     access: (path, mode = 0, options = {}) =>
-      session.call('access', path, options, async (absolute) => {
+      session.call('access', path, options, async (absolute, client) => {
         // No policy of Ranger allows a check without access bits, so F_OK requests the status.
         if (checkInteger('mode', mode, 0, 7) !== 0) await client.checkAccess(absolute, mode);
         else if ((await client.getFileInfo(absolute)) === undefined) throw missing();
       }),
 
     chmod: (path, mode, options) =>
-      session.call('chmod', path, options, (absolute) => {
-        if (checkInteger('mode', mode) & SET_ID_BITS)
-          throw new Refusal('ENOTSUP', 'HDFS has no setuid and setgid bits');
-        return client.setPermission(absolute, mode & 0o1777);
+      session.call('chmod', path, options, (absolute, client) => {
+        const bits = checkMode(mode);
+        if (bits & SET_ID_BITS) throw new Refusal('ENOTSUP', 'HDFS has no setuid and setgid bits');
+        return client.setPermission(absolute, bits & 0o1777);
       }),
 
     chown: (path, owner, group, options) =>
-      session.call('chown', path, options, (absolute) =>
-        client.setOwner(absolute, checkName('owner', owner), checkName('group', group)),
-      ),
+      session.call('chown', path, options, async (absolute, client) => {
+        const names = [checkName('owner', owner), checkName('group', group)] as const;
+        if (names.some((name) => name !== undefined)) await client.setOwner(absolute, names[0], names[1]);
+        else await statusAt(client, absolute);
+      }),
 
     utimes: (path, atime, mtime, options) =>
-      session.call('utime', path, options, (absolute) =>
+      session.call('utime', path, options, (absolute, client) =>
         client.setTimes(absolute, msOf('mtime', mtime), msOf('atime', atime)),
       ),
 
     getAcl: (path, options) =>
-      session.call('getfacl', path, options, async (absolute) => {
-        const [{ mode }, entries] = await Promise.all([session.status(absolute), attributes.aclEntries(absolute)]);
+      session.call('getfacl', path, options, async (absolute, client) => {
+        const [{ mode }, entries] = await Promise.all([
+          statusAt(client, absolute),
+          client.attributes.aclEntries(absolute),
+        ]);
         return wholeAcl(mode, entries).map(aclEntryText) as AclEntry[];
       }),
 
     setAcl: (path, entries, options) =>
-      session.call('setfacl', path, options, (absolute) => attributes.setAcl(absolute, parseAcl(entries, true))),
+      session.call('setfacl', path, options, (absolute, client) =>
+        client.attributes.setAcl(absolute, parseAcl(entries, true)),
+      ),
 
     modifyAcl: (path, entries, options) =>
-      session.call('setfacl', path, options, (absolute) => attributes.modifyAcl(absolute, parseAcl(entries, true))),
+      session.call('setfacl', path, options, (absolute, client) =>
+        client.attributes.modifyAcl(absolute, parseAcl(entries, true)),
+      ),
 
     removeAclEntries: (path, entries, options) =>
-      session.call('setfacl', path, options, (absolute) =>
-        attributes.removeAclEntries(absolute, parseAcl(entries, false)),
+      session.call('setfacl', path, options, (absolute, client) =>
+        client.attributes.removeAclEntries(absolute, parseAcl(entries, false)),
       ),
 
     removeDefaultAcl: (path, options) =>
-      session.call('setfacl', path, options, (absolute) => attributes.removeDefaultAcl(absolute)),
+      session.call('setfacl', path, options, (absolute, client) => client.attributes.removeDefaultAcl(absolute)),
 
-    removeAcl: (path, options) => session.call('setfacl', path, options, (absolute) => attributes.removeAcl(absolute)),
+    removeAcl: (path, options) =>
+      session.call('setfacl', path, options, (absolute, client) => client.attributes.removeAcl(absolute)),
 
     getXattr: (path, name, options) =>
-      session.call('getxattr', path, options, async (absolute) => {
-        const [found] = await attributes.xattrs(absolute, [orThrow(parseXAttrName(name))]);
+      session.call('getxattr', path, options, async (absolute, client) => {
+        const [found] = await client.attributes.xattrs(absolute, [orThrow(parseXAttrName(name))]);
         if (found === undefined) throw new Refusal('ENODATA', `there is no attribute ${name}`);
         return xattrValue(found);
       }),
 
     getXattrs: (path, options) =>
-      session.call('listxattr', path, options, async (absolute) =>
-        Object.fromEntries((await attributes.xattrs(absolute)).map((xattr) => [xattrText(xattr), xattrValue(xattr)])),
+      session.call('listxattr', path, options, async (absolute, client) =>
+        Object.fromEntries(
+          (await client.attributes.xattrs(absolute)).map((xattr) => [xattrText(xattr), xattrValue(xattr)]),
+        ),
       ),
 
     setXattr: (path, name, value, options) =>
-      session.call('setxattr', path, options, (absolute) =>
-        attributes.setXAttr(absolute, orThrow(parseXAttrName(name, bytesOf(value)))),
+      session.call('setxattr', path, options, (absolute, client) =>
+        client.attributes.setXAttr(absolute, orThrow(parseXAttrName(name, bytesOf(value)))),
       ),
 
     removeXattr: (path, name, options) =>
-      session.call('removexattr', path, options, (absolute) =>
-        attributes.removeXAttr(absolute, orThrow(parseXAttrName(name))),
+      session.call('removexattr', path, options, (absolute, client) =>
+        client.attributes.removeXAttr(absolute, orThrow(parseXAttrName(name))),
       ),
   };
 }
 
-function checkName(argument: string, name: string | undefined): string | undefined {
+/** The new name of an owner or a group; undefined if it stays. */
+function checkName(argument: string, name: string | number | undefined): string | undefined {
   if (name === undefined || typeof name === 'string') return name;
-  throw invalidArgument(argument, name, 'a name, because HDFS has no numeric ids');
+  if (name === -1 || name === OWNER_ID) return undefined;
+  if (typeof name !== 'number') throw invalidArgument(argument, name, 'a name');
+  throw new Refusal('ENOTSUP', `HDFS has no numeric ids, so the ${argument} must be a name and not ${name}`);
 }
 
-function msOf(argument: string, time: Date | number): number {
-  return checkInteger(argument, typeof time === 'number' ? Math.round(time * 1000) : Number(time));
+function msOf(argument: string, time: Date | number | string): number {
+  return checkInteger(argument, typeof time === 'object' ? Number(time) : Math.round(Number(time) * 1000));
 }
 
 function parseAcl(entries: readonly AclEntry[], withAccess: boolean) {

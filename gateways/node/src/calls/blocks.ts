@@ -1,29 +1,28 @@
 import type { LocatedBlockProto } from '@rfs/protocol/messages';
 import type { BlockCalls, BlockLocation } from '../api/index.js';
-import { MAX_REPLICATION } from '../files/index.js';
-import { checkInteger, checkOptions, Refusal, type Session } from '../session/index.js';
+import { MAX_REPLICATION, untilFileClosed } from '../files/index.js';
+import { checkInteger, checkOptions, Refusal, type Session, statusAt } from '../session/index.js';
 
 /** The implementation of BlockCalls. */
 export function blockCalls(session: Session): BlockCalls {
-  const { client } = session;
   return {
     async blockLocations(path, options) {
       const { start = 0, end = Number.MAX_SAFE_INTEGER - 1, signal } = checkOptions(options, ['start', 'end']);
       const length = checkInteger('end', end, checkInteger('start', start)) - start + 1;
-      return session.call('blockLocations', path, { signal }, async (absolute) =>
+      return session.call('blockLocations', path, { signal }, async (absolute, client) =>
         (await client.blockLocations(absolute, start, length)).blocks.map(locationOf),
       );
     },
 
     setReplication: (path, replication, options) =>
-      session.call('setReplication', path, options, async (absolute) => {
+      session.call('setReplication', path, options, async (absolute, client) => {
         if (await client.setReplication(absolute, checkInteger('replication', replication, 1, MAX_REPLICATION))) return;
-        const { kind } = await session.status(absolute);
+        const { kind } = await statusAt(client, absolute);
         throw new Refusal(kind === 'directory' ? 'EISDIR' : 'ENOTSUP', 'only a replicated file has a replication');
       }),
 
     concat: (path, sources, options) =>
-      session.call('concat', path, options, (absolute) =>
+      session.call('concat', path, options, (absolute, client) =>
         client.concat(
           absolute,
           sources.map((source) => session.resolve(source)),
@@ -31,18 +30,18 @@ export function blockCalls(session: Session): BlockCalls {
       ),
 
     checksum: (path, options) =>
-      session.call('checksum', path, options, async (absolute) => {
+      session.call('checksum', path, options, async (absolute, client) => {
         const { algorithm, bytes } = await client.fileChecksum(absolute);
         return { algorithm, hex: Buffer.from(bytes).toString('hex') };
       }),
 
     recoverLease: (path, options) =>
-      session.call('recoverLease', path, options, async (absolute) => {
-        if (!(await client.recoverLease(absolute))) await session.untilFileClosed(absolute, options?.signal);
+      session.call('recoverLease', path, options, async (absolute, client) => {
+        if (!(await client.recoverLease(absolute))) await untilFileClosed(client, absolute);
       }),
 
     contentSummary: (path, options) =>
-      session.call('contentSummary', path, options, async (absolute) => {
+      session.call('contentSummary', path, options, async (absolute, client) => {
         const summary = await client.getContentSummary(absolute);
         return {
           size: summary.lengthBytes,
@@ -55,8 +54,8 @@ export function blockCalls(session: Session): BlockCalls {
       }),
 
     statfs: (path, options) =>
-      session.call('statfs', path, options, async (absolute) => {
-        await session.status(absolute);
+      session.call('statfs', path, options, async (absolute, client) => {
+        await statusAt(client, absolute);
         const { capacityBytes, usedBytes, remainingBytes } = await client.fsStats();
         return { bsize: 1, blocks: capacityBytes, bfree: capacityBytes - usedBytes, bavail: remainingBytes };
       }),

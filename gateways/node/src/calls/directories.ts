@@ -1,15 +1,20 @@
 import { posix } from 'node:path';
 import { systemRandom } from '@rfs/base/system';
-import type { DirectoryCalls, ListOptions } from '../api/index.js';
+import type { DfsClient } from '@rfs/client/dfs';
+import type { DirectoryCalls, ListOptions, NameOptions } from '../api/index.js';
 import {
-  checkInteger,
+  checkMode,
+  checkNameOptions,
   checkOptions,
   codeOf,
   invalidArgument,
+  isDirectoryError,
   missing,
   Refusal,
   type Session,
+  statusAt,
 } from '../session/index.js';
+import { copyTree } from './copy.js';
 import { iterablePromise } from './iterable-promise.js';
 import { entriesOf, HdfsDirent, openDirectory } from './listing.js';
 
@@ -18,86 +23,107 @@ const RANDOM_NAME_BYTES = 8;
 
 /** The implementation of DirectoryCalls. */
 export function directoryCalls(session: Session): DirectoryCalls {
-  const { client } = session;
-
-  async function mkdirs(path: string, mode: number, recursive: boolean): Promise<void> {
-    const permissions = checkInteger('mode', mode) & 0o1777;
-    await client.mkdirs(path, permissions & ~client.settings.umask, recursive, permissions);
-  }
-
-  async function remove(path: string, what: 'file' | 'empty directory' | 'anything'): Promise<void> {
-    if (what !== 'anything') {
-      const isDirectory = (await session.status(path)).kind === 'directory';
-      if (isDirectory && what === 'file') throw new Refusal('EISDIR', 'illegal operation on a directory');
-      if (!isDirectory && what !== 'file') throw new Refusal('ENOTDIR', 'not a directory');
-    }
-    if (path === '/') throw new Refusal('EBUSY', 'the root cannot be deleted');
-    if (!(await client.delete(path, what === 'anything'))) throw missing();
-  }
-
-  /** HDFS refuses a rename between a file and a directory with a plain IOException. */
-  async function explainRename(error: unknown, from: string, to: string): Promise<unknown> {
-    if (codeOf(error) !== 'EIO') return error;
-    const [source, target] = await Promise.all([client.getFileLinkInfo(from), client.getFileLinkInfo(to)]);
-    if (source === undefined || target === undefined) return error;
-    if ((source.kind === 'directory') === (target.kind === 'directory')) return error;
-    return new Refusal(target.kind === 'directory' ? 'EISDIR' : 'ENOTDIR', (error as Error).message, error);
-  }
-
-  async function readdir(path: string, options?: ListOptions & { withFileTypes?: boolean }) {
-    const { recursive, withFileTypes, signal } = checkOptions(options, ['recursive', 'withFileTypes']);
-    return session.call('scandir', path, { signal }, async (absolute) => {
+  async function readdir(path: string, options?: ListOptions & NameOptions & { withFileTypes?: boolean }) {
+    const { recursive, withFileTypes, signal, encode } = checkNameOptions(options, ['recursive', 'withFileTypes']);
+    return session.call('scandir', path, { signal }, async (absolute, client) => {
       const entries = [];
       for await (const status of entriesOf(client, absolute, recursive)) {
-        signal?.throwIfAborted();
-        entries.push(withFileTypes ? new HdfsDirent(status) : posix.relative(absolute, status.path));
+        if (withFileTypes)
+          entries.push(Object.assign(new HdfsDirent(status), { name: encode(posix.basename(status.path)) }));
+        else entries.push(encode(posix.relative(absolute, status.path)));
       }
       return entries;
     });
   }
 
   return {
-    async mkdir(path, options) {
-      const { recursive = false, mode = 0o777, signal } = checkOptions(options, ['recursive', 'mode']);
-      await session.call('mkdir', path, { signal }, async (absolute) => {
+    async mkdir(path, given) {
+      const options = checkOptions(typeof given === 'object' ? given : { mode: given }, ['recursive', 'mode']);
+      const mode = checkMode(options.mode ?? 0o777);
+      return session.call('mkdir', path, { signal: options.signal }, async (absolute, client) => {
+        const { recursive = false } = options;
         // For HDFS an existing directory is no error.
         if (!recursive && (await client.getFileLinkInfo(absolute))) throw new Refusal('EEXIST', 'file already exists');
-        await mkdirs(absolute, mode, recursive);
+        const first = recursive ? await firstMissing(client, absolute) : undefined;
+        await mkdirs(client, absolute, mode, recursive);
+        return first;
       });
     },
 
     async mkdtemp(prefix, options) {
+      const { signal, encode } = checkNameOptions(options);
       if (typeof prefix !== 'string') throw invalidArgument('prefix', prefix, 'a string');
       const path = prefix + Buffer.from(systemRandom().bytes(RANDOM_NAME_BYTES)).toString('hex');
-      await session.call('mkdtemp', path, options, (absolute) => mkdirs(absolute, 0o700, false));
-      return path;
+      await session.call('mkdtemp', path, { signal }, (absolute, client) => mkdirs(client, absolute, 0o700, false));
+      return encode(path) as string;
     },
 
     readdir: readdir as DirectoryCalls['readdir'],
     opendir: (path, options) => iterablePromise(openDirectory(session, path, options)),
 
     rename: async (path, dest, options) =>
-      session.run({ syscall: 'rename', path, dest }, checkOptions(options).signal, async () => {
+      session.run({ syscall: 'rename', path, dest }, checkOptions(options).signal, async (client) => {
         const [from, to] = [session.resolve(path), session.resolve(dest)];
-        if (from === to) return void (await session.status(from));
-        if (to.startsWith(`${from}/`)) throw new Refusal('EINVAL', 'a directory cannot be moved into itself');
+        if (from === to) return void (await statusAt(client, from));
+        if (to.startsWith(`${from}/`)) {
+          if ((await statusAt(client, posix.dirname(to))).kind !== 'directory')
+            throw new Refusal('ENOTDIR', 'not a directory');
+          throw new Refusal('EINVAL', 'a directory cannot be moved into itself');
+        }
         await client.rename2(from, to, { overwrite: true }).catch(async (error) => {
-          throw await explainRename(error, from, to);
+          throw await explainRename(client, error, from, to);
         });
       }),
 
+    cp: (src, dest, options) => copyTree(session, src, dest, options),
+
     async rm(path, options) {
       const { recursive, force, signal } = checkOptions(options, ['recursive', 'force']);
-      await session.run({ syscall: 'rm', path }, signal, async () => {
+      await session.run({ syscall: 'rm', path }, signal, async (client) => {
         try {
-          await remove(session.resolve(path), recursive ? 'anything' : 'file');
+          await remove(client, session.resolve(path), recursive ? 'anything' : 'file');
         } catch (error) {
           if (!force || codeOf(error) !== 'ENOENT') throw error;
         }
       });
     },
 
-    rmdir: (path, options) => session.call('rmdir', path, options, (absolute) => remove(absolute, 'empty directory')),
-    unlink: (path, options) => session.call('unlink', path, options, (absolute) => remove(absolute, 'file')),
+    rmdir: (path, options) =>
+      session.call('rmdir', path, options, (absolute, client) => remove(client, absolute, 'empty directory')),
+    unlink: (path, options) =>
+      session.call('unlink', path, options, (absolute, client) => remove(client, absolute, 'file')),
   };
+}
+
+async function mkdirs(client: DfsClient, path: string, mode: number, recursive: boolean): Promise<void> {
+  const permissions = mode & 0o1777;
+  await client.mkdirs(path, permissions & ~client.settings.umask, recursive, permissions);
+}
+
+async function remove(client: DfsClient, path: string, what: 'file' | 'empty directory' | 'anything'): Promise<void> {
+  if (what !== 'anything') {
+    const isDirectory = (await statusAt(client, path)).kind === 'directory';
+    if (isDirectory && what === 'file') throw isDirectoryError();
+    if (!isDirectory && what !== 'file') throw new Refusal('ENOTDIR', 'not a directory');
+  }
+  if (path === '/') throw new Refusal('EBUSY', 'the root cannot be deleted');
+  if (!(await client.delete(path, what === 'anything'))) throw missing();
+}
+
+/** HDFS refuses a rename between a file and a directory with a plain IOException. */
+async function explainRename(client: DfsClient, error: unknown, from: string, to: string): Promise<unknown> {
+  if (codeOf(error) !== 'EIO') return error;
+  const [source, target] = await Promise.all([client.getFileLinkInfo(from), client.getFileLinkInfo(to)]);
+  if (source === undefined || target === undefined) return error;
+  if (from.startsWith(`${to}/`)) return new Refusal('ENOTEMPTY', 'directory not empty', error);
+  if ((source.kind === 'directory') === (target.kind === 'directory')) return error;
+  return new Refusal(target.kind === 'directory' ? 'EISDIR' : 'ENOTDIR', (error as Error).message, error);
+}
+
+/** The topmost directory of a path that does not exist; undefined if the path exists. */
+async function firstMissing(client: DfsClient, path: string): Promise<string | undefined> {
+  let first: string | undefined;
+  for (let at = path; at !== '/' && (await client.getFileLinkInfo(at)) === undefined; at = posix.dirname(at))
+    first = at;
+  return first;
 }

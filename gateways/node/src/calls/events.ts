@@ -17,8 +17,7 @@ async function openWatcher(session: Session, path: string, given: WatchOptions |
   const options = checkOptions(given, ['recursive', 'cursor', 'interval']);
   const { recursive = false, interval = DEFAULT_INTERVAL_MS, signal } = options;
   checkInteger('interval', interval, 1);
-  const { inotify } = session.client;
-  const { watched, cursor } = await session.call('watch', path, { signal }, async (watched) => ({
+  const { watched, cursor } = await session.call('watch', path, { signal }, async (watched, { inotify }) => ({
     watched,
     cursor: checkInteger('cursor', options.cursor ?? (await inotify.currentTxid())),
   }));
@@ -27,7 +26,7 @@ async function openWatcher(session: Session, path: string, given: WatchOptions |
 
   async function* events(): AsyncGenerator<WatchEvent, void> {
     for (let txid = cursor; !session.closed.aborted; ) {
-      const page = await session.run({ syscall: 'watch', path }, signal, () => inotify.after(txid));
+      const page = await session.run({ syscall: 'watch', path }, signal, ({ inotify }) => inotify.after(txid));
       if (page === undefined) {
         await pause(systemClock, interval, ended);
         continue;

@@ -1,30 +1,23 @@
 import { posix } from 'node:path';
 import type { DfsClient, FileStatus } from '@rfs/client/dfs';
 import type { Dir, Dirent, ListOptions, Stats } from '../api/index.js';
-import { checkOptions, codeOf, Refusal, type Session, statsOf } from '../session/index.js';
+import { checkOptions, codeOf, EntryType, Refusal, type Session, statsOf } from '../session/index.js';
 
 /** An entry in a listing. */
-export class HdfsDirent implements Dirent {
+export class HdfsDirent extends EntryType implements Dirent {
   readonly name: string;
   readonly parentPath: string;
   readonly stats: Stats;
 
   constructor(status: FileStatus) {
+    super();
     this.name = posix.basename(status.path);
     this.parentPath = posix.dirname(status.path);
     this.stats = statsOf(status);
   }
 
-  isFile(): boolean {
-    return this.stats.isFile();
-  }
-
-  isDirectory(): boolean {
-    return this.stats.isDirectory();
-  }
-
-  isSymbolicLink(): boolean {
-    return this.stats.isSymbolicLink();
+  protected modeBits(): number {
+    return this.stats.mode;
   }
 }
 
@@ -47,7 +40,7 @@ export async function* entriesOf(client: DfsClient, path: string, recursive = fa
 export async function openDirectory(session: Session, path: string, options: ListOptions | undefined): Promise<Dir> {
   const { recursive, signal } = checkOptions(options, ['recursive']);
   async function* dirents(): AsyncGenerator<Dirent, void> {
-    for await (const status of entriesOf(session.client, session.resolve(path), recursive))
+    for await (const status of entriesOf(session.clientFor(signal), session.resolve(path), recursive))
       yield new HdfsDirent(status);
   }
   const rest = session.iterate({ syscall: 'opendir', path }, signal, dirents());

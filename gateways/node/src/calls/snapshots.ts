@@ -3,19 +3,20 @@ import type { Session } from '../session/index.js';
 
 /** The implementation of SnapshotCalls. */
 export function snapshotCalls(session: Session): SnapshotCalls {
-  const { snapshots } = session.client;
   return {
     allowSnapshots: (directory, options) =>
-      session.call('allowSnapshots', directory, options, (path) => snapshots.allow(path)),
+      session.call('allowSnapshots', directory, options, (path, { snapshots }) => snapshots.allow(path)),
     disallowSnapshots: (directory, options) =>
-      session.call('disallowSnapshots', directory, options, (path) => snapshots.disallow(path)),
+      session.call('disallowSnapshots', directory, options, (path, { snapshots }) => snapshots.disallow(path)),
     createSnapshot: (directory, name, options) =>
-      session.call('createSnapshot', directory, options, (path) => snapshots.create(path, name)),
+      session.call('createSnapshot', directory, options, (path, { snapshots }) => snapshots.create(path, name)),
     renameSnapshot: (directory, oldName, newName, options) =>
-      session.call('renameSnapshot', directory, options, (path) => snapshots.rename(path, oldName, newName)),
+      session.call('renameSnapshot', directory, options, (path, { snapshots }) =>
+        snapshots.rename(path, oldName, newName),
+      ),
     deleteSnapshot: (directory, name, options) =>
-      session.call('deleteSnapshot', directory, options, (path) => snapshots.remove(path, name)),
+      session.call('deleteSnapshot', directory, options, (path, { snapshots }) => snapshots.remove(path, name)),
     snapshotDiff: (directory, from, to, options) =>
-      session.call('snapshotDiff', directory, options, (path) => snapshots.diff(path, from, to)),
+      session.call('snapshotDiff', directory, options, (path, { snapshots }) => snapshots.diff(path, from, to)),
   };
 }

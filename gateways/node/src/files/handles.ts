@@ -1,14 +1,23 @@
+import { createInterface } from 'node:readline';
 import type { DfsInputStream, FileStatus } from '@rfs/client/dfs';
-import type { Abortable, FileHandle, ReadOptions } from '../api/index.js';
+import type { Abortable, FileHandle, ReadOptions, ReadStreamOptions } from '../api/index.js';
 import { bytesOf, checkInteger, checkOptions, errorOf, Refusal, type Session, statsOf } from '../session/index.js';
+import { ReadAhead } from './read-ahead.js';
 import { readRest, readStream } from './reading.js';
 import { writeStream } from './write-stream.js';
 import { piecesOf, type Writer } from './writer.js';
 
-type Position = number | null | undefined;
+type Position = ReadOptions['position'];
+type HandleReadOptions = ReadOptions & { readonly buffer?: NodeJS.ArrayBufferView };
+
+/** The size of the buffer that `read` makes when it gets none, as in `node:fs`. */
+const DEFAULT_READ_BYTES = 16 * 1024;
+/** Libraries such as Apache Arrow recognize a handle by its numeric `fd`. No process has this descriptor, so `node:fs` refuses it. */
+const NO_DESCRIPTOR = 2 ** 31 - 1;
 
 /** The handle of a file that is open for reading. It holds nothing in the cluster. */
 export function readHandle(session: Session, path: string, input: DfsInputStream, status: FileStatus): FileHandle {
+  const readAhead = new ReadAhead(input);
   let current = 0;
   let isClosed = false;
   const opened = (): DfsInputStream => {
@@ -31,26 +40,24 @@ export function readHandle(session: Session, path: string, input: DfsInputStream
   }
   const close = async (): Promise<void> => {
     isClosed = true;
+    readAhead.clear();
   };
   const { rejecting, throwing } = wrongDirection('write', path, 'reading');
 
-  async function read<T extends NodeJS.ArrayBufferView>(
-    buffer: T,
-    second?: number | ReadOptions,
-    third?: number,
-    fourth?: Position,
-  ) {
+  async function read(first?: NodeJS.ArrayBufferView | HandleReadOptions, ...rest: unknown[]) {
+    const isBuffer = ArrayBuffer.isView(first);
+    const options = isBuffer ? rangeOf(rest) : checkOptions(first, ['offset', 'length', 'position']);
+    const buffer = isBuffer ? first : (first?.buffer ?? Buffer.alloc(DEFAULT_READ_BYTES));
     const bytes = bytesOf(buffer);
-    const options: ReadOptions =
-      typeof second === 'object' && second !== null
-        ? checkOptions(second, ['offset', 'length', 'position'])
-        : { offset: second, length: third, position: fourth };
     const offset = checkInteger('offset', options.offset ?? 0, 0, bytes.length);
     const length = checkInteger('length', options.length ?? bytes.length - offset, 0, bytes.length - offset);
-    const position = checkInteger('position', options.position ?? -1, -1);
+    const position = checkInteger('position', numberOf(options.position) ?? -1, -1);
     const into = bytes.subarray(offset, offset + length);
     const readAt = (from: number) =>
-      session.run({ syscall: 'read', path }, options.signal, () => opened().read(from, into, options.signal));
+      session.run({ syscall: 'read', path }, options.signal, () => {
+        opened();
+        return readAhead.read(from, into, options.signal);
+      });
     return { bytesRead: await (position === -1 ? readNext(length, readAt) : readAt(position)), buffer };
   }
 
@@ -61,32 +68,43 @@ export function readHandle(session: Session, path: string, input: DfsInputStream
     );
   }
 
+  function createReadStream(options?: ReadStreamOptions) {
+    const stream = readStream(session, path, async () => opened(), options, current);
+    return options?.autoClose === false ? stream : stream.once('close', close);
+  }
+
   return {
-    read,
+    get fd() {
+      return isClosed ? -1 : NO_DESCRIPTOR;
+    },
+    read: read as FileHandle['read'],
     readFile: readFile as FileHandle['readFile'],
-    createReadStream: (options) => readStream(session, path, async () => opened(), options, current),
+    createReadStream,
+    readLines: (options) => createInterface({ input: createReadStream(options), crlfDelay: Number.POSITIVE_INFINITY }),
     write: rejecting,
     writeFile: rejecting,
+    appendFile: rejecting,
     createWriteStream: throwing,
     hflush: rejecting,
     hsync: rejecting,
     sync: rejecting,
+    datasync: rejecting,
     stat: async () => statsOf(status, input.lengthBytes),
     close,
     [Symbol.asyncDispose]: close,
   };
 }
 
-/** The handle of a file that is open for writing. `status` is from before the first write. */
-export function writeHandle(session: Session, writer: Writer, status: FileStatus): FileHandle {
-  const { path } = writer;
+/** The handle of a file that is open for writing. */
+export function writeHandle(session: Session, writer: Writer): FileHandle {
+  const { path, status } = writer;
   writer.completeAtEnd();
   const size = (): number => status.lengthBytes + writer.writtenBytes;
   const close = () => writer.close();
   const { rejecting, throwing } = wrongDirection('read', path, 'writing');
 
   async function writeAt(position: Position, bytes: Uint8Array): Promise<number> {
-    if ((position ?? size()) !== size()) {
+    if (![undefined, -1, size()].includes(numberOf(position))) {
       const reason = `HDFS writes only at the end of a file, which is ${size()} and not ${position}`;
       throw errorOf(new Refusal('ENOTSUP', reason), { syscall: 'write', path });
     }
@@ -100,37 +118,58 @@ export function writeHandle(session: Session, writer: Writer, status: FileStatus
       return { bytesWritten: await writeAt(position, bytesOf(buffer, encoding)), buffer };
     }
     const bytes = bytesOf(buffer);
-    const [second, third, position] = rest as [Position, Position, Position];
-    const offset = checkInteger('offset', second ?? 0, 0, bytes.length);
-    const length = checkInteger('length', third ?? bytes.length - offset, 0, bytes.length - offset);
-    return { bytesWritten: await writeAt(position, bytes.subarray(offset, offset + length)), buffer };
+    const options = rangeOf(rest);
+    const offset = checkInteger('offset', options.offset ?? 0, 0, bytes.length);
+    const length = checkInteger('length', options.length ?? bytes.length - offset, 0, bytes.length - offset);
+    return { bytesWritten: await writeAt(options.position, bytes.subarray(offset, offset + length)), buffer };
   }
 
-  const flush = (syscall: 'hflush' | 'hsync') => async (options?: Abortable) =>
-    writer.enqueue(syscall, checkOptions(options).signal, async (output) => {
+  const flush = (syscall: 'hflush' | 'hsync') => async (options?: Abortable) => {
+    const { signal } = checkOptions(options);
+    await writer.enqueue(syscall, signal, async (output) => {
       if (status.isErasureCoded) throw new Refusal('ENOTSUP', 'an erasure-coded file is safe only when it is closed');
-      await (syscall === 'hflush' ? output.hflush() : output.hsync({ updateLength: true }));
+      await (syscall === 'hflush' ? output.hflush({ signal }) : output.hsync({ updateLength: true, signal }));
     });
+  };
+
+  const writeFile: FileHandle['writeFile'] = async (data, options) => {
+    const { encoding, signal } = checkOptions(options, ['encoding']);
+    const pieces = piecesOf(data, encoding);
+    await session.track({ syscall: 'write', path }, signal, () => writer.writeAll(pieces, signal));
+  };
 
   return {
+    get fd() {
+      return writer.isClosed ? -1 : NO_DESCRIPTOR;
+    },
     read: rejecting,
     readFile: rejecting,
     createReadStream: throwing,
+    readLines: throwing,
     write: write as FileHandle['write'],
-    async writeFile(data, options) {
-      const { encoding, signal } = checkOptions(options, ['encoding']);
-      const pieces = piecesOf(data, encoding);
-      await session.track({ syscall: 'write', path }, signal, () => writer.writeAll(pieces, signal));
-    },
+    writeFile,
+    appendFile: writeFile,
     createWriteStream: (options) =>
-      writeStream(session, Promise.resolve(writer), checkOptions(options, ['encoding', 'highWaterMark'])),
+      writeStream(session, async () => writer, checkOptions(options, ['encoding', 'highWaterMark'])),
     hflush: flush('hflush'),
     hsync: flush('hsync'),
     sync: flush('hsync'),
+    datasync: flush('hsync'),
     stat: async () => statsOf(status, size()),
     close,
     [Symbol.asyncDispose]: close,
   };
+}
+
+/** The arguments of `read` and `write` after the buffer: options, or the offset, the length and the position. */
+function rangeOf([first, length, position]: unknown[]): ReadOptions {
+  if (typeof first === 'object' && first !== null)
+    return checkOptions(first as ReadOptions, ['offset', 'length', 'position']);
+  return { offset: first, length, position } as ReadOptions;
+}
+
+function numberOf(position: Position): number | undefined {
+  return typeof position === 'bigint' ? Number(position) : (position ?? undefined);
 }
 
 /** The methods of a handle for the direction in which it is not open. */

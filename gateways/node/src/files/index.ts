@@ -1,2 +1,3 @@
-export { fileCalls } from './calls.js';
-export { MAX_REPLICATION } from './writer.js';
+export { COPY_MODES, copyFile, fileCalls } from './calls.js';
+export { MAX_REPLICATION } from './opening.js';
+export { untilFileClosed } from './recovery.js';

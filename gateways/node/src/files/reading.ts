@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream';
-import type { DfsInputStream } from '@rfs/client/dfs';
+import type { DfsClient, DfsInputStream } from '@rfs/client/dfs';
 import type { ReadStreamOptions } from '../api/index.js';
 import { checkInteger, checkOptions, onAbort, Refusal, type Session } from '../session/index.js';
 
@@ -9,7 +9,7 @@ const MAX_READ_FILE_BYTES = 2 ** 31 - 1;
 const HIGH_WATER_MARK_BYTES = 64 * 1024;
 
 /** Opens a file at an absolute path. Reading fails rather than go on in another file that has replaced it. */
-export function openInput({ client }: Session, path: string): Promise<DfsInputStream> {
+export function openInput(client: DfsClient, path: string): Promise<DfsInputStream> {
   return client.open(path, { sameFile: true });
 }
 
@@ -34,16 +34,16 @@ export async function readRest(
 export function readStream(
   session: Session,
   path: string,
-  open: () => Promise<DfsInputStream>,
+  open: (client: DfsClient) => Promise<DfsInputStream>,
   given: BufferEncoding | ReadStreamOptions | undefined,
   position = 0,
 ): Readable {
-  const options = checkOptions(given, ['start', 'end', 'encoding', 'highWaterMark']);
+  const options = checkOptions(given, ['start', 'end', 'encoding', 'highWaterMark', 'autoClose']);
   const { start = position, end = Number.POSITIVE_INFINITY, encoding, signal } = options;
   checkInteger('start', start);
   if (end !== Number.POSITIVE_INFINITY) checkInteger('end', end, start);
   async function* chunks(): AsyncGenerator<Buffer, void> {
-    const input = await session.run({ syscall: 'open', path }, signal, open);
+    const input = await session.run({ syscall: 'open', path }, signal, () => open(session.clientFor(signal)));
     const pieces = input.stream(start, end - start + 1);
     // A stream that nobody reads to its end still has a connection to a datanode.
     const forget = onAbort(session.closed, () => void pieces.return());

@@ -1,4 +1,4 @@
-import { Writable } from 'node:stream';
+import { addAbortSignal, Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { HdfsError, type WriteStreamOptions } from '../api/index.js';
 import type { Session } from '../session/index.js';
@@ -7,11 +7,18 @@ import type { Writer } from './writer.js';
 /**
  * A stream into a file, which it completes at its end. As in `node:fs`, a destroyed stream leaves the bytes that it has written.
  * Only an aborted one does not wait for them.
+ * @param open its signal aborts with the stream
  */
-export function writeStream(session: Session, opening: Promise<Writer>, options: WriteStreamOptions): Writable {
+export function writeStream(
+  session: Session,
+  open: (signal: AbortSignal) => Promise<Writer>,
+  options: WriteStreamOptions,
+): Writable {
   const { encoding: defaultEncoding, highWaterMark, signal } = options;
   let writer: Writer | undefined;
-  const opened = opening.then((result) => {
+  const cancel = new AbortController();
+  if (signal?.aborted) cancel.abort(signal.reason);
+  const opened = open(cancel.signal).then((result) => {
     writer = result;
   });
   const sources = new Set<unknown>();
@@ -24,8 +31,12 @@ export function writeStream(session: Session, opening: Promise<Writer>, options:
   const stream: Writable = new Writable({
     defaultEncoding,
     highWaterMark,
-    signal,
-    construct: (done) => void opened.then(() => done(), done),
+    // An aborted stream has its error already.
+    construct: (done) =>
+      void opened.then(
+        () => done(),
+        (error) => done(cancel.signal.aborted ? null : error),
+      ),
     writev: (chunks, done) => void writer!.write(chunks.map(({ chunk }) => chunk)).then(() => done(), done),
     final: (done) => void writer!.close().then(() => done(cutOff()), done),
     destroy(error, done) {
@@ -36,6 +47,12 @@ export function writeStream(session: Session, opening: Promise<Writer>, options:
       );
     },
   });
+  // A Writable calls the `destroy` above only after `construct`, which is too late to cancel the opening.
+  stream.destroy = (error, ...rest) => {
+    if (error?.name === 'AbortError') cancel.abort(error.cause);
+    return Writable.prototype.destroy.call(stream, error, ...rest);
+  };
+  if (signal !== undefined) addAbortSignal(signal, stream);
   const forget = session.addWriter(async () => {
     // The user of a destroyed stream has its error already.
     if (stream.destroyed) return void (await Promise.allSettled([finished(stream)]));

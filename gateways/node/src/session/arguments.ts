@@ -1,4 +1,5 @@
 import { inspect } from 'node:util';
+import type { Abortable, Mode } from '../api/index.js';
 
 interface OptionRule {
   readonly expected: string;
@@ -10,15 +11,40 @@ const BOOLEAN: OptionRule = { expected: 'a boolean', accepts: (value) => typeof 
 /** The options with which a call would already have changed something when a wrong value is noticed, if it ever is. */
 const OPTION_RULES: Readonly<Record<string, OptionRule>> = {
   createParent: BOOLEAN,
+  dereference: BOOLEAN,
   encoding: { expected: 'an encoding', accepts: (value) => Buffer.isEncoding(value as string) },
+  errorOnExist: BOOLEAN,
   flush: BOOLEAN,
   force: BOOLEAN,
   highWaterMark: { expected: 'a number of bytes', accepts: (value) => Number.isInteger(value) && Number(value) >= 0 },
   newBlock: BOOLEAN,
+  preserveTimestamps: BOOLEAN,
   recursive: BOOLEAN,
   // A signal of another realm, as in Jest, is no instance of AbortSignal.
   signal: { expected: 'an AbortSignal', accepts: (value) => 'aborted' in Object(value) },
 };
+
+/**
+ * The options of `node:fs` that some calls of this client do not implement, each with the only value that these calls accept: the one
+ * that asks for what they do anyway.
+ */
+const FIXED_OPTIONS: ReadonlyMap<string, unknown> = new Map(
+  Object.entries({
+    autoClose: true,
+    bigint: false,
+    emitClose: true,
+    encoding: 'utf8',
+    fd: undefined,
+    flag: 'r',
+    flags: 'r',
+    flush: false,
+    fs: undefined,
+    persistent: true,
+    recursive: false,
+    start: undefined,
+    throwIfNoEntry: true,
+  }),
+);
 
 /** The error of Node.js for a wrong argument. `expected` continues "It must be". */
 export function invalidArgument(name: string, value: unknown, expected: string): TypeError {
@@ -27,8 +53,8 @@ export function invalidArgument(name: string, value: unknown, expected: string):
 }
 
 /**
- * Returns the options of a call, without those that are null. Throws a TypeError for one that is not known, so that none is
- * silently ignored, and for one that breaks its rule in `OPTION_RULES`.
+ * Returns the options of a call, without those that are null. Throws a TypeError for one that breaks its rule in `OPTION_RULES` or
+ * `FIXED_OPTIONS`. Other names are ignored, as in `node:fs`: libraries pass their own options along.
  * @param known the names besides `signal`. If `encoding` is among them, a string stands for it
  */
 export function checkOptions<T extends object>(
@@ -40,11 +66,46 @@ export function checkOptions<T extends object>(
   if (typeof options !== 'object') throw invalidArgument('options', given, 'an object');
   const entries = Object.entries(options).filter(([, value]) => value !== undefined && value !== null);
   for (const [name, value] of entries) {
-    if (!names.includes(name)) throw invalidArgument('options', name, `limited to ${names.join(', ')}`);
-    const rule = OPTION_RULES[name];
-    if (rule?.accepts(value) === false) throw invalidArgument(name, value, rule.expected);
+    if (names.includes(name)) {
+      const rule = OPTION_RULES[name];
+      if (rule?.accepts(value) === false) throw invalidArgument(name, value, rule.expected);
+    } else if (FIXED_OPTIONS.has(name) && value !== FIXED_OPTIONS.get(name)) {
+      throw invalidArgument(name, value, `${inspect(FIXED_OPTIONS.get(name))} in this call`);
+    }
   }
-  return Object.fromEntries(entries) as Partial<T>;
+  return Object.fromEntries(entries.filter(([name]) => names.includes(name))) as Partial<T>;
+}
+
+/** Like `checkOptions`, but an unknown name is refused. For the functions that `node:fs` does not have. */
+export function checkOwnOptions<T extends object>(
+  given: T | undefined,
+  known: readonly (keyof T & string)[],
+): Partial<T> {
+  const options = checkOptions(given, known);
+  const unknown = Object.entries(given ?? {}).find(([name, value]) => (value ?? null) !== null && !(name in options));
+  if (unknown !== undefined) throw invalidArgument('options', unknown[0], `limited to signal, ${known.join(', ')}`);
+  return options;
+}
+
+/** Like `checkOptions`, for a call that returns names. `encode` gives a name in the requested encoding, which may be `buffer`. */
+export function checkNameOptions<T extends Abortable & { encoding?: BufferEncoding | 'buffer' | null | undefined }>(
+  given: T | BufferEncoding | 'buffer' | null | undefined,
+  known: readonly (keyof T & string)[] = [],
+): Partial<T> & { encode(name: string): string | Buffer } {
+  const all = (typeof given === 'string' ? { encoding: given } : given) as T | null | undefined;
+  const asBuffer = all?.encoding === 'buffer';
+  const options = checkOptions(asBuffer ? { ...all, encoding: null } : all, ['encoding', ...known]);
+  const encoding = options.encoding as BufferEncoding | undefined;
+  if (asBuffer) return { ...options, encode: (name) => Buffer.from(name) };
+  return { ...options, encode: (name) => (encoding ? Buffer.from(name).toString(encoding) : name) };
+}
+
+/** Returns a mode, which may be given as a string of octal digits. Throws a TypeError for anything else. */
+export function checkMode(mode: Mode): number {
+  return checkInteger(
+    'mode',
+    typeof mode === 'string' && /^[0-7]+$/.test(mode) ? Number.parseInt(mode, 8) : (mode as number),
+  );
 }
 
 /** Returns `value`. Throws a TypeError unless it is an integer from `min` to `max`. */

@@ -59,3 +59,16 @@ function codeOfFailure(refusal: Failure): Errno {
 export function missing(): FailureError {
   return new FailureError(failure('FileNotFoundException', 'no such file or directory'));
 }
+
+/** The refusal of a call that needs a file. */
+export function isDirectoryError(cause?: unknown): Refusal {
+  return new Refusal('EISDIR', 'illegal operation on a directory', cause);
+}
+
+/** For `catch`: handles the refusals with this code, and throws all other errors. */
+export function onCode<T>(code: Errno, handle: (error: unknown) => T | Promise<T>): (error: unknown) => Promise<T> {
+  return async (error) => {
+    if (codeOf(error) !== code) throw error;
+    return handle(error);
+  };
+}

@@ -1,5 +1,13 @@
 export { onAbort, throwIfAborted } from './abort.js';
-export { bytesOf, checkInteger, checkOptions, invalidArgument } from './arguments.js';
-export { type Call, codeOf, errorOf, missing, Refusal } from './errors.js';
+export {
+  bytesOf,
+  checkInteger,
+  checkMode,
+  checkNameOptions,
+  checkOptions,
+  checkOwnOptions,
+  invalidArgument,
+} from './arguments.js';
+export { type Call, codeOf, errorOf, isDirectoryError, missing, onCode, Refusal } from './errors.js';
 export { Session } from './session.js';
-export { statsOf } from './stats.js';
+export { EntryType, OWNER_ID, statsOf, statusAt } from './stats.js';

@@ -1,14 +1,12 @@
 import { posix } from 'node:path';
-import { pause, type Timer } from '@rfs/base/env';
-import { systemClock, unrefClock } from '@rfs/base/system';
-import type { DfsClient, FileStatus } from '@rfs/client/dfs';
+import type { Timer } from '@rfs/base/env';
+import { systemClock } from '@rfs/base/system';
+import type { DfsClient } from '@rfs/client/dfs';
 import type { Abortable } from '../api/index.js';
-import { throwIfAborted, untilAborted } from './abort.js';
+import { onAbort, throwIfAborted, untilAborted } from './abort.js';
 import { checkOptions, invalidArgument } from './arguments.js';
 import { type Call, errorOf, missing, Refusal } from './errors.js';
 
-/** How often the namenode is asked whether it has recovered the last block of a file. */
-const RECOVERY_POLL_MS = 100;
 /** How long `close` and the end of the process wait for the namenode to release the lease of a failed writer. */
 const RELEASE_WAIT_MS = 5000;
 
@@ -20,8 +18,8 @@ export class Session {
   /** The sessions with open writers. They share one listener, because Node.js warns of more than ten. */
   private static readonly writing = new Set<Session>();
 
-  readonly client: DfsClient;
   readonly url: string;
+  private readonly client: DfsClient;
   private readonly running = new Set<Promise<unknown>>();
   private keepAlive: Timer | undefined;
   /** For each open writer, the function that completes its file. */
@@ -40,29 +38,19 @@ export class Session {
     return this.closer.signal;
   }
 
-  /** The absolute and normalized form of a user's path. */
-  resolve(path: string): string {
+  /** The absolute and normalized form of a user's path. A relative one begins at `base`. */
+  resolve(path: string, base = this.client.homeDirectory): string {
     if (typeof path !== 'string') throw invalidArgument('path', path, 'a string');
     if (path === '') throw missing();
     if (`${path}/`.startsWith(`${this.url}/`)) return posix.resolve('/', path.slice(this.url.length + 1));
     if (path.startsWith('hdfs:///')) return posix.resolve(path.slice('hdfs://'.length));
     if (/^[a-z][a-z\d+.-]*:\//i.test(path)) throw new Refusal('EXDEV', `this client is connected to ${this.url}`);
-    return posix.resolve(this.client.homeDirectory, path);
+    return posix.resolve(base, path);
   }
 
-  /** The status at an absolute path, also of a symbolic link. Throws FileNotFoundException. */
-  async status(path: string): Promise<FileStatus> {
-    const status = await this.client.getFileLinkInfo(path);
-    if (status === undefined) throw missing();
-    return status;
-  }
-
-  /** Waits until the namenode has recovered the last block of a file, and has closed it. */
-  async untilFileClosed(path: string, signal: AbortSignal | undefined): Promise<void> {
-    while (!(await this.client.isFileClosed(path))) {
-      await pause(unrefClock, RECOVERY_POLL_MS, signal);
-      throwIfAborted(signal);
-    }
+  /** The client for a stream or a listing, which outlives its first call. `signal` cancels its requests. */
+  clientFor(signal: AbortSignal | undefined): DfsClient {
+    return signal === undefined ? this.client : this.client.withSignal(signal);
   }
 
   /** Like `run`, for a call with one path and no other option than `signal`. `work` gets the absolute path. */
@@ -70,16 +58,26 @@ export class Session {
     syscall: string,
     path: string,
     options: Abortable | undefined,
-    work: (path: string) => Promise<T>,
+    work: (path: string, client: DfsClient) => Promise<T>,
   ): Promise<T> {
-    return this.run({ syscall, path }, checkOptions(options).signal, () => work(this.resolve(path)));
+    return this.run({ syscall, path }, checkOptions(options).signal, (client) => work(this.resolve(path), client));
   }
 
-  /** Like `track`, for a new call of the user. After `close` it fails with EBADF. */
-  run<T>(call: Call, signal: AbortSignal | undefined, work: () => Promise<T>): Promise<T> {
+  /**
+   * Like `track`, for a new call of the user. After `close` it fails with EBADF. If `signal` aborts while `work` runs, its client
+   * sends no more requests. A later abort does not affect the files that it has opened.
+   */
+  run<T>(call: Call, signal: AbortSignal | undefined, work: (client: DfsClient) => Promise<T>): Promise<T> {
     return this.track(call, signal, async () => {
       if (this.closed.aborted) throw new Refusal('EBADF', 'the file system is closed');
-      return work();
+      if (signal === undefined) return work(this.client);
+      const cancel = new AbortController();
+      const forget = onAbort(signal, () => cancel.abort(signal.reason));
+      try {
+        return await work(this.client.withSignal(cancel.signal));
+      } finally {
+        forget();
+      }
     });
   }
 

@@ -1,26 +1,64 @@
-import type { FileStatus } from '@rfs/client/dfs';
-import type { Stats } from '../api/index.js';
+import type { DfsClient, FileStatus } from '@rfs/client/dfs';
+import type { EntryKind, Stats } from '../api/index.js';
+import { missing } from './errors.js';
 
 /** S_IFREG, S_IFDIR and S_IFLNK of stat(2). */
 const TYPE_BITS = { file: 0o100000, directory: 0o040000, link: 0o120000 } as const;
 /** S_IFMT */
 const TYPE_MASK = 0o170000;
+/** The `uid` and `gid` of every entry, as in Node.js on Windows. HDFS has only names. */
+export const OWNER_ID = 0;
+/** Programs choose their buffers by `blksize`, so it is not the block size of HDFS. */
+const IO_BYTES = 64 * 1024;
+/** The unit of `blocks` in stat(2). */
+const SECTOR_BYTES = 512;
 
-/** The methods are in a prototype, so that a status is printed, compared and cloned like plain data. */
-class HdfsStats {
-  declare readonly mode: number;
+/** The methods that Stats and Dirent share. They are in a prototype, so that both are printed, compared and cloned like plain data. */
+export abstract class EntryType implements EntryKind {
+  protected abstract modeBits(): number;
 
   isFile(): boolean {
-    return (this.mode & TYPE_MASK) === TYPE_BITS.file;
+    return (this.modeBits() & TYPE_MASK) === TYPE_BITS.file;
   }
 
   isDirectory(): boolean {
-    return (this.mode & TYPE_MASK) === TYPE_BITS.directory;
+    return (this.modeBits() & TYPE_MASK) === TYPE_BITS.directory;
   }
 
   isSymbolicLink(): boolean {
-    return (this.mode & TYPE_MASK) === TYPE_BITS.link;
+    return (this.modeBits() & TYPE_MASK) === TYPE_BITS.link;
   }
+
+  isBlockDevice(): boolean {
+    return false;
+  }
+
+  isCharacterDevice(): boolean {
+    return false;
+  }
+
+  isFIFO(): boolean {
+    return false;
+  }
+
+  isSocket(): boolean {
+    return false;
+  }
+}
+
+class HdfsStats extends EntryType {
+  declare readonly mode: number;
+
+  protected modeBits(): number {
+    return this.mode;
+  }
+}
+
+/** The status at an absolute path, also of a symbolic link. Throws FileNotFoundException. */
+export async function statusAt(client: DfsClient, path: string): Promise<FileStatus> {
+  const status = await client.getFileLinkInfo(path);
+  if (status === undefined) throw missing();
+  return status;
 }
 
 /** A status with the names of `node:fs`. */
@@ -35,6 +73,17 @@ export function statsOf(status: FileStatus, size = status.lengthBytes): Stats {
     mtimeMs: status.modifiedMs,
     atime: new Date(status.accessedMs),
     atimeMs: status.accessedMs,
+    ctime: new Date(status.modifiedMs),
+    ctimeMs: status.modifiedMs,
+    birthtime: new Date(0),
+    birthtimeMs: 0,
+    uid: OWNER_ID,
+    gid: OWNER_ID,
+    dev: 0,
+    rdev: 0,
+    nlink: 1,
+    blksize: IO_BYTES,
+    blocks: Math.ceil(size / SECTOR_BYTES),
     blockSize: status.blockSizeBytes,
     replication: status.replication,
     hasAcl: status.hasAcl,

@@ -1,9 +1,9 @@
 /// <reference types="node" preserve="true" />
-import { createRequire } from 'node:module';
+import { ownRequire } from '@rfs/base/system';
 import { UpProcess } from '@rfs/client/local-cluster';
 import type { ConnectOptions, FileSystem } from '../api/index.js';
 import { connect } from '../connect.js';
-import { checkOptions } from '../session/index.js';
+import { checkOwnOptions } from '../session/index.js';
 
 /** The fields of `rfs up --json` that are needed here. */
 interface Description {
@@ -22,7 +22,7 @@ const CLUSTER_VARIABLE = /^(HADOOP|RFS)_/;
  * data when the process ends, even by SIGKILL.
  */
 export async function startCluster(options?: ClusterOptions): Promise<TestCluster> {
-  const checked = checkOptions({ ...options }, ['datanodes', 'namenodes', 'secure', 'config', 'program']);
+  const checked = checkOwnOptions(options, ['datanodes', 'namenodes', 'secure', 'config', 'program']);
   const { datanodes = 1, namenodes = 1, secure = false, config = {}, program = installedProgram() } = checked;
   const words = [
     ...['--no-flight', '--datanodes', String(datanodes), '--namenodes', String(namenodes)],
@@ -76,7 +76,7 @@ export interface TestCluster extends AsyncDisposable {
 
 function installedProgram(): string {
   try {
-    return createRequire(import.meta.url).resolve('rfs-hdfs/tools/cli/bin/rfs.js');
+    return ownRequire().resolve('rfs-hdfs/tools/cli/bin/rfs.js');
   } catch (cause) {
     throw new Error('A test cluster needs the package rfs-hdfs. Run: npm install --save-dev rfs-hdfs', { cause });
   }

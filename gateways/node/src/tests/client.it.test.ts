@@ -4,13 +4,18 @@ import { after, describe } from 'node:test';
 import { PROGRAM } from '@rfs/testing/cluster';
 import { connect } from 'rfs-hdfs-client';
 import { startCluster } from 'rfs-hdfs-client/testing';
+import { cancellationTests } from './cancellation.suite.js';
 import { contentTests } from './contents.suite.js';
+import { differentialTests } from './differential.suite.js';
 import { hdfsTests } from './hdfs.suite.js';
 import { lifetimeTests } from './lifetime.suite.js';
 import { nodeFsTests } from './node-fs.suite.js';
 
 const { CLIENT_TESTS, BOB_KEYTAB } = process.env;
-const cluster = CLIENT_TESTS === 'environment' ? undefined : await startCluster({ program: PROGRAM });
+const cluster =
+  CLIENT_TESTS === 'environment'
+    ? undefined
+    : await startCluster({ program: PROGRAM, config: { 'rfs.namenode.symlinks.enabled': true } });
 const env = cluster?.env ?? process.env;
 const fs = await connect(undefined, { env });
 const bob = BOB_KEYTAB ? { keytab: { principal: 'bob@EXAMPLE.TEST', path: BOB_KEYTAB } } : { user: 'bob' };
@@ -22,6 +27,8 @@ describe('the published client', { concurrency: true }, () => {
     await cluster?.stop();
   });
   describe('answers as node:fs does', () => nodeFsTests(target));
+  describe('differs from node:fs only as the guide says', () => differentialTests(target));
+  describe('cancels', () => cancellationTests(target));
   describe('reads and writes', () => contentTests(target));
   describe('has what only HDFS has', () => hdfsTests(target));
   describe('begins and ends', () => lifetimeTests(target));

@@ -3,7 +3,9 @@ import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { finished, pipeline } from 'node:stream/promises';
 import { test } from 'node:test';
+import { promisify } from 'node:util';
 import { seededRandom } from '@rfs/base/system';
+import { tableFromArrays, tableFromIPC, tableToIPC } from 'apache-arrow';
 import { connect, HdfsError } from 'rfs-hdfs-client';
 import type { Target } from './target.fixture.js';
 
@@ -30,6 +32,58 @@ export function contentTests({ fs, env, bob }: Target): void {
       [MIB, MIB, MIB, 17].map((length, at) => [at * MIB, length, '127.0.0.1']),
     );
     assert.deepEqual(await fs.blockLocations('/contents/blocks', { start: MIB, end: 2 * MIB - 1 }), [blocks[1]]);
+  });
+
+  test('Apache Arrow reads a table from a handle', async () => {
+    for (const format of ['file', 'stream'] as const) {
+      await fs.writeFile('/contents/table', tableToIPC(tableFromArrays({ id: Int32Array.of(1, 2, 3) }), format));
+      const table = await tableFromIPC((await fs.open('/contents/table')) as never);
+      assert.equal(table.numRows, 3);
+    }
+  });
+
+  test('methods take a callback, and a synchronous one is refused', async () => {
+    const calling = (name: string) => promisify(Reflect.get(fs, name)) as (...args: unknown[]) => Promise<unknown>;
+    await calling('writeFile')('/contents/called/a', 'text');
+    assert.deepEqual(await calling('readdir')('/contents/called'), ['a']);
+    await assert.rejects(calling('lstat')('/contents/called/b'), { code: 'ENOENT' });
+    assert.throws(() => Reflect.get(fs, 'readdirSync')('/'), { code: 'ENOTSUP' });
+  });
+
+  test('an overwritten file keeps its ACL, owner and group, also below a default ACL', async () => {
+    const [plain, shared] = ['/contents/rights/plain', '/contents/rights/shared'];
+    for (const path of [plain, shared]) await fs.writeFile(path, 'old', { mode: 0o640 });
+    await fs.modifyAcl(shared, ['user:carol:rw-']);
+    await fs.chown(shared, 'bob', 'staff');
+    await fs.modifyAcl('/contents/rights', ['default:user:eve:rwx']);
+    for (const path of [plain, shared]) {
+      const rights = async () => [
+        await fs.getAcl(path),
+        await fs.stat(path).then(({ owner, group }) => [owner, group]),
+      ];
+      const before = await rights();
+      await fs.writeFile(path, 'new');
+      assert.deepEqual(await rights(), before);
+    }
+  });
+
+  test('symbolic links are read, resolved and copied, where the cluster allows them', async () => {
+    const at = (name: string): string => `/contents/links/${name}`;
+    await fs.writeFile(at('real/file'), 'text');
+    if (process.env.CLIENT_TESTS === 'environment')
+      return assert.rejects(fs.symlink('real', at('link')), { code: 'ENOTSUP' });
+    await Promise.all([
+      fs.symlink('real', at('link')),
+      fs.symlink('loop', at('loop')),
+      fs.symlink('file', at('real/near')),
+    ]);
+    assert.deepEqual([await fs.readlink(at('link')), await fs.realpath(at('link/near'))], ['real', at('real/file')]);
+    assert.equal((await fs.stat(at('link/near'))).size, 4);
+    await assert.rejects(fs.realpath(at('loop')), { code: 'ELOOP' });
+    await fs.cp(at('real'), at('copy'), { recursive: true });
+    assert.equal(await fs.readlink(at('copy/near')), at('real/file'));
+    await fs.cp(at('link'), at('followed'), { recursive: true, dereference: true });
+    assert.equal(await fs.readFile(at('followed/near'), 'utf8'), 'text');
   });
 
   test('writes that are not awaited keep their order', async () => {

@@ -70,7 +70,7 @@ export function lifetimeTests({ fs, env }: Target): void {
         const stop = new AbortController();
         const { signal } = stop;
         function* source() {
-          fs.open('${paths[0]}', 'w', { signal }).catch(() => {});
+          fs.open('${paths[0]}', 'wx', { signal }).catch(() => {});
           stop.abort();
         }
         await fs.writeFile('${paths[1]}', source(), { signal }).catch(() => {});

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { constants, createReadStream, createWriteStream } from 'node:fs';
+import { constants, createReadStream, createWriteStream, Stats } from 'node:fs';
 import promises from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,9 +10,12 @@ import type { FileHandle, FileSystem } from 'rfs-hdfs-client';
 import type { Target } from './target.fixture.js';
 
 /** `at` gives the path of a name in a directory with `file`, `empty/` and `full/inner`. */
-type Case = (fs: FileSystem, at: (name: string) => string) => Promise<unknown>;
+export type Case = (fs: FileSystem, at: (name: string) => string) => Promise<unknown>;
 
-const local = { ...promises, createReadStream, createWriteStream } as unknown as FileSystem;
+/** `node:fs` with the type of the client. */
+export const local = { ...promises, constants, createReadStream, createWriteStream } as unknown as FileSystem;
+// The cluster's umask.
+process.umask(0o022);
 const aborted = { signal: AbortSignal.abort() };
 
 const withHandle =
@@ -110,7 +113,7 @@ const CASES: Readonly<Record<string, Case>> = {
   'mkdir over a file': (fs, at) => fs.mkdir(at('file'), { recursive: true }),
   'mkdir without a parent': (fs, at) => fs.mkdir(at('a/b')),
   'mkdir below a file': (fs, at) => fs.mkdir(at('file/a/b'), { recursive: true }),
-  'mkdir with parents': async (fs, at) => void (await fs.mkdir(at('full/a/b'), { recursive: true })),
+  'mkdir with parents': async (fs, at) => (await fs.mkdir(at('full/a/b'), { recursive: true })) === at('full/a'),
   'mkdir with parents over a directory': (fs, at) => fs.mkdir(at('full'), { recursive: true }),
   'readdir of a file': (fs, at) => fs.readdir(at('file')),
   'readdir of nothing': (fs, at) => fs.readdir(at('none')),
@@ -127,6 +130,58 @@ const CASES: Readonly<Record<string, Case>> = {
   },
   'opendir of nothing': (fs, at) => fs.opendir(at('none')),
   'opendir of a file': (fs, at) => fs.opendir(at('file')),
+
+  'all fields and methods of Stats': async (fs, at) => {
+    const [stats, real] = [await fs.stat(at('file'), { bigint: false } as never), await promises.stat(tmpdir())];
+    const methods = Object.keys(Object.getPrototypeOf(Stats.prototype)).filter((name) => name.startsWith('is'));
+    const fields = [...Object.keys(real), 'atime', 'mtime', 'ctime', 'birthtime'];
+    return [
+      fields.map((name) => typeof Reflect.get(stats, name)),
+      methods.map((name) => Reflect.get(stats, name).call(stats)),
+    ];
+  },
+  'short forms of modes and encodings': async (fs, at) => [
+    await fs.mkdir(at('new'), '750'),
+    await fs.chmod(at('file'), '640'),
+    await (await fs.open(at('made'), 'w', '600')).close(),
+    await fs.readdir(at('full'), 'buffer'),
+    await fs.readdir(at('full'), 'hex'),
+    await fs.readFile(at('file'), { flag: 'r', autocrlf: true } as never),
+    await fs.rm(at('empty'), { recursive: true, maxRetries: 3 } as never),
+  ],
+  'numeric flags': async (fs, at) => {
+    const { O_RDONLY, O_WRONLY, O_CREAT, O_APPEND } = fs.constants;
+    await fs.writeFile(at('file'), '!', { flag: O_WRONLY | O_CREAT | O_APPEND });
+    await (await fs.open(at('file'), O_RDONLY)).close();
+  },
+  'short forms of read': withHandle('r', async (handle) => [
+    await handle.read({ buffer: Buffer.alloc(2), position: 3 }),
+    (await handle.read()).bytesRead,
+  ]),
+  'short forms of write': withHandle('w', async (handle) => [
+    await handle.write(Buffer.from('abcd'), { offset: 1, length: 2 }),
+    await handle.appendFile('!'),
+    await handle.datasync(),
+  ]),
+  'wx on an open file': async (fs, at) => {
+    const handle = await fs.open(at('lock'), 'wx');
+    return fs.open(at('lock'), 'wx').finally(() => handle.close());
+  },
+  readLines: async (fs, at) => {
+    await fs.appendFile(at('file'), '\r\n\nlast');
+    const lines = [];
+    for await (const line of (await fs.open(at('file'))).readLines()) lines.push(line);
+    return lines;
+  },
+  'cp of a directory without recursive': (fs, at) =>
+    fs.cp(at('full'), at('new')).catch(({ code }) => code.endsWith('EISDIR')),
+  'cp with a filter and times': async (fs, at) => {
+    await fs.utimes(at('full/inner'), 5, '7');
+    await fs.writeFile(at('full/skipped'), '');
+    const filter = async (src: string) => src !== at('full/skipped');
+    await fs.cp(at('full'), at('a/b'), { recursive: true, preserveTimestamps: true, filter });
+    return (await fs.stat(at('a/b/inner'))).mtimeMs;
+  },
 
   'rename over a file': (fs, at) => fs.rename(at('file'), at('full/inner')),
   'rename over an empty directory': (fs, at) => fs.rename(at('full'), at('empty')),
@@ -151,23 +206,38 @@ const CASES: Readonly<Record<string, Case>> = {
   'unlink of a directory': (fs, at) => fs.unlink(at('empty')).catch(({ code }) => /^(EISDIR|EPERM)$/.test(code)),
 };
 
+/** A new, empty directory. */
+export function newRoot(fs: FileSystem): Promise<string> {
+  return fs.mkdtemp(fs === local ? join(tmpdir(), 'rfs-case-') : '/case-');
+}
+
+/** The kind, the mode and the content of all that is below a directory. */
+export async function treeOf(fs: FileSystem, root: string): Promise<Record<string, string>> {
+  const names = await fs.readdir(root, { recursive: true });
+  const entries = names.map(async (name) => {
+    const stats = await fs.stat(`${root}/${name}`);
+    return [name, `${stats.mode.toString(8)} ${stats.isFile() ? await fs.readFile(`${root}/${name}`, 'utf8') : ''}`];
+  });
+  return Object.fromEntries(await Promise.all(entries));
+}
+
+/** What a call returns or throws. */
+export function resultOf(call: Promise<unknown>): Promise<{ value?: string; code?: string }> {
+  // Some results of node:fs have no prototype.
+  return call.then(
+    (value) => ({ value: JSON.stringify(value) }),
+    ({ code }) => ({ code }),
+  );
+}
+
 /** What a case returns or throws, and all names and contents after it. */
-async function outcomeOf(run: Case, fs: FileSystem, prefix: string) {
-  const root = await fs.mkdtemp(prefix);
+export async function outcomeOf(run: Case, fs: FileSystem) {
+  const root = await newRoot(fs);
   const at = (name: string): string => `${root}/${name}`;
   try {
     await Promise.all([fs.mkdir(at('empty')), fs.mkdir(at('full')), fs.writeFile(at('file'), 'hello world')]);
     await fs.writeFile(at('full/inner'), '');
-    const result = await run(fs, at).then(
-      // Some results of node:fs have no prototype.
-      (value) => ({ value: JSON.stringify(value) }),
-      ({ code }) => ({ code }),
-    );
-    const tree: Record<string, string> = {};
-    for (const name of await fs.readdir(root, { recursive: true })) {
-      tree[name] = (await fs.stat(at(name))).isFile() ? await fs.readFile(at(name), 'utf8') : 'a directory';
-    }
-    return { result, tree };
+    return { result: await resultOf(run(fs, at)), tree: await treeOf(fs, root) };
   } finally {
     await fs.rm(root, { recursive: true });
   }
@@ -177,7 +247,7 @@ async function outcomeOf(run: Case, fs: FileSystem, prefix: string) {
 export function nodeFsTests({ fs }: Target): void {
   for (const [name, run] of Object.entries(CASES)) {
     test(name, async () => {
-      assert.deepEqual(await outcomeOf(run, fs, '/case-'), await outcomeOf(run, local, join(tmpdir(), 'rfs-case-')));
+      assert.deepEqual(await outcomeOf(run, fs), await outcomeOf(run, local));
     });
   }
 }

@@ -17,7 +17,7 @@ the differences from \`node:fs\`.
 /** The sources of the reference, in its order. */
 const API = [
   'connect',
-  ...['file-system', 'files', 'file-options', 'file-handle', 'directories', 'attributes', 'stats'].map(
+  ...['file-system', 'files', 'file-options', 'file-handle', 'directories', 'links', 'attributes', 'stats'].map(
     (name) => `api/${name}`,
   ),
   ...['blocks', 'snapshots', 'events', 'errors'].map((name) => `api/${name}`),

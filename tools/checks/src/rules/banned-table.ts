@@ -238,7 +238,12 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     kinds: ['fs', 'net', 'process'],
     reason: 'the pipe, the watchdog and the temporary directory of a Flight worker',
   },
-  { path: 'gateways/node/src/connect.ts', kinds: ['environment'], reason: 'finds the cluster of its process' },
+  {
+    path: 'gateways/node/src/connect.ts',
+    kinds: ['environment', 'fs'],
+    reason: 'finds the cluster of its process, and offers the constants of node:fs',
+  },
+  { path: 'gateways/node/src/files/', kinds: ['fs'], reason: 'takes the flags of node:fs' },
   { path: 'gateways/node/src/testing/', kinds: ['environment'], reason: 'starts a cluster without its settings' },
   { path: 'gateways/node/src/examples/', kinds: ['console', 'fs', 'environment'], reason: 'programs of users' },
   { path: 'gateways/s3/src/checksums/', kinds: ['chance'], reason: 'the digests that S3 prescribes' },

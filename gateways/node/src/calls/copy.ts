@@ -1,0 +1,111 @@
+import { posix } from 'node:path';
+import type { DfsClient, FileStatus } from '@rfs/client/dfs';
+import type { CopyOptions } from '../api/index.js';
+import { COPY_MODES, copyFile } from '../files/index.js';
+import { checkInteger, checkOptions, onCode, Refusal, type Session, statusAt } from '../session/index.js';
+import { followLinks } from './links.js';
+import { entriesOf } from './listing.js';
+
+const COPY_OPTIONS = [
+  'recursive',
+  'force',
+  'errorOnExist',
+  'filter',
+  'preserveTimestamps',
+  'mode',
+  'dereference',
+  'verbatimSymlinks',
+] as const;
+/** A new directory has these bits while its entries are copied. */
+const OWNER_BITS = 0o700;
+
+/** See DirectoryCalls.cp. */
+export async function copyTree(
+  session: Session,
+  src: string,
+  dest: string,
+  given: CopyOptions | undefined,
+): Promise<void> {
+  const options = checkOptions(given, COPY_OPTIONS);
+  checkInteger('mode', options.mode ?? 0, 0, COPY_MODES);
+  await session.run({ syscall: 'cp', path: src, dest }, options.signal, (client) =>
+    new TreeCopy(session, client, options).copy(src, dest),
+  );
+}
+
+/** One call of `cp`. It copies one entry at a time, so nothing goes on after it has failed. */
+class TreeCopy {
+  private readonly session: Session;
+  private readonly client: DfsClient;
+  private readonly options: CopyOptions;
+  /** The inode ids of the target directories. A source among them would be copied into itself without end. */
+  private readonly targets = new Set<number>();
+
+  constructor(session: Session, client: DfsClient, options: CopyOptions) {
+    this.session = session;
+    this.client = client;
+    this.options = options;
+  }
+
+  /** @param src like `dest`, in the form that the caller has used, which `filter` gets */
+  async copy(src: string, dest: string, listed?: FileStatus): Promise<void> {
+    const { session, client } = this;
+    const { filter, dereference, force = true, errorOnExist, mode = 0, preserveTimestamps } = this.options;
+    const [from, to] = [session.resolve(src), session.resolve(dest)];
+    if (filter !== undefined && !(await filter(src, dest))) return;
+    const source = dereference ? await followLinks(session, client, from) : (listed ?? (await statusAt(client, from)));
+    const target = await client.getFileLinkInfo(to);
+    if (source.path === to) throw new Refusal('EINVAL', `${to} cannot be copied onto itself`);
+    if (source.kind === 'directory') return this.copyDirectory(source, target, src, dest);
+    if (target?.kind === 'directory') throw new Refusal('EISDIR', `a file cannot replace the directory ${to}`);
+    if (target !== undefined && !force) {
+      if (errorOnExist) throw new Refusal('EEXIST', `${to} already exists`);
+      return;
+    }
+    if (listed === undefined && target === undefined) {
+      const isFile = onCode('EEXIST', (error) => Promise.reject(new Refusal('ENOTDIR', 'not a directory', error)));
+      await client.mkdirs(posix.dirname(to)).catch(isFile);
+    }
+    if (source.linkTarget !== undefined) return this.copyLink(source.path, source.linkTarget, to, target);
+    await copyFile(session, client, source, to, mode);
+    if (preserveTimestamps) await client.setTimes(to, source.modifiedMs, source.accessedMs);
+  }
+
+  private async copyDirectory(
+    source: FileStatus,
+    target: FileStatus | undefined,
+    src: string,
+    dest: string,
+  ): Promise<void> {
+    const { session, client, targets } = this;
+    const to = session.resolve(dest);
+    if (target !== undefined && target.kind !== 'directory')
+      throw new Refusal('ENOTDIR', `a directory cannot replace ${to}`);
+    // A snapshot has the inode ids of its directory, but does not grow with it.
+    const isTarget = targets.has(source.fileId) && !source.path.includes('/.snapshot/');
+    if (isTarget || to.startsWith(posix.join(source.path, '/')))
+      throw new Refusal('EINVAL', `${source.path} cannot be copied into itself`);
+    if (!this.options.recursive) throw new Refusal('EISDIR', 'a directory is copied only with the option recursive');
+    if (target === undefined) await client.mkdirs(to);
+    const made = target ?? (await statusAt(client, to));
+    targets.add(made.fileId);
+    if (target === undefined) await client.setPermission(to, source.mode | OWNER_BITS);
+    for await (const entry of entriesOf(client, source.path)) {
+      const name = posix.basename(entry.path);
+      await this.copy(childOf(src, name), childOf(dest, name), entry);
+    }
+    if (target === undefined && (source.mode & OWNER_BITS) !== OWNER_BITS) await client.setPermission(to, source.mode);
+  }
+
+  private async copyLink(from: string, linkTarget: string, to: string, old: FileStatus | undefined): Promise<void> {
+    const { client } = this;
+    const text = this.options.verbatimSymlinks ? linkTarget : this.session.resolve(linkTarget, posix.dirname(from));
+    if (old?.kind === 'link') await client.delete(to, false);
+    await client.createSymlink(text, to);
+  }
+}
+
+/** `posix.join` would damage the two slashes of a URL. */
+function childOf(directory: string, name: string): string {
+  return `${directory.replace(/\/$/, '')}/${name}`;
+}
