@@ -15,6 +15,7 @@ import type { BlockManager } from '../blocks/index.js';
 import {
   type Access,
   type Caller,
+  checkPlannedWrite,
   checkSuperuser,
   Directory,
   type FileStatus,
@@ -36,6 +37,7 @@ import {
   listOpenFiles,
   openListing,
   reservedEntries,
+  safeModeRefusal,
   statusAt,
   type Tree,
 } from '../namespace/index.js';
@@ -101,8 +103,9 @@ function answerLocations(
   sink: ReplySink<GetBlockLocationsResponseProto>,
   heldSinceMs?: number,
 ): void {
-  const tree = treeFor(deps, request.src);
-  const found = getFileBlocks(tree, caller, request.src, request.offset, request.length, request.rfsIfVersion);
+  const { src, offset, length, rfsIfVersion, rfsAllowsAppends } = request;
+  const tree = treeFor(deps, src);
+  const found = getFileBlocks(tree, caller, src, offset, length, rfsIfVersion, rfsAllowsAppends);
   if (isFailure(found)) {
     sink.fail(found);
     return;
@@ -124,6 +127,16 @@ function answerLocations(
   if (!tree.isSnapshot) deps.accessTimes.touch(found.file);
   const refusal = isFailure(located) ? undefined : lastBlockRefusal(source, found, located);
   answer(sink, refusal ?? located, (locations) => ({ locations }));
+}
+
+/** The result of checkAccess. The safe mode of a starting namenode refuses no planned write, because writers wait for its end. */
+function accessOf(deps: ReadDeps, { path, mode, rfsWrite }: RequestOf<'checkAccess'>, caller: Caller): true | Failure {
+  const tree = treeFor(deps, path);
+  const access = getAccess(tree, caller, path, mode as Access);
+  if (access !== true || rfsWrite === undefined) return access;
+  if (deps.machine.state.safeMode)
+    return safeModeRefusal(`Cannot write ${path}`, deps.blocks.safeModeTip(deps.clock.monotonicMs()));
+  return checkPlannedWrite(tree, caller, path, rfsWrite) ?? true;
 }
 
 /** A status with the file's blocks, for getListing(needLocation) and getLocatedFileInfo. */
@@ -300,8 +313,7 @@ export const reads = {
     route: 'COORDINATED',
     target: ({ path }) => ({ path, reach: 'ENTRY' }),
     audit: { command: 'checkAccess', source: ({ path }) => path },
-    handler: (deps, request, _context, caller, sink) =>
-      answer(sink, getAccess(treeFor(deps, request.path), caller, request.path, request.mode as Access), () => ({})),
+    handler: (deps, request, _context, caller, sink) => answer(sink, accessOf(deps, request, caller), () => ({})),
   },
   getLinkTarget: {
     route: 'COORDINATED',

@@ -147,6 +147,7 @@ export { getEntry, listByKey } from './reads/entries.js';
 export { type ExplainedAccess, explainAccess } from './reads/explain-access.js';
 export { getFileInfo, getReadable, reservedEntries } from './reads/file-info.js';
 export {
+  checkPlannedWrite,
   getAccess,
   getLinkTarget,
   getOpenFile,

@@ -1,6 +1,12 @@
 import { FailureError } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
-import type { RfsEntryPageProto, RfsEntryProto, RfsKeyRangeProto } from '@rfs/protocol/messages';
+import {
+  AclEntryProto_FsActionProto,
+  type RfsEntryPageProto,
+  type RfsEntryProto,
+  type RfsKeyRangeProto,
+  type RfsPlannedWriteProto,
+} from '@rfs/protocol/messages';
 import type { NamenodeCalls } from '../namenodes/index.js';
 import { type Publication, publishFile } from '../writing/index.js';
 
@@ -33,6 +39,14 @@ export class DfsEntries {
     return (
       (await this.namenodes.call('getFileInfo', { src: path, rfsChecksMirror: true })).rfsIsInMirrorTarget === true
     );
+  }
+
+  /**
+   * Throws what a write to the file would get now: AccessControlException, SafeModeException or the exception of a quota. It
+   * reserves nothing. Apache's namenode checks only the permission.
+   */
+  async checkWrite(path: string, rfsWrite: RfsPlannedWriteProto): Promise<void> {
+    await this.namenodes.call('checkAccess', { path, mode: AclEntryProto_FsActionProto.WRITE, rfsWrite });
   }
 
   /** One page of a directory, in the order of keys. Undefined when `path` is not a directory. */

@@ -223,6 +223,7 @@ export class Writers {
       bytesPerChecksum: this.settings.bytesPerChecksum,
       writePacketBytes: this.settings.writePacketBytes,
       ...how,
+      initialBytes: length,
       encrypt: fileKey && cipherAt(fileKey, length),
       fileKey,
       policy: status.ecPolicy && policyFromMessage(status.ecPolicy),

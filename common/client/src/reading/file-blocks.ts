@@ -17,6 +17,11 @@ export interface ExpectedFile {
   readonly sameFile?: boolean;
   /** They throw InvalidPathHandleException when the file has another content version than this one. */
   readonly version?: string | undefined;
+  /**
+   * The file may be appended to, but its content may not be replaced or truncated: since it had `version`, and since it was
+   * opened. Apache's namenode does not check that.
+   */
+  readonly allowsAppends?: boolean;
   /** The assumed length of an unfinished last block. Its datanodes are not asked, and reading fails where it really ends. */
   readonly lastBlockBytes?: number;
   /** Internal blocks that have lost their end are read too, as far as they go. */
@@ -51,7 +56,7 @@ export class FileBlocks {
   private length = 0;
   private closed = false;
   /** What the first answer said. */
-  private first: Pick<LocatedBlocksProto, 'fileEncryptionInfo' | 'rfsFileId'> | undefined;
+  private first: Pick<LocatedBlocksProto, 'fileEncryptionInfo' | 'rfsFileId' | 'rfsVersion'> | undefined;
 
   constructor(
     path: string,
@@ -82,6 +87,11 @@ export class FileBlocks {
   /** Undefined for a file that is not encrypted. */
   get encryption(): FileEncryptionInfoProto | undefined {
     return this.first?.fileEncryptionInfo;
+  }
+
+  /** The content version at the first request. Undefined without `allowsAppends`, and with Apache's namenode. */
+  get version(): string | undefined {
+    return this.first?.rfsVersion;
   }
 
   /** Requests the first blocks and the length. */
@@ -134,7 +144,8 @@ export class FileBlocks {
       src: this.path,
       offset,
       length: this.settings.readPrefetchBytes,
-      rfsIfVersion: version,
+      rfsIfVersion: this.version ?? version,
+      rfsAllowsAppends: this.expected.allowsAppends,
       rfsListsShortReplicas: this.expected.readsShortReplicas,
     });
     if (locations === undefined || (fileId !== undefined && locations.rfsFileId !== fileId)) {
@@ -145,7 +156,7 @@ export class FileBlocks {
     if (this.first !== undefined && Buffer.compare(this.encryption?.iv ?? NO_IV, encryption?.iv ?? NO_IV) !== 0) {
       throw new FailureError(failure('IOException', `${this.path} was replaced by another file while it was read`));
     }
-    this.first ??= { fileEncryptionInfo: encryption, rfsFileId: locations.rfsFileId };
+    this.first ??= { fileEncryptionInfo: encryption, rfsFileId: locations.rfsFileId, rfsVersion: locations.rfsVersion };
     return locations;
   }
 

@@ -98,6 +98,11 @@ export class DfsInputStream {
     return this.length;
   }
 
+  /** The content version when the file was opened. Undefined without `allowsAppends`, and with Apache's namenode. */
+  get version(): string | undefined {
+    return this.blocks.version;
+  }
+
   /** The key of a file in an encryption zone, unless it was opened raw. */
   get fileKey(): FileKey | undefined {
     return this.key;

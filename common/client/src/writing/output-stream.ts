@@ -13,6 +13,8 @@ import { StripedWriter } from './striped-writer.js';
 export interface OutputStreamOptions extends WriterOptions {
   /** The block size that the client asked for, if the namenode may have chosen a smaller one. */
   readonly askedBlockSizeBytes?: number | undefined;
+  /** The length of a file that is appended to. */
+  readonly initialBytes?: number;
   /** Undefined for a replicated file. */
   readonly policy?: ErasureCodingPolicy | undefined;
   /** For a file in an encryption zone: encrypts its next bytes. */
@@ -35,6 +37,8 @@ export class DfsOutputStream {
   released: Promise<void> | undefined;
   /** False while the stream has done nothing with the file's blocks. */
   isUsed = false;
+  /** After `close`: the content version that this stream has given the file. */
+  version: string | undefined;
   private readonly options: OutputStreamOptions;
   private readonly writer: BlockWriter;
   private state: 'open' | 'closing' | 'closed' = 'open';
@@ -90,7 +94,8 @@ export class DfsOutputStream {
   /** Completes the file. When the promise is done, the file is stored safely. Calling it again does nothing. */
   async close(): Promise<void> {
     if (this.isLost) this.writer.check();
-    if (this.state === 'open') await this.finish((last) => completeFile(this.options, last));
+    if (this.state !== 'open') return;
+    this.version = await this.finish((last) => completeFile(this.options, last).then(() => this.versionWith(last)));
   }
 
   /**
@@ -100,11 +105,10 @@ export class DfsOutputStream {
    */
   async publish(publication: Publication): Promise<string> {
     this.beginOperation();
-    const { options, lengthBytes } = this;
+    const { options } = this;
     const { namenodes, path, fileId, clientName, askedBlockSizeBytes: blockSize } = options;
     return this.finish((last) => {
-      const version = contentVersionOf(fileId, lengthBytes, last && { id: last.blockId, stamp: last.generationStamp });
-      const staged = { path, fileId, version, open: { clientName, last, blockSize } };
+      const staged = { path, fileId, version: this.versionWith(last), open: { clientName, last, blockSize } };
       return untilReplicated(options, last, () => publishFile(namenodes, staged, publication));
     });
   }
@@ -120,6 +124,15 @@ export class DfsOutputStream {
   leaseLost(reason: HdfsFailure): void {
     this.writer.fail(new FailureError(reason));
     this.end('lost');
+  }
+
+  private versionWith(last: ExtendedBlockProto | undefined): string {
+    const { fileId, initialBytes = 0 } = this.options;
+    return contentVersionOf(
+      fileId,
+      initialBytes + this.lengthBytes,
+      last && { id: last.blockId, stamp: last.generationStamp },
+    );
   }
 
   private async finish<T>(complete: (last: ExtendedBlockProto | undefined) => Promise<T>): Promise<T> {

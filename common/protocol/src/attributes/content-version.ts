@@ -9,3 +9,9 @@ export function contentVersionOf(
 ): string {
   return last === undefined ? `${inodeId}` : `${inodeId}.${lengthBytes}.${last.id}.${last.stamp}`;
 }
+
+/** The arguments from which `contentVersionOf` has made a version. The numbers of any other text are NaN or meaningless. */
+export function parseContentVersion(version: string) {
+  const [inodeId, lengthBytes = 0, lastBlockId] = version.split('.', 3).map(Number);
+  return { inodeId, lengthBytes, lastBlockId };
+}

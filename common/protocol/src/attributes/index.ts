@@ -10,7 +10,7 @@ export {
 } from './acl.js';
 export { aclEntryText, parseAclSpec } from './acl-text.js';
 export { adminTableOf, DATANODE_REQUESTS, THROTTLES } from './admin-state.js';
-export { contentVersionOf } from './content-version.js';
+export { contentVersionOf, parseContentVersion } from './content-version.js';
 export { fieldsOf } from './json.js';
 export { LIFECYCLE_XATTR, type Lifecycle, type LifecycleRule, parseLifecycle } from './lifecycle.js';
 export { MIRROR_TARGET_XATTR, UNMIRRORED_TRASH } from './mirror.js';

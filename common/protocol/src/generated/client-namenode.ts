@@ -131,6 +131,7 @@ export interface GetBlockLocationsRequestProto {
   length: number;
   rfsIfVersion?: string | undefined;
   rfsListsShortReplicas?: boolean | undefined;
+  rfsAllowsAppends?: boolean | undefined;
 }
 
 export function encodeGetBlockLocationsRequestProto(w: ByteWriter, m: GetBlockLocationsRequestProto): void {
@@ -148,6 +149,10 @@ export function encodeGetBlockLocationsRequestProto(w: ByteWriter, m: GetBlockLo
     w.varint32(8016);
     w.varint32(m.rfsListsShortReplicas ? 1 : 0);
   }
+  if (m.rfsAllowsAppends !== undefined) {
+    w.varint32(8024);
+    w.varint32(m.rfsAllowsAppends ? 1 : 0);
+  }
 }
 
 export function decodeGetBlockLocationsRequestProto(r: ByteReader, end: number): GetBlockLocationsRequestProto {
@@ -156,6 +161,7 @@ export function decodeGetBlockLocationsRequestProto(r: ByteReader, end: number):
   let $length: number | undefined;
   let $rfsIfVersion: string | undefined;
   let $rfsListsShortReplicas: boolean | undefined;
+  let $rfsAllowsAppends: boolean | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -174,6 +180,9 @@ export function decodeGetBlockLocationsRequestProto(r: ByteReader, end: number):
       case 8016:
         $rfsListsShortReplicas = r.varint32() !== 0;
         break;
+      case 8024:
+        $rfsAllowsAppends = r.varint32() !== 0;
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -182,7 +191,7 @@ export function decodeGetBlockLocationsRequestProto(r: ByteReader, end: number):
   if ($src === undefined) throw new MalformedBytes('GetBlockLocationsRequestProto without its required src');
   if ($offset === undefined) throw new MalformedBytes('GetBlockLocationsRequestProto without its required offset');
   if ($length === undefined) throw new MalformedBytes('GetBlockLocationsRequestProto without its required length');
-  return { src: $src, offset: $offset, length: $length, rfsIfVersion: $rfsIfVersion, rfsListsShortReplicas: $rfsListsShortReplicas };
+  return { src: $src, offset: $offset, length: $length, rfsIfVersion: $rfsIfVersion, rfsListsShortReplicas: $rfsListsShortReplicas, rfsAllowsAppends: $rfsAllowsAppends };
 }
 
 export const GetBlockLocationsRequestProto: Codec<GetBlockLocationsRequestProto> = { name: 'GetBlockLocationsRequestProto', encode: encodeGetBlockLocationsRequestProto, decode: decodeGetBlockLocationsRequestProto };
@@ -6182,18 +6191,27 @@ export const DeleteSnapshotResponseProto: Codec<DeleteSnapshotResponseProto> = {
 export interface CheckAccessRequestProto {
   path: string;
   mode: AclEntryProto_FsActionProto;
+  rfsWrite?: RfsPlannedWriteProto | undefined;
 }
 
 export function encodeCheckAccessRequestProto(w: ByteWriter, m: CheckAccessRequestProto): void {
+  let at = 0;
   w.uint8(10);
   w.string(m.path);
   w.uint8(16);
   w.varint32(m.mode);
+  if (m.rfsWrite !== undefined) {
+    w.varint32(8010);
+    at = w.beginDelimited();
+    encodeRfsPlannedWriteProto(w, m.rfsWrite);
+    w.endDelimited(at);
+  }
 }
 
 export function decodeCheckAccessRequestProto(r: ByteReader, end: number): CheckAccessRequestProto {
   let $path: string | undefined;
   let $mode: AclEntryProto_FsActionProto | undefined;
+  let $rfsWrite: RfsPlannedWriteProto | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -6205,6 +6223,9 @@ export function decodeCheckAccessRequestProto(r: ByteReader, end: number): Check
         if (isAclEntryProto_FsActionProto(value)) $mode = value;
         break;
       }
+      case 8010:
+        $rfsWrite = decodeRfsPlannedWriteProto(r, r.delimitedEnd());
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -6212,10 +6233,46 @@ export function decodeCheckAccessRequestProto(r: ByteReader, end: number): Check
   if (r.offset !== end) throw new MalformedBytes('CheckAccessRequestProto runs past its end');
   if ($path === undefined) throw new MalformedBytes('CheckAccessRequestProto without its required path');
   if ($mode === undefined) throw new MalformedBytes('CheckAccessRequestProto without its required mode');
-  return { path: $path, mode: $mode };
+  return { path: $path, mode: $mode, rfsWrite: $rfsWrite };
 }
 
 export const CheckAccessRequestProto: Codec<CheckAccessRequestProto> = { name: 'CheckAccessRequestProto', encode: encodeCheckAccessRequestProto, decode: decodeCheckAccessRequestProto };
+
+export interface RfsPlannedWriteProto {
+  isStaged: boolean;
+  lengthBytes: number;
+}
+
+export function encodeRfsPlannedWriteProto(w: ByteWriter, m: RfsPlannedWriteProto): void {
+  w.uint8(8);
+  w.varint32(m.isStaged ? 1 : 0);
+  w.uint8(16);
+  w.varint64(m.lengthBytes);
+}
+
+export function decodeRfsPlannedWriteProto(r: ByteReader, end: number): RfsPlannedWriteProto {
+  let $isStaged: boolean | undefined;
+  let $lengthBytes: number | undefined;
+  while (r.offset < end) {
+    const tag = r.varint32();
+    switch (tag) {
+      case 8:
+        $isStaged = r.varint32() !== 0;
+        break;
+      case 16:
+        $lengthBytes = r.varint64();
+        break;
+      default:
+        r.skipField(tag & 7);
+    }
+  }
+  if (r.offset !== end) throw new MalformedBytes('RfsPlannedWriteProto runs past its end');
+  if ($isStaged === undefined) throw new MalformedBytes('RfsPlannedWriteProto without its required isStaged');
+  if ($lengthBytes === undefined) throw new MalformedBytes('RfsPlannedWriteProto without its required lengthBytes');
+  return { isStaged: $isStaged, lengthBytes: $lengthBytes };
+}
+
+export const RfsPlannedWriteProto: Codec<RfsPlannedWriteProto> = { name: 'RfsPlannedWriteProto', encode: encodeRfsPlannedWriteProto, decode: decodeRfsPlannedWriteProto };
 
 export type CheckAccessResponseProto = Record<never, never>;
 

@@ -1444,6 +1444,7 @@ export interface LocatedBlocksProto {
   fileEncryptionInfo?: FileEncryptionInfoProto | undefined;
   ecPolicy?: ErasureCodingPolicyProto | undefined;
   rfsFileId?: number | undefined;
+  rfsVersion?: string | undefined;
 }
 
 export function encodeLocatedBlocksProto(w: ByteWriter, m: LocatedBlocksProto): void {
@@ -1482,6 +1483,10 @@ export function encodeLocatedBlocksProto(w: ByteWriter, m: LocatedBlocksProto): 
     w.varint32(8008);
     w.varint64(m.rfsFileId);
   }
+  if (m.rfsVersion !== undefined) {
+    w.varint32(8018);
+    w.string(m.rfsVersion);
+  }
 }
 
 export function decodeLocatedBlocksProto(r: ByteReader, end: number): LocatedBlocksProto {
@@ -1493,6 +1498,7 @@ export function decodeLocatedBlocksProto(r: ByteReader, end: number): LocatedBlo
   let $fileEncryptionInfo: FileEncryptionInfoProto | undefined;
   let $ecPolicy: ErasureCodingPolicyProto | undefined;
   let $rfsFileId: number | undefined;
+  let $rfsVersion: string | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -1520,6 +1526,9 @@ export function decodeLocatedBlocksProto(r: ByteReader, end: number): LocatedBlo
       case 8008:
         $rfsFileId = r.varint64Signed();
         break;
+      case 8018:
+        $rfsVersion = r.utf8(r.varint32());
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -1528,7 +1537,7 @@ export function decodeLocatedBlocksProto(r: ByteReader, end: number): LocatedBlo
   if ($fileLength === undefined) throw new MalformedBytes('LocatedBlocksProto without its required fileLength');
   if ($underConstruction === undefined) throw new MalformedBytes('LocatedBlocksProto without its required underConstruction');
   if ($isLastBlockComplete === undefined) throw new MalformedBytes('LocatedBlocksProto without its required isLastBlockComplete');
-  return { fileLength: $fileLength, blocks: $blocks, underConstruction: $underConstruction, lastBlock: $lastBlock, isLastBlockComplete: $isLastBlockComplete, fileEncryptionInfo: $fileEncryptionInfo, ecPolicy: $ecPolicy, rfsFileId: $rfsFileId };
+  return { fileLength: $fileLength, blocks: $blocks, underConstruction: $underConstruction, lastBlock: $lastBlock, isLastBlockComplete: $isLastBlockComplete, fileEncryptionInfo: $fileEncryptionInfo, ecPolicy: $ecPolicy, rfsFileId: $rfsFileId, rfsVersion: $rfsVersion };
 }
 
 export const LocatedBlocksProto: Codec<LocatedBlocksProto> = { name: 'LocatedBlocksProto', encode: encodeLocatedBlocksProto, decode: decodeLocatedBlocksProto };

@@ -124,6 +124,7 @@ export function locatedBlocks(source: LocationSource, found: FileBlocks): Locate
     lastBlock: last,
     isLastBlockComplete: isGroup || found.last?.state === BlockState.COMPLETE,
     rfsFileId: found.file.id,
+    rfsVersion: found.version,
     fileEncryptionInfo: found.file.encryption,
     ecPolicy: found.file.ecPolicy && policyMessage(found.file.ecPolicy),
   };

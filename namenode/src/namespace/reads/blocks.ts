@@ -12,7 +12,7 @@ import { PathUse, resolvePath } from '../permissions/resolve.js';
 import { checkReadableBySuperuser } from '../permissions/xattr-filter.js';
 import { Table } from '../rows/keys.js';
 import { type BlockRow, BlockState, decodeBlock } from '../rows/records.js';
-import { checkVersion } from '../tree/content-version.js';
+import { checkVersion, contentVersion, extendsVersion } from '../tree/content-version.js';
 import { type FileStatus, statusAt, statusOf } from '../tree/file-status.js';
 import type { Tree } from '../tree/tree.js';
 
@@ -28,6 +28,8 @@ export interface BlockAtOffset extends BlockRow {
 
 /** The blocks of a byte range of a file, without locations. */
 export interface FileBlocks {
+  /** The content version, if it was requested. */
+  readonly version?: string;
   readonly file: FileStatus;
   /** The length without the last block, if that one is not complete (computeFileSizeNotIncludingLastUcBlock). */
   readonly fileLengthBytes: number;
@@ -41,6 +43,8 @@ export interface FileBlocks {
 
 /**
  * The blocks that contain the bytes [offset, offset + length) of the file at a path, for a reader (getBlockLocations).
+ *
+ * @param allowsAppends accepts a file that was appended to since it had `ifVersion`, and adds its current version to the result
  */
 export function getFileBlocks(
   tree: Tree,
@@ -49,6 +53,7 @@ export function getFileBlocks(
   offsetBytes: number,
   lengthBytes: number,
   ifVersion?: string,
+  allowsAppends = false,
 ): FileBlocks | Failure<ExceptionCode> {
   const resolved = resolvePath(tree, caller, path, PathUse.USE);
   if (isFailure(resolved)) return resolved;
@@ -58,9 +63,12 @@ export function getFileBlocks(
   const denied =
     checkReadableBySuperuser(tree, caller, file) ??
     checkAccess(tree, caller, resolved, Access.READ) ??
-    checkVersion(tree, resolved, ifVersion);
+    (allowsAppends && ifVersion !== undefined && extendsVersion(tree, file, ifVersion)
+      ? undefined
+      : checkVersion(tree, resolved, ifVersion));
   if (denied !== undefined) return denied;
-  const found = blocksOfFile(tree, file, offsetBytes, lengthBytes);
+  const blocks = blocksOfFile(tree, file, offsetBytes, lengthBytes);
+  const found = allowsAppends ? { ...blocks, version: contentVersion(tree, file) } : blocks;
   return found.file.encryption === undefined ? found : { ...found, file: statusAt(path, found.file) };
 }
 

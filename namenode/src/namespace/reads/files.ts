@@ -1,6 +1,7 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { StoreReader } from '@rfs/base/store';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
+import type { RfsPlannedWriteProto } from '@rfs/protocol/messages';
 import { type File, InodeKind, pathOf } from '../inodes/inode.js';
 import type { Leases } from '../leases/leases.js';
 import { openFileRow } from '../leases/open-file-row.js';
@@ -10,6 +11,8 @@ import { checkAccess, checkParentForRemoval } from '../permissions/permissions.j
 import { PathUse, resolvePath } from '../permissions/resolve.js';
 import { needsScanBefore } from '../permissions/subtree-check.js';
 import { SubtreeAccessScan } from '../permissions/subtree-scan.js';
+import { checkFileGrowth } from '../quotas/quota.js';
+import { checkStagedFile } from '../quotas/staged-files.js';
 import type { Tree } from '../tree/tree.js';
 import { getFileInfo } from './file-info.js';
 
@@ -32,6 +35,18 @@ export function getAccess(tree: Tree, caller: Caller, path: string, access: Acce
   if (isFailure(resolved)) return resolved;
   if (resolved.last === undefined) return failure('FileNotFoundException', `Path not found: ${resolved.text}`);
   return checkAccess(tree, caller, resolved, access) ?? true;
+}
+
+/** Refuses a write to a file, or to a staged file beside it, for which a quota has no room. */
+export function checkPlannedWrite(
+  tree: Tree,
+  caller: Caller,
+  path: string,
+  { isStaged, lengthBytes }: RfsPlannedWriteProto,
+): Refusal | undefined {
+  const file = fileAt(tree, caller, path, PathUse.USE);
+  if (isFailure(file)) return file;
+  return isStaged ? checkStagedFile(file, lengthBytes) : checkFileGrowth(file, lengthBytes);
 }
 
 /** The target of the symbolic link at the path, or of a link on the way to it (NameNodeRpcServer.getLinkTarget). */

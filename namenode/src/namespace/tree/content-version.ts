@@ -1,7 +1,7 @@
-import { contentVersionOf } from '@rfs/protocol/attributes';
+import { contentVersionOf, parseContentVersion } from '@rfs/protocol/attributes';
 import { failure } from '@rfs/protocol/exceptions';
 import type { Unchanged } from '../../generated/command.js';
-import { type Inode, InodeKind } from '../inodes/inode.js';
+import { type File, type Inode, InodeKind } from '../inodes/inode.js';
 import type { Refusal } from '../refusal.js';
 import { conversionOf } from './conversions.js';
 import { blockFromEnd } from './last-blocks.js';
@@ -21,6 +21,26 @@ export function checkVersion(tree: Tree, path: ResolvedPath, expected: string | 
   if (expected === undefined || (path.last !== undefined && contentVersion(tree, path.last) === expected))
     return undefined;
   return failure('InvalidPathHandleException', `${path.text} does not have the expected version`);
+}
+
+/**
+ * True if a file has this content version, or has only been appended to since: it still has the last block of that version,
+ * and no fewer bytes. A truncate within that block is not detected once the file has grown to its former length again.
+ */
+export function extendsVersion(tree: Tree, file: File, version: string): boolean {
+  const conversion = conversionOf(tree, file);
+  const { inodeId, lengthBytes, lastBlockId } = parseContentVersion(
+    conversion?.formerVersion === version ? conversion.newVersion : version,
+  );
+  if (inodeId !== file.id) return false;
+  if (lastBlockId === undefined) return true;
+  for (let place = 1, endBytes = file.lengthBytes; endBytes >= lengthBytes; place++) {
+    const block = blockFromEnd(tree, file, place);
+    if (block === undefined) break;
+    if (block.id === lastBlockId) return true;
+    endBytes -= block.lengthBytes;
+  }
+  return false;
 }
 
 /** Refuses a conditional removal if the path was replaced, written, touched or opened since its caller has looked at it. */

@@ -1,5 +1,5 @@
 import { isFailure } from '@rfs/base/failure';
-import { isStriped, REPLICATION_POLICY, type Redundancy } from '@rfs/protocol/erasure-coding';
+import { REPLICATION_POLICY, type Redundancy } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import {
   CommandKind,
@@ -30,6 +30,7 @@ import { inheritAcl } from '../../permissions/inherited-acl.js';
 import { checkAccess, checkAncestor } from '../../permissions/permissions.js';
 import { PathUse, resolvePath } from '../../permissions/resolve.js';
 import { checkNewInodes } from '../../quotas/quota.js';
+import { fittingBlockSize } from '../../quotas/staged-files.js';
 import type { Refusal } from '../../refusal.js';
 import { enabledEcPolicy } from '../../tree/ec-policies.js';
 import { edekXAttr } from '../../tree/encryption.js';
@@ -60,9 +61,6 @@ export const CreateFlag = {
   NEW_BLOCK: 32,
   SHOULD_REPLICATE: 128,
 } as const;
-
-/** The block size of a short replicated file is a multiple of this, and so of the bytes of a checksum. */
-const SMALL_BLOCK_BYTES = 64 * 1024;
 
 export const blockSizeRange = range('block size', 0, MAX_BLOCK_BYTES, 'IOException');
 
@@ -111,7 +109,8 @@ function create(context: OpContext, command: CreateCommand): FileStatus | Refusa
   const asked = command.mode & 0o1777;
   const inherited = inheritAcl(view.tree, parent, asked, command.unmaskedMode, false);
   const mode = inherited?.mode ?? asked;
-  const file = view.makeFile(parent, path.name, mode, owner, group, redundancy, blockSizeOf(command, redundancy));
+  const blockSizeBytes = fittingBlockSize(command.blockSizeBytes, redundancy, command.lengthBytes);
+  const file = view.makeFile(parent, path.name, mode, owner, group, redundancy, blockSizeBytes);
   if (inherited !== undefined) putAcl(view, file, inherited.stored);
   if (edek !== undefined) putXAttrs(view, file, [edekXAttr(edek)]);
   file.flags |= InodeFlag.UNDER_CONSTRUCTION;
@@ -152,13 +151,6 @@ function redundancyAtCreation(context: OpContext, command: CreateCommand, direct
     `Specified block size (${blockSizeBytes}) is less than the cell size (${policy.cellSizeBytes}) of the erasure ` +
       `coding policy (${policy.name}).`,
   );
-}
-
-/** An open block counts for quotas with its whole size. So a file of a known length gets no larger block than it needs. */
-function blockSizeOf({ blockSizeBytes, lengthBytes }: CreateCommand, redundancy: Redundancy): number {
-  if (lengthBytes === undefined) return blockSizeBytes;
-  const stepBytes = isStriped(redundancy) ? redundancy.cellSizeBytes : SMALL_BLOCK_BYTES;
-  return Math.min(blockSizeBytes, (Math.floor(lengthBytes / stepBytes) + 1) * stepBytes);
 }
 
 /**
