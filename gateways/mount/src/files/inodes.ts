@@ -1,5 +1,6 @@
 import type { DfsClient, DfsInputStream, DfsOutputStream, FileStatus } from '@rfs/client/dfs';
 import { inodePath } from '@rfs/client/moving';
+import type { RfsPlannedWriteProto } from '@rfs/protocol/messages';
 import { ErrnoError } from '../fuse/index.js';
 
 /** FUSE_ROOT_ID */
@@ -18,6 +19,8 @@ export class Inode {
    */
   readonly address: string;
   readonly isInSnapshot: boolean;
+  /** True if the kernel still had a stale inode of the same file when it got this one. */
+  readonly isSuccessor: boolean;
   /** As last seen. */
   status: FileStatus;
   /** Where it was last seen. Undefined for the root, and when the name is known to be gone. */
@@ -31,8 +34,9 @@ export class Inode {
   /** The most bytes that were seen while the file had a writer. Closing or truncating the file sets another time. */
   private visible: { readonly lengthBytes: number; readonly modifiedMs: number } | undefined;
 
-  constructor(id: number, address: string, status: FileStatus) {
+  constructor(id: number, address: string, status: FileStatus, isSuccessor: boolean) {
     this.id = id;
+    this.isSuccessor = isSuccessor;
     this.address = address;
     this.isInSnapshot = isSnapshotPath(address);
     this.status = status;
@@ -65,6 +69,12 @@ export class Inode {
   async confirmedName(client: DfsClient): Promise<string | undefined> {
     const path = this.place?.parent.addressOf(this.place.name);
     return path !== undefined && (await client.getFileLinkInfo(path))?.fileId === this.status.fileId ? path : undefined;
+  }
+
+  /** Like `DfsEntries.checkWrite`. A file that was created read-only can be written through its first handle. */
+  checkWrite(client: DfsClient, write: RfsPlannedWriteProto): Promise<void> {
+    const check = () => client.entries.checkWrite(this.address, write);
+    return write.isStaged ? this.withOwnerWrite(client, check) : check();
   }
 
   /** An undefined time stays as it is. */
@@ -116,6 +126,7 @@ export class InodeTable {
   version = 0;
   private readonly byId = new Map<number, Inode>();
   private readonly byAddress = new Map<string, Inode>();
+  private readonly superseded = new Set<Inode>();
   private lastId = ROOT_ID - 1;
 
   constructor(root: FileStatus) {
@@ -145,6 +156,12 @@ export class InodeTable {
   /** The inode at a path below the root, if the kernel knows it. */
   find(names: readonly string[]): Inode | undefined {
     return names.reduce<Inode | undefined>((inode, name) => inode?.children?.get(name), this.root);
+  }
+
+  /** The file gets a new inode at its next lookup, because the kernel has one page cache and one length for each inode. */
+  supersede(inode: Inode): void {
+    this.byAddress.delete(inode.address);
+    this.superseded.add(inode);
   }
 
   /** Records that the kernel gets an inode under a name. */
@@ -186,11 +203,13 @@ export class InodeTable {
     if (inode.lookups > 0) return;
     this.unplace(inode);
     this.byId.delete(id);
+    this.superseded.delete(inode);
     if (this.byAddress.get(inode.address) === inode) this.byAddress.delete(inode.address);
   }
 
   private add(status: FileStatus): Inode {
-    const inode = new Inode(++this.lastId, addressOf(status), status);
+    const isSuccessor = [...this.superseded].some((old) => old.status.fileId === status.fileId);
+    const inode = new Inode(++this.lastId, addressOf(status), status, isSuccessor);
     this.byId.set(inode.id, inode);
     this.byAddress.set(inode.address, inode);
     return inode;

@@ -1,187 +1,296 @@
 import type { Timer } from '@rfs/base/env';
-import { FailureError } from '@rfs/base/failure';
 import type { DfsClient, DfsInputStream, DfsOutputStream } from '@rfs/client/dfs';
 import { ErrnoError, Serial } from '../fuse/index.js';
-import type { Cursor } from './cursor.js';
+import type { Handle } from './handle.js';
 import type { Inode } from './inodes.js';
 import type { FileDeps } from './replacement.js';
+import { SpoolFile } from './spool.js';
+import { isRefusal } from './stored.js';
 import { Writer } from './writer.js';
 
 /** Appended bytes become visible on other machines after this time, also when the program never flushes. */
 const FLUSH_MS = 1000;
+/** The namenode's refusal when the content was replaced or truncated. */
+const OTHER_VERSION = 'InvalidPathHandleException';
 
-/** The blocks of the file at one moment. */
-interface View {
-  readonly input: DfsInputStream;
-  /** Somebody who may read the file. */
-  readonly client: DfsClient;
-  readonly modifiedMs: number;
-}
-
-/** What all handles of one file share. Its calls run one after the other. */
+/**
+ * What all handles of one file share. It runs their calls one after the other, and decides which handle may change and publish the
+ * file, and which handles a failure reaches. docs/explanation/mount.md has the rules.
+ */
 export class OpenFile {
   readonly inode: Inode;
-  handles = 0;
+  /** `InodeTable.version` at the start of the last refresh. */
+  refreshedAt = 0;
   private readonly deps: FileDeps;
   private readonly serial = new Serial();
   private readonly writer: Writer;
-  private view: View | undefined;
-  /** True when this mount has changed the file since the view was made. */
-  private isViewOld = false;
   private flushTimer: Timer | undefined;
+  /** The modification time after the last open or resize. The change feed may still report earlier truncations. */
+  private knownMs = Number.POSITIVE_INFINITY;
 
-  /** @param created the stream of a file that is new */
-  constructor(inode: Inode, deps: FileDeps, created?: DfsOutputStream) {
+  constructor(inode: Inode, deps: FileDeps) {
     this.inode = inode;
     this.deps = deps;
-    this.writer = new Writer(inode, deps, created);
+    this.writer = new Writer(inode, deps);
+  }
+
+  get state(): Writer['state']['name'] {
+    return this.writer.state.name;
+  }
+
+  /** With those that are being opened. */
+  get handles(): ReadonlySet<Handle> {
+    return this.writer.handles;
   }
 
   /** True while somebody else writes the file. Then its length changes without an event. */
   get isGrowing(): boolean {
-    return this.view?.input.isClosed === false && !this.isViewOld && this.writer.lengthBytes === undefined;
+    return this.state === 'stored' && this.writer.stored.input?.isClosed === false;
   }
 
-  /** True while changes wait to be published. */
+  /** True while a handle can both read and write. */
+  get isBeingUpdated(): boolean {
+    return [...this.handles].some(({ reads, writes }) => reads && writes);
+  }
+
   get hasUnpublished(): boolean {
-    return this.writer.replacement?.modifiedMs !== undefined;
+    return this.writer.unpublished !== undefined;
   }
 
-  /** True when the file is deleted, and lives on in the spool. */
-  get isUnlinked(): boolean {
-    return this.writer.replacement?.isUnlinked ?? false;
+  /** The handle that has emptied the file, until the new content is published. */
+  get rewriter(): Handle | undefined {
+    return this.writer.unpublished?.rewriter;
   }
 
   get lengthBytes(): number {
-    return this.writer.lengthBytes ?? this.inode.lengthBytes;
+    return this.writer.lengthBytes;
   }
 
   get modifiedMs(): number {
-    return this.writer.replacement?.modifiedMs ?? this.inode.status.modifiedMs;
+    const { touched, unpublished } = this.writer;
+    return touched?.modifiedMs ?? unpublished?.modifiedMs ?? this.inode.status.modifiedMs;
   }
 
-  /** Checks that the user may read, and finds the current blocks. */
-  openForReading(client: DfsClient): Promise<DfsInputStream> {
-    return this.serial.run(() => this.newView(client));
+  /** Adds the handle that has created the file. */
+  created(handle: Handle, stream: DfsOutputStream): void {
+    const { writer } = this;
+    writer.handles.add(handle);
+    if (handle.writes) writer.created(handle, stream);
+    handle.foreignChanges = writer.stored.foreignChanges;
+    if (handle.reads) writer.stored.reader = handle.client;
+  }
+
+  /** Adds a handle, which must be released also if this fails. Refuses what is known to fail later. */
+  open(handle: Handle, truncates: boolean): Promise<void> {
+    const { inode, writer } = this;
+    const { client } = handle;
+    writer.handles.add(handle);
+    return this.run(async () => {
+      if (this.state === 'unlinked') throw new ErrnoError('ESTALE');
+      if (handle.writes) await inode.checkWrite(client, { isStaged: false, lengthBytes: 1 });
+      if (truncates && !this.hasUnpublished) await writer.dropCopy();
+      await writer.refresh(client, handle.reads);
+      if (handle.canMap) {
+        const lengthBytes = truncates ? 0 : this.lengthBytes;
+        handle.canMap = !this.isGrowing && (await writer.canSpool(client, lengthBytes));
+        if (handle.canMap) await inode.checkWrite(client, { isStaged: true, lengthBytes });
+      }
+      if (truncates) await this.change(handle, false, () => writer.resize(handle, 0));
+      handle.foreignChanges = writer.stored.foreignChanges;
+      this.knownMs = inode.status.modifiedMs;
+    });
   }
 
   /** Reads with everything that was written through this mount. */
-  async read(client: DfsClient, cursor: Cursor, offset: number, sizeBytes: number): Promise<Uint8Array> {
+  async read({ client, cursor }: Handle, offset: number, sizeBytes: number): Promise<Uint8Array> {
     const { writer } = this;
-    const readSpooled = async () => {
-      if (writer.replacement?.isSpooled === false) {
-        // Reading would publish the unfinished content.
-        if (writer.isReplacedByOther(client)) throw new ErrnoError('EBUSY', 'another user is rewriting the file');
-        await this.changing(() => writer.sync(client));
-      }
-      return writer.replacement?.read(offset, sizeBytes);
+    const find = async (): Promise<Uint8Array | DfsInputStream> => {
+      await writer.flush();
+      const { state, stored, spooled } = writer;
+      if (state.name === 'replacing') return state.replacement.read(offset, sizeBytes);
+      return state.name === 'unlinked' ? spooled.read(offset, sizeBytes) : (stored.input ?? stored.locate(client));
     };
-    const spooled = writer.replacement && (await this.serial.run(readSpooled));
-    if (spooled !== undefined) return spooled;
-    const input = this.view === undefined || this.isViewOld ? await this.openForReading(client) : this.view.input;
-    return cursor.read(input, offset, sizeBytes);
+    // Reads of the stored content run at the same time.
+    const found = (this.state === 'stored' && writer.stored.input) || (await this.run(find));
+    if (found instanceof Uint8Array) return found;
+    try {
+      return await cursor.read(found, offset, sizeBytes);
+    } catch (error) {
+      if (!isRefusal(error, OTHER_VERSION)) throw error;
+      // This mount itself may have replaced the content during the read.
+      const again = await this.run(() => writer.refresh(client).then(find));
+      return again instanceof Uint8Array ? again : cursor.read(again, offset, sizeBytes);
+    }
   }
 
-  /** Asks for the status, and for the blocks if they have changed. */
+  /** Requests the status and the version. */
   refresh(client: DfsClient): Promise<void> {
+    return this.run(() => this.writer.refresh(client));
+  }
+
+  /**
+   * Takes the change feed's report of a truncate. The namenode cannot tell it from an append once the file has grown again,
+   * unless the file was emptied.
+   */
+  truncated(lengthBytes: number, timeMs: number): Promise<void> {
     return this.serial.run(async () => {
-      const { inode, writer, view } = this;
-      if (this.isUnlinked) return;
-      const [isOutdated] = await Promise.all([writer.replacement?.isOutdated(client), inode.refresh(client)]);
-      if (isOutdated) await writer.dropReplacement();
-      if (view === undefined || writer.lengthBytes !== undefined) return;
-      // An append changes neither the time nor the length until the file is closed.
-      const input = await view.client.open(inode.address).catch((error) => {
-        // A handle may go on reading what it has, when the permission is taken away.
-        if (!(error instanceof FailureError && error.failure.code === 'AccessControlException')) throw error;
-      });
-      if (input === undefined) return;
-      inode.sawBlocks(input);
-      const { modifiedMs } = inode.status;
-      const isSame = !this.isViewOld && view.modifiedMs === modifiedMs && view.input.lengthBytes === input.lengthBytes;
-      // Readers keep their streams as long as the view stays.
-      if (!(isSame && input.isClosed && view.input.isClosed)) this.view = { input, client: view.client, modifiedMs };
-      this.isViewOld = false;
+      const { writer } = this;
+      const isAffected = lengthBytes > 0 && timeMs > this.knownMs && writer.stored.reader !== undefined;
+      if (isAffected && this.state === 'stored') await writer.fail(new Error('another client has truncated the file'));
     });
   }
 
   /** @param offset undefined for O_APPEND */
-  write(client: DfsClient, offset: number | undefined, bytes: Uint8Array): Promise<void> {
+  write(handle: Handle, offset: number | undefined, bytes: Uint8Array): Promise<void> {
     return this.serial.run(async () => {
-      await this.changing(() => this.writer.write(client, offset, bytes));
+      await this.change(handle, false, () => this.writer.write(handle, offset, bytes));
       // Each flush of an erasure-coded file would begin a new block group.
-      if (this.inode.status.isErasureCoded) return;
+      if (this.state !== 'appending' || this.inode.status.isErasureCoded) return;
       this.flushTimer ??= this.deps.clock.setTimer(FLUSH_MS, () => this.flushLate());
     });
   }
 
-  /** Shortens the file, or adds zeros. Like a write, this may need `sync` or `complete`. */
-  resize(client: DfsClient, lengthBytes: number): Promise<void> {
-    return this.serial.run(() => this.changing(() => this.writer.resize(client, lengthBytes)));
-  }
-
-  sync(client: DfsClient): Promise<void> {
-    return this.serial.run(() => this.changing(() => this.writer.sync(client)));
-  }
-
-  /** Makes all changes durable and gives the lease back, which sets the modification time. More writes may follow. */
-  complete(client: DfsClient): Promise<void> {
-    return this.serial.run(() => this.changing(() => this.writer.complete(client)));
-  }
-
-  beginWriting(): void {
-    this.writer.handles++;
-  }
-
-  /** A handle that writes is released. */
-  async endWriting(client: DfsClient): Promise<void> {
-    if (--this.writer.handles > 0) return;
-    this.flushTimer?.cancel();
-    this.flushTimer = undefined;
-    await this.serial.run(() => this.changing(() => this.writer.end(client)));
-  }
-
-  /** After the last handle. */
-  close(): Promise<void> {
-    return this.serial.run(() => this.writer.dropReplacement());
-  }
-
-  /**
-   * Runs a call that takes the name of the file. If the file is gone then, its handles go on in the spool.
-   * @param remove returns true if the file is gone
-   */
-  unlink(client: DfsClient, remove: () => Promise<boolean>): Promise<void> {
+  /** Writes pages of a mapping. No program waits for the result, so refused pages are kept. */
+  writeBack(handle: Handle, offset: number, bytes: Uint8Array): Promise<void> {
+    handle.hasMapped = true;
     return this.serial.run(async () => {
-      const { writer } = this;
-      // A file that cannot be spooled is deleted all the same. Its handles then fail.
-      const [spooling] = await Promise.allSettled([writer.spoolForUnlink(this.view?.client ?? client)]);
-      const copy = spooling.status === 'fulfilled' ? spooling.value : undefined;
       try {
-        if (await remove()) await writer.unlinked(copy);
-      } finally {
-        if (copy !== writer.replacement) await copy?.close();
+        await this.change(handle, true, () => this.writer.write(handle, offset, bytes));
+      } catch (error) {
+        handle.refusedPages ??= new SpoolFile(this.deps.spool);
+        await handle.refusedPages.write(offset, bytes);
+        throw error;
       }
     });
   }
 
-  private changing(work: () => Promise<void>): Promise<void> {
-    return work().finally(() => {
-      this.isViewOld = true;
+  /** Shortens the file, or adds zeros. */
+  resize(handle: Handle, lengthBytes: number): Promise<void> {
+    return this.serial.run(async () => {
+      await this.change(handle, false, () => this.writer.resize(handle, lengthBytes));
+      this.knownMs = this.inode.status.modifiedMs;
     });
   }
 
-  private async newView(client: DfsClient): Promise<DfsInputStream> {
-    await this.writer.flush();
-    const input = await client.open(this.inode.address);
-    this.inode.sawBlocks(input);
-    this.view = { input, client, modifiedMs: this.inode.status.modifiedMs };
-    this.isViewOld = false;
-    return input;
+  /** Sets the times without finishing any change. An undefined time stays as it is. */
+  setTimes(client: DfsClient, modifiedMs: number | undefined, accessedMs: number | undefined): Promise<void> {
+    return this.run(async () => {
+      const { writer } = this;
+      await this.inode.setTimes(client, modifiedMs, accessedMs);
+      if (writer.authors.size > 0 && modifiedMs !== undefined) writer.touched = { client, modifiedMs };
+    });
+  }
+
+  /** fsync(2). An append keeps the lease. */
+  sync(handle: Handle): Promise<void> {
+    return this.serial.run(async () => {
+      const { writer } = this;
+      throwFailure(handle);
+      // The kernel writes the pages of all mappings through one of their handles.
+      const mayBeAuthor = handle.canMap && writer.hasMappedChanges;
+      if (this.state === 'appending') await writer.flush(true);
+      else if (writer.authors.has(handle) || mayBeAuthor) await writer.finish();
+    });
+  }
+
+  /**
+   * close(2). More writes may follow.
+   * @param isCopy another descriptor of the handle stays open
+   */
+  close(handle: Handle, isCopy: boolean): Promise<void> {
+    return this.serial.run(async () => {
+      await this.finishFor(handle, isCopy);
+      throwFailure(handle);
+    });
+  }
+
+  /** After the last descriptor and the last mapping of a handle. An error reaches only the log. */
+  release(handle: Handle): Promise<void> {
+    const { writer, deps, inode } = this;
+    return this.serial.run(async () => {
+      try {
+        const { refusedPages, failure } = handle;
+        const kept = refusedPages && (await deps.spool.keep(refusedPages, inode.status.fileId, failure?.error));
+        await this.finishFor(handle, false).finally(() => handle.cursor.close());
+        if (kept !== undefined) throw kept;
+      } finally {
+        await handle.refusedPages?.clear();
+        writer.authors.delete(handle);
+        writer.handles.delete(handle);
+        if (writer.handles.size === 0) this.flushTimer?.cancel();
+        if (writer.handles.size === 0) await writer.enter({ name: 'stored' });
+        else if (this.state !== 'replacing' || ![...writer.handles].some(({ writes }) => writes))
+          await writer.dropCopy();
+      }
+    });
+  }
+
+  /** Like `Writer.unlink`. */
+  unlink(client: DfsClient, remove: () => Promise<boolean>): Promise<void> {
+    return this.serial.run(() => this.writer.unlink(client, remove));
+  }
+
+  /** Finishes the changes of a handle. While a replacement is unfinished, it only checks that publishing would succeed now. */
+  private async finishFor(handle: Handle, isCopy: boolean): Promise<void> {
+    const { writer, rewriter = handle } = this;
+    const { unpublished } = writer;
+    if (!writer.authors.has(handle)) return;
+    if (unpublished === undefined || (!isCopy && rewriter === handle)) return writer.finish();
+    await unpublished.check().catch((error) => writer.abandon(error));
+  }
+
+  /** Runs a change. If it fails, so does the handle, and a replacement that has other changes of the handle is incomplete. */
+  private async change(handle: Handle, isWriteback: boolean, work: () => Promise<void>): Promise<void> {
+    const { writer } = this;
+    throwFailure(handle);
+    try {
+      await this.admit(handle, isWriteback);
+      await this.guarded(work);
+    } catch (error) {
+      handle.failure ??= { error };
+      if (!this.hasUnpublished) await writer.dropCopy();
+      else if (writer.authors.has(handle)) await (writer.hasMappedChanges ? writer.abandon(error) : writer.fail(error));
+      throw error;
+    }
+  }
+
+  /** A replacement belongs to one user, and a rewrite to the processes that have its descriptor. Others get EBUSY. */
+  private async admit({ client, excludedBy }: Handle, isWriteback: boolean): Promise<void> {
+    const { state } = this.writer;
+    if (state.name !== 'replacing') return;
+    const { rewriter, client: owner } = state.replacement;
+    if (rewriter !== undefined && rewriter === excludedBy)
+      throw new ErrnoError('EBUSY', 'another process is rewriting the file');
+    if (owner.user === client.user) return;
+    if (!this.hasUnpublished) return this.writer.dropCopy();
+    // Users who map one file share its pages.
+    if (!isWriteback || rewriter !== undefined)
+      throw new ErrnoError('EBUSY', `${owner.user} has changes of the file that are not published`);
+  }
+
+  private run<T>(work: () => Promise<T>): Promise<T> {
+    return this.serial.run(() => this.guarded(work));
+  }
+
+  /** Refuses work on a stale file. The file becomes stale when the work finds another version. */
+  private async guarded<T>(work: () => Promise<T>): Promise<T> {
+    const { state } = this.writer;
+    if (state.name === 'stale') throw new ErrnoError('ESTALE', state.reason);
+    try {
+      return await work();
+    } catch (error) {
+      if (isRefusal(error, OTHER_VERSION)) await this.writer.fail(error);
+      throw error;
+    }
   }
 
   private flushLate(): void {
     this.flushTimer = undefined;
-    // The writer keeps an error for the next write, fsync or close.
-    this.serial.run(() => this.writer.flush()).catch(() => undefined);
+    // After an error, the handles that have written get it from their next call.
+    void Promise.allSettled([this.serial.run(() => this.writer.flush())]);
   }
+}
+
+function throwFailure({ failure }: Handle): void {
+  if (failure !== undefined) throw failure.error;
 }

@@ -1,5 +1,4 @@
-import { constants } from 'node:fs';
-import { copyFile, type FileHandle, lstat, mkdir, open, readdir, unlink } from 'node:fs/promises';
+import { type FileHandle, lstat, mkdir, open, readdir, statfs, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hasCode, unlessAbsent } from '@rfs/base/disk';
 import type { Random } from '@rfs/base/env';
@@ -8,22 +7,31 @@ import { ErrnoError } from '../fuse/index.js';
 
 const KEPT_PREFIX = 'kept-';
 const PIECE_BYTES = 1024 * 1024;
+/** Other programs use the disk too. So its free space is measured again after this share of it was reserved. */
+const UNMEASURED_SHARE = 1 / 1000;
 
 export interface SpoolOptions {
   /** A local directory. Several mounts of one user may share it. */
   readonly directory: string;
-  /** For all spooled files together, and those that were kept. */
+  /** For all spooled files together, and those that were kept. With Infinity, the disk is the limit. */
   readonly capacityBytes: number;
-  /** The largest existing file that is copied into the spool, and the most that a sequential rewrite spools. */
+  /** For one spooled file. May be Infinity. */
   readonly maxFileBytes: number;
 }
+
+/** An upload has failed with the error `cause`. The message says what became of the written bytes. */
+export class UnpublishedError extends Error {}
 
 /** The local files in which programs change contents. They have no names, so a killed mount leaves none behind. */
 export class Spool {
   readonly options: SpoolOptions;
+  /** Since the start of the mount. */
+  failedUploads = 0;
+  /** The reserved bytes of each file that has any. */
+  private readonly reserved = new Map<SpoolFile, number>();
   private readonly random: Random;
-  private openBytes = 0;
-  private keptBytes = 0;
+  /** What may be reserved without measuring again. */
+  private budgetBytes = 0;
 
   constructor(options: SpoolOptions, random: Random) {
     this.options = options;
@@ -42,67 +50,103 @@ export class Spool {
       refuse('it must be a directory of this user, in which others cannot write');
   }
 
-  /** An empty file. */
-  async create(): Promise<SpoolFile> {
-    const { directory } = this.options;
-    // Systems clean their temporary directories, and users delete kept files.
-    await this.prepare().catch(spoolError);
-    const kept = (await readdir(directory)).filter((name) => name.startsWith(KEPT_PREFIX));
-    const found = await Promise.all(kept.map((name) => unlessAbsent(lstat(join(directory, name)), undefined)));
-    this.keptBytes = found.reduce((sum, file) => sum + (file?.size ?? 0), 0);
-    const path = this.newPath('');
-    const handle = await open(path, 'wx+', 0o600).catch(spoolError);
-    await unlink(path);
-    return new SpoolFile(handle, (bytes) => this.reserve(bytes));
-  }
-
-  /** Copies bytes that could not be published to a file with a name. Returns its path. */
-  async keep(file: SpoolFile, fileId: number): Promise<string> {
-    const path = this.newPath(`${KEPT_PREFIX}${fileId}-`);
-    await copyFile(file.path, path, constants.COPYFILE_EXCL | constants.COPYFILE_FICLONE);
-    return path;
-  }
-
-  /** How many more bytes fit. */
-  get freeBytes(): number {
-    return this.options.capacityBytes - this.openBytes - this.keptBytes;
-  }
-
-  private newPath(prefix: string): string {
-    return join(this.options.directory, prefix + Buffer.from(this.random.bytes(8)).toString('hex'));
-  }
-
-  /** A negative number gives space back. */
-  private reserve(bytes: number): void {
-    const { directory, capacityBytes } = this.options;
-    if (bytes > 0 && bytes > this.freeBytes) {
-      const remedy = `Raise --spool-size, or delete the files ${KEPT_PREFIX}* in ${directory}`;
-      throw new ErrnoError('ENOSPC', `the spool of ${capacityBytes} bytes is full. ${remedy}`);
+  /** Reserves space for a file of this length. Returns EFBIG or ENOSPC if there is none. */
+  async reserve(file: SpoolFile, lengthBytes: number): Promise<ErrnoError | undefined> {
+    const { directory, maxFileBytes } = this.options;
+    const moreBytes = lengthBytes - (this.reserved.get(file) ?? 0);
+    if (moreBytes <= 0) return undefined;
+    if (lengthBytes > maxFileBytes)
+      return new ErrnoError('EFBIG', `${lengthBytes} bytes must be spooled. Raise --spool-file-size`);
+    if (moreBytes > this.budgetBytes) {
+      const { freeBytes, diskBytes } = await this.measure().catch(spoolError);
+      if (moreBytes > freeBytes) {
+        const remedy = `Free space in ${directory}, delete its files ${KEPT_PREFIX}*, or raise --spool-size`;
+        const reason = `the spool has no room for a file of ${lengthBytes} bytes. ${remedy}`;
+        return new ErrnoError(lengthBytes > diskBytes ? 'EFBIG' : 'ENOSPC', reason);
+      }
+      this.budgetBytes = Math.max(moreBytes, freeBytes * UNMEASURED_SHARE);
     }
-    this.openBytes += bytes;
+    this.budgetBytes -= moreBytes;
+    this.reserved.set(file, lengthBytes);
+    return undefined;
+  }
+
+  /** Reduces the reservation of a file to this length. */
+  release(file: SpoolFile, lengthBytes: number): void {
+    if (lengthBytes === 0) this.reserved.delete(file);
+    else if (lengthBytes < (this.reserved.get(file) ?? 0)) this.reserved.set(file, lengthBytes);
+  }
+
+  /** Opens a new file without a name. */
+  async openUnnamed(): Promise<FileHandle> {
+    const { path, handle } = await this.create('');
+    await unlink(path);
+    return handle;
+  }
+
+  /**
+   * Counts a failed upload, and moves its bytes to a file with a name.
+   * @param file undefined if the bytes have outgrown the spool
+   */
+  async keep(file: SpoolFile | undefined, fileId: number, cause: unknown): Promise<UnpublishedError> {
+    const count = `Failed uploads since the start: ${++this.failedUploads}`;
+    const move = async (from: SpoolFile): Promise<string> => {
+      const { path, handle } = await this.create(`${KEPT_PREFIX}${fileId}-`);
+      await from.moveTo(handle).finally(() => handle.close());
+      return `are kept in ${path}`;
+    };
+    const fate = await (file && move(file).catch((error: Error) => `could not be kept: ${error.message}`));
+    this.budgetBytes = 0;
+    return new UnpublishedError(`The written bytes ${fate ?? 'were too many to keep'}. ${count}`, { cause });
+  }
+
+  private async create(prefix: string): Promise<{ path: string; handle: FileHandle }> {
+    const path = join(this.options.directory, prefix + Buffer.from(this.random.bytes(8)).toString('hex'));
+    // Systems clean their temporary directories.
+    await this.prepare();
+    return { path, handle: await open(path, 'wx+', 0o600) };
+  }
+
+  /** `freeBytes` can still be reserved. */
+  private async measure(): Promise<{ freeBytes: number; diskBytes: number }> {
+    const { directory, capacityBytes } = this.options;
+    await this.prepare();
+    const names = (await readdir(directory)).filter((name) => name.startsWith(KEPT_PREFIX));
+    const kept = await Promise.all(names.map((name) => unlessAbsent(lstat(join(directory, name)), undefined)));
+    const allocated = await Promise.all([...this.reserved.keys()].map((file) => file.allocatedBytes()));
+    const { bavail, blocks, bsize } = await statfs(directory);
+    const limitBytes = Math.min(
+      capacityBytes - sum(kept.map((file) => file?.size ?? 0)),
+      bavail * bsize + sum(allocated),
+    );
+    return { freeBytes: limitBytes - sum([...this.reserved.values()]), diskBytes: blocks * bsize };
   }
 }
 
-/** One file of the spool. Its holes count as used space. The methods must not run at the same time. */
+/** One file of the spool. It is opened at its first use. Its holes count as used space. Only one change may run at a time. */
 export class SpoolFile {
   lengthBytes = 0;
-  private readonly handle: FileHandle;
-  private readonly reserve: (bytes: number) => void;
+  private readonly spool: Spool;
+  private handle: FileHandle | undefined;
 
-  constructor(handle: FileHandle, reserve: (bytes: number) => void) {
-    this.handle = handle;
-    this.reserve = reserve;
+  constructor(spool: Spool) {
+    this.spool = spool;
   }
 
-  /** Leads to the file within this process. */
-  get path(): string {
-    return `/proc/self/fd/${this.handle.fd}`;
+  /** Like `Spool.reserve`. Callers reserve before they write. */
+  reserve(lengthBytes: number): Promise<ErrnoError | undefined> {
+    return this.spool.reserve(this, lengthBytes);
+  }
+
+  /** The space that the file takes on the disk. */
+  async allocatedBytes(): Promise<number> {
+    return ((await this.handle?.stat())?.blocks ?? 0) * 512;
   }
 
   /** Returns fewer than `sizeBytes` only at the end of the file. */
   async read(offset: number, sizeBytes: number): Promise<Uint8Array> {
     const into = Buffer.allocUnsafe(Math.max(0, Math.min(sizeBytes, this.lengthBytes - offset)));
-    const { bytesRead } = await this.handle.read(into, 0, into.length, offset).catch(spoolError);
+    const { bytesRead } = await this.use((handle) => handle.read(into, 0, into.length, offset));
     if (bytesRead < into.length) throw new ErrnoError('EIO', 'the disk of the spool has returned too few bytes');
     return into;
   }
@@ -112,27 +156,49 @@ export class SpoolFile {
   }
 
   async write(offset: number, bytes: Uint8Array): Promise<void> {
-    this.setLength(Math.max(this.lengthBytes, offset + bytes.length));
-    for (let at = 0; at < bytes.length; )
-      at += (await this.handle.write(bytes, at, bytes.length - at, offset + at).catch(spoolError)).bytesWritten;
+    if (bytes.length === 0) return this.resize(Math.max(this.lengthBytes, offset));
+    await this.use((handle) => writeAll(handle, offset, bytes));
+    this.lengthBytes = Math.max(this.lengthBytes, offset + bytes.length);
   }
 
   async resize(lengthBytes: number): Promise<void> {
-    this.setLength(lengthBytes);
-    await this.handle.truncate(lengthBytes).catch(spoolError);
-  }
-
-  /** Frees the space. */
-  close(): Promise<void> {
-    this.setLength(0);
-    return this.handle.close();
-  }
-
-  private setLength(lengthBytes: number): void {
-    this.reserve(lengthBytes - this.lengthBytes);
+    await this.use((handle) => handle.truncate(lengthBytes));
+    if (lengthBytes < this.lengthBytes) this.spool.release(this, lengthBytes);
     this.lengthBytes = lengthBytes;
   }
+
+  /** Moves the bytes to another file, and syncs it. It begins at the end, so it also works on a full disk. */
+  async moveTo(target: FileHandle): Promise<void> {
+    while (this.lengthBytes > 0) {
+      const at = Math.max(0, this.lengthBytes - PIECE_BYTES);
+      const piece = await this.read(at, PIECE_BYTES);
+      await this.resize(at);
+      await writeAll(target, at, piece);
+    }
+    await target.sync();
+  }
+
+  /** Empties the file, and frees its space except for `reservedBytes`. */
+  async clear(reservedBytes = 0): Promise<void> {
+    const { handle } = this;
+    this.handle = undefined;
+    this.lengthBytes = 0;
+    this.spool.release(this, reservedBytes);
+    await handle?.close();
+  }
+
+  private async use<T>(call: (handle: FileHandle) => Promise<T>): Promise<T> {
+    this.handle ??= await this.spool.openUnnamed().catch(spoolError);
+    return call(this.handle).catch(spoolError);
+  }
 }
+
+async function writeAll(handle: FileHandle, offset: number, bytes: Uint8Array): Promise<void> {
+  for (let at = 0; at < bytes.length; )
+    at += (await handle.write(bytes, at, bytes.length - at, offset + at)).bytesWritten;
+}
+
+const sum = (numbers: readonly number[]): number => numbers.reduce((total, each) => total + each, 0);
 
 function spoolError(error: Error): never {
   const isFull = hasCode(error, 'ENOSPC') || hasCode(error, 'EDQUOT');

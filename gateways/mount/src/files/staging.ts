@@ -1,9 +1,11 @@
 import type { Clock, Random } from '@rfs/base/env';
-import { FailureError } from '@rfs/base/failure';
+
 import type { DfsClient, DfsOutputStream, FileStatus } from '@rfs/client/dfs';
 import { MOUNT_STAGING_PREFIX } from '@rfs/protocol/attributes';
 import { policyFromMessage, REPLICATION_POLICY } from '@rfs/protocol/erasure-coding';
+import { ErrnoError } from '../fuse/index.js';
 import type { Inode } from './inodes.js';
+import { isRefusal } from './stored.js';
 
 /** A staged file gets a number after its name when it follows its target to another nameservice. */
 const STAGED_PATH = new RegExp(`/\\${MOUNT_STAGING_PREFIX}[\\da-f]{24}(-\\d+)*$`);
@@ -63,6 +65,17 @@ export class StagedFile {
     this.lengthBytes += bytes.length;
   }
 
+  /** Returns fewer than `sizeBytes` only at the end of the file. */
+  async read(offset: number, sizeBytes: number): Promise<Uint8Array> {
+    const into = Buffer.allocUnsafe(Math.max(0, Math.min(sizeBytes, this.lengthBytes - offset)));
+    await this.stream.hflush();
+    if ((await (await this.staging.client.open(this.path)).read(offset, into)) === into.length) return into;
+    throw new ErrnoError(
+      'EBUSY',
+      'the last block group of an erasure-coded file can be read only after fsync or close',
+    );
+  }
+
   /**
    * Gives the target this content in one step, and returns its new content version. Throws InvalidPathHandleException,
    * and changes nothing, unless the target has `ifVersion`. The staged file is gone in any case.
@@ -77,8 +90,7 @@ export class StagedFile {
       );
     } catch (error) {
       try {
-        const isCurable = error instanceof FailureError && CURED_BY_COPY.includes(error.failure.code);
-        if (!isCurable || copies === MAX_COPIES) throw error;
+        if (!isRefusal(error, ...CURED_BY_COPY) || copies === MAX_COPIES) throw error;
         await target.refresh(client);
         const copy = await StagedFile.create(this.staging, (await client.open(this.path)).stream(), this.lengthBytes);
         return await copy.publish(ifVersion, copies + 1);

@@ -1,202 +1,325 @@
 import type { DfsClient, DfsOutputStream } from '@rfs/client/dfs';
-import { Appender } from './appender.js';
+import { ErrnoError } from '../fuse/index.js';
+import { Appender, truncateInPlace } from './appender.js';
+import type { Handle } from './handle.js';
 import { limitHole, MAX_HOLE_BYTES } from './holes.js';
-import type { Inode } from './inodes.js';
-import { baseOf, type FileDeps, findReplaceable, Replacement, unlessIrreplaceable } from './replacement.js';
+import { Access, type Inode } from './inodes.js';
+import { type FileDeps, Replacement } from './replacement.js';
+import { SpoolFile } from './spool.js';
+import { isRefusal, StoredContent } from './stored.js';
 
-const ALL_BYTES = Number.MAX_SAFE_INTEGER;
+/** A larger file is copied into the spool only if there is no other way to change it. */
+const CHEAP_COPY_BYTES = 256 * 1024 * 1024;
+const NO_BYTES = new Uint8Array(0);
 
-/**
- * The changes of one file. Writes at its end stream through the appender. Any other change begins a replacement, which
- * takes all changes until it is published. The methods must not run at the same time.
- */
+/** Where the content of an open file is. docs/explanation/mount.md has the states and their transitions. */
+export type State =
+  | { readonly name: 'stored' }
+  | { readonly name: 'appending'; readonly appender: Appender }
+  | { readonly name: 'replacing'; readonly replacement: Replacement }
+  | { readonly name: 'unlinked' }
+  | { readonly name: 'stale'; readonly reason: string };
+
+/** The state of an open file, and its transitions. The methods must not run at the same time. */
 export class Writer {
-  /** How many handles write. */
-  handles = 0;
-  /** While there is one, the appender has no lease. */
-  replacement: Replacement | undefined;
+  state: State = { name: 'stored' };
+  readonly stored: StoredContent;
+  /** The content in the states `replacing` and `unlinked`. In the others it is empty, and may hold a reservation. */
+  readonly spooled: SpoolFile;
+  readonly handles = new Set<Handle>();
+  /** The handles whose changes the current appender or replacement has not finished. */
+  readonly authors = new Set<Handle>();
+  /** A modification time that was set after the last change. Finishing the change sets another one, so it is set again then. */
+  touched: { readonly client: DfsClient; readonly modifiedMs: number } | undefined;
   private readonly inode: Inode;
   private readonly deps: FileDeps;
-  private readonly appender: Appender;
-  /** Bytes that a program has written are lost or refused. So all further calls fail too, until `end`. */
-  private failure: { readonly error: unknown } | undefined;
 
-  /** @param created the stream of a file that is new */
-  constructor(inode: Inode, deps: FileDeps, created?: DfsOutputStream) {
+  constructor(inode: Inode, deps: FileDeps) {
     this.inode = inode;
     this.deps = deps;
-    this.appender = new Appender(inode, deps.clock, created);
+    this.stored = new StoredContent(inode);
+    this.spooled = new SpoolFile(deps.spool);
   }
 
-  /** The length with all written bytes. Undefined while the cluster knows it. */
-  get lengthBytes(): number | undefined {
-    return this.replacement?.lengthBytes ?? this.appender.lengthBytes;
+  get lengthBytes(): number {
+    const { state } = this;
+    if (state.name === 'appending') return state.appender.lengthBytes;
+    if (state.name === 'replacing') return state.replacement.lengthBytes;
+    return (state.name === 'unlinked' ? this.spooled : this.stored).lengthBytes;
+  }
+
+  /** The replacement, while it has changes that are not published. */
+  get unpublished(): Replacement | undefined {
+    return this.state.name === 'replacing' && this.authors.size > 0 ? this.state.replacement : undefined;
+  }
+
+  /** True if a mapping has unfinished changes. Its program may have no descriptor left that could get an error. */
+  get hasMappedChanges(): boolean {
+    return [...this.authors].some(({ hasMapped }) => hasMapped);
+  }
+
+  /** Begins with the stream of a new file. */
+  created(handle: Handle, stream: DfsOutputStream): void {
+    this.state = { name: 'appending', appender: new Appender(stream, 0) };
+    this.authors.add(handle);
   }
 
   /** @param offset undefined for O_APPEND: wherever the file ends */
-  async write(client: DfsClient, offset: number | undefined, bytes: Uint8Array): Promise<void> {
-    this.check();
-    await this.takeOver(client);
-    if (this.replacement === undefined && (await this.append(client, offset, bytes))) return;
-    const replacement = this.replacement ?? (await this.spoolForWrite(client, offset ?? 0));
-    await this.guarded(async () => {
-      limitHole(offset ?? 0, replacement.lengthBytes);
-      await replacement.write(offset ?? replacement.lengthBytes, bytes);
-    });
+  async write(handle: Handle, offset: number | undefined, bytes: Uint8Array): Promise<void> {
+    const { name } = this.state;
+    if (offset !== undefined) this.checkBase(handle);
+    if (name === 'stored' || name === 'appending') {
+      if (offset === undefined || (await this.streams(handle, offset, bytes.length)))
+        return this.append(handle, offset, bytes);
+      await this.beginReplacing(handle, Number.POSITIVE_INFINITY);
+    }
+    const { state, spooled } = this;
+    const at = offset ?? this.lengthBytes;
+    if (state.name !== 'replacing') return this.reserve(at + bytes.length).then(() => spooled.write(at, bytes));
+    await state.replacement.prepare(at, at + bytes.length);
+    this.changedBy(handle);
+    await state.replacement.write(at, bytes);
   }
 
-  /** Shortens the file, or adds zeros. A file that cannot be spooled is changed in place, at once. */
-  async resize(client: DfsClient, lengthBytes: number): Promise<void> {
-    this.check();
-    const { appender, inode } = this;
+  /** Shortens the file, or adds zeros. */
+  async resize(handle: Handle, lengthBytes: number): Promise<void> {
+    const { client } = handle;
+    if (this.state.name === 'stored') await this.verifyClosed(handle);
+    if (lengthBytes > this.lengthBytes) {
+      if (handle.canMap) await this.prepareMapping(handle, lengthBytes);
+      return this.write(handle, lengthBytes, NO_BYTES);
+    }
     if (lengthBytes === this.lengthBytes) return;
-    await this.takeOver(client);
-    if (this.replacement?.isSpooled === false) await this.complete(client);
-    if (this.replacement === undefined) {
-      await this.guarded(() => appender.close());
-      await inode.refresh(client);
+    this.checkBase(handle);
+    if (this.state.name === 'stored' || this.state.name === 'appending') {
+      await this.finish();
+      const isWorthCopy = lengthBytes <= CHEAP_COPY_BYTES || handle.canMap || this.inode.status.isErasureCoded;
+      if (!(isWorthCopy && (await this.canSpool(client, lengthBytes)))) {
+        await truncateInPlace(this.inode, client, lengthBytes, this.deps.clock);
+        this.stored.changed(undefined, lengthBytes);
+        return this.stored.refresh(client);
+      }
+      await this.beginReplacing(handle, lengthBytes);
     }
-    const oldBytes = this.lengthBytes ?? inode.status.lengthBytes;
-    limitHole(lengthBytes, oldBytes);
-    if (lengthBytes !== oldBytes && Math.min(lengthBytes, oldBytes) <= this.deps.spool.options.maxFileBytes)
-      this.replacement ??= await this.spoolIfReplaceable(client, lengthBytes);
-    if (this.replacement !== undefined) return this.replacement.resize(lengthBytes);
-    if (lengthBytes <= oldBytes) return appender.truncate(client, lengthBytes);
-    await appender.open(client);
-    await this.guarded(() => appender.extend(lengthBytes).then(() => appender.close()));
+    const { state } = this;
+    if (state.name !== 'replacing') return this.spooled.resize(lengthBytes);
+    await state.replacement.prepare(lengthBytes, lengthBytes);
+    this.changedBy(handle);
+    if (lengthBytes === 0) state.replacement.rewriter ??= handle;
+    await state.replacement.shorten(lengthBytes);
   }
 
-  /** Lets readers in the cluster see the bytes that were appended. */
-  flush(): Promise<void> {
-    return this.guarded(() => this.appender.flush());
+  /** Lets readers in the cluster see the bytes that were appended, or with `isDurable` also syncs them. */
+  async flush(isDurable = false): Promise<void> {
+    const { state } = this;
+    if (state.name !== 'appending') return;
+    // The last block group of an erasure-coded file can be read only when the file is closed.
+    if (this.inode.status.isErasureCoded) return this.finish();
+    await this.orStale(() => (isDurable ? state.appender.sync() : state.appender.flush()));
   }
 
-  /** Makes all changes durable, except another user's replacement. The appender keeps the lease. */
-  async sync(client: DfsClient): Promise<void> {
-    this.check();
-    if (this.isReplacedByOther(client)) return;
-    await this.guarded(async () => {
-      await this.appender.sync();
-      await this.replacement?.publish();
-    });
-    // What follows a sequential rewrite is likely an append, which need not upload the file again.
-    const { isSequential = false, isSpooled = true, isUnlinked = false } = this.replacement ?? {};
-    if ((isSequential || !isSpooled) && !isUnlinked) await this.dropReplacement();
+  /** Completes the append, or publishes the replacement. */
+  async finish(): Promise<void> {
+    const { state, stored, unpublished, touched, lengthBytes } = this;
+    if (state.name === 'appending') {
+      const { stream } = state.appender;
+      await this.orStale(() => stream.close());
+      stored.changed(stream.version, lengthBytes);
+    } else if (unpublished !== undefined) {
+      const publishing = unpublished.publish(stored.version as string);
+      stored.changed(await publishing.catch((error) => this.abandon(error)), lengthBytes);
+    }
+    this.authors.clear();
+    // A program that has only written forward is likely to append next, which need not upload the file again.
+    if (state.name === 'appending' || unpublished?.isAscending) await this.enter({ name: 'stored' });
+    this.touched = undefined;
+    if (touched !== undefined) await this.inode.setTimes(touched.client, touched.modifiedMs, undefined);
   }
 
-  /** Like `sync`, and gives the lease back. */
-  async complete(client: DfsClient): Promise<void> {
-    await this.guarded(() => this.appender.close());
-    await this.sync(client);
+  /** Requests the status and the version. A copy without changes gives way to what others have written. */
+  async refresh(client: DfsClient, reads = false): Promise<void> {
+    const { state, stored } = this;
+    if (state.name === 'unlinked') return;
+    if (state.name === 'appending' || this.unpublished !== undefined) {
+      await Promise.all([this.inode.refresh(client), reads && client.checkAccess(this.inode.address, Access.READ)]);
+      if (reads) stored.reader = client;
+      return;
+    }
+    const { foreignChanges } = stored;
+    await stored.refresh(client, reads);
+    if (stored.foreignChanges !== foreignChanges) await this.dropCopy();
   }
 
-  /** After the last handle that writes. No program is left that could be told of a failure. */
-  async end(client: DfsClient): Promise<void> {
+  /** True if this user can replace the content, and the spool has reserved this length. */
+  async canSpool(client: DfsClient, lengthBytes: number): Promise<boolean> {
+    const directory = this.inode.place?.parent;
+    if (directory === undefined || (await this.spooled.reserve(lengthBytes)) !== undefined) return false;
     try {
-      if (this.failure === undefined) await this.complete(this.replacement?.author ?? client);
-    } finally {
-      this.failure = undefined;
+      await Promise.all([client.entries.get(this.inode.address), client.checkAccess(directory.address, Access.WRITE)]);
+      return true;
+    } catch (error) {
+      if (!isRefusal(error, 'AccessControlException', 'UnsupportedOperationException')) throw error;
+      await this.releaseSpool();
+      return false;
     }
-    if (!this.replacement?.isUnlinked) await this.dropReplacement();
-  }
-
-  /** Copies the file into the spool before it is deleted, so that its handles can go on. */
-  async spoolForUnlink(client: DfsClient): Promise<Replacement | undefined> {
-    if (this.replacement !== undefined) return undefined;
-    await this.guarded(() => this.appender.close());
-    return Replacement.begin(this.inode, this.deps, client, undefined, ALL_BYTES);
   }
 
   /**
-   * The file was deleted through this mount. Nobody else needs its bytes, so closing it does not fail.
-   * @param copy from `spoolForUnlink`
+   * Runs a call that takes the name of the file. If the file is gone then, its handles go on in the spool.
+   * @param remove returns true if the file is gone
    */
-  async unlinked(copy: Replacement | undefined): Promise<void> {
-    this.appender.abort();
-    if (this.replacement?.isSpooled === false) await this.dropReplacement();
-    this.replacement ??= copy;
-    this.replacement?.unlink();
-  }
-
-  /** Frees the spool. Changes that are not published are lost. */
-  async dropReplacement(): Promise<void> {
-    const { replacement } = this;
-    this.replacement = undefined;
-    await replacement?.close();
-  }
-
-  /** True while a replacement that another user has begun can still be published. */
-  isReplacedByOther({ user }: DfsClient): boolean {
-    const { replacement } = this;
-    return replacement !== undefined && !replacement.isUnlinked && replacement.author.user !== user;
-  }
-
-  /** Publishes and ends another user's replacement, so that no staged file has the bytes of two users. */
-  private async takeOver(client: DfsClient): Promise<void> {
-    if (!this.isReplacedByOther(client)) return;
-    await this.sync((this.replacement as Replacement).author);
-    await this.dropReplacement();
-  }
-
-  /** Returns false, and writes nothing, if the write cannot stream. */
-  private async append(client: DfsClient, offset: number | undefined, bytes: Uint8Array): Promise<boolean> {
-    const { appender, inode } = this;
-    const isFirst = appender.lengthBytes === undefined;
-    const streams = (lengthBytes: number) => this.streams(client, (offset ?? lengthBytes) - lengthBytes, lengthBytes);
-    // The lease is not taken in vain, because that changes the modification time.
-    if (isFirst && !(await streams(inode.status.lengthBytes))) return false;
-    if (!(await streams(await appender.open(client)))) return false;
-    await this.guarded(() => appender.extend(offset ?? 0).then(() => appender.write(bytes)));
-    // Shells ignore an error of close(2). So `echo x >> log` must learn here that the cluster takes no bytes.
-    if (isFirst && !inode.status.isErasureCoded) await this.flush();
-    return true;
-  }
-
-  /** A write at the end streams. One after a hole does so only if the file cannot be spooled: the hole may be filled later. */
-  private async streams(client: DfsClient, holeBytes: number, lengthBytes: number): Promise<boolean> {
-    if (holeBytes <= 0 || holeBytes > MAX_HOLE_BYTES) return holeBytes === 0;
-    if (lengthBytes > this.deps.spool.options.maxFileBytes) return true;
-    return (await findReplaceable(this.inode, client).catch(unlessIrreplaceable)) === undefined;
-  }
-
-  /** Begins a replacement for a write that is not at the end of the file. */
-  private async spoolForWrite(client: DfsClient, offset: number): Promise<Replacement> {
-    const { appender, inode } = this;
-    // Another handle may be a logger, whose bytes are right whatever becomes of this write.
-    const isSpoiledByRefusal = appender.lengthBytes !== undefined && this.handles === 1;
-    const { hasOnlyUnsynced } = appender;
-    await this.guarded(() => appender.close());
+  async unlink(client: DfsClient, remove: () => Promise<boolean>): Promise<void> {
+    const { state, stored, spooled, lengthBytes } = this;
+    let hasCopy = state.name === 'replacing' && state.replacement.isSpooled;
+    if ((state.name === 'stored' || state.name === 'appending') && (this.canMap || lengthBytes <= CHEAP_COPY_BYTES)) {
+      // A file that cannot be copied is deleted all the same. Its handles then fail like those on other machines.
+      const copying = this.finish().then(() => stored.copyTo(spooled, lengthBytes, stored.reader ?? client));
+      hasCopy = (await Promise.allSettled([copying]))[0].status === 'fulfilled';
+    }
     try {
-      limitHole(offset, inode.status.lengthBytes);
-      this.replacement = await Replacement.begin(inode, this.deps, client, await baseOf(inode, client), ALL_BYTES);
-      return this.replacement;
-    } catch (error) {
-      if (!isSpoiledByRefusal) throw error;
-      // What was streamed lacks this write, but would look like a whole file.
-      if (hasOnlyUnsynced) await Promise.allSettled([this.resize(client, 0).then(() => this.complete(client))]);
-      return this.guarded(() => Promise.reject(error));
+      if ((await remove()) && this.state.name !== 'stale') await this.enter({ name: hasCopy ? 'unlinked' : 'stored' });
+    } finally {
+      await this.releaseSpool();
     }
   }
 
-  private async spoolIfReplaceable(client: DfsClient, keptBytes: number): Promise<Replacement | undefined> {
-    const base = await baseOf(this.inode, client).catch(unlessIrreplaceable);
-    return base && Replacement.begin(this.inode, this.deps, client, base, keptBytes).catch(unlessIrreplaceable);
+  /** Drops the changes that are not finished. Their authors fail with this error, and all other handles with ESTALE. */
+  async fail(error: unknown): Promise<void> {
+    for (const author of this.authors) author.failure ??= { error };
+    await this.enter({ name: 'stale', reason: (error as Error).message });
   }
 
-  private check(): void {
-    if (this.failure !== undefined) throw this.failure.error;
+  /** Like `fail`, but keeps the unpublished content on the local disk. Throws an error that says where. */
+  async abandon(cause: unknown): Promise<never> {
+    const file = this.unpublished?.isSpooled ? this.spooled : undefined;
+    const error = await this.deps.spool.keep(file, this.inode.status.fileId, cause);
+    await this.fail(error);
+    throw error;
   }
 
-  /** After an error in `work`, nothing that was written before is published. */
-  private async guarded<T>(work: () => Promise<T>): Promise<T> {
+  /** Leaves the current state, and frees what only that state needs. */
+  async enter(next: State): Promise<void> {
+    const { state } = this;
+    this.state = next;
+    this.authors.clear();
+    if (state.name === 'appending') state.appender.stream.abort();
+    if (state.name === 'replacing') await state.replacement.discard();
+    await this.releaseSpool();
+  }
+
+  /** Frees the spool, unless it has the content of a deleted file. Nothing may be unpublished. */
+  dropCopy(): Promise<void> {
+    return this.state.name === 'replacing' ? this.enter({ name: 'stored' }) : this.releaseSpool();
+  }
+
+  /** Frees the spool unless the content is there. The reservation stays while the file can be mapped. */
+  private async releaseSpool(): Promise<void> {
+    const { name } = this.state;
+    if (name !== 'replacing' && name !== 'unlinked') await this.spooled.clear(this.canMap ? this.lengthBytes : 0);
+  }
+
+  private get canMap(): boolean {
+    return [...this.handles].some(({ canMap }) => canMap);
+  }
+
+  /** A write at the end streams. One after a hole is spooled if that is cheap, because the hole may be filled later. */
+  private async streams({ client }: Handle, offset: number, sizeBytes: number): Promise<boolean> {
+    const { lengthBytes } = this;
+    if (offset <= lengthBytes) return offset === lengthBytes;
+    const isWorthCopy = lengthBytes <= CHEAP_COPY_BYTES || offset - lengthBytes > MAX_HOLE_BYTES;
+    return !(isWorthCopy && (await this.canSpool(client, offset + sizeBytes)));
+  }
+
+  private async append(handle: Handle, offset: number | undefined, bytes: Uint8Array): Promise<void> {
+    limitHole(offset ?? 0, this.lengthBytes);
+    const { state } = this;
+    const appender = state.name === 'appending' ? state.appender : await this.beginAppending(handle, offset);
+    this.changedBy(handle);
+    this.stored.input = undefined;
+    await this.orStale(() => appender.write(offset ?? appender.lengthBytes, bytes));
+    // Shells ignore an error of close(2). So `echo x >> log` must learn here that the cluster takes no bytes.
+    if (state.name === 'stored' && !this.inode.status.isErasureCoded) await this.flush();
+  }
+
+  private async beginAppending(handle: Handle, offset: number | undefined): Promise<Appender> {
+    const verify = async (): Promise<void> => {
+      await this.stored.verify(handle.client);
+      if (offset !== undefined) this.checkBase(handle);
+    };
+    // A lease that is taken in vain changes the time and the version. But only under the lease is the result certain.
+    if (offset !== undefined) await verify();
+    const appender = await Appender.open(this.inode, handle.client);
     try {
-      return await work();
+      await verify();
+      if (offset !== undefined && offset < appender.lengthBytes) throw changedElsewhere();
     } catch (error) {
-      // truncate(2) has no handle, whose end would forget the failure.
-      if (this.handles > 0) this.failure = { error };
-      this.appender.abort();
-      if (!this.replacement?.isUnlinked) await this.dropReplacement();
+      await appender.stream.close();
       throw error;
     }
+    this.state = { name: 'appending', appender };
+    return appender;
   }
+
+  /** Copies the first `keptBytes` of the file, or all that it has, into the spool. */
+  private async beginReplacing(handle: Handle, keptBytes: number): Promise<void> {
+    const { inode, stored, spooled } = this;
+    const { client } = handle;
+    await this.finish();
+    const directory = inode.place?.parent;
+    if (directory === undefined) throw new ErrnoError('ESTALE');
+    const [hasVersions] = await Promise.all([
+      this.verifyClosed(handle),
+      client.checkAccess(directory.address, Access.WRITE),
+    ]);
+    if (!hasVersions) throw new ErrnoError('ENOTSUP', "with Apache's namenode a file can be written only at its end");
+    await stored.copyTo(spooled, Math.min(keptBytes, stored.lengthBytes), client);
+    this.state = { name: 'replacing', replacement: new Replacement(client, inode, directory, spooled, this.deps) };
+  }
+
+  /** Throws unless a mapping of this length could be stored. */
+  private async prepareMapping({ client }: Handle, lengthBytes: number): Promise<void> {
+    await this.reserve(lengthBytes);
+    const { state } = this;
+    if (state.name === 'unlinked') return;
+    if (state.name === 'replacing' ? !state.replacement.isSpooled : !(await this.canSpool(client, lengthBytes)))
+      throw new ErrnoError('ENOTSUP', 'a mapping of this file could not be stored. Open the file with O_WRONLY');
+    await this.inode.checkWrite(client, { isStaged: true, lengthBytes });
+  }
+
+  /** Throws EBUSY's exceptions while the file has a writer elsewhere, and like `checkBase`. Returns false with Apache's namenode. */
+  private async verifyClosed(handle: Handle): Promise<boolean> {
+    const { client } = handle;
+    const entry = await this.stored.verify(client);
+    if (entry?.isOpen) {
+      // Only a call that wants the lease tells a living writer from a dead one, whose file it recovers.
+      await (await client.append(this.inode.address, { newBlock: true })).close();
+      await this.stored.refresh(client);
+    }
+    this.checkBase(handle);
+    return entry !== undefined;
+  }
+
+  /** A change at an offset would overwrite bytes that were written elsewhere after the handle was opened. */
+  private checkBase({ foreignChanges }: Handle): void {
+    if (foreignChanges !== undefined && foreignChanges !== this.stored.foreignChanges) throw changedElsewhere();
+  }
+
+  private changedBy(handle: Handle): void {
+    this.authors.add(handle);
+    this.touched = undefined;
+  }
+
+  private async reserve(lengthBytes: number): Promise<void> {
+    const refusal = await this.spooled.reserve(lengthBytes);
+    if (refusal !== undefined) throw refusal;
+  }
+
+  /** Runs a call of the stream. If it fails, accepted bytes are lost. */
+  private orStale(call: () => Promise<void>): Promise<void> {
+    return call().catch((error) => this.fail(error).then(() => Promise.reject(error)));
+  }
+}
+
+function changedElsewhere(): ErrnoError {
+  return new ErrnoError('ESTALE', 'another client has changed the file since it was opened. Open it again');
 }

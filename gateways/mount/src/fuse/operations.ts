@@ -29,6 +29,8 @@ function operation<Request, Result>(
 
 /** The kernel writes the dirty pages of a mapping, and not a program its bytes. */
 const FUSE_WRITE_CACHE = 1;
+/** The kernel needs the length for a read or a seek. stat(2) and fstat(2) do not set this flag. */
+const FUSE_GETATTR_FH = 1;
 
 const nothing = () => ({});
 const named = (body: Buffer) => ({ name: name(body, 0) });
@@ -53,7 +55,11 @@ const data = (bytes: Uint8Array) => [bytes];
 export const OPERATIONS = {
   lookup: operation(1, named, entryOut),
   forget: operation(2, (body) => ({ lookups: uint64(body, 0) }), noReply),
-  getattr: operation(3, nothing, attrOut),
+  getattr: operation(
+    3,
+    (body): { isForRead?: boolean } => ({ isForRead: (body.readUInt32LE(0) & FUSE_GETATTR_FH) !== 0 }),
+    attrOut,
+  ),
   setattr: operation(4, attributeChanges, attrOut),
   readlink: operation(5, nothing, data),
   symlink: operation(6, (body) => ({ name: name(body, 0), target: text(afterText(body, 0), 0) }), entryOut),

@@ -14,22 +14,56 @@ export function runsInOtherProcess(other: number, own: number): boolean {
   return existsSync(`/proc/${other}`) && existsSync(`/proc/${own}`) && !existsSync(`/proc/${own}/task/${other}`);
 }
 
-/** False only when it is certain that the thread has no descriptor of a file with this inode number. */
-export function mayHaveDescriptor(threadId: number, inodeNumber: number, clock: Clock): Promise<boolean> {
-  const directory = `/proc/${threadId}/fdinfo`;
-  const search = async (): Promise<boolean> => {
-    for (const name of await readdir(directory)) {
-      const info = await unlessAbsent(readFile(`${directory}/${name}`, 'latin1'), undefined);
-      // Linux shows the number since 5.14.
-      if (info !== undefined && Number(/^ino:\s*(\d+)/m.exec(info)?.[1] ?? inodeNumber) === inodeNumber) return true;
-    }
-    return false;
-  };
+/** An open file as /proc shows it. */
+export interface LocalFile {
+  readonly inodeNumber: number;
+  /** From `deviceAt`. Undefined matches any device. */
+  readonly device: string | undefined;
+  /** Takes the flags of open(2). */
+  readonly hasFlags: (flags: number) => boolean;
+}
+
+/** Whether a thread has a descriptor of this file. Undefined if that is not known, as for another user's process. */
+export function hasDescriptor(threadId: number, file: LocalFile, clock: Clock): Promise<boolean | undefined> {
+  if (threadId === 0) return Promise.resolve(undefined);
   return new Promise((resolve) => {
-    const timer = clock.setTimer(DESCRIPTORS_TIMEOUT_MS, () => resolve(true));
-    // The descriptors of another user's process cannot be read.
-    void search()
-      .then(resolve, () => resolve(true))
+    const timer = clock.setTimer(DESCRIPTORS_TIMEOUT_MS, () => resolve(undefined));
+    void findDescriptor(threadId, file)
+      .then(resolve, () => resolve(undefined))
       .finally(() => timer.cancel());
+  });
+}
+
+/** The device number of the topmost mount at a directory, as `major:minor`. Undefined for a path with a symbolic link. */
+export async function deviceAt(directory: string): Promise<string | undefined> {
+  const escaped = directory.replace(/[ \t\n\\]/g, (letter) => `\\${letter.charCodeAt(0).toString(8).padStart(3, '0')}`);
+  return (await mountsOf('self')).findLast(({ path }) => path === escaped)?.device;
+}
+
+async function findDescriptor(
+  threadId: number,
+  { inodeNumber, device, hasFlags }: LocalFile,
+): Promise<boolean | undefined> {
+  const directory = `/proc/${threadId}/fdinfo`;
+  for (const name of await unlessAbsent(readdir(directory), [])) {
+    const info = await unlessAbsent(readFile(`${directory}/${name}`, 'latin1'), undefined);
+    if (info === undefined) continue;
+    const field = (key: string) => new RegExp(`^${key}:\\s*(\\d+)`, 'm').exec(info)?.[1];
+    // Linux shows the number since 5.14.
+    if (field('ino') === undefined) return undefined;
+    if (Number(field('ino')) !== inodeNumber || !hasFlags(Number(`0o${field('flags')}`))) continue;
+    const mount = (await mountsOf(threadId)).find(({ id }) => id === field('mnt_id'));
+    // A mount that was unmounted while it was in use is not listed.
+    if (mount === undefined) return undefined;
+    if (device === undefined || mount.device === device) return true;
+  }
+  return false;
+}
+
+/** proc_pid_mountinfo(5) */
+async function mountsOf(process: number | 'self') {
+  return (await readFile(`/proc/${process}/mountinfo`, 'utf8')).split('\n').map((line) => {
+    const [id, , device, , path] = line.split(' ');
+    return { id, device, path };
   });
 }

@@ -1,7 +1,7 @@
 import type { Logger } from '@rfs/base/log';
 import type { FileStatus } from '@rfs/client/dfs';
 import { Spool, type SpoolOptions } from '../files/index.js';
-import { ErrnoError, type ErrorMapper, FuseDevice, Session } from '../fuse/index.js';
+import { deviceAt, ErrnoError, type ErrorMapper, FuseDevice, Session } from '../fuse/index.js';
 import {
   type ChangeEvent,
   Context,
@@ -11,7 +11,7 @@ import {
   invalidate,
 } from '../operations/index.js';
 
-export interface MountOptions extends Omit<ContextOptions, 'spool'> {
+export interface MountOptions extends Omit<ContextOptions, 'spool' | 'device'> {
   /** The directory in the cluster. */
   readonly root: FileStatus;
   /** The local directory, as an absolute path. */
@@ -41,7 +41,7 @@ export async function startMount(options: MountOptions): Promise<Mount> {
   if (!options.isReadOnly) await spool.prepare();
   const device = await FuseDevice.mount(options.directory, kernelOptions(options), options.environment);
   const session = new Session(device);
-  const context = new Context(options.root, session, { ...options, spool });
+  const context = new Context(options.root, session, { ...options, spool, device: await deviceAt(options.directory) });
   return {
     ended: session.serve(fileSystemOf(context), loggingErrors(context, options.log)),
     unmount: () => device.unmount(),

@@ -1,6 +1,7 @@
 import type { DfsClient } from '@rfs/client/dfs';
 import { Access, type Inode } from '../files/index.js';
 import { ErrnoError, type FileSystem, type RequestOf } from '../fuse/index.js';
+import { truncate } from './contents.js';
 import type { Context } from './context.js';
 import { errnoOf, replacing } from './errors.js';
 import { MODE_BITS } from './names.js';
@@ -13,20 +14,14 @@ type Changes = RequestOf<'setattr'>;
 /** The operations behind stat, chmod, chown, utimes, truncate, access and df. */
 export function attributeOperations(context: Context) {
   const { inodes } = context;
-  const { users, groups, allowsOthers } = context.options;
+  const { users, groups } = context.options;
 
-  async function resize(inode: Inode, client: DfsClient, { lengthBytes, handle }: Changes): Promise<void> {
+  async function resize(request: Changes): Promise<void> {
+    const { lengthBytes } = request;
     if (lengthBytes === undefined) return;
-    if (handle === undefined)
-      await Promise.all([client.checkAccess(inode.address, Access.WRITE), context.checkName(inode, client)]);
-    const file = context.acquire(inode);
-    try {
-      await file.resize(client, lengthBytes);
-      // No close(2) follows truncate(2).
-      if (handle === undefined) await file.complete(client);
-    } finally {
-      await context.release(file);
-    }
+    if (request.handle === undefined) return truncate(context, request, lengthBytes);
+    const { file, handle } = context.descriptors.get(request.handle);
+    await file.resize(handle, lengthBytes);
   }
 
   async function setOwner(inode: Inode, client: DfsClient, { ownerId, groupId }: Changes): Promise<void> {
@@ -48,23 +43,23 @@ export function attributeOperations(context: Context) {
   async function setTimes(inode: Inode, client: DfsClient, { modifiedMs, accessedMs }: Changes): Promise<void> {
     if (modifiedMs === undefined && accessedMs === undefined) return;
     if (Math.min(modifiedMs ?? 0, accessedMs ?? 0) < 0) throw new ErrnoError('EINVAL', 'a time before 1970');
-    const file = context.openFileOf(inode);
-    // The namenode must allow the change before it affects a file that another user may be writing.
-    if (file !== undefined && allowsOthers) await inode.setTimes(client, modifiedMs, accessedMs);
-    // Completing the file later would set another time.
-    await file?.complete(client);
-    await inode.setTimes(client, modifiedMs, accessedMs);
+    await (context.openFileOf(inode) ?? inode).setTimes(client, modifiedMs, accessedMs);
   }
 
   return {
     async getattr(request) {
       const { inode, client } = context.target(request);
+      const file = context.openFileOf(inode);
       // The kernel asks after each write, and the namenode knows nothing of the spool.
-      if (context.openFileOf(inode)?.hasUnpublished) return context.attributesOf(inode);
+      if (file?.hasUnpublished) return context.attributesOf(inode);
+      // It also asks before each read of a file that is being updated, whose attributes it may not cache.
+      const isKnown =
+        request.isForRead && file?.isBeingUpdated && !file.isGrowing && inode.changedAt <= file.refreshedAt;
+      if (isKnown && file.state !== 'stale') return context.attributesOf(inode);
       try {
         await context.refresh(inode, client);
       } catch (error) {
-        if (errnoOf(error)?.errno !== 'ESTALE' || context.openFileOf(inode) === undefined) throw error;
+        if (errnoOf(error)?.errno !== 'ESTALE' || file === undefined || file.state === 'stale') throw error;
         // fstat(2) works for a deleted file. A path that led here must be looked up again.
         if (inode.place !== undefined) void context.kernel.invalidateName(inode.place.parent.id, inode.place.name);
         inodes.unplace(inode);
@@ -76,8 +71,10 @@ export function attributeOperations(context: Context) {
     async setattr(request) {
       const { inode, client } = context.writableTarget(request);
       // HDFS cannot change a link. tar and cp try it for each one, and its owner and times decide nothing.
-      const steps = inode.status.kind === 'link' ? [] : [resize, setTimes, setMode, setOwner];
-      for (const step of steps) await step(inode, client, request);
+      if (inode.status.kind !== 'link') {
+        await resize(request);
+        for (const step of [setTimes, setMode, setOwner]) await step(inode, client, request);
+      }
       inodes.changed(inode);
       await context.refresh(inode, client);
       return context.attributesOf(inode);

@@ -1,7 +1,6 @@
-import type { DfsClient } from '@rfs/client/dfs';
-import { Access, Cursor, type OpenFile, statusOfWritten } from '../files/index.js';
-import { type FileSystem, mayHaveDescriptor, type Opened, type RequestOf, runsInOtherProcess } from '../fuse/index.js';
-import { type Context, Handles } from './context.js';
+import { Cursor, type Handle, type OpenFile, statusOfWritten } from '../files/index.js';
+import { type FileSystem, hasDescriptor, type Opened, type RequestOf, runsInOtherProcess } from '../fuse/index.js';
+import type { Context, Descriptor } from './context.js';
 import { replacing } from './errors.js';
 import { newFileOptions } from './names.js';
 
@@ -9,78 +8,61 @@ import { newFileOptions } from './names.js';
 const O_ACCMODE = 3;
 const O_RDONLY = 0;
 const O_WRONLY = 1;
+const O_RDWR = 2;
 const O_EXCL = 0o200;
 const O_TRUNC = 0o1000;
 const O_APPEND = 0o2000;
 /** O_SYNC has this bit too. */
 const O_DSYNC = 0o10000;
-
-interface FileHandle {
-  readonly file: OpenFile;
-  /** Acts for the user who has opened the file. */
-  readonly client: DfsClient;
-  readonly cursor: Cursor;
-  readonly writes: boolean;
-  /** The thread that has last written through this handle, or has opened it. 0 after a mapping was written back. */
-  threadId: number;
-}
+/** The flags by which a descriptor is recognized in /proc. */
+const SHOWN_FLAGS = O_ACCMODE | O_APPEND;
 
 /** The operations that open, read and write files. */
 export function contentOperations(context: Context) {
-  const { inodes, kernel } = context;
-  const handles = new Handles<FileHandle>();
+  const { inodes, kernel, descriptors } = context;
 
   /**
-   * A shared mapping needs O_RDWR and the page cache. Other handles that write are direct, which saves a copy, and lets
-   * an append land elsewhere than the kernel thinks. Either way each write(2) arrives at once, and gets its own error.
+   * A shared mapping needs the page cache. Other handles that write are direct, which saves a copy, lets an append land
+   * elsewhere than the kernel thinks, and makes mmap(2) fail. Either way each write(2) arrives at once, and gets its own error.
    */
-  function opened(file: OpenFile, client: DfsClient, { flags, threadId }: RequestOf<'open'>): Opened {
-    const writes = (flags & O_ACCMODE) !== O_RDONLY;
-    if (writes) file.beginWriting();
-    return {
-      handle: handles.add({ file, client, cursor: new Cursor(context.options.clock), writes, threadId }),
-      isDirect: writes && ((flags & O_ACCMODE) === O_WRONLY || (flags & O_APPEND) !== 0),
-    };
+  function opened(file: OpenFile, handle: Handle, { flags, threadId }: RequestOf<'open'>): Opened {
+    const descriptor = { file, handle, flags: flags & SHOWN_FLAGS, openerId: threadId, writerId: threadId };
+    return { handle: descriptors.add(descriptor), isDirect: handle.writes && !handle.canMap };
   }
 
   /**
-   * True when close(2) closes only a copy of the descriptor, while the new content is not finished. A child process does so
-   * when it starts a program, and shells and dd between O_TRUNC and the first write. RELEASE publishes what is left.
+   * True when close(2) closes only a copy of a descriptor. A child process does so when it starts a program or exits, and shells
+   * and dd between O_TRUNC and the first write. After a wrong guess of true, RELEASE publishes the changes.
    */
-  async function isEarlyClose({ file, threadId }: FileHandle, closingThreadId: number): Promise<boolean> {
+  async function isCopy(descriptor: Descriptor, closerId: number): Promise<boolean> {
+    const { file, handle, flags, openerId, writerId } = descriptor;
     if (!file.hasUnpublished) return false;
-    if (runsInOtherProcess(threadId, closingThreadId)) return true;
-    return (
-      file.lengthBytes === 0 && mayHaveDescriptor(closingThreadId, file.inode.status.fileId, context.options.clock)
+    if (runsInOtherProcess(writerId, closerId)) return true;
+    if (file.rewriter !== handle) return false;
+    // /proc does not tell two handles apart that one process has opened in the same way.
+    const isTwin = (other: Descriptor) =>
+      other !== descriptor &&
+      other.file === file &&
+      other.flags === flags &&
+      !runsInOtherProcess(other.openerId, openerId);
+    const isEmpty = file.lengthBytes === 0;
+    if (!isEmpty && descriptors.all().some(isTwin)) return false;
+    const found = await Promise.all(
+      [...new Set([closerId, openerId])].map((id) => findDescriptor(context, descriptor, id)),
     );
+    return found.some((isFound) => isFound ?? isEmpty);
   }
 
   return {
     async open(request) {
-      const { flags } = request;
-      const truncates = (flags & O_TRUNC) !== 0;
-      const writes = (flags & O_ACCMODE) !== O_RDONLY;
-      const { inode, client } = writes || truncates ? context.writableTarget(request) : context.target(request);
+      const inode = inodes.get(request.nodeId);
       const before = context.attributesOf(inode);
-      const file = context.acquire(inode);
-      try {
-        await Promise.all([
-          (writes || truncates) && client.checkAccess(inode.address, Access.WRITE),
-          truncates && context.checkName(inode, client),
-          file.refresh(client),
-          (flags & O_ACCMODE) !== O_WRONLY && file.openForReading(client),
-        ]);
-        if (truncates) await file.resize(client, 0);
-        if (truncates && !writes) await file.complete(client);
-      } catch (error) {
-        await context.release(file);
-        throw error;
-      }
+      const { file, handle } = await open(context, request);
       // Whoever opens a file sees all that was flushed before, whatever the kernel has cached.
-      const { lengthBytes, modifiedMs } = context.attributesOf(inode);
-      const isChanged = lengthBytes !== before.lengthBytes || modifiedMs !== before.modifiedMs;
-      if (isChanged || file.isGrowing) kernel.invalidateAttributes(inode.id);
-      return opened(file, client, request);
+      const { lengthBytes, modifiedMs, validMs } = context.attributesOf(inode);
+      if (lengthBytes !== before.lengthBytes || modifiedMs !== before.modifiedMs || validMs === 0)
+        kernel.invalidateAttributes(inode.id);
+      return opened(file, handle, request);
     },
 
     async create(request) {
@@ -89,51 +71,108 @@ export function contentOperations(context: Context) {
       const creating = client.create(parent.addressOf(name), { ...newFileOptions(request), syncBlocks: true });
       // If somebody else was faster, the kernel looks the name up again and opens that file.
       const stream = await ((flags & O_EXCL) === 0 ? creating.catch(replacing('EEXIST', 'ESTALE')) : creating);
-      const writes = (flags & O_ACCMODE) !== O_RDONLY;
-      if (!writes) await stream.close();
+      const handle = handleOf(context, { ...request, flags: flags & ~O_TRUNC });
+      if (!handle.writes) await stream.close();
       inodes.changed(parent);
       const entry = context.enter(parent, name, await statusOfWritten(client, stream));
-      const file = context.acquire(inodes.get(entry.nodeId), writes ? stream : undefined);
-      return { ...entry, ...opened(file, client, request) };
+      const file = context.acquire(inodes.get(entry.nodeId));
+      file.created(handle, stream);
+      return { ...entry, attributes: context.attributesOf(file.inode), ...opened(file, handle, request) };
     },
 
-    read({ handle, offset, sizeBytes }) {
-      const { file, client, cursor } = handles.get(handle);
-      return file.read(client, cursor, offset, sizeBytes);
+    read(request) {
+      const { file, handle } = descriptors.get(request.handle);
+      return file.read(handle, request.offset, request.sizeBytes);
     },
 
-    async write({ handle, offset, flags, bytes, threadId, isWriteback }) {
-      const open = handles.get(handle);
-      const { file, client } = open;
-      open.threadId = isWriteback ? 0 : threadId;
+    async write(request) {
+      const { offset, flags, bytes, threadId, isWriteback } = request;
+      const descriptor = descriptors.get(request.handle);
+      const { file, handle } = descriptor;
+      descriptor.writerId = isWriteback ? 0 : threadId;
+      if (isWriteback) return file.writeBack(handle, offset, bytes);
       // For O_APPEND, the kernel sends the length that it has cached. Another machine may have appended since.
-      await file.write(client, (flags & O_APPEND) === 0 ? offset : undefined, bytes);
+      await file.write(handle, (flags & O_APPEND) === 0 ? offset : undefined, bytes);
       // For a direct handle the kernel sends no FSYNC. It sets this flag also for RWF_SYNC and RWF_DSYNC.
-      if ((flags & O_DSYNC) !== 0) await file.sync(client);
+      if ((flags & O_DSYNC) !== 0) await file.sync(handle);
     },
 
-    fsync({ handle }) {
-      const { file, client } = handles.get(handle);
-      return file.sync(client);
+    fsync(request) {
+      const { file, handle } = descriptors.get(request.handle);
+      return file.sync(handle);
     },
 
-    async flush({ handle, threadId }) {
-      const open = handles.get(handle);
-      const { file, client } = open;
-      if (!open.writes || (await isEarlyClose(open, threadId))) return;
-      await file.complete(client);
-      // Completing a file sets its modification time.
-      kernel.invalidateAttributes(file.inode.id);
+    async flush(request) {
+      const descriptor = descriptors.get(request.handle);
+      const { file, handle } = descriptor;
+      if (!handle.writes) return;
+      // Completing a file sets its modification time, and a failure takes its length back.
+      await file
+        .close(handle, await isCopy(descriptor, request.threadId))
+        .finally(() => kernel.invalidateAttributes(file.inode.id));
     },
 
-    async release({ handle }) {
-      const { file, client, cursor, writes } = handles.remove(handle);
-      try {
-        await Promise.all([cursor.close(), writes && file.endWriting(client)]);
-      } finally {
-        if (writes) inodes.changed(file.inode);
-        await context.release(file);
-      }
+    release(request) {
+      const { file, handle } = descriptors.remove(request.handle);
+      return context.release(file, handle);
     },
   } satisfies Partial<FileSystem>;
+}
+
+/** truncate(2), which is an open, an ftruncate and a close. */
+export async function truncate(
+  context: Context,
+  request: Omit<RequestOf<'open'>, 'flags'>,
+  lengthBytes: number,
+): Promise<void> {
+  const { inode, client } = context.target(request);
+  await context.checkName(inode, client);
+  const { file, handle } = await open(context, { ...request, flags: O_WRONLY });
+  try {
+    await file.resize(handle, lengthBytes);
+    await file.close(handle, false);
+  } finally {
+    await context.release(file, handle);
+  }
+}
+
+async function open(context: Context, request: RequestOf<'open'>): Promise<{ file: OpenFile; handle: Handle }> {
+  const handle = handleOf(context, request);
+  const truncates = (request.flags & O_TRUNC) !== 0;
+  const { inode, client } = handle.writes ? context.writableTarget(request) : context.target(request);
+  if (truncates) await context.checkName(inode, client);
+  const rewriter = handle.writes ? context.openFileOf(inode)?.rewriter : undefined;
+  const rewriting = rewriter && context.descriptors.all().find((other) => other.handle === rewriter);
+  // A process that has inherited the descriptor may open the file again, as `>> /dev/stderr` does.
+  if (rewriting && (await findDescriptor(context, rewriting, request.threadId)) === false)
+    handle.excludedBy = rewriting.handle;
+  const file = context.acquire(inode);
+  try {
+    await file.open(handle, truncates);
+    // No write can follow.
+    if (truncates && (request.flags & O_ACCMODE) === O_RDONLY) await file.close(handle, false);
+  } catch (error) {
+    await context.release(file, handle);
+    throw error;
+  }
+  return { file, handle };
+}
+
+function handleOf(context: Context, request: RequestOf<'open'>): Handle {
+  const { flags } = request;
+  const access = flags & O_ACCMODE;
+  return {
+    client: context.target(request).client,
+    cursor: new Cursor(context.options.clock),
+    reads: access !== O_WRONLY,
+    writes: access !== O_RDONLY || (flags & O_TRUNC) !== 0,
+    canMap: access === O_RDWR && (flags & O_APPEND) === 0,
+  };
+}
+
+/** Like `hasDescriptor`, for a copy of this descriptor. */
+function findDescriptor(context: Context, { file, flags }: Descriptor, threadId: number): Promise<boolean | undefined> {
+  const { device, clock } = context.options;
+  const hasFlags = (shown: number) => (shown & SHOWN_FLAGS) === flags;
+  return hasDescriptor(threadId, { inodeNumber: context.numberOf(file.inode), device, hasFlags }, clock);
 }

@@ -1,5 +1,5 @@
-import type { DfsClient, DfsOutputStream, FileStatus } from '@rfs/client/dfs';
-import { type FileDeps, type Inode, InodeTable, OpenFile } from '../files/index.js';
+import type { DfsClient, FileStatus } from '@rfs/client/dfs';
+import { type FileDeps, type Handle, type Inode, InodeTable, OpenFile } from '../files/index.js';
 import { type Attributes, type Entry, ErrnoError, type KernelCache } from '../fuse/index.js';
 
 /** The names and numbers of the users, or of the groups, of this machine. */
@@ -17,20 +17,38 @@ export interface ContextOptions extends FileDeps {
   readonly cacheMs: number;
   /** Lets all local users in, and not only the one who mounts. */
   readonly allowsOthers: boolean;
+  /** The device number of the mount as `major:minor`, if it is known. */
+  readonly device?: string | undefined;
+}
+
+/** A handle as the kernel knows it. Thread ids are 0 for threads that this process cannot see. */
+export interface Descriptor {
+  readonly file: OpenFile;
+  readonly handle: Handle;
+  /** The access mode and O_APPEND. */
+  readonly flags: number;
+  readonly openerId: number;
+  /** The thread that has last written through the handle, or has opened it. 0 after a mapping was written back. */
+  writerId: number;
 }
 
 /** The bits of the file type in a mode (S_IFMT). */
 export const FILE_TYPES = { file: 0o100000, directory: 0o040000, link: 0o120000 } as const;
 /** Shown for an owner or group that this machine does not know. */
 const NOBODY = 65534;
-/** Inode numbers in snapshots begin here. With that of the current file, cp and diff would take both for one file. */
-const SNAPSHOT_INODES = 2 ** 52;
+/**
+ * Inode numbers in snapshots and of successors begin here. With the id of the file, cp and diff would take a snapshot's copy for
+ * the file itself, and SQLite would not notice that its open database is stale.
+ */
+const LOCAL_INODES = 2 ** 52;
 
 /** What the operations of one mount share. */
 export class Context {
   readonly options: ContextOptions;
   readonly inodes: InodeTable;
   readonly kernel: KernelCache;
+  /** The open files, by the number that the kernel sends with each request. */
+  readonly descriptors = new Handles<Descriptor>();
   private readonly openFiles = new Map<Inode, OpenFile>();
 
   constructor(root: FileStatus, kernel: KernelCache, options: ContextOptions) {
@@ -55,24 +73,29 @@ export class Context {
     return inode && this.openFiles.get(inode);
   }
 
-  /** The shared state of a file. It must be given back with `release`. */
-  acquire(inode: Inode, created?: DfsOutputStream): OpenFile {
-    const file = this.openFiles.get(inode) ?? new OpenFile(inode, this.options, created);
+  /** The shared state of a file. The caller adds a handle at once, and gives that back with `release`. */
+  acquire(inode: Inode): OpenFile {
+    const file = this.openFiles.get(inode) ?? new OpenFile(inode, this.options);
     this.openFiles.set(inode, file);
-    file.handles++;
     return file;
   }
 
-  async release(file: OpenFile): Promise<void> {
-    if (--file.handles > 0) return;
-    this.openFiles.delete(file.inode);
-    await file.close();
+  async release(file: OpenFile, handle: Handle): Promise<void> {
+    try {
+      await file.release(handle);
+    } finally {
+      if (handle.writes) this.inodes.changed(file.inode);
+      if (file.handles.size === 0) this.openFiles.delete(file.inode);
+    }
   }
 
   /** Asks the namenode for the status, after the calls that the file has begun. */
   async refresh(inode: Inode, client: DfsClient): Promise<void> {
     const { lengthBytes } = inode;
-    await (this.openFileOf(inode)?.refresh(client) ?? inode.refresh(client));
+    const { version } = this.inodes;
+    const file = this.openFileOf(inode);
+    await (file ?? inode).refresh(client);
+    if (file !== undefined) file.refreshedAt = version;
     // A listing or a lookup that began earlier must not bring the old length back.
     if (inode.lengthBytes !== lengthBytes) this.inodes.changed(inode);
   }
@@ -87,12 +110,19 @@ export class Context {
     throw new ErrnoError('ESTALE');
   }
 
-  /** Gives the kernel an inode under a name. */
+  /** Gives the kernel an inode under a name. The handles of a stale file keep their inode, and the name gets a new one. */
   enter(parent: Inode, name: string, status: FileStatus): Entry {
+    const known = this.inodes.known(status);
+    if (known !== undefined && this.openFileOf(known)?.state === 'stale') this.inodes.supersede(known);
     const inode = this.inodes.enter(parent, name, status);
     const { allowsOthers, cacheMs } = this.options;
     // All users share the kernel's names, and it knows no ACL. So the namenode must check each user's way to an inode.
     return { nodeId: inode.id, validMs: allowsOthers ? 0 : cacheMs, attributes: this.attributesOf(inode) };
+  }
+
+  /** The inode number that programs see. */
+  numberOf(inode: Inode): number {
+    return inode.isInSnapshot || inode.isSuccessor ? LOCAL_INODES + inode.id : inode.status.fileId;
   }
 
   attributesOf(inode: Inode): Attributes {
@@ -101,16 +131,17 @@ export class Context {
     const file = this.openFileOf(inode);
     const lengthBytes = file?.lengthBytes ?? inode.lengthBytes;
     return {
-      inodeNumber: inode.isInSnapshot ? SNAPSHOT_INODES + inode.id : status.fileId,
+      inodeNumber: this.numberOf(inode),
       mode: FILE_TYPES[status.kind] | status.mode,
       // For a directory, 1 tells programs such as find that the number of subdirectories is not known.
-      links: file?.isUnlinked ? 0 : 1,
+      links: file?.state === 'unlinked' ? 0 : 1,
       uid: users.number(status.owner) ?? NOBODY,
       gid: groups.number(status.group) ?? NOBODY,
       lengthBytes: status.linkTarget === undefined ? lengthBytes : Buffer.byteLength(status.linkTarget),
       accessedMs: status.accessedMs || status.modifiedMs,
       modifiedMs: file?.modifiedMs ?? status.modifiedMs,
-      validMs: file?.isGrowing ? 0 : cacheMs,
+      // A program that reads and writes a file learns from each stat(2) whether its copy is still current.
+      validMs: file?.isGrowing || file?.isBeingUpdated ? 0 : cacheMs,
     };
   }
 }
@@ -129,6 +160,10 @@ export class Handles<T> {
     const value = this.open.get(handle);
     if (value === undefined) throw new ErrnoError('EBADF');
     return value;
+  }
+
+  all(): T[] {
+    return [...this.open.values()];
   }
 
   remove(handle: number): T {

@@ -7,12 +7,15 @@ export interface ChangeEvent {
   readonly path: string | null;
   readonly destination?: string;
   readonly overwrite?: boolean;
+  readonly time?: number;
+  /** In an event of the type `attributes`: the file was truncated to this length. */
+  readonly length?: number;
 }
 
 /** Makes the kernel forget what an event has changed. It keeps no absent names, so a new name needs no message. */
 export async function invalidate(context: Context, rootPath: string, event: ChangeEvent): Promise<void> {
   const { inodes, kernel } = context;
-  const { type, path, destination, overwrite = false } = event;
+  const { type, path, destination, overwrite = false, time = 0, length } = event;
   const changesNames = ['mkdir', 'create', 'rename', 'delete'].includes(type);
 
   async function changedAt(path: string | null | undefined, isNameGone: boolean): Promise<void> {
@@ -25,6 +28,8 @@ export async function invalidate(context: Context, rootPath: string, event: Chan
       inodes.changed(changed);
       kernel.invalidateAttributes(changed.id);
     }
+    // Other events must not wait for the calls of this file.
+    if (type === 'attributes' && length !== undefined) void context.openFileOf(inode)?.truncated(length, time);
     if (isNameGone && inode?.place !== undefined) await kernel.invalidateName(inode.place.parent.id, inode.place.name);
   }
 

@@ -8,6 +8,7 @@ import type { DfsClient } from '@rfs/client/dfs';
 import type { Errno } from '@rfs/client/errno';
 import { clientOf, ProcessCluster, runRfs } from '@rfs/testing/cluster';
 import { Spool } from '../files/index.js';
+import type { Opened } from '../fuse/index.js';
 import { Context, errnoOf, fileSystemOf } from './index.js';
 
 /** Their numbers on Linux. */
@@ -41,6 +42,18 @@ export async function startCluster() {
     client,
     mount: (path: string, options: Options = {}) => mount(clientFor, join(spools, path), path, options),
     rfs: (...args: string[]) => runRfs(args, { HADOOP_CONF_DIR: cluster.description.conf }),
+    async put(path: string, text: string): Promise<void> {
+      const out = await client.create(path);
+      await out.write(Buffer.from(text));
+      await out.close();
+    },
+    /** The content that other machines see. */
+    async stored(path: string): Promise<string> {
+      const input = await client.open(path);
+      const bytes = Buffer.alloc(input.lengthBytes);
+      await input.read(0, bytes);
+      return bytes.toString('latin1');
+    },
     async stop() {
       for (const each of [client, ...others.values()]) each.close();
       await cluster.stop();
@@ -72,10 +85,13 @@ async function mount(clientOf: (uid: number) => DfsClient, directory: string, pa
   const context = new Context((await client.getFileInfo(path))!, kernel, { ...deps, cacheMs: 1000, allowsOthers });
   const files = fileSystemOf(context);
 
-  function handleOf(nodeId: number, handle: number, flags: number, uid = ROOT.uid) {
+  function handleOf(nodeId: number, { handle, isDirect }: Opened, flags: number, uid = ROOT.uid) {
     const file = { ...ROOT, uid, nodeId, handle };
     return {
       file,
+      isDirect,
+      writeBack: (offset: number, text: string) =>
+        files.write({ ...file, offset, flags: 0, isWriteback: true, bytes: Buffer.from(text), sizeBytes: text.length }),
       write: (offset: number, data: string | Uint8Array, threadId = 0) =>
         files.write({
           ...file,
@@ -93,13 +109,13 @@ async function mount(clientOf: (uid: number) => DfsClient, directory: string, pa
     };
   }
   const lookup = (name: string, parent = ROOT) => files.lookup({ ...parent, name });
-  async function open(name: string, flags: number, uid = ROOT.uid) {
+  async function open(name: string, flags: number, uid = ROOT.uid, threadId = 0) {
     const { nodeId } = await lookup(name);
-    return handleOf(nodeId, (await files.open({ ...ROOT, uid, nodeId, flags })).handle, flags, uid);
+    return handleOf(nodeId, await files.open({ uid, threadId, nodeId, flags }), flags, uid);
   }
   async function create(name: string, flags = O_RDWR) {
-    const { nodeId, handle } = await files.create({ ...ROOT, name, flags, mode: 0o666, umask: 0o022 });
-    return handleOf(nodeId, handle, flags);
+    const created = await files.create({ ...ROOT, name, flags, mode: 0o666, umask: 0o022 });
+    return handleOf(created.nodeId, created, flags);
   }
   return { context, files, invalidated, lookup, open, create, clock: deps.clock, spoolDirectory: directory };
 }

@@ -32,7 +32,12 @@ export function nameOperations(context: Context) {
     if (known === undefined || (known.changedAt <= version && context.openFileOf(known) === undefined)) {
       return context.enter(parent, name, status);
     }
-    await context.refresh(known, client);
+    try {
+      await context.refresh(known, client);
+    } catch (error) {
+      if (context.openFileOf(known)?.state !== 'stale') throw error;
+      return context.enter(parent, name, status);
+    }
     return context.enter(parent, name, known.status);
   }
 

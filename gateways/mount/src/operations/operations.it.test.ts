@@ -13,10 +13,12 @@ test('appends stream, also after a copy of the descriptor was closed', async () 
   await writer.write(0, 'one');
   await files.flush(writer.file);
   assert.equal(await client.isFileClosed('/writes/f'), true);
-  await failsWith('EFBIG', writer.write(2 ** 31, 'x'));
+
   await writer.write(3, 'two');
   assert.equal(String(await writer.read()), 'onetwo');
-  await writer.close();
+  await failsWith('EFBIG', writer.write(2 ** 31, 'x'));
+  await failsWith('EFBIG', writer.close());
+  assert.equal((await client.getFileInfo('/writes/f'))?.lengthBytes, 6);
 });
 
 test('a write with O_DSYNC is synced when it returns', async () => {
@@ -67,7 +69,9 @@ test('two mounts take turns at one file, and a reader follows it', async () => {
   await first.write(0, '1');
   const reader = await b.open('f', O_RDONLY);
   const second = await b.open('f', O_WRONLY | O_APPEND);
-  await failsWith('EBUSY', second.write(0, 'x'));
+  const refused = await b.open('f', O_WRONLY | O_APPEND);
+  await failsWith('EBUSY', refused.write(0, 'x'));
+  await failsWith('EBUSY', refused.close());
   await first.read();
   assert.deepEqual([await reader.length(), String(await reader.read())], [1, '1']);
   await a.files.flush(first.file);

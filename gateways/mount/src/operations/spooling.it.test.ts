@@ -3,6 +3,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
+import { SafeModeActionProto } from '@rfs/protocol/messages';
+import { invalidate } from './index.js';
 import {
   failsWith,
   NO_CHANGES,
@@ -15,22 +17,8 @@ import {
   startCluster,
 } from './mount.fixture.js';
 
-const { client, mount, rfs, stop } = await startCluster();
+const { client, mount, put, rfs, stop, stored } = await startCluster();
 after(stop);
-
-async function put(path: string, text: string): Promise<void> {
-  const out = await client.create(path);
-  await out.write(Buffer.from(text));
-  await out.close();
-}
-
-/** The content that other machines see. */
-async function stored(path: string): Promise<string> {
-  const input = await client.open(path);
-  const bytes = Buffer.alloc(input.lengthBytes);
-  await input.read(0, bytes);
-  return bytes.toString('latin1');
-}
 
 async function namesIn(path: string): Promise<string[]> {
   const names = [];
@@ -86,12 +74,12 @@ test('a user who may not write a file can neither publish nor spoil the changes 
   assert.equal(await stored('/bystander/f'), 'Secret');
 });
 
-test('a reader cannot make the mount publish the unfinished rewrite of another user', async () => {
+test('a reader sees a rewrite that has outgrown the spool, and does not publish it', async () => {
   const { open } = await sharedMount('/unfinished', 10);
   const reader = await open('f', O_RDONLY, 2);
   const writer = await open('f', O_WRONLY | O_TRUNC, 1);
   await writer.write(0, 'more than the spool takes');
-  await failsWith('EBUSY', reader.read());
+  assert.equal(String(await reader.read()), 'more than the spool takes');
   assert.equal(await stored('/unfinished/f'), 'secret');
   await writer.close();
   assert.equal(String(await reader.read()), 'more than the spool takes');
@@ -99,10 +87,15 @@ test('a reader cannot make the mount publish the unfinished rewrite of another u
 });
 
 test('changes are staged as their author, never as a later writer who may not read them', async (context) => {
-  const { open, context: mounted } = await sharedMount('/authors');
+  const { files, open, context: mounted } = await sharedMount('/authors');
   const creates = context.mock.method(mounted.options.clientOf(3), 'create');
   const [first, second] = [await open('f', O_RDWR, 1), await open('f', O_WRONLY | O_APPEND, 3)];
   await first.write(0, 'S');
+  const refused = await open('f', O_WRONLY | O_APPEND, 3);
+  await failsWith('EBUSY', refused.write(0, '?'));
+  await failsWith('EBUSY', refused.close());
+  assert.equal(await stored('/authors/f'), 'secret');
+  await files.fsync(first.file);
   await second.write(0, '!');
   await second.close();
   await first.close();
@@ -181,19 +174,18 @@ test('a change is published although the file has got another layout meanwhile',
   assert.equal((await client.getFileInfo('/layout/f'))?.replication, 2);
 });
 
-test('a file with a refused write is never published', async () => {
-  const { files, create, open } = await mount('/refused', { capacityBytes: 10, maxFileBytes: 4 });
-  await put('/refused/full', 'old');
-  const full = await open('full', O_RDWR);
-  await full.write(0, 'n');
-  await failsWith('ENOSPC', full.write(9, 'no room'));
-  await failsWith('ENOSPC', files.fsync(full.file));
-  await failsWith('ENOSPC', full.close());
-  const streamed = await create('streamed');
-  await streamed.write(0, '....body');
-  await failsWith('EFBIG', streamed.write(0, 'head'));
-  await failsWith('EFBIG', streamed.close());
-  assert.deepEqual([await stored('/refused/full'), await stored('/refused/streamed')], ['old', '']);
+test('a failed write fails fsync and close, and the other changes of its handle are not published', async () => {
+  const { files, open } = await mount('/refused', { capacityBytes: 10 });
+  await put('/refused/f', 'old');
+  const [writer, reader] = [await open('f', O_RDWR), await open('f', O_RDONLY)];
+  await writer.write(0, 'n');
+  assert.equal(String(await reader.read()), 'nld');
+  await failsWith('ENOSPC', writer.write(9, 'no room'));
+  await failsWith('ENOSPC', files.fsync(writer.file));
+  await failsWith('ENOSPC', writer.close());
+  await failsWith('ESTALE', reader.read());
+  await reader.close();
+  assert.equal(await stored('/refused/f'), 'old');
 });
 
 test('a refused write costs another handle none of its appends', async () => {
@@ -202,7 +194,7 @@ test('a refused write costs another handle none of its appends', async () => {
   await logger.write(0, 'a line');
   const other = await open('f', O_WRONLY);
   await failsWith('EFBIG', other.write(0, 'x'));
-  await other.close();
+  await failsWith('EFBIG', other.close());
   await logger.write(0, ' more');
   await logger.close();
   assert.equal(await stored('/logger/f'), 'a line more');
@@ -221,7 +213,7 @@ test('after a change by somebody else, publishing fails and keeps the bytes, whi
   assert.deepEqual([await stored('/conflict/f'), kept, await namesIn('/conflict')], ['older', ['mine'], ['f']]);
   const next = await open('f', O_RDWR);
   await failsWith('ENOSPC', next.write(0, 'x'));
-  await next.close();
+  await failsWith('ENOSPC', next.close());
 });
 
 test('a published copy gives way to later changes of others, and a file with a writer is busy', async () => {
@@ -236,6 +228,142 @@ test('a published copy gives way to later changes of others, and a file with a w
   await other.close();
   assert.deepEqual([await writer.length(), String(await writer.read())], [5, 'Older']);
   await writer.close();
+});
+
+test('a reader follows appends, and gets ESTALE after another machine has replaced the content', async () => {
+  const [here, there] = [await mount('/versions'), await mount('/versions')];
+  await put('/versions/f', 'one');
+  const reader = await here.open('f', O_RDONLY);
+  const { inodeNumber } = await here.files.getattr(reader.file);
+  const appender = await there.open('f', O_WRONLY | O_APPEND);
+  await appender.write(0, 'two').then(appender.close);
+  assert.deepEqual([await reader.length(), String(await reader.read())], [6, 'onetwo']);
+  const rewriter = await there.open('f', O_WRONLY | O_TRUNC);
+  await rewriter.write(0, 'onetwothree').then(rewriter.close);
+  await failsWith('ESTALE', here.files.open({ ...reader.file, flags: O_RDONLY }));
+  await failsWith('ESTALE', reader.length());
+  await failsWith('ESTALE', reader.read());
+  // The kernel forgets the inode that a revalidation finds, and looks the name up again.
+  await here.files.forget({ ...ROOT, nodeId: (await here.lookup('f')).nodeId, lookups: 1 });
+  // It must not give the pages of the new content to the old reader.
+  const next = await here.open('f', O_RDONLY);
+  assert.notEqual(next.file.nodeId, reader.file.nodeId);
+  assert.notEqual((await here.files.getattr(next.file)).inodeNumber, inodeNumber);
+  assert.equal(String(await next.read()), 'onetwothree');
+  await Promise.all([reader.close(), next.close()]);
+});
+
+test('a reader that locates more blocks gets none of another content, also without the change feed', async () => {
+  const { open } = await mount('/blocks', { capacityBytes: 20_000_000, maxFileBytes: 20_000_000 });
+  // The client locates ten blocks at a time.
+  const lengthBytes = 11 * 1024 * 1024;
+  await put('/blocks/f', 'a'.repeat(lengthBytes));
+  const reader = await (await mount('/blocks')).open('f', O_RDONLY);
+  const rewriter = await open('f', O_WRONLY | O_TRUNC);
+  await rewriter.write(0, 'b'.repeat(lengthBytes)).then(rewriter.close);
+  await failsWith('ESTALE', reader.read(lengthBytes - 1));
+  await reader.close();
+});
+
+test('a truncate by another client makes a reader stale, unless it was before the open', async () => {
+  const { context, open } = await mount('/truncated');
+  await put('/truncated/f', 'content');
+  const reader = await open('f', O_RDONLY);
+  const { modifiedMs } = context.inodes.get(reader.file.nodeId).status;
+  const event = { type: 'attributes', path: '/truncated/f', length: 3 };
+  await invalidate(context, '/truncated', { ...event, time: modifiedMs });
+  assert.equal(await reader.length(), 7);
+  await invalidate(context, '/truncated', { ...event, time: modifiedMs + 1 });
+  await failsWith('ESTALE', reader.length());
+  await reader.close();
+});
+
+test('a write at an offset is refused if the file has changed elsewhere since the open', async () => {
+  const { open } = await mount('/based');
+  await put('/based/f', 'old');
+  const handles = [await open('f', O_RDWR), await open('f', O_WRONLY), await open('f', O_RDWR)] as const;
+  const other = await client.append('/based/f');
+  await other.write(Buffer.from('er')).then(() => other.close());
+  await failsWith('ESTALE', handles[0].write(3, 'x'));
+  await failsWith('ESTALE', handles[1].write(0, 'x'));
+  await failsWith('ESTALE', handles[2].resize(0));
+  const later = await open('f', O_RDWR);
+  await later.write(0, 'O').then(later.close);
+  for (const handle of handles) await failsWith('ESTALE', handle.close());
+  assert.equal(await stored('/based/f'), 'Older');
+});
+
+test('no other handle publishes an unfinished rewrite, and another process cannot change it', async () => {
+  const { files, open } = await mount('/half');
+  await put('/half/f', 'old');
+  const writer = await open('f', O_WRONLY | O_TRUNC);
+  await writer.write(0, 'ha');
+  const [reader, toucher] = [await open('f', O_RDONLY), await open('f', O_RDWR)];
+  await files.setattr({ ...toucher.file, ...NO_CHANGES, lengthBytes: undefined, modifiedMs: 1000 });
+  for (const { file, close } of [reader, toucher]) await files.fsync(file).then(close);
+  const outsider = await open('f', O_WRONLY | O_APPEND, ROOT.uid, process.pid);
+  await failsWith('EBUSY', outsider.write(0, '!'));
+  await failsWith('EBUSY', outsider.close());
+  assert.equal(await stored('/half/f'), 'old');
+  await writer.close();
+  assert.deepEqual([await stored('/half/f'), (await client.getFileInfo('/half/f'))?.modifiedMs], ['ha', 1000]);
+});
+
+test('safe mode and quotas fail the open, and a quota fails the write that exceeds it', async () => {
+  const { open } = await mount('/known');
+  await put('/known/f', 'old');
+  await client.safeMode(SafeModeActionProto.SAFEMODE_ENTER);
+  await failsWith('EROFS', open('f', O_WRONLY)).finally(() => client.safeMode(SafeModeActionProto.SAFEMODE_LEAVE));
+  await rfs('dfsadmin', '-setQuota', '2', '/known');
+  for (const flags of [O_RDWR, O_WRONLY | O_TRUNC]) await failsWith('EDQUOT', open('f', flags));
+  await Promise.all([rfs('dfsadmin', '-clrQuota', '/known'), rfs('dfsadmin', '-setSpaceQuota', '3', '/known')]);
+  await failsWith('EDQUOT', open('f', O_WRONLY | O_APPEND));
+  await rfs('dfsadmin', '-setSpaceQuota', '70000', '/known');
+  const fitting = await open('f', O_WRONLY | O_TRUNC);
+  await fitting.write(0, 'x'.repeat(40_000)).then(fitting.close);
+  const exceeding = await open('f', O_WRONLY | O_TRUNC);
+  await failsWith('EDQUOT', exceeding.write(0, 'y'));
+  await failsWith('EDQUOT', exceeding.close());
+  assert.equal((await stored('/known/f')).length, 40_000);
+});
+
+test('a file can be mapped only while the spool has reserved its length', async () => {
+  const { create, open } = await mount('/mapped', { capacityBytes: 10 });
+  await Promise.all([put('/mapped/f', 'sixsix'), put('/mapped/g', 'sixsix')]);
+  const [first, second, grown] = [await open('f', O_RDWR), await open('g', O_RDWR), await create('h')];
+  assert.deepEqual([first.isDirect, second.isDirect, grown.isDirect], [false, true, false]);
+  await failsWith('ENOSPC', grown.resize(5));
+  await first.writeBack(0, 'S').then(first.close);
+  await Promise.all([second.close(), failsWith('ENOSPC', grown.close())]);
+  assert.equal(await stored('/mapped/f'), 'Sixsix');
+});
+
+test('changes of a mapping that cannot be stored after the last close are kept and counted', async () => {
+  const { files, open, spoolDirectory } = await mount('/late');
+  await Promise.all([put('/late/f', 'old'), put('/late/g', 'old')]);
+  const [uploaded, refused] = [await open('f', O_RDWR), await open('g', O_RDWR)];
+  await uploaded.writeBack(0, 'O');
+  for (const path of ['/late/f', '/late/g']) {
+    const other = await client.append(path);
+    await other.write(Buffer.from('er')).then(() => other.close());
+  }
+  await failsWith('ESTALE', refused.writeBack(1, 'L'));
+  for (const { file } of [uploaded, refused]) await failsWith('ESTALE', files.release(file));
+  const kept = readdirSync(spoolDirectory).map((name) => readFileSync(join(spoolDirectory, name), 'utf8'));
+  const count = await files.getxattr({ ...ROOT, name: 'user.rfs.failed-uploads', sizeBytes: 9 });
+  assert.deepEqual([kept.sort(), String(count)], [['\0L', 'Old'], '2']);
+});
+
+test("changes of a mapping are kept when another handle's failed write drops the replacement", async () => {
+  const { open, spoolDirectory } = await mount('/dropped', { capacityBytes: 10 });
+  await put('/dropped/f', 'old');
+  const [mapped, other] = [await open('f', O_RDWR), await open('f', O_WRONLY)];
+  await mapped.writeBack(0, 'O');
+  await other.write(1, 'L');
+  await failsWith('ENOSPC', other.write(0, 'more than the spool holds'));
+  for (const each of [mapped, other]) await failsWith('ENOSPC', each.close());
+  const kept = readdirSync(spoolDirectory).map((name) => readFileSync(join(spoolDirectory, name), 'utf8'));
+  assert.deepEqual([kept, await stored('/dropped/f')], [['OLd'], 'old']);
 });
 
 test('a file lives on in the spool when it is unlinked or replaced while it is open', async () => {

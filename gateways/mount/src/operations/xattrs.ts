@@ -7,6 +7,9 @@ import type { Context } from './context.js';
 /** The other namespaces mean different things in Linux and in HDFS. `ls -l` asks for them, which so costs no call. */
 const SHARED_NAMESPACES = /^(user|trusted)\./;
 
+/** An attribute of the mount point that is not stored or listed: the number of failed uploads since the start. */
+const FAILED_UPLOADS = 'user.rfs.failed-uploads';
+
 function xattrOf(name: string, value?: Uint8Array): XAttrProto {
   if (!SHARED_NAMESPACES.test(name)) throw new ErrnoError('ENOTSUP');
   return orThrow(parseXAttrName(name, value));
@@ -17,6 +20,8 @@ export function xattrOperations(context: Context) {
   return {
     async getxattr(request) {
       const { inode, client } = context.target(request);
+      if (inode === context.inodes.root && request.name === FAILED_UPLOADS)
+        return Buffer.from(`${context.options.spool.failedUploads}`);
       const [found] = await client.attributes.xattrs(inode.address, [xattrOf(request.name)]);
       return found?.value ?? new Uint8Array(0);
     },

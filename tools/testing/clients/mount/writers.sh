@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# writers.sh [FSX_OPERATIONS]: programs that do not write in order, run by an ordinary user. With a number, also restic,
-# fsx and a mount that is killed. A second mount stands for another machine.
+# writers.sh [FSX_OPERATIONS]: programs that do not write in order, run by an ordinary user. With a number, also a large
+# file, restic, fsx and a mount that is killed. A second mount stands for another machine.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$here/mount_lib.sh"
 need git setpriv sqlite3
@@ -36,7 +36,12 @@ same "$(sqlite3 "$b/db" "pragma integrity_check; select sum(n) from t" | xargs)"
 
 plain "$python" "$here/writers.py" write "$a"
 "$python" "$here/writers.py" read "$b"
+"$python" "$here/consistency.py" "$a" "$b"
 [ $# = 1 ] || { no_bugs; exit; }
+
+plain "$python" -c "import numpy; numpy.savez('$a/large.npz', numbers=numpy.arange(125_000_000))"
+same "$("$python" -c "import numpy; print(numpy.load('$b/large.npz')['numbers'][-1])")" 124999999 "savez of 1 GB"
+rm "$a/large.npz"
 
 need restic
 mkdir tree; random_bytes 20 > tree/large; seq 1000 > tree/small; chown -R daemon:daemon tree

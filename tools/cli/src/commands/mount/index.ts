@@ -23,8 +23,8 @@ interface Arguments {
   readonly allowOther: boolean;
   readonly cacheSeconds: number;
   readonly spoolDir: string;
-  readonly spoolSize: string;
-  readonly spoolFileSize: string;
+  readonly spoolSize: string | undefined;
+  readonly spoolFileSize: string | undefined;
   readonly json: boolean;
 }
 
@@ -52,11 +52,15 @@ export const mount: Command = {
         defaultDescription: '/var/tmp/rfs-spool-UID',
         describe: 'the local directory for files that are rewritten or written out of order',
       })
-      .option('spool-size', { type: 'string', default: '8g', describe: 'the most bytes in the spool' })
+      .option('spool-size', {
+        type: 'string',
+        defaultDescription: 'the free space of its disk',
+        describe: 'the most bytes in the spool',
+      })
       .option('spool-file-size', {
         type: 'string',
-        default: '256m',
-        describe: 'the largest existing file that can be changed elsewhere than at its end',
+        defaultDescription: 'no limit',
+        describe: 'the largest file that can be changed elsewhere than at its end',
       })
       .option('json', {
         type: 'boolean',
@@ -143,16 +147,16 @@ function spoolOptions(args: Arguments, mountPoint: string, { workingDirectory }:
   // A process that uses its own mount waits for itself.
   if (`${directory}/`.startsWith(`${mountPoint}/`)) throw new UsageError('--spool-dir must be outside the mount');
   const { parse, expects } = types.size();
-  const bytesOf = (flag: string, text: string): number => {
+  const bytesOf = (flag: string, text: string | undefined): number => {
+    if (text === undefined) return Number.POSITIVE_INFINITY;
     const bytes = parse(text);
     if (bytes === undefined) throw new UsageError(`${flag} must be ${expects}`);
     return bytes;
   };
-  const capacityBytes = bytesOf('--spool-size', args.spoolSize);
   return {
     directory,
-    capacityBytes,
-    maxFileBytes: Math.min(capacityBytes, bytesOf('--spool-file-size', args.spoolFileSize)),
+    capacityBytes: bytesOf('--spool-size', args.spoolSize),
+    maxFileBytes: bytesOf('--spool-file-size', args.spoolFileSize),
   };
 }
 

@@ -1,0 +1,24 @@
+import type { DfsClient } from '@rfs/client/dfs';
+import type { Cursor } from './cursor.js';
+import type { SpoolFile } from './spool.js';
+
+/** One open(2), which all copies of its descriptor share. */
+export interface Handle {
+  /** Acts for the user who has opened the file. */
+  readonly client: DfsClient;
+  readonly cursor: Cursor;
+  readonly reads: boolean;
+  readonly writes: boolean;
+  /** The kernel allows a writable shared mapping. `OpenFile.open` withdraws this if the mapping could not be stored. */
+  canMap: boolean;
+  /** True once the kernel has written pages of a mapping through this handle. */
+  hasMapped?: boolean;
+  /** The handle of an unfinished rewrite by another process. This one changes nothing until that rewrite is published. */
+  excludedBy?: Handle;
+  /** `StoredContent.foreignChanges` at the end of the open. */
+  foreignChanges?: number;
+  /** The first failure. Every later write, fsync and close gets it too. */
+  failure?: { readonly error: unknown };
+  /** Pages of a mapping that were refused. They are kept on the local disk when the handle is released. */
+  refusedPages?: SpoolFile;
+}
