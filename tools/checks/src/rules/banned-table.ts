@@ -351,6 +351,11 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     kinds: ['clock', 'timer', 'fs', 'process', 'exit', 'environment'],
     reason: 'real daemons, and what fails around them',
   },
+  {
+    path: 'tools/testing/src/sharing/',
+    kinds: ['clock', 'fs', 'process', 'console', 'environment'],
+    reason: 'real mounts, and programs of local users',
+  },
   { path: 'tools/testing/src/ranger/main.ts', kinds: ['process', 'environment'], reason: "runs Ranger's engine" },
   {
     path: 'tools/testing/src/ranger-admin/',
