@@ -1,4 +1,4 @@
-import { hdfsAuthority, isLoopback } from '@rfs/base/address';
+import { hdfsAuthority, isIpAddress, isWildcard } from '@rfs/base/address';
 import { type Address, type Config, ConfigError, datanodeOptions as options } from '@rfs/base/config';
 import { namenodesOf, ownNameservice } from '@rfs/client/namenodes';
 
@@ -24,10 +24,10 @@ export function namenodeAddresses(config: Config): readonly Address[] {
   ]);
 }
 
-/** The local address from which to connect to a namenode. Undefined means that the system chooses. */
-export function callingAddress(dataHost: string, namenodeHost: string): string | undefined {
-  // A namenode uses the address of the connection as the datanode's address. Several datanodes may share the loopback
-  // interface.
-  const isSameFamily = dataHost.includes(':') === namenodeHost.includes(':');
-  return isSameFamily && isLoopback(dataHost) && isLoopback(namenodeHost) ? dataHost : undefined;
+/**
+ * The source address of connections to namenodes. Undefined means that the system chooses. A namenode advertises a
+ * datanode at the address that it calls from, so a datanode that listens on one address must call from that address.
+ */
+export function callingAddress(dataHost: string): string | undefined {
+  return isIpAddress(dataHost) && !isWildcard(dataHost) ? dataHost : undefined;
 }

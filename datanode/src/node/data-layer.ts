@@ -66,7 +66,8 @@ export class DataLayer {
   private readonly disks: Disks;
   private readonly slots: ShortCircuitRegistry;
   private readonly shared: SharedLimits;
-  /** Set by `listen`. */
+  /** The numeric address or the wildcard on which the data port is open. `listen` sets it, and the port. */
+  dataHost = '';
   private dataPort = 0;
 
   /** @param address is asked only after all ports are open */
@@ -123,11 +124,12 @@ export class DataLayer {
       await Promise.allSettled(threads.workers.map(({ channel }) => channel.call('closePorts')));
     });
     const address = config.get(options.dataAddress);
-    const { port } = await lifecycle.open(
+    const { host, port } = await lifecycle.open(
       'data port',
       () => threads.listen(address, DATA_PORT),
       (opened) => opened.close(),
     );
+    this.dataHost = host;
     this.dataPort = port;
     await openShortCircuit(config, (socket) => threads.handOver(socket, DOMAIN_SOCKET), port, lifecycle, env.log);
     return { host: address.host, port };

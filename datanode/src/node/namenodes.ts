@@ -35,7 +35,6 @@ export function reportToNamenodes(
 ): NamenodeConnections {
   const { clock, random, log, defer, user } = env;
   const { namenodes: pool, counters, cache } = data;
-  const dataHost = config.get(options.dataAddress).host;
   const times = config.live(actorTimes);
   const stallMs = config.get(options.rpcSilenceMs);
   const connectTimeoutMs = Math.min(config.get(options.rpcConnectTimeoutMs), CONNECT_SILENCES * stallMs);
@@ -43,7 +42,8 @@ export function reportToNamenodes(
   const livenessProbe: LivenessProbe = {
     silenceMs: stallMs,
     answerMs: stallMs,
-    ask: (client, done, timeoutMs) => client.call(protocols.datanode, 'versionRequest', {}, done, { timeoutMs }),
+    ask: (client, done, timeoutMs) =>
+      client.call(protocols.datanode, 'versionRequest', {}, done, { timeoutMs, isProbe: true }),
   };
   /** By host:port, what ends the work for a namenode. */
   const leaves = new Map<string, () => Promise<void>>();
@@ -57,7 +57,7 @@ export function reportToNamenodes(
       {
         host,
         port,
-        bindAddress: callingAddress(dataHost, host),
+        bindAddress: callingAddress(data.dataHost),
         user,
         credentials: env.credentials,
         protocol: protocols.datanode,

@@ -1,12 +1,12 @@
-import { lookup } from 'node:dns/promises';
 import { type Address, formatAddress, parseAddress } from '@rfs/base/address';
+import { resolveUncached } from '@rfs/base/network';
 
 /** Finds the numeric address of a host; undefined when there is none now. */
 export type Resolve = (host: string) => Promise<string | undefined>;
 
 export const resolveHost: Resolve = async (host) => {
-  const found = await lookup(host, { order: 'ipv4first' }).catch(() => undefined);
-  return found?.address;
+  const found = await resolveUncached(host).catch(() => []);
+  return found[0];
 };
 
 /**

@@ -26,7 +26,7 @@ export function openWebHdfs(
     namenodes = await main.call('namenodes');
     untilMs = clock.monotonicMs() + NAMENODES_KNOWN_MS;
   };
-  const callFrom = (host: string): string | undefined => callingAddress(dataHost, host);
+  const callFrom = callingAddress(dataHost);
   // Another nameservice's files can be used while the configured one is down.
   const unlisted = (authority: string): Address[] | undefined => {
     const named = namenodes.find(({ name, nameservice }) => name === authority && nameservice !== '');

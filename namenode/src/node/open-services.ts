@@ -104,7 +104,7 @@ export async function openServices(
   });
 
   const identity = new ClientIdentity(random.fork('forwarding'));
-  const forwarder = new RpcForwarder({ group, clock, identity, user, secret: core.secret, clusterId });
+  const forwarder = new RpcForwarder({ group, clock, log, identity, user, secret: core.secret, clusterId });
   const trimmer = new JournalTrimmer(
     state.store,
     machine,
@@ -145,7 +145,7 @@ export async function openServices(
     openReader: () => new ThreadReader(state.location, (done) => state.store.whenDurable(done)),
     forwarder,
     clusterId,
-    links: new RpcLinks({ clock, identity, user, secret: core.secret }),
+    links: new RpcLinks({ clock, log, identity, user, secret: core.secret }),
     refresh,
     control: controlOf(config, core, log),
     onActive,

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { ByteWriter } from '@rfs/base/bytes';
 import { isFailure } from '@rfs/base/failure';
+import { silentLogger } from '@rfs/base/log';
 import { seededRandom, systemClock } from '@rfs/base/system';
 import { failure, type HdfsFailure } from '@rfs/protocol/exceptions';
 import { encodeMkdirsResponseProto } from '@rfs/protocol/messages';
@@ -55,7 +56,7 @@ async function leaderThat(answer: (call: ForwardedCallProto) => Uint8Array | Hdf
 function link(clusterId = 'CID-1'): RpcForwarder {
   const identity = new ClientIdentity(seededRandom(3));
   const own = { identity, user: 'hdfs', secret: SECRET, clusterId: () => clusterId };
-  const made = new RpcForwarder({ group: { self: 9 }, clock: systemClock, ...own });
+  const made = new RpcForwarder({ group: { self: 9 }, clock: systemClock, log: silentLogger, ...own });
   cleanUps.push(() => made.close());
   return made;
 }

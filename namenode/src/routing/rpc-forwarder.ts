@@ -2,6 +2,8 @@ import { requireAddress } from '@rfs/base/address';
 import { ByteWriter, type Codec } from '@rfs/base/bytes';
 import type { Clock } from '@rfs/base/env';
 import { isFailure } from '@rfs/base/failure';
+import type { Logger } from '@rfs/base/log';
+import { ReachabilityLog } from '@rfs/base/network';
 import { failure, type HdfsFailure } from '@rfs/protocol/exceptions';
 import { type ClientIdentity, type ClusterSecret, protocols, ReconnectingRpcClient } from '@rfs/protocol/rpc';
 import { NO_STATE_ID } from '@rfs/protocol/service';
@@ -23,6 +25,7 @@ const BACKOFF = { firstMs: 20, maxMs: 200 };
 export interface RpcForwarderDeps {
   readonly group: Pick<Group, 'self'>;
   readonly clock: Clock;
+  readonly log: Logger;
   /** The identity of this namenode as a client of others. */
   readonly identity: ClientIdentity;
   /** The user that runs this namenode. */
@@ -101,7 +104,7 @@ export class RpcForwarder implements LeaderForwarder {
     if (this.client !== null && address === this.address) return this.client;
     this.drop();
     if (this.closed) return null;
-    const { user, secret, identity, clock } = this.deps;
+    const { user, secret, identity, clock, log } = this.deps;
     this.address = address;
     this.client = new ReconnectingRpcClient(
       {
@@ -113,6 +116,7 @@ export class RpcForwarder implements LeaderForwarder {
         clock,
         connectTimeoutMs: CONNECT_TIMEOUT_MS,
         callTimeoutMs: CALL_TIMEOUT_MS,
+        reachability: new ReachabilityLog(log, 'the leader', { address }),
       },
       BACKOFF,
     );

@@ -21,11 +21,8 @@ export interface ClientPoolOptions {
   readonly tracer?: Tracer | undefined;
   /** Replicas in this process, which can be read without a connection. */
   readonly localReplicas?: LocalReplicas;
-  /**
-   * Returns the local address from which to connect to a namenode's host. The namenode places new files on the datanode
-   * with this address.
-   */
-  readonly callFrom?: (host: string) => string | undefined;
+  /** The source address of connections to namenodes, which place new files on the datanode with this address. */
+  readonly callFrom?: string | undefined;
   /** The namenodes for an authority that the configuration does not have; undefined for all others. */
   readonly unlisted?: (authority: string) => Address[] | undefined;
   /** How long an unused client keeps its connections. */

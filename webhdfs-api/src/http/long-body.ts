@@ -1,5 +1,6 @@
 import { type IncomingMessage, ServerResponse } from 'node:http';
 import { Socket, type SocketConstructorOpts } from 'node:net';
+import { watchPeer } from '@rfs/base/network';
 
 /** For shorter bodies it is not worth the cost: the connection cannot be used for further requests. */
 const MIN_BYTES = 4 * 1024 * 1024;
@@ -88,6 +89,7 @@ export class LongBody {
       writable: true,
       onread: { buffer: this.memory, callback: (count: number) => this.arrived(count) },
     } as SocketConstructorOpts);
+    watchPeer(taken);
     taken.on('end', () => {
       if (this.leftBytes > 0) taken.destroy();
     });

@@ -1,3 +1,4 @@
+import { plainAddress } from '../address/index.js';
 import { descriptorLimit } from '../disk/index.js';
 import { ConnectionLimit } from './limit.js';
 
@@ -47,7 +48,7 @@ export class AcceptedConnections {
   /** The same for a socket, which also stops counting when it closes. */
   addSocket(socket: Socket): void {
     socket.once('close', () => this.remove(socket));
-    this.add(socket, socket.remoteAddress ?? '', () => socket.destroy());
+    this.add(socket, plainAddress(socket.remoteAddress), () => socket.destroy());
   }
 
   /**

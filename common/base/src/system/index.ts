@@ -18,4 +18,5 @@ export { ownRequire } from './packages.js';
 export { lowerThreadPriority } from './priority.js';
 export { seededRandom, systemRandom } from './random.js';
 export { SocketDescriptor } from './socket-descriptor.js';
+export { systemTcp, type TcpState } from './tcp.js';
 export { VirtualClock } from './virtual-clock.js';

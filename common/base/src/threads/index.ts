@@ -1,6 +1,6 @@
 // A pool of worker threads that serve connections (docs/explanation/decisions/building/worker-pool.md).
 export { Channel, ChannelClosed, channelPair, transferring } from './channel.js';
 export type { ErrorClasses } from './errors.js';
-export { type PoolListener, WorkerPool, type WorkerPoolOptions } from './pool.js';
+export { WorkerPool, type WorkerPoolOptions } from './pool.js';
 export type { PoolWorker } from './pool-worker.js';
 export { type HandedConnection, runWorker, type WorkerContext, type WorkerService } from './worker.js';

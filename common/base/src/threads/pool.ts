@@ -1,5 +1,4 @@
-import { once } from 'node:events';
-import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { createServer, type Socket } from 'node:net';
 import type { ResourceLimits } from 'node:worker_threads';
 import type { Address } from '../address/index.js';
 import type { Config } from '../config/index.js';
@@ -7,6 +6,7 @@ import type { Clock, Timer } from '../env/index.js';
 import { StartRefused } from '../failure/index.js';
 import type { Logger } from '../log/index.js';
 import { type Metrics, sumOfTotals } from '../metrics/index.js';
+import { listenOn, type OpenPort } from '../network/index.js';
 import { usableCores } from '../system/index.js';
 import type { ErrorClasses } from './errors.js';
 import { type PoolWorker, WorkerThread } from './pool-worker.js';
@@ -35,13 +35,6 @@ export interface WorkerPoolOptions<MainCalls, WorkerCalls> {
   readonly hangTimeoutMs?: number;
   /** How long a worker may take to close its lifecycle. */
   readonly closeTimeoutMs?: number;
-}
-
-/** A port whose connections go to workers. */
-export interface PoolListener {
-  readonly port: number;
-  /** Accepts no more connections. */
-  close(): void;
 }
 
 const HANG_TIMEOUT_MS = 30_000;
@@ -144,12 +137,12 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
   }
 
   /** Opens a TCP port, and hands its connections over as `kind`. Throws the errors of `listen`, such as EADDRINUSE. */
-  async listen({ host, port }: Address, kind: string): Promise<PoolListener> {
+  async listen({ host, port }: Address, kind: string): Promise<OpenPort> {
     const server = createServer({ pauseOnConnect: true, noDelay: true }, (socket) => this.handOver(socket, kind));
-    await once(server.listen({ host, port, backlog: BACKLOG }), 'listening');
+    const opened = await listenOn(server, { host, port, backlog: BACKLOG });
     // Accepting fails when no descriptors are left. Connections that wait are accepted later.
     server.on('error', (error) => this.options.log.warn('a connection could not be accepted', { kind, error }));
-    return { port: (server.address() as AddressInfo).port, close: () => void server.close() };
+    return opened;
   }
 
   /** Lets each worker close its lifecycle, and ends the threads. */

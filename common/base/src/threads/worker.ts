@@ -5,6 +5,7 @@ import { acceptedConnections } from '../connections/index.js';
 import { Lifecycle } from '../lifecycle/index.js';
 import type { LogFacts, Logger } from '../log/index.js';
 import { eventLoopBusyMs, Metrics } from '../metrics/index.js';
+import { watchPeer } from '../network/index.js';
 import { systemClock } from '../system/index.js';
 import { Channel } from './channel.js';
 import type { ErrorClasses } from './errors.js';
@@ -87,7 +88,9 @@ export async function runWorker<MainCalls, WorkerCalls extends object, Data = un
       'pool.accept': (id, fd, kind) => {
         Atomics.add(counters, TAKEN, 1);
         const open: HandedConnection['open'] = (options) =>
-          new Socket({ fd, allowHalfOpen: true, ...options }).once('close', () => pool.notify('pool.closed', id));
+          watchPeer(new Socket({ fd, allowHalfOpen: true, ...options })).once('close', () =>
+            pool.notify('pool.closed', id),
+          );
         service.accept({ kind, open });
       },
       'pool.evict': (id) => connections.evict(id),

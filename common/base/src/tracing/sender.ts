@@ -1,5 +1,6 @@
-import { type ClientRequest, request as requestHttp } from 'node:http';
+import type { ClientRequest } from 'node:http';
 import type { Clock } from '../env/index.js';
+import { httpRequest } from '../network/index.js';
 import { exportRequest, type Resource } from './otlp.js';
 import type { Span } from './span.js';
 import type { SpanReceiver } from './tracer.js';
@@ -90,11 +91,9 @@ export class SpanSender implements SpanReceiver {
   /** Resolves to the status of the answer, or to the reason why there is none. */
   private post(body: string): Promise<number | Error> {
     const { url, clock } = this.options;
-    // PERF: few collectors use HTTPS, and loading it would delay the start of each daemon.
-    const send = url.protocol === 'https:' ? process.getBuiltinModule('node:https').request : requestHttp;
     return new Promise((resolve) => {
       const headers = { 'Content-Type': 'application/json', 'Content-Length': Buffer.byteLength(body) };
-      const request = send(url, { method: 'POST', headers }, (response) => {
+      const request = httpRequest(url, { method: 'POST', headers }).once('response', (response) => {
         response.resume();
         response.on('error', finish);
         response.on('end', () => finish(response.statusCode ?? 0));

@@ -66,11 +66,8 @@ export interface DfsClientOptions {
   readonly tracer?: Tracer | undefined;
   /** Replicas in this process, which can be read and written without a connection. */
   readonly localReplicas?: LocalReplicas | undefined;
-  /**
-   * Returns the local address from which to connect to a namenode's host. The namenode uses it to find out which
-   * datanodes are near.
-   */
-  readonly callFrom?: ((host: string) => string | undefined) | undefined;
+  /** The source address of connections to namenodes, which use it to find out which datanodes are near. */
+  readonly callFrom?: string | undefined;
   /** The minimum size of packets, whatever the configuration says: for callers that write much data at once. */
   readonly minPacketBytes?: number;
   /** Is told once when a call waits for the namenodes longer than a failover takes. */

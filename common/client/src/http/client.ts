@@ -5,7 +5,7 @@ import { failure } from '@rfs/protocol/exceptions';
 import type { Credentials } from '@rfs/protocol/rpc';
 import { tokenUrlString } from '@rfs/protocol/tokens';
 import { namenodesOf } from '../namenodes/index.js';
-import { HttpsConnections } from './https.js';
+import { HttpConnections } from './connections.js';
 
 export interface HttpClientOptions {
   readonly config: Config;
@@ -29,22 +29,22 @@ export interface HttpClientOptions {
 export class HttpClient {
   readonly options: HttpClientOptions;
   readonly scheme: 'http' | 'https';
-  private readonly https: HttpsConnections;
+  private readonly connections: HttpConnections;
   /** The cookies of Kerberos logins, by origin. */
   private readonly cookies = new Map<string, string>();
 
   constructor(
     options: HttpClientOptions,
-    https = new HttpsConnections(options.config, options.credentials?.certificate),
+    connections = new HttpConnections(options.config, options.credentials?.certificate),
   ) {
     this.options = options;
     this.scheme = options.scheme ?? httpSchemeOf(options.config);
-    this.https = https;
+    this.connections = connections;
   }
 
   /** A client for another caller. It shares the connections of this one. */
   as(caller: Pick<HttpClientOptions, 'user' | 'realUser' | 'bearer' | 'credentials'>): HttpClient {
-    return new HttpClient({ ...this.options, ...caller }, this.https);
+    return new HttpClient({ ...this.options, ...caller }, this.connections);
   }
 
   urlOf(address: Address, path: string): URL {
@@ -87,7 +87,7 @@ export class HttpClient {
 
   /** For what needs no login, and for the address in a redirect, which has its own token. */
   fetchWithoutLogin(url: URL, init: RequestInit = {}): Promise<Response> {
-    return url.protocol === 'https:' ? this.https.fetch(url, init) : fetch(url, { ...init, redirect: 'manual' });
+    return this.connections.fetch(url, init);
   }
 
   private tokenFor({ protocol, hostname, port }: URL): string | undefined {

@@ -38,9 +38,9 @@ const SUITE_NAMES: ReadonlyMap<CipherSuiteProto, string> = new Map([
 /** What proxies answer for a host that is down. */
 const UNAVAILABLE = [502, 503, 504];
 /** After these errors of a socket, the KMS has not got the request. */
-const CONNECT_ERRORS = ['ECONNREFUSED', 'ENOTFOUND', 'EHOSTUNREACH'];
-/** The KMS has closed the connection without an answer, for example after a slow TLS handshake. The second is from `fetch`. */
-const CLOSED_ERRORS = ['ECONNRESET', 'UND_ERR_SOCKET'];
+const CONNECT_ERRORS = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'ETIMEOUT', 'EHOSTUNREACH', 'ENETUNREACH'];
+/** The KMS has closed the connection without an answer, for example after a slow TLS handshake. */
+const CLOSED_ERRORS = ['ECONNRESET'];
 
 /**
  * A client of Hadoop's KMS (KMSClientProvider). It stays with a host until that one does not answer, and then tries the

@@ -37,11 +37,8 @@ export interface NamenodeGroupOptions {
   readonly linearizableReads?: boolean | undefined;
   /** The connections do not keep the process alive. */
   readonly unref?: boolean | undefined;
-  /**
-   * Returns the local address from which to connect to a host. Without it, or if it returns undefined, the system
-   * chooses.
-   */
-  readonly callFrom?: ((host: string) => string | undefined) | undefined;
+  /** The source address of the connections. By default the system chooses. */
+  readonly callFrom?: string | undefined;
   readonly clock: Clock;
   readonly random: Random;
   /** Undefined when traces are off. */
@@ -128,7 +125,7 @@ export class NamenodeGroup implements NamenodeCalls {
           {
             host,
             port,
-            bindAddress: callFrom?.(host),
+            bindAddress: callFrom,
             user,
             realUser,
             credentials: options.credentials,

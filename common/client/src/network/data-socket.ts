@@ -1,5 +1,6 @@
-import net from 'node:net';
+import type net from 'node:net';
 import type { Clock } from '@rfs/base/env';
+import { connectTcp } from '@rfs/base/network';
 import { SaslError, type StreamProtection } from '@rfs/protocol/sasl';
 import { CONNECT_TIMEOUT_MS } from '@rfs/protocol/transfer';
 import { IdleTimeout } from './idle-timeout.js';
@@ -58,14 +59,14 @@ export class DataSocket implements DataLink {
   private failed: Error | null = null;
 
   /** Use {@link dialDatanode}. */
-  constructor(host: string, port: number, clock: Clock, handler: DataEvents) {
+  constructor(host: string, port: number, timeoutMs: number, clock: Clock, handler: DataEvents) {
     this.idleTimeout = new IdleTimeout(clock, (error) => this.destroy(error));
     this.handler = handler;
-    this.socket = net.connect({
+    this.socket = connectTcp({
       host,
       port,
-      noDelay: true,
-      keepAlive: true,
+      timeoutMs,
+      clock,
       onread: { buffer: () => this.room(), callback: (length) => this.read(length) },
     });
     this.socket.on('error', (error) => {
@@ -198,18 +199,11 @@ export function dialDatanode(
   return new Promise((resolve) => {
     const attempt: DataEvents = {
       bytes: () => false,
-      closed: (error) => {
-        timer.cancel();
-        // Under Jest, an error of Node.js is no instance of this realm's Error.
-        resolve(new Error(error?.message ?? 'the connection was closed', { cause: error }));
-      },
+      // Under Jest, an error of Node.js is no instance of this realm's Error.
+      closed: (error) => resolve(new Error(error?.message ?? 'the connection was closed', { cause: error })),
     };
-    const socket = new DataSocket(host, port, clock, attempt);
-    const timer = clock.setTimer(connectMs, () =>
-      socket.destroy(new Error(`could not connect within ${connectMs} ms`)),
-    );
+    const socket = new DataSocket(host, port, connectMs, clock, attempt);
     socket.whenConnected(() => {
-      timer.cancel();
       socket.handOver(events);
       resolve(socket);
     });

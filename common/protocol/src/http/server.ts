@@ -1,11 +1,11 @@
-import { once } from 'node:events';
-import type { AddressInfo } from 'node:net';
+import type { Server } from 'node:net';
 import type { Address } from '@rfs/base/address';
 import { assert } from '@rfs/base/assert';
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { guardServer, type SitePolicy } from '@rfs/base/http';
 import type { Logger } from '@rfs/base/log';
+import { listenOn, type OpenPort, watchPeer } from '@rfs/base/network';
 import type { CertificateWatcher } from '@rfs/base/tls';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { failure } from '../exceptions/index.js';
@@ -59,18 +59,29 @@ const TEXT = 'text/plain; charset=utf-8';
 export async function openHttpServer(options: HttpServerOptions): Promise<HttpServer> {
   const { http, https } = options;
   const { app, tls } = await assemble(options);
-  const close = async (): Promise<void> => void (await Promise.all([tls?.close(), app.close()]));
+  const ports: OpenPort[] = [];
+  const open = async (server: Server, address: Address): Promise<number> => {
+    const opened = await listenOn(server, address);
+    ports.push(opened);
+    return opened.port;
+  };
+  const close = async (): Promise<void> => {
+    for (const port of ports) port.close();
+    await Promise.all([tls?.close(), app.close()]);
+  };
+  let [httpPort, httpsPort] = [0, 0];
   try {
     await app.ready();
+    // The TLS port passes its connections to this server too.
+    app.server.on('connection', (socket) => 'base' in socket || watchPeer(socket));
     // The server starts its time limits at this event, also for the connections that it is given.
     if (http === undefined) app.server.emit('listening');
-    else await app.listen(http);
-    if (tls !== undefined) await once(tls.server.listen({ host: https?.host, port: https?.port }), 'listening');
+    else httpPort = await open(app.server, http);
+    if (tls !== undefined && https !== undefined) httpsPort = await open(tls.server, https);
   } catch (error) {
     await close();
     throw error;
   }
-  const [httpPort = 0, httpsPort = 0] = [app.server, tls?.server].map((each) => (each?.address() as AddressInfo)?.port);
   return { httpPort, httpsPort, port: httpPort || httpsPort, close };
 }
 

@@ -1,6 +1,6 @@
-import { lookupService } from 'node:dns/promises';
 import { type Config, kerberosOptions as options } from '@rfs/base/config';
 import { StartRefused } from '@rfs/base/failure';
+import { reverseLookup } from '@rfs/base/network';
 import { failure, type HdfsFailure } from '../exceptions/index.js';
 import { defaultRealm } from './login.js';
 import { withHost } from './names.js';
@@ -72,7 +72,7 @@ export async function checkServerPrincipal(
     } else if (configured !== undefined) {
       const at = (host: string): string => withRealm(withHost(configured, host));
       if (at(server.host) === claimed) return claimed;
-      if (configured.includes('_HOST') && at(await canonicalName(server.address)) === claimed) return claimed;
+      if (configured.includes('_HOST') && at(await reverseLookup(server.address)) === claimed) return claimed;
       expected.push(`${at(server.host)} (${principal.key})`);
     } else expected.push(`nothing, because ${principal.key} is not set`);
   }
@@ -82,13 +82,6 @@ export async function checkServerPrincipal(
 
 function withRealm(principal: string): string {
   return principal.includes('@') ? principal : `${principal}@${defaultRealm() ?? ''}`;
-}
-
-function canonicalName(address: string): Promise<string> {
-  return lookupService(address, 0).then(
-    ({ hostname }) => hostname,
-    () => address,
-  );
 }
 
 /** GlobPattern: `*`, `?`, `[ab]` and `{a,b}`. */

@@ -1,6 +1,7 @@
 import net from 'node:net';
-import { connect as connectTls, TLSSocket } from 'node:tls';
+import { TLSSocket } from 'node:tls';
 import { plainAddress } from '@rfs/base/address';
+import { type ConnectOptions, connectTcp, connectTls, listenOn, type OpenPort, watchPeer } from '@rfs/base/network';
 import { explainTlsError, type MemberTls, TlsAcceptor } from './tls.js';
 
 /** One TCP connection. This interface is all that the rest of this directory knows about the network. */
@@ -35,13 +36,6 @@ export interface WireEvents {
   closed(error: Error | null): void;
 }
 
-export interface Listener {
-  readonly host: string;
-  readonly port: number;
-  /** Stops accepting connections. Open ones stay open. */
-  close(): void;
-}
-
 /** The address and options of a listening port. */
 export interface Listening {
   readonly host: string;
@@ -55,11 +49,7 @@ export interface Listening {
 }
 
 /** Where to connect, and how. */
-export interface Dialling {
-  readonly host: string;
-  readonly port: number;
-  /** The local address. By default the system chooses one. */
-  readonly bindAddress?: string | undefined;
+export interface Dialling extends Omit<ConnectOptions, 'onread'> {
   readonly tls?: MemberTls | undefined;
   /** The connection does not keep the process alive. */
   readonly unref?: boolean | undefined;
@@ -69,43 +59,32 @@ export interface Dialling {
 export function listen(
   { host, port, backlog, noDelay, tls }: Listening,
   accept: (wire: Wire) => WireEvents,
-  done: (result: Listener | Error) => void,
+  done: (result: OpenPort | Error) => void,
 ): void {
   const acceptor = tls && new TlsAcceptor(tls);
   const server = net.createServer({ noDelay, pauseOnConnect: true }, (accepted) => {
     const wire = new TcpWire();
     const { _handle: handle } = accepted as unknown as WithHandle;
-    wire.use(acceptor ? accepted : new net.Socket({ handle, onread: wire.onread } as net.SocketConstructorOpts));
+    const socket = acceptor ? accepted : new net.Socket({ handle, onread: wire.onread } as net.SocketConstructorOpts);
+    wire.use(watchPeer(socket));
     // The server's limits for new connections apply from here on, so they cover the handshake of TLS too.
     wire.attach(accept(wire));
-    if (acceptor) acceptor.accept(accepted, (socket) => wire.continueOn(socket));
+    if (acceptor) acceptor.accept(accepted, (secured) => wire.continueOn(secured));
     else wire.resume();
   });
   server.once('close', () => acceptor?.close());
-  server.once('error', done);
-  server.listen({ host, port, backlog }, () => {
-    server.removeListener('error', done);
-    // Accepting can fail, for example when no file descriptors are left. Waiting connections are accepted later.
-    server.on('error', () => undefined);
-    const address = server.address() as net.AddressInfo;
-    done({ host: address.address, port: address.port, close: () => server.close() });
-  });
+  listenOn(server, { host, port, backlog }).then(done, done);
 }
 
 /**
  * Connects. `opened` is called before any event. If connecting fails, only `closed`
  * is called.
  */
-export function dial({ host, port, bindAddress, tls, unref }: Dialling, events: WireEvents, opened: () => void): Wire {
+export function dial({ tls, unref, ...target }: Dialling, events: WireEvents, opened: () => void): Wire {
   const wire = new TcpWire();
-  const options = {
-    host,
-    port,
-    onread: wire.onread,
-    ...(bindAddress === undefined ? {} : { localAddress: bindAddress }),
-  };
-  const socket = tls ? connectTls({ ...options, ...tls.connectOptions() }, opened) : net.connect(options, opened);
-  socket.setNoDelay(true);
+  const options = { ...target, onread: wire.onread };
+  const socket = tls ? connectTls(options, tls.connectOptions()) : connectTcp(options);
+  socket.once(tls ? 'secureConnect' : 'connect', opened);
   if (unref) socket.unref();
   wire.use(socket);
   wire.attach(events, tls);
@@ -186,7 +165,7 @@ class TcpWire implements Wire {
   }
 
   get localAddress(): string {
-    return this.socket.localAddress ?? '';
+    return plainAddress(this.socket.localAddress);
   }
 
   get localPort(): number {

@@ -1,7 +1,7 @@
-import { lookup } from 'node:dns/promises';
 import { type Config, ConfigError, userOptions as options } from '@rfs/base/config';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
+import { resolveUncached } from '@rfs/base/network';
 import { failure } from '../exceptions/index.js';
 import type { GroupMapping } from './groups.js';
 import { MachineList } from './machine-list.js';
@@ -73,7 +73,7 @@ export async function machinesOf(words: readonly string[], log: Logger): Promise
   const entries = words.map(async (word) => {
     if (word === '*' || word.includes('/')) return word;
     try {
-      return (await lookup(word, { all: true })).map(({ address }) => address);
+      return await resolveUncached(word);
     } catch (error) {
       log.warn('a host in a list of hosts is ignored', { host: word, error });
       // This word matches no address. It must stay, because an asterisk means all machines only when it is the only

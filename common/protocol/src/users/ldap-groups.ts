@@ -1,7 +1,10 @@
 import { readFileSync } from 'node:fs';
+import type { connect } from 'node:net';
+import type { connect as connectSecurely } from 'node:tls';
 import { type Config, ConfigError, type Option, userOptions as options } from '@rfs/base/config';
 import type { Failure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
+import { connectTcp, connectTls } from '@rfs/base/network';
 import { trustedCertificatesOf } from '@rfs/base/tls';
 import type { Entry } from 'ldapts';
 import { failure } from '../exceptions/index.js';
@@ -48,7 +51,9 @@ async function ask(config: Config, address: string, user: string): Promise<strin
     url,
     connectTimeout: Math.min(MAX_TIMEOUT_MS, config.get(options.ldapConnectTimeoutMs)),
     timeout: Math.min(MAX_TIMEOUT_MS, config.get(options.ldapReadTimeoutMs)),
-    ...(ca && { tlsOptions: { ca } }),
+    createConnection: ((port: number, host: string) => connectTcp({ host, port })) as typeof connect,
+    createSecureConnection: ((port: number, host: string) =>
+      connectTls({ host, port }, { ca })) as typeof connectSecurely,
   });
   const search: LdapSearch = async (base, filter, attributes) => {
     if (!client.isConnected) throw new Error('the server has closed the connection');

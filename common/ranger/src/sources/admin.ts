@@ -57,7 +57,7 @@ export class AdminSource implements PolicySource {
     known: JsonObject | undefined,
     signal: AbortSignal,
   ): Promise<JsonObject> {
-    const { service, clusterName, hostName, logsIn, fetch } = this.settings;
+    const { service, clusterName, hostName, logsIn } = this.settings;
     const [area, action, parameter, field] = DOWNLOADS[kind];
     const path = `service/${area}/${logsIn ? 'secure/' : ''}${action}/${encodeURIComponent(service)}`;
     const url = new URL(`${base.pathname.replace(/\/$/, '')}/${path}`, base.origin);
@@ -71,7 +71,7 @@ export class AdminSource implements PolicySource {
         supportsTagDeltas: 'false',
       }),
     );
-    const response = await fetch(url, { headers: { accept: 'application/json' }, signal });
+    const response = await this.settings.fetch(url, { headers: { accept: 'application/json' }, signal });
     if (response.status !== 200) {
       await response.body?.cancel();
       if (response.status === NOT_MODIFIED && known !== undefined) return known;

@@ -1,7 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { type ClientHttp2Session, connect, type IncomingHttpHeaders } from 'node:http2';
+import { requireAddress } from '@rfs/base/address';
 import { ByteReader, ByteWriter, type Codec } from '@rfs/base/bytes';
 import type { Clock } from '@rfs/base/env';
+import { connectTcp, connectTls } from '@rfs/base/network';
 
 export interface Method<Request, Response> {
   /** Such as `/pdpb.PD/GetRegion`. */
@@ -82,9 +84,16 @@ export class GrpcTransport implements Transport {
     const read = (path: string | undefined) => (path === undefined ? undefined : readFileSync(path));
     const session = connect(`${tls ? 'https' : 'http'}://${address}`, {
       settings: { initialWindowSize: WINDOW_BYTES },
-      ca: read(tls?.ca),
-      cert: read(tls?.cert),
-      key: read(tls?.key),
+      createConnection: () => {
+        const target = requireAddress(address);
+        if (tls === undefined) return connectTcp(target);
+        return connectTls(target, {
+          ca: read(tls.ca),
+          cert: read(tls.cert),
+          key: read(tls.key),
+          ALPNProtocols: ['h2'],
+        });
+      },
     });
     session.once('connect', () => session.destroyed || session.setLocalWindowSize(WINDOW_BYTES));
     // The session's streams get the same error.

@@ -1,5 +1,6 @@
-import net from 'node:net';
+import type net from 'node:net';
 import { plainAddress } from '@rfs/base/address';
+import { connectTcp } from '@rfs/base/network';
 import { send, sendFile, wakeAfter } from '@rfs/base/system';
 import type { HandedConnection } from '@rfs/base/threads';
 import type { SocketHandler, TransferNetwork, TransferSocket } from './sockets.js';
@@ -158,14 +159,10 @@ export const nodeNetwork: TransferNetwork = {
   connect(host, port, timeoutMs, use) {
     return new Promise<TransferSocket>((resolve, reject) => {
       const wrapper = new NodeTransferSocket(use);
-      const socket = net.connect({ host, port, allowHalfOpen: true, onread: wrapper.onread() } as net.NetConnectOpts);
-      socket.setTimeout(timeoutMs, () =>
-        socket.destroy(new Error(`could not connect to ${host}:${port} in ${timeoutMs} ms`)),
-      );
+      const socket = connectTcp({ host, port, timeoutMs, allowHalfOpen: true, onread: wrapper.onread() });
       socket.once('error', reject);
       socket.once('connect', () => {
         socket.removeListener('error', reject);
-        socket.setTimeout(0);
         wrapper.attach(socket);
         resolve(wrapper);
       });

@@ -6,6 +6,7 @@ import {
   type ServerHttp2Stream,
 } from 'node:http2';
 import type { Socket } from 'node:net';
+import { plainAddress } from '@rfs/base/address';
 import { acceptedConnections } from '@rfs/base/connections';
 
 /** Answers one call. */
@@ -58,7 +59,7 @@ export class GrpcServer {
   /** The same for a connection from outside. It counts as anonymous until its session has a login. */
   acceptAnonymous(socket: Socket): void {
     const count = (session: ServerHttp2Session): void =>
-      acceptedConnections.add(session, socket.remoteAddress ?? '', () => socket.destroy());
+      acceptedConnections.add(session, plainAddress(socket.remoteAddress), () => socket.destroy());
     this.server.once('session', count);
     this.accept(socket);
     this.server.off('session', count);

@@ -1,8 +1,9 @@
 import { type ChildProcess, fork } from 'node:child_process';
-import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { createServer, type Socket } from 'node:net';
 import type { Address, Config } from '@rfs/base/config';
 import { acceptedConnections } from '@rfs/base/connections';
 import type { Logger } from '@rfs/base/log';
+import { listenOn, type OpenPort } from '@rfs/base/network';
 
 /** The program of the process. The build puts it next to this code, bundled or not. */
 const PROGRAM = new URL('./flight-proxy.js', import.meta.url);
@@ -18,7 +19,7 @@ export interface FlightStart {
  * loop.
  */
 export class FlightListener {
-  private readonly server: Server;
+  private port!: OpenPort;
   private readonly settings: FlightStart['settings'];
   private readonly log: Logger;
   private child: ChildProcess | undefined;
@@ -26,27 +27,25 @@ export class FlightListener {
   private constructor(config: Config, log: Logger) {
     this.settings = Object.fromEntries(config.withPrefix(''));
     this.log = log;
-    // Only the process may read from the connections.
-    this.server = createServer({ pauseOnConnect: true }, (socket) => this.pass(socket));
   }
 
   /** Resolves when the port is open. */
-  static open({ host, port }: Address, config: Config, log: Logger): Promise<FlightListener> {
+  static async open(address: Address, config: Config, log: Logger): Promise<FlightListener> {
     const listener = new FlightListener(config, log);
-    return new Promise((resolve, reject) => {
-      listener.server.once('error', reject);
-      listener.server.listen({ host, port }, () => resolve(listener));
-    });
+    // Only the process may read from the connections.
+    const server = createServer({ pauseOnConnect: true }, (socket) => listener.pass(socket));
+    listener.port = await listenOn(server, address);
+    return listener;
   }
 
   get address(): Address {
-    const { address, port } = this.server.address() as AddressInfo;
-    return { host: address, port };
+    const { host, port } = this.port;
+    return { host, port };
   }
 
   /** Closes the port and ends the process with its connections. */
   close(): void {
-    this.server.close();
+    this.port.close();
     this.child?.disconnect();
     this.child = undefined;
   }

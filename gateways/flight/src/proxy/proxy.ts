@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import { acceptedConnections } from '@rfs/base/connections';
 import type { Timer } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
+import { watchPeer } from '@rfs/base/network';
 import { type CallerRules, callerOf, type Identify } from '../callers/index.js';
 import { status, statusOf } from '../errors/index.js';
 import { begin, end, GrpcServer, statusTrailers } from '../grpc/index.js';
@@ -19,8 +20,6 @@ export interface FlightProxyOptions extends WorkerOptions {
   readonly log: Logger;
 }
 
-/** After this time without a sign of life, the system asks whether the machine of a client is still there. */
-const KEEP_ALIVE_MS = 60_000;
 /** The headers of a client that a worker needs. */
 const FORWARDED = [':path', 'authorization', 'user.name', 'doas', 'delegation'];
 /** After other statuses, a decoder may have panicked and left its memory in disorder. */
@@ -52,8 +51,7 @@ export class FlightProxy {
 
   /** Serves a connection that somebody else has accepted. */
   accept(socket: Socket): void {
-    socket.setKeepAlive(true, KEEP_ALIVE_MS);
-    this.server.acceptAnonymous(socket);
+    this.server.acceptAnonymous(watchPeer(socket));
   }
 
   close(): void {

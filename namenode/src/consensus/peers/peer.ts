@@ -2,6 +2,7 @@ import { requireAddress } from '@rfs/base/address';
 import type { Timer } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
+import { ReachabilityLog } from '@rfs/base/network';
 import { hasSubcode } from '@rfs/protocol/exceptions';
 import { NOT_A_MEMBER, RpcClient } from '@rfs/protocol/rpc';
 import type { DeliverRequestProto, PeerMessageProto } from '../../generated/raft.js';
@@ -44,6 +45,7 @@ export class Peer {
   readonly id: PeerId;
   readonly address: string;
   private readonly context: PeerContext;
+  private readonly reachability: ReachabilityLog;
   private client: RpcClient | null = null;
   private handshakeDone = false;
   private waiting: PeerMessageProto[] = [];
@@ -66,6 +68,7 @@ export class Peer {
     this.id = id;
     this.address = address;
     this.context = context;
+    this.reachability = new ReachabilityLog(context.log, 'a member of the group', { member: id, address });
   }
 
   /**
@@ -155,8 +158,10 @@ export class Peer {
         identity,
         clock,
         connectTimeoutMs: CONNECT_MS,
-        onClosed: () => {
-          if (this.client !== null) this.broken(this.client);
+        onClosed: ({ message }) => {
+          if (this.client === null || this.closed) return;
+          this.reachability.failed(message);
+          this.broken(this.client);
         },
       },
       (client) => {
@@ -166,6 +171,7 @@ export class Peer {
         } else if (client instanceof RpcClient) this.handshake(client);
         else {
           if (client.code === NOT_A_MEMBER) this.warnOnce(client.message);
+          else this.reachability.failed(client.message);
           if (this.missed && hasSubcode(client, 'CONNECTION_REFUSED')) {
             this.missed = false;
             this.context.lost(this.id);
@@ -199,6 +205,7 @@ export class Peer {
         return;
       }
       this.lastWarning = '';
+      this.reachability.reached();
       this.handshakeDone = true;
       this.missed = false;
       this.pauseMs = 0;

@@ -1,8 +1,8 @@
-import { lookup } from 'node:dns/promises';
 import { readFile } from 'node:fs/promises';
 import { canonicalHost, parseHostEntry } from '@rfs/base/address';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
+import { resolveUncached } from '@rfs/base/network';
 import { failure } from '@rfs/protocol/exceptions';
 import { type HostProperties, parseCombinedHosts } from './combined-hosts.js';
 import { type HostLists, HostSet, HostTable, NO_HOSTS, parseHosts } from './hosts.js';
@@ -83,7 +83,7 @@ async function readText(path: string, logger: Logger): Promise<string | Failure>
 /** Resolves a host to "ip" or "ip:port", for each of its addresses: its datanode may connect from any of them. */
 async function resolve(host: string, port: number | undefined, path: string, logger: Logger): Promise<string[]> {
   try {
-    const addresses = (await lookup(host, { all: true })).map(({ address }) => canonicalHost(address));
+    const addresses = (await resolveUncached(host)).map(canonicalHost);
     return addresses.map((address) => (port === undefined ? address : `${address}:${port}`));
   } catch (error) {
     logger.warn('a host in a list of hosts is ignored', { path, word: host, error });

@@ -1,5 +1,6 @@
 import { requireAddress } from '@rfs/base/address';
 import type { Failure } from '@rfs/base/failure';
+import { ReachabilityLog } from '@rfs/base/network';
 import type { Span } from '@rfs/base/tracing';
 import { failure } from '@rfs/protocol/exceptions';
 import { type LivenessProbe, ReconnectingRpcClient } from '@rfs/protocol/rpc';
@@ -22,12 +23,12 @@ const BACKOFF = { firstMs: 20, maxMs: 200 };
 const LIVENESS: LivenessProbe = {
   silenceMs: 1000,
   answerMs: 2000,
-  ask: (client, done, timeoutMs) => client.call(federationProtocol, 'status', {}, done, { timeoutMs }),
+  ask: (client, done, timeoutMs) => client.call(federationProtocol, 'status', {}, done, { timeoutMs, isProbe: true }),
 };
 
 /** One connection to each namenode that was called. */
 export class RpcLinks implements FederationLinks {
-  private readonly deps: Pick<RpcForwarderDeps, 'clock' | 'identity' | 'user' | 'secret'>;
+  private readonly deps: Pick<RpcForwarderDeps, 'clock' | 'log' | 'identity' | 'user' | 'secret'>;
   private readonly clients = new Map<string, ReconnectingRpcClient>();
   private closed = false;
 
@@ -52,7 +53,7 @@ export class RpcLinks implements FederationLinks {
   }
 
   private clientOf(address: string): ReconnectingRpcClient {
-    const { clock, identity, user, secret } = this.deps;
+    const { clock, log, identity, user, secret } = this.deps;
     const client =
       this.clients.get(address) ??
       new ReconnectingRpcClient(
@@ -66,6 +67,7 @@ export class RpcLinks implements FederationLinks {
           connectTimeoutMs: CONNECT_TIMEOUT_MS,
           callTimeoutMs: CALL_TIMEOUT_MS,
           livenessProbe: LIVENESS,
+          reachability: new ReachabilityLog(log, 'a namenode of the federation', { address }),
         },
         BACKOFF,
       );

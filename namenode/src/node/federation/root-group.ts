@@ -39,7 +39,7 @@ export async function fetchIdentity(
   secret: ClusterSecret,
   { clock, random, user, log }: NamenodeEnv,
 ): Promise<IntroductionProto> {
-  const links = new RpcLinks({ clock, user, secret, identity: new ClientIdentity(random.fork('root group')) });
+  const links = new RpcLinks({ clock, log, user, secret, identity: new ClientIdentity(random.fork('root group')) });
   const deadlineMs = clock.monotonicMs() + WAIT_MS;
   try {
     for (let attempt = 0; ; attempt++) {

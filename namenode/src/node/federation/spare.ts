@@ -118,7 +118,7 @@ async function announce(
   { secret, nodeConfig }: NamenodeCore,
   stop: AbortSignal,
 ): Promise<AssignmentProto | undefined> {
-  const links = new RpcLinks({ clock, user, secret, identity: new ClientIdentity(random.fork('spare')) });
+  const links = new RpcLinks({ clock, log, user, secret, identity: new ClientIdentity(random.fork('spare')) });
   const leaders = new Leaders(links);
   const configured = config.get(options.federationRoot)?.map((address) => memberAt(formatAddress(address))) ?? [];
   let members = configured;

@@ -11,6 +11,7 @@ export type Kind =
   | 'chance'
   | 'fs'
   | 'net'
+  | 'connection'
   | 'process'
   | 'exit'
   | 'concat'
@@ -20,6 +21,16 @@ export type Kind =
   | 'promise'
   | 'error text'
   | 'deletion';
+
+const USE_CONNECTION_LAYER = 'use @rfs/base/network, or HttpClient of @rfs/client/http';
+
+/** The functions of Node.js's network modules that open a connection. A seam of the kind `net` may not import them. */
+export const CONNECTING_IMPORTS: Banned = {
+  kind: 'connection',
+  pattern:
+    /^import \{[^}]*(?<!type )\b(?:connect|createConnection|request|get|Agent)\b[^}]*\} from 'node:(?:net|tls|https?|http2)'/gm,
+  instead: USE_CONNECTION_LAYER,
+};
 
 /** Patterns of banned calls. They are searched for in code without comments and strings. */
 export const BANNED_CALLS: readonly Banned[] = [
@@ -60,6 +71,12 @@ export const BANNED_CALLS: readonly Banned[] = [
       /(?:\bmessage|\bString\(error\))\??\.(?:includes|startsWith|endsWith|match)\b|\.(?:test|exec)\([\w.]*\bmessage\)|[!=]== [A-Z_]+\.message\b/g,
     instead: 'compare its code, or give it a subcode (@rfs/protocol/exceptions)',
   },
+  {
+    kind: 'connection',
+    pattern:
+      /\b(?:net|tls|https?|http2)\.(?:connect|createConnection|request|get)\(|(?:\bawait|\breturn|[=?:(]|=>) ?fetch\((?!\))|\bserver\.listen\(/g,
+    instead: USE_CONNECTION_LAYER,
+  },
   { kind: 'deletion', pattern: /\binvalidates\.push\b/g, instead: 'order it through blocks/redundancy/deletion.ts' },
 ];
 
@@ -74,8 +91,8 @@ export const BANNED_MODULES: Readonly<Record<string, { readonly kind: Kind; read
   'node:net': { kind: 'net', instead: 'use the RPC or the transfer layer of @rfs/protocol' },
   'node:tls': { kind: 'net', instead: 'use the RPC or the transfer layer of @rfs/protocol' },
   'node:dgram': { kind: 'net', instead: 'use the RPC or the transfer layer of @rfs/protocol' },
-  'node:dns': { kind: 'net', instead: 'resolve names in the file that opens the connection' },
-  'node:dns/promises': { kind: 'net', instead: 'resolve names in the file that opens the connection' },
+  'node:dns': { kind: 'connection', instead: USE_CONNECTION_LAYER },
+  'node:dns/promises': { kind: 'connection', instead: USE_CONNECTION_LAYER },
   'node:http': { kind: 'net', instead: 'add a route to an existing HTTP server' },
   'node:https': { kind: 'net', instead: 'add a route to an existing HTTP server' },
   'node:child_process': { kind: 'process', instead: 'take what the program would have told as an argument' },
@@ -122,7 +139,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     kinds: ['clock', 'fs'],
     reason: 'measures the delay of the event loop, and reads what the system tells about the process',
   },
-  { path: 'common/base/src/tracing/sender.ts', kinds: ['net'], reason: 'sends traces to a collector' },
+  { path: 'common/base/src/network/', kinds: ['net', 'connection'], reason: 'the connection layer' },
   { path: 'common/protocol/src/rpc/wire.ts', kinds: ['net', 'timer'], reason: 'the TCP under Hadoop RPC' },
   {
     path: 'common/protocol/src/rpc/handshake/secret.ts',
@@ -139,10 +156,9 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   { path: 'common/protocol/src/tokens/password.ts', kinds: ['chance'], reason: 'the HMAC of tokens' },
   { path: 'common/protocol/src/tokens/token-file.ts', kinds: ['fs'], reason: "Hadoop's files of tokens" },
   { path: 'common/protocol/src/http/', kinds: ['net', 'chance'], reason: 'the HTTPS port, and signatures of cookies' },
-  { path: 'common/client/src/http/https.ts', kinds: ['net', 'fs'], reason: 'HTTPS with the configured CAs' },
+  { path: 'common/client/src/http/connections.ts', kinds: ['net', 'fs'], reason: 'HTTPS with the configured CAs' },
   { path: 'namenode/src/clients/internal-call.ts', kinds: ['promise'], reason: 'async code calls its own namenode' },
   { path: 'namenode/src/runtime/client-ids.ts', kinds: ['chance'], reason: 'a hash that nobody can reverse' },
-  { path: 'common/protocol/src/kerberos/principals.ts', kinds: ['net'], reason: 'finds the host name of a server' },
   { path: 'common/protocol/src/kerberos/login.ts', kinds: ['process'], reason: 'each thread has its own tickets' },
   { path: 'common/protocol/src/random/', kinds: ['fs'], reason: 'reads the declared messages, for tests' },
   {
@@ -152,17 +168,24 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   },
   { path: 'common/protocol/src/tokens/block-keys.ts', kinds: ['chance'], reason: 'signs tokens, and draws nonces' },
   { path: 'common/protocol/src/users/ldap-groups.ts', kinds: ['fs'], reason: 'reads passwords and the trust store' },
-  { path: 'common/client/src/network/data-socket.ts', kinds: ['net'], reason: 'the TCP to datanodes' },
   { path: 'common/client/src/local-cluster/', kinds: ['process'], reason: 'starts rfs up for tests' },
   { path: 'common/client/src/kms/cipher.ts', kinds: ['chance'], reason: 'the cipher of encrypted files' },
   { path: 'common/client/src/checksums/md5.ts', kinds: ['chance'], reason: 'MD5, which file checksums need' },
   { path: 'common/apache/src/storage/', kinds: ['fs', 'chance'], reason: "Apache's name directories, and MD5" },
   { path: 'common/ranger/src/sources/files.ts', kinds: ['fs'], reason: 'reads the file with policies' },
+  {
+    path: 'common/tikv/src/grpc/transport.ts',
+    kinds: ['connection'],
+    reason: 'HTTP/2 on a socket of the connection layer',
+  },
   { path: 'common/tikv/src/grpc/', kinds: ['fs', 'concat'], reason: 'reads certificates, and whole messages' },
   { path: 'datanode/src/store/disk/node-files.ts', kinds: ['fs', 'timer'], reason: 'the files of the volumes' },
-  { path: 'datanode/src/node/unlisted.ts', kinds: ['net'], reason: 'resolves the names of namenodes' },
-  { path: 'datanode/src/transfer/wire/node-sockets.ts', kinds: ['net', 'timer'], reason: 'the TCP of the data port' },
-  { path: 'datanode/src/transfer/wire/domain-socket.ts', kinds: ['net', 'fs'], reason: 'the socket for local clients' },
+  { path: 'datanode/src/transfer/wire/node-sockets.ts', kinds: ['timer'], reason: 'the TCP of the data port' },
+  {
+    path: 'datanode/src/transfer/wire/domain-socket.ts',
+    kinds: ['net', 'fs', 'connection'],
+    reason: 'the socket for local clients',
+  },
   { path: 'webhdfs-api/src/http/long-body.ts', kinds: ['net'], reason: 'the TCP of long uploads' },
   { path: 'tools/cli/src/commands/fs/files/local/', kinds: ['fs'], reason: 'the files of this machine' },
   {
@@ -215,13 +238,8 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   },
   {
     path: 'namenode/src/datanodes/hosts/host-files.ts',
-    kinds: ['fs', 'net'],
-    reason: "reads the operator's lists of hosts and resolves their names",
-  },
-  {
-    path: 'common/protocol/src/users/impersonation.ts',
-    kinds: ['net'],
-    reason: 'resolves the names of machines that users may act for others from',
+    kinds: ['fs'],
+    reason: "reads the operator's lists of hosts",
   },
   {
     path: 'common/protocol/src/users/os-groups.ts',
@@ -230,8 +248,8 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   },
   {
     path: 'gateways/flight/src/proxy/worker-process.ts',
-    kinds: ['fs', 'process'],
-    reason: 'starts a Flight worker, with a temporary directory',
+    kinds: ['fs', 'process', 'connection'],
+    reason: 'starts a Flight worker, with a temporary directory and HTTP/2 on a pipe',
   },
   {
     path: 'gateways/flight/src/proxy/worker-side.ts',
@@ -266,6 +284,8 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     kinds: ['fs'],
     reason: 'asks /proc about the process that closes a file',
   },
+  { path: 'tools/cli/src/cluster/ports.ts', kinds: ['connection'], reason: 'finds free ports' },
+  { path: 'tools/cli/src/commands/doctor/index.ts', kinds: ['connection'], reason: 'checks name resolution' },
   { path: 'tools/cli/src/users/', kinds: ['fs'], reason: 'the users and groups of this machine' },
   { path: 'tools/cli/src/main.ts', kinds: ['environment'], reason: 'where the words of the command line come in' },
   {
@@ -273,8 +293,6 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     kinds: ['fs', 'process'],
     reason: 'makes the scratch directory, runs the command on the cluster',
   },
-  { path: 'tools/cli/src/commands/namenode-scope.ts', kinds: ['net'], reason: 'finds its own machine in the settings' },
-  { path: 'tools/cli/src/commands/token/save.ts', kinds: ['net'], reason: 'finds the addresses of namenodes' },
   { path: 'tools/cli/src/commands/mirror/metrics.ts', kinds: ['net'], reason: 'serves the metrics of a mirror' },
   { path: 'tools/cli/src/commands/meta/files.ts', kinds: ['fs'], reason: 'the files that exports are written to' },
   {
@@ -303,7 +321,6 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     kinds: ['fs', 'chance'],
     reason: 'saves an image, and checks its MD5',
   },
-  { path: 'tools/cli/src/commands/dfsadmin/text/host-names.ts', kinds: ['net'], reason: 'finds names of addresses' },
   {
     path: 'tools/cli/src/cluster/',
     kinds: ['fs', 'net', 'process'],
@@ -376,7 +393,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
   { path: 'tools/testing/src/main.ts', kinds: ['environment'], reason: 'a program of its own' },
   {
     path: 'bench/src/',
-    kinds: ['streams', 'clock', 'timer', 'chance', 'fs', 'net', 'process', 'exit', 'environment'],
+    kinds: ['streams', 'clock', 'timer', 'chance', 'fs', 'net', 'connection', 'process', 'exit', 'environment'],
     reason: 'measures the real world',
   },
   {
@@ -384,7 +401,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     kinds: ['fs', 'net', 'environment'],
     reason: 'shows a mock cluster to a browser, and keeps the pictures',
   },
-  { path: 'tools/console/src/', kinds: ['clock', 'timer'], reason: 'runs in browsers' },
+  { path: 'tools/console/src/', kinds: ['clock', 'timer', 'connection'], reason: 'runs in browsers' },
   {
     path: 'tools/checks/src/',
     kinds: ['clock', 'fs', 'process', 'environment'],
@@ -399,7 +416,11 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     reason: "Apache's namenode tells some errors apart only by their text",
   },
   { path: 'namenode/src/blocks/redundancy/deletion.ts', kinds: ['deletion'], reason: 'asserts that a replica may go' },
-  { path: 'tools/testing/src/', kinds: ['error text', 'deletion'], reason: 'checks messages, and plants bugs' },
+  {
+    path: 'tools/testing/src/',
+    kinds: ['error text', 'deletion', 'connection'],
+    reason: 'checks messages, plants bugs, and acts as other clients',
+  },
   {
     path: 'tools/release/src/',
     kinds: ['fs', 'process', 'environment', 'chance'],

@@ -5,6 +5,7 @@ import {
   BANNED_IN_SIMULATED,
   BANNED_IN_TESTS,
   BANNED_MODULES,
+  CONNECTING_IMPORTS,
   type Kind,
   SEAMS,
   SIMULATED_LAYERS,
@@ -15,7 +16,9 @@ import { PURE_DIRECTORIES } from './layers-table.js';
 
 /** Banned calls outside the seams that the table lists. */
 export function bannedCalls({ files }: Project): Finding[] {
-  return files.filter((file) => !file.generated).flatMap((file) => [...calls(file), ...modules(file), ...sleeps(file)]);
+  return files
+    .filter((file) => !file.generated)
+    .flatMap((file) => [...calls(file), ...modules(file), ...connectingImports(file), ...sleeps(file)]);
 }
 
 /** Seams in the table that no file uses any more. */
@@ -46,6 +49,15 @@ function modules(file: SourceFile): Finding[] {
     if (banned === undefined || link.typeOnly || allowed(file, banned.kind)) return [];
     return [finding('banned-calls', file, link.offset, `imports ${link.specifier} (${banned.kind})`, banned.instead)];
   });
+}
+
+function connectingImports(file: SourceFile): Finding[] {
+  const { kind, pattern, instead } = CONNECTING_IMPORTS;
+  // Without a seam, the whole module is refused.
+  if (allowed(file, kind) || !allowed(file, 'net')) return [];
+  return [...file.text.matchAll(pattern)].map(({ index }) =>
+    finding('banned-calls', file, index, `imports a function that opens connections (${kind})`, instead),
+  );
 }
 
 function sleeps(file: SourceFile): Finding[] {

@@ -116,6 +116,20 @@ test('banned calls are found in code, not in comments, strings, templates or reg
   ]);
 });
 
+test('banned calls: a seam for sockets may not open connections around the connection layer', () => {
+  const findings = bannedCalls(
+    project({
+      'common/protocol/src/http/a.ts':
+        "import { connect } from 'node:net';\nimport { Socket } from 'node:net';\nnet.connect(1);\nawait fetch(url);",
+      'common/base/src/network/a.ts': "import { connect } from 'node:net';",
+    }),
+  );
+  assert.deepEqual(
+    offenders(findings).sort(),
+    [1, 3, 4].map((line) => `common/protocol/src/http/a.ts:${line}`),
+  );
+});
+
 test('banned calls: importing a module counts, importing its types does not, and a test must not sleep', () => {
   const findings = bannedCalls(
     project({

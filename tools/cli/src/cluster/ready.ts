@@ -1,7 +1,6 @@
-import { get } from 'node:http';
-import { get as getSecurely } from 'node:https';
 import type { SecureContextOptions } from 'node:tls';
 import type { Clock } from '@rfs/base/env';
+import { httpRequest, httpsAgent } from '@rfs/base/network';
 
 /** The HTTP port of a namenode. With `tls` it speaks HTTPS, and this is the certificate to show. */
 export interface WebPort {
@@ -126,8 +125,14 @@ async function readBean<Bean>(port: WebPort, name: string): Promise<Bean | undef
 
 function readJson<Answer>({ address, tls }: WebPort, path: string): Promise<Answer | undefined> {
   return new Promise((resolve) => {
-    const url = `${tls ? 'https' : 'http'}://${address}${path}`;
-    const request = (tls ? getSecurely : get)(url, { ...tls, agent: false, timeout: ANSWER_MS }, (response) => {
+    const url = new URL(`${tls ? 'https' : 'http'}://${address}${path}`);
+    const headers = { connection: 'close' };
+    const request = httpRequest(url, {
+      agent: tls && httpsAgent(tls),
+      headers,
+      signal: AbortSignal.timeout(ANSWER_MS),
+    });
+    request.once('response', (response) => {
       let body = '';
       response.setEncoding('utf8');
       response.on('data', (text: string) => {
@@ -136,8 +141,7 @@ function readJson<Answer>({ address, tls }: WebPort, path: string): Promise<Answ
       response.on('error', () => resolve(undefined));
       response.on('end', () => resolve(parsed<Answer>(body)));
     });
-    request.on('timeout', () => request.destroy());
-    request.on('error', () => resolve(undefined));
+    request.on('error', () => resolve(undefined)).end();
   });
 }
 

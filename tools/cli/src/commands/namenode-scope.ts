@@ -1,6 +1,6 @@
-import { lookup } from 'node:dns/promises';
 import { isLoopback } from '@rfs/base/address';
 import type { Config, ConfigSources } from '@rfs/base/config';
+import { resolveUncached } from '@rfs/base/network';
 import { ownNameservice, possibleNameservices } from '@rfs/client/namenodes';
 import { isThisHost } from '@rfs/client/network';
 import { NAMENODE } from '../daemon/index.js';
@@ -37,10 +37,8 @@ async function onThisMachine(config: Config, scopes: readonly Scope[]): Promise<
   const named = scopes.filter((_, at) => hosts[at] === 'localhost' || isThisHost(hosts[at] as string));
   if (named.length > 0) return named;
   // The configuration may have another name for this machine. Debian gives its own name to 127.0.1.1.
-  const found = await Promise.all(
-    hosts.map((host) => (host === '' ? [] : lookup(host, { all: true }).catch(() => []))),
-  );
-  return scopes.filter((_, at) => found[at]?.some(({ address }) => isThisHost(address) || isLoopback(address)));
+  const found = await Promise.all(hosts.map((host) => (host === '' ? [] : resolveUncached(host).catch(() => []))));
+  return scopes.filter((_, at) => found[at]?.some((address) => isThisHost(address) || isLoopback(address)));
 }
 
 /** Undefined unless there is exactly one distinct value. */

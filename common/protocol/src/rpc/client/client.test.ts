@@ -182,18 +182,17 @@ test('calls sent with `tell` are executed in order and get no answer', async () 
   assert.equal(server.stats.callsInFlight, 0);
 });
 
-test('a call without an answer ends after its timeout, and other calls continue', async () => {
+test('a call that times out closes its connection, and the other calls on it fail', async () => {
   const server = await serve({ msync: () => undefined, getPreferredBlockSize: (call) => call.reply({ bsize: 1 }) });
   const clock = new VirtualClock();
   const client = await connect(server.port, { clock, callTimeoutMs: 5000 });
   const lost = callAsync(client, protocols.client, 'msync', {});
+  const other = callAsync(client, protocols.client, 'msync', {}, { timeoutMs: 60_000 });
   await callAsync(client, protocols.client, 'getPreferredBlockSize', { filename: '/' });
   clock.advance(5000);
-  const result = await lost;
-  assert.ok(isFailure(result));
-  assert.equal(result.code, 'SocketTimeoutException');
-  assert.ok(client.open);
-  assert.deepEqual(await callAsync(client, protocols.client, 'getPreferredBlockSize', { filename: '/' }), { bsize: 1 });
+  const codes = [await lost, await other].map((result) => isFailure(result) && result.code);
+  assert.deepEqual(codes, ['SocketTimeoutException', 'EOFException']);
+  assert.equal(client.open, false);
 });
 
 test('when the server stops, waiting calls end with EOFException and later ones with ConnectException', async () => {

@@ -43,7 +43,7 @@ const RARE_MS = 1000;
 /**
  * One connection to a Hadoop RPC server. Any number of calls can run on it at the same time. When a call fails with
  * ConnectException, it was never sent. When it fails with EOFException or SocketTimeoutException, it is unknown whether
- * the server executed it. A closed client cannot be used again.
+ * the server executed it. A call that times out closes the connection. A closed client cannot be used again.
  */
 export class RpcClient implements RpcCaller, WireEvents {
   readonly options: RpcClientOptions;
@@ -75,14 +75,12 @@ export class RpcClient implements RpcCaller, WireEvents {
     this.onConnected = done;
     this.lastHeardMs = options.clock.monotonicMs();
     this.frames = new FrameReader(this, options.maxFrameBytes ?? 128 * 1024 * 1024);
-    const { host, port, bindAddress, secret, credentials, unref } = options;
+    const { host, port, bindAddress: localAddress, secret, credentials, unref, clock } = options;
     const certificate = credentials?.certificate;
     const tls = secret?.tls ?? (certificate && certificateTls(certificate));
-    this.wire = dial({ host, port, bindAddress, tls, unref }, this, () => this.opened());
+    const target = { host, port, localAddress, tls, unref, clock, timeoutMs: this.connectTimeoutMs };
+    this.wire = dial(target, this, () => this.opened());
     this.sendBuffer = new SendBuffer(this.wire, () => undefined);
-    this.timer = options.clock.setTimer(options.connectTimeoutMs ?? 20_000, () => {
-      this.end(failure('ConnectException', `${this.name}: could not connect in time`));
-    });
   }
 
   /** Connects and tells the server who the user is. */
@@ -241,8 +239,15 @@ export class RpcClient implements RpcCaller, WireEvents {
     this.end(failure('EOFException', `${this.name}: ${error.message}`));
   }
 
+  private get connectTimeoutMs(): number {
+    return this.options.connectTimeoutMs ?? 20_000;
+  }
+
   private opened(): void {
     if (this.ended !== null) return;
+    this.timer = this.options.clock.setTimer(this.connectTimeoutMs, () => {
+      this.end(failure('ConnectException', `${this.name}: could not log in within ${this.connectTimeoutMs} ms`));
+    });
     const { secret, credentials, user, realUser } = this.options;
     const userInfo = { effectiveUser: user, realUser };
     if (secret !== undefined) this.login = new ClientAuthenticator(secret, userInfo);
@@ -339,20 +344,21 @@ export class RpcClient implements RpcCaller, WireEvents {
     this.timer = clock.setTimer(Math.max(0, at - clock.monotonicMs()), () => this.wake());
   }
 
-  /** Fails calls whose time is over, and sends a ping after a long silence. */
+  /** Fails calls that have timed out, and sends a ping after a long silence. */
   private wake(): void {
     this.timer = null;
     const { clock, identity, pingMs = 60_000 } = this.options;
     const now = clock.monotonicMs();
     let next = Number.POSITIVE_INFINITY;
+    const expired: Waiting[] = [];
     for (const [callId, call] of this.waiting) {
-      if (call.deadlineMs > now) {
-        next = Math.min(next, call.deadlineMs);
-        continue;
+      if (call.deadlineMs > now) next = Math.min(next, call.deadlineMs);
+      else {
+        this.forget(callId, call);
+        expired.push(call);
       }
-      this.forget(callId, call);
-      call.done(failure('SocketTimeoutException', `${this.name}: no answer to ${call.name} in time`), NO_STATE_ID);
     }
+    this.timedOut(expired);
     if (this.ended !== null || this.waiting.size === 0) return;
     if (now - this.lastHeardMs >= pingMs) {
       const writer = this.sendBuffer.writer;
@@ -364,6 +370,17 @@ export class RpcClient implements RpcCaller, WireEvents {
     }
     this.watch(now);
     this.wakeAt(next);
+  }
+
+  /**
+   * Closes the connection before it fails the calls, so that their retries use a new one. A probe does not close it while
+   * other calls wait, because the server may be busy with their responses. {@link watch} decides then.
+   */
+  private timedOut(calls: readonly Waiting[]): void {
+    const textOf = ({ name }: Waiting): string => `${this.name}: no answer to ${name} in time`;
+    const fatal = calls.find(({ isProbe }) => !isProbe || this.owed === 0);
+    if (fatal !== undefined) this.end(failure('EOFException', `${textOf(fatal)}, so the connection was closed`));
+    for (const call of calls) call.done(failure('SocketTimeoutException', textOf(call)), NO_STATE_ID);
   }
 
   /** When to check whether a silent server still reacts. */

@@ -26,7 +26,7 @@ export interface RpcClientOptions {
   readonly secret?: ClusterSecret | undefined;
   /** How the client proves who it is. Without them, it only names the user. */
   readonly credentials?: Credentials | undefined;
-  /** The time limit for connecting (ipc.client.connect.timeout). */
+  /** The time limit for connecting, and again for the login (ipc.client.connect.timeout). Name resolution has its own. */
   readonly connectTimeoutMs?: number;
   /** The time limit for the answer to a call (ipc.client.rpc-timeout.ms). */
   readonly callTimeoutMs?: number;

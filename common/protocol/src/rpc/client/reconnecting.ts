@@ -1,3 +1,4 @@
+import type { ReachabilityLog } from '@rfs/base/network';
 import { failure, type HdfsFailure } from '../../exceptions/index.js';
 import { NO_STATE_ID } from '../../service/index.js';
 import type { MessageOf, MethodSet, Protocol } from '../protocol.js';
@@ -10,6 +11,11 @@ export interface Backoff {
   readonly maxMs: number;
 }
 
+export interface ReconnectingOptions extends RpcClientOptions {
+  /** Gets the result of each attempt to connect. */
+  readonly reachability?: ReachabilityLog;
+}
+
 const DEFAULT_BACKOFF: Backoff = { firstMs: 100, maxMs: 10_000 };
 
 /**
@@ -18,7 +24,7 @@ const DEFAULT_BACKOFF: Backoff = { firstMs: 100, maxMs: 10_000 };
  * never repeats a call, because only the caller knows whether that is safe.
  */
 export class ReconnectingRpcClient implements RpcCaller {
-  private readonly options: RpcClientOptions;
+  private readonly options: ReconnectingOptions;
   private readonly backoff: Backoff;
   private client: RpcClient | null = null;
   private waiting: ((client: RpcClient | HdfsFailure) => void)[] | null = null;
@@ -27,7 +33,7 @@ export class ReconnectingRpcClient implements RpcCaller {
   private lastFailure: HdfsFailure | null = null;
   private closed = false;
 
-  constructor(options: RpcClientOptions, backoff: Backoff = DEFAULT_BACKOFF) {
+  constructor(options: ReconnectingOptions, backoff: Backoff = DEFAULT_BACKOFF) {
     this.options = options;
     this.backoff = backoff;
   }
@@ -95,11 +101,13 @@ export class ReconnectingRpcClient implements RpcCaller {
       this.client = result;
       this.pauseMs = 0;
       this.lastFailure = null;
+      this.options.reachability?.reached();
       if (this.closed) result.close();
     } else {
       this.pauseMs = this.pauseMs === 0 ? this.backoff.firstMs : Math.min(this.pauseMs * 2, this.backoff.maxMs);
       this.notBeforeMs = this.options.clock.monotonicMs() + this.pauseMs;
       this.lastFailure = result;
+      if (!this.closed) this.options.reachability?.failed(result.message);
     }
     for (const then of waiting) then(result);
   }

@@ -3,6 +3,7 @@ import { ByteReader } from '@rfs/base/bytes';
 import { acceptedConnections, ConnectionLimit } from '@rfs/base/connections';
 import type { Clock, Timer } from '@rfs/base/env';
 import { type Failure, isDefect } from '@rfs/base/failure';
+import type { OpenPort } from '@rfs/base/network';
 import type { CertificateWatcher } from '@rfs/base/tls';
 import type { Span, TraceParent, Tracer } from '@rfs/base/tracing';
 import { defectRefusal, failure } from '../../exceptions/index.js';
@@ -11,7 +12,7 @@ import { type Identity, NO_STATE_ID } from '../../service/index.js';
 import type { Authorize, FailedLogin, FailedLogins, ServiceAcls } from '../../users/index.js';
 import type { Admission } from '../handshake/index.js';
 import { certificateTls } from '../tls.js';
-import { atEndOfTurn, type Listener, listen, type Wire, type WireEvents } from '../wire.js';
+import { atEndOfTurn, listen, type Wire, type WireEvents } from '../wire.js';
 import type { MethodEntry, RpcCall } from './call.js';
 import { type ConnectionHost, RpcConnection, type RpcServerStats } from './connection.js';
 import { DEFAULT_RPC_LIMITS, type RpcLimits } from './limits.js';
@@ -110,7 +111,7 @@ export class RpcServer implements ConnectionHost {
   private answered: RpcCall<unknown>[] = [];
   private readonly runTurn: () => void;
   /** The main port first. */
-  private listeners: Listener[] = [];
+  private listeners: OpenPort[] = [];
   private sweep: Timer;
   private onAllGone: (() => void) | null = null;
   private retiring: Retirement | null = null;

@@ -1,5 +1,6 @@
 import type { PostgresLocation } from '@rfs/base/config';
 import type { Clock, Timer } from '@rfs/base/env';
+import { unconnectedSocket } from '@rfs/base/network';
 import pg from 'pg';
 import type { ReadRequest, ReadResult, RemoteEngine, Row, Write } from '../engine.js';
 import { pageOf, rowsToFetch } from './pages.js';
@@ -82,6 +83,7 @@ export class PostgresEngine implements RemoteEngine {
     this.pool = new pg.Pool({
       connectionString: url,
       fallback_application_name: 'rfs',
+      stream: unconnectedSocket,
       max: MAX_CONNECTIONS,
       // These end the work that a call has given up on, and replace its connection.
       connectionTimeoutMillis: timeoutMs,

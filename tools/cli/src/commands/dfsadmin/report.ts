@@ -1,4 +1,5 @@
 import { isFailure, orThrow } from '@rfs/base/failure';
+import { reverseLookup } from '@rfs/base/network';
 import type { NamenodeGroup } from '@rfs/client/namenodes';
 import { hasSubcode } from '@rfs/protocol/exceptions';
 import {
@@ -12,7 +13,6 @@ import {
 import { UsageError } from '../../options/index.js';
 import { type Subcommand, show } from './subcommand.js';
 import { bytes, datanodeText } from './text/datanode-text.js';
-import { hostNameOf } from './text/host-names.js';
 
 /** The lists of datanodes that a report can contain, with their options and HDFS's titles. */
 const LISTS = [
@@ -123,7 +123,7 @@ async function listsText({ datanodes }: Facts, asked: boolean): Promise<string> 
   for (const { title, nodes } of datanodes) {
     if (nodes.length === 0 && !asked) continue;
     text += `${title} datanodes (${nodes.length}):\n\n`;
-    for (const node of nodes) text += `${datanodeText(node, await hostNameOf(node.id.ipAddr))}\n\n`;
+    for (const node of nodes) text += `${datanodeText(node, await reverseLookup(node.id.ipAddr))}\n\n`;
   }
   return text;
 }

@@ -1,10 +1,10 @@
+import { reverseLookup } from '@rfs/base/network';
 import {
   DatanodeInfoProto_AdminState as AdminState,
   type DatanodeInfoProto,
   DatanodeReportTypeProto,
 } from '@rfs/protocol/messages';
 import { type Subcommand, show } from './subcommand.js';
-import { hostNameOf } from './text/host-names.js';
 
 const STATES: Readonly<Record<AdminState, string>> = {
   [AdminState.NORMAL]: 'In Service',
@@ -25,7 +25,7 @@ export const printTopology: Subcommand = {
   arity: [0, 0],
   async run(_words, admin, terminal, json) {
     const { di } = await admin.namenodes.call('getDatanodeReport', { type: DatanodeReportTypeProto.ALL });
-    const racks = await racksOf(di, hostNameOf);
+    const racks = await racksOf(di, reverseLookup);
     return show(terminal, json, { racks }, topologyText(racks));
   },
 };

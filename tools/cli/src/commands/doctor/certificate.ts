@@ -1,8 +1,8 @@
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { isIP } from 'node:net';
-import { connect } from 'node:tls';
 import { type Address, formatAddress } from '@rfs/base/address';
+import { connectTls } from '@rfs/base/network';
 import type { CertificateWatcher } from '@rfs/base/tls';
 import { advice, type Finding, failed, fine } from './finding.js';
 
@@ -54,7 +54,7 @@ function checkShown({ name, ...address }: HttpsPort, certificate: X509Certificat
 
 /** Nothing is sent on this connection, so the other side need not be trusted. */
 async function certificateAt({ host, port }: Address): Promise<X509Certificate | undefined> {
-  const socket = connect({ host, port, rejectUnauthorized: false });
+  const socket = connectTls({ host, port }, { rejectUnauthorized: false });
   return once(socket, 'secureConnect', { signal: AbortSignal.timeout(TIMEOUT_MS) })
     .then(
       () => socket.getPeerX509Certificate(),

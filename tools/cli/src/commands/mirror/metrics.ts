@@ -1,7 +1,7 @@
-import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { Address } from '@rfs/base/config';
 import { Metrics } from '@rfs/base/metrics';
+import { listenOn, watchPeer } from '@rfs/base/network';
 import type { Mirror } from '@rfs/client/mirror';
 import { UsageError } from '../../options/index.js';
 
@@ -29,8 +29,11 @@ export async function serveMetrics(
     if (request.url !== '/metrics') response.writeHead(404).end();
     else response.writeHead(200, { 'content-type': metrics.contentType }).end(await metrics.text());
   });
-  await once(server.listen(port, host), 'listening').catch((error: Error) => {
+  const opened = await listenOn(server.on('connection', watchPeer), { host, port }).catch((error: Error) => {
     throw new UsageError(`--metrics: ${error.message}`);
   });
-  return () => server.close().closeAllConnections();
+  return () => {
+    opened.close();
+    server.closeAllConnections();
+  };
 }

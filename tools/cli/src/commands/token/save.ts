@@ -1,6 +1,6 @@
-import { lookup } from 'node:dns/promises';
 import { formatAddress } from '@rfs/base/address';
 import { type Address, type Config, clientOptions } from '@rfs/base/config';
+import { resolveUncached } from '@rfs/base/network';
 import { everyHttpAddress } from '@rfs/client/http';
 import { KMS_TOKEN_KIND } from '@rfs/client/kms';
 import { isNameservice, namenodesOf } from '@rfs/client/namenodes';
@@ -29,8 +29,8 @@ async function servicesOf(addresses: readonly Address[]): Promise<string[]> {
   const services = new Set<string>();
   for (const { host, port } of addresses) {
     // The file may be for a machine that knows more names than this one.
-    const found = await lookup(host, { all: true }).catch(() => []);
-    for (const { address } of found) services.add(formatAddress({ host: address, port }));
+    const found = await resolveUncached(host).catch(() => []);
+    for (const address of found) services.add(formatAddress({ host: address, port }));
     services.add(formatAddress({ host: host.toLowerCase(), port }));
   }
   return [...services];

@@ -1,17 +1,15 @@
 import { readFileSync } from 'node:fs';
-import type { IncomingMessage } from 'node:http';
-import { Agent, request } from 'node:https';
+import type { Agent, IncomingMessage } from 'node:http';
 import { pipeline, Readable } from 'node:stream';
 import { checkServerIdentity, createSecureContext, rootCertificates } from 'node:tls';
 import { type Config, ConfigError, httpsOptions } from '@rfs/base/config';
+import { httpRequest, httpsAgent } from '@rfs/base/network';
 import { type CertificateWatcher, isIssuedBy, trustedCertificatesOf } from '@rfs/base/tls';
 
 const NO_BODY = [204, 205, 304];
-/** Shorter than the time after which servers close an idle connection. */
-const IDLE_MS = 4000;
 
-/** HTTPS with the configured CAs and a client certificate, which the `fetch` of Node.js cannot be given. */
-export class HttpsConnections {
+/** HTTP and HTTPS with the connection layer, the configured CAs and a client certificate, which `fetch` cannot be given. */
+export class HttpConnections {
   private readonly config: Config;
   private readonly cluster: CertificateWatcher | undefined;
   private current: { readonly agent: Agent; readonly madeFor: unknown } | undefined;
@@ -26,7 +24,8 @@ export class HttpsConnections {
   async fetch(url: URL, init: RequestInit): Promise<Response> {
     const { method = 'GET', body, signal } = init;
     const headers = Object.fromEntries(new Headers(init.headers));
-    const sent = request(url, { method, headers, agent: this.agent(), ...(signal && { signal }) });
+    const agent = url.protocol === 'https:' ? this.secureAgent() : undefined;
+    const sent = httpRequest(url, { method, headers, agent, ...(signal && { signal }) });
     const answer = new Promise<IncomingMessage>((resolve, reject) => {
       sent.once('response', resolve).on('error', (cause: NodeJS.ErrnoException) => {
         if (/SELF_SIGNED|UNABLE_TO_/.test(cause.code ?? '')) cause.message += `; name its CA in ${TRUSTSTORE.key}`;
@@ -39,13 +38,11 @@ export class HttpsConnections {
     return responseOf(await answer, url, method);
   }
 
-  private agent(): Agent {
+  private secureAgent(): Agent {
     const own = this.cluster?.options;
     if (this.current !== undefined && this.current.madeFor === own) return this.current.agent;
     const more = [...(own === undefined ? [] : [String(own.ca)]), ...trusted(this.config)];
-    const agent = new Agent({
-      keepAlive: true,
-      timeout: IDLE_MS,
+    const agent = httpsAgent({
       secureContext: createSecureContext(more.length === 0 ? {} : { ...own, ca: [...more, ...rootCertificates] }),
       checkServerIdentity: (host, peer) =>
         own !== undefined && isIssuedBy(peer, String(own.ca)) ? undefined : checkServerIdentity(host, peer),

@@ -1,0 +1,59 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+import { test } from 'node:test';
+import { systemTcp } from '../system/index.js';
+import { connectTcp } from './connect.js';
+import { isDead } from './dead-peers.js';
+import { listenOn } from './listen.js';
+import { names, resolveUncached } from './resolver.js';
+
+const open = (host: string) =>
+  listenOn(
+    createServer((socket) => socket.resume()),
+    { host, port: 0 },
+  );
+
+test('a port on a name or on the wildcard accepts connections at each address of the name', async (t) => {
+  for (const bound of ['localhost', '0.0.0.0']) {
+    const { port, close } = await open(bound);
+    t.after(close);
+    for (const host of await resolveUncached('localhost')) {
+      const socket = connectTcp({ host, port });
+      // A container can have ::1 in /etc/hosts although IPv6 is off.
+      await once(socket, 'connect').catch((error) => assert.equal(error.code, 'EADDRNOTAVAIL'));
+      socket.destroy();
+    }
+  }
+});
+
+test('all addresses of a name are tried, and a failure names each of them', async (t) => {
+  t.mock.method(names, 'resolve', async () => ['127.0.0.2', '127.0.0.1']);
+  const { port, close } = await open('127.0.0.1');
+  const socket = connectTcp({ host: 'two', port });
+  await once(socket, 'connect');
+  assert.equal(socket.remoteAddress, '127.0.0.1');
+  socket.destroy();
+  close();
+  await assert.rejects(once(connectTcp({ host: 'two', port }), 'connect'), {
+    code: 'ECONNREFUSED',
+    message: /127\.0\.0\.2.*127\.0\.0\.1/,
+  });
+  await assert.rejects(once(connectTcp({ host: 'two', port, localAddress: '::1' }), 'connect'), /same family/);
+});
+
+test('the kernel reports that the peer of a new connection responds', async (t) => {
+  const { port, close } = await open('127.0.0.1');
+  t.after(close);
+  const socket = connectTcp({ host: '127.0.0.1', port });
+  t.after(() => socket.destroy());
+  await once(socket, 'connect');
+  const state = systemTcp()?.stateOf((socket as unknown as { _handle: { fd: number } })._handle.fd);
+  assert.equal(state?.unanswered, process.platform === 'linux' ? 0 : undefined);
+});
+
+test('a peer is dead only after a long silence with several unanswered packets', () => {
+  assert.equal(isDead({ silentMs: 20_000, unanswered: 2 }), true);
+  assert.equal(isDead({ silentMs: 19_000, unanswered: 9 }), false);
+  assert.equal(isDead({ silentMs: 120_000, unanswered: 1 }), false);
+});

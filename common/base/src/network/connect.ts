@@ -1,0 +1,100 @@
+import net from 'node:net';
+import tls from 'node:tls';
+import { type Address, isIpAddress, plainAddress } from '../address/index.js';
+import type { Clock, Timer } from '../env/index.js';
+import { unrefClock } from '../system/index.js';
+import { watchPeer } from './dead-peers.js';
+import { names } from './resolver.js';
+
+export interface ConnectOptions extends Address {
+  /** The source address. Only addresses of its family are tried. By default the system chooses one. */
+  readonly localAddress?: string | undefined;
+  /** The time limit for the TCP and TLS handshakes. It starts when the name has been resolved. */
+  readonly timeoutMs?: number | undefined;
+  /** Measures `timeoutMs`. */
+  readonly clock?: Clock;
+  readonly allowHalfOpen?: boolean;
+  readonly onread?: net.OnReadOpts;
+}
+
+/** The default of ipc.client.connect.timeout. */
+const CONNECT_TIMEOUT_MS = 20_000;
+/**
+ * The time for each address but the last. Node.js abandons an attempt when it starts the next one, so the 250 ms of
+ * RFC 8305 would fail on links with a longer round trip.
+ */
+const ATTEMPT_MS = 1000;
+
+/**
+ * Opens a TCP connection. The name is resolved through the cache, its addresses are tried in turn, and the connection
+ * is destroyed when its peer is dead. Failures are `error` events whose message names the cause.
+ */
+export function connectTcp(options: ConnectOptions): net.Socket {
+  return open(options, 'connect', net.connect);
+}
+
+/** Like {@link connectTcp}, with TLS. The host's name is sent for SNI unless `secure` has a `servername`. */
+export function connectTls(options: ConnectOptions, secure: tls.ConnectionOptions): tls.TLSSocket {
+  const serverName = isIpAddress(options.host) ? {} : { servername: options.host };
+  return open(options, 'secureConnect', (tcp) => tls.connect({ ...serverName, ...secure, ...tcp }));
+}
+
+/** A socket for a library that calls `connect(port, host)` or `connect(path)` itself. TCP works as in {@link connectTcp}. */
+export function unconnectedSocket(): net.Socket {
+  const socket = new net.Socket();
+  const connect = socket.connect.bind(socket);
+  return Object.assign(socket, {
+    connect: (port: number | string, host?: string) =>
+      host === undefined ? connect(String(port)) : open({ host, port: Number(port) }, 'connect', connect),
+  });
+}
+
+function open<Socket extends net.Socket>(
+  { timeoutMs = CONNECT_TIMEOUT_MS, clock = unrefClock, localAddress, ...options }: ConnectOptions,
+  readyEvent: 'connect' | 'secureConnect',
+  connect: (options: net.TcpNetConnectOpts) => Socket,
+): Socket {
+  const { host } = options;
+  let timer: Timer | undefined;
+  const startTimer = (addressCount: number): void => {
+    const limitMs = timeoutMs + (addressCount - 1) * ATTEMPT_MS;
+    timer = clock.setTimer(limitMs, () => socket.destroy(new Error(`could not connect within ${limitMs} ms`)));
+  };
+  const lookup: net.LookupFunction = (_host, { all }, done) => {
+    candidates(host, localAddress).then(
+      (found) => {
+        if (socket.destroyed) return;
+        startTimer(found.length);
+        if (all) done(null, found);
+        else done(null, found[0]!.address, found[0]!.family);
+      },
+      (error) => done(error, []),
+    );
+  };
+  const socket = connect({
+    ...options,
+    ...(localAddress !== undefined && { localAddress }),
+    lookup,
+    autoSelectFamily: true,
+    autoSelectFamilyAttemptTimeout: ATTEMPT_MS,
+  });
+  if (net.isIP(host) !== 0) startTimer(1);
+  socket.once('connect', () => {
+    names.prefer(host, plainAddress(socket.remoteAddress));
+    watchPeer(socket.setNoDelay(true));
+  });
+  socket.once(readyEvent, () => timer?.cancel()).once('close', () => timer?.cancel());
+  return socket.once('error', describeAttempts);
+}
+
+async function candidates(host: string, localAddress: string | undefined) {
+  const all = (await names.resolve(host)).map((address) => ({ address, family: net.isIP(address) }));
+  const usable = all.filter(({ family }) => localAddress === undefined || family === net.isIP(localAddress));
+  if (usable.length === 0) throw new Error(`${host} has no address of the same family as the source ${localAddress}`);
+  return usable;
+}
+
+/** When all addresses have failed, Node.js reports an AggregateError without a message. */
+function describeAttempts(error: Error): void {
+  if (error instanceof AggregateError) error.message = error.errors.map(({ message }) => message).join(', ');
+}

@@ -1,0 +1,6 @@
+export { type ConnectOptions, connectTcp, connectTls, unconnectedSocket } from './connect.js';
+export { watchPeer } from './dead-peers.js';
+export { httpRequest, httpsAgent } from './http.js';
+export { type ListenOptions, listenOn, type OpenPort } from './listen.js';
+export { ReachabilityLog } from './reachability.js';
+export { resolveUncached, reverseLookup } from './resolver.js';

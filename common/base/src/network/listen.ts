@@ -1,0 +1,58 @@
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Server, type ServerOpts } from 'node:net';
+import type { Address } from '../address/index.js';
+import { resolveUncached } from './resolver.js';
+
+export interface ListenOptions extends Address {
+  /** The most connections that may wait to be accepted. */
+  readonly backlog?: number | undefined;
+}
+
+/** `host` is the first numeric address on which the port is open, or the wildcard that was asked for. */
+export interface OpenPort extends Address {
+  /** Stops accepting connections on all addresses. Open connections stay open. */
+  close(): void;
+}
+
+/** The errors for an address that this machine does not have. */
+const NOT_LOCAL = ['EADDRNOTAVAIL', 'EAFNOSUPPORT'];
+
+/**
+ * Makes `server` accept connections on all addresses of `host` that this machine has. As in Java, 0.0.0.0 means all
+ * interfaces, with IPv4 and IPv6. Port 0 means any free port. The code that reads from an accepted socket passes it to
+ * `watchPeer`.
+ * @throws the errors of name resolution and of `listen`, such as EADDRINUSE
+ */
+export async function listenOn(server: Server, { host, port, backlog }: ListenOptions): Promise<OpenPort> {
+  // Without a host, Node.js listens on :: for both families, or on 0.0.0.0 if the machine has no IPv6.
+  const addresses = host === '0.0.0.0' ? [undefined] : await resolveUncached(host);
+  const listening: Server[] = [];
+  const close = (): void => {
+    for (const each of listening) each.close();
+  };
+  let first: AddressInfo | undefined;
+  let notLocal: unknown;
+  for (const address of addresses) {
+    const next = first === undefined ? server : additionalListener(server);
+    try {
+      await once(next.listen({ host: address, port: first?.port ?? port, backlog }), 'listening');
+      listening.push(next);
+      first ??= next.address() as AddressInfo;
+    } catch (error) {
+      notLocal ??= error;
+      if (NOT_LOCAL.includes((error as NodeJS.ErrnoException).code ?? '')) continue;
+      close();
+      throw error;
+    }
+  }
+  if (first === undefined) throw notLocal;
+  // Accepting fails when no file descriptors are left. Waiting connections are accepted later.
+  for (const each of listening) each.on('error', () => undefined);
+  return { host: host === '0.0.0.0' ? host : first.address, port: first.port, close };
+}
+
+/** A server that accepts connections as `server` does, and passes them to it. */
+function additionalListener(server: Server): Server {
+  const { allowHalfOpen, pauseOnConnect, noDelay } = server as ServerOpts;
+  return createServer({ allowHalfOpen, pauseOnConnect, noDelay }, (socket) => server.emit('connection', socket));
+}
