@@ -58,6 +58,8 @@ export function reportToNamenodes(
         host,
         port,
         bindAddress: callingAddress(data.dataHost),
+        // After one fallback to IPv6, it would be advertised at an address that Hadoop's clients cannot use.
+        avoidsIpv6: true,
         user,
         credentials: env.credentials,
         protocol: protocols.datanode,

@@ -1,4 +1,5 @@
 import net from 'node:net';
+import { networkInterfaces } from 'node:os';
 import tls from 'node:tls';
 import { type Address, isIpAddress, plainAddress } from '../address/index.js';
 import type { Clock, Timer } from '../env/index.js';
@@ -9,6 +10,8 @@ import { names } from './resolver.js';
 export interface ConnectOptions extends Address {
   /** The source address. Only addresses of its family are tried. By default the system chooses one. */
   readonly localAddress?: string | undefined;
+  /** If the name and this machine both have an IPv4 address, IPv6 is not tried, even when IPv4 fails. */
+  readonly avoidsIpv6?: boolean | undefined;
   /** The time limit for the TCP and TLS handshakes. It starts when the name has been resolved. */
   readonly timeoutMs?: number | undefined;
   /** Measures `timeoutMs`. */
@@ -50,7 +53,7 @@ export function unconnectedSocket(): net.Socket {
 }
 
 function open<Socket extends net.Socket>(
-  { timeoutMs = CONNECT_TIMEOUT_MS, clock = unrefClock, localAddress, ...options }: ConnectOptions,
+  { timeoutMs = CONNECT_TIMEOUT_MS, clock = unrefClock, localAddress, avoidsIpv6, ...options }: ConnectOptions,
   readyEvent: 'connect' | 'secureConnect',
   connect: (options: net.TcpNetConnectOpts) => Socket,
 ): Socket {
@@ -61,7 +64,7 @@ function open<Socket extends net.Socket>(
     timer = clock.setTimer(limitMs, () => socket.destroy(new Error(`could not connect within ${limitMs} ms`)));
   };
   const lookup: net.LookupFunction = (_host, { all }, done) => {
-    candidates(host, localAddress).then(
+    candidates(host, localAddress, avoidsIpv6).then(
       (found) => {
         if (socket.destroyed) return;
         startTimer(found.length);
@@ -87,11 +90,18 @@ function open<Socket extends net.Socket>(
   return socket.once('error', describeAttempts);
 }
 
-async function candidates(host: string, localAddress: string | undefined) {
+async function candidates(host: string, localAddress: string | undefined, avoidsIpv6 = false) {
   const all = (await names.resolve(host)).map((address) => ({ address, family: net.isIP(address) }));
   const usable = all.filter(({ family }) => localAddress === undefined || family === net.isIP(localAddress));
   if (usable.length === 0) throw new Error(`${host} has no address of the same family as the source ${localAddress}`);
-  return usable;
+  const ipv4 = usable.filter(({ family }) => family === 4);
+  return avoidsIpv6 && ipv4.length > 0 && ipv4.length < usable.length && hasIpv4() ? ipv4 : usable;
+}
+
+function hasIpv4(): boolean {
+  return Object.values(networkInterfaces()).some((list) =>
+    list?.some((each) => each.family === 'IPv4' && !each.internal),
+  );
 }
 
 /** When all addresses have failed, Node.js reports an AggregateError without a message. */

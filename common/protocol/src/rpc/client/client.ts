@@ -75,10 +75,10 @@ export class RpcClient implements RpcCaller, WireEvents {
     this.onConnected = done;
     this.lastHeardMs = options.clock.monotonicMs();
     this.frames = new FrameReader(this, options.maxFrameBytes ?? 128 * 1024 * 1024);
-    const { host, port, bindAddress: localAddress, secret, credentials, unref, clock } = options;
+    const { host, port, bindAddress: localAddress, avoidsIpv6, secret, credentials, unref, clock } = options;
     const certificate = credentials?.certificate;
     const tls = secret?.tls ?? (certificate && certificateTls(certificate));
-    const target = { host, port, localAddress, tls, unref, clock, timeoutMs: this.connectTimeoutMs };
+    const target = { host, port, localAddress, avoidsIpv6, tls, unref, clock, timeoutMs: this.connectTimeoutMs };
     this.wire = dial(target, this, () => this.opened());
     this.sendBuffer = new SendBuffer(this.wire, () => undefined);
   }

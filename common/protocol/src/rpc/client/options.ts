@@ -11,6 +11,8 @@ export interface RpcClientOptions {
   readonly port: number;
   /** The local address to connect from. By default the system chooses one. */
   readonly bindAddress?: string | undefined;
+  /** See `ConnectOptions` of @rfs/base/network. */
+  readonly avoidsIpv6?: boolean;
   /** The user for whom the calls are made. */
   readonly user: string;
   /** The user who authenticated, when they act for `user`. */

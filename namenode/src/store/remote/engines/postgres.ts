@@ -26,6 +26,10 @@ const SESSION_SETTINGS = {
   enable_bitmapscan: 'off',
   jit: 'off',
   max_parallel_workers_per_gather: '0',
+  // The server frees the connections of a namenode whose host has vanished after 25 s, and not after two hours.
+  tcp_keepalives_idle: '5',
+  tcp_keepalives_interval: '5',
+  tcp_keepalives_count: '4',
   // CockroachDB asks whether the parts of a statement change different rows.
   enable_multiple_modifications_of_table: 'on',
 };
