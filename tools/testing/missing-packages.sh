@@ -8,11 +8,13 @@ need fusermount3 fuse3
 need gcc build-essential
 need git git
 need go golang-go
+need ip iproute2
 need javac openjdk-17-jdk-headless
 need kadmin.local krb5-admin-server
 need kinit krb5-user
 need krb5kdc krb5-kdc
 need mvn maven
+need nft nftables
 need openssl openssl
 need pgrep procps
 ls /usr/lib/postgresql/*/bin/initdb > /dev/null 2>&1 || need initdb postgresql
@@ -25,7 +27,6 @@ need strace strace
 python3 -c 'import ensurepip, venv' 2> /dev/null || echo python3-venv
 if [ "${1:-}" = --all ]; then
   need faketime faketime
-  need ip iproute2
   need mkfs.ext4 e2fsprogs
   need nfs-cat libnfs-utils
   need promtool prometheus

@@ -389,6 +389,7 @@ export const SEAMS: readonly { readonly path: string; readonly kinds: readonly K
     reason: 'attacks and measures a real cluster',
   },
   { path: 'tools/testing/src/kerberos/main.ts', kinds: ['environment'], reason: 'a program of its own' },
+  { path: 'tools/testing/src/hosts/main.ts', kinds: ['fs', 'environment'], reason: 'checks recorded histories' },
   { path: 'tools/testing/src/mirror/main.ts', kinds: ['environment'], reason: 'a program of its own' },
   { path: 'tools/testing/src/main.ts', kinds: ['environment'], reason: 'a program of its own' },
   {

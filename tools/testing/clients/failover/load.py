@@ -100,7 +100,7 @@ class Load:
                 timed_out(f"{text}: over {limit_ms} ms, or twice that once")
             ok(text)
 
-    def no_errors(self, allowed=SURFACES_BROKEN_CONNECTIONS):
+    def no_errors(self, allowed):
         """Checks that only the clients in `allowed` got errors."""
         for name in self.names:
             errors = self.errors(name)

@@ -1,0 +1,29 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { parseHistory, violatedKeys } from './history.js';
+
+/** Checks requests that ran one after another, each given as "KIND|KEY|ARGUMENT|OUTCOME". */
+function violated(...requests: string[]): string[] {
+  const lines = requests.map((request, at) => [2 * at, 2 * at + 1, 'client', ...request.split('|')].join('\t'));
+  return violatedKeys(parseHistory(lines.join('\n')));
+}
+
+test('a stale read, a lost swap and a swap that ran twice violate a register', () => {
+  assert.deepEqual(violated('swap|a|initial>x|true', 'swap|a|initial>y|false', 'get|a||x', 'get|b||initial'), []);
+  assert.deepEqual(violated('swap|a|initial>x|true', 'get|a||initial'), ['a']);
+  assert.deepEqual(violated('swap|a|initial>x|true', 'swap|a|initial>y|true'), ['a']);
+  assert.deepEqual(violated('swap|a|initial>x|false', 'get|a||x'), ['a']);
+});
+
+test('a failed swap may take effect later, but is never undone', () => {
+  const history = ['swap|a|initial>x|error timeout', 'get|a||initial', 'get|a||error timeout', 'get|a||x'];
+  assert.deepEqual(violated(...history), []);
+  assert.deepEqual(violated(...history, 'get|a||initial'), ['a']);
+});
+
+test('a reader must see all flushed records of a file', () => {
+  const history = ['read|f||missing', 'write|f|2|true', 'write|f|3|error timeout'];
+  assert.deepEqual(violated(...history, 'read|f||3', 'read|f||2'), []);
+  for (const outcome of ['1', 'missing', 'corrupt'])
+    assert.deepEqual(violated(...history, `read|f||${outcome}`), ['f']);
+});
