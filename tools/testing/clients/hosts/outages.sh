@@ -82,9 +82,9 @@ dual_stack() {
   ok "a client whose IPv4 packets are lost reaches the namenodes over IPv6"
   hosts drop node2 node1 ether type ip tcp dport 8020
   await_log node2 datanode 'node1:8020: could not connect'
-  : > "$HOSTS_DIR/node2/datanode.log"
   hosts heal
-  await_log node2 datanode 'sent a full block report'
+  has_reconnected() { hosts on node2 ss -Htn state established dst 10.77.0.1:8020 | grep . > /dev/null; }
+  wait_for has_reconnected
   same "$(client dfsadmin -fs hdfs://node1:8020 -report | grep -c '^Name: 10\.77\.')" 3 "a datanode keeps its IPv4 address through such a loss"
 }
 
