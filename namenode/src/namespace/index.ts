@@ -101,7 +101,7 @@ export type { AllocatedBlock } from './ops/files/add-block.js';
 export type { AppendedFile } from './ops/files/append.js';
 export type { StampedBlock } from './ops/files/pipeline.js';
 export type { Published } from './ops/files/publish.js';
-export { type CommandMessage, checkRanges, usesRetryCache } from './ops/index.js';
+export { type CommandMessage, checkRanges } from './ops/index.js';
 export type { IssuedToken } from './ops/tokens.js';
 export { MAX_PURGED_ENTRIES } from './ops/tree/undelete.js';
 export { Access } from './permissions/access.js';

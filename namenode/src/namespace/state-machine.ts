@@ -19,7 +19,7 @@ import { advanceLogTime } from './log-time.js';
 import { Federation, groupIdOf } from './mounts/federation.js';
 import { OwnedRows } from './mounts/owned-rows.js';
 import { applyIfOwned } from './ops/federation/guard.js';
-import { commandOf, usesRetryCache } from './ops/index.js';
+import { commandOf } from './ops/index.js';
 import { type Caller, NOBODY } from './permissions/caller.js';
 import { policiesOf, StoredPolicies } from './policies/stored-policies.js';
 import type { PreparedState } from './prepared-state.js';
@@ -35,7 +35,7 @@ import { type Hiding, hidingOf } from './transfer/hidden-files.js';
 import { watched } from './transfer/watched-writer.js';
 import { Tree } from './tree/tree.js';
 
-const CACHED_KINDS = Object.values(CommandKind).filter(usesRetryCache);
+const CACHED_KINDS = Object.values(CommandKind).filter((kind) => commandOf(kind).reply !== NOT_CACHED);
 
 /**
  * A batch ends after the entry with which it has written this much. The size of the commands does not tell: a small one can
@@ -369,11 +369,11 @@ export class StateMachine {
 
     const { federation } = this.tree;
     const declared = commandOf(kind);
-    const cached = declared.reply !== NOT_CACHED && callId >= 0;
-    const client = cached ? this.retries.hashOf(entry.data, clientIdAt) : 0;
+    const hasCallId = callId >= 0;
+    const client = hasCallId ? this.retries.hashOf(entry.data, clientIdAt) : 0;
     const cachedKind = declared.cachedAs?.(message) ?? kind;
     const { attempt } = origin;
-    if (cached) {
+    if (hasCallId) {
       const { store, keys } = this.tree;
       const before = this.retries.find(store, keys, client, entry.data, clientIdAt, callId, cachedKind, attempt);
       if (before !== undefined) return before;
@@ -389,11 +389,11 @@ export class StateMachine {
       federation === undefined
         ? declared.apply(context, message)
         : applyIfOwned(context, federation, declared, message);
-    if (!cached) return reply;
-    if (!isFailure(reply) && declared.reply.isCached(reply, attempt)) {
+    if (!hasCallId) return reply;
+    if (!isFailure(reply) && declared.reply !== NOT_CACHED && declared.reply.isCached(reply)) {
       this.retries.add(client, entry.data, clientIdAt, callId, state, cachedKind, reply);
     } else if (attempt > 0) {
-      this.retries.addFailedAttempt(client, entry.data, clientIdAt, callId, state, cachedKind, attempt);
+      this.retries.addAttempt(client, entry.data, clientIdAt, callId, state, cachedKind, attempt);
     }
     return reply;
   }

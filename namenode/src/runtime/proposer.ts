@@ -17,7 +17,6 @@ import {
   type Refusal,
   type Release,
   type StateMachine,
-  usesRetryCache,
 } from '../namespace/index.js';
 import { retryIdOf } from './client-ids.js';
 import { SteadyClock } from './steady-clock.js';
@@ -95,7 +94,7 @@ export class Proposer {
       sink.refused(refusal);
       return;
     }
-    const remembered = usesRetryCache(kind) && context.callId >= 0 && context.clientId.length === 16;
+    const remembered = context.callId >= 0 && context.clientId.length === 16;
     const header = {
       timeMs: this.timeOf(context),
       user: caller.user,

@@ -4,13 +4,16 @@ import type { FileStatus } from '../tree/file-status.js';
 
 /** How the reply of a command is stored for repeated calls. */
 export interface CachedReply<Reply = unknown> {
-  /** If this returns false, a repeated call is decided again. `attempt` is 0 for the first one. */
-  isCached(reply: Reply, attempt: number): boolean;
+  /** If this returns false, a repeated call is decided again. */
+  isCached(reply: Reply): boolean;
   encode(writer: ByteWriter, reply: Reply): void;
   decode(reader: ByteReader): Reply;
 }
 
-/** For a command that no client repeats, or that recognizes a repetition by itself. It is proposed without the id of its call. */
+/**
+ * For a command that no client repeats, or that may run again while its client still waits. As for any command, an attempt that
+ * arrives after a later one is refused.
+ */
 export const NOT_CACHED = 'NOT_CACHED';
 
 /**
@@ -18,15 +21,6 @@ export const NOT_CACHED = 'NOT_CACHED';
  * repeating one after another client has changed the same thing would undo that change.
  */
 export const SUCCESS: CachedReply<boolean> = { isCached: (reply) => reply, encode: () => {}, decode: () => true };
-
-/**
- * PERF: like SUCCESS, but nothing is stored for a first attempt. For a command that is right to do again while its client
- * still waits.
- */
-export const SUCCESS_OF_RETRY: CachedReply<boolean> = {
-  ...SUCCESS,
-  isCached: (reply, attempt) => reply && attempt > 0,
-};
 
 /** Both `true` and `false` are stored. */
 export const BOOLEAN: CachedReply<boolean> = {

@@ -2,7 +2,6 @@ import type { Codec } from '@rfs/base/bytes';
 import { NewerRelease } from '@rfs/base/failure';
 import type { CommandKind } from '../../generated/command.js';
 import type { Command } from '../commands/command.js';
-import { NOT_CACHED } from '../commands/replies.js';
 import type { Refusal } from '../refusal.js';
 import { NEWEST_VERSION } from '../rows/versions.js';
 import { accessPolicyCommands } from './access-policies.js';
@@ -110,9 +109,4 @@ export function commandOf(kind: CommandKind): Command {
  */
 export function checkRanges<K extends CommandKind>(kind: K, message: CommandMessage<K>): Refusal | undefined {
   return commandOf(kind).ranges(message);
-}
-
-/** True for commands that are proposed with the id of their call. */
-export function usesRetryCache(kind: CommandKind): boolean {
-  return commandOf(kind).reply !== NOT_CACHED;
 }

@@ -65,13 +65,29 @@ describe('the retry cache', () => {
     assert.equal(remove(3), true, 'the client has not got the answer, and asks again');
   });
 
-  test('stores mkdirs only if it is a repetition, so that the first attempt cannot bring the directory back', () => {
+  test('a duplicate of mkdirs does not bring the directory back', () => {
     const harness = Harness.made();
-    const make = (callId: number, attempt?: number): unknown =>
-      harness.run('alice', CommandKind.MKDIRS, { path: '/d', mode: 0o755 }, { clientId, callId, attempt });
+    const make = (): unknown =>
+      harness.run('alice', CommandKind.MKDIRS, { path: '/d', mode: 0o755 }, { clientId, callId: 1 });
     const remove = (): unknown => harness.run('alice', CommandKind.DELETE, { path: '/d', recursive: true });
-    assert.deepEqual([make(1), harness.machine.retryEntries], [true, 0]);
-    assert.deepEqual([make(2, 1), remove(), make(2), remove()], [true, true, true, false]);
+    assert.deepEqual([make(), remove(), make(), remove()], [true, true, true, false]);
+  });
+
+  test('late attempts of addBlock and complete do not disturb a later append of the same client', () => {
+    const harness = Harness.made();
+    const file = { path: '/f', fileId: 0, clientName: created.clientName, minimal: [] };
+    const addBlock = (attempt?: number): unknown =>
+      harness.run('alice', CommandKind.ADD_BLOCK, { ...file, targets: [] }, { clientId, callId: 1, attempt });
+    const complete = (attempt?: number): unknown =>
+      harness.run('alice', CommandKind.COMPLETE, file, { clientId, callId: 2, attempt });
+    harness.run('alice', CommandKind.CREATE, { ...created, path: '/f' });
+    const { id, stamp, inode } = addBlock(1) as AllocatedBlock;
+    harness.run('alice', CommandKind.ABANDON_BLOCK, { ...file, block: { blockId: id, stamp } });
+    assert.equal(complete(1), true);
+    harness.run('alice', CommandKind.APPEND, { path: '/f', clientName: created.clientName, flags: 0, storages: [] });
+    assert.deepEqual([(addBlock() as Failure).code, complete()], ['RetriableException', true]);
+    const { underConstruction, blockCount } = harness.machine.tree.byId(inode) as File;
+    assert.deepEqual([underConstruction, blockCount], [true, 0]);
   });
 
   test('a late attempt of an fsync does not give its length to the next block', () => {

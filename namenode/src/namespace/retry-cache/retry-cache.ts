@@ -20,8 +20,8 @@ export const RETRY_EXPIRY_MS = 600_000;
  * with fewer changes.
  */
 const MAX_KEPT = 1 << 24;
-/** The first byte of the payload of an attempt that had no success. Its kind and its number follow. */
-const FAILED_ATTEMPT = 0xff;
+/** The first byte of the payload of an attempt whose reply is not stored. Its kind and its number follow. */
+const ATTEMPT = 0xff;
 /** Nobody waits for this answer. */
 const OUTDATED = failure('RetriableException', 'A later attempt of this call has been answered');
 /**
@@ -32,8 +32,8 @@ const GROUPS_REMOVED = 8;
 
 /**
  * The successes of calls, by client id, call id and kind (RetryCache). A call that was refused is decided again when it is
- * repeated. If a repetition has no success, its number is stored, so that an earlier attempt cannot arrive late and
- * succeed. The kind is included because clients may use the same id for two calls. The rows are ordered by log index. So
+ * repeated. If the reply to a repetition is not stored, its number is, so that an earlier attempt cannot arrive late and
+ * take effect. The kind is included because clients may use the same id for two calls. The rows are ordered by log index. So
  * new rows are always added at the end of the tree, and whole rows expire. Which rows exist depends only on the log, and
  * not on its batches. For most calls, a compact index in memory shows that nothing is stored.
  */
@@ -50,8 +50,8 @@ export class RetryCache {
   private openGroup = -1;
   private openCount = 0;
   private openDirty = false;
-  /** The highest attempt without success that the present search has found. */
-  private lastFailedAttempt = 0;
+  /** The highest attempt without a stored reply that the present search has found. */
+  private lastAttempt = 0;
   private readonly walk = new TableWalk(Table.RETRY);
   private readonly reader = new ByteReader(new Uint8Array(0));
 
@@ -85,7 +85,7 @@ export class RetryCache {
   }
 
   /**
-   * The stored reply to a call of this kind, or a refusal if a later attempt had no success. Otherwise undefined. The
+   * The stored reply to a call of this kind, or a refusal if a later attempt came first. Otherwise undefined. The
    * client id is the 16 bytes of `bytes` from `at` on, and `client` is its hash. `store` is the open transaction, or any
    * reader outside a batch.
    */
@@ -99,7 +99,7 @@ export class RetryCache {
     kind: CommandKind,
     attempt: number,
   ): unknown {
-    this.lastFailedAttempt = 0;
+    this.lastAttempt = 0;
     if (this.highest.isNew(client, callId)) return undefined;
     const hash = hashOfCall(client, callId);
     // PERF: this loop uses an index and no iterator, because it runs for every change.
@@ -113,7 +113,7 @@ export class RetryCache {
         if (reply !== undefined) return reply;
       }
     }
-    return attempt < this.lastFailedAttempt ? OUTDATED : undefined;
+    return attempt < this.lastAttempt ? OUTDATED : undefined;
   }
 
   private findIn(
@@ -140,7 +140,7 @@ export class RetryCache {
       const length = reader.varint32();
       if (call === callId && reader.buffer.compare(bytes, at, at + 16, client, client + 16) === 0) {
         const payload = reader.bytesCopy(length);
-        this.lastFailedAttempt = Math.max(this.lastFailedAttempt, failedAttemptOf(payload, kind));
+        this.lastAttempt = Math.max(this.lastAttempt, attemptOf(payload, kind));
         const reply = decodeReply(payload, kind);
         if (reply !== undefined) return reply;
       } else reader.skip(length);
@@ -184,8 +184,8 @@ export class RetryCache {
     open.endDelimited(payload);
   }
 
-  /** Stores that the present entry, for which `find` was just called, is a repetition and had no success. */
-  addFailedAttempt(
+  /** Stores that the present entry, for which `find` was just called, is a repetition whose reply is not stored. */
+  addAttempt(
     client: number,
     bytes: Uint8Array,
     at: number,
@@ -195,10 +195,10 @@ export class RetryCache {
     attempt: number,
   ): void {
     // Each search reads all records of its call, so their number must not grow with the calls that a client sends.
-    if (attempt <= this.lastFailedAttempt) return;
+    if (attempt <= this.lastAttempt) return;
     const { open } = this;
     const payload = this.begin(client, bytes, at, callId, state);
-    open.uint8(FAILED_ATTEMPT);
+    open.uint8(ATTEMPT);
     open.uint8(kind);
     open.varint32(attempt);
     open.endDelimited(payload);
@@ -299,8 +299,8 @@ function decodeReply(payload: Uint8Array, kind: CommandKind): unknown {
 }
 
 /** The number of the attempt in a payload; 0 when the payload has a success, or belongs to a call of another kind. */
-function failedAttemptOf(payload: Uint8Array, kind: CommandKind): number {
-  return payload[0] === FAILED_ATTEMPT && payload[1] === kind ? new ByteReader(payload, 2).varint32() : 0;
+function attemptOf(payload: Uint8Array, kind: CommandKind): number {
+  return payload[0] === ATTEMPT && payload[1] === kind ? new ByteReader(payload, 2).varint32() : 0;
 }
 
 interface Group {

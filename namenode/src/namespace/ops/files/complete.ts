@@ -7,7 +7,7 @@ import { checkSafeMode } from '../../batch/context.js';
 import { command } from '../../commands/command.js';
 import { entryAt } from '../../commands/footprint.js';
 import { blockRanges } from '../../commands/ranges.js';
-import { NOT_CACHED } from '../../commands/replies.js';
+import { SUCCESS } from '../../commands/replies.js';
 import { InodeKind } from '../../inodes/inode.js';
 import { resolveFile } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
@@ -22,8 +22,8 @@ export const completeCommands = {
     codec: CompleteCommand,
     ranges: (c) => blockRanges(c.last),
     footprint: ({ fileId, path }) => entryAt(fileId || path),
-    // The command names the last block, so it recognizes a repetition.
-    reply: NOT_CACHED,
+    // After an append by the same client, the lease and the last block are as before, and a duplicate would close the file again.
+    reply: SUCCESS,
     apply: complete,
   }),
 };

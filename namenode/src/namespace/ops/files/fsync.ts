@@ -5,7 +5,7 @@ import { checkSafeMode } from '../../batch/context.js';
 import { command } from '../../commands/command.js';
 import { entryAt } from '../../commands/footprint.js';
 import { MAX_BLOCK_BYTES, range } from '../../commands/ranges.js';
-import { SUCCESS_OF_RETRY } from '../../commands/replies.js';
+import { SUCCESS } from '../../commands/replies.js';
 import { resolveFile } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
 import { blockFromEnd } from '../../tree/last-blocks.js';
@@ -20,7 +20,7 @@ export const fsyncCommands = {
     ranges: (c) => lastLengthRange(c.lastBlockLengthBytes ?? -1),
     footprint: ({ fileId, path }) => entryAt(fileId || path),
     // The command has a length and names no block. A late attempt would give this length to the next block.
-    reply: SUCCESS_OF_RETRY,
+    reply: SUCCESS,
     apply: fsync,
   }),
 };

@@ -7,7 +7,7 @@ import { checkSafeMode } from '../../batch/context.js';
 import { command } from '../../commands/command.js';
 import { entryAt } from '../../commands/footprint.js';
 import { NO_RANGES } from '../../commands/ranges.js';
-import { SUCCESS_OF_RETRY } from '../../commands/replies.js';
+import { SUCCESS } from '../../commands/replies.js';
 import { type Directory, InodeKind } from '../../inodes/inode.js';
 import { Access } from '../../permissions/access.js';
 import { checkAncestor } from '../../permissions/permissions.js';
@@ -21,7 +21,7 @@ export const mkdirsCommands = {
     codec: MkdirsCommand,
     ranges: NO_RANGES,
     footprint: ({ path }) => entryAt(path),
-    reply: SUCCESS_OF_RETRY,
+    reply: SUCCESS,
     apply: mkdirs,
   }),
 };

@@ -79,12 +79,11 @@ export function forgetRetries(copy: ImageStore): ImageStore {
   return copy;
 }
 
-/** Treats each attempt of a call like the first one, so it is not stored that a repetition had no success. */
+/** Treats each attempt of a call like the first one, so it is not stored that a later attempt has come first. */
 export function forgetAttempts(entries: readonly LogEntry[]): readonly LogEntry[] {
   return entries.map((entry) => {
     if (entry.kind !== EntryKind.normal) return entry;
     const { command } = decodeChange(entry.data);
-    if (command.kind === CommandKind.MKDIRS) return entry;
     const first = { ...command, header: { ...command.header, attempt: undefined } };
     return { ...entry, data: encodeAgain(first, command.message) };
   });

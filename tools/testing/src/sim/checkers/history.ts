@@ -38,8 +38,8 @@ interface Time {
   readonly index: number;
   readonly kind: number;
   readonly answer: string;
-  /** Which attempt of its call this is; undefined when the entry has no call id. */
-  readonly attempt: number | undefined;
+  /** Which attempt of its call this is; 0 for the first. */
+  readonly attempt: number;
   /** The client has got this answer, and has gone on. */
   isLast: boolean;
 }
@@ -52,6 +52,9 @@ const REMEMBERED_CALLS = 200;
 const REMEMBERED: readonly number[] = [
   CommandKind.CREATE,
   CommandKind.APPEND,
+  CommandKind.COMPLETE,
+  CommandKind.FSYNC,
+  CommandKind.MKDIRS,
   CommandKind.RENAME,
   CommandKind.RENAME2,
   CommandKind.CONCAT,
@@ -287,7 +290,7 @@ export class History {
     if (client >= 0) {
       const callId = callIdOf(serial);
       const times = this.timesOf(client, callId);
-      const attempt = (header.callId ?? -1) >= 0 ? (header.attempt ?? 0) : undefined;
+      const attempt = header.attempt ?? 0;
       const before = times.filter((time) => time.kind === kind);
       const kept = before.find(isRemembered);
       times.push({ serial, index, kind, answer, attempt, isLast: false });
@@ -296,8 +299,8 @@ export class History {
         must(kept.answer === answer, 'retry cache', what);
         return;
       }
-      const isLate = (time: Time): boolean => (time.attempt ?? 0) > attempt! || (time.isLast && attempt === 0);
-      if (attempt !== undefined && before.some(isLate)) {
+      const isLate = (time: Time): boolean => time.attempt > attempt || (time.isLast && attempt === 0);
+      if (before.some(isLate)) {
         must(
           answer === OUTDATED,
           'late attempt',
@@ -348,9 +351,8 @@ export class History {
 }
 
 /** True when the retry cache has this answer. */
-export function isRemembered({ kind, answer, attempt }: Pick<Time, 'kind' | 'answer' | 'attempt'>): boolean {
+export function isRemembered({ kind, answer }: Pick<Time, 'kind' | 'answer'>): boolean {
   if (answer.startsWith(REFUSED)) return false;
-  if (kind === CommandKind.MKDIRS || kind === CommandKind.FSYNC) return (attempt ?? 0) > 0;
   return ALSO_FALSE.includes(kind) || (REMEMBERED.includes(kind) && answer !== 'false');
 }
 

@@ -24,6 +24,9 @@ const HOT_MS = 20_000;
 const REPEAT_ONE_IN = 8;
 /** One in this many changes has the same call id as the change before it. */
 const COLLIDES_ONE_IN = 40;
+/** One in this many changes is held up in the network. Its client retries it, and it arrives after up to LATE_CALLS later calls. */
+const HELD_UP_ONE_IN = 25;
+const LATE_CALLS = 4;
 /** One in this many new files may overwrite an existing file. */
 const OVERWRITE_ONE_IN = 3;
 
@@ -68,6 +71,8 @@ export class SimClient {
   private lastMethod: ClientMethod | undefined;
   private collided = 0;
   private server = 0;
+  /** A first attempt that is held up, and the number of the call before which it arrives. */
+  private heldUp: { readonly asked: Call; readonly server: number; readonly untilCall: number } | undefined;
   /** The newest index whose effect the client has seen, and the newest state id that it was told. */
   private session = 0;
   private stateId = 0;
@@ -299,7 +304,16 @@ export class SimClient {
     const { method, request, user, serial, coordinated } = open;
     const stateId = coordinated ? this.stateId : NO_STATE_ID;
     const asked: Call = { client: this.number, user, attempt, retryCount, serial, method, request, stateId };
-    this.world.ask(this.number, this.server, asked);
+    const { heldUp, server, calls, random } = this;
+    if (heldUp !== undefined && heldUp.untilCall <= calls) {
+      this.heldUp = undefined;
+      this.world.ask(this.number, heldUp.server, heldUp.asked);
+    } else if (heldUp === undefined && retryCount === 0 && isChange(method) && random.below(HELD_UP_ONE_IN) === 0) {
+      this.heldUp = { asked, server, untilCall: calls + 1 + random.below(LATE_CALLS) };
+      this.retryAfter(0);
+      return;
+    }
+    this.world.ask(this.number, server, asked);
     this.timeout = this.world.scheduler.after(TIMEOUTS_MS[this.number % TIMEOUTS_MS.length]!, () => this.retryAfter(0));
   }
 

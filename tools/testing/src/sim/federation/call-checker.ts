@@ -7,7 +7,8 @@ import { must } from '../world/failure.js';
 export interface Outcome {
   readonly group: string;
   readonly kind: number;
-  readonly attempt: number | undefined;
+  /** 0 for the first attempt. */
+  readonly attempt: number;
   readonly answer: string;
   /** Each owner of a spread directory has its own times, so a call that sets them is carried out once in each. */
   readonly isPart: boolean;
@@ -20,9 +21,14 @@ export class CallChecker {
   /** By client and serial. */
   private readonly outcomes = new Map<string, Outcome[]>();
 
-  /** Returns false for an attempt of a call that was carried out before. It must not have changed anything. */
-  isNew(change: LoggedChange, { group, kind, answer, isPart }: Outcome): boolean {
-    const earlier = this.of(change).filter((before) => before.group === group || !(isPart || before.isPart));
+  /**
+   * Returns false for an attempt of a call that was carried out before. It must not have changed anything. The exception
+   * of guarantees.md is a first attempt that arrives after both its retry and a move of its path.
+   */
+  isNew(change: LoggedChange, { group, kind, attempt, answer, isPart }: Outcome): boolean {
+    const isKnownHere = (before: Outcome): boolean =>
+      before.group === group || !(isPart || before.isPart || (attempt === 0 && before.attempt > 0));
+    const earlier = this.of(change).filter(isKnownHere);
     const remembered = earlier.filter((before) => before.kind === kind && isRemembered(before));
     // A group that has done a part of the call answers from its own cache.
     const done = remembered.find((before) => before.group === group) ?? remembered[0];

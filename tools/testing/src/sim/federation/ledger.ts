@@ -111,7 +111,7 @@ export class Ledger {
   private change(group: ShadowReplica, entry: Entry, change: LoggedChange): void {
     const { model, copies } = this;
     const { machine, federation, attributesVersion } = group;
-    const { kind, header, message } = change.command;
+    const { kind, message } = change.command;
     const { path, fileId, inodeId } = message as { path?: string; fileId?: number; inodeId?: number };
     const id = fileId || inodeId || 0;
     // The group says that there is no such file. The client must not get that answer.
@@ -128,7 +128,7 @@ export class Ledger {
     const outcome: Outcome = {
       group: group.name,
       kind,
-      attempt: header.attempt,
+      attempt: change.command.header.attempt ?? 0,
       answer: answerOf(kind, result),
       isPart: kind === CommandKind.SET_TIMES && federation?.sharedAt(namesOf(path!)) !== undefined,
       attributesVersion: isChangedAttribute ? group.attributesVersion : 0,
@@ -188,7 +188,7 @@ export class Ledger {
     const outcome = {
       group: root.name,
       kind: command.kind,
-      attempt: header.attempt,
+      attempt: header.attempt ?? 0,
       answer: 'true',
       isPart: false,
       attributesVersion: 0,
