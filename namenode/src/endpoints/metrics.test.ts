@@ -53,6 +53,7 @@ function setUp() {
         readsBehind: 4,
         readIndexes: 3,
         withoutLeader: 2,
+        redirected: 0,
       },
       waitingCount: 1,
     },

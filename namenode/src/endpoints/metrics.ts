@@ -203,6 +203,11 @@ const TOTALS: readonly Reading<MetricSources>[] = [
     'Changes that were refused because their client has made the same call at another namenode',
     ({ hedgedCalls }) => hedgedCalls.refusedCount,
   ],
+  [
+    'rfs_clients_redirected_total',
+    'Clients that this follower has redirected because it is slow',
+    ({ routing }) => routing.counts.redirected,
+  ],
   ['rfs_read_indexes_total', 'Calls that needed a ReadIndex request', ({ routing }) => routing.counts.readIndexes],
   ['rfs_calls_held_total', 'Calls that had to wait for a leader', ({ routing }) => routing.counts.held],
   [

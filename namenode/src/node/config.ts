@@ -120,6 +120,7 @@ export function serviceConfig(config: Config): Omit<ServiceConfig, 'callQueue'> 
     routing: {
       observerWaitMs: config.get(options.observerWaitMs),
       heldCallMs: config.get(options.heldCallMs),
+      slowFollowerMs: config.get(options.slowFollowerMs),
       maxWaiting: MAX_WAITING_CALLS,
     },
     federation: {

@@ -98,7 +98,7 @@ export const SERVICE_CONFIG = {
   encryption: { zonesPerPage: 2, statusesPerPage: 2 },
   edekCache: { size: 4, lowWatermark: 0.3, expiryMs: 60_000 },
   reencryptionEntries: 3,
-  routing: { observerWaitMs: 100, heldCallMs: 5000, maxWaiting: 100 },
+  routing: { observerWaitMs: 100, heldCallMs: 5000, slowFollowerMs: 200, maxWaiting: 100 },
   federation: { rootName: 'ns1', maxRenamedEntries: 1000, pageEntries: 4 },
 };
 

@@ -7,6 +7,7 @@ import { callOf, needsLeader } from './calls.js';
 import { CatchUpQueue } from './catch-up-queue.js';
 import { NO_MEMBER } from './protocol.js';
 import { type Rerouting, RoutedBytesCall, RoutedCall, Stage } from './routed-call.js';
+import { SlowFollower } from './slow-follower.js';
 
 /** Receives the leader's answer as encoded bytes with the state id that it was read from, or a refusal. */
 export type ForwardCallback = (answer: Uint8Array | HdfsFailure, stateId: number) => void;
@@ -34,6 +35,8 @@ export interface RoutingLimits {
   readonly observerWaitMs: number;
   /** How long a call waits for a leader (rfs.namenode.held-call.timeout). */
   readonly heldCallMs: number;
+  /** The delay behind the leader from which a follower redirects its clients; 0 for never (rfs.namenode.slow-follower.threshold). */
+  readonly slowFollowerMs: number;
   /**
    * The maximum number of calls that may wait for a leader or for its answer. Further ones are refused.
    * One user may have half of those at the leader.
@@ -57,6 +60,8 @@ export interface RoutingCounts {
   readIndexes: number;
   /** Calls that were refused because no leader could be reached. */
   withoutLeader: number;
+  /** Clients that were redirected because this follower is slow. */
+  redirected: number;
 }
 
 export interface RouterDeps {
@@ -79,6 +84,11 @@ export interface RouterDeps {
 const HELD_PERIOD_MS = 25;
 /** After this long, a node that could not learn the newest index asks again. */
 const FRESHNESS_RETRY_MS = 100;
+const REDIRECTION = failure(
+  'StandbyException',
+  'This namenode has a slow connection to the active namenode. Use another namenode, or repeat the call to be served here',
+  'SLOW_FOLLOWER',
+);
 
 /**
  * Every namenode accepts every call. The call is served here if this node may do so. Otherwise it is forwarded to the
@@ -95,12 +105,14 @@ export class Router implements Rerouting {
     readsBehind: 0,
     readIndexes: 0,
     withoutLeader: 0,
+    redirected: 0,
   };
   /** This node is the only member of the group and leads it, so every call may be served at once. */
   direct = false;
   private readonly deps: RouterDeps;
   private readonly group: Group;
   private readonly catchUpQueue: CatchUpQueue;
+  private readonly slowFollower: SlowFollower;
   /**
    * The state of this node may be older than its clients expect. It has just started, or it was the leader and does not
    * know yet that it no longer is. Until it has caught up with the newest state once, it must not answer clients only
@@ -121,6 +133,7 @@ export class Router implements Rerouting {
     this.deps = deps;
     this.group = deps.group;
     this.catchUpQueue = new CatchUpQueue(deps.clock, deps.limits.observerWaitMs, (call) => this.catchUpTimedOut(call));
+    this.slowFollower = new SlowFollower(deps.group, deps.clock, deps.limits.slowFollowerMs);
     this.unwatch = this.group.watch(() => this.groupChanged());
     this.groupChanged();
   }
@@ -141,6 +154,11 @@ export class Router implements Rerouting {
     const { group, counts } = this;
     const { route } = callOf(method);
     const leads = group.leading;
+    if (!leads && !forwarded && route !== 'ANYWHERE' && this.slowFollower.redirects(context)) {
+      counts.redirected++;
+      sink.fail(REDIRECTION);
+      return;
+    }
     if (!needsLeader(route)) {
       const newEnough = leads
         ? group.current

@@ -2,7 +2,7 @@ import type { Address } from '@rfs/base/config';
 import { type Clock, pause, type Random } from '@rfs/base/env';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { type Span, SpanKind, type Tracer } from '@rfs/base/tracing';
-import { causeOf, causesFailover, failure, type HdfsFailure, rowOf } from '@rfs/protocol/exceptions';
+import { causeOf, causesFailover, failure, type HdfsFailure, hasSubcode, rowOf } from '@rfs/protocol/exceptions';
 import {
   type CallOptions,
   ClientIdentity,
@@ -257,6 +257,7 @@ export class NamenodeGroup implements NamenodeCalls {
     const { settings } = this.options;
     const count = this.clients.length;
     if (count === 1) {
+      if (moves === 1 && hasSubcode(refusal, 'SLOW_FOLLOWER')) return 0;
       // A single namenode in standby will stay in standby. But one that cannot be reached may still be starting.
       const isLost = refusal.code !== 'StandbyException' && refusal.code !== 'ObserverRetryOnActiveException';
       const tries = refusal.code === 'UnknownHostException' ? 0 : settings.connectRetries;

@@ -19,6 +19,8 @@ const SUBCODES = [
   'SAFE_MODE',
   /** A caller that has logged in with a delegation token may not get or renew one. */
   'TOKEN_LOGIN',
+  /** A follower with a slow link to the leader has redirected the client. It serves the client's next attempt. */
+  'SLOW_FOLLOWER',
   /** The machine is reachable, but no process listens on the port. */
   'CONNECTION_REFUSED',
   /** The connection failed before the request was sent. */

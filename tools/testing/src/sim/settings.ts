@@ -67,7 +67,7 @@ export const SERVICE: ServiceConfig = {
   encryption: { zonesPerPage: 2, statusesPerPage: 2 },
   edekCache: { size: 4, lowWatermark: 0.3, expiryMs: 60_000 },
   reencryptionEntries: 3,
-  routing: { observerWaitMs: 100, heldCallMs: 5000, maxWaiting: 1000 },
+  routing: { observerWaitMs: 100, heldCallMs: 5000, slowFollowerMs: 200, maxWaiting: 1000 },
   callQueue: {
     weights: [2, 1],
     thresholds: [0.5],

@@ -143,6 +143,14 @@ export const replicatorOptions = {
     default: '5s',
     help: 'How long a call waits while no leader can be reached.',
   }),
+  slowFollowerMs: option({
+    key: 'rfs.namenode.slow-follower.threshold',
+    type: duration('ms'),
+    default: '200ms',
+    help:
+      'A follower that stays this far behind the leader redirects each client once, with a StandbyException. 0 turns ' +
+      "that off, for clusters in which Hadoop's clients are given the address of one namenode instead of the nameservice.",
+  }),
   observerWaitMs: option({
     key: 'rfs.observer.wait',
     type: duration('ms', 1),
