@@ -23,6 +23,7 @@ export interface ModelNode {
   readonly xattrs: Set<string>;
   /** Only for files: the model has no times of directories. */
   mtimeMs: number;
+  atimeMs: number;
   /** The client that writes the file; undefined for closed files and for directories. */
   holder: string | undefined;
   replication: number;
@@ -99,6 +100,7 @@ function newNode(
     defaults: undefined,
     xattrs: new Set(),
     mtimeMs: 0,
+    atimeMs: 0,
     holder: undefined,
     replication: 0,
     isStriped: false,

@@ -42,6 +42,7 @@ export class ModelFiles {
   readonly blocks = new ModelBlocks(this.counters, this.snapshots.hasBlock);
   /** The owner of a directory may set quotas on its subdirectories (dfs.permissions.allow.owner.set.quota). */
   private ownersSetQuota = false;
+  private accessTimePrecisionMs = 3_600_000;
   /** The state of the one erasure coding policy that clients add. */
   ecPolicy: 'unknown' | 'added' | 'enabled' = 'unknown';
   /** The access policies in force, if there are any. */
@@ -68,13 +69,16 @@ export class ModelFiles {
         this.protection.configure(m);
         this.retention.isOn = (m.deleteRetentionMs ?? 0) > 0;
         this.ownersSetQuota = m.ownersSetQuota === true;
+        this.accessTimePrecisionMs = m.accessTimePrecisionMs;
         return 'true';
       }
       case CommandKind.BOOTSTRAP:
       case CommandKind.RAISE_VERSION:
       case CommandKind.SKIP_IDS:
       case CommandKind.PURGE:
+        return 'true';
       case CommandKind.TOUCH_ACCESS_TIMES:
+        if (!this.isSafe) for (const id of (message as Message<typeof kind>).inodeIds) this.touch(id);
         return 'true';
       case CommandKind.REVOKE_S3_KEY:
         return this.tokens.revokeS3Key((message as Message<typeof kind>).accessKeyId);
@@ -171,10 +175,11 @@ export class ModelFiles {
       case CommandKind.SET_OWNER:
         return this.setOwner(caller, message as Message<typeof kind>);
       case CommandKind.SET_TIMES: {
-        const { path, modificationTimeMs } = message as Message<typeof kind>;
+        const { path, modificationTimeMs, accessTimeMs } = message as Message<typeof kind>;
         const node = this.written(caller, path);
         if (node === undefined) return REFUSED;
         node.mtimeMs = modificationTimeMs ?? node.mtimeMs;
+        node.atimeMs = accessTimeMs ?? node.atimeMs;
         return saved(node);
       }
       case CommandKind.SET_QUOTA:
@@ -287,6 +292,7 @@ export class ModelFiles {
       command.unmaskedMode ?? mode,
     );
     file.mtimeMs = this.counters.timeMs;
+    file.atimeMs = this.counters.timeMs;
     file.holder = clientName;
     file.edek = zoneOf(parent) && edekText(command.edek!);
     file.isStriped = isStriped;
@@ -352,6 +358,14 @@ export class ModelFiles {
   private removeNode(node: ModelNode): void {
     leaveDeleted(node.parent!, node);
     this.forget(node);
+  }
+
+  /** A new access time is a change of attributes, after which no snapshot follows the writer of the file. */
+  private touch(id: number): void {
+    const file = this.files.get(id);
+    if (file === undefined || this.counters.timeMs <= file.atimeMs + this.accessTimePrecisionMs) return;
+    file.atimeMs = this.counters.timeMs;
+    freeze(file);
   }
 
   private forget(node: ModelNode): void {
