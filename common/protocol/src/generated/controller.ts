@@ -114,6 +114,8 @@ export interface RfsGroupFactsProto {
   changes: number;
   members: RfsMemberLoadProto[];
   retainedBytes?: number | undefined;
+  toleratedDatanodes?: number | undefined;
+  toleratedRacks?: number | undefined;
 }
 
 export function encodeRfsGroupFactsProto(w: ByteWriter, m: RfsGroupFactsProto): void {
@@ -144,6 +146,14 @@ export function encodeRfsGroupFactsProto(w: ByteWriter, m: RfsGroupFactsProto): 
     w.varint32(160);
     w.varint64(m.retainedBytes);
   }
+  if (m.toleratedDatanodes !== undefined) {
+    w.varint32(168);
+    w.varint32(m.toleratedDatanodes);
+  }
+  if (m.toleratedRacks !== undefined) {
+    w.varint32(176);
+    w.varint32(m.toleratedRacks);
+  }
 }
 
 export function decodeRfsGroupFactsProto(r: ByteReader, end: number): RfsGroupFactsProto {
@@ -157,6 +167,8 @@ export function decodeRfsGroupFactsProto(r: ByteReader, end: number): RfsGroupFa
   let $changes: number | undefined;
   const $members: RfsMemberLoadProto[] = [];
   let $retainedBytes: number | undefined;
+  let $toleratedDatanodes: number | undefined;
+  let $toleratedRacks: number | undefined;
   while (r.offset < end) {
     const tag = r.varint32();
     switch (tag) {
@@ -190,6 +202,12 @@ export function decodeRfsGroupFactsProto(r: ByteReader, end: number): RfsGroupFa
       case 160:
         $retainedBytes = r.varint64();
         break;
+      case 168:
+        $toleratedDatanodes = r.varint32();
+        break;
+      case 176:
+        $toleratedRacks = r.varint32();
+        break;
       default:
         r.skipField(tag & 7);
     }
@@ -203,7 +221,7 @@ export function decodeRfsGroupFactsProto(r: ByteReader, end: number): RfsGroupFa
   if ($areBlocksKnown === undefined) throw new MalformedBytes('RfsGroupFactsProto without its required areBlocksKnown');
   if ($isInSafeMode === undefined) throw new MalformedBytes('RfsGroupFactsProto without its required isInSafeMode');
   if ($changes === undefined) throw new MalformedBytes('RfsGroupFactsProto without its required changes');
-  return { term: $term, directories: $directories, files: $files, blocks: $blocks, missingBlocks: $missingBlocks, areBlocksKnown: $areBlocksKnown, isInSafeMode: $isInSafeMode, changes: $changes, members: $members, retainedBytes: $retainedBytes };
+  return { term: $term, directories: $directories, files: $files, blocks: $blocks, missingBlocks: $missingBlocks, areBlocksKnown: $areBlocksKnown, isInSafeMode: $isInSafeMode, changes: $changes, members: $members, retainedBytes: $retainedBytes, toleratedDatanodes: $toleratedDatanodes, toleratedRacks: $toleratedRacks };
 }
 
 export const RfsGroupFactsProto: Codec<RfsGroupFactsProto> = { name: 'RfsGroupFactsProto', encode: encodeRfsGroupFactsProto, decode: decodeRfsGroupFactsProto };

@@ -83,6 +83,7 @@ export function clusterStats(
     disputedBlocks: context.digests.disputedCount,
     parityMismatches: context.parity.size,
     rackDependentGroups: context.rackDependent.size,
+    tolerance: redundancy.tolerance.least,
     groups: {
       blocks: context.map.groupCount,
       lowRedundancyBlocks: low.groupCounts.subarray(0, Priority.MISSING).reduce((sum, count) => sum + count),

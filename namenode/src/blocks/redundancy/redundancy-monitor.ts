@@ -20,6 +20,7 @@ import { excessTypes } from '../placement/index.js';
 import { BlockState } from '../types.js';
 import { ReplicaCounts } from './counts.js';
 import { orderDeletion } from './deletion.js';
+import { FailureTolerance } from './failure-tolerance.js';
 import { Priority, priorityOf } from './low-redundancy-blocks.js';
 import { isSuspect } from './suspect-replicas.js';
 
@@ -45,6 +46,7 @@ export class RedundancyMonitor {
   scan = Number.POSITIVE_INFINITY;
   /** Called for every block after it was checked. */
   changed: ((slot: number) => void) | undefined = undefined;
+  readonly tolerance: FailureTolerance;
   private readonly context: BlockContext;
   private readonly reopened = new SlotSet();
   private readonly counts = new ReplicaCounts();
@@ -52,6 +54,7 @@ export class RedundancyMonitor {
 
   constructor(context: BlockContext) {
     this.context = context;
+    this.tolerance = new FailureTolerance(context);
   }
 
   /** `added` is the datanode whose report is the reason. `hint` is the datanode that should lose its replica first. */
@@ -117,6 +120,7 @@ export class RedundancyMonitor {
     const hasMinimum = counts.live + counts.outOfService >= this.context.config.safeModeMinReplication;
     this.updateCounters(slot, complete && (hasMinimum || this.reopened.has(slot)), counts.corrupt > 0);
     if (!this.context.populating || !complete) {
+      this.tolerance.forget(slot);
       low.set(slot, Priority.NONE);
       return;
     }
@@ -131,6 +135,7 @@ export class RedundancyMonitor {
       if (this.mayInvalidateCorrupt(expected)) waits = this.invalidateCorrupt(slot, false) || waits;
       else if (live >= this.context.config.minReplication) waits = this.invalidateCorrupt(slot, true) || waits;
     }
+    this.tolerance.countBlock(slot);
     if (live >= expected && counts.corrupt === 0) {
       this.context.history.forget(map.idOf(slot));
       this.context.pulls.forget(slot);
@@ -147,6 +152,7 @@ export class RedundancyMonitor {
     const complete = map.stateOf(slot) === BlockState.COMPLETE;
     this.updateCounters(slot, complete && (!units.isLost || this.reopened.has(slot)), units.corruptReplicas > 0);
     if (!populating || !complete) {
+      this.tolerance.forget(slot);
       context.rackDependent.set(slot, false);
       low.set(slot, Priority.NONE);
       return;
@@ -159,6 +165,7 @@ export class RedundancyMonitor {
     }
     low.set(slot, priorityOfGroup(context, slot, units));
     context.rackDependent.set(slot, dependsOnRack(context, slot, units));
+    this.tolerance.countGroup(slot, units);
     if (units.live === units.wanted && units.corruptReplicas === 0) history.forget(map.idOf(slot));
     if (units.hasStale && (units.duplicated !== 0 || units.corruptReplicas > 0)) this.postponed.set(slot, true);
     else if (this.postponed.size > 0) this.postponed.set(slot, false);
@@ -169,6 +176,7 @@ export class RedundancyMonitor {
     this.updateCounters(slot, false, false);
     this.context.low.set(slot, Priority.NONE);
     this.context.rackDependent.set(slot, false);
+    this.tolerance.forget(slot);
     // The block may be passive only because a remote store has not said who owns it.
     if (!this.context.map.isImported(slot)) this.postponed.set(slot, true);
   }
@@ -190,6 +198,7 @@ export class RedundancyMonitor {
     this.context.digests.forget(slot);
     this.context.parity.bySlot.delete(slot);
     this.context.rackDependent.set(slot, false);
+    this.tolerance.forget(slot);
     this.context.suspects.forget(slot);
     this.context.pulls.forget(slot);
     this.context.history.forget(this.context.map.idOf(slot));

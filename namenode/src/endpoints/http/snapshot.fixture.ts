@@ -124,6 +124,7 @@ export const SNAPSHOT: NamenodeSnapshot = {
     disputedBlocks: 0,
     parityMismatches: 0,
     rackDependentGroups: 0,
+    tolerance: { datanodes: 2, racks: 1 },
     groups: {
       blocks: 0,
       lowRedundancyBlocks: 0,

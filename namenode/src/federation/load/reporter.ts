@@ -136,6 +136,8 @@ export class LoadReporter {
       blocks: stats.blocks,
       missingBlocks: stats.missingBlocks,
       retainedBytes: retainedSpace(machine.tree).spaceBytes,
+      toleratedDatanodes: stats.tolerance?.datanodes,
+      toleratedRacks: stats.tolerance?.racks,
       areBlocksKnown: blocks.hasCheckedAllBlocks,
       isInSafeMode: blocks.safeMode.on,
       changes,

@@ -51,6 +51,8 @@ export interface Overview {
   readonly nameservice: string | null;
   /** False when blocks may be missing that are not counted yet. */
   readonly blocksKnown: boolean;
+  /** How many failures the cluster can survive, as a sentence. */
+  readonly tolerance: { readonly text: string };
   readonly state: {
     readonly level: Level;
     readonly text: string;

@@ -12,6 +12,7 @@ export function OverviewPage() {
   const now = overview.value;
   if (now === undefined) return <p class="empty">Asking the namenode…</p>;
   const allWell = now.namenodes.every(({ state }) => state !== 'unreachable') && now.leader !== null;
+  const state = clusterState.value ?? now.state;
   const isOk = now.state.level === 'ok';
   const events = <RecentEvents key="events" limit={5} />;
   const members = (
@@ -22,7 +23,7 @@ export function OverviewPage() {
   );
   return (
     <div class="overview">
-      <StateSentence state={clusterState.value ?? now.state} />
+      <StateSentence state={state} tolerance={state === now.state ? now.tolerance.text : undefined} />
       <Numbers now={now} />
       {allWell ? undefined : members}
       {!isOk && events}

@@ -1,9 +1,13 @@
+import { Shield } from 'lucide-preact';
 import { Fragment } from 'preact';
 import { change, type NextStep, type Overview, superuserOnly } from '../api/index.js';
 import { attempt, Button, LevelPicture, NextStepText, navigate, sentenceText } from '../parts/index.js';
 
 /** How things are, in a sentence that a tired person understands, and the next step as a button. */
-export function StateSentence({ state }: Pick<Overview, 'state'>) {
+export function StateSentence({
+  state,
+  tolerance,
+}: Pick<Overview, 'state'> & { readonly tolerance: string | undefined }) {
   const [first, ...others] = state.sentences;
   const advice = state.sentences.find((sentence) => sentence.advice !== null)?.advice;
   return (
@@ -16,6 +20,12 @@ export function StateSentence({ state }: Pick<Overview, 'state'>) {
           <p>{sentenceText(sentence)}</p>
         </Fragment>
       ))}
+      {tolerance !== undefined && (
+        <>
+          <Shield size={18} aria-hidden="true" />
+          <p>{tolerance}</p>
+        </>
+      )}
       {advice && <NextStepText advice={advice} />}
       {state.next !== null && <NextButton next={state.next} />}
     </section>

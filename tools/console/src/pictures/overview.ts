@@ -22,6 +22,7 @@ export function mockOverview(nodes: readonly Datanode[], nowMs: number): Overvie
     nameservice: nodes.length > 100 ? 'ns1' : null,
     state: stateOf(nodes, dead, toCopy),
     blocksKnown: true,
+    tolerance: { text: 'Failures that the cluster can survive now: 1 namenode, 1 datanode, 1 rack.' },
     healing: toCopy === 0 ? null : { blocks: toCopy, blocksPerSecond: 5, leftMs: 240_000 },
     namenodes: ['namenode1', 'namenode2', 'namenode3'].map(member),
     capacity: {

@@ -54,6 +54,8 @@ export const overview = Type.Object({
   state: Type.Object({ level, text, sentences: list(sentence), next: orNull(nextStep) }),
   /** False when blocks may be missing that are not counted yet. */
   blocksKnown: flag,
+  /** How many may fail at once, in the weakest nameservice. Null if it is unknown, and for datanodes and racks also without data. */
+  tolerance: Type.Object({ namenodes: orNull(count), datanodes: orNull(count), racks: orNull(count), text }),
   healing: orNull(Type.Object({ blocks: count, blocksPerSecond: number, leftMs: orNull(count) })),
   namenodes: list(member),
   capacity: Type.Object({ totalBytes: count, usedBytes: count, remainingBytes: count, otherBytes: count }),

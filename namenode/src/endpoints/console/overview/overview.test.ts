@@ -46,7 +46,7 @@ interface Change {
 }
 
 /** The overview of a cluster of four datanodes with data, with some facts changed. */
-function stateOf({ stats, datanodes, snapshot, group, lacked = [], forecast = null, faulty, neighbours }: Change) {
+function overviewWith({ stats, datanodes, snapshot, group, lacked = [], forecast = null, faulty, neighbours }: Change) {
   const all = { ...GROUP, ...group };
   const trends = new Trends();
   lacked.forEach((blocks, look) => {
@@ -68,8 +68,28 @@ function stateOf({ stats, datanodes, snapshot, group, lacked = [], forecast = nu
     replication: 3,
   });
   assert.deepEqual(Value.Parse(['Clone', 'Clean', 'Assert'], overview, found), found);
-  return found.state;
+  return found;
 }
+
+const stateOf = (change: Change) => overviewWith(change).state;
+
+test('the verdict says how many failures the cluster can survive, and what is unknown', () => {
+  const said = (change: Change) => overviewWith(change).tolerance.text.replace(/^.*: /, '');
+  assert.equal(said({}), '1 namenode, 2 datanodes, 1 rack.');
+  assert.equal(said({ stats: { tolerance: undefined } }), '1 namenode.');
+  const members = [member(1, true), member(2, true), member(3, false)];
+  assert.equal(said({ group: { members } }), '0 namenodes, 2 datanodes, 1 rack.');
+  assert.equal(said({ snapshot: { hasCheckedAllBlocks: false } }), '1 namenode, datanodes unknown, racks unknown.');
+  assert.equal(said({ group: { leading: false } }), 'namenodes unknown, datanodes unknown, racks unknown.');
+});
+
+test('data with a single replica is not called safe', () => {
+  const { level, text } = stateOf({ stats: { tolerance: { datanodes: 0, racks: 0 } } });
+  assert.deepEqual(
+    [level, text],
+    ['warning', 'All data is there, but the failure of one datanode can make some of it unreadable.'],
+  );
+});
 
 test('the overview of a healthy cluster is one sentence', () => {
   assert.deepEqual(stateOf({}), {
@@ -78,7 +98,10 @@ test('the overview of a healthy cluster is one sentence', () => {
     sentences: [{ kind: 'safe', level: 'ok', text: 'All data is safe.', sinceMs: null, advice: null }],
     next: null,
   });
-  assert.equal(stateOf({ stats: { blocks: 0 } }).text, 'All is well. There is no data yet.');
+  assert.equal(
+    stateOf({ stats: { blocks: 0 } }).text,
+    'There is no data yet. rfs doctor checks that blocks can be written.',
+  );
 });
 
 test('a remote store is reported when it is away or behind', () => {

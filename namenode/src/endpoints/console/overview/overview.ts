@@ -1,16 +1,13 @@
 import { RFS_VERSION } from '@rfs/base/metrics';
-import type { DescribeGroupResponseProto } from '../../../generated/raft.js';
+import { type DescribeGroupResponseProto, MemberRole } from '../../../generated/raft.js';
 import { checkpointLag } from '../../../store/index.js';
 import type { DatanodeFacts, NamenodeSnapshot } from '../../http/index.js';
 import type { Overview } from '../contract/overview.js';
 import { otherFacts } from './nameservices.js';
 import { policiesOf } from './policies.js';
-import { blocksAreKnown, type Condition, findingsOf, RANK } from './sentences.js';
+import { blocksAreKnown, type Condition, findingsOf, RANK, toleranceOf } from './sentences.js';
 
 type Member = Overview['namenodes'][number];
-
-/** MemberRole.JOURNAL */
-const JOURNAL = 2;
 
 /** The state of the cluster, as this namenode knows it. */
 export function overviewOf(condition: Condition): Overview {
@@ -39,6 +36,7 @@ export function overviewOf(condition: Condition): Overview {
       next: worst.next ?? findings.find(({ next }) => next !== null)?.next ?? null,
     },
     blocksKnown: blocksAreKnown(condition),
+    tolerance: toleranceOf(condition),
     healing:
       lacking === 0
         ? null
@@ -122,7 +120,7 @@ function memberOf(
   scheme: string,
 ): Member {
   const self = member.id === group.self;
-  const role = member.role === JOURNAL ? 'journal' : 'namenode';
+  const role = member.role === MemberRole.JOURNAL ? 'journal' : 'namenode';
   return {
     id: member.id,
     name: member.name,

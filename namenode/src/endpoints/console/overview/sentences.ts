@@ -2,12 +2,13 @@ import { formatAddress } from '@rfs/base/address';
 import { maxOf, minOf } from '@rfs/base/collections';
 import { binaryPrefix } from '@rfs/base/java-text';
 import type { Neighbours } from '../../../federation/index.js';
-import type { DescribeGroupResponseProto } from '../../../generated/raft.js';
+import { type DescribeGroupResponseProto, MemberRole } from '../../../generated/raft.js';
 import type { DatanodeFacts, NamenodeSnapshot } from '../../http/index.js';
 import type { Level, NextStep, Overview, Sentence } from '../contract/overview.js';
 import { ADVICE, replaceDisks } from './advice.js';
 import { nameserviceFindings, otherFacts } from './nameservices.js';
 import { policyProblems } from './policies.js';
+import { lowest, toleranceText, toleratedMembers } from './tolerance.js';
 import type { Trends } from './trends.js';
 import { about, counted, countedFirst, datanodeLabel, named } from './words.js';
 
@@ -96,6 +97,27 @@ export function blocksAreKnown({ snapshot, group, neighbours }: Condition): bool
   return group.leading && isKnownElsewhere && snapshot.hasCheckedAllBlocks && staleWithReplicas(snapshot).length === 0;
 }
 
+/** How many failures the cluster can survive now. Only a leader knows. */
+export function toleranceOf(condition: Condition): Overview['tolerance'] {
+  const { snapshot, group, neighbours } = condition;
+  const others = otherFacts(neighbours);
+  const own = group.members.map(({ member, voter, reachable }) => ({
+    votes: voter,
+    answers: member.id === group.self || reachable === true,
+    isJournal: member.role === MemberRole.JOURNAL,
+  }));
+  const groups = others.map((facts) => facts?.members.map((each) => ({ ...each, answers: each.deadMs === undefined })));
+  const isEachKnown = group.leading && !groups.includes(undefined);
+  const least = (here: number | undefined, field: 'toleratedDatanodes' | 'toleratedRacks') =>
+    blocksAreKnown(condition) ? lowest([here, ...others.map((facts) => facts?.[field])]) : null;
+  const counts = {
+    namenodes: isEachKnown ? lowest([own, ...groups].map((members) => toleratedMembers(members ?? []))) : null,
+    datanodes: least(snapshot.stats.tolerance?.datanodes, 'toleratedDatanodes'),
+    racks: least(snapshot.stats.tolerance?.racks, 'toleratedRacks'),
+  };
+  return { ...counts, text: toleranceText(counts, counts.datanodes !== null || !blocksAreKnown(condition)) };
+}
+
 function staleWithReplicas(snapshot: NamenodeSnapshot): DatanodeFacts[] {
   return expectedDatanodes(snapshot).filter(({ alive, stale, blocks }) => alive && stale && blocks > 0);
 }
@@ -105,7 +127,8 @@ function expectedDatanodes({ datanodes }: NamenodeSnapshot): DatanodeFacts[] {
 }
 
 /** The first sentence, when no data is known to be lost. */
-function safety({ snapshot, group, neighbours }: Condition): Finding | undefined {
+function safety(condition: Condition): Finding | undefined {
+  const { snapshot, group, neighbours } = condition;
   const { stats, safeMode, safeModeByHand, datanodes } = snapshot;
   const others = otherFacts(neighbours);
   const isSafeElsewhere = others.every((facts) => facts?.areBlocksKnown && facts.missingBlocks === 0);
@@ -139,8 +162,16 @@ function safety({ snapshot, group, neighbours }: Condition): Finding | undefined
     const text = `All data is there, but ${counted(last, 'block has', 'blocks have')} ${left} left.`;
     return finding('one-replica-left', 'warning', text, openPage('See which files', 'problems'));
   }
+  if (toleranceOf(condition).datanodes === 0) {
+    const text = 'All data is there, but the failure of one datanode can make some of it unreadable.';
+    return finding('no-redundancy', 'warning', text, openPage('See the datanodes', 'datanodes'));
+  }
   const isEmpty = stats.blocks === 0 && others.every((facts) => facts?.blocks === 0);
-  return finding('safe', 'ok', isEmpty ? 'All is well. There is no data yet.' : 'All data is safe.');
+  return finding(
+    'safe',
+    'ok',
+    isEmpty ? 'There is no data yet. rfs doctor checks that blocks can be written.' : 'All data is safe.',
+  );
 }
 
 function otherNameservices({ neighbours }: Condition): Finding[] {

@@ -6,7 +6,7 @@ import { everyHttpAddress, type HttpClient, reasonOf, refusalIn } from '@rfs/cli
 import { bytes as sizeText } from '../dfsadmin/text/datanode-text.js';
 import { ageText } from '../storage/ages.js';
 import type { HttpsPort } from './certificate.js';
-import { advice, type Finding, failed, fine } from './finding.js';
+import { advice, type Finding, failed, fine, unknown } from './finding.js';
 import { REMEDIES } from './remedies.js';
 
 const TIMEOUT_MS = 3000;
@@ -15,6 +15,8 @@ const FAR_APART_MS = 1000;
 
 /** The kinds of sentences with which a namenode cannot say that all data is there. Exit code 0 would say so. */
 const STATE_UNKNOWN = ['starting', 'blocks-unchecked', 'blocks-stale'];
+
+const NO_LEADER = unknown('Changes, blocks and the other checks that need an active namenode were not tried.');
 
 /** The parts of `GET /api/v1/overview` that are read here. */
 export interface Overview {
@@ -32,6 +34,8 @@ export interface Overview {
   readonly backups?: { readonly directory: string; readonly ageMs: number | null } | null;
   readonly policies?: { readonly version: number; readonly count: number; readonly ageMs: number } | null;
   readonly deleted?: { readonly retentionMs: number; readonly spaceBytes: number; readonly isSpaceLow: boolean };
+  readonly blocksKnown?: boolean;
+  readonly tolerance?: { readonly namenodes: number | null; readonly text: string };
   readonly state: {
     readonly sentences: readonly {
       readonly kind: string;
@@ -44,9 +48,15 @@ export interface Overview {
   };
 }
 
-/** The parts of `GET /api/v1/datanodes` that are read here. */
-interface Datanodes {
-  readonly datanodes: readonly { readonly state: string; readonly url: string; readonly hostName: string }[];
+/** The parts of an entry of `GET /api/v1/datanodes` that are read here. */
+export interface ListedDatanode {
+  /** The address of its data port. */
+  readonly name: string;
+  readonly state: string;
+  readonly admin: string;
+  readonly stopping: boolean;
+  readonly url: string;
+  readonly hostName: string;
 }
 
 /**
@@ -88,6 +98,7 @@ export async function checkCluster(
   return [
     ...found,
     ...sentencesOf(overview),
+    ...toleranceOf(overview),
     ...answers.flatMap(({ answer }) =>
       typeof answer === 'string' || answer === overview ? [] : nameDirectoriesOf(answer),
     ),
@@ -97,7 +108,7 @@ export async function checkCluster(
     ...policiesOf(overview),
     ...retentionOf(overview),
     ...differentStores(answers),
-    ...(overview.leader === null ? [] : await askLeader()),
+    ...(overview.leader === null ? [NO_LEADER] : await askLeader()),
   ];
 }
 
@@ -111,14 +122,18 @@ export async function httpsPortsOf(authority: string, client: HttpClient): Promi
   ];
 }
 
-/** The web ports of the live datanodes; none if no namenode tells them. */
-export async function liveDatanodesOf(authority: string, client: HttpClient): Promise<HttpsPort[]> {
+/** All datanodes; none if no namenode tells them. */
+export async function datanodesOf(authority: string, client: HttpClient): Promise<readonly ListedDatanode[]> {
   const namenodes = everyHttpAddress(authority, client.options.config);
   const answers = await Promise.all(
-    namenodes.map((at) => ask<Datanodes>(client, client.urlOf(at, '/api/v1/datanodes'))),
+    namenodes.map((at) => ask<{ datanodes: ListedDatanode[] }>(client, client.urlOf(at, '/api/v1/datanodes'))),
   );
-  const datanodes = answers.find((answer) => typeof answer !== 'string')?.datanodes ?? [];
-  return datanodes.flatMap(({ state, url, hostName }) => {
+  return answers.find((answer) => typeof answer !== 'string')?.datanodes ?? [];
+}
+
+/** The web ports of the live datanodes; none if no namenode tells them. */
+export async function liveDatanodesOf(authority: string, client: HttpClient): Promise<HttpsPort[]> {
+  return (await datanodesOf(authority, client)).flatMap(({ state, url, hostName }) => {
     const { host, port } = parseAuthority(new URL(url).host) ?? {};
     if (state !== 'live' || host === undefined || port === undefined) return [];
     // On one machine, WebHDFS redirects to the address.
@@ -165,6 +180,11 @@ export function sentencesOf({ state: { sentences } }: Overview): readonly Findin
       : (REMEDIES[kind] ?? 'See the web console of the namenode.');
     return level === 'danger' || STATE_UNKNOWN.includes(kind) ? failed(said, next) : advice(said, next);
   });
+}
+
+function toleranceOf({ tolerance, blocksKnown }: Overview): readonly Finding[] {
+  if (tolerance === undefined) return [];
+  return [blocksKnown && tolerance.namenodes !== null ? fine(tolerance.text) : unknown(tolerance.text)];
 }
 
 /** Each namenode knows only about its own directories. */

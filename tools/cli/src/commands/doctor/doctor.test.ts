@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { tmpdir } from 'node:os';
 import { test } from 'node:test';
 import { loadConfig } from '@rfs/base/config';
-import { systemClock } from '@rfs/base/system';
+import { systemClock, VirtualClock } from '@rfs/base/system';
 import { takeGeneric } from '../../hadoop/index.js';
 import type { CommandContext } from '../../terminal/index.js';
 import {
@@ -17,7 +17,7 @@ import { policyFinding } from './erasure-coding.js';
 import type { Finding } from './finding.js';
 import { doctor } from './index.js';
 import { checkMachine, DIRECTORIES, openFiles } from './machine.js';
-import { checkNames, type Resolver } from './names.js';
+import { checkNames, type Network } from './names.js';
 import { releaseFinding } from './releases.js';
 import { trashFindings } from './replica-trash.js';
 import { checkSettings } from './settings.js';
@@ -34,14 +34,25 @@ async function run(...args: readonly string[]): Promise<{ readonly code: number;
   return { code: await doctor.run(args, context), out };
 }
 
-test('names must lead to an address that other machines reach', async () => {
-  const addresses: Readonly<Record<string, string>> = { nn1: '10.0.0.1', nn2: '127.0.1.1', nn3: '10.0.0.3' };
-  const resolver: Resolver = {
-    lookup: async (host) => (addresses[host] === undefined ? [] : [{ address: addresses[host], family: 4 }]),
+test('names must resolve quickly, to addresses on which other machines reach the daemon', async () => {
+  const clock = new VirtualClock();
+  const zone = { nn1: ['10.0.0.1'], nn2: ['127.0.1.1'], slow: ['10.0.0.3'], dual: ['10.0.0.4', 'fd00::4'] };
+  const network: Network = {
+    async resolve(host) {
+      if (host === 'slow') clock.advance(5000);
+      return zone[host as keyof typeof zone] ?? Promise.reject(new Error('ENOTFOUND'));
+    },
+    connect: async ({ host }) => (host === 'fd00::4' ? 'ECONNREFUSED' : undefined),
   };
-  const found = await checkNames(['nn1', 'nn1', 'nn2', 'nn3', 'nn4', '10.0.0.9', 'localhost'], resolver);
-  assert.deepEqual(levels(found), ['fine', 'error', 'fine', 'error']);
+  const daemons = ['nn1', 'nn1', 'nn2', 'slow', 'dual', 'nn4', '10.0.0.9', 'localhost'].map((host) => ({
+    host,
+    port: 8020,
+  }));
+  const found = await checkNames(daemons, network, clock);
+  assert.deepEqual(levels(found), ['fine', 'error', 'advice', 'advice', 'error']);
   assert.match(found[1]?.next ?? '', /Remove nn2 from the line with 127.0.1.1/);
+  assert.match(found[2]?.text ?? '', /in 5000 ms/);
+  assert.match(found[3]?.text ?? '', /does not answer at \[fd00::4\]:8020: ECONNREFUSED/);
 });
 
 test('a low limit of open files is named with the way to raise it', () => {

@@ -1,8 +1,8 @@
-import dns from 'node:dns/promises';
-import { formatAddress } from '@rfs/base/address';
+import { formatAddress, parseAddress } from '@rfs/base/address';
 import { pushAll } from '@rfs/base/collections';
 import { clientOptions } from '@rfs/base/config';
-import { systemClock } from '@rfs/base/system';
+import { systemClock, systemRandom } from '@rfs/base/system';
+import { openClient } from '@rfs/client/environment';
 import { HttpClient } from '@rfs/client/http';
 import { namenodesOf } from '@rfs/client/namenodes';
 import { clientConfig, locate, takeGeneric } from '../../hadoop/index.js';
@@ -10,9 +10,11 @@ import { refuse, UsageError } from '../../options/index.js';
 import type { Command } from '../../terminal/index.js';
 import { Admin } from '../dfsadmin/index.js';
 import { GroupAdmin } from '../haadmin/index.js';
+import { checkBlocks } from './blocks.js';
 import { checkCaching } from './caching.js';
 import { checkCertificate, checkShownCertificates } from './certificate.js';
-import { checkCluster, httpsPortsOf } from './cluster.js';
+import { checkChanges } from './changes.js';
+import { checkCluster, datanodesOf, httpsPortsOf } from './cluster.js';
 import { checkErasureCoding, EC_OPTIONS } from './erasure-coding.js';
 import { checkFederation } from './federation.js';
 import type { Finding } from './finding.js';
@@ -20,7 +22,7 @@ import { checkKerberos } from './kerberos.js';
 import { checkKms } from './kms.js';
 import { checkMachine, DIRECTORIES } from './machine.js';
 import { checkMirrors } from './mirrors.js';
-import { checkNames } from './names.js';
+import { checkNames, systemNetwork } from './names.js';
 import { checkRaftGroups } from './raft-groups.js';
 import { checkReleases } from './releases.js';
 import { checkReplicaTrash } from './replica-trash.js';
@@ -32,11 +34,12 @@ import { checkWorkers } from './workers.js';
 const USAGE = `Usage: rfs doctor [--conf DIRECTORY] [--json]
 
 Checks the settings, this machine (names, disks, limits), and the cluster if it runs. Each problem comes with
-what to do about it. The exit code is 1 if something needs attention now, or if it is not known
-whether all data is there.
+what to do about it. It sends a change through each namenode, and writes and reads a block on up to 20 datanodes,
+in a temporary directory. A check that cannot be made is shown as unknown.
+The exit code is 1 if something needs attention now, or if it is not known whether all data is there.
 `;
 
-const MARKS = { fine: 'ok     ', advice: 'advice ', error: 'ERROR  ' };
+const MARKS = { fine: 'ok     ', unknown: 'unknown', advice: 'advice ', error: 'ERROR  ' };
 
 /** `rfs doctor`: looks for problems and says what to do. */
 export const doctor: Command = {
@@ -62,13 +65,26 @@ export const doctor: Command = {
         const client = clientConfig(generic, context, { ...DIRECTORIES, ...EC_OPTIONS, ...S3_OPTIONS });
         const { config, user, defaultFs, credentials } = client;
         const { authority } = locate('/', defaultFs, '/');
-        const hosts = namenodesOf(authority, config).map(({ host }) => host);
-        report(await checkNames(hosts, dns));
+        const authorities = [authority, ...(config.get(clientOptions.nameservices) ?? [])];
+        const nameservices = authorities.map((each) => namenodesOf(each, config));
+        report(await checkNames(nameservices.flat(), systemNetwork, systemClock));
         report(await checkMachine(config, systemClock));
         if (credentials.certificate) report(checkCertificate(credentials.certificate, systemClock.nowMs()));
         report(await checkKerberos(clientConfig(generic, context), namenodesOf(authority, config)));
         const groupAt = (rpc?: string) => new GroupAdmin(generic, context, rpc);
+        const checkDatanodes = async () => {
+          const datanodes = await datanodesOf(authority, http);
+          const properties = { ...generic.properties, [clientOptions.blockWriteRetries.key]: '0' };
+          const writer = openClient(clientConfig({ ...generic, properties }, context), { authority });
+          return checkBlocks(datanodes, { client: writer, clock: systemClock, random: systemRandom() });
+        };
         const askLeader = async () => [
+          ...(await checkChanges(
+            groups.answering.flatMap((rpc) => parseAddress(rpc) ?? []),
+            client,
+            systemClock,
+          )),
+          ...(await checkDatanodes()),
           ...(await checkReleases(new Admin(generic, context), groupAt, systemClock)),
           ...(await checkFederation(new Admin(generic, context), systemClock)),
           ...(await checkReplicaTrash(new Admin(generic, context), systemClock)),
@@ -80,9 +96,11 @@ export const doctor: Command = {
           ...(await checkWorkers(authority, http, systemClock.nowMs())),
         ];
         const http = new HttpClient({ authority, config, user, credentials });
-        const authorities = [authority, ...(config.get(clientOptions.nameservices) ?? [])];
-        const namenodes = authorities.flatMap((each) => namenodesOf(each, config).map(formatAddress));
-        report(await checkRaftGroups(groupAt(), namenodes));
+        const groups = await checkRaftGroups(
+          groupAt(),
+          nameservices.map((each) => each.map(formatAddress)),
+        );
+        report(groups.found);
         report(await checkCluster(authority, http, systemClock, askLeader));
         report(await checkS3(config, http, systemClock.nowMs()));
         report(await checkShownCertificates(await httpsPortsOf(authority, http), systemClock.nowMs()));

@@ -1,28 +1,67 @@
-import type { LookupAddress } from 'node:dns';
-import { isIP } from 'node:net';
-import { isLoopback } from '@rfs/base/address';
-import { type Finding, failed, fine } from './finding.js';
+import { once } from 'node:events';
+import { type Address, formatAddress, isIpAddress, isLoopback } from '@rfs/base/address';
+import type { Clock } from '@rfs/base/env';
+import { connectTcp, resolveUncached } from '@rfs/base/network';
+import { advice, type Finding, failed, fine } from './finding.js';
 
-/** How to look up names, as node:dns/promises does. */
-export interface Resolver {
-  lookup(host: string, options: { readonly all: true }): Promise<readonly LookupAddress[]>;
+/** A name server answers in milliseconds. The C library waits for a dead one for at least a second, and by default for five. */
+const SLOW_MS = 900;
+const CONNECT_TIMEOUT_MS = 3000;
+
+/** The network as the check sees it. */
+export interface Network {
+  /** All addresses of a name. Rejects if it has none. */
+  resolve(host: string): Promise<readonly string[]>;
+  /** Resolves with the reason if no connection can be made. */
+  connect(address: Address): Promise<string | undefined>;
 }
 
-/** Checks that each host name leads to an address that other machines can reach. */
-export async function checkNames(hosts: readonly string[], dns: Resolver): Promise<readonly Finding[]> {
-  const names = [...new Set(hosts)].filter((host) => isIP(host) === 0 && host !== 'localhost');
-  return Promise.all(names.map((name) => checkName(name, dns)));
+export const systemNetwork: Network = {
+  resolve: resolveUncached,
+  connect(address) {
+    const socket = connectTcp({ ...address, timeoutMs: CONNECT_TIMEOUT_MS });
+    return once(socket, 'connect')
+      .then(
+        () => undefined,
+        (error: Error) => error.message,
+      )
+      .finally(() => socket.destroy());
+  },
+};
+
+/** Checks that each host name resolves quickly, to addresses on which other machines reach its daemon's port. */
+export async function checkNames(daemons: readonly Address[], network: Network, clock: Clock): Promise<Finding[]> {
+  const named = daemons.filter(({ host }) => !isIpAddress(host) && host !== 'localhost');
+  const found: Finding[] = [];
+  // One after another, because lookups that wait for each other's threads would all seem slow.
+  for (const daemon of new Map(named.map((each) => [each.host, each])).values()) {
+    found.push(await checkName(daemon, network, clock));
+  }
+  return found;
 }
 
-async function checkName(name: string, dns: Resolver): Promise<Finding> {
-  const addresses = await dns.lookup(name, { all: true }).catch(() => []);
-  const [first] = addresses;
-  if (first === undefined) {
-    return failed(`${name} has no address.`, 'Add it to the DNS or to /etc/hosts on each machine.');
+async function checkName({ host, port }: Address, network: Network, clock: Clock): Promise<Finding> {
+  const startMs = clock.monotonicMs();
+  const addresses = await network.resolve(host).catch((error: Error) => error);
+  const ms = Math.round(clock.monotonicMs() - startMs);
+  if (addresses instanceof Error) {
+    const next = 'Add it to the DNS or to /etc/hosts on each machine, and check the name servers in /etc/resolv.conf.';
+    return failed(`${host} could not be resolved in ${ms} ms: ${addresses.message}.`, next);
   }
-  if (addresses.some(({ address }) => isLoopback(address))) {
-    const next = `Remove ${name} from the line with ${first.address} in /etc/hosts.`;
-    return failed(`${name} is ${first.address} here, which other machines cannot reach.`, next);
+  const loopback = addresses.find(isLoopback);
+  if (loopback !== undefined) {
+    const next = `Remove ${host} from the line with ${loopback} in /etc/hosts.`;
+    return failed(`${host} is ${loopback} here, which other machines cannot reach.`, next);
   }
-  return fine(`${name} is ${first.address}.`);
+  const text = `${host} resolves to ${addresses.join(', ')} in ${ms} ms.`;
+  if (ms >= SLOW_MS) return advice(text, 'A name server in /etc/resolv.conf is probably down. Repair or remove it.');
+  const reasons =
+    addresses.length > 1 ? await Promise.all(addresses.map((at) => network.connect({ host: at, port }))) : [];
+  const closed = reasons.findIndex((reason) => reason !== undefined);
+  // A daemon that answers on no address has its own finding.
+  if (closed < 0 || !reasons.includes(undefined)) return fine(text);
+  return advice(
+    `${text} Its daemon does not answer at ${formatAddress({ host: addresses[closed] as string, port })}: ${reasons[closed]}.`,
+    'Clients that try only this address fail. Open the port for it, or remove it from the name.',
+  );
 }

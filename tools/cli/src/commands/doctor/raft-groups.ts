@@ -1,7 +1,11 @@
 import { FailureError } from '@rfs/base/failure';
 import { describeIncarnation } from '@rfs/namenode/consensus/peers';
 import type { GroupAdmin, GroupDescription } from '../haadmin/index.js';
-import { type Finding, failed } from './finding.js';
+import { type Finding, failed, fine, unknown } from './finding.js';
+
+const REJOIN =
+  'Choose the group to keep, and stop the members of the others now. Move their name directories away except for the cluster ' +
+  'secret, and start them again without --bootstrap. Then restart the datanodes.';
 
 /** What the namenode at an RPC address says about its group. */
 interface Answer extends Pick<GroupDescription, 'clusterId' | 'incarnation'> {
@@ -9,18 +13,41 @@ interface Answer extends Pick<GroupDescription, 'clusterId' | 'incarnation'> {
 }
 
 /**
- * Looks for two Raft groups with one cluster id, and closes `admin`. It needs no leader. Namenodes that do not answer have
- * their own finding.
- * @param addresses the RPC addresses of the namenodes of all nameservices in the settings
+ * Checks that the namenodes of each nameservice are one Raft group, and closes `admin`. It needs no leader. Namenodes that do not
+ * answer have their own finding.
+ * @param nameservices for each nameservice in the settings, the RPC addresses of its namenodes
+ * @returns the findings, and the addresses that have answered
  */
-export async function checkRaftGroups(admin: GroupAdmin, addresses: readonly string[]): Promise<Finding[]> {
+export async function checkRaftGroups(
+  admin: GroupAdmin,
+  nameservices: readonly (readonly string[])[],
+): Promise<{ found: Finding[]; answering: string[] }> {
   const ask = (rpc: string): Promise<Answer[]> =>
     admin.group(rpc, 'describe', {}).then(
       (answer) => [{ ...answer, rpc }],
       (error) => (error instanceof FailureError ? [] : Promise.reject(error)),
     );
-  const answers = await Promise.all([...new Set(addresses)].map(ask)).finally(() => admin.close());
-  return splitGroups(answers.flat());
+  const answers = (await Promise.all([...new Set(nameservices.flat())].map(ask)).finally(() => admin.close())).flat();
+  const splits = splitGroups(answers);
+  const distinct = [...new Map(nameservices.map((addresses) => [addresses.join(), addresses])).values()];
+  const found = splits.length > 0 ? splits : distinct.flatMap((addresses) => oneCluster(addresses, answers));
+  return { found, answering: answers.map(({ rpc }) => rpc) };
+}
+
+/** Namenodes that were each bootstrapped have different cluster ids. */
+function oneCluster(addresses: readonly string[], answers: readonly Answer[]): Finding[] {
+  if (addresses.length < 2) return [];
+  const members = answers.filter(({ rpc, clusterId }) => addresses.includes(rpc) && clusterId !== '');
+  if (new Set(members.map(({ clusterId }) => clusterId)).size > 1) {
+    const texts = members.map(({ rpc, clusterId }) => `${rpc} has ${clusterId}`);
+    return [
+      failed(`The namenodes are not one Raft group. They serve different file systems: ${texts.join(', ')}.`, REJOIN),
+    ];
+  }
+  const others = addresses.filter((address) => !members.some(({ rpc }) => rpc === address));
+  return others.length === 0
+    ? [fine(`The namenodes at ${addresses.join(', ')} are one Raft group.`)]
+    : [unknown(`It is not known to which Raft group ${others.join(', ')} belongs.`)];
 }
 
 /** An error for each cluster id that has several groups. */
@@ -36,8 +63,7 @@ function splitGroups(answers: readonly Answer[]): Finding[] {
     });
     return failed(
       `Cluster ${clusterId} is split into ${groups.length} Raft groups, each with its own namespace: ${texts.join('; ')}.`,
-      'Choose the group to keep, and stop the members of the others now. Move their name directories away except for the cluster ' +
-        'secret, and start them again. Then restart the datanodes.',
+      REJOIN,
     );
   });
 }

@@ -2,6 +2,8 @@
 export const REMEDIES: Readonly<Record<string, string>> = {
   'datanodes-none': 'Start a datanode: rfs datanode. If one runs already, its log says why it is not accepted.',
   'one-replica-left': 'Do not stop a datanode now. Start those that are down: rfs dfsadmin -report -dead',
+  'no-redundancy':
+    'Keep at least two replicas of each file on different datanodes: dfs.replication, and rfs fs -setrep',
   'no-group':
     'Its log says why no group accepts it. If there is no file system yet, create it on one namenode: stop its service, ' +
     'run rfs namenode --bootstrap until it serves, and start the service.',

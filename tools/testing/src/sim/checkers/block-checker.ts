@@ -284,7 +284,9 @@ export class BlockChecker {
       if (bad !== undefined)
         return `${name} keeps a bad replica of ${blockText(block)} at ${bad.storage.datanode.uuid}`;
     }
-    return undefined;
+    const tolerated = stats.tolerance?.datanodes ?? 0;
+    const weaker = this.replicated.find((block) => !this.isUnfinished(block) && this.countRight(block) <= tolerated);
+    return weaker && `${name} tolerates ${tolerated} failures, but ${blockText(weaker)} is at ${this.locationsOf(weaker.id)}`;
   }
 
   /**

@@ -1,0 +1,37 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import { storageId, TestCluster, uuid } from '../cluster.fixture.js';
+import { DEFAULT_BLOCK_MANAGER_CONFIG, heartbeatExpiryMs } from '../config.js';
+import { TestGroup } from '../groups/group.fixture.js';
+
+const toleranceOf = (cluster: TestCluster) => cluster.blocks.stats(cluster.nowMs).tolerance;
+
+test('the weakest block decides how many datanodes and racks may fail', () => {
+  const cluster = new TestCluster().start(4, 2).lead();
+  assert.equal(toleranceOf(cluster), undefined);
+  cluster.write(1, 3, 0, 1, 2);
+  assert.deepEqual(toleranceOf(cluster), { datanodes: 2, racks: 1 });
+  cluster.write(2, 2, 0, 2);
+  assert.deepEqual(toleranceOf(cluster), { datanodes: 1, racks: 0 });
+  cluster.blocks.events.blockRemoved(2 as BlockId);
+  assert.deepEqual(toleranceOf(cluster), { datanodes: 2, racks: 1 });
+});
+
+test('corrupt replicas and those of dead datanodes do not count', () => {
+  const cluster = new TestCluster().start(3, 3).lead();
+  cluster.write(1, 3, 0, 1, 2);
+  const block = { id: 1 as BlockId, stamp: 1001 as GenerationStamp, lengthBytes: 100 };
+  cluster.blocks.reportBadBlock(block, uuid(0), storageId(0));
+  assert.deepEqual(toleranceOf(cluster), { datanodes: 1, racks: 1 });
+  cluster.advance(heartbeatExpiryMs(DEFAULT_BLOCK_MANAGER_CONFIG) + 1);
+  assert.deepEqual(toleranceOf(cluster), { datanodes: 0, racks: 0 });
+});
+
+test('a block group tolerates as many failures as leave enough internal blocks to decode it', () => {
+  const cluster = new TestCluster().start(5, 3).lead();
+  const group = new TestGroup(cluster).write();
+  assert.deepEqual(toleranceOf(cluster), { datanodes: 2, racks: 1 });
+  group.lose(2, 2);
+  assert.deepEqual(toleranceOf(cluster), { datanodes: 1, racks: 0 });
+});

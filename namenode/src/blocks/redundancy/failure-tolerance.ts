@@ -1,0 +1,107 @@
+import type { BlockContext } from '../context.js';
+import type { Storage } from '../datanodes/datanode.js';
+import { DECOMMISSIONED } from '../datanodes/storage-table.js';
+import { hasUnit, type InternalBlockCounts, isReadable } from '../groups/internal-block-counts.js';
+import { NOT_GOOD } from '../map/block-map.js';
+import type { Tolerance } from '../types.js';
+
+/** Higher numbers are counted as this one, so that both numbers of a block fit into a byte. */
+const MAX_FAILURES = 14;
+const NOT_COUNTED = 0;
+
+/**
+ * Counts the complete blocks by the number of datanodes, and of racks, that may fail at once without making them unreadable.
+ * Replicas on datanodes that are in maintenance or decommissioned do not count, because those may be switched off at any time.
+ */
+export class FailureTolerance {
+  private readonly context: BlockContext;
+  /** For each slot: NOT_COUNTED, or 1 + the tolerated datanodes + 16 * the tolerated racks. */
+  private codes = new Uint8Array(0);
+  private readonly blocksByDatanodes = new Float64Array(MAX_FAILURES + 1);
+  private readonly blocksByRacks = new Float64Array(MAX_FAILURES + 1);
+  /** PERF: reused, because every block is counted after each change of its replicas. */
+  private readonly racks: unknown[] = [];
+
+  constructor(context: BlockContext) {
+    this.context = context;
+  }
+
+  /** What the weakest blocks tolerate. Undefined without complete blocks. */
+  get least(): Tolerance | undefined {
+    const datanodes = this.blocksByDatanodes.findIndex((blocks) => blocks > 0);
+    return datanodes < 0 ? undefined : { datanodes, racks: this.blocksByRacks.findIndex((blocks) => blocks > 0) };
+  }
+
+  /** Counts a replicated block, which needs one replica. */
+  countBlock(slot: number): void {
+    const { context, racks } = this;
+    let [replicaCount, rackCount] = [0, 0];
+    for (let ref = context.map.first(slot); ref >= 0; ref = context.map.next(slot, ref)) {
+      const rack = this.usableStorage(slot, ref)?.datanode.rack;
+      if (rack === undefined) continue;
+      replicaCount++;
+      if (rackCount === 0 || racks.lastIndexOf(rack, rackCount - 1) < 0) racks[rackCount++] = rack;
+    }
+    this.set(slot, codeOf(replicaCount - 1, rackCount - 1));
+  }
+
+  /** Counts a block group. Only one replica of each internal block counts, so the result may be too low but never too high. */
+  countGroup(slot: number, { wanted, minimum }: InternalBlockCounts): void {
+    const { map } = this.context;
+    const holders = new Map<number, Storage['datanode']>();
+    for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
+      const [unit, storage] = [map.unitAt(slot, ref), this.usableStorage(slot, ref)];
+      if (storage !== undefined && hasUnit(wanted, unit)) holders.set(unit, storage.datanode);
+    }
+    const datanodes = [...holders.values()];
+    const racks = datanodes.map(({ rack }) => rack);
+    this.set(slot, wanted === 0 ? NOT_COUNTED : codeOf(tolerated(datanodes, minimum), tolerated(racks, minimum)));
+  }
+
+  forget(slot: number): void {
+    this.set(slot, NOT_COUNTED);
+  }
+
+  private usableStorage(slot: number, ref: number): Storage | undefined {
+    const { map, table } = this.context;
+    const index = map.storageAt(slot, ref);
+    const bits = table.bits[index] as number;
+    const isUsable = (map.flagsAt(slot, ref) & NOT_GOOD) === 0 && isReadable(bits) && (bits & DECOMMISSIONED) === 0;
+    return isUsable ? table.get(index) : undefined;
+  }
+
+  private set(slot: number, code: number): void {
+    const old = this.codes[slot] ?? NOT_COUNTED;
+    if (code === old) return;
+    if (slot >= this.codes.length) {
+      const grown = new Uint8Array(2 * slot + 1);
+      grown.set(this.codes);
+      this.codes = grown;
+    }
+    this.codes[slot] = code;
+    this.add(old, -1);
+    this.add(code, 1);
+  }
+
+  private add(code: number, blocks: number): void {
+    if (code === NOT_COUNTED) return;
+    (this.blocksByDatanodes[(code - 1) & 15] as number) += blocks;
+    (this.blocksByRacks[(code - 1) >> 4] as number) += blocks;
+  }
+}
+
+function codeOf(datanodes: number, racks: number): number {
+  return 1 + Math.max(0, Math.min(datanodes, MAX_FAILURES)) + 16 * Math.max(0, Math.min(racks, MAX_FAILURES));
+}
+
+/** How many failure domains may fail, the fullest first, so that `minimum` internal blocks stay. Each is given by its domain. */
+function tolerated(domains: readonly unknown[], minimum: number): number {
+  const sizes = [...new Set(domains)].map((one) => domains.filter((other) => other === one).length);
+  let left = domains.length;
+  return sizes
+    .sort((a, b) => b - a)
+    .filter((size) => {
+      left -= size;
+      return left >= minimum;
+    }).length;
+}

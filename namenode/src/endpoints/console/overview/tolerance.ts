@@ -1,0 +1,27 @@
+import { minOf } from '@rfs/base/collections';
+import type { Overview } from '../contract/overview.js';
+import { counted } from './words.js';
+
+type Tolerance = Omit<Overview['tolerance'], 'text'>;
+
+/** How many of the answering voters of a Raft group may fail while a majority and a namenode stay. */
+export function toleratedMembers(members: readonly { votes: boolean; answers: boolean; isJournal: boolean }[]): number {
+  const voters = members.filter(({ votes }) => votes);
+  const running = voters.filter(({ answers }) => answers);
+  const namenodes = running.filter(({ isJournal }) => !isJournal);
+  return Math.max(0, Math.min(running.length - ((voters.length >> 1) + 1), namenodes.length - 1));
+}
+
+/** The lowest of the numbers of several nameservices; null if there is none. */
+export function lowest(numbers: readonly (number | undefined)[]): number | null {
+  const known = numbers.filter((number) => number !== undefined);
+  return known.length === 0 ? null : minOf(known);
+}
+
+/** @param hasData false leaves out the datanodes and racks */
+export function toleranceText({ namenodes, datanodes, racks }: Tolerance, hasData: boolean): string {
+  const parts: [number | null, string][] = [[namenodes, 'namenode']];
+  if (hasData) parts.push([datanodes, 'datanode'], [racks, 'rack']);
+  const texts = parts.map(([count, what]) => (count === null ? `${what}s unknown` : counted(count, what)));
+  return `Failures that the cluster can survive now: ${texts.join(', ')}.`;
+}

@@ -1,0 +1,116 @@
+import { formatAddress } from '@rfs/base/address';
+import type { Clock, Random } from '@rfs/base/env';
+import { FailureError } from '@rfs/base/failure';
+import type { CreateFileOptions, DfsClient } from '@rfs/client/dfs';
+import { failure } from '@rfs/protocol/exceptions';
+import type { ListedDatanode } from './cluster.js';
+import { advice, type Finding, failed, fine, unknown } from './finding.js';
+import { firstLine, withinLimit } from './probes.js';
+
+/** In a larger cluster, a random sample of this size is checked. */
+const SAMPLE_SIZE = 20;
+const BLOCK_BYTES = 4096;
+const NEXT = 'Check that this machine and the other datanodes can reach its data port, and read its log.';
+
+export interface BlockProbeDeps {
+  /** It must not retry a block on other datanodes, because that would hide the failure. It is closed at the end. */
+  readonly client: DfsClient;
+  readonly clock: Clock;
+  readonly random: Random;
+}
+
+/**
+ * Writes and reads a block on each datanode that takes new blocks, and one through a pipeline. The files are in a temporary
+ * directory, which is deleted afterwards.
+ */
+export async function checkBlocks(datanodes: readonly ListedDatanode[], deps: BlockProbeDeps): Promise<Finding[]> {
+  const { client, clock, random } = deps;
+  const able = datanodes.filter(
+    ({ admin, state, stopping }) => admin === 'in-service' && state !== 'dead' && !stopping,
+  );
+  try {
+    if (able.length === 0) return [unknown('No block was written, because no datanode is in service.')];
+    const directory = await makeDirectory(deps);
+    if (typeof directory !== 'string') return [directory];
+    const sample = able
+      .map((datanode) => ({ datanode, order: random.uint32() }))
+      .sort((a, b) => a.order - b.order)
+      .slice(0, SAMPLE_SIZE);
+    const [pipeline, ...problems] = await Promise.all([
+      checkPipeline(`${directory}/pipeline`, Math.min(client.settings.replication, able.length), deps),
+      ...sample.map(({ datanode }, number) => checkDatanode(`${directory}/${number}`, datanode, deps)),
+    ]);
+    const good = problems.filter((problem) => problem === undefined).length;
+    const summary = fine(`A block was written and read on ${good} of ${able.length} datanodes.`);
+    const leftover = await withinLimit(client.delete(directory, true), clock).then(
+      () => undefined,
+      (error) => advice(`${directory} was not deleted: ${firstLine(error)}`, `rfs fs -rm -r -skipTrash ${directory}`),
+    );
+    return [good > 0 ? summary : undefined, ...problems, pipeline, leftover].filter((found) => found !== undefined);
+  } finally {
+    client.close();
+  }
+}
+
+/** Makes the directory in the first usual place where the user may write. */
+async function makeDirectory({ client, clock, random }: BlockProbeDeps): Promise<string | Finding> {
+  const name = `.rfs-doctor-${Buffer.from(random.bytes(8)).toString('hex')}`;
+  let reason = '';
+  for (const path of [`/tmp/${name}`, `/user/${client.user}/${name}`, `/${name}`]) {
+    try {
+      await withinLimit(client.mkdirs(path, 0o700, false), clock);
+      return path;
+    } catch (error) {
+      if (!(error instanceof FailureError)) throw error;
+      reason = firstLine(error);
+      if (error.failure.code === 'SocketTimeoutException') break;
+    }
+  }
+  return unknown(`No block was written, because no directory can be made in /tmp, the home directory or /: ${reason}`);
+}
+
+async function checkDatanode(
+  path: string,
+  { name }: ListedDatanode,
+  deps: BlockProbeDeps,
+): Promise<Finding | undefined> {
+  const holders = await roundTrip(path, { replication: 1, favoredNodes: [name] }, deps);
+  if (holders instanceof FailureError) return problemOf(`on the datanode ${name}`, holders);
+  if (holders.includes(name)) return undefined;
+  return unknown(
+    `The datanode ${name} was not checked, because the namenode placed its block on ${holders.join(', ')}.`,
+  );
+}
+
+async function checkPipeline(path: string, replication: number, deps: BlockProbeDeps): Promise<Finding | undefined> {
+  if (replication < 2) return undefined;
+  const result = await roundTrip(path, { replication }, deps);
+  const where = `with replication ${replication}`;
+  return result instanceof FailureError ? problemOf(where, result) : fine(`A block was written and read ${where}.`);
+}
+
+/** A refusal of this user says nothing about the datanodes. */
+function problemOf(where: string, error: FailureError): Finding {
+  const text = `A block could not be written and read ${where}: ${firstLine(error)}`;
+  return /^(AccessControl|SafeMode|.*Quota.*)Exception$/.test(error.failure.code) ? unknown(text) : failed(text, NEXT);
+}
+
+/** Writes a file and reads it back. Returns the data addresses of its replicas. */
+function roundTrip(
+  path: string,
+  options: CreateFileOptions,
+  { client, clock, random }: BlockProbeDeps,
+): Promise<string[] | FailureError> {
+  const probe = async (): Promise<string[]> => {
+    const bytes = random.bytes(BLOCK_BYTES);
+    const file = await client.create(path, { ...options, ecPolicyName: 'replication', lengthBytes: BLOCK_BYTES });
+    await file.write(bytes);
+    await file.close();
+    const pieces: Uint8Array[] = [];
+    for await (const piece of (await client.open(path)).stream()) pieces.push(Buffer.from(piece));
+    if (!Buffer.concat(pieces).equals(bytes)) throw new FailureError(failure('IOException', 'other bytes were read'));
+    const { blocks } = await client.blockLocations(path, 0, BLOCK_BYTES);
+    return blocks.flatMap(({ locs }) => locs.map(({ id }) => formatAddress({ host: id.ipAddr, port: id.xferPort })));
+  };
+  return withinLimit(probe(), clock).catch((error) => (error instanceof FailureError ? error : Promise.reject(error)));
+}

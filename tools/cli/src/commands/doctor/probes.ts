@@ -1,0 +1,20 @@
+import type { Clock } from '@rfs/base/env';
+import { FailureError } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
+
+/** Longer than a failover, and than a namenode holds a call while it has no leader. */
+const PROBE_TIMEOUT_MS = 15_000;
+
+/** The result of a probe. Throws SocketTimeoutException if it takes too long. Then the caller closes its client. */
+export function withinLimit<T>(probe: Promise<T>, clock: Clock): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const timeout = failure('SocketTimeoutException', `no response within ${PROBE_TIMEOUT_MS / 1000} s`);
+    const timer = clock.setTimer(PROBE_TIMEOUT_MS, () => reject(new FailureError(timeout)));
+    void probe.then(resolve, reject).finally(() => timer.cancel());
+  });
+}
+
+/** The message of an error as the end of a sentence. */
+export function firstLine({ message }: Error): string {
+  return `${message.split('\n')[0]?.replace(/\.$/, '')}.`;
+}

@@ -1,0 +1,44 @@
+import assert from 'node:assert/strict';
+import { after, before, describe, test } from 'node:test';
+import { clientOf, ProcessCluster, runRfs, until } from './cluster/index.js';
+
+describe('three namenodes and three datanodes', () => {
+  let cluster: ProcessCluster;
+  before(async () => {
+    cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '3', '--no-flight', '-D', 'dfs.replication=2');
+  });
+  after(() => cluster.stop());
+
+  const rfs = (...words: readonly string[]) => runRfs(words, { HADOOP_CONF_DIR: cluster.description.conf });
+  /** Writes a file, and returns the data addresses of its replicas. */
+  async function write(path: string, replication: number): Promise<string[]> {
+    const client = clientOf(cluster);
+    const file = await client.create(path, { replication });
+    await file.write(Buffer.from(path));
+    await file.close();
+    const { blocks } = await client.blockLocations(path, 0, 1).finally(() => client.close());
+    return blocks.flatMap(({ locs }) => locs.map(({ id }) => `${id.ipAddr}:${id.xferPort}`));
+  }
+
+  test('rfs doctor tests every daemon, says what the cluster survives, and leaves no file', async () => {
+    await write('/file', 2);
+    let out = '';
+    await until('both replicas are known', async () => {
+      out = (await rfs('doctor')).out;
+      return /can survive now: 1 namenode, 1 datanode, 0 racks/.test(out);
+    });
+    assert.match(out, /^ok +The namenodes at .* are one Raft group/m);
+    assert.equal(out.match(/A change through the namenode at .* took/g)?.length, 3);
+    assert.match(out, /^ok +A block was written and read on 3 of 3 datanodes/m);
+    assert.doesNotMatch((await rfs('fs', '-ls', '-R', '/')).out, /doctor/);
+  });
+
+  test('in safe mode, rfs doctor shows the checks that need a write as unknown', async () => {
+    await rfs('dfsadmin', '-safemode', 'enter');
+    const { out } = await rfs('doctor');
+    await rfs('dfsadmin', '-safemode', 'leave');
+    assert.equal(out.match(/^unknown +A change through the namenode/gm)?.length, 3);
+    assert.match(out, /^unknown +No block was written/m);
+    assert.match(out, /can survive now: 1 namenode/);
+  });
+});

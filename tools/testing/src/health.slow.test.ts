@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { hang, ProcessCluster, resume, runRfs } from './cluster/index.js';
+
+const rfs = ({ description }: ProcessCluster, ...words: readonly string[]) =>
+  runRfs(words, { HADOOP_CONF_DIR: description.conf });
+
+test('rfs doctor does not call a single replica safe', async (t) => {
+  const cluster = await ProcessCluster.start('--no-flight');
+  t.after(() => cluster.stop());
+  await rfs(cluster, 'fs', '-put', import.meta.filename, '/file');
+  const { out } = await rfs(cluster, 'doctor');
+  assert.match(out, /^advice +All data is there, but the failure of one datanode can make some of it unreadable/m);
+  assert.match(out, /can survive now: 0 namenodes, 0 datanodes, 0 racks/);
+});
+
+test('rfs doctor names a datanode that counts as live but cannot store a block', async (t) => {
+  const cluster = await ProcessCluster.start('--datanodes', '2', '--no-flight', '-D', 'dfs.namenode.avoid.write.stale.datanode=false');
+  const { pid, data } = cluster.description.datanodes[1]!;
+  hang(pid);
+  t.after(() => {
+    resume(pid);
+    return cluster.stop();
+  });
+  const { code, out } = await rfs(cluster, 'doctor');
+  assert.equal(code, 1);
+  assert.match(out, new RegExp(`^ERROR +A block could not be written and read on the datanode ${data}`, 'm'));
+  assert.match(out, /A block was written and read on 1 of 2 datanodes/);
+});
+
+test('rfs doctor finds namenodes that each lead a cluster of their own', async (t) => {
+  const clusters = await Promise.all([0, 1, 2].map(() => ProcessCluster.start('--datanodes', '0', '--no-flight')));
+  t.after(() => Promise.all(clusters.map((cluster) => cluster.stop())));
+  const settings = clusters.flatMap(({ description: { namenodes } }, at) => [
+    `dfs.namenode.rpc-address.ns.nn${at}=${namenodes[0]?.rpc}`,
+    `dfs.namenode.http-address.ns.nn${at}=${namenodes[0]?.http}`,
+  ]);
+  settings.push('fs.defaultFS=hdfs://ns', 'dfs.nameservices=ns', 'dfs.ha.namenodes.ns=nn0,nn1,nn2');
+  const { code, out } = await runRfs(['doctor', ...settings.flatMap((setting) => ['-D', setting])], {});
+  assert.equal(code, 1);
+  assert.match(out, /^ERROR +The namenodes are not one Raft group/m);
+});
