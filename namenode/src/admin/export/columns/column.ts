@@ -72,6 +72,8 @@ export const NO_WORD = -1;
 export class WordColumn {
   readonly facts: ColumnFacts;
   isUsed = true;
+  /** PERF: false for a format without dictionaries. Then `words` may have a word twice, and long ones are not hashed. */
+  isDictionary = true;
   readonly words: string[] = [];
   codes = new Int32Array(1 << 10);
   rows = 0;
@@ -115,6 +117,7 @@ export class WordColumn {
   }
 
   private codeOf(word: string): number {
+    if (!this.isDictionary) return this.words.push(word) - 1;
     let code = this.known.get(word);
     if (code === undefined) {
       code = this.words.push(word) - 1;

@@ -1,5 +1,5 @@
 import { ByteWriter } from '@rfs/base/bytes';
-import { type Column, NO_WORD, NumberColumn, TextColumn, type WordColumn } from '../columns/column.js';
+import { type Column, NO_WORD, NumberColumn, TextColumn, WordColumn } from '../columns/column.js';
 import { LINES_GROUP_TEXT_BYTES, type TableWriter } from '../writer.js';
 
 const QUOTE = 0x22;
@@ -16,6 +16,7 @@ export class JsonLinesWriter implements TableWriter {
 
   constructor(columns: readonly Column[]) {
     this.columns = columns;
+    for (const column of columns) if (column instanceof WordColumn) column.isDictionary = false;
   }
 
   group(): Uint8Array {
